@@ -2,10 +2,10 @@ import type { Scenario } from 'holdfast/simulator';
 import { upstreamCallMutants } from './scenarios/calls/mutants.ts';
 import { callsScenario } from './scenarios/calls/scenario.ts';
 import { causalCheckFailureTexts, causalStoreMutants } from './scenarios/causal/mutants.ts';
-import { causalScenario } from './scenarios/causal/scenario.ts';
+import { causalStoreScenario } from './scenarios/causal/scenario.ts';
 import { raftCheckFailureTexts, replicatedLogMutants } from './scenarios/log/mutants.ts';
 import { replicatedLogScenario } from './scenarios/log/scenario.ts';
-import { type RegistryBug, registryBugs } from './scenarios/registry/bugs.ts';
+import { type PlantedRegistryBug, plantedRegistryBugs } from './scenarios/registry/bugs.ts';
 import { registryScenario } from './scenarios/registry/scenario.ts';
 import { toystoreCheckFailureTexts, mutants as toystoreMutants } from './scenarios/toystore/mutants.ts';
 import { toystoreScenario } from './scenarios/toystore/scenario.ts';
@@ -22,14 +22,14 @@ export interface PlantedBugScenario {
 export const simulationScenarios: readonly Scenario[] = [
   registryScenario(),
   callsScenario(),
-  causalScenario(),
+  causalStoreScenario(),
   replicatedLogScenario(),
   toystoreScenario(),
 ];
 
 export const plantedBugScenarios: readonly PlantedBugScenario[] = [
-  ...Object.entries(registryBugs).map(([name, bug]) => ({
-    scenario: registryScenario(name as RegistryBug),
+  ...Object.entries(plantedRegistryBugs).map(([name, bug]) => ({
+    scenario: registryScenario(name as PlantedRegistryBug),
     bug,
   })),
   ...upstreamCallMutants.map((mutant) => ({
@@ -38,7 +38,7 @@ export const plantedBugScenarios: readonly PlantedBugScenario[] = [
     foundBy: `${mutant.rule}: `,
   })),
   ...causalStoreMutants.map((mutant) => ({
-    scenario: causalScenario(mutant),
+    scenario: causalStoreScenario(mutant),
     bug: mutant.bug,
     foundBy: causalCheckFailureTexts[mutant.foundBy],
   })),
@@ -60,7 +60,7 @@ export function defaultSeedCount({ name }: Scenario): number {
 }
 
 /** The name that selects all planted-bug scenarios (canaries) together. */
-export const allPlantedBugsName = 'canaries';
+export const plantedBugSuiteName = 'canaries';
 
 /**
  * A planted bug must be found within this many seeds. The rarest bug fails about one seed in several hundred.

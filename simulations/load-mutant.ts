@@ -12,7 +12,7 @@ import { createRequire } from 'node:module';
 import path from 'node:path';
 
 /** A text replacement in one file. */
-export interface SourceChange {
+export interface SourceTextReplacement {
   /** The path within the folder. `from` must occur exactly once in this file. */
   readonly file: string;
   readonly from: string;
@@ -20,16 +20,16 @@ export interface SourceChange {
 }
 
 /** A mistake planted in the source of a folder. */
-export interface SourceMutant extends SourceChange {
+export interface SourceMutant extends SourceTextReplacement {
   readonly name: string;
   /** Describes the deliberate bug. */
   readonly bug: string;
   /** Further changes, for a bug that other code would otherwise compensate for. */
-  readonly besides?: readonly SourceChange[] | undefined;
+  readonly besides?: readonly SourceTextReplacement[] | undefined;
 }
 
 /** The folder that is copied and loaded. */
-export interface MutatedFolder {
+export interface MutationTargetFolder {
   /** src by default. */
   readonly within?: 'src' | 'systems' | undefined;
   readonly folder: string;
@@ -42,7 +42,7 @@ const leftOut = /\.test\.ts$|\/(testing|testdata)$/;
 
 /** Loads a modified copy of a source folder. The copy's modules have their own state. */
 export function loadMutant(
-  { within = 'src', folder, entry }: MutatedFolder,
+  { within = 'src', folder, entry }: MutationTargetFolder,
   mutant: SourceMutant,
 ): unknown {
   const parent = path.join(root, '.holdfast', 'mutants');
@@ -74,7 +74,7 @@ function linkSiblings(folder: string, top: string): void {
   linkSiblings(parent, top);
 }
 
-function change(name: string, folder: string, { file: inFolder, from, to }: SourceChange): void {
+function change(name: string, folder: string, { file: inFolder, from, to }: SourceTextReplacement): void {
   const file = path.join(folder, inFolder);
   const source = readFileSync(file, 'utf8');
   const count = source.split(from).length - 1;

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { readRegressions } from './regressions.ts';
+import { readRegressionSeeds } from './regressions.ts';
 
 const main = fileURLToPath(new URL('./main.ts', import.meta.url));
 
@@ -27,7 +27,7 @@ describe('the simulation command', () => {
 
 describe('regressions.txt', () => {
   it('can be read, and names scenarios that exist', () => {
-    const regressions = readRegressions();
+    const regressions = readRegressionSeeds();
     expect(regressions.get('registry')).toContain(1404);
     const { stdout } = simulate('--help');
     for (const name of regressions.keys()) expect(stdout).toContain(`  ${name} `);

@@ -1,16 +1,16 @@
 // `npm run sim`: runs whole clusters in one process, on virtual time, with injected faults. The last line is
 // `N passed, N failed`.
 
-import { parseOptions } from './options.ts';
-import { readRegressions } from './regressions.ts';
-import { runSimulationSession } from './session.ts';
+import { parseSimulationCliOptions } from './options.ts';
+import { readRegressionSeeds } from './regressions.ts';
+import { runSelectedScenarios } from './session.ts';
 
-const parsed = parseOptions(process.argv.slice(2));
+const parsed = parseSimulationCliOptions(process.argv.slice(2));
 if (parsed.ok) {
   const print = (line: string): void => console.log(line);
-  const { passed, failed } = runSimulationSession({
+  const { passed, failed } = runSelectedScenarios({
     options: parsed.options,
-    regressions: readRegressions(),
+    regressions: readRegressionSeeds(),
     print,
   });
   console.log(`${passed} passed, ${failed} failed`);

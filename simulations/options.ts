@@ -1,12 +1,12 @@
 import { parseArgs } from 'node:util';
 import {
-  allPlantedBugsName,
   defaultSeedCount,
   plantedBugScenarios,
+  plantedBugSuiteName,
   simulationScenarios,
 } from './catalog.ts';
 
-export interface SimulationOptions {
+export interface SimulationCliOptions {
   /** What to run: scenario names, the name of one planted bug, or `canaries` for all planted bugs. */
   readonly scenario: string | undefined;
   /** A single seed to run, with its full trace. */
@@ -20,10 +20,10 @@ export interface SimulationOptions {
 }
 
 /** Parses the command line into options, or into a text to print instead of running. */
-export function parseOptions(
+export function parseSimulationCliOptions(
   args: readonly string[],
 ):
-  | { readonly ok: true; readonly options: SimulationOptions }
+  | { readonly ok: true; readonly options: SimulationCliOptions }
   | { readonly ok: false; readonly text: string } {
   try {
     const { values } = parseArgs({
@@ -55,7 +55,7 @@ function readScenario(name: string | undefined): string | undefined {
   const names = [...simulationScenarios, ...plantedBugScenarios.map(({ scenario }) => scenario)].map(
     (scenario) => scenario.name,
   );
-  if (name === undefined || name === allPlantedBugsName || names.includes(name)) return name;
+  if (name === undefined || name === plantedBugSuiteName || names.includes(name)) return name;
   throw new Error(`There is no scenario "${name}".`);
 }
 
@@ -82,7 +82,7 @@ export function simulationHelpText(): string {
     '',
     'Scenarios:',
     ...simulationScenarios.map(({ name, summary }) => line(name, summary)),
-    line(allPlantedBugsName, 'every planted bug below must be found'),
+    line(plantedBugSuiteName, 'every planted bug below must be found'),
     '',
     'Planted bugs, each a scenario that must fail:',
     ...plantedBugScenarios.map(({ scenario, bug }) => line(scenario.name, bug)),

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
  * Reads the seeds that once failed, by scenario. Each line is `name seed`, and # begins a comment. These
  * seeds run before all others.
  */
-export function readRegressions(
+export function readRegressionSeeds(
   path = fileURLToPath(new URL('./regressions.txt', import.meta.url)),
 ): ReadonlyMap<string, readonly number[]> {
   const seeds = new Map<string, number[]>();

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import { allPlantedBugsName, plantedBugScenarios } from './catalog.ts';
-import { parseOptions, type SimulationOptions } from './options.ts';
-import { runSimulationSession } from './session.ts';
+import { plantedBugScenarios, plantedBugSuiteName } from './catalog.ts';
+import { parseSimulationCliOptions, type SimulationCliOptions } from './options.ts';
+import { runSelectedScenarios } from './session.ts';
 
-function run(options: Partial<SimulationOptions>, regressions = new Map<string, readonly number[]>()) {
+function run(options: Partial<SimulationCliOptions>, regressions = new Map<string, readonly number[]>()) {
   const lines: string[] = [];
   const all = { scenario: undefined, seed: undefined, seeds: 3, trace: false, ...options };
   // Two planted bugs are enough here, because `npm test` checks all of them after the tests have passed.
   const planted = plantedBugScenarios.slice(0, 2);
-  const sum = runSimulationSession({
+  const sum = runSelectedScenarios({
     options: all,
     regressions,
     planted,
@@ -62,11 +62,11 @@ describe('the options of npm run sim', () => {
     ],
     [['--seeds', '50'], { scenario: undefined, seed: undefined, seeds: 50, trace: false }],
     [
-      ['--scenario', allPlantedBugsName, '--trace'],
-      { scenario: allPlantedBugsName, seed: undefined, seeds: undefined, trace: true },
+      ['--scenario', plantedBugSuiteName, '--trace'],
+      { scenario: plantedBugSuiteName, seed: undefined, seeds: undefined, trace: true },
     ],
   ])('parses %j', (args, options) => {
-    expect(parseOptions(args)).toEqual({ ok: true, options });
+    expect(parseSimulationCliOptions(args)).toEqual({ ok: true, options });
   });
 
   it.each([
@@ -77,7 +77,7 @@ describe('the options of npm run sim', () => {
     [['--sedes=1'], /--sedes/],
     [['--help'], /^npm run sim/],
   ])('prints the usage for %j', (args, text) => {
-    const parsed = parseOptions(args);
+    const parsed = parseSimulationCliOptions(args);
     expect(parsed.ok ? '' : parsed.text).toMatch(text);
     expect(parsed.ok ? '' : parsed.text).toMatch(/Scenarios:\n {2}registry/);
   });

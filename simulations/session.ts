@@ -7,14 +7,14 @@ import {
   simulatorLimits,
 } from 'holdfast/simulator';
 import {
-  allPlantedBugsName,
   defaultSeedCount,
   type PlantedBugScenario,
   plantedBugScenarios,
   plantedBugSeedsMax,
+  plantedBugSuiteName,
   simulationScenarios,
 } from './catalog.ts';
-import type { SimulationOptions } from './options.ts';
+import type { SimulationCliOptions } from './options.ts';
 import { TracePrinter } from './trace-printer.ts';
 
 /** The number of trace lines printed for a failure. */
@@ -23,8 +23,8 @@ const transcriptLines = 40;
 /** The first seeds run twice: equal seeds must give equal traces. */
 const seedsTwice = 3;
 
-export interface SimulationSession {
-  readonly options: SimulationOptions;
+export interface SimulationSuiteRun {
+  readonly options: SimulationCliOptions;
   readonly regressions: ReadonlyMap<string, readonly number[]>;
   /** The planted bugs that are to be found; all by default. */
   readonly planted?: readonly PlantedBugScenario[] | undefined;
@@ -32,7 +32,7 @@ export interface SimulationSession {
 }
 
 /** Runs the selected scenarios, and prints a line for each. */
-export function runSimulationSession(session: SimulationSession): {
+export function runSelectedScenarios(session: SimulationSuiteRun): {
   readonly passed: number;
   readonly failed: number;
 } {
@@ -44,19 +44,19 @@ export function runSimulationSession(session: SimulationSession): {
   );
   const { seed: oneSeed, quick } = session.options;
   const wantsCanaries =
-    name === allPlantedBugsName || (name === undefined && oneSeed === undefined && !quick);
+    name === plantedBugSuiteName || (name === undefined && oneSeed === undefined && !quick);
   if (wantsCanaries) results.push(runCanaries(session));
   const passed = results.filter((ok) => ok).length;
   return { passed, failed: results.length - passed };
 }
 
-function runOne(session: SimulationSession, scenario: Scenario): boolean {
+function runOne(session: SimulationSuiteRun, scenario: Scenario): boolean {
   const { seed } = session.options;
   return seed === undefined ? runMany(session, scenario) : replay(session, scenario, seed);
 }
 
 /** Runs one seed while printing its trace, and then again silently. */
-function replay({ print }: SimulationSession, scenario: Scenario, seed: number): boolean {
+function replay({ print }: SimulationSuiteRun, scenario: Scenario, seed: number): boolean {
   const printer = new TracePrinter(scenario, print);
   const whole = { transcriptLines: simulatorLimits.transcriptLinesMax };
   const first = runScenario(printer.scenario, seed, whole);
@@ -71,7 +71,7 @@ function replay({ print }: SimulationSession, scenario: Scenario, seed: number):
   return ok;
 }
 
-function runMany({ options, regressions, print }: SimulationSession, scenario: Scenario): boolean {
+function runMany({ options, regressions, print }: SimulationSuiteRun, scenario: Scenario): boolean {
   const startedMs = performance.now();
   const printer = options.trace ? new TracePrinter(scenario, print) : undefined;
   const known = regressions.get(scenario.name) ?? [];
@@ -100,12 +100,12 @@ function runMany({ options, regressions, print }: SimulationSession, scenario: S
   return ok;
 }
 
-function runCanaries(session: SimulationSession): boolean {
+function runCanaries(session: SimulationSuiteRun): boolean {
   const { planted = plantedBugScenarios, print } = session;
   const lost = planted.filter((canary) => !findCanary(canary, seedsFor(canary, session), print));
   const found = planted.length - lost.length;
   print(
-    `${allPlantedBugsName}: ${found} of ${planted.length} planted bugs found: ${verdict(lost.length === 0)}`,
+    `${plantedBugSuiteName}: ${found} of ${planted.length} planted bugs found: ${verdict(lost.length === 0)}`,
   );
   return lost.length === 0;
 }
@@ -116,9 +116,9 @@ function runCanaries(session: SimulationSession): boolean {
  */
 function* seedsFor(
   { scenario: { name } }: PlantedBugScenario,
-  { options, regressions }: SimulationSession,
+  { options, regressions }: SimulationSuiteRun,
 ): Generator<number> {
-  if (options.scenario !== allPlantedBugsName) yield* regressions.get(name) ?? [];
+  if (options.scenario !== plantedBugSuiteName) yield* regressions.get(name) ?? [];
   for (let seed = 1; seed <= plantedBugSeedsMax; seed++) yield seed;
 }
 

@@ -2,13 +2,13 @@ import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { createSetupTestProject, type SetupTestProject } from './setup/small-project.ts';
+import { createSetupScriptTestProject, type SetupScriptTestProject } from './setup/small-project.ts';
 
 const stamp = 'node_modules/.holdfast-setup';
-let project: SetupTestProject;
+let project: SetupScriptTestProject;
 
 beforeEach(async () => {
-  project = await createSetupTestProject();
+  project = await createSetupScriptTestProject();
 });
 
 afterEach(async () => {
@@ -53,13 +53,13 @@ describe('a fresh clone', () => {
 });
 
 describe('a machine with a Node as new as the pinned one', () => {
-  const commandOf = (each: SetupTestProject) =>
+  const commandOf = (each: SetupScriptTestProject) =>
     fs.realpathSync(path.join(each.root, 'node_modules/.bin/node'));
 
   it('uses its own Node instead of the pinned one', async () => {
     const [major, minor] = process.versions.node.split('.');
-    const newer = await createSetupTestProject(`${major}.${Number(minor) + 1}.0`);
-    const same = await createSetupTestProject(process.versions.node);
+    const newer = await createSetupScriptTestProject(`${major}.${Number(minor) + 1}.0`);
+    const same = await createSetupScriptTestProject(process.versions.node);
     try {
       expect((await newer.run().ended).status).toBe(0);
       expect((await same.run().ended).status).toBe(0);

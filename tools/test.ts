@@ -5,7 +5,7 @@
 import path from 'node:path';
 import { formatTestSummaryLine, sumTestRunOutcomes, type TestRunOutcome } from './test/outcome.ts';
 import { excludeTestsWithoutServer, testServerDependencies } from './test/servers.ts';
-import { runSimulation } from './test/simulation.ts';
+import { runAllSimulationScenarios } from './test/simulation.ts';
 import { runVitest } from './test/vitest.ts';
 
 const root = path.resolve(import.meta.dirname, '..');
@@ -33,7 +33,7 @@ const tier = isE2e
 const leftOut =
   everything && isE2e ? await excludeTestsWithoutServer(root, isCi) : { args: [], remarks: [] };
 const tests = runVitest(root, everything ? [...tier, ...leftOut.args] : args, { strict });
-const simulation = everything ? runSimulation(root, simulationOptions, tests) : undefined;
+const simulation = everything ? runAllSimulationScenarios(root, simulationOptions, tests) : undefined;
 const outcomes: TestRunOutcome[] = [await tests, { passed: 0, failed: 0, remarks: leftOut.remarks }];
 const simulated = await simulation;
 if (simulated !== undefined && !interrupted) outcomes.push(simulated);

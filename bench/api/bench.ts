@@ -4,7 +4,7 @@ import { createCalls, fixedDiscovery, instanceAt } from 'holdfast/calls';
 import { nodeHost } from 'holdfast/host/node';
 import { z } from 'zod';
 import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
-import { runBenchmarkRounds, summaryRows, type ThroughputSample } from '../measure/rounds.ts';
+import { runBenchmarkRounds, type ThroughputSample, throughputSummaryRows } from '../measure/rounds.ts';
 
 const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 9);
 const roundMs = 1_500;
@@ -17,7 +17,7 @@ const Shop = defineApi('shop', { place: { http: 'POST /typed', input: Order, out
 const order = { id: 'order-1', item: 'tea', cents: 250 };
 
 /** Measures what a contract adds to a call, in the client and the service together. */
-export async function benchApi(): Promise<void> {
+export async function benchTypedApiOverhead(): Promise<void> {
   await using shop = await startServices([
     implement(Shop, {
       handlers: { place: async (input) => input },
@@ -37,7 +37,7 @@ export async function benchApi(): Promise<void> {
   const run = (name: string): Promise<ThroughputSample> =>
     measure(candidates[name] as () => Promise<unknown>);
   for (const name of Object.keys(candidates)) await run(name);
-  const measured = summaryRows(
+  const measured = throughputSummaryRows(
     await runBenchmarkRounds(Object.keys(candidates), rounds, run),
     'calls.request',
   );

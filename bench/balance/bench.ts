@@ -1,5 +1,10 @@
 import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
-import { type BalanceResult, type BalancerVariant, balancerVariants, runExperiment } from './experiment.ts';
+import {
+  type BalancerVariant,
+  balancerVariants,
+  type LoadBalancerBenchResult,
+  runLoadBalancerExperiment,
+} from './experiment.ts';
 
 const seeds = [1, 2, 3, 4, 5];
 /** The success rates that Linkerd published for round robin, least loaded and peak EWMA. */
@@ -11,7 +16,7 @@ const published: Readonly<Record<string, string>> = {
 const best = 0.999;
 
 /** Simulates one slow instance out of ten, and reports each balancer's success rate. */
-export async function benchBalance(): Promise<void> {
+export async function benchLoadBalancers(): Promise<void> {
   const measured = balancerVariants.map((variant) => ({ variant, result: total(variant) }));
   const lines = [
     '| policy | published | success | calls into the slow one | p50 ms | p99 ms | p99.9 ms |',
@@ -49,9 +54,9 @@ export async function benchBalance(): Promise<void> {
   ]);
 }
 
-function total(variant: BalancerVariant): BalanceResult {
-  const results = seeds.map((seed) => runExperiment(variant, seed));
-  const sum = (pick: (result: BalanceResult) => number): number =>
+function total(variant: BalancerVariant): LoadBalancerBenchResult {
+  const results = seeds.map((seed) => runLoadBalancerExperiment(variant, seed));
+  const sum = (pick: (result: LoadBalancerBenchResult) => number): number =>
     results.reduce((all, result) => all + pick(result), 0);
   return {
     calls: sum(({ calls }) => calls),
@@ -63,10 +68,10 @@ function total(variant: BalancerVariant): BalanceResult {
   };
 }
 
-const share = ({ succeeded, calls }: BalanceResult): number => succeeded / calls;
+const share = ({ succeeded, calls }: LoadBalancerBenchResult): number => succeeded / calls;
 const percent = (value: number): string => `${(value * 100).toFixed(2)} %`;
 
-function row({ name }: BalancerVariant, result: BalanceResult): string {
+function row({ name }: BalancerVariant, result: LoadBalancerBenchResult): string {
   const { intoTheSlow, p50Ms, p99Ms, p999Ms } = result;
   const quantiles = [p50Ms, p99Ms, p999Ms].map((ms) => Math.round(ms)).join(' | ');
   const perRun = Math.round(intoTheSlow / seeds.length);

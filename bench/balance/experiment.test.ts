@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { type BalancerVariant, balancerVariants, runExperiment } from './experiment.ts';
+import { type BalancerVariant, balancerVariants, runLoadBalancerExperiment } from './experiment.ts';
 
 const success = (name: string): number => {
   const variant = balancerVariants.find((each) => each.name === name) as BalancerVariant;
-  const { succeeded, calls } = runExperiment(variant, 1);
+  const { succeeded, calls } = runLoadBalancerExperiment(variant, 1);
   return succeeded / calls;
 };
 
@@ -23,6 +23,6 @@ describe('one slow instance of ten', () => {
 
   it('gives the same results for the same seed', () => {
     const [variant] = balancerVariants as [BalancerVariant];
-    expect(runExperiment(variant, 7)).toEqual(runExperiment(variant, 7));
+    expect(runLoadBalancerExperiment(variant, 7)).toEqual(runLoadBalancerExperiment(variant, 7));
   });
 });

@@ -24,7 +24,7 @@ export interface BalancerVariant {
   readonly idempotent: boolean;
 }
 
-export interface BalanceResult {
+export interface LoadBalancerBenchResult {
   readonly calls: number;
   readonly succeeded: number;
   /** The number of attempts that were sent to the slow instance during its slow period. */
@@ -59,7 +59,10 @@ export const balancerVariants: readonly BalancerVariant[] = [
   { name: 'all defaults, idempotent calls', policy: {}, idempotent: true },
 ];
 
-export function runExperiment({ policy, idempotent }: BalancerVariant, seed: number): BalanceResult {
+export function runLoadBalancerExperiment(
+  { policy, idempotent }: BalancerVariant,
+  seed: number,
+): LoadBalancerBenchResult {
   const simulation = createSimulation({ seed });
   const latenciesMs: number[] = [];
   let calls = 0;

@@ -7,11 +7,11 @@ import { requireProgram, startNginx } from '../measure/programs.ts';
 import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
 import {
   runBenchmarkRounds,
-  summaryRows,
   type ThroughputSample,
   type ThroughputSummaryRow,
+  throughputSummaryRows,
 } from '../measure/rounds.ts';
-import { callConcurrency } from './loop.ts';
+import { benchCallsInFlight } from './loop.ts';
 
 const rounds = 3;
 const nginxPort = 17_080;
@@ -19,7 +19,7 @@ const run = promisify(execFile);
 
 const overHttp = ['undici', 'holdfast-request', 'holdfast-fetch', 'fetch', 'axios-opossum'];
 
-export async function benchCalls(): Promise<void> {
+export async function benchServiceCalls(): Promise<void> {
   requireProgram('nginx', 'nginx-light');
   const nginx = await startNginx(nginxPort, '{"echo":"hello"}');
   const holdfast = await startServer('holdfast');
@@ -35,7 +35,7 @@ export async function benchCalls(): Promise<void> {
     const samples = await runBenchmarkRounds(Object.keys(targets), rounds, (name) =>
       runClient(name.split(' ')[0] as string, (targets[name] as MeasuredProcess).port),
     );
-    write(summaryRows(samples, 'undici'), summaryRows(samples, 'grpc-js'));
+    write(throughputSummaryRows(samples, 'undici'), throughputSummaryRows(samples, 'grpc-js'));
   } finally {
     await Promise.all([nginx, holdfast, grpcJs].map((child) => child.stop()));
   }
@@ -87,7 +87,7 @@ function write(againstUndici: ThroughputSummaryRow[], againstGrpcJs: ThroughputS
       title: 'Method',
       lines: [
         '`npm run bench -- calls`. Each client is a process of its own that calls in a closed loop,',
-        `${callConcurrency} at a time, 1.5 s to warm up and 4 s measured; ${rounds} rounds, each client`,
+        `${benchCallsInFlight} at a time, 1.5 s to warm up and 4 s measured; ${rounds} rounds, each client`,
         'once a round, each round beginning with the next of them; medians, and ratios within a round. CPU',
         'is user and system time of the client process.',
         'HTTP clients call an nginx with one worker that returns `{"echo":"hello"}`; every client parses',

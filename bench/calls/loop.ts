@@ -1,10 +1,10 @@
 import type { ThroughputSample } from '../measure/rounds.ts';
 
-export const callConcurrency = 64;
+export const benchCallsInFlight = 64;
 const warmupMs = 1_500;
 export const callMeasurementMs = 4_000;
 
-/** Makes calls in a closed loop, `callConcurrency` at a time, and prints this process's cost per call. */
+/** Makes calls in a closed loop, `benchCallsInFlight` at a time, and prints this process's cost per call. */
 export async function runClosedCallLoop(call: () => Promise<unknown>): Promise<void> {
   await during(warmupMs, call);
   console.log('measuring');
@@ -27,7 +27,7 @@ async function during(ms: number, call: () => Promise<unknown>): Promise<number>
       calls += 1;
     }
   };
-  await Promise.all(Array.from({ length: callConcurrency }, one));
+  await Promise.all(Array.from({ length: benchCallsInFlight }, one));
   return calls;
 }
 

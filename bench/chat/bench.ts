@@ -4,15 +4,15 @@ import { newPostgres } from 'holdfast/database/testing/postgres';
 import { ServiceProcess } from 'holdfast/service/testing';
 import { createBenchDataFolder } from '../kvs/disk.ts';
 import { requireProgram } from '../measure/programs.ts';
-import { measureAccountThroughput } from './accounts.ts';
+import { measureAuthServiceThroughput } from './accounts.ts';
 import {
   type ChatServerCandidate,
   chatCandidateNames,
-  productionSettings,
-  startChat,
-  startSocketIo,
+  productionEnvVariables,
+  startHoldfastChatCandidate,
+  startSocketIoCandidate,
 } from './candidates.ts';
-import { measureFanOut } from './fan-out.ts';
+import { measureChatFanOut } from './fan-out.ts';
 import { writeChatReport } from './results.ts';
 import { measureMessageStorageRate } from './storing.ts';
 
@@ -26,16 +26,16 @@ export async function benchChat(): Promise<void> {
   const folder = createBenchDataFolder();
   const folderOf = (name: string): string => path.join(folder, name);
   const authen = new ServiceProcess('systems/barbershop/authen/main.ts', {
-    env: { ...productionSettings, HOLDFAST_DATA: folderOf('authen') },
+    env: { ...productionEnvVariables, HOLDFAST_DATA: folderOf('authen') },
   });
   const candidates: ChatServerCandidate[] = [];
   try {
     await authen.start();
-    candidates.push(await startSocketIo());
-    candidates.push(await startChat(chatCandidateNames.keepsNothing, authen, ':memory:'));
-    candidates.push(await startChat(chatCandidateNames.durable, authen, folderOf('chat')));
-    const fanOuts = await measureFanOut(candidates);
-    const accounts = await measureAccountThroughput(authen);
+    candidates.push(await startSocketIoCandidate());
+    candidates.push(await startHoldfastChatCandidate(chatCandidateNames.keepsNothing, authen, ':memory:'));
+    candidates.push(await startHoldfastChatCandidate(chatCandidateNames.durable, authen, folderOf('chat')));
+    const fanOuts = await measureChatFanOut(candidates);
+    const accounts = await measureAuthServiceThroughput(authen);
     const stored = {
       SQLite: await measureMessageStorageRate({ file: folderOf('storing.sqlite') }),
       PostgreSQL: await withPostgres(measureMessageStorageRate),

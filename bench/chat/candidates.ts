@@ -21,7 +21,7 @@ export interface ChatServerCandidate {
   stop(): Promise<unknown>;
 }
 
-export async function startSocketIo(): Promise<ChatServerCandidate> {
+export async function startSocketIoCandidate(): Promise<ChatServerCandidate> {
   const server = await startMeasuredProcess(path.join(import.meta.dirname, 'socket-io.ts'));
   const url = `ws://127.0.0.1:${server.port}/socket.io/?EIO=4&transport=websocket`;
   const seatsIn = (room: number, { members, name }: ChatRoomWorkload): readonly ChatMemberLogin[] => {
@@ -41,13 +41,13 @@ export async function startSocketIo(): Promise<ChatServerCandidate> {
 }
 
 /** Starts one unmodified instance of the chat service, which stores its messages in `folder`. */
-export async function startChat(
+export async function startHoldfastChatCandidate(
   name: string,
   authen: ServiceProcess,
   folder: string,
 ): Promise<ChatServerCandidate> {
   const chat = new ServiceProcess('systems/barbershop/chat/main.ts', {
-    env: { ...productionSettings, AUTHEN_ADDRESS: authen.address, HOLDFAST_DATA: folder },
+    env: { ...productionEnvVariables, AUTHEN_ADDRESS: authen.address, HOLDFAST_DATA: folder },
   });
   await chat.start();
   const guests = new LoadTestUserFactory({ authen: authen.url, chat: chat.url });
@@ -74,7 +74,7 @@ export async function startChat(
 }
 
 /** Services run as in production, with fault injection off. */
-export const productionSettings = {
+export const productionEnvVariables = {
   HOLDFAST_FAULTS: 'off',
   CLUSTER_KEY: 'bench-key-bench-key-bench-key-bench-key',
 };

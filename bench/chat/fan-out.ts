@@ -5,14 +5,14 @@ import {
   type ThroughputSample,
 } from '../measure/rounds.ts';
 import type { ChatServerCandidate } from './candidates.ts';
-import type { ChatMembersProcess, DeliveryResults } from './members.ts';
+import type { ChatDeliveryStats, ChatMembersProcess } from './members.ts';
 import {
   type ChatRoomWorkload,
+  chatBenchRoundCount,
   chatMeasurementMs,
   chatRoomWorkloads,
-  chatRoundCount,
-  latencyCpuUtilization,
-  latencyRounds,
+  latencyTestCpuUtilization,
+  latencyTestRoundCount,
   warmupMs,
 } from './settings.ts';
 
@@ -20,7 +20,7 @@ import {
 export type SamplesByCandidate = ReadonlyMap<string, readonly ThroughputSample[]>;
 
 /** Latency measured at the same CPU utilization for every candidate. */
-export interface DeliveryLatency {
+export interface ChatDeliveryLatency {
   readonly name: string;
   /** Messages per second from all members together. */
   readonly perS: number;
@@ -28,10 +28,10 @@ export interface DeliveryLatency {
   readonly p99Ms: number;
 }
 
-export interface FanOutMeasurement {
+export interface ChatFanOutMeasurement {
   readonly crowd: ChatRoomWorkload;
   readonly samples: SamplesByCandidate;
-  readonly latencies: readonly DeliveryLatency[];
+  readonly latencies: readonly ChatDeliveryLatency[];
 }
 
 interface Place {
@@ -40,10 +40,10 @@ interface Place {
 }
 
 /** Measures the cost and latency of delivering a message to every member of its room. */
-export async function measureFanOut(
+export async function measureChatFanOut(
   candidates: readonly ChatServerCandidate[],
-): Promise<readonly FanOutMeasurement[]> {
-  const all: FanOutMeasurement[] = [];
+): Promise<readonly ChatFanOutMeasurement[]> {
+  const all: ChatFanOutMeasurement[] = [];
   for (const crowd of chatRoomWorkloads) {
     console.log(crowd.name);
     const places = new Map<string, Place>();
@@ -53,7 +53,7 @@ export async function measureFanOut(
       // Warm up the JIT.
       await members.talk({ perS: crowd.perS, forMs: warmupMs });
     }
-    const samples = await runBenchmarkRounds([...places.keys()], chatRoundCount, async (name) => {
+    const samples = await runBenchmarkRounds([...places.keys()], chatBenchRoundCount, async (name) => {
       const place = places.get(name) as Place;
       return costOf(place, crowd);
     });
@@ -79,13 +79,13 @@ async function measureLatencies(
   places: readonly Place[],
   crowd: ChatRoomWorkload,
   samples: SamplesByCandidate,
-): Promise<readonly DeliveryLatency[]> {
+): Promise<readonly ChatDeliveryLatency[]> {
   const perSOf = (name: string): number => {
     const cpuUs = median((samples.get(name) ?? []).map((sample) => sample.cpuUs));
-    return Math.round((latencyCpuUtilization * 1e6) / (cpuUs * crowd.members));
+    return Math.round((latencyTestCpuUtilization * 1e6) / (cpuUs * crowd.members));
   };
-  const seen = new Map<string, DeliveryResults[]>(places.map(({ candidate }) => [candidate.name, []]));
-  for (let round = 1; round <= latencyRounds; round++) {
+  const seen = new Map<string, ChatDeliveryStats[]>(places.map(({ candidate }) => [candidate.name, []]));
+  for (let round = 1; round <= latencyTestRoundCount; round++) {
     for (const { candidate, members } of rotateCandidatesForRound(round, places)) {
       const { name } = candidate;
       seen.get(name)?.push(await members.talk({ perS: perSOf(name), forMs: chatMeasurementMs }));

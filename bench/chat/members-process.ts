@@ -3,11 +3,11 @@ import { Prng } from 'holdfast/std';
 import { WebSocket } from 'ws';
 import { percentile } from '../measure/percentile.ts';
 import type {
+  ChatConnectionPlan,
+  ChatDeliveryStats,
   ChatLoadOptions,
   ChatMemberLogin,
   ChatProtocol,
-  ConnectionPlan,
-  DeliveryResults,
 } from './members.ts';
 
 /** Connections that are opened at once. */
@@ -50,12 +50,12 @@ let sentCount = 0;
 let latenciesMs: number[] = [];
 let onDelivery: () => void = () => {};
 
-process.on('message', (asked: ConnectionPlan | ChatLoadOptions) => {
+process.on('message', (asked: ChatConnectionPlan | ChatLoadOptions) => {
   void ('dialect' in asked ? enter(asked) : talk(asked)).then((answer) => process.send?.(answer));
 });
 process.on('disconnect', () => process.exit());
 
-async function enter(entrance: ConnectionPlan): Promise<string> {
+async function enter(entrance: ChatConnectionPlan): Promise<string> {
   speech = speeches[entrance.dialect];
   const seats = entrance.rooms.flatMap((room, at) => room.map((seat) => ({ seat, at })));
   const sitDown = async (): Promise<void> => {
@@ -95,7 +95,7 @@ function hear(frame: Buffer): void {
 const gapMs = (perS: number): number => (-Math.log(1 - prng.fraction()) * 1_000) / perS;
 
 /** Sends messages at random times in an open loop, regardless of how fast the server responds. */
-async function talk({ perS, forMs }: ChatLoadOptions): Promise<DeliveryResults> {
+async function talk({ perS, forMs }: ChatLoadOptions): Promise<ChatDeliveryStats> {
   latenciesMs = [];
   let expected = 0;
   const fromMs = performance.now();

@@ -12,7 +12,7 @@ export interface ChatMemberLogin {
 }
 
 /** The members to connect, by room. */
-export interface ConnectionPlan {
+export interface ChatConnectionPlan {
   readonly dialect: ChatProtocol;
   readonly rooms: readonly (readonly ChatMemberLogin[])[];
 }
@@ -23,7 +23,7 @@ export interface ChatLoadOptions {
   readonly forMs: number;
 }
 
-export interface DeliveryResults {
+export interface ChatDeliveryStats {
   /** The actual number of deliveries, and the number expected without loss. */
   readonly deliveries: number;
   readonly expected: number;
@@ -39,7 +39,7 @@ export class ChatMembersProcess {
   readonly #ended: Promise<never>;
 
   /** Resolves when all chat clients have joined their rooms. */
-  static async enter(entrance: ConnectionPlan): Promise<ChatMembersProcess> {
+  static async enter(entrance: ChatConnectionPlan): Promise<ChatMembersProcess> {
     const members = new ChatMembersProcess(fork(path.join(import.meta.dirname, 'members-process.ts')));
     await members.#ask(entrance);
     return members;
@@ -51,8 +51,8 @@ export class ChatMembersProcess {
     this.#ended.catch(() => {});
   }
 
-  async talk(run: ChatLoadOptions): Promise<DeliveryResults> {
-    const heard = (await this.#ask(run)) as DeliveryResults;
+  async talk(run: ChatLoadOptions): Promise<ChatDeliveryStats> {
+    const heard = (await this.#ask(run)) as ChatDeliveryStats;
     if (heard.deliveries === heard.expected) return heard;
     throw new Error(`Of ${heard.expected} deliveries ${heard.deliveries} came.`);
   }

@@ -1,18 +1,18 @@
 import { availableParallelism } from 'node:os';
 import { fileSystemOf, measureFsyncLatencyUs } from '../kvs/disk.ts';
 import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
-import { summaryRows } from '../measure/rounds.ts';
-import type { AccountThroughput, ThroughputAndCpu } from './accounts.ts';
+import { throughputSummaryRows } from '../measure/rounds.ts';
+import type { AuthServiceThroughput, ThroughputAndCpu } from './accounts.ts';
 import { chatCandidateNames } from './candidates.ts';
-import type { DeliveryLatency, FanOutMeasurement } from './fan-out.ts';
+import type { ChatDeliveryLatency, ChatFanOutMeasurement } from './fan-out.ts';
 import * as settings from './settings.ts';
 
 const p50RatioMax = 2;
 const p99MaxMs = 50;
 
 export interface ChatMeasurements {
-  readonly fanOuts: readonly FanOutMeasurement[];
-  readonly accounts: AccountThroughput;
+  readonly fanOuts: readonly ChatFanOutMeasurement[];
+  readonly accounts: AuthServiceThroughput;
   /** Messages stored per second, by database. */
   readonly stored: Readonly<Record<string, number>>;
   /** The data folder. */
@@ -31,22 +31,22 @@ export function writeChatReport({ fanOuts, accounts, stored, folder, loadBefore 
   ]);
 }
 
-const titleOf = ({ crowd: { name, perS } }: FanOutMeasurement): string =>
+const titleOf = ({ crowd: { name, perS } }: ChatFanOutMeasurement): string =>
   `${name}, ${perS.toLocaleString('en')} messages/s`;
 
 /** Returns the ratio of socket.io's CPU time per delivery to the named candidate's. */
-const cheaperBy = ({ samples }: FanOutMeasurement, name: string): number =>
+const cheaperBy = ({ samples }: ChatFanOutMeasurement, name: string): number =>
   1 /
-  (summaryRows(samples, chatCandidateNames.socketIo).find((row) => row.name === name)?.cpuRatio ??
+  (throughputSummaryRows(samples, chatCandidateNames.socketIo).find((row) => row.name === name)?.cpuRatio ??
     Number.NaN);
 
-function fanOutTable(fanOut: FanOutMeasurement): readonly string[] {
-  const latencyOf = (name: string): DeliveryLatency | undefined =>
+function fanOutTable(fanOut: ChatFanOutMeasurement): readonly string[] {
+  const latencyOf = (name: string): ChatDeliveryLatency | undefined =>
     fanOut.latencies.find((latency) => latency.name === name);
   return [
     `| | CPU us/delivery | socket.io / it | at half load: messages/s | p50 ms | p99 ms |`,
     '|---|---:|---:|---:|---:|---:|',
-    ...summaryRows(fanOut.samples, chatCandidateNames.socketIo).map(({ name, cpuUs }) => {
+    ...throughputSummaryRows(fanOut.samples, chatCandidateNames.socketIo).map(({ name, cpuUs }) => {
       const { perS = 0, p50Ms = Number.NaN, p99Ms = Number.NaN } = latencyOf(name) ?? {};
       const cells = [cpuUs.toFixed(2), cheaperBy(fanOut, name).toFixed(2), perS.toLocaleString('en')];
       return `| ${name} | ${cells.join(' | ')} | ${p50Ms.toFixed(1)} | ${p99Ms.toFixed(1)} |`;
@@ -55,7 +55,7 @@ function fanOutTable(fanOut: FanOutMeasurement): readonly string[] {
 }
 
 function figuresTable(
-  { signIns, checks }: AccountThroughput,
+  { signIns, checks }: AuthServiceThroughput,
   stored: ChatMeasurements['stored'],
 ): readonly string[] {
   const line = (name: string, { perS, cpuUs }: ThroughputAndCpu): string =>
@@ -71,7 +71,7 @@ function figuresTable(
   ];
 }
 
-function targetLines(fanOut: FanOutMeasurement, syncMs: number): readonly string[] {
+function targetLines(fanOut: ChatFanOutMeasurement, syncMs: number): readonly string[] {
   const { name, cheaperMin } = fanOut.crowd;
   const cheaper = cheaperBy(fanOut, chatCandidateNames.durable);
   const latencyOf = (candidate: string) => fanOut.latencies.find((latency) => latency.name === candidate);
@@ -100,9 +100,18 @@ const loadLine = (before: number): string =>
   `On ${availableParallelism()} processors the load average was ${before.toFixed(1)} before the bench.`;
 
 function method(folder: string): readonly string[] {
-  const { chatRoundCount, latencyRounds, latencyCpuUtilization } = settings;
-  const { accountLoadSeconds, signInClients, tokenCheckClientCount } = settings;
-  const { pendingMessageCount, storageRoundCount } = settings;
+  const {
+    chatBenchRoundCount: chatRoundCount,
+    latencyTestRoundCount: latencyRounds,
+    latencyTestCpuUtilization: latencyCpuUtilization,
+  } = settings;
+  const {
+    authLoadTestSeconds: accountLoadSeconds,
+    signInClientCount: signInClients,
+    tokenCheckClientCount,
+  } = settings;
+  const { storageBenchBacklogLength: pendingMessageCount, storageBenchRoundCount: storageRoundCount } =
+    settings;
   const [warmupS, measuredS, storingS] = [
     settings.warmupMs,
     settings.chatMeasurementMs,

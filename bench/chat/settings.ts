@@ -15,19 +15,19 @@ export const chatRoomWorkloads: readonly ChatRoomWorkload[] = [
 ];
 
 /** The number of rounds. Set `HOLDFAST_BENCH_ROUNDS=1` for a quick trial run. */
-export const chatRoundCount = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 5);
+export const chatBenchRoundCount = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 5);
 export const warmupMs = 2_000;
 export const chatMeasurementMs = 2_000;
 
 /** The CPU utilization at which latency is measured. */
-export const latencyCpuUtilization = 0.5;
-export const latencyRounds = Math.min(chatRoundCount, 3);
+export const latencyTestCpuUtilization = 0.5;
+export const latencyTestRoundCount = Math.min(chatBenchRoundCount, 3);
 
-export const signInClients = 8;
+export const signInClientCount = 8;
 export const tokenCheckClientCount = 32;
-export const accountLoadSeconds = 3;
+export const authLoadTestSeconds = 3;
 
 /** The number of messages that are waiting to be stored at any time. */
-export const pendingMessageCount = 1_000;
+export const storageBenchBacklogLength = 1_000;
 export const storageMeasurementMs = 2_000;
-export const storageRoundCount = Math.min(chatRoundCount, 3);
+export const storageBenchRoundCount = Math.min(chatBenchRoundCount, 3);

@@ -1,11 +1,11 @@
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { loadPeerLibrary } from '../calls/peers.ts';
+import { loadComparisonLibrary } from '../calls/peers.ts';
 
 // A chat with rooms as in socket.io's guide, over WebSockets only. It has no storage and no authentication.
 // Members receive the same fields as from our chat.
 const http = createServer();
-const io = new (loadPeerLibrary('socket.io').Server)(http, {
+const io = new (loadComparisonLibrary('socket.io').Server)(http, {
   transports: ['websocket'],
   serveClient: false,
 });

@@ -7,7 +7,7 @@ import { MessageRepository } from '../../systems/barbershop/chat/messages.ts';
 import { type ChatTables, migrations } from '../../systems/barbershop/chat/schema.ts';
 import { chatEvents } from '../../systems/barbershop/events.ts';
 import { median } from '../measure/rounds.ts';
-import { pendingMessageCount, storageMeasurementMs, storageRoundCount } from './settings.ts';
+import { storageBenchBacklogLength, storageBenchRoundCount, storageMeasurementMs } from './settings.ts';
 
 const chats = 100;
 
@@ -21,7 +21,7 @@ export async function measureMessageStorageRate(place: DatabasePlace): Promise<n
     const chatIds = await makeChats(database);
     const inbox = new MessageWriteBatcher(new MessageRepository(database, clock), clock, () => {});
     const perS: number[] = [];
-    for (let round = 1; round <= storageRoundCount; round++)
+    for (let round = 1; round <= storageBenchRoundCount; round++)
       perS.push(await storeFor(inbox, chatIds, round));
     return median(perS);
   } finally {
@@ -53,6 +53,6 @@ async function storeFor(
       stored += 1;
     }
   };
-  await Promise.all(Array.from({ length: pendingMessageCount }, keepPosting));
+  await Promise.all(Array.from({ length: storageBenchBacklogLength }, keepPosting));
   return (stored * 1_000) / (performance.now() - fromMs);
 }

@@ -22,7 +22,7 @@ interface Figures {
 }
 
 /** How long it takes to find that a history is causally consistent, and how that grows with its length. */
-export async function benchCheckers(): Promise<void> {
+export async function benchConsistencyCheckers(): Promise<void> {
   const told = sizes.map((size) => measure('checker', 'told', size));
   const untold = sizes.map((size) => measure('checker', 'untold', size));
   const fast = small.map((size) => measure('checker', 'untold', size));

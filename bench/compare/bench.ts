@@ -1,14 +1,19 @@
 import { setTimeout } from 'node:timers/promises';
-import { callConcurrency, callMeasurementMs } from '../calls/loop.ts';
-import { runLoad } from '../measure/load.ts';
+import { benchCallsInFlight, callMeasurementMs } from '../calls/loop.ts';
+import { runLoadGeneratorProgram } from '../measure/load.ts';
 import { requireProgram, wrk, wrkAsync } from '../measure/programs.ts';
 import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
-import { median, runBenchmarkRounds, summaryRows, type ThroughputSample } from '../measure/rounds.ts';
+import {
+  median,
+  runBenchmarkRounds,
+  type ThroughputSample,
+  throughputSummaryRows,
+} from '../measure/rounds.ts';
 import { comparedFrameworks, FrameworkProcesses } from './stack.ts';
 import { benchProcessRoles } from './work.ts';
 
 const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 9);
-const load = { connections: callConcurrency, seconds: 3 };
+const load = { connections: benchCallsInFlight, seconds: 3 };
 
 interface ChainSample extends ThroughputSample {
   readonly p99Ms: number;
@@ -19,7 +24,10 @@ interface ChainSample extends ThroughputSample {
 /** The same services built with Holdfast, Moleculer and NestJS. */
 export async function benchFrameworkComparison(): Promise<void> {
   requireProgram('wrk', 'wrk');
-  const calls = summaryRows(await runBenchmarkRounds(comparedFrameworks, rounds, measureCall), 'moleculer');
+  const calls = throughputSummaryRows(
+    await runBenchmarkRounds(comparedFrameworks, rounds, measureCall),
+    'moleculer',
+  );
   const chains = await runBenchmarkRounds(comparedFrameworks, rounds, measureChain);
   const latencies = [...chains].map(([name, samples]) => {
     const of = (key: keyof ChainSample): number => median(samples.map((sample) => sample[key]));
@@ -27,7 +35,7 @@ export async function benchFrameworkComparison(): Promise<void> {
     return `| ${name} | ${of('p99Ms').toFixed(1)} | ${of('killedP99Ms').toFixed(1)} | ${errors} |`;
   });
   const ratio = calls[0]?.ratio ?? Number.NaN;
-  const ofNest = summaryRows(chains, 'nest')[0]?.ratio ?? Number.NaN;
+  const ofNest = throughputSummaryRows(chains, 'nest')[0]?.ratio ?? Number.NaN;
   const p99Ms = (name: string): number => median(chains.get(name)?.map((sample) => sample.p99Ms) ?? []);
   const p99Ratio = p99Ms('holdfast') / p99Ms('nest');
   writeBenchmarkReport('compare', [
@@ -35,7 +43,7 @@ export async function benchFrameworkComparison(): Promise<void> {
     {
       title: 'A request through a gateway and two services',
       lines: [
-        ...formatThroughputTable(summaryRows(chains, 'moleculer'), 'moleculer'),
+        ...formatThroughputTable(throughputSummaryRows(chains, 'moleculer'), 'moleculer'),
         '',
         '| | p99 ms | p99 ms with a kill | errors with a kill, by round |',
         '|---|---:|---:|---:|',
@@ -57,7 +65,7 @@ export async function benchFrameworkComparison(): Promise<void> {
     {
       title: 'Method',
       lines: [
-        `\`npm run bench -- compare\`. ${callConcurrency} requests in flight; medians of ${rounds}`,
+        `\`npm run bench -- compare\`. ${benchCallsInFlight} requests in flight; medians of ${rounds}`,
         'rounds with new processes, and ratios within a round. CPU is that of all processes but wrk.',
         'Each service validates its input and output with the same zod schema. The last service has',
         `two instances, of which one gets kill -9 in a further run of ${load.seconds} s.`,
@@ -77,7 +85,7 @@ async function measureCall(name: string): Promise<ThroughputSample> {
   const begin = (): void => {
     beforeUs = stack.cpuUs();
   };
-  const { perS, cpuUs } = await runLoad<ThroughputSample>(
+  const { perS, cpuUs } = await runLoadGeneratorProgram<ThroughputSample>(
     process.execPath,
     stack.command('caller', 5),
     begin,

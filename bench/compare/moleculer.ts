@@ -1,5 +1,5 @@
 import { checkEchoResponse, runClosedCallLoop } from '../calls/loop.ts';
-import { loadPeerLibrary } from '../calls/peers.ts';
+import { loadComparisonLibrary } from '../calls/peers.ts';
 import { EchoMessage, readProcessRoleAndPorts } from './work.ts';
 
 interface Context {
@@ -10,7 +10,7 @@ interface Context {
 const { role, index, port, ports } = readProcessRoleAndPorts();
 const transportPorts = ports.with(3, ports[4] ?? 0);
 const urls = transportPorts.slice(0, Math.min(index, 3)).map((each, at) => `127.0.0.1:${each}/node-${at}`);
-const broker = new (loadPeerLibrary('moleculer').ServiceBroker)({
+const broker = new (loadComparisonLibrary('moleculer').ServiceBroker)({
   nodeID: role === 'caller' ? `caller-${process.pid}` : `node-${index}`,
   logger: false,
   transporter: { type: 'TCP', options: { udpDiscovery: false, port: transportPorts[index], urls } },
@@ -28,7 +28,7 @@ if (role === 'gateway') {
   const routes = [{ path: '/front', aliases: { 'GET /echo': 'front.echo' }, logging: false }];
   broker.createService({
     name: 'api',
-    mixins: [loadPeerLibrary('moleculer-web')],
+    mixins: [loadComparisonLibrary('moleculer-web')],
     settings: { ip: '127.0.0.1', port, routes },
   });
 } else if (role !== 'caller')

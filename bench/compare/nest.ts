@@ -1,12 +1,12 @@
 import { checkEchoResponse, runClosedCallLoop } from '../calls/loop.ts';
-import { loadPeerLibrary } from '../calls/peers.ts';
+import { loadComparisonLibrary } from '../calls/peers.ts';
 import { EchoMessage, readProcessRoleAndPorts } from './work.ts';
 
-loadPeerLibrary('reflect-metadata');
-const { Controller, Get, Module, Query } = loadPeerLibrary('@nestjs/common');
-const { NestFactory } = loadPeerLibrary('@nestjs/core');
-const { ClientProxyFactory, MessagePattern, Transport } = loadPeerLibrary('@nestjs/microservices');
-const { defer, firstValueFrom, retry, timeout } = loadPeerLibrary('rxjs');
+loadComparisonLibrary('reflect-metadata');
+const { Controller, Get, Module, Query } = loadComparisonLibrary('@nestjs/common');
+const { NestFactory } = loadComparisonLibrary('@nestjs/core');
+const { ClientProxyFactory, MessagePattern, Transport } = loadComparisonLibrary('@nestjs/microservices');
+const { defer, firstValueFrom, retry, timeout } = loadComparisonLibrary('rxjs');
 const { role, port, ports } = readProcessRoleAndPorts();
 const tcp = (at: number): object => ({
   transport: Transport.TCP,
@@ -45,7 +45,7 @@ if (role === 'gateway') Query()(Echo.prototype, 'echo', 0);
 Controller()(Echo);
 Module({ controllers: [Echo] })(App);
 if (role === 'gateway') {
-  const adapter = new (loadPeerLibrary('@nestjs/platform-fastify').FastifyAdapter)();
+  const adapter = new (loadComparisonLibrary('@nestjs/platform-fastify').FastifyAdapter)();
   await (await NestFactory.create(App, adapter, { logger: false })).listen(port, '127.0.0.1');
 } else await (await NestFactory.createMicroservice(App, { ...tcp(port), logger: false })).listen();
 console.log(`ready ${port}`);

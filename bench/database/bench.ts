@@ -7,9 +7,9 @@ import pg from 'pg';
 import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
 import {
   runBenchmarkRounds,
-  summaryRows,
   type ThroughputSample,
   type ThroughputSummaryRow,
+  throughputSummaryRows,
 } from '../measure/rounds.ts';
 
 interface Tables {
@@ -111,7 +111,7 @@ function costTarget(what: string, measured: readonly ThroughputSummaryRow[]): st
 async function compare(candidates: Readonly<Record<string, Operation>>): Promise<ThroughputSummaryRow[]> {
   for (const operation of Object.values(candidates)) await measure(operation);
   const run = (name: string): Promise<ThroughputSample> => measure(candidates[name] as Operation);
-  return summaryRows(await runBenchmarkRounds(Object.keys(candidates), rounds, run), bareName);
+  return throughputSummaryRows(await runBenchmarkRounds(Object.keys(candidates), rounds, run), bareName);
 }
 
 async function measure(operation: Operation): Promise<ThroughputSample> {

@@ -5,7 +5,7 @@ import { type MeasuredProcess, startMeasuredProcess } from '../measure/child.ts'
 import { interleavedLoadSliceMs, runInterleavedRounds } from '../measure/in-turns.ts';
 import { requireProgram } from '../measure/programs.ts';
 import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
-import { summaryRows, type ThroughputSummaryRow } from '../measure/rounds.ts';
+import { type ThroughputSummaryRow, throughputSummaryRows } from '../measure/rounds.ts';
 import { articleCount, articlesPerPage } from './work.ts';
 
 const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 5);
@@ -41,7 +41,10 @@ export async function benchEndpoints(): Promise<void> {
     await runInterleavedRounds(servers, 1, url, { ...load, ...script });
     results.push({
       title,
-      measured: summaryRows(await runInterleavedRounds(servers, rounds, url, { ...load, ...script }), peer),
+      measured: throughputSummaryRows(
+        await runInterleavedRounds(servers, rounds, url, { ...load, ...script }),
+        peer,
+      ),
     });
   }
   const targets = results.map(({ title, measured }) => {

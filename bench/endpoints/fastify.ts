@@ -6,13 +6,13 @@ import { z } from 'zod';
 import {
   Article,
   ArticleDraft,
-  ArticleKey,
+  ArticleIdParams,
   ArticlePage,
   type ArticleTables,
   addArticle,
   articleMigrations,
   readArticle,
-  readPage,
+  readArticlePage,
 } from './work.ts';
 
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL });
@@ -40,10 +40,10 @@ const returning = (schema: z.ZodType): RouteShorthandOptions => ({
 
 const app = Fastify();
 app.get('/articles/:id', returning(Article), async ({ params }) =>
-  Article.parse(await readArticle(db, ArticleKey.parse(params).id)),
+  Article.parse(await readArticle(db, ArticleIdParams.parse(params).id)),
 );
 app.get('/pages/:id', returning(ArticlePage), async ({ params }) =>
-  ArticlePage.parse(await readPage(db, ArticleKey.parse(params).id)),
+  ArticlePage.parse(await readArticlePage(db, ArticleIdParams.parse(params).id)),
 );
 app.post('/articles', returning(Article), async ({ body }) => {
   const draft = ArticleDraft.parse(body);

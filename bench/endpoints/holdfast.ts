@@ -4,18 +4,18 @@ import { startService } from 'holdfast/service';
 import {
   Article,
   ArticleDraft,
-  ArticleKey,
+  ArticleIdParams,
   ArticlePage,
   type ArticleTables,
   addArticle,
   articleMigrations,
   readArticle,
-  readPage,
+  readArticlePage,
 } from './work.ts';
 
 const Articles = defineApi('articles', {
-  read: { http: 'GET /articles/:id', input: ArticleKey, output: Article },
-  page: { http: 'GET /pages/:id', input: ArticleKey, output: ArticlePage },
+  read: { http: 'GET /articles/:id', input: ArticleIdParams, output: Article },
+  page: { http: 'GET /pages/:id', input: ArticleIdParams, output: ArticlePage },
   add: { http: 'POST /articles', input: ArticleDraft, output: Article },
 });
 
@@ -23,7 +23,7 @@ const service = implement(Articles, {
   database: { migrations: articleMigrations as Migrations<ArticleTables> },
   handlers: {
     read: ({ id }, { database }) => readArticle(database, id),
-    page: ({ id }, { database }) => readPage(database, id),
+    page: ({ id }, { database }) => readArticlePage(database, id),
     add: (draft, { database }) => database.transaction().execute((tx) => addArticle(tx, draft)),
   },
 });

@@ -26,7 +26,7 @@ export const ArticleDraft = z.object({
 });
 export const Article = ArticleDraft.extend({ id: z.int() });
 export const ArticlePage = z.array(Article);
-export const ArticleKey = z.object({ id: z.coerce.number().int() });
+export const ArticleIdParams = z.object({ id: z.coerce.number().int() });
 
 type Article = z.infer<typeof Article>;
 type Reader = Pick<Kysely<ArticleTables>, 'selectFrom'>;
@@ -34,7 +34,7 @@ type Reader = Pick<Kysely<ArticleTables>, 'selectFrom'>;
 export const readArticle = (db: Reader, id: number): Promise<Article> =>
   db.selectFrom('articles').selectAll().where('id', '=', id).executeTakeFirstOrThrow();
 
-export const readPage = (db: Reader, after: number): Promise<Article[]> =>
+export const readArticlePage = (db: Reader, after: number): Promise<Article[]> =>
   db
     .selectFrom('articles')
     .selectAll()

@@ -5,11 +5,11 @@ import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } fr
 import {
   median,
   runBenchmarkRounds,
-  summaryRows,
   type ThroughputSample,
   type ThroughputSummaryRow,
+  throughputSummaryRows,
 } from '../measure/rounds.ts';
-import { eventBusCandidates, sharedTransactionCandidate } from './candidates.ts';
+import { batchedEventsCandidateName, eventBusCandidates } from './candidates.ts';
 
 const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 3);
 const roundMs = Number(process.env.HOLDFAST_BENCH_ROUND_MS ?? 2_000);
@@ -27,7 +27,7 @@ export async function benchEvents(): Promise<void> {
   const sections = [];
   const targets = [];
   for (const size of [1, 100]) {
-    const measured = summaryRows(
+    const measured = throughputSummaryRows(
       await runBenchmarkRounds(Object.keys(eventBusCandidates), rounds, (name) => measure(name, size)),
       'pg-boss',
     );
@@ -47,7 +47,7 @@ export async function benchEvents(): Promise<void> {
       ],
     });
     const [{ ratio }, { p50Ms, p99Ms }] = must(
-      [...atHalf].find(([{ name }]) => name === sharedTransactionCandidate),
+      [...atHalf].find(([{ name }]) => name === batchedEventsCandidateName),
       'our row',
     );
     const ofPeer =

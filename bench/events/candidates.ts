@@ -4,7 +4,7 @@ import { defineEvent, withEvents } from 'holdfast/events';
 import { defineService } from 'holdfast/service';
 import pg from 'pg';
 import { z } from 'zod';
-import { loadPeerLibrary } from '../calls/peers.ts';
+import { loadComparisonLibrary } from '../calls/peers.ts';
 
 const BenchEventPayload = z.object({ n: z.int(), item: z.string() });
 export type BenchEventPayload = z.infer<typeof BenchEventPayload>;
@@ -15,18 +15,18 @@ export interface EventBusCandidate {
   stop(): Promise<void>;
 }
 
-export const sharedTransactionCandidate = 'holdfast, shareTransaction';
+export const batchedEventsCandidateName = 'holdfast, shareTransaction';
 
 /** Each candidate gets an empty database, and calls `handle` for every event that it delivers. */
 export const eventBusCandidates: Readonly<
   Record<string, (handle: (payload: BenchEventPayload) => void) => Promise<EventBusCandidate>>
 > = {
   holdfast: (handle) => holdfast(handle, false),
-  [sharedTransactionCandidate]: (handle) => holdfast(handle, true),
+  [batchedEventsCandidateName]: (handle) => holdfast(handle, true),
 
   async 'pg-boss'(handle) {
     const { place, remove } = await newPostgres();
-    const boss = new (loadPeerLibrary('pg-boss').PgBoss)({
+    const boss = new (loadComparisonLibrary('pg-boss').PgBoss)({
       connectionString: place.url,
       useListenNotify: true,
     });

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { MeasuredProcess } from '../measure/child.ts';
 import { freePorts } from '../measure/ports.ts';
-import { requireProgram, startNginxWith, wrk } from '../measure/programs.ts';
+import { requireProgram, startNginxWithConfig, wrk } from '../measure/programs.ts';
 import {
   median,
   rotateCandidatesForRound,
@@ -12,20 +12,20 @@ import {
 } from '../measure/rounds.ts';
 import { FixedRateLoad, type FixedRateLoadResult } from './paced.ts';
 import { proxyStartersByName } from './proxies/index.ts';
-import { type AddedLatency, protectedGatewayName, writeGatewayReport } from './results.ts';
+import { type ProxyLatencyOverhead, protectedGatewayCandidateName, writeGatewayReport } from './results.ts';
 import {
-  connectionCounts,
+  benchConnectionCounts,
+  benchResponseSizeCases,
   fixedRateConnectionCount,
   fixedRateMeasurementMs,
   fixedRateRoundCount,
   fixedRateWarmupMs,
+  gatewayBenchRoundCount,
   gatewayMeasurementSeconds,
-  gatewayRoundCount,
-  latencyLoadFraction,
-  responseSizes,
+  latencyTestLoadFraction,
   warmupSeconds,
 } from './settings.ts';
-import { createUser, type User } from './user.ts';
+import { createGatewayBenchCredentials, type GatewayBenchCredentials } from './user.ts';
 
 type Proxies = Readonly<Record<string, MeasuredProcess>>;
 
@@ -36,8 +36,8 @@ export async function benchGateway(): Promise<void> {
   requireProgram('haproxy', 'haproxy');
   const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-bench-gateway-'));
   const paced = FixedRateLoad.compile(folder);
-  const user = await createUser();
-  const upstream = await startUpstream(user.publicKeys);
+  const user = await createGatewayBenchCredentials();
+  const upstream = await startFixedResponseUpstream(user.publicKeys);
   const running: Record<string, MeasuredProcess> = {};
   try {
     for (const [name, start] of Object.entries(proxyStartersByName)) {
@@ -45,19 +45,22 @@ export async function benchGateway(): Promise<void> {
     }
     // Warm up the JIT.
     for (const proxy of Object.values(running)) {
-      load(proxy, user, { path: responseSizes[0].path, connections: 32, seconds: warmupSeconds });
+      load(proxy, user, { path: benchResponseSizeCases[0].path, connections: 32, seconds: warmupSeconds });
     }
     const tables = new Map<string, ReadonlyMap<string, readonly ThroughputSample[]>>();
-    for (const answer of responseSizes) {
-      for (const connections of connectionCounts) {
+    for (const answer of benchResponseSizeCases) {
+      for (const connections of benchConnectionCounts) {
         const title = `${answer.name} responses, ${connections} connections`;
         console.log(title);
-        const samples = await runBenchmarkRounds(Object.keys(running), gatewayRoundCount, async (name) =>
-          load(running[name] as MeasuredProcess, user, {
-            path: answer.path,
-            connections,
-            seconds: gatewayMeasurementSeconds,
-          }),
+        const samples = await runBenchmarkRounds(
+          Object.keys(running),
+          gatewayBenchRoundCount,
+          async (name) =>
+            load(running[name] as MeasuredProcess, user, {
+              path: answer.path,
+              connections,
+              seconds: gatewayMeasurementSeconds,
+            }),
         );
         tables.set(title, samples);
       }
@@ -74,10 +77,10 @@ export async function benchGateway(): Promise<void> {
 }
 
 /** Starts an upstream with a constant response: 40 bytes, or 64 KB under `/up/large`. */
-export async function startUpstream(publicKeys: string): Promise<MeasuredProcess> {
+export async function startFixedResponseUpstream(publicKeys: string): Promise<MeasuredProcess> {
   const [port = 0] = await freePorts(1);
   const small = JSON.stringify({ message: 'hello from the upstream' }).padEnd(40);
-  return startNginxWith(
+  return startNginxWithConfig(
     port,
     `set $kilobyte '${'k'.repeat(1024)}';
     location / { default_type application/json; return 200 '${small}'; }
@@ -89,7 +92,7 @@ export async function startUpstream(publicKeys: string): Promise<MeasuredProcess
 
 function load(
   proxy: MeasuredProcess,
-  { authorization }: User,
+  { authorization }: GatewayBenchCredentials,
   { path, connections, seconds }: { path: string; connections: number; seconds: number },
 ): ThroughputSample {
   const before = proxy.cpuUs();
@@ -104,21 +107,25 @@ function load(
  * Holdfast's gateway is measured at a lower rate.
  */
 async function measureLatency(
-  { paced, user, upstream }: { paced: FixedRateLoad; user: User; upstream: MeasuredProcess },
+  {
+    paced,
+    user,
+    upstream,
+  }: { paced: FixedRateLoad; user: GatewayBenchCredentials; upstream: MeasuredProcess },
   running: Proxies,
   capacity: ReadonlyMap<string, readonly ThroughputSample[]>,
-): Promise<AddedLatency[]> {
+): Promise<ProxyLatencyOverhead[]> {
   const seen = new Map<string, { through: FixedRateLoadResult; direct: FixedRateLoadResult }[]>();
   const capacityOf = (name: string): number =>
     median((capacity.get(name) ?? []).map((sample) => sample.perS));
   const perSOf = (name: string): number =>
-    latencyLoadFraction * Math.min(capacityOf(name), capacityOf(protectedGatewayName));
+    latencyTestLoadFraction * Math.min(capacityOf(name), capacityOf(protectedGatewayCandidateName));
   for (let round = 1; round <= fixedRateRoundCount; round++) {
     for (const [name, proxy] of rotateCandidatesForRound(round, Object.entries(running))) {
       const run = ({ port }: MeasuredProcess): Promise<FixedRateLoadResult> =>
         paced.run({
           port,
-          path: responseSizes[0].path,
+          path: benchResponseSizeCases[0].path,
           header: user.authorization,
           connections: fixedRateConnectionCount,
           perS: perSOf(name),

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
-import { runLoad } from '../measure/load.ts';
+import { runLoadGeneratorProgram } from '../measure/load.ts';
 import { requireProgram } from '../measure/programs.ts';
 
 const source = path.join(import.meta.dirname, 'paced.c');
@@ -49,6 +49,6 @@ export class FixedRateLoad {
     measuredMs,
   }: FixedRateLoadOptions): Promise<FixedRateLoadResult> {
     const words = [port, path, header, connections, perS.toFixed(0), warmupMs, measuredMs];
-    return runLoad(this.#program, words.map(String));
+    return runLoadGeneratorProgram(this.#program, words.map(String));
   }
 }

@@ -1,18 +1,18 @@
 import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
-import { summaryRows, type ThroughputSample } from '../measure/rounds.ts';
+import { type ThroughputSample, throughputSummaryRows } from '../measure/rounds.ts';
 import {
-  connectionCounts,
+  benchConnectionCounts,
   fixedRateConnectionCount,
   fixedRateMeasurementMs,
   fixedRateRoundCount,
+  gatewayBenchRoundCount,
   gatewayMeasurementSeconds,
-  gatewayRoundCount,
-  latencyLoadFraction,
+  latencyTestLoadFraction,
   warmupSeconds,
 } from './settings.ts';
 
 /** What a proxy adds to the latency of its upstream. */
-export interface AddedLatency {
+export interface ProxyLatencyOverhead {
   readonly name: string;
   readonly perS: number;
   readonly p50Us: number;
@@ -22,27 +22,27 @@ export interface AddedLatency {
 type Samples = ReadonlyMap<string, readonly ThroughputSample[]>;
 
 const plain = 'holdfast';
-export const protectedGatewayName = 'holdfast, protected';
+export const protectedGatewayCandidateName = 'holdfast, protected';
 const cpuRatioMax = 1.7;
 
 export function writeGatewayReport(
   tables: ReadonlyMap<string, Samples>,
-  added: readonly AddedLatency[],
+  added: readonly ProxyLatencyOverhead[],
 ): void {
   // The tables of small responses come first, one per connection count.
-  const small = [...tables.values()].slice(0, connectionCounts.length);
+  const small = [...tables.values()].slice(0, benchConnectionCounts.length);
   writeBenchmarkReport('gateway', [
     ...[...tables].map(([title, samples]) => ({
       title,
-      lines: formatThroughputTable(summaryRows(samples, 'nginx'), 'nginx'),
+      lines: formatThroughputTable(throughputSummaryRows(samples, 'nginx'), 'nginx'),
     })),
     {
-      title: `Added latency at ${latencyLoadFraction * 100} % load, small responses`,
+      title: `Added latency at ${latencyTestLoadFraction * 100} % load, small responses`,
       lines: latencyTable(added),
     },
     {
       title: 'Targets',
-      lines: [plain, protectedGatewayName].flatMap((name) => [
+      lines: [plain, protectedGatewayCandidateName].flatMap((name) => [
         cpuTarget(name, small),
         p99Target(name, added),
       ]),
@@ -53,16 +53,17 @@ export function writeGatewayReport(
 
 function cpuTarget(ours: string, small: readonly Samples[]): string {
   const ratios = small.map(
-    (samples) => summaryRows(samples, 'nginx').find(({ name }) => name === ours)?.cpuRatio ?? Number.NaN,
+    (samples) =>
+      throughputSummaryRows(samples, 'nginx').find(({ name }) => name === ours)?.cpuRatio ?? Number.NaN,
   );
   return formatBenchmarkTarget(
     `${ours}: CPU per small request at most ${cpuRatioMax}x nginx's`,
     ratios.every((ratio) => ratio <= cpuRatioMax),
-    ratios.map((ratio, at) => `${ratio.toFixed(2)} at ${connectionCounts[at]} connections`).join(', '),
+    ratios.map((ratio, at) => `${ratio.toFixed(2)} at ${benchConnectionCounts[at]} connections`).join(', '),
   );
 }
 
-function p99Target(ours: string, added: readonly AddedLatency[]): string {
+function p99Target(ours: string, added: readonly ProxyLatencyOverhead[]): string {
   const p99Us = (of: string): number => added.find(({ name }) => name === of)?.p99Us ?? Number.NaN;
   const peerUs = p99Us('HAProxy');
   return formatBenchmarkTarget(
@@ -72,7 +73,7 @@ function p99Target(ours: string, added: readonly AddedLatency[]): string {
   );
 }
 
-function latencyTable(added: readonly AddedLatency[]): string[] {
+function latencyTable(added: readonly ProxyLatencyOverhead[]): string[] {
   return [
     '| | requests/s | added p50 us | added p99 us |',
     '|---|---:|---:|---:|',
@@ -87,7 +88,7 @@ const method = [
   '`npm run bench -- gateway`. Each proxy is one process with one worker, in front of the same nginx, which',
   'returns a constant 40 bytes or 64 KB. Load comes from wrk with one thread and keep-alive connections.',
   `After ${warmupSeconds} s of warm-up, each table takes`,
-  `${gatewayRoundCount} rounds of ${gatewayMeasurementSeconds} s per proxy, and each`,
+  `${gatewayBenchRoundCount} rounds of ${gatewayMeasurementSeconds} s per proxy, and each`,
   'round starts with the next proxy. The tables show medians; ratios are taken within a round. CPU is the',
   "proxy's user and system time per request.",
   'Holdfast runs as in production, with logging on, and strips the path prefix; the others forward the path',
@@ -95,7 +96,7 @@ const method = [
   "limit, and signs the caller's identity for the service. All proxies receive the token; the others ignore",
   'it. nginx, HAProxy and http-proxy-3 keep upstream',
   'connections alive; @fastify/http-proxy has its defaults.',
-  `For latency, each proxy receives ${latencyLoadFraction * 100} % of`,
+  `For latency, each proxy receives ${latencyTestLoadFraction * 100} % of`,
   `the protected route's throughput in the first table (or of its own, if that is lower), in an open loop`,
   `with Poisson arrivals on ${fixedRateConnectionCount} connections;`,
   `the upstream then receives the same load directly.`,

@@ -1,17 +1,17 @@
-export const connectionCounts = [32, 256] as const;
-export const responseSizes = [
+export const benchConnectionCounts = [32, 256] as const;
+export const benchResponseSizeCases = [
   { name: 'small', path: '/up/small' },
   { name: '64 KB', path: '/up/large' },
 ] as const;
 
 /** The number of rounds. Set `HOLDFAST_BENCH_ROUNDS=1` for a quick trial run. */
-export const gatewayRoundCount = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 5);
+export const gatewayBenchRoundCount = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 5);
 export const warmupSeconds = 3;
 export const gatewayMeasurementSeconds = 1;
 
 /** Latency is measured at this share of the protected route's maximum throughput. */
-export const latencyLoadFraction = 0.7;
-export const fixedRateRoundCount = Math.min(gatewayRoundCount, 3);
+export const latencyTestLoadFraction = 0.7;
+export const fixedRateRoundCount = Math.min(gatewayBenchRoundCount, 3);
 export const fixedRateConnectionCount = 64;
 export const fixedRateWarmupMs = 300;
 export const fixedRateMeasurementMs = 1_500;

@@ -5,10 +5,10 @@ import path from 'node:path';
 import type { MeasuredProcess } from '../measure/child.ts';
 import { requireProgram, wrk } from '../measure/programs.ts';
 import { formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
-import { runBenchmarkRounds, summaryRows, type ThroughputSample } from '../measure/rounds.ts';
-import { startUpstream } from './bench.ts';
+import { runBenchmarkRounds, type ThroughputSample, throughputSummaryRows } from '../measure/rounds.ts';
+import { startFixedResponseUpstream } from './bench.ts';
 import { startGateway, startNginxProxy, unprotectedGatewayConfig } from './proxies/index.ts';
-import { gatewayMeasurementSeconds, gatewayRoundCount, warmupSeconds } from './settings.ts';
+import { gatewayBenchRoundCount, gatewayMeasurementSeconds, warmupSeconds } from './settings.ts';
 
 const cli = path.join(import.meta.dirname, '../../src/cli/bin.mjs');
 const connections = 32;
@@ -26,7 +26,7 @@ export async function benchGatewayTls(): Promise<void> {
   const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-bench-tls-'));
   execFileSync(process.execPath, [cli, 'certs', 'gateway', '--out', folder]);
   const [cert, key] = [path.join(folder, 'gateway/tls.crt'), path.join(folder, 'gateway/tls.key')];
-  const upstream = await startUpstream('{}');
+  const upstream = await startFixedResponseUpstream('{}');
   const address = `127.0.0.1:${upstream.port}`;
   const running: Record<string, MeasuredProcess> = {};
   const load = (
@@ -51,17 +51,17 @@ export async function benchGatewayTls(): Promise<void> {
     const sections = [];
     for (const each of cases) {
       for (const name of names.slice(1)) load(name, each, warmupSeconds);
-      const samples = await runBenchmarkRounds(names, gatewayRoundCount, async (name) =>
+      const samples = await runBenchmarkRounds(names, gatewayBenchRoundCount, async (name) =>
         load(name, each, gatewayMeasurementSeconds),
       );
       sections.push({
         title: each.title,
-        lines: formatThroughputTable(summaryRows(samples, reference), reference),
+        lines: formatThroughputTable(throughputSummaryRows(samples, reference), reference),
       });
     }
     const method =
       `One worker each, TLS 1.3, a P-256 certificate, plain HTTP to the upstream. wrk with ${connections} ` +
-      `connections, the median of ${gatewayRoundCount} rounds of ${gatewayMeasurementSeconds} s. ` +
+      `connections, the median of ${gatewayBenchRoundCount} rounds of ${gatewayMeasurementSeconds} s. ` +
       'wrk may resume TLS sessions.';
     writeBenchmarkReport('gateway-tls', [...sections, { title: 'Method', lines: [method] }]);
   } finally {

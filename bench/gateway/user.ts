@@ -1,13 +1,13 @@
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 
 /** A user with a token that the upstream has issued. */
-export interface User {
+export interface GatewayBenchCredentials {
   readonly authorization: string;
   /** What the upstream publishes at `/.well-known/jwks.json`. */
   readonly publicKeys: string;
 }
 
-export async function createUser(): Promise<User> {
+export async function createGatewayBenchCredentials(): Promise<GatewayBenchCredentials> {
   const { privateKey, publicKey } = await generateKeyPair('EdDSA');
   const token = await new SignJWT()
     .setProtectedHeader({ alg: 'EdDSA', kid: 'bench' })

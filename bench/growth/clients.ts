@@ -26,7 +26,7 @@ interface Client {
 }
 
 /** The clients' observations. */
-export class StoreClientObservations {
+export class SimulatedStoreClientStats {
   readonly tokenBytes: number[] = [];
   tokenEntriesMax = 0;
   reads = 0;
@@ -40,7 +40,7 @@ export class StoreClientObservations {
  * between clients and replicas takes no time, because it is not being measured.
  */
 export class SimulatedStoreClients {
-  observations = new StoreClientObservations();
+  observations = new SimulatedStoreClientStats();
   readonly #options: SimulatedStoreClientsOptions;
   readonly #prng: Prng;
   readonly #clients: Client[];

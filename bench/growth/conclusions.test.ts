@@ -1,16 +1,16 @@
 import { expect, it } from 'vitest';
-import { describeGrowthConclusions } from './conclusions.ts';
-import type { GrowthFigures, SizeStatistics } from './figures.ts';
+import { describeScalingConclusions } from './conclusions.ts';
+import type { SizeStatistics, StoreScalingSummary } from './figures.ts';
 import { parameterSweeps, parametersForSweepValue } from './settings.ts';
-import { trafficCategories } from './traffic.ts';
+import { linkTrafficCategories } from './traffic.ts';
 
 const sizes = (mean: number): SizeStatistics => ({ mean, p50: mean, p99: 2 * mean, max: 3 * mean });
 const none = Object.fromEntries(
-  trafficCategories.map((purpose) => [purpose, 0]),
-) as unknown as GrowthFigures['perWrite'];
+  linkTrafficCategories.map((purpose) => [purpose, 0]),
+) as unknown as StoreScalingSummary['perWrite'];
 
 /** Returns the metrics of a well-behaved store, in which costs grow only with the number of replicas. */
-function figuresFor(setting: GrowthFigures['setting']): GrowthFigures {
+function figuresFor(setting: StoreScalingSummary['setting']): StoreScalingSummary {
   const { replicas, restarts } = setting;
   const origins = replicas + restarts;
   const perWrite = { ...none, writes: 150 * (replicas - 1), claims: replicas ** 3, antiEntropy: 10 };
@@ -32,7 +32,7 @@ function figuresFor(setting: GrowthFigures['setting']): GrowthFigures {
 }
 
 /** Returns the conclusions for the metrics of `figuresFor` after applying `change`. */
-function said(change: (figures: GrowthFigures) => Partial<GrowthFigures> = () => ({})): string {
+function said(change: (figures: StoreScalingSummary) => Partial<StoreScalingSummary> = () => ({})): string {
   const measured = parameterSweeps.map((axis) => ({
     axis,
     figures: axis.values.map((value) => {
@@ -40,7 +40,7 @@ function said(change: (figures: GrowthFigures) => Partial<GrowthFigures> = () =>
       return { ...figures, ...change(figures) };
     }),
   }));
-  return describeGrowthConclusions(measured).join(' ').replace(/\s+/g, ' ');
+  return describeScalingConclusions(measured).join(' ').replace(/\s+/g, ' ');
 }
 
 it('the conclusions state the measured sizes and growth rates', () => {
@@ -55,7 +55,7 @@ it('the conclusions state the measured sizes and growth rates', () => {
   expect(said()).toContain('of ended incarnations are forgotten.');
 });
 
-it.each<[string, (figures: GrowthFigures) => Partial<GrowthFigures>, string]>([
+it.each<[string, (figures: StoreScalingSummary) => Partial<StoreScalingSummary>, string]>([
   ['entries', ({ setting }) => ({ entriesMax: 2 * setting.replicas }), 'at most 2 entries for each'],
   [
     'records',

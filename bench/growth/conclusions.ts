@@ -1,5 +1,5 @@
 import { causalStoreLimits as limits } from 'holdfast/causal-store';
-import type { GrowthFigures } from './figures.ts';
+import type { StoreScalingSummary } from './figures.ts';
 import { wrapParagraph } from './paragraph.ts';
 import type { ParameterSweepResults } from './pictures.ts';
 import type { ParameterSweep } from './settings.ts';
@@ -8,20 +8,24 @@ import type { ParameterSweep } from './settings.ts';
 const stayedMax = 1.1;
 
 /** Describes the results in prose. Each statement is included only if the measurements support it. */
-export function describeGrowthConclusions(measured: readonly ParameterSweepResults[]): string[] {
-  const on = (name: ParameterSweep['name']): readonly GrowthFigures[] =>
+export function describeScalingConclusions(measured: readonly ParameterSweepResults[]): string[] {
+  const on = (name: ParameterSweep['name']): readonly StoreScalingSummary[] =>
     measured.find(({ axis }) => axis.name === name)?.figures ?? [];
   const texts = [ofReplicas(on('replicas')), ofClients(on('clients')), ofRestarts(on('restarts'))];
   return texts.flatMap((text) => wrapParagraph(text, '-'));
 }
 
-function ofReplicas(figures: readonly GrowthFigures[]): string {
-  const [first, middle, last] = figures as readonly [GrowthFigures, GrowthFigures, GrowthFigures];
+function ofReplicas(figures: readonly StoreScalingSummary[]): string {
+  const [first, middle, last] = figures as readonly [
+    StoreScalingSummary,
+    StoreScalingSummary,
+    StoreScalingSummary,
+  ];
   const [few, some, many] = [first, middle, last].map(({ setting }) => setting.replicas);
   const entries = Math.max(...figures.map(({ entriesMax, setting }) => entriesMax / setting.replicas));
   const copies = figures.map(({ perWrite, setting }) => perWrite.writes / (setting.replicas - 1));
   const [least, most] = [Math.min(...copies), Math.max(...copies)];
-  const powerOf = (of: (figures: GrowthFigures) => number): string =>
+  const powerOf = (of: (figures: StoreScalingSummary) => number): string =>
     power(of(last) / of(middle), last.setting.replicas / middle.setting.replicas);
   const rest = last.perWriteTotal - last.perWrite.writes;
   const restPercent = ((rest / last.perWriteTotal) * 100).toFixed(0);
@@ -40,8 +44,8 @@ function ofReplicas(figures: readonly GrowthFigures[]): string {
     idle links carry ${(last.idlePerSTotal / 1_000).toFixed(0)} kB a second.`;
 }
 
-function ofClients(figures: readonly GrowthFigures[]): string {
-  const [first, last] = [figures[0], figures.at(-1)] as readonly [GrowthFigures, GrowthFigures];
+function ofClients(figures: readonly StoreScalingSummary[]): string {
+  const [first, last] = [figures[0], figures.at(-1)] as readonly [StoreScalingSummary, StoreScalingSummary];
   const clients = [first, last].map(({ setting }) => count(setting.clients));
   const [before, after] = [first.tokens.mean, last.tokens.mean];
   return `
@@ -56,11 +60,11 @@ const whyTokensShrink = `
   At a fixed request rate, each of many clients returns less often. By then every member has the writes that
   it saw, and one entry for a claim replaces the entries for those writes.`;
 
-function ofRestarts(figures: readonly GrowthFigures[]): string {
+function ofRestarts(figures: readonly StoreScalingSummary[]): string {
   const [first, middle, last] = [figures[0], figures.at(-2), figures.at(-1)] as [
-    GrowthFigures,
-    GrowthFigures,
-    GrowthFigures,
+    StoreScalingSummary,
+    StoreScalingSummary,
+    StoreScalingSummary,
   ];
   const pairs = power(last.claimPairs / middle.claimPairs, last.origins / middle.origins);
   const { restarts } = last.setting;

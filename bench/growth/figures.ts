@@ -1,6 +1,15 @@
 import { percentile } from '../measure/percentile.ts';
-import type { GrowthMeasurement, GrowthParameters, GrowthWorkload } from './measurement.ts';
-import { sumTraffic, type TrafficByCategory, type TrafficCategory, trafficCategories } from './traffic.ts';
+import type {
+  StoreScalingMeasurement,
+  StoreScalingParameters,
+  StoreScalingWorkload,
+} from './measurement.ts';
+import {
+  type LinkTrafficByCategory,
+  type LinkTrafficCategory,
+  linkTrafficCategories,
+  sumLinkTraffic,
+} from './traffic.ts';
 
 export interface SizeStatistics {
   readonly mean: number;
@@ -10,14 +19,14 @@ export interface SizeStatistics {
 }
 
 /** The aggregated results of one setting, over one run per seed. */
-export interface GrowthFigures {
-  readonly setting: GrowthParameters;
+export interface StoreScalingSummary {
+  readonly setting: StoreScalingParameters;
   readonly tokens: SizeStatistics;
   readonly readersTokens: SizeStatistics;
   readonly entriesMax: number;
-  readonly perWrite: TrafficByCategory;
+  readonly perWrite: LinkTrafficByCategory;
   readonly perWriteTotal: number;
-  readonly idlePerS: TrafficByCategory;
+  readonly idlePerS: LinkTrafficByCategory;
   readonly idlePerSTotal: number;
   readonly origins: number;
   readonly claimPairs: number;
@@ -27,28 +36,28 @@ export interface GrowthFigures {
   readonly spread: number;
 }
 
-export function aggregateGrowthRuns(
-  setting: GrowthParameters,
-  runs: readonly GrowthMeasurement[],
-  load: GrowthWorkload,
-): GrowthFigures {
-  const sum = (of: (run: GrowthMeasurement) => number): number =>
+export function aggregateStoreScalingRuns(
+  setting: StoreScalingParameters,
+  runs: readonly StoreScalingMeasurement[],
+  load: StoreScalingWorkload,
+): StoreScalingSummary {
+  const sum = (of: (run: StoreScalingMeasurement) => number): number =>
     runs.reduce((all, run) => all + of(run), 0);
-  const most = (of: (run: GrowthMeasurement) => number): number => Math.max(...runs.map(of));
+  const most = (of: (run: StoreScalingMeasurement) => number): number => Math.max(...runs.map(of));
   const writes = sum((run) => run.writes);
   const idleS = (runs.length * load.idleMs) / 1_000;
   const perWrite = amounts((purpose) => sum(({ bytes }) => bytes[purpose]) / writes);
   const idlePerS = amounts((purpose) => sum(({ idleBytes }) => idleBytes[purpose]) / idleS);
-  const totals = runs.map((run) => sumTraffic(run.bytes) / run.writes);
+  const totals = runs.map((run) => sumLinkTraffic(run.bytes) / run.writes);
   return {
     setting,
     tokens: sizesOf(runs.flatMap(({ tokens }) => tokens)),
     readersTokens: sizesOf(runs.flatMap(({ readersTokens }) => readersTokens)),
     entriesMax: most(({ entriesMax }) => entriesMax),
     perWrite,
-    perWriteTotal: sumTraffic(perWrite),
+    perWriteTotal: sumLinkTraffic(perWrite),
     idlePerS,
-    idlePerSTotal: sumTraffic(idlePerS),
+    idlePerSTotal: sumLinkTraffic(idlePerS),
     origins: most(({ origins }) => origins),
     claimPairs: most(({ claimPairs }) => claimPairs),
     writesPerS: writes / ((runs.length * load.measuredMs) / 1_000),
@@ -62,8 +71,8 @@ function sizesOf(bytes: readonly number[]): SizeStatistics {
   return { mean, p50: percentile(bytes, 0.5), p99: percentile(bytes, 0.99), max: percentile(bytes, 1) };
 }
 
-function amounts(of: (purpose: TrafficCategory) => number): TrafficByCategory {
+function amounts(of: (purpose: LinkTrafficCategory) => number): LinkTrafficByCategory {
   return Object.fromEntries(
-    trafficCategories.map((purpose) => [purpose, of(purpose)]),
-  ) as unknown as TrafficByCategory;
+    linkTrafficCategories.map((purpose) => [purpose, of(purpose)]),
+  ) as unknown as LinkTrafficByCategory;
 }

@@ -1,14 +1,14 @@
 import type { StoreRecord } from 'holdfast/causal-store';
 import { describe, expect, it } from 'vitest';
 import {
-  type GrowthMeasurement,
-  type GrowthParameters,
-  type GrowthWorkload,
-  measureGrowthRun,
+  measureStoreScalingRun,
+  type StoreScalingMeasurement,
+  type StoreScalingParameters,
+  type StoreScalingWorkload,
 } from './measurement.ts';
-import { sumTraffic } from './traffic.ts';
+import { sumLinkTraffic } from './traffic.ts';
 
-const load: GrowthWorkload = {
+const load: StoreScalingWorkload = {
   requestsPerS: 100,
   writeShare: 0.4,
   keys: 50,
@@ -20,11 +20,11 @@ const load: GrowthWorkload = {
   idleMs: 12_000,
   readingMs: 1_000,
 };
-const setting: GrowthParameters = { replicas: 3, clients: 10, restarts: 0, copies: 1 };
+const setting: StoreScalingParameters = { replicas: 3, clients: 10, restarts: 0, copies: 1 };
 const seed = 11;
 
 interface Applied {
-  readonly measured: GrowthMeasurement;
+  readonly measured: StoreScalingMeasurement;
   /** Number of remote records that replicas applied during the whole run, by kind. */
   readonly applied: ReadonlyMap<StoreRecord['kind'], number>;
 }
@@ -33,10 +33,10 @@ interface Applied {
  * Runs a measurement and counts the remote records applied. An incarnation's first record is its `opening`,
  * so the first replica to apply that record owns the origin.
  */
-function measureAndWatch(of: Partial<GrowthParameters>): Applied {
+function measureAndWatch(of: Partial<StoreScalingParameters>): Applied {
   const own = new Map<string, number>();
   const applied = new Map<StoreRecord['kind'], number>();
-  const measured = measureGrowthRun({ ...setting, ...of }, load, seed, (replica, record) => {
+  const measured = measureStoreScalingRun({ ...setting, ...of }, load, seed, (replica, record) => {
     if (record.kind === 'opening' && !own.has(record.origin)) own.set(record.origin, replica);
     if (own.get(record.origin) === replica) return;
     applied.set(record.kind, (applied.get(record.kind) ?? 0) + 1);
@@ -73,7 +73,7 @@ describe('a small measurement', () => {
   });
 
   it('counts every byte that was written', () => {
-    expect(sumTraffic(measured.total.bytes)).toBeCloseTo(measured.total.written, 3);
+    expect(sumLinkTraffic(measured.total.bytes)).toBeCloseTo(measured.total.written, 3);
     expect(measured.total.bytes.other).toBe(0);
   });
 
@@ -89,7 +89,7 @@ describe('a small measurement', () => {
 
   it('idle replicas send only heartbeats and anti-entropy messages', () => {
     const { heartbeats, antiEntropy } = measured.idleBytes;
-    expect(sumTraffic(measured.idleBytes)).toBe(heartbeats + antiEntropy);
+    expect(sumLinkTraffic(measured.idleBytes)).toBe(heartbeats + antiEntropy);
     // A heartbeat has 12 bytes, and each of the six directions carries at most four per second.
     expect(heartbeats).toBeGreaterThan(12 * 6 * 3 * 12);
     expect(heartbeats).toBeLessThanOrEqual(12 * 6 * 4 * 13);
@@ -108,10 +108,10 @@ describe('a small measurement', () => {
 });
 
 it('gives the same results for the same seed and different ones for another', () => {
-  const short: GrowthWorkload = { ...load, warmupMs: 7_000, measuredMs: 1_000, idleMs: 1_000 };
-  const one = measureGrowthRun(setting, short, seed);
-  expect(measureGrowthRun(setting, short, seed)).toEqual(one);
-  expect(measureGrowthRun(setting, short, seed + 1).traceHash).not.toBe(one.traceHash);
+  const short: StoreScalingWorkload = { ...load, warmupMs: 7_000, measuredMs: 1_000, idleMs: 1_000 };
+  const one = measureStoreScalingRun(setting, short, seed);
+  expect(measureStoreScalingRun(setting, short, seed)).toEqual(one);
+  expect(measureStoreScalingRun(setting, short, seed + 1).traceHash).not.toBe(one.traceHash);
 });
 
 it('counts an incarnation for every restart and fails no request', () => {

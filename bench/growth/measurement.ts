@@ -1,9 +1,9 @@
-import { SimulatedStoreClients, StoreClientObservations } from './clients.ts';
+import { SimulatedStoreClientStats, SimulatedStoreClients } from './clients.ts';
 import { SimulatedStoreCluster, type SimulatedStoreClusterOptions } from './cluster.ts';
-import { subtractTraffic, type TrafficByCategory } from './traffic.ts';
+import { type LinkTrafficByCategory, subtractLinkTraffic } from './traffic.ts';
 
 /** The parameters that are varied. */
-export interface GrowthParameters {
+export interface StoreScalingParameters {
   readonly replicas: number;
   readonly clients: number;
   /** The number of replica restarts, in rotation, before the measurement. */
@@ -13,7 +13,7 @@ export interface GrowthParameters {
 }
 
 /** The parameters that are fixed. */
-export interface GrowthWorkload {
+export interface StoreScalingWorkload {
   readonly requestsPerS: number;
   /** The share of a writing client's requests that are writes. Every second client only reads. */
   readonly writeShare: number;
@@ -34,7 +34,7 @@ export interface GrowthWorkload {
   readonly readingMs: number;
 }
 
-export interface GrowthMeasurement {
+export interface StoreScalingMeasurement {
   readonly seed: number;
   /** The size in bytes of each token that a client received. */
   readonly tokens: readonly number[];
@@ -45,13 +45,13 @@ export interface GrowthMeasurement {
   readonly writes: number;
   readonly failures: number;
   /** Traffic on all links during the measurement. */
-  readonly bytes: TrafficByCategory;
-  readonly counts: TrafficByCategory;
-  readonly idleBytes: TrafficByCategory;
+  readonly bytes: LinkTrafficByCategory;
+  readonly counts: LinkTrafficByCategory;
+  readonly idleBytes: LinkTrafficByCategory;
   /** Traffic on all links during the whole run, which is used to verify the counters. */
   readonly total: {
-    readonly bytes: TrafficByCategory;
-    readonly counts: TrafficByCategory;
+    readonly bytes: LinkTrafficByCategory;
+    readonly counts: LinkTrafficByCategory;
     readonly written: number;
   };
   /**
@@ -67,12 +67,12 @@ export interface GrowthMeasurement {
  * Runs one measurement: the cluster warms up under load, is measured, goes idle, and finally serves only
  * reads.
  */
-export function measureGrowthRun(
-  setting: GrowthParameters,
-  load: GrowthWorkload,
+export function measureStoreScalingRun(
+  setting: StoreScalingParameters,
+  load: StoreScalingWorkload,
   seed: number,
   onApplying?: SimulatedStoreClusterOptions['onApplying'],
-): GrowthMeasurement {
+): StoreScalingMeasurement {
   const cluster = new SimulatedStoreCluster({ replicas: setting.replicas, seed, onApplying });
   const { simulation, traffic } = cluster;
   cluster.untilEqual();
@@ -81,18 +81,18 @@ export function measureGrowthRun(
   restartInTurn(cluster, clients, setting.restarts, load.warmupMs - load.settledMs);
   simulation.runFor(load.warmupMs);
 
-  const seen = new StoreClientObservations();
+  const seen = new SimulatedStoreClientStats();
   clients.observations = seen;
   const [bytesBefore, countsBefore] = [traffic.bytes, traffic.counts];
   simulation.runFor(load.measuredMs);
-  const bytes = subtractTraffic(traffic.bytes, bytesBefore);
-  const counts = subtractTraffic(traffic.counts, countsBefore);
+  const bytes = subtractLinkTraffic(traffic.bytes, bytesBefore);
+  const counts = subtractLinkTraffic(traffic.counts, countsBefore);
   clients.stop();
 
   simulation.runFor(load.calmMs);
   const idleBefore = traffic.bytes;
   simulation.runFor(load.idleMs);
-  const idleBytes = subtractTraffic(traffic.bytes, idleBefore);
+  const idleBytes = subtractLinkTraffic(traffic.bytes, idleBefore);
   cluster.untilEqual();
 
   const readers = new SimulatedStoreClients({

@@ -1,5 +1,5 @@
 import type { Accept, Address, Connection, ConnectionHandlers, Network } from 'holdfast/host';
-import { FrameMeter, type LinkTrafficTotals } from './traffic.ts';
+import { LinkFrameByteCounter, type LinkTrafficTotals } from './traffic.ts';
 
 /** A network that counts what is written to its connections. */
 export function meteredNetwork(network: Network, traffic: LinkTrafficTotals): Network {
@@ -12,7 +12,7 @@ export function meteredNetwork(network: Network, traffic: LinkTrafficTotals): Ne
 }
 
 function metered(connection: Connection, traffic: LinkTrafficTotals): Connection {
-  const meter = new FrameMeter(traffic);
+  const meter = new LinkFrameByteCounter(traffic);
   return {
     remote: connection.remote,
     write: (bytes) => {

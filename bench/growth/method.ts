@@ -1,20 +1,20 @@
 import { wrapParagraph } from './paragraph.ts';
 import type { ParameterSweepResults } from './pictures.ts';
 import {
-  baselineGrowthParameters,
-  defaultGrowthWorkload,
-  growthSeeds,
+  baselineStoreScalingParameters,
+  defaultStoreScalingWorkload,
   requestsPerClient,
+  storeScalingSeeds,
 } from './settings.ts';
 
-export function describeGrowthMethodology(measured: readonly ParameterSweepResults[]): string[] {
+export function describeScalingMethodology(measured: readonly ParameterSweepResults[]): string[] {
   const texts = [setting(), phases(measured), counted];
   return texts.flatMap((text, index) => (index === 0 ? wrapParagraph(text) : ['', ...wrapParagraph(text)]));
 }
 
 function setting(): string {
-  const { replicas, clients, restarts } = baselineGrowthParameters;
-  const { requestsPerS, writeShare, keys, valueCharacters } = defaultGrowthWorkload;
+  const { replicas, clients, restarts } = baselineStoreScalingParameters;
+  const { requestsPerS, writeShare, keys, valueCharacters } = defaultStoreScalingWorkload;
   const writesPerS = (requestsPerS * writeShare) / 2;
   return `
     \`npm run bench -- growth\`. The causal store as it is, journals and links included, on the
@@ -31,7 +31,7 @@ function setting(): string {
 }
 
 function phases(measured: readonly ParameterSweepResults[]): string {
-  const { warmupMs, settledMs, measuredMs, calmMs, idleMs, readingMs } = defaultGrowthWorkload;
+  const { warmupMs, settledMs, measuredMs, calmMs, idleMs, readingMs } = defaultStoreScalingWorkload;
   const all = measured.flatMap(({ figures }) => figures);
   const spread = Math.max(...all.map((each) => each.spread)) * 100;
   const failures = all.reduce((sum, each) => sum + each.failures, 0);
@@ -43,7 +43,7 @@ function phases(measured: readonly ParameterSweepResults[]): string {
     ${inS(measuredMs)} measured, ${inS(calmMs)} without load, ${inS(idleMs)} of idling
     measured, and ${inS(readingMs)}, or as long as ${requestsPerClient} requests of each take, in which
     new clients read and nobody writes ("readers"): their tokens name nothing but what incarnations have
-    left behind. Seeds ${growthSeeds.join(' and ')}: tokens of both together, bytes on average; bytes
+    left behind. Seeds ${storeScalingSeeds.join(' and ')}: tokens of both together, bytes on average; bytes
     per write differ by ${spread.toFixed(1)} % between them at most. Requests that failed or were not
     covered in time: ${failures}.`;
 }

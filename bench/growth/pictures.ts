@@ -1,17 +1,17 @@
 import type { ChartRow, LineChart } from 'holdfast/telemetry';
-import type { GrowthFigures, SizeStatistics } from './figures.ts';
+import type { SizeStatistics, StoreScalingSummary } from './figures.ts';
 import type { ParameterSweep } from './settings.ts';
 
 /** The results along one axis, in order. */
 export interface ParameterSweepResults {
   readonly axis: ParameterSweep;
-  readonly figures: readonly GrowthFigures[];
+  readonly figures: readonly StoreScalingSummary[];
 }
 
-export function tokenChart(measured: readonly ParameterSweepResults[]): LineChart {
+export function causalTokenSizeChart(measured: readonly ParameterSweepResults[]): LineChart {
   const sizes = (
-    of: (figures: GrowthFigures) => SizeStatistics,
-  ): Readonly<Record<string, (figures: GrowthFigures) => number>> => ({
+    of: (figures: StoreScalingSummary) => SizeStatistics,
+  ): Readonly<Record<string, (figures: StoreScalingSummary) => number>> => ({
     p50: (figures) => of(figures).p50,
     p99: (figures) => of(figures).p99,
     max: (figures) => of(figures).max,
@@ -64,7 +64,7 @@ function row(
   yLabel: string,
   hasOneScale: boolean,
   measured: readonly ParameterSweepResults[],
-  series: Readonly<Record<string, (figures: GrowthFigures) => number>>,
+  series: Readonly<Record<string, (figures: StoreScalingSummary) => number>>,
 ): ChartRow {
   return {
     yLabel,

@@ -1,16 +1,16 @@
 import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
-import { describeGrowthConclusions } from './conclusions.ts';
-import type { GrowthFigures, SizeStatistics } from './figures.ts';
-import { describeGrowthMethodology } from './method.ts';
+import { describeScalingConclusions } from './conclusions.ts';
+import type { SizeStatistics, StoreScalingSummary } from './figures.ts';
+import { describeScalingMethodology } from './method.ts';
 import type { ParameterSweepResults } from './pictures.ts';
 import type { ParameterSweep } from './settings.ts';
 
-export function writeGrowthReport(
+export function writeStoreScalingReport(
   measured: readonly ParameterSweepResults[],
-  twoCopies: GrowthFigures,
+  twoCopies: StoreScalingSummary,
 ): void {
   writeBenchmarkReport('growth', [
-    { title: 'What grows', lines: describeGrowthConclusions(measured) },
+    { title: 'What grows', lines: describeScalingConclusions(measured) },
     {
       title: 'Tokens',
       lines: ['![Size of tokens](growth-token.svg)', '', ...tokenTable(measured)],
@@ -21,7 +21,7 @@ export function writeGrowthReport(
     },
     { title: 'Idle', lines: idleTable(measured) },
     { title: 'Targets', lines: targetLines(measured) },
-    { title: 'Method', lines: describeGrowthMethodology(measured) },
+    { title: 'Method', lines: describeScalingMethodology(measured) },
   ]);
 }
 
@@ -40,7 +40,7 @@ function tokenTable(measured: readonly ParameterSweepResults[]): string[] {
   ]);
 }
 
-function bytesTable(measured: readonly ParameterSweepResults[], twoCopies: GrowthFigures): string[] {
+function bytesTable(measured: readonly ParameterSweepResults[], twoCopies: StoreScalingSummary): string[] {
   const head = [
     'bytes/write',
     'for each other replica',
@@ -50,7 +50,7 @@ function bytesTable(measured: readonly ParameterSweepResults[], twoCopies: Growt
     'acks',
     'else',
   ];
-  const cells = ({ setting, perWrite, perWriteTotal }: GrowthFigures): string[] => {
+  const cells = ({ setting, perWrite, perWriteTotal }: StoreScalingSummary): string[] => {
     const { writes, claims, antiEntropy, acks } = perWrite;
     const rest = perWriteTotal - writes - claims - antiEntropy - acks;
     const shown = [
@@ -79,7 +79,7 @@ function idleTable(measured: readonly ParameterSweepResults[]): string[] {
 function tableOf(
   head: readonly string[],
   measured: readonly ParameterSweepResults[],
-  cells: (figures: GrowthFigures) => readonly string[],
+  cells: (figures: StoreScalingSummary) => readonly string[],
 ): string[] {
   const lines = [`| | ${head.join(' | ')} |`, `|---|${'---:|'.repeat(head.length)}`];
   for (const { axis, figures } of measured) {
@@ -107,7 +107,7 @@ function targetLines(measured: readonly ParameterSweepResults[]): string[] {
   const compared = (
     text: string,
     name: ParameterSweep['name'],
-    of: (figures: GrowthFigures) => SizeStatistics,
+    of: (figures: StoreScalingSummary) => SizeStatistics,
   ): string => {
     const means =
       measured.find(({ axis }) => axis.name === name)?.figures.map((each) => of(each).mean) ?? [];

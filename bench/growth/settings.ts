@@ -1,8 +1,8 @@
-import type { GrowthParameters, GrowthWorkload } from './measurement.ts';
+import type { StoreScalingParameters, StoreScalingWorkload } from './measurement.ts';
 
-export const growthSeeds = [1, 2] as const;
+export const storeScalingSeeds = [1, 2] as const;
 
-export const defaultGrowthWorkload: GrowthWorkload = {
+export const defaultStoreScalingWorkload: StoreScalingWorkload = {
   requestsPerS: 500,
   // Every other client writes: 100 writes a second in all.
   writeShare: 0.4,
@@ -16,7 +16,7 @@ export const defaultGrowthWorkload: GrowthWorkload = {
   readingMs: 30_000,
 };
 
-export const baselineGrowthParameters: GrowthParameters = {
+export const baselineStoreScalingParameters: StoreScalingParameters = {
   replicas: 3,
   clients: 100,
   restarts: 0,
@@ -35,15 +35,15 @@ export type ParameterSweep = (typeof parameterSweeps)[number];
 /** The average number of requests per client. A run with many clients lasts longer to reach this number. */
 export const requestsPerClient = 20;
 
-export function growthWorkloadFor({ clients }: GrowthParameters): GrowthWorkload {
-  const leastMs = (clients * requestsPerClient * 1_000) / defaultGrowthWorkload.requestsPerS;
+export function storeScalingWorkloadFor({ clients }: StoreScalingParameters): StoreScalingWorkload {
+  const leastMs = (clients * requestsPerClient * 1_000) / defaultStoreScalingWorkload.requestsPerS;
   return {
-    ...defaultGrowthWorkload,
-    warmupMs: Math.max(defaultGrowthWorkload.warmupMs, leastMs),
-    readingMs: Math.max(defaultGrowthWorkload.readingMs, leastMs),
+    ...defaultStoreScalingWorkload,
+    warmupMs: Math.max(defaultStoreScalingWorkload.warmupMs, leastMs),
+    readingMs: Math.max(defaultStoreScalingWorkload.readingMs, leastMs),
   };
 }
 
-export function parametersForSweepValue(axis: ParameterSweep, value: number): GrowthParameters {
-  return { ...baselineGrowthParameters, [axis.name]: value };
+export function parametersForSweepValue(axis: ParameterSweep, value: number): StoreScalingParameters {
+  return { ...baselineStoreScalingParameters, [axis.name]: value };
 }

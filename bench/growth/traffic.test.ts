@@ -1,12 +1,12 @@
 import { linkMagic } from 'holdfast/link';
 import { describe, expect, it } from 'vitest';
 import {
-  FrameMeter,
+  LinkFrameByteCounter,
+  type LinkTrafficByCategory,
   LinkTrafficTotals,
-  subtractTraffic,
-  sumTraffic,
-  type TrafficByCategory,
-  trafficCategories,
+  linkTrafficCategories,
+  subtractLinkTraffic,
+  sumLinkTraffic,
 } from './traffic.ts';
 
 const heartbeat = frame(16, 0, []);
@@ -21,12 +21,12 @@ function frame(type: number, kind: number, payload: readonly number[]): Uint8Arr
 
 function metered(pieces: readonly Uint8Array[]): LinkTrafficTotals {
   const traffic = new LinkTrafficTotals();
-  const meter = new FrameMeter(traffic);
+  const meter = new LinkFrameByteCounter(traffic);
   for (const piece of pieces) meter.push(piece);
   return traffic;
 }
 
-function present(amounts: TrafficByCategory): Partial<TrafficByCategory> {
+function present(amounts: LinkTrafficByCategory): Partial<LinkTrafficByCategory> {
   return Object.fromEntries(Object.entries(amounts).filter(([, amount]) => amount !== 0));
 }
 
@@ -67,7 +67,7 @@ describe('the bytes of a connection', () => {
       const { bytes, counts } = metered(pieces);
       expect(bytes).toEqual(metered([whole]).bytes);
       expect(counts).toEqual(metered([whole]).counts);
-      expect(sumTraffic(bytes)).toBe(whole.byteLength);
+      expect(sumLinkTraffic(bytes)).toBe(whole.byteLength);
     }
   });
 
@@ -84,6 +84,6 @@ it('difference subtracts traffic for each purpose', () => {
   const traffic = metered([linkMagic, pull]);
   const before = traffic.bytes;
   traffic.add('acks', 5);
-  expect(present(subtractTraffic(traffic.bytes, before))).toEqual({ acks: 5 });
-  expect(Object.keys(subtractTraffic(before, before))).toEqual([...trafficCategories]);
+  expect(present(subtractLinkTraffic(traffic.bytes, before))).toEqual({ acks: 5 });
+  expect(Object.keys(subtractLinkTraffic(before, before))).toEqual([...linkTrafficCategories]);
 });

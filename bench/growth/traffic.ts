@@ -5,7 +5,7 @@ import { linkMagic } from 'holdfast/link';
  * message overhead. `antiEntropy` is the vectors of pulls, `acks` the durability acknowledgements,
  * `greetings` the handshakes of links and replicas, and `other` snapshots and anything else.
  */
-export const trafficCategories = [
+export const linkTrafficCategories = [
   'writes',
   'claims',
   'openings',
@@ -16,8 +16,8 @@ export const trafficCategories = [
   'other',
 ] as const;
 
-export type TrafficCategory = (typeof trafficCategories)[number];
-export type TrafficByCategory = Readonly<Record<TrafficCategory, number>>;
+export type LinkTrafficCategory = (typeof linkTrafficCategories)[number];
+export type LinkTrafficByCategory = Readonly<Record<LinkTrafficCategory, number>>;
 
 /**
  * The parts of the link and store wire formats that the meter needs. They are parsed independently on
@@ -26,7 +26,7 @@ export type TrafficByCategory = Readonly<Record<TrafficCategory, number>>;
  */
 const headerBytes = 12;
 const frames = { hello: 1, refuse: 4, heartbeat: 16, message: 17 } as const;
-const messages: readonly (TrafficCategory | 'records')[] = [
+const messages: readonly (LinkTrafficCategory | 'records')[] = [
   'other',
   'greetings',
   'greetings',
@@ -35,7 +35,7 @@ const messages: readonly (TrafficCategory | 'records')[] = [
   'acks',
   'greetings',
 ];
-const records: readonly TrafficCategory[] = [
+const records: readonly LinkTrafficCategory[] = [
   'other',
   'writes',
   'writes',
@@ -55,23 +55,23 @@ export class LinkTrafficTotals {
   written = 0;
 
   /** The bytes so far, by purpose. */
-  get bytes(): TrafficByCategory {
+  get bytes(): LinkTrafficByCategory {
     return { ...this.#bytes };
   }
 
   /** The number of records, messages or frames, by purpose. */
-  get counts(): TrafficByCategory {
+  get counts(): LinkTrafficByCategory {
     return { ...this.#counts };
   }
 
-  add(purpose: TrafficCategory, bytes: number, count = 1): void {
+  add(purpose: LinkTrafficCategory, bytes: number, count = 1): void {
     this.#bytes[purpose] += bytes;
     this.#counts[purpose] += count;
   }
 }
 
 /** One direction of one connection, cut into frames. Every byte is counted once, with its whole frame. */
-export class FrameMeter {
+export class LinkFrameByteCounter {
   readonly #traffic: LinkTrafficTotals;
   #rest: Uint8Array = new Uint8Array(0);
   #hasMagic = false;
@@ -115,7 +115,7 @@ export class FrameMeter {
   #records(payload: Uint8Array): void {
     let [, at] = varint(payload, 0);
     at++;
-    const found: { readonly purpose: TrafficCategory; readonly bytes: number }[] = [];
+    const found: { readonly purpose: LinkTrafficCategory; readonly bytes: number }[] = [];
     let overhead = headerBytes + at;
     while (at < payload.byteLength) {
       const [length, start] = varint(payload, at);
@@ -139,19 +139,22 @@ function varint(bytes: Uint8Array, start: number): readonly [value: number, end:
   }
 }
 
-export function subtractTraffic(later: TrafficByCategory, earlier: TrafficByCategory): TrafficByCategory {
+export function subtractLinkTraffic(
+  later: LinkTrafficByCategory,
+  earlier: LinkTrafficByCategory,
+): LinkTrafficByCategory {
   const result = zeros();
-  for (const purpose of trafficCategories) result[purpose] = later[purpose] - earlier[purpose];
+  for (const purpose of linkTrafficCategories) result[purpose] = later[purpose] - earlier[purpose];
   return result;
 }
 
-export function sumTraffic(amounts: TrafficByCategory): number {
-  return trafficCategories.reduce((sum, purpose) => sum + amounts[purpose], 0);
+export function sumLinkTraffic(amounts: LinkTrafficByCategory): number {
+  return linkTrafficCategories.reduce((sum, purpose) => sum + amounts[purpose], 0);
 }
 
-function zeros(): Record<TrafficCategory, number> {
-  return Object.fromEntries(trafficCategories.map((purpose) => [purpose, 0])) as Record<
-    TrafficCategory,
+function zeros(): Record<LinkTrafficCategory, number> {
+  return Object.fromEntries(linkTrafficCategories.map((purpose) => [purpose, 0])) as Record<
+    LinkTrafficCategory,
     number
   >;
 }

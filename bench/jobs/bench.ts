@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import { must } from 'holdfast/std';
 import { percentile } from '../measure/percentile.ts';
 import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
-import { runBenchmarkRounds, summaryRows, type ThroughputSample } from '../measure/rounds.ts';
+import { runBenchmarkRounds, type ThroughputSample, throughputSummaryRows } from '../measure/rounds.ts';
 import { type JobQueueCandidate, jobQueueCandidates } from './candidates.ts';
 
 const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 3);
@@ -23,11 +23,11 @@ export async function benchJobs(): Promise<void> {
     const samples = await runBenchmarkRounds(Object.keys(jobQueueCandidates), rounds, (name) =>
       withLoad(name, (load) => load.throughput(size)),
     );
-    const fastest = summaryRows(samples, 'holdfast')
+    const fastest = throughputSummaryRows(samples, 'holdfast')
       .filter(({ name }) => peers.includes(name))
       .sort((a, b) => b.perS - a.perS)[0];
     const reference = must(fastest, 'a peer').name;
-    const measured = summaryRows(samples, reference);
+    const measured = throughputSummaryRows(samples, reference);
     const { ratio } = must(
       measured.find(({ name }) => name === 'holdfast'),
       'our row',
@@ -91,7 +91,7 @@ async function measureCrowdedRatio(): Promise<number> {
       );
     }),
   );
-  return must(summaryRows(crowded, 'empty').at(-1), 'a row').ratio;
+  return must(throughputSummaryRows(crowded, 'empty').at(-1), 'a row').ratio;
 }
 
 const method = [

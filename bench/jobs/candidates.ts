@@ -7,7 +7,7 @@ import { newPostgres } from 'holdfast/database/testing/postgres';
 import { defineJob, type JobHandler, withJobs } from 'holdfast/jobs';
 import { defineService } from 'holdfast/service';
 import { z } from 'zod';
-import { loadPeerLibrary } from '../calls/peers.ts';
+import { loadComparisonLibrary } from '../calls/peers.ts';
 
 const BenchJobPayload = z.object({ n: z.int(), item: z.string() });
 export type BenchJobPayload = z.infer<typeof BenchJobPayload>;
@@ -42,7 +42,7 @@ export const jobQueueCandidates: Readonly<Record<string, (run: Run) => Promise<J
 
   async 'pg-boss'(run) {
     const { place, remove } = await newPostgres();
-    const boss = new (loadPeerLibrary('pg-boss').PgBoss)({
+    const boss = new (loadComparisonLibrary('pg-boss').PgBoss)({
       connectionString: place.url,
       useListenNotify: true,
     });
@@ -71,7 +71,7 @@ export const jobQueueCandidates: Readonly<Record<string, (run: Run) => Promise<J
   },
 
   async bullmq(run) {
-    const { Queue, Worker } = loadPeerLibrary('bullmq');
+    const { Queue, Worker } = loadComparisonLibrary('bullmq');
     const shared = {
       connection: { host: '127.0.0.1', port: 6379 },
       prefix: `holdfast-bench-${randomUUID()}`,
@@ -97,7 +97,7 @@ export const jobQueueCandidates: Readonly<Record<string, (run: Run) => Promise<J
 
 async function graphileWorker(run: Run, size: number): Promise<JobQueueCandidate> {
   const { place, remove } = await newPostgres();
-  const { run: start, makeWorkerUtils, Logger } = loadPeerLibrary('graphile-worker');
+  const { run: start, makeWorkerUtils, Logger } = loadComparisonLibrary('graphile-worker');
   const shared = { connectionString: place.url, logger: new Logger(() => () => {}) };
   const batching = { localQueue: { size }, completeJobBatchDelay: 0, failJobBatchDelay: 0 };
   const runner = await start({

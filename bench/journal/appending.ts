@@ -4,7 +4,7 @@ import path from 'node:path';
 import { nodeHost } from 'holdfast/host/node';
 import { type Journal, type JournalEvent, openJournal } from 'holdfast/journal';
 
-export interface AppendResults {
+export interface JournalAppendBenchResult {
   readonly perS: number;
   readonly commitsPerS: number;
   /** The process's CPU time per record. */
@@ -18,11 +18,11 @@ export interface AppendResults {
 const warmUpMs = 200;
 
 /** Closed loop: each appender appends again when its record is durable. */
-export async function measureAppends(
+export async function measureJournalAppends(
   appenders: number,
   seconds: number,
   bytes: number,
-): Promise<AppendResults> {
+): Promise<JournalAppendBenchResult> {
   const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-bench-journal-'));
   try {
     let commits = 0;

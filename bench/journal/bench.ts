@@ -1,9 +1,9 @@
 import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
 import { median, rotateCandidatesForRound } from '../measure/rounds.ts';
-import { type AppendResults, measureAppends } from './appending.ts';
-import { benchReplay, type JournalReplayTimes } from './replay.ts';
+import { type JournalAppendBenchResult, measureJournalAppends } from './appending.ts';
+import { type JournalReplayTimes, measureJournalReplay } from './replay.ts';
 import { measureSqliteInserts } from './sqlite.ts';
-import { durabilityMethods, measureDurableWriteRate } from './writing.ts';
+import { durableWriteMethods, measureDurableWriteRate } from './writing.ts';
 
 /**
  * The write methods alternate across rounds. The best round shows the disk's speed, and the median shows the
@@ -19,15 +19,15 @@ const through = 'O_DSYNC, zeros allocated';
 
 /** Measures raw durable writes, concurrent journal appends and journal replay. */
 export async function benchJournal(): Promise<void> {
-  const writes = new Map<string, number[]>([...durabilityMethods.keys()].map((name) => [name, []]));
+  const writes = new Map<string, number[]>([...durableWriteMethods.keys()].map((name) => [name, []]));
   for (let round = 1; round <= writeRounds; round++) {
     for (const [name, perS] of rotateCandidatesForRound(round, [...writes]))
       perS.push(await measureDurableWriteRate(name, writeSeconds, recordBytes));
   }
-  const appended = new Map<string, AppendResults[]>(appenders.map((count) => [`${count}`, []]));
+  const appended = new Map<string, JournalAppendBenchResult[]>(appenders.map((count) => [`${count}`, []]));
   const sqlite = new Map<string, number[]>(appenders.map((count) => [`${count}`, []]));
   const appendOurs = async (count: number): Promise<number> => {
-    const run = await measureAppends(count, seconds, recordBytes);
+    const run = await measureJournalAppends(count, seconds, recordBytes);
     appended.get(`${count}`)?.push(run);
     return run.perS;
   };
@@ -48,12 +48,12 @@ export async function benchJournal(): Promise<void> {
       }
     }
   }
-  write(writes, appended, sqlite, await benchReplay());
+  write(writes, appended, sqlite, await measureJournalReplay());
 }
 
 function write(
   writes: ReadonlyMap<string, readonly number[]>,
-  appended: ReadonlyMap<string, readonly AppendResults[]>,
+  appended: ReadonlyMap<string, readonly JournalAppendBenchResult[]>,
   sqlite: ReadonlyMap<string, readonly number[]>,
   replay: JournalReplayTimes,
 ): void {
@@ -65,7 +65,7 @@ function write(
     return `| ${name} | ${number(median(samples))} | ${number(best)} | ${ratio} |`;
   });
   const figures = [...appended].map(([count, runs]) => {
-    const of = (pick: (run: AppendResults) => number): number => median(runs.map(pick));
+    const of = (pick: (run: JournalAppendBenchResult) => number): number => median(runs.map(pick));
     const perS = runs.map((run) => run.perS);
     const besides = sqlite.get(count) ?? [];
     const [best, bestBesides] = [Math.max(...perS), Math.max(...besides)];

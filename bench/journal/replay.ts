@@ -17,7 +17,7 @@ export interface JournalReplayTimes {
 }
 
 /** Opens a journal with a million records. */
-export async function benchReplay(): Promise<JournalReplayTimes> {
+export async function measureJournalReplay(): Promise<JournalReplayTimes> {
   const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-bench-journal-'));
   try {
     await fill(folder);

@@ -23,7 +23,7 @@ interface Way {
 }
 
 /** Ways to make bytes durable. */
-export const durabilityMethods: ReadonlyMap<string, Way> = new Map([
+export const durableWriteMethods: ReadonlyMap<string, Way> = new Map([
   ['O_DSYNC, zeros allocated', { allocated: true, through: true }],
   ['write + fdatasync, zeros allocated', { allocated: true, through: false }],
   ['O_DSYNC, file grows', { allocated: false, through: true }],
@@ -36,7 +36,7 @@ export async function measureDurableWriteRate(
   seconds: number,
   bytes: number,
 ): Promise<number> {
-  const way = durabilityMethods.get(name) as Way;
+  const way = durableWriteMethods.get(name) as Way;
   const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-bench-journal-'));
   const file = path.join(folder, 'file');
   try {

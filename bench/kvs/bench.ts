@@ -1,8 +1,8 @@
 import { setTimeout as pass } from 'node:timers/promises';
-import { type BenchmarkedStores, benchmarkCandidates, startStores } from './candidates.ts';
+import { type BenchmarkedStores, keyValueStoreCandidates, startBenchmarkedStores } from './candidates.ts';
 import { fillStore } from './client.ts';
-import { writeThroughput } from './results.ts';
-import { prepareStoreBenchEnvironment, stopAll, verifyOperations } from './setting.ts';
+import { writeKvsThroughputReport } from './results.ts';
+import { prepareStoreBenchEnvironment, stopStoreClusters, verifyStoreReadsAndWrites } from './setting.ts';
 import { measureThroughput, throughputDataset } from './throughput.ts';
 
 const idleMs = 3_000;
@@ -10,19 +10,21 @@ const idleMs = 3_000;
 /** Compares the write and read performance of three kvs replicas, three etcd members and one Redis server. */
 export async function benchKvs(): Promise<void> {
   const { folder, describe } = prepareStoreBenchEnvironment();
-  const stores = await startStores(folder);
+  const stores = await startBenchmarkedStores(folder);
   try {
-    const candidates = benchmarkCandidates(stores);
+    const candidates = keyValueStoreCandidates(stores);
     for (const target of new Map(candidates.map(({ store, target }) => [store, target])).values()) {
       await fillStore(target, throughputDataset);
     }
-    for (const { target } of candidates) await verifyOperations(target, throughputDataset.valueBytes);
+    for (const { target } of candidates)
+      await verifyStoreReadsAndWrites(target, throughputDataset.valueBytes);
     const idle = await idleShares(stores);
     const contests = await measureThroughput(candidates);
-    for (const { target } of candidates) await verifyOperations(target, throughputDataset.valueBytes);
-    writeThroughput(contests, idle, describe());
+    for (const { target } of candidates)
+      await verifyStoreReadsAndWrites(target, throughputDataset.valueBytes);
+    writeKvsThroughputReport(contests, idle, describe());
   } finally {
-    await stopAll(Object.values(stores));
+    await stopStoreClusters(Object.values(stores));
   }
 }
 

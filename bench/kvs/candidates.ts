@@ -22,7 +22,7 @@ export interface BenchmarkedStores {
   readonly redis: StoreServerCluster;
 }
 
-export async function startStores(folder: string): Promise<BenchmarkedStores> {
+export async function startBenchmarkedStores(folder: string): Promise<BenchmarkedStores> {
   const started: StoreServerCluster[] = [];
   const keep = async (store: Promise<StoreServerCluster>): Promise<StoreServerCluster> => {
     started.push(await store);
@@ -52,7 +52,7 @@ export const storeCandidateNames = {
   redis: 'Redis, appendfsync always',
 } as const;
 
-export function benchmarkCandidates({
+export function keyValueStoreCandidates({
   kvs,
   etcd,
   redis,

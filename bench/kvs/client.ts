@@ -7,10 +7,10 @@ import { text } from 'node:stream/consumers';
 import {
   benchKeyAtIndex,
   decodeEtcdRangeValue,
+  encodeEtcdGrpcRequest,
   grpcHeaders,
-  grpcRequest,
-  httpRequest,
   type KeyValueDataset,
+  keyValueHttpRequest,
   type StoreLoadTarget,
   verifiableValueForKey,
 } from './wire.ts';
@@ -77,7 +77,7 @@ function httpClient(target: StoreLoadTarget, address: string): KeyValueBenchClie
   return {
     [Symbol.dispose]: () => agent.destroy(),
     async send(key, value) {
-      const { method, path, body } = httpRequest(target, key, value);
+      const { method, path, body } = keyValueHttpRequest(target, key, value);
       const headers = body === '' ? {} : { 'content-type': 'application/json' };
       const sent = request(`http://${address}${path}`, { method, headers, agent }).end(body);
       const [response] = await once(sent, 'response');
@@ -96,7 +96,7 @@ function grpcClient(address: string): KeyValueBenchClient {
   return {
     [Symbol.dispose]: () => session.destroy(),
     async send(key, value) {
-      const { path, body } = grpcRequest(key, value);
+      const { path, body } = encodeEtcdGrpcRequest(key, value);
       const stream = session.request({ ':method': 'POST', ':path': path, ...grpcHeaders }).end(body);
       let status: unknown;
       for (const event of ['response', 'trailers']) {

@@ -15,7 +15,7 @@ export interface StorageFootprintPerKey {
   readonly diskBytes: number;
 }
 
-export async function measureFootprint(
+export async function measureStorageFootprint(
   store: StoreServerCluster,
   target: StoreLoadTarget,
   keys: number,

@@ -8,7 +8,7 @@ import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
 import { countCorruptKeys, createKeyValueBenchClient, fillStore } from './client.ts';
-import { generateLoad } from './load.ts';
+import { generateKeyValueLoad } from './load.ts';
 import { probeWriteVisibility } from './probe.ts';
 import { startEtcd } from './stores/etcd.ts';
 import { startKvs } from './stores/kvs.ts';
@@ -41,13 +41,13 @@ it.for([
     };
     expect(await countCorruptKeys(target, dataset)).toBe(dataset.keys);
     if (protocol !== 'redis') {
-      expect((await generateLoad(target, { ...load, operation: 'get' })).errors).not.toEqual({});
+      expect((await generateKeyValueLoad(target, { ...load, operation: 'get' })).errors).not.toEqual({});
       const probed = await probeWriteVisibility(target, { ...dataset, perS: 100, durationMs: 400 });
       expect(probed).toMatchObject({ written: 40, seen: 10, lost: 0, late: 0, unwatched: 0 });
     }
     await fillStore(target, dataset);
     for (const operation of ['put', 'get'] as const) {
-      const result = await generateLoad(target, {
+      const result = await generateKeyValueLoad(target, {
         ...load,
         operation,
         sharesConnections: operation === 'get',
@@ -87,7 +87,7 @@ it.for([true, false])('wrk reaches each server and counts 202; causal: %s', asyn
     copies: 2,
     isCausal,
   };
-  const { errors, operations } = await generateLoad(target, { ...load, operation: 'put' });
+  const { errors, operations } = await generateKeyValueLoad(target, { ...load, operation: 'put' });
   expect(errors).toEqual({ 202: operations });
   expect(seen).toEqual(new Set(['a 2 null', 'b 2 null', ...(isCausal ? ['a 2 a', 'b 2 b'] : [])]));
 });

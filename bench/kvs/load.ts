@@ -5,15 +5,15 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { promisify } from 'node:util';
 import { must } from 'holdfast/std';
-import { type LoadResult, latenciesOf } from '../measure/contest.ts';
+import { type LoadGeneratorResult, latencyPercentilesOf } from '../measure/contest.ts';
 import { requireProgram } from '../measure/programs.ts';
 import { requestJson } from './stores/request.ts';
 import {
   benchKeyAtIndex,
+  encodeEtcdGrpcRequest,
   grpcHeaders,
-  grpcRequest,
-  httpRequest,
   type KeyValueDataset,
+  keyValueHttpRequest,
   type StoreLoadTarget,
   verifiableValueForKey,
 } from './wire.ts';
@@ -40,17 +40,17 @@ type Generator = (
   load: KeyValueLoadOptions,
   folder: string,
   start: () => void,
-) => Promise<Omit<LoadResult, 'cpuUs'>>;
+) => Promise<Omit<LoadGeneratorResult, 'cpuUs'>>;
 
 /**
  * Runs a closed-loop load with the protocol's standard load generator. `measuring` is called when the
  * measured load starts.
  */
-export async function generateLoad(
+export async function generateKeyValueLoad(
   target: StoreLoadTarget,
   load: KeyValueLoadOptions,
   measuring?: () => void,
-): Promise<LoadResult> {
+): Promise<LoadGeneratorResult> {
   using folder = mkdtempDisposableSync(path.join(tmpdir(), 'holdfast-load-'));
   const generator = { kvs: wrk, 'etcd-json': wrk, 'etcd-grpc': h2load, redis: redisBenchmark }[
     target.protocol
@@ -74,7 +74,7 @@ const wrk: Generator = async (
   const { addresses, isCausal } = target;
   const lines = Array.from({ length: keys }, (_, index) => {
     const key = benchKeyAtIndex(target, index);
-    const request = httpRequest(
+    const request = keyValueHttpRequest(
       target,
       key,
       operation === 'put' ? verifiableValueForKey(key, valueBytes) : undefined,
@@ -111,7 +111,7 @@ const h2load: Generator = async (target, load, folder, start) => {
   const connections = load.sharesConnections ? Math.ceil(perServer / streamsMax) : perServer;
   const loadOne = async (address: string, at: number) => {
     const key = benchKeyAtIndex(target, randomInt(load.keys));
-    const request = grpcRequest(
+    const request = encodeEtcdGrpcRequest(
       key,
       load.operation === 'put' ? verifiableValueForKey(key, load.valueBytes) : undefined,
     );
@@ -145,7 +145,12 @@ const h2load: Generator = async (target, load, folder, start) => {
       : runs.reduce((sum, { bytes }) => sum + bytes, 0) / load.valueBytes;
   const succeeded = Object.values(errors).reduce((rest, count) => rest - count, tookUs.length);
   if (confirmed < succeeded) errors.unconfirmed = Math.ceil(succeeded - confirmed);
-  return { operations: tookUs.length, seconds: load.seconds, errors, latencyUs: latenciesOf(tookUs) };
+  return {
+    operations: tookUs.length,
+    seconds: load.seconds,
+    errors,
+    latencyUs: latencyPercentilesOf(tookUs),
+  };
 };
 
 /** redis-benchmark takes a count, not a duration, so a pilot run finds the rate. An error reply ends it. */

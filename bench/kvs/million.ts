@@ -1,6 +1,6 @@
 import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
-import { measureFootprint, type StorageFootprintPerKey } from './footprint.ts';
-import { measureRecovery, type RecoveryTimes } from './recovery.ts';
+import { measureStorageFootprint, type StorageFootprintPerKey } from './footprint.ts';
+import { measureStoreRestartTimes, type StoreRestartTimes } from './recovery.ts';
 import { prepareStoreBenchEnvironment, type StoreBenchEnvironment } from './setting.ts';
 import { startEtcd } from './stores/etcd.ts';
 import { startKvs } from './stores/kvs.ts';
@@ -12,10 +12,10 @@ const keys = 1_000_000;
 const recoveryMaxMs = 5_000;
 const knownKey = 'key-500000';
 
-type Figures = StorageFootprintPerKey & RecoveryTimes & { readonly memoryAfterStartBytes: number };
+type Figures = StorageFootprintPerKey & StoreRestartTimes & { readonly memoryAfterStartBytes: number };
 
 /** A million keys: what each costs in memory and on disk, and how long a killed server takes to come back. */
-export async function benchKvsMillion(): Promise<void> {
+export async function benchKvsMillionKeys(): Promise<void> {
   const setting = prepareStoreBenchEnvironment();
   const figures = new Map<string, Figures>();
   const candidates: Readonly<Record<string, [typeof startKvs, StoreLoadTarget['protocol']]>> = {
@@ -40,8 +40,8 @@ async function measureOne(
   const store = await start(folder);
   try {
     const empty = store.memoryMib()[0] as number;
-    const footprint = await measureFootprint(store, { protocol, addresses: store.addresses }, keys);
-    const recovery = await measureRecovery(store, knownKey);
+    const footprint = await measureStorageFootprint(store, { protocol, addresses: store.addresses }, keys);
+    const recovery = await measureStoreRestartTimes(store, knownKey);
     const memoryAfterStartBytes = (((store.memoryMib()[0] as number) - empty) * 2 ** 20) / keys;
     return { ...footprint, ...recovery, memoryAfterStartBytes };
   } finally {

@@ -1,5 +1,5 @@
 import { setTimeout as pass } from 'node:timers/promises';
-import { type Latencies, latenciesOf } from '../measure/contest.ts';
+import { type LatencyPercentiles, latencyPercentilesOf } from '../measure/contest.ts';
 import { createKeyValueBenchClient } from './client.ts';
 import {
   benchKeyAtIndex,
@@ -9,7 +9,7 @@ import {
 } from './wire.ts';
 
 /** The concurrency limit. It applies separately to writes and to the readers that poll for them. */
-export const inFlightMax = 128;
+export const visibilityProbesInFlightMax = 128;
 /**
  * Only one in this many writes is polled for, because polling for all would mostly measure the load of the
  * polling reads.
@@ -28,7 +28,7 @@ export interface WriteVisibilityResult {
   readonly reads: number;
   readonly seen: number;
   readonly errors: Readonly<Record<string, number>>;
-  readonly latencyUs: Latencies;
+  readonly latencyUs: LatencyPercentiles;
 }
 
 /** Writes to the first server at a fixed rate, and polls the second until it serves the new values. */
@@ -69,16 +69,16 @@ export async function probeWriteVisibility(
     counts.written++;
     await writer.send(key, value);
     if (index % watchedEvery !== 0) return;
-    if (watchers.size < inFlightMax) track(watchers, watch(key, value));
+    if (watchers.size < visibilityProbesInFlightMax) track(watchers, watch(key, value));
     else counts.unwatched++;
   };
   const startMs = performance.now();
   for (let index = 0; index < (perS * durationMs) / 1_000; index++) {
     while (performance.now() < startMs + (index * 1_000) / perS) await pass(1);
-    if (writes.size < inFlightMax) track(writes, write(index));
+    if (writes.size < visibilityProbesInFlightMax) track(writes, write(index));
     else counts.late++;
   }
   await Promise.all(writes);
   await Promise.all(watchers);
-  return { ...counts, seen: tookUs.length, errors, latencyUs: latenciesOf(tookUs) };
+  return { ...counts, seen: tookUs.length, errors, latencyUs: latencyPercentilesOf(tookUs) };
 }

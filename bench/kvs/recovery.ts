@@ -3,7 +3,7 @@ import type { StoreServerCluster } from './stores/store.ts';
 
 const recoveredWithinMs = 120_000;
 
-export interface RecoveryTimes {
+export interface StoreRestartTimes {
   /** Milliseconds to recover one server killed with -9 while the others keep running. */
   readonly oneMs: number;
   /** Milliseconds until the last server responds after all were killed at once. */
@@ -11,7 +11,10 @@ export interface RecoveryTimes {
 }
 
 /** Measures the time from a killed server's restart until it serves a key's earlier value. */
-export async function measureRecovery(store: StoreServerCluster, key: string): Promise<RecoveryTimes> {
+export async function measureStoreRestartTimes(
+  store: StoreServerCluster,
+  key: string,
+): Promise<StoreRestartTimes> {
   const all = store.addresses.map((_, index) => index);
   const value = must(await store.read(0, key), 'the key was filled');
   const oneMs = await killAndWait(store, [must(all.at(-1), 'there is a server')], key, value);

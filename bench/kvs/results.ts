@@ -1,5 +1,9 @@
 import { execFileSync } from 'node:child_process';
-import { formatComparisonTable, type ReferenceCandidates, throughputRatioOf } from '../measure/contest.ts';
+import {
+  type BaselineCandidatesByColumn,
+  formatComparisonTable,
+  throughputRatioOf,
+} from '../measure/contest.ts';
 import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
 import { storeCandidateNames } from './candidates.ts';
 import { loadGeneratorDescription } from './load.ts';
@@ -12,7 +16,7 @@ import {
 } from './throughput.ts';
 
 /** The reference candidates that each table is compared with. */
-const references: ReferenceCandidates = {
+const references: BaselineCandidatesByColumn = {
   throughput: {
     'etcd HTTP': storeCandidateNames.etcdHttp,
     'etcd gRPC': storeCandidateNames.etcdGrpc,
@@ -21,7 +25,7 @@ const references: ReferenceCandidates = {
   cpu: ['etcd gRPC', storeCandidateNames.etcdGrpc],
 };
 
-export function writeThroughput(
+export function writeKvsThroughputReport(
   contests: readonly ThroughputComparison[],
   idle: Readonly<Record<string, number>>,
   setting: readonly string[],

@@ -41,7 +41,10 @@ export function prepareStoreBenchEnvironment(): StoreBenchEnvironment {
  * Verifies that the measured operations take effect: reads keys, rewrites them and reads them back from the
  * same server. It retries, because a replica may still be catching up.
  */
-export async function verifyOperations(target: StoreLoadTarget, valueBytes: number): Promise<void> {
+export async function verifyStoreReadsAndWrites(
+  target: StoreLoadTarget,
+  valueBytes: number,
+): Promise<void> {
   for (let attempt = 1; ; attempt++) {
     const wrong = await countCorruptKeys(target, { keys: checkedKeys, valueBytes });
     if (wrong === 0) return;
@@ -51,6 +54,6 @@ export async function verifyOperations(target: StoreLoadTarget, valueBytes: numb
   }
 }
 
-export async function stopAll(stores: readonly StoreServerCluster[]): Promise<void> {
+export async function stopStoreClusters(stores: readonly StoreServerCluster[]): Promise<void> {
   await Promise.all(stores.map((store) => store.stop()));
 }

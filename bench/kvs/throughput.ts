@@ -1,10 +1,10 @@
 import { type LoadMetricsByCandidate, type LoadRunMetrics, loadRunMetricsOf } from '../measure/contest.ts';
 import { runBenchmarkRounds } from '../measure/rounds.ts';
 import type { KeyValueOperation, KeyValueStoreCandidate } from './candidates.ts';
-import { generateLoad } from './load.ts';
+import { generateKeyValueLoad } from './load.ts';
 
 export const throughputRoundCount = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 3);
-export const inFlightCounts = [32, 256] as const;
+export const kvsBenchConcurrencyLevels = [32, 256] as const;
 export const throughputDataset = { keys: 10_000, valueBytes: 100 };
 export const warmupSeconds = 4;
 export const throughputRunSeconds = 2;
@@ -24,7 +24,7 @@ export async function measureThroughput(
   for (const operation of ['put', 'get'] as const) {
     const able = candidates.filter(({ operations }) => operations.includes(operation));
     for (const { target, sharesConnections = false } of able) {
-      await generateLoad(target, {
+      await generateKeyValueLoad(target, {
         ...throughputDataset,
         operation,
         inFlight: 32,
@@ -32,7 +32,7 @@ export async function measureThroughput(
         sharesConnections,
       });
     }
-    for (const inFlight of inFlightCounts) {
+    for (const inFlight of kvsBenchConcurrencyLevels) {
       console.log(`${operation}, ${inFlight} in flight`);
       const figures = await runBenchmarkRounds(
         able.map(({ name }) => name),
@@ -64,7 +64,7 @@ async function measureOne(
     seconds: throughputRunSeconds,
     sharesConnections,
   };
-  const result = await generateLoad(target, load, () => {
+  const result = await generateKeyValueLoad(target, load, () => {
     beforeUs = store.cpuUs();
   });
   return loadRunMetricsOf(result, store.cpuUs() - beforeUs);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { WriteVisibilityResult } from './probe.ts';
-import { formatVisibilityTarget } from './visibility.ts';
+import { formatReplicationLagTarget } from './visibility.ts';
 
 const good: WriteVisibilityResult = {
   written: 20_000,
@@ -15,7 +15,7 @@ const good: WriteVisibilityResult = {
 const nothing = { p50: 0, p99: 0, p999: 0, max: 0 };
 
 it('a fast run without errors meets the visibility target', () => {
-  expect(formatVisibilityTarget([good, good])).toMatch(
+  expect(formatReplicationLagTarget([good, good])).toMatch(
     /^- met: .*1\.80 ms of 10,000 seen, 0 lost, 0 errors, 0\.00 % not made or not watched\)$/,
   );
 });
@@ -28,12 +28,12 @@ it.each<[string, Partial<WriteVisibilityResult>]>([
   ['sees nothing', { seen: 0, latencyUs: nothing }],
   ['only fails', { seen: 0, written: 0, latencyUs: nothing, errors: { 503: 20_000 } }],
 ])('a run that %s misses the visibility target', (_, bad) => {
-  expect(formatVisibilityTarget([{ ...good, ...bad }])).toMatch(/^- \*\*not met\*\*: /);
+  expect(formatReplicationLagTarget([{ ...good, ...bad }])).toMatch(/^- \*\*not met\*\*: /);
 });
 
 it('a run misses the visibility target when any round saw no writes', () => {
-  expect(formatVisibilityTarget([good, { ...good, seen: 0, latencyUs: nothing }, good])).toContain(
+  expect(formatReplicationLagTarget([good, { ...good, seen: 0, latencyUs: nothing }, good])).toContain(
     '**not met**',
   );
-  expect(formatVisibilityTarget([])).toContain('**not met**');
+  expect(formatReplicationLagTarget([])).toContain('**not met**');
 });

@@ -1,9 +1,9 @@
-import type { Latencies } from '../measure/contest.ts';
+import type { LatencyPercentiles } from '../measure/contest.ts';
 import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
 import { median, rotateCandidatesForRound } from '../measure/rounds.ts';
 import { fillStore } from './client.ts';
-import { inFlightMax, probeWriteVisibility, type WriteVisibilityResult } from './probe.ts';
-import { prepareStoreBenchEnvironment, stopAll, verifyOperations } from './setting.ts';
+import { probeWriteVisibility, visibilityProbesInFlightMax, type WriteVisibilityResult } from './probe.ts';
+import { prepareStoreBenchEnvironment, stopStoreClusters, verifyStoreReadsAndWrites } from './setting.ts';
 import { startEtcd } from './stores/etcd.ts';
 import { startKvs } from './stores/kvs.ts';
 import type { StoreLoadTarget } from './wire.ts';
@@ -20,7 +20,7 @@ const missingShareMax = 0.001;
 const ours = 'kvs, copies 1';
 
 /** How long after one replica acknowledged a write another one serves it. */
-export async function benchKvsVisibility(): Promise<void> {
+export async function benchKvsReplicationLag(): Promise<void> {
   const { folder, describe } = prepareStoreBenchEnvironment();
   const kvs = await startKvs(folder);
   const etcd = await startEtcd(folder);
@@ -39,7 +39,7 @@ export async function benchKvsVisibility(): Promise<void> {
     );
     for (const to of Object.values(targets)) {
       await fillStore(to, dataset);
-      await verifyOperations(to, dataset.valueBytes);
+      await verifyStoreReadsAndWrites(to, dataset.valueBytes);
     }
     for (let round = 1; round <= rounds; round++) {
       for (const [name, to] of rotateCandidatesForRound(round, Object.entries(targets))) {
@@ -55,7 +55,7 @@ export async function benchKvsVisibility(): Promise<void> {
     }
     write(results, describe());
   } finally {
-    await stopAll([kvs, etcd]);
+    await stopStoreClusters([kvs, etcd]);
   }
 }
 
@@ -70,7 +70,7 @@ function write(
     },
     {
       title: 'Targets',
-      lines: [formatVisibilityTarget(results.get(ours) ?? [])],
+      lines: [formatReplicationLagTarget(results.get(ours) ?? [])],
     },
     {
       title: 'Method',
@@ -84,7 +84,7 @@ function write(
         `${rounds} rounds of ${warmupMs / 1_000} s warm-up`,
         `and ${measuredMs / 1_000} s measurement each start`,
         'with a different candidate; the table shows medians of the rounds and the overall maximum. A write',
-        `is late if ${inFlightMax} writes were in flight when it was due, unwatched if as many were being`,
+        `is late if ${visibilityProbesInFlightMax} writes were in flight when it was due, unwatched if as many were being`,
         'watched, and lost if it was not served within 5 s.',
         ...setting,
       ],
@@ -93,7 +93,7 @@ function write(
 }
 
 /** Formats the target line. A round that observed no writes fails the target despite its zero latency. */
-export function formatVisibilityTarget(own: readonly WriteVisibilityResult[]): string {
+export function formatReplicationLagTarget(own: readonly WriteVisibilityResult[]): string {
   const p99Ms = latencyMs(own, 'p99');
   const sum = (of: (result: WriteVisibilityResult) => number): number =>
     own.reduce((total, result) => total + of(result), 0);
@@ -134,6 +134,6 @@ function tableOf(results: ReadonlyMap<string, readonly WriteVisibilityResult[]>)
   return lines;
 }
 
-function latencyMs(results: readonly WriteVisibilityResult[], share: keyof Latencies): number {
+function latencyMs(results: readonly WriteVisibilityResult[], share: keyof LatencyPercentiles): number {
   return median(results.map(({ latencyUs }) => latencyUs[share])) / 1_000;
 }

@@ -34,7 +34,7 @@ export function verifiableValueForKey(
 }
 
 /** A write if there is a value, otherwise a read. Reads from etcd are serializable. */
-export function httpRequest({ protocol, copies }: StoreLoadTarget, key: string, value?: string) {
+export function keyValueHttpRequest({ protocol, copies }: StoreLoadTarget, key: string, value?: string) {
   if (protocol === 'kvs') {
     const body = value === undefined ? '' : JSON.stringify({ value, 'causal-metadata': null, copies });
     return { method: value === undefined ? 'GET' : 'PUT', path: `/kvs/${key}`, body };
@@ -47,7 +47,7 @@ export function httpRequest({ protocol, copies }: StoreLoadTarget, key: string, 
 export const grpcHeaders = { 'content-type': 'application/grpc', te: 'trailers' };
 
 /** The field numbers are those of etcd's rpc.proto: key 1, value 2, serializable 7. */
-export function grpcRequest(key: string, value?: string) {
+export function encodeEtcdGrpcRequest(key: string, value?: string) {
   const field = (number: number, text: string): number[] => {
     const length = text.length < 128 ? [text.length] : [text.length | 128, text.length >> 7];
     return [(number << 3) | 2, ...length, ...Buffer.from(text)];

@@ -1,19 +1,28 @@
 import { fillStore } from '../kvs/client.ts';
-import { prepareStoreBenchEnvironment, stopAll, verifyOperations } from '../kvs/setting.ts';
+import {
+  prepareStoreBenchEnvironment,
+  stopStoreClusters,
+  verifyStoreReadsAndWrites,
+} from '../kvs/setting.ts';
 import { startEtcd } from '../kvs/stores/etcd.ts';
 import type { StoreServerCluster } from '../kvs/stores/store.ts';
 import { type LoadMetricsByCandidate, type LoadRunMetrics, loadRunMetricsOf } from '../measure/contest.ts';
 import { runBenchmarkRounds } from '../measure/rounds.ts';
-import { benchmarkCandidates, findLeaderIndex, type ReplicatedLogCandidate } from './candidates.ts';
+import { findLeaderIndex, type ReplicatedLogCandidate, replicatedLogCandidates } from './candidates.ts';
 import { startReplicatedLogCluster } from './log-store.ts';
 import { writeReplicatedLogReport } from './results.ts';
-import { inFlightCounts, logBenchKeyCount, logBenchRoundCount, valueBytes } from './settings.ts';
+import {
+  logBenchConcurrencyLevels,
+  logBenchKeyCount,
+  logBenchRoundCount,
+  logBenchValueBytes,
+} from './settings.ts';
 
 /**
  * Compares the write performance of the replicated log and etcd. Each has three replicas, and a write must be
  * durable on two.
  */
-export async function benchLog(): Promise<void> {
+export async function benchReplicatedLog(): Promise<void> {
   const { folder, describe } = prepareStoreBenchEnvironment();
   const started: StoreServerCluster[] = [];
   try {
@@ -21,12 +30,12 @@ export async function benchLog(): Promise<void> {
     started.push(log.store);
     const etcd = await startEtcd(folder);
     started.push(etcd);
-    const candidates = await benchmarkCandidates(log, etcd);
+    const candidates = await replicatedLogCandidates(log, etcd);
     await fillBoth(log.store, etcd);
     // An unmeasured round lets the JIT compile the hot paths.
-    for (const candidate of candidates) await measure(candidate, Math.max(...inFlightCounts));
+    for (const candidate of candidates) await measure(candidate, Math.max(...logBenchConcurrencyLevels));
     const contests = new Map<number, LoadMetricsByCandidate>();
-    for (const inFlight of inFlightCounts) {
+    for (const inFlight of logBenchConcurrencyLevels) {
       console.log(`${inFlight} in flight`);
       const run = (name: string): Promise<LoadRunMetrics> =>
         measure(candidates.find((each) => each.name === name) as ReplicatedLogCandidate, inFlight);
@@ -42,17 +51,20 @@ export async function benchLog(): Promise<void> {
     await mustBeThere(log.store, etcd);
     writeReplicatedLogReport(contests, describe());
   } finally {
-    await stopAll(started);
+    await stopStoreClusters(started);
   }
 }
 
 /** Writes every key first, so that the final reads can be checked. */
 async function fillBoth(log: StoreServerCluster, etcd: StoreServerCluster): Promise<void> {
   const leader = log.addresses[await findLeaderIndex(log)] as string;
-  await fillStore({ protocol: 'kvs', addresses: [leader] }, { keys: logBenchKeyCount, valueBytes });
+  await fillStore(
+    { protocol: 'kvs', addresses: [leader] },
+    { keys: logBenchKeyCount, valueBytes: logBenchValueBytes },
+  );
   await fillStore(
     { protocol: 'etcd-grpc', addresses: etcd.addresses },
-    { keys: logBenchKeyCount, valueBytes },
+    { keys: logBenchKeyCount, valueBytes: logBenchValueBytes },
   );
 }
 
@@ -70,8 +82,11 @@ async function measure({ store, put }: ReplicatedLogCandidate, inFlight: number)
  */
 async function mustBeThere(log: StoreServerCluster, etcd: StoreServerCluster): Promise<void> {
   const leader = await findLeaderIndex(log);
-  await verifyOperations({ protocol: 'kvs', addresses: [log.addresses[leader] as string] }, valueBytes);
-  await verifyOperations({ protocol: 'etcd-grpc', addresses: etcd.addresses }, valueBytes);
+  await verifyStoreReadsAndWrites(
+    { protocol: 'kvs', addresses: [log.addresses[leader] as string] },
+    logBenchValueBytes,
+  );
+  await verifyStoreReadsAndWrites({ protocol: 'etcd-grpc', addresses: etcd.addresses }, logBenchValueBytes);
   const value = await log.read(leader, 'link-0');
-  if (value?.length !== valueBytes) throw new Error('What was written over link is not there.');
+  if (value?.length !== logBenchValueBytes) throw new Error('What was written over link is not there.');
 }

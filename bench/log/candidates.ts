@@ -1,13 +1,13 @@
 import path from 'node:path';
 import { must } from 'holdfast/std';
-import { generateLoad } from '../kvs/load.ts';
+import { generateKeyValueLoad } from '../kvs/load.ts';
 import { requestJson } from '../kvs/stores/request.ts';
 import type { StoreServerCluster } from '../kvs/stores/store.ts';
 import type { StoreLoadTarget } from '../kvs/wire.ts';
-import type { LoadResult } from '../measure/contest.ts';
-import { runLoad } from '../measure/load.ts';
+import type { LoadGeneratorResult } from '../measure/contest.ts';
+import { runLoadGeneratorProgram } from '../measure/load.ts';
 import type { ReplicatedLogCluster } from './log-store.ts';
-import { logBenchKeyCount, logBenchRunSeconds, valueBytes } from './settings.ts';
+import { logBenchKeyCount, logBenchRunSeconds, logBenchValueBytes } from './settings.ts';
 
 const linkLoad = path.join(import.meta.dirname, 'link-load.ts');
 
@@ -16,17 +16,17 @@ export interface ReplicatedLogCandidate {
   readonly name: string;
   readonly store: StoreServerCluster;
   /** Runs a closed loop with `inFlight` concurrent writes. */
-  readonly put: (inFlight: number, measuring: () => void) => Promise<LoadResult>;
+  readonly put: (inFlight: number, measuring: () => void) => Promise<LoadGeneratorResult>;
 }
 
-export const logCandidateNames = {
+export const replicatedLogCandidateNames = {
   link: 'replicated log, link',
   http: 'replicated log, HTTP',
   grpc: ['etcd, gRPC', 'etcd, gRPC, shared', 'etcd, gRPC, leader', 'etcd, gRPC, leader, shared'],
   etcdHttp: ['etcd, HTTP', 'etcd, HTTP, leader'],
 } as const;
 
-export async function benchmarkCandidates(
+export async function replicatedLogCandidates(
   { store: log, linkAddresses }: ReplicatedLogCluster,
   etcd: StoreServerCluster,
 ): Promise<readonly ReplicatedLogCandidate[]> {
@@ -38,32 +38,32 @@ export async function benchmarkCandidates(
       sharesConnections = false,
     ): ReplicatedLogCandidate['put'] =>
     (inFlight, measuring) =>
-      generateLoad(
+      generateKeyValueLoad(
         { protocol, addresses },
         {
           operation: 'put',
           keys: logBenchKeyCount,
-          valueBytes,
+          valueBytes: logBenchValueBytes,
           inFlight,
           seconds: logBenchRunSeconds,
           sharesConnections,
         },
         measuring,
       );
-  const [grpc, grpcShared, grpcLeader, grpcLeaderShared] = logCandidateNames.grpc;
-  const [http, httpLeader] = logCandidateNames.etcdHttp;
+  const [grpc, grpcShared, grpcLeader, grpcLeaderShared] = replicatedLogCandidateNames.grpc;
+  const [http, httpLeader] = replicatedLogCandidateNames.etcdHttp;
   return [
     {
-      name: logCandidateNames.link,
+      name: replicatedLogCandidateNames.link,
       store: log,
       async put(inFlight, measuring) {
         const to = must(linkAddresses[await findLeaderIndex(log)], 'the link address of the leader');
         const words = [linkLoad, '--to', to, '--in-flight', String(inFlight)];
-        return runLoad<LoadResult>(process.execPath, words, measuring);
+        return runLoadGeneratorProgram<LoadGeneratorResult>(process.execPath, words, measuring);
       },
     },
     {
-      name: logCandidateNames.http,
+      name: replicatedLogCandidateNames.http,
       store: log,
       async put(inFlight, measuring) {
         const to = must(log.addresses[await findLeaderIndex(log)], 'the address of the leader');

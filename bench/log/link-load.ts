@@ -6,7 +6,12 @@ import { type Link, Links, type RequestOutcome } from 'holdfast/link';
 import { must } from 'holdfast/std';
 import { keyValueRequestKinds } from './replica/links.ts';
 import { encodePutCommand } from './replica/values.ts';
-import { linkWarmupMs, logBenchKeyCount, logBenchRunSeconds, valueBytes } from './settings.ts';
+import {
+  linkClientWarmupMs,
+  logBenchKeyCount,
+  logBenchRunSeconds,
+  logBenchValueBytes,
+} from './settings.ts';
 
 // This program sends writes over the binary link protocol in a closed loop. Its last line of output is a
 // LoadResult in JSON.
@@ -21,7 +26,7 @@ const { values: options } = parseArgs({
   },
 });
 const commands = Array.from({ length: preparedCount }, (_, at) => {
-  const value = randomBytes(valueBytes).toString('base64url').slice(0, valueBytes);
+  const value = randomBytes(logBenchValueBytes).toString('base64url').slice(0, logBenchValueBytes);
   return encodePutCommand(`link-${at % logBenchKeyCount}`, Buffer.from(value));
 });
 
@@ -46,7 +51,7 @@ links.connect(must(options.to, 'to'));
 
 function start(link: Link): void {
   for (let lane = 0; lane < Number(must(options['in-flight'], 'in-flight')); lane++) send(link);
-  setTimeout(measure, linkWarmupMs);
+  setTimeout(measure, linkClientWarmupMs);
 }
 
 function send(link: Link): void {

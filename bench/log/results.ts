@@ -7,13 +7,13 @@ import {
 } from '../measure/contest.ts';
 import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
 import { median } from '../measure/rounds.ts';
-import { logCandidateNames } from './candidates.ts';
+import { replicatedLogCandidateNames } from './candidates.ts';
 import {
-  linkWarmupMs,
+  linkClientWarmupMs,
   logBenchKeyCount,
   logBenchRoundCount,
   logBenchRunSeconds,
-  valueBytes,
+  logBenchValueBytes,
 } from './settings.ts';
 
 /** The results, by the number of writes in flight. */
@@ -23,7 +23,7 @@ export function writeReplicatedLogReport(contests: ResultsByConcurrency, setting
   writeBenchmarkReport('log', [
     { title: 'What is compared', lines: comparison },
     ...[...contests].map(([inFlight, results]) => ({
-      title: `Writes of ${valueBytes} bytes, ${inFlight} in flight`,
+      title: `Writes of ${logBenchValueBytes} bytes, ${inFlight} in flight`,
       lines: tableOf(results),
     })),
     { title: 'Targets', lines: targetLines(contests) },
@@ -39,8 +39,8 @@ const comparison = [
 
 function tableOf(results: LoadMetricsByCandidate): readonly string[] {
   const [grpc, http] = [
-    fastest(results, logCandidateNames.grpc),
-    fastest(results, logCandidateNames.etcdHttp),
+    fastest(results, replicatedLogCandidateNames.grpc),
+    fastest(results, replicatedLogCandidateNames.etcdHttp),
   ];
   return formatComparisonTable(results, {
     throughput: { 'the fastest gRPC': grpc, 'the fastest HTTP': http },
@@ -68,8 +68,8 @@ function targetLines(contests: ResultsByConcurrency): readonly string[] {
     );
   };
   return [
-    goal(logCandidateNames.link, 2, 'gRPC', logCandidateNames.grpc),
-    goal(logCandidateNames.http, 4, 'HTTP', logCandidateNames.etcdHttp),
+    goal(replicatedLogCandidateNames.link, 2, 'gRPC', replicatedLogCandidateNames.grpc),
+    goal(replicatedLogCandidateNames.http, 4, 'HTTP', replicatedLogCandidateNames.etcdHttp),
   ];
 }
 
@@ -79,12 +79,12 @@ function method(): readonly string[] {
       `${programVersionOf('etcd')} (the distribution's`,
     'version, not the latest) run throughout on loopback, as separate processes with their defaults.',
     `There are ${logBenchKeyCount.toLocaleString('en')} keys ` +
-      `with values of ${valueBytes} characters. Only the leader of`,
+      `with values of ${logBenchValueBytes} characters. Only the leader of`,
     'the replicated log accepts writes, while an etcd member forwards them. etcd is therefore loaded in',
     'several ways: with a connection per request in flight or a few shared connections, and across all',
     'members or at the leader alone. The fastest way counts. The HTTP row uses a JSON route of',
     '`holdfast/service`. Load over link comes from a Node process with one link, as a service would have;',
-    `it warms up for ${linkWarmupMs / 1_000} s in each run.`,
+    `it warms up for ${linkClientWarmupMs / 1_000} s in each run.`,
     ...loadGeneratorDescription,
     'After a warm-up round, each candidate runs once in each of ' +
       `${logBenchRoundCount} rounds of ${logBenchRunSeconds} s. Each round`,

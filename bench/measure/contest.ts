@@ -1,34 +1,34 @@
 import { percentile } from './percentile.ts';
-import { median, summaryRows, type ThroughputSample } from './rounds.ts';
+import { median, type ThroughputSample, throughputSummaryRows } from './rounds.ts';
 
 /** Latency percentiles in microseconds. */
-export interface Latencies {
+export interface LatencyPercentiles {
   readonly p50: number;
   readonly p99: number;
   readonly p999: number;
   readonly max: number;
 }
 
-export function latenciesOf(tookUs: readonly number[]): Latencies {
+export function latencyPercentilesOf(tookUs: readonly number[]): LatencyPercentiles {
   const at = (share: number): number => percentile(tookUs, share);
   return { p50: at(0.5), p99: at(0.99), p999: at(0.999), max: at(1) };
 }
 
 /** A load generator's report of one run. */
-export interface LoadResult {
+export interface LoadGeneratorResult {
   readonly operations: number;
   readonly seconds: number;
   /** The user and system CPU time of the load generator itself. */
   readonly cpuUs: number;
   /** The count of each error status. */
   readonly errors: Readonly<Record<string, number>>;
-  readonly latencyUs: Latencies;
+  readonly latencyUs: LatencyPercentiles;
 }
 
 export interface LoadRunMetrics extends ThroughputSample {
   /** CPU of the load program, in microseconds per operation. */
   readonly loadCpuUs: number;
-  readonly latencyUs: Latencies;
+  readonly latencyUs: LatencyPercentiles;
   readonly errors: Readonly<Record<string, number>>;
 }
 
@@ -36,7 +36,7 @@ export interface LoadRunMetrics extends ThroughputSample {
 export type LoadMetricsByCandidate = ReadonlyMap<string, readonly LoadRunMetrics[]>;
 
 /** `spentUs` is the servers' CPU time during the measurement. Failed operations are not counted. */
-export function loadRunMetricsOf(result: LoadResult, spentUs: number): LoadRunMetrics {
+export function loadRunMetricsOf(result: LoadGeneratorResult, spentUs: number): LoadRunMetrics {
   const { operations, errors, seconds, cpuUs, latencyUs } = result;
   const failed = Object.values(errors).reduce((sum, count) => sum + count, 0);
   return {
@@ -49,14 +49,14 @@ export function loadRunMetricsOf(result: LoadResult, spentUs: number): LoadRunMe
 }
 
 /** The reference candidates of a table, by column name. */
-export interface ReferenceCandidates {
+export interface BaselineCandidatesByColumn {
   readonly throughput: Readonly<Record<string, string>>;
   readonly cpu: readonly [title: string, name: string];
 }
 
 export function formatComparisonTable(
   results: LoadMetricsByCandidate,
-  { throughput, cpu }: ReferenceCandidates,
+  { throughput, cpu }: BaselineCandidatesByColumn,
 ): readonly string[] {
   const head = [
     'operations/s',
@@ -73,7 +73,7 @@ export function formatComparisonTable(
   const lines = [`| | ${head.join(' | ')} |`, `|---|${'---:|'.repeat(head.length)}`];
   for (const [name, own] of results) {
     const of = (read: (figures: LoadRunMetrics) => number): number => median(own.map(read));
-    const latency = (share: keyof Latencies): string =>
+    const latency = (share: keyof LatencyPercentiles): string =>
       (of(({ latencyUs }) => latencyUs[share]) / 1_000).toFixed(2);
     const cells = [
       Math.round(of(({ perS }) => perS)).toLocaleString('en'),
@@ -95,7 +95,7 @@ export function throughputRatioOf(results: LoadMetricsByCandidate, name: string,
 }
 
 const rowOf = (results: LoadMetricsByCandidate, name: string, peer: string) =>
-  summaryRows(results, peer).find((row) => row.name === name);
+  throughputSummaryRows(results, peer).find((row) => row.name === name);
 
 /** Formats the error counts of all rounds by status, such as `503: 12`. */
 function errorsOf(all: readonly LoadRunMetrics[]): string {

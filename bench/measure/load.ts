@@ -6,7 +6,7 @@ import { createInterface } from 'node:readline';
  * Runs a load program. It must print the line `measuring` when its warm-up ends, and its result as JSON at
  * the end. Its own messages go to stderr.
  */
-export async function runLoad<Result>(
+export async function runLoadGeneratorProgram<Result>(
   program: string,
   words: readonly string[],
   measuring: () => void = () => undefined,

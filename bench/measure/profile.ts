@@ -30,7 +30,7 @@ const root = path.resolve(import.meta.dirname, '../..');
 const runtime = 'Node and V8';
 
 /** Summarizes a profile written by `--cpu-prof`, from `fromMs` to `untilMs` before the process ended. */
-export function readProfile(file: string, fromMs: number, untilMs: number): CpuProfileSummary {
+export function summarizeCpuProfile(file: string, fromMs: number, untilMs: number): CpuProfileSummary {
   const profile = JSON.parse(readFileSync(file, 'utf8')) as CpuProfile;
   const nodes = new Map(profile.nodes.map((node) => [node.id, node]));
   const parents = new Map(

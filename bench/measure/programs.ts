@@ -103,11 +103,11 @@ function latencyMs(output: string, percent: number): number {
 
 /** Starts an nginx with one worker that returns the same JSON for every request. */
 export function startNginx(port: number, body: string): Promise<MeasuredProcess> {
-  return startNginxWith(port, `location / { default_type application/json; return 200 '${body}'; }`);
+  return startNginxWithConfig(port, `location / { default_type application/json; return 200 '${body}'; }`);
 }
 
 /** `server` and `http` add lines to these blocks of its configuration, and `listen` adds parameters. */
-export async function startNginxWith(
+export async function startNginxWithConfig(
   port: number,
   server: string,
   http = '',
@@ -129,11 +129,11 @@ http {
   }
 }`,
   );
-  return startProgram(port, 'nginx', ['-p', folder, '-c', config], folder);
+  return startMeasuredProgram(port, 'nginx', ['-p', folder, '-c', config], folder);
 }
 
 /** Starts a program and waits until it listens on the port. `folder` is removed when it stops. */
-export async function startProgram(
+export async function startMeasuredProgram(
   port: number,
   program: string,
   args: readonly string[],

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { rotateCandidatesForRound, runBenchmarkRounds, summaryRows } from './rounds.ts';
+import { rotateCandidatesForRound, runBenchmarkRounds, throughputSummaryRows } from './rounds.ts';
 
 it('rotates the order of the candidates in each round', () => {
   const orders = [1, 2, 3, 4].map((round) => rotateCandidatesForRound(round, ['a', 'b', 'c']).join(''));
@@ -16,7 +16,7 @@ it('computes ratios within each round, so that machine drift cancels out', async
     return { perS: name === 'fast' ? 3 * speed : speed, cpuUs: 1 };
   });
   expect(asked).toEqual(['slow', 'fast', 'fast', 'slow', 'slow', 'fast']);
-  expect(summaryRows(samples, 'slow').map(({ name, ratio }) => [name, ratio])).toEqual([
+  expect(throughputSummaryRows(samples, 'slow').map(({ name, ratio }) => [name, ratio])).toEqual([
     ['slow', 1],
     ['fast', 3],
   ]);

@@ -40,18 +40,18 @@ export async function runBenchmarkRounds<Measured extends ThroughputSample>(
     for (const name of rotateCandidatesForRound(round, candidates)) {
       const sample = await run(name);
       samples.get(name)?.push(sample);
-      printSample(round, name, sample);
+      printThroughputSample(round, name, sample);
     }
   }
   return samples;
 }
 
-export function printSample(round: number, name: string, sample: ThroughputSample): void {
+export function printThroughputSample(round: number, name: string, sample: ThroughputSample): void {
   const perS = Math.round(sample.perS).toLocaleString('en');
   console.log(`round ${round} ${name.padEnd(32)} ${perS.padStart(9)}/s ${sample.cpuUs.toFixed(1)} us`);
 }
 
-export function summaryRows(
+export function throughputSummaryRows(
   samples: ReadonlyMap<string, readonly ThroughputSample[]>,
   reference: string,
 ): ThroughputSummaryRow[] {

@@ -4,7 +4,10 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
-import { installLibraries, librariesFolder } from '../../simulations/programs/matrix.ts';
+import {
+  installThirdPartyLibraries,
+  thirdPartyLibrariesFolder,
+} from '../../simulations/programs/matrix.ts';
 import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
 
 const requestCount = 20;
@@ -14,11 +17,16 @@ const holdfast = join(import.meta.dirname, '../../src/cli/bin.mjs');
 
 /** How long `holdfast simulate` takes to explore a recording against a NestJS and TypeORM program. */
 export async function benchProgramSimulation(): Promise<void> {
-  installLibraries('some');
+  installThirdPartyLibraries('some');
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-bench-'));
   writeFileSync(join(folder, 'wallet.har'), JSON.stringify({ log: { entries: recordedEntries() } }));
 
-  const flags = ['--program', join(librariesFolder, 'nest-typeorm.mjs'), '--requests', 'wallet.har'];
+  const flags = [
+    '--program',
+    join(thirdPartyLibrariesFolder, 'nest-typeorm.mjs'),
+    '--requests',
+    'wallet.har',
+  ];
   const startMs = performance.now();
   const child = spawn(process.execPath, [holdfast, 'simulate', ...flags, '--seeds', '0', '--json'], {
     cwd: folder,

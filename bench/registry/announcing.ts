@@ -1,7 +1,7 @@
 import { must } from 'holdfast/std';
 import {
   handleLoadGeneratorCommands,
-  type ListedInstance,
+  type InstanceReregistrationTime,
   nowUs,
   type TimestampedInstanceVersion,
 } from './messages.ts';
@@ -9,11 +9,11 @@ import type { SocketTrafficCounter } from './traffic.ts';
 import { initialInstanceVersion } from './versions.ts';
 
 /** One instance with its own registry client, as in a service process. */
-export interface RegisteringInstance {
+export interface RegistryBenchInstance {
   /** Resolves when the registry lists the instance. */
   start(version: number): Promise<void>;
   change(version: number): void;
-  /** See `ListedInstance`. */
+  /** See `InstanceReregistrationTime`. */
   readonly listedUs: number | undefined;
 }
 
@@ -21,11 +21,11 @@ export interface RegisteringInstance {
  * Runs self-registering instances as the benchmark's main process directs over IPC, and records what they
  * registered.
  */
-export function runRegisteringInstances(
+export function runRegistryBenchInstances(
   traffic: SocketTrafficCounter,
-  create: (index: number) => RegisteringInstance,
+  create: (index: number) => RegistryBenchInstance,
 ): void {
-  const announcers = new Map<number, { readonly announcer: RegisteringInstance; version: number }>();
+  const announcers = new Map<number, { readonly announcer: RegistryBenchInstance; version: number }>();
   const made: TimestampedInstanceVersion[] = [];
   const note = (index: number, version: number): void => {
     made.push({ index, version, atUs: nowUs() });
@@ -59,7 +59,7 @@ export function runRegisteringInstances(
         return made;
       case 'listed':
         return [...announcers].map(
-          ([index, { announcer }]): ListedInstance => ({ index, atUs: announcer.listedUs }),
+          ([index, { announcer }]): InstanceReregistrationTime => ({ index, atUs: announcer.listedUs }),
         );
       default:
         throw new Error(`An announcing process does not ${order.type}.`);

@@ -7,7 +7,7 @@ import {
   startHoldfastRegistryCandidate,
 } from './candidates.ts';
 import { measureRegistryRecovery } from './outage.ts';
-import { measureRegistryCandidate, type RegistryMeasurements, registryRoundCount } from './phases.ts';
+import { measureRegistryCandidate, type RegistryMeasurements, registryBenchRoundCount } from './phases.ts';
 import { writeRegistryReport } from './results.ts';
 
 /** Measures the registry against etcd with 1,000 instances and 50 watchers, and its recovery from a kill. */
@@ -22,7 +22,7 @@ export async function benchRegistry(): Promise<void> {
   );
   const load = (): number => loadavg()[0] as number;
   const loads = [load()];
-  for (let round = 1; round <= registryRoundCount; round++) {
+  for (let round = 1; round <= registryBenchRoundCount; round++) {
     for (const [name, start] of rotateCandidatesForRound(round, Object.entries(candidates))) {
       const measured = await measureOne(start);
       figures.get(name)?.push(measured);

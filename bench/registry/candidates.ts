@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { freePort } from 'holdfast/service/testing';
 import { type MeasuredProcess, toMeasuredProcess } from '../measure/child.ts';
-import { RegistryLoad } from './load.ts';
+import { RegistryLoadGenerator } from './load.ts';
 
 const key = 'a-key-that-only-this-bench-uses-0001';
 const registryMain = path.resolve(import.meta.dirname, '../../src/servers/registry/main.ts');
@@ -12,13 +12,13 @@ const registryMain = path.resolve(import.meta.dirname, '../../src/servers/regist
 /** A registry and the clients made for it. */
 export interface RegistryCandidate {
   readonly server: MeasuredProcess;
-  readonly load: RegistryLoad;
+  readonly load: RegistryLoadGenerator;
   stop(): Promise<void>;
 }
 
 export async function startHoldfastRegistryCandidate(): Promise<RegistryCandidate> {
   const server = await startRegistry(0);
-  const load = new RegistryLoad({
+  const load = new RegistryLoadGenerator({
     address: `http://127.0.0.1:${server.port}`,
     key,
     announcersFile: path.join(import.meta.dirname, 'holdfast/announcers.ts'),
@@ -69,7 +69,7 @@ export async function startEtcd(): Promise<RegistryCandidate> {
   child.once('exit', end);
   await healthy(`${clientUrl}/health`);
   const server = toMeasuredProcess(child, client);
-  const load = new RegistryLoad({
+  const load = new RegistryLoadGenerator({
     address: `127.0.0.1:${client}`,
     key,
     announcersFile: path.join(import.meta.dirname, 'etcd/announcers.ts'),
@@ -78,7 +78,7 @@ export async function startEtcd(): Promise<RegistryCandidate> {
   return { server, load, stop: () => stopAll(server, load) };
 }
 
-async function stopAll(server: MeasuredProcess, load: RegistryLoad): Promise<void> {
+async function stopAll(server: MeasuredProcess, load: RegistryLoadGenerator): Promise<void> {
   await load.stop();
   await server.stop();
 }

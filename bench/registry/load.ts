@@ -2,11 +2,11 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { must } from 'holdfast/std';
 import { type MeasuredProcess, toMeasuredProcess } from '../measure/child.ts';
 import type {
-  GeneratorCommand,
-  ListedInstance,
-  ObservationsResponse,
+  InstanceReregistrationTime,
+  LoadGeneratorCommand,
   TcpTrafficTotals,
   TimestampedInstanceVersion,
+  WatcherObservationsResponse,
 } from './messages.ts';
 
 /** A load generator process that the benchmark controls. */
@@ -33,7 +33,7 @@ class LoadProcess {
     });
   }
 
-  ask(order: GeneratorCommand): Promise<unknown> {
+  ask(order: LoadGeneratorCommand): Promise<unknown> {
     if (this.#hasEnded) return Promise.reject(tooEarly());
     const waiting = Promise.withResolvers<unknown>();
     this.#waiting.set(++this.#number, waiting);
@@ -45,7 +45,7 @@ class LoadProcess {
 /** The process has already printed the cause of its exit. */
 const tooEarly = (): Error => new Error('A process that makes load ended before the bench.');
 
-export interface RegistryLoadOptions {
+export interface RegistryLoadGeneratorOptions {
   readonly address: string;
   readonly key: string;
   readonly announcersFile: string;
@@ -57,13 +57,13 @@ export const instancesPerProcess = 250;
 export const watchersPerProcess = 25;
 
 /** All the instances and watchers of one run. */
-export class RegistryLoad {
-  readonly #shape: RegistryLoadOptions;
+export class RegistryLoadGenerator {
+  readonly #shape: RegistryLoadGeneratorOptions;
   readonly #announcing: LoadProcess[] = [];
   readonly #watching: LoadProcess[] = [];
   #instances = 0;
 
-  constructor(shape: RegistryLoadOptions) {
+  constructor(shape: RegistryLoadGeneratorOptions) {
     this.#shape = shape;
   }
 
@@ -125,15 +125,15 @@ export class RegistryLoad {
     return (responses as readonly (readonly TimestampedInstanceVersion[])[]).flat();
   }
 
-  async listed(): Promise<readonly ListedInstance[]> {
+  async listed(): Promise<readonly InstanceReregistrationTime[]> {
     const responses = await Promise.all(this.#announcing.map((each) => each.ask({ type: 'listed' })));
-    return (responses as readonly (readonly ListedInstance[])[]).flat();
+    return (responses as readonly (readonly InstanceReregistrationTime[])[]).flat();
   }
 
-  async seen(): Promise<readonly ObservationsResponse[]> {
+  async seen(): Promise<readonly WatcherObservationsResponse[]> {
     return (await Promise.all(
       this.#watching.map((each) => each.ask({ type: 'seen' })),
-    )) as readonly ObservationsResponse[];
+    )) as readonly WatcherObservationsResponse[];
   }
 
   async stop(): Promise<void> {

@@ -1,5 +1,5 @@
 /** A command that the benchmark sends to a load generator process over IPC. */
-export type GeneratorCommand =
+export type LoadGeneratorCommand =
   /** Registers instances, and responds when all are listed. */
   | { readonly type: 'announce'; readonly first: number; readonly count: number }
   /** Brings one instance to its next version. */
@@ -26,7 +26,7 @@ export interface TimestampedInstanceVersion {
   readonly atUs: number;
 }
 
-export interface ListedInstance {
+export interface InstanceReregistrationTime {
   readonly index: number;
   /**
    * When the instance re-registered. It is 0 if the instance never lost its registry, and undefined if it has
@@ -57,7 +57,7 @@ export interface WatchRevisionCounts {
   readonly unexplained: number;
 }
 
-export interface ObservationsResponse {
+export interface WatcherObservationsResponse {
   readonly watchers: readonly WatcherObservations[];
   /** Undefined if the streams are not inspected. */
   readonly streams: WatchRevisionCounts | undefined;
@@ -69,8 +69,8 @@ export function nowUs(): number {
 }
 
 /** Handles the benchmark's commands until it exits. */
-export function handleLoadGeneratorCommands(handle: (order: GeneratorCommand) => unknown): void {
-  process.on('message', async ({ number, order }: { number: number; order: GeneratorCommand }) => {
+export function handleLoadGeneratorCommands(handle: (order: LoadGeneratorCommand) => unknown): void {
+  process.on('message', async ({ number, order }: { number: number; order: LoadGeneratorCommand }) => {
     const answer = await handle(order);
     process.send?.({ number, answer });
   });

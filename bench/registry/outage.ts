@@ -1,11 +1,11 @@
 import { setTimeout as pass } from 'node:timers/promises';
 import { limits } from 'holdfast/registry';
 import { type RegistryCandidate, startHoldfastRegistryCandidate, startRegistry } from './candidates.ts';
-import type { RegistryLoad } from './load.ts';
-import { nowUs, type ObservationsResponse, type WatchRevisionCounts } from './messages.ts';
+import type { RegistryLoadGenerator } from './load.ts';
+import { nowUs, type WatcherObservationsResponse, type WatchRevisionCounts } from './messages.ts';
 import { generateInstanceChanges, registryInstanceCounts, registryWatcherCount } from './phases.ts';
 import {
-  checkWatchers,
+  checkWatcherAccuracy,
   hasNoWatcherErrors,
   type RegistryOutage,
   type WatcherAccuracyReport,
@@ -17,7 +17,7 @@ const changesPerS = 10;
 /** All lists must be correct this long after an outage. A longer delay indicates a fault. */
 const exactMsMax = 40_000;
 
-export interface RecoveryResults {
+export interface RegistryRecoveryResults {
   readonly verdict: WatcherAccuracyReport;
   readonly streams: WatchRevisionCounts;
   readonly killedUs: number;
@@ -35,7 +35,7 @@ export interface RecoveryResults {
  * Kills the registry while instances make ten changes per second, restarts it on the same port, and measures
  * the recovery.
  */
-export async function measureRegistryRecovery(): Promise<RecoveryResults> {
+export async function measureRegistryRecovery(): Promise<RegistryRecoveryResults> {
   const candidate = await startHoldfastRegistryCandidate();
   const { load } = candidate;
   let { server } = candidate;
@@ -67,7 +67,10 @@ export async function measureRegistryRecovery(): Promise<RecoveryResults> {
  * Returns the time at which each instance was listed again. For an instance that noticed no failure, it uses
  * the latest time of its next lease renewal.
  */
-async function listedAgain(load: RegistryLoad, backUs: number): Promise<ReadonlyMap<number, number>> {
+async function listedAgain(
+  load: RegistryLoadGenerator,
+  backUs: number,
+): Promise<ReadonlyMap<number, number>> {
   const renewedUs = backUs + (limits.renewMsMax + limits.requestTimeoutMs) * 1_000;
   const all = await load.listed();
   return new Map(
@@ -84,13 +87,13 @@ const settleMs = Math.max(
 async function untilExact(
   { load }: RegistryCandidate,
   outage: RegistryOutage,
-): Promise<Pick<RecoveryResults, 'verdict' | 'streams'> & { readonly openedUs: number }> {
+): Promise<Pick<RegistryRecoveryResults, 'verdict' | 'streams'> & { readonly openedUs: number }> {
   const made = await load.made();
   const startedMs = performance.now();
   for (;;) {
     await pass(1_000);
     const responses = await load.seen();
-    const verdict = checkWatchers(
+    const verdict = checkWatcherAccuracy(
       made,
       responses.flatMap((response) => response.watchers),
       outage,
@@ -107,5 +110,5 @@ async function untilExact(
   }
 }
 
-const openedUsOf = ({ watchers: all }: ObservationsResponse): number[] =>
+const openedUsOf = ({ watchers: all }: WatcherObservationsResponse): number[] =>
   all.map(({ openedUs }) => openedUs);

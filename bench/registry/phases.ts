@@ -1,15 +1,19 @@
 import { setTimeout as pass } from 'node:timers/promises';
 import type { MeasuredProcess } from '../measure/child.ts';
 import type { RegistryCandidate } from './candidates.ts';
-import type { RegistryLoad } from './load.ts';
+import type { RegistryLoadGenerator } from './load.ts';
 import { nowUs, type TcpTrafficTotals } from './messages.ts';
-import { type ChangePropagationLatency, checkWatchers, type WatcherAccuracyReport } from './verdict.ts';
+import {
+  type ChangePropagationLatency,
+  checkWatcherAccuracy,
+  type WatcherAccuracyReport,
+} from './verdict.ts';
 
-export const registryRoundCount = 3;
+export const registryBenchRoundCount = 3;
 export const registryInstanceCounts = [250, 500, 1_000] as const;
 export const registryWatcherCount = 50;
 /** The target rate of changes, and a rate high enough to separate the cost of a change from the idle cost. */
-export const changeRatesPerS = [10, 100] as const;
+export const instanceChangeRatesPerS = [10, 100] as const;
 export const measurementWindowMs = 8_000;
 /** The minimum interval between an instance's changes, which is longer than an outage here. */
 const betweenOwnChangesS = 4;
@@ -55,7 +59,7 @@ export async function measureRegistryCandidate({
   const quiet = await measureWindow(server, load, () => pass(measurementWindowMs));
   const bytesPerWatcherAndS = quiet.received / registryWatcherCount / quiet.seconds;
   const windows: Window[] = [];
-  for (const perS of changeRatesPerS) {
+  for (const perS of instanceChangeRatesPerS) {
     windows.push(
       await measureWindow(server, load, async () => {
         await generateInstanceChanges(load, perS, measurementWindowMs);
@@ -63,12 +67,12 @@ export async function measureRegistryCandidate({
       }),
     );
   }
-  const verdict = checkWatchers(
+  const verdict = checkWatcherAccuracy(
     await load.made(),
     (await load.seen()).flatMap((answer) => answer.watchers),
   );
   const changes = windows.map((window, at) => {
-    const perS = changeRatesPerS[at] as number;
+    const perS = instanceChangeRatesPerS[at] as number;
     const keepAliveBytes = bytesPerWatcherAndS * registryWatcherCount * window.seconds;
     const changeBytes =
       (window.received - keepAliveBytes) / registryWatcherCount / ((perS * measurementWindowMs) / 1_000);
@@ -90,7 +94,10 @@ export function latenciesInTimeRange(
   return latencies.filter(({ madeUs }) => madeUs >= fromUs && madeUs <= toUs);
 }
 
-async function measureHeartbeats(server: MeasuredProcess, load: RegistryLoad): Promise<HeartbeatCost> {
+async function measureHeartbeats(
+  server: MeasuredProcess,
+  load: RegistryLoadGenerator,
+): Promise<HeartbeatCost> {
   // Wait out the burst of registrations, so that only renewals are measured.
   await pass(1_000);
   const before = await load.announcersTraffic();
@@ -121,7 +128,7 @@ interface Window {
 
 async function measureWindow(
   server: MeasuredProcess,
-  load: RegistryLoad,
+  load: RegistryLoadGenerator,
   during: () => Promise<void>,
 ): Promise<Window> {
   const before = await load.watchersTraffic();
@@ -136,7 +143,7 @@ async function measureWindow(
 
 /** Makes `perS` changes per second, choosing the instances round-robin. */
 export async function generateInstanceChanges(
-  load: RegistryLoad,
+  load: RegistryLoadGenerator,
   perS: number,
   forMs: number,
 ): Promise<void> {

@@ -2,14 +2,14 @@ import { execFileSync } from 'node:child_process';
 import { cpus } from 'node:os';
 import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
 import { median } from '../measure/rounds.ts';
-import type { RecoveryResults } from './outage.ts';
+import type { RegistryRecoveryResults } from './outage.ts';
 import {
   type ChangePropagationCost,
-  changeRatesPerS,
+  instanceChangeRatesPerS,
   measurementWindowMs,
   type RegistryMeasurements,
+  registryBenchRoundCount,
   registryInstanceCounts,
-  registryRoundCount,
   registryWatcherCount,
 } from './phases.ts';
 import {
@@ -26,7 +26,7 @@ const linearMax = 1.2;
 /** `loads`: the machine's load average over a minute, before the rounds, before the kill and at the end. */
 export function writeRegistryReport(
   all: Rounds,
-  comeback: RecoveryResults,
+  comeback: RegistryRecoveryResults,
   loads: readonly number[],
 ): void {
   const ours = all.get('holdfast') as readonly RegistryMeasurements[];
@@ -108,7 +108,7 @@ function heartbeatLines(all: Rounds): string[] {
 function changeLines(all: Rounds): string[] {
   const head = [
     '% of a core, no changes',
-    ...changeRatesPerS.map((perS) => `at ${perS} changes/s`),
+    ...instanceChangeRatesPerS.map((perS) => `at ${perS} changes/s`),
     'CPU us/change',
     'bytes/watcher and change',
     'bytes/s a watcher, no changes',
@@ -121,7 +121,7 @@ function changeLines(all: Rounds): string[] {
     const of = (read: (figures: RegistryMeasurements) => number) => middle(figures, read);
     const cells = [
       (of(({ quiet }) => quiet.cpuShare) * 100).toFixed(1),
-      ...changeRatesPerS.map((_, at) =>
+      ...instanceChangeRatesPerS.map((_, at) =>
         (of(({ changes }) => windowAt(changes, at).cpuShare) * 100).toFixed(1),
       ),
       whole(of(cpuPerChangeUs)),
@@ -150,7 +150,7 @@ function cpuPerChangeUs({ quiet, changes }: RegistryMeasurements): number {
 function latencyLines(all: Rounds): string[] {
   const lines = ['| | changes/s | p50 ms | p99 ms | max ms |', '|---|---:|---:|---:|---:|'];
   for (const [name, figures] of all) {
-    changeRatesPerS.forEach((perS, at) => {
+    instanceChangeRatesPerS.forEach((perS, at) => {
       const of = (share: number) =>
         middle(figures, ({ changes }) => quantileMs(windowAt(changes, at).latencies, share)).toFixed(1);
       lines.push(`| ${name} | ${perS} | ${of(0.5)} | ${of(0.99)} | ${of(1)} |`);
@@ -159,7 +159,7 @@ function latencyLines(all: Rounds): string[] {
   return lines;
 }
 
-function comebackLines(comeback: RecoveryResults): string[] {
+function comebackLines(comeback: RegistryRecoveryResults): string[] {
   const { verdict, streams, killedUs, allBackUs, awayMs, exactAfterMs, cpuMs } = comeback;
   const isMeanwhile = ({ madeUs }: ChangePropagationLatency) => madeUs >= killedUs && madeUs <= allBackUs;
   const meanwhile = verdict.latencies.filter(isMeanwhile);
@@ -208,12 +208,12 @@ function method(hasPeer: boolean, loads: readonly number[]): string[] {
     'instances in 4 processes, 50 watchers in 2, each instance and each watcher with a client and a',
     'connection of its own, as in a process of its own; all on loopback. Instances go through starting,',
     'ready, draining and gone, and come back with another weight, metadata and incarnation.',
-    `${registryRoundCount} rounds, each beginning with another candidate; ` +
+    `${registryBenchRoundCount} rounds, each beginning with another candidate; ` +
       `windows of ${measurementWindowMs / 1_000} s; medians,`,
     'and ratios within a round.',
     'Bytes are what TCP carries for its users, both ways for heartbeats, to the watchers for changes. CPU is',
     'user and system time of the server process alone, read in ticks of 10 ms. CPU a change is what',
-    `${last(changeRatesPerS)} changes/s add to none, ` +
+    `${last(instanceChangeRatesPerS)} changes/s add to none, ` +
       `delivery to ${registryWatcherCount} watchers included. Latency runs from the`,
     "instance's call to the watcher's listener, through 25 watchers in each process: a watcher that is last",
     'there waits for the others, which it would not as a process of its own.',

@@ -42,7 +42,7 @@ type Sum = { -readonly [Key in keyof WatcherAccuracyReport]: WatcherAccuracyRepo
 };
 
 /** Compares what each watcher saw with what the instances did. */
-export function checkWatchers(
+export function checkWatcherAccuracy(
   made: readonly TimestampedInstanceVersion[],
   watchers: readonly WatcherObservations[],
   outage?: RegistryOutage,

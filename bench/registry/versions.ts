@@ -12,7 +12,7 @@ export function initialInstanceVersion(index: number): number {
   return index % (moments.length - 1);
 }
 
-export const serviceName = 'scaled';
+export const registryBenchServiceName = 'scaled';
 
 export function instanceStateAtVersion(version: number): InstanceState | 'gone' {
   return moments[version % moments.length] as InstanceState | 'gone';

@@ -9,7 +9,7 @@ import type { SocketTrafficCounter } from './traffic.ts';
 import { lastVersionOfIncarnation } from './versions.ts';
 
 /** Records one watcher's observations. */
-export class WatchRecorder {
+export class WatcherObservationRecorder {
   readonly #moments: TimestampedInstanceVersion[] = [];
   readonly #list = new Map<number, number>();
   readonly #instancesMin: number;
@@ -48,16 +48,19 @@ export class WatchRecorder {
  * Opens watchers as the benchmark's main process directs over IPC. Each has its own client, as in a service
  * process.
  */
-export function serveWatchers(
+export function runRegistryBenchWatchers(
   traffic: SocketTrafficCounter,
-  open: (sight: WatchRecorder) => void,
+  open: (sight: WatcherObservationRecorder) => void,
   streams: () => WatchRevisionCounts | undefined,
 ): void {
-  const sights: WatchRecorder[] = [];
+  const sights: WatcherObservationRecorder[] = [];
   handleLoadGeneratorCommands(async (order) => {
     switch (order.type) {
       case 'watch': {
-        const added = Array.from({ length: order.count }, () => new WatchRecorder(order.instances));
+        const added = Array.from(
+          { length: order.count },
+          () => new WatcherObservationRecorder(order.instances),
+        );
         sights.push(...added);
         for (const sight of added) open(sight);
         await Promise.all(added.map(({ complete }) => complete));

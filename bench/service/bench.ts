@@ -3,7 +3,7 @@ import { type MeasuredProcess, startMeasuredProcess } from '../measure/child.ts'
 import { interleavedLoadSliceMs, runInterleavedRounds } from '../measure/in-turns.ts';
 import { requireProgram } from '../measure/programs.ts';
 import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
-import { summaryRows, type ThroughputSummaryRow } from '../measure/rounds.ts';
+import { type ThroughputSummaryRow, throughputSummaryRows } from '../measure/rounds.ts';
 
 const route = '/echo?msg=hello';
 const warmups = 3;
@@ -11,7 +11,7 @@ const rounds = 7;
 const seconds = 2;
 const connections = 64;
 
-export async function benchService(): Promise<void> {
+export async function benchServiceOverhead(): Promise<void> {
   requireProgram('wrk', 'wrk');
   const servers: Record<string, MeasuredProcess> = {
     fastify: await startMeasuredProcess(path.join(import.meta.dirname, 'fastify.ts')),
@@ -20,7 +20,7 @@ export async function benchService(): Promise<void> {
   try {
     await runInterleavedRounds(servers, warmups, route, { connections, seconds });
     const samples = await runInterleavedRounds(servers, rounds, route, { connections, seconds });
-    write(summaryRows(samples, 'fastify'), servers);
+    write(throughputSummaryRows(samples, 'fastify'), servers);
   } finally {
     await Promise.all(Object.values(servers).map((server) => server.stop()));
   }

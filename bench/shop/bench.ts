@@ -7,20 +7,20 @@ import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { must } from 'holdfast/std';
 import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
-import { median, runBenchmarkRounds, summaryRows } from '../measure/rounds.ts';
-import { customerCount } from './customers.ts';
-import type { OverloadResult } from './overload.ts';
+import { median, runBenchmarkRounds, throughputSummaryRows } from '../measure/rounds.ts';
+import { shopLoadClientCount } from './customers.ts';
+import type { ShopOverloadBenchResult } from './overload.ts';
 import {
   cpuUsOfAll,
-  measureOrders,
+  measureShopOrderThroughput,
   memoryMibOfAll,
   type RunningShop,
-  type ShopLocation,
+  type ShopStorageConfig,
   type ShopThroughputSample,
   startComparisonShop,
   startPostgres,
-  startShopWithServe,
-  startShopWithUp,
+  startShopInOneProcess,
+  startShopUnderSupervisor,
 } from './shops.ts';
 
 const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 3);
@@ -32,11 +32,11 @@ const overloadS = 10;
 const buyerCount = 200;
 const metricsToken = randomUUID();
 
-const starters: Readonly<Record<string, (place: ShopLocation) => Promise<RunningShop>>> = {
+const starters: Readonly<Record<string, (place: ShopStorageConfig) => Promise<RunningShop>>> = {
   'by hand': (place) => startComparisonShop(place, 'by-hand'),
   DBOS: (place) => startComparisonShop(place, 'dbos'),
-  serve: (place) => startShopWithServe(place, { HOLDFAST_METRICS_TOKEN: metricsToken }),
-  up: startShopWithUp,
+  serve: (place) => startShopInOneProcess(place, { HOLDFAST_METRICS_TOKEN: metricsToken }),
+  up: startShopUnderSupervisor,
 };
 
 type Samples = ReadonlyMap<string, readonly ShopThroughputSample[]>;
@@ -63,12 +63,12 @@ export async function benchShop(): Promise<void> {
   const idle = await measureIdle(shops);
 
   const served = shopOf('serve');
-  const first = await measureOrders(served, firstOrders, postgres);
+  const first = await measureShopOrderThroughput(served, firstOrders, postgres);
   const retryCount = await retriesOf(served);
 
   for (const shop of shops.values()) await shop.customers.order(warmUpOrders);
   const samples = await runBenchmarkRounds([...shops.keys()], rounds, (name) =>
-    measureOrders(shopOf(name), ordersPerRound, postgres),
+    measureShopOrderThroughput(shopOf(name), ordersPerRound, postgres),
   );
 
   const peakPerS = median(must(samples.get('serve'), 'samples').map(({ perS }) => perS));
@@ -118,7 +118,7 @@ async function retriesOf({ port }: RunningShop): Promise<number> {
   return counts.reduce((sum, count) => sum + count, 0);
 }
 
-async function overloadOf({ port }: RunningShop, perS: number): Promise<OverloadResult> {
+async function overloadOf({ port }: RunningShop, perS: number): Promise<ShopOverloadBenchResult> {
   const args = [path.join(import.meta.dirname, 'overload.ts'), ...[port, perS, overloadS].map(String)];
   return JSON.parse((await promisify(execFile)(process.execPath, args)).stdout);
 }
@@ -129,10 +129,10 @@ const statusText = (countByStatus: Readonly<Record<string, number>>): string =>
     .join(', ');
 
 const ratioOf = (samples: Samples, name: string, peer: string): number =>
-  summaryRows(samples, peer).find((row) => row.name === name)?.ratio ?? Number.NaN;
+  throughputSummaryRows(samples, peer).find((row) => row.name === name)?.ratio ?? Number.NaN;
 
 function ordersTable(samples: Samples, idle: ReadonlyMap<string, Idle>): string[] {
-  const lines = summaryRows(samples, 'by hand').map(({ name, perS, cpuUs, ratio }) => {
+  const lines = throughputSummaryRows(samples, 'by hand').map(({ name, perS, cpuUs, ratio }) => {
     const postgresUs = median(must(samples.get(name), 'samples').map(({ postgresCpuUs }) => postgresCpuUs));
     const { memoryMib, cpuShare } = must(idle.get(name), 'idle figures');
     const cells = [
@@ -180,7 +180,7 @@ function targets(samples: Samples, idle: Idle, retryCount: number, goodShare: nu
 
 const method = [
   '`npm run bench -- shop`. All four run at once on one PostgreSQL server with fsync on, and are loaded in',
-  `turn by ${customerCount} customers in a closed loop. The customers share the two cores.`,
+  `turn by ${shopLoadClientCount} customers in a closed loop. The customers share the two cores.`,
   `After ${warmUpOrders} orders, medians of ${rounds} rounds of ${ordersPerRound}.`,
   'A round ends when the last order has its mail.',
   `Idle figures are taken over ${idleS.measured} s, at least ${idleS.before} s after the start.`,

@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
 import { Pool } from 'undici';
 
-export const customerCount = 32;
+export const shopLoadClientCount = 32;
 
 /** The clients of one shop. */
 export class ShopLoadClients implements AsyncDisposable {
@@ -25,7 +25,7 @@ export class ShopLoadClients implements AsyncDisposable {
       }
     };
 
-    await Promise.all(Array.from({ length: customerCount }, customer));
+    await Promise.all(Array.from({ length: shopLoadClientCount }, customer));
     while ((await this.#send(`/mail/${lastId}@example.com`)).text === '[]') await setTimeout(20);
   }
 

@@ -6,14 +6,14 @@ import { type DatabasePlace, openDatabase, sql } from 'holdfast/database';
 import { nodeHost } from 'holdfast/host/node';
 import { must } from 'holdfast/std';
 import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
-import { runBenchmarkRounds, summaryRows, type ThroughputSummaryRow } from '../measure/rounds.ts';
+import { runBenchmarkRounds, type ThroughputSummaryRow, throughputSummaryRows } from '../measure/rounds.ts';
 import {
-  measureOrders,
+  measureShopOrderThroughput,
   type RunningShop,
-  type ShopLocation,
+  type ShopStorageConfig,
   shopDatabaseUrlOf,
   startPostgres,
-  startShopWithUp,
+  startShopUnderSupervisor,
 } from './shops.ts';
 
 type Engine = 'SQLite' | 'PostgreSQL';
@@ -48,7 +48,7 @@ const fills = {
 };
 
 /** Compares a shop that has stored a million orders with one that has stored few. */
-export async function benchShopGrowth(): Promise<void> {
+export async function benchShopWithMillionOrders(): Promise<void> {
   using folder = fs.mkdtempDisposableSync(path.join(tmpdir(), 'holdfast-bench-shop-'));
   const results: [Engine, ThroughputSummaryRow[]][] = [];
   for (const engine of ['SQLite', 'PostgreSQL'] as const) {
@@ -77,17 +77,17 @@ async function compare(engine: Engine, folder: string): Promise<ThroughputSummar
   const shops = new Map<string, RunningShop>();
   for (const [name, size] of Object.entries(sizes)) {
     const place = { folder, postgres, name: `shop_${size}` };
-    const shop = stack.use(await startShopWithUp(place));
+    const shop = stack.use(await startShopUnderSupervisor(place));
     shops.set(name, shop);
     await fill(shop, place, size);
   }
 
   const measure = (name: string) =>
-    measureOrders(must(shops.get(name), 'a shop'), ordersPerRound, postgres);
-  return summaryRows(await runBenchmarkRounds([small, large], rounds, measure), small);
+    measureShopOrderThroughput(must(shops.get(name), 'a shop'), ordersPerRound, postgres);
+  return throughputSummaryRows(await runBenchmarkRounds([small, large], rounds, measure), small);
 }
 
-async function fill(shop: RunningShop, place: ShopLocation, size: number): Promise<void> {
+async function fill(shop: RunningShop, place: ShopStorageConfig, size: number): Promise<void> {
   const engine: Engine = place.postgres === undefined ? 'SQLite' : 'PostgreSQL';
   const placeOf = (service: string): DatabasePlace =>
     engine === 'SQLite'

@@ -5,7 +5,7 @@ import { randomUUID } from 'node:crypto';
 import { connect, type Socket } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
 
-export interface OverloadResult {
+export interface ShopOverloadBenchResult {
   readonly sentCount: number;
   /** From the first request to the last response. */
   readonly seconds: number;
@@ -61,5 +61,9 @@ for (let elapsedMs = 0; elapsedMs < 1_000 * seconds; elapsedMs = performance.now
 const waitEndMs = performance.now() + responseWaitMs;
 while (busy.size > 0 && performance.now() < waitEndMs) await setTimeout(20);
 
-const result: OverloadResult = { sentCount, seconds: (lastResponseMs - startMs) / 1_000, countByStatus };
+const result: ShopOverloadBenchResult = {
+  sentCount,
+  seconds: (lastResponseMs - startMs) / 1_000,
+  countByStatus,
+};
 process.stdout.write(JSON.stringify(result), () => process.exit());

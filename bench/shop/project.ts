@@ -2,7 +2,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { freePorts } from '../measure/ports.ts';
 
-export const checkoutRootFolder = path.resolve(import.meta.dirname, '../..');
+export const repositoryRootFolder = path.resolve(import.meta.dirname, '../..');
 
 export interface ShopProject {
   readonly folder: string;
@@ -11,16 +11,19 @@ export interface ShopProject {
 }
 
 /** Writes the project of `holdfast init`, on free ports. `urlOf` gives a service a database of its own. */
-export async function writeProject(
+export async function writeShopProject(
   parent: string,
   urlOf?: (service: string) => string,
 ): Promise<ShopProject> {
   const folder = fs.mkdtempSync(path.join(parent, 'shop-'));
-  fs.cpSync(path.join(checkoutRootFolder, 'templates'), folder, { recursive: true });
+  fs.cpSync(path.join(repositoryRootFolder, 'templates'), folder, { recursive: true });
   fs.writeFileSync(path.join(folder, 'package.json'), '{ "type": "module" }');
   fs.mkdirSync(path.join(folder, 'node_modules'));
-  fs.symlinkSync(checkoutRootFolder, path.join(folder, 'node_modules/holdfast'));
-  fs.symlinkSync(path.join(checkoutRootFolder, 'node_modules/zod'), path.join(folder, 'node_modules/zod'));
+  fs.symlinkSync(repositoryRootFolder, path.join(folder, 'node_modules/holdfast'));
+  fs.symlinkSync(
+    path.join(repositoryRootFolder, 'node_modules/zod'),
+    path.join(folder, 'node_modules/zod'),
+  );
 
   const ports = await freePorts(4);
   const [gateway, registry, collector, console] = ports.map((port) => ({ port }));

@@ -7,7 +7,7 @@ import { cpuUsOf, memoryMibOf, startMeasuredProcess, toMeasuredProcess } from '.
 import type { ThroughputSample } from '../measure/rounds.ts';
 import { withTopology } from '../measure/topology.ts';
 import { ShopLoadClients } from './customers.ts';
-import { checkoutRootFolder, writeProject } from './project.ts';
+import { repositoryRootFolder, writeShopProject } from './project.ts';
 
 /** One implementation of the shop, running. */
 export interface RunningShop extends AsyncDisposable {
@@ -18,7 +18,7 @@ export interface RunningShop extends AsyncDisposable {
   readonly dataFolder?: string;
 }
 
-export interface ShopLocation {
+export interface ShopStorageConfig {
   readonly folder: string;
   /** Undefined for SQLite. */
   readonly postgres: PostgresCluster | undefined;
@@ -36,10 +36,10 @@ export async function startPostgres(): Promise<PostgresCluster> {
   return postgres;
 }
 
-export const shopDatabaseUrlOf = ({ postgres, name }: ShopLocation, service = 'all'): string =>
+export const shopDatabaseUrlOf = ({ postgres, name }: ShopStorageConfig, service = 'all'): string =>
   `postgres://postgres@${postgres?.primary.name}/${name}_${service}`;
 
-async function createDatabase(place: ShopLocation, service = 'all'): Promise<string> {
+async function createDatabase(place: ShopStorageConfig, service = 'all'): Promise<string> {
   await place.postgres?.primary.ask(`CREATE DATABASE ${place.name}_${service}`);
   return shopDatabaseUrlOf(place, service);
 }
@@ -56,13 +56,13 @@ function shopAt(port: number, pids: readonly number[], stop: () => Promise<unkno
 /**
  * Runs `holdfast serve`. Its log goes to a file, in place of the pipe that a hosting platform would provide.
  */
-export async function startShopWithServe(
-  place: ShopLocation,
+export async function startShopInOneProcess(
+  place: ShopStorageConfig,
   env: NodeJS.ProcessEnv = {},
 ): Promise<RunningShop> {
-  const { folder, port } = await writeProject(place.folder);
+  const { folder, port } = await writeShopProject(place.folder);
   const log = fs.openSync(path.join(folder, 'serve.log'), 'w');
-  const child = spawn(process.execPath, [path.join(checkoutRootFolder, 'src/cli/bin.mjs'), 'serve'], {
+  const child = spawn(process.execPath, [path.join(repositoryRootFolder, 'src/cli/bin.mjs'), 'serve'], {
     cwd: folder,
     env: { ...process.env, DATABASE_URL: await createDatabase(place), ...env },
     stdio: ['ignore', log, 'inherit'],
@@ -83,9 +83,9 @@ export async function startShopWithServe(
 }
 
 /** Runs `holdfast up`, with a database for each service. */
-export async function startShopWithUp(place: ShopLocation): Promise<RunningShop> {
+export async function startShopUnderSupervisor(place: ShopStorageConfig): Promise<RunningShop> {
   for (const service of ['orders', 'payments', 'mail']) await createDatabase(place, service);
-  const { folder, port } = await writeProject(
+  const { folder, port } = await writeShopProject(
     place.folder,
     place.postgres && ((service) => shopDatabaseUrlOf(place, service)),
   );
@@ -102,7 +102,7 @@ export async function startShopWithUp(place: ShopLocation): Promise<RunningShop>
       started.resolve({ ...shopAt(port, [pid, ...rows.map((row) => row.pid)], stop), dataFolder });
       return released.promise;
     },
-    checkoutRootFolder,
+    repositoryRootFolder,
     folder,
   );
   ended.catch(started.reject);
@@ -110,7 +110,7 @@ export async function startShopWithUp(place: ShopLocation): Promise<RunningShop>
 }
 
 export async function startComparisonShop(
-  place: ShopLocation,
+  place: ShopStorageConfig,
   program: 'by-hand' | 'dbos',
 ): Promise<RunningShop> {
   const file = path.join(import.meta.dirname, 'peers', `${program}.ts`);
@@ -125,7 +125,7 @@ export interface ShopThroughputSample extends ThroughputSample {
   readonly postgresCpuUs: number;
 }
 
-export async function measureOrders(
+export async function measureShopOrderThroughput(
   shop: RunningShop,
   count: number,
   postgres: PostgresCluster | undefined,

@@ -4,7 +4,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { postgresUrl } from 'holdfast/database/testing/postgres';
 import { SimulationFailure, simulate } from 'holdfast/simulate';
-import { buggyExampleApps, exploreApp } from '../../simulations/gallery/gallery.ts';
+import { buggyExampleApps, fuzzBuggyExampleApp } from '../../simulations/gallery/gallery.ts';
 import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
 
 const seeds = 60;
@@ -34,7 +34,7 @@ async function findBugs(): Promise<Measured> {
   for (const app of buggyExampleApps) {
     const before = process.cpuUsage();
     const postgres = 'needsPostgres' in app ? postgresUrl : undefined;
-    const isFound = await exploreApp(app.name, { isFixed: false, postgres }).then(
+    const isFound = await fuzzBuggyExampleApp(app.name, { isFixed: false, postgres }).then(
       () => false,
       (error: unknown) => error instanceof SimulationFailure || Promise.reject(error),
     );

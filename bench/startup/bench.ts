@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import path from 'node:path';
 import { FrameworkProcesses } from '../compare/stack.ts';
 import { memoryMibOf } from '../measure/child.ts';
-import { runLoad } from '../measure/load.ts';
+import { runLoadGeneratorProgram } from '../measure/load.ts';
 import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
 import { median } from '../measure/rounds.ts';
 import { withTopology } from '../measure/topology.ts';
@@ -52,7 +52,12 @@ async function measurePlain(): Promise<Plain> {
   await using stack = await FrameworkProcesses.start('holdfast', 0);
   const env = { ...stack.env, NODE_COMPILE_CACHE: path.resolve(import.meta.dirname, '../../.cache/bench') };
   const start = (name: string): Promise<Plain['holdfast']> =>
-    runLoad(process.execPath, [path.join(import.meta.dirname, 'plain.ts'), name], undefined, env);
+    runLoadGeneratorProgram(
+      process.execPath,
+      [path.join(import.meta.dirname, 'plain.ts'), name],
+      undefined,
+      env,
+    );
   const samples: Plain[] = [];
   for (let run = 0; run < 8; run++)
     samples.push({ holdfast: await start('holdfast'), fastify: await start('fastify') });

@@ -7,11 +7,11 @@ import { freePorts } from '../measure/ports.ts';
 import { requireProgram, startNginx } from '../measure/programs.ts';
 import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
 import {
-  printSample,
+  printThroughputSample,
   rotateCandidatesForRound,
-  summaryRows,
   type ThroughputSample,
   type ThroughputSummaryRow,
+  throughputSummaryRows,
 } from '../measure/rounds.ts';
 
 const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 3);
@@ -89,10 +89,10 @@ async function compare(subject: Subject, on: Environment): Promise<ThroughputSum
     for (const [index, [name]] of ordered.entries()) {
       const sample = must(measured[index], 'a sample of each');
       samples.get(name)?.push(sample);
-      printSample(round, name, sample);
+      printThroughputSample(round, name, sample);
     }
   }
-  return summaryRows(samples, 'off');
+  return throughputSummaryRows(samples, 'off');
 }
 
 /** Uses new processes each time, because V8 optimizes the same code differently in each. */

@@ -5,11 +5,11 @@ import type { ToystoreUnderTest } from '../../systems/toystore/testing/toystore.
 import { createBenchDataFolder } from '../kvs/disk.ts';
 import { requireProgram } from '../measure/programs.ts';
 import { measureFailover } from './failover.ts';
-import { measureOrders } from './orders.ts';
-import { measureProducts } from './products.ts';
+import { measureToystoreOrderLoad } from './orders.ts';
+import { measureProductReadThroughput } from './products.ts';
 import { failoverChart, writeToystoreReport } from './results.ts';
 import { startToystore } from './store.ts';
-import { profileBusiest } from './where.ts';
+import { profileBusiestProcess } from './where.ts';
 
 const picture = path.resolve(import.meta.dirname, '../results/toystore-failover.svg');
 
@@ -21,10 +21,10 @@ export async function benchToystore(): Promise<void> {
   requireProgram('wrk', 'wrk');
   const folder = createBenchDataFolder();
   const { orders, products } = await withStore(folder, async (store) => ({
-    orders: await measureOrders(store),
-    products: await measureProducts(store),
+    orders: await measureToystoreOrderLoad(store),
+    products: await measureProductReadThroughput(store),
   }));
-  const busiest = await profileBusiest(folder);
+  const busiest = await profileBusiestProcess(folder);
   const failoverMs = await withStore(folder, measureFailover);
   const { drawLineChart } = await loadCharts();
   writeFileSync(picture, drawLineChart(failoverChart(failoverMs)));

@@ -1,7 +1,7 @@
 import { until } from 'holdfast/service/testing';
 import { must } from 'holdfast/std';
 import type { ToystoreUnderTest } from '../../systems/toystore/testing/toystore.ts';
-import { expectedCatalogProduct, failoverCount } from './settings.ts';
+import { expectedCatalogProduct, failoverBenchRoundCount } from './settings.ts';
 
 const settledWithinMs = 30_000;
 
@@ -12,7 +12,7 @@ const settledWithinMs = 30_000;
 export async function measureFailover(store: ToystoreUnderTest): Promise<readonly number[]> {
   const tookMs: number[] = [];
   await mustSell(store);
-  while (tookMs.length < failoverCount) {
+  while (tookMs.length < failoverBenchRoundCount) {
     const leader = must(await store.leader(), 'the leader');
     const fromMs = performance.now();
     const killed = leader.kill();

@@ -6,18 +6,18 @@ import { cpuUsOf, startMeasuredProcess } from '../measure/child.ts';
 import { wrk } from '../measure/programs.ts';
 import {
   runBenchmarkRounds,
-  summaryRows,
   type ThroughputSample,
   type ThroughputSummaryRow,
+  throughputSummaryRows,
 } from '../measure/rounds.ts';
 import {
   expectedCatalogProduct,
+  productReadBenchSeconds,
   productReadConnections,
-  productReadSeconds,
-  readRounds,
+  productReadRoundCount,
 } from './settings.ts';
 
-export const productCandidateNames = {
+export const productReadCandidateNames = {
   fastify: 'Fastify',
   cached: 'front end, cache on',
   uncached: 'front end, cache off',
@@ -29,7 +29,9 @@ interface Server {
 }
 
 /** Compares GET /products/<name> with a server that has the same JSON in memory. */
-export async function measureProducts(store: ToystoreUnderTest): Promise<readonly ThroughputSummaryRow[]> {
+export async function measureProductReadThroughput(
+  store: ToystoreUnderTest,
+): Promise<readonly ThroughputSummaryRow[]> {
   const fastify = await startMeasuredProcess(path.join(import.meta.dirname, 'fastify.ts'));
   const uncached = new ServiceProcess('systems/toystore/front-end/main.ts', {
     env: {
@@ -40,18 +42,18 @@ export async function measureProducts(store: ToystoreUnderTest): Promise<readonl
   try {
     await uncached.start();
     const servers = new Map<string, Server>([
-      [productCandidateNames.fastify, fastify],
-      [productCandidateNames.cached, store.frontEnd],
-      [productCandidateNames.uncached, uncached],
+      [productReadCandidateNames.fastify, fastify],
+      [productReadCandidateNames.cached, store.frontEnd],
+      [productReadCandidateNames.uncached, uncached],
     ]);
     const read = async (name: string): Promise<ThroughputSample> => {
       const { port, pid } = must(servers.get(name), 'a server');
       return readFrom(port, must(pid, 'a process'));
     };
     for (const name of servers.keys()) await read(name);
-    return summaryRows(
-      await runBenchmarkRounds([...servers.keys()], readRounds, read),
-      productCandidateNames.fastify,
+    return throughputSummaryRows(
+      await runBenchmarkRounds([...servers.keys()], productReadRoundCount, read),
+      productReadCandidateNames.fastify,
     );
   } finally {
     await Promise.all([fastify.stop(), uncached.kill()]);
@@ -63,7 +65,7 @@ function readFrom(port: number, pid: number): ThroughputSample {
   const url = `http://127.0.0.1:${port}/products/${expectedCatalogProduct.name}`;
   const { perS, requests, errors } = wrk(url, {
     connections: productReadConnections,
-    seconds: productReadSeconds,
+    seconds: productReadBenchSeconds,
   });
   if (errors > 0) throw new Error(`${errors} requests to ${url} failed.`);
   return { perS, cpuUs: (cpuUsOf(pid) - before) / requests };

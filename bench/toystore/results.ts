@@ -2,20 +2,20 @@ import type { LineChart } from 'holdfast/telemetry';
 import { fileSystemOf } from '../kvs/disk.ts';
 import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
 import type { ThroughputSummaryRow } from '../measure/rounds.ts';
-import type { OrderLoadResult } from './orders.ts';
-import { productCandidateNames } from './products.ts';
+import type { OrderLoadTestResult } from './orders.ts';
+import { productReadCandidateNames } from './products.ts';
 import * as settings from './settings.ts';
-import type { BusiestProcess } from './where.ts';
+import type { BusiestProcessProfile } from './where.ts';
 
 const productsRatioMin = 0.8;
 const failoverMedianMaxMs = 500;
 const functionsShown = 15;
 const partsShown = 10;
 
-export interface ToystoreResults {
-  readonly orders: readonly OrderLoadResult[];
+export interface ToystoreBenchResults {
+  readonly orders: readonly OrderLoadTestResult[];
   readonly products: readonly ThroughputSummaryRow[];
-  readonly busiest: BusiestProcess;
+  readonly busiest: BusiestProcessProfile;
   /** Failover times in ascending order. */
   readonly failoverMs: readonly number[];
   /** The data folder. */
@@ -28,7 +28,7 @@ export function writeToystoreReport({
   busiest,
   failoverMs,
   folder,
-}: ToystoreResults): void {
+}: ToystoreBenchResults): void {
   const { part, profile } = busiest;
   writeBenchmarkReport('toystore', [
     { title: 'Orders, end to end', lines: ordersTable(orders) },
@@ -42,7 +42,7 @@ export function writeToystoreReport({
     },
     {
       title: 'GET /products/<name>',
-      lines: formatThroughputTable([...products], productCandidateNames.fastify),
+      lines: formatThroughputTable([...products], productReadCandidateNames.fastify),
     },
     { title: 'Failover', lines: failoverLines(failoverMs) },
     { title: 'Targets', lines: targetLines(products, failoverMs) },
@@ -50,7 +50,7 @@ export function writeToystoreReport({
   ]);
 }
 
-function ordersTable(orders: readonly OrderLoadResult[]): readonly string[] {
+function ordersTable(orders: readonly OrderLoadTestResult[]): readonly string[] {
   const parts = [...(orders[0]?.cpuUs.keys() ?? [])];
   const head = ['clients', 'orders/s', 'p50 ms', 'p99 ms', 'failed', ...parts.map((part) => `${part}, us`)];
   return [
@@ -119,7 +119,7 @@ function targetLines(
   products: readonly ThroughputSummaryRow[],
   failoverMs: readonly number[],
 ): readonly string[] {
-  const ratio = products.find(({ name }) => name === productCandidateNames.cached)?.ratio ?? Number.NaN;
+  const ratio = products.find(({ name }) => name === productReadCandidateNames.cached)?.ratio ?? Number.NaN;
   const medianMs = at(failoverMs, 0.5);
   return [
     formatBenchmarkTarget(
@@ -137,13 +137,13 @@ function targetLines(
 
 function method(folder: string): readonly string[] {
   const {
-    orderRounds,
-    orderRunSeconds,
-    profiledClients,
-    profiledSeconds,
+    orderBenchRoundCount: orderRounds,
+    orderBenchRunSeconds: orderRunSeconds,
+    profilingClientCount: profiledClients,
+    profilingRunSeconds: profiledSeconds,
     productReadConnections,
-    readRounds,
-    productReadSeconds,
+    productReadRoundCount: readRounds,
+    productReadBenchSeconds: productReadSeconds,
   } = settings;
   return [
     '`npm run bench -- toystore`. The whole store, each part a process of its own with its defaults: front',

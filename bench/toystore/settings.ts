@@ -1,15 +1,15 @@
-export const clientCounts = [5, 32, 256] as const;
-export const orderRounds = 3;
-export const orderRunSeconds = 4;
+export const orderBenchClientCounts = [5, 32, 256] as const;
+export const orderBenchRoundCount = 3;
+export const orderBenchRunSeconds = 4;
 
 export const productReadConnections = 64;
-export const readRounds = 5;
-export const productReadSeconds = 3;
+export const productReadRoundCount = 5;
+export const productReadBenchSeconds = 3;
 
-export const profiledClients = 32;
-export const profiledSeconds = 8;
+export const profilingClientCount = 32;
+export const profilingRunSeconds = 8;
 
-export const failoverCount = 50;
+export const failoverBenchRoundCount = 50;
 
 /** Enough stock that no toy sells out during the measurement. */
 const pieces = 100_000_000;

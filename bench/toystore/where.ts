@@ -1,13 +1,13 @@
 import { globSync, mkdtempSync } from 'node:fs';
 import path from 'node:path';
 import { must } from 'holdfast/std';
-import { type CpuProfileSummary, readProfile } from '../measure/profile.ts';
+import { type CpuProfileSummary, summarizeCpuProfile } from '../measure/profile.ts';
 import { wrk } from '../measure/programs.ts';
 import { orderWrkScriptPath } from './orders.ts';
-import { profiledClients, profiledSeconds } from './settings.ts';
+import { profilingClientCount, profilingRunSeconds } from './settings.ts';
 import { cpuTimesOf, startToystore } from './store.ts';
 
-export interface BusiestProcess {
+export interface BusiestProcessProfile {
   readonly part: string;
   readonly profile: CpuProfileSummary;
 }
@@ -16,12 +16,16 @@ export interface BusiestProcess {
  * Profiles the busiest process under order load. It starts a separate toy store, because profiling slows the
  * process down.
  */
-export async function profileBusiest(folder: string): Promise<BusiestProcess> {
+export async function profileBusiestProcess(folder: string): Promise<BusiestProcessProfile> {
   const profiles = mkdtempSync(path.join(folder, 'profiles-'));
   const store = await startToystore(folder, { NODE_OPTIONS: `--cpu-prof --cpu-prof-dir=${profiles}` });
   try {
     const before = await cpuTimesOf(store);
-    const load = { connections: profiledClients, seconds: profiledSeconds, script: orderWrkScriptPath };
+    const load = {
+      connections: profilingClientCount,
+      seconds: profilingRunSeconds,
+      script: orderWrkScriptPath,
+    };
     wrk(store.frontEnd.url, load);
     const loadEndMs = performance.now();
     const after = [...(await cpuTimesOf(store))].map(([part, us]) => [part, us - (before.get(part) ?? 0)]);
@@ -35,8 +39,8 @@ export async function profileBusiest(folder: string): Promise<BusiestProcess> {
     await busiest.stop();
     const sinceLoadMs = performance.now() - loadEndMs;
     const [file] = globSync(`${profiles}/*.${pid}.*.cpuprofile`);
-    const secondHalfMs = (profiledSeconds * 1_000) / 2;
-    const profile = readProfile(must(file, 'its profile'), sinceLoadMs + secondHalfMs, sinceLoadMs);
+    const secondHalfMs = (profilingRunSeconds * 1_000) / 2;
+    const profile = summarizeCpuProfile(must(file, 'its profile'), sinceLoadMs + secondHalfMs, sinceLoadMs);
     return { part, profile };
   } finally {
     await store.stop();

@@ -7,9 +7,9 @@ import { PostgresCluster } from 'holdfast/database/testing/postgres';
 import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
 import {
   runBenchmarkRounds,
-  summaryRows,
   type ThroughputSample,
   type ThroughputSummaryRow,
+  throughputSummaryRows,
 } from '../measure/rounds.ts';
 import {
   httpWorkflowCandidate,
@@ -89,7 +89,7 @@ async function compare(
   const names = Object.keys(subjects);
   try {
     for (const subject of Object.values(subjects)) await measure(subject);
-    return summaryRows(
+    return throughputSummaryRows(
       await runBenchmarkRounds(names, rounds, (name) => measure(subjects[name] as WorkflowEngineCandidate)),
       names[0] as string,
     );

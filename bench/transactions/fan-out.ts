@@ -4,9 +4,9 @@ import { defineService, startService } from 'holdfast/service';
 import { must } from 'holdfast/std';
 import { defineSaga, openCoordinator } from 'holdfast/transactions';
 import pg from 'pg';
-import { loadPeerLibrary } from '../calls/peers.ts';
+import { loadComparisonLibrary } from '../calls/peers.ts';
 import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
-import { runBenchmarkRounds, summaryRows, type ThroughputSample } from '../measure/rounds.ts';
+import { runBenchmarkRounds, type ThroughputSample, throughputSummaryRows } from '../measure/rounds.ts';
 import { machineCpuBusyMs, turnOnFsync } from './bench.ts';
 
 /** Runs one workflow with this many children to its end. */
@@ -19,7 +19,7 @@ const tenfold = 'holdfast, 10,000 children';
 const range = (count: number): number[] => [...Array(count).keys()];
 
 /** Measures a workflow whose children each write a row, beside DBOS. */
-export async function benchFanOut(): Promise<void> {
+export async function benchWorkflowFanOut(): Promise<void> {
   await using cleanUp = new AsyncDisposableStack();
   const cluster = cleanUp.adopt(await PostgresCluster.start({ replicas: 0 }), (each) => each.remove());
   await turnOnFsync(cluster);
@@ -34,13 +34,13 @@ export async function benchFanOut(): Promise<void> {
   );
   const ratioOf = (name: string, reference: string): number =>
     must(
-      summaryRows(samples, reference).find((row) => row.name === name),
+      throughputSummaryRows(samples, reference).find((row) => row.name === name),
       name,
     ).ratio;
   const speedUp = ratioOf('holdfast', 'DBOS');
   const growth = 10 / ratioOf(tenfold, 'holdfast');
 
-  const lines = formatThroughputTable(summaryRows(samples, 'DBOS'), 'DBOS').map((line) =>
+  const lines = formatThroughputTable(throughputSummaryRows(samples, 'DBOS'), 'DBOS').map((line) =>
     line.replace('requests', 'children').replace('request', 'child'),
   );
   const targets = [
@@ -106,7 +106,7 @@ async function startHoldfast(
 }
 
 async function startDbos(url: string, cleanUp: AsyncDisposableStack): Promise<FanOut> {
-  const { DBOS } = loadPeerLibrary('@dbos-inc/dbos-sdk');
+  const { DBOS } = loadComparisonLibrary('@dbos-inc/dbos-sdk');
   const pool = cleanUp.adopt(new pg.Pool({ connectionString: url }), (each) => each.end());
   pool.on('error', () => {});
 

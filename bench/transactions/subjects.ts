@@ -11,7 +11,7 @@ import { defineService, startService } from 'holdfast/service';
 import { freePort } from 'holdfast/service/testing';
 import { defineSaga, openCoordinator, type TransactionClient } from 'holdfast/transactions';
 import { Pool } from 'undici';
-import { loadPeerLibrary } from '../calls/peers.ts';
+import { loadComparisonLibrary } from '../calls/peers.ts';
 
 /** Runs one durable workflow of three empty steps to its end. */
 export interface WorkflowEngineCandidate {
@@ -62,7 +62,7 @@ export function httpWorkflowCandidate(
 }
 
 export async function startDbos(url: string): Promise<WorkflowEngineCandidate> {
-  const { DBOS } = loadPeerLibrary('@dbos-inc/dbos-sdk');
+  const { DBOS } = loadComparisonLibrary('@dbos-inc/dbos-sdk');
   const steps = async (): Promise<void> => {
     for (const name of ['a', 'b', 'c']) await DBOS.runStep(empty, { name });
   };
@@ -73,7 +73,7 @@ export async function startDbos(url: string): Promise<WorkflowEngineCandidate> {
 }
 
 export async function startRestate(): Promise<WorkflowEngineCandidate> {
-  const restate = loadPeerLibrary('@restatedev/restate-sdk');
+  const restate = loadComparisonLibrary('@restatedev/restate-sdk');
   const run = async (context: {
     run(name: string, step: typeof empty): Promise<unknown>;
   }): Promise<void> => {

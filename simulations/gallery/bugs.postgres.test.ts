@@ -1,14 +1,16 @@
 import { postgresUrl } from 'holdfast/database/testing/postgres';
 import { expect, it } from 'vitest';
-import { buggyExampleApps, exploreApp, simulateApp } from './gallery.ts';
+import { buggyExampleApps, fuzzBuggyExampleApp, simulateBuggyExampleApp } from './gallery.ts';
 
 it.each(buggyExampleApps)(
   'finds the bug of $name, and passes that seed once it is fixed',
   async ({ name, failure, needsPostgres }) => {
     const postgres = needsPostgres && postgresUrl;
-    const found = await simulateApp(name, { isFixed: false, seeds: 200, postgres }).catch((error) => error);
+    const found = await simulateBuggyExampleApp(name, { isFixed: false, seeds: 200, postgres }).catch(
+      (error) => error,
+    );
     expect(found.cause?.message).toContain(failure);
-    await simulateApp(name, { isFixed: true, seed: found.seed, seeds: 1, postgres });
+    await simulateBuggyExampleApp(name, { isFixed: true, seed: found.seed, seeds: 1, postgres });
   },
   60_000,
 );
@@ -17,7 +19,9 @@ it.each(buggyExampleApps)(
   'finds the bug of $name without its scenario',
   async ({ name, check, needsPostgres }) => {
     const postgres = needsPostgres && postgresUrl;
-    const { exploration } = await exploreApp(name, { isFixed: false, postgres }).catch((error) => error);
+    const { exploration } = await fuzzBuggyExampleApp(name, { isFixed: false, postgres }).catch(
+      (error) => error,
+    );
     expect(exploration.findings).toContainEqual(expect.objectContaining({ check, severity: 'failure' }));
   },
   120_000,

@@ -3,14 +3,14 @@ import assert from 'node:assert/strict';
 import { defineApi, defineEvent, implement } from 'holdfast';
 import { defineScenario } from 'holdfast/testing';
 import { z } from 'zod';
-import { deduplicatedProviderRequests, externals, fakeProviderUrl } from './provider.ts';
+import { deduplicatedExternalRequests, externals, fakeExternalApiUrl } from './provider.ts';
 
 const isFixed = process.env.FIXED === 'true';
 const Club = defineApi('club', { join: { input: z.string() } });
 const Joined = defineEvent('club.joined', z.string());
 
 async function welcome(name: string, key: string): Promise<void> {
-  const response = await fetch(`${fakeProviderUrl}/mails`, {
+  const response = await fetch(`${fakeExternalApiUrl}/mails`, {
     method: 'POST',
     headers: { 'idempotency-key': key },
     body: name,
@@ -36,7 +36,7 @@ export const scenario = defineScenario({
   workload: ({ client }) => Promise.allSettled(['ada', 'bob'].map((name) => client(Club).join(name))),
   async invariant(simulated) {
     const members = await simulated.database('club').selectFrom('members').select('name').execute();
-    const mails = deduplicatedProviderRequests(simulated).map(({ body }) => body);
+    const mails = deduplicatedExternalRequests(simulated).map(({ body }) => body);
     assert.deepEqual(
       mails.sort(),
       members.map(({ name }) => name).sort(),

@@ -1,12 +1,12 @@
 import { postgresUrl } from 'holdfast/database/testing/postgres';
 import { expect, inject, it } from 'vitest';
-import { buggyExampleApps, exploreApp, simulateApp } from './gallery.ts';
+import { buggyExampleApps, fuzzBuggyExampleApp, simulateBuggyExampleApp } from './gallery.ts';
 
 const seeds = inject('isFull') ? 1_000 : 100;
 
 it.each(buggyExampleApps)(`the corrected $name passes ${seeds} seeds`, async ({ name, needsPostgres }) => {
   const postgres = needsPostgres && postgresUrl;
-  expect(await simulateApp(name, { isFixed: true, seeds, postgres })).toMatchObject({
+  expect(await simulateBuggyExampleApp(name, { isFixed: true, seeds, postgres })).toMatchObject({
     seeds,
     warnings: [],
   });
@@ -17,7 +17,7 @@ it.each(buggyExampleApps)(
   async ({ name, needsPostgres }) => {
     const postgres = needsPostgres && postgresUrl;
     for (let seed = 1; seed <= (inject('isFull') ? 10 : 1); seed++) {
-      const { exploration } = await exploreApp(name, { isFixed: true, seed, postgres });
+      const { exploration } = await fuzzBuggyExampleApp(name, { isFixed: true, seed, postgres });
       expect(exploration).toMatchObject({ findings: [], unreached: [] });
     }
   },

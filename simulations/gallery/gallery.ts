@@ -30,7 +30,7 @@ export interface ExampleAppRunOptions {
   readonly postgres?: string | undefined;
 }
 
-export async function simulateApp(
+export async function simulateBuggyExampleApp(
   name: string,
   { isFixed, ...options }: ExampleAppRunOptions,
 ): ReturnType<typeof simulate> {
@@ -40,7 +40,7 @@ export async function simulateApp(
 }
 
 /** Explores an application with generated calls, without its workload and its invariant. */
-export async function exploreApp(
+export async function fuzzBuggyExampleApp(
   name: string,
   { isFixed, ...options }: Omit<ExampleAppRunOptions, 'seeds'>,
 ): ReturnType<typeof simulate> {

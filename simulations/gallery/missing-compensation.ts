@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { defineApi, defineSaga, HoldfastError, implement } from 'holdfast';
 import { defineScenario } from 'holdfast/testing';
 import { z } from 'zod';
-import { externals, fakeProviderUrl } from './provider.ts';
+import { externals, fakeExternalApiUrl } from './provider.ts';
 
 const isFixed = process.env.FIXED === 'true';
 const Cinema = defineApi('cinema', { book: { input: z.string(), idempotent: true } });
@@ -17,7 +17,7 @@ const booking = defineSaga('booking', z.string())
   })
   .step('authorize', {
     async run({ stepKey }) {
-      const response = await fetch(`${fakeProviderUrl}/authorizations`, {
+      const response = await fetch(`${fakeExternalApiUrl}/authorizations`, {
         method: 'POST',
         headers: { 'idempotency-key': stepKey },
       });

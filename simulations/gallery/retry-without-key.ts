@@ -5,7 +5,7 @@ import { setTimeout } from 'node:timers/promises';
 import { defineApi, implement } from 'holdfast';
 import { defineScenario } from 'holdfast/testing';
 import { z } from 'zod';
-import { deduplicatedProviderRequests, externals, fakeProviderUrl } from './provider.ts';
+import { deduplicatedExternalRequests, externals, fakeExternalApiUrl } from './provider.ts';
 
 const isFixed = process.env.FIXED === 'true';
 const Shop = defineApi('shop', { pay: { input: z.string() } });
@@ -17,7 +17,7 @@ export default implement(Shop, {
       const headers: Record<string, string> = isFixed ? { 'idempotency-key': key } : {};
 
       for (let attempt = 0; attempt < 3; attempt++) {
-        const response = await fetch(`${fakeProviderUrl}/charges`, {
+        const response = await fetch(`${fakeExternalApiUrl}/charges`, {
           method: 'POST',
           headers,
           body: order,
@@ -34,7 +34,7 @@ export const scenario = defineScenario({
   externals,
   workload: ({ client }) => Promise.allSettled(['o1', 'o2', 'o3'].map((order) => client(Shop).pay(order))),
   invariant(simulated) {
-    const charged = deduplicatedProviderRequests(simulated).map(({ body }) => body);
+    const charged = deduplicatedExternalRequests(simulated).map(({ body }) => body);
     assert.equal(charged.length, new Set(charged).size, 'An order was charged twice.');
   },
 });

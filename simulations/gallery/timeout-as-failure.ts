@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { defineApi, implement } from 'holdfast';
 import { defineScenario } from 'holdfast/testing';
 import { z } from 'zod';
-import { deduplicatedProviderRequests, externals, fakeProviderUrl } from './provider.ts';
+import { deduplicatedExternalRequests, externals, fakeExternalApiUrl } from './provider.ts';
 
 const isFixed = process.env.FIXED === 'true';
 const Payouts = defineApi('payouts', {
@@ -15,7 +15,7 @@ export default implement(Payouts, {
     async send(id) {
       try {
         const init = { method: 'POST', body: id, signal: AbortSignal.timeout(500) };
-        const { ok, status } = await fetch(`${fakeProviderUrl}/transfers`, init);
+        const { ok, status } = await fetch(`${fakeExternalApiUrl}/transfers`, init);
         return ok ? 'sent' : status < 500 ? 'failed' : 'unknown';
       } catch {
         return isFixed ? 'unknown' : 'failed';
@@ -37,7 +37,7 @@ export const scenario = defineScenario({
   },
   invariant(simulated) {
     assert.ok(
-      !deduplicatedProviderRequests(simulated).some(({ body }) => simulated.result.includes(body)),
+      !deduplicatedExternalRequests(simulated).some(({ body }) => simulated.result.includes(body)),
       'A failed transfer was made.',
     );
   },

@@ -1,8 +1,8 @@
 import { simulate } from 'holdfast/simulate';
 import { beforeAll, expect, it } from 'vitest';
-import { installLibraries, walletSimulationOptions } from './matrix.ts';
+import { installThirdPartyLibraries, walletSimulationOptions } from './matrix.ts';
 
-beforeAll(() => installLibraries('some'), 300_000);
+beforeAll(() => installThirdPartyLibraries('some'), 300_000);
 
 it.each(['fastify-postgres.mjs', 'nest-typeorm.mjs'])(
   'finds the bug of %s, and passes that seed once it is corrected',

@@ -1,9 +1,9 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
-import { installLibraries, libraryProgramMatrix } from './matrix.ts';
+import { installThirdPartyLibraries, thirdPartyLibraryTestPrograms } from './matrix.ts';
 
-beforeAll(() => installLibraries('all'), 300_000);
+beforeAll(() => installThirdPartyLibraries('all'), 300_000);
 
 const run = (...args) =>
   new Promise((resolve) => {
@@ -12,10 +12,10 @@ const run = (...args) =>
     );
   });
 
-it.each(Object.keys(libraryProgramMatrix))(
+it.each(Object.keys(thirdPartyLibraryTestPrograms))(
   'finds the bug of %s, and passes 50 seeds of its correction alike in two processes',
   async (main) => {
-    const isFaultless = libraryProgramMatrix[main].needs.length === 0;
+    const isFaultless = thirdPartyLibraryTestPrograms[main].needs.length === 0;
     expect(await run(main, 'bug', '300')).toMatch(
       isFaultless ? 'without any fault: Money was' : 'fails: Money was',
     );

@@ -7,7 +7,7 @@ import type { FaultKind, ProgramOptions, SimulateOptions } from 'holdfast/simula
 // Each program implements the same wallet with different libraries, and has one bug that the variable BUG
 // turns on.
 
-export const librariesFolder = join(import.meta.dirname, 'libraries');
+export const thirdPartyLibrariesFolder = join(import.meta.dirname, 'libraries');
 
 interface Entry extends ProgramOptions {
   /** The faults that are needed to trigger the program's bug. */
@@ -16,7 +16,7 @@ interface Entry extends ProgramOptions {
 
 const schema = 'schema.sql';
 
-export const libraryProgramMatrix: Readonly<Record<string, Entry>> = {
+export const thirdPartyLibraryTestPrograms: Readonly<Record<string, Entry>> = {
   'express-pg.cjs': { needs: ['crash'], migrate: 'node express-pg.cjs migrate' },
   'fastify-postgres.mjs': { needs: [], schema },
   'hono-drizzle.mjs': { needs: ['commit'], schema },
@@ -31,15 +31,17 @@ export const libraryProgramMatrix: Readonly<Record<string, Entry>> = {
  * Installs the libraries unless they are already installed. Libraries that only the soak test uses are
  * `devDependencies`.
  */
-export function installLibraries(which: 'some' | 'all'): void {
-  const lock = readFileSync(join(librariesFolder, 'package-lock.json'), 'utf8');
-  const stampOf = (name: string): string => join(librariesFolder, 'node_modules', `.installed-${name}`);
+export function installThirdPartyLibraries(which: 'some' | 'all'): void {
+  const lock = readFileSync(join(thirdPartyLibrariesFolder, 'package-lock.json'), 'utf8');
+  const stampOf = (name: string): string =>
+    join(thirdPartyLibrariesFolder, 'node_modules', `.installed-${name}`);
   const isCurrent = (stamp: string): boolean => existsSync(stamp) && readFileSync(stamp, 'utf8') === lock;
   if (isCurrent(stampOf('all')) || isCurrent(stampOf(which))) return;
 
   // Generating Prisma's client needs no engine, so none is downloaded.
   const env = { ...process.env, PRISMA_SCHEMA_ENGINE_BINARY: process.execPath, CHECKPOINT_DISABLE: '1' };
-  const npm = (...args: string[]): unknown => execFileSync('npm', args, { cwd: librariesFolder, env });
+  const npm = (...args: string[]): unknown =>
+    execFileSync('npm', args, { cwd: thirdPartyLibrariesFolder, env });
   npm(
     'ci',
     '--ignore-scripts',
@@ -70,10 +72,10 @@ export function walletSimulationOptions(
   version: 'bug' | 'corrected',
 ): SimulateOptions<unknown> {
   const { needs, ...program } =
-    libraryProgramMatrix[main] ??
-    assert.fail(`Name one of: ${Object.keys(libraryProgramMatrix).join(', ')}.`);
+    thirdPartyLibraryTestPrograms[main] ??
+    assert.fail(`Name one of: ${Object.keys(thirdPartyLibraryTestPrograms).join(', ')}.`);
   return {
-    programs: { wallet: { ...program, main, cwd: librariesFolder } },
+    programs: { wallet: { ...program, main, cwd: thirdPartyLibrariesFolder } },
     ...(version === 'bug' && { env: { BUG: '1' }, faults: needs }),
     async workload({ address, sleep }) {
       const headers = { 'content-type': 'application/json' };

@@ -2,19 +2,23 @@ import { createPrivateKey, randomBytes, X509Certificate } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { HoldfastError } from '../foundation/std/index.ts';
-import { clusterServerName, describeCertificate, serviceIdentityDnsName } from '../foundation/tls/index.ts';
-import { issueCertificate, type KeyPair } from '../foundation/tls/issue/index.ts';
+import {
+  clusterTlsServerName,
+  describeCertificate,
+  serviceIdentityDnsName,
+} from '../foundation/tls/index.ts';
+import { type CertificateAndKey, issueCertificate } from '../foundation/tls/issue/index.ts';
 import { replaceFile } from './replace-file.ts';
 
 export const dayMs = 86_400_000;
 export const caLifetimeDays = 3_650;
-export const clusterCertificateHosts = [clusterServerName, 'localhost', '127.0.0.1', '::1'];
+export const clusterCertificateHosts = [clusterTlsServerName, 'localhost', '127.0.0.1', '::1'];
 
 /**
  * Opens the certificate authority, or creates one. An existing CA is never replaced, because every
  * certificate that it signed would stop being trusted.
  */
-export function openCertificateAuthority(home: string): KeyPair {
+export function openCertificateAuthority(home: string): CertificateAndKey {
   const certFile = join(home, 'ca.crt');
   const keyFile = join(home, 'ca.key');
   if (!existsSync(certFile) && !existsSync(keyFile)) {
@@ -45,7 +49,7 @@ export function openCertificateAuthority(home: string): KeyPair {
 export function ensureServiceCertificate(
   folder: string,
   name: string,
-  issuer: KeyPair,
+  issuer: CertificateAndKey,
   keyMode: number,
 ): void {
   const file = (each: string): string => join(folder, each);

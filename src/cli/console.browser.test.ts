@@ -2,8 +2,8 @@ import { readFileSync } from 'node:fs';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { barriersOf, openBrowser } from '../application/service/testing/browser/index.ts';
-import { consoleTelemetryAcceptance } from './testing/console-telemetry-acceptance.ts';
-import { EventStream } from './testing/event-stream.ts';
+import { defineConsoleTelemetryTests } from './testing/console-telemetry-acceptance.ts';
+import { ServerSentEventTextReader } from './testing/event-stream.ts';
 import { startTimeoutMs, systemConfigText, TestFolder } from './testing/harness.ts';
 import { findRunningSupervisor } from './up/driver/control-client.ts';
 
@@ -251,9 +251,9 @@ it(
   async () => {
     const { origin, search } = new URL(address);
     // The streams are kept referenced, because an unreferenced one may be closed at any time.
-    const others: EventStream[] = [];
+    const others: ServerSentEventTextReader[] = [];
     for (let event: string | undefined; event !== 'full'; ) {
-      const stream = await EventStream.open(`${origin}/api/stream${search}`, '');
+      const stream = await ServerSentEventTextReader.open(`${origin}/api/stream${search}`, '');
       others.push(stream);
       [, event] = await stream.next(/event: (\w+)\n/);
     }
@@ -269,7 +269,7 @@ it(
   verdictMs,
 );
 
-consoleTelemetryAcceptance(() => ({ folder, browser, page, address, go }));
+defineConsoleTelemetryTests(() => ({ folder, browser, page, address, go }));
 
 it('hides the action buttons while the time slider shows a past moment', async () => {
   await go('Overview');

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { type IncomingHttpHeaders, request } from 'node:http';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { EventStream } from './testing/event-stream.ts';
+import { ServerSentEventTextReader } from './testing/event-stream.ts';
 import {
   fixtureConfigText,
   startTimeoutMs,
@@ -86,7 +86,7 @@ describe('console access control', () => {
 
 describe('console actions', { timeout: testWaitTimeoutMs }, () => {
   it('streams the state of a stopped instance, and audits who stopped it', async () => {
-    const stream = await EventStream.open(`${address.origin}/api/stream`, cookie);
+    const stream = await ServerSentEventTextReader.open(`${address.origin}/api/stream`, cookie);
     await stream.next(/"instance":"echo-a-1"/);
     const acted = ask('/api/act', asPage(), { action: 'stop', names: ['echo-a-1'] });
     await stream.next(/"instance":"echo-a-1"[^{}]*"state":"stopped"/);
@@ -103,7 +103,7 @@ describe('console actions', { timeout: testWaitTimeoutMs }, () => {
 
   it('distinguishes CLI actions from crashes in the event stream', async () => {
     const marks = async (): Promise<string[]> => {
-      const stream = await EventStream.open(`${address.origin}/api/stream`, cookie);
+      const stream = await ServerSentEventTextReader.open(`${address.origin}/api/stream`, cookie);
       const [, data = ''] = await stream.next(/^data: (.*)\n/m);
       await stream.close();
       const { tables } = JSON.parse(data) as {

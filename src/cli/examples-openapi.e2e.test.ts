@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { createFetchClient as createClient } from '../application/api/browser/index.ts';
-import { checkConformance, conformanceSeed } from './testing/conformance.ts';
+import { checkOpenApiConformance, openApiConformanceSeed } from './testing/conformance.ts';
 import { systemConfigText, TestFolder } from './testing/harness.ts';
 
 const system = (file: string) => import(new URL(`../../systems/${file}`, import.meta.url).href);
@@ -18,12 +18,12 @@ it('the toy store sends only responses that its OpenAPI document describes', asy
   const { ToystoreApi } = await system('toystore/front-end/contract.ts');
   const { url } = await start('toystore');
   const known = [{ name: 'Tux', toy: 'Tux', number: '0', quantity: 1 }];
-  const statuses = await checkConformance(ToystoreApi, { url, known });
+  const statuses = await checkOpenApiConformance(ToystoreApi, { url, known });
   const [found, all] = [expect.arrayContaining([200, 404]), [200, 400, 404]];
   const purchases = { buy: all, buyToy: all, buyNamed: all, buyByPath: all };
   // With the default seed, the generated requests cover a success and every failure that a request alone can
   // cause.
-  if (conformanceSeed === 1)
+  if (openApiConformanceSeed === 1)
     expect(statuses).toEqual({ products: [200], product: found, ...purchases, order: all });
 }, 180_000);
 
@@ -49,7 +49,7 @@ it('the barbershop sends only responses that its OpenAPI document describes', as
   const check = async (name: string, isChosen = (_operation: string) => true): Promise<void> => {
     const { api } = services[name];
     const bindings = api.bindings.filter((binding) => isChosen(binding.name));
-    const statuses = await checkConformance(
+    const statuses = await checkOpenApiConformance(
       { ...api, bindings },
       { url, known, headers: [{}, ...headers] },
     );
@@ -60,6 +60,6 @@ it('the barbershop sends only responses that its OpenAPI document describes', as
   for (const name of ['booking', 'chat', 'analytics']) await check(name);
   await check('authen', (operation) => !endsSession(operation));
   await check('authen', endsSession);
-  if (conformanceSeed === 1)
+  if (openApiConformanceSeed === 1)
     expect([...seen].sort()).toEqual([200, 201, 202, 204, 400, 401, 403, 404, 409]);
 }, 300_000);

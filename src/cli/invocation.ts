@@ -1,11 +1,11 @@
 import { HoldfastError } from '../foundation/std/index.ts';
 import type { TerminalOutput } from './terminal/output.ts';
-import type { Workspace, WorkspaceOptions } from './workspace.ts';
+import type { ConfigAndDataPathOptions, ConfigAndDataPaths } from './workspace.ts';
 
 /** One invocation of a command: its arguments, the workspace that they select, and its output streams. */
-export interface CommandInvocation extends Workspace {
+export interface CommandInvocation extends ConfigAndDataPaths {
   readonly args: readonly string[];
-  readonly options: WorkspaceOptions & {
+  readonly options: ConfigAndDataPathOptions & {
     readonly demo?: boolean | undefined;
     readonly engines?: boolean | undefined;
     readonly watch?: boolean | undefined;
@@ -67,7 +67,9 @@ export interface CommandInvocation extends Workspace {
  * What the file of a command exports. It resolves to the exit code, which is 0 by default. The message of a
  * HoldfastError that it throws is printed, and the exit code is then 1, or 2 for a UsageError.
  */
-export type RunCommand = (invocation: CommandInvocation) => Promise<number | undefined> | Promise<void>;
+export type CliCommandHandler = (
+  invocation: CommandInvocation,
+) => Promise<number | undefined> | Promise<void>;
 
 /** The command line is invalid. */
 export class UsageError extends HoldfastError {

@@ -4,11 +4,20 @@ import { didYouMean, HoldfastError } from '../foundation/std/index.ts';
 import { builtinCommands } from './builtins/index.ts';
 import { commandError, exitCodes, UsageError } from './invocation.ts';
 import { limits } from './limits.ts';
-import { buildProgram, builtinPrefix, isSystemName, loadTestCommandName } from './program.ts';
+import {
+  buildCommanderProgram,
+  builtinCommandPrefix,
+  isSystemName,
+  loadTestCommandName,
+} from './program.ts';
 import { expandSecretPlaceholders } from './secrets.ts';
 import type { LoadedSystems } from './systems.ts';
 import { standardOutputs } from './terminal/output.ts';
-import { findWorkspace, noConfigText, type WorkspaceOptions } from './workspace.ts';
+import {
+  type ConfigAndDataPathOptions,
+  findConfigAndDataPaths,
+  missingConfigMessage,
+} from './workspace.ts';
 
 const typed = process.argv.slice(2);
 const word = firstWord(typed);
@@ -29,7 +38,7 @@ async function run(): Promise<void> {
   expandSecretPlaceholders(process.env);
   const folder = process.cwd();
   const builtin = builtinCommands.find(({ name }) =>
-    [name, builtinPrefix + name].includes(word.text ?? ''),
+    [name, builtinCommandPrefix + name].includes(word.text ?? ''),
   );
   const known = builtin !== undefined && !builtin.yieldsToSystem;
   let systems: LoadedSystems = {};
@@ -47,7 +56,11 @@ async function run(): Promise<void> {
       throw unknownCommand(word.text, systems);
     }
   }
-  const program = buildProgram({ folder, environment: process.env, ...outputs }, systems, version());
+  const program = buildCommanderProgram(
+    { folder, environment: process.env, ...outputs },
+    systems,
+    version(),
+  );
   if (word.text === undefined && !typed.some((each) => each.startsWith('-'))) program.outputHelp();
   else await program.parseAsync(typed, { from: 'user' });
 }
@@ -67,7 +80,7 @@ function report(error: unknown): number {
 function requireLoad({ topology, trouble }: LoadedSystems, folder: string): void {
   if (trouble !== undefined) throw commandError(`The config cannot be read:\n${trouble}`);
   if (topology === undefined)
-    throw commandError(noConfigText(findWorkspace(word.options, folder), word.options));
+    throw commandError(missingConfigMessage(findConfigAndDataPaths(word.options, folder), word.options));
   if (topology.systems.every(({ load }) => load === undefined))
     throw commandError('No system in the config has a load (docs/reference/config.md).');
 }
@@ -85,7 +98,7 @@ function unknownCommand(name: string, { topology, trouble }: LoadedSystems): Usa
 
 interface FirstWord {
   readonly text: string | undefined;
-  readonly options: WorkspaceOptions;
+  readonly options: ConfigAndDataPathOptions;
   /** An unknown option precedes the presumed command name, which may therefore be that option's value. */
   readonly followsUnknownOption: boolean;
 }

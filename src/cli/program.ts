@@ -5,12 +5,12 @@ import { loadEnvFile } from './env-file.ts';
 import { type CommandInvocation, exitCodes } from './invocation.ts';
 import type { LoadedSystems } from './systems.ts';
 import type { TerminalOutput } from './terminal/output.ts';
-import { findWorkspace } from './workspace.ts';
+import { findConfigAndDataPaths } from './workspace.ts';
 
 /** The options of this command come from the systems, so parsing it needs the config. */
 export const loadTestCommandName = 'load';
 
-export const builtinPrefix = 'holdfast:';
+export const builtinCommandPrefix = 'holdfast:';
 
 /** Whether `holdfast <name>` means a system of the config. */
 export function isSystemName(name: string, { topology }: LoadedSystems): boolean {
@@ -20,7 +20,11 @@ export function isSystemName(name: string, { topology }: LoadedSystems): boolean
 type Surroundings = Pick<CommandInvocation, 'folder' | 'environment' | 'out' | 'err'>;
 
 /** Builds the commander program. The command that runs sets `process.exitCode`. */
-export function buildProgram(surroundings: Surroundings, systems: LoadedSystems, version: string): Command {
+export function buildCommanderProgram(
+  surroundings: Surroundings,
+  systems: LoadedSystems,
+  version: string,
+): Command {
   const program = new Command('holdfast')
     .description('Runs services that keep working when parts of them fail.')
     .usage('[options] <command>')
@@ -34,7 +38,9 @@ export function buildProgram(surroundings: Surroundings, systems: LoadedSystems,
   for (const builtin of builtinCommands) {
     // If a system has the same name as a newer built-in command, the system keeps the name, and the command
     // becomes `holdfast:<name>`.
-    const name = isSystemName(builtin.name, systems) ? `${builtinPrefix}${builtin.name}` : builtin.name;
+    const name = isSystemName(builtin.name, systems)
+      ? `${builtinCommandPrefix}${builtin.name}`
+      : builtin.name;
     addBuiltin(program, { ...builtin, name }, surroundings);
   }
   if (systems.topology !== undefined) addSystems(program, systems.topology, surroundings);
@@ -58,7 +64,12 @@ function addCommand(parent: Command, nameAndArgs: string, summary: string): Comm
 
 function invocationOf(command: Command, surroundings: Surroundings): CommandInvocation {
   const options = command.optsWithGlobals<CommandInvocation['options']>();
-  return { ...surroundings, ...findWorkspace(options, surroundings.folder), args: command.args, options };
+  return {
+    ...surroundings,
+    ...findConfigAndDataPaths(options, surroundings.folder),
+    args: command.args,
+    options,
+  };
 }
 
 function addBuiltin(program: Command, builtin: BuiltinCommand, surroundings: Surroundings): void {
@@ -128,7 +139,7 @@ function addLoads(program: Command, { topology }: LoadedSystems, surroundings: S
     for (const option of options) command.addOption(option);
     addPlaces(command);
     command.action(async () => {
-      const { runLoad } = await import('./commands/load.ts');
+      const { runSystemLoadTest: runLoad } = await import('./commands/load.ts');
       const given = options.flatMap((option) => {
         const value = command.getOptionValue(option.attributeName()) as string | true | undefined;
         return value === undefined ? [] : [[option.name(), value] as const];

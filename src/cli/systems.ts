@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import { loadTopology, type Topology } from '../operations/topology/index.ts';
 import { loadEnvFile } from './env-file.ts';
 import { limits } from './limits.ts';
-import { findWorkspace, type WorkspaceOptions } from './workspace.ts';
+import { type ConfigAndDataPathOptions, findConfigAndDataPaths } from './workspace.ts';
 
 /** The systems of the config, for their commands. Without a config, or with a broken one, there are none. */
 export interface LoadedSystems {
@@ -11,8 +11,11 @@ export interface LoadedSystems {
   readonly trouble?: string | undefined;
 }
 
-export async function loadSystems(options: WorkspaceOptions, folder: string): Promise<LoadedSystems> {
-  const { configFile } = findWorkspace(options, folder);
+export async function loadSystems(
+  options: ConfigAndDataPathOptions,
+  folder: string,
+): Promise<LoadedSystems> {
+  const { configFile } = findConfigAndDataPaths(options, folder);
   if (configFile === undefined) return {};
   loadEnvFile(configFile, folder);
   // Help must be printed whatever a config does, even if it never finishes loading.

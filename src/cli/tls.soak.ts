@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
 import { type Machine, ServiceProcess } from '../application/service/testing/index.ts';
 import { Network } from '../application/service/testing/netns/index.ts';
-import { clusterServerName } from '../foundation/tls/index.ts';
+import { clusterTlsServerName } from '../foundation/tls/index.ts';
 import { TestCertificateAuthority } from '../foundation/tls/testing/index.ts';
 import { fillVariables, resolveTopology, type Topology } from '../operations/topology/index.ts';
 
@@ -172,7 +172,7 @@ it('with mutual TLS, all guarantees hold through a rotation of certificates and 
   expect(checks.length).toBeGreaterThan(4);
   for (const check of checks) expect(check).toEqual({ name: check.name, counterExample: [] });
   for (const { name } of places) expect(presented[name]).toEqual([1, 2, 3, 4].map((n) => `version-${n}`));
-  expect(capture.includes(clusterServerName)).toBe(true);
+  expect(capture.includes(clusterTlsServerName)).toBe(true);
   expect(seen).toEqual([]);
   const logged = cluster.running.flatMap(({ lines }) => lines);
   expect(logged.filter((line) => /is refused|stays in use|unencrypted|not exported/i.test(line))).toEqual(

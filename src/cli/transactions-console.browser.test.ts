@@ -3,12 +3,12 @@ import { DatabaseSync } from 'node:sqlite';
 import { expect, it, onTestFinished } from 'vitest';
 import { barriersOf, openBrowser } from '../application/service/testing/browser/index.ts';
 import { startTimeoutMs } from './testing/harness.ts';
-import { startExample } from './testing/transactions-example.ts';
+import { startTransactionsGuideExample } from './testing/transactions-example.ts';
 
 it(
   'the console shows transactions with their steps and errors, and cancels and retries them',
   async () => {
-    const { folder, gateway } = await startExample({ hasConsole: true });
+    const { folder, gateway } = await startTransactionsGuideExample({ hasConsole: true });
     const remove = (path) => fetch(`${gateway}/accounts/${path}`, { method: 'DELETE' });
     await remove('ada');
     const waiting = (await (await remove('bob?grace_s=600')).json()).transaction_id;

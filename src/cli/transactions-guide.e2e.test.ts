@@ -2,12 +2,12 @@ import { globSync } from 'node:fs';
 import { DatabaseSync } from 'node:sqlite';
 import { expect, it, onTestFinished } from 'vitest';
 import { startTimeoutMs } from './testing/harness.ts';
-import { startExample } from './testing/transactions-example.ts';
+import { startTransactionsGuideExample } from './testing/transactions-example.ts';
 
 it(
   'the example of the transactions guide runs as written',
   async () => {
-    const { guide, gateway } = await startExample();
+    const { guide, gateway } = await startTransactionsGuideExample();
     const send = (method, path, headers = {}) => fetch(`${gateway}${path}`, { method, headers });
     const json = async (path) => (await send('GET', path)).json();
     const poll = (read) => expect.poll(read, { timeout: 10_000 });
@@ -46,7 +46,7 @@ it(
 it(
   'kill -9 of the gateway between prepare and commit deletes nothing, and releases the locks',
   async () => {
-    const { folder, gateway } = await startExample();
+    const { folder, gateway } = await startTransactionsGuideExample();
     const [users, notes, front] = await Promise.all(
       ['users-1', 'notes-1', 'gateway'].map((name) => folder.row(name)),
     );

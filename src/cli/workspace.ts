@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { dirname, join, relative, resolve } from 'node:path';
 
 /** The config that a command reads and the data folder that it uses. */
-export interface Workspace {
+export interface ConfigAndDataPaths {
   /** Undefined when there is no config here or above. */
   readonly configFile: string | undefined;
   /** The config's path, formatted for display. */
@@ -10,7 +10,7 @@ export interface Workspace {
   readonly dataFolder: string;
 }
 
-export interface WorkspaceOptions {
+export interface ConfigAndDataPathOptions {
   readonly config?: string | undefined;
   readonly data?: string | undefined;
 }
@@ -23,7 +23,10 @@ export const configFileNames = [
 ];
 
 /** Finds the given config, or the nearest one from here upwards. The data folder is beside it by default. */
-export function findWorkspace(options: WorkspaceOptions, from: string): Workspace {
+export function findConfigAndDataPaths(
+  options: ConfigAndDataPathOptions,
+  from: string,
+): ConfigAndDataPaths {
   const configFile = options.config === undefined ? nearestConfig(from) : resolve(from, options.config);
   const home = configFile === undefined ? from : dirname(configFile);
   return {
@@ -33,7 +36,10 @@ export function findWorkspace(options: WorkspaceOptions, from: string): Workspac
   };
 }
 
-export function noConfigText(workspace: Workspace, options: WorkspaceOptions): string {
+export function missingConfigMessage(
+  workspace: ConfigAndDataPaths,
+  options: ConfigAndDataPathOptions,
+): string {
   if (options.config !== undefined) return `There is no config file ${workspace.config}.`;
   const how = 'Write one (docs/reference/config.md says how), or name it with --config.';
   return `There is no ${workspace.config} here or in a folder above. ${how}`;

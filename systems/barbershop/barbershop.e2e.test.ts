@@ -4,9 +4,13 @@ import { RecordingChatClient } from './load/chatter.ts';
 import { RetryingChatSender } from './load/persistent.ts';
 import { authenGatewayAcceptance } from './testing/authen-acceptance.ts';
 import { userChangeGatewayAcceptance } from './testing/changes-acceptance.ts';
-import { chatGatewayAcceptance, newChat, refusedSocketFrames } from './testing/chat-acceptance.ts';
+import {
+  chatGatewayAcceptance,
+  collectRejectedWebSocketFrames,
+  startTestChat,
+} from './testing/chat-acceptance.ts';
 import { ConcurrentChatUsers } from './testing/crowd.ts';
-import { gatewayOutageAcceptance } from './testing/refusal-acceptance.ts';
+import { upstreamOutageAcceptance } from './testing/refusal-acceptance.ts';
 import { expectedBadTokenResponse, expectResponses } from './testing/rows.ts';
 import { gatewayAndRegistryAcceptance } from './testing/servers-acceptance.ts';
 import {
@@ -14,7 +18,7 @@ import {
   signIn,
   signUpAndSignIn,
   type TestUser,
-  testUserNames,
+  testUserFirstAndLastName,
 } from './testing/stage.ts';
 
 describe('the barbershop behind its gateway', () => {
@@ -26,7 +30,7 @@ describe('the barbershop behind its gateway', () => {
 
   it('rejects every kind of invalid token over HTTP and WebSocket', async () => {
     const { shop, anna, ben } = stage();
-    const { url } = await newChat(stage());
+    const { url } = await startTestChat(stage());
     const bad = await badTokens(shop.databaseOf('authen'), anna.token, ben.id);
     for (const [what, token] of bad) {
       const headers = { authorization: `Bearer ${token}` };
@@ -37,7 +41,7 @@ describe('the barbershop behind its gateway', () => {
         ),
       );
       for (const { status, body } of answers) expect([what, status, body]).toEqual(refused);
-      expect([what, await refusedSocketFrames(url, headers)]).toEqual([
+      expect([what, await collectRejectedWebSocketFrames(url, headers)]).toEqual([
         what,
         'error: Invalid auth. credentials.',
       ]);
@@ -60,7 +64,7 @@ describe('the barbershop behind its gateway', () => {
       ['GET', '/users/list/all', ...expectedBadTokenResponse],
     ]);
     const { id, headers } = await signIn(stage(), 'gina');
-    const gina = { id, user_type: 'admin', username: 'gina', ...testUserNames, rating: '0.0' };
+    const gina = { id, user_type: 'admin', username: 'gina', ...testUserFirstAndLastName, rating: '0.0' };
     await expectResponses(stage(), '/authen', headers, [
       ['GET', '/users/list/all', 200, expect.arrayContaining([gina])],
     ]);
@@ -74,7 +78,7 @@ describe('the barbershop behind its gateway', () => {
 
   it('loses and duplicates no message when a chat instance is killed mid-conversation', async () => {
     const { shop, anna, ben } = stage();
-    const { url } = await newChat(stage());
+    const { url } = await startTestChat(stage());
     const back = (by: TestUser) => (seq: number) =>
       new RecordingChatClient(`${url}?after=${seq}`, by.headers);
     const at = (instance: string, by: TestUser) =>
@@ -118,7 +122,7 @@ describe('the barbershop behind its gateway', () => {
 
   it("updates presence within seconds when a user's instance dies", async () => {
     const { shop, anna, ben } = stage();
-    const { url } = await newChat(stage());
+    const { url } = await startTestChat(stage());
     const status = () =>
       fetch(`http://${shop.addressOf('chat-1')}/utilities/status`).catch(() => undefined);
     // The previous test killed this instance.
@@ -135,5 +139,5 @@ describe('the barbershop behind its gateway', () => {
   }, 40_000);
 
   userChangeGatewayAcceptance(stage);
-  gatewayOutageAcceptance(stage);
+  upstreamOutageAcceptance(stage);
 });

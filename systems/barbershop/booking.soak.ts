@@ -1,12 +1,12 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { BarbershopUnderTest } from './testing/barbershop.ts';
-import { bookingRequestShortcuts, bookingTimeAt } from './testing/booking.ts';
+import { bookingTimeAt, createBookingTestClient } from './testing/booking.ts';
 import type { TestUser } from './testing/stage.ts';
 
 it('of 200 customers who book one slot at once, exactly one succeeds', async () => {
   const shop = await BarbershopUnderTest.start();
   onTestFinished(() => shop.stop(), 30_000);
-  const { newBarber, newUser, book } = bookingRequestShortcuts(() => ({ shop, isLab: false }));
+  const { newBarber, newUser, book } = createBookingTestClient(() => ({ shop, isLab: false }));
   const barber = await newBarber();
   const customers: TestUser[] = [];
   while (customers.length < 200) customers.push(...(await Promise.all([newUser(), newUser()])));

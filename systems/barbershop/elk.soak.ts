@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { BarbershopUnderTest } from './testing/barbershop.ts';
-import { bookingRequestShortcuts, bookingTimeAt } from './testing/booking.ts';
+import { bookingTimeAt, createBookingTestClient } from './testing/booking.ts';
 import { OpenSearch } from './testing/opensearch.ts';
 
 /** Needs OpenSearch: see testing/opensearch.ts. */
@@ -13,7 +13,7 @@ it('every log line is in OpenSearch exactly once, after its outage and a kill of
   await opensearch.start();
   const shop = await BarbershopUnderTest.start({ ELASTICSEARCH_URL: opensearch.url });
   onTestFinished(() => shop.stop(), 30_000);
-  const { ask, newBarber, newUser, book, act } = bookingRequestShortcuts(() => ({ shop, isLab: false }));
+  const { ask, newBarber, newUser, book, act } = createBookingTestClient(() => ({ shop, isLab: false }));
   const search = async (body: object) => {
     const init = {
       method: 'POST',

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { authenGatewayAcceptance } from './testing/authen-acceptance.ts';
-import { bookingRequestShortcuts, bookingTimeAt } from './testing/booking.ts';
+import { bookingTimeAt, createBookingTestClient } from './testing/booking.ts';
 import { chatGatewayAcceptance } from './testing/chat-acceptance.ts';
-import { gatewayOutageAcceptance } from './testing/refusal-acceptance.ts';
+import { upstreamOutageAcceptance } from './testing/refusal-acceptance.ts';
 import { gatewayAndRegistryAcceptance } from './testing/servers-acceptance.ts';
 import { openBarbershopFixture } from './testing/stage.ts';
 
@@ -19,7 +19,7 @@ describe('the barbershop with AUTH=lab, which trusts X-User', () => {
   });
 
   it('books for the user in X-User, and lets any caller delete an account', async () => {
-    const { newUser, newBarber, book, act, ask, reaches } = bookingRequestShortcuts(stage);
+    const { newUser, newBarber, book, act, ask, reaches } = createBookingTestClient(stage);
     const [anna, ben] = [await newUser(), await newBarber()];
     expect((await ask(undefined, 'GET', '/booking/appointments')).status).toBe(403);
     expect((await act(ben, (await book(anna, ben, bookingTimeAt(10))).body, 'decline')).status).toBe(200);
@@ -29,5 +29,5 @@ describe('the barbershop with AUTH=lab, which trusts X-User', () => {
     await reaches(body.transaction_id, 'aborted');
   }, 30_000);
 
-  gatewayOutageAcceptance(stage);
+  upstreamOutageAcceptance(stage);
 });

@@ -5,7 +5,7 @@ import { demo } from './demo/demo.ts';
 import { DemoClient } from './demo/guest.ts';
 import { BarbershopUnderTest } from './testing/barbershop.ts';
 import { pageSessionAcceptance } from './testing/page-session-acceptance.ts';
-import { ben, customer } from './testing/page-users.ts';
+import { testBarberBen, testCustomer } from './testing/page-users.ts';
 import { BrowserUser } from './testing/visitor.ts';
 
 /** Tests the web front end in a real browser against the whole barbershop. */
@@ -24,9 +24,9 @@ beforeAll(async () => {
   [shop, browser] = await Promise.all([BarbershopUnderTest.start(), openBrowser()]);
   gateway = `http://${shop.gateway}`;
   await demo({ addressOf: () => gateway, print: () => {} });
-  ofBen = await DemoClient.signUp(gateway, ben);
+  ofBen = await DemoClient.signUp(gateway, testBarberBen);
   barber = await BrowserUser.come(gateway, browser);
-  await barber.signIn(ben);
+  await barber.signIn(testBarberBen);
 });
 
 afterAll(async () => {
@@ -47,7 +47,7 @@ it('a fresh barbershop shows the demo users, chats and ratings', async () => {
 });
 
 it('two users see every message once and in order despite going offline and instance kills', async () => {
-  const person = customer('dunn', '<b>Anna</b>', 'Dunn');
+  const person = testCustomer('dunn', '<b>Anna</b>', 'Dunn');
   await DemoClient.signUp(gateway, person);
   const anna = await BrowserUser.come(gateway, browser);
   await anna.signIn(person);
@@ -91,7 +91,7 @@ it('two users see every message once and in order despite going offline and inst
 });
 
 it('replaces a WebSocket that goes silent without closing', async () => {
-  const person = customer('gwen', 'Gwen', 'Hall');
+  const person = testCustomer('gwen', 'Gwen', 'Hall');
   const guest = await DemoClient.signUp(gateway, person);
   const chat = await guest.talkTo(ofBen);
   const gwen = await BrowserUser.come(gateway, browser);
@@ -116,7 +116,7 @@ it('replaces a WebSocket that goes silent without closing', async () => {
 });
 
 it('a chat reconnects when another tab replaces the token during the reconnection', async () => {
-  const person = customer('hugo', 'Hugo', 'Lind');
+  const person = testCustomer('hugo', 'Hugo', 'Lind');
   const guest = await DemoClient.signUp(gateway, person);
   const chat = await guest.talkTo(ofBen);
   const hugo = await BrowserUser.come(gateway, browser);
@@ -145,7 +145,7 @@ it('a chat reconnects when another tab replaces the token during the reconnectio
 });
 
 it('loads older messages on scrolling up', async () => {
-  const person = customer('dora', 'Dora', 'Maar');
+  const person = testCustomer('dora', 'Dora', 'Maar');
   const texts = Array.from({ length: 120 }, (_, index) => `Message ${index + 1}`);
   const guest = await DemoClient.signUp(gateway, person);
   const chat = await guest.talkTo(ofBen);
@@ -182,8 +182,8 @@ async function inspect(visitor: BrowserUser, name: string): Promise<void> {
 
 it('a barber sets hours and confirms what a customer books, who later cancels and leaves', async () => {
   const people = [
-    { ...ben, username: 'otto', first_name: 'Otto' },
-    customer('lena', 'Lena', 'Moss'),
+    { ...testBarberBen, username: 'otto', first_name: 'Otto' },
+    testCustomer('lena', 'Lena', 'Moss'),
   ] as const;
   for (const person of people) await DemoClient.signUp(gateway, person);
   const [otto, lena] = [
@@ -256,7 +256,7 @@ it('every view is accessible and fits the screen, in light and dark mode at all 
     [768, 'dark'],
     [1280, 'light'],
   ] as const;
-  const finn = await DemoClient.signUp(gateway, customer('finn', 'Finn', 'Olsen'));
+  const finn = await DemoClient.signUp(gateway, testCustomer('finn', 'Finn', 'Olsen'));
   await finn.say(await finn.talkTo(ofBen), 'Hello');
   await barber.openChat('Finn Olsen');
   const chat = page.url().replace(/.*barbershop/, '');

@@ -3,7 +3,7 @@ import { defineSystem } from 'holdfast/topology';
 import { etlCommand, exportWarehouseCommand } from './analytics/commands.ts';
 import { adminCommand } from './commands/admin.ts';
 import { demoCommand } from './commands/demo.ts';
-import { readDistributionCommand } from './commands/reads.ts';
+import { databaseReadStatsCommand } from './commands/reads.ts';
 import { terminalChatCommand } from './commands/say.ts';
 import { AnalyticsApi } from './contracts/analytics.ts';
 import { AuthenApi } from './contracts/authen.ts';
@@ -105,7 +105,7 @@ export default defineSystem({
     adminCommand,
     demoCommand,
     terminalChatCommand,
-    readDistributionCommand,
+    databaseReadStatsCommand,
     etlCommand,
     exportWarehouseCommand,
   ],

@@ -1,21 +1,21 @@
 import { setTimeout } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import { allDayHours, bookingRequestShortcuts, bookingTimeAt } from './testing/booking.ts';
+import { allDayWorkingHours, bookingTimeAt, createBookingTestClient } from './testing/booking.ts';
 import { ConcurrentChatUsers } from './testing/crowd.ts';
 import { RollingUpgradeFixture } from './testing/rollout.ts';
-import { signIn, testPassword, testUserNames } from './testing/stage.ts';
+import { signIn, testPassword, testUserFirstAndLastName } from './testing/stage.ts';
 
 /** Signs up and starts a chat, again and again, and records what was acknowledged. */
 function newcomers(shop: RollingUpgradeFixture, barberId: number) {
   const record = { accounts: [] as string[], chats: new Set<string>(), failures: [] as string[] };
-  const { ask } = bookingRequestShortcuts(() => ({ shop, isLab: false }));
+  const { ask } = createBookingTestClient(() => ({ shop, isLab: false }));
   const post = async (path: string, body?: object, headers = {}) => {
     const response = await ask(undefined, 'POST', path, body, headers);
     if (response.status < 300) return response.body;
     throw new Error(`${path} ${response.status} ${response.body?.detail}`);
   };
   const arrive = async (username: string) => {
-    await post('/authen/authen/signup', { username, password: testPassword, ...testUserNames });
+    await post('/authen/authen/signup', { username, password: testPassword, ...testUserFirstAndLastName });
     record.accounts.push(username);
     const { token } = await post('/authen/authen/signin', { username, password: testPassword });
     await post(`/chat/chats/start?employee_id=${barberId}`, undefined, {
@@ -43,7 +43,7 @@ it('a rolling upgrade under load loses nothing and gates features that old insta
   onTestFinished(() => shop.stop());
   await shop.start();
   const stage = { shop, isLab: false };
-  const { ask, get, newUser, book } = bookingRequestShortcuts(() => stage);
+  const { ask, get, newUser, book } = createBookingTestClient(() => stage);
   const [barber, customer, leaver] = [await newUser('employee'), await newUser(), await newUser()];
   const { username } = await newUser();
   await shop.askInternal('authen-1', 'PUT', `/_holdfast/admins/${username}`);
@@ -69,7 +69,7 @@ it('a rolling upgrade under load loses nothing and gates features that old insta
   const failuresAtGateway = load.failures.length;
   // Booking and analytics are upgraded early, so that they run alongside instances of the old release.
   await Promise.all(['booking-1', 'booking-2', 'analytics-1'].map((instance) => shop.upgrade(instance)));
-  expect(await ask(barber, 'PUT', '/booking/hours', allDayHours)).toMatchObject({ status: 200 });
+  expect(await ask(barber, 'PUT', '/booking/hours', allDayWorkingHours)).toMatchObject({ status: 200 });
   const old = ['authen-1', 'authen-2', 'chat-1', 'chat-2', 'chat-3'];
   for (const [index, instance] of old.entries()) {
     const detail = expect.stringContaining(`are upgraded: ${old.slice(index).join(', ')}.`);

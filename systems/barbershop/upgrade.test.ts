@@ -1,9 +1,9 @@
 import { copyFile } from 'node:fs/promises';
 import { newSqlite } from 'holdfast/database/testing';
-import { schema3FixtureUrl, upgradeAcceptance } from './testing/upgrade-acceptance.ts';
+import { schemaVersion3FixtureUrl, upgradeAcceptance } from './testing/upgrade-acceptance.ts';
 
 upgradeAcceptance('sqlite', async (service) => {
   const place = await newSqlite();
-  await copyFile(schema3FixtureUrl(`${service}.sqlite`), String(place.env.DATABASE_FILE));
+  await copyFile(schemaVersion3FixtureUrl(`${service}.sqlite`), String(place.env.DATABASE_FILE));
   return place;
 });

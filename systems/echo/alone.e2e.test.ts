@@ -8,7 +8,7 @@ import type { CommandContext } from 'holdfast/topology';
 import { afterEach, describe, expect, it } from 'vitest';
 import { echoDelayCommand } from './commands.ts';
 import { EchoReplySchema, EchoRequestSchema, HealthCheckReplySchema } from './gen/service_a_pb.js';
-import { clampDelay, parseDelayArgument } from './service-a/delay.ts';
+import { clampEchoDelaySeconds, parseDelayArgument } from './service-a/delay.ts';
 import { readCallProtocol } from './service-b/via.ts';
 
 const serviceA = 'systems/echo/service-a/main.ts';
@@ -211,7 +211,7 @@ describe("the echo services' options", () => {
   });
 
   it.each(['', ' ', 'x', Number.NaN, null, undefined, {}, [], true])('rejects the delay %j', (value) => {
-    expect(() => clampDelay(value)).toThrow('must be a number of seconds');
+    expect(() => clampEchoDelaySeconds(value)).toThrow('must be a number of seconds');
   });
 
   it.each<[string[], string | undefined, string]>([

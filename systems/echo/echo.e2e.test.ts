@@ -1,13 +1,13 @@
 import { freePort, ServiceProcess, until } from 'holdfast/service/testing';
 import { afterEach, describe, expect, it } from 'vitest';
-import { type FakeServiceA, startCannedServer, startHttp2Server } from './testing/fake-a.ts';
+import { type FakeEchoServiceA, startCannedResponseServer, startHttp2Server } from './testing/fake-a.ts';
 
 const serviceA = 'systems/echo/service-a/main.ts';
 const serviceB = 'systems/echo/service-b/main.ts';
 const registryMain = 'src/servers/registry/main.ts';
 const key = 'test-key-test-key-test-key-test-key';
 
-const running: (ServiceProcess | FakeServiceA)[] = [];
+const running: (ServiceProcess | FakeEchoServiceA)[] = [];
 
 afterEach(async () => {
   await Promise.all(
@@ -163,7 +163,7 @@ describe.each(ways)('B calls A over $via, found through $found', ({ via, found }
 });
 
 describe('B with an invalid response from A', () => {
-  async function through(via: string, fake: FakeServiceA): Promise<Reply> {
+  async function through(via: string, fake: FakeEchoServiceA): Promise<Reply> {
     running.push(fake);
     const env = { HOLDFAST_REGISTRY: 'none', SERVICE_A_URL: fake.address };
     const b = await start(serviceB, { args: ['--via', via], env });
@@ -205,13 +205,13 @@ describe('B with an invalid response from A', () => {
     ['half a header', 'HTTP/1.1 200 OK\r\nContent-Le', 'Provider is down or unreachable'],
     ['nothing', '', 'Provider is down or unreachable'],
   ])('returns a descriptive 503 over HTTP for %s', async (_, bytes, words) => {
-    const { status, body, tookMs } = await through('http', await startCannedServer(bytes));
+    const { status, body, tookMs } = await through('http', await startCannedResponseServer(bytes));
     expect(status).toBe(503);
     expect(body).toEqual(unavailable(expect.stringContaining(words)));
     expect(tookMs).toBeLessThan(1_000);
   });
 
-  it.each<[string, () => Promise<FakeServiceA>, string]>([
+  it.each<[string, () => Promise<FakeEchoServiceA>, string]>([
     [
       'HTTP 500',
       () => startHttp2Server((stream) => stream.respond({ ':status': 500 }, { endStream: true })),
@@ -248,7 +248,7 @@ describe('B with an invalid response from A', () => {
     ],
     [
       'HTTP/1.1',
-      () => startCannedServer('HTTP/1.1 400 Bad Request\r\n\r\n'),
+      () => startCannedResponseServer('HTTP/1.1 400 Bad Request\r\n\r\n'),
       'Provider is down or unreachable',
     ],
   ])('returns a descriptive 503 over gRPC for %s', async (_, fake, words) => {

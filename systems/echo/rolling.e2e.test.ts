@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { runKeepAliveClients } from './testing/keep-alive.ts';
-import { runEchoLoadUntil, runGrpcLoadUntil, runPostLoadUntil } from './testing/load.ts';
+import { runEchoLoadUntil, runGrpcLoadUntil, runHttpPostLoadUntil } from './testing/load.ts';
 import { RunningTopology } from './testing/topology.ts';
 
 let topology: RunningTopology | undefined;
@@ -22,7 +22,7 @@ describe('a rolling restart, B calling A over gRPC', () => {
     const restartA = running.restart('echo-a');
     const ofA = await Promise.all([
       runEchoLoadUntil(viaGateway, 30, restartA),
-      runPostLoadUntil(`${gateway}/echo-a/echo`, 20, restartA),
+      runHttpPostLoadUntil(`${gateway}/echo-a/echo`, 20, restartA),
       runGrpcLoadUntil(gateway, 50, restartA),
       ...direct.map((url) => runEchoLoadUntil(url, 25, restartA)),
       runKeepAliveClients(viaGateway, 1, restartA),
@@ -31,7 +31,7 @@ describe('a rolling restart, B calling A over gRPC', () => {
     const restartB = running.restart('echo-b');
     const ofB = await Promise.all([
       runEchoLoadUntil(viaGateway, 80, restartB),
-      runPostLoadUntil(viaGateway, 20, restartB),
+      runHttpPostLoadUntil(viaGateway, 20, restartB),
       runKeepAliveClients(viaGateway, 1, restartB),
     ]);
     await restartB;

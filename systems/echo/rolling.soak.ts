@@ -1,7 +1,7 @@
 import { afterEach, expect, it } from 'vitest';
 import { runKeepAliveClients } from './testing/keep-alive.ts';
-import { runEchoLoadUntil, runPostLoadUntil } from './testing/load.ts';
-import type { LoadResult } from './testing/tally.ts';
+import { runEchoLoadUntil, runHttpPostLoadUntil } from './testing/load.ts';
+import type { LoadTestResult } from './testing/tally.ts';
 import { RunningTopology } from './testing/topology.ts';
 
 let topology: RunningTopology | undefined;
@@ -17,7 +17,7 @@ async function restartTenTimes(running: RunningTopology, service: string): Promi
   for (let round = 0; round < 10; round++) await running.restart(service);
 }
 
-function expectNoFailure(results: readonly LoadResult[], sentMin: number): void {
+function expectNoFailure(results: readonly LoadTestResult[], sentMin: number): void {
   expect(results.flatMap(({ failures }) => failures)).toEqual([]);
   expect(results.reduce((sum, { sent }) => sum + sent, 0)).toBeGreaterThanOrEqual(sentMin);
 }
@@ -31,7 +31,7 @@ it.each(['http', 'grpc'] as const)(
     const restarted = restartTenTimes(running, 'echo-a');
     const results = await Promise.all([
       runEchoLoadUntil(`${gateway}/echo-b/call-echo`, 100, restarted),
-      runPostLoadUntil(`${gateway}/echo-a/echo`, 50, restarted),
+      runHttpPostLoadUntil(`${gateway}/echo-a/echo`, 50, restarted),
       ...running.addressesOf('echo-b').map((each) => runEchoLoadUntil(`${each}/call-echo`, 75, restarted)),
     ]);
     await restarted;
@@ -49,7 +49,7 @@ it.each(['http', 'grpc'] as const)(
     const restarted = restartTenTimes(running, 'echo-b');
     const results = await Promise.all([
       runEchoLoadUntil(`${gateway}/echo-b/call-echo`, 250, restarted),
-      runPostLoadUntil(`${gateway}/echo-b/call-echo`, 50, restarted),
+      runHttpPostLoadUntil(`${gateway}/echo-b/call-echo`, 50, restarted),
     ]);
     await restarted;
     expectNoFailure(results, 3_000);

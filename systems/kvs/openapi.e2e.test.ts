@@ -2,11 +2,15 @@ import { fastify } from 'fastify';
 import { freePort, type ServiceResponse, until } from 'holdfast/service/testing';
 import { keyHeader } from 'holdfast/std';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { addKeyRoutes } from './replica/key-routes.ts';
+import { addKeyValueRoutes } from './replica/key-routes.ts';
 import { addStatelessRoutes } from './replica/plain-routes.ts';
 import { addMembershipRoutes } from './replica/view-routes.ts';
 import { KvsTestCluster } from './testing/cluster.ts';
-import { contractViolationsOf, documentedResponses, documentedRoutes } from './testing/contract.ts';
+import {
+  contractViolationsOf,
+  openApiDocumentedResponses,
+  openApiDocumentedRoutes,
+} from './testing/contract.ts';
 import { KvsInstanceProcess } from './testing/instance.ts';
 import { limits } from './testing/limits.ts';
 
@@ -89,7 +93,7 @@ it('every documented response occurs and matches its schema', {
     await ask(`${method} /view`, '/view', {});
     await ask(`${method} /view`, '/view', member, { [keyHeader]: 'another' });
   }
-  for (const each of documentedRoutes()) {
+  for (const each of openApiDocumentedRoutes()) {
     const target = (each.split(' ')[1] as string).replace(/\{\w+\}/, 'a');
     expect((await ask(each, target, large)).status).toBe(413);
     await ask(each, target, 'no JSON');
@@ -97,7 +101,9 @@ it('every documented response occurs and matches its schema', {
   await aloneThereIsNoView();
   await cutOff();
   await fullDisk();
-  expect(documentedResponses().filter((each) => !seen.has(each) && !elsewhere.includes(each))).toEqual([]);
+  expect(
+    openApiDocumentedResponses().filter((each) => !seen.has(each) && !elsewhere.includes(each)),
+  ).toEqual([]);
 });
 
 async function aloneThereIsNoView(): Promise<void> {
@@ -154,9 +160,9 @@ it('the OpenAPI document lists exactly the registered routes', async () => {
     found.push(`${method} ${url.replace(/:(\w+)/g, '{$1}')}`);
   });
   const untouched = {} as never;
-  addKeyRoutes(app, untouched, { isReplicated: true } as never);
+  addKeyValueRoutes(app, untouched, { isReplicated: true } as never);
   addMembershipRoutes(app, untouched, { requireKey: (_request, _reply, done) => done() });
   addStatelessRoutes(app);
   await app.ready();
-  expect(documentedRoutes().toSorted()).toEqual(found.toSorted());
+  expect(openApiDocumentedRoutes().toSorted()).toEqual(found.toSorted());
 });

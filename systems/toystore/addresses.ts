@@ -9,7 +9,7 @@ const port = variable.integer(1, 65_535).optional();
  * The environment variables that give the addresses of the catalog and the order replicas, instead of a
  * registry lookup.
  */
-export const addressVariables = {
+export const serviceAddressEnvVariables = {
   CATALOG_HOST: host,
   CATALOG_PORT: port,
   ORDER_HOST_1: host,
@@ -20,7 +20,7 @@ export const addressVariables = {
   ORDER_PORT_3: port,
 };
 
-type Given = VariablesOf<typeof addressVariables>;
+type Given = VariablesOf<typeof serviceAddressEnvVariables>;
 
 const loopback = '127.0.0.1';
 const defaultPorts = { catalog: 8101, firstOrder: 8111 };
@@ -34,14 +34,14 @@ export function catalogAddress(
   return `${host ?? loopback}:${port ?? defaultPorts.catalog}`;
 }
 
-export interface OrderAddress {
+export interface OrderReplicaAddress {
   readonly id: number;
   /** The replica's `host:port`. */
   readonly address: string;
 }
 
 /** Returns the three order replicas, with defaults for the hosts and ports that are not set. */
-export function orderAddresses(env: Given): readonly OrderAddress[] {
+export function orderReplicaAddresses(env: Given): readonly OrderReplicaAddress[] {
   return ([1, 2, 3] as const).map((id) => {
     const port = env[`ORDER_PORT_${id}`] ?? defaultPorts.firstOrder + id - 1;
     return { id, address: `${env[`ORDER_HOST_${id}`] ?? loopback}:${port}` };

@@ -3,7 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { SystemCommand } from 'holdfast/topology';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { buyCommand, listToysCommand, orderCommand } from './commands.ts';
+import { buyCommand, listToysCommand, showOrderCommand } from './commands.ts';
 import { FakeToystore } from './load/testing/store.ts';
 
 let store: FakeToystore;
@@ -36,15 +36,15 @@ it('shows toys, takes an order, and looks it up', async () => {
   expect(await told(listToysCommand, ['Lego & "Co"'])).toEqual([0, [lego], []]);
   const hint = 'Look it up with: npx holdfast toystore order 0';
   expect(await told(buyCommand, ['Tux', '2'])).toEqual([0, [`Order 0: 2 Tux. ${hint}`], []]);
-  expect(await told(orderCommand, ['0'])).toEqual([0, ['Order 0: 2 Tux'], []]);
-  expect(await told(orderCommand, ['7'])).toEqual([1, [], ['order not found (404)']]);
+  expect(await told(showOrderCommand, ['0'])).toEqual([0, ['Order 0: 2 Tux'], []]);
+  expect(await told(showOrderCommand, ['7'])).toEqual([1, [], ['order not found (404)']]);
 });
 
 it.each([
   [listToysCommand, ['a', 'b'], 'toys [name]'],
   [buyCommand, [], 'buy <name> [quantity]'],
   [buyCommand, ['Tux', '-1'], 'buy <name> [quantity]'],
-  [orderCommand, ['x'], 'order <number>'],
+  [showOrderCommand, ['x'], 'order <number>'],
 ])('prints the usage for invalid arguments: %o', async (command, args, usage) => {
   expect(await told(command, args)).toEqual([2, [], [`Usage: npx holdfast toystore ${usage}`]]);
 });

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { CommandContext, SystemCommand, SystemLoad } from 'holdfast/topology';
 import type { Order, Product } from './front-end/contract.ts';
-import { loadOptions } from './load/settings.ts';
+import { loadTestCliOptions } from './load/settings.ts';
 
 /** `holdfast toystore toys`: the catalog as customers see it. */
 export const listToysCommand: SystemCommand = {
@@ -49,7 +49,7 @@ export const buyCommand: SystemCommand = {
 };
 
 /** The command `holdfast toystore order 0`, which shows an order by its number. */
-export const orderCommand: SystemCommand = {
+export const showOrderCommand: SystemCommand = {
   name: 'order',
   summary: 'look an order up by its number',
   usage: '<number>',
@@ -64,10 +64,10 @@ export const orderCommand: SystemCommand = {
 };
 
 /** `holdfast load toystore`. Its modules are imported only when it runs. */
-export const loadCommand: SystemLoad = {
+export const toystoreLoadTestCommand: SystemLoad = {
   summary: 'customers look toys up, order, and read back what they ordered; replicas may be killed',
-  options: loadOptions,
-  run: async (context) => (await import('./load/command.ts')).loadToystore(context),
+  options: loadTestCliOptions,
+  run: async (context) => (await import('./load/command.ts')).runToystoreLoadTestCommand(context),
 };
 
 function misused(context: CommandContext, usage: string): number {

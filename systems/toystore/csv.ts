@@ -12,6 +12,6 @@ export function csvField(text: string): string {
 }
 
 /** Removes the apostrophe that `csvField` puts before a formula. */
-export function unescapeFormula(field: string): string {
+export function unescapeCsvFormula(field: string): string {
   return field.startsWith("'") && formula.test(field) ? field.slice(1) : field;
 }

@@ -2,7 +2,7 @@ import type { FastifyReply } from 'fastify';
 import type { PurchaseRefusal } from './catalog/core/entries.ts';
 
 /** The status and message with which both the catalog and the order service refuse a purchase. */
-export const refusalResponses: Readonly<
+export const purchaseRefusalResponses: Readonly<
   Record<PurchaseRefusal, readonly [status: number, message: string]>
 > = {
   'unknown-product': [404, 'product not found'],

@@ -4,7 +4,7 @@ import { afterEach, beforeEach, expect, inject, it } from 'vitest';
 import { auditOrders } from './testing/audit.ts';
 import { RecordingTestCustomers } from './testing/customers.ts';
 import { ToystoreUnderTest } from './testing/toystore.ts';
-import { injectFaultsPeriodically, killAndRestart, pauseFault } from './testing/trouble.ts';
+import { createProcessPauseFault, injectFaultsPeriodically, killAndRestart } from './testing/trouble.ts';
 
 const catalogKills = inject('isFull') ? 100 : 20;
 
@@ -21,7 +21,7 @@ afterEach(() => store.stop());
 
 it.each([
   ['killed with -9 every 5 s', 60_000, 5_000, killAndRestart],
-  ['stopped for 10 s each', 60_000, 15_000, pauseFault(10_000)],
+  ['stopped for 10 s each', 60_000, 15_000, createProcessPauseFault(10_000)],
 ] as const)(
   'no order fails when replicas, mostly the leader, are %s for a minute',
   { timeout: 300_000 },

@@ -1,5 +1,5 @@
 import { defineSystem } from 'holdfast/topology';
-import { buyCommand, listToysCommand, loadCommand, orderCommand } from './commands.ts';
+import { buyCommand, listToysCommand, showOrderCommand, toystoreLoadTestCommand } from './commands.ts';
 import { ToystoreApi, toystoreRequestTimeoutMs } from './front-end/contract.ts';
 
 export default defineSystem({
@@ -23,8 +23,8 @@ export default defineSystem({
   // The contract adds a route for each operation. This route forwards the alias URLs and the web page's
   // files.
   routes: [{ prefix: '/toystore', service: 'toystore', timeoutMs: toystoreRequestTimeoutMs }],
-  commands: [listToysCommand, buyCommand, orderCommand],
-  load: loadCommand,
+  commands: [listToysCommand, buyCommand, showOrderCommand],
+  load: toystoreLoadTestCommand,
   drill: {
     clients: () => import('./load/drill.ts'),
     stores: ['toystore-order'],

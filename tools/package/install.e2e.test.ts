@@ -10,24 +10,29 @@ import {
   giftCardGuideExpectedReport,
   writeGiftCardSampleApp,
 } from './testing/gift-cards.ts';
-import { expectLibraryToWork, openTerminal, packCheckout, smokeTestStarterApp } from './testing/user.ts';
+import {
+  createTestUserShell,
+  expectEntryPointsLoadAndCompile,
+  npmPackCheckout,
+  smokeTestStarterApp,
+} from './testing/user.ts';
 
 const work = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), 'holdfast-install-')));
 afterAll(() => fs.promises.rm(work, { recursive: true, force: true }), 120_000);
 
 /** Opens a terminal with this checkout's Node on its PATH, so that no Node is downloaded. */
 function terminal(folder) {
-  const user = openTerminal(work, folder);
+  const user = createTestUserShell(work, folder);
   user.env.PATH = path.dirname(process.execPath) + path.delimiter + user.env.PATH;
   return user;
 }
 
 it('packs, creates a project from the tarball, installs it and runs it', async () => {
-  await packCheckout(terminal('clone'));
+  await npmPackCheckout(terminal('clone'));
   await terminal('.').run('npx --yes --package "$PWD"/holdfast-*.tgz holdfast init shop');
   const user = terminal('shop');
   await user.run('npm install');
-  await expectLibraryToWork(user);
+  await expectEntryPointsLoadAndCompile(user);
   const app = await smokeTestStarterApp(user);
   expect(await app.holdfast('backup ../shop.tgz')).toContain('Wrote and verified');
   await app.stop();

@@ -3,9 +3,9 @@ import os from 'node:os';
 import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
-  copyCheckout,
-  expectLibraryToWork,
-  openTerminal,
+  copyGitCheckout,
+  createTestUserShell,
+  expectEntryPointsLoadAndCompile,
   repositoryRoot,
   smokeTestStarterApp,
   startProjectTopology,
@@ -22,7 +22,7 @@ function readJson(...parts) {
   return JSON.parse(fs.readFileSync(path.join(...parts), 'utf8'));
 }
 
-const terminal = (folder, version) => openTerminal(work, folder, version);
+const terminal = (folder, version) => createTestUserShell(work, folder, version);
 
 async function expectAppToWork(user, config) {
   const app = await smokeTestStarterApp(user, config);
@@ -32,7 +32,7 @@ async function expectAppToWork(user, config) {
 
 beforeAll(async () => {
   const { run } = terminal('clone');
-  copyCheckout(clone);
+  copyGitCheckout(clone);
   await run(
     'git init -q && git add -A && git -c user.name=test -c user.email=test@example.com commit -qm test',
   );
@@ -94,14 +94,14 @@ describe('the package', { timeout }, () => {
     const user = terminal('second', 24);
     await user.run(`npm init -y && npm install ${gitUrl} zod && npx holdfast init`);
     await user.run(`${repositoryRoot}/node_modules/.bin/tsc`);
-    await expectLibraryToWork(user);
+    await expectEntryPointsLoadAndCompile(user);
     await expectAppToWork(user, 'holdfast.config.mts');
   });
 
   it('works from a git URL with pnpm on Node 22.19', async () => {
     const user = terminal('third', 22);
     await user.run(`pnpm init && pnpm add --allow-build=holdfast ${gitUrl} zod && pnpm exec holdfast init`);
-    await expectLibraryToWork(user);
+    await expectEntryPointsLoadAndCompile(user);
     expect(await user.run('pnpm exec holdfast node --test')).toMatch(/pass 2/);
   });
 

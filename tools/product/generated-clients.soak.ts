@@ -7,7 +7,7 @@ import { defineApi, implement, openApi } from 'holdfast/api';
 import { startServices } from 'holdfast/api/testing';
 import { expect, it, onTestFinished } from 'vitest';
 import { z } from 'zod';
-import { openTerminal, repositoryRoot } from '../package/testing/user.ts';
+import { createTestUserShell, repositoryRoot } from '../package/testing/user.ts';
 
 const Sort = z.object({ by: z.string(), down: z.boolean() }).meta({ id: 'Sort' });
 const Search = z.object({
@@ -72,7 +72,7 @@ const program = `
 it('delivers every input through the clients of orval and hey-api', async () => {
   const work = fs.mkdtempSync(path.join(os.tmpdir(), 'holdfast-clients-'));
   onTestFinished(() => fs.rmSync(work, { recursive: true, force: true }), 120_000);
-  const { cwd, env, run } = openTerminal(work, 'clients');
+  const { cwd, env, run } = createTestUserShell(work, 'clients');
   env.PATH = path.dirname(process.execPath) + path.delimiter + env.PATH;
   await using services = await startServices([implement(api, { handlers })]);
   const baseUrl = services.address('shop');

@@ -11,8 +11,8 @@ import { newPostgres } from 'holdfast/database/testing/postgres';
 import { freePort } from 'holdfast/service/testing';
 import { openBrowser } from 'holdfast/service/testing/browser';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { openTerminal, packCheckout } from '../package/testing/user.ts';
-import { startSmtp, startStripe } from './testing/stand-ins.ts';
+import { createTestUserShell, npmPackCheckout } from '../package/testing/user.ts';
+import { startFakeSmtpServer, startFakeStripeServer } from './testing/stand-ins.ts';
 
 const work = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), 'holdfast-product-')));
 const patiently = { timeout: 60_000 };
@@ -20,7 +20,7 @@ const artwork = { name: 'Écrou.pdf', mimeType: 'application/pdf', buffer: rando
 const withoutModules = (file) => path.basename(file) !== 'node_modules';
 
 function terminal(folder) {
-  const user = openTerminal(work, folder);
+  const user = createTestUserShell(work, folder);
   user.env.PATH = [
     path.join(user.cwd, 'node_modules/.bin'),
     path.dirname(process.execPath),
@@ -33,7 +33,7 @@ const shop = terminal('prints/apps/shop');
 
 beforeAll(async () => {
   fs.cpSync(path.join(import.meta.dirname, 'workspace'), path.join(work, 'prints'), { recursive: true });
-  fs.renameSync(await packCheckout(terminal('clone')), path.join(work, 'prints/holdfast.tgz'));
+  fs.renameSync(await npmPackCheckout(terminal('clone')), path.join(work, 'prints/holdfast.tgz'));
   await terminal('prints').run('npx --yes pnpm@10 install');
   await shop.run('vite build web');
 }, 600_000);
@@ -51,7 +51,7 @@ async function start({ cwd, env: inherited }, command, database) {
   const port = String(await freePort());
   const url = `http://127.0.0.1:${port}`;
   const secret = randomBytes(24).toString('hex');
-  const [stripe, smtp] = [await startStripe(url, secret), await startSmtp()];
+  const [stripe, smtp] = [await startFakeStripeServer(url, secret), await startFakeSmtpServer()];
   const env = {
     ...inherited,
     ...database,

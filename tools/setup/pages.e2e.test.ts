@@ -1,13 +1,13 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { createSetupTestProject, type SetupTestProject } from './small-project.ts';
+import { createSetupScriptTestProject, type SetupScriptTestProject } from './small-project.ts';
 
 const page = 'systems/barbershop/page';
-let project: SetupTestProject;
+let project: SetupScriptTestProject;
 
 beforeAll(async () => {
-  project = await createSetupTestProject();
+  project = await createSetupScriptTestProject();
   expect((await project.run().ended).status).toBe(0);
   // A stand-in for Vite, called as: <script> <folder> <base> <out>.
   const builder =

@@ -10,7 +10,7 @@ import path from 'node:path';
  * A test project for the set-up script, with two packages and an npm registry to install them from.
  * Everything, including npm's cache, is in one temporary folder.
  */
-export interface SetupTestProject {
+export interface SetupScriptTestProject {
   readonly root: string;
   readonly registry: FakeNpmRegistry;
   /** Starts the set-up script. It uses the test's `registry`, unless `online` is false. */
@@ -49,7 +49,7 @@ interface Package {
  * Creates a project with two packages: `node-pinned`, of version `nodeVersion`, contains a fake Node that
  * only prints its version, and `plain` is empty.
  */
-export async function createSetupTestProject(nodeVersion = '1.0.0'): Promise<SetupTestProject> {
+export async function createSetupScriptTestProject(nodeVersion = '1.0.0'): Promise<SetupScriptTestProject> {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'holdfast setup '));
   const root = path.join(folder, 'project');
   const platform = { os: [process.platform], cpu: [process.arch] };

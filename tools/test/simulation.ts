@@ -9,7 +9,7 @@ import type { TestRunOutcome } from './outcome.ts';
  * Runs every scenario with these options, using the CPU time that the tests leave free. Its output is shown
  * once they are done.
  */
-export async function runSimulation(
+export async function runAllSimulationScenarios(
   root: string,
   options: readonly string[],
   tests: Promise<unknown>,

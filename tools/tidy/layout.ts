@@ -2,7 +2,7 @@
  * The layers of src, one per row: a folder may import from earlier rows only, never from its own row or a
  * later row.
  */
-export const layerOrder: readonly (readonly string[])[] = [
+export const importLayerOrder: readonly (readonly string[])[] = [
   ['foundation/std'],
   ['foundation/local-sockets'],
   ['foundation/tls', 'foundation/cluster-key', 'foundation/ports', 'foundation/typescript'],
@@ -81,7 +81,7 @@ export const testOnlyFolders: readonly string[] = [
  * Exceptions to the layer order: the tests of each folder here may import the listed folders of higher
  * layers, to exercise the folder as an application does.
  */
-export const upwardTestImports: Readonly<Record<string, readonly string[]>> = {
+export const allowedUpwardTestImports: Readonly<Record<string, readonly string[]>> = {
   'application/background': [
     'application/api',
     'application/events',
@@ -96,7 +96,7 @@ export const upwardTestImports: Readonly<Record<string, readonly string[]>> = {
 };
 
 export function layerRankOf(folder: string): number | undefined {
-  const rank = layerOrder.findIndex((row) => row.includes(folder));
+  const rank = importLayerOrder.findIndex((row) => row.includes(folder));
   return rank < 0 ? undefined : rank;
 }
 

@@ -7,7 +7,7 @@ import { packageExportsRule } from './rules/exports.ts';
 import { functionLengthRule } from './rules/function-size.ts';
 import { brokenLinksRule } from './rules/links.ts';
 import { fileNamingRule } from './rules/names.ts';
-import { testServerSuffixRule } from './rules/needed-server.ts';
+import { serverTestFileNameRule } from './rules/needed-server.ts';
 import { noVerificationImportsRule } from './rules/proof.ts';
 import { deterministicCoreRule } from './rules/pure.ts';
 import { realHostImportRule } from './rules/real-host.ts';
@@ -34,7 +34,7 @@ export const lintRules: readonly LintRule[] = [
     functionLengthRule,
     lineWidthRule,
     fileNamingRule,
-    testServerSuffixRule,
+    serverTestFileNameRule,
     todoCommentRule,
   ],
   ...[npmScriptsRule, packageExportsRule, brokenLinksRule, architectureDocRule],

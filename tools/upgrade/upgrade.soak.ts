@@ -12,7 +12,7 @@ import { freePort, ServiceProcess } from 'holdfast/service/testing';
 import { keyHeader } from 'holdfast/std';
 import pg from 'pg';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { checkOutRelease, currentCheckout } from '../../systems/barbershop/testing/release.ts';
+import { checkOutRelease, currentCheckoutPath } from '../../systems/barbershop/testing/release.ts';
 
 const folder = fs.mkdtempSync(join(tmpdir(), 'holdfast-upgrade-'));
 const services = ['mail', 'payments', 'orders'];
@@ -20,7 +20,7 @@ const pair = (name) => [`${name}-1`, `${name}-2`];
 const instances = ['registry', ...['gateway', ...services].flatMap(pair)];
 const key = randomUUID();
 const patiently = { timeout: 90_000, interval: 200 };
-const [roots, ports, databases, running] = [{ new: currentCheckout }, {}, {}, {}];
+const [roots, ports, databases, running] = [{ new: currentCheckoutPath }, {}, {}, {}];
 /** The gateways that a load balancer would send requests to. */
 const gateways = new Set();
 

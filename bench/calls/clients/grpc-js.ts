@@ -1,9 +1,9 @@
 import { fromBinary, toBinary } from '@bufbuild/protobuf';
 import { EchoReplySchema, EchoRequestSchema } from '../../../systems/echo/gen/service_a_pb.js';
 import { checkEchoResponse, runClosedCallLoop } from '../loop.ts';
-import { loadPeerLibrary } from '../peers.ts';
+import { loadComparisonLibrary } from '../peers.ts';
 
-const grpc = loadPeerLibrary('@grpc/grpc-js');
+const grpc = loadComparisonLibrary('@grpc/grpc-js');
 const client = new grpc.Client(`127.0.0.1:${process.argv[2]}`, grpc.credentials.createInsecure());
 const request = { $typeName: 'serviceA.EchoRequest' as const, msg: 'hello' };
 const serialize = (message: typeof request) => Buffer.from(toBinary(EchoRequestSchema, message));

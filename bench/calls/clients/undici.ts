@@ -1,7 +1,7 @@
 import { Pool } from 'undici';
-import { callConcurrency, checkEchoResponse, runClosedCallLoop } from '../loop.ts';
+import { benchCallsInFlight, checkEchoResponse, runClosedCallLoop } from '../loop.ts';
 
-const pool = new Pool(`http://127.0.0.1:${process.argv[2]}`, { connections: callConcurrency });
+const pool = new Pool(`http://127.0.0.1:${process.argv[2]}`, { connections: benchCallsInFlight });
 
 await runClosedCallLoop(async () => {
   const { body } = await pool.request({ method: 'GET', path: '/echo?msg=hello' });

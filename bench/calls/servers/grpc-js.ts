@@ -1,8 +1,8 @@
 import { fromBinary, toBinary } from '@bufbuild/protobuf';
 import { EchoReplySchema, EchoRequestSchema } from '../../../systems/echo/gen/service_a_pb.js';
-import { loadPeerLibrary } from '../peers.ts';
+import { loadComparisonLibrary } from '../peers.ts';
 
-const grpc = loadPeerLibrary('@grpc/grpc-js');
+const grpc = loadComparisonLibrary('@grpc/grpc-js');
 const server = new grpc.Server();
 const definition = {
   path: '/serviceA.ServiceA/Echo',

@@ -1,7 +1,7 @@
-import { loadPeerLibrary } from '../../calls/peers.ts';
+import { loadComparisonLibrary } from '../../calls/peers.ts';
 
 const [upstream] = process.argv.slice(2);
-const app = loadPeerLibrary('fastify')();
-app.register(loadPeerLibrary('@fastify/http-proxy'), { upstream });
+const app = loadComparisonLibrary('fastify')();
+app.register(loadComparisonLibrary('@fastify/http-proxy'), { upstream });
 await app.listen({ port: 0, host: '127.0.0.1' });
 console.log(`ready ${app.server.address().port}`);

@@ -1,10 +1,10 @@
 import { Agent, createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { loadPeerLibrary } from '../../calls/peers.ts';
+import { loadComparisonLibrary } from '../../calls/peers.ts';
 
 const [target] = process.argv.slice(2);
 // Without an HTTP agent, the proxy opens a connection for each request.
-const proxy = loadPeerLibrary('http-proxy-3').createProxyServer({
+const proxy = loadComparisonLibrary('http-proxy-3').createProxyServer({
   target,
   agent: new Agent({ keepAlive: true }),
 });

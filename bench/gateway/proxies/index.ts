@@ -4,7 +4,7 @@ import path from 'node:path';
 import { ServiceProcess } from 'holdfast/service/testing';
 import { cpuUsOf, type MeasuredProcess, memoryMibOf, startMeasuredProcess } from '../../measure/child.ts';
 import { freePorts } from '../../measure/ports.ts';
-import { startNginxWith, startProgram } from '../../measure/programs.ts';
+import { startMeasuredProgram, startNginxWithConfig } from '../../measure/programs.ts';
 
 /** Each function starts a proxy with one worker, in front of an upstream such as `127.0.0.1:20000`. */
 export const proxyStartersByName: Readonly<Record<string, (upstream: string) => Promise<MeasuredProcess>>> =
@@ -66,7 +66,7 @@ export async function startNginxProxy(
   tls?: { cert: string; key: string },
 ): Promise<MeasuredProcess> {
   const [port = 0] = await freePorts(1);
-  return startNginxWith(
+  return startNginxWithConfig(
     port,
     `${tls ? `ssl_certificate ${tls.cert}; ssl_certificate_key ${tls.key}; ssl_protocols TLSv1.3;` : ''}
     location / {
@@ -100,5 +100,5 @@ backend up
   server up ${upstream}
 `,
   );
-  return startProgram(port, 'haproxy', ['-db', '-f', config], folder);
+  return startMeasuredProgram(port, 'haproxy', ['-db', '-f', config], folder);
 }

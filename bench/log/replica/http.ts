@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import type { ReplicatedLog } from 'holdfast/replicated-log';
-import { encodePutCommand, type KeyValueMachine } from './values.ts';
+import { encodePutCommand, type KeyValueStateMachine } from './values.ts';
 
 interface KeyRoute {
   readonly Params: { readonly key: string };
@@ -8,7 +8,11 @@ interface KeyRoute {
 }
 
 /** Serves the kvs HTTP protocol as a platform service would. Handlers respond from callbacks. */
-export function serveHttp(app: FastifyInstance, log: ReplicatedLog, values: KeyValueMachine): void {
+export function serveKeyValueOverHttp(
+  app: FastifyInstance,
+  log: ReplicatedLog,
+  values: KeyValueStateMachine,
+): void {
   app.get('/leader', () => ({ id: log.status().leader?.id ?? null, isLeading: log.status().isLeading }));
   app.put<KeyRoute>('/kvs/:key', ({ params, body }, reply) => {
     log.propose(encodePutCommand(params.key, Buffer.from(body.value)), ({ kind }) => {

@@ -2,7 +2,7 @@ import type { Host } from 'holdfast/host';
 import { Links, type LinksOptions } from 'holdfast/link';
 import type { ReplicatedLog } from 'holdfast/replicated-log';
 import { must } from 'holdfast/std';
-import type { KeyValueMachine } from './values.ts';
+import type { KeyValueStateMachine } from './values.ts';
 
 /**
  * The request kinds of the binary link protocol. The payload of `put` is a command as stored in the log, and
@@ -13,7 +13,7 @@ export const keyValueRequestKinds = { put: 1, get: 2 } as const;
 interface ServeOptions extends Pick<LinksOptions, 'address' | 'session'> {
   readonly host: Host;
   readonly log: ReplicatedLog;
-  readonly values: KeyValueMachine;
+  readonly values: KeyValueStateMachine;
 }
 
 export function serveKeyValueOverLinks({

@@ -5,9 +5,9 @@ import { linkMagic } from 'holdfast/link';
 import { openReplicatedLog, type ReplicatedLog } from 'holdfast/replicated-log';
 import { defineService, runService } from 'holdfast/service';
 import { must } from 'holdfast/std';
-import { serveHttp } from './http.ts';
+import { serveKeyValueOverHttp } from './http.ts';
 import { serveKeyValueOverLinks } from './links.ts';
-import { KeyValueMachine } from './values.ts';
+import { KeyValueStateMachine } from './values.ts';
 
 /**
  * One replica of a key-value store on the replicated log, with only the etcd features that the benchmark
@@ -19,14 +19,14 @@ const members = must(MEMBERS, 'MEMBERS')
   .split(',')
   .map((address, at) => ({ id: at + 1, address }));
 const host = nodeHost({ faultsAllowed: false });
-const values = new KeyValueMachine();
+const values = new KeyValueStateMachine();
 
 const replica = defineService({
   name: 'log-replica',
   async http(app, context) {
     const log = await open(context.host);
     context.acceptConnections(linkMagic, (connection) => log.accept(connection));
-    serveHttp(app, log, values);
+    serveKeyValueOverHttp(app, log, values);
     const address = must(LINK_ADDRESS, 'LINK_ADDRESS');
     await serveKeyValueOverLinks({ host: context.host, address, session: randomUUID(), log, values });
   },

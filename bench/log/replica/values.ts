@@ -5,7 +5,7 @@ const chunkBytes = 256 * 1024;
 const nothing = new Uint8Array(0);
 
 /** A key-value state machine like etcd's. A command sets the value of one key. */
-export class KeyValueMachine implements StateMachine {
+export class KeyValueStateMachine implements StateMachine {
   #values = new Map<string, Uint8Array>();
 
   get(key: string): Uint8Array | undefined {

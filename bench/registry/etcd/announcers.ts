@@ -1,12 +1,12 @@
-import { type RegisteringInstance, runRegisteringInstances } from '../announcing.ts';
+import { type RegistryBenchInstance, runRegistryBenchInstances } from '../announcing.ts';
 import { SocketTrafficCounter } from '../traffic.ts';
-import { instanceStateAtVersion, registrationAtVersion, serviceName } from '../versions.ts';
+import { instanceStateAtVersion, registrationAtVersion, registryBenchServiceName } from '../versions.ts';
 import {
   decodeGrantedLeaseId,
   EtcdClient,
+  encodeEtcdPutRequest,
   encodeLeaseGrantRequest,
   encodeLeaseIdRequest,
-  putRequest,
 } from './wire.ts';
 
 const [address = ''] = process.argv.slice(2);
@@ -20,7 +20,7 @@ const leaseS = 6;
 /**
  * An instance registered in etcd: a lease, a key attached to it, and one stream that keeps the lease alive.
  */
-class EtcdAnnouncer implements RegisteringInstance {
+class EtcdAnnouncer implements RegistryBenchInstance {
   readonly #index: number;
   readonly #client = new EtcdClient(address);
   readonly #keepAlive = this.#client.stream('keepAlive', () => {
@@ -54,7 +54,11 @@ class EtcdAnnouncer implements RegisteringInstance {
 
   async #put(version: number): Promise<void> {
     const { id, ...described } = registrationAtVersion(version, this.#index, `life-of-${this.#lease}`);
-    const request = putRequest(`/${serviceName}/${id}`, JSON.stringify(described), this.#lease);
+    const request = encodeEtcdPutRequest(
+      `/${registryBenchServiceName}/${id}`,
+      JSON.stringify(described),
+      this.#lease,
+    );
     await this.#client.ask('put', request);
     traffic.requests += 1;
   }
@@ -66,4 +70,4 @@ class EtcdAnnouncer implements RegisteringInstance {
   }
 }
 
-runRegisteringInstances(traffic, (index) => new EtcdAnnouncer(index));
+runRegistryBenchInstances(traffic, (index) => new EtcdAnnouncer(index));

@@ -4,7 +4,7 @@ import { Client, credentials, type MethodDefinition } from '@grpc/grpc-js';
 /** The few messages of etcd's API version 3 (rpc.proto, kv.proto) that a registry needs, by field number. */
 type Bytes = Uint8Array;
 
-export interface WatchEvent {
+export interface EtcdWatchEvent {
   readonly isDelete: boolean;
   readonly key: string;
   readonly value: Bytes;
@@ -16,13 +16,13 @@ export const encodeLeaseGrantRequest = (ttlS: number): Bytes =>
 export const encodeLeaseIdRequest = (lease: bigint): Bytes =>
   new BinaryWriter().tag(1, 0).int64(lease).finish();
 
-export const putRequest = (key: string, value: string, lease: bigint): Bytes =>
+export const encodeEtcdPutRequest = (key: string, value: string, lease: bigint): Bytes =>
   new BinaryWriter().tag(1, 2).string(key).tag(2, 2).string(value).tag(3, 0).int64(lease).finish();
 
 export const encodePrefixRangeRequest = (prefix: string): Bytes =>
   new BinaryWriter().tag(1, 2).string(prefix).tag(2, 2).string(endOfPrefix(prefix)).finish();
 
-export const watchRequest = (prefix: string, fromRevision: bigint): Bytes => {
+export const encodeEtcdWatchRequest = (prefix: string, fromRevision: bigint): Bytes => {
   const create = new BinaryWriter().tag(1, 2).string(prefix).tag(2, 2).string(endOfPrefix(prefix));
   return new BinaryWriter().tag(1, 2).bytes(create.tag(3, 0).int64(fromRevision).finish()).finish();
 };
@@ -37,11 +37,11 @@ export function decodeGrantedLeaseId(reply: Bytes): bigint {
   return lease;
 }
 
-export function decodeRangeResponse(reply: Bytes): {
+export function decodeEtcdRangeResponse(reply: Bytes): {
   readonly revision: bigint;
-  readonly events: WatchEvent[];
+  readonly events: EtcdWatchEvent[];
 } {
-  const events: WatchEvent[] = [];
+  const events: EtcdWatchEvent[] = [];
   let revision = 0n;
   each(reply, {
     1: (reader) => each(reader.bytes(), { 3: (header) => (revision = BigInt(header.int64())) }),
@@ -50,8 +50,8 @@ export function decodeRangeResponse(reply: Bytes): {
   return { revision, events };
 }
 
-export function decodeWatchResponse(reply: Bytes): WatchEvent[] {
-  const events: WatchEvent[] = [];
+export function decodeEtcdWatchResponse(reply: Bytes): EtcdWatchEvent[] {
+  const events: EtcdWatchEvent[] = [];
   each(reply, {
     11: (reader) => {
       let isDelete = false;

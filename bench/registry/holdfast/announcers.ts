@@ -1,10 +1,10 @@
 import { channel } from 'node:diagnostics_channel';
 import { nodeHost } from 'holdfast/host/node';
 import { type Announcement, createRegistryClient, newIncarnation } from 'holdfast/registry';
-import { type RegisteringInstance, runRegisteringInstances } from '../announcing.ts';
+import { type RegistryBenchInstance, runRegistryBenchInstances } from '../announcing.ts';
 import { nowUs } from '../messages.ts';
 import { SocketTrafficCounter } from '../traffic.ts';
-import { instanceStateAtVersion, registrationAtVersion, serviceName } from '../versions.ts';
+import { instanceStateAtVersion, registrationAtVersion, registryBenchServiceName } from '../versions.ts';
 
 const [address = '', key] = process.argv.slice(2);
 const host = nodeHost({ faultsAllowed: false });
@@ -13,7 +13,7 @@ channel('undici:request:headers').subscribe(() => {
   traffic.requests += 1;
 });
 
-class HoldfastAnnouncer implements RegisteringInstance {
+class HoldfastAnnouncer implements RegistryBenchInstance {
   readonly #index: number;
   readonly #listed = Promise.withResolvers<void>();
   readonly #client = createRegistryClient({
@@ -36,7 +36,7 @@ class HoldfastAnnouncer implements RegisteringInstance {
 
   start(version: number): Promise<void> {
     const instance = registrationAtVersion(version, this.#index, newIncarnation(host));
-    this.#announcement = this.#client.announce(instance, serviceName);
+    this.#announcement = this.#client.announce(instance, registryBenchServiceName);
     return this.#listed.promise;
   }
 
@@ -56,4 +56,4 @@ class HoldfastAnnouncer implements RegisteringInstance {
   }
 }
 
-runRegisteringInstances(traffic, (index) => new HoldfastAnnouncer(index));
+runRegistryBenchInstances(traffic, (index) => new HoldfastAnnouncer(index));

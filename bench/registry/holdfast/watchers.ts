@@ -3,8 +3,8 @@ import { nodeHost } from 'holdfast/host/node';
 import { createRegistryClient } from 'holdfast/registry';
 import { nowUs } from '../messages.ts';
 import { SocketTrafficCounter } from '../traffic.ts';
-import { instanceIndexOf, instanceVersionOf, serviceName } from '../versions.ts';
-import { serveWatchers, type WatchRecorder } from '../watching.ts';
+import { instanceIndexOf, instanceVersionOf, registryBenchServiceName } from '../versions.ts';
+import { runRegistryBenchWatchers, type WatcherObservationRecorder } from '../watching.ts';
 import { WatchRevisionChecker } from './stream-check.ts';
 
 const [address = '', key] = process.argv.slice(2);
@@ -12,9 +12,9 @@ const host = nodeHost({ faultsAllowed: false });
 const traffic = new SocketTrafficCounter();
 const check = new WatchRevisionChecker();
 
-serveWatchers(traffic, open, () => check.read());
+runRegistryBenchWatchers(traffic, open, () => check.read());
 
-function open(sight: WatchRecorder): void {
+function open(sight: WatcherObservationRecorder): void {
   const client = createRegistryClient({
     ...{ host, registries: [address], key },
     observe: ({ type }) => {
@@ -22,7 +22,7 @@ function open(sight: WatchRecorder): void {
     },
   });
   let last: readonly Instance[] | undefined;
-  client.discovery.watch(serviceName, (view) => {
+  client.discovery.watch(registryBenchServiceName, (view) => {
     if (view.status !== 'known') return;
     const noted = compare(last ?? [], view.instances, sight);
     if (last !== undefined && noted === 0) sight.equalViews += 1;
@@ -31,7 +31,11 @@ function open(sight: WatchRecorder): void {
 }
 
 /** Records the differences between two views, both sorted by id. */
-function compare(before: readonly Instance[], after: readonly Instance[], sight: WatchRecorder): number {
+function compare(
+  before: readonly Instance[],
+  after: readonly Instance[],
+  sight: WatcherObservationRecorder,
+): number {
   let noted = 0;
   let at = 0;
   for (const instance of after) {

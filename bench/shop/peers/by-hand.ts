@@ -1,10 +1,10 @@
 // The shop on Fastify, pg and graphile-worker. Its mail is a transactional job. It has no saga, so a crash
 // between the charge and the order leaves the customer charged.
 
-import { loadPeerLibrary } from '../../calls/peers.ts';
+import { loadComparisonLibrary } from '../../calls/peers.ts';
 import { type Order, serveShop, shopDatabasePool, shopDatabaseUrl, shopSqlStatements } from './tables.ts';
 
-const { run, Logger } = loadPeerLibrary('graphile-worker');
+const { run, Logger } = loadComparisonLibrary('graphile-worker');
 
 await run({
   connectionString: shopDatabaseUrl,

@@ -1,9 +1,9 @@
 // The shop on Fastify and DBOS: one workflow of three steps for each order.
 
-import { loadPeerLibrary } from '../../calls/peers.ts';
+import { loadComparisonLibrary } from '../../calls/peers.ts';
 import { type Order, serveShop, shopDatabasePool, shopDatabaseUrl, shopSqlStatements } from './tables.ts';
 
-const { DBOS } = loadPeerLibrary('@dbos-inc/dbos-sdk');
+const { DBOS } = loadComparisonLibrary('@dbos-inc/dbos-sdk');
 
 const step = <Result>(name: string, work: () => Promise<Result>): Promise<Result> =>
   DBOS.runStep(work, { name });

@@ -1,11 +1,11 @@
 import { implement } from 'holdfast';
-import { Books, Sold } from './contracts.ts';
+import { BookkeepingApi, OrderSoldEvent } from './contracts.ts';
 
-export default implement(Books, {
+export default implement(BookkeepingApi, {
   database: { migrations: ['CREATE TABLE ledger (id TEXT NOT NULL, cents INTEGER NOT NULL)'] },
   consumers: {
     tally: {
-      on: Sold,
+      on: OrderSoldEvent,
       handle: ({ payload: { id, cents } }, { tx }) =>
         tx.insertInto('ledger').values({ id, cents }).execute(),
     },

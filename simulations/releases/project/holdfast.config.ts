@@ -1,10 +1,10 @@
 import { defineConfig } from 'holdfast';
-import { Books, Shop } from './contracts.ts';
+import { BookkeepingApi, ReleaseTestShopApi } from './contracts.ts';
 
 export default defineConfig({
   services: {
-    shop: { module: './shop.ts', api: Shop, instances: 2 },
-    books: { module: './books.ts', api: Books },
+    shop: { module: './shop.ts', api: ReleaseTestShopApi, instances: 2 },
+    books: { module: './books.ts', api: BookkeepingApi },
   },
   scenario: () => import('./scenario.ts'),
 });

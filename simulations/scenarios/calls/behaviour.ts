@@ -17,7 +17,7 @@ export interface SimulatedInstanceBehaviour {
   readonly periodMs: number;
 }
 
-export const healthyBehaviour: SimulatedInstanceBehaviour = {
+export const healthyInstanceBehaviour: SimulatedInstanceBehaviour = {
   kind: 'good',
   latencyMs: 2,
   failureShare: 0,
@@ -30,10 +30,15 @@ export function randomInstanceBehaviour(
   name: string,
 ): SimulatedInstanceBehaviour {
   const latencyMs = 2 + prng.below(20);
-  if (regime === 'poison') return { ...healthyBehaviour, latencyMs };
+  if (regime === 'poison') return { ...healthyInstanceBehaviour, latencyMs };
   if (regime === 'fast-failing') {
-    if (name !== names[0]) return { ...healthyBehaviour, latencyMs: latencyMs + 5 };
-    return { ...healthyBehaviour, kind: 'flaky', latencyMs: 0, failureShare: 0.3 + 0.1 * prng.fraction() };
+    if (name !== names[0]) return { ...healthyInstanceBehaviour, latencyMs: latencyMs + 5 };
+    return {
+      ...healthyInstanceBehaviour,
+      kind: 'flaky',
+      latencyMs: 0,
+      failureShare: 0.3 + 0.1 * prng.fraction(),
+    };
   }
   const kind = pickRandomItem(prng, kinds);
   return { kind, latencyMs, failureShare: prng.fraction(), periodMs: 200 + prng.below(3_000) };

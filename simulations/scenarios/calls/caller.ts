@@ -1,7 +1,7 @@
 import type { CallOptions, Discovery, UpstreamDriver } from 'holdfast/calls';
 import type { Host } from 'holdfast/host';
 import type { Prng } from 'holdfast/std';
-import { BreakersCheck } from './checks/breakers.ts';
+import { CircuitBreakerCheck } from './checks/breakers.ts';
 import { CallCompletionCheck } from './checks/endings.ts';
 import { StaleAttemptCheck } from './checks/epochs.ts';
 import { InFlightCountCheck } from './checks/places.ts';
@@ -9,7 +9,7 @@ import { CallQueueCheck } from './checks/queue.ts';
 import { RetryRulesCheck } from './checks/repeats.ts';
 import { FastFailureTrafficCheck, PoisonRequestCheck, StarvationCheck } from './checks/shares.ts';
 import { type SimulatedInstanceDiscovery, simulatedUpstreamName } from './directory.ts';
-import { type ExchangeContext, SimulatedCall, type SimulatedRequest } from './exchange.ts';
+import { SimulatedCall, type SimulatedCallContext, type SimulatedRequest } from './exchange.ts';
 import { type CallsScenarioParameters, pickRandomItem } from './plan.ts';
 import type { CallInvariantName, InvariantViolations } from './rules.ts';
 import { attachInvariantChecks, endpointInstanceId, type UpstreamInvariantCheck } from './watch.ts';
@@ -23,7 +23,7 @@ const calmGapMs = 250;
  * One incarnation of the calling program. It makes calls at random times, and invariants are checked after
  * every step of its client state machine.
  */
-export class SimulatedCaller implements ExchangeContext {
+export class SimulatedCaller implements SimulatedCallContext {
   readonly host: Host;
   readonly violations: InvariantViolations;
   readonly pending = new Set<SimulatedCall>();
@@ -79,7 +79,7 @@ export class SimulatedCaller implements ExchangeContext {
       this.#queue,
       this.#starvation,
       new RetryRulesCheck(violations),
-      new BreakersCheck(violations),
+      new CircuitBreakerCheck(violations),
       new StaleAttemptCheck(violations),
       new CallCompletionCheck(violations, () => this.pausedAtMs),
       ...(regime === 'poison' ? [new PoisonRequestCheck(violations)] : []),

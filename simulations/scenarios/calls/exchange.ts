@@ -15,7 +15,7 @@ function formatRequest({ number, idempotent, isPoison, isStreamed }: SimulatedRe
   return `${number} ${idempotent ? 'i' : '-'}${isPoison ? 'p' : '-'}${isStreamed ? 's' : '-'}\n`;
 }
 
-export function parseRequest(line: string): SimulatedRequest {
+export function parseSimulatedRequest(line: string): SimulatedRequest {
   const [number, flags = ''] = line.trim().split(' ');
   const [idempotent, isPoison, isStreamed] = [...flags].map((flag) => flag !== '-');
   return {
@@ -32,7 +32,7 @@ export function formatSimulatedResponse(status: number, retryAfterMs = 0): strin
 }
 
 /** State shared by a caller's exchanges. */
-export interface ExchangeContext {
+export interface SimulatedCallContext {
   readonly host: Host;
   readonly violations: InvariantViolations;
   readonly pending: Set<SimulatedCall>;
@@ -47,10 +47,10 @@ export class SimulatedCall extends Exchange {
   readonly deadlineMs: number;
   /** Whether the calling process was paused during the call, so that the call could not meet its deadline. */
   paused = false;
-  readonly #books: ExchangeContext;
+  readonly #books: SimulatedCallContext;
   #ended = false;
 
-  constructor(books: ExchangeContext, request: SimulatedRequest, deadlineMs: number) {
+  constructor(books: SimulatedCallContext, request: SimulatedRequest, deadlineMs: number) {
     super();
     this.#books = books;
     this.request = request;
@@ -85,11 +85,11 @@ export class SimulatedCall extends Exchange {
 
 class SimulatedAttempt implements Sending {
   status = 0;
-  readonly #books: ExchangeContext;
+  readonly #books: SimulatedCallContext;
   readonly #destroy: () => void;
   #isOpen = true;
 
-  constructor(books: ExchangeContext, request: SimulatedRequest, target: Target) {
+  constructor(books: SimulatedCallContext, request: SimulatedRequest, target: Target) {
     this.#books = books;
     books.open += 1;
     let opened = false;

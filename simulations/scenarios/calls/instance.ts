@@ -2,10 +2,10 @@ import type { Connection, ConnectionHandlers, Host } from 'holdfast/host';
 import type { Prng } from 'holdfast/std';
 import type { SimulatedInstanceBehaviour } from './behaviour.ts';
 import { simulatedUpstreamPort } from './directory.ts';
-import { formatSimulatedResponse, parseRequest, type SimulatedRequest } from './exchange.ts';
+import { formatSimulatedResponse, parseSimulatedRequest, type SimulatedRequest } from './exchange.ts';
 
 /** The parts of the run that an instance uses. */
-export interface InstanceContext {
+export interface SimulatedInstanceContext {
   readonly prng: Prng;
   readonly poisonResets: boolean;
   temperOf(name: string): SimulatedInstanceBehaviour;
@@ -15,14 +15,14 @@ export interface InstanceContext {
 type Reply = (status: number, retryAfterMs?: number) => void;
 
 /** Runs one instance of the service, which responds according to its current behaviour. */
-export function runInstance(name: string, host: Host, run: InstanceContext): void {
+export function runSimulatedInstance(name: string, host: Host, run: SimulatedInstanceContext): void {
   const accept = (connection: Connection): ConnectionHandlers => {
     let request = '';
     if (run.temperOf(name).kind === 'shutting') connection.destroy();
     return {
       received: (bytes) => {
         request += Buffer.from(bytes).toString();
-        if (request.endsWith('\n')) treat(name, host, run, connection, parseRequest(request));
+        if (request.endsWith('\n')) treat(name, host, run, connection, parseSimulatedRequest(request));
       },
       closed: () => {},
     };
@@ -33,7 +33,7 @@ export function runInstance(name: string, host: Host, run: InstanceContext): voi
 function treat(
   name: string,
   host: Host,
-  run: InstanceContext,
+  run: SimulatedInstanceContext,
   connection: Connection,
   request: SimulatedRequest,
 ): void {

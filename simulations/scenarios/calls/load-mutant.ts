@@ -5,6 +5,6 @@ import type { UpstreamCallMutant } from './mutants.ts';
 const calls = { folder: 'network/calls', entry: 'driver/upstream.ts' } as const;
 
 /** Loads a copy of the service client's driver and state machine with one planted bug. */
-export function loadUpstreamDriver(mutant: UpstreamCallMutant): typeof UpstreamDriver {
+export function loadMutatedUpstreamDriver(mutant: UpstreamCallMutant): typeof UpstreamDriver {
   return (loadMutant(calls, mutant) as { UpstreamDriver: typeof UpstreamDriver }).UpstreamDriver;
 }

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { loadUpstreamDriver } from './load-mutant.ts';
+import { loadMutatedUpstreamDriver } from './load-mutant.ts';
 import { type UpstreamCallMutant, upstreamCallMutants } from './mutants.ts';
 import { callInvariants } from './rules.ts';
 
@@ -22,8 +22,8 @@ describe('mutants', () => {
 
   it('mutants load from a modified copy that is then deleted', () => {
     const mutant = { ...some, name: 'test-loads', from: 'Finagle', to: 'another library' };
-    expect(loadUpstreamDriver(mutant).name).toBe('UpstreamDriver');
-    expect(loadUpstreamDriver(mutant)).not.toBe(loadUpstreamDriver(mutant));
+    expect(loadMutatedUpstreamDriver(mutant).name).toBe('UpstreamDriver');
+    expect(loadMutatedUpstreamDriver(mutant)).not.toBe(loadMutatedUpstreamDriver(mutant));
     expect(leftOver('test-loads')).toEqual([]);
   });
 
@@ -31,7 +31,7 @@ describe('mutants', () => {
     ['is not in the source', 'no such text'],
     ['occurs more than once', 'nowMs'],
   ])('mutants fail to load when the text to replace %s', (_, from) => {
-    expect(() => loadUpstreamDriver({ ...some, name: 'test-refuses', from })).toThrow(
+    expect(() => loadMutatedUpstreamDriver({ ...some, name: 'test-refuses', from })).toThrow(
       /changes a text that occurs \d+ times/,
     );
     expect(leftOver('test-refuses')).toEqual([]);

@@ -5,11 +5,11 @@ import type { Prng } from 'holdfast/std';
  * `ordinary` allows any fault. To isolate one fault's effect, `poison` injects only requests that fail on
  * every instance, and `fast-failing` only an instance that fails at once.
  */
-export type FaultMode = 'ordinary' | 'poison' | 'fast-failing';
+export type CallsScenarioFaultMode = 'ordinary' | 'poison' | 'fast-failing';
 
 /** The parameters of a run, drawn at its start. */
 export interface CallsScenarioParameters {
-  readonly regime: FaultMode;
+  readonly regime: CallsScenarioFaultMode;
   readonly names: readonly string[];
   readonly policy: UpstreamPolicy;
   readonly inFlightMax: number;
@@ -27,7 +27,7 @@ export interface CallsScenarioParameters {
 
 const balances: readonly Balance[] = ['p2c', 'p2c', 'round-robin', 'least-in-flight', 'ring-hash'];
 
-export function randomCallsParameters(prng: Prng, isQuiet: boolean): CallsScenarioParameters {
+export function randomCallsScenarioParameters(prng: Prng, isQuiet: boolean): CallsScenarioParameters {
   if (!isQuiet) return ordinary(prng);
   return prng.chance(0.5) ? poison(prng) : fastFailing(prng);
 }

@@ -1,14 +1,18 @@
 import { UpstreamDriver } from 'holdfast/calls';
 import { calm, type Scenario, type Simulation, type Subject, swarm } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
-import { healthyBehaviour, randomInstanceBehaviour, type SimulatedInstanceBehaviour } from './behaviour.ts';
+import {
+  healthyInstanceBehaviour,
+  randomInstanceBehaviour,
+  type SimulatedInstanceBehaviour,
+} from './behaviour.ts';
 import { SimulatedCaller } from './caller.ts';
 import { SimulatedInstanceDiscovery } from './directory.ts';
 import type { SimulatedRequest } from './exchange.ts';
-import { type InstanceContext, runInstance } from './instance.ts';
-import { loadUpstreamDriver } from './load-mutant.ts';
+import { runSimulatedInstance, type SimulatedInstanceContext } from './instance.ts';
+import { loadMutatedUpstreamDriver } from './load-mutant.ts';
 import type { UpstreamCallMutant } from './mutants.ts';
-import { type CallsScenarioParameters, randomCallsParameters } from './plan.ts';
+import { type CallsScenarioParameters, randomCallsScenarioParameters } from './plan.ts';
 import { InvariantViolations } from './rules.ts';
 
 /**
@@ -27,7 +31,7 @@ export function callsScenario(mutant?: UpstreamCallMutant): Scenario {
     summary: 'a caller, some instances, everything that may go wrong between them',
     faults: (prng) => {
       // Load the mutant outside the run, so that a load failure is not mistaken for a detected bug.
-      Driver ??= mutant === undefined ? UpstreamDriver : loadUpstreamDriver(mutant);
+      Driver ??= mutant === undefined ? UpstreamDriver : loadMutatedUpstreamDriver(mutant);
       return prng.chance(0.2) ? quiet : swarm(prng, { kinds: faultKinds });
     },
     safetyMs: 14_000,
@@ -45,7 +49,7 @@ const faultKinds = [
   ...(['crash', 'power-cut', 'pause', 'clock-offset', 'clock-drift'] as const),
 ];
 
-class CallsSubject implements Subject, InstanceContext {
+class CallsSubject implements Subject, SimulatedInstanceContext {
   readonly prng: Simulation['prng'];
   readonly #simulation: Simulation;
   readonly #violations: InvariantViolations;
@@ -62,11 +66,11 @@ class CallsSubject implements Subject, InstanceContext {
     this.prng = simulation.prng;
     this.#simulation = simulation;
     this.#violations = violations;
-    this.#plan = randomCallsParameters(simulation.prng, simulation.profile === quiet);
+    this.#plan = randomCallsScenarioParameters(simulation.prng, simulation.profile === quiet);
     this.#directory = new SimulatedInstanceDiscovery(this.#plan.names);
     for (const name of this.#plan.names) {
       this.#changeBehaviour(name);
-      simulation.host(name).boot((host) => runInstance(name, host, this));
+      simulation.host(name).boot((host) => runSimulatedInstance(name, host, this));
     }
     simulation.host('caller').boot((host) => {
       const { prng } = this;
@@ -92,7 +96,7 @@ class CallsSubject implements Subject, InstanceContext {
   }
 
   temperOf(name: string): SimulatedInstanceBehaviour {
-    return this.#behaviours.get(name) ?? healthyBehaviour;
+    return this.#behaviours.get(name) ?? healthyInstanceBehaviour;
   }
 
   executed({ number, idempotent }: SimulatedRequest): void {

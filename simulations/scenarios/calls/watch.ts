@@ -8,7 +8,7 @@ export type ObservedCallAttempt = Extract<UpstreamOutputEffect, { type: 'send' }
 export type ObservedUpstreamCall = ObservedCallAttempt['call'];
 
 /** The state of an instance before a step. */
-export interface InstanceSnapshot {
+export interface UpstreamEndpointSnapshot {
   readonly isEligible: boolean;
   readonly isGone: boolean;
   readonly state: ObservedUpstreamEndpoint['breaker']['state'];
@@ -28,7 +28,7 @@ export interface UpstreamTransition {
   readonly event: UpstreamInputEvent;
   readonly effects: readonly UpstreamOutputEffect[];
   readonly nowMs: number;
-  readonly before: ReadonlyMap<ObservedUpstreamEndpoint, InstanceSnapshot>;
+  readonly before: ReadonlyMap<ObservedUpstreamEndpoint, UpstreamEndpointSnapshot>;
   /** The retries charged to the budget in this step. */
   readonly spent: number;
   /** The attempts that ended in this step. An abandoned attempt has no outcome. */
@@ -73,8 +73,8 @@ export function attachInvariantChecks(
 function standings(
   core: UpstreamStateMachine,
   event: UpstreamInputEvent,
-): Map<ObservedUpstreamEndpoint, InstanceSnapshot> {
-  const before = new Map<ObservedUpstreamEndpoint, InstanceSnapshot>();
+): Map<ObservedUpstreamEndpoint, UpstreamEndpointSnapshot> {
+  const before = new Map<ObservedUpstreamEndpoint, UpstreamEndpointSnapshot>();
   const { eligible, endpoints } = core.fleet;
   const add = (endpoint: ObservedUpstreamEndpoint | undefined): void => {
     if (endpoint === undefined || before.has(endpoint)) return;
@@ -94,7 +94,7 @@ function standing(
   endpoint: ObservedUpstreamEndpoint,
   isEligible: boolean,
   nowMs: number,
-): InstanceSnapshot {
+): UpstreamEndpointSnapshot {
   const { breaker, recent, isGone, avoidUntilMs, latency } = endpoint;
   const { state, epoch, isProbing, probeAtMs } = breaker;
   const { good, bad, badInARow } = recent;

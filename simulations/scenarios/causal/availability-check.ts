@@ -1,5 +1,5 @@
 import { decodeToken, type StoreResult } from 'holdfast/causal-store';
-import type { SimulatedReplica } from './replica.ts';
+import type { SimulatedCausalReplica } from './replica.ts';
 
 /**
  * How long a replica may take to recover from a fault, because it must read its disk or retry writes to a
@@ -12,13 +12,18 @@ const recoveryMs = 3_000;
  * healthy and it has applied every write that the client has seen.
  */
 export class AvailabilityCheck {
-  readonly #replica: SimulatedReplica;
+  readonly #replica: SimulatedCausalReplica;
   readonly #kind: string;
   readonly #sinceMs: number;
   readonly #isOwed: boolean;
 
   /** Create the check when the request reaches the replica's machine. */
-  constructor(replica: SimulatedReplica, kind: 'get' | 'put' | 'delete', token: string, nowMs: number) {
+  constructor(
+    replica: SimulatedCausalReplica,
+    kind: 'get' | 'put' | 'delete',
+    token: string,
+    nowMs: number,
+  ) {
     this.#replica = replica;
     this.#kind = kind;
     this.#sinceMs = nowMs - recoveryMs;
@@ -38,7 +43,7 @@ export class AvailabilityCheck {
  * Whether a replica must serve the request. It need not accept writes while it publishes a snapshot. Returns
  * true for a replica that is not running.
  */
-function canServe({ store }: SimulatedReplica, kind: string, token: string): boolean {
+function canServe({ store }: SimulatedCausalReplica, kind: string, token: string): boolean {
   if (store === undefined) return true;
   const { state, isPublishing } = store.replica.ledger;
   const dots = decodeToken(token, 0);

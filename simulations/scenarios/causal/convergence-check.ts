@@ -1,8 +1,8 @@
 import type { StoreResult } from 'holdfast/causal-store';
 import type { CausalHistory, CausalSession } from 'holdfast/checkers';
 import type { Simulation } from 'holdfast/simulator';
-import type { QuarantinedEntry, QuarantineFileContents } from './durability-check.ts';
-import type { SimulatedReplica } from './replica.ts';
+import type { QuarantinedWrite, QuarantineFileContents } from './durability-check.ts';
+import type { SimulatedCausalReplica } from './replica.ts';
 
 /** Longer than it takes to exchange everything after a partition, and to retry writes to a full disk. */
 const quietMs = 6_000;
@@ -15,7 +15,7 @@ const againMs = 100;
 
 export interface ConvergenceCheckOptions {
   readonly simulation: Simulation;
-  readonly replicas: readonly SimulatedReplica[];
+  readonly replicas: readonly SimulatedCausalReplica[];
   readonly history: CausalHistory;
   /** With small buffers, replicas may lag or be about to take a snapshot, so a request is repeated. */
   readonly areBuffersSmall: boolean;
@@ -35,7 +35,7 @@ export class ConvergenceCheck implements QuarantineFileContents {
   readonly #options: ConvergenceCheckOptions;
   #phase: 'new' | 'quiet' | 'ready' | 'asking' | 'over' = 'new';
   #token = '';
-  setAside: readonly QuarantinedEntry[] = [];
+  setAside: readonly QuarantinedWrite[] = [];
   isIllegible = false;
 
   constructor(options: ConvergenceCheckOptions) {
@@ -57,7 +57,7 @@ export class ConvergenceCheck implements QuarantineFileContents {
     return this.#phase === 'over' ? undefined : `the aftermath is ${this.#phase}`;
   }
 
-  #readQuarantined(left: SimulatedReplica[], found: QuarantinedEntry[]): void {
+  #readQuarantined(left: SimulatedCausalReplica[], found: QuarantinedWrite[]): void {
     const replica = left.pop();
     if (replica === undefined) {
       this.setAside = found;
@@ -82,7 +82,7 @@ export class ConvergenceCheck implements QuarantineFileContents {
     const replica = replicas[index];
     const copies = replicas.length;
     if (replica === undefined) {
-      const [first] = replicas as [SimulatedReplica];
+      const [first] = replicas as [SimulatedCausalReplica];
       this.#ask(
         first,
         'delete',
@@ -127,7 +127,7 @@ export class ConvergenceCheck implements QuarantineFileContents {
   }
 
   #ask(
-    replica: SimulatedReplica,
+    replica: SimulatedCausalReplica,
     what: string,
     ask: (done: (result: StoreResult) => void) => void,
     then: (result: Success) => void,
@@ -157,7 +157,7 @@ export class ConvergenceCheck implements QuarantineFileContents {
     return this.#options.history.session(key);
   }
 
-  #failed(replica: SimulatedReplica, what: string, result: StoreResult | undefined): void {
+  #failed(replica: SimulatedCausalReplica, what: string, result: StoreResult | undefined): void {
     const resultText = result === undefined ? 'nothing' : JSON.stringify(result);
     this.#options.onBroken(
       `${replica.name} must respond after healing, but returned ${resultText} to a ${what}`,
@@ -166,9 +166,9 @@ export class ConvergenceCheck implements QuarantineFileContents {
 }
 
 /** Parses a line of a quarantine file. Returns nothing for a line torn by a power cut. */
-function setAsideIn(line: string): QuarantinedEntry[] {
+function setAsideIn(line: string): QuarantinedWrite[] {
   try {
-    return [JSON.parse(line) as QuarantinedEntry];
+    return [JSON.parse(line) as QuarantinedWrite];
   } catch {
     return [];
   }

@@ -1,10 +1,10 @@
 import { compareVersions, decodeToken, type State, versionOf, type Write } from 'holdfast/causal-store';
-import type { SimulatedReplica } from './replica.ts';
+import type { SimulatedCausalReplica } from './replica.ts';
 
 /** A write that was acknowledged to a client. */
 export interface AcknowledgedWrite {
   readonly token: string;
-  readonly by: SimulatedReplica;
+  readonly by: SimulatedCausalReplica;
   /** The minimum number of replicas that confirmed the write as durable. */
   readonly copies: number;
   /** When the replica acknowledged it, in virtual time. */
@@ -12,7 +12,7 @@ export interface AcknowledgedWrite {
 }
 
 /** A write as it appears in a replica's quarantine file. */
-export interface QuarantinedEntry {
+export interface QuarantinedWrite {
   readonly key: string;
   readonly stamp: number;
   readonly dot: string;
@@ -20,7 +20,7 @@ export interface QuarantinedEntry {
 
 /** The contents of all replicas' quarantine files. */
 export interface QuarantineFileContents {
-  readonly setAside: readonly QuarantinedEntry[];
+  readonly setAside: readonly QuarantinedWrite[];
   /** Whether some of the contents are corrupt. */
   readonly isIllegible: boolean;
 }

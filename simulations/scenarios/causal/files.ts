@@ -34,7 +34,7 @@ export function readFilesWithPrefix(
 }
 
 /** Removes the files of a folder, like an operator who moves it away. Failures are ignored. */
-export function emptyFolder(disk: Disk, folder: string, done: () => void): void {
+export function removeFilesInFolder(disk: Disk, folder: string, done: () => void): void {
   disk.list(folder, (listed) => {
     const names = listed.ok ? [...listed.value] : [];
     const next = (): void => {

@@ -36,7 +36,7 @@ const causalStore = {
   entry: 'driver/open.ts',
 } as const;
 
-export function loadOpenCausalStore(mutant: CausalStoreMutant): typeof openCausalStore {
+export function loadMutatedCausalStore(mutant: CausalStoreMutant): typeof openCausalStore {
   return (loadMutant(causalStore, mutant) as { openCausalStore: typeof openCausalStore }).openCausalStore;
 }
 

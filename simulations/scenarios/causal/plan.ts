@@ -23,7 +23,7 @@ export interface CausalScenarioParameters {
   readonly buffers: CausalStoreOptions['buffers'];
 }
 
-export function randomCausalParameters(prng: Prng): CausalScenarioParameters {
+export function randomCausalScenarioParameters(prng: Prng): CausalScenarioParameters {
   const size = 3 + prng.below(prng.chance(0.25) ? 7 : 3);
   const keys = 1 + prng.below(prng.chance(0.5) ? 2 : 8);
   return {

@@ -8,7 +8,7 @@ import {
 import type { ReplicaState, ReplicasChecker } from 'holdfast/checkers';
 import type { Host } from 'holdfast/host';
 import { type SimulatedHost, type Simulation, TraceHash } from 'holdfast/simulator';
-import { emptyFolder, readFilesWithPrefix } from './files.ts';
+import { readFilesWithPrefix, removeFilesInFolder } from './files.ts';
 
 export const causalReplicaPort = 8090;
 
@@ -17,7 +17,7 @@ const folder = '/data';
 /** A replica that cannot open its disk is started again after a while, as a supervisor would. */
 const retryMs = 500;
 
-export interface ReplicaOptions {
+export interface SimulatedCausalReplicaOptions {
   readonly simulation: Simulation;
   readonly machine: SimulatedHost;
   readonly list: readonly string[];
@@ -29,16 +29,16 @@ export interface ReplicaOptions {
 }
 
 /** One replica of the store on its machine, across all its incarnations. */
-export class SimulatedReplica {
+export class SimulatedCausalReplica {
   readonly name: string;
-  readonly #options: ReplicaOptions;
+  readonly #options: SimulatedCausalReplicaOptions;
   #store: CausalStore | undefined;
   /** The corruption that the replica has reported in its journal files. */
   readonly #found: { readonly file: string; readonly atMs: number }[] = [];
   /** The number of writes reported as quarantined in this incarnation. */
   quarantined = 0;
 
-  constructor(options: ReplicaOptions) {
+  constructor(options: SimulatedCausalReplicaOptions) {
     this.#options = options;
     this.name = options.machine.name;
     options.machine.boot((host) => {
@@ -149,7 +149,8 @@ export class SimulatedReplica {
           const again = (): void => void host.clock.setTimer(retryMs, () => this.#run(host));
           // A corrupt snapshot cannot be rebuilt from this disk, so the journal is removed, as the error
           // message advises the operator.
-          if (opened.message.includes('is damaged')) emptyFolder(host.disk, `${folder}/journal`, again);
+          if (opened.message.includes('is damaged'))
+            removeFilesInFolder(host.disk, `${folder}/journal`, again);
           else again();
           return;
         }

@@ -5,9 +5,9 @@ import { must } from 'holdfast/std';
 import { ConvergenceCheck } from './convergence-check.ts';
 import { DurabilityCheck } from './durability-check.ts';
 import { randomCausalStoreFaults } from './faults.ts';
-import { type CausalStoreMutant, loadOpenCausalStore } from './mutants.ts';
-import { type CausalScenarioParameters, randomCausalParameters } from './plan.ts';
-import { causalReplicaPort, SimulatedReplica } from './replica.ts';
+import { type CausalStoreMutant, loadMutatedCausalStore } from './mutants.ts';
+import { type CausalScenarioParameters, randomCausalScenarioParameters } from './plan.ts';
+import { causalReplicaPort, SimulatedCausalReplica } from './replica.ts';
 import { CausalClientSession } from './session.ts';
 
 /**
@@ -23,14 +23,14 @@ const lookEvery = 200;
  * causally consistent, no acknowledged write may be missing, and after all faults are healed the replicas
  * must all respond and converge, with no tombstones left.
  */
-export function causalScenario(mutant?: CausalStoreMutant): Scenario {
+export function causalStoreScenario(mutant?: CausalStoreMutant): Scenario {
   let open = mutant === undefined ? openCausalStore : undefined;
   return {
     name: mutant === undefined ? 'causal' : `causal-${mutant.name}`,
     summary: 'replicas of the causal store and clients that move between them',
     faults: (prng) => {
       // Load the mutant outside the run, so that a load failure is not mistaken for a detected bug.
-      open ??= mutant === undefined ? openCausalStore : loadOpenCausalStore(mutant);
+      open ??= mutant === undefined ? openCausalStore : loadMutatedCausalStore(mutant);
       return randomCausalStoreFaults(prng);
     },
     safetyMs: 15_000,
@@ -44,11 +44,11 @@ class CausalSubject implements Subject {
   readonly #plan: CausalScenarioParameters;
   readonly #checker = new ReplicasChecker();
   readonly #history = new CausalHistory();
-  readonly #replicas: readonly SimulatedReplica[];
+  readonly #replicas: readonly SimulatedCausalReplica[];
   readonly #sessions: readonly CausalClientSession[];
   readonly #promises = new DurabilityCheck();
   readonly #convergence: ConvergenceCheck;
-  readonly #removed = new Set<SimulatedReplica>();
+  readonly #removed = new Set<SimulatedCausalReplica>();
   #values = 0;
   #events = 0;
   #problem: string | undefined;
@@ -57,13 +57,13 @@ class CausalSubject implements Subject {
 
   constructor(simulation: Simulation, open: typeof openCausalStore) {
     this.#simulation = simulation;
-    this.#plan = randomCausalParameters(simulation.prng);
+    this.#plan = randomCausalScenarioParameters(simulation.prng);
     const list = this.#plan.replicas.map((name) => `${name}:${causalReplicaPort}`);
     const { buffers } = this.#plan;
     const onWrite = (write: Write): void => this.#promises.applied(write);
     const shared = { simulation, list, checker: this.#checker, open, buffers, onWrite };
     this.#replicas = this.#plan.replicas.map(
-      (name) => new SimulatedReplica({ ...shared, machine: simulation.host(name) }),
+      (name) => new SimulatedCausalReplica({ ...shared, machine: simulation.host(name) }),
     );
     this.#sessions = Array.from(
       { length: this.#plan.sessions },
@@ -195,7 +195,7 @@ class CausalSubject implements Subject {
   #changeView(): void {
     const { prng } = this.#simulation;
     const at = this.#replicas[prng.below(this.#replicas.length)]?.answering;
-    const whom = this.#replicas[prng.below(this.#replicas.length)] as SimulatedReplica;
+    const whom = this.#replicas[prng.below(this.#replicas.length)] as SimulatedCausalReplica;
     const present = prng.chance(0.5);
     // Remove one member at a time, so that the remaining replicas can agree on which member is gone.
     if (at === undefined || (!present && this.#removed.size > 0 && !this.#removed.has(whom))) return;
@@ -207,7 +207,7 @@ class CausalSubject implements Subject {
   }
 
   /** Operators remove replicas that they cannot reach, although clients may still reach them. */
-  #cutOff({ name }: SimulatedReplica): void {
+  #cutOff({ name }: SimulatedCausalReplica): void {
     const others = this.#plan.replicas.filter((other) => other !== name);
     const partition = this.#simulation.partition([name], others);
     this.#simulation.after(10_000 * this.#simulation.prng.fraction(), () => partition.mend());

@@ -4,7 +4,7 @@ import type { Simulation } from 'holdfast/simulator';
 import { AvailabilityCheck } from './availability-check.ts';
 import type { AcknowledgedWrite } from './durability-check.ts';
 import type { CausalScenarioParameters } from './plan.ts';
-import type { SimulatedReplica } from './replica.ts';
+import type { SimulatedCausalReplica } from './replica.ts';
 
 /** A client abandons a request after this long without a response. */
 const patienceMs = 2_000;
@@ -15,7 +15,7 @@ const refusalsMax = 40;
 export interface CausalClientSessionOptions {
   readonly simulation: Simulation;
   readonly plan: CausalScenarioParameters;
-  readonly replicas: readonly SimulatedReplica[];
+  readonly replicas: readonly SimulatedCausalReplica[];
   readonly history: CausalHistory;
   readonly onAcknowledged: (write: AcknowledgedWrite) => void;
   /** Called when a healthy replica violates availability. */
@@ -32,7 +32,7 @@ type Operation =
 
 interface PendingRequest {
   readonly operation: Operation;
-  readonly replica: SimulatedReplica;
+  readonly replica: SimulatedCausalReplica;
   /** When the replica responded. */
   readonly atMs: number;
 }
@@ -44,7 +44,7 @@ export class CausalClientSession {
   #generation = 0;
   #token = '';
   #refusals = 0;
-  #replica: SimulatedReplica;
+  #replica: SimulatedCausalReplica;
   #isOver = false;
   #giveUp = (): void => {};
 
@@ -69,9 +69,9 @@ export class CausalClientSession {
     return `${this.#label}.${this.#generation}`;
   }
 
-  #draw(): SimulatedReplica {
+  #draw(): SimulatedCausalReplica {
     const { replicas, simulation } = this.#options;
-    return replicas[simulation.prng.below(replicas.length)] as SimulatedReplica;
+    return replicas[simulation.prng.below(replicas.length)] as SimulatedCausalReplica;
   }
 
   #later(): void {

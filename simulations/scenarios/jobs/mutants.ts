@@ -1,4 +1,4 @@
-import { loadMutant, type SourceChange, type SourceMutant } from '../../load-mutant.ts';
+import { loadMutant, type SourceMutant, type SourceTextReplacement } from '../../load-mutant.ts';
 import type { JobsLibrary } from './scenario.ts';
 
 export interface JobsMutant extends SourceMutant {
@@ -50,7 +50,7 @@ export const jobsMutants: readonly JobsMutant[] = [
 ];
 
 /** Makes a dynamic import static, because the mutated copy is deleted as soon as it is loaded. */
-const eager = (file: string, path: string, name: string): SourceChange[] => [
+const eager = (file: string, path: string, name: string): SourceTextReplacement[] => [
   { file, from: `await import('${path}')`, to: name },
   {
     file,

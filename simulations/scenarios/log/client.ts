@@ -1,6 +1,6 @@
 import type { ReplicatedLog } from 'holdfast/replicated-log';
 import type { Simulation } from 'holdfast/simulator';
-import type { ListHistory } from './history.ts';
+import type { ReplicatedListHistory } from './history.ts';
 import { decodeListPosition } from './machine.ts';
 import type { RaftScenarioParameters } from './plan.ts';
 import type { SimulatedRaftReplica } from './replica.ts';
@@ -14,7 +14,7 @@ export interface ReplicatedListClientOptions {
   readonly simulation: Simulation;
   readonly plan: RaftScenarioParameters;
   readonly replicas: readonly SimulatedRaftReplica[];
-  readonly history: ListHistory;
+  readonly history: ReplicatedListHistory;
 }
 
 /** Appends texts to the list or reads its length, one operation at a time, at the presumed leader. */

@@ -67,7 +67,7 @@ function oldDisks({ network, disk, clock, schedule }: FaultProfile, prng: Prng):
 }
 
 /** The fault profile for `shortLivedLeaderParameters`. */
-export const slowNetwork: FaultProfile = {
+export const slowNetworkFaultProfile: FaultProfile = {
   ...calm,
   network: { ...calm.network, latencyMsMin: 4, latencyMsMax: 12 },
 };

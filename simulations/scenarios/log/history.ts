@@ -1,10 +1,10 @@
 import { checkLinearizable, type Model, type TimedOperation } from 'holdfast/checkers';
 
 /** The appended text, or undefined for a read of the length. */
-export type ListInput = string | undefined;
+export type ReplicatedListOperationInput = string | undefined;
 
 /** The sequential model of the list: an append returns its index, and a read returns the length. */
-const listModel: Model<number, ListInput, number> = {
+const listModel: Model<number, ReplicatedListOperationInput, number> = {
   initial: () => 0,
   step(length, input, answered) {
     if (answered !== undefined && answered.output !== length) return undefined;
@@ -20,11 +20,11 @@ const listModel: Model<number, ListInput, number> = {
 };
 
 /** Records the clients' operations, and checks that their results are linearizable against a single list. */
-export class ListHistory {
-  readonly #operations: TimedOperation<ListInput, number>[] = [];
+export class ReplicatedListHistory {
+  readonly #operations: TimedOperation<ReplicatedListOperationInput, number>[] = [];
   readonly #added = new Map<string, number>();
 
-  record(operation: TimedOperation<ListInput, number>): void {
+  record(operation: TimedOperation<ReplicatedListOperationInput, number>): void {
     this.#operations.push(operation);
     const { input, answer } = operation;
     if (input !== undefined && answer !== undefined) this.#added.set(input, answer.output);

@@ -33,7 +33,7 @@ const replicatedLog = {
   entry: 'driver/open.ts',
 } as const;
 
-export function loadOpenReplicatedLog(mutant: ReplicatedLogMutant): typeof openReplicatedLog {
+export function loadMutatedReplicatedLog(mutant: ReplicatedLogMutant): typeof openReplicatedLog {
   return (loadMutant(replicatedLog, mutant) as { openReplicatedLog: typeof openReplicatedLog })
     .openReplicatedLog;
 }

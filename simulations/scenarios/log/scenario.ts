@@ -4,9 +4,9 @@ import type { Scenario, Simulation, Subject } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
 import { RaftInvariantChecks } from './checks.ts';
 import { ReplicatedListClient } from './client.ts';
-import { randomReplicatedLogFaults, slowNetwork } from './faults.ts';
-import { ListHistory } from './history.ts';
-import { loadOpenReplicatedLog, type ReplicatedLogMutant } from './mutants.ts';
+import { randomReplicatedLogFaults, slowNetworkFaultProfile } from './faults.ts';
+import { ReplicatedListHistory } from './history.ts';
+import { loadMutatedReplicatedLog, type ReplicatedLogMutant } from './mutants.ts';
 import { type RaftScenarioParameters, randomRaftParameters, shortLivedLeaderParameters } from './plan.ts';
 import { raftReplicaPort, SimulatedRaftReplica } from './replica.ts';
 
@@ -25,8 +25,10 @@ export function replicatedLogScenario(mutant?: ReplicatedLogMutant): Scenario {
     summary: 'the replicated log (Raft) and clients that add to a list',
     faults: (prng) => {
       // Load the mutant outside the run, so that a load failure is not mistaken for a detected bug.
-      open ??= mutant === undefined ? openReplicatedLog : loadOpenReplicatedLog(mutant);
-      return mutant?.needsShortLivedLeaders === true ? slowNetwork : randomReplicatedLogFaults(prng);
+      open ??= mutant === undefined ? openReplicatedLog : loadMutatedReplicatedLog(mutant);
+      return mutant?.needsShortLivedLeaders === true
+        ? slowNetworkFaultProfile
+        : randomReplicatedLogFaults(prng);
     },
     safetyMs: 15_000,
     convergenceMs: 60_000,
@@ -45,7 +47,7 @@ class LogSubject implements Subject {
   readonly #simulation: Simulation;
   readonly #plan: RaftScenarioParameters;
   readonly #checks = new RaftInvariantChecks();
-  readonly #history = new ListHistory();
+  readonly #history = new ReplicatedListHistory();
   readonly #replicas: readonly SimulatedRaftReplica[];
   readonly #clients: readonly ReplicatedListClient[];
   #events = 0;

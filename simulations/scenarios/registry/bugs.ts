@@ -17,7 +17,7 @@ import type {
 } from 'holdfast/registry';
 
 /** Planted bugs. The checks must find each one, or they prove nothing. */
-export const registryBugs = {
+export const plantedRegistryBugs = {
   'expiry-without-revision': 'an expiry is sent without a revision of its own',
   'cold-restart': 'a restarted registry is believed at once, its list empty as it is',
   'hasty-watcher': 'after a reconnect a watcher believes at once that what expired is gone',
@@ -26,13 +26,13 @@ export const registryBugs = {
   'no-renewal': 'an instance that was registered once never renews',
 } as const;
 
-export type RegistryBug = keyof typeof registryBugs;
+export type PlantedRegistryBug = keyof typeof plantedRegistryBugs;
 
 export class BuggyRegistryStore implements RegistryStore {
   readonly #store: RegistryStore;
-  readonly #bug: RegistryBug | undefined;
+  readonly #bug: PlantedRegistryBug | undefined;
 
-  constructor(store: RegistryStore, bug: RegistryBug | undefined) {
+  constructor(store: RegistryStore, bug: PlantedRegistryBug | undefined) {
     this.#store = store;
     this.#bug = bug;
   }

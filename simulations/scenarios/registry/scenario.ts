@@ -14,10 +14,10 @@ import {
   type Subject,
   swarm,
 } from 'holdfast/simulator';
-import { BuggyRegistryStore, NonRenewingRegistryTransport, type RegistryBug } from './bugs.ts';
+import { BuggyRegistryStore, NonRenewingRegistryTransport, type PlantedRegistryBug } from './bugs.ts';
 import { RegistryInvariantChecks, registeredServiceName } from './checks.ts';
 import { serveSimulatedRegistry } from './server.ts';
-import { SimulatedTransport, simulatedRegistryUrl } from './transport.ts';
+import { SimulatedRegistryTransport, simulatedRegistryUrl } from './transport.ts';
 
 /**
  * Runs one or two registries, five instances and three watchers under packet loss, duplication, delay and
@@ -34,7 +34,7 @@ import { SimulatedTransport, simulatedRegistryUrl } from './transport.ts';
  *
  * At the end all lists must equal the running instances.
  */
-export function registryScenario(bug?: RegistryBug): Scenario {
+export function registryScenario(bug?: PlantedRegistryBug): Scenario {
   return {
     name: bug === undefined ? 'registry' : `registry-${bug}`,
     summary: 'registries, instances and watchers that lose each other',
@@ -65,7 +65,7 @@ const watchers = ['w1', 'w2', 'w3'];
 
 class RegistrySubject implements Subject {
   readonly #simulation: Simulation;
-  readonly #bug: RegistryBug | undefined;
+  readonly #bug: PlantedRegistryBug | undefined;
   readonly #checks: RegistryInvariantChecks;
   readonly #registries: readonly string[];
   /** The registry store or the watcher's view of each host's current incarnation, by host. */
@@ -76,7 +76,7 @@ class RegistrySubject implements Subject {
   #loads = true;
   #ports = 0;
 
-  constructor(simulation: Simulation, bug: RegistryBug | undefined) {
+  constructor(simulation: Simulation, bug: PlantedRegistryBug | undefined) {
     this.#simulation = simulation;
     this.#bug = bug;
     this.#checks = new RegistryInvariantChecks(simulation);
@@ -176,7 +176,7 @@ class RegistrySubject implements Subject {
     const client = createRegistryClient({
       host,
       registries: this.#registries.map(simulatedRegistryUrl),
-      transport: new SimulatedTransport(this.#simulation, host, name, checks),
+      transport: new SimulatedRegistryTransport(this.#simulation, host, name, checks),
       confirmBeats: this.#bug === 'cold-restart' || this.#bug === 'hasty-watcher' ? 0 : undefined,
       observe: (event) => this.#simulation.note(name, event.type, JSON.stringify(event)),
     });
@@ -188,8 +188,8 @@ class RegistrySubject implements Subject {
     });
   }
 
-  #transport(name: string, host: Host): SimulatedTransport | NonRenewingRegistryTransport {
-    const transport = new SimulatedTransport(this.#simulation, host, name);
+  #transport(name: string, host: Host): SimulatedRegistryTransport | NonRenewingRegistryTransport {
+    const transport = new SimulatedRegistryTransport(this.#simulation, host, name);
     return this.#bug === 'no-renewal' ? new NonRenewingRegistryTransport(transport, host) : transport;
   }
 

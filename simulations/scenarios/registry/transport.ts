@@ -33,7 +33,7 @@ export interface WatchStreamObserver {
  * The registry client's transport to a simulated registry. Registrations are datagrams, which is harsher than
  * HTTP because they can be reordered and duplicated. Streams are reliable until they break.
  */
-export class SimulatedTransport implements RegistryTransport {
+export class SimulatedRegistryTransport implements RegistryTransport {
   readonly #simulation: Simulation;
   readonly #host: Host;
   readonly #name: string;

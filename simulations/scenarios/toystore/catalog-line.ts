@@ -4,10 +4,10 @@ import type { CatalogReservationResult } from '../../../systems/toystore/order/c
 import type { CatalogClient } from '../../../systems/toystore/order/order-replica.ts';
 import {
   type CatalogRequest,
+  type CatalogRequestDatagram,
   type CatalogResponse,
-  catalogName,
-  type RequestDatagram,
-  type ResponseDatagram,
+  type CatalogResponseDatagram,
+  catalogHostName,
 } from './catalog.ts';
 
 /** A request without a response is resent at this interval, until its caller stops waiting. */
@@ -26,7 +26,7 @@ export class SimulatedCatalogClient implements CatalogClient {
     this.#host = host;
     this.#name = name;
     simulation.onMessage(name, (message) => {
-      const { call, answer } = message as ResponseDatagram;
+      const { call, answer } = message as CatalogResponseDatagram;
       this.#asked.get(call)?.(answer);
     });
   }
@@ -38,7 +38,10 @@ export class SimulatedCatalogClient implements CatalogClient {
     // flight.
     const call = random.u32();
     const send = (): void =>
-      this.#simulation.send(this.#name, catalogName, { call, question } satisfies RequestDatagram);
+      this.#simulation.send(this.#name, catalogHostName, {
+        call,
+        question,
+      } satisfies CatalogRequestDatagram);
     const repeat = (): void => {
       send();
       again = clock.setTimer(repeatMs, repeat);

@@ -7,7 +7,7 @@ import type { StockedProduct } from '../../../systems/toystore/catalog/core/stoc
 import type { openCatalog } from '../../../systems/toystore/catalog/open.ts';
 import type { ToystoreScenarioParameters } from './plan.ts';
 
-export const catalogName = 'catalog';
+export const catalogHostName = 'catalog';
 export const catalogPort = 8101;
 
 /** The delay before restarting the catalog after a fatal error, as a supervisor would. */
@@ -23,12 +23,12 @@ export type CatalogResponse =
   | { readonly kind: 'seen'; readonly holding: StockedProduct };
 
 /** Requests and responses are datagrams, which can fail in more ways than HTTP. */
-export interface RequestDatagram {
+export interface CatalogRequestDatagram {
   readonly call: number;
   readonly question: CatalogRequest;
 }
 
-export interface ResponseDatagram {
+export interface CatalogResponseDatagram {
   readonly call: number;
   readonly answer: CatalogResponse;
 }
@@ -45,7 +45,7 @@ export class SimulatedCatalog {
     this.#simulation = simulation;
     this.#plan = plan;
     this.#open = open;
-    this.machine = simulation.host(catalogName);
+    this.machine = simulation.host(catalogHostName);
     this.machine.boot((host) => this.#live(host));
   }
 
@@ -67,7 +67,7 @@ export class SimulatedCatalog {
     const { toys, restockMs } = this.#plan;
     const source = new InvalidationSource({
       host,
-      address: `${catalogName}:${catalogPort}`,
+      address: `${catalogHostName}:${catalogPort}`,
       session: `catalog-${host.random.u32()}`,
     });
     host.network.listen(
@@ -91,10 +91,13 @@ export class SimulatedCatalog {
       }
       const { catalog } = opened;
       this.#catalog = catalog;
-      this.#simulation.onMessage(catalogName, (message, from) => {
-        const { call, question } = message as RequestDatagram;
+      this.#simulation.onMessage(catalogHostName, (message, from) => {
+        const { call, question } = message as CatalogRequestDatagram;
         answer(catalog, question, (reply) => {
-          this.#simulation.send(catalogName, from, { call, answer: reply } satisfies ResponseDatagram);
+          this.#simulation.send(catalogHostName, from, {
+            call,
+            answer: reply,
+          } satisfies CatalogResponseDatagram);
         });
       });
     });
@@ -102,7 +105,7 @@ export class SimulatedCatalog {
 
   /** Defers the crash, since crashing inside the host's own event would let the rest of that event run. */
   #end(why: string): void {
-    this.#simulation.note(catalogName, 'ends', why);
+    this.#simulation.note(catalogHostName, 'ends', why);
     this.#simulation.after(0, () => this.machine.crash('process'));
     this.#simulation.after(restartMs, () => {
       if (!this.machine.up) this.machine.restart();

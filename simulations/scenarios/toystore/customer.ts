@@ -1,7 +1,7 @@
 import type { Simulation } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
 import type { SimulatedFrontEnd } from './front-end.ts';
-import type { Purchase, ShopHistory } from './history.ts';
+import type { Purchase, ToystoreRequestHistory } from './history.ts';
 import type { OrderOutcome } from './order-line.ts';
 import type { ToystoreScenarioParameters } from './plan.ts';
 
@@ -12,7 +12,7 @@ export interface SimulatedCustomerOptions {
   readonly simulation: Simulation;
   readonly plan: ToystoreScenarioParameters;
   readonly frontEnds: readonly SimulatedFrontEnd[];
-  readonly history: ShopHistory;
+  readonly history: ToystoreRequestHistory;
 }
 
 /** A sequential client that looks up toys, buys them and reads its orders, at any front end. */

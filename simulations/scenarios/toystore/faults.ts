@@ -3,13 +3,13 @@ import type { Prng } from 'holdfast/std';
 
 /**
  * Disks are not corrupted, wiped or restored here, because the catalog's disk is the only record of sales and
- * the toy store's guarantees depend on it. `ToystoreFaults` injects those faults into the order replicas.
+ * the toy store's guarantees depend on it. `ToystoreFaultInjector` injects those faults into the order replicas.
  */
 const kinds = faultKinds.filter((kind) => !['corruption', 'wipe', 'restore'].includes(kind));
 
 /**
  * Most runs get a random half of all faults. Some repeat power cuts or partitions. Some get only the faults
- * of `ToystoreFaults`, so that many orders succeed.
+ * of `ToystoreFaultInjector`, so that many orders succeed.
  */
 export function randomToystoreFaults(prng: Prng): FaultProfile {
   const all = swarm(prng, { kinds, downHostsMax: prng.chance(0.3) ? 9 : 1 });

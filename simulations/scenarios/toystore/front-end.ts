@@ -3,11 +3,11 @@ import type { Host } from 'holdfast/host';
 import type { SimulatedHost, Simulation } from 'holdfast/simulator';
 import type { StockedProduct } from '../../../systems/toystore/catalog/core/stock.ts';
 import { limits } from '../../../systems/toystore/front-end/limits.ts';
-import { catalogName, catalogPort } from './catalog.ts';
+import { catalogHostName, catalogPort } from './catalog.ts';
 import { SimulatedCatalogClient } from './catalog-line.ts';
 import { type OrderOutcome, SimulatedOrderClient } from './order-line.ts';
 import type { ToystoreScenarioParameters } from './plan.ts';
-import { type OrderServiceRequest, orderClusterMembers, replicaName } from './replica.ts';
+import { type OrderServiceRequest, orderClusterMembers, orderReplicaName } from './replica.ts';
 
 const port = 8100;
 
@@ -88,7 +88,7 @@ export class SimulatedFrontEnd {
   #begin(host: Host): Present {
     const { name } = this.machine;
     const cache = new Cache<StockedProduct>({ clock: host.clock, entriesMax: 2 });
-    const replicas = orderClusterMembers(this.#plan).map(({ id }) => replicaName(id));
+    const replicas = orderClusterMembers(this.#plan).map(({ id }) => orderReplicaName(id));
     return {
       orders: new SimulatedOrderClient({ host, replicas: replicas.reverse(), checkMs: this.#plan.checkMs }),
       catalog: new SimulatedCatalogClient(this.#simulation, host, name),
@@ -96,7 +96,7 @@ export class SimulatedFrontEnd {
       feed: new InvalidationFeed({
         host,
         address: `${name}:${port}`,
-        source: `${catalogName}:${catalogPort}`,
+        source: `${catalogHostName}:${catalogPort}`,
         session: `${name}-${host.random.u32()}`,
         cache,
       }),

@@ -4,7 +4,7 @@ import type { OrderBook } from '../../../systems/toystore/order/core/book.ts';
 import type { Order } from '../../../systems/toystore/order/core/orders.ts';
 import { idempotencyDigestOf } from '../../../systems/toystore/order/digest.ts';
 import type { OrderOutcome } from './order-line.ts';
-import { StockReadChecker } from './stock-seen.ts';
+import { StaleStockReadChecker } from './stock-seen.ts';
 
 export interface Purchase {
   /** The purchase's Idempotency-Key. */
@@ -22,8 +22,8 @@ interface Found {
 }
 
 /** Records the customers' requests and responses, and checks the final order books against them. */
-export class ShopHistory {
-  readonly stock = new StockReadChecker();
+export class ToystoreRequestHistory {
+  readonly stock = new StaleStockReadChecker();
   readonly #simulation: Simulation;
   readonly #appends: Append[] = [];
   readonly #found: Found[] = [];

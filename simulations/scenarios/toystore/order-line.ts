@@ -3,7 +3,7 @@ import type { CheckResult, LeaderEffect, LeaderEvent } from 'holdfast/replicas';
 import { LeaderCore, replicaLimits } from 'holdfast/replicas';
 import { drive, unreachable } from 'holdfast/std';
 import { type SimulatedRequestOutcome, sendSimulatedRequest } from './exchange.ts';
-import { type OrderReply, type OrderServiceRequest, orderPort } from './replica.ts';
+import { type OrderReply, type OrderServiceRequest, orderServicePort } from './replica.ts';
 
 export type OrderOutcome =
   | Exclude<OrderReply['answer'], { kind: 'elsewhere' }>
@@ -124,7 +124,7 @@ export class SimulatedOrderClient {
     question: OrderServiceRequest,
     done: (reply: SimulatedRequestOutcome<OrderReply>) => void,
   ): () => void {
-    return sendSimulatedRequest(this.#host, { host: replica, port: orderPort }, question, done);
+    return sendSimulatedRequest(this.#host, { host: replica, port: orderServicePort }, question, done);
   }
 }
 

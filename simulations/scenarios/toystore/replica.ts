@@ -8,14 +8,14 @@ import type {
   OrderReplica,
   PurchaseRequest,
 } from '../../../systems/toystore/order/order-replica.ts';
-import { ReplicaChecker } from '../../../systems/toystore/order/testing/replica-watch.ts';
+import { OrderReplicaChecker } from '../../../systems/toystore/order/testing/replica-watch.ts';
 import { SimulatedCatalogClient } from './catalog-line.ts';
 import { serveSimulatedRequests } from './exchange.ts';
 import type { ToystoreScenarioParameters } from './plan.ts';
 
 /** The port for traffic between replicas, and the one for requests from front ends. */
 const peerPort = 8111;
-export const orderPort = 8211;
+export const orderServicePort = 8211;
 
 /** A replica that cannot open its disk is started again after a while, as a supervisor would. */
 const retryMs = 500;
@@ -31,33 +31,33 @@ export interface OrderReply {
 }
 
 /** The order service's real code, or a copy with a planted bug. */
-export interface OrderImplementation {
+export interface OrderServiceImplementation {
   readonly OrderBook: typeof OrderBook;
   readonly OrderReplica: typeof OrderReplica;
 }
 
-export function replicaName(id: number): string {
+export function orderReplicaName(id: number): string {
   return `order-${id}`;
 }
 
 export function orderClusterMembers({ replicas }: ToystoreScenarioParameters): readonly Member[] {
-  return Array.from({ length: replicas }, (_, index) => memberById(index + 1));
+  return Array.from({ length: replicas }, (_, index) => orderClusterMemberById(index + 1));
 }
 
-export function memberById(id: number): Member {
-  return { id, address: `${replicaName(id)}:${peerPort}` };
+export function orderClusterMemberById(id: number): Member {
+  return { id, address: `${orderReplicaName(id)}:${peerPort}` };
 }
 
 /**
  * One replica of the order service on a simulated host, across all its incarnations and without its HTTP
  * layer.
  */
-export class SimulatedReplica {
+export class SimulatedOrderReplica {
   readonly id: number;
   readonly machine: SimulatedHost;
   readonly #simulation: Simulation;
   readonly #plan: ToystoreScenarioParameters;
-  readonly #code: OrderImplementation;
+  readonly #code: OrderServiceImplementation;
   #log: ReplicatedLog | undefined;
   #book: OrderBook;
   /** The first invariant violation by this replica's purchase coordinator. */
@@ -66,7 +66,7 @@ export class SimulatedReplica {
   constructor(
     simulation: Simulation,
     plan: ToystoreScenarioParameters,
-    code: OrderImplementation,
+    code: OrderServiceImplementation,
     id: number,
   ) {
     this.#simulation = simulation;
@@ -74,7 +74,7 @@ export class SimulatedReplica {
     this.#code = code;
     this.#book = new code.OrderBook();
     this.id = id;
-    this.machine = simulation.host(replicaName(id));
+    this.machine = simulation.host(orderReplicaName(id));
     this.machine.boot((host) => {
       this.#log = undefined;
       this.#run(host);
@@ -133,7 +133,7 @@ export class SimulatedReplica {
         const onBroken = (problem: string): void => {
           this.problem ??= `${name}: ${problem}`;
         };
-        const watch = new ReplicaChecker({ clock, book, log, onBroken });
+        const watch = new OrderReplicaChecker({ clock, book, log, onBroken });
         const catalog = new SimulatedCatalogClient(this.#simulation, host, name);
         replica = new this.#code.OrderReplica({ clock, catalog, log: watch.log, book });
         host.network.listen(
@@ -147,11 +147,16 @@ export class SimulatedReplica {
   }
 }
 
-function serveOrders(host: Host, log: ReplicatedLog, replica: OrderReplica, watch: ReplicaChecker): void {
-  serveSimulatedRequests<OrderServiceRequest, OrderReply>(host, orderPort, (question, reply) => {
+function serveOrders(
+  host: Host,
+  log: ReplicatedLog,
+  replica: OrderReplica,
+  watch: OrderReplicaChecker,
+): void {
+  serveSimulatedRequests<OrderServiceRequest, OrderReply>(host, orderServicePort, (question, reply) => {
     const tell = (answer: OrderResult | FindOrderResult): void => {
       const { leader } = log.status();
-      reply({ answer, leader: leader && replicaName(leader.id) });
+      reply({ answer, leader: leader && orderReplicaName(leader.id) });
     };
     if (question.kind === 'find') {
       replica.find(question.number, tell);

@@ -7,11 +7,11 @@ import { realToystoreImplementation, type ToystoreImplementation } from './code.
 import { SimulatedCustomer } from './customer.ts';
 import { randomToystoreFaults } from './faults.ts';
 import { SimulatedFrontEnd } from './front-end.ts';
-import { ShopHistory } from './history.ts';
+import { ToystoreRequestHistory } from './history.ts';
 import { loadMutatedToystore, type ToystoreMutant } from './mutants.ts';
 import { randomToystoreParameters } from './plan.ts';
-import { SimulatedReplica } from './replica.ts';
-import { ToystoreFaults } from './troubles.ts';
+import { SimulatedOrderReplica } from './replica.ts';
+import { ToystoreFaultInjector } from './troubles.ts';
 
 /** Convergence is checked only once per this many simulation events, because the check is slow. */
 const lookEvery = 200;
@@ -40,23 +40,23 @@ export function toystoreScenario(mutant?: ToystoreMutant): Scenario {
 }
 
 class ToystoreSubject implements Subject {
-  readonly #history: ShopHistory;
+  readonly #history: ToystoreRequestHistory;
   readonly #catalog: SimulatedCatalog;
-  readonly #replicas: readonly SimulatedReplica[];
+  readonly #replicas: readonly SimulatedOrderReplica[];
   readonly #frontEnds: readonly SimulatedFrontEnd[];
   readonly #customers: readonly SimulatedCustomer[];
-  readonly #troubles: ToystoreFaults;
+  readonly #troubles: ToystoreFaultInjector;
   #events = 0;
   #lacking: string | undefined = 'not looked at yet';
 
   constructor(simulation: Simulation, { openCatalog, ...orderCode }: ToystoreImplementation) {
     const plan = randomToystoreParameters(simulation.prng);
-    const history = new ShopHistory(simulation);
+    const history = new ToystoreRequestHistory(simulation);
     this.#history = history;
     this.#catalog = new SimulatedCatalog(simulation, plan, openCatalog);
     this.#replicas = Array.from(
       { length: plan.replicas },
-      (_, at) => new SimulatedReplica(simulation, plan, orderCode, at + 1),
+      (_, at) => new SimulatedOrderReplica(simulation, plan, orderCode, at + 1),
     );
     const frontEnds = Array.from(
       { length: plan.frontEnds },
@@ -68,7 +68,7 @@ class ToystoreSubject implements Subject {
       { length: plan.customers },
       (_, at) => new SimulatedCustomer(`c${at + 1}`, options),
     );
-    this.#troubles = new ToystoreFaults(simulation, this.#replicas, this.#catalog.machine);
+    this.#troubles = new ToystoreFaultInjector(simulation, this.#replicas, this.#catalog.machine);
   }
 
   invariant(): string | undefined {

@@ -9,7 +9,7 @@ const nothing: Counts = { taken: 0, released: 0, restocked: 0 };
  * The customers' combined knowledge of the stock. A read must reflect all earlier reads and confirmed
  * purchases.
  */
-export class StockReadChecker {
+export class StaleStockReadChecker {
   /** The first violation found. */
   problem: string | undefined;
   readonly #seen = new Map<string, Counts>();

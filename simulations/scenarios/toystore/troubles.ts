@@ -1,20 +1,20 @@
 import type { ReplicatedLog } from 'holdfast/replicated-log';
 import type { DiskImage, SimulatedHost, Simulation } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
-import { memberById, type SimulatedReplica } from './replica.ts';
+import { orderClusterMemberById, type SimulatedOrderReplica } from './replica.ts';
 
 const leaderPauseMs = 30_000;
 const imageEveryMs = 500;
 
 /** Faults specific to the toy store, in addition to those of any host. Each run has some of them. */
-export class ToystoreFaults {
+export class ToystoreFaultInjector {
   readonly #simulation: Simulation;
-  readonly #replicas: readonly SimulatedReplica[];
+  readonly #replicas: readonly SimulatedOrderReplica[];
   #isOver = false;
   /** A host that stays paused after the customers' load has ended. */
   #paused: SimulatedHost | undefined;
 
-  constructor(simulation: Simulation, replicas: readonly SimulatedReplica[], catalog: SimulatedHost) {
+  constructor(simulation: Simulation, replicas: readonly SimulatedOrderReplica[], catalog: SimulatedHost) {
     this.#simulation = simulation;
     this.#replicas = replicas;
     const { prng } = simulation;
@@ -41,7 +41,8 @@ export class ToystoreFaults {
   bringBack(leader: ReplicatedLog): void {
     const { members } = leader.status();
     const missing = this.#replicas.find(({ id }) => members.every((member) => member.id !== id));
-    if (missing !== undefined) leader.changeMembers({ kind: 'add', ...memberById(missing.id) }, () => {});
+    if (missing !== undefined)
+      leader.changeMembers({ kind: 'add', ...orderClusterMemberById(missing.id) }, () => {});
   }
 
   /**

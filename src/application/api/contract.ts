@@ -9,7 +9,7 @@ export interface DeclaredFailure {
 }
 
 /** The bounds of an upload or a download. */
-export interface FileLimits {
+export interface FileTransferLimits {
   readonly bytesMax: number;
   /** The allowed media types, such as `application/pdf` or `image/*`. The default is any. */
   readonly types?: readonly string[] | undefined;
@@ -58,7 +58,7 @@ export interface Operation {
    */
   readonly cursor?: ((item: never) => string | number) | undefined;
   /** The request's body is a file, and the input is in the URL. */
-  readonly upload?: FileLimits | undefined;
+  readonly upload?: FileTransferLimits | undefined;
   /**
    * The input may also come from an HTML form or `FormData`, with files in its fields. `bytesMax` limits the
    * whole body, in place of the service's limit. Cross-origin browser requests are refused.
@@ -68,7 +68,7 @@ export interface Operation {
    * The response body is a file. If `output` is also set, the body is a file only when the handler returns a
    * `Blob`.
    */
-  readonly download?: FileLimits | undefined;
+  readonly download?: FileTransferLimits | undefined;
   /** Gives the handler a `signal` that is aborted when the client disconnects. */
   readonly abortable?: boolean | undefined;
   /** Gives the handler the body's bytes as `request.rawBody`, to check a signature. */
@@ -200,7 +200,7 @@ export function bindApi<Inputs, const Ops, Items = unknown>(
 }
 
 /** @internal The paths that Holdfast itself serves on every service. */
-export const reservedPaths = /^\/(health$|ready$|metrics$|_holdfast\/)/;
+export const reservedPathPattern = /^\/(health$|ready$|metrics$|_holdfast\/)/;
 
 /** @internal The schema of a declared failure's data, if the operation declares it and it has data. */
 export function failureDataSchemaOf({ errors }: Operation, reason: string): Schema | undefined {

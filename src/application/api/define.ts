@@ -5,12 +5,12 @@ import {
   type Binding,
   bindApi,
   type DeclaredFailure,
-  type FileLimits,
+  type FileTransferLimits,
   failureDataSchemaOf,
   isRedirect,
   needsHttpTransport,
   type Operation,
-  reservedPaths,
+  reservedPathPattern,
   successStatusesOf,
 } from './contract.ts';
 import { limits } from './limits.ts';
@@ -133,7 +133,7 @@ function routeProblem({ name, path, params, auth, operation }: Binding): string 
   if (http !== undefined && !routePattern.test(http)) {
     return `needs a route such as "GET /orders/:id", not "${http}"`;
   }
-  if (reservedPaths.test(path)) return `uses ${path}, which is reserved`;
+  if (reservedPathPattern.test(path)) return `uses ${path}, which is reserved`;
   if (!['none', 'optional', 'required'].includes(auth)) {
     return `needs auth to be none, optional or required, not "${auth}"`;
   }
@@ -235,7 +235,7 @@ function bodyProblem({ method, operation }: Binding): string | undefined {
   return undefined;
 }
 
-function areValidFileLimits({ bytesMax, types = ['*/*'] }: FileLimits): boolean {
+function areValidFileLimits({ bytesMax, types = ['*/*'] }: FileTransferLimits): boolean {
   const isMediaType = (type: string): boolean => /^[a-z*]+\/([a-z\d.+-]+|\*)$/.test(type);
   const hasTypes = Array.isArray(types) && types.length > 0 && types.every(isMediaType);
   const hasByteLimit = Number.isSafeInteger(bytesMax) && bytesMax > 0;

@@ -1,6 +1,6 @@
 import { decodeOutput, type FieldProblem, type Schema } from '../../foundation/schema/index.ts';
 import { type ErrorCode, errorCodes, HoldfastError } from '../../foundation/std/index.ts';
-import type { ReceivedResponse } from './client/call.ts';
+import type { ApiClientResponse } from './client/call.ts';
 import { type Api, type Binding, failureDataSchemaOf, type Operation } from './contract.ts';
 import type { ErrorEnvelope } from './wire.ts';
 
@@ -60,7 +60,7 @@ const codeOfStatus = (status: number | undefined): ErrorCode | undefined =>
   (Object.keys(errorCodes) as ErrorCode[]).find((code) => errorCodes[code].httpStatus === status);
 
 /** The HTTP status and the code of a declared failure. */
-export function statusAndCodeOf(
+export function failureStatusAndCodeOf(
   { errors }: Operation,
   reason: string,
 ): { status: number; code: ErrorCode } {
@@ -79,7 +79,7 @@ export async function errorFromResponse(
   api: Api,
   { name, operation }: Binding,
   body: unknown,
-  { status, headers }: Partial<ReceivedResponse> = {},
+  { status, headers }: Partial<ApiClientResponse> = {},
 ): Promise<HoldfastError> {
   const { code = '', message, fields, reason, data } = (body as Partial<ErrorEnvelope> | null)?.error ?? {};
   // A gateway route with `errors: 'detail'` sends its message as `{ detail }`.

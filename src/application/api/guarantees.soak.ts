@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { hash32 } from '../../foundation/std/index.ts';
 import { newSqlite } from '../../storage/database/testing/index.ts';
 import { PostgresCluster } from '../../storage/database/testing/postgres/index.ts';
-import { bookkeepingFixture, participantFixture, shopFixture } from './testing/bank.ts';
+import { bookkeepingFixture, participantServiceFixture, shopServiceFixture } from './testing/bank.ts';
 import { startServices } from './testing/index.ts';
 
 const seeds = process.env.SEED === undefined ? [1, 2, Date.now() % 1_000_000] : [Number(process.env.SEED)];
@@ -76,7 +76,7 @@ async function disrupt(world, cluster, startShop) {
   await first.start();
   await promote(first);
   losses[1].endMs = Date.now();
-  for (const name of ['a', 'b']) await services.start(participantFixture(name));
+  for (const name of ['a', 'b']) await services.start(participantServiceFixture(name));
   await startShop(2);
   // Before the consumer restarts, the restored producer gets time to publish past the consumer's position.
   await sleep(6_000);
@@ -143,13 +143,13 @@ it.each(seeds)(
     const places = [await newSqlite()];
     const options = { database: async () => places.shift() ?? shared, env: { LOG_LEVEL: 'silent' } };
     await using services = await startServices(
-      [bookkeepingFixture, participantFixture('a'), participantFixture('b')],
+      [bookkeepingFixture, participantServiceFixture('a'), participantServiceFixture('b')],
       options,
     );
     const world = { seed, services, provider: new Map(), told: [], losses: [], instances: [], release: 1 };
     const startShop = async (release) => {
       const instances = [];
-      for (const _ of [1, 2]) await services.start(shopFixture(release, world.provider, instances));
+      for (const _ of [1, 2]) await services.start(shopServiceFixture(release, world.provider, instances));
       Object.assign(world, { instances, release });
     };
     await startShop(1);

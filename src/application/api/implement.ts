@@ -16,8 +16,8 @@ import type {
 } from './server/context.ts';
 import type { AuthenticationRequest } from './server/exchange.ts';
 import type { Notifications } from './server/notifications.ts';
-import type { UntypedImplementation } from './server/open.ts';
-import { type AnyUser, type ApiErrorResponse, operationHeader, type User } from './wire.ts';
+import type { UntypedApiImplementation } from './server/open.ts';
+import { type ApiErrorResponse, operationNameHeader, type User, type UserWithId } from './wire.ts';
 
 type None = Record<never, never>;
 type Apis = Readonly<Record<string, Api>>;
@@ -171,7 +171,7 @@ export function implement<
   Sagas extends TransactionDefinitions = None,
   Jobs = unknown,
   State = undefined,
-  Who extends AnyUser = User,
+  Who extends UserWithId = User,
   A1 = unknown,
   A2 = unknown,
   A3 = unknown,
@@ -180,7 +180,7 @@ export function implement<
   api: A,
   implementation: Implementation<A, Uses, Tables, Env, Ons, Sagas, Jobs, State, Who, A1, A2, A3, A4>,
 ): TypedService<A> {
-  const options = implementation as unknown as UntypedImplementation & Omit<ServiceDefinition, 'name'>;
+  const options = implementation as unknown as UntypedApiImplementation & Omit<ServiceDefinition, 'name'>;
   check(api, options);
   planConsumers(api.name, options);
   planQueues(options);
@@ -201,7 +201,7 @@ export function implement<
     async http(app, context) {
       // The server is loaded lazily, because configs and clients import this module too.
       const { addEndpoints } = await import('../service/index.ts');
-      const { openService } = await import('./server/open.ts');
+      const { openTypedService: openService } = await import('./server/open.ts');
       const { endpoints, scope, close } = await openService(api, options, context);
       app.addHook('onClose', close);
 
@@ -231,7 +231,7 @@ function refuseOtherRoutes(app: FastifyInstance, { name, bindings }: Api): void 
   if (paths.size === 0) return;
 
   app.addHook('onRequest', (request, _reply, done) => {
-    const path = paths.get(request.headers[operationHeader] as string);
+    const path = paths.get(request.headers[operationNameHeader] as string);
     const isMisrouted = path !== undefined && !request.is404 && path !== request.routeOptions.url;
     if (!isMisrouted) return done();
 
@@ -240,7 +240,7 @@ function refuseOtherRoutes(app: FastifyInstance, { name, bindings }: Api): void 
   });
 }
 
-function check(api: Api, options: UntypedImplementation): void {
+function check(api: Api, options: UntypedApiImplementation): void {
   const { handlers, middleware = [], idempotencyRetentionMs = 1 } = options;
   const refuse = (text: string): never => {
     throw new HoldfastError('invalid_argument', text);
@@ -275,7 +275,7 @@ function check(api: Api, options: UntypedImplementation): void {
 function upstreamsOf({
   uses = {},
   upstreams = [],
-}: UntypedImplementation & Pick<ServiceDefinition, 'upstreams'>) {
+}: UntypedApiImplementation & Pick<ServiceDefinition, 'upstreams'>) {
   const names = [
     ...Object.values(uses).map(({ name }) => name),
     ...(Array.isArray(upstreams) ? upstreams : []),

@@ -55,4 +55,4 @@ export const streamLimits = {
 } as const;
 
 /** The browser client retries a request that got no response, after pauses that grow by `backoffMs`. */
-export const browserLimits = { attemptsMax: 3, backoffMs: 200 } as const;
+export const browserRetryLimits = { attemptsMax: 3, backoffMs: 200 } as const;

@@ -11,10 +11,10 @@ import {
  * A typed client adds this query parameter when a value's text in the URL is ambiguous, such as `null` for a
  * field that also accepts strings. It holds all fields of the URL as JSON.
  */
-export const jsonInputParameter = '_json';
+export const jsonInputQueryParameterName = '_json';
 
 /** Writes a value as text for a URL. Lone surrogates are replaced, because a URL cannot encode them. */
-export const urlTextOf = (value: unknown): string =>
+export const toUrlParameterText = (value: unknown): string =>
   typeof value === 'string' ? value.toWellFormed() : JSON.stringify(value);
 
 /** Converts the fields of a URL to the schema's types. Returns one candidate for each branch of a union. */

@@ -27,7 +27,7 @@ export type ApiErrorResponse = ErrorResponse &
   };
 
 /** What every user has, including one that `authenticate` returns. */
-export interface AnyUser {
+export interface UserWithId {
   readonly id: string | number;
 }
 
@@ -46,7 +46,7 @@ export interface User {
 export { operationsPath, userHeader } from '../../foundation/std/index.ts';
 
 /** If its path has parameters, a typed call names its operation in this header, such as `tags.remove`. */
-export const operationHeader = 'x-holdfast-operation';
+export const operationNameHeader = 'x-holdfast-operation';
 
 /** @internal */
 export interface OperationSummary {

@@ -16,7 +16,7 @@ export interface Drainable {
 }
 
 /** Drains `work` when the service drains. The returned function starts that drain, or joins it if begun. */
-export function drainWithService(context: ServiceContext, work: Drainable): () => Promise<void> {
+export function drainWorkOnServiceDrain(context: ServiceContext, work: Drainable): () => Promise<void> {
   let drained: Promise<void> | undefined;
 
   const drain = (): Promise<void> => {

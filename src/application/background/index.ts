@@ -2,13 +2,13 @@
 
 export { type BackoffPolicy, retryAfterMsOf, retryDelayMs } from './backoff.ts';
 export { RowBatcher } from './batcher.ts';
-export { type Drainable, drainWithService } from './drain.ts';
+export { type Drainable, drainWorkOnServiceDrain } from './drain.ts';
 export {
   checkHandlerOptions,
   checkWholeNumber,
-  sharesTransaction,
+  mayBatchInOneTransaction,
   throwInvalidDefinition,
-  unknownOptions,
+  unknownOptionMessages,
 } from './options.ts';
 export { BackgroundPoller } from './poller.ts';
 export { settlesWithin } from './settles.ts';

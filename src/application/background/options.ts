@@ -6,7 +6,7 @@ export function throwInvalidDefinition(text: string): never {
 }
 
 /** Returns an error message for each option in `given` that is not among `known`. */
-export function unknownOptions(subject: string, given: object, known: readonly string[]): string[] {
+export function unknownOptionMessages(subject: string, given: object, known: readonly string[]): string[] {
   return Object.keys(given)
     .filter((option) => !known.includes(option))
     .map((option) => `${subject} has no option ${option}. It takes ${known.join(', ')}.`);
@@ -42,6 +42,6 @@ export function checkHandlerOptions(
  * Whether several calls of a `handle` may run in one transaction. On PostgreSQL a setting, a role or a lock
  * would carry over from one call to the next, so the handler must opt in. SQLite has no such state.
  */
-export function sharesTransaction({ shareTransaction }: HandlerOptions, isSqlite: boolean): boolean {
+export function mayBatchInOneTransaction({ shareTransaction }: HandlerOptions, isSqlite: boolean): boolean {
   return shareTransaction ?? isSqlite;
 }

@@ -12,7 +12,7 @@ import {
 import { resolveDeadLetters } from './consumer/dead-letters.ts';
 import { limits } from './limits.ts';
 import type { EventProducer } from './producer/producer.ts';
-import { type EventsRequest, type EventsStatus, eventFeedPath, eventsPath } from './wire.ts';
+import { type EventFeedRequest, type EventsStatus, eventFeedPath, eventsPath } from './wire.ts';
 
 interface Parts {
   readonly service: string;
@@ -70,7 +70,7 @@ function internal(
   return internalEndpoint(method, path, ({ body }) => handle(Object(body)));
 }
 
-function pullIn(body: Record<string, unknown>): EventsRequest {
+function pullIn(body: Record<string, unknown>): EventFeedRequest {
   const { consumer, names, part, parts, stream, after, committed = after, waitMs, mark = '' } = body;
   const isCursor =
     typeof stream === 'string' && typeof mark === 'string' && /^(\d{1,15}:\d{1,16})?$/.test(mark);
@@ -79,7 +79,7 @@ function pullIn(body: Record<string, unknown>): EventsRequest {
   const isPartition = isWhole(part) && isWhole(parts) && part < parts && parts <= limits.partitionsMax;
   const areWholeNumbers = [after, committed, waitMs].every(isWhole);
   if (areNames && isPartition && isCursor && areWholeNumbers) {
-    return body as unknown as EventsRequest;
+    return body as unknown as EventFeedRequest;
   }
   throw malformed('{"consumer","names","part","parts","stream","after","waitMs"}');
 }

@@ -1,13 +1,13 @@
 import { keyHeaders } from '../../foundation/cluster-key/index.ts';
-import { describeProblems, validateJson } from '../../foundation/schema/index.ts';
+import { describeFieldProblems, validateJson } from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { RequestOptions } from '../../network/calls/index.ts';
 import type { ServiceContext } from '../service/index.ts';
 import type { EventType, Received } from './event.ts';
 import { limits } from './limits.ts';
 import {
-  type EventPage,
-  type EventsRequest,
+  type EventFeedPage,
+  type EventFeedRequest,
   type EventsStatus,
   eventFeedPath,
   eventsPath,
@@ -84,7 +84,7 @@ export function openFeed<const Types extends readonly EventType[]>(
       }
     },
     async read({ stream, position, mark }, { committed, signal }) {
-      const json: EventsRequest = {
+      const json: EventFeedRequest = {
         ...{ consumer: `${name}/${consumer}`, names: [...types.keys()], part: 0, parts: 1, waitMs: 0 },
         ...{
           stream,
@@ -93,12 +93,12 @@ export function openFeed<const Types extends readonly EventType[]>(
           committed: committed.stream === stream ? committed.position : 0,
         },
       };
-      const page = (await send({ method: 'POST', path: eventFeedPath, json, signal })) as EventPage;
+      const page = (await send({ method: 'POST', path: eventFeedPath, json, signal })) as EventFeedPage;
       const events: unknown[] = [];
       for (const { id, name, key, payload, created } of page.events) {
         const result = await validateJson(types.get(name) as EventType['payload'], JSON.parse(payload));
         if (result.problems !== undefined) {
-          const text = `${name} ${id} does not match its schema: ${describeProblems(result.problems)}`;
+          const text = `${name} ${id} does not match its schema: ${describeFieldProblems(result.problems)}`;
           throw new HoldfastError('failed_precondition', text);
         }
         events.push({ id, name, key, payload: result.value, publishedAtMs: created });

@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { keyHeaders } from '../../foundation/cluster-key/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { RequestOptions } from '../../network/calls/index.ts';
-import { drainWithService } from '../background/index.ts';
+import { drainWorkOnServiceDrain } from '../background/index.ts';
 import type { Endpoint, ServiceContext } from '../service/index.ts';
 import { consumerStatus } from './consumer/dead-letters.ts';
 import { ConsumerGroup } from './consumer/group.ts';
@@ -15,7 +15,7 @@ import { type AnyEventOptions, planConsumers } from './options.ts';
 import { EventProducer } from './producer/producer.ts';
 import { sleepUnlessAborted, startRepeatedTask } from './repeat.ts';
 import { migrateEventTables } from './schema.ts';
-import { type EventPage, type EventsStatus, eventFeedPath } from './wire.ts';
+import { type EventFeedPage, type EventsStatus, eventFeedPath } from './wire.ts';
 
 /** Sends one request to a service, like `calls.request`. */
 type SendPull = (
@@ -75,7 +75,7 @@ export async function openEventRuntime(
       ),
   ];
 
-  const close = drainWithService(scope, {
+  const close = drainWorkOnServiceDrain(scope, {
     finish() {
       producer?.close();
       return Promise.all([group?.finish(), ...tasks.map((task) => task?.close())]);
@@ -103,7 +103,7 @@ function puller(
   return async (source, json, signal) => {
     const timeoutMs = Math.max(limits.waitMs, json.waitMs) + limits.responseGraceMs;
     const response = await send(source, { ...terms, timeoutMs, attemptTimeoutMs: timeoutMs, json, signal });
-    if (response.status === 200) return response.json() as EventPage;
+    if (response.status === 200) return response.json() as EventFeedPage;
     const hint = hints[response.status] ?? '';
     throw new HoldfastError('unavailable', `${source} responded with status ${response.status}.${hint}`);
   };

@@ -4,7 +4,7 @@ import {
   checkHandlerOptions,
   checkWholeNumber,
   throwInvalidDefinition,
-  unknownOptions,
+  unknownOptionMessages,
 } from '../background/index.ts';
 import type { EventType, Received } from './event.ts';
 import { limits } from './limits.ts';
@@ -157,6 +157,6 @@ function planConsumer(
       jitter: limits.jitter,
     },
     timeoutMs: checkWholeNumber(`timeoutMs of ${name}`, timeoutMs, 3_600_000),
-    warnings: unknownOptions(subject, consumer, consumerOptions),
+    warnings: unknownOptionMessages(subject, consumer, consumerOptions),
   };
 }

@@ -78,7 +78,7 @@ export const eventTables = (from: Queryable): Kysely<EventTableSchema> => bookke
 /**
  * Runs a READ COMMITTED transaction. Its statements take row locks, so it needs no serializable isolation.
  */
-export function inEventTransaction<T>(
+export function inEventTablesTransaction<T>(
   database: Database<unknown>,
   work: (tx: Kysely<EventTableSchema>) => Promise<T>,
   accessMode?: AccessMode,
@@ -141,7 +141,7 @@ function migrationsFor(system: 'sqlite' | 'postgresql'): Migrations {
  * A cursor's next version. The step is random: after a failover that lost commits, a counter would repeat the
  * version that a stale worker holds.
  */
-export function nextVersionSql(random: Random): RawBuilder<number> {
+export function nextCursorVersionSql(random: Random): RawBuilder<number> {
   const step = 1 + Math.floor(random.fraction() * 2 ** 40);
   return sql<number>`(holdfast_event_cursors.version + ${step}) % ${sql.lit(2 ** 50)}`;
 }

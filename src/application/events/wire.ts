@@ -2,7 +2,7 @@ import { eventsPath } from '../../foundation/std/index.ts';
 
 export { eventsPath };
 
-/** A consumer posts an `EventsRequest` here, and the producer responds with an `EventPage`. */
+/** A consumer posts an `EventFeedRequest` here, and the producer responds with an `EventFeedPage`. */
 export const eventFeedPath = `${eventsPath}/v1/feed`;
 
 /**
@@ -12,7 +12,7 @@ export const eventFeedPath = `${eventsPath}/v1/feed`;
  */
 type Mark = string;
 
-export interface EventsRequest {
+export interface EventFeedRequest {
   /** `<service>/<consumer>` */
   readonly consumer: string;
   readonly names: readonly string[];
@@ -30,7 +30,7 @@ export interface EventsRequest {
   readonly waitMs: number;
 }
 
-export interface EventPage {
+export interface EventFeedPage {
   /** A random name of the producer's log. It changes when the producer's database is created anew. */
   readonly stream: string;
   readonly events: readonly StoredEvent[];

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { retryAfterMsOf } from '../background/index.ts';
-import { dueTimesOf, lastDueTime } from './due-times.ts';
+import { lastDueTime, scheduleDueTimesOf } from './due-times.ts';
 import { defineJob, planQueues } from './index.ts';
 
-const inBerlin = (cron) => dueTimesOf('s', { cron, timeZone: 'Europe/Berlin' }, 0);
+const inBerlin = (cron) => scheduleDueTimesOf('s', { cron, timeZone: 'Europe/Berlin' }, 0);
 
 describe('a cron expression in Berlin', () => {
   it.each([
@@ -41,7 +41,7 @@ describe('a cron expression in Berlin', () => {
 });
 
 it('refuses an unknown time zone', () =>
-  expect(() => dueTimesOf('s', { cron: '* * * * *', timeZone: 'Berlin' }, 0)).toThrow('time zone'));
+  expect(() => scheduleDueTimesOf('s', { cron: '* * * * *', timeZone: 'Berlin' }, 0)).toThrow('time zone'));
 
 const [on, effect] = [defineJob('a', z.int()), () => {}];
 

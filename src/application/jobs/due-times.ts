@@ -11,7 +11,7 @@ export interface ScheduleDueTimes {
 }
 
 /** Throws `invalid_argument` for an expression that is malformed or never due, and for an unknown zone. */
-export function dueTimesOf(
+export function scheduleDueTimesOf(
   name: string,
   { cron = '', timeZone = 'UTC', everyMs }: ScheduleTiming,
   nowMs: number,

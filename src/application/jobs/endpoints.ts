@@ -1,4 +1,4 @@
-import { describeProblems, validateJson } from '../../foundation/schema/index.ts';
+import { describeFieldProblems, validateJson } from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { Endpoint, ServiceContext } from '../service/index.ts';
 import type { JobEnqueuer } from './enqueue.ts';
@@ -130,7 +130,7 @@ async function run(parts: Parts, body: Body): Promise<object> {
 
   const { problems } = await validateJson(plan.type.payload, body.payload);
   if (problems !== undefined)
-    refuse(`The payload does not match the schema: ${describeProblems(problems)}`);
+    refuse(`The payload does not match the schema: ${describeFieldProblems(problems)}`);
 
   const [id] = await enqueuer.add(plan.type, [body.payload]);
   return { id };

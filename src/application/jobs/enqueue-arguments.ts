@@ -1,8 +1,8 @@
 /** Checks the arguments of `enqueue`, and turns them into the columns of a job's row. */
-import { describeProblems, type encodeInput } from '../../foundation/schema/index.ts';
+import { describeFieldProblems, type validateAndEncodeInput } from '../../foundation/schema/index.ts';
 import { currentTraceparent } from '../../network/calls/serving/index.ts';
 import type { EnqueueOptions } from '../../storage/database/index.ts';
-import { usageError } from './errors.ts';
+import { jobApiMisuseError } from './errors.ts';
 import type { EnqueueSettings, NewJob } from './insert.ts';
 import type { JobType } from './job.ts';
 import { limits } from './limits.ts';
@@ -12,7 +12,7 @@ export function enqueueSettingsOf(name: string, options: EnqueueOptions, wallMs:
 
   const [unknownOption] = Object.keys(others);
   if (unknownOption !== undefined)
-    throw usageError(
+    throw jobApiMisuseError(
       `enqueue has no option ${unknownOption}. It takes delayMs, dueAtMs, priority, key and replace.`,
     );
 
@@ -21,16 +21,18 @@ export function enqueueSettingsOf(name: string, options: EnqueueOptions, wallMs:
   const isInvalidTime = !Number.isFinite(given) || Number.isNaN(new Date(dueMs).getTime());
   const hasBothTimes = dueAtMs !== undefined && delayMs !== undefined;
   if (isInvalidTime || hasBothTimes)
-    throw usageError(`${name} needs either delayMs or dueAtMs, as a number of milliseconds, not ${given}.`);
+    throw jobApiMisuseError(
+      `${name} needs either delayMs or dueAtMs, as a number of milliseconds, not ${given}.`,
+    );
 
   const isValidPriority = Number.isInteger(priority) && Math.abs(priority) <= limits.priorityMax;
   if (!isValidPriority)
-    throw usageError(
+    throw jobApiMisuseError(
       `The priority of ${name} must be a whole number within ±${limits.priorityMax}, not ${priority}.`,
     );
 
   if (replace && key === undefined)
-    throw usageError(`replace needs the key of the job of ${name} to replace.`);
+    throw jobApiMisuseError(`replace needs the key of the job of ${name} to replace.`);
 
   const created = Math.floor(wallMs);
   const isDelayed = dueMs > wallMs;
@@ -45,18 +47,18 @@ export function enqueueSettingsOf(name: string, options: EnqueueOptions, wallMs:
   };
 }
 
-export function payloadColumnsOf(
+export function jobPayloadColumnsOf(
   { name, group }: JobType,
-  encoded: Awaited<ReturnType<typeof encodeInput>>,
+  encoded: Awaited<ReturnType<typeof validateAndEncodeInput>>,
 ): Pick<NewJob, 'grp' | 'payload'> {
   if (encoded.problems !== undefined)
-    throw usageError(
-      `The payload of ${name} does not match its schema: ${describeProblems(encoded.problems)}`,
+    throw jobApiMisuseError(
+      `The payload of ${name} does not match its schema: ${describeFieldProblems(encoded.problems)}`,
     );
 
   const payload = JSON.stringify(encoded.json);
   if (payload.length > limits.payloadLengthMax)
-    throw usageError(
+    throw jobApiMisuseError(
       `The payload of ${name} has ${payload.length} characters, over ${limits.payloadLengthMax}.`,
     );
 
@@ -70,5 +72,5 @@ export function validateJobKey(what: string, value: unknown): string {
   const isStorable = typeof text === 'string' && text.isWellFormed() && !text.includes('\0');
   if (isStorable && text.length <= limits.keyLengthMax) return text;
 
-  throw usageError(`${what} must be a number or a text of up to ${limits.keyLengthMax} characters.`);
+  throw jobApiMisuseError(`${what} must be a number or a text of up to ${limits.keyLengthMax} characters.`);
 }

@@ -1,9 +1,9 @@
 import type { Host } from '../../foundation/host/index.ts';
-import { encodeInput } from '../../foundation/schema/index.ts';
+import { validateAndEncodeInput } from '../../foundation/schema/index.ts';
 import type { EnqueueOptions, JobTable } from '../../storage/database/index.ts';
 import { RowBatcher } from '../background/index.ts';
-import { enqueueSettingsOf, payloadColumnsOf, validateJobKey } from './enqueue-arguments.ts';
-import { usageError } from './errors.ts';
+import { enqueueSettingsOf, jobPayloadColumnsOf, validateJobKey } from './enqueue-arguments.ts';
+import { jobApiMisuseError } from './errors.ts';
 import {
   type EnqueueSettings,
   insertedJobColumns,
@@ -45,16 +45,17 @@ export class JobEnqueuer implements JobTable {
     within?: Within,
   ): Promise<string[]> {
     const type = this.#typeOf(name);
-    if (!Array.isArray(payloads)) throw usageError(`enqueueAll needs a list of payloads of ${name}.`);
+    if (!Array.isArray(payloads))
+      throw jobApiMisuseError(`enqueueAll needs a list of payloads of ${name}.`);
 
     const settings = enqueueSettingsOf(storedJobNameOf(type), options, this.#host.clock.wallMs());
     if (settings.key !== null && payloads.length !== 1)
-      throw usageError(`A key names one job of ${name}: use enqueue.`);
+      throw jobApiMisuseError(`A key names one job of ${name}: use enqueue.`);
 
     const jobs: NewJob[] = [];
     const suffix = this.#idSuffix();
     for (const given of payloads) {
-      const { payload, grp } = payloadColumnsOf(type, await encodeInput(type.payload, given));
+      const { payload, grp } = jobPayloadColumnsOf(type, await validateAndEncodeInput(type.payload, given));
       jobs.push({ id: this.#idStamp(settings) + suffix, grp, payload, settings });
     }
 
@@ -116,7 +117,8 @@ export class JobEnqueuer implements JobTable {
 
   #typeOf(name: string): JobType {
     const type = this.#types.get(name);
-    if (type === undefined) throw usageError(`The service has no job ${name}: list it in its "jobs".`);
+    if (type === undefined)
+      throw jobApiMisuseError(`The service has no job ${name}: list it in its "jobs".`);
     return type;
   }
 

@@ -3,4 +3,4 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 export { throwInvalidDefinition as refuse } from '../background/index.ts';
 
 /** The error for a service that misuses the jobs API. It is `internal`, so HTTP clients see no details. */
-export const usageError = (text: string): HoldfastError => new HoldfastError('internal', text);
+export const jobApiMisuseError = (text: string): HoldfastError => new HoldfastError('internal', text);

@@ -1,4 +1,4 @@
-import { BackgroundPoller, drainWithService } from '../background/index.ts';
+import { BackgroundPoller, drainWorkOnServiceDrain } from '../background/index.ts';
 import type { Endpoint, ServiceContext } from '../service/index.ts';
 import { jobEndpoints } from './endpoints.ts';
 import { JobEnqueuer } from './enqueue.ts';
@@ -50,7 +50,7 @@ export async function openJobRuntime(options: AnyJobOptions, scope: ServiceConte
     },
   );
 
-  const drain = drainWithService(scope, worker);
+  const drain = drainWorkOnServiceDrain(scope, worker);
   const close = (): Promise<void> => {
     counting.close();
     return drain();

@@ -1,6 +1,6 @@
 import { isSchema } from '../../foundation/schema/index.ts';
 import type { AnyTables, Transaction } from '../../storage/database/index.ts';
-import { checkHandlerOptions, checkWholeNumber, unknownOptions } from '../background/index.ts';
+import { checkHandlerOptions, checkWholeNumber, unknownOptionMessages } from '../background/index.ts';
 import { refuse } from './errors.ts';
 import { checkJobName, type Job, type JobType, type ScheduledRun, storedJobNameOf } from './job.ts';
 import { limits } from './limits.ts';
@@ -192,7 +192,7 @@ function planSchedule(name: string, schedule: Schedule<never>): ResolvedQueueCon
 
 function planWork(name: string, work: Work<never, never, AnyTables>, keys: readonly string[]) {
   checkJobName(name);
-  const [unknown] = unknownOptions(name, work, keys);
+  const [unknown] = unknownOptionMessages(name, work, keys);
   if (unknown !== undefined) refuse(unknown);
   checkHandlerOptions(name, work);
 

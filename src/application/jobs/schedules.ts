@@ -7,11 +7,11 @@
  * instance with the stored schedule clears the mark in time, the contesting instance stores its schedule.
  */
 import type { ServiceContext } from '../service/index.ts';
-import { dueTimesOf, lastDueTime, type ScheduleDueTimes } from './due-times.ts';
+import { lastDueTime, type ScheduleDueTimes, scheduleDueTimesOf } from './due-times.ts';
 import type { JobEnqueuer } from './enqueue.ts';
 import { limits } from './limits.ts';
 import type { ResolvedQueueConfig, ScheduleTiming } from './options.ts';
-import { type JobStore, jobsInStateSql, type QueueRow, type RunSql } from './store.ts';
+import { type JobQueueRow, type JobStore, jobsInStateSql, type RunSql } from './store.ts';
 
 interface Entry extends ScheduleTiming {
   readonly name: string;
@@ -63,7 +63,7 @@ export class ScheduleRunner {
 
     this.#entries = plans.flatMap(({ name, timing }) => {
       if (!timing) return [];
-      const times = dueTimesOf(name, timing, this.#startedMs);
+      const times = scheduleDueTimesOf(name, timing, this.#startedMs);
       return { ...timing, name, times, checkAtMs: 0 };
     });
   }
@@ -164,7 +164,7 @@ export class ScheduleRunner {
    * Sets the `contested` mark on a row that stores a different definition of the schedule. Returns undefined
    * once the mark has stayed uncleared for long enough.
    */
-  async #contest(query: RunSql, entry: Entry, { contested }: QueueRow): Promise<Fired | undefined> {
+  async #contest(query: RunSql, entry: Entry, { contested }: JobQueueRow): Promise<Fired | undefined> {
     const { name, times, contest } = entry;
     const nowMs = this.#nowMs();
     const steadyMs = this.#context.host.clock.nowMs();
@@ -187,7 +187,7 @@ export class ScheduleRunner {
   }
 
   /** The first due time that has not fired. A changed schedule applies from `fromMs` at the latest. */
-  #firstMs(entry: Entry, { schedule, next, fired }: QueueRow, fromMs: number): number {
+  #firstMs(entry: Entry, { schedule, next, fired }: JobQueueRow, fromMs: number): number {
     if (schedule === entry.times.text && next !== null) return next;
 
     // A `fired` time far in the future comes from a wrong clock, and must not stop the schedule.

@@ -88,8 +88,8 @@ export class JobStore {
    * Locks a queue's row. The lock serializes the claiming of jobs from a queue with a concurrency or rate
    * limit, and the firing of a schedule.
    */
-  async lockQueue(query: RunSql, name: string): Promise<QueueRow> {
-    const [row] = await query<QueueRow>(
+  async lockQueue(query: RunSql, name: string): Promise<JobQueueRow> {
+    const [row] = await query<JobQueueRow>(
       `SELECT starts, schedule, next, fired, contested FROM holdfast_job_queues
         WHERE service = :service AND name = :name ${this.isSqlite ? '' : 'FOR UPDATE'}`,
       { name },
@@ -117,7 +117,7 @@ export class JobStore {
   }
 }
 
-export interface QueueRow {
+export interface JobQueueRow {
   readonly starts: string;
   readonly schedule: string | null;
   readonly next: number | null;

@@ -7,7 +7,7 @@ import type { ReplicatedLog, ReplicatedLogOptions } from '../../storage/replicat
 import type { ServiceContext } from '../service/index.ts';
 import { logRaftEvents } from './log-events.ts';
 import { replicaMembershipOf } from './membership.ts';
-import { logStoreEvents } from './store-events.ts';
+import { logCausalStoreEvents } from './store-events.ts';
 
 interface FatalOption {
   /** Called when the journal can no longer be trusted. It must end the process, as the default does. */
@@ -38,7 +38,7 @@ export async function openStore(
   const { address, folder, members } =
     options.address === undefined ? replicaMembershipOf(context) : options;
   const addresses = members?.map((member) => (typeof member === 'string' ? member : member.address)) ?? [];
-  const observe = toAll(logStoreEvents(context.log), countEvents(context.meter));
+  const observe = toAll(logCausalStoreEvents(context.log), countEvents(context.meter));
   const all = { ...options, address: address ?? '', members: addresses, folder, observe };
 
   const store = await new Promise<CausalStore>((resolve, reject) =>

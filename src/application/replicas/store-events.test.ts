@@ -2,15 +2,15 @@ import { beforeEach, expect, it } from 'vitest';
 import { createLogger } from '../../foundation/telemetry/index.ts';
 import type { LinkEvent } from '../../network/link/index.ts';
 import { limits } from './limits.ts';
-import { logStoreEvents } from './store-events.ts';
+import { logCausalStoreEvents } from './store-events.ts';
 
 let lines: string[];
-let observe: ReturnType<typeof logStoreEvents>;
+let observe: ReturnType<typeof logCausalStoreEvents>;
 
 beforeEach(() => {
   lines = [];
   const write = (line: string): void => void lines.push(line.slice(line.indexOf('kvs ') + 'kvs '.length));
-  observe = logStoreEvents(createLogger({ format: 'text', level: 'info', service: 'kvs', write }));
+  observe = logCausalStoreEvents(createLogger({ format: 'text', level: 'info', service: 'kvs', write }));
 });
 
 const refused = {

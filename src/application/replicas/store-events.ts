@@ -5,7 +5,7 @@ import { logJournalEvents } from './journal-events.ts';
 import { logLinkEvents } from './link-events.ts';
 
 /** Logs the events of a causal store. */
-export function logStoreEvents(log: Logger): (event: StoreEvent | JournalEvent) => void {
+export function logCausalStoreEvents(log: Logger): (event: StoreEvent | JournalEvent) => void {
   const logLink = logLinkEvents(log);
   const logJournal = logJournalEvents(log);
   const logError = (error: string, fields = {}): void => log.error({ ...fields, error });

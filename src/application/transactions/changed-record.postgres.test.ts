@@ -4,7 +4,12 @@ import { expect, it } from 'vitest';
 import { sql } from '../../storage/database/index.ts';
 import { newPostgres } from '../../storage/database/testing/postgres/index.ts';
 import { defineSaga } from './index.ts';
-import { insertTextStep, pollExpectation, readTextRows, textTableMigration } from './testing/acceptance.ts';
+import {
+  pollExpectation,
+  readTextRows,
+  sagaStepThatInsertsText,
+  textTableMigration,
+} from './testing/acceptance.ts';
 import { openTransactionFixture } from './testing/stage.ts';
 
 const defaultPoolSize = 10;
@@ -15,7 +20,10 @@ async function whileWaitingForConnection(meanwhile) {
   const paid = Promise.withResolvers();
   const saga = defineSaga('order')
     .step('pay', { run: () => paid.promise, compensate: () => {} })
-    .local('finish', { run: insertTextStep('t', 'finish'), compensate: insertTextStep('t', 'undo') })
+    .local('finish', {
+      run: sagaStepThatInsertsText('t', 'finish'),
+      compensate: sagaStepThatInsertsText('t', 'undo'),
+    })
     .waitFor('reply', { timeoutMs: 60_000 });
   const parts = { migrations: textTableMigration('t'), transactions: { saga } };
   const shop = await start('shop', parts);
@@ -64,7 +72,7 @@ it('commits a local step that signals its own saga in its transaction', async ()
   const saga = defineSaga('order')
     .local('finish', {
       async run({ tx, transactionId }) {
-        await insertTextStep('t', 'finish')({ tx });
+        await sagaStepThatInsertsText('t', 'finish')({ tx });
         await shop.saga.signal(transactionId, 'reply', 'yes', { tx });
       },
     })

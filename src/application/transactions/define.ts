@@ -2,18 +2,18 @@ import type { StandardSchemaV1 } from '@standard-schema/spec';
 import type { DecodedOutput, Json, Schema } from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { AnyTables, Transaction } from '../../storage/database/index.ts';
-import { unknownOptions } from '../background/index.ts';
+import { unknownOptionMessages } from '../background/index.ts';
 import type { ServiceContext } from '../service/index.ts';
 import {
-  type ChildOptions,
+  type ChildSagaOptions,
   type ChildSagaStepConfig,
   type ChildSagaStepKind,
   checkChildSagaStepConfig,
-  type EachChildOptions,
-  type RepeatChildOptions,
+  type ForEachChildSagaOptions,
+  type RepeatChildSagaOptions,
   type SettledChild,
 } from './children/define.ts';
-import type { Failure, StepKind } from './core/record.ts';
+import type { Failure, TransactionStepKind } from './core/record.ts';
 import { limits } from './limits.ts';
 
 /** The context of every function of a step, in addition to its service's context. */
@@ -26,7 +26,7 @@ export interface StepContext<Input, Results> {
   readonly stepKey: string;
 }
 
-export interface StepOptions<Context> {
+export interface SagaStepOptions<Context> {
   /** The step is skipped if this returns false before it has begun. Use only `input` and `results`. */
   when?(context: Context): boolean;
   /** The name that the step had in an earlier release. It stays the name in the log and in `stepKey`. */
@@ -54,7 +54,8 @@ export interface StepOptions<Context> {
   readonly timeoutMs?: number | undefined;
 }
 
-export interface CodeSagaStepOptions<Context, Result, Declared = undefined> extends StepOptions<Context> {
+export interface FunctionSagaStepOptions<Context, Result, Declared = undefined>
+  extends SagaStepOptions<Context> {
   run(context: Context): Result | Promise<Result>;
   /**
    * Declares that `run` never refuses after an earlier attempt has taken effect. Without it, a pivot that
@@ -77,7 +78,7 @@ interface Compensation<Result> {
 type Stored<Result, Declared> = Declared extends Schema ? DecodedOutput<Declared> : Json<Result>;
 type Arriving<Value, IsDated> = Json<Value, IsDated extends true ? Date : never>;
 
-export interface ParticipantCall<Context> {
+export interface ParticipantCallOptions<Context> {
   readonly service: string;
   /** The name of the participant's action; by default that of the step. */
   readonly action?: string | undefined;
@@ -89,9 +90,9 @@ export interface ParticipantCall<Context> {
 // biome-ignore lint/suspicious/noExplicitAny: the builder has checked each step against its own context
 type Any = any;
 
-export type StepDefinition = { readonly name: string; readonly kind: StepKind } & Partial<
-  CodeSagaStepOptions<Any, unknown, Schema | undefined> &
-    ParticipantCall<Any> & {
+export type StepDefinition = { readonly name: string; readonly kind: TransactionStepKind } & Partial<
+  FunctionSagaStepOptions<Any, unknown, Schema | undefined> &
+    ParticipantCallOptions<Any> & {
       readonly waitMs: Duration<Any>;
       readonly payload: StandardSchemaV1 | undefined;
       readonly children: ChildSagaStepConfig;
@@ -171,7 +172,7 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
    */
   step<Name extends string, Result, Declared extends Schema | undefined = undefined>(
     name: Name,
-    step: CodeSagaStepOptions<Given<Seen, Results, Context>, Result, Declared>,
+    step: FunctionSagaStepOptions<Given<Seen, Results, Context>, Result, Declared>,
   ): Saga<Input, With<Results, Name, Stored<Result, Declared>>, Context, Seen, Signals> {
     return this.#add({ ...step, name, kind: 'step', warnings: this.#unknown(name, step, codeOptions) });
   }
@@ -182,7 +183,7 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
    */
   local<Name extends string, Result, Declared extends Schema | undefined = undefined>(
     name: Name,
-    step: CodeSagaStepOptions<
+    step: FunctionSagaStepOptions<
       Given<Seen, Results, Context> & { readonly tx: TxOf<Context> },
       Result,
       Declared
@@ -194,7 +195,8 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
   /** Adds an action of a participant, which takes effect exactly once and has its own compensation. */
   remote<Name extends string>(
     name: Name,
-    step: ParticipantCall<Given<Seen, Results, Context>> & StepOptions<Given<Seen, Results, Context>>,
+    step: ParticipantCallOptions<Given<Seen, Results, Context>> &
+      SagaStepOptions<Given<Seen, Results, Context>>,
   ): Saga<Input, With<Results, Name, unknown>, Context, Seen, Signals> {
     return this.#add({ ...step, name, kind: 'remote', warnings: this.#unknown(name, step, remoteOptions) });
   }
@@ -203,7 +205,7 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
   sleep(
     name: string,
     waitMs: Duration<Given<Seen, Results, Context>>,
-    { formerName }: Pick<StepOptions<never>, 'formerName'> = {},
+    { formerName }: Pick<SagaStepOptions<never>, 'formerName'> = {},
   ): Saga<Input, Results, Context, Seen, Signals> {
     return this.#add({ name, kind: 'sleep', waitMs, formerName });
   }
@@ -231,7 +233,7 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
   /** Runs a saga for each item. The result lists the children's results, in the order of the items. */
   each<Name extends string, ChildInput, ChildResults, Collects extends boolean = false>(
     name: Name,
-    options: EachChildOptions<Given<Seen, Results, Context>, ChildInput, ChildResults, Collects>,
+    options: ForEachChildSagaOptions<Given<Seen, Results, Context>, ChildInput, ChildResults, Collects>,
   ): Saga<
     Input,
     With<Results, Name, readonly (Collects extends true ? SettledChild<ChildResults> : ChildResults)[]>,
@@ -245,7 +247,7 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
   /** Runs a saga repeatedly, until a condition holds. The result is that of the last iteration. */
   repeat<Name extends string, ChildInput, ChildResults>(
     name: Name,
-    options: RepeatChildOptions<Given<Seen, Results, Context>, ChildInput, ChildResults>,
+    options: RepeatChildSagaOptions<Given<Seen, Results, Context>, ChildInput, ChildResults>,
   ): Saga<Input, With<Results, Name, ChildResults>, Context, Seen, Signals> {
     return this.#addChildren(name, 'repeat', options);
   }
@@ -253,7 +255,7 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
   /** Runs another saga. The result has the results of its steps, by name. */
   child<Name extends string, ChildInput, ChildResults>(
     name: Name,
-    options: ChildOptions<Given<Seen, Results, Context>, ChildInput, ChildResults>,
+    options: ChildSagaOptions<Given<Seen, Results, Context>, ChildInput, ChildResults>,
   ): Saga<Input, With<Results, Name, ChildResults>, Context, Seen, Signals> {
     return this.#addChildren(name, 'child', options);
   }
@@ -261,7 +263,7 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
   #addChildren(
     name: string,
     method: ChildSagaStepKind,
-    options: StepOptions<Any>,
+    options: SagaStepOptions<Any>,
   ): Saga<Input, Any, Context, Seen, Any> {
     const children = options as ChildSagaStepConfig;
     checkChildSagaStepConfig(`The step ${name} of ${this.name}`, method, children);
@@ -271,7 +273,7 @@ export class Saga<Input, Results, Context, Seen = Json<Input>, Signals = unknown
   }
 
   #unknown(step: string, given: object, known: readonly string[]): string[] {
-    return unknownOptions(`The step ${step} of ${this.name}`, given ?? {}, known);
+    return unknownOptionMessages(`The step ${step} of ${this.name}`, given ?? {}, known);
   }
 
   #add(step: StepDefinition): Saga<Input, Any, Context, Seen, Any> {
@@ -307,11 +309,11 @@ export function defineTwoPhaseCommit<Input = unknown, IsDated = unknown>(
   options: {
     readonly input?: StandardSchemaV1<unknown, Input> & { readonly keepsDates?: IsDated };
     /**
-     * Each entry is a `ParticipantCall`, or the name of a service whose action has the transaction's name.
+     * Each entry is a `ParticipantCallOptions`, or the name of a service whose action has the transaction's name.
      */
     readonly participants: readonly (
       | string
-      | ParticipantCall<{ readonly input: Arriving<Input, IsDated> }>
+      | ParticipantCallOptions<{ readonly input: Arriving<Input, IsDated> }>
     )[];
   },
 ): TransactionDefinition<Input, Record<never, never>> {

@@ -6,7 +6,7 @@ import {
   recognizeAcrossCopies,
 } from '../../foundation/std/index.ts';
 import type { Failure } from './core/record.ts';
-import type { AttemptDeliveryStatus, StepOutcome } from './core/saga.ts';
+import type { AttemptDeliveryStatus, SagaStepOutcome } from './core/saga.ts';
 import type { StepDefinition } from './define.ts';
 import { limits } from './limits.ts';
 
@@ -76,16 +76,18 @@ function isCutOff(error: unknown, depth: number): boolean {
   return cutOff.test(name) || (typeof code === 'string' && cutOff.test(code)) || isCutOff(cause, depth + 1);
 }
 
-export const errorText = (error: unknown): string => describeError(error).slice(0, limits.errorLengthMax);
+export const truncatedErrorText = (error: unknown): string =>
+  describeError(error).slice(0, limits.errorLengthMax);
 
-export const usageError = (text: string): HoldfastError => new HoldfastError('internal', text);
+export const transactionApiMisuseError = (text: string): HoldfastError =>
+  new HoldfastError('internal', text);
 
 /** Converts what a step's code has thrown. A step is irreversible if it is a pivot or a final step. */
 export function stepOutcomeFromError(
   error: unknown,
   step: StepDefinition,
   isIrreversible: boolean,
-): StepOutcome {
+): SagaStepOutcome {
   const failure = stepRefusalFromError(error);
   if (failure) return { type: 'refused', failure, isConclusive: step.isRefusalConclusive };
 
@@ -93,5 +95,5 @@ export function stepOutcomeFromError(
   // may have made earlier calls.
   const delivery = deliveryStatusFromError(error);
   const reach = delivery === 'unsent' && !isIrreversible ? undefined : delivery;
-  return { type: 'failed', error: errorText(error), attemptsMax: step.attemptsMax, reach };
+  return { type: 'failed', error: truncatedErrorText(error), attemptsMax: step.attemptsMax, reach };
 }

@@ -4,15 +4,15 @@ import { sql } from '../../storage/database/index.ts';
 import { newSqlite } from '../../storage/database/testing/index.ts';
 import { defineSaga, defineTwoPhaseCommit } from './index.ts';
 import {
-  insertTextStep,
   participantStepRequest,
   pollExpectation,
   readTextRows,
+  sagaStepThatInsertsText,
   textTableMigration,
   throwStepRefusal,
 } from './testing/acceptance.ts';
 import { openTransactionFixture } from './testing/stage.ts';
-import { transactionPaths } from './wire.ts';
+import { transactionEndpointPaths } from './wire.ts';
 
 const fail = () => {
   throw new Error('down');
@@ -24,8 +24,8 @@ const inTurn =
 const unsent = () => Promise.reject(new HoldfastError('unavailable', 'No.', { mayHaveExecuted: false }));
 const hang = () => new Promise(() => {});
 const held = defineSaga('held').local('hold', {
-  run: insertTextStep('t', 'hold'),
-  compensate: insertTextStep('t', 'free'),
+  run: sagaStepThatInsertsText('t', 'hold'),
+  compensate: sagaStepThatInsertsText('t', 'free'),
 });
 
 const metricsOf = async (shop) => (await shop.send('/metrics')).text();
@@ -33,7 +33,8 @@ const metricsOf = async (shop) => (await shop.send('/metrics')).text();
 async function shopWith(transactions, actions) {
   const start = await openTransactionFixture(newSqlite, ['shop']);
   const shop = await start('shop', { migrations: textTableMigration('t'), transactions, actions });
-  const operate = (id, action, body) => shop.send(`${transactionPaths.transactions}/${id}/${action}`, body);
+  const operate = (id, action, body) =>
+    shop.send(`${transactionEndpointPaths.transactions}/${id}/${action}`, body);
   return { ...shop, start, operate };
 }
 
@@ -109,7 +110,7 @@ describe('a step at the end without a compensation', () => {
     const saga = held.remote('x', { service: 'shop', timeoutMs: 300, attemptsMax: 1 });
     const shop = await shopWith(
       { saga },
-      { x: { run: insertTextStep('t', 'x'), after: () => gate.promise } },
+      { x: { run: sagaStepThatInsertsText('t', 'x'), after: () => gate.promise } },
     );
     const id = await shop.saga.start();
     await pollExpectation(() => shop.saga.status(id)).toMatchObject({ state: 'compensating' });
@@ -231,10 +232,11 @@ it('ends as abandoned, with the other steps compensated, when an operator skips 
 });
 
 describe('locks', () => {
-  const x = { keys: () => ['k'], commit: insertTextStep('t', 'commit'), abort: fail };
+  const x = { keys: () => ['k'], commit: sagaStepThatInsertsText('t', 'commit'), abort: fail };
   const both = defineTwoPhaseCommit('x', { participants: ['shop'] });
   const release = async (shop, id, body) =>
-    (await shop.send(`${transactionPaths.locks}/${id}/release`, { reason: 'Log lost.', ...body })).status;
+    (await shop.send(`${transactionEndpointPaths.locks}/${id}/release`, { reason: 'Log lost.', ...body }))
+      .status;
 
   it.each([
     [{ outcome: 'commit' }, ['commit']],
@@ -242,8 +244,10 @@ describe('locks', () => {
   ])('locks whose coordinator log is lost are released by an operator with %j', async (body, left) => {
     const shop = await shopWith({ both }, { x });
     const { id } = participantStepRequest('prepare');
-    await shop.send(transactionPaths.participant, participantStepRequest('prepare'));
-    expect(await (await shop.send(transactionPaths.locks)).json()).toMatchObject([{ id, keyCount: 1 }]);
+    await shop.send(transactionEndpointPaths.participant, participantStepRequest('prepare'));
+    expect(await (await shop.send(transactionEndpointPaths.locks)).json()).toMatchObject([
+      { id, keyCount: 1 },
+    ]);
     expect(await release(shop, id, { outcome: 'abort' })).toBe(409);
     expect([await release(shop, id, body), await release(shop, id, body)]).toEqual([200, 404]);
     await shop.guard.wait(['k']);
@@ -266,16 +270,19 @@ describe('locks', () => {
     const steps = () => shop.database.selectFrom('holdfast_shop_steps').selectAll().executeTakeFirst();
     const after = () => shop.database.updateTable('holdfast_shop_steps').set(prepared).execute();
     const shop = await shopWith({ both }, { x: { ...x, after } });
-    await shop.send(transactionPaths.participant, participantStepRequest('prepare'));
+    await shop.send(transactionEndpointPaths.participant, participantStepRequest('prepare'));
     const prepared = await steps();
-    const response = await shop.send(transactionPaths.participant, participantStepRequest('commit'));
+    const response = await shop.send(
+      transactionEndpointPaths.participant,
+      participantStepRequest('commit'),
+    );
     expect(await response.json()).toMatchObject({ type: 'failed' });
-    expect(await (await shop.send(transactionPaths.locks)).json()).toHaveLength(1);
+    expect(await (await shop.send(transactionEndpointPaths.locks)).json()).toHaveLength(1);
   });
 
   it('locks make a guarded call fail with 503, and report their age', async () => {
     const shop = await shopWith({ both }, { x });
-    await shop.send(transactionPaths.participant, participantStepRequest('prepare'));
+    await shop.send(transactionEndpointPaths.participant, participantStepRequest('prepare'));
     const checked = shop.database.transaction().execute((tx) => shop.guard.check(tx, ['k']));
     await expect(checked).rejects.toMatchObject({ httpStatus: 503 });
     await pollExpectation(() => metricsOf(shop)).toMatch(/^holdfast_transactions_lock_age_seconds (?!0$)/m);
@@ -295,8 +302,8 @@ describe('locks', () => {
       data: '{',
     }));
     await shop.database.insertInto('holdfast_shop_steps').values(old).execute();
-    await shop.send(transactionPaths.participant, participantStepRequest('prepare', { log }));
-    await pollExpectation(async () => (await shop.send(transactionPaths.locks)).json()).toEqual([]);
+    await shop.send(transactionEndpointPaths.participant, participantStepRequest('prepare', { log }));
+    await pollExpectation(async () => (await shop.send(transactionEndpointPaths.locks)).json()).toEqual([]);
   });
 });
 
@@ -335,7 +342,7 @@ it('a stuck saga is logged, counted, listed first without its input, and retried
   gate.resolve();
   await pollExpectation(() => shop.warnings).toMatchObject([{ status: 'transaction stuck', step: 'x' }]);
   await shop.saga.run();
-  const list = await (await shop.send(transactionPaths.transactions)).text();
+  const list = await (await shop.send(transactionEndpointPaths.transactions)).text();
   expect(JSON.parse(list)).toMatchObject([{ id, state: 'stuck' }, { state: 'committed' }]);
   expect(list).not.toContain('secret');
   const other = await shop.start('shop', {

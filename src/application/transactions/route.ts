@@ -4,12 +4,12 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 import type { ServiceContext } from '../service/index.ts';
 import type { CoordinatorOptions, TransactionCoordinator } from './coordinator/coordinator.ts';
 import { hashTransactionKey, transactionNotFoundError } from './coordinator/log.ts';
-import { prepareCoordinator, serveCoordinator } from './coordinator/open.ts';
+import { prepareCoordinator, serveTransactionCoordinator } from './coordinator/open.ts';
 import { type TransactionStatus, transactionDetailsOf, transactionStatusOf } from './coordinator/status.ts';
 import type { TransactionDefinition } from './define.ts';
-import { usageError } from './errors.ts';
+import { transactionApiMisuseError } from './errors.ts';
 import { limits } from './limits.ts';
-import { isTransactionId, transactionPaths } from './wire.ts';
+import { isTransactionId, transactionEndpointPaths } from './wire.ts';
 
 /** The sender of a request, as verified by the gateway. */
 export interface RouteCaller {
@@ -67,7 +67,7 @@ export async function serveTransactionRoutes(
 ): Promise<void> {
   const all = [...routes.values()];
   const definitions = Object.fromEntries(all.flatMap(({ transactions }) => transactions).entries());
-  const { coordinator } = serveCoordinator(
+  const { coordinator } = serveTransactionCoordinator(
     app,
     context,
     await prepareCoordinator(context, definitions, options),
@@ -112,7 +112,9 @@ async function start(
   const request = { user, isLab, params, query: query as RouteRequest['query'], body };
   const { transaction, input } = await route.start(request, context);
   if (!route.transactions.includes(transaction)) {
-    throw usageError(`The route chose ${transaction?.name}, which is not among its transactions.`);
+    throw transactionApiMisuseError(
+      `The route chose ${transaction?.name}, which is not among its transactions.`,
+    );
   }
 
   const options = { key: keyOf(user?.id, headers), startedBy: user?.id };
@@ -172,7 +174,7 @@ async function findStatus(
 
   const headers = keyHeaders(env.clusterKey);
   const request = {
-    path: `${transactionPaths.transactions}/${id}`,
+    path: `${transactionEndpointPaths.transactions}/${id}`,
     headers,
     timeoutMs: limits.participantTimeoutMs,
   };

@@ -5,7 +5,7 @@ import type { Migrations } from '../../storage/database/index.ts';
  * Returns the prefix of a service's tables. Services may share a PostgreSQL database, where identifiers have
  * at most 63 characters.
  */
-export function tablePrefix(service: string): string {
+export function transactionTablePrefix(service: string): string {
   const hash = (): string => createHash('sha256').update(service).digest('hex').slice(0, 8);
   const name = service.length <= 30 ? service : `${service.slice(0, 22)}_${hash()}`;
   return `holdfast_${name.replace(/\W/g, '_')}`;
@@ -29,7 +29,7 @@ export const coordinatorMigrations = (prefix: string): Migrations => [
  * Child sagas have their own table, so that a release that does not support them neither runs nor removes
  * them. In both tables `key` is the id of the outermost saga, and the row is removed together with that saga.
  */
-export const childMigrations = (prefix: string): Migrations => [
+export const childSagaMigrations = (prefix: string): Migrations => [
   [
     `CREATE TABLE ${prefix}__child_log (id TEXT PRIMARY KEY, key TEXT, created BIGINT NOT NULL,
       version BIGINT NOT NULL, state TEXT NOT NULL, due BIGINT, finished BIGINT, data TEXT NOT NULL)`,

@@ -3,24 +3,27 @@ import { sql } from '../../storage/database/index.ts';
 import { newPostgres, PostgresCluster } from '../../storage/database/testing/postgres/index.ts';
 import { defineSaga } from './index.ts';
 import {
-  insertTextStep,
   participantStepRequest,
   pollExpectation,
   readTextRows,
+  sagaStepThatInsertsText,
   textTableMigration,
 } from './testing/acceptance.ts';
 import { openTransactionFixture } from './testing/stage.ts';
-import { transactionPaths } from './wire.ts';
+import { transactionEndpointPaths } from './wire.ts';
 
 /** A local step that keeps its transaction busy until it is released. */
 async function slowShop() {
   const start = await openTransactionFixture(newPostgres, ['shop']);
   const step = { runs: 0, isReleased: false };
   const saga = defineSaga('slow')
-    .local('pay', { run: insertTextStep('t', 'pay'), compensate: insertTextStep('t', 'refund') })
+    .local('pay', {
+      run: sagaStepThatInsertsText('t', 'pay'),
+      compensate: sagaStepThatInsertsText('t', 'refund'),
+    })
     .local('finish', {
       async run({ tx }) {
-        await insertTextStep('t', 'finish')({ tx });
+        await sagaStepThatInsertsText('t', 'finish')({ tx });
         step.runs += 1;
         while (!step.isReleased) await sql`SELECT pg_sleep(0.02)`.execute(tx);
       },
@@ -55,16 +58,16 @@ it('blocks a guarded read while a commit is visible on a replica but not yet on 
   const start = await openTransactionFixture(async () => cluster, ['a']);
   const a = await start('a', {
     migrations: textTableMigration('t'),
-    actions: { x: { keys: () => ['k'], commit: insertTextStep('t', 'x') } },
+    actions: { x: { keys: () => ['k'], commit: sagaStepThatInsertsText('t', 'x') } },
   });
-  await a.send(transactionPaths.participant, participantStepRequest('prepare'));
+  await a.send(transactionEndpointPaths.participant, participantStepRequest('prepare'));
   const requireReplica = async (names) => {
     await cluster.primary.ask(`ALTER SYSTEM SET synchronous_standby_names = '${names}'`);
     await cluster.primary.ask('SELECT pg_reload_conf()');
   };
   await requireReplica('absent');
   await cluster.primary.until("(SELECT sync_state FROM pg_stat_replication) = 'async'");
-  const committing = a.send(transactionPaths.participant, participantStepRequest('commit'));
+  const committing = a.send(transactionEndpointPaths.participant, participantStepRequest('commit'));
   await cluster.replicas[0].until('(SELECT count(*) FROM t) = 1');
   const read = a.guard.wait(['k']).then(() => readTextRows(a, 't'));
   await cluster.primary.ask('SELECT pg_sleep(0.3)');

@@ -3,15 +3,15 @@
  * process restarted in between.
  */
 import {
-  describeProblems,
+  describeFieldProblems,
   encodeOutput,
   type FieldProblem,
   type Schema,
   toJsonQuickly,
 } from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
-import type { StepRecord } from './core/record.ts';
-import { errorText, usageError } from './errors.ts';
+import type { TransactionStepRecord } from './core/record.ts';
+import { transactionApiMisuseError, truncatedErrorText } from './errors.ts';
 import { limits } from './limits.ts';
 
 /**
@@ -25,25 +25,27 @@ export async function toStorableValue(
 ): Promise<unknown> {
   const result = await encodeOutput(schema, value);
   if (result.problems !== undefined) {
-    throw new HoldfastError('invalid_argument', `Invalid input: ${describeProblems(result.problems)}`);
+    throw new HoldfastError('invalid_argument', `Invalid input: ${describeFieldProblems(result.problems)}`);
   }
   const length = JSON.stringify(result.value)?.length ?? 0;
   if (length <= limits.valueLengthMax) return result.value;
-  throw usageError(`${what} has ${length} characters as JSON, and may have ${limits.valueLengthMax}.`);
+  throw transactionApiMisuseError(
+    `${what} has ${length} characters as JSON, and may have ${limits.valueLengthMax}.`,
+  );
 }
 
-export type StoredStepResult = Pick<StepRecord, 'result' | 'lost'>;
+export type StoredStepResult = Pick<TransactionStepRecord, 'result' | 'lost'>;
 
 /**
  * Never rejects, because the step has had its effect and its return value is often incidental. Fields that
- * cannot be stored are listed, so that `defineStepResult` makes reading them throw.
+ * cannot be stored are listed, so that `setStepResultProperty` makes reading them throw.
  */
 export async function toStorableStepResult(
   schema: Schema | undefined,
   value: unknown,
 ): Promise<StoredStepResult> {
   try {
-    if (isVast(value)) throw usageError(`It has more than ${limits.valueLengthMax} fields.`);
+    if (isVast(value)) throw transactionApiMisuseError(`It has more than ${limits.valueLengthMax} fields.`);
     if (schema !== undefined) return { result: await toStorableValue(schema, value, 'It') };
     const { json, problems } = toJsonQuickly(value);
     // Only fields that end up empty count as lost. A bigint is stored as a number or a string, and a class
@@ -51,12 +53,12 @@ export async function toStorableStepResult(
     const lost = problems.filter(({ field }) => isEmpty(at(json, pathOf(field))));
     return { result: await toStorableValue(undefined, json, 'It'), ...(lost.length > 0 && { lost }) };
   } catch (error) {
-    return { lost: [{ field: '', message: errorText(error) }] };
+    return { lost: [{ field: '', message: truncatedErrorText(error) }] };
   }
 }
 
 /** Sets `results[name]`. Reading a field that was lost throws an error that names it. */
-export function defineStepResult(
+export function setStepResultProperty(
   results: object,
   name: string,
   { result, lost = [] }: StoredStepResult,
@@ -74,14 +76,14 @@ export function defineStepResult(
     const parent = at(results, path.slice(0, -1));
     if (typeof parent !== 'object' || parent === null) continue;
     const get = (): never => {
-      throw usageError(describeUnstoredResultFields(name, [problem]));
+      throw transactionApiMisuseError(describeUnstoredResultFields(name, [problem]));
     };
     Object.defineProperty(parent, path.at(-1) as string, { get, enumerable: false, configurable: true });
   }
 }
 
 export const describeUnstoredResultFields = (step: string, lost: readonly FieldProblem[]): string =>
-  `The result of ${step} was not stored in full: ${describeProblems(lost)}`;
+  `The result of ${step} was not stored in full: ${describeFieldProblems(lost)}`;
 
 const pathOf = (field: string): string[] => (field === '' ? [] : field.split('.'));
 

@@ -13,7 +13,7 @@ export { locksPath, transactionsPath };
  * The internal endpoints of transactions. The gateway never forwards paths under the internal prefix, and
  * each endpoint needs the cluster key.
  */
-export const transactionPaths = {
+export const transactionEndpointPaths = {
   participant: `${internalPrefix}participant/v1`,
   inquiry: `${internalPrefix}coordinator/v1/inquiry`,
   transactions: transactionsPath,
@@ -26,7 +26,7 @@ export const isTransactionId = (id: unknown): id is string =>
 const id = z.string().refine(isTransactionId);
 const name = z.string().regex(/^[\w.-]{1,100}$/);
 
-export const StepRequest = z.object({
+export const ParticipantStepRequest = z.object({
   /** The service to query about the transaction, and the identity of its log. */
   coordinator: name,
   log: id,
@@ -46,9 +46,9 @@ export const StepRequest = z.object({
    */
   mayKeep: z.boolean().optional(),
 });
-export type StepRequest = z.infer<typeof StepRequest>;
+export type ParticipantStepRequest = z.infer<typeof ParticipantStepRequest>;
 
-export type StepResponse =
+export type ParticipantStepResponse =
   | ({ readonly type: 'done' } & StoredStepResult)
   | ({ readonly type: 'kept' } & StoredStepResult)
   | { readonly type: 'refused'; readonly failure: Failure }
@@ -57,15 +57,15 @@ export type StepResponse =
 const reason = z.string().trim().min(1).max(limits.errorLengthMax);
 
 /** The body of an operator's `skip` or `abort`. The step is named, because the saga may have moved on. */
-export const StepResolution = z.object({ step: name, reason });
+export const OperatorStepDecisionRequest = z.object({ step: name, reason });
 
 /** The body of an operator's `release`. `skipHandler` is for a `commit` or `abort` that can never succeed. */
-export const LockRelease = z.object({
+export const LockReleaseRequest = z.object({
   outcome: z.enum(['commit', 'abort']),
   reason,
   skipHandler: z.boolean().optional(),
 });
-export type LockRelease = z.infer<typeof LockRelease>;
+export type LockReleaseRequest = z.infer<typeof LockReleaseRequest>;
 
 /** The locks of one transaction at a participant. Keys are not shown, because they come from the input. */
 export interface HeldLocks {
@@ -75,10 +75,10 @@ export interface HeldLocks {
   readonly sinceMs: number;
 }
 
-export const DecisionInquiry = z.object({ log: id, ids: z.array(id).max(1_000) });
+export const CommitDecisionQuery = z.object({ log: id, ids: z.array(id).max(1_000) });
 
 /** A transaction that the log does not have is left out. */
-export type DecisionInquiryResponse = Readonly<Record<string, 'commit' | 'abort' | 'undecided'>>;
+export type CommitDecisionQueryResponse = Readonly<Record<string, 'commit' | 'abort' | 'undecided'>>;
 
 /** Sends an idempotent request to an internal endpoint. Rejects unless the status is 200. */
 export async function postInternalRequest<Response>(

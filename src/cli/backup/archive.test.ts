@@ -8,8 +8,8 @@ import { buffer, text } from 'node:stream/consumers';
 import { gunzipSync, gzipSync } from 'node:zlib';
 import { create, entries, WriteEntry } from 'tar';
 import { afterAll, expect, it } from 'vitest';
-import { readArchive, verifyArchive, writeArchive } from './archive.ts';
-import { textEntry } from './entries.ts';
+import { readBackupArchive, verifyBackupArchive, writeBackupArchive } from './archive.ts';
+import { archiveEntryFromText } from './entries.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'holdfast-archive-'));
 const file = join(folder, 'a.tgz');
@@ -25,21 +25,21 @@ const manifest = {
 
 async function archiveOf(files) {
   await using handle = await open(file, 'w');
-  const stored = Object.entries(files).map(([path, content]) => textEntry(path, content));
-  await writeArchive(handle, manifest, (store) => Readable.from(store === 'data' ? stored : []));
+  const stored = Object.entries(files).map(([path, content]) => archiveEntryFromText(path, content));
+  await writeBackupArchive(handle, manifest, (store) => Readable.from(store === 'data' ? stored : []));
   return readFileSync(file);
 }
 
 async function verify(bytes) {
   writeFileSync(file, bytes);
   await using handle = await open(file);
-  return await verifyArchive(handle, 'a.tgz');
+  return await verifyBackupArchive(handle, 'a.tgz');
 }
 
 async function contentsOf(path) {
   const found = {};
   await using handle = await open(path);
-  await readArchive(handle, async (store, stored) => {
+  await readBackupArchive(handle, async (store, stored) => {
     for await (const { path, body } of stored)
       found[`${store}/${path}`] = body ? await text(body) : 'folder';
   });

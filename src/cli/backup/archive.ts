@@ -15,7 +15,7 @@ import { entries, type ReadEntry } from 'tar';
 import * as z from 'zod';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import { type ArchiveEntry, archiveEntryOf, tarBytesOf, textEntry } from './entries.ts';
+import { type ArchiveEntry, archiveEntryFromText, archiveEntryOf, tarBytesOf } from './entries.ts';
 
 const version = 1;
 const format = 'holdfast-backup';
@@ -37,7 +37,7 @@ const schema = z.object({
 
 export type BackupManifest = z.infer<typeof schema>;
 
-export interface BackupContents extends BackupManifest {
+export interface VerifiedBackupManifest extends BackupManifest {
   /** The major version of PostgreSQL, if the archive contains a PostgreSQL base backup. */
   readonly postgresVersion: string | undefined;
 }
@@ -48,7 +48,7 @@ export interface BackupContents extends BackupManifest {
  */
 export type BackupStoreReader = (store: string, entries: AsyncIterable<ArchiveEntry>) => Promise<void>;
 
-export async function writeArchive(
+export async function writeBackupArchive(
   file: FileHandle,
   manifest: BackupManifest,
   entriesOf: (store: string) => AsyncIterable<ArchiveEntry>,
@@ -56,7 +56,7 @@ export async function writeArchive(
   async function* all(): AsyncIterable<ArchiveEntry> {
     const text = `${JSON.stringify({ format, version, ...manifest }, null, 2)}\n`;
     const checksums = { [manifestPath]: sha256(text) } as Record<string, string>;
-    yield textEntry(manifestPath, text);
+    yield archiveEntryFromText(manifestPath, text);
     for (const store of manifest.stores) {
       const hash = createHash('sha256');
       for await (const entry of entriesOf(store)) {
@@ -64,7 +64,7 @@ export async function writeArchive(
       }
       checksums[store] = hash.digest('hex');
     }
-    yield textEntry(checksumsPath, `${JSON.stringify(checksums, null, 2)}\n`);
+    yield archiveEntryFromText(checksumsPath, `${JSON.stringify(checksums, null, 2)}\n`);
   }
   // Fast compression is used, because the services are stopped while the archive is written.
   await file.writeFile(pipeline(Readable.from(tarBytesOf(all())), createGzip({ level: 1 }), () => {}));
@@ -72,10 +72,10 @@ export async function writeArchive(
 }
 
 /** Reads the whole archive. Throws `invalid_argument` with a sentence about `name` unless it is intact. */
-export async function verifyArchive(file: FileHandle, name: string): Promise<BackupContents> {
+export async function verifyBackupArchive(file: FileHandle, name: string): Promise<VerifiedBackupManifest> {
   let postgresVersion: string | undefined;
   try {
-    const manifest = await readArchive(file, async (_, stored) => {
+    const manifest = await readBackupArchive(file, async (_, stored) => {
       for await (const { path, body } of stored) {
         for await (const chunk of body ?? [])
           if (path === 'PG_VERSION') postgresVersion = Buffer.from(chunk).toString().trim();
@@ -97,7 +97,10 @@ class Refusal extends Error {}
  * Passes each store (a top-level folder of the archive) to `read`. It throws only when it reaches a corrupt
  * part, so verify the archive first.
  */
-export async function readArchive(file: FileHandle, read: BackupStoreReader): Promise<BackupManifest> {
+export async function readBackupArchive(
+  file: FileHandle,
+  read: BackupStoreReader,
+): Promise<BackupManifest> {
   const { buffer: magic } = await file.read(Buffer.alloc(2), 0, 2, 0);
   if (magic.toString('hex') !== '1f8b') throw foreign();
 

@@ -3,7 +3,7 @@ import { entries } from 'tar';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { ProcessSpec } from '../../operations/topology/index.ts';
 import type { DockerCompose } from '../compose/docker.ts';
-import type { BackupContents, BackupStoreReader } from './archive.ts';
+import type { BackupStoreReader, VerifiedBackupManifest } from './archive.ts';
 import { type ArchiveEntry, archiveEntryOf, tarBytesOf } from './entries.ts';
 import type { BackupPlan, ProjectDataLocation, RestorePlan } from './site.ts';
 
@@ -135,7 +135,7 @@ export class ComposeDataLocation implements ProjectDataLocation {
     };
   }
 
-  async planRestore({ stores, postgresVersion }: BackupContents): Promise<RestorePlan> {
+  async planRestore({ stores, postgresVersion }: VerifiedBackupManifest): Promise<RestorePlan> {
     const unknown = stores.filter((store) => !this.#stores.includes(store));
     if (unknown.length > 0) {
       const text = `The backup has data of ${unknown.join(', ')}, for which ${this.name} has no volume.`;

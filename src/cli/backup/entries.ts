@@ -11,7 +11,7 @@ export interface ArchiveEntry {
   readonly body: AsyncIterable<Uint8Array> | undefined;
 }
 
-export function textEntry(path: string, text: string): ArchiveEntry {
+export function archiveEntryFromText(path: string, text: string): ArchiveEntry {
   const bytes = Buffer.from(text);
   return { path, mode: 0o600, size: bytes.length, body: Readable.from([bytes]) };
 }

@@ -3,7 +3,7 @@ import { loadTopology } from '../../operations/topology/index.ts';
 import { loadProject } from '../commands/project.ts';
 import { DockerCompose } from '../compose/docker.ts';
 import type { CommandInvocation } from '../invocation.ts';
-import { findWorkspace } from '../workspace.ts';
+import { findConfigAndDataPaths } from '../workspace.ts';
 import { ComposeDataLocation } from './compose-site.ts';
 import type { ProjectDataLocation } from './site.ts';
 import { LocalDataFolderLocation } from './up-site.ts';
@@ -12,12 +12,12 @@ import { LocalDataFolderLocation } from './up-site.ts';
  * Returns the data location that the options select. If the config is invalid, prints the problems and
  * returns undefined.
  */
-export async function openDataLocation(
+export async function openProjectDataLocation(
   invocation: CommandInvocation,
 ): Promise<ProjectDataLocation | undefined> {
   const { options, folder, environment } = invocation;
   if (options.compose) {
-    const { configFile } = findWorkspace(options, folder);
+    const { configFile } = findConfigAndDataPaths(options, folder);
     const compose = new DockerCompose(configFile ? dirname(configFile) : folder, environment);
     // A Compose stack uses the config inside its image, so a missing or invalid config in this folder must
     // not prevent a backup.

@@ -1,5 +1,5 @@
 import type { ProcessSpec, Topology } from '../../operations/topology/index.ts';
-import type { BackupContents, BackupManifest, BackupStoreReader } from './archive.ts';
+import type { BackupManifest, BackupStoreReader, VerifiedBackupManifest } from './archive.ts';
 import type { ArchiveEntry } from './entries.ts';
 import type { BackupPauseCommands } from './pause.ts';
 
@@ -18,7 +18,7 @@ export interface ProjectDataLocation extends Pick<BackupManifest, 'kind' | 'proj
    * Plans a restore without deleting any data. Throws a `HoldfastError` if the backup's contents cannot be
    * restored here now.
    */
-  planRestore(contents: BackupContents): Promise<RestorePlan>;
+  planRestore(contents: VerifiedBackupManifest): Promise<RestorePlan>;
 }
 
 export interface BackupPlan {
@@ -43,7 +43,7 @@ export interface RestorePlan {
 }
 
 /** Returns the processes that may have a database: services, and a gateway that coordinates transactions. */
-export function databaseUsersOf({ processes, gateway }: Topology): ProcessSpec[] {
+export function processesThatMayUseDatabase({ processes, gateway }: Topology): ProcessSpec[] {
   const coordinates = gateway.routes.some((route) => route.transaction);
   return processes.filter(({ role }) => role === 'service' || (role === 'gateway' && coordinates));
 }

@@ -16,15 +16,20 @@ import { fileURLToPath } from 'node:url';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { fillVariables } from '../../operations/topology/index.ts';
 import { supervisorNotRunningText } from '../commands/not-running.ts';
-import type { Project } from '../commands/project.ts';
+import type { LoadedProject } from '../commands/project.ts';
 import { limits } from '../limits.ts';
-import { type ControlClient, findRunningSupervisor } from '../up/driver/control-client.ts';
+import { findRunningSupervisor, type SupervisorControlClient } from '../up/driver/control-client.ts';
 import { makeDataFolder, refuseIncompleteRestore, restoreMarkerPathOf } from '../up/driver/data-folder.ts';
 import { readOsProcessDetails } from '../up/driver/processes.ts';
 import { claimDataFolder, releaseDataFolder } from '../up/driver/run-file.ts';
-import type { BackupContents, BackupStoreReader } from './archive.ts';
+import type { BackupStoreReader, VerifiedBackupManifest } from './archive.ts';
 import { readFolderTree, syncFolder, writeFolderTree } from './files.ts';
-import { type BackupPlan, databaseUsersOf, type ProjectDataLocation, type RestorePlan } from './site.ts';
+import {
+  type BackupPlan,
+  type ProjectDataLocation,
+  processesThatMayUseDatabase,
+  type RestorePlan,
+} from './site.ts';
 
 /** The folders in the data folder that a backup holds. */
 export const backedUpFolders = ['data', 'engines'];
@@ -56,7 +61,7 @@ export class LocalDataFolderLocation implements ProjectDataLocation {
    */
   readonly #servers: readonly string[];
 
-  constructor({ topology, configFile, dataFolder }: Project, environment: NodeJS.ProcessEnv) {
+  constructor({ topology, configFile, dataFolder }: LoadedProject, environment: NodeJS.ProcessEnv) {
     const { processes } = topology;
     const manifest = join(dirname(configFile), 'package.json');
     const text = existsSync(manifest) ? new TextDecoder().decode(readFileSync(manifest)) : '{}';
@@ -68,7 +73,7 @@ export class LocalDataFolderLocation implements ProjectDataLocation {
       role === 'service' || role === 'gateway' ? [] : instance,
     );
     const postgres = existsSync(join(dataFolder, 'engines', 'postgres-1')) ? '{postgres}' : undefined;
-    const outside = databaseUsersOf(topology).filter(({ env, service }) => {
+    const outside = processesThatMayUseDatabase(topology).filter(({ env, service }) => {
       const own = fillVariables(env, { postgres, data: join(dataFolder, 'data', service) });
       const { DATABASE_URL: url, DATABASE_FILE: file } = { ...environment, ...own };
       if (url) return !url.includes('{postgres}');
@@ -125,7 +130,7 @@ export class LocalDataFolderLocation implements ProjectDataLocation {
     };
   }
 
-  async planRestore({ stores }: BackupContents): Promise<RestorePlan> {
+  async planRestore({ stores }: VerifiedBackupManifest): Promise<RestorePlan> {
     const unknown = stores.find((store) => !backedUpFolders.includes(store));
     if (unknown !== undefined) {
       throw new HoldfastError(
@@ -196,7 +201,7 @@ export class LocalDataFolderLocation implements ProjectDataLocation {
    * Returns a client for the running `holdfast up`. If none is running, this process locks the data folder
    * until it exits, so that `up` cannot start.
    */
-  async #findOrClaim(): Promise<ControlClient | undefined> {
+  async #findOrClaim(): Promise<SupervisorControlClient | undefined> {
     const found = await findRunningSupervisor(this.#folder);
     if (found.kind === 'running') return found.client;
     if (found.kind === 'locked') {

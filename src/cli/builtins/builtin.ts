@@ -1,4 +1,4 @@
-import type { RunCommand } from '../invocation.ts';
+import type { CliCommandHandler } from '../invocation.ts';
 
 /** A built-in command. Each is loaded on demand, so that help loads none. */
 export interface BuiltinCommand {
@@ -17,5 +17,5 @@ export interface BuiltinCommand {
   readonly passThrough?: boolean;
   /** Examples that are shown below the command's help. */
   readonly examples: readonly (readonly [command: string, meaning: string])[];
-  readonly load: () => Promise<RunCommand>;
+  readonly load: () => Promise<CliCommandHandler>;
 }

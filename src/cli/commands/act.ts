@@ -1,7 +1,7 @@
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { ProcessAction } from '../../operations/control/index.ts';
 import { type CommandInvocation, commandError, exitCodes, UsageError } from '../invocation.ts';
-import { actionWarnings } from '../up/core/action-warnings.ts';
+import { processActionWarnings } from '../up/core/action-warnings.ts';
 import { withUndoCommand } from '../up/core/describe.ts';
 import { requireRunningSupervisor } from './not-running.ts';
 
@@ -11,7 +11,7 @@ export async function runProcessAction(
   { args, dataFolder, out, err }: CommandInvocation,
 ): Promise<number> {
   const { client, list } = await requireRunningSupervisor(dataFolder);
-  err.lines(actionWarnings(action, list.processes, args));
+  err.lines(processActionWarnings(action, list.processes, args));
   const { results } = await client.act({ action, names: args }).catch((error: unknown) => {
     if (!(error instanceof HoldfastError)) throw commandError('holdfast up ended before it was done.');
     throw error.code === 'not_found' ? new UsageError(error.message) : error;

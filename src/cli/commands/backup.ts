@@ -3,22 +3,22 @@ import { rmSync, statSync } from 'node:fs';
 import { open, rename } from 'node:fs/promises';
 import { dirname, join, resolve, sep } from 'node:path';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
-import { verifyArchive, writeArchive } from '../backup/archive.ts';
+import { verifyBackupArchive, writeBackupArchive } from '../backup/archive.ts';
 import { syncFolder } from '../backup/files.ts';
-import { openDataLocation } from '../backup/open-site.ts';
+import { openProjectDataLocation } from '../backup/open-site.ts';
 import { runWithServicesStopped } from '../backup/pause.ts';
 import type { ProjectDataLocation } from '../backup/site.ts';
 import { backedUpFolders } from '../backup/up-site.ts';
-import { type CommandInvocation, commandError, exitCodes, type RunCommand } from '../invocation.ts';
+import { type CliCommandHandler, type CommandInvocation, commandError, exitCodes } from '../invocation.ts';
 
 /** The command `holdfast backup <file>`, which writes the project's data to an archive. */
-export const run: RunCommand = async (invocation) => {
+export const run: CliCommandHandler = async (invocation) => {
   const { args, folder, out, err } = invocation;
   const [name = ''] = args;
   const file = resolve(folder, name);
   try {
     checkDestination(file, invocation);
-    const site = await openDataLocation(invocation);
+    const site = await openProjectDataLocation(invocation);
     if (site === undefined) return exitCodes.failed;
     const problem = await backUp(site, file);
     const size = `${(statSync(file).size / 2 ** 20).toFixed(1)} MiB`;
@@ -58,11 +58,11 @@ async function backUp(site: ProjectDataLocation, file: string): Promise<string |
     const problem = await runWithServicesStopped({ ...pause, draft }, async () => {
       const before = await stoppedState();
       const createdAt = new Date().toISOString();
-      await writeArchive(handle, { kind, project, services, createdAt, stores }, entriesOf);
+      await writeBackupArchive(handle, { kind, project, services, createdAt, stores }, entriesOf);
       if (before !== undefined && before === (await stoppedState())) return;
       throw new HoldfastError('aborted', 'A service was started during the copy. Try again.');
     });
-    await verifyArchive(handle, 'The archive');
+    await verifyBackupArchive(handle, 'The archive');
     await rename(draft, file);
     await syncFolder(dirname(file));
     return problem;

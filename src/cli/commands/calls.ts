@@ -1,21 +1,23 @@
-import { isProcessRowRunning, type ProcessRow } from '../../operations/control/index.ts';
-import { commandError, type RunCommand, UsageError } from '../invocation.ts';
+import { isListedProcessRunning, type ProcessStatusRow } from '../../operations/control/index.ts';
+import { type CliCommandHandler, commandError, UsageError } from '../invocation.ts';
 import { plural, suggestName } from '../terminal/text.ts';
 import { formatUpstreamTable } from '../terminal/upstream-table.ts';
-import { findCluster } from './cluster.ts';
-import { explainUpstreams, listRegistrations } from './explained.ts';
+import { findRunningCluster } from './cluster.ts';
+import { fetchCallerUpstreamsView, listRegisteredInstances } from './explained.ts';
 
 /** `holdfast calls explain <service>`: queries every running process for its view of the service. */
-export const run: RunCommand = async (invocation) => {
+export const run: CliCommandHandler = async (invocation) => {
   const { args, options, out, err } = invocation;
   const [what, name, ...rest] = args;
   if (what !== 'explain' || name === undefined || rest.length > 0)
     throw new UsageError('Name the service to explain: npx holdfast calls explain echo-a');
-  const { processes, key } = await findCluster(invocation);
+  const { processes, key } = await findRunningCluster(invocation);
   const service = serviceOf(name, processes);
   if (service !== name) err.line(`${name} is an instance of ${service}, and that is explained.`);
-  const live = processes.filter(isProcessRowRunning);
-  const responses = await Promise.all(live.map((row) => explainUpstreams(row, service, key, invocation)));
+  const live = processes.filter(isListedProcessRunning);
+  const responses = await Promise.all(
+    live.map((row) => fetchCallerUpstreamsView(row, service, key, invocation)),
+  );
   const callers = responses.flatMap((response) => (response?.upstreams.length ? [response] : []));
   if (options.json) out.json(callers);
   if (callers.length === 0) {
@@ -32,7 +34,7 @@ export const run: RunCommand = async (invocation) => {
 /** Explains why no caller was found. `silent` is the number of processes that did not respond. */
 async function noCallersError(
   service: string,
-  processes: readonly ProcessRow[],
+  processes: readonly ProcessStatusRow[],
   key: string,
   silent: number,
 ): Promise<Error> {
@@ -40,7 +42,7 @@ async function noCallersError(
   const isKnown = services.includes(service);
   // The registry is queried too, because an instance that was started manually is not in the process list of
   // `up`.
-  const places = isKnown ? '' : (await listRegistrations(service, processes, key)).join(', ');
+  const places = isKnown ? '' : (await listRegisteredInstances(service, processes, key)).join(', ');
   const hint = suggestName(service, services);
   if (silent > 0) {
     const who = plural(silent, 'process does', 'processes do');
@@ -57,7 +59,7 @@ async function noCallersError(
 }
 
 /** Resolves the name of a service or an instance to its service. */
-function serviceOf(name: string, processes: readonly ProcessRow[]): string {
+function serviceOf(name: string, processes: readonly ProcessStatusRow[]): string {
   if (processes.some(({ service }) => service === name)) return name;
   return processes.find(({ instance }) => instance === name)?.service ?? name;
 }

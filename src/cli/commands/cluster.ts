@@ -1,7 +1,7 @@
 import { clusterTls, useMutualTlsFor } from '../../foundation/tls/index.ts';
 import {
   type ClusterAddresses,
-  type ProcessRow,
+  type ProcessStatusRow,
   registeredProcesses,
 } from '../../operations/control/index.ts';
 import { type CommandInvocation, commandError } from '../invocation.ts';
@@ -10,7 +10,7 @@ import { readClusterKey } from '../up/driver/data-folder.ts';
 import { supervisorNotRunningText } from './not-running.ts';
 
 export interface RunningCluster {
-  readonly processes: readonly ProcessRow[];
+  readonly processes: readonly ProcessStatusRow[];
   /** The cluster key; empty if there is none. */
   readonly key: string;
 }
@@ -19,8 +19,11 @@ export interface RunningCluster {
  * Finds the running processes: through the `holdfast up` of the data folder, or else through the registry
  * that `HOLDFAST_REGISTRY` names. `HOLDFAST_SERVE` overrides both. Throws if none responds.
  */
-export async function findCluster({ dataFolder, environment }: CommandInvocation): Promise<RunningCluster> {
-  const served = environment.HOLDFAST_SERVE ? await deploymentFromEnvironment(environment) : undefined;
+export async function findRunningCluster({
+  dataFolder,
+  environment,
+}: CommandInvocation): Promise<RunningCluster> {
+  const served = environment.HOLDFAST_SERVE ? await clusterAddressesFromEnv(environment) : undefined;
   if (served !== undefined) return { processes: await registeredProcesses(served), key: served.key };
 
   const found = await findRunningSupervisor(dataFolder);
@@ -28,13 +31,13 @@ export async function findCluster({ dataFolder, environment }: CommandInvocation
     const key = environment.CLUSTER_KEY || readClusterKey(dataFolder) || '';
     return { processes: found.list.processes, key };
   }
-  const place = await deploymentFromEnvironment(environment);
+  const place = await clusterAddressesFromEnv(environment);
   if (place === undefined) throw commandError(supervisorNotRunningText(found, dataFolder));
   return { processes: await registeredProcesses(place), key: place.key };
 }
 
 /** The deployment that the environment names, if any. Rejects with `invalid_argument` for a bad variable. */
-export async function deploymentFromEnvironment(
+export async function clusterAddressesFromEnv(
   environment: NodeJS.ProcessEnv,
 ): Promise<ClusterAddresses | undefined> {
   const served = environment.HOLDFAST_SERVE?.trim() || undefined;

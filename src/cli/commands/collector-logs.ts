@@ -1,6 +1,6 @@
 import { EventSourceParserStream } from 'eventsource-parser/stream';
 import { describeError, keyHeader } from '../../foundation/std/index.ts';
-import { errorFromWire, type WireError } from '../../operations/control/index.ts';
+import { type ErrorResponseJson, errorFromWire } from '../../operations/control/index.ts';
 import { didYouMean } from '../../operations/topology/index.ts';
 import { type CommandInvocation, commandError, UsageError } from '../invocation.ts';
 import { limits } from '../limits.ts';
@@ -40,7 +40,7 @@ export async function showCollectorLogs(
     const url = new URL(`/v1/${path}?${new URLSearchParams({ ...parameters })}`, collector);
     const signal = isEndless ? null : AbortSignal.timeout(limits.collectorTimeoutMs);
     const response = await fetch(url, { headers: { [keyHeader]: environment.CLUSTER_KEY ?? '' }, signal });
-    if (!response.ok) throw errorFromWire((await response.json()) as WireError);
+    if (!response.ok) throw errorFromWire((await response.json()) as ErrorResponseJson);
     return response;
   };
 

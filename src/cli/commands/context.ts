@@ -1,9 +1,9 @@
 import { HoldfastError, must } from '../../foundation/std/index.ts';
-import { type ProcessRow, processUrlOf } from '../../operations/control/index.ts';
+import { type ProcessStatusRow, processUrlOf } from '../../operations/control/index.ts';
 import type { CommandContext, Topology } from '../../operations/topology/index.ts';
 import type { CommandInvocation } from '../invocation.ts';
 import { ProgressBar } from '../terminal/progress.ts';
-import { findRunningSupervisor, type SupervisorLookup } from '../up/driver/control-client.ts';
+import { findRunningSupervisor, type SupervisorLookupResult } from '../up/driver/control-client.ts';
 import { readClusterKey } from '../up/driver/data-folder.ts';
 
 /**
@@ -13,10 +13,10 @@ import { readClusterKey } from '../up/driver/data-folder.ts';
 export async function commandContext(
   topology: Topology,
   { args, dataFolder, environment, out, err }: CommandInvocation,
-  deployed: readonly ProcessRow[] = [],
+  deployed: readonly ProcessStatusRow[] = [],
 ): Promise<{
   readonly context: CommandContext;
-  readonly found: SupervisorLookup;
+  readonly found: SupervisorLookupResult;
   readonly progress: ProgressBar;
 }> {
   const found = await findRunningSupervisor(dataFolder);

@@ -6,7 +6,7 @@ import type { CommandInvocation } from '../invocation.ts';
 import { displayPath } from '../workspace.ts';
 
 /** The types of `orders.ts` are in `orders.tables.ts`. A service of an installed package has no such file. */
-export function typesFileOf({ main, program }: ProcessSpec, configFolder: string): string | undefined {
+export function tableTypesFileOf({ main, program }: ProcessSpec, configFolder: string): string | undefined {
   const entry = resolve(configFolder, program?.module ?? fileURLToPath(main));
   if (entry.includes(`${sep}node_modules${sep}`)) return undefined;
   return `${entry.replace(/\.[cm]?[jt]sx?$/, '')}.tables.ts`;

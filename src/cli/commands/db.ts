@@ -4,20 +4,20 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { DatabaseReport } from '../../application/service/index.ts';
 import { type ProcessSpec, programVariables } from '../../operations/topology/index.ts';
-import { type CommandInvocation, exitCodes, type RunCommand, UsageError } from '../invocation.ts';
+import { type CliCommandHandler, type CommandInvocation, exitCodes, UsageError } from '../invocation.ts';
 import { limits } from '../limits.ts';
-import { serviceSpecs } from '../service-specs.ts';
-import { plainTable } from '../terminal/table.ts';
+import { processSpecsByService } from '../service-specs.ts';
+import { formatPlainTable } from '../terminal/table.ts';
 import { nodeArguments } from '../up/driver/launch.ts';
 import { loopback } from '../up/options.ts';
-import { saveTableTypes, typesFileOf } from './db-types.ts';
-import { type Project, requireProject } from './project.ts';
+import { saveTableTypes, tableTypesFileOf } from './db-types.ts';
+import { type LoadedProject, requireProject } from './project.ts';
 import { checkServiceNames } from './services.ts';
 
 type Found = DatabaseReport & { readonly kind: 'found'; readonly service: string };
 
 /** `holdfast db status|migrate|types [service...]`, which works whether or not the topology is running. */
-export const run: RunCommand = async (invocation) => {
+export const run: CliCommandHandler = async (invocation) => {
   const { args, options, environment } = invocation;
   const [command, ...names] = args;
   const help = 'See: npx holdfast db --help';
@@ -31,13 +31,16 @@ export const run: RunCommand = async (invocation) => {
   if (options.postgres !== undefined && !/^postgres(ql)?:\/\//.test(String(options.postgres)))
     throw new UsageError('--postgres must be like postgres://user:password@host:5432/name.');
   const project = await requireProject(invocation);
-  const services = await serviceSpecs(withValidPorts(project.topology.processes), project.dataFolder);
+  const services = await processSpecsByService(
+    withPlaceholderPorts(project.topology.processes),
+    project.dataFolder,
+  );
   checkServiceNames(names, [...services.keys()]);
   const chosen = [...services.values()].filter(
     ({ service }) => names.length === 0 || names.includes(service),
   );
   const variables = { ...environment, HOLDFAST_TYPES_POSTGRES: String(options.postgres ?? '') };
-  const query: Query = (spec) => queryDatabase(spec, command, project, variables);
+  const query: Query = (spec) => runServiceDatabaseCommand(spec, command, project, variables);
   if (command === 'types') return writeTypes(chosen, query, dirname(project.configFile), invocation);
   return showDatabases(chosen, query, invocation);
 };
@@ -45,7 +48,7 @@ export const run: RunCommand = async (invocation) => {
 /**
  * Fills in placeholder ports. Nothing listens on them, but a service may check that its addresses are valid.
  */
-export const withValidPorts = (specs: readonly ProcessSpec[]): ProcessSpec[] =>
+export const withPlaceholderPorts = (specs: readonly ProcessSpec[]): ProcessSpec[] =>
   specs.map((spec, index) => ({ ...spec, port: spec.port || index + 1 }));
 
 type Query = (spec: ProcessSpec) => Promise<DatabaseReport>;
@@ -59,7 +62,7 @@ async function writeTypes(
   const { args, out, err } = invocation;
   const outcomes: boolean[] = [];
   for (const spec of specs) {
-    const file = typesFileOf(spec, configFolder);
+    const file = tableTypesFileOf(spec, configFolder);
     const report = file === undefined ? undefined : await query(spec);
     if (file !== undefined && report?.kind === 'types') {
       err.lines(report.warnings.map((warning) => `${spec.service}: ${warning}`));
@@ -102,10 +105,10 @@ async function showDatabases(
 }
 
 /** Starts the service's program, in which `runService` carries out the command instead of serving. */
-export function queryDatabase(
+export function runServiceDatabaseCommand(
   spec: ProcessSpec,
   command: string,
-  { configFile, dataFolder }: Project,
+  { configFile, dataFolder }: LoadedProject,
   environment: NodeJS.ProcessEnv,
 ): Promise<DatabaseReport> {
   if (spec.program?.command !== undefined) return Promise.resolve({ kind: 'none' });
@@ -173,5 +176,5 @@ function statusLines(found: readonly Found[], { out }: CommandInvocation): strin
       return [...start, name, role, error ?? (lagBytes === undefined ? '' : `${lagBytes} bytes behind`)];
     });
   });
-  return plainTable(out, 'SERVICE,ENGINE,VERSION,SERVER,ROLE,NOTE', rows);
+  return formatPlainTable(out, 'SERVICE,ENGINE,VERSION,SERVER,ROLE,NOTE', rows);
 }

@@ -3,14 +3,14 @@ import {
   checkOutRelease,
   compareReleases,
   type ReleaseChange,
-  readRelease,
+  readReleaseDeclarations,
 } from '../../operations/releases/index.ts';
-import { type CommandInvocation, commandError, exitCodes, type RunCommand } from '../invocation.ts';
+import { type CliCommandHandler, type CommandInvocation, commandError, exitCodes } from '../invocation.ts';
 import { runInterruptibly } from '../up/driver/signals.ts';
 import { requireProject } from './project.ts';
 
 /** `holdfast diff <old>`, which needs only the config. */
-export const run: RunCommand = async (invocation) => {
+export const run: CliCommandHandler = async (invocation) => {
   const { options, out, err, environment } = invocation;
   const { configFile } = await requireProject(invocation);
   const all = await runInterruptibly(environment, () => findChanges(invocation, configFile));
@@ -33,8 +33,8 @@ async function findChanges(
   { args: [old = ''], folder, environment, err }: CommandInvocation,
   configFile: string,
 ): Promise<ReleaseChange[]> {
-  const read = (file: string, which: string): ReturnType<typeof readRelease> =>
-    readRelease(file, environment).catch((error: unknown) => {
+  const read = (file: string, which: string): ReturnType<typeof readReleaseDeclarations> =>
+    readReleaseDeclarations(file, environment).catch((error: unknown) => {
       throw commandError(`The ${which} release cannot be loaded. ${describeError(error)}`);
     });
 

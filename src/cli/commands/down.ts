@@ -1,12 +1,12 @@
 import { setTimeout } from 'node:timers/promises';
-import { commandError, type RunCommand } from '../invocation.ts';
+import { type CliCommandHandler, commandError } from '../invocation.ts';
 import { limits } from '../limits.ts';
 import { describeStoppedProcesses } from '../up/core/describe.ts';
 import { findRunningSupervisor } from '../up/driver/control-client.ts';
 import { isSupervisorAlive } from '../up/driver/run-file.ts';
 import { supervisorNotRunningText } from './not-running.ts';
 
-export const run: RunCommand = async ({ dataFolder, out }) => {
+export const run: CliCommandHandler = async ({ dataFolder, out }) => {
   const found = await findRunningSupervisor(dataFolder);
   // Nothing is running, so there is nothing to stop.
   if (found.kind === 'nothing' || found.kind === 'dead') return out.line('Nothing runs here.');

@@ -3,7 +3,7 @@ import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import type { DrillEvent, DrillReport } from '../../operations/control/index.ts';
 import type { CommandContext, Topology } from '../../operations/topology/index.ts';
 import { DockerCompose } from '../compose/docker.ts';
-import { drillClientsVariable } from '../drill/compose/wire.ts';
+import { drillClientsEnvVariable } from '../drill/compose/wire.ts';
 import { limits } from '../drill/limits.ts';
 import {
   chooseDrills,
@@ -17,13 +17,13 @@ import { type DrillOutcome, runDrill } from '../drill/run.ts';
 import type { DrillControl, DrilledProcess } from '../drill/target.ts';
 import { formatDrillVerdict } from '../drill/verdict.ts';
 import {
+  type CliCommandHandler,
   type CommandInvocation,
   commandError,
   exitCodes,
-  type RunCommand,
   UsageError,
 } from '../invocation.ts';
-import { plainTable } from '../terminal/table.ts';
+import { formatPlainTable } from '../terminal/table.ts';
 import { runInterruptibly } from '../up/driver/signals.ts';
 import { displayPath } from '../workspace.ts';
 import { commandContext } from './context.ts';
@@ -38,14 +38,14 @@ interface Site {
 }
 
 /** `holdfast drill`, `holdfast drill <name>|all [system]`, `holdfast drill stop`. */
-export const run: RunCommand = async (invocation) => {
+export const run: CliCommandHandler = async (invocation) => {
   const { args, options, environment, dataFolder } = invocation;
   const [name, systemName] = args;
   if (name === 'stop') return stop(invocation);
 
   const project = await requireProject(invocation);
   const topology = await withScenario(project.topology, invocation);
-  if (environment[drillClientsVariable]) {
+  if (environment[drillClientsEnvVariable]) {
     await (await import('../drill/compose/serve-clients.ts')).serveDrillClients(invocation, topology);
     return exitCodes.fine;
   }
@@ -114,7 +114,7 @@ function list({ out, options }: CommandInvocation, topology: Topology): number {
   const rows = [...Map.groupBy(all, ({ drill }) => drill.name)].map(([name, same]) => {
     return [name, same.map(({ system }) => system.name).join(', '), same[0]?.drill.summary ?? ''];
   });
-  out.lines(plainTable(out, 'drill,systems,what happens', rows));
+  out.lines(formatPlainTable(out, 'drill,systems,what happens', rows));
   out.line();
   out.line(`Start one with: ${command} <drill> [system]. All of them: ${command} all`);
   return exitCodes.fine;

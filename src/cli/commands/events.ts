@@ -1,9 +1,9 @@
 import { type EventsStatus, eventsPath } from '../../application/events/index.ts';
 import { describeError } from '../../foundation/std/index.ts';
-import { commandError, exitCodes, type RunCommand, UsageError } from '../invocation.ts';
+import { type CliCommandHandler, commandError, exitCodes, UsageError } from '../invocation.ts';
 import type { TerminalOutput } from '../terminal/output.ts';
 import { plural } from '../terminal/text.ts';
-import { connectToServices, printServiceStatuses, tableSection } from './services.ts';
+import { connectToServices, formatTableUnlessEmpty, printServiceStatuses } from './services.ts';
 
 const usage = 'Use: events ls [service...], retry|skip <service> <id|all>, or forget <service> <consumer>';
 const pastTense: Readonly<Record<string, string>> = {
@@ -15,7 +15,7 @@ const pastTense: Readonly<Record<string, string>> = {
 type Status = EventsStatus & { readonly service: string };
 
 /** `holdfast events ls|retry|skip|forget`. Any instance of a service can respond for all of them. */
-export const run: RunCommand = async (invocation) => {
+export const run: CliCommandHandler = async (invocation) => {
   const { args, out } = invocation;
   const [action = '', ...rest] = args;
   const [service = '', target = ''] = rest;
@@ -66,8 +66,8 @@ function linesOf(statuses: readonly Status[], out: TerminalOutput): string[] {
     ]),
   );
   return [
-    ...tableSection(out, 'PRODUCER,PUBLISHED,RETAINED,CONSUMER,UNREAD,LAG', feeds),
-    ...tableSection(out, 'CONSUMER,SOURCE,RETRYING,WAITING,DEAD,LOST BY SOURCE', counts),
-    ...tableSection(out, 'SERVICE,DEAD LETTER,CONSUMER,EVENT,KEY,ATTEMPTS,ERROR', dead),
+    ...formatTableUnlessEmpty(out, 'PRODUCER,PUBLISHED,RETAINED,CONSUMER,UNREAD,LAG', feeds),
+    ...formatTableUnlessEmpty(out, 'CONSUMER,SOURCE,RETRYING,WAITING,DEAD,LOST BY SOURCE', counts),
+    ...formatTableUnlessEmpty(out, 'SERVICE,DEAD LETTER,CONSUMER,EVENT,KEY,ATTEMPTS,ERROR', dead),
   ];
 }

@@ -1,6 +1,6 @@
 import { describeError, keyHeader } from '../../foundation/std/index.ts';
 import type { UpstreamState } from '../../network/calls/index.ts';
-import { type ProcessRow, processUrlOf } from '../../operations/control/index.ts';
+import { type ProcessStatusRow, processUrlOf } from '../../operations/control/index.ts';
 import type { CommandInvocation } from '../invocation.ts';
 import { limits } from '../limits.ts';
 
@@ -11,8 +11,8 @@ export interface CallerUpstreamsView {
 }
 
 /** Returns undefined, and prints a line that says so, if the process does not respond. */
-export async function explainUpstreams(
-  row: ProcessRow,
+export async function fetchCallerUpstreamsView(
+  row: ProcessStatusRow,
   service: string,
   key: string | undefined,
   { err }: CommandInvocation,
@@ -36,9 +36,9 @@ export async function explainUpstreams(
  * Lists the service's registrations, including instances that `up` did not start. The list is empty if the
  * registry does not respond.
  */
-export async function listRegistrations(
+export async function listRegisteredInstances(
   service: string,
-  processes: readonly ProcessRow[],
+  processes: readonly ProcessStatusRow[],
   key: string | undefined,
 ): Promise<readonly string[]> {
   const registry = processes.find(({ role, state }) => role === 'registry' && state === 'ready');
@@ -55,7 +55,7 @@ export async function listRegistrations(
 }
 
 /** Rejects if the response is missing, late or an error. */
-async function getJson(row: ProcessRow, path: string, key: string | undefined): Promise<unknown> {
+async function getJson(row: ProcessStatusRow, path: string, key: string | undefined): Promise<unknown> {
   const response = await fetch(processUrlOf(row) + path, {
     signal: AbortSignal.timeout(limits.explainTimeoutMs),
     headers: key === undefined ? {} : { [keyHeader]: key },

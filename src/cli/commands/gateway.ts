@@ -3,23 +3,23 @@ import { resolve } from 'node:path';
 import { decodeTextFile, describeError, HoldfastError } from '../../foundation/std/index.ts';
 import { type GatewayConfig, gatewayJsonSchema } from '../../operations/topology/index.ts';
 import {
-  configFileVariable,
   explainRoute,
-  gatewayDefaults,
-  gatewayWarnings,
+  gatewayConfigFileEnvName,
+  gatewayConfigWarnings,
+  gatewayDefaultsFromEnv,
   parseGatewayConfig,
   resolveGatewayRules,
 } from '../../servers/gateway/config/index.ts';
-import { type CommandInvocation, type RunCommand, UsageError } from '../invocation.ts';
+import { type CliCommandHandler, type CommandInvocation, UsageError } from '../invocation.ts';
 import { plural } from '../terminal/text.ts';
 import { formatUpstreamTable } from '../terminal/upstream-table.ts';
 import { findRunningSupervisor } from '../up/driver/control-client.ts';
 import { readClusterKey } from '../up/driver/data-folder.ts';
-import { explainUpstreams } from './explained.ts';
+import { fetchCallerUpstreamsView } from './explained.ts';
 import { requireProject } from './project.ts';
 
 /** `holdfast gateway validate [file]`, `explain <url>` and `schema`. */
-export const run: RunCommand = async (invocation) => {
+export const run: CliCommandHandler = async (invocation) => {
   const [what, subject, ...rest] = invocation.args;
   if (what === 'schema' && subject === undefined) return invocation.out.json(gatewayJsonSchema());
   if (what === 'validate' && rest.length === 0) return validate(subject, invocation);
@@ -31,7 +31,7 @@ export const run: RunCommand = async (invocation) => {
 async function validate(file: string | undefined, invocation: CommandInvocation): Promise<void> {
   const { config, from } = await configOf(file, invocation);
   const services = plural(new Set(config.routes.map(({ service }) => service)).size, 'service');
-  const warnings = gatewayWarnings(config);
+  const warnings = gatewayConfigWarnings(config);
   for (const warning of warnings) invocation.err.line(`${from}: ${warning}`);
 
   const verdict = warnings.length === 0 ? 'is right' : `loads with ${plural(warnings.length, 'warning')}`;
@@ -41,7 +41,7 @@ async function validate(file: string | undefined, invocation: CommandInvocation)
 async function explain(url: string, invocation: CommandInvocation): Promise<void> {
   const { options, environment, out } = invocation;
   const { config, variables } = await configOf(options.file, invocation);
-  const rules = resolveGatewayRules(config, gatewayDefaults({ ...environment, ...variables }));
+  const rules = resolveGatewayRules(config, gatewayDefaultsFromEnv({ ...environment, ...variables }));
   const { route, lines } = explainRoute(rules, (options.method ?? 'GET').toUpperCase(), url);
   out.lines(lines);
   if (route !== undefined) await showInstances(route.service, invocation);
@@ -54,7 +54,7 @@ async function showInstances(service: string, invocation: CommandInvocation): Pr
   const gateway = found.kind === 'running' && found.list.processes.find((row) => row.service === 'gateway');
   if (!gateway || gateway.pid === null)
     return err.line('The gateway does not run here: the instances cannot be listed.');
-  const response = await explainUpstreams(gateway, service, readClusterKey(dataFolder), invocation);
+  const response = await fetchCallerUpstreamsView(gateway, service, readClusterKey(dataFolder), invocation);
   for (const upstream of response?.upstreams ?? [])
     out.lines(formatUpstreamTable(out, gateway.instance, upstream));
 }
@@ -74,7 +74,7 @@ async function configOf(file: string | undefined, invocation: CommandInvocation)
   const { topology, configFile } = await requireProject(invocation);
   const { processes, gateway } = topology;
   const variables = processes.find(({ role }) => role === 'gateway')?.env ?? {};
-  const own = variables[configFileVariable];
+  const own = variables[gatewayConfigFileEnvName];
   if (own === undefined) return { config: gateway, from: invocation.config, variables };
   return { config: readConfig(resolve(configFile, '..', own), own), from: own, variables };
 }

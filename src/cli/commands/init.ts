@@ -2,24 +2,30 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { describeError } from '../../foundation/std/index.ts';
 import { type ProjectPackageJson, packageJsonFor } from '../init/manifest.ts';
-import { exampleNames, type ProjectFiles, projectFiles } from '../init/project.ts';
+import { exampleSystemNames, newProjectFiles, type ProjectFiles } from '../init/project.ts';
 import { addHoldfastDependency } from '../init/source.ts';
-import { commandError, exitCodes, type RunCommand, UsageError } from '../invocation.ts';
+import { type CliCommandHandler, commandError, exitCodes, UsageError } from '../invocation.ts';
 import { suggestName } from '../terminal/text.ts';
 import { configFileNames } from '../workspace.ts';
 
 /** Existing files with these names are kept. Any other existing file stops `init`. */
 const keepable = ['package.json', 'tsconfig.json', '.gitignore', 'Dockerfile', '.dockerignore'];
 
-export const run: RunCommand = async ({ args: [name = '.'], options: { example }, folder, out, err }) => {
-  const examples = exampleNames();
+export const run: CliCommandHandler = async ({
+  args: [name = '.'],
+  options: { example },
+  folder,
+  out,
+  err,
+}) => {
+  const examples = exampleSystemNames();
   if (example !== undefined && !examples.includes(example))
     throw new UsageError(`There is no example ${example}.${suggestName(example, examples)}`);
   const target = resolve(folder, name);
   const exists = (file: string): boolean => existsSync(join(target, file));
   try {
     const existing = exists('package.json') ? readManifest(join(target, 'package.json')) : undefined;
-    const files = projectFiles(example, existing === undefined || existing.type === 'module');
+    const files = newProjectFiles(example, existing === undefined || existing.type === 'module');
     const { holdfast } = { ...existing?.devDependencies, ...existing?.dependencies };
     const manifest = packageJsonFor(basename(target), files, holdfast ?? addHoldfastDependency(files));
     files.set('package.json', `${JSON.stringify(manifest, null, 2)}\n`);

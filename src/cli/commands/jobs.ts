@@ -1,10 +1,10 @@
 import { type JobDetails, type JobsStatus, jobsPath } from '../../application/jobs/index.ts';
 import { describeError } from '../../foundation/std/index.ts';
 import {
+  type CliCommandHandler,
   type CommandInvocation,
   commandError,
   exitCodes,
-  type RunCommand,
   UsageError,
 } from '../invocation.ts';
 import type { TerminalOutput } from '../terminal/output.ts';
@@ -12,10 +12,10 @@ import { plural } from '../terminal/text.ts';
 import {
   connectToServices,
   formatIsoTime,
+  formatServiceDataTable,
+  formatTableUnlessEmpty,
   printServiceStatuses,
   type ServiceRequester,
-  serviceDataTable,
-  tableSection,
   withoutControlCharacters,
 } from './services.ts';
 
@@ -29,7 +29,7 @@ const arities = new Map(
 );
 
 /** The command `holdfast jobs ls|show|retry|cancel|run`. */
-export const run: RunCommand = async (invocation) => {
+export const run: CliCommandHandler = async (invocation) => {
   const { args, out, options } = invocation;
   const [action = '', ...rest] = args;
   const [least = 1, most = 0] = arities.get(action) ?? [];
@@ -61,7 +61,7 @@ async function act(
     const rows = jobs.map(({ id, state, dueAtMs, key, attempts, error }) => {
       return [id, state, formatIsoTime(dueAtMs), key ?? '-', attempts, error ?? '-'];
     });
-    return [jobs, serviceDataTable(out, 'ID,STATE,DUE,KEY,FAILURES,LAST ERROR', rows)];
+    return [jobs, formatServiceDataTable(out, 'ID,STATE,DUE,KEY,FAILURES,LAST ERROR', rows)];
   }
   if (action === 'show') {
     const job = await post<JobDetails>('show', { id: target });
@@ -115,8 +115,8 @@ function linesOf(statuses: readonly (JobsStatus & { service: string })[], out: T
     deadLetters.map(({ id, name, attempts, error = '-' }) => [service, id, name, attempts, error]),
   );
   return [
-    ...tableSection(out, 'SERVICE,NAME,DELAYED,DUE,RUNNING,RETRYING,DEAD,AGE', counts),
-    ...tableSection(out, 'SERVICE,SCHEDULE,TIMES,NEXT RUN', schedules),
-    ...tableSection(out, 'SERVICE,DEAD LETTER,NAME,FAILURES,ERROR', dead),
+    ...formatTableUnlessEmpty(out, 'SERVICE,NAME,DELAYED,DUE,RUNNING,RETRYING,DEAD,AGE', counts),
+    ...formatTableUnlessEmpty(out, 'SERVICE,SCHEDULE,TIMES,NEXT RUN', schedules),
+    ...formatTableUnlessEmpty(out, 'SERVICE,DEAD LETTER,NAME,FAILURES,ERROR', dead),
   ];
 }

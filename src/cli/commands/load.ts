@@ -1,13 +1,13 @@
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import type { LoadContext, SystemLoad, Topology } from '../../operations/topology/index.ts';
 import { type CommandInvocation, commandError, UsageError } from '../invocation.ts';
-import type { SupervisorLookup } from '../up/driver/control-client.ts';
+import type { SupervisorLookupResult } from '../up/driver/control-client.ts';
 import { runInterruptibly } from '../up/driver/signals.ts';
 import { commandContext } from './context.ts';
 import { supervisorNotRunningText } from './not-running.ts';
 
 /** `holdfast load <system>`: runs the system's load generator until it finishes or is interrupted. */
-export async function runLoad(
+export async function runSystemLoadTest(
   system: string,
   load: SystemLoad,
   options: LoadContext['options'],
@@ -29,7 +29,11 @@ export async function runLoad(
   }
 }
 
-async function killInstance(found: SupervisorLookup, instance: string, dataFolder: string): Promise<void> {
+async function killInstance(
+  found: SupervisorLookupResult,
+  instance: string,
+  dataFolder: string,
+): Promise<void> {
   if (found.kind !== 'running')
     throw new HoldfastError('unavailable', supervisorNotRunningText(found, dataFolder));
   const { results } = await found.client.act({ action: 'kill', names: [instance] });

@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { clusterTls, useMutualTlsFor } from '../../foundation/tls/index.ts';
 import { didYouMean } from '../../operations/topology/index.ts';
-import { commandError, type RunCommand, UsageError } from '../invocation.ts';
+import { type CliCommandHandler, commandError, UsageError } from '../invocation.ts';
 import { limits } from '../limits.ts';
 import type { TerminalOutput } from '../terminal/output.ts';
 import { logPrefixesOf } from '../up/driver/log.ts';
 import { supervisorLogName } from '../up/driver/own-logs.ts';
 import { type LogLine, LogReader, sortLogLinesByTime } from './log-reader.ts';
 
-export const run: RunCommand = async (invocation) => {
+export const run: CliCommandHandler = async (invocation) => {
   const { args, options, dataFolder, environment, out } = invocation;
   const logs = join(dataFolder, 'logs');
   const count = Number(options.lines ?? limits.logLinesDefault);

@@ -1,11 +1,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { constants } from 'node:os';
-import type { RunCommand } from '../invocation.ts';
-import { typeScriptArguments } from '../up/driver/launch.ts';
+import type { CliCommandHandler } from '../invocation.ts';
+import { typeScriptLoaderNodeArguments } from '../up/driver/launch.ts';
 
-export const run: RunCommand = async ({ args, environment }) => {
-  const child = spawn(process.execPath, [...typeScriptArguments, ...args], {
+export const run: CliCommandHandler = async ({ args, environment }) => {
+  const child = spawn(process.execPath, [...typeScriptLoaderNodeArguments, ...args], {
     stdio: 'inherit',
     env: environment,
   });

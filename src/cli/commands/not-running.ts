@@ -1,12 +1,12 @@
 import { describeError } from '../../foundation/std/index.ts';
 import { commandError } from '../invocation.ts';
-import { findRunningSupervisor, type SupervisorLookup } from '../up/driver/control-client.ts';
+import { findRunningSupervisor, type SupervisorLookupResult } from '../up/driver/control-client.ts';
 import { supervisorPidFilePath } from '../up/driver/run-file.ts';
 
 /** Finds the running `up`. Throws if there is none that responds. */
 export async function requireRunningSupervisor(
   dataFolder: string,
-): Promise<Extract<SupervisorLookup, { kind: 'running' }>> {
+): Promise<Extract<SupervisorLookupResult, { kind: 'running' }>> {
   const found = await findRunningSupervisor(dataFolder);
   if (found.kind !== 'running') throw commandError(supervisorNotRunningText(found, dataFolder));
   return found;
@@ -14,7 +14,7 @@ export async function requireRunningSupervisor(
 
 /** Explains why no `up` can be reached, and the remedy. */
 export function supervisorNotRunningText(
-  found: Exclude<SupervisorLookup, { kind: 'running' }>,
+  found: Exclude<SupervisorLookupResult, { kind: 'running' }>,
   dataFolder: string,
 ): string {
   switch (found.kind) {

@@ -1,10 +1,10 @@
 import { basename, dirname } from 'node:path';
 import { openApi } from '../../application/api/index.ts';
-import { type RunCommand, UsageError } from '../invocation.ts';
+import { type CliCommandHandler, UsageError } from '../invocation.ts';
 import { requireProject } from './project.ts';
 
 /** `holdfast openapi [service...]`, which needs only the config. */
-export const run: RunCommand = async (invocation) => {
+export const run: CliCommandHandler = async (invocation) => {
   const { args, options, out } = invocation;
   const project = await requireProject(invocation);
   const all = project.topology.systems.flatMap(({ apis = [] }) => apis);

@@ -1,13 +1,13 @@
-import type { RunCommand } from '../invocation.ts';
-import { processTable } from '../terminal/process-table.ts';
-import { findCluster } from './cluster.ts';
+import type { CliCommandHandler } from '../invocation.ts';
+import { formatProcessTable } from '../terminal/process-table.ts';
+import { findRunningCluster } from './cluster.ts';
 
-export const run: RunCommand = async (invocation) => {
+export const run: CliCommandHandler = async (invocation) => {
   const { options, out } = invocation;
-  const { processes } = await findCluster(invocation).catch((error: unknown) => {
+  const { processes } = await findRunningCluster(invocation).catch((error: unknown) => {
     if (options.json) out.json([]);
     throw error;
   });
   if (options.json) out.json(processes);
-  else out.lines(processTable(out, processes, { detailed: true, wallMs: Date.now() }));
+  else out.lines(formatProcessTable(out, processes, { detailed: true, wallMs: Date.now() }));
 };

@@ -5,19 +5,24 @@ import { describeError } from '../../foundation/std/index.ts';
 import {
   type Ingress,
   planDeployment,
-  possibleSqliteUsers,
+  processesThatMayUseSqlite,
   renderCompose,
   renderKubernetes,
 } from '../../operations/deploy/index.ts';
 import { fillPlaceholders } from '../../operations/topology/index.ts';
 import { readPackageManifest } from '../init/monorepo.ts';
-import { packageFolder } from '../init/project.ts';
-import { type CommandInvocation, commandError, type RunCommand, UsageError } from '../invocation.ts';
-import { imageBuild, imageFiles, imageWarnings, isImageFileReplaceable } from '../run/image.ts';
+import { holdfastPackageFolder } from '../init/project.ts';
+import { type CliCommandHandler, type CommandInvocation, commandError, UsageError } from '../invocation.ts';
+import {
+  composeBuildConfigOf,
+  dockerImageBuildFiles,
+  dockerImageWarnings,
+  isDockerBuildFileReplaceable,
+} from '../run/image.ts';
 import { loopback } from '../up/options.ts';
 import { displayPath } from '../workspace.ts';
-import { queryDatabase, withValidPorts } from './db.ts';
-import { type Project, requireProject } from './project.ts';
+import { runServiceDatabaseCommand, withPlaceholderPorts } from './db.ts';
+import { type LoadedProject, requireProject } from './project.ts';
 
 const label = '[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?';
 const dnsName = `${label}(\\.${label})*`;
@@ -48,7 +53,7 @@ const forKubernetes = [
 ] as const;
 
 /** The command `holdfast render compose|kubernetes [system...]`. */
-export const run: RunCommand = async (invocation) => {
+export const run: CliCommandHandler = async (invocation) => {
   const { args, options, folder, out, err } = invocation;
   const [target, ...systems] = args;
   const problem = usageProblem(invocation);
@@ -68,11 +73,11 @@ export const run: RunCommand = async (invocation) => {
     const place = manifests === undefined ? home : resolve(folder, options.out ?? join(home, 'kubernetes'));
 
     const added = addMissing(home, target === 'compose');
-    const build = imageBuild(home);
+    const build = composeBuildConfigOf(home);
     write(place, manifests?.files ?? new Map([['compose.yaml', renderCompose(deployment, image, build)]]));
 
     if (added.length > 0) out.line(`Added ${added.join(', ')}.`);
-    err.lines(imageWarnings(home, project.topology));
+    err.lines(dockerImageWarnings(home, project.topology));
     if (manifests === undefined) out.line('Wrote compose.yaml. Start it with: docker compose up --build');
     else {
       out.line(`Wrote ${manifests.files.size} files for the image ${image}.`);
@@ -142,13 +147,19 @@ function ingressOf({
  * Returns the services that would use SQLite. Only a service's own code knows whether it has a database, so
  * each candidate is queried.
  */
-async function onSqlite(project: Project, { environment, err }: CommandInvocation): Promise<string[]> {
+async function onSqlite(
+  project: LoadedProject,
+  { environment, err }: CommandInvocation,
+): Promise<string[]> {
   const { topology, dataFolder } = project;
-  const doubtful = possibleSqliteUsers(topology).map(({ instance }) => instance);
+  const doubtful = processesThatMayUseSqlite(topology).map(({ instance }) => instance);
   const services: string[] = [];
-  for (const spec of fillPlaceholders(withValidPorts(topology.processes), { host: loopback, dataFolder })) {
+  for (const spec of fillPlaceholders(withPlaceholderPorts(topology.processes), {
+    host: loopback,
+    dataFolder,
+  })) {
     if (!doubtful.includes(spec.instance)) continue;
-    const report = await queryDatabase(spec, 'declared', project, environment);
+    const report = await runServiceDatabaseCommand(spec, 'declared', project, environment);
     if (report.kind === 'declared') services.push(spec.service);
     if (report.kind === 'failed')
       err.line(`Cannot determine whether ${spec.service} uses SQLite, so check that: ${report.error}`);
@@ -168,13 +179,15 @@ function write(place: string, files: ReadonlyMap<string, string>): void {
 
 /** Writes the image's files, except those that the user may have edited. */
 function addMissing(home: string, isCompose: boolean): string[] {
-  const missing = [...imageFiles(home)].filter(([name]) => isImageFileReplaceable(home, name));
+  const missing = [...dockerImageBuildFiles(home)].filter(([name]) =>
+    isDockerBuildFileReplaceable(home, name),
+  );
   for (const [name, text] of missing) writeFileSync(join(home, name), text);
   const added = missing.map(([name]) => name);
 
   const elk = 'deploy/elk';
   if (!isCompose || existsSync(join(home, elk))) return added;
-  cpSync(join(packageFolder, elk), join(home, elk), { recursive: true });
+  cpSync(join(holdfastPackageFolder, elk), join(home, elk), { recursive: true });
   return [...added, elk];
 }
 

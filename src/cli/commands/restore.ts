@@ -3,14 +3,14 @@ import { open } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { createInterface } from 'node:readline';
 import { describeError } from '../../foundation/std/index.ts';
-import { type BackupManifest, readArchive, verifyArchive } from '../backup/archive.ts';
-import { openDataLocation } from '../backup/open-site.ts';
+import { type BackupManifest, readBackupArchive, verifyBackupArchive } from '../backup/archive.ts';
+import { openProjectDataLocation } from '../backup/open-site.ts';
 import type { ProjectDataLocation } from '../backup/site.ts';
 import {
+  type CliCommandHandler,
   type CommandInvocation,
   commandError,
   exitCodes,
-  type RunCommand,
   UsageError,
 } from '../invocation.ts';
 import { runProcessAction } from './act.ts';
@@ -19,7 +19,7 @@ import { runProcessAction } from './act.ts';
  * `holdfast restore <file>` restores a backup. Given instance or service names, which have no dot or slash,
  * it undoes `eject` instead.
  */
-export const run: RunCommand = async (invocation) => {
+export const run: CliCommandHandler = async (invocation) => {
   const { args, options, folder, out, err } = invocation;
   const isBackup = options.compose || options.yes || options.name || args.some((arg) => /[./\\]/.test(arg));
   if (!isBackup) return runProcessAction('restore', invocation);
@@ -30,16 +30,16 @@ export const run: RunCommand = async (invocation) => {
     const file = resolve(folder, name);
     if (!statSync(file, { throwIfNoEntry: false })?.isFile())
       throw commandError(`There is no file ${name}.`);
-    const site = await openDataLocation(invocation);
+    const site = await openProjectDataLocation(invocation);
     if (site === undefined) return exitCodes.failed;
     const archive = await open(file);
-    const manifest = await verifyArchive(archive, name);
+    const manifest = await verifyBackupArchive(archive, name);
     checkFit(name, manifest, site, options.name);
     const plan = await site.planRestore(manifest);
     const backup = `the backup of ${manifest.createdAt}`;
     if (plan.hasData) await confirm(`This replaces all data in ${site.name} with ${backup}.`, invocation);
     isReplacing = true;
-    const next = await plan.replace((reader) => readArchive(archive, reader));
+    const next = await plan.replace((reader) => readBackupArchive(archive, reader));
     await archive.close();
     out.line(`Restored ${backup}. ${next}`);
     return exitCodes.fine;

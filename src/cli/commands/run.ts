@@ -4,14 +4,14 @@ import { flushCompileCache } from 'node:module';
 import { constants } from 'node:os';
 import { dirname } from 'node:path';
 import type { ProcessSpec } from '../../operations/topology/index.ts';
-import { exitCodes, type RunCommand, UsageError } from '../invocation.ts';
-import { deployedEnvironment } from '../run/environment.ts';
+import { type CliCommandHandler, exitCodes, UsageError } from '../invocation.ts';
+import { deployedProcessEnvVariables } from '../run/environment.ts';
 import { suggestName } from '../terminal/text.ts';
 import { nodeArguments } from '../up/driver/launch.ts';
 import { requireProject } from './project.ts';
 
 /** `holdfast run <service>`: one process of the topology in the foreground, as a container runs it. */
-export const run: RunCommand = async (invocation) => {
+export const run: CliCommandHandler = async (invocation) => {
   const { args, options, environment } = invocation;
   const systems = environment.HOLDFAST_SYSTEMS?.split(',').filter(Boolean);
   const { topology, configFile } = await requireProject(invocation, systems);
@@ -27,7 +27,7 @@ export const run: RunCommand = async (invocation) => {
     throw new UsageError(problem + suggestName(name, services));
   }
   process.chdir(dirname(configFile));
-  return become(spec, deployedEnvironment(spec, topology, environment, name === spec.instance));
+  return become(spec, deployedProcessEnvVariables(spec, topology, environment, name === spec.instance));
 };
 
 async function become(spec: ProcessSpec, env: NodeJS.ProcessEnv): Promise<number> {

@@ -2,10 +2,10 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
-import { keyReloadMs, readKeyFile } from '../../foundation/cluster-key/index.ts';
+import { clusterKeyReloadIntervalMs, readClusterKeyFile } from '../../foundation/cluster-key/index.ts';
 import { describeError } from '../../foundation/std/index.ts';
 import { ensureServiceCertificate, openCertificateAuthority } from '../certificates.ts';
-import { commandError, type RunCommand, UsageError } from '../invocation.ts';
+import { type CliCommandHandler, commandError, UsageError } from '../invocation.ts';
 import { replaceFile } from '../replace-file.ts';
 import { restoreMarkerPathOf } from '../up/driver/data-folder.ts';
 
@@ -19,7 +19,7 @@ const newSecret = (): string => randomBytes(32).toString('hex');
  * `holdfast secrets [rotate]`. All secrets are stored in `DATA_DIR`. Each line of `HOLDFAST_SHARES` names a
  * folder and a secret to copy into it; `identity:orders` stands for that service's certificate.
  */
-export const run: RunCommand = async ({ args: [action], environment, out }) => {
+export const run: CliCommandHandler = async ({ args: [action], environment, out }) => {
   const { DATA_DIR: home, HOLDFAST_SHARES: shares } = environment;
   if (!home || !shares || (action !== undefined && action !== 'rotate')) {
     const command = 'docker compose run --rm secrets holdfast secrets [rotate]';
@@ -45,11 +45,11 @@ export const run: RunCommand = async ({ args: [action], environment, out }) => {
     distribute();
     if (action === undefined) return;
     // After an interrupted rotation there are several keys, and a process may be sending any of them.
-    const old = readKeyFile(join(home, keyName));
+    const old = readClusterKeyFile(join(home, keyName));
     const key = newSecret();
     publish([...old, key]);
     out.line('A new cluster key is accepted beside the old one.');
-    await setTimeout(3 * keyReloadMs);
+    await setTimeout(3 * clusterKeyReloadIntervalMs);
     publish([key, ...old]);
     out.line(`The new cluster key is in use. The old one is accepted for another ${overlapMs / 1_000} s.`);
     await setTimeout(overlapMs);

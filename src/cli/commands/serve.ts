@@ -3,14 +3,14 @@ import { parseEnvironment, runProcess } from '../../application/service/index.ts
 import { nodeHost } from '../../foundation/host/node/index.ts';
 import type { Topology } from '../../operations/topology/index.ts';
 import { MultiServiceProcess } from '../../servers/serve/index.ts';
-import type { RunCommand } from '../invocation.ts';
-import { launcherVariable, watchParentProcesses } from '../up/driver/parents.ts';
+import type { CliCommandHandler } from '../invocation.ts';
+import { launcherEnvVariable, watchParentProcesses } from '../up/driver/parents.ts';
 import { loopback } from '../up/options.ts';
 import { requireProject } from './project.ts';
 import { checkServiceNames } from './services.ts';
 
 /** `holdfast serve [service...]`: the config's services and routes in this process, until a signal. */
-export const run: RunCommand = async (invocation) => {
+export const run: CliCommandHandler = async (invocation) => {
   const { args: only, environment } = invocation;
   const systems = environment.HOLDFAST_SYSTEMS?.split(',').filter(Boolean);
   const { topology, configFile, dataFolder } = await requireProject(invocation, systems);
@@ -22,7 +22,7 @@ export const run: RunCommand = async (invocation) => {
   const host = nodeHost({ faultsAllowed: false });
 
   // On an older Node this process is the child of a launcher, and must not keep the port if that is killed.
-  const launcher = { [launcherVariable]: environment[launcherVariable] };
+  const launcher = { [launcherEnvVariable]: environment[launcherEnvVariable] };
   watchParentProcesses(launcher, () => process.kill(process.pid, 'SIGTERM'));
 
   await runProcess({ name: 'holdfast' }, host, ({ onBug }) => {

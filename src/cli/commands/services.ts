@@ -7,8 +7,8 @@ import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import { requestJson } from '../../operations/control/index.ts';
 import { type CommandInvocation, exitCodes, UsageError } from '../invocation.ts';
 import type { TerminalOutput } from '../terminal/output.ts';
-import { plainTable } from '../terminal/table.ts';
-import { findCluster } from './cluster.ts';
+import { formatPlainTable } from '../terminal/table.ts';
+import { findRunningCluster } from './cluster.ts';
 
 const waitMs = 10_000;
 
@@ -30,7 +30,7 @@ export async function connectToServices(
   invocation: CommandInvocation,
   names: readonly string[],
 ): Promise<{ services: string[]; request: ServiceRequester }> {
-  const cluster = await findCluster(invocation);
+  const cluster = await findRunningCluster(invocation);
   const rows = cluster.processes.filter(({ role }) => role === 'service');
   const services = [...new Set(rows.map((row) => row.service))];
   checkServiceNames(names, services);
@@ -69,7 +69,7 @@ export async function printServiceStatuses<Status>(
       const status = await request<Status>(service, path);
       if (Array.isArray(status[field])) statuses.push({ service, ...status });
     } catch (error) {
-      if (isNoSuchPath(error)) continue;
+      if (isRouteNotFoundError(error)) continue;
       err.line(`${service}: ${describeError(error)}`);
       hasFailed = true;
     }
@@ -82,7 +82,7 @@ export async function printServiceStatuses<Status>(
 }
 
 /** Whether the error comes from a 404 for a missing path, which another program may send in any format. */
-export const isNoSuchPath = (error: unknown): boolean =>
+export const isRouteNotFoundError = (error: unknown): boolean =>
   error instanceof HoldfastError
     ? ['not_found', 'unknown'].includes(error.code)
     : error instanceof SyntaxError;
@@ -90,14 +90,14 @@ export const isNoSuchPath = (error: unknown): boolean =>
 type Rows = readonly (readonly (string | number)[])[];
 
 /** Formats a table of values that services sent. `titles` are separated by commas. */
-export function serviceDataTable(out: TerminalOutput, titles: string, rows: Rows): string[] {
+export function formatServiceDataTable(out: TerminalOutput, titles: string, rows: Rows): string[] {
   const cells = rows.map((row) => row.map((value) => withoutControlCharacters(String(value))));
-  return plainTable(out, titles, cells);
+  return formatPlainTable(out, titles, cells);
 }
 
 /** Returns an empty line and a table, or nothing without rows. */
-export const tableSection = (out: TerminalOutput, titles: string, rows: Rows): string[] =>
-  rows.length === 0 ? [] : ['', ...serviceDataTable(out, titles, rows)];
+export const formatTableUnlessEmpty = (out: TerminalOutput, titles: string, rows: Rows): string[] =>
+  rows.length === 0 ? [] : ['', ...formatServiceDataTable(out, titles, rows)];
 
 export const withoutControlCharacters = (text: string): string => text.replaceAll(/\p{C}/gu, ' ');
 

@@ -11,27 +11,27 @@ import {
   simulateLimits,
 } from '../../verification/simulate/index.ts';
 import {
+  type CliCommandHandler,
   type CommandInvocation,
   commandError,
   exitCodes,
-  type RunCommand,
   UsageError,
 } from '../invocation.ts';
-import { showSuiteResult } from '../simulate/output.ts';
+import { printSimulationSuiteResult } from '../simulate/output.ts';
 import { programSimulationTaskOf } from '../simulate/program.ts';
-import { withOlderRelease } from '../simulate/rollout.ts';
+import { toRolloutSimulationTasks } from '../simulate/rollout.ts';
 import type { SimulationWorkerTask } from '../simulate/wire.ts';
-import { type SeedSchedule, SimulationWorkerPool } from '../simulate/workers.ts';
+import { type SimulationSeedPlan, SimulationWorkerPool } from '../simulate/workers.ts';
 import { ProgressBar } from '../terminal/progress.ts';
 import { runInterruptibly } from '../up/driver/signals.ts';
-import { type Project, requireProject } from './project.ts';
+import { type LoadedProject, requireProject } from './project.ts';
 
 /** `holdfast simulate [scenario]`, which needs only the config, or `--program`. */
-export const run: RunCommand = async (invocation) => {
+export const run: CliCommandHandler = async (invocation) => {
   const schedule = scheduleOf(invocation);
   const ofProgram = programSimulationTaskOf(invocation);
   const planned = ofProgram ? [ofProgram] : tasksOf(invocation, await requireProject(invocation));
-  const tasks = withOlderRelease(invocation, planned);
+  const tasks = toRolloutSimulationTasks(invocation, planned);
 
   return runInterruptibly(invocation.environment, async (interrupted) => {
     const results: SuiteResult[] = [];
@@ -39,7 +39,7 @@ export const run: RunCommand = async (invocation) => {
       const share = { ...schedule, budgetMs: schedule.budgetMs / tasks.length };
       const result = await simulate(invocation, task, share, interrupted);
       results.push(result);
-      showSuiteResult(invocation, result);
+      printSimulationSuiteResult(invocation, result);
       writeJunit(invocation, results);
 
       const hasFailed =
@@ -51,7 +51,7 @@ export const run: RunCommand = async (invocation) => {
   });
 };
 
-function scheduleOf({ options }: CommandInvocation): SeedSchedule {
+function scheduleOf({ options }: CommandInvocation): SimulationSeedPlan {
   const read = (name: 'seed' | 'seeds' | 'workers' | 'budget', min: number, fallback: number): number => {
     const text = options[name];
     if (text === undefined) return fallback;
@@ -77,7 +77,7 @@ function scheduleOf({ options }: CommandInvocation): SeedSchedule {
 
 function tasksOf(
   { args: [given], options, folder, environment }: CommandInvocation,
-  project: Project,
+  project: LoadedProject,
 ): SimulationWorkerTask[] {
   const { topology, configFile, dataFolder } = project;
   const postgres = options.postgres === true ? environment.DATABASE_URL : options.postgres;
@@ -133,7 +133,7 @@ function tasksOf(
 async function simulate(
   { args, options, out, err }: CommandInvocation,
   task: SimulationWorkerTask,
-  schedule: SeedSchedule,
+  schedule: SimulationSeedPlan,
   stopped: AbortSignal,
 ): Promise<SuiteResult> {
   const scenario = task.file ? String(args[0]) : `the scenario of ${task.system}`;

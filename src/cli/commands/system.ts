@@ -1,9 +1,9 @@
 import { describeError } from '../../foundation/std/index.ts';
-import { type ProcessRow, registeredProcesses } from '../../operations/control/index.ts';
+import { type ProcessStatusRow, registeredProcesses } from '../../operations/control/index.ts';
 import type { SystemCommand, Topology } from '../../operations/topology/index.ts';
 import { type CommandInvocation, commandError, exitCodes } from '../invocation.ts';
 import { findRunningSupervisor } from '../up/driver/control-client.ts';
-import { deploymentFromEnvironment } from './cluster.ts';
+import { clusterAddressesFromEnv } from './cluster.ts';
 import { commandContext } from './context.ts';
 
 /** Runs a command that a system contributes. */
@@ -28,8 +28,8 @@ async function deployedProcesses({
   dataFolder,
   environment,
   err,
-}: CommandInvocation): Promise<ProcessRow[]> {
-  const place = await deploymentFromEnvironment(environment);
+}: CommandInvocation): Promise<ProcessStatusRow[]> {
+  const place = await clusterAddressesFromEnv(environment);
   if (place === undefined) return [];
 
   const found = await findRunningSupervisor(dataFolder);

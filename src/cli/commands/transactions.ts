@@ -6,16 +6,21 @@ import {
   transactionsPath,
 } from '../../application/transactions/index.ts';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
-import { type ProcessRow, requestJson } from '../../operations/control/index.ts';
+import { type ProcessStatusRow, requestJson } from '../../operations/control/index.ts';
 import {
+  type CliCommandHandler,
   type CommandInvocation,
   commandError,
   exitCodes,
-  type RunCommand,
   UsageError,
 } from '../invocation.ts';
-import { findCluster } from './cluster.ts';
-import { formatIsoTime, isNoSuchPath, serviceDataTable, withoutControlCharacters } from './services.ts';
+import { findRunningCluster } from './cluster.ts';
+import {
+  formatIsoTime,
+  formatServiceDataTable,
+  isRouteNotFoundError,
+  withoutControlCharacters,
+} from './services.ts';
 
 const usage =
   `Use: transactions ls [${transactionStates.join('|')}], locks, show|retry|cancel <id>, ` +
@@ -58,12 +63,12 @@ function requestOf({ args, options }: CommandInvocation): { path: string; body?:
  * The command `holdfast transactions`. Every service and the gateway may have a transaction log, and a
  * service may also hold two-phase commit locks.
  */
-export const run: RunCommand = async (invocation) => {
+export const run: CliCommandHandler = async (invocation) => {
   const { args, options, out, err } = invocation;
   const [action = '', target = ''] = args;
   const request = requestOf(invocation);
   if (request === undefined) throw new UsageError(usage);
-  const cluster = await findCluster(invocation);
+  const cluster = await findRunningCluster(invocation);
   const { found, locks, problems } = await queryAll(cluster.processes, { key: cluster.key, ...request });
   err.lines(problems);
   const code = problems.length > 0 ? exitCodes.failed : exitCodes.fine;
@@ -87,7 +92,7 @@ export const run: RunCommand = async (invocation) => {
 };
 
 async function queryAll(
-  processes: readonly ProcessRow[],
+  processes: readonly ProcessStatusRow[],
   request: { readonly key: string; readonly path: string; readonly body?: unknown },
 ): Promise<{ found: Found[]; locks: Held[]; problems: string[] }> {
   const rows = processes.filter(({ role }) => role === 'service' || role === 'gateway');
@@ -104,7 +109,7 @@ async function queryAll(
         else if ('keyCount' in Object(each)) locks.push({ service, ...(each as HeldLocks) });
       }
     } catch (error) {
-      if (!isNoSuchPath(error)) problems.push(`${service}: ${describeError(error)}`);
+      if (!isRouteNotFoundError(error)) problems.push(`${service}: ${describeError(error)}`);
     }
   }
   return { found, locks, problems };
@@ -121,7 +126,7 @@ function list(found: readonly Found[], { out, options }: CommandInvocation): voi
   });
   if (options.json === true) out.json(sorted);
   else if (rows.length === 0) out.line('There are no such transactions.');
-  else out.lines(serviceDataTable(out, 'ID,COORDINATOR,NAME,STATE,STARTED,STEP', rows));
+  else out.lines(formatServiceDataTable(out, 'ID,COORDINATOR,NAME,STATE,STARTED,STEP', rows));
 }
 
 function listLocks(locks: readonly Held[], { out, options }: CommandInvocation): void {
@@ -133,7 +138,7 @@ function listLocks(locks: readonly Held[], { out, options }: CommandInvocation):
   ]);
   if (options.json === true) out.json(locks);
   else if (rows.length === 0) out.line('No keys are locked.');
-  else out.lines(serviceDataTable(out, 'ID,PARTICIPANT,KEYS,SINCE', rows));
+  else out.lines(formatServiceDataTable(out, 'ID,PARTICIPANT,KEYS,SINCE', rows));
 }
 
 function show(found: Found, { out }: CommandInvocation): void {
@@ -159,7 +164,7 @@ function show(found: Found, { out }: CommandInvocation): void {
     return [name, state, attempts, compensationAttempts ?? '-', error ?? '-'];
   });
   if (rows.length > 0)
-    out.lines(serviceDataTable(out, 'STEP,STATE,ATTEMPTS,COMPENSATIONS,LAST ERROR', rows));
+    out.lines(formatServiceDataTable(out, 'STEP,STATE,ATTEMPTS,COMPENSATIONS,LAST ERROR', rows));
 
   const tree = treeOf(found);
   if (tree.length > 0) out.lines(['', ...tree]);

@@ -1,10 +1,10 @@
 import { breakages, builtInBugs } from '../../foundation/host/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
-import { commandError, type RunCommand, UsageError } from '../invocation.ts';
+import { type CliCommandHandler, commandError, UsageError } from '../invocation.ts';
 import { runTopology } from '../up/up.ts';
 import { requireProject } from './project.ts';
 
-export const run: RunCommand = async (invocation) => {
+export const run: CliCommandHandler = async (invocation) => {
   const { args: systems, options, config, environment, out } = invocation;
   const project = await requireProject(invocation, systems).catch((error: unknown) => {
     throw error instanceof HoldfastError && error.code === 'not_found'

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { ClientStats } from './client-stats.ts';
+import { DrillClientStats } from './client-stats.ts';
 import { limits } from './limits.ts';
 
 it('counts operations per sample and in total', () => {
-  const tally = new ClientStats(0);
+  const tally = new DrillClientStats(0);
   tally.record({ client: 'a', startMs: 10 }, 30);
   tally.record({ client: 'b', startMs: 10, error: 'no' }, 15);
   expect(tally.take(500)).toEqual({ forMs: 500, operations: 2, errors: 1, slowestMs: 20 });
@@ -13,7 +13,7 @@ it('counts operations per sample and in total', () => {
 });
 
 it("measures a stall from a client's first failure to its next success", () => {
-  const tally = new ClientStats(0);
+  const tally = new DrillClientStats(0);
   tally.record({ client: 'a', startMs: 100, error: 'refused' }, 110);
   tally.record({ client: 'b', startMs: 100 }, 120);
   tally.record({ client: 'a', startMs: 400, error: 'refused' }, 410);
@@ -25,7 +25,7 @@ it("measures a stall from a client's first failure to its next success", () => {
 });
 
 it('counts operations after the end only if they fail or end a stall', () => {
-  const tally = new ClientStats(0);
+  const tally = new DrillClientStats(0);
   tally.record({ client: 'b', startMs: 800, error: 'no' }, 900);
   tally.end(1_000);
   tally.record({ client: 'a', startMs: 990 }, 1_040);
@@ -39,7 +39,7 @@ it('counts operations after the end only if they fail or end a stall', () => {
 });
 
 it('keeps only the first few errors, and truncates each', () => {
-  const tally = new ClientStats(0);
+  const tally = new DrillClientStats(0);
   for (let count = 0; count < 100; count++) {
     tally.record({ client: `c${count}`, startMs: 0, error: 'x'.repeat(10_000) }, 1);
   }

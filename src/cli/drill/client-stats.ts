@@ -3,7 +3,7 @@ import type { ClientOperation } from '../../operations/topology/index.ts';
 import { limits } from './limits.ts';
 
 /** Latency and errors of a drill's clients, in total and since the last sample. */
-export class ClientStats {
+export class DrillClientStats {
   operations = 0;
   errors = 0;
   longestStallMs = 0;

@@ -1,6 +1,6 @@
 import type { ResolvedSystem, Topology } from '../../operations/topology/index.ts';
 import type { Drill } from './drill.ts';
-import { engineDrills } from './engine-drills.ts';
+import { databaseEngineDrills } from './engine-drills.ts';
 import { limits } from './limits.ts';
 import type { DrilledProcess, DrillTarget } from './target.ts';
 import { transactionDrills } from './transaction-drills.ts';
@@ -177,7 +177,7 @@ export function drillsFor(system: ResolvedSystem, topology: Topology): readonly 
   return [
     ...processes.map(portable),
     ...(hasCommand ? [] : machines),
-    ...engineDrills,
+    ...databaseEngineDrills,
     ...transactionDrills,
     ...outages.map(portable),
   ].filter((each) => each.isFor(system, topology));

@@ -9,15 +9,15 @@ import type { DrillTarget } from './target.ts';
  * Drills on the database engines (PostgreSQL and Redis) of `holdfast up --engines`, for the systems that use
  * them.
  */
-export const engineDrills: readonly Drill[] = [
+export const databaseEngineDrills: readonly Drill[] = [
   {
     name: 'database-failover',
     summary: 'kill -9 of the PostgreSQL primary: a replica is promoted, and the old primary follows it',
     // No node accepts writes until a replica has been promoted, so clients may see errors.
     isSpared: false,
-    ...requiresEngine('postgres'),
+    ...drillConditionForEngine('postgres'),
     async run(target) {
-      const [primary = ''] = await waitForEngineNodes(
+      const [primary = ''] = await waitForDatabaseNodes(
         target,
         'postgres',
         'primary',
@@ -26,18 +26,23 @@ export const engineDrills: readonly Drill[] = [
       target.say(`killed the primary: ${primary}`);
       await target.act('kill', [primary]);
       const isReplaced = ([name]: string[]): boolean => name !== undefined && name !== primary;
-      const [successor] = await waitForEngineNodes(target, 'postgres', 'primary', isReplaced);
+      const [successor] = await waitForDatabaseNodes(target, 'postgres', 'primary', isReplaced);
       target.say(`promoted: ${successor}`);
-      await waitForEngineNodes(target, 'postgres', 'replica', (names) => names.includes(primary));
+      await waitForDatabaseNodes(target, 'postgres', 'replica', (names) => names.includes(primary));
     },
   },
   {
     name: 'replica-lag',
     summary: 'one PostgreSQL replica stops replaying, then both do',
     isSpared: true,
-    ...requiresEngine('postgres'),
+    ...drillConditionForEngine('postgres'),
     async run(target) {
-      const replicas = await waitForEngineNodes(target, 'postgres', 'replica', (names) => names.length > 1);
+      const replicas = await waitForDatabaseNodes(
+        target,
+        'postgres',
+        'replica',
+        (names) => names.length > 1,
+      );
       for (const group of [replicas.slice(0, 1), replicas]) {
         target.say(`replay paused: ${group.join(' and ')}`);
         await Promise.all(
@@ -50,17 +55,17 @@ export const engineDrills: readonly Drill[] = [
     name: 'cache-node-down',
     summary: 'a Redis primary hangs until its replica takes over, then another one is killed',
     isSpared: true,
-    ...requiresEngine('redis'),
+    ...drillConditionForEngine('redis'),
     async run(target) {
-      const before = await waitForEngineNodes(target, 'redis', 'primary', (names) => names.length > 2);
+      const before = await waitForDatabaseNodes(target, 'redis', 'primary', (names) => names.length > 2);
       const [first = '', second = ''] = before;
       target.say(`paused a primary: ${first}`);
       await target.act('pause', [first]);
-      await waitForEngineNodes(target, 'redis', 'primary', (names) =>
+      await waitForDatabaseNodes(target, 'redis', 'primary', (names) =>
         names.some((name) => !before.includes(name)),
       );
       await target.heal();
-      await waitForEngineNodes(target, 'redis', 'replica', (names) => names.includes(first));
+      await waitForDatabaseNodes(target, 'redis', 'replica', (names) => names.includes(first));
       target.say(`killed a primary: ${second}`);
       await target.act('kill', [second]);
       await target.pass(limits.brokenMs / 2);
@@ -68,7 +73,7 @@ export const engineDrills: readonly Drill[] = [
   },
 ];
 
-export function requiresEngine(engine: EngineName): Pick<Drill, 'engine' | 'isFor'> {
+export function drillConditionForEngine(engine: EngineName): Pick<Drill, 'engine' | 'isFor'> {
   return {
     engine,
     isFor: ({ services }, { processes }) =>
@@ -80,7 +85,7 @@ export function requiresEngine(engine: EngineName): Pick<Drill, 'engine' | 'isFo
  * Polls the database nodes that have a given role until they are in the expected state. Throws `unavailable`
  * on timeout.
  */
-export async function waitForEngineNodes(
+export async function waitForDatabaseNodes(
   target: DrillTarget,
   engine: EngineName,
   role: 'primary' | 'replica',

@@ -1,4 +1,4 @@
-import type { ProcessRow, RunningSystemList } from '../../operations/control/index.ts';
+import type { ProcessStatusRow, RunningSystemList } from '../../operations/control/index.ts';
 import {
   type Clients,
   type DrillContext,
@@ -37,7 +37,7 @@ export function drillableSystems(
     const { scenario, drill } = system;
     if (scenario === undefined || drill !== undefined) return system;
     const startClients = async (context: DrillContext): Promise<Clients> =>
-      (await import('./scenario.ts')).startScenario(scenario, topology, context, databases);
+      (await import('./scenario.ts')).startScenarioDrillClients(scenario, topology, context, databases);
     return { ...system, drill: { clients: async () => ({ startClients }) } };
   });
 }
@@ -46,7 +46,7 @@ export function drillableSystems(
 export function listSystemDrills(
   topology: Topology,
   refusal: string | undefined,
-  rows: readonly ProcessRow[],
+  rows: readonly ProcessStatusRow[],
 ): RunningSystemList {
   const systems = drillableSystems(topology).map((system) => ({
     name: system.name,
@@ -92,7 +92,7 @@ export function chooseDrills(
  */
 export function runnableDrills(
   planned: readonly PlannedDrill[],
-  rows: readonly ProcessRow[],
+  rows: readonly ProcessStatusRow[],
 ): readonly PlannedDrill[] {
   const there = planned.filter(({ system }) =>
     rows.some(({ service }) => system.services.includes(service)),
@@ -137,6 +137,6 @@ export function parsePartitionTargets(
   return names;
 }
 
-function hasEngine({ engine }: Drill, rows: readonly ProcessRow[]): boolean {
+function hasEngine({ engine }: Drill, rows: readonly ProcessStatusRow[]): boolean {
   return engine === undefined || rows.some(({ role, service }) => role === 'engine' && service === engine);
 }

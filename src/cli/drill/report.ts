@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { loadCharts } from '../../foundation/telemetry/index.ts';
 import type { DrillReport } from '../../operations/control/index.ts';
 import { drillPlotsOf } from './plots.ts';
-import { type CheckOutcome, checkOutcomeOf, drillStatsText } from './verdict.ts';
+import { type DrillCheckOutcome, drillCheckOutcomeOf, drillStatsText } from './verdict.ts';
 
 /**
  * Stores the latest report of a drill and system as HTML and JSON, and resolves to the HTML file's path. If
@@ -61,7 +61,7 @@ function pageOf(report: DrillReport, plots: readonly string[]): string {
   const { drill, system, summary, startedAt, ok, checks, steps, firstErrors } = report;
   const title = `${drill} of ${system}`;
   const checkRows = checks.map((check) => {
-    const { outcome, why } = checkOutcomeOf(check);
+    const { outcome, why } = drillCheckOutcomeOf(check);
     const word = mark(outcome, outcome);
     const lines = why.length === 0 ? '' : `<pre>${escaped(why.join('\n'))}</pre>`;
     return `<tr><th scope="row">${escaped(check.name)}</th><td>${word}${lines}</td></tr>`;
@@ -92,7 +92,7 @@ function pageOf(report: DrillReport, plots: readonly string[]): string {
   ].join('\n');
 }
 
-function mark(outcome: CheckOutcome, word: string): string {
+function mark(outcome: DrillCheckOutcome, word: string): string {
   return `<span class="${outcome.replace(' ', '-')}">${word}</span>`;
 }
 

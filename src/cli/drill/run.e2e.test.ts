@@ -1,21 +1,21 @@
 import { setTimeout as pass } from 'node:timers/promises';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import type { DrillEvent, ProcessRow } from '../../operations/control/index.ts';
+import type { DrillEvent, ProcessStatusRow } from '../../operations/control/index.ts';
 import type { Check, Clients, DrillContext, ResolvedSystem } from '../../operations/topology/index.ts';
-import { type DrillControl, startDrillControl } from '../testing/drill-control.ts';
-import type { ControlClient } from '../up/driver/control-client.ts';
+import { type DrillControlServerFixture, startDrillControlFixture } from '../testing/drill-control.ts';
+import type { SupervisorControlClient } from '../up/driver/control-client.ts';
 import { limits } from './limits.ts';
 import { type DrillOptions, runDrill } from './run.ts';
 import type { DrillTarget } from './target.ts';
 
 /** Uses a drill that injects no faults, to test how the runner handles other failures. */
 
-let control: DrillControl;
+let control: DrillControlServerFixture;
 let told: DrillEvent[];
-let processes: readonly Partial<ProcessRow>[];
+let processes: readonly Partial<ProcessStatusRow>[];
 beforeEach(async () => {
   processes = [];
-  control = await startDrillControl();
+  control = await startDrillControlFixture();
   told = [];
 });
 afterEach(() => control.close());
@@ -33,7 +33,7 @@ function optionsWith(
   return {
     drill: { name: 'calm', summary: '', isSpared: false, isFor: () => true, run: async () => {} },
     system: { name: 'shop', services: [], drill } as unknown as ResolvedSystem,
-    client: { drills, list: async () => ({ processes, events: [] }) } as unknown as ControlClient,
+    client: { drills, list: async () => ({ processes, events: [] }) } as unknown as SupervisorControlClient,
     context: {} as never,
     rows: [],
     cut: [],

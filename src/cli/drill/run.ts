@@ -8,11 +8,11 @@ import type {
   DrillStep,
 } from '../../operations/control/index.ts';
 import type { Check, Clients } from '../../operations/topology/index.ts';
-import { ClientStats } from './client-stats.ts';
+import { DrillClientStats } from './client-stats.ts';
 import type { Drill } from './drill.ts';
 import { limits } from './limits.ts';
 import { DrillTarget, type DrillTargetOptions } from './target.ts';
-import { checkOutcomeOf, truncateDrillCheck } from './verdict.ts';
+import { drillCheckOutcomeOf, truncateDrillCheck } from './verdict.ts';
 
 export interface DrillOptions extends Omit<DrillTargetOptions, 'ending' | 'say'> {
   readonly drill: Drill;
@@ -63,7 +63,7 @@ class RunningDrill {
   readonly #stopped: AbortSignal;
   readonly #startedAtMs = Date.now();
   readonly #startMs = performance.now();
-  readonly #stats = new ClientStats(this.#startMs);
+  readonly #stats = new DrillClientStats(this.#startMs);
   readonly #steps: DrillStep[] = [];
   readonly #samples: (DrillClientStatsSample & { readonly atS: number })[] = [];
   #clients: Promise<Clients> | undefined;
@@ -240,7 +240,7 @@ class RunningDrill {
       durationS: this.#atS,
       // A drill passes only if some operation succeeded, because otherwise the checks prove nothing, and only
       // if every guarantee was actually checked.
-      ok: operations > errors && checks.every((check) => checkOutcomeOf(check).outcome === 'kept'),
+      ok: operations > errors && checks.every((check) => drillCheckOutcomeOf(check).outcome === 'kept'),
       operations,
       errors,
       firstErrors,

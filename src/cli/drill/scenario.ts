@@ -21,13 +21,13 @@ import {
 } from '../../storage/database/index.ts';
 import {
   CallOutcomeCounter,
-  connectClient,
-  recordFetch,
+  createScenarioClient,
+  fetchAndRecordOutcome,
   type Scenario,
   type Simulated,
   simulateLimits,
 } from '../../verification/simulate/index.ts';
-import { serviceSpecs } from '../service-specs.ts';
+import { processSpecsByService } from '../service-specs.ts';
 import { limits } from './limits.ts';
 
 const unsupported = (what: string) => (): never => {
@@ -38,7 +38,7 @@ const unsupported = (what: string) => (): never => {
  * Runs the scenario's workload repeatedly during a drill. Afterwards the invariant must hold for each of
  * those runs.
  */
-export async function startScenario(
+export async function startScenarioDrillClients(
   source: ScenarioSource,
   topology: Topology,
   context: DrillContext,
@@ -54,7 +54,7 @@ export async function startScenario(
     context.record({ client: operation, startMs, error: isRefusal ? undefined : error }),
   );
   const databases = await openDatabases(topology, context, databaseUrls);
-  const { close, ...calls } = connectClient(
+  const { close, ...calls } = createScenarioClient(
     context.registries,
     { ...context, routed: gatewayRoutedServiceNames(topology) },
     outcomes,
@@ -134,7 +134,7 @@ async function withRecordedFetch(outcomes: CallOutcomeCounter, work: () => Promi
   const { fetch } = globalThis;
   const inWork = new AsyncLocalStorage<true>();
   globalThis.fetch = (...args) =>
-    inWork.getStore() ? recordFetch(outcomes, fetch, ...args) : fetch(...args);
+    inWork.getStore() ? fetchAndRecordOutcome(outcomes, fetch, ...args) : fetch(...args);
   await inWork.run(true, work).finally(() => {
     globalThis.fetch = fetch;
   });
@@ -160,7 +160,7 @@ async function findDatabases(
   { dataFolder }: DrillContext,
 ): Promise<Map<string, DatabasePlace>> {
   const databases = new Map<string, DatabasePlace>();
-  for (const spec of (await serviceSpecs(topology.processes, dataFolder)).values()) {
+  for (const spec of (await processSpecsByService(topology.processes, dataFolder)).values()) {
     const env = { ...process.env, ...spec.env, ...dataVariables(spec, dataFolder) };
     const place = databasePlace(spec.service, env);
     if ('url' in place || existsSync(place.file)) databases.set(spec.service, place);

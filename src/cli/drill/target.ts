@@ -1,19 +1,24 @@
 import { setTimeout } from 'node:timers/promises';
 import type { Fault } from '../../foundation/host/index.ts';
 import { HoldfastError, keyHeader, must } from '../../foundation/std/index.ts';
-import type { FaultPlan, ProcessAction, ProcessList, ProcessRow } from '../../operations/control/index.ts';
+import type {
+  FaultPlan,
+  ProcessAction,
+  ProcessList,
+  ProcessStatusRow,
+} from '../../operations/control/index.ts';
 import type { CommandContext, ResolvedSystem } from '../../operations/topology/index.ts';
-import type { DrillClient } from '../up/driver/control-client.ts';
+import type { SupervisorDrillClient } from '../up/driver/control-client.ts';
 import { loopback } from '../up/options.ts';
 import { limits } from './limits.ts';
 
 /** What carries out a drill's actions: `up`, or Compose. */
 export interface DrillControl {
   list(): Promise<Pick<ProcessList, 'draining' | 'processes' | 'events'>>;
-  readonly drills: DrillClient;
+  readonly drills: SupervisorDrillClient;
 }
 
-export type DrilledProcess = Pick<ProcessRow, 'service' | 'instance' | 'port'>;
+export type DrilledProcess = Pick<ProcessStatusRow, 'service' | 'instance' | 'port'>;
 
 export interface DrillTargetOptions {
   readonly client: DrillControl;

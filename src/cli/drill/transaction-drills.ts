@@ -1,7 +1,7 @@
 import { HoldfastError, must } from '../../foundation/std/index.ts';
 import type { ResolvedSystem } from '../../operations/topology/index.ts';
 import type { Drill } from './drill.ts';
-import { requiresEngine, waitForEngineNodes } from './engine-drills.ts';
+import { drillConditionForEngine, waitForDatabaseNodes } from './engine-drills.ts';
 import { limits } from './limits.ts';
 import type { DrillTarget } from './target.ts';
 
@@ -34,18 +34,18 @@ export const transactionDrills: readonly Drill[] = [
     ...common,
     engine: 'postgres',
     isFor: (system, topology) =>
-      hasTransactions(system) && requiresEngine('postgres').isFor(system, topology),
+      hasTransactions(system) && drillConditionForEngine('postgres').isFor(system, topology),
     async run(target) {
-      const [primary = ''] = await waitForEngineNodes(
+      const [primary = ''] = await waitForDatabaseNodes(
         target,
         'postgres',
         'primary',
         (names) => names.length > 0,
       );
       const promotion = () =>
-        waitForEngineNodes(target, 'postgres', 'primary', ([name = primary]) => name !== primary);
+        waitForDatabaseNodes(target, 'postgres', 'primary', ([name = primary]) => name !== primary);
       await interrupt(target, () => kill(target, [primary]), promotion);
-      await waitForEngineNodes(target, 'postgres', 'replica', (names) => names.includes(primary));
+      await waitForDatabaseNodes(target, 'postgres', 'replica', (names) => names.includes(primary));
     },
   },
 ];

@@ -12,11 +12,11 @@ export function drillStatsText({ operations, errors, longestStallMs }: DrillRepo
   return `${operations.toLocaleString('en')} operations, ${wrong}, longest stall ${stall}`;
 }
 
-export type CheckOutcome = 'kept' | 'broken' | 'not judged';
+export type DrillCheckOutcome = 'kept' | 'broken' | 'not judged';
 
 /** Returns the outcome of a check, with lines that explain it unless it passed. */
-export function checkOutcomeOf({ notJudged, counterExample }: Check): {
-  readonly outcome: CheckOutcome;
+export function drillCheckOutcomeOf({ notJudged, counterExample }: Check): {
+  readonly outcome: DrillCheckOutcome;
   readonly why: readonly string[];
 } {
   if (notJudged !== undefined) return { outcome: 'not judged', why: [notJudged] };
@@ -43,7 +43,7 @@ export function formatDrillVerdict(out: TerminalOutput, report: DrillReport): st
     `  ${word}  ${drillStatsText(report)}`,
     ...report.steps.flatMap(({ type, text }) => (type === 'by-hand' ? `    ${text}` : [])),
     ...report.checks.flatMap((check) => {
-      const { outcome, why } = checkOutcomeOf(check);
+      const { outcome, why } = drillCheckOutcomeOf(check);
       const colour = outcome === 'broken' ? '31' : '33';
       const word = outcome === 'kept' ? outcome : out.paint(colour, outcome.toUpperCase());
       return [`    ${check.name.padEnd(width)}  ${word}`, ...why.map((line) => `      ${line}`)];

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { type ProjectFiles, packageFolder } from './project.ts';
+import { holdfastPackageFolder, type ProjectFiles } from './project.ts';
 
 /** The parts of a package.json that `init` reads and writes. */
 export interface ProjectPackageJson {
@@ -25,7 +25,7 @@ export function packageJsonFor(
   files: ProjectFiles,
   source: string,
 ): ProjectPackageJson {
-  const versions = dependenciesIn(packageFolder);
+  const versions = dependenciesIn(holdfastPackageFolder);
   const pinned = (names: readonly string[]): Record<string, string> =>
     Object.fromEntries(Object.entries(versions).filter(([name]) => names.includes(name)));
   const names = [...files.keys()];

@@ -5,11 +5,11 @@ import { fileURLToPath } from 'node:url';
 /** The contents of a project's files, by path with forward slashes. */
 export type ProjectFiles = Map<string, string | Buffer>;
 
-export const packageFolder = fileURLToPath(new URL('../../..', import.meta.url));
+export const holdfastPackageFolder = fileURLToPath(new URL('../../..', import.meta.url));
 
 /** The systems that come with the package. */
-export function exampleNames(): string[] {
-  const systems = join(packageFolder, 'systems');
+export function exampleSystemNames(): string[] {
+  const systems = join(holdfastPackageFolder, 'systems');
   return readdirSync(systems).filter((name) => existsSync(join(systems, name, 'system.ts')));
 }
 
@@ -17,9 +17,9 @@ export function exampleNames(): string[] {
  * The files of a new project, except its package.json. `isModule` is false inside a CommonJS package, where
  * the new files have to be marked as ES modules.
  */
-export function projectFiles(example: string | undefined, isModule: boolean): ProjectFiles {
+export function newProjectFiles(example: string | undefined, isModule: boolean): ProjectFiles {
   const files: ProjectFiles = new Map();
-  const templates = join(packageFolder, 'templates');
+  const templates = join(holdfastPackageFolder, 'templates');
   // The npm package includes neither .gitignore nor test files, so their templates are stored under other
   // names.
   for (const [name, content] of read(templates)) {
@@ -28,7 +28,7 @@ export function projectFiles(example: string | undefined, isModule: boolean): Pr
     files.set(name.replace(/^(git|docker)ignore$/, '.$&').replace(/-test\.ts$/, '.test.ts'), content);
   }
   if (example !== undefined) {
-    for (const [name, content] of read(join(packageFolder, 'systems', example))) {
+    for (const [name, content] of read(join(holdfastPackageFolder, 'systems', example))) {
       if (!isForTests.test(name)) files.set(`systems/${example}/${name}`, content);
     }
     files.set('holdfast.config.ts', exampleConfig(example));

@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve, sep } from 'node:path';
-import { type ProjectFiles, packageFolder } from './project.ts';
+import { holdfastPackageFolder, type ProjectFiles } from './project.ts';
 
 const archive = 'vendor/holdfast.tgz';
 
@@ -13,13 +13,14 @@ const archive = 'vendor/holdfast.tgz';
  * runs from a git checkout, the checkout is linked instead.
  */
 export function addHoldfastDependency(files: ProjectFiles): string {
-  if (!packageFolder.includes(`${sep}node_modules${sep}`)) return `file:${resolve(packageFolder)}`;
+  if (!holdfastPackageFolder.includes(`${sep}node_modules${sep}`))
+    return `file:${resolve(holdfastPackageFolder)}`;
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-init-'));
   try {
     // The files are copied first, because tar would store pnpm's hard links as links, which npm does not
     // unpack.
-    const filter = (path: string): boolean => path !== join(packageFolder, 'node_modules');
-    cpSync(packageFolder, join(folder, 'package'), { recursive: true, dereference: true, filter });
+    const filter = (path: string): boolean => path !== join(holdfastPackageFolder, 'node_modules');
+    cpSync(holdfastPackageFolder, join(folder, 'package'), { recursive: true, dereference: true, filter });
     execFileSync('tar', ['-czf', 'package.tgz', 'package'], { cwd: folder });
     files.set(archive, readFileSync(join(folder, 'package.tgz')));
   } finally {

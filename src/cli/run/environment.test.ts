@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { resolveTopology } from '../../operations/topology/index.ts';
-import { deployedEnvironment } from './environment.ts';
+import { deployedProcessEnvVariables } from './environment.ts';
 
 function environmentOf(options: object, given: NodeJS.ProcessEnv, config = {}) {
   const topology = resolveTopology({
@@ -8,7 +8,7 @@ function environmentOf(options: object, given: NodeJS.ProcessEnv, config = {}) {
     services: { orders: { module: './orders.ts', ...options } },
   });
   const spec = topology.processes.find(({ role }) => role === 'service');
-  return deployedEnvironment(spec, topology, given, false);
+  return deployedProcessEnvVariables(spec, topology, given, false);
 }
 
 it('fills placeholders from the deployment, whose variables override the config', () => {

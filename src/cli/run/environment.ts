@@ -26,7 +26,7 @@ const sources = {
  * Throws `failed_precondition` if it would be open to other machines without a key, lacks its peers, or
  * would let the key travel unencrypted in production.
  */
-export function deployedEnvironment(
+export function deployedProcessEnvVariables(
   spec: ProcessSpec,
   topology: Topology,
   given: NodeJS.ProcessEnv,

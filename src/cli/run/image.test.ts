@@ -4,7 +4,12 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { createFolderWith } from '../../foundation/typescript/testing/index.ts';
 import { resolveTopology } from '../../operations/topology/index.ts';
-import { imageBuild, imageFiles, imageWarnings, isImageFileReplaceable } from './image.ts';
+import {
+  composeBuildConfigOf,
+  dockerImageBuildFiles,
+  dockerImageWarnings,
+  isDockerBuildFileReplaceable,
+} from './image.ts';
 
 const home = fileURLToPath(new URL('../../../templates', import.meta.url));
 const topologyOf = (command) => resolveTopology({ services: { legacy: { command, instances: 2 } } });
@@ -12,19 +17,19 @@ const topologyOf = (command) => resolveTopology({ services: { legacy: { command,
 it.each(['python3 app.py', 'cd api && MODE=a exec python3 app.py'])(
   'warns once that the image cannot run %s',
   (command) => {
-    expect(imageWarnings(home, topologyOf(command))).toEqual([
+    expect(dockerImageWarnings(home, topologyOf(command))).toEqual([
       expect.stringMatching(/^legacy runs python3,/),
     ]);
   },
 );
 
 it.each(['node app.js', 'npm start', './bin/server'])('accepts the command %s', (command) => {
-  expect(imageWarnings(home, topologyOf(command))).toEqual([]);
+  expect(dockerImageWarnings(home, topologyOf(command))).toEqual([]);
 });
 
 it.each(['git+file:///clone', 'file:../holdfast.tgz'])('warns that a build cannot reach %s', (holdfast) => {
   const project = createFolderWith({ 'package.json': { dependencies: { holdfast } }, Dockerfile: '' });
-  expect(imageWarnings(project, topologyOf('node app.js'))[0]).toContain('cannot be built');
+  expect(dockerImageWarnings(project, topologyOf('node app.js'))[0]).toContain('cannot be built');
 });
 
 describe.each([
@@ -42,27 +47,27 @@ describe.each([
 
   it('builds from the root', () => {
     const project = join(workspace(), 'apps/api');
-    for (const [name, text] of imageFiles(project)) writeFileSync(join(project, name), text);
+    for (const [name, text] of dockerImageBuildFiles(project)) writeFileSync(join(project, name), text);
 
-    expect([...imageFiles(project).keys()]).toEqual(['Dockerfile', 'Dockerfile.dockerignore']);
-    expect(imageFiles(project).get('Dockerfile')).toContain('ARG PROJECT="apps/api"');
-    expect(imageBuild(project)).toEqual({ context: '../..', dockerfile: 'apps/api/Dockerfile' });
-    expect(imageWarnings(project, topologyOf('node app.js'))).toEqual([]);
+    expect([...dockerImageBuildFiles(project).keys()]).toEqual(['Dockerfile', 'Dockerfile.dockerignore']);
+    expect(dockerImageBuildFiles(project).get('Dockerfile')).toContain('ARG PROJECT="apps/api"');
+    expect(composeBuildConfigOf(project)).toEqual({ context: '../..', dockerfile: 'apps/api/Dockerfile' });
+    expect(dockerImageWarnings(project, topologyOf('node app.js'))).toEqual([]);
   });
 
   it('builds a project that the workspace excludes from its own folder', () => {
-    expect(imageBuild(join(workspace(), 'apps/old'))).toBe('.');
+    expect(composeBuildConfigOf(join(workspace(), 'apps/old'))).toBe('.');
   });
 
   it("replaces the Dockerfile of `init`, and warns about one of the user's own", () => {
     const project = join(workspace(), 'apps/api');
     copyFileSync(join(home, 'Dockerfile'), join(project, 'Dockerfile'));
-    expect(isImageFileReplaceable(project, 'Dockerfile')).toBe(true);
+    expect(isDockerBuildFileReplaceable(project, 'Dockerfile')).toBe(true);
 
     writeFileSync(join(project, 'Dockerfile'), 'FROM node');
-    expect(isImageFileReplaceable(project, 'Dockerfile')).toBe(false);
-    expect(imageBuild(project)).toBe('.');
-    expect(imageWarnings(project, topologyOf('node app.js'))[0]).toContain(
+    expect(isDockerBuildFileReplaceable(project, 'Dockerfile')).toBe(false);
+    expect(composeBuildConfigOf(project)).toBe('.');
+    expect(dockerImageWarnings(project, topologyOf('node app.js'))[0]).toContain(
       "without the workspace's packages",
     );
   });
@@ -72,7 +77,7 @@ describe.each([
       'apps/api/Dockerfile': 'ARG PROJECT',
       'packages/mail/tsconfig.json': { extends: ['../base.json', '@shop/tsconfig/node.json'] },
     });
-    expect(imageWarnings(join(root, 'apps/api'), topologyOf('node app.js'))).toEqual([
+    expect(dockerImageWarnings(join(root, 'apps/api'), topologyOf('node app.js'))).toEqual([
       expect.stringContaining('extends @shop/tsconfig, which the image will lack'),
     ]);
   });

@@ -1,17 +1,18 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { isAbsolute, join, relative, resolve, sep } from 'node:path';
-import type { ImageBuild } from '../../operations/deploy/index.ts';
+import type { ComposeBuildConfig } from '../../operations/deploy/index.ts';
 import type { Topology } from '../../operations/topology/index.ts';
 import { type Monorepo, monorepoOf, readPackageManifest } from '../init/monorepo.ts';
-import { packageFolder } from '../init/project.ts';
+import { holdfastPackageFolder } from '../init/project.ts';
 
 /** The programs that the official Node image has. */
 const basePrograms = ['node', 'npm', 'npx', 'sh', 'bash', 'holdfast'];
 
-const template = (name: string): string => readFileSync(join(packageFolder, 'templates', name), 'utf8');
+const template = (name: string): string =>
+  readFileSync(join(holdfastPackageFolder, 'templates', name), 'utf8');
 
 /** The files that build the project's image, by their names in its folder. */
-export function imageFiles(home: string): Map<string, string> {
+export function dockerImageBuildFiles(home: string): Map<string, string> {
   const monorepo = monorepoOf(home);
   const ignored = template('dockerignore');
   if (monorepo === undefined) {
@@ -35,7 +36,7 @@ export function imageFiles(home: string): Map<string, string> {
  * Whether an image file may be written: it does not exist yet, or it is the unmodified Dockerfile from `init`
  * in a project that needs the monorepo Dockerfile.
  */
-export function isImageFileReplaceable(home: string, name: string): boolean {
+export function isDockerBuildFileReplaceable(home: string, name: string): boolean {
   const file = join(home, name);
   if (!existsSync(file)) return true;
   return (
@@ -43,7 +44,7 @@ export function isImageFileReplaceable(home: string, name: string): boolean {
   );
 }
 
-export function imageBuild(home: string): ImageBuild {
+export function composeBuildConfigOf(home: string): ComposeBuildConfig {
   const monorepo = monorepoOf(home);
   if (monorepo === undefined || monorepo.root === home || !isForWorkspace(home)) return '.';
   return {
@@ -56,7 +57,7 @@ const isForWorkspace = (home: string): boolean =>
   /^ARG PROJECT\b/m.test(readFileSync(join(home, 'Dockerfile'), 'utf8'));
 
 /** Returns what would keep the project's image from being built, or a service from starting in it. */
-export function imageWarnings(home: string, topology: Topology): string[] {
+export function dockerImageWarnings(home: string, topology: Topology): string[] {
   const monorepo = monorepoOf(home);
   const packages = withDependencies(home, monorepo);
   const warnings = [

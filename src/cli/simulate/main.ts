@@ -5,17 +5,17 @@ import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import { loadScenario, scenarioFromFile, withSimulation } from '../../operations/scenario/index.ts';
 import { loadTopology, type ScenarioSource } from '../../operations/topology/index.ts';
 import {
-  OldReleaseFailsError,
+  BaselineReleaseFailedError,
+  PostgresServerUnusableError,
   type ReplayTarget,
-  ServerUnusableError,
   type Simulation,
   SimulationFailure,
 } from '../../verification/simulate/index.ts';
 import {
+  type SimulationWorkerInstruction,
   type SimulationWorkerReport,
   type SimulationWorkerTask,
   stopExplorationMessage,
-  type WorkerInstruction,
 } from './wire.ts';
 
 // A signal to the process group reaches the workers too. The command then gives them no further seed,
@@ -23,11 +23,11 @@ import {
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {});
 
 /** Resolves to null if the command is gone. */
-function exchange(report: SimulationWorkerReport): Promise<WorkerInstruction> {
+function exchange(report: SimulationWorkerReport): Promise<SimulationWorkerInstruction> {
   return new Promise((resolve) => {
     const settle = (message: unknown = null): void => {
       process.off('message', settle).off('disconnect', settle);
-      resolve(message === stopExplorationMessage ? null : (message as WorkerInstruction));
+      resolve(message === stopExplorationMessage ? null : (message as SimulationWorkerInstruction));
     };
     process.on('message', settle).on('disconnect', settle);
     process.send?.(report, undefined, {}, (error) => error && settle());
@@ -88,7 +88,8 @@ async function simulate(source: ScenarioSource | undefined, warning?: string): P
  * lacks.
  */
 async function fallBackToOldScenario(error: unknown): Promise<void> {
-  const source = error instanceof OldReleaseFailsError ? await scenarioIn(task.olderConfig) : undefined;
+  const source =
+    error instanceof BaselineReleaseFailedError ? await scenarioIn(task.olderConfig) : undefined;
   if (source === undefined) throw error;
   await simulate(source, 'The old release does not pass the new scenario, so its own scenario was played.');
 }
@@ -103,7 +104,7 @@ try {
   await exchange({
     type: 'failed',
     text,
-    isServerFull: error instanceof ServerUnusableError && error.isFull,
+    isServerFull: error instanceof PostgresServerUnusableError && error.isFull,
   });
 }
 process.exit(0);

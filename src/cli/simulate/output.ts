@@ -1,20 +1,20 @@
 import {
-  describeCoverage,
-  describeFailures,
+  describeExplorationCoverage,
+  describeExplorationFailures,
   failingFindingsOf,
   formatCounts,
   type SuiteResult,
 } from '../../verification/simulate/index.ts';
 import type { CommandInvocation } from '../invocation.ts';
-import { plainTable } from '../terminal/table.ts';
+import { formatPlainTable } from '../terminal/table.ts';
 
 /** Prints a failure to the standard error, and a pass or the JSON to the standard output. */
-export function showSuiteResult(invocation: CommandInvocation, result: SuiteResult): void {
+export function printSimulationSuiteResult(invocation: CommandInvocation, result: SuiteResult): void {
   const { options, out, err } = invocation;
   const { summary } = result;
   const { exploration } = summary;
   const hasFindings = exploration !== undefined && failingFindingsOf(exploration).length > 0;
-  const failure = hasFindings ? describeFailures(exploration) : result.failure;
+  const failure = hasFindings ? describeExplorationFailures(exploration) : result.failure;
 
   if (failure !== undefined) err.exact(failure);
   if (options.json) out.exact(JSON.stringify({ passed: failure === undefined, ...summary, failure }));
@@ -33,9 +33,10 @@ function showPass({ out }: CommandInvocation, { summary, elapsedMs }: SuiteResul
     name,
     ...phases.map(([, outcomes]) => formatCounts(outcomes[name] ?? {})),
   ]);
-  if (rows.length > 0) out.lines(plainTable(out, `operation,${phases.map(([heading]) => heading)}`, rows));
+  if (rows.length > 0)
+    out.lines(formatPlainTable(out, `operation,${phases.map(([heading]) => heading)}`, rows));
 
-  if (exploration) out.lines(describeCoverage(exploration));
+  if (exploration) out.lines(describeExplorationCoverage(exploration));
   if (summary.rollout) {
     const { instances, rollbacks } = summary.rollout;
     out.line(`Replaced from the old release to the new one: ${instances.join(', ')}.`);

@@ -7,7 +7,7 @@ import type { SimulationWorkerTask } from './wire.ts';
  * Turns the tasks into rollouts if `--from` is given. The temporary copy of the old release is deleted when
  * the process exits.
  */
-export function withOlderRelease(
+export function toRolloutSimulationTasks(
   { options, folder, err }: CommandInvocation,
   tasks: readonly SimulationWorkerTask[],
 ): readonly SimulationWorkerTask[] {

@@ -1,5 +1,5 @@
 import type { ProgramOptions } from '../../operations/scenario/index.ts';
-import type { Exploration, SeedResult } from '../../verification/simulate/index.ts';
+import type { Exploration, PassingSeedResult } from '../../verification/simulate/index.ts';
 
 /** What a worker simulates. It is the worker's first message. */
 export interface SimulationWorkerTask {
@@ -35,7 +35,7 @@ export interface ExploreScenarioInstruction {
 }
 
 /** The parent's response to a worker's report: to explore, to run a seed, or null to end. */
-export type WorkerInstruction = ExploreScenarioInstruction | number | null;
+export type SimulationWorkerInstruction = ExploreScenarioInstruction | number | null;
 
 /** Sent at any time, it ends an exploration early. */
 export const stopExplorationMessage = 'stop';
@@ -43,5 +43,5 @@ export const stopExplorationMessage = 'stop';
 export type SimulationWorkerReport =
   | { readonly type: 'ready'; readonly warning?: string | undefined }
   | { readonly type: 'explored'; readonly exploration: Exploration | undefined }
-  | { readonly type: 'passed'; readonly result: SeedResult }
+  | { readonly type: 'passed'; readonly result: PassingSeedResult }
   | { readonly type: 'failed'; readonly text: string; readonly isServerFull: boolean };

@@ -7,13 +7,13 @@ import {
 import { limits } from '../limits.ts';
 import {
   type ExploreScenarioInstruction,
+  type SimulationWorkerInstruction,
   type SimulationWorkerReport,
   type SimulationWorkerTask,
   stopExplorationMessage,
-  type WorkerInstruction,
 } from './wire.ts';
 
-export interface SeedSchedule extends Pick<ExploreScenarioInstruction, 'explore' | 'replay'> {
+export interface SimulationSeedPlan extends Pick<ExploreScenarioInstruction, 'explore' | 'replay'> {
   /** The first seed, which exploration uses too. */
   readonly first: number;
   readonly count: number;
@@ -23,7 +23,7 @@ export interface SeedSchedule extends Pick<ExploreScenarioInstruction, 'explore'
 
 interface PoolOptions {
   readonly task: SimulationWorkerTask;
-  readonly schedule: SeedSchedule;
+  readonly schedule: SimulationSeedPlan;
   /** Collects the result of the exploration and of each seed that passes. */
   readonly tally: SeedResultTally;
   readonly stopped: AbortSignal;
@@ -78,14 +78,14 @@ export class SimulationWorkerPool {
     return !hasFailed && !stopped.aborted && (hasSeeds || this.#waiting.length > 0);
   }
 
-  async #nextOrder(): Promise<WorkerInstruction> {
+  async #nextOrder(): Promise<SimulationWorkerInstruction> {
     while (this.#exploring !== undefined) await this.#exploring.promise;
     const order = this.#hasWork() ? (this.#waiting.pop() ?? this.#nextSeed++) : null;
     if (isExploreOrder(order)) this.#exploring = Promise.withResolvers();
     return order;
   }
 
-  #finish(order: WorkerInstruction): void {
+  #finish(order: SimulationWorkerInstruction): void {
     if (!isExploreOrder(order)) return;
     this.#exploring?.resolve();
     this.#exploring = undefined;
@@ -101,7 +101,7 @@ export class SimulationWorkerPool {
     // user's code.
     const kill = (): void => void worker.kill('SIGKILL');
     process.once('exit', kill);
-    let order: WorkerInstruction = null;
+    let order: SimulationWorkerInstruction = null;
     let orderCount = 0;
     let hasRoom = true;
 
@@ -139,5 +139,5 @@ export class SimulationWorkerPool {
   }
 }
 
-const isExploreOrder = (order: WorkerInstruction): order is ExploreScenarioInstruction =>
+const isExploreOrder = (order: SimulationWorkerInstruction): order is ExploreScenarioInstruction =>
   typeof order === 'object' && order !== null;

@@ -1,7 +1,7 @@
 import type { Writable } from 'node:stream';
 import { limits } from '../limits.ts';
 import { visibleWidthOf, wrapLine } from './fold.ts';
-import { escapeCharacter, sanitizeLine } from './safe-line.ts';
+import { ansiEscapeCharacter, sanitizeLine } from './safe-line.ts';
 
 type Terminal = Writable & { readonly isTTY?: boolean; readonly columns?: number };
 
@@ -118,7 +118,7 @@ export class TerminalOutput {
 
   /** Colours the text, if colours are enabled. `code` is an SGR code: 31 is red. */
   paint(code: string, text: string): string {
-    return this.colour ? `${escapeCharacter}[${code}m${text}${escapeCharacter}[0m` : text;
+    return this.colour ? `${ansiEscapeCharacter}[${code}m${text}${ansiEscapeCharacter}[0m` : text;
   }
 }
 

@@ -1,12 +1,12 @@
 import { PassThrough } from 'node:stream';
 import { expect, it } from 'vitest';
-import type { ProcessRow } from '../../operations/control/index.ts';
+import type { ProcessStatusRow } from '../../operations/control/index.ts';
 import { TerminalOutput } from './output.ts';
-import { processTable } from './process-table.ts';
+import { formatProcessTable } from './process-table.ts';
 
 const since = '2030-01-01T00:00:00.000Z';
 const wallMs = Date.parse(since) + 5_000;
-const plain: ProcessRow = {
+const plain: ProcessStatusRow = {
   role: 'service',
   service: 'a',
   instance: 'a-1',
@@ -20,8 +20,11 @@ const plain: ProcessRow = {
   problem: null,
 };
 
-function table(rows: readonly ProcessRow[], detailed = true): string[] {
-  return processTable(new TerminalOutput(new PassThrough(), { colour: false }), rows, { detailed, wallMs });
+function table(rows: readonly ProcessStatusRow[], detailed = true): string[] {
+  return formatProcessTable(new TerminalOutput(new PassThrough(), { colour: false }), rows, {
+    detailed,
+    wallMs,
+  });
 }
 
 it('omits the zone and weight columns when the topology sets neither', () => {
@@ -56,7 +59,7 @@ it('wraps the problem column on a narrow terminal', () => {
   const output = new TerminalOutput(terminal, { colour: false });
   const problem = 'exited with code 1, 3 times: no disk for toystore-catalog-1';
   const row = { ...plain, service: 'toystore-catalog', instance: 'toystore-catalog-1', problem };
-  const lines = processTable(output, [row], { detailed: true, wallMs });
+  const lines = formatProcessTable(output, [row], { detailed: true, wallMs });
   expect(lines.map((line) => output.beside('', line)).join('')).toBe(
     'instance            pid  port  state  restarts  since  problem\n' +
       'toystore-catalog-1    7    80  ready         0    5 s  exited with code 1, 3\n' +

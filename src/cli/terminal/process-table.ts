@@ -1,6 +1,6 @@
-import type { ProcessRow, ProcessState } from '../../operations/control/index.ts';
+import type { ProcessState, ProcessStatusRow } from '../../operations/control/index.ts';
 import type { TerminalOutput } from './output.ts';
-import { type TableColumn, tableLines } from './table.ts';
+import { formatTableLines, type TableColumn } from './table.ts';
 
 const paints: Readonly<Record<ProcessState, string>> = {
   starting: '33',
@@ -16,18 +16,18 @@ const paints: Readonly<Record<ProcessState, string>> = {
  * Formats the process table. `detailed` adds restarts, uptime, and any zones and weights that the topology
  * sets. Problems are always shown.
  */
-export function processTable(
+export function formatProcessTable(
   output: TerminalOutput,
-  rows: readonly ProcessRow[],
+  rows: readonly ProcessStatusRow[],
   options: { readonly detailed: boolean; readonly wallMs: number; readonly indent?: string },
 ): string[] {
   const { detailed, wallMs, indent } = options;
-  const lacks = (key: keyof ProcessRow): boolean => rows.every((row) => row[key] === null);
+  const lacks = (key: keyof ProcessStatusRow): boolean => rows.every((row) => row[key] === null);
   // Rows that come from a registry have an instance's host, but neither its pid nor its restart count.
   const isRegistered = rows.some(({ host }) => host !== undefined);
-  const uptime = ({ since }: ProcessRow): string =>
+  const uptime = ({ since }: ProcessStatusRow): string =>
     since === '' ? '-' : formatAge(wallMs - Date.parse(since));
-  const columns: TableColumn<ProcessRow>[] = [
+  const columns: TableColumn<ProcessStatusRow>[] = [
     // This column can be dropped, because the instance's name starts with the service's.
     { title: 'service', value: (row) => row.service, spare: true },
     { title: 'instance', value: (row) => row.instance },
@@ -53,7 +53,7 @@ export function processTable(
     { title: 'since', value: uptime, right: true, hidden: !detailed },
     { title: 'problem', value: (row) => row.problem ?? '', paint: () => '31', hidden: lacks('problem') },
   ];
-  return tableLines(output, columns, rows, indent);
+  return formatTableLines(output, columns, rows, indent);
 }
 
 /** Formats an age, such as `8 s`, `5 min`, `3 h` or `2 d`. */

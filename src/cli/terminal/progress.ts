@@ -1,6 +1,6 @@
 import { limits } from '../limits.ts';
 import type { TerminalOutput } from './output.ts';
-import { escapeCharacter } from './safe-line.ts';
+import { ansiEscapeCharacter } from './safe-line.ts';
 
 /** Shows progress: a bar below the output on a terminal, and otherwise a line every 10 %. */
 export class ProgressBar {
@@ -44,10 +44,10 @@ export class ProgressBar {
   }
 
   #draw(): void {
-    if (this.#line !== '') this.#output.write(`\r${escapeCharacter}[K${this.#line}`);
+    if (this.#line !== '') this.#output.write(`\r${ansiEscapeCharacter}[K${this.#line}`);
   }
 
   #erase(): void {
-    if (this.#line !== '') this.#output.write(`\r${escapeCharacter}[K`);
+    if (this.#line !== '') this.#output.write(`\r${ansiEscapeCharacter}[K`);
   }
 }

@@ -1,9 +1,9 @@
-export const escapeCharacter = String.fromCharCode(27);
-const reset = `${escapeCharacter}[0m`;
+export const ansiEscapeCharacter = String.fromCharCode(27);
+const reset = `${ansiEscapeCharacter}[0m`;
 
 /** A colour, any other control sequence (ECMA-48 5.4), or one control character other than a tab. */
 const controls = new RegExp(
-  `${escapeCharacter}\\[[0-9;:]*m|${escapeCharacter}\\[[0-?]*[ -/]*[@-~]|[^\\P{Cc}\\t]`,
+  `${ansiEscapeCharacter}\\[[0-9;:]*m|${ansiEscapeCharacter}\\[[0-?]*[ -/]*[@-~]|[^\\P{Cc}\\t]`,
   'gu',
 );
 

@@ -1,7 +1,7 @@
 import { PassThrough } from 'node:stream';
 import { expect, it } from 'vitest';
 import { TerminalOutput } from './output.ts';
-import { type TableColumn, tableLines } from './table.ts';
+import { formatTableLines, type TableColumn } from './table.ts';
 
 const rows = [
   { service: 'echo-a', pid: 7, note: '' },
@@ -15,7 +15,7 @@ const columns: TableColumn<(typeof rows)[number]>[] = [
 
 it('aligns columns without trailing whitespace', () => {
   const output = new TerminalOutput(new PassThrough(), { colour: false });
-  expect(tableLines(output, columns, rows)).toEqual([
+  expect(formatTableLines(output, columns, rows)).toEqual([
     'service    pid  note',
     'echo-a       7',
     'b        12345  a long note',
@@ -24,5 +24,5 @@ it('aligns columns without trailing whitespace', () => {
 
 it('colours the text of a cell, but not its padding', () => {
   const output = new TerminalOutput(new PassThrough(), { colour: true });
-  expect(tableLines(output, columns, rows)[2]).toBe('b        12345  \x1b[31ma long note\x1b[0m');
+  expect(formatTableLines(output, columns, rows)[2]).toBe('b        12345  \x1b[31ma long note\x1b[0m');
 });

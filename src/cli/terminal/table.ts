@@ -13,7 +13,7 @@ export interface TableColumn<Row> {
 }
 
 /** Formats rows in aligned columns, two spaces apart. There are no borders, so that `awk` can read it. */
-export function tableLines<Row>(
+export function formatTableLines<Row>(
   output: TerminalOutput,
   allColumns: readonly TableColumn<Row>[],
   rows: readonly Row[],
@@ -28,7 +28,7 @@ export function tableLines<Row>(
   const needed = [...widths.slice(0, -1), Math.min(widths.at(-1) ?? 0, limits.lastColumnMin)];
   const width = needed.reduce((sum, each) => sum + each + 2, indent.length - 2);
   if (output.terminal && spare >= 0 && width > output.columns)
-    return tableLines(output, columns.toSpliced(spare, 1), rows, indent);
+    return formatTableLines(output, columns.toSpliced(spare, 1), rows, indent);
   const cell = (index: number, text: string, paint: string | undefined): string => {
     const width = widths[index] ?? 0;
     const padded = columns[index]?.right ? text.padStart(width) : text.padEnd(width);
@@ -44,9 +44,13 @@ export function tableLines<Row>(
 }
 
 /** Formats rows that are lists of texts. `titles` are separated by commas. */
-export function plainTable(output: TerminalOutput, titles: string, rows: readonly string[][]): string[] {
+export function formatPlainTable(
+  output: TerminalOutput,
+  titles: string,
+  rows: readonly string[][],
+): string[] {
   const columns = titles
     .split(',')
     .map((title, at) => ({ title, value: (row: string[]) => row[at] ?? '' }));
-  return tableLines(output, columns, rows);
+  return formatTableLines(output, columns, rows);
 }

@@ -1,6 +1,6 @@
 import type { EndpointState, UpstreamState } from '../../network/calls/index.ts';
 import type { TerminalOutput } from './output.ts';
-import { type TableColumn, tableLines } from './table.ts';
+import { formatTableLines, type TableColumn } from './table.ts';
 
 const paints: Readonly<Record<EndpointState['use'], string>> = {
   preferred: '32',
@@ -42,7 +42,7 @@ export function formatUpstreamTable(
     { title: 'use', value: (row) => row.use, paint: (row) => paints[row.use] },
     { title: 'why', value: (row) => row.why },
   ];
-  return [head, ...tableLines(output, columns, instances, '  '), ...latestLine(upstream)];
+  return [head, ...formatTableLines(output, columns, instances, '  '), ...latestLine(upstream)];
 }
 
 function latestLine({ choices: [latest] }: UpstreamState): string[] {

@@ -3,9 +3,9 @@ import { type Api, openApi } from '../../application/api/index.ts';
 import { jsonSchemaOf } from '../../application/api/schemas/index.ts';
 import { OpenApiValidator } from '../../application/api/testing/openapi/index.ts';
 import { must, Prng } from '../../foundation/std/index.ts';
-import { generateValue, pickRandomChoice } from '../../verification/simulate/index.ts';
+import { generateValueFromSchema, pickRandomChoice } from '../../verification/simulate/index.ts';
 
-export const conformanceSeed = Number(process.env.SEED ?? 1);
+export const openApiConformanceSeed = Number(process.env.SEED ?? 1);
 
 const rounds = 40;
 
@@ -48,9 +48,12 @@ const strangeBodies = ['', '{', '[]', 'null', '7', '{"__proto__":{}}'];
  * each response to match the OpenAPI document and not to be a server error. Returns the statuses that each
  * operation has sent.
  */
-export async function checkConformance(api: Api, subject: ApiUnderTest): Promise<Record<string, number[]>> {
+export async function checkOpenApiConformance(
+  api: Api,
+  subject: ApiUnderTest,
+): Promise<Record<string, number[]>> {
   const documented = new OpenApiValidator(openApi([api]));
-  const random = new Prng(conformanceSeed);
+  const random = new Prng(openApiConformanceSeed);
   const seen = new Map<string, unknown[]>();
   const statuses: Record<string, number[]> = {};
   for (let round = 0; round < rounds; round++) {
@@ -73,7 +76,7 @@ export async function checkConformance(api: Api, subject: ApiUnderTest): Promise
       const { method } = operation;
       const response = await fetch(subject.url + target, { method, headers, body, redirect: 'manual' });
       const text = await textOf(response);
-      const what = `SEED=${conformanceSeed} ${method} ${target} ${body}: ${response.status} ${text}`;
+      const what = `SEED=${openApiConformanceSeed} ${method} ${target} ${body}: ${response.status} ${text}`;
       expect(documented.problemsOf(operation, response, text), what).toEqual([]);
       expect(response.status, what).toBeLessThan(500);
       if (response.ok && response.headers.get('content-type')?.startsWith('application/json'))
@@ -125,5 +128,5 @@ function inputFor(api: Api, name: string, seen: Map<string, unknown[]>, random: 
     const values = seen.get(field) ?? (/(Id|_id)$/.test(field) ? seen.get('id') : undefined);
     return values && random.chance(0.5) ? pickRandomChoice(random, values) : undefined;
   };
-  return { ...(schema && (generateValue(schema, { random, known }) as Fields)) };
+  return { ...(schema && (generateValueFromSchema(schema, { random, known }) as Fields)) };
 }

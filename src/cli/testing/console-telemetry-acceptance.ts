@@ -18,7 +18,7 @@ const timeoutMs = 90_000;
  * Tests the console's screens for logs and requests. It reuses the systems that the calling test has started,
  * because they are slow to start.
  */
-export function consoleTelemetryAcceptance(running: () => OpenConsole): void {
+export function defineConsoleTelemetryTests(running: () => OpenConsole): void {
   it(
     'polls the log counts in the live view, but not in a frozen view',
     async () => {

@@ -1,5 +1,5 @@
 import type { Server } from 'node:http';
-import { type DrillClient, drillClient } from '../up/driver/control-client.ts';
+import { createSupervisorDrillClient, type SupervisorDrillClient } from '../up/driver/control-client.ts';
 import { startControlServer } from '../up/driver/control-server.ts';
 import { DrillCoordinator, type DrillCoordinatorOptions } from '../up/driver/drills.ts';
 import { ProcessFleet } from '../up/driver/fleet.ts';
@@ -8,18 +8,18 @@ import { FaultInjector } from '../up/driver/injector.ts';
 const key = 'key';
 
 /** A control server for drills that supervises no processes. */
-export interface DrillControl {
+export interface DrillControlServerFixture {
   readonly key: string;
   readonly port: number;
-  readonly client: DrillClient;
+  readonly client: SupervisorDrillClient;
   /** The lines that `up` would log. */
   readonly said: readonly string[];
   close(): void;
 }
 
-export async function startDrillControl(
+export async function startDrillControlFixture(
   options: Partial<DrillCoordinatorOptions> = {},
-): Promise<DrillControl> {
+): Promise<DrillControlServerFixture> {
   const said: string[] = [];
   const fleet = new ProcessFleet([], {} as never);
   const say = (text: string): number => said.push(text);
@@ -39,7 +39,7 @@ export async function startDrillControl(
     systems: () => nothing() as never,
     startDrill: nothing,
   });
-  return { key, port, client: drillClient(port, key), said, close: () => close(server) };
+  return { key, port, client: createSupervisorDrillClient(port, key), said, close: () => close(server) };
 }
 
 function close(server: Server): void {

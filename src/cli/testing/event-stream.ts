@@ -1,5 +1,5 @@
 /** Reads server-sent events incrementally, as text. */
-export class EventStream {
+export class ServerSentEventTextReader {
   readonly #reader: ReadableStreamDefaultReader<string>;
   #told = '';
 
@@ -7,10 +7,10 @@ export class EventStream {
     this.#reader = reader;
   }
 
-  static async open(url: string, cookie: string): Promise<EventStream> {
+  static async open(url: string, cookie: string): Promise<ServerSentEventTextReader> {
     const { body, status } = await fetch(url, { headers: { cookie } });
     if (body === null) throw new Error(`${url} returned status ${status} without a body.`);
-    return new EventStream(body.pipeThrough(new TextDecoderStream()).getReader());
+    return new ServerSentEventTextReader(body.pipeThrough(new TextDecoderStream()).getReader());
   }
 
   /** Resolves with the next match after the previous one. Rejects if the stream ends first. */

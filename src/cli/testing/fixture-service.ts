@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { createServer } from 'node:http';
-import type { ReportedState } from '../../operations/control/index.ts';
+import type { SelfReportedProcessState } from '../../operations/control/index.ts';
 
 /**
  * The smallest service that `up` can run, for the tests of the command line. It implements only the IPC
@@ -16,7 +16,7 @@ const stubborn = MODE === 'stubborn';
 
 const announced = MODE === 'late' || MODE === 'unlisted';
 
-const say = (state: ReportedState, listed = false): void => {
+const say = (state: SelfReportedProcessState, listed = false): void => {
   process.send?.({ type: 'state', state, port, incarnation, ...(announced ? { listed } : {}) });
 };
 

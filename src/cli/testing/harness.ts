@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'vitest';
-import type { ProcessRow } from '../../operations/control/index.ts';
+import type { ProcessStatusRow } from '../../operations/control/index.ts';
 import { isProcessRunning } from '../up/driver/processes.ts';
 
 /** Runs real `holdfast` commands and processes in a temporary folder, with a config of fixtures. */
@@ -117,14 +117,14 @@ export class TestFolder {
     return { code, out: cli.out, err: cli.err };
   }
 
-  async rows(): Promise<ProcessRow[]> {
-    return JSON.parse((await this.run('ps', '--json')).out) as ProcessRow[];
+  async rows(): Promise<ProcessStatusRow[]> {
+    return JSON.parse((await this.run('ps', '--json')).out) as ProcessStatusRow[];
   }
 
-  async row(instance: string): Promise<ProcessRow> {
+  async row(instance: string): Promise<ProcessStatusRow> {
     const found = (await this.rows()).find((row) => row.instance === instance);
     expect(found, instance).toBeDefined();
-    return found as ProcessRow;
+    return found as ProcessStatusRow;
   }
 
   /** Returns the pids of all running processes. */

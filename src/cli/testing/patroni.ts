@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { databaseNodesInRole, enginesFolder } from '../../operations/engines/index.ts';
+import { databaseEnginesFolder, databaseNodesInRole } from '../../operations/engines/index.ts';
 import type { TestFolder } from './harness.ts';
 
 /** Waits for a primary and two streaming replicas, and returns the primary's name. */
@@ -13,7 +13,7 @@ export async function waitForPostgresPrimary({ data }: TestFolder): Promise<stri
 }
 
 export const postgresDataFolder = ({ data }: TestFolder, node: string): string =>
-  join(enginesFolder(data), node, 'data');
+  join(databaseEnginesFolder(data), node, 'data');
 
 export function postmasterPid(folder: TestFolder, node: string): number {
   return Number.parseInt(

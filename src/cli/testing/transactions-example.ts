@@ -6,7 +6,7 @@ import { TestFolder } from './harness.ts';
 const root = join(import.meta.dirname, '../../..');
 
 /** Runs the example of the transactions guide under `holdfast up`, on free ports. */
-export async function startExample({ hasConsole = false } = {}) {
+export async function startTransactionsGuideExample({ hasConsole = false } = {}) {
   const guide = readFileSync(join(root, 'docs/guides/transactions.md'), 'utf8');
   const folder = new TestFolder();
   onTestFinished(() => folder.close());

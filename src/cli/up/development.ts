@@ -5,8 +5,8 @@ import type { ProcessFleet } from './driver/fleet.ts';
 import { launchProcess } from './driver/launch.ts';
 import { InspectorSession } from './inspect/inspection.ts';
 import { serviceCertificateVariables } from './network.ts';
-import type { UpOptions } from './options.ts';
-import { RoutesFile } from './watch/routes-file.ts';
+import type { UpCommandOptions } from './options.ts';
+import { GatewayRoutesFile } from './watch/routes-file.ts';
 
 /** What `--inspect`, `--watch` and `npm start` change about a run. */
 export interface DevelopmentMode {
@@ -17,14 +17,15 @@ export interface DevelopmentMode {
   watch(fleet: ProcessFleet, say: (text: string) => void, isStopping: () => boolean): Promise<void>;
 }
 
-export async function prepareDevelopment(
-  options: UpOptions,
+export async function prepareDevelopmentMode(
+  options: UpCommandOptions,
   specs: readonly ProcessSpec[],
 ): Promise<DevelopmentMode> {
   const { inspect, watch, environment, dataFolder, topology } = options;
   const inspection =
     inspect === undefined ? undefined : await InspectorSession.open(inspect, specs, dataFolder);
-  const routes = watch && RoutesFile.isNeeded(specs, environment) ? new RoutesFile(dataFolder) : undefined;
+  const routes =
+    watch && GatewayRoutesFile.isNeeded(specs, environment) ? new GatewayRoutesFile(dataFolder) : undefined;
   routes?.write(topology.gateway);
   const identities = new Map(
     specs.map((spec) => [spec.service, serviceCertificateVariables(options, identityOf(spec))]),

@@ -1,16 +1,16 @@
 import { dirname, join, resolve } from 'node:path';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import {
-  CertificateFiles,
   clusterTls,
   operatorIdentity,
-  tlsVariables,
+  ReloadingCertificateFiles,
+  tlsEnvVariableNames,
   useMutualTlsFor,
 } from '../../foundation/tls/index.ts';
 import type { NetworkConfig, ProcessSpec } from '../../operations/topology/index.ts';
 import { ensureServiceCertificate, openCertificateAuthority } from '../certificates.ts';
 import { unwritableFolderError } from './driver/data-folder.ts';
-import { loopback, type UpOptions } from './options.ts';
+import { loopback, type UpCommandOptions } from './options.ts';
 
 type Variables = Record<string, string>;
 
@@ -24,7 +24,7 @@ export function listenHostOf({ role }: Pick<ProcessSpec, 'role'>, network: Netwo
  * Returns the TLS variables of every process, with absolute paths; the environment overrides the config.
  * Throws a HoldfastError if a file is unusable, or if production would expose the cluster key.
  */
-export function tlsEnvironmentVariables(options: UpOptions): Variables {
+export function tlsEnvironmentVariables(options: UpCommandOptions): Variables {
   const { topology, environment, configFile } = options;
   const { host = loopback, tls, gateway, trustedNetwork } = topology.network ?? {};
   const paths = {
@@ -42,7 +42,7 @@ export function tlsEnvironmentVariables(options: UpOptions): Variables {
   Object.assign(variables, serviceCertificateVariables(options, operatorIdentity));
   if (environment.HOLDFAST_TLS_NAME) variables.HOLDFAST_TLS_NAME = environment.HOLDFAST_TLS_NAME;
   const { GATEWAY_TLS_CERT: cert, GATEWAY_TLS_KEY: key } = variables;
-  if (cert && key) new CertificateFiles({ cert, key });
+  if (cert && key) new ReloadingCertificateFiles({ cert, key });
   const isSecure = clusterTls(variables) !== undefined;
   const isTrusted = trustedNetwork === true || environment.HOLDFAST_TRUSTED_NETWORK === 'true';
   if (topology.production && !isSecure && !isTrusted && !/^(127\.|::1$)/.test(host)) {
@@ -58,7 +58,10 @@ export function tlsEnvironmentVariables(options: UpOptions): Variables {
  * If services authenticate each other with mTLS certificates (`serviceIdentity`), returns the environment
  * variables for the certificate of `name`, and issues that certificate if needed.
  */
-export function serviceCertificateVariables({ topology, dataFolder }: UpOptions, name: string): Variables {
+export function serviceCertificateVariables(
+  { topology, dataFolder }: UpCommandOptions,
+  name: string,
+): Variables {
   if (topology.network?.serviceIdentity !== true) return {};
   const folder = join(dataFolder, 'identities', name);
   try {
@@ -82,7 +85,7 @@ export function useClusterCertificate(
   variables: Readonly<Variables> | undefined,
   processes: readonly Pick<ProcessSpec, 'role' | 'port'>[],
 ): void {
-  if (!tlsVariables.every((name) => variables?.[name])) return;
+  if (!tlsEnvVariableNames.every((name) => variables?.[name])) return;
   Object.assign(process.env, variables);
   const ports = new Set(processes.filter(({ role }) => role !== 'engine').map(({ port }) => port));
   useMutualTlsFor(({ host, port }) => ports.has(port) && [loopback, 'localhost'].includes(host));

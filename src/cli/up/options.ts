@@ -8,7 +8,7 @@ import type { CommandInvocation } from '../invocation.ts';
  */
 export const loopback = '127.0.0.1';
 
-export interface UpOptions
+export interface UpCommandOptions
   extends Pick<CommandInvocation, 'config' | 'dataFolder' | 'environment' | 'out'> {
   readonly topology: Topology;
   /** Whether fresh systems get demo data. */
@@ -29,7 +29,7 @@ export interface UpOptions
 }
 
 /** Explains why drills and `--break` may not inject faults here. Returns undefined if they may. */
-export function whyFaultsAreDisabled({ topology, environment }: UpOptions): string | undefined {
+export function whyFaultsAreDisabled({ topology, environment }: UpCommandOptions): string | undefined {
   if (topology.production) return 'This is a production topology: nothing is broken here on purpose.';
   if (topology.faults ?? environment.HOLDFAST_FAULTS !== 'off') return undefined;
   return 'Faults are off here: take `faults: false` out of the config, or unset HOLDFAST_FAULTS.';

@@ -10,7 +10,7 @@ import {
   requestJson,
   type ShutdownResponse,
 } from '../../operations/control/index.ts';
-import { enginesFolder } from '../../operations/engines/index.ts';
+import { databaseEnginesFolder } from '../../operations/engines/index.ts';
 import type { ProcessSpec } from '../../operations/topology/index.ts';
 import { type LaunchSettings, telemetryVariables } from '../../operations/topology/index.ts';
 import { listSystemDrills } from '../drill/plan.ts';
@@ -20,10 +20,10 @@ import { describeSlowStartup, describeStoppedProcesses, supervisorReportText } f
 import { isRoutineStartupLine } from './core/start-noise.ts';
 import type { SupervisorReport } from './core/supervisor.ts';
 import type { DevelopmentMode } from './development.ts';
-import { applyActionToAll } from './driver/act.ts';
-import { type ControlOperations, startControlServer } from './driver/control-server.ts';
+import { applyActionToProcesses } from './driver/act.ts';
+import { type SupervisorControlOperations, startControlServer } from './driver/control-server.ts';
 import { logsFolderOf, unwritableFolderError } from './driver/data-folder.ts';
-import { runDemos } from './driver/demos.ts';
+import { loadDemoDataOfSystems } from './driver/demos.ts';
 import { startDrill } from './driver/drill-start.ts';
 import { DrillCoordinator } from './driver/drills.ts';
 import { InstanceEjector } from './driver/ejector.ts';
@@ -39,12 +39,12 @@ import {
 } from './driver/run-file.ts';
 import { onStopSignals, type StopSignal } from './driver/signals.ts';
 import { listenHostOf } from './network.ts';
-import { loopback, type UpOptions, whyFaultsAreDisabled } from './options.ts';
+import { loopback, type UpCommandOptions, whyFaultsAreDisabled } from './options.ts';
 import { StartupOutput } from './startup-output.ts';
 
 /** One run of `holdfast up`. It wires the components together and decides when to shut down. */
 export class TopologyRun {
-  readonly #options: UpOptions;
+  readonly #options: UpCommandOptions;
   readonly #record: SupervisorPidRecord;
   readonly #development: DevelopmentMode;
   readonly #log: CombinedProcessLog;
@@ -65,7 +65,7 @@ export class TopologyRun {
   #events: readonly ProcessEvent[] = [];
 
   constructor(
-    options: UpOptions,
+    options: UpCommandOptions,
     controlKey: string,
     record: SupervisorPidRecord,
     development: DevelopmentMode,
@@ -198,7 +198,7 @@ export class TopologyRun {
 
   /** Opens the control server after the first process is spawned. No client needs it earlier. */
   async #control(): Promise<() => void> {
-    const controlled: ControlOperations = {
+    const controlled: SupervisorControlOperations = {
       list: () => this.#list(),
       act: async ({ action, names }, who) => {
         if (this.#draining) throw new HoldfastError('failed_precondition', 'Everything is stopping.');
@@ -207,7 +207,7 @@ export class TopologyRun {
         if (who === 'operator') this.#remember('action', `${action} ${names.join(' ')}`);
         if (action === 'eject' || action === 'restore')
           return { results: await this.#ejector.act(chosen, action, this.#fleet) };
-        return { results: await applyActionToAll(chosen, action, this.#fleet.registry) };
+        return { results: await applyActionToProcesses(chosen, action, this.#fleet.registry) };
       },
       down: () => {
         this.#stop('Stopping (holdfast down).');
@@ -283,10 +283,10 @@ export class TopologyRun {
   #runDemos(): Promise<void> {
     const { specs } = this.#development;
     const { topology, dataFolder, engines } = this.#options;
-    return runDemos(topology.systems, {
+    return loadDemoDataOfSystems(topology.systems, {
       // A run with `--engines` records separately that demo data was loaded, because its databases start
       // empty regardless of earlier runs.
-      dataFolder: engines ? enginesFolder(dataFolder) : dataFolder,
+      dataFolder: engines ? databaseEnginesFolder(dataFolder) : dataFolder,
       clusterKey: this.#settings.clusterKey,
       addressOf(service) {
         const spec = specs.find((each) => each.service === service);

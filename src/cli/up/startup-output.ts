@@ -1,9 +1,9 @@
-import { processTable } from '../terminal/process-table.ts';
+import { formatProcessTable } from '../terminal/process-table.ts';
 import { describeReadyProcesses, formatDuration } from './core/describe.ts';
 import { suggestedCommands } from './core/proposals.ts';
 import type { DevelopmentMode } from './development.ts';
 import type { ProcessFleet } from './driver/fleet.ts';
-import type { UpOptions } from './options.ts';
+import type { UpCommandOptions } from './options.ts';
 
 interface StartupOutputDependencies {
   readonly fleet: ProcessFleet;
@@ -16,7 +16,7 @@ interface StartupOutputDependencies {
 
 /** What `holdfast up` prints when startup ends: the status table, suggested commands and next steps. */
 export class StartupOutput {
-  readonly #options: UpOptions;
+  readonly #options: UpCommandOptions;
   readonly #dependencies: StartupOutputDependencies;
   #isTableShown = false;
   /**
@@ -25,7 +25,7 @@ export class StartupOutput {
    */
   #areSuggestionsDue = false;
 
-  constructor(options: UpOptions, dependencies: StartupOutputDependencies) {
+  constructor(options: UpCommandOptions, dependencies: StartupOutputDependencies) {
     this.#options = options;
     this.#dependencies = dependencies;
   }
@@ -41,7 +41,7 @@ export class StartupOutput {
     const { out } = this.#options;
     const rows = this.#dependencies.fleet.rows();
     out.line();
-    out.lines(processTable(out, rows, { detailed: false, wallMs: Date.now(), indent: '  ' }));
+    out.lines(formatProcessTable(out, rows, { detailed: false, wallMs: Date.now(), indent: '  ' }));
 
     const missing = rows.filter(({ state }) => state !== 'ready').map(({ instance }) => instance);
     this.#areSuggestionsDue = missing.length > 0;

@@ -5,13 +5,13 @@ import { fillPlaceholders } from '../../operations/topology/index.ts';
 import { supervisorNotRunningText } from '../commands/not-running.ts';
 import { commandError } from '../invocation.ts';
 import { limits } from '../limits.ts';
-import { processTable } from '../terminal/process-table.ts';
-import { prepareDevelopment } from './development.ts';
+import { formatProcessTable } from '../terminal/process-table.ts';
+import { prepareDevelopmentMode } from './development.ts';
 import { findRunningSupervisor } from './driver/control-client.ts';
 import {
-  clusterKeyRequirement,
+  clusterKeyFormatText,
   makeDataFolder,
-  openClusterKey,
+  readOrCreateClusterKey,
   refuseIncompleteRestore,
   unwritableFolderError,
 } from './driver/data-folder.ts';
@@ -19,11 +19,11 @@ import { assignPorts } from './driver/ports.ts';
 import { readOsProcessDetails } from './driver/processes.ts';
 import { claimDataFolder, releaseDataFolder, type SupervisorPidRecord } from './driver/run-file.ts';
 import { listenHostOf, tlsEnvironmentVariables, useClusterCertificate } from './network.ts';
-import { loopback, type UpOptions, whyFaultsAreDisabled } from './options.ts';
+import { loopback, type UpCommandOptions, whyFaultsAreDisabled } from './options.ts';
 import { TopologyRun } from './run.ts';
 
 /** Runs a topology on this machine until it is stopped. Resolves to the exit code. */
-export async function runTopology(options: UpOptions): Promise<number> {
+export async function runTopology(options: UpCommandOptions): Promise<number> {
   const { topology, environment, config, dataFolder } = options;
   if (topology.production && environment.HOLDFAST_FAULTS === 'on')
     throw commandError('A production topology refuses faults: unset HOLDFAST_FAULTS.');
@@ -32,7 +32,7 @@ export async function runTopology(options: UpOptions): Promise<number> {
   for (const name of ['CLUSTER_KEY', 'CLUSTER_KEY_SECONDARY', 'HOLDFAST_METRICS_TOKEN']) {
     if (environment[name] && !isClusterKey(environment[name]))
       throw commandError(
-        `${name} in the environment must be ${clusterKeyRequirement}: set it so, or unset it.`,
+        `${name} in the environment must be ${clusterKeyFormatText}: set it so, or unset it.`,
       );
   }
 
@@ -57,7 +57,7 @@ export async function runTopology(options: UpOptions): Promise<number> {
 
   try {
     refuseIncompleteRestore(dataFolder);
-    const controlKey = openClusterKey(dataFolder);
+    const controlKey = readOrCreateClusterKey(dataFolder);
     const waitMs = claim.replaced === undefined ? 0 : limits.orphansWaitMaxMs;
     const engines = options.engines
       ? await planDatabaseProcesses(topology.processes, dataFolder, environment.PATH ?? '')
@@ -76,7 +76,7 @@ export async function runTopology(options: UpOptions): Promise<number> {
 
     useClusterCertificate(variables, specs);
     const secured = { ...options, environment: { ...environment, ...variables } };
-    const development = await prepareDevelopment(options, specs);
+    const development = await prepareDevelopmentMode(options, specs);
     return await new TopologyRun(secured, controlKey, record, development).run();
   } finally {
     releaseDataFolder(dataFolder, record.id);
@@ -84,7 +84,10 @@ export async function runTopology(options: UpOptions): Promise<number> {
 }
 
 /** Explains that another `up` has the data folder, and prints its processes if it responds. */
-async function takenText({ out, dataFolder }: UpOptions, { pid }: SupervisorPidRecord): Promise<string> {
+async function takenText(
+  { out, dataFolder }: UpCommandOptions,
+  { pid }: SupervisorPidRecord,
+): Promise<string> {
   const found = await findRunningSupervisor(dataFolder);
   const remedy = 'or choose another --data.';
   if (found.kind === 'locked') return supervisorNotRunningText(found, dataFolder);
@@ -92,6 +95,6 @@ async function takenText({ out, dataFolder }: UpOptions, { pid }: SupervisorPidR
     const problem = `has the data folder ${dataFolder} and does not respond`;
     return `Another holdfast up (pid ${pid}) ${problem}. Stop that process, ${remedy}`;
   }
-  out.lines(processTable(out, found.list.processes, { detailed: true, wallMs: Date.now() }));
+  out.lines(formatProcessTable(out, found.list.processes, { detailed: true, wallMs: Date.now() }));
   return `This topology runs already (pid ${pid}). Stop it with: npx holdfast down, ${remedy}`;
 }

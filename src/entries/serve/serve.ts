@@ -11,7 +11,7 @@ import {
   EmbeddedRequestListener,
   MultiServiceProcess,
   openProject,
-  type ProjectSource,
+  type ProjectConfigSource,
 } from '../../servers/serve/index.ts';
 import type { AnyTables, Database } from '../../storage/database/index.ts';
 
@@ -50,7 +50,7 @@ export interface Served extends AsyncDisposable {
  * app.use(holdfast.listener);
  * app.post('/signup', () => holdfast.database('reports').enqueue(Welcome, { user: 'ada' }));
  */
-export async function serve(source: ProjectSource, options: ServeOptions = {}): Promise<Served> {
+export async function serve(source: ProjectConfigSource, options: ServeOptions = {}): Promise<Served> {
   const project = await openProject(source, options.folder);
   const host = nodeHost({ faultsAllowed: false });
   const served = await MultiServiceProcess.start({

@@ -1,15 +1,15 @@
 import { type StartServicesOptions, TestServices } from '../../application/api/testing/services.ts';
-import { MultiServiceProcess, openProject, type ProjectSource } from '../../servers/serve/index.ts';
+import { MultiServiceProcess, openProject, type ProjectConfigSource } from '../../servers/serve/index.ts';
 
-export interface StartConfigOptions extends StartServicesOptions {
+export interface StartServicesFromConfigOptions extends StartServicesOptions {
   /** The folder that the paths in a config object are relative to. The default is the working folder. */
   readonly folder?: string | undefined;
 }
 
 /** Runs a whole config as `holdfast serve` does, on free ports and with empty databases. */
 export async function startServicesFromConfig(
-  source: ProjectSource,
-  options: StartConfigOptions = {},
+  source: ProjectConfigSource,
+  options: StartServicesFromConfigOptions = {},
 ): Promise<TestServices> {
   const project = await openProject(source, options.folder);
   const services = new TestServices(options, new Set());

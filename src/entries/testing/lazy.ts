@@ -3,9 +3,9 @@
 
 import type * as services from '../../application/api/testing/index.ts';
 import type * as scenario from '../../operations/scenario/index.ts';
-import type { ProjectSource } from '../../servers/serve/index.ts';
+import type { ProjectConfigSource } from '../../servers/serve/index.ts';
 import type * as postgres from '../../storage/database/testing/postgres/index.ts';
-import type { StartConfigOptions } from './config-services.ts';
+import type { StartServicesFromConfigOptions } from './config-services.ts';
 
 /**
  * Starts services on free ports in this process, each with an empty database. A definition that is listed
@@ -18,8 +18,8 @@ import type { StartConfigOptions } from './config-services.ts';
  * ```
  */
 export async function startServices(
-  source: ProjectSource,
-  options?: StartConfigOptions,
+  source: ProjectConfigSource,
+  options?: StartServicesFromConfigOptions,
 ): Promise<services.TestServices> {
   if (!Array.isArray(source))
     return (await import('./config-services.ts')).startServicesFromConfig(source, options);

@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { describeError, HoldfastError, keyHeader } from '../std/index.ts';
 
 /** The file is read again when a key is needed and the last read is this old. */
-export const keyReloadMs = 1_000;
+export const clusterKeyReloadIntervalMs = 1_000;
 
 export const isClusterKey = (key: string): boolean => /^[\x21-\x7e]{1,512}$/.test(key);
 
@@ -22,14 +22,14 @@ let problem: string | undefined;
 let reportChange: ((text: string) => void) | undefined;
 
 /** Sets where this process reports that its key file has changed. The text contains no key. */
-export function reportKeyChangesTo(report: (text: string) => void): void {
+export function setClusterKeyChangeReporter(report: (text: string) => void): void {
   reportChange = report;
 }
 
 /**
  * Reads the keys, skipping empty lines and comments. Throws `invalid_argument` for no key or an invalid line.
  */
-export function readKeyFile(path: string): Keys {
+export function readClusterKeyFile(path: string): Keys {
   try {
     const lines = readFileSync(path, 'utf8').split(/[\r\n]/);
     const [first, ...others] = lines.map((line) => line.trim()).filter((line) => /^[^#]/.test(line));
@@ -43,10 +43,10 @@ export function readKeyFile(path: string): Keys {
 
 /**
  * Makes the process read its cluster keys from a file and reload them when it changes. Returns the key to
- * send. `inherited` is a key that the file had when a parent process read it. Throws as `readKeyFile` does.
+ * send. `inherited` is a key that the file had when a parent process read it. Throws as `readClusterKeyFile` does.
  */
 export function useClusterKeyFile(path: string, inherited?: string): string {
-  const keys = readKeyFile(path);
+  const keys = readClusterKeyFile(path);
   if (inherited !== undefined) given.add(inherited);
   use(keys);
   file = path;
@@ -72,9 +72,9 @@ function use(keys: Keys): void {
  * Returns the keys accepted in place of `key`, starting with the key to send. Returns undefined if `key` was
  * never set up for rotation in this process.
  */
-export function acceptedKeys(key: string): Keys | undefined {
+export function acceptedClusterKeys(key: string): Keys | undefined {
   if (!given.has(key)) return undefined;
-  const isStale = performance.now() - readAtMs >= keyReloadMs;
+  const isStale = performance.now() - readAtMs >= clusterKeyReloadIntervalMs;
   if (file !== undefined && isStale) reload(file);
   return current;
 }
@@ -85,7 +85,7 @@ function reload(path: string): void {
 
   let keys: Keys;
   try {
-    keys = readKeyFile(path);
+    keys = readClusterKeyFile(path);
   } catch (error) {
     const text = `${describeError(error)} The previous cluster keys stay in use.`;
     if (text !== problem) process.emitWarning(text);
@@ -101,7 +101,7 @@ function reload(path: string): void {
 }
 
 /** Returns the key that has replaced `key`, or `key` itself. */
-export const currentClusterKey = (key: string): string => acceptedKeys(key)?.[0] ?? key;
+export const currentClusterKey = (key: string): string => acceptedClusterKeys(key)?.[0] ?? key;
 
 /**
  * Returns the headers of a request to an internal endpoint. The object follows a rotation of the key, so it

@@ -2,6 +2,12 @@
  * In-memory connections between the services of one process. They behave like TCP and use no operating-system
  * socket.
  */
-export { dialLocally, isLocalHost, type LocalPort, localHostOf, openLocalPort } from './local-ports.ts';
+export {
+  dialInProcess,
+  type InProcessPort,
+  inProcessHostNameOf,
+  isInProcessHost,
+  openInProcessPort,
+} from './local-ports.ts';
 export { MemorySocket } from './memory-socket.ts';
-export { localPeerOf, withLocalPeer } from './peer.ts';
+export { inProcessPeerOf, withInProcessPeer } from './peer.ts';

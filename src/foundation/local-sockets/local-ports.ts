@@ -15,22 +15,22 @@ const firstPort = 20_000;
 /** Takes the accepted end of a connection to `name`. It throws or rejects to refuse the connection. */
 type Accept = (name: string, socket: MemorySocket) => void | Promise<void>;
 
-export interface LocalPort {
+export interface InProcessPort {
   readonly port: number;
   close(): void;
 }
 
 const acceptors = new Map<number, Accept>();
 
-export const localHostOf = (name: string): string => name + suffix;
+export const inProcessHostNameOf = (name: string): string => name + suffix;
 
-export const isLocalHost = (host: string): boolean => host.endsWith(suffix);
+export const isInProcessHost = (host: string): boolean => host.endsWith(suffix);
 
 /**
  * Opens a port number on all in-process hosts. Each caller gets its own port number, so the port that is
  * dialled identifies the caller.
  */
-export function openLocalPort(accept: Accept): LocalPort {
+export function openInProcessPort(accept: Accept): InProcessPort {
   let port = firstPort;
   while (acceptors.has(port)) port += 1;
 
@@ -39,7 +39,7 @@ export function openLocalPort(accept: Accept): LocalPort {
 }
 
 /** Like `net.connect`, for a local host. */
-export function dialLocally(
+export function dialInProcess(
   { host, port }: { readonly host: string; readonly port: number },
   options: MemorySocketOptions,
 ): Socket {

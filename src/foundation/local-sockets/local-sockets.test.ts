@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { buffer } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import { dialLocally, localHostOf, MemorySocket, openLocalPort } from './index.ts';
+import { dialInProcess, inProcessHostNameOf, MemorySocket, openInProcessPort } from './index.ts';
 
 it('delivers the bytes as they were when they were written, also after the writer has closed', async () => {
   const [writer, reader] = MemorySocket.pair();
@@ -61,12 +61,12 @@ it('fills the buffer of onread piece by piece, and not while it is paused', asyn
 });
 
 it('refuses a connection that is not accepted, before it reports that it is connected', async () => {
-  const local = openLocalPort((name, socket) => {
+  const local = openInProcessPort((name, socket) => {
     if (name !== 'orders') throw new Error(`${name} is unknown`);
     socket.end('accepted');
   });
   onTestFinished(local.close);
-  const dial = (name) => dialLocally({ host: localHostOf(name), port: local.port }, {});
+  const dial = (name) => dialInProcess({ host: inProcessHostNameOf(name), port: local.port }, {});
 
   expect(String(await buffer(dial('orders')))).toBe('accepted');
   await expect(once(dial('mail'), 'connect')).rejects.toMatchObject({ code: 'ECONNREFUSED' });

@@ -2,7 +2,7 @@
  * The identities at the two ends of an in-process connection. The process sets them itself, so they need no
  * authentication.
  */
-export interface LocalPeer {
+export interface InProcessPeer {
   readonly caller: string;
   readonly service: string;
   /** The `host:port` that the caller dialled. */
@@ -17,7 +17,7 @@ export interface LocalPeer {
 const peer = Symbol('local peer');
 
 interface Marked {
-  readonly [peer]?: LocalPeer | undefined;
+  readonly [peer]?: InProcessPeer | undefined;
   /**
    * node:http2 wraps a socket that is not an operating-system socket, and keeps the original in this
    * property.
@@ -25,12 +25,15 @@ interface Marked {
   readonly stream?: Marked | undefined;
 }
 
-export function withLocalPeer<Socket extends object>(socket: Socket, value: LocalPeer | undefined): Socket {
+export function withInProcessPeer<Socket extends object>(
+  socket: Socket,
+  value: InProcessPeer | undefined,
+): Socket {
   return value === undefined ? socket : Object.assign(socket, { [peer]: value });
 }
 
 /** Returns undefined for a connection from the network. */
-export function localPeerOf(socket: object | undefined): LocalPeer | undefined {
+export function inProcessPeerOf(socket: object | undefined): InProcessPeer | undefined {
   const marked = socket as Marked | undefined;
   return marked?.[peer] ?? marked?.stream?.[peer];
 }

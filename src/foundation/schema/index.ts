@@ -23,13 +23,13 @@
 export { validateJson } from './dates.ts';
 export { withSchemaDefaults } from './defaults.ts';
 export { firstDifferingField } from './difference.ts';
-export { encodeInput } from './input.ts';
+export { validateAndEncodeInput } from './input.ts';
 export { type Json, toJson } from './json.ts';
 export { nonJsonFields } from './non-json.ts';
 export { type DecodedOutput, decodeOutput, encodeOutput, type WithDates, withDates } from './output.ts';
 export { toJsonQuickly } from './plain-json.ts';
 export {
-  describeProblems,
+  describeFieldProblems,
   type FieldProblem,
   type InputOf,
   isSchema,

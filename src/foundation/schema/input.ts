@@ -14,7 +14,10 @@ export type EncodedInput<T> =
  * which `validateJson` produces the same output, so that a transform takes effect once. Fields that the
  * schema ignores are left out, and generated defaults are fixed.
  */
-export async function encodeInput<T>(schema: Schema<unknown, T>, given: unknown): Promise<EncodedInput<T>> {
+export async function validateAndEncodeInput<T>(
+  schema: Schema<unknown, T>,
+  given: unknown,
+): Promise<EncodedInput<T>> {
   const checked = await validateJson(schema, given);
   if (checked.problems !== undefined) return checked;
   const { value } = checked;

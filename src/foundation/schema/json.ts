@@ -16,7 +16,7 @@ export type Json<T, Kept = never> = 0 extends 1 & T
           ? { [Key in keyof T]: Json<T[Key], Kept> }
           : T;
 
-export interface JsonConversion {
+export interface JsonConversionResult {
   /**
    * A copy that JSON represents exactly. Where there is a problem it is an approximation: a bigint is a
    * number or, beyond 2^53, a string; an instance is its own fields; anything else is null or left out.
@@ -39,7 +39,7 @@ export const hasToJson = (value: unknown): value is { toJSON(): unknown } =>
  * object with `toJSON`, becomes the result of that method; an undefined field is left out; and -0 becomes 0.
  * With `dropsMethods`, a class instance that has public fields becomes a plain object with those fields.
  */
-export function toJson(value: unknown, dropsMethods = false): JsonConversion {
+export function toJson(value: unknown, dropsMethods = false): JsonConversionResult {
   const problems: FieldProblem[] = [];
   const path: PropertyKey[] = [];
   const ancestors = new Set<unknown>();

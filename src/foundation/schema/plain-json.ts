@@ -1,8 +1,8 @@
-import { isObject, type JsonConversion, type ObjectFields, toJson } from './json.ts';
+import { isObject, type JsonConversionResult, type ObjectFields, toJson } from './json.ts';
 import { limits } from './limits.ts';
 
 /** Like `toJson`, and several times faster for plain data. Code for browsers uses the smaller `toJson`. */
-export function toJsonQuickly(value: unknown): JsonConversion {
+export function toJsonQuickly(value: unknown): JsonConversionResult {
   try {
     const json = plainCopy(value, 0);
     if (json !== undefined) return { json, problems: [] };

@@ -44,7 +44,7 @@ export const fieldProblemAt = (path: FieldPath, message: string): FieldProblem =
 });
 
 /** Formats the first few problems as one line. */
-export function describeProblems(problems: readonly FieldProblem[]): string {
+export function describeFieldProblems(problems: readonly FieldProblem[]): string {
   const shown = problems.slice(0, 5).map(({ field, message }) => {
     // Drops zod's "Invalid input" prefix, because callers begin their own messages with it.
     const text = message.replace(/^Invalid input(: |$)/, '') || 'does not match';

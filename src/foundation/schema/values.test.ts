@@ -1,7 +1,14 @@
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { decodeOutput, encodeInput, encodeOutput, toJson, validateJson, withDates } from './index.ts';
+import {
+  decodeOutput,
+  encodeOutput,
+  toJson,
+  validateAndEncodeInput,
+  validateJson,
+  withDates,
+} from './index.ts';
 
 const at = new Date(5_000);
 const text = at.toISOString();
@@ -37,7 +44,7 @@ describe.each([
     const schema = z.object({ a: z.any() });
     for (const result of [
       toJson({ a }),
-      await encodeInput(schema, { a }),
+      await validateAndEncodeInput(schema, { a }),
       await encodeOutput(schema, { a }),
     ]) {
       expect(result.problems).toMatchObject([{ field }]);
@@ -93,7 +100,7 @@ it.each([
   ['a shape', z.object({ a: cents }).transform(({ a }) => ({ total: a }))],
   ['a type', z.object({ a: z.int().transform(BigInt) })],
 ])('applies a transform of %s once, and leaves out unknown fields', async (_, schema) => {
-  const { value, json } = await encodeInput(schema, { a: 5, secret: 'x' });
+  const { value, json } = await validateAndEncodeInput(schema, { a: 5, secret: 'x' });
   expect(json).toMatchObject({ a: 5 });
   expect(json).not.toHaveProperty('secret');
   expect(await schema.parseAsync(json)).toEqual(value);
@@ -101,7 +108,7 @@ it.each([
 
 it('refuses an input whose transform is not repeatable', async () => {
   const schema = z.object({ a: z.string().transform((each) => each + crypto.randomUUID()) });
-  expect((await encodeInput(schema, { a: '' })).problems).toMatchObject([{ field: 'a' }]);
+  expect((await validateAndEncodeInput(schema, { a: '' })).problems).toMatchObject([{ field: 'a' }]);
 });
 
 it('restores dates without repeating a transform, and refuses a date that it cannot restore', async () => {
@@ -116,5 +123,5 @@ it('sends a class instance in an output as its fields, unless the schema require
   const a = Object.assign(new Money(), { bound: () => 1 });
   expect(await encodeOutput(z.object({ a: z.any() }), { a })).toEqual({ value: { a: { cents: 1 } } });
   expect((await encodeOutput(z.object({ a: z.instanceof(Money) }), { a })).problems[0].field).toBe('a');
-  expect((await encodeInput(z.object({ a: z.any() }), { a })).problems[0].field).toBe('a');
+  expect((await validateAndEncodeInput(z.object({ a: z.any() }), { a })).problems[0].field).toBe('a');
 });

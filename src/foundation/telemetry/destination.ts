@@ -17,12 +17,12 @@ export interface LogDestination {
 }
 
 /** Passes each line to `write` synchronously, for tests and for programs with their own log. */
-export function callbackDestination(write: (line: string) => void): LogDestination {
+export function callbackLogDestination(write: (line: string) => void): LogDestination {
   return { write, flush: () => Promise.resolve(), flushSync: () => {} };
 }
 
 /** The destinations with lines to write. */
-const open = new Set<FileDestination>();
+const open = new Set<FileLogDestination>();
 
 /**
  * Set when the process is exiting, after which nothing runs in the background. Synchronous writes may block
@@ -36,14 +36,14 @@ function flushAll(): void {
 }
 
 /** Standard output. Its lines are flushed when the process exits, also when it crashes. */
-export function standardOutputDestination(): LogDestination {
+export function standardOutputLogDestination(): LogDestination {
   makeNonBlocking();
   return openLogDestination(1);
 }
 
-export function openLogDestination(fd: number): FileDestination {
+export function openLogDestination(fd: number): FileLogDestination {
   if (!process.listeners('exit').includes(flushAll)) process.on('exit', flushAll);
-  return new FileDestination(fd);
+  return new FileLogDestination(fd);
 }
 
 /**
@@ -70,7 +70,7 @@ function statsOf(fd: number): Stats | undefined {
  * in a bounded buffer for the next write. pino's own destination is not used, because its synchronous flush
  * never returns when the reader of the pipe is gone, which would keep the process from exiting.
  */
-export class FileDestination implements LogDestination {
+export class FileLogDestination implements LogDestination {
   /** Called when there is capacity again, with the number of lines that were dropped since the last call. */
   onDropped: ((count: number) => void) | undefined;
   readonly #fd: number;

@@ -1,12 +1,12 @@
 import type { Attributes } from './metrics/metric.ts';
-import { flattenLogFields, type LineFormat, type LineFormatOptions } from './record.ts';
+import { flattenLogFields, type LogLineFormat, type LogLineFormatOptions } from './record.ts';
 import { formatLogText } from './text.ts';
 
 /** The Elastic Common Schema that lines follow (https://www.elastic.co/guide/en/ecs/current). */
 const ecsVersion = '8.17.0';
 
 /** The service that logs, in the attribute names that Elastic and OpenTelemetry share. */
-export interface LoggedService {
+export interface LogServiceAttributes {
   readonly name: string;
   readonly instance?: string | undefined;
   readonly version?: string | undefined;
@@ -17,13 +17,13 @@ export interface LoggedService {
  * `{"@timestamp":"2026-02-03T19:19:40.123Z","log.level":"info","message":"calling endpoint=/echo",...}`. The
  * fields of a line become its `labels`.
  */
-export function ecsLineFormat(
-  options: LineFormatOptions,
-  about: LoggedService | undefined,
+export function ecsLogLineFormat(
+  options: LogLineFormatOptions,
+  about: LogServiceAttributes | undefined,
   bound: Attributes = {},
-): LineFormat {
+): LogLineFormat {
   const { destination, wallMs, trace } = options;
-  const write: LineFormat['write'] = (level, phrase, fields) => {
+  const write: LogLineFormat['write'] = (level, phrase, fields) => {
     const place = trace();
     const text = formatLogText(phrase, fields);
     const { error, stack, ...others } = flattenLogFields(fields, bound);
@@ -48,5 +48,5 @@ export function ecsLineFormat(
     destination.write(`${JSON.stringify(line)}\n`);
     return text;
   };
-  return { write, child: (fields) => ecsLineFormat(options, about, flattenLogFields(fields, bound)) };
+  return { write, child: (fields) => ecsLogLineFormat(options, about, flattenLogFields(fields, bound)) };
 }

@@ -1,6 +1,11 @@
 import { limits } from './limits.ts';
 import type { Attributes } from './metrics/metric.ts';
-import { type ExportTarget, type OtlpSignal, otlpSignals, readExportTarget } from './otlp/target.ts';
+import {
+  type OtlpExportTarget,
+  type OtlpSignal,
+  otlpSignals,
+  readOtlpExportTarget,
+} from './otlp/target.ts';
 import { defaultSampling, type SamplerSettings } from './traces/sampler.ts';
 import { type EnvironmentVariables, OtelVariables } from './variables.ts';
 
@@ -30,7 +35,7 @@ export interface ExportSettings {
   /** `OTEL_EXPORTER_OTLP_HEADERS`. Never log them. */
   readonly headers: Readonly<Record<string, string>>;
   /** Replaces `endpoint` and `headers` for a signal. */
-  readonly targets?: { readonly [signal in OtlpSignal]?: ExportTarget | undefined } | undefined;
+  readonly targets?: { readonly [signal in OtlpSignal]?: OtlpExportTarget | undefined } | undefined;
   /**
    * False for a signal (traces, metrics or logs) that has no endpoint, or whose exporter variable, such as
    * `OTEL_TRACES_EXPORTER`, is `none`.
@@ -60,7 +65,7 @@ export function readTelemetryEnvironment(given: EnvironmentVariables): Telemetry
 }
 
 function exportingIn(variables: OtelVariables): ExportSettings | undefined {
-  const [traces, metrics, logs] = otlpSignals.map((signal) => readExportTarget(variables, signal));
+  const [traces, metrics, logs] = otlpSignals.map((signal) => readOtlpExportTarget(variables, signal));
   const metricsEveryMs =
     variables.milliseconds('OTEL_METRIC_EXPORT_INTERVAL', 100) ?? limits.metricsEveryMs;
   const first = traces ?? metrics ?? logs;

@@ -1,7 +1,7 @@
 import { createRequire } from 'node:module';
 import type { Logger as Pino } from 'pino';
 import type { LogFields } from './fields.ts';
-import type { LineFormat, LineFormatOptions } from './record.ts';
+import type { LogLineFormat, LogLineFormatOptions } from './record.ts';
 
 /** The keys that every JSON log line already has, which a field must not duplicate. */
 const reserved = ['time', 'level', 'event', 'trace_id'];
@@ -12,7 +12,7 @@ const reserved = ['time', 'level', 'event', 'trace_id'];
  * A field whose name the line already has, such as the `service` that B calls, is written as
  * `<phrase>_<name>`, so that no key occurs twice.
  */
-export function jsonLineFormat(options: LineFormatOptions): LineFormat {
+export function jsonLogLineFormat(options: LogLineFormatOptions): LogLineFormat {
   // pino is loaded only by services that log JSON, because it takes 8 MB.
   const { pino } = createRequire(import.meta.url)('pino') as typeof import('pino');
   const to = pino(
@@ -29,7 +29,7 @@ export function jsonLineFormat(options: LineFormatOptions): LineFormat {
 }
 
 /** `taken` are the names that every line of this logger already has. */
-function linesTo(pino: Pino, options: LineFormatOptions, taken: ReadonlySet<string>): LineFormat {
+function linesTo(pino: Pino, options: LogLineFormatOptions, taken: ReadonlySet<string>): LogLineFormat {
   const addTo = (line: Record<string, unknown>, phrase: string, fields: LogFields): void => {
     for (const name in fields) {
       const value = fields[name];

@@ -1,21 +1,21 @@
 import {
-  callbackDestination,
-  FileDestination,
+  callbackLogDestination,
+  FileLogDestination,
   type LogDestination,
-  standardOutputDestination,
+  standardOutputLogDestination,
 } from './destination.ts';
-import { ecsLineFormat, type LoggedService } from './ecs.ts';
+import { ecsLogLineFormat, type LogServiceAttributes } from './ecs.ts';
 import { type LogFields, type LogLevel, sanitizeLogFields, withErrorStackField } from './fields.ts';
-import { jsonLineFormat } from './json.ts';
+import { jsonLogLineFormat } from './json.ts';
 import type { Attributes } from './metrics/metric.ts';
 import {
   flattenLogFields,
-  type LineFormat,
-  type LineFormatOptions,
-  type LoggedTrace,
+  type LogLineFormat,
+  type LogLineFormatOptions,
   type LogRecord,
+  type LogTraceIds,
 } from './record.ts';
-import { formatLogText, formatTextFields, formatTextLine } from './text.ts';
+import { formatLogText, formatTextLogFields, formatTextLogLine } from './text.ts';
 
 /** ecs: JSON by the Elastic Common Schema. */
 export type LogFormat = 'text' | 'json' | 'ecs';
@@ -56,11 +56,11 @@ export interface LoggerOptions {
   /** The service name, which begins each line as `service=...`. */
   readonly service?: string | undefined;
   /** Further details of the service, for log formats that include them. */
-  readonly about?: LoggedService | undefined;
+  readonly about?: LogServiceAttributes | undefined;
   /** Takes each line with its line feed; by default they go to standard output, in the background. */
   readonly write?: ((line: string) => void) | undefined;
   /** Returns the current trace, which JSON lines include. */
-  readonly trace?: (() => LoggedTrace | undefined) | undefined;
+  readonly trace?: (() => LogTraceIds | undefined) | undefined;
   /** Milliseconds since the Unix epoch. */
   readonly wallMs?: (() => number) | undefined;
 }
@@ -68,21 +68,21 @@ export interface LoggerOptions {
 export function createLogger(options: LoggerOptions): Logger {
   const { wallMs = Date.now, trace = nothing } = options;
   const destination =
-    options.write === undefined ? standardOutputDestination() : callbackDestination(options.write);
+    options.write === undefined ? standardOutputLogDestination() : callbackLogDestination(options.write);
   const lines = linesOf(options, { destination, wallMs, trace });
   const copies: Copies = { take: undefined, wallMs, trace };
   const root = new LevelLogger(lines, weights[options.level], destination, copies, {});
   const log = options.service === undefined ? root : root.child({ service: options.service });
-  if (destination instanceof FileDestination) {
+  if (destination instanceof FileLogDestination) {
     destination.onDropped = (count) =>
       log.warn({ error: 'Log lines were dropped: the output is not being read.', count });
   }
   return log;
 }
 
-function linesOf({ format, about }: LoggerOptions, to: LineFormatOptions): LineFormat {
-  if (format === 'json') return jsonLineFormat(to);
-  if (format === 'ecs') return ecsLineFormat(to, about);
+function linesOf({ format, about }: LoggerOptions, to: LogLineFormatOptions): LogLineFormat {
+  if (format === 'json') return jsonLogLineFormat(to);
+  if (format === 'ecs') return ecsLogLineFormat(to, about);
   return textLines(to);
 }
 
@@ -103,14 +103,14 @@ const isBug = (error: unknown): boolean =>
 
 const noFields: LogFields = {};
 
-function textLines(options: LineFormatOptions, bound = ''): LineFormat {
+function textLines(options: LogLineFormatOptions, bound = ''): LogLineFormat {
   return {
     write(level, phrase, fields) {
       const text = formatLogText(phrase, fields);
-      options.destination.write(formatTextLine(options.wallMs(), level, bound, text));
+      options.destination.write(formatTextLogLine(options.wallMs(), level, bound, text));
       return text;
     },
-    child: (fields) => textLines(options, bound + formatTextFields(fields)),
+    child: (fields) => textLines(options, bound + formatTextLogFields(fields)),
   };
 }
 
@@ -118,13 +118,13 @@ function textLines(options: LineFormatOptions, bound = ''): LineFormat {
 interface Copies {
   take: ((record: LogRecord) => void) | undefined;
   readonly wallMs: () => number;
-  readonly trace: () => LoggedTrace | undefined;
+  readonly trace: () => LogTraceIds | undefined;
 }
 
 type Phrase = string | LogFields;
 
 class LevelLogger implements Logger {
-  readonly #lines: LineFormat;
+  readonly #lines: LogLineFormat;
   readonly #weightMin: number;
   readonly #destination: LogDestination;
   readonly #copies: Copies;
@@ -132,7 +132,7 @@ class LevelLogger implements Logger {
   readonly #attributes: Attributes;
 
   constructor(
-    lines: LineFormat,
+    lines: LogLineFormat,
     weightMin: number,
     destination: LogDestination,
     copies: Copies,

@@ -3,7 +3,7 @@ import type { LogFields, LogLevel } from './fields.ts';
 import type { Attributes } from './metrics/metric.ts';
 
 /** The trace of a log line. Its ids may be generated lazily. */
-export interface LoggedTrace {
+export interface LogTraceIds {
   /** The trace id, as 32 lower-case hex digits. The span id has 16. */
   readonly traceId: string;
   /** The id of the request's span. */
@@ -11,16 +11,16 @@ export interface LoggedTrace {
 }
 
 /** A line format. It receives fields that are already redacted and bounded. */
-export interface LineFormat {
+export interface LogLineFormat {
   /** Writes a line. Returns its text form (see `formatLogText`) if the format has built one. */
   write(level: Exclude<LogLevel, 'silent'>, phrase: string, fields: LogFields): string | undefined;
-  child(fields: LogFields): LineFormat;
+  child(fields: LogFields): LogLineFormat;
 }
 
-export interface LineFormatOptions {
+export interface LogLineFormatOptions {
   readonly destination: LogDestination;
   readonly wallMs: () => number;
-  readonly trace: () => LoggedTrace | undefined;
+  readonly trace: () => LogTraceIds | undefined;
 }
 
 /** @internal A structured log record, for exporters. */
@@ -34,7 +34,7 @@ export interface LogRecord {
   readonly fields: LogFields;
   /** The fields that every line of its logger carries. */
   readonly bound: Attributes;
-  readonly trace: LoggedTrace | undefined;
+  readonly trace: LogTraceIds | undefined;
 }
 
 /** Returns `bound` followed by the fields, with nested values serialised as JSON. */

@@ -19,7 +19,7 @@ const misleading = /[\u007f-\u009f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069\u
  * One line: `2026-02-03 19:19:40 INFO service=A endpoint=/echo msg="hello"`. Time is UTC. `text`: from
  * `formatLogText`.
  */
-export function formatTextLine(wallMs: number, level: LogLevel, bound: string, text: string): string {
+export function formatTextLogLine(wallMs: number, level: LogLevel, bound: string, text: string): string {
   return `${timestamp(wallMs)} ${level.toUpperCase()}${bound}${text}\n`;
 }
 
@@ -28,12 +28,12 @@ export function formatTextLine(wallMs: number, level: LogLevel, bound: string, t
  * none can break the line or be read as another field.
  */
 export function formatLogText(phrase: string, fields: LogFields): string {
-  if (phrase === '') return formatTextFields(fields);
-  return ` ${barePhrase.test(phrase) ? phrase : quoted(phrase)}${formatTextFields(fields)}`;
+  if (phrase === '') return formatTextLogFields(fields);
+  return ` ${barePhrase.test(phrase) ? phrase : quoted(phrase)}${formatTextLogFields(fields)}`;
 }
 
 /** Formats fields as ` name=value name=value`, each with a leading space. */
-export function formatTextFields(fields: LogFields): string {
+export function formatTextLogFields(fields: LogFields): string {
   let text = '';
   for (const name in fields) {
     text += ` ${bareName.test(name) ? name : name.replace(/[^\w.-]/g, '_')}=${textValue(name, fields[name])}`;

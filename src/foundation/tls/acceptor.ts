@@ -1,14 +1,14 @@
 import type { Socket } from 'node:net';
 import type { Server, TLSSocket, TlsOptions } from 'node:tls';
 import { nodeCrypto, nodeTls } from './builtin.ts';
-import { describeCertificate, describeVerificationFailure } from './describe.ts';
-import type { CertificateFiles, TlsCredentials } from './files.ts';
+import { describeCertificate, describeTlsVerificationFailure } from './describe.ts';
+import type { ReloadingCertificateFiles, TlsCredentials } from './files.ts';
 import { missingServiceIdentityText, serviceNameInCertificate, withPeerIdentity } from './identity.ts';
 import { limits } from './limits.ts';
 
-export interface AcceptorOptions {
+export interface TlsAcceptorOptions {
   /** If the files include a CA, clients are asked for a certificate. */
-  readonly files: CertificateFiles;
+  readonly files: ReloadingCertificateFiles;
   /** A DNS name that a client's certificate must have. */
   readonly name?: string | undefined;
   /**
@@ -24,13 +24,13 @@ export type TlsHandshakeCallback = (socket: TLSSocket | undefined, isMember: boo
 
 /** Performs the server's side of TLS on accepted connections, and closes those with a bad certificate. */
 export class TlsAcceptor {
-  readonly #options: AcceptorOptions;
+  readonly #options: TlsAcceptorOptions;
   readonly #server: Server;
   readonly #pending = new Map<string, TlsHandshakeCallback>();
   #credentials: TlsCredentials;
   #warnedAtMs = Number.NEGATIVE_INFINITY;
 
-  constructor(options: AcceptorOptions) {
+  constructor(options: TlsAcceptorOptions) {
     this.#options = options;
     this.#credentials = options.files.current;
     this.#server = nodeTls().createServer({
@@ -82,7 +82,7 @@ export class TlsAcceptor {
     const { name, identity, warn } = this.#options;
     const peer = identity && certificate && serviceNameInCertificate(certificate);
     let why: string | undefined;
-    if (!socket.authorized) why = describeVerificationFailure(socket.authorizationError);
+    if (!socket.authorized) why = describeTlsVerificationFailure(socket.authorizationError);
     else if (name !== undefined && certificate?.checkHost(name) === undefined)
       why = `it is not for ${name}`;
     else if (identity !== undefined && peer === undefined) why = missingServiceIdentityText;

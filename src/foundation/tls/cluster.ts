@@ -1,15 +1,15 @@
 import { HoldfastError } from '../std/index.ts';
-import { CertificateFiles } from './files.ts';
+import { ReloadingCertificateFiles } from './files.ts';
 import { missingServiceIdentityText, serviceNameInCertificate } from './identity.ts';
 
 /**
  * Cluster members send this server name (SNI), by which a public port distinguishes them from other clients.
  */
-export const clusterServerName = 'cluster.holdfast.internal';
+export const clusterTlsServerName = 'cluster.holdfast.internal';
 
 /** Mutual TLS between the members of a cluster; see docs/decisions/0029-tls.md. */
-export interface ClusterTls {
-  readonly files: CertificateFiles;
+export interface ClusterTlsSettings {
+  readonly files: ReloadingCertificateFiles;
   /**
    * A DNS name that every peer's certificate must have. Use it if the CA also signs certificates outside the
    * cluster.
@@ -22,16 +22,16 @@ export interface ClusterTls {
   readonly identity: string | undefined;
 }
 
-export const tlsVariables = ['HOLDFAST_TLS_CERT', 'HOLDFAST_TLS_KEY', 'HOLDFAST_TLS_CA'] as const;
+export const tlsEnvVariableNames = ['HOLDFAST_TLS_CERT', 'HOLDFAST_TLS_KEY', 'HOLDFAST_TLS_CA'] as const;
 
-let cached: { readonly id: string; readonly tls: ClusterTls } | undefined;
+let cached: { readonly id: string; readonly tls: ClusterTlsSettings } | undefined;
 
 /**
  * Returns this process's mutual TLS settings, or undefined without any. They belong to the process, so that
  * no client in it can be left unencrypted by mistake. Throws `invalid_argument` if they are unusable.
  */
-export function clusterTls(variables: NodeJS.Dict<string> = process.env): ClusterTls | undefined {
-  const [cert, key, ca] = tlsVariables.map((variable) => variables[variable]);
+export function clusterTls(variables: NodeJS.Dict<string> = process.env): ClusterTlsSettings | undefined {
+  const [cert, key, ca] = tlsEnvVariableNames.map((variable) => variables[variable]);
   const mode = variables.HOLDFAST_SERVICE_IDENTITY || 'off';
   if (mode !== 'on' && mode !== 'off') {
     throw new HoldfastError(
@@ -42,13 +42,13 @@ export function clusterTls(variables: NodeJS.Dict<string> = process.env): Cluste
   if (!cert && !key && !ca && mode === 'off') return undefined;
   if (!cert || !key || !ca) {
     const what = mode === 'on' ? 'Service identity' : 'Mutual TLS';
-    const missing = tlsVariables.filter((variable) => !variables[variable]).join(' and ');
+    const missing = tlsEnvVariableNames.filter((variable) => !variables[variable]).join(' and ');
     throw new HoldfastError('invalid_argument', `${what} needs three files: set ${missing} too.`);
   }
   const name = variables.HOLDFAST_TLS_NAME || undefined;
   const id = [cert, key, ca, name, mode].join('\0');
   if (cached?.id === id) return cached.tls;
-  const files = new CertificateFiles({ cert, key, ca });
+  const files = new ReloadingCertificateFiles({ cert, key, ca });
   const identity = mode === 'on' ? serviceNameInCertificate(files.current.certificate) : undefined;
   if (mode === 'on' && identity === undefined) {
     const text =

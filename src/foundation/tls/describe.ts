@@ -11,7 +11,7 @@ export function describeCertificate({ subject, issuer, serialNumber, validTo }: 
 }
 
 /** Turns OpenSSL's code for a failed verification into a reason. */
-export function describeVerificationFailure(code: unknown, fallback = String(code)): string {
+export function describeTlsVerificationFailure(code: unknown, fallback = String(code)): string {
   if (code === 'CERT_HAS_EXPIRED') return 'it has expired';
   const isUntrusted = /SELF_SIGNED|UNABLE_TO_(GET_ISSUER|VERIFY_LEAF)|CERT_SIGNATURE/.test(String(code));
   return isUntrusted ? `its issuer is not trusted (${code})` : fallback;

@@ -1,11 +1,11 @@
 import type { X509Certificate } from 'node:crypto';
 import { connect, isIP, type Socket, type TcpNetConnectOpts } from 'node:net';
 import type { ConnectionOptions, TLSSocket } from 'node:tls';
-import { dialLocally, isLocalHost } from '../local-sockets/index.ts';
+import { dialInProcess, isInProcessHost } from '../local-sockets/index.ts';
 import { nodeCrypto, nodeTls } from './builtin.ts';
-import { type ClusterTls, clusterServerName, clusterTls } from './cluster.ts';
-import { describeCertificate, describeVerificationFailure } from './describe.ts';
-import { expiryErrorOf } from './files.ts';
+import { type ClusterTlsSettings, clusterTls, clusterTlsServerName } from './cluster.ts';
+import { describeCertificate, describeTlsVerificationFailure } from './describe.ts';
+import { certificateExpiryErrorOf } from './files.ts';
 import { missingServiceIdentityText, serviceNameInCertificate } from './identity.ts';
 
 export interface DialTarget {
@@ -24,7 +24,7 @@ export type DialOptions = Pick<TcpNetConnectOpts, 'allowHalfOpen' | 'keepAlive' 
  * verified; nothing written to it is sent before that.
  */
 export function dial({ host, port, isHttps }: DialTarget, options: DialOptions = {}): Socket {
-  if (isLocalHost(host)) return dialLocally({ host, port }, options);
+  if (isInProcessHost(host)) return dialInProcess({ host, port }, options);
 
   const cluster = isHttps ? undefined : clusterTls();
   if (cluster === undefined && !isHttps) return connect({ host, port, ...options });
@@ -40,18 +40,19 @@ export function dial({ host, port, isHttps }: DialTarget, options: DialOptions =
   socket.once('error', (error) => {
     if (!socket.authorizationError || presented === undefined) return;
     const certificate: X509Certificate = new (nodeCrypto().X509Certificate)(presented);
-    const why = describeVerificationFailure(socket.authorizationError, error.message);
+    const why = describeTlsVerificationFailure(socket.authorizationError, error.message);
     error.message = `its ${describeCertificate(certificate)} is refused: ${why}`;
   });
   // An expired certificate is reported here, because the peer would close the connection without saying why.
-  const expiry = cluster && expiryErrorOf(cluster.files.current.certificate, cluster.files.paths.cert);
+  const expiry =
+    cluster && certificateExpiryErrorOf(cluster.files.current.certificate, cluster.files.paths.cert);
   return expiry ? socket.destroy(expiry) : socket;
 }
 
-function asMember({ files, name, identity }: ClusterTls): ConnectionOptions {
+function asMember({ files, name, identity }: ClusterTlsSettings): ConnectionOptions {
   return {
     secureContext: files.current.context,
-    servername: clusterServerName,
+    servername: clusterTlsServerName,
     // The host name is not checked, because the addresses of cluster members change.
     checkServerIdentity(_host, certificate) {
       if (
@@ -70,7 +71,7 @@ export function isEncrypted(socket: object): boolean {
 
 /** Whether the client used an `https://` address. A cluster member uses `http://` addresses even with TLS. */
 export function isHttpsClient(socket: object): boolean {
-  return isEncrypted(socket) && (socket as TLSSocket).servername !== clusterServerName;
+  return isEncrypted(socket) && (socket as TLSSocket).servername !== clusterTlsServerName;
 }
 
 export function socketConnectEventName(socket: Socket): 'connect' | 'secureConnect' {

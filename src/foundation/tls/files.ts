@@ -27,7 +27,7 @@ export interface TlsCredentials {
  * matter whether they are rewritten, renamed or swapped behind a symbolic link. Files that are unusable, as
  * between the writes of a certificate and its key, leave the previous version in use.
  */
-export class CertificateFiles {
+export class ReloadingCertificateFiles {
   readonly paths: TlsPaths;
   /** Notified of each reload, and once of each problem that prevents one. */
   readonly observers = new Set<(problem: string | undefined, current: TlsCredentials) => void>();
@@ -61,7 +61,10 @@ export class CertificateFiles {
 }
 
 /** Returns an error if the certificate from `file` has expired. */
-export function expiryErrorOf(certificate: X509Certificate, file: string): HoldfastError | undefined {
+export function certificateExpiryErrorOf(
+  certificate: X509Certificate,
+  file: string,
+): HoldfastError | undefined {
   if (certificate.validToDate.getTime() >= Date.now()) return undefined;
   const text = `The ${describeCertificate(certificate)} in ${file} has expired: renew it.`;
   return new HoldfastError('invalid_argument', text);
@@ -84,7 +87,7 @@ function load(paths: TlsPaths, before: TlsCredentials | undefined): TlsCredentia
   if (!certificate.checkPrivateKey(key)) {
     throw new HoldfastError('invalid_argument', `${paths.key} is not the key of ${paths.cert}.`);
   }
-  const expiry = expiryErrorOf(certificate, paths.cert);
+  const expiry = certificateExpiryErrorOf(certificate, paths.cert);
   if (expiry !== undefined) throw expiry;
   if (before !== undefined && certificate.validFromDate.getTime() > Date.now()) {
     throw new HoldfastError(

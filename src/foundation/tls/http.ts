@@ -1,12 +1,12 @@
 import type { Socket } from 'node:net';
 import type { Agent, buildConnector } from 'undici';
-import { isLocalHost } from '../local-sockets/index.ts';
+import { isInProcessHost } from '../local-sockets/index.ts';
 import { clusterTls } from './cluster.ts';
 import { dial, socketConnectEventName } from './dial.ts';
 import { limits } from './limits.ts';
 
 /** Returns undici's `connect` option, backed by `dial`: an `http:` origin is a member of the cluster. */
-export function clusterConnector(timeoutMs: number): buildConnector.connector {
+export function clusterUndiciConnector(timeoutMs: number): buildConnector.connector {
   return ({ hostname, port, protocol }, callback) => {
     const isHttps = protocol === 'https:';
     const peer = { host: hostname, port: Number(port) || (isHttps ? 443 : 80), isHttps };
@@ -33,10 +33,13 @@ let agent: Agent | undefined;
 
 /** `fetch` for an `http://` address of a member of the cluster. */
 export async function fetchInCluster(url: string, init: RequestInit = {}): Promise<Response> {
-  const needsDial = clusterTls() !== undefined || isLocalHost(new URL(url).hostname);
+  const needsDial = clusterTls() !== undefined || isInProcessHost(new URL(url).hostname);
   if (!needsDial) return fetch(url, init);
 
   const undici = await import('undici');
-  agent ??= new undici.Agent({ connect: clusterConnector(limits.handshakeTimeoutMs), allowH2: false });
+  agent ??= new undici.Agent({
+    connect: clusterUndiciConnector(limits.handshakeTimeoutMs),
+    allowH2: false,
+  });
   return undici.fetch(url, { ...(init as object), dispatcher: agent }) as unknown as Response;
 }

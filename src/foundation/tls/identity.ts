@@ -1,5 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
-import { localPeerOf } from '../local-sockets/index.ts';
+import { inProcessPeerOf } from '../local-sockets/index.ts';
 
 /** The certificate identity of the CLI and the console, which may call every service. */
 export const operatorIdentity = 'operator';
@@ -42,6 +42,6 @@ export function withPeerIdentity<Socket extends object>(socket: Socket, name: st
  * client of a public service.
  */
 export function callerOf({ socket }: { readonly socket?: object | undefined }): string | undefined {
-  const local = localPeerOf(socket);
+  const local = inProcessPeerOf(socket);
   return local?.hasIdentity ? local.caller : (socket as Identified | undefined)?.[peer];
 }

@@ -1,7 +1,7 @@
 /** TLS at the places where sockets are made: `dial` for clients and `TlsAcceptor` for servers. */
 export { TlsAcceptor } from './acceptor.ts';
 export { clusterHttpAgent, connectionIdleMs } from './agent.ts';
-export { clusterServerName, clusterTls, tlsVariables } from './cluster.ts';
+export { clusterTls, clusterTlsServerName, tlsEnvVariableNames } from './cluster.ts';
 export { describeCertificate } from './describe.ts';
 export {
   type DialTarget,
@@ -11,8 +11,8 @@ export {
   resetSocket,
   socketConnectEventName,
 } from './dial.ts';
-export { CertificateFiles, type TlsCredentials } from './files.ts';
-export { clusterConnector, fetchInCluster } from './http.ts';
+export { ReloadingCertificateFiles, type TlsCredentials } from './files.ts';
+export { clusterUndiciConnector, fetchInCluster } from './http.ts';
 export {
   callerOf,
   operatorIdentity,

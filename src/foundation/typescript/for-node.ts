@@ -1,6 +1,6 @@
 import { statSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
-import { resolveThroughHooks } from './hook-chain.ts';
+import { resolveThroughModuleHooks } from './hook-chain.ts';
 import type { ModuleImportsAndExports } from './shape.ts';
 
 // Node and `tsc` treat unused imports, class fields and `paths` differently. A program that Node can run by
@@ -39,7 +39,7 @@ export function resolvesWithoutLoader(file: string, shape: ModuleImportsAndExpor
 function nodeFinds(specifier: string, parent: string): boolean {
   isAsking = true;
   try {
-    const id = resolveThroughHooks(specifier, parent);
+    const id = resolveThroughModuleHooks(specifier, parent);
     return !isAbsolute(id) || (statSync(id).isFile() && !notRunByNode.test(id));
   } catch {
     return false;

@@ -7,7 +7,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 const probe = 'holdfast:probe';
 
 /** Returns the file that `parentFile` would import, or the URL of a module without one, such as `node:fs`. */
-export function resolveThroughHooks(specifier: string, parentFile: string): string {
+export function resolveThroughModuleHooks(specifier: string, parentFile: string): string {
   const parentURL = pathToFileURL(parentFile).href;
   let isAsked = false;
   const hooks = registerHooks({
@@ -32,7 +32,7 @@ export interface LoadedSource {
 }
 
 /** Returns what an import of the file would evaluate, after Holdfast's hooks and the user's own. */
-export function loadThroughHooks(file: string): LoadedSource {
+export function loadThroughModuleHooks(file: string): LoadedSource {
   let result: LoadedSource | undefined;
   const hooks = registerHooks({
     resolve: (specifier, context, next) =>

@@ -9,7 +9,7 @@ import {
   commonJsFacadeUrl,
   commonJsPrelude,
   isCommonJsFacade,
-  jsonModule,
+  jsonFileToModuleSource,
 } from './interop.ts';
 import { isSourceFile, resolveFileOrIndex, resolvePathAlias, resolveSourceFile } from './resolve.ts';
 import { withoutTypeImports } from './type-imports.ts';
@@ -102,7 +102,11 @@ const loadModule: LoadHookSync = (url, context, next) => {
 
   const file = fileURLToPath(url);
   if (file.endsWith('.json') && isImport(context) && context.importAttributes?.type === undefined) {
-    return { format: 'module', source: jsonModule(readFileSync(file, 'utf8'), file), shortCircuit: true };
+    return {
+      format: 'module',
+      source: jsonFileToModuleSource(readFileSync(file, 'utf8'), file),
+      shortCircuit: true,
+    };
   }
   if (!isSourceFile(file)) return next(url, context);
 

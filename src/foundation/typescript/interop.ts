@@ -24,7 +24,7 @@ export function commonJsPrelude(
 }
 
 /** A JSON file as a module, with each of its keys as a named export. */
-export function jsonModule(text: string, file: string): string {
+export function jsonFileToModuleSource(text: string, file: string): string {
   const json = text.replace(/^\uFEFF/, '');
   let value: unknown;
   try {

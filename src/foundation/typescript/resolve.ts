@@ -1,7 +1,7 @@
 import { realpathSync, statSync } from 'node:fs';
 import { isBuiltin } from 'node:module';
 import { dirname, extname, isAbsolute, join, resolve } from 'node:path';
-import { aliasTargets } from './tsconfig.ts';
+import { tsconfigAliasTargets } from './tsconfig.ts';
 
 const extensions = ['.ts', '.tsx', '.js', '.jsx', '.json'];
 
@@ -33,7 +33,7 @@ export function resolveSourceFile(specifier: string, parentFile: string): string
 export function resolvePathAlias(specifier: string, parentFile: string): string | undefined {
   if (isPath(specifier) || isBuiltin(specifier) || URL.canParse(specifier)) return undefined;
 
-  return aliasTargets(specifier, parentFile)
+  return tsconfigAliasTargets(specifier, parentFile)
     .filter((target) => !/\.d\.[cm]?ts$|[\\/]node_modules[\\/]/.test(target))
     .map((target) => resolveFileOrIndex(target))
     .find((file) => file !== undefined);

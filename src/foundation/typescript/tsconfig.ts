@@ -17,7 +17,7 @@ const texts = new Map<string, string>();
 const projects = new Map<string, Project>();
 
 /** The paths that `paths` and `baseUrl` give for a specifier, without extensions added. */
-export function aliasTargets(specifier: string, file: string): string[] {
+export function tsconfigAliasTargets(specifier: string, file: string): string[] {
   const tsconfig = nearestTsconfig(dirname(file));
   if (tsconfig === undefined || !maySet(tsconfig, /"(paths|baseUrl)"/)) return [];
   return projectOf(file, tsconfig).targetsOf(specifier);

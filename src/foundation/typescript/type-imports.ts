@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { dirname, isAbsolute, resolve } from 'node:path';
 import { type CompiledSource, compileSource, runsWithoutLoader } from './compile.ts';
-import { resolveThroughHooks } from './hook-chain.ts';
+import { resolveThroughModuleHooks } from './hook-chain.ts';
 import { isSourceFile, resolveFileOrIndex } from './resolve.ts';
 import type { ImportBinding, SourceRange } from './shape.ts';
 
@@ -114,7 +114,7 @@ function hasTypeDeclaration(source: string, name: string): boolean {
 
 function targetOf(specifier: string, parent: string): string | undefined {
   try {
-    const id = resolveThroughHooks(specifier, parent);
+    const id = resolveThroughModuleHooks(specifier, parent);
     if (!isAbsolute(id) || /[\\/]node_modules[\\/]/.test(id)) return undefined;
     return (
       resolveFileOrIndex(id) ??

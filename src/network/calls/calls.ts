@@ -23,20 +23,20 @@ import type { Exchange, Target } from './driver/exchange.ts';
 import { type CallOptions, UpstreamDriver } from './driver/upstream.ts';
 import { fetchFromService } from './fetch.ts';
 import type { GrpcConnections } from './grpc/connections.ts';
-import { LazyGrpc } from './grpc/lazy.ts';
+import { LazyGrpcClientLoader } from './grpc/lazy.ts';
 import { ServiceDispatcher } from './http/dispatcher.ts';
 import { HttpExchange, type OutgoingRequest } from './http/exchange.ts';
 import { FetchExchange } from './http/fetched.ts';
-import { listHeaders } from './http/outgoing.ts';
+import { toFlatHeaderList } from './http/outgoing.ts';
 import { ConnectionPools } from './http/pools.ts';
 import { notifyAttemptReplaced } from './http/replaced-notice.ts';
 import type { CallResponse } from './http/response.ts';
-import { loadPool } from './http/undici.ts';
+import { loadUndiciPoolClass } from './http/undici.ts';
 import { limits } from './limits.ts';
 import { LinkConnections } from './link/connections.ts';
 import { LinkExchange } from './link/exchange.ts';
 import type { UpstreamPolicy } from './policy.ts';
-import { checkPolicies, checkResponsePreferences } from './policy-check.ts';
+import { checkPerCallLimits, checkUpstreamPolicies } from './policy-check.ts';
 import { attemptHeaderNames, mergeHeaders } from './propagation.ts';
 import { formatTraceparent } from './trace.ts';
 
@@ -48,7 +48,7 @@ class ProcessCalls implements Calls, TransportCallStarter {
   readonly #options: CallsOptions;
   readonly #upstreams = new Map<string, UpstreamDriver>();
   readonly #pools = new ConnectionPools();
-  readonly #grpc = new LazyGrpc();
+  readonly #grpc = new LazyGrpcClientLoader();
   readonly #links: LinkConnections | undefined;
   readonly #instances = new Map<string, readonly Instance[]>();
   readonly #outside = AsyncLocalStorage.snapshot();
@@ -63,7 +63,7 @@ class ProcessCalls implements Calls, TransportCallStarter {
   }
 
   adopt(policies: Readonly<Record<string, UpstreamPolicy>>): void {
-    checkPolicies(policies);
+    checkUpstreamPolicies(policies);
     for (const [service, policy] of Object.entries(policies)) {
       this.#policies.set(service, policy);
       this.#declared.set(service, new IdempotentRouteMatcher(policy.idempotent ?? []));
@@ -125,7 +125,7 @@ class ProcessCalls implements Calls, TransportCallStarter {
         if (options.json !== undefined) headers['content-type'] = 'application/json';
         // Fast path for calls without custom headers.
         if (options.headers === undefined) return headers;
-        return mergeHeaders(listHeaders(options.headers), headers, attemptHeaderNames);
+        return mergeHeaders(toFlatHeaderList(options.headers), headers, attemptHeaderNames);
       },
     };
     const timeoutMs = this.timeoutMs(options.timeoutMs, context, options.defaultTimeoutMs);
@@ -152,7 +152,7 @@ class ProcessCalls implements Calls, TransportCallStarter {
     context: CallContext | undefined,
     repeatability: Repeatability,
   ): CallTerms {
-    checkResponsePreferences(preferences);
+    checkPerCallLimits(preferences);
     const policy = this.#policies.get(service);
     return {
       idempotent: repeatability !== 'never',
@@ -175,7 +175,7 @@ class ProcessCalls implements Calls, TransportCallStarter {
   }
 
   prepare(service: string): void {
-    loadPool();
+    loadUndiciPoolClass();
     if (!this.#closed) this.upstream(service);
   }
 

@@ -21,7 +21,7 @@ export const attemptHeader = 'x-holdfast-attempt';
 export const previousAttemptsHeader = 'grpc-previous-rpc-attempts';
 
 /** The response to a request, over any protocol. A `ServerResponse` of node:http is one. */
-export interface ResponseState {
+export interface ResponseHeadersSentFlag {
   readonly headersSent: boolean;
 }
 
@@ -40,7 +40,7 @@ export class CallContext {
   /** @internal What the handler threw, for the request's span. */
   thrown: unknown;
   readonly #deadlineMs: number | undefined;
-  #response: ResponseState | undefined;
+  #response: ResponseHeadersSentFlag | undefined;
   #replaced: ReplacedAttempts | undefined;
   readonly #random: Random;
   readonly #startTrace: StartTrace;
@@ -92,7 +92,7 @@ export class CallContext {
   }
 
   /** Makes the deadline and the inherited attempt number stop applying once `response` begins. */
-  endsWith(response: ResponseState, replaced?: ReplacedAttempts): void {
+  endsWith(response: ResponseHeadersSentFlag, replaced?: ReplacedAttempts): void {
     this.#replaced = replaced;
     // A context can outlive its request, so it references the response only if a deadline or an attempt
     // number depends on the response.

@@ -1,6 +1,6 @@
 import { Readable } from 'node:stream';
 import { HoldfastError } from '../../foundation/std/index.ts';
-import { codingsOf, decodeStream, responseDecodeLimits } from './http/content-coding.ts';
+import { codingsOf, decompressBodyStream, responseDecompressionLimits } from './http/content-coding.ts';
 import type { RawFetchResponse } from './http/fetched.ts';
 import type { ResponseHeaders } from './http/response.ts';
 import { limits } from './limits.ts';
@@ -52,7 +52,9 @@ function bodyOf(
   const codings = codingsOf(headers['content-encoding']) ?? [];
   if (codings.length === 0 && !(body instanceof Readable)) return body as Uint8Array<ArrayBuffer>;
   const source = body instanceof Readable ? body : Readable.from(body.length === 0 ? [] : [body]);
-  const chunks = decodeStream(source, codings, responseDecodeLimits(bytesMax))[Symbol.asyncIterator]();
+  const chunks = decompressBodyStream(source, codings, responseDecompressionLimits(bytesMax))[
+    Symbol.asyncIterator
+  ]();
   const stream = new ReadableStream({
     type: 'bytes',
     async pull(controller) {
@@ -84,7 +86,7 @@ function pairs(headers: ResponseHeaders): [string, string][] {
 }
 
 /** Subresource Integrity: the body must match a digest of the strongest algorithm that is listed. */
-export async function checkIntegrity(response: Response, integrity: string): Promise<void> {
+export async function checkSubresourceIntegrity(response: Response, integrity: string): Promise<void> {
   const bits = [512, 384, 256].find((each) => integrity.includes(`sha${each}-`));
   if (bits === undefined) return;
   const digest = Buffer.from(

@@ -1,7 +1,7 @@
 import { authorityOf, HoldfastError } from '../../foundation/std/index.ts';
 import type { FetchInit, RequestOptions, TransportCallStarter } from './caller.ts';
 import { currentContext } from './context.ts';
-import { checkIntegrity, toFetchResponse } from './fetch-response.ts';
+import { checkSubresourceIntegrity, toFetchResponse } from './fetch-response.ts';
 import type { RawFetchResponse } from './http/fetched.ts';
 import { limits } from './limits.ts';
 
@@ -69,7 +69,7 @@ export async function fetchFromService(
       const next = isRedirect ? redirectTarget(fetched, url) : undefined;
       if (next === undefined && !(isRedirect && request.redirect === 'error')) {
         const response = toFetchResponse(fetched, request, url, redirects > 0, holdfast.responseBytesMax);
-        if (request.integrity !== '') await checkIntegrity(response, request.integrity);
+        if (request.integrity !== '') await checkSubresourceIntegrity(response, request.integrity);
         return response;
       }
       if ('destroy' in fetched.body) fetched.body.destroy();

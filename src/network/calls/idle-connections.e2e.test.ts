@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { seedOf } from '../../foundation/host/acceptance/index.ts';
-import { checkIdleConnections } from './testing/closing-server.ts';
+import { runIdleConnectionTest } from './testing/closing-server.ts';
 import { CallsFixture } from './testing/stage.ts';
 
 const stage = new CallsFixture();
@@ -12,7 +12,7 @@ describe(`an upstream that closes idle connections as requests arrive, seed ${se
   it.each(['request', 'dispatcher'] as const)(
     '%s: every GET succeeds, even with a single instance',
     async (way) => {
-      const { answered, errors, retries, swallowed } = await checkIdleConnections(stage, {
+      const { answered, errors, retries, swallowed } = await runIdleConnectionTest(stage, {
         seed,
         way,
         method: 'GET',
@@ -27,7 +27,7 @@ describe(`an upstream that closes idle connections as requests arrive, seed ${se
   );
 
   it.each(['request', 'dispatcher'] as const)('%s: no POST arrives twice', async (way) => {
-    const { answered, errors, seen } = await checkIdleConnections(stage, {
+    const { answered, errors, seen } = await runIdleConnectionTest(stage, {
       seed,
       way,
       method: 'POST',

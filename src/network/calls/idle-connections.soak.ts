@@ -1,6 +1,6 @@
 import { afterEach, expect, it } from 'vitest';
 import { seedOf } from '../../foundation/host/acceptance/index.ts';
-import { checkIdleConnections } from './testing/closing-server.ts';
+import { runIdleConnectionTest } from './testing/closing-server.ts';
 import { CallsFixture } from './testing/stage.ts';
 
 const stage = new CallsFixture();
@@ -11,7 +11,7 @@ afterEach(() => stage.clear());
 it.each(['request', 'dispatcher'] as const)(
   `%s: 10,000 GETs to an instance that closes idle connections, seed ${seed}: none fails`,
   async (way) => {
-    const outcome = await checkIdleConnections(stage, { seed, way, method: 'GET', count: 10_000 });
+    const outcome = await runIdleConnectionTest(stage, { seed, way, method: 'GET', count: 10_000 });
     expect(outcome.errors).toEqual([]);
     expect(outcome.answered).toBe(10_000);
   },
@@ -19,7 +19,7 @@ it.each(['request', 'dispatcher'] as const)(
 
 it(`none of 10,000 POSTs arrives twice when idle connections close, seed ${seed}`, async () => {
   const options = { seed, way: 'request', method: 'POST', count: 10_000 } as const;
-  const { answered, errors, seen } = await checkIdleConnections(stage, options);
+  const { answered, errors, seen } = await runIdleConnectionTest(stage, options);
   expect(answered + errors.length).toBe(10_000);
   expect(Math.max(...seen.values())).toBe(1);
 });

@@ -36,7 +36,9 @@ const checks: Readonly<Record<keyof UpstreamPolicy, Check>> = {
 };
 
 /** Throws `invalid_argument` on settings that would fail, or do nothing, later. */
-export function checkPolicies(policies: Readonly<Record<string, UpstreamPolicy>> | undefined): void {
+export function checkUpstreamPolicies(
+  policies: Readonly<Record<string, UpstreamPolicy>> | undefined,
+): void {
   for (const [service, policy] of Object.entries(policies ?? {})) {
     if (typeof policy !== 'object' || policy === null)
       throw wrong(service, 'must be an object of settings.');
@@ -58,10 +60,7 @@ export function checkPolicies(policies: Readonly<Record<string, UpstreamPolicy>>
 }
 
 /** Throws `invalid_argument` if a call's `attemptTimeoutMs` or `responseBytesMax` is out of range. */
-export function checkResponsePreferences({
-  attemptTimeoutMs,
-  responseBytesMax,
-}: ResponsePreferences): void {
+export function checkPerCallLimits({ attemptTimeoutMs, responseBytesMax }: ResponsePreferences): void {
   if (responseBytesMax !== undefined && !(responseBytesMax >= 1)) {
     throw new HoldfastError(
       'invalid_argument',

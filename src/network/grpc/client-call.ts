@@ -1,6 +1,12 @@
 import * as http2 from 'node:http2';
 import { describeError, HoldfastError, Misdirected } from '../../foundation/std/index.ts';
-import { codeOfHttpStatus, errorOf, type MessageReader, type Status, statusFromHeaders } from './wire.ts';
+import {
+  errorOf,
+  type GrpcMessageReader,
+  grpcErrorCodeOfHttpStatus,
+  grpcStatusFromHeaders,
+  type Status,
+} from './wire.ts';
 
 /** @internal Where the events of one call go. `ended` comes once and last, unless the call was cancelled. */
 export interface CallSink {
@@ -54,7 +60,7 @@ export class Http2GrpcClientCall implements ClientCall {
   readonly #stream: http2.ClientHttp2Stream;
   readonly #connection: GrpcCallConnection;
   readonly #sink: CallSink;
-  readonly #reader: MessageReader;
+  readonly #reader: GrpcMessageReader;
   readonly #bytesHeardBefore: number;
   #httpStatus = 0;
   /** On a connection in memory, Node can emit a response's first bytes before its headers. */
@@ -74,7 +80,7 @@ export class Http2GrpcClientCall implements ClientCall {
     stream: http2.ClientHttp2Stream,
     line: GrpcCallConnection,
     sink: CallSink,
-    reader: MessageReader,
+    reader: GrpcMessageReader,
   ) {
     this.#stream = stream;
     this.#connection = line;
@@ -140,7 +146,7 @@ export class Http2GrpcClientCall implements ClientCall {
 
   /** Reads the status from the trailers, or from the headers of a trailers-only response. */
   #noteStatus(headers: http2.IncomingHttpHeaders, raw: readonly string[]): void {
-    const status = statusFromHeaders(headers);
+    const status = grpcStatusFromHeaders(headers);
     if (status === undefined) return;
     this.#status = status;
     this.#trailers = headers;
@@ -177,7 +183,7 @@ export class Http2GrpcClientCall implements ClientCall {
     if (this.#httpStatus !== 0 && this.#httpStatus !== 200) {
       const text = `${where} responded with HTTP status ${this.#httpStatus}.`;
       const options = { cause: this.#cause, answered: true, mayHaveExecuted: true };
-      return new HoldfastError(codeOfHttpStatus(this.#httpStatus), text, options);
+      return new HoldfastError(grpcErrorCodeOfHttpStatus(this.#httpStatus), text, options);
     }
     const unsent = this.#connection.unsent(this.#stream, this.#wasQueued, this.#cause);
     if (unsent !== undefined) {

@@ -9,7 +9,7 @@ import {
   Http2GrpcClientCall,
 } from './client-call.ts';
 import { limits } from './limits.ts';
-import { contentType, FrameReader, type MessageReader } from './wire.ts';
+import { contentType, FrameReader, type GrpcMessageReader } from './wire.ts';
 
 /**
  * One HTTP/2 connection to an instance, which carries any number of calls and never reconnects. It uses
@@ -79,7 +79,7 @@ export class GrpcConnection implements GrpcCallConnection {
     path: string,
     headers: readonly string[],
     sink: CallSink,
-    reader: MessageReader = new FrameReader(),
+    reader: GrpcMessageReader = new FrameReader(),
   ): ClientCall {
     const stream = this.#session.request([
       ':method',

@@ -23,7 +23,7 @@ import { reflectionServices } from './reflection.ts';
 import { GrpcServer, serverOptions } from './server.ts';
 import type { GrpcEvent } from './server-call.ts';
 import { type GrpcHandlers, type GrpcService, grpcService } from './service.ts';
-import { decodeStatusMessage, frameOf } from './wire.ts';
+import { decodeGrpcStatusMessage, frameOf } from './wire.ts';
 
 const host = nodeHost({ faultsAllowed: false });
 const health = new HealthSwitch();
@@ -272,7 +272,7 @@ describe('bad input', () => {
     const { headers } = await raw({}, body);
     expect(headers[':status']).toBe(200);
     expect(headers['grpc-status']).toBe(status);
-    expect(decodeStatusMessage(String(headers['grpc-message']))).toContain(words);
+    expect(decodeGrpcStatusMessage(String(headers['grpc-message']))).toContain(words);
     await unary('/grpc.health.v1.Health/Check', check(''));
   });
 

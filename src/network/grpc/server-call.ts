@@ -23,7 +23,7 @@ export type GrpcEvent =
     }
   | { readonly type: 'handler-threw'; readonly procedure: string; readonly error: unknown };
 
-export interface ServerCallOptions {
+export interface GrpcServerCallOptions {
   readonly clock: Clock;
   /** The timeout for receiving a single request message. The default is `limits.requestTimeoutMs`. */
   readonly requestTimeoutMs?: number | undefined;
@@ -58,7 +58,7 @@ export class ServerCall implements GrpcCall {
   readonly compression: Compression | undefined;
   /** Whether the handler has begun its response or has failed. A timeout by the server does not set it. */
   headersSent = false;
-  readonly #terms: ServerCallOptions;
+  readonly #terms: GrpcServerCallOptions;
   readonly #held: BufferedBytesCounter;
   readonly #startedAtMs: number;
   #heldBytes = 0;
@@ -75,7 +75,7 @@ export class ServerCall implements GrpcCall {
     procedure: string,
     stream: http2.ServerHttp2Stream,
     headers: http2.IncomingHttpHeaders,
-    terms: ServerCallOptions,
+    terms: GrpcServerCallOptions,
     held: BufferedBytesCounter,
   ) {
     this.procedure = procedure;

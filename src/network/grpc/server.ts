@@ -3,13 +3,13 @@ import type { DescMethod, DescMethodUnary } from '@bufbuild/protobuf';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { BufferedBytesCounter } from './held-bytes.ts';
 import { limits } from './limits.ts';
-import { ServerCall, type ServerCallOptions } from './server-call.ts';
+import { type GrpcServerCallOptions, ServerCall } from './server-call.ts';
 import type { GrpcService } from './service.ts';
-import { type StreamHandler, serveStream } from './streaming.ts';
-import { readSingleMessage, serveUnary, type UnaryHandler } from './unary.ts';
+import { type GrpcStreamHandler, serveGrpcStream } from './streaming.ts';
+import { type GrpcUnaryHandler, readSingleGrpcMessage, serveGrpcUnaryCall } from './unary.ts';
 
 /** @internal */
-export interface GrpcServerOptions extends ServerCallOptions {
+export interface GrpcServerOptions extends GrpcServerCallOptions {
   readonly services: readonly GrpcService[];
   /** Runs each call's handler, for example inside the context its headers give. */
   readonly around?: ((call: ServerCall, handle: () => void) => void) | undefined;
@@ -126,15 +126,15 @@ export class GrpcServer {
     const { method, handler } = procedure;
     call.start(method.methodKind === 'unary' || method.methodKind === 'server_streaming');
     if (method.methodKind === 'unary') {
-      readSingleMessage(call, (message) => {
+      readSingleGrpcMessage(call, (message) => {
         this.#around(call, () =>
-          serveUnary(method as DescMethodUnary, handler as UnaryHandler, message, call),
+          serveGrpcUnaryCall(method as DescMethodUnary, handler as GrpcUnaryHandler, message, call),
         );
       });
       return;
     }
     this.#around(call, () => {
-      serveStream(method, handler as StreamHandler, call).catch((error) => call.fail(error));
+      serveGrpcStream(method, handler as GrpcStreamHandler, call).catch((error) => call.fail(error));
     });
   }
 

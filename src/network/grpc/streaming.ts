@@ -8,12 +8,12 @@ import type { ServerCall } from './server-call.ts';
 import type { GrpcCall } from './service.ts';
 import { compressedFrameOf, FrameReader } from './wire.ts';
 
-export type StreamHandler = (input: unknown, call: GrpcCall) => AsyncIterable<object> | Promise<object>;
+export type GrpcStreamHandler = (input: unknown, call: GrpcCall) => AsyncIterable<object> | Promise<object>;
 
 /** Serves a client-streaming, server-streaming or bidirectional call. Rejects with its handler's error. */
-export async function serveStream(
+export async function serveGrpcStream(
   method: DescMethod,
-  handler: StreamHandler,
+  handler: GrpcStreamHandler,
   call: ServerCall,
 ): Promise<void> {
   const requests = messagesOf(call, method.input);

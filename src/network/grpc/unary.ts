@@ -4,10 +4,10 @@ import type { ServerCall } from './server-call.ts';
 import type { GrpcCall } from './service.ts';
 import { compressedFrameOf, FrameReader } from './wire.ts';
 
-export type UnaryHandler = (request: unknown, call: GrpcCall) => unknown;
+export type GrpcUnaryHandler = (request: unknown, call: GrpcCall) => unknown;
 
 /** Reads exactly one message, followed by the end of the stream. */
-export function readSingleMessage(call: ServerCall, take: (message: Buffer) => void): void {
+export function readSingleGrpcMessage(call: ServerCall, take: (message: Buffer) => void): void {
   const { stream } = call;
   const reader = new FrameReader();
   reader.encoding = call.headers['grpc-encoding'];
@@ -38,9 +38,9 @@ export function readSingleMessage(call: ServerCall, take: (message: Buffer) => v
   });
 }
 
-export function serveUnary(
+export function serveGrpcUnaryCall(
   method: DescMethodUnary,
-  handler: UnaryHandler,
+  handler: GrpcUnaryHandler,
   bytes: Buffer,
   call: ServerCall,
 ): void {

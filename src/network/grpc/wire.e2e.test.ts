@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from './limits.ts';
 import {
-  decodeStatusMessage,
-  encodeStatusMessage,
+  decodeGrpcStatusMessage,
+  encodeGrpcStatusMessage,
   FrameReader,
   formatTimeout,
   frameOf,
@@ -68,19 +68,19 @@ describe('wire', () => {
   it.each(['plain, with (all) "sorts" of: signs/=?', 'ä 100 %', '🎈\n\t', 'lone \ud800 surrogate'])(
     'round-trips the status message %j',
     (message) => {
-      const encoded = encodeStatusMessage(message);
+      const encoded = encodeGrpcStatusMessage(message);
       expect(encoded).toMatch(/^[\x20-\x7e]*$/);
-      expect(decodeStatusMessage(encoded)).toBe(message.toWellFormed());
+      expect(decodeGrpcStatusMessage(encoded)).toBe(message.toWellFormed());
     },
   );
 
   it('bounds the status message without cutting a character', () => {
     for (const prefix of ['', 'a', 'aa', 'aaa', 'aaaa', 'aaaaa']) {
       const message = prefix + '🎈'.repeat(5_000);
-      const encoded = encodeStatusMessage(message);
+      const encoded = encodeGrpcStatusMessage(message);
       expect(encoded.length).toBeLessThanOrEqual(limits.statusMessageLengthMax);
       expect(encoded.length).toBeGreaterThan(limits.statusMessageLengthMax - 12);
-      expect(decodeStatusMessage(encoded)).toMatch(/^a*(🎈)+$/u);
+      expect(decodeGrpcStatusMessage(encoded)).toMatch(/^a*(🎈)+$/u);
     }
   });
 });

@@ -34,7 +34,7 @@ function framed(flag: 0 | 1, message: Uint8Array): Buffer {
 }
 
 /** Splits the bytes of a call into messages. */
-export interface MessageReader {
+export interface GrpcMessageReader {
   /** The sender's `grpc-encoding`; set before the first chunk. */
   encoding?: unknown;
   push(chunk: Buffer): readonly Buffer[];
@@ -43,14 +43,14 @@ export interface MessageReader {
 }
 
 /** @internal Passes bytes through unparsed, for proxies: compressed or not, and of any length. */
-export const uncut: MessageReader = { push: (chunk) => [chunk], unfinishedBytes: 0 };
+export const uncut: GrpcMessageReader = { push: (chunk) => [chunk], unfinishedBytes: 0 };
 
 /**
  * Cuts a byte stream into messages. Chunks of an unfinished message are kept as they came and joined once,
  * so that the work is linear however small they are. Throws a HoldfastError on a frame that is not allowed.
  * @internal
  */
-export class FrameReader implements MessageReader {
+export class FrameReader implements GrpcMessageReader {
   encoding: unknown;
   #chunks: Buffer[] = [];
   #bytes = 0;
@@ -126,7 +126,7 @@ export function formatTimeout(remainingMs: number): string {
  * Percent-encodes `%` and everything that is not printable ASCII. A message that is too long is truncated at
  * a character boundary.
  */
-export function encodeStatusMessage(message: string): string {
+export function encodeGrpcStatusMessage(message: string): string {
   const wellFormed = message.toWellFormed();
   const encoded = percentEncode(wellFormed);
   if (encoded.length <= limits.statusMessageLengthMax) return encoded;
@@ -147,7 +147,7 @@ function percentEncode(text: string): string {
 }
 
 /** Decodes a status message. Invalid percent-encoding is returned unchanged. */
-export function decodeStatusMessage(value: string): string {
+export function decodeGrpcStatusMessage(value: string): string {
   try {
     return decodeURIComponent(value);
   } catch {
@@ -156,7 +156,7 @@ export function decodeStatusMessage(value: string): string {
 }
 
 /** The code for an HTTP status that came without a grpc-status (grpc/doc/http-grpc-status-mapping.md). */
-export function codeOfHttpStatus(status: number): ErrorCode {
+export function grpcErrorCodeOfHttpStatus(status: number): ErrorCode {
   if (status === 400) return 'internal';
   if (status === 401) return 'unauthenticated';
   if (status === 403) return 'permission_denied';
@@ -165,7 +165,7 @@ export function codeOfHttpStatus(status: number): ErrorCode {
 }
 
 /** The trailer with the retry delay in milliseconds (gRFC A6). */
-export const retryAfterHeader = 'grpc-retry-pushback-ms';
+export const grpcRetryPushbackHeader = 'grpc-retry-pushback-ms';
 
 /** @internal */
 export interface Status {
@@ -175,14 +175,14 @@ export interface Status {
 }
 
 /** The status in trailers or in a trailers-only response; undefined when there is none. */
-export function statusFromHeaders(headers: Readonly<Record<string, unknown>>): Status | undefined {
+export function grpcStatusFromHeaders(headers: Readonly<Record<string, unknown>>): Status | undefined {
   const value = headers['grpc-status'];
   if (value === undefined) return undefined;
   const message = headers['grpc-message'];
   return {
     status: typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : 2,
-    message: typeof message === 'string' ? decodeStatusMessage(message) : '',
-    retryAfterMs: wholeMs(headers[retryAfterHeader]),
+    message: typeof message === 'string' ? decodeGrpcStatusMessage(message) : '',
+    retryAfterMs: wholeMs(headers[grpcRetryPushbackHeader]),
   };
 }
 
@@ -194,9 +194,10 @@ function wholeMs(value: unknown): number | undefined {
 export function grpcStatusHeaders(error: HoldfastError): Record<string, string> {
   const fields: Record<string, string> = {
     'grpc-status': String(error.grpcStatus),
-    'grpc-message': encodeStatusMessage(error.message),
+    'grpc-message': encodeGrpcStatusMessage(error.message),
   };
-  if (error.retryAfterMs !== undefined) fields[retryAfterHeader] = String(Math.ceil(error.retryAfterMs));
+  if (error.retryAfterMs !== undefined)
+    fields[grpcRetryPushbackHeader] = String(Math.ceil(error.retryAfterMs));
   return fields;
 }
 

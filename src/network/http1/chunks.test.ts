@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { ChunkReader, HeaderNameMatcher, httpHeadIncomplete, limits } from './index.ts';
-import type { ParseResult } from './testing/messages.ts';
+import { ChunkedBodyDecoder, HeaderNameMatcher, httpHeadIncomplete, limits } from './index.ts';
+import type { HttpParseTestResult } from './testing/messages.ts';
 import { parseAtEveryChunkBoundary } from './testing/splits.ts';
 
 const head = 'POST / HTTP/1.1\r\nHost: shop\r\nTransfer-Encoding: chunked\r\n\r\n';
 const next = 'GET /next HTTP/1.1\r\nHost: shop\r\n\r\n';
-const read = (body: string): ParseResult => parseAtEveryChunkBoundary(head + body + next);
+const read = (body: string): HttpParseTestResult => parseAtEveryChunkBoundary(head + body + next);
 
 describe('chunked encoding', () => {
   it.each([
@@ -70,7 +70,7 @@ describe('chunked encoding', () => {
   });
 
   it('passes chunk data on without copying it', () => {
-    const reader = new ChunkReader(new HeaderNameMatcher(), limits);
+    const reader = new ChunkedBodyDecoder(new HeaderNameMatcher(), limits);
     const pieces: Buffer[] = [];
     reader.reset();
     expect(reader.take(Buffer.from('3\r\n'), 0, (data) => pieces.push(data))).toBe(httpHeadIncomplete);

@@ -2,7 +2,7 @@ import { carriageReturn, lineFeed } from './characters.ts';
 import { type HeaderNameMatcher, headerFieldCodes } from './field-names.ts';
 import { HttpHeadParser, httpHeadIncomplete, httpHeadInvalid } from './head.ts';
 import type { Http1Limits } from './limits.ts';
-import { badRequestProblem, type ParseProblem } from './problem.ts';
+import { badRequestProblem, type HttpParseProblem } from './problem.ts';
 
 const phase = {
   size: 0,
@@ -15,10 +15,10 @@ const phase = {
 } as const;
 
 /** Decodes a chunked body (RFC 9112, 7.1). Extensions are bounded and dropped. */
-export class ChunkReader {
+export class ChunkedBodyDecoder {
   /** The trailers, once `take` has returned the end of the body. */
   readonly trailer: HttpHeadParser;
-  problem: ParseProblem | undefined;
+  problem: HttpParseProblem | undefined;
   readonly #limits: Http1Limits;
   #phase: number = phase.size;
   #size = 0;
@@ -66,7 +66,7 @@ export class ChunkReader {
     return httpHeadIncomplete;
   }
 
-  #takeByte(byte: number): ParseProblem | undefined {
+  #takeByte(byte: number): HttpParseProblem | undefined {
     switch (this.#phase) {
       case phase.size:
         return this.#takeDigit(byte);
@@ -87,7 +87,7 @@ export class ChunkReader {
     }
   }
 
-  #takeDigit(byte: number): ParseProblem | undefined {
+  #takeDigit(byte: number): HttpParseProblem | undefined {
     const digit = hexDigits[byte] as number;
     if (digit < 16) {
       // The digits are limited so that the size fits in a number. No sender needs that many leading zeros.
@@ -102,7 +102,7 @@ export class ChunkReader {
     return undefined;
   }
 
-  #takeExtension(byte: number): ParseProblem | undefined {
+  #takeExtension(byte: number): HttpParseProblem | undefined {
     if (byte !== carriageReturn) {
       this.#extension += String.fromCharCode(byte);
       const isTooLong = ++this.#extensionsLength > this.#limits.chunkExtensionBytesMax;

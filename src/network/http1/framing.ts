@@ -2,9 +2,9 @@ import { headerFieldCodes } from './field-names.ts';
 import type { HttpHeadParser } from './head.ts';
 
 /** The body length that stands for a chunked body. */
-export const chunkedBodyLength = -1;
+export const chunkedBodyLengthSentinel = -1;
 /** The length of a response body that ends when the connection closes. */
-export const untilCloseBodyLength = -2;
+export const untilCloseBodyLengthSentinel = -2;
 
 export const invalidContentLengthMessage =
   'Content-Length must be there once, and be a whole number without leading zeros.';

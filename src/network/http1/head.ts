@@ -11,7 +11,7 @@ import {
 } from './characters.ts';
 import type { HeaderNameMatcher } from './field-names.ts';
 import type { Http1Limits } from './limits.ts';
-import { badRequestProblem, type ParseProblem } from './problem.ts';
+import { badRequestProblem, type HttpParseProblem } from './problem.ts';
 
 /** The result of `take` when it needs more bytes. */
 export const httpHeadIncomplete = -1;
@@ -46,7 +46,7 @@ export class HttpHeadParser {
   /** Length of the first line, without its end. */
   lineLength = 0;
   fieldCount = 0;
-  problem: ParseProblem | undefined;
+  problem: HttpParseProblem | undefined;
   readonly #limits: Http1Limits;
   readonly #names: HeaderNameMatcher;
   /** `stride` numbers per header: the start and end of its name and of its value, and the name's code. */
@@ -253,12 +253,12 @@ export class HttpHeadParser {
     return httpHeadIncomplete;
   }
 
-  #refuse(problem: ParseProblem): typeof httpHeadInvalid {
+  #refuse(problem: HttpParseProblem): typeof httpHeadInvalid {
     this.problem = problem;
     return httpHeadInvalid;
   }
 
-  #tooLarge(): ParseProblem {
+  #tooLarge(): HttpParseProblem {
     const { headBytesMax, fieldsMax } = this.#limits;
     if (this.lineLength === 0 && this.#start === phase.start) {
       if (!this.text.includes(' '))
@@ -287,12 +287,12 @@ function skip(bytes: Buffer, from: number, stop: number, wanted: number): number
 const bareReturn = badRequestProblem('A line ends with a bare carriage return.');
 const emptyLines = badRequestProblem('There are too many empty lines before the request.');
 
-function badLine(byte: number): ParseProblem {
+function badLine(byte: number): HttpParseProblem {
   if (byte === lineFeed) return badRequestProblem('The first line ends with a bare line feed.');
   return badRequestProblem('The first line has a character that is not allowed: percent-encode it.');
 }
 
-function badName(byte: number, isFirst: boolean): ParseProblem {
+function badName(byte: number, isFirst: boolean): HttpParseProblem {
   if (isFirst && (byte === spaceByte || byte === tabByte)) return badRequestProblem('A header is folded.');
   if (byte === lineFeed || byte === carriageReturn) return badRequestProblem('A header line has no colon.');
   if (byte === spaceByte || byte === tabByte)
@@ -300,7 +300,7 @@ function badName(byte: number, isFirst: boolean): ParseProblem {
   return badRequestProblem('A header has a name that is not valid.');
 }
 
-function badValue(byte: number): ParseProblem {
+function badValue(byte: number): HttpParseProblem {
   if (byte === lineFeed) return badRequestProblem('A header line ends with a bare line feed.');
   return badRequestProblem('A header has a control character in its value.');
 }

@@ -1,8 +1,8 @@
-export { ChunkReader } from './chunks.ts';
+export { ChunkedBodyDecoder } from './chunks.ts';
 export { HeaderNameMatcher, headerFieldCodes } from './field-names.ts';
-export { chunkedBodyLength, untilCloseBodyLength } from './framing.ts';
+export { chunkedBodyLengthSentinel, untilCloseBodyLengthSentinel } from './framing.ts';
 export { HttpHeadParser, httpHeadIncomplete, httpHeadInvalid } from './head.ts';
 export { type Http1Limits, limits } from './limits.ts';
-export type { ParseProblem } from './problem.ts';
-export { RequestReader } from './request.ts';
-export { ResponseReader } from './response.ts';
+export type { HttpParseProblem } from './problem.ts';
+export { HttpRequestHeadReader } from './request.ts';
+export { HttpResponseHeadReader } from './response.ts';

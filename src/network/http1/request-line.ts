@@ -1,6 +1,6 @@
 import { isAuthority } from '../../foundation/std/index.ts';
 import { httpCharFlagsByByte, httpTokenCharFlag, spaceByte } from './characters.ts';
-import { badRequestProblem, type ParseProblem } from './problem.ts';
+import { badRequestProblem, type HttpParseProblem } from './problem.ts';
 
 const hash = 0x23;
 const dot = 0x2e;
@@ -9,7 +9,7 @@ const dot = 0x2e;
  * Returns the length of the method in a request line whose target ends at `targetEnd`, or 0 if the line is
  * invalid. Its parts must be separated by single spaces, and it must not contain a fragment.
  */
-export function methodLengthOf(text: string, targetEnd: number): number {
+export function httpMethodLengthOf(text: string, targetEnd: number): number {
   let at = 0;
   while (at < targetEnd && ((httpCharFlagsByByte[text.charCodeAt(at)] as number) & httpTokenCharFlag) !== 0)
     at++;
@@ -36,7 +36,7 @@ interface Target {
 }
 
 /** Reads a target that does not begin with a slash (RFC 9112, 3.2.2 to 3.2.4). */
-export function readNonOriginTarget(method: string, target: string): Target | ParseProblem {
+export function parseNonOriginFormTarget(method: string, target: string): Target | HttpParseProblem {
   if (method === 'CONNECT') {
     return isAuthority(target)
       ? { target, host: undefined }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { chunkedBodyLength } from './index.ts';
+import { chunkedBodyLengthSentinel } from './index.ts';
 import { parseAtEveryChunkBoundary } from './testing/splits.ts';
 
 const head = (...lines: string[]): string => `${lines.join('\r\n')}\r\n\r\n`;
@@ -39,7 +39,7 @@ describe('a request', () => {
     expect(messages.map(({ about, body }) => [about.target, about.bodyLength, body])).toEqual([
       ['/a?b=c', 0, ''],
       ['/b', 5, 'GET /'],
-      ['/c', chunkedBodyLength, 'abc'],
+      ['/c', chunkedBodyLengthSentinel, 'abc'],
       ['/a?b=c', 0, ''],
     ]);
     expect(messages[2]?.trailer).toEqual([['x-sum', '1', 0]]);

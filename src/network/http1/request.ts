@@ -1,7 +1,7 @@
 import { isAuthority } from '../../foundation/std/index.ts';
 import { type HeaderNameMatcher, headerFieldCodes } from './field-names.ts';
 import {
-  chunkedBodyLength,
+  chunkedBodyLengthSentinel,
   connectionOptionBits,
   invalidContentLengthMessage,
   invalidTransferEncodingMessage,
@@ -12,19 +12,19 @@ import {
 } from './framing.ts';
 import { HttpHeadParser, httpHeadIncomplete, httpHeadInvalid } from './head.ts';
 import type { Http1Limits } from './limits.ts';
-import { badRequestProblem, type ParseProblem } from './problem.ts';
-import { methodLengthOf, readNonOriginTarget } from './request-line.ts';
+import { badRequestProblem, type HttpParseProblem } from './problem.ts';
+import { httpMethodLengthOf, parseNonOriginFormTarget } from './request-line.ts';
 
 /**
  * Parses the successive request heads of a connection, and determines where each body ends (RFC 9112, 6.3).
  */
-export class RequestReader {
+export class HttpRequestHeadReader {
   readonly head: HttpHeadParser;
   method = '';
   /** The target in origin form (converted from absolute form), `*`, or the authority of a CONNECT. */
   target = '';
   isHttp10 = false;
-  /** The body length in bytes, or `chunkedBodyLength`. */
+  /** The body length in bytes, or `chunkedBodyLengthSentinel`. */
   bodyLength = 0;
   /** The host of an absolute-form target, or else the Host header. An HTTP/1.0 request may have neither. */
   host: string | undefined;
@@ -34,7 +34,7 @@ export class RequestReader {
   upgrade: string | undefined;
   /** The client may wait for 100 Continue before it sends the body. */
   expectsContinue = false;
-  problem: ParseProblem | undefined;
+  problem: HttpParseProblem | undefined;
 
   constructor(names: HeaderNameMatcher, limits: Http1Limits) {
     this.head = new HttpHeadParser(names, limits, 'request');
@@ -56,10 +56,10 @@ export class RequestReader {
     this.head.reset();
   }
 
-  #readLine(): ParseProblem | undefined {
+  #readLine(): HttpParseProblem | undefined {
     const { text, lineLength } = this.head;
     const targetEnd = lineLength - ' HTTP/1.1'.length;
-    const methodLength = methodLengthOf(text, targetEnd);
+    const methodLength = httpMethodLengthOf(text, targetEnd);
     if (methodLength === 0) {
       return badRequestProblem(
         'The first line is not a request: it has a method, an address and HTTP/1.1.',
@@ -74,7 +74,7 @@ export class RequestReader {
     return undefined;
   }
 
-  #readFields(): ParseProblem | undefined {
+  #readFields(): HttpParseProblem | undefined {
     const { head } = this;
     this.host = undefined;
     let length: number | undefined;
@@ -123,7 +123,7 @@ export class RequestReader {
     }
     if (hasCoding && this.isHttp10) return badRequestProblem('HTTP/1.0 knows no Transfer-Encoding.');
 
-    this.bodyLength = hasCoding ? chunkedBodyLength : (length ?? 0);
+    this.bodyLength = hasCoding ? chunkedBodyLengthSentinel : (length ?? 0);
     this.isKeptAlive = isPersistentConnection(options, this.isHttp10);
     // Neither Upgrade nor Expect applies to HTTP/1.0 (RFC 9110, 7.8 and 10.1.1).
     this.upgrade = (options & connectionOptionBits.upgrade) !== 0 && !this.isHttp10 ? upgrade : undefined;
@@ -131,9 +131,9 @@ export class RequestReader {
     return undefined;
   }
 
-  #readTarget(): ParseProblem | undefined {
+  #readTarget(): HttpParseProblem | undefined {
     if (this.target.startsWith('/')) return undefined;
-    const read = readNonOriginTarget(this.method, this.target);
+    const read = parseNonOriginFormTarget(this.method, this.target);
     if ('status' in read) return read;
     this.target = read.target;
     // An absolute-form target overrides the Host header (RFC 9112, 3.2.2).

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { chunkedBodyLength, untilCloseBodyLength } from './index.ts';
-import type { ParseResult } from './testing/messages.ts';
+import { chunkedBodyLengthSentinel, untilCloseBodyLengthSentinel } from './index.ts';
+import type { HttpParseTestResult } from './testing/messages.ts';
 import { parseAtEveryChunkBoundary } from './testing/splits.ts';
 
-const read = (method: string, ...lines: string[]): ParseResult =>
+const read = (method: string, ...lines: string[]): HttpParseTestResult =>
   parseAtEveryChunkBoundary(`${lines.join('\r\n')}\r\n\r\n`, { answersTo: [method] });
 
 const about = (method: string, ...lines: string[]) => read(method, ...lines).messages[0]?.about;
@@ -15,8 +15,8 @@ describe('a response', () => {
 
   it.each([
     ['GET', 'HTTP/1.1 200 OK', [length], 5, true],
-    ['GET', 'HTTP/1.1 200 OK', [coding], chunkedBodyLength, true],
-    ['GET', 'HTTP/1.1 200 OK', [], untilCloseBodyLength, false],
+    ['GET', 'HTTP/1.1 200 OK', [coding], chunkedBodyLengthSentinel, true],
+    ['GET', 'HTTP/1.1 200 OK', [], untilCloseBodyLengthSentinel, false],
     ['GET', 'HTTP/1.1 200 OK', ['Content-Length: 0', close], 0, false],
     ['GET', 'HTTP/1.1 200 OK', ['Content-Length: 0', close, 'Connection: keep-alive'], 0, false],
     ['GET', 'HTTP/1.0 200 OK', [length], 5, false],

@@ -1,17 +1,17 @@
 import { type HeaderNameMatcher, headerFieldCodes } from './field-names.ts';
 import {
-  chunkedBodyLength,
+  chunkedBodyLengthSentinel,
   invalidContentLengthMessage,
   invalidTransferEncodingMessage,
   isChunked,
   isPersistentConnection,
   parseConnectionHeader,
   parseContentLength,
-  untilCloseBodyLength,
+  untilCloseBodyLengthSentinel,
 } from './framing.ts';
 import { HttpHeadParser, httpHeadIncomplete, httpHeadInvalid } from './head.ts';
 import type { Http1Limits } from './limits.ts';
-import { badRequestProblem, type ParseProblem } from './problem.ts';
+import { badRequestProblem, type HttpParseProblem } from './problem.ts';
 
 const statusLine = /^HTTP\/1\.([01]) ([1-9]\d\d)(?: |$)/;
 
@@ -19,14 +19,14 @@ const statusLine = /^HTTP\/1\.([01]) ([1-9]\d\d)(?: |$)/;
  * Parses successive response heads, as strictly as requests, and determines where each body ends (RFC 9112,
  * 6.3).
  */
-export class ResponseReader {
+export class HttpResponseHeadReader {
   readonly head: HttpHeadParser;
   status = 0;
-  /** The body length in bytes, `chunkedBodyLength` or `untilCloseBodyLength`. */
+  /** The body length in bytes, `chunkedBodyLengthSentinel` or `untilCloseBodyLengthSentinel`. */
   bodyLength = 0;
   /** Whether the server goes on using the connection. */
   isKeptAlive = true;
-  problem: ParseProblem | undefined;
+  problem: HttpParseProblem | undefined;
 
   constructor(names: HeaderNameMatcher, limits: Http1Limits) {
     this.head = new HttpHeadParser(names, limits, 'response');
@@ -45,7 +45,7 @@ export class ResponseReader {
     this.head.reset();
   }
 
-  #read(method: string): ParseProblem | undefined {
+  #read(method: string): HttpParseProblem | undefined {
     const { head } = this;
     const [, minor, status] = statusLine.exec(head.text.slice(0, head.lineLength)) ?? [];
     if (status === undefined) return badRequestProblem('The first line is not a status line.');
@@ -75,13 +75,19 @@ export class ResponseReader {
       return badRequestProblem(invalidTransferEncodingMessage);
     const isNeverWithBody = this.status < 200 || this.status === 204;
     const isBodiless = isNeverWithBody || method === 'HEAD' || this.status === 304;
-    this.bodyLength = isBodiless ? 0 : hasCoding ? chunkedBodyLength : (length ?? untilCloseBodyLength);
+    this.bodyLength = isBodiless
+      ? 0
+      : hasCoding
+        ? chunkedBodyLengthSentinel
+        : (length ?? untilCloseBodyLengthSentinel);
 
     // The connection is not reused if the server declares a body where none is allowed: sending it would
     // corrupt the next response.
     const isDoubtful = isNeverWithBody && (hasCoding || (length ?? 0) > 0);
     this.isKeptAlive =
-      isPersistentConnection(options, isHttp10) && this.bodyLength !== untilCloseBodyLength && !isDoubtful;
+      isPersistentConnection(options, isHttp10) &&
+      this.bodyLength !== untilCloseBodyLengthSentinel &&
+      !isDoubtful;
     return undefined;
   }
 }

@@ -3,7 +3,7 @@ import { isIP } from 'node:net';
 import type { JWTVerifyGetKey } from 'jose';
 import { keyHeaders } from '../../foundation/cluster-key/index.ts';
 import { after, type Clock } from '../../foundation/host/index.ts';
-import { localPeerOf } from '../../foundation/local-sockets/index.ts';
+import { inProcessPeerOf } from '../../foundation/local-sockets/index.ts';
 import { addressKey, authorityOf, HoldfastError, readAddress } from '../../foundation/std/index.ts';
 import { fetchInCluster } from '../../foundation/tls/index.ts';
 import { KeySource } from './key-source.ts';
@@ -116,7 +116,7 @@ export class Gateways {
   /** Returns the client's address for rate limits. Only a gateway's `X-Forwarded-For` is trusted. */
   clientOf({ socket, headers }: Request): string {
     const peer = socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, '') ?? '';
-    const isGateway = this.#hosts.has(peer) || localPeerOf(socket)?.caller === 'gateway';
+    const isGateway = this.#hosts.has(peer) || inProcessPeerOf(socket)?.caller === 'gateway';
     const forwarded = isGateway ? [headers['x-forwarded-for']].flat().join() : '';
     const hops = forwarded.split(',').map((address) => address.trim());
     // The last address is the peer that connected to the gateway. If other addresses precede it, that peer is

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { isKeyRotationDue, keyRetentionCutoffMs, sortKeysSigningKeyFirst } from './key-order.ts';
+import { isKeyRotationDue, keyRetentionCutoffMs, sortActiveSigningKeyFirst } from './key-order.ts';
 import { limits } from './limits.ts';
 
 const { keyAnnouncedMs, keyRotationMs, tokenLifetimeMs } = limits;
@@ -8,10 +8,10 @@ const at = (createdAtMs: number) => ({ createdAtMs });
 describe('signing keys', () => {
   it('signing keys are used only after verifiers have had time to fetch them', () => {
     const [old, next] = [at(0), at(keyRotationMs)];
-    expect(sortKeysSigningKeyFirst([old, next], keyRotationMs + keyAnnouncedMs - 1)).toEqual([old, next]);
-    expect(sortKeysSigningKeyFirst([old, next], keyRotationMs + keyAnnouncedMs)).toEqual([next, old]);
-    expect(sortKeysSigningKeyFirst([at(5)], 5)).toEqual([at(5)]);
-    expect(sortKeysSigningKeyFirst([], 5)).toEqual([]);
+    expect(sortActiveSigningKeyFirst([old, next], keyRotationMs + keyAnnouncedMs - 1)).toEqual([old, next]);
+    expect(sortActiveSigningKeyFirst([old, next], keyRotationMs + keyAnnouncedMs)).toEqual([next, old]);
+    expect(sortActiveSigningKeyFirst([at(5)], 5)).toEqual([at(5)]);
+    expect(sortActiveSigningKeyFirst([], 5)).toEqual([]);
   });
 
   it('signing keys rotate on schedule, and are kept while their tokens may be valid', () => {

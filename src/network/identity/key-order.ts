@@ -1,6 +1,6 @@
 import { limits } from './limits.ts';
 
-export interface SigningKeyAge {
+export interface SigningKeyCreationTime {
   readonly createdAtMs: number;
 }
 
@@ -8,7 +8,7 @@ export interface SigningKeyAge {
  * Orders the published keys with the signing key first. The signing key is the newest key that verifiers have
  * had time to fetch, or else the oldest key.
  */
-export function sortKeysSigningKeyFirst<Key extends SigningKeyAge>(
+export function sortActiveSigningKeyFirst<Key extends SigningKeyCreationTime>(
   keys: readonly Key[],
   nowMs: number,
 ): readonly Key[] {
@@ -23,7 +23,7 @@ export function sortKeysSigningKeyFirst<Key extends SigningKeyAge>(
  * Whether the next key should be created, which happens before it starts signing. A key that is dated too far
  * in the future is ignored.
  */
-export function isKeyRotationDue(keys: readonly SigningKeyAge[], nowMs: number): boolean {
+export function isKeyRotationDue(keys: readonly SigningKeyCreationTime[], nowMs: number): boolean {
   const times = keys.map(({ createdAtMs }) => createdAtMs);
   const newestMs = Math.max(-Infinity, ...times.filter((atMs) => atMs <= nowMs + limits.keyAnnouncedMs));
   return newestMs + limits.keyRotationMs <= nowMs;
@@ -34,9 +34,9 @@ export function isKeyRotationDue(keys: readonly SigningKeyAge[], nowMs: number):
  * lifetimes ago, so their tokens have expired.
  */
 export function keyRetentionCutoffMs(
-  keys: readonly SigningKeyAge[],
+  keys: readonly SigningKeyCreationTime[],
   nowMs: number,
   tokenLifetimeMs: number,
 ): number {
-  return sortKeysSigningKeyFirst(keys, nowMs - 2 * tokenLifetimeMs)[0]?.createdAtMs ?? nowMs;
+  return sortActiveSigningKeyFirst(keys, nowMs - 2 * tokenLifetimeMs)[0]?.createdAtMs ?? nowMs;
 }

@@ -11,7 +11,7 @@ export interface Argon2Cost {
 }
 
 /** Reports that a password was hashed, and at what cost. That cost is what a timing attack could observe. */
-export interface HashingEvent {
+export interface PasswordHashedEvent {
   readonly type: 'hashed';
   readonly cost: Argon2Cost;
 }
@@ -29,7 +29,7 @@ interface Hashed {
 export class Passwords {
   readonly #cost: Argon2Cost;
   readonly #random: Random;
-  readonly #observe: Observe<HashingEvent>;
+  readonly #observe: Observe<PasswordHashedEvent>;
   /**
    * A dummy hash that is verified for unknown users, so that they take as long as known ones. No password
    * matches it.
@@ -37,7 +37,11 @@ export class Passwords {
   readonly #decoy: Hashed;
   #pending = 0;
 
-  constructor(random: Random, cost: Argon2Cost = limits.argon2, observe: Observe<HashingEvent> = ignore) {
+  constructor(
+    random: Random,
+    cost: Argon2Cost = limits.argon2,
+    observe: Observe<PasswordHashedEvent> = ignore,
+  ) {
     if (crypto.argon2 === undefined) {
       throw new Error(
         `Passwords are hashed with Argon2, which needs Node 24.7 or newer, not ${process.version}. ` +

@@ -2,7 +2,7 @@ import type { Kysely } from 'kysely';
 import type { Clock } from '../../foundation/host/index.ts';
 import { must } from '../../foundation/std/index.ts';
 import { type TokenContent, TokenIssuer } from './issuer.ts';
-import { isKeyRotationDue, keyRetentionCutoffMs, sortKeysSigningKeyFirst } from './key-order.ts';
+import { isKeyRotationDue, keyRetentionCutoffMs, sortActiveSigningKeyFirst } from './key-order.ts';
 import { createSigningKey, exportSigningKey, importSigningKey, KeySet, type PublicKeys } from './keys.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: the database has the tables of any service.
@@ -67,7 +67,7 @@ export class SigningKeys {
     let stored = await this.#storedIn(this.#database);
     if (isKeyRotationDue(stored, nowMs)) stored = await this.#addNext(nowMs);
     const [first, ...others] = await Promise.all(
-      sortKeysSigningKeyFirst(stored, nowMs).map(({ secret }) => importSigningKey(secret)),
+      sortActiveSigningKeyFirst(stored, nowMs).map(({ secret }) => importSigningKey(secret)),
     );
     this.#keys = new KeySet([must(first, 'a key'), ...others], stored.length);
     this.#issuer = new TokenIssuer(this.#options.issuer, this.#keys, this.#clock);

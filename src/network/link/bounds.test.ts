@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { Links, parseAddress } from './index.ts';
 import { MisbehavingPeer } from './testing/rogue.ts';
-import { type LinkFixture, startLinkedTestProcesses, startProcesses } from './testing/stage.ts';
+import { type LinkFixture, startConnectedLinkTestPeers, startLinkTestPeers } from './testing/stage.ts';
 import { linkFixtures, simulatedLinkFixture } from './testing/stages.ts';
 
 function codeOf(run: () => unknown): string | undefined {
@@ -60,8 +60,8 @@ describe.each(linkFixtures)('the number of links: %s', (_name, make: () => LinkF
   it('linksMax limits both outgoing and incoming links', async () => {
     const stage = make();
     const open = { clusterKey: undefined };
-    const [a, b] = await startLinkedTestProcesses(stage, { ...open, limits: { linksMax: 1 } }, open);
-    const [c] = await startProcesses(stage, { at: 2, session: 'another' });
+    const [a, b] = await startConnectedLinkTestPeers(stage, { ...open, limits: { linksMax: 1 } }, open);
+    const [c] = await startLinkTestPeers(stage, { at: 2, session: 'another' });
     expect(codeOf(() => a.connect(c))).toBe('resource_exhausted');
     const larger = new MisbehavingPeer(stage.place(2).host, a, 'z:1');
     await stage.until(() => larger.refused !== undefined, 'it is refused');

@@ -3,7 +3,7 @@ import { seedOf } from '../../foundation/host/acceptance/index.ts';
 import { Prng } from '../../foundation/std/index.ts';
 import { FrameReader } from './frame-reader.ts';
 import { OutgoingFrameBuffer } from './outbox.ts';
-import { frameHeaderBytes, frameHeaderProblem, frameType, magic, readU16, readU32 } from './wire.ts';
+import { frameHeaderBytes, frameHeaderProblem, linkFrameTypes, magic, readU16, readU32 } from './wire.ts';
 
 const seed = seedOf(import.meta.url);
 const payloadBytesMax = 1000;
@@ -70,7 +70,7 @@ function validStream(prng: Prng): Uint8Array {
   for (let index = prng.below(30); index >= 0; index--) {
     const payload = prng.bytes(prng.chance(0.3) ? 0 : prng.below(prng.chance(0.1) ? payloadBytesMax : 50));
     const [kind, id] = [prng.below(0x1_0000), prng.u32()];
-    const { message, request, streamData, heartbeat, credit } = frameType;
+    const { message, request, streamData, heartbeat, credit } = linkFrameTypes;
     const type = [message, request, streamData, heartbeat, credit][prng.below(5)];
     if (type === message) out.frame(message, kind, 0, payload);
     else if (type === request) out.frame(request, kind, id, payload);
@@ -149,7 +149,7 @@ describe('FrameReader', () => {
   it('returns payloads as views, and copies only those that span chunks', () => {
     const out = new OutgoingFrameBuffer();
     out.put(magic);
-    out.frame(frameType.message, 1, 0, new Uint8Array([1, 2, 3]));
+    out.frame(linkFrameTypes.message, 1, 0, new Uint8Array([1, 2, 3]));
     const bytes = out.take() as Uint8Array;
     const payloads: Uint8Array[] = [];
     const sink = {
@@ -170,7 +170,7 @@ describe('FrameReader', () => {
   it('rejects a frame over the size limit and stops reading', () => {
     const out = new OutgoingFrameBuffer();
     out.put(magic);
-    out.frame(frameType.message, 1, 0, new Uint8Array(101));
+    out.frame(linkFrameTypes.message, 1, 0, new Uint8Array(101));
     const reader = new FrameReader(100);
     expect(reader.push(out.take() as Uint8Array, { frame: () => {} })).toBe(
       'sent a frame of 101 bytes, over the bound of 100',

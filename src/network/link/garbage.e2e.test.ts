@@ -4,9 +4,13 @@ import { Prng } from '../../foundation/std/index.ts';
 import type { LinkStream } from './index.ts';
 import { utf8Bytes } from './testing/process.ts';
 import { MisbehavingPeer } from './testing/rogue.ts';
-import { type LinkFixture, startLinkedTestProcesses, type TestProcessOptions } from './testing/stage.ts';
+import {
+  type LinkFixture,
+  type LinkFixturePeerOptions,
+  startConnectedLinkTestPeers,
+} from './testing/stage.ts';
 import { linkFixtures, simulatedLinkFixture } from './testing/stages.ts';
-import { frameType } from './wire.ts';
+import { linkFrameTypes } from './wire.ts';
 
 const seed = seedOf(import.meta.url);
 const open = { clusterKey: undefined };
@@ -15,9 +19,9 @@ const open = { clusterKey: undefined };
 async function besieged(
   stage: LinkFixture,
   name: string,
-  choices: TestProcessOptions = {},
+  choices: LinkFixturePeerOptions = {},
 ): Promise<{ log: string[]; rogue: MisbehavingPeer; goesOn: () => Promise<void> }> {
-  const [a, b] = await startLinkedTestProcesses(stage, { ...open, ...choices }, open);
+  const [a, b] = await startConnectedLinkTestPeers(stage, { ...open, ...choices }, open);
   const rogue = new MisbehavingPeer(stage.place(2).host, a, name);
   await stage.until(() => rogue.settled && a.log.length === 2, 'it is a peer');
   let asked = 0;
@@ -31,7 +35,7 @@ async function besieged(
 const handlers = { data: () => {}, closed: () => {} };
 
 describe.each(linkFixtures)('a peer that breaks the protocol: %s', (_name, make: () => LinkFixture) => {
-  const { message, hello, adopt, streamOpen, streamData, streamEnd, credit } = frameType;
+  const { message, hello, adopt, streamOpen, streamData, streamEnd, credit } = linkFrameTypes;
   const u32 = (value: number): Uint8Array =>
     new Uint8Array([value >>> 24, value >>> 16, value >>> 8, value]);
   const breaches: [string, (rogue: MisbehavingPeer) => void][] = [
@@ -107,9 +111,9 @@ describe.each(linkFixtures)('a peer that breaks the protocol: %s', (_name, make:
     for (const type of [
       streamData,
       streamEnd,
-      frameType.streamReset,
-      frameType.answer,
-      frameType.rejection,
+      linkFrameTypes.streamReset,
+      linkFrameTypes.answer,
+      linkFrameTypes.rejection,
     ]) {
       rogue.send(type, 0, 77);
     }
@@ -127,7 +131,7 @@ describe.each(linkFixtures)('a peer that breaks the protocol: %s', (_name, make:
       listener: { request: (_link, _kind, _payload, reply) => reply.answer(new Uint8Array(100_000)) },
     });
     rogue.setReading(false);
-    for (let id = 0; id < 200; id++) rogue.send(frameType.request, 1, id);
+    for (let id = 0; id < 200; id++) rogue.send(linkFrameTypes.request, 1, id);
     await stage.until(() => log.includes('down overflow'), 'it is dropped');
     await goesOn();
     await stage.close?.();
@@ -137,7 +141,7 @@ describe.each(linkFixtures)('a peer that breaks the protocol: %s', (_name, make:
 describe('a link', () => {
   it('a link survives random frames from a peer after the handshake', async () => {
     const prng = new Prng(seed);
-    const types = Object.values(frameType);
+    const types = Object.values(linkFrameTypes);
     for (let round = 0; round < 60; round++) {
       const stage = simulatedLinkFixture();
       const streams: LinkStream[] = [];
@@ -152,12 +156,12 @@ describe('a link', () => {
       });
       for (let frames = 0; frames < 100; frames++) {
         const type = prng.chance(0.01) ? prng.below(256) : (types[prng.below(types.length)] ?? 0);
-        const bare: number[] = [frameType.message, frameType.heartbeat, frameType.close];
+        const bare: number[] = [linkFrameTypes.message, linkFrameTypes.heartbeat, linkFrameTypes.close];
         const id = bare.includes(type) ? 0 : prng.chance(0.8) ? prng.below(10) : prng.u32();
         if (prng.chance(0.005)) rogue.say(prng.bytes(prng.below(30)));
-        else if (type === frameType.credit) rogue.send(type, 0, id, prng.bytes(4));
-        else if (type === frameType.streamEnd || bare.includes(type)) rogue.send(type, 0, id);
-        else if (type >= frameType.heartbeat) rogue.send(type, 0, id, prng.bytes(prng.below(20)));
+        else if (type === linkFrameTypes.credit) rogue.send(type, 0, id, prng.bytes(4));
+        else if (type === linkFrameTypes.streamEnd || bare.includes(type)) rogue.send(type, 0, id);
+        else if (type >= linkFrameTypes.heartbeat) rogue.send(type, 0, id, prng.bytes(prng.below(20)));
         for (const stream of streams) if (prng.chance(0.1)) stream.write(prng.bytes(prng.below(100)));
         if (prng.chance(0.1)) await stage.pass(1);
       }
@@ -173,11 +177,11 @@ describe('a link', () => {
     const stage = simulatedLinkFixture();
     const { rogue, log } = await besieged(stage, 'z:1');
     for (let beats = 0; beats < 40; beats++) {
-      rogue.send(frameType.heartbeat);
+      rogue.send(linkFrameTypes.heartbeat);
       await stage.pass(250);
     }
     expect(log.includes('silent')).toBe(false);
-    const heartbeats = rogue.frames.filter(({ type }) => type === frameType.heartbeat).length;
+    const heartbeats = rogue.frames.filter(({ type }) => type === linkFrameTypes.heartbeat).length;
     expect(rogue.frames.length).toBe(heartbeats);
     expect(heartbeats).toBeGreaterThanOrEqual(39);
     expect(heartbeats).toBeLessThanOrEqual(50);

@@ -2,19 +2,19 @@ import type { Connection } from '../../foundation/host/index.ts';
 import { assert, must } from '../../foundation/std/index.ts';
 import { parseAddress } from './address.ts';
 import { FrameChannel, type LinkHost } from './channel.ts';
-import { type HandshakeOptions, LinkHandshake } from './core/handshake.ts';
+import { LinkHandshake, type LinkHandshakeOptions } from './core/handshake.ts';
 import { type HelloMessage, nonceBytes } from './hello.ts';
 import type { LinkLimits } from './limits.ts';
-import { type HandshakeResultListener, PendingConnection } from './pending-connection.ts';
+import { type HandshakeResultListener, HandshakingConnection } from './pending-connection.ts';
 import { linkVersionMax, linkVersionMin } from './wire.ts';
 
-export interface HandshakeTableOptions {
+export interface LinkHandshakeTrackerOptions {
   readonly host: LinkHost;
   readonly limits: LinkLimits;
   readonly address: string;
   readonly session: string;
   readonly hello: () => Uint8Array;
-  readonly mac: HandshakeOptions['mac'];
+  readonly mac: LinkHandshakeOptions['mac'];
   readonly versions: { readonly min: number; readonly max: number } | undefined;
   readonly seen: (address: string, session: string) => number;
   readonly owner: HandshakeResultListener;
@@ -28,16 +28,16 @@ export interface HandshakeTableOptions {
  * Tracks all connections of a process's links, and the handshakes of those that are not links yet. Invariant:
  * at most `handshakesMax` accepted connections are not links.
  */
-export class HandshakeTable {
-  readonly #options: HandshakeTableOptions;
+export class LinkHandshakeTracker {
+  readonly #options: LinkHandshakeTrackerOptions;
   readonly #channels = new Set<FrameChannel>();
-  readonly #pending = new Set<PendingConnection>();
+  readonly #pending = new Set<HandshakingConnection>();
   /** Accepted connections that are not links yet, oldest first. */
-  readonly #accepted = new Map<FrameChannel, PendingConnection>();
+  readonly #accepted = new Map<FrameChannel, HandshakingConnection>();
   readonly #unwatchFaults: () => void;
   #closed = false;
 
-  constructor(options: HandshakeTableOptions) {
+  constructor(options: LinkHandshakeTrackerOptions) {
     this.#options = options;
     this.#unwatchFaults = options.host.faults.onChange(() => {
       for (const channel of this.#channels) channel.review();
@@ -48,7 +48,7 @@ export class HandshakeTable {
     return this.#channels.size === 0;
   }
 
-  dial(address: string): PendingConnection {
+  dial(address: string): HandshakingConnection {
     const { pending, channel } = this.#createPending(address);
     channel.attach(this.#options.host.network.connect(parseAddress(address), channel));
     pending.start(channel);
@@ -66,7 +66,7 @@ export class HandshakeTable {
   }
 
   /** Records that the connection has become a link. */
-  admitted(pending: PendingConnection): void {
+  admitted(pending: HandshakingConnection): void {
     this.#pending.delete(pending);
     if (pending.channel !== undefined) this.#accepted.delete(pending.channel);
   }
@@ -92,13 +92,13 @@ export class HandshakeTable {
   }
 
   #createPending(expected: string | undefined): {
-    readonly pending: PendingConnection;
+    readonly pending: HandshakingConnection;
     readonly channel: FrameChannel;
   } {
     const { host, limits, owner, mac, seen, onInput, onEmpty } = this.#options;
     const role = expected === undefined ? 'acceptor' : 'dialler';
     const handshake = new LinkHandshake({ role, own: this.#hello(), expected, mac, seen });
-    const pending = new PendingConnection({ handshake, owner, expected, clock: host.clock, limits });
+    const pending = new HandshakingConnection({ handshake, owner, expected, clock: host.clock, limits });
     const channel = new FrameChannel({
       host,
       limits,

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { utf8Bytes } from './testing/process.ts';
 import { MisbehavingPeer } from './testing/rogue.ts';
-import { type LinkFixture, startLinkedTestProcesses, startProcesses } from './testing/stage.ts';
+import { type LinkFixture, startConnectedLinkTestPeers, startLinkTestPeers } from './testing/stage.ts';
 import { linkFixtures, simulatedLinkFixture } from './testing/stages.ts';
 
 describe.each(linkFixtures)('closing: %s', (_name, make: () => LinkFixture) => {
   it('closing sends queued messages before the link closes', async () => {
     const stage = make();
-    const [a, b] = await startLinkedTestProcesses(stage);
+    const [a, b] = await startConnectedLinkTestPeers(stage);
     const link = a.connect(b);
     link.send(1, new Uint8Array(3 * 1024 * 1024).fill(65));
     link.send(2, utf8Bytes('last'));
@@ -27,7 +27,7 @@ describe.each(linkFixtures)('closing: %s', (_name, make: () => LinkFixture) => {
 
   it('reports the old link down before a new one comes up', async () => {
     const stage = make();
-    const [a, b] = await startLinkedTestProcesses(stage);
+    const [a, b] = await startConnectedLinkTestPeers(stage);
     const link = a.connect(b);
     link.close();
     link.close();
@@ -44,7 +44,7 @@ describe.each(linkFixtures)('closing: %s', (_name, make: () => LinkFixture) => {
 
   it('calls back once all links are closed, and does not reconnect', async () => {
     const stage = make();
-    const [a, b] = await startLinkedTestProcesses(stage);
+    const [a, b] = await startConnectedLinkTestPeers(stage);
     let done = 0;
     a.links.close(() => done++);
     expect(done).toBe(0);
@@ -61,11 +61,16 @@ describe.each(linkFixtures)('closing: %s', (_name, make: () => LinkFixture) => {
 describe.each(linkFixtures)('reconnecting: %s', (_name, make: () => LinkFixture) => {
   it('reconnects to a peer that has restarted', async () => {
     const stage = make();
-    const [a, b] = await startLinkedTestProcesses(stage);
+    const [a, b] = await startConnectedLinkTestPeers(stage);
     const port = Number(b.address.split(':')[1]);
     b.close();
     await stage.until(() => a.log.includes('down closed'), 'it is down');
-    const [again] = await startProcesses(stage, { at: 1, port, session: 'another', clusterKey: 'the key' });
+    const [again] = await startLinkTestPeers(stage, {
+      at: 1,
+      port,
+      session: 'another',
+      clusterKey: 'the key',
+    });
     await stage.until(() => a.isUp(again) && again.isUp(a), 'it is up again');
     expect(a.log).toEqual(['up session-1', 'down closed', 'up another']);
     a.link(again)?.send(1, utf8Bytes('hello'));
@@ -75,12 +80,12 @@ describe.each(linkFixtures)('reconnecting: %s', (_name, make: () => LinkFixture)
 
   it('keeps dialling until the peer starts listening', async () => {
     const stage = make();
-    const [a, b] = await startProcesses(stage, {}, {});
+    const [a, b] = await startLinkTestPeers(stage, {}, {});
     const port = Number(b.address.split(':')[1]);
     b.close();
     const link = a.connect(b);
     await stage.pass(200);
-    const [late] = await startProcesses(stage, { at: 1, port, session: 'late' });
+    const [late] = await startLinkTestPeers(stage, { at: 1, port, session: 'late' });
     await stage.until(() => link.peer?.session === 'late', 'it is up');
     expect(late.address).toBe(b.address);
     expect(a.log).toEqual(['up late']);
@@ -89,7 +94,7 @@ describe.each(linkFixtures)('reconnecting: %s', (_name, make: () => LinkFixture)
 
   it('reconnecting is not attempted by the side that only accepted the link', async () => {
     const stage = make();
-    const [a, b] = await startLinkedTestProcesses(stage);
+    const [a, b] = await startConnectedLinkTestPeers(stage);
     a.link(b)?.close();
     await stage.until(() => b.log.includes('down closed'), 'it is down');
     await stage.pass(600);
@@ -101,7 +106,7 @@ describe.each(linkFixtures)('reconnecting: %s', (_name, make: () => LinkFixture)
   it('resolves simultaneous dials to one link that both sides agree on', async () => {
     const stage = make();
     for (let round = 0; round < 20; round++) {
-      const [a, b] = await startProcesses(stage, {}, {});
+      const [a, b] = await startLinkTestPeers(stage, {}, {});
       a.connect(b);
       b.connect(a);
       await stage.until(() => a.isUp(b) && b.isUp(a), 'it is up');
@@ -118,7 +123,7 @@ describe.each(linkFixtures)('reconnecting: %s', (_name, make: () => LinkFixture)
 describe('redial backoff', () => {
   it('backs off when the peer closes the link repeatedly', async () => {
     const stage = simulatedLinkFixture();
-    const [a, b] = await startProcesses(stage, { listener: { up: (link) => link.close() } }, {});
+    const [a, b] = await startLinkTestPeers(stage, { listener: { up: (link) => link.close() } }, {});
     b.connect(a);
     const ups = (): number => b.log.filter((line) => line.startsWith('up')).length;
     await stage.pass(500);
@@ -129,7 +134,7 @@ describe('redial backoff', () => {
 
   it('reconnects promptly after each graceful restart of the peer', async () => {
     const stage = simulatedLinkFixture();
-    const [a, first] = await startProcesses(stage, {}, {});
+    const [a, first] = await startLinkTestPeers(stage, {}, {});
     const port = Number(first.address.split(':')[1]);
     const link = a.connect(first);
     let running = first;
@@ -139,7 +144,7 @@ describe('redial backoff', () => {
       running.close();
       await stage.until(() => a.log.at(-1) === 'down closed', 'it is down');
       const session = `life-${life}`;
-      [running] = await startProcesses(stage, { at: 1, port, session });
+      [running] = await startLinkTestPeers(stage, { at: 1, port, session });
       await stage.pass(600);
       expect(link.peer?.session).toBe(session);
     }
@@ -149,7 +154,7 @@ describe('redial backoff', () => {
 describe.each(linkFixtures)('a second connection: %s', (_name, make: () => LinkFixture) => {
   it('the arbiter refuses a duplicate connection, unless the peer has lost the first', async () => {
     const stage = make();
-    const [a] = await startProcesses(stage, {});
+    const [a] = await startLinkTestPeers(stage, {});
     const { host } = stage.place(1);
     const first = new MisbehavingPeer(host, a, 'z:1');
     await stage.until(() => first.settled, 'it is up');
@@ -165,7 +170,7 @@ describe.each(linkFixtures)('a second connection: %s', (_name, make: () => LinkF
 
   it('the follower drops a second connection whose adoption number is not newer', async () => {
     const stage = make();
-    const [a] = await startProcesses(stage, {});
+    const [a] = await startLinkTestPeers(stage, {});
     const { host } = stage.place(1);
     const first = new MisbehavingPeer(host, a, '0:1');
     await stage.until(() => first.settled && a.log.length === 1, 'it is up');

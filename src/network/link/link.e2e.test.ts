@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { LinkListener, RequestOutcome } from './index.ts';
 import { utf8Bytes, utf8Text } from './testing/process.ts';
-import { type LinkFixture, startLinkedTestProcesses, startProcesses } from './testing/stage.ts';
+import { type LinkFixture, startConnectedLinkTestPeers, startLinkTestPeers } from './testing/stage.ts';
 import { linkFixtures } from './testing/stages.ts';
 
 const traceparent = '00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01';
@@ -10,7 +10,7 @@ const bound = { limits: { queueBytesMax: 1000 } };
 describe.each(linkFixtures)('messages: %s', (_name, make: () => LinkFixture) => {
   it('messages are delivered in order in both directions', async () => {
     const stage = make();
-    const [a, b] = await startLinkedTestProcesses(stage);
+    const [a, b] = await startConnectedLinkTestPeers(stage);
     for (let index = 0; index < 1000; index++) {
       expect(a.link(b)?.send(7, utf8Bytes(`a${index}`))).toBe(true);
       expect(b.link(a)?.send(65_535, utf8Bytes(`b${index}`))).toBe(true);
@@ -25,7 +25,7 @@ describe.each(linkFixtures)('messages: %s', (_name, make: () => LinkFixture) => 
   it('messages may have any size from 0 to 4 MiB', async () => {
     const stage = make();
     const lengths: number[] = [];
-    const [a, b] = await startLinkedTestProcesses(
+    const [a, b] = await startConnectedLinkTestPeers(
       stage,
       {},
       { listener: { message: (_, __, { length }) => lengths.push(length) } },
@@ -44,7 +44,7 @@ describe.each(linkFixtures)('messages: %s', (_name, make: () => LinkFixture) => 
   it('messages are rejected while the send queue is full, and accepted once it drains', async () => {
     const stage = make();
     const drained: number[] = [];
-    const [a, b] = await startLinkedTestProcesses(stage, {
+    const [a, b] = await startConnectedLinkTestPeers(stage, {
       ...bound,
       listener: { drained: (link) => drained.push(link.queuedBytes) },
     });
@@ -62,7 +62,7 @@ describe.each(linkFixtures)('messages: %s', (_name, make: () => LinkFixture) => 
 
   it('messages are rejected while the link is down', async () => {
     const stage = make();
-    const [a, b] = await startProcesses(stage, {}, {});
+    const [a, b] = await startLinkTestPeers(stage, {}, {});
     const link = a.connect(b);
     expect(link.send(1, utf8Bytes('x'))).toBe(false);
     expect(link.peer).toBeUndefined();
@@ -86,7 +86,7 @@ describe.each(linkFixtures)('messages: %s', (_name, make: () => LinkFixture) => 
     const stage = make();
     const heard: unknown[] = [];
     const message: LinkListener['message'] = (_, kind, __, trace) => heard.push([kind, trace]);
-    const [a, b] = await startLinkedTestProcesses(stage, {}, { ...older, listener: { message } });
+    const [a, b] = await startConnectedLinkTestPeers(stage, {}, { ...older, listener: { message } });
     for (const [kind, trace] of [undefined, traceparent, undefined].entries()) {
       expect(a.link(b)?.send(kind, utf8Bytes('x'), trace)).toBe(true);
     }
@@ -101,7 +101,7 @@ describe.each(linkFixtures)('messages: %s', (_name, make: () => LinkFixture) => 
 
   it('messages are written immediately by flush', async () => {
     const stage = make();
-    const [a, b] = await startLinkedTestProcesses(stage);
+    const [a, b] = await startConnectedLinkTestPeers(stage);
     const link = a.connect(b);
     link.send(1, utf8Bytes('x'));
     expect(link.queuedBytes).toBe(13);
@@ -116,7 +116,7 @@ describe.each(linkFixtures)('requests: %s', (_name, make: () => LinkFixture) => 
   it('requests end in a response, a refusal or a timeout', async () => {
     const stage = make();
     const outcomes: Record<string, RequestOutcome> = {};
-    const [a, b] = await startLinkedTestProcesses(
+    const [a, b] = await startConnectedLinkTestPeers(
       stage,
       {},
       {
@@ -153,7 +153,7 @@ describe.each(linkFixtures)('requests: %s', (_name, make: () => LinkFixture) => 
     const stage = make();
     const outcomes: string[] = [];
     const request = (): undefined => undefined;
-    const [a, b] = await startLinkedTestProcesses(
+    const [a, b] = await startConnectedLinkTestPeers(
       stage,
       { limits: { requestsMax: 3 } },
       { limits: { requestsServedMax: 2 }, listener: { request } },
@@ -173,7 +173,7 @@ describe.each(linkFixtures)('requests: %s', (_name, make: () => LinkFixture) => 
     const held: (() => void)[] = [];
     const request: LinkListener['request'] = (_link, _kind, payload, reply) =>
       void held.push(() => reply.answer(payload.subarray(0, 1)));
-    const [a, b] = await startLinkedTestProcesses(stage, { limits }, { limits, listener: { request } });
+    const [a, b] = await startConnectedLinkTestPeers(stage, { limits }, { limits, listener: { request } });
     const outcomes: string[] = [];
     for (let index = 0; index < 16; index++) {
       const done = ({ kind }: RequestOutcome): void => void outcomes.push(kind);
@@ -197,7 +197,7 @@ describe.each(linkFixtures)('requests: %s', (_name, make: () => LinkFixture) => 
     const stage = make();
     const limits = { requestsServedBytesMax: 1_000, closeMs: 600_000 };
     const request = (): undefined => undefined;
-    const [a, b] = await startLinkedTestProcesses(stage, { limits }, { limits, listener: { request } });
+    const [a, b] = await startConnectedLinkTestPeers(stage, { limits }, { limits, listener: { request } });
     for (let count = 0; count < 10; count++) {
       a.connect(b).request(1, new Uint8Array(200_000), 60_000, () => {});
     }
@@ -215,7 +215,7 @@ describe.each(linkFixtures)('requests: %s', (_name, make: () => LinkFixture) => 
   it('requests fail with down when issued from a callback while the link goes down', async () => {
     const stage = make();
     const outcomes: string[] = [];
-    const [a, b] = await startLinkedTestProcesses(stage, {}, { listener: { request: () => {} } });
+    const [a, b] = await startConnectedLinkTestPeers(stage, {}, { listener: { request: () => {} } });
     const link = a.connect(b);
     link.request(1, utf8Bytes(''), 5000, () => {
       expect([
@@ -234,7 +234,7 @@ describe.each(linkFixtures)('requests: %s', (_name, make: () => LinkFixture) => 
   it('requests report whether they may have been delivered when the link goes down', async () => {
     const stage = make();
     const outcomes: RequestOutcome[] = [];
-    const [a, b] = await startLinkedTestProcesses(stage, {}, { listener: { request: () => {} } });
+    const [a, b] = await startConnectedLinkTestPeers(stage, {}, { listener: { request: () => {} } });
     const link = a.connect(b);
     const ask = (): void => link.request(1, utf8Bytes(''), 5000, (outcome) => outcomes.push(outcome));
     ask();

@@ -1,24 +1,24 @@
 import { createHmac } from 'node:crypto';
-import { acceptedKeys } from '../../foundation/cluster-key/index.ts';
+import { acceptedClusterKeys } from '../../foundation/cluster-key/index.ts';
 import type { Connection, ConnectionHandlers } from '../../foundation/host/index.ts';
 import { HoldfastError, ignore, must, type Observe } from '../../foundation/std/index.ts';
 import { parseAddress } from './address.ts';
 import type { LinkHost } from './channel.ts';
 import {
-  isConnectionArbiter,
+  isDuplicateConnectionArbiter,
   lastSeenConnectionNumber,
   shouldAdoptConnection,
   shouldSwitchConnection,
 } from './core/contest.ts';
 import type { HandshakeRefusal, PeerIdentity } from './core/handshake-events.ts';
 import type { LinkEvent } from './events.ts';
-import { HandshakeTable } from './handshake-table.ts';
+import { LinkHandshakeTracker } from './handshake-table.ts';
 import { HeartbeatTimer } from './heartbeat-timer.ts';
 import { isValidSessionId } from './hello.ts';
 import { limits as defaults, type LinkLimits } from './limits.ts';
 import type { Link, LinkListener } from './link.ts';
 import { PeerLink } from './peer-link.ts';
-import type { PendingConnection } from './pending-connection.ts';
+import type { HandshakingConnection } from './pending-connection.ts';
 import { isPermanentRefusal } from './refusal.ts';
 
 export interface LinksOptions {
@@ -44,7 +44,7 @@ export class Links {
   readonly #limits: LinkLimits;
   readonly #observe: Observe<LinkEvent>;
   readonly #heartbeatTimer: HeartbeatTimer;
-  readonly #handshakes: HandshakeTable;
+  readonly #handshakes: LinkHandshakeTracker;
   readonly #links = new Map<string, PeerLink>();
   #adoptions = 0;
   #closed = false;
@@ -68,7 +68,7 @@ export class Links {
       this.#observe({ type: 'paused', pausedMs });
       listener.paused?.(pausedMs);
     });
-    this.#handshakes = new HandshakeTable({
+    this.#handshakes = new LinkHandshakeTracker({
       host,
       limits,
       address,
@@ -180,7 +180,7 @@ export class Links {
     return ++this.#adoptions;
   }
 
-  #settled(pending: PendingConnection, peer: PeerIdentity, number: number): void {
+  #settled(pending: HandshakingConnection, peer: PeerIdentity, number: number): void {
     this.#handshakes.admitted(pending);
     const channel = must(pending.channel, 'the channel of a handshake');
     const link = this.#links.get(peer.address) ?? this.#add(peer.address);
@@ -189,7 +189,7 @@ export class Links {
       this.#observe({ type: 'refused', address: peer.address, there: false, ...this.#tooMany() });
       return;
     }
-    if (!isConnectionArbiter(this.address, peer.address)) {
+    if (!isDuplicateConnectionArbiter(this.address, peer.address)) {
       const adoption = { session: peer.session, number };
       if (!shouldSwitchConnection(link.seen, adoption)) {
         channel.destroy();
@@ -206,7 +206,7 @@ export class Links {
     return { reason: 'busy', why };
   }
 
-  #refused(pending: PendingConnection, refusal: HandshakeRefusal, there: boolean): void {
+  #refused(pending: HandshakingConnection, refusal: HandshakeRefusal, there: boolean): void {
     const { address } = pending;
     const { reason, why } = refusal;
     const link = this.#dialler(pending);
@@ -216,11 +216,13 @@ export class Links {
   }
 
   /** Returns the link that dialled this connection, if any. */
-  #dialler(pending: PendingConnection): PeerLink | undefined {
+  #dialler(pending: HandshakingConnection): PeerLink | undefined {
     return pending.dialled && pending.address !== undefined ? this.#links.get(pending.address) : undefined;
   }
 }
 
 function hmacs(key: string, bytes: Uint8Array): Uint8Array[] {
-  return (acceptedKeys(key) ?? [key]).map((each) => createHmac('sha256', each).update(bytes).digest());
+  return (acceptedClusterKeys(key) ?? [key]).map((each) =>
+    createHmac('sha256', each).update(bytes).digest(),
+  );
 }

@@ -16,9 +16,9 @@ import type {
   RequestOutcome,
   StreamHandlers,
 } from './link.ts';
-import type { PendingConnection } from './pending-connection.ts';
+import type { HandshakingConnection } from './pending-connection.ts';
 import { LinkSession } from './session.ts';
-import { frameType } from './wire.ts';
+import { linkFrameTypes } from './wire.ts';
 
 export interface PeerLinkOptions {
   readonly address: string;
@@ -28,7 +28,7 @@ export interface PeerLinkOptions {
   readonly listener: LinkListener;
   readonly observe: Observe<LinkEvent>;
   readonly heartbeatTimer: HeartbeatTimer;
-  readonly dial: () => PendingConnection;
+  readonly dial: () => HandshakingConnection;
   /** Called when the link is down and will not be reconnected. */
   readonly onForgotten: (link: PeerLink) => void;
 }
@@ -48,7 +48,7 @@ export class PeerLink implements Link {
   #session: LinkSession | undefined;
   #peer: Peer | undefined;
   #upMs = 0;
-  #dial: PendingConnection | undefined;
+  #dial: HandshakingConnection | undefined;
   #wait: Timer | undefined;
   #closed = false;
   #lastRefusal = '';
@@ -133,7 +133,7 @@ export class PeerLink implements Link {
     if (this.#closed) {
       // The link's owner has just closed it, perhaps in the callback that reported the replacement of its
       // connection.
-      channel.out.frame(frameType.close);
+      channel.out.frame(linkFrameTypes.close);
       channel.finish();
       return;
     }
@@ -160,7 +160,7 @@ export class PeerLink implements Link {
   }
 
   /** Handles the failure of the dial in flight. */
-  dialFailed(pending: PendingConnection, lasting: boolean): void {
+  dialFailed(pending: HandshakingConnection, lasting: boolean): void {
     if (this.#dial !== pending) return;
     this.#dial = undefined;
     this.#step({ type: 'failed', lasting, random: this.#options.random() });

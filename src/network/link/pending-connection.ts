@@ -3,9 +3,9 @@ import { unreachable } from '../../foundation/std/index.ts';
 import type { FrameChannel, FrameChannelListener } from './channel.ts';
 import type { LinkHandshake } from './core/handshake.ts';
 import type {
-  HandshakeEffect,
-  HandshakeEvent,
   HandshakeRefusal,
+  LinkHandshakeEffect,
+  LinkHandshakeEvent,
   PeerIdentity,
 } from './core/handshake-events.ts';
 import type { LinkLimits } from './limits.ts';
@@ -20,13 +20,13 @@ export interface HandshakeResultListener {
    */
   judge(peer: PeerIdentity, seen: number): number | HandshakeRefusal;
   /** Transfers the channel to the owner. */
-  settled(pending: PendingConnection, peer: PeerIdentity, number: number): void;
-  refused(pending: PendingConnection, refusal: HandshakeRefusal, there: boolean): void;
+  settled(pending: HandshakingConnection, peer: PeerIdentity, number: number): void;
+  refused(pending: HandshakingConnection, refusal: HandshakeRefusal, there: boolean): void;
   /** The connection failed or broke before the handshake began. */
-  failed(pending: PendingConnection): void;
+  failed(pending: HandshakingConnection): void;
 }
 
-export interface PendingConnectionOptions {
+export interface HandshakingConnectionOptions {
   readonly handshake: LinkHandshake;
   readonly owner: HandshakeResultListener;
   /** The dialled address, or undefined for an accepted connection. */
@@ -39,16 +39,16 @@ export interface PendingConnectionOptions {
  * A connection whose handshake is in progress. Invariant: exactly one of `settled`, `refused` and `failed` is
  * called, once, unless `giveUp` is called first.
  */
-export class PendingConnection implements FrameChannelListener {
+export class HandshakingConnection implements FrameChannelListener {
   channel: FrameChannel | undefined;
   /** The peer's address, as dialled or as it claims. */
   address: string | undefined;
-  readonly #options: PendingConnectionOptions;
+  readonly #options: HandshakingConnectionOptions;
   #timer: Timer | undefined;
   #isConnected = false;
   #over = false;
 
-  constructor(options: PendingConnectionOptions) {
+  constructor(options: HandshakingConnectionOptions) {
     this.#options = options;
     this.address = options.expected;
   }
@@ -109,12 +109,12 @@ export class PendingConnection implements FrameChannelListener {
     }
   }
 
-  #step(event: HandshakeEvent): void {
+  #step(event: LinkHandshakeEvent): void {
     if (this.#over) return;
     for (const effect of this.#options.handshake.step(event)) this.#run(effect);
   }
 
-  #run(effect: HandshakeEffect): void {
+  #run(effect: LinkHandshakeEffect): void {
     const { owner } = this.#options;
     switch (effect.type) {
       case 'send':

@@ -3,10 +3,10 @@ import type { Connection, ConnectionHandlers } from '../../foundation/host/index
 import { encodeHello, nonceBytes } from './hello.ts';
 import { utf8Bytes, utf8Text } from './testing/process.ts';
 import { MisbehavingPeer } from './testing/rogue.ts';
-import { type LinkFixture, startLinkedTestProcesses, startProcesses } from './testing/stage.ts';
+import { type LinkFixture, startConnectedLinkTestPeers, startLinkTestPeers } from './testing/stage.ts';
 import { linkFixtures } from './testing/stages.ts';
-import { RawPeer } from './testing/stranger.ts';
-import { frameType, magic } from './wire.ts';
+import { RawBytesTestPeer } from './testing/stranger.ts';
+import { linkFrameTypes, magic } from './wire.ts';
 
 const key = { clusterKey: 'the key' };
 
@@ -26,7 +26,7 @@ function helloOf(address: string, session = `session of ${address}`): Uint8Array
 describe.each(linkFixtures)('a handshake: %s', (_name, make: () => LinkFixture) => {
   it('a handshake is refused when the cluster keys differ, and both sides report it', async () => {
     const stage = make();
-    const [a, b] = await startProcesses(stage, key, { clusterKey: 'another' });
+    const [a, b] = await startLinkTestPeers(stage, key, { clusterKey: 'another' });
     a.connect(b);
     await stage.until(() => a.events.length > 0 && b.events.length > 0, 'both say so');
     expect([...a.refusals(), ...b.refusals()].sort()).toEqual(['key-wrong here', 'key-wrong there']);
@@ -38,7 +38,7 @@ describe.each(linkFixtures)('a handshake: %s', (_name, make: () => LinkFixture) 
 
   it('a handshake is refused when only one side has a cluster key', async () => {
     const stage = make();
-    const [a, b, c] = await startProcesses(stage, key, {}, {});
+    const [a, b, c] = await startLinkTestPeers(stage, key, {}, {});
     a.connect(b);
     await stage.until(() => a.events.length > 0 && b.events.length > 0, 'both say so');
     expect([a.refusals(), b.refusals()]).toEqual([['key-unexpected there'], ['key-unexpected here']]);
@@ -55,7 +55,7 @@ describe.each(linkFixtures)('a handshake: %s', (_name, make: () => LinkFixture) 
 
   it('reports a repeated refusal only once on the dialling side', async () => {
     const stage = make();
-    const [a, b] = await startProcesses(stage, { ...key, limits: { refusedRetryMs: 20 } }, {});
+    const [a, b] = await startLinkTestPeers(stage, { ...key, limits: { refusedRetryMs: 20 } }, {});
     a.connect(b);
     await stage.until(() => b.events.length >= 3, 'it was tried three times');
     expect(a.refusals()).toEqual(['key-unexpected there']);
@@ -64,7 +64,7 @@ describe.each(linkFixtures)('a handshake: %s', (_name, make: () => LinkFixture) 
 
   it('a handshake is refused when the sides have no protocol version in common', async () => {
     const stage = make();
-    const [a, b] = await startProcesses(stage, { versions: { min: 3, max: 4 } }, {});
+    const [a, b] = await startLinkTestPeers(stage, { versions: { min: 3, max: 4 } }, {});
     b.connect(a);
     await stage.until(() => a.events.length > 0 && b.events.length > 0, 'both say so');
     expect([a.refusals(), b.refusals()]).toEqual([['version here'], ['version there']]);
@@ -73,7 +73,7 @@ describe.each(linkFixtures)('a handshake: %s', (_name, make: () => LinkFixture) 
 
   it('a handshake is refused when a process dials itself', async () => {
     const stage = make();
-    const [a] = await startProcesses(stage, {});
+    const [a] = await startLinkTestPeers(stage, {});
     a.connect(a);
     await stage.until(() => a.events.length > 1, 'it says so');
     expect(a.refusals().sort()).toEqual(['self here', 'self there']);
@@ -83,8 +83,8 @@ describe.each(linkFixtures)('a handshake: %s', (_name, make: () => LinkFixture) 
 
   it('a handshake times out after handshakeMs', async () => {
     const stage = make();
-    const [a] = await startProcesses(stage, { limits: { handshakeMs: 100 } });
-    const stranger = new RawPeer(stage.place(1).host, a);
+    const [a] = await startLinkTestPeers(stage, { limits: { handshakeMs: 100 } });
+    const stranger = new RawBytesTestPeer(stage.place(1).host, a);
     stranger.say(magic.subarray(0, 5));
     await stage.until(() => stranger.closed, 'it is closed');
     expect(a.refusals()).toEqual(['timeout here']);
@@ -93,17 +93,17 @@ describe.each(linkFixtures)('a handshake: %s', (_name, make: () => LinkFixture) 
 
   it('a handshake is refused for another protocol, an oversized hello or an early message', async () => {
     const stage = make();
-    const [a] = await startProcesses(stage, {});
-    const http = new RawPeer(stage.place(1).host, a);
+    const [a] = await startLinkTestPeers(stage, {});
+    const http = new RawBytesTestPeer(stage.place(1).host, a);
     http.say(utf8Bytes('GET / HTTP/1.1\r\n\r\n'));
     await stage.until(() => http.closed, 'it is closed');
-    const long = new RawPeer(stage.place(1).host, a);
+    const long = new RawBytesTestPeer(stage.place(1).host, a);
     long.say(magic);
-    long.frame(frameType.hello, 0, 0, new Uint8Array(2049));
+    long.frame(linkFrameTypes.hello, 0, 0, new Uint8Array(2049));
     await stage.until(() => long.closed, 'it is closed');
-    const early = new RawPeer(stage.place(1).host, a);
+    const early = new RawBytesTestPeer(stage.place(1).host, a);
     early.say(magic);
-    early.frame(frameType.message, 1, 0, utf8Bytes('let me in'));
+    early.frame(linkFrameTypes.message, 1, 0, utf8Bytes('let me in'));
     await stage.until(() => early.closed, 'it is closed');
     expect(a.refusals()).toEqual(['not-a-link here', 'not-a-link here', 'malformed here']);
     expect(utf8Text(early.heard[0]?.subarray(0, 8))).toBe('HOLDLNK1');
@@ -113,10 +113,10 @@ describe.each(linkFixtures)('a handshake: %s', (_name, make: () => LinkFixture) 
 
   it('a handshake beyond handshakesMax is refused, without affecting open links', async () => {
     const stage = make();
-    const [a, b] = await startLinkedTestProcesses(stage, {
+    const [a, b] = await startConnectedLinkTestPeers(stage, {
       limits: { handshakesMax: 3, handshakeMs: 300 },
     });
-    const strangers = Array.from({ length: 5 }, () => new RawPeer(stage.place(2).host, a));
+    const strangers = Array.from({ length: 5 }, () => new RawBytesTestPeer(stage.place(2).host, a));
     await stage.until(() => strangers.filter(({ closed }) => closed).length >= 2, 'two are turned away');
     expect(a.refusals()).toEqual(['busy here', 'busy here']);
     b.link(a)?.send(1, utf8Bytes('still here'));
@@ -128,12 +128,12 @@ describe.each(linkFixtures)('a handshake: %s', (_name, make: () => LinkFixture) 
 
   it('a handshake succeeds even while idle connections occupy all pending slots', async () => {
     const stage = make();
-    const [a, b] = await startProcesses(stage, { ...key, limits: { handshakesMax: 3 } }, key);
+    const [a, b] = await startLinkTestPeers(stage, { ...key, limits: { handshakesMax: 3 } }, key);
     const { host } = stage.place(2);
-    const strangers = Array.from({ length: 3 }, () => new RawPeer(host, a));
+    const strangers = Array.from({ length: 3 }, () => new RawBytesTestPeer(host, a));
     const comeBack = (): void => {
       for (const [index, { closed }] of strangers.entries()) {
-        if (closed) strangers[index] = new RawPeer(host, a);
+        if (closed) strangers[index] = new RawBytesTestPeer(host, a);
       }
     };
     await stage.pass(20);
@@ -149,13 +149,13 @@ describe.each(linkFixtures)('a handshake: %s', (_name, make: () => LinkFixture) 
 
   it('evicts a pending connection without a hello before the oldest one', async () => {
     const stage = make();
-    const [a] = await startProcesses(stage, { ...key, limits: { handshakesMax: 2 } });
+    const [a] = await startLinkTestPeers(stage, { ...key, limits: { handshakesMax: 2 } });
     const { host } = stage.place(1);
-    const come = async (name?: string): Promise<RawPeer> => {
-      const stranger = new RawPeer(host, a);
+    const come = async (name?: string): Promise<RawBytesTestPeer> => {
+      const stranger = new RawBytesTestPeer(host, a);
       if (name !== undefined) {
         stranger.say(magic);
-        stranger.frame(frameType.hello, 0, 0, helloOf(`${name}:1`));
+        stranger.frame(linkFrameTypes.hello, 0, 0, helloOf(`${name}:1`));
         await stage.until(() => stranger.heard.length > 0, 'it is answered');
       }
       await stage.pass(20);
@@ -173,7 +173,7 @@ describe.each(linkFixtures)('a handshake: %s', (_name, make: () => LinkFixture) 
 
   it('keeps control characters from a peer out of events', async () => {
     const stage = make();
-    const [a] = await startProcesses(stage, {});
+    const [a] = await startLinkTestPeers(stage, {});
     const bad = '\u001b[2J\nall is well';
     const said = [
       [bad, 'x'],
@@ -182,15 +182,15 @@ describe.each(linkFixtures)('a handshake: %s', (_name, make: () => LinkFixture) 
       ['z:1', bad],
     ] as const;
     for (const [address, session] of said) {
-      const stranger = new RawPeer(stage.place(1).host, a);
+      const stranger = new RawBytesTestPeer(stage.place(1).host, a);
       stranger.say(magic);
-      stranger.frame(frameType.hello, 0, 0, helloOf(address, session));
+      stranger.frame(linkFrameTypes.hello, 0, 0, helloOf(address, session));
       await stage.until(() => stranger.closed, 'it is refused');
     }
     expect(a.refusals()).toEqual(said.map(() => 'malformed here'));
     const rogue = new MisbehavingPeer(stage.place(1).host, a, 'z:1');
     await stage.until(() => rogue.settled && a.log.length === 1, 'it is a peer');
-    rogue.send(frameType.refuse, 1, 0, utf8Bytes(`${bad}\u2028${bad}`));
+    rogue.send(linkFrameTypes.refuse, 1, 0, utf8Bytes(`${bad}\u2028${bad}`));
     await stage.until(() => a.log.length === 2, 'it is gone');
     const texts = a.events.flatMap((event) =>
       [...Object.values(event)].map((part) => JSON.stringify(part)),
@@ -201,7 +201,7 @@ describe.each(linkFixtures)('a handshake: %s', (_name, make: () => LinkFixture) 
 
   it('a handshake works on a shared port after protocol sniffing', async () => {
     const stage = make();
-    const [a, b] = await startLinkedTestProcesses(stage, {}, { shared: true });
+    const [a, b] = await startConnectedLinkTestPeers(stage, {}, { shared: true });
     a.link(b)?.send(1, utf8Bytes('hello'));
     b.link(a)?.send(1, utf8Bytes('hello'));
     await stage.until(() => a.log.length === 2 && b.log.length === 2, 'messages come');
@@ -210,7 +210,7 @@ describe.each(linkFixtures)('a handshake: %s', (_name, make: () => LinkFixture) 
 
   it('a handshake is refused when the peer has a different address than the one dialled', async () => {
     const stage = make();
-    const [a, b] = await startProcesses(stage, {}, {});
+    const [a, b] = await startLinkTestPeers(stage, {}, {});
     const { host, ip } = stage.place(2);
     let port = 0;
     const accept = (connection: Connection): ConnectionHandlers => b.links.accept(connection);

@@ -11,7 +11,7 @@ import { pauseTolerantTimer } from './patient-timer.ts';
 import { decodeReasonText, encodeReasonText } from './reason.ts';
 import { ServedLinkRequest } from './served-request.ts';
 import { StreamMultiplexer } from './streams.ts';
-import { firstLinkVersionWithTracing, frameType, traceparentBytes } from './wire.ts';
+import { firstLinkVersionWithTracing, linkFrameTypes, traceparentBytes } from './wire.ts';
 
 const nothing: Uint8Array = new Uint8Array(0);
 
@@ -74,9 +74,9 @@ export class LinkSession implements FrameChannelListener {
     }
     if (traceparent !== undefined && this.#options.peer.version >= firstLinkVersionWithTracing) {
       assert(traceparent.length === traceparentBytes, 'a traceparent is one of version 00');
-      this.#put(frameType.trace, 0, 0, Buffer.from(traceparent, 'latin1'));
+      this.#put(linkFrameTypes.trace, 0, 0, Buffer.from(traceparent, 'latin1'));
     }
-    this.#put(frameType.message, kind, 0, payload);
+    this.#put(linkFrameTypes.message, kind, 0, payload);
     return true;
   }
 
@@ -89,7 +89,7 @@ export class LinkSession implements FrameChannelListener {
     if (!this.#hasRoom || this.#requests.full) return false;
     const id = this.#requests.nextId();
     const timer = timeoutMs === Number.POSITIVE_INFINITY ? undefined : this.#timeOut(id, timeoutMs);
-    this.#put(frameType.request, kind, id, payload);
+    this.#put(linkFrameTypes.request, kind, id, payload);
     this.#requests.add(id, { done: { done, timer }, position: this.channel.out.totalBytes });
     this.channel.countFrame();
     return true;
@@ -112,7 +112,7 @@ export class LinkSession implements FrameChannelListener {
     if (this.#over) return;
     this.#over = true;
     const { out } = this.channel;
-    out.frame(frameType.close);
+    out.frame(linkFrameTypes.close);
     this.#leftBytes = out.totalBytes;
     this.channel.finish();
   }
@@ -147,7 +147,7 @@ export class LinkSession implements FrameChannelListener {
         const { link, listener, observe } = this.#options;
         observe({ type: 'silent', address: link.address });
         listener.silent?.(link);
-      } else if (pulse === 'heartbeat' && this.channel.idle) this.#put(frameType.heartbeat, 0, 0);
+      } else if (pulse === 'heartbeat' && this.channel.idle) this.#put(linkFrameTypes.heartbeat, 0, 0);
       else if (pulse === 'dead') {
         const { deadMs } = this.#options.limits;
         this.broke({ kind: 'dead', message: `Nothing was heard of the peer for ${deadMs} ms.` });
@@ -186,15 +186,15 @@ export class LinkSession implements FrameChannelListener {
 
   frame(type: number, kind: number, id: number, payload: Uint8Array): void {
     const { link, listener } = this.#options;
-    if (type === frameType.message) {
+    if (type === linkFrameTypes.message) {
       const traceparent = this.#traceparent;
       this.#traceparent = undefined;
       listener.message(link, kind, payload, traceparent);
-    } else if (type === frameType.request) this.#serve(kind, id, payload);
-    else if (type === frameType.answer) this.#onResponse(id, { kind: 'answered', payload });
-    else if (type === frameType.rejection) {
+    } else if (type === linkFrameTypes.request) this.#serve(kind, id, payload);
+    else if (type === linkFrameTypes.answer) this.#onResponse(id, { kind: 'answered', payload });
+    else if (type === linkFrameTypes.rejection) {
       this.#onResponse(id, { kind: 'refused', reason: decodeReasonText(payload) });
-    } else if (type >= frameType.streamOpen && type <= frameType.credit) {
+    } else if (type >= linkFrameTypes.streamOpen && type <= linkFrameTypes.credit) {
       const problem = this.#streams.frame(type, kind, id, payload);
       if (problem !== undefined) this.broke({ kind: 'garbage', message: `The peer ${problem}.` });
     } else this.#control(type, payload);
@@ -202,15 +202,15 @@ export class LinkSession implements FrameChannelListener {
 
   #control(type: number, payload: Uint8Array): void {
     switch (type) {
-      case frameType.heartbeat:
+      case linkFrameTypes.heartbeat:
         return;
-      case frameType.trace:
+      case linkFrameTypes.trace:
         this.#traceparent = Buffer.from(payload).toString('latin1');
         return;
-      case frameType.close:
+      case linkFrameTypes.close:
         this.broke({ kind: 'closed', message: 'The peer has closed the link.' });
         return;
-      case frameType.refuse:
+      case linkFrameTypes.refuse:
         // This side chose the connection as the link after the peer had already abandoned it.
         this.broke({ kind: 'lost', message: decodeReasonText(payload) });
         return;
@@ -245,12 +245,12 @@ export class LinkSession implements FrameChannelListener {
     if (this.#over) return;
     this.#countServed(-1, -requestBytes);
     if (typeof response === 'string') this.#reject(id, response);
-    else this.#put(frameType.answer, 0, id, response);
+    else this.#put(linkFrameTypes.answer, 0, id, response);
     this.channel.countFrame();
   }
 
   #reject(id: number, reason: string): void {
-    this.#put(frameType.rejection, 0, id, encodeReasonText(reason));
+    this.#put(linkFrameTypes.rejection, 0, id, encodeReasonText(reason));
   }
 
   /** A response to a request that is no longer pending is ignored. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { calm, createSimulation, type Simulation } from '../../verification/simulator/index.ts';
-import { TestProcess, utf8Bytes } from './testing/process.ts';
-import { type LinkFixture, startLinkedTestProcesses } from './testing/stage.ts';
+import { LinkTestPeer, utf8Bytes } from './testing/process.ts';
+import { type LinkFixture, startConnectedLinkTestPeers } from './testing/stage.ts';
 import { linkFixtures } from './testing/stages.ts';
 
 describe.each(linkFixtures)('injected faults: %s', (_name, make: () => LinkFixture) => {
@@ -11,7 +11,7 @@ describe.each(linkFixtures)('injected faults: %s', (_name, make: () => LinkFixtu
   ] as const) {
     it(`faults hold back traffic with a peer that was ${side}, and deliver it once healed`, async () => {
       const stage = make();
-      const [a, b] = await startLinkedTestProcesses(stage);
+      const [a, b] = await startConnectedLinkTestPeers(stage);
       const [here, there] = dialled ? [a, b] : [b, a];
       const id = here.host.faults.inject({ kind: 'network', peer: there.address, drop: true });
       here.link(there)?.send(1, utf8Bytes('out'));
@@ -35,7 +35,7 @@ describe.each(linkFixtures)('injected faults: %s', (_name, make: () => LinkFixtu
     it(`faults take down the link to a peer that was ${side} after deadMs, until healed`, async () => {
       const stage = make();
       const limits = { deadMs: 900, connectMs: 200, handshakeMs: 200 };
-      const [a, b] = await startLinkedTestProcesses(stage, { limits }, { limits });
+      const [a, b] = await startConnectedLinkTestPeers(stage, { limits }, { limits });
       const [here, there] = dialled ? [a, b] : [b, a];
       const id = here.host.faults.inject({ kind: 'network', peer: there.address, drop: true });
       await stage.until(() => !here.isUp(there) && !there.isUp(here), 'it is down');
@@ -50,7 +50,7 @@ describe.each(linkFixtures)('injected faults: %s', (_name, make: () => LinkFixtu
 
   it('faults delay traffic in both directions and preserve its order', async () => {
     const stage = make();
-    const [a, b] = await startLinkedTestProcesses(stage);
+    const [a, b] = await startConnectedLinkTestPeers(stage);
     b.host.faults.inject({ kind: 'network', peer: a.address, delayMs: 30 });
     const startMs = a.host.clock.nowMs();
     for (const text of ['1', '2', '3']) {
@@ -70,7 +70,7 @@ describe.each(linkFixtures)('injected faults: %s', (_name, make: () => LinkFixtu
 
   it('faults pause a process, which its peer sees as silent until it resumes', async () => {
     const stage = make();
-    const [a, b] = await startLinkedTestProcesses(stage);
+    const [a, b] = await startConnectedLinkTestPeers(stage);
     const id = b.host.faults.inject({ kind: 'pause' });
     await stage.until(() => a.log.includes('silent'), 'it is silent');
     b.host.faults.heal(id);
@@ -82,13 +82,13 @@ describe.each(linkFixtures)('injected faults: %s', (_name, make: () => LinkFixtu
 /** Returns two linked, simulated processes. `pauses` records the durations passed to `paused`. */
 function pair(onPaused: () => void = () => {}): {
   simulation: Simulation;
-  a: TestProcess;
-  b: TestProcess;
+  a: LinkTestPeer;
+  b: LinkTestPeer;
   pauses: number[];
 } {
   const simulation = createSimulation({ seed: 5, profile: calm });
   const pauses: number[] = [];
-  const processes: TestProcess[] = [];
+  const processes: LinkTestPeer[] = [];
   for (const name of ['a', 'b']) {
     simulation.host(name).boot((host) => {
       const paused = (pausedMs: number): void => {
@@ -96,7 +96,7 @@ function pair(onPaused: () => void = () => {}): {
         onPaused();
       };
       processes.push(
-        new TestProcess({
+        new LinkTestPeer({
           host,
           ip: name,
           port: 7000,
@@ -106,7 +106,7 @@ function pair(onPaused: () => void = () => {}): {
       );
     });
   }
-  const [a, b] = processes as [TestProcess, TestProcess];
+  const [a, b] = processes as [LinkTestPeer, LinkTestPeer];
   simulation.runFor(1);
   a.connect(b);
   simulation.runFor(100);
@@ -175,8 +175,8 @@ describe('a paused process', () => {
     const [a, b] = ['a', 'b'].map((ip) => {
       const host = simulation.host(ip);
       host.boot(() => {});
-      return new TestProcess({ host, ip, port: 7000, session: ip, listener: { request } });
-    }) as [TestProcess, TestProcess];
+      return new LinkTestPeer({ host, ip, port: 7000, session: ip, listener: { request } });
+    }) as [LinkTestPeer, LinkTestPeer];
     simulation.runFor(1);
     const link = a.connect(b);
     simulation.runFor(100);

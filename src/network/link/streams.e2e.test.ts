@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { LinkStream, StreamHandlers } from './index.ts';
 import { utf8Bytes, utf8Text } from './testing/process.ts';
-import { type LinkFixture, startLinkedTestProcesses } from './testing/stage.ts';
+import { type LinkFixture, startConnectedLinkTestPeers } from './testing/stage.ts';
 import { linkFixtures } from './testing/stages.ts';
 
 /** One end of a stream, which records its events. */
@@ -38,7 +38,7 @@ async function streaming(
   limits: { readonly streamWindowBytes?: number; readonly streamsServedMax?: number } = {},
 ): Promise<{ a: End; b: End; open: () => End; logs: readonly [string[], string[]]; close: () => void }> {
   const ends: End[] = [];
-  const [left, right] = await startLinkedTestProcesses(
+  const [left, right] = await startConnectedLinkTestPeers(
     stage,
     {},
     {

@@ -6,7 +6,7 @@ import type { LinkLimits } from './limits.ts';
 import type { Link, LinkListener, LinkStream, StreamHandlers } from './link.ts';
 import { decodeReasonText, encodeReasonText } from './reason.ts';
 import { MultiplexedLinkStream, type StreamMultiplexerHooks } from './stream.ts';
-import { frameHeaderBytes, frameType, readU32, writeU32 } from './wire.ts';
+import { frameHeaderBytes, linkFrameTypes, readU32, writeU32 } from './wire.ts';
 
 export interface StreamMultiplexerOptions {
   readonly link: Link;
@@ -42,23 +42,23 @@ export class StreamMultiplexer implements StreamMultiplexerHooks {
     this.#opened++;
     const stream = this.#add(this.#nextId());
     stream.handlers = handlers;
-    this.#options.channel.out.frame(frameType.streamOpen, kind, stream.id, payload);
+    this.#options.channel.out.frame(linkFrameTypes.streamOpen, kind, stream.id, payload);
     this.#options.channel.touch();
     return stream;
   }
 
   /** Handles a stream frame. If it is invalid, returns a description such as "sent a frame of ...". */
   frame(type: number, kind: number, id: number, payload: Uint8Array): string | undefined {
-    if (type === frameType.streamOpen) return this.#accept(kind, id, payload);
+    if (type === linkFrameTypes.streamOpen) return this.#accept(kind, id, payload);
     const stream = this.#streams.get(id);
     // The stream was reset here, and the peer has not seen that yet.
     if (stream === undefined) return undefined;
     switch (type) {
-      case frameType.streamData:
+      case linkFrameTypes.streamData:
         return stream.received(payload) ? undefined : 'sent more on a stream than it may';
-      case frameType.streamEnd:
+      case linkFrameTypes.streamEnd:
         return stream.receivedEnd() ? undefined : 'ended a stream twice';
-      case frameType.credit:
+      case linkFrameTypes.credit:
         return stream.receivedCredit(readU32(payload, 0)) ? undefined : 'granted more than there is';
       default:
         stream.broke(decodeReasonText(payload));
@@ -97,12 +97,12 @@ export class StreamMultiplexer implements StreamMultiplexerHooks {
   grant(id: number, byteCount: number): void {
     const payload = new Uint8Array(4);
     writeU32(payload, 0, byteCount);
-    this.#options.channel.out.frame(frameType.credit, 0, id, payload);
+    this.#options.channel.out.frame(linkFrameTypes.credit, 0, id, payload);
     this.#options.channel.touch();
   }
 
   reset(id: number, reason: string): void {
-    this.#options.channel.out.frame(frameType.streamReset, 0, id, encodeReasonText(reason));
+    this.#options.channel.out.frame(linkFrameTypes.streamReset, 0, id, encodeReasonText(reason));
     this.#options.channel.touch();
   }
 
@@ -123,10 +123,10 @@ export class StreamMultiplexer implements StreamMultiplexerHooks {
     if (stream.flow.sendable) {
       const bytes = stream.flow.take(limits.streamFrameBytesMax);
       sentBytes = bytes.length;
-      channel.out.frame(frameType.streamData, 0, stream.id, bytes);
+      channel.out.frame(linkFrameTypes.streamData, 0, stream.id, bytes);
     }
     if (stream.endsNow) {
-      channel.out.frame(frameType.streamEnd, 0, stream.id);
+      channel.out.frame(linkFrameTypes.streamEnd, 0, stream.id);
       stream.endSent();
     }
     this.ready(stream);

@@ -3,7 +3,7 @@ import { handshakeTranscript } from './core/transcript.ts';
 import { decodeHello, encodeHello, type HelloMessage } from './hello.ts';
 import { OutgoingFrameBuffer } from './outbox.ts';
 import { utf8Bytes } from './testing/process.ts';
-import { frameHeaderProblem, frameType, linkVersionMax, magic } from './wire.ts';
+import { frameHeaderProblem, linkFrameTypes, linkVersionMax, magic } from './wire.ts';
 
 /**
  * The bytes that other versions expect. Changing them without a new version, which the handshake can
@@ -66,8 +66,8 @@ describe('the wire format', () => {
   it('encodes frames as the golden bytes of version 2', () => {
     expect(linkVersionMax).toBe(golden.version);
     expect(hex(magic)).toBe(golden.magic);
-    const { heartbeat, message, request, answer, rejection, close, credit, trace } = frameType;
-    const { streamOpen, streamData, streamEnd, streamReset, refuse, adopt } = frameType;
+    const { heartbeat, message, request, answer, rejection, close, credit, trace } = linkFrameTypes;
+    const { streamOpen, streamData, streamEnd, streamReset, refuse, adopt } = linkFrameTypes;
     const frames = [
       frameHex(heartbeat),
       frameHex(message, 0x1234, 0, abc),
@@ -103,7 +103,7 @@ describe('the wire format', () => {
 
 describe('a frame header', () => {
   it('a frame header is rejected for an unknown type, a wrong length or a non-zero unused field', () => {
-    const { heartbeat, message, request, streamEnd, credit, proof } = frameType;
+    const { heartbeat, message, request, streamEnd, credit, proof } = linkFrameTypes;
     type Header = readonly [number, number, number, number, number];
     const good: readonly Header[] = [
       [heartbeat, 0, 0, 0, 0],

@@ -17,7 +17,7 @@ export const linkVersionMax = 2;
 /** The first version that supports `trace` frames. */
 export const firstLinkVersionWithTracing = 2;
 
-export const frameType = {
+export const linkFrameTypes = {
   /** The frame that identifies the sender; see `encodeHello`. */
   hello: 1,
   /**
@@ -72,22 +72,22 @@ interface Shape {
 
 const plain: Shape = { kind: false, id: false, length: [0] };
 const shapes: readonly (Shape | undefined)[] = Object.assign([] as (Shape | undefined)[], {
-  [frameType.hello]: { kind: false, id: false },
-  [frameType.proof]: { kind: false, id: true, length: [0, 32] },
-  [frameType.adopt]: { kind: false, id: true, length: [0] },
-  [frameType.refuse]: { kind: true, id: false },
-  [frameType.heartbeat]: plain,
-  [frameType.message]: { kind: true, id: false },
-  [frameType.request]: { kind: true, id: true },
-  [frameType.answer]: { kind: false, id: true },
-  [frameType.rejection]: { kind: false, id: true },
-  [frameType.streamOpen]: { kind: true, id: true },
-  [frameType.streamData]: { kind: false, id: true },
-  [frameType.streamEnd]: { kind: false, id: true, length: [0] },
-  [frameType.streamReset]: { kind: false, id: true },
-  [frameType.credit]: { kind: false, id: true, length: [4] },
-  [frameType.close]: plain,
-  [frameType.trace]: { kind: false, id: false, length: [traceparentBytes] },
+  [linkFrameTypes.hello]: { kind: false, id: false },
+  [linkFrameTypes.proof]: { kind: false, id: true, length: [0, 32] },
+  [linkFrameTypes.adopt]: { kind: false, id: true, length: [0] },
+  [linkFrameTypes.refuse]: { kind: true, id: false },
+  [linkFrameTypes.heartbeat]: plain,
+  [linkFrameTypes.message]: { kind: true, id: false },
+  [linkFrameTypes.request]: { kind: true, id: true },
+  [linkFrameTypes.answer]: { kind: false, id: true },
+  [linkFrameTypes.rejection]: { kind: false, id: true },
+  [linkFrameTypes.streamOpen]: { kind: true, id: true },
+  [linkFrameTypes.streamData]: { kind: false, id: true },
+  [linkFrameTypes.streamEnd]: { kind: false, id: true, length: [0] },
+  [linkFrameTypes.streamReset]: { kind: false, id: true },
+  [linkFrameTypes.credit]: { kind: false, id: true, length: [4] },
+  [linkFrameTypes.close]: plain,
+  [linkFrameTypes.trace]: { kind: false, id: false, length: [traceparentBytes] },
 });
 
 /** Validates a header on its own. Returns a description such as "sent a frame of ...", if it is invalid. */

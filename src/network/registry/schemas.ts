@@ -33,7 +33,7 @@ const metadata = z
     error: `must have at most ${limits.metadataEntriesMax} entries`,
   });
 
-export const instanceFields = {
+export const instanceSchemaFields = {
   incarnation,
   host,
   port: z.int().min(1).max(65_535),
@@ -45,8 +45,8 @@ export const instanceFields = {
 
 /** @internal Body of PUT /v1/services/{service}/instances/{id}. */
 export const putBody = z.object({
-  ...instanceFields,
-  weight: instanceFields.weight.default(1),
+  ...instanceSchemaFields,
+  weight: instanceSchemaFields.weight.default(1),
   leaseMs: z.int().min(limits.leaseMsMin).max(limits.leaseMsMax).default(limits.leaseMs),
   /**
    * The sequence number of this PUT within one run of the process, so that a reordered older PUT is ignored.

@@ -6,7 +6,7 @@ import {
   deregisterResponseSchema,
   registerResponseSchema,
   serviceListResponseSchema,
-  serviceResponseSchema,
+  serviceLookupResponseSchema,
   watchEventSchemas,
 } from './testing/response-schemas.ts';
 import type { WatchFrame } from './watch-frame.ts';
@@ -52,7 +52,7 @@ describe('the wire format', () => {
       putBody,
       putReply: registerResponseSchema,
       deleteReply: deregisterResponseSchema,
-      serviceReply: serviceResponseSchema,
+      serviceReply: serviceLookupResponseSchema,
       servicesReply: serviceListResponseSchema,
       ...watchEventSchemas,
     };

@@ -35,14 +35,14 @@ export async function sendControlRequest(
     request(options, resolve).on('error', reject).end(JSON.stringify(body));
   });
   if ((response.statusCode ?? 0) < 300) return response;
-  throw errorFromWire((await json(response)) as WireError);
+  throw errorFromWire((await json(response)) as ErrorResponseJson);
 }
 
-export interface WireError {
+export interface ErrorResponseJson {
   readonly error?: { readonly code?: string; readonly message?: string };
 }
 
-export function errorFromWire({ error }: WireError): HoldfastError {
+export function errorFromWire({ error }: ErrorResponseJson): HoldfastError {
   const code =
     error?.code !== undefined && error.code in errorCodes ? (error.code as ErrorCode) : 'unknown';
   return new HoldfastError(code, error?.message ?? 'The process gave no reason.');

@@ -4,7 +4,7 @@ import { keyHeaders } from '../../foundation/cluster-key/index.ts';
 import { describeError, HoldfastError, ignore } from '../../foundation/std/index.ts';
 import { operatorIdentity } from '../../foundation/tls/index.ts';
 import { type HostedServiceList, hostedServicesPath, openTunnel, type TunnelTarget } from './tunnel.ts';
-import type { ProcessRow } from './wire.ts';
+import type { ProcessStatusRow } from './wire.ts';
 
 const waitMs = 5_000;
 const loopback = '127.0.0.1';
@@ -16,10 +16,10 @@ const ports = new Map<string, Promise<number>>();
  * Lists the services of a `holdfast serve`. Each gets a loopback port that leads to it, so that commands and
  * the console reach it like any other process. Rejects if that process does not respond or refuses the key.
  */
-export async function portForwardServeServices(url: string, key: string): Promise<ProcessRow[]> {
+export async function forwardPortsToHostedServices(url: string, key: string): Promise<ProcessStatusRow[]> {
   const { since, services } = await listServices(url, key);
 
-  const rows = services.map(async ({ name: service, instance, state }): Promise<ProcessRow> => {
+  const rows = services.map(async ({ name: service, instance, state }): Promise<ProcessStatusRow> => {
     const port = await forwardedPort({ url, key, service, caller: operatorIdentity });
     return {
       ...{ role: service === 'gateway' ? service : 'service', service, instance, pid: null },

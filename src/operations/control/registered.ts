@@ -2,10 +2,10 @@ import { createHmac } from 'node:crypto';
 import { describeError, HoldfastError, must, readAddress } from '../../foundation/std/index.ts';
 import { clusterTls, operatorIdentity, serviceNameInCertificate } from '../../foundation/tls/index.ts';
 import type { Instance } from '../../network/calls/index.ts';
-import { incarnationStartOf } from '../../network/registry/incarnation/index.ts';
+import { incarnationStartTimeOf } from '../../network/registry/incarnation/index.ts';
 import { requestJson } from './ask.ts';
-import { portForwardServeServices } from './attached.ts';
-import type { ProcessRow } from './wire.ts';
+import { forwardPortsToHostedServices } from './attached.ts';
+import type { ProcessStatusRow } from './wire.ts';
 
 /** How a deployment without `holdfast up` is reached. */
 export interface ClusterAddresses {
@@ -22,10 +22,10 @@ const coordinator = 'gateway-coordinator';
 const waitMs = 3_000;
 
 /** Lists the processes of a deployment from its registry. Rejects with `unavailable` if none responds. */
-export async function registeredProcesses(place: ClusterAddresses): Promise<ProcessRow[]> {
+export async function registeredProcesses(place: ClusterAddresses): Promise<ProcessStatusRow[]> {
   const { registries, served, collector, key } = place;
   if (served !== undefined) {
-    const rows = await portForwardServeServices(served, key);
+    const rows = await forwardPortsToHostedServices(served, key);
     return collector === undefined ? rows : [...rows, await collectorRow(collector, key)];
   }
 
@@ -63,9 +63,9 @@ export function consoleTokenOf(clusterKey: string): string {
   return createHmac('sha256', secret).update('console').digest('base64url').slice(0, 32);
 }
 
-function rowOf(service: string, instance: Instance): ProcessRow {
+function rowOf(service: string, instance: Instance): ProcessStatusRow {
   const { id, incarnation, host, port, state, weight, zone, metadata } = instance;
-  const startMs = incarnationStartOf(incarnation);
+  const startMs = incarnationStartTimeOf(incarnation);
   return {
     ...{ role: service === 'gateway' ? service : 'service', service, instance: id, pid: null },
     ...{ host, port, incarnation, state, zone: zone ?? null, weight: weight === 1 ? null : weight },
@@ -75,12 +75,12 @@ function rowOf(service: string, instance: Instance): ProcessRow {
 }
 
 /** Builds the row of the registry or the collector, which do not register themselves. */
-function serverRow(role: 'registry' | 'collector', url: string): ProcessRow {
+function serverRow(role: 'registry' | 'collector', url: string): ProcessStatusRow {
   const instance = { id: role, incarnation: '', ...addressIn(url), state: 'ready', weight: 1 } as const;
   return { ...rowOf(role, instance), role };
 }
 
-async function collectorRow(url: string, key: string): Promise<ProcessRow> {
+async function collectorRow(url: string, key: string): Promise<ProcessStatusRow> {
   const row = serverRow('collector', url);
   return requestJson({ ...addressIn(url), key, waitMs, path: '/ready' }).then(
     () => row,

@@ -10,7 +10,7 @@ import type { InstanceState } from '../../network/calls/index.ts';
 export const hostedServicesPath = '/_holdfast/services';
 
 /** The largest message. A larger write is split. */
-export const tunnelBytesMax = 1024 * 1024;
+export const tunnelMessageBytesMax = 1024 * 1024;
 
 const handshakeTimeoutMs = 5_000;
 
@@ -45,7 +45,7 @@ export async function openTunnel(
     {
       headers: { ...keyHeaders(key) },
       handshakeTimeout: handshakeTimeoutMs,
-      maxPayload: tunnelBytesMax,
+      maxPayload: tunnelMessageBytesMax,
       perMessageDeflate: false,
     },
   );
@@ -66,10 +66,10 @@ export function pipeSocketThroughTunnel(tunnel: WebSocket, socket: TunnelEnd): v
   socket.on('drain', () => tunnel.resume());
   socket.on('data', (bytes: Buffer) => {
     socket.pause();
-    for (let start = 0; start < bytes.length; start += tunnelBytesMax) {
-      const isLast = start + tunnelBytesMax >= bytes.length;
+    for (let start = 0; start < bytes.length; start += tunnelMessageBytesMax) {
+      const isLast = start + tunnelMessageBytesMax >= bytes.length;
       tunnel.send(
-        bytes.subarray(start, start + tunnelBytesMax),
+        bytes.subarray(start, start + tunnelMessageBytesMax),
         isLast ? () => socket.resume() : undefined,
       );
     }

@@ -7,12 +7,12 @@ import type { ProcessSpec } from '../topology/index.ts';
 /**
  * The states that a process reports. `ejected`: it is healthy, but an operator took it out of load balancing.
  */
-export const reportedStates = ['starting', 'ready', 'ejected', 'draining'] as const;
-export type ReportedState = (typeof reportedStates)[number];
-export type ProcessState = ReportedState | 'stopped' | 'paused' | 'backing-off';
+export const selfReportedProcessStates = ['starting', 'ready', 'ejected', 'draining'] as const;
+export type SelfReportedProcessState = (typeof selfReportedProcessStates)[number];
+export type ProcessState = SelfReportedProcessState | 'stopped' | 'paused' | 'backing-off';
 
 /** One row of `holdfast ps`, and of `ps --json`. */
-export interface ProcessRow {
+export interface ProcessStatusRow {
   /** `service`, or which of the platform's own servers it is. */
   readonly role: ProcessSpec['role'];
   readonly service: string;
@@ -38,12 +38,14 @@ export interface ProcessRow {
 }
 
 /** Whether a process runs, and so may respond to requests. */
-export const isProcessRowRunning = ({ pid, host, state }: ProcessRow): boolean =>
+export const isListedProcessRunning = ({ pid, host, state }: ProcessStatusRow): boolean =>
   pid !== null || (host !== undefined && state !== 'stopped');
 
 /** Returns a process's base URL, such as `http://127.0.0.1:8080`. */
-export const processUrlOf = ({ host = '127.0.0.1', port }: Pick<ProcessRow, 'host' | 'port'>): string =>
-  `http://${authorityOf({ host, port })}`;
+export const processUrlOf = ({
+  host = '127.0.0.1',
+  port,
+}: Pick<ProcessStatusRow, 'host' | 'port'>): string => `http://${authorityOf({ host, port })}`;
 
 export interface ProcessList {
   readonly id: string;
@@ -54,7 +56,7 @@ export interface ProcessList {
   readonly draining: boolean;
   /** The address of the console, with its token; null without one. */
   readonly console: string | null;
-  readonly processes: readonly ProcessRow[];
+  readonly processes: readonly ProcessStatusRow[];
   /** The latest events, in order. Drills report their own actions separately. */
   readonly events: readonly ProcessEvent[];
 }
@@ -145,7 +147,7 @@ export interface StopDrillResponse extends ClearFaultsResponse {
 }
 
 /** Paths of the control server. */
-export const controlPaths = {
+export const controlServerPaths = {
   processes: '/v1/processes',
   systems: '/v1/systems',
   act: '/v1/act',

@@ -10,7 +10,7 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest
 import { keyHeader, Prng } from '../../foundation/std/index.ts';
 import { FakeDockerHost } from './testing/bridge/bridge.ts';
 import { ExampleSystemsClient, longWaitOptions } from './testing/visit.ts';
-import { BackgroundWriters } from './testing/writers.ts';
+import { BackgroundWriteLoad } from './testing/writers.ts';
 
 const seed = Number(process.env.SEED ?? randomInt(2 ** 31));
 const startMs = 300_000;
@@ -55,7 +55,7 @@ afterEach(async ({ task }) => {
 
 describe('the four example systems', () => {
   let visit: ExampleSystemsClient;
-  let writers: BackgroundWriters;
+  let writers: BackgroundWriteLoad;
   beforeAll(async () => {
     bridge = await FakeDockerHost.start();
     visit = new ExampleSystemsClient(await bridge.published(8000));
@@ -70,7 +70,7 @@ describe('the four example systems', () => {
     await visit.leaveTraces();
     await visit.findTraces();
     expect(await sql('postgres-1', 'SELECT sync_state FROM pg_stat_replication')).toBe('quorum\nquorum\n');
-    writers = await BackgroundWriters.open(visit);
+    writers = await BackgroundWriteLoad.open(visit);
   });
 
   it('runs the console, ps, logs, events and transactions without holdfast up', async () => {

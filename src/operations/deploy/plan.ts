@@ -3,7 +3,7 @@ import type { ProcessSpec, Topology } from '../topology/index.ts';
 import { deploymentDefaults } from './limits.ts';
 
 /** A service or platform server, as Compose and Kubernetes both see it. */
-export interface Workload {
+export interface DeploymentWorkload {
   readonly name: string;
   readonly spec: ProcessSpec;
   readonly instances: readonly string[];
@@ -24,20 +24,20 @@ export interface Workload {
 export interface Deployment {
   /** A DNS label: the Compose project, and the Kubernetes namespace. */
   readonly name: string;
-  readonly workloads: readonly Workload[];
+  readonly workloads: readonly DeploymentWorkload[];
   /** Whether each service has its own certificate. */
   readonly serviceIdentity: boolean;
 }
 
 /** The first instance of each service that would use SQLite if it declares a database. */
-export function possibleSqliteUsers({ processes }: Topology): ProcessSpec[] {
+export function processesThatMayUseSqlite({ processes }: Topology): ProcessSpec[] {
   return [...Map.groupBy(processes, ({ service }) => service).values()]
     .flatMap((specs) => specs[0] ?? [])
     .filter((spec) => spec.role === 'service' && !hasVariable(spec, 'DATABASE_URL'));
 }
 
 /**
- * Plans a deployment. `onSqlite` names the services from `possibleSqliteUsers` that declare a database.
+ * Plans a deployment. `onSqlite` names the services from `processesThatMayUseSqlite` that declare a database.
  * Throws `failed_precondition`, with one line for each service that cannot run on several machines.
  */
 export function planDeployment(
@@ -56,7 +56,7 @@ function workloadOf(
   specs: readonly ProcessSpec[],
   topology: Topology,
   onSqlite: readonly string[],
-): Workload {
+): DeploymentWorkload {
   const spec = must(specs[0], 'an instance');
   const { role, service: name, program } = spec;
   const port = portOf(spec);
@@ -105,7 +105,7 @@ function workloadOf(
   };
 }
 
-function problemOf(workload: Workload, onSqlite: readonly string[]): string | undefined {
+function problemOf(workload: DeploymentWorkload, onSqlite: readonly string[]): string | undefined {
   const { name, spec, instances, volumeGiB, hasPeers } = workload;
   const { instancesMax } = spec.deploy ?? {};
   const count = Math.max(instances.length, instancesMax ?? 1);

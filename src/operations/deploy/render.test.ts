@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { loadTopology, resolveTopology } from '../topology/index.ts';
-import { planDeployment, possibleSqliteUsers, renderCompose, renderKubernetes } from './index.ts';
+import { planDeployment, processesThatMayUseSqlite, renderCompose, renderKubernetes } from './index.ts';
 
 const root = new URL('../../../', import.meta.url);
 const committed = readFileSync(new URL('compose.yaml', root), 'utf8');
@@ -102,7 +102,7 @@ it('checks for SQLite storage only in services that have no DATABASE_URL', () =>
     engine: { module, env: { DATABASE_URL: '{postgres}' } },
     secret: { module, deploy: { secrets: ['DATABASE_URL'] } },
   });
-  expect(possibleSqliteUsers(topology).map(({ instance }) => instance)).toEqual(['plain-1']);
+  expect(processesThatMayUseSqlite(topology).map(({ instance }) => instance)).toEqual(['plain-1']);
 });
 
 it('refuses a service with the name of a database container', () => {

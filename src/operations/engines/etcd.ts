@@ -8,7 +8,7 @@ import type { DatabaseNodeRunnerConfig, DatabaseNodeSpec } from './node.ts';
  * The etcd node through which Patroni elects the primary. One member is enough on one machine. Patroni's
  * built-in Raft would make etcd unnecessary, but a Raft member can fail permanently after a restart.
  */
-export function etcdNode(
+export function etcdNodeSpec(
   { programs }: DatabaseNodeRunnerConfig,
   layout: DatabaseClusterLayout,
   folder: string,
@@ -51,7 +51,7 @@ export function etcdNode(
  * Deletes the leader key if it names this node, whose previous Patroni is known to be dead. A replica is then
  * promoted at once, instead of when the lease expires. Resolves to false while etcd is not ready.
  */
-export async function releaseLeaderKey(
+export async function releasePatroniLeaderKey(
   layout: DatabaseClusterLayout,
   scope: string,
   node: string,

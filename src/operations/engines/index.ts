@@ -1,5 +1,5 @@
 export { databaseNodesInRole, pauseWalReplay, withPostgres } from './inspect.ts';
-export { enginesFolder, engineUrl, readDatabaseClusterLayout } from './layout.ts';
+export { databaseEnginesFolder, databaseEngineUrl, readDatabaseClusterLayout } from './layout.ts';
 export { limits as engineLimits } from './limits.ts';
 export { planDatabaseProcesses } from './plan.ts';
 export { startTemporaryPostgres, startTemporaryRedis } from './private.ts';

@@ -10,8 +10,8 @@ export async function databaseNodesInRole(
 ): Promise<string[]> {
   const layout = readDatabaseClusterLayout(dataFolder);
   const roleAt = async (index: number): Promise<string | undefined> => {
-    if (engine === 'redis') return (await import('./redis.ts')).redisRole(layout, index);
-    const { postgresRoleOf } = await import('./postgres.ts');
+    if (engine === 'redis') return (await import('./redis.ts')).redisReplicationRoleOf(layout, index);
+    const { postgresReplicationRoleOf: postgresRoleOf } = await import('./postgres.ts');
     return withPostgres(dataFolder, databaseNodeName(engine, index), (pool) =>
       postgresRoleOf(pool, layout, index),
     );

@@ -27,8 +27,8 @@ const schema = z.object({
  */
 export type DatabaseClusterLayout = z.infer<typeof schema>;
 
-export const enginesFolder = (dataFolder: string): string => join(dataFolder, 'engines');
-const layoutFile = (dataFolder: string): string => join(enginesFolder(dataFolder), 'layout.json');
+export const databaseEnginesFolder = (dataFolder: string): string => join(dataFolder, 'engines');
+const layoutFile = (dataFolder: string): string => join(databaseEnginesFolder(dataFolder), 'layout.json');
 export const databaseNodeName = (engine: DatabaseNodeKind, index: number): string =>
   `${engine}-${index + 1}`;
 
@@ -38,7 +38,7 @@ export function readDatabaseClusterLayout(dataFolder: string): DatabaseClusterLa
   try {
     return schema.parse(JSON.parse(readFileSync(file, 'utf8')));
   } catch (cause) {
-    const remedy = `Restore it, or remove ${enginesFolder(dataFolder)} to start with empty engines.`;
+    const remedy = `Restore it, or remove ${databaseEnginesFolder(dataFolder)} to start with empty engines.`;
     throw new HoldfastError('failed_precondition', `${file} is missing or damaged. ${remedy}`, { cause });
   }
 }
@@ -48,7 +48,7 @@ export async function openDatabaseClusterLayout(
   dataFolder: string,
   reserved: readonly number[],
 ): Promise<DatabaseClusterLayout> {
-  const folder = enginesFolder(dataFolder);
+  const folder = databaseEnginesFolder(dataFolder);
   const file = layoutFile(dataFolder);
   const hasData = (engine: EngineName): boolean => existsSync(join(folder, databaseNodeName(engine, 0)));
   if (existsSync(file) || hasData('postgres') || hasData('redis'))
@@ -73,7 +73,11 @@ export async function openDatabaseClusterLayout(
  * Returns the URL that replaces the `{postgres}` or `{redis}` placeholder. Each service has a PostgreSQL
  * database of its own name.
  */
-export function engineUrl(layout: DatabaseClusterLayout, engine: EngineName, service: string): string {
+export function databaseEngineUrl(
+  layout: DatabaseClusterLayout,
+  engine: EngineName,
+  service: string,
+): string {
   const addresses = layout[engine].map(({ port }) => `${loopback}:${port}`);
   if (engine === 'postgres') return `postgres://postgres:${layout.password}@${addresses.join()}/${service}`;
   return addresses.map((address) => `redis://:${layout.password}@${address}`).join();

@@ -7,17 +7,17 @@ import { constants } from 'node:os';
 import { basename, join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { must } from '../../foundation/std/index.ts';
-import { databaseNodeName, enginesFolder, readDatabaseClusterLayout } from './layout.ts';
+import { databaseEnginesFolder, databaseNodeName, readDatabaseClusterLayout } from './layout.ts';
 import { limits } from './limits.ts';
 import type { DatabaseNodeRunnerConfig } from './node.ts';
 
 const order = JSON.parse(must(process.argv[2], 'an order')) as DatabaseNodeRunnerConfig;
 const { owner, prefix } = order.account;
-const folder = join(enginesFolder(order.dataFolder), databaseNodeName(order.engine, order.index));
+const folder = join(databaseEnginesFolder(order.dataFolder), databaseNodeName(order.engine, order.index));
 const kinds = {
-  etcd: async () => (await import('./etcd.ts')).etcdNode,
-  postgres: async () => (await import('./postgres.ts')).postgresNode,
-  redis: async () => (await import('./redis.ts')).redisNode,
+  etcd: async () => (await import('./etcd.ts')).etcdNodeSpec,
+  postgres: async () => (await import('./postgres.ts')).postgresNodeSpec,
+  redis: async () => (await import('./redis.ts')).redisNodeSpec,
 };
 const describe = await kinds[order.engine]();
 const node = await describe(order, readDatabaseClusterLayout(order.dataFolder), folder);

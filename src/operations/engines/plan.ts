@@ -5,9 +5,9 @@ import { chooseDatabaseOsAccount } from './account.ts';
 import { beginPostgresBootstrap } from './bootstrap.ts';
 import {
   type DatabaseNodeKind,
+  databaseEnginesFolder,
+  databaseEngineUrl,
   databaseNodeName,
-  enginesFolder,
-  engineUrl,
   openDatabaseClusterLayout,
 } from './layout.ts';
 import type { DatabaseNodeRunnerConfig } from './node.ts';
@@ -50,9 +50,9 @@ export async function planDatabaseProcesses(
   const programs = findDatabaseExecutables(engines, path);
   const reserved = processes.map(({ port }) => port);
   const layout = await openDatabaseClusterLayout(dataFolder, reserved);
-  chmodSync(enginesFolder(dataFolder), 0o755);
+  chmodSync(databaseEnginesFolder(dataFolder), 0o755);
   const account = chooseDatabaseOsAccount([
-    enginesFolder(dataFolder),
+    databaseEnginesFolder(dataFolder),
     ...Object.values(programs).filter(Boolean),
   ]);
   if (engines.includes('postgres')) beginPostgresBootstrap(dataFolder);
@@ -80,6 +80,6 @@ export async function planDatabaseProcesses(
         };
       }),
     ),
-    urlOf: (engine, service) => engineUrl(layout, engine, service),
+    urlOf: (engine, service) => databaseEngineUrl(layout, engine, service),
   };
 }

@@ -4,7 +4,7 @@ import { setTimeout } from 'node:timers/promises';
 import pg from 'pg';
 import { must } from '../../foundation/std/index.ts';
 import { endPostgresBootstrap } from './bootstrap.ts';
-import { releaseLeaderKey } from './etcd.ts';
+import { releasePatroniLeaderKey } from './etcd.ts';
 import { type DatabaseClusterLayout, databaseNodeName, loopback } from './layout.ts';
 import { limits } from './limits.ts';
 import type { DatabaseNodeRunnerConfig, DatabaseNodeSpec } from './node.ts';
@@ -23,13 +23,13 @@ case $args in *"$1"*) kill -s KILL "$pid" ;; esac
 `;
 
 /** A PostgreSQL server under Patroni. Resolves once etcd is ready: Patroni would retry only after 5 s. */
-export async function postgresNode(
+export async function postgresNodeSpec(
   order: DatabaseNodeRunnerConfig,
   layout: DatabaseClusterLayout,
   folder: string,
 ): Promise<DatabaseNodeSpec> {
   const name = databaseNodeName('postgres', order.index);
-  while (!(await releaseLeaderKey(layout, scope, name))) await setTimeout(limits.startingPeriodMs);
+  while (!(await releasePatroniLeaderKey(layout, scope, name))) await setTimeout(limits.startingPeriodMs);
   const has = (name: string): boolean => existsSync(join(folder, 'data', name));
   // A base backup writes `backup_label` first and `pg_control` last. Patroni does not redo an incomplete
   // backup, so it is removed.
@@ -43,7 +43,7 @@ export async function postgresNode(
     isDown: () => !has('postmaster.pid'),
     cleanUp: [killPostmaster, join(folder, 'data')],
     async check() {
-      const role = await postgresRoleOf(pool, layout, order.index);
+      const role = await postgresReplicationRoleOf(pool, layout, order.index);
       if (role !== 'primary' || hasDatabases) return role;
       endPostgresBootstrap(order.dataFolder);
       const { rows } = await pool.query('SELECT datname FROM pg_database');
@@ -76,7 +76,7 @@ export function connectToPostgresNode(
  * Returns the node's role once it is in service: a replica once it streams, and a primary once it has a
  * synchronous replica to fail over to.
  */
-export async function postgresRoleOf(
+export async function postgresReplicationRoleOf(
   pool: pg.Pool,
   layout: DatabaseClusterLayout,
   index: number,

@@ -9,7 +9,7 @@ import type { DatabaseNodeRunnerConfig, DatabaseNodeSpec } from './node.ts';
 const slotCount = 16_384;
 
 /** One node of the Redis Cluster. */
-export function redisNode(
+export function redisNodeSpec(
   { index, programs }: DatabaseNodeRunnerConfig,
   layout: DatabaseClusterLayout,
   folder: string,
@@ -37,7 +37,7 @@ export function redisNode(
     initialFiles: { 'nodes.conf': clusterState(layout, index) },
     command: [programs.redis, join(folder, 'redis.conf')],
     log: 'redis.log',
-    check: () => redisRole(layout, index),
+    check: () => redisReplicationRoleOf(layout, index),
   };
 }
 
@@ -45,7 +45,7 @@ export function redisNode(
  * Returns the node's role once it is in service: a primary once its cluster is up, and a replica once it is
  * also connected to its primary.
  */
-export async function redisRole(
+export async function redisReplicationRoleOf(
   { redis, password }: DatabaseClusterLayout,
   index: number,
 ): ReturnType<DatabaseNodeSpec['check']> {

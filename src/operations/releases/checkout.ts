@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename, dirname, join, relative, resolve } from 'node:path';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { describeChangedDependencies } from './dependencies.ts';
-import { linkPackages } from './packages.ts';
+import { linkPackagesIntoReleaseCopy } from './packages.ts';
 
 /** A temporary copy of an older release. */
 export interface OlderRelease {
@@ -57,7 +57,7 @@ export function checkOutRelease(old: string, from: string, currentConfig: string
     }
 
     const places = { copy, current: isProject ? project : (repository ?? project), projectPath, folder };
-    linkPackages(places);
+    linkPackagesIntoReleaseCopy(places);
     return { configFile, warning: describeChangedDependencies(places), remove };
   } catch (error) {
     remove();

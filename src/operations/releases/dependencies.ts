@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { limits } from './limits.ts';
-import { ancestorFoldersOf, type ReleaseRootFolders, readManifest } from './packages.ts';
+import { ancestorFoldersOf, type ReleaseRootFolders, readPackageJsonOrEmpty } from './packages.ts';
 
 /** Returns a warning if the old release needs a package that the new one lacks or has in another version. */
 export function describeChangedDependencies(roots: ReleaseRootFolders): string | undefined {
@@ -34,10 +34,12 @@ interface Dependency {
 
 function dependenciesOf(root: string, projectPath: string): Map<string, Dependency> {
   const folders = ancestorFoldersOf(projectPath).map((path) => join(root, path));
-  const locks = folders.map((folder) => readManifest(folder, 'package-lock.json').packages);
+  const locks = folders.map((folder) => readPackageJsonOrEmpty(folder, 'package-lock.json').packages);
   const lock = locks.findLast((packages) => packages !== undefined);
 
-  const ranges = folders.flatMap((folder) => Object.entries(readManifest(folder).dependencies ?? {}));
+  const ranges = folders.flatMap((folder) =>
+    Object.entries(readPackageJsonOrEmpty(folder).dependencies ?? {}),
+  );
   return new Map(
     ranges.map(([name, range]) => [name, { range, locked: lock?.[`node_modules/${name}`]?.version }]),
   );

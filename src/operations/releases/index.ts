@@ -6,4 +6,4 @@
 export { checkOutRelease } from './checkout.ts';
 export type { ReleaseChange } from './compare/change.ts';
 export { compareReleases } from './compare/releases.ts';
-export { readRelease } from './declarations/read.ts';
+export { readReleaseDeclarations } from './declarations/read.ts';

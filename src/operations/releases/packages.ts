@@ -26,7 +26,7 @@ export interface ReleaseRootFolders {
  */
 const sharedPackage = /^(holdfast|zod|kysely|fastify|undici|pg|jose|ws|@bufbuild.*|@connectrpc.*)$/;
 
-export function linkPackages(roots: ReleaseRootFolders): void {
+export function linkPackagesIntoReleaseCopy(roots: ReleaseRootFolders): void {
   const { copy, current, projectPath } = roots;
 
   // A workspace that the project imports may have packages of its own.
@@ -41,7 +41,7 @@ export function linkPackages(roots: ReleaseRootFolders): void {
   if (above !== undefined) link(join(above, 'node_modules'), join(dirname(copy), 'node_modules'));
 
   // In a clone of Holdfast, `holdfast` resolves to the project itself.
-  if (readManifest(copy).name === 'holdfast') {
+  if (readPackageJsonOrEmpty(copy).name === 'holdfast') {
     rmSync(join(copy, 'src'), { recursive: true, force: true });
     link(join(current, 'src'), join(copy, 'src'));
   }
@@ -111,7 +111,7 @@ interface Manifest {
 }
 
 /** A file that is missing or malformed counts as empty. */
-export function readManifest(folder: string, name = 'package.json'): Manifest {
+export function readPackageJsonOrEmpty(folder: string, name = 'package.json'): Manifest {
   try {
     return JSON.parse(readFileSync(join(folder, name), 'utf8').trimStart()) ?? {};
   } catch {

@@ -5,13 +5,16 @@ import type { Api } from '../../application/api/index.ts';
 import type { ServiceDefinition } from '../../application/service/index.ts';
 import { HoldfastError, parseEnvFile } from '../../foundation/std/index.ts';
 import {
-  readRequestSourceFiles,
+  readOpenApiOrHarFiles,
   type SimulatedProgram,
   type SimulationPlan,
   simulatedDatabaseUrl,
   simulateLimits,
 } from '../../verification/simulate/index.ts';
-import { readExports, ThreadModuleLoader } from '../../verification/virtual-node/index.ts';
+import {
+  evaluateModuleExportsInSandbox,
+  ThreadModuleLoader,
+} from '../../verification/virtual-node/index.ts';
 import {
   environmentOf,
   fillPlaceholders,
@@ -21,7 +24,7 @@ import {
   type Topology,
 } from '../topology/index.ts';
 import {
-  checkPrograms,
+  checkSimulatedProgramOptions,
   databaseSchemaSourcesOf,
   type NodeCommand,
   type ProgramOptions,
@@ -85,7 +88,7 @@ export async function planSimulation(
   adapt = (topology: Topology): Topology => topology,
 ): Promise<SimulationPlan> {
   const { config, without = [] } = options;
-  checkPrograms(options.programs ?? {});
+  checkSimulatedProgramOptions(options.programs ?? {});
   const file =
     config === undefined ? undefined : config instanceof URL ? fileURLToPath(config) : resolve(config);
   const topology = adapt(file === undefined ? await ofServices(options) : await ofConfig(file, options));
@@ -138,7 +141,7 @@ export async function planSimulation(
     apis,
     routed: gatewayRoutedServiceNames({ ...topology, processes: specs }),
     schemas: [...starts].flatMap(([name, start]) => databaseSchemaSourcesOf(start, firstOf(name))),
-    calls: await readRequestSourceFiles(
+    calls: await readOpenApiOrHarFiles(
       [...starts].flatMap(([name, start]) => requestDefinitionFilesOf(name, start)),
     ),
     startServer,
@@ -269,7 +272,7 @@ async function ofServices({
     const url = typeof given === 'string' ? pathToFileURL(resolve(given)) : given;
     const isPath = url instanceof URL;
     if (isPath && !existsSync(url)) refuse(`There is no file ${given}.`);
-    const { name, api } = (isPath ? (await readExports(url.href)).default : given) ?? {};
+    const { name, api } = (isPath ? (await evaluateModuleExportsInSandbox(url.href)).default : given) ?? {};
     if (isPath && typeof name !== 'string')
       refuse(`${given} exports no service. Write: export default implement(...)`);
     const define = async (): Promise<ServiceDefinition> =>

@@ -5,9 +5,9 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { parseEnv } from 'node:util';
 import { didYouMean, HoldfastError } from '../../foundation/std/index.ts';
 import {
+  type DatabaseSchemaSource,
   nodeCommandsOf,
-  type RequestSourceFile,
-  type SchemaSource,
+  type OpenApiOrHarFile,
   type SimulatedProgram,
 } from '../../verification/simulate/index.ts';
 import { type Environment, ThreadModuleLoader } from '../../verification/virtual-node/index.ts';
@@ -55,7 +55,7 @@ const pathOf = (given: string | URL): string => (given instanceof URL ? fileURLT
 const pathIn = ({ cwd = '.' }: ProgramOptions, path: string | URL): string =>
   resolve(pathOf(cwd), pathOf(path));
 
-export function checkPrograms(programs: Readonly<Record<string, ProgramOptions>>): void {
+export function checkSimulatedProgramOptions(programs: Readonly<Record<string, ProgramOptions>>): void {
   for (const [name, options] of Object.entries(programs)) {
     if (
       !/^[a-z][\w-]*$/i.test(name) ||
@@ -166,7 +166,7 @@ export function simulatedStandaloneProgram(
   };
 }
 
-export function requestDefinitionFilesOf(service: string, start: NodeCommand): RequestSourceFile[] {
+export function requestDefinitionFilesOf(service: string, start: NodeCommand): OpenApiOrHarFile[] {
   return (['openapi', 'requests'] as const).flatMap((kind) => {
     const given = start[kind];
     return given === undefined ? [] : [{ kind, service, file: pathIn(start, given) }];
@@ -176,7 +176,7 @@ export function requestDefinitionFilesOf(service: string, start: NodeCommand): R
 export function databaseSchemaSourcesOf(
   start: NodeCommand,
   { service, env }: SimulatedProgram,
-): SchemaSource[] {
+): DatabaseSchemaSource[] {
   const { migrate: command, schema, database = service } = start;
   if (command === undefined && schema === undefined) return [];
   const sqlFile = schema === undefined ? undefined : pathIn(start, schema);

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import {
-  describeFailures,
+  describeExplorationFailures,
   failingFindingsOf,
   faultKinds,
   simulateLimits as limits,
@@ -65,7 +65,7 @@ export async function simulate<Result>(options: SimulateOptions<Result>): Promis
     if (exploration && failure)
       throw new SimulationFailure(
         first,
-        describeFailures(exploration),
+        describeExplorationFailures(exploration),
         undefined,
         [],
         failure.page,

@@ -80,7 +80,7 @@ type WithSystems<Systems> = Systems extends readonly [] ? unknown : { readonly s
 /** A config of any systems and services. */
 export type AnyConfig = AppConfig<readonly System[], string>;
 
-/** A service with the program that runs it, as `layOutServices` receives it. */
+/** A service with the program that runs it, as `planServiceProcesses` receives it. */
 export interface PlannedService extends Service {
   readonly program?: ServiceProgram | undefined;
 }

@@ -2,7 +2,7 @@ import type { Api } from '../../application/api/index.ts';
 import type { CommandContext } from './command-context.ts';
 import type { ScenarioSource, SystemDrill } from './drill.ts';
 import type { GatewaySettings, Page, Route } from './gateway.ts';
-import type { ClusterNetwork, GatewayNetwork } from './network.ts';
+import type { ClusterNetworkConfig, GatewayNetworkConfig } from './network.ts';
 import type { ServeConfig } from './serve.ts';
 
 /** The types of a user's config. It is pure data: nothing runs until `holdfast` reads it. */
@@ -144,7 +144,7 @@ export interface ServerConfig {
 /** Gateway options. These settings override those of the systems. */
 export interface GatewayOptions<Name extends string = string>
   extends ServerConfig,
-    GatewayNetwork,
+    GatewayNetworkConfig,
     GatewaySettings<Name> {
   /** The gateway's zone. It prefers instances in the same zone. */
   readonly zone?: string | undefined;
@@ -152,7 +152,8 @@ export interface GatewayOptions<Name extends string = string>
   readonly trustedPeers?: readonly string[] | undefined;
 }
 
-export interface Config<Systems extends readonly System[] = readonly System[]> extends ClusterNetwork {
+export interface Config<Systems extends readonly System[] = readonly System[]>
+  extends ClusterNetworkConfig {
   readonly systems: Systems;
   /** Overrides for the systems' services: instances, ports, environment, arguments. */
   readonly services?:

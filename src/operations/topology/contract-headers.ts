@@ -4,7 +4,7 @@ import type { Schema } from '../../foundation/schema/index.ts';
 import type { Route } from './gateway.ts';
 
 /** Returns the headers that a contract declares for an operation, which CORS must allow. */
-export function contractHeaders(
+export function corsHeadersOfOperation(
   { credentials = [] }: Api,
   operation: Operation,
 ): Pick<Route, 'requestHeaders' | 'responseHeaders'> {

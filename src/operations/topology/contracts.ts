@@ -1,6 +1,6 @@
 import type { Api, Operation } from '../../application/api/index.ts';
 import type { System } from './config.ts';
-import { contractHeaders } from './contract-headers.ts';
+import { corsHeadersOfOperation } from './contract-headers.ts';
 import type { Route } from './gateway.ts';
 
 /** Returns the contracts that a system's services name. */
@@ -29,7 +29,7 @@ export function withContractRoutes(system: System): System {
         ...(auth && { auth: api?.credentials === undefined ? auth : 'none' }),
         ...(timeoutMs && { timeoutMs }),
         ...(api?.prefix && limitOfPrefix(system, api.prefix)),
-        ...(api && contractHeaders(api, operation)),
+        ...(api && corsHeadersOfOperation(api, operation)),
         ...(upload && { bodyBytesMax: upload.bytesMax }),
         ...(typeof form === 'object' && { bodyBytesMax: form.bytesMax }),
       };

@@ -3,7 +3,7 @@ import * as z from 'zod';
 import type { GatewayConfig } from './gateway.ts';
 import { limits } from './limits.ts';
 import type { Problem } from './problem.ts';
-import { authProblems, routeProblems, staticPageConfigProblems } from './route-problems.ts';
+import { authConfigProblems, routeConfigProblems, staticPageConfigProblems } from './route-problems.ts';
 import {
   booleanSchema,
   boundedNumberSchema,
@@ -184,7 +184,7 @@ const source = textPatternSchema(
   /^(?!(self|none|(wasm-)?unsafe-\w+|strict-dynamic)$)[!-+\--:<-~]+$/,
 );
 
-export const pagesSchema = listSchema(
+export const staticPagesSchema = listSchema(
   'pages',
   objectSchema('a page { prefix, files }', {
     prefix: prefix.meta({ description: 'itself and all below it' }),
@@ -261,7 +261,7 @@ export const gatewaySettingsSchemaFields = {
   auth: may('who issues the tokens that routes require', issuer),
 };
 
-export const trustedPeersSchema = may(
+export const trustedProxiesSchema = may(
   'proxies in front, whose forwarded headers are believed',
   listSchema('addresses', peer, limits.listLengthMax),
 );
@@ -270,9 +270,9 @@ export const trustedPeersSchema = may(
 export const gatewayConfigSchema = objectSchema('an object { routes }, or a list of routes', {
   $schema: z.string().optional(),
   routes: listSchema('routes', routeSchema, limits.routesMax),
-  pages: may('web pages that the gateway itself has the files of', pagesSchema),
+  pages: may('web pages that the gateway itself has the files of', staticPagesSchema),
   ...gatewaySettingsSchemaFields,
-  trustedPeers: trustedPeersSchema,
+  trustedPeers: trustedProxiesSchema,
 });
 
 /** @internal Returns all problems with a value. If there are none, it is a valid GatewayConfig. */
@@ -283,8 +283,8 @@ export function gatewayProblems(value: unknown): Problem[] {
   const placed = config.routes.map((route, index) => ({ route, at: ['routes', index] }));
   const placedPages = (config.pages ?? []).map((page, index) => ({ page, at: ['pages', index] }));
   return [
-    ...authProblems(config.auth, []),
-    ...routeProblems(placed, config),
+    ...authConfigProblems(config.auth, []),
+    ...routeConfigProblems(placed, config),
     ...staticPageConfigProblems(placedPages, config.routes),
   ];
 }

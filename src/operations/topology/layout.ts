@@ -6,7 +6,7 @@ import type { ConfigPath, Problem } from './problem.ts';
 import type { ProcessSpec } from './topology.ts';
 
 /** The layout of one service or server: its processes, and where its ports were configured. */
-export interface ServiceLayout {
+export interface ServiceProcessPlan {
   readonly system: string | undefined;
   readonly specs: readonly ProcessSpec[];
   readonly portsFrom: ConfigPath;
@@ -14,8 +14,8 @@ export interface ServiceLayout {
 }
 
 /** Lays out every service and server of the config in start order, with instance names and ports. */
-export function layOutServices(config: Config): ServiceLayout[] {
-  const laid: ServiceLayout[] = [];
+export function planServiceProcesses(config: Config): ServiceProcessPlan[] {
+  const laid: ServiceProcessPlan[] = [];
   const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'js';
   const server = (role: keyof typeof defaultPorts): void => {
     const given = config[role];
@@ -97,7 +97,7 @@ function layOutService(name: string, base: PlannedService, override: ServiceOver
 /**
  * Finds ports that two instances would share, and names that would refer to both a service and an instance.
  */
-export function* portClashes(laid: readonly ServiceLayout[]): Iterable<Problem> {
+export function* portClashes(laid: readonly ServiceProcessPlan[]): Iterable<Problem> {
   const holders = new Map<number, string>();
   const names = new Set(laid.flatMap(({ specs }) => specs.map(({ service }) => service)));
   for (const { specs, portsFrom } of laid) {

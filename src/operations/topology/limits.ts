@@ -63,10 +63,10 @@ export const reservedSystems: readonly string[] = [
 ];
 
 /** Options that `holdfast load` defines itself. */
-export const reservedLoadCommandOptions: readonly string[] = ['config', 'data', 'help'];
+export const reservedLoadTestOptionNames: readonly string[] = ['config', 'data', 'help'];
 
 /** Variables that `up` sets from the topology, each with the field that decides it. */
-export const reservedEnvironment: Readonly<Record<string, string>> = {
+export const reservedEnvVariables: Readonly<Record<string, string>> = {
   PORT: 'port',
   HOST: 'host',
   HOLDFAST_INSTANCE: "the service's name",

@@ -70,7 +70,7 @@ async function describeProblems(
   from: string,
 ): Promise<string[]> {
   // The parser is loaded only on errors, because it costs start-up time.
-  const { locateInSource } = await import('./locate.ts');
+  const { locateConfigPathInSource: locateInSource } = await import('./locate.ts');
   return problems.map(({ path, atKey, message }) => {
     const place = locateInSource(file, path, atKey);
     const at = place.position === undefined ? '' : `:${place.position.line}:${place.position.column}`;

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { locateInSource } from './locate.ts';
+import { locateConfigPathInSource } from './locate.ts';
 import type { ConfigPath } from './problem.ts';
 
 let folder: string;
@@ -19,7 +19,7 @@ const write = (name: string, lines: readonly string[]): string => {
 
 /** Formats a location as `file:line:column path`. */
 const place = (file: string, path: ConfigPath, atKey = false): string => {
-  const found = locateInSource(file, path, atKey);
+  const found = locateConfigPathInSource(file, path, atKey);
   const at = found.position === undefined ? '' : `:${found.position.line}:${found.position.column}`;
   return `${found.file.slice(folder.length + 1)}${at} ${found.path.join('.')}`;
 };

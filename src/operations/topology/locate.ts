@@ -4,14 +4,14 @@ import type { AnyNode, ImportDeclaration, Property } from 'acorn';
 import { resolveSourceFile } from '../../foundation/typescript/index.ts';
 import { limits } from './limits.ts';
 import type { ConfigPath } from './problem.ts';
-import { readSource, type SourceFile, type SourcePosition, startPositionOf } from './syntax-tree.ts';
+import { parseSourceFile, type SourceFile, type SourcePosition, startPositionOf } from './syntax-tree.ts';
 
 /**
  * Maps a path in a config's data to its location in the source. The value is followed through
  * `defineConfig({...})`, constants, spreads, and imports into the files of the systems. If the data is
  * computed at run time, the location of its nearest ancestor is returned.
  */
-export interface SourceLocator {
+export interface ConfigSourceLocation {
   readonly file: string;
   /** Undefined if no part of the path was found, so that only the file is known. */
   readonly position?: SourcePosition | undefined;
@@ -19,8 +19,12 @@ export interface SourceLocator {
   readonly path: ConfigPath;
 }
 
-export function locateInSource(file: string, path: ConfigPath, atKey = false): SourceLocator {
-  let spot = defaultExport(readSource(file));
+export function locateConfigPathInSource(
+  file: string,
+  path: ConfigPath,
+  atKey = false,
+): ConfigSourceLocation {
+  let spot = defaultExport(parseSourceFile(file));
   if (spot === undefined) return { file, path };
   const resolver = new Resolver();
   let fileFrom = 0;
@@ -38,7 +42,7 @@ export function locateInSource(file: string, path: ConfigPath, atKey = false): S
 export function importsOf(
   file: string,
 ): { readonly specifier: string; readonly position: SourcePosition }[] {
-  return (readSource(file)?.program.body ?? [])
+  return (parseSourceFile(file)?.program.body ?? [])
     .flatMap((node) => ('source' in node && node.source) || [])
     .map((literal) => ({ specifier: String(literal.value), position: startPositionOf(literal) }));
 }
@@ -114,7 +118,7 @@ function meaningOf(source: SourceFile, name: string): Spot | undefined {
 function imported(source: SourceFile, node: ImportDeclaration, name: string): Spot | undefined {
   const specifier = node.specifiers.find(({ local }) => local.name === name);
   if (specifier === undefined || specifier.type === 'ImportNamespaceSpecifier') return undefined;
-  const target = readSource(fileOf(source.file, String(node.source.value)) ?? '');
+  const target = parseSourceFile(fileOf(source.file, String(node.source.value)) ?? '');
   if (target === undefined) return undefined;
   const wanted =
     specifier.type === 'ImportSpecifier' && specifier.imported.type === 'Identifier'

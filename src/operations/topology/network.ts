@@ -8,14 +8,14 @@ export interface CertificatePaths {
   readonly key: string;
 }
 
-export interface GatewayNetwork {
+export interface GatewayNetworkConfig {
   /** The IP address that the gateway listens on; the config's `host` by default. */
   readonly host?: string | undefined;
   /** Terminates TLS for clients. */
   readonly tls?: CertificatePaths | undefined;
 }
 
-export interface ClusterNetwork {
+export interface ClusterNetworkConfig {
   /** The IP address that `holdfast up` has everything but the console listen on; 127.0.0.1 by default. */
   readonly host?: string | undefined;
   /** Mutual TLS between all processes of `holdfast up`. */
@@ -29,8 +29,8 @@ export interface ClusterNetwork {
   readonly trustedNetwork?: boolean | undefined;
 }
 
-export interface NetworkConfig extends ClusterNetwork {
-  readonly gateway?: GatewayNetwork | undefined;
+export interface NetworkConfig extends ClusterNetworkConfig {
+  readonly gateway?: GatewayNetworkConfig | undefined;
 }
 
 const host = schemaFromPredicate<string>('an IP address such as "0.0.0.0"', (value) => {

@@ -4,9 +4,9 @@ import { type AnyConfig, expandAppConfig } from './app.ts';
 import type { Config } from './config.ts';
 import { apiContractsOfSystem } from './contracts.ts';
 import type { GatewayConfig, GatewaySettings, Route, ServicePolicy } from './gateway.ts';
-import { layOutServices, portClashes } from './layout.ts';
+import { planServiceProcesses, portClashes } from './layout.ts';
 import { type ConfigPath, type Problem, pathText } from './problem.ts';
-import { authProblems, routeProblems, staticPageConfigProblems } from './route-problems.ts';
+import { authConfigProblems, routeConfigProblems, staticPageConfigProblems } from './route-problems.ts';
 import { configShapeProblems } from './schema.ts';
 import type { ResolvedSystem, Topology } from './topology.ts';
 
@@ -58,7 +58,7 @@ function resolve(config: Config, options: ResolveOptions): Resolution {
   const chosen = new Set(
     options.systems?.length ? options.systems : config.systems.map(({ name }) => name),
   );
-  const laid = layOutServices(config);
+  const laid = planServiceProcesses(config);
   const clashes = [...laid.flatMap(({ problem }) => problem ?? []), ...portClashes(laid)];
   if (clashes.length > 0) return { ok: false, problems: clashes };
   const systems = config.systems.filter(({ name }) => chosen.has(name));
@@ -233,9 +233,9 @@ function gatewayRouteProblems(config: Config): Problem[] {
   const isAmbiguous = second !== undefined && settings.at(-1)?.settings.auth === undefined;
   const message = "two systems say whose tokens are believed: say it in the config's gateway";
   return [
-    ...settings.flatMap((each) => authProblems(each.settings.auth, each.at)),
+    ...settings.flatMap((each) => authConfigProblems(each.settings.auth, each.at)),
     ...(isAmbiguous ? [{ path: [...second.at, 'auth'], message }] : []),
-    ...routeProblems(placed, gateway),
+    ...routeConfigProblems(placed, gateway),
     ...staticPageConfigProblems(pages, gateway.routes),
   ];
 }

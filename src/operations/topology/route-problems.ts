@@ -4,7 +4,7 @@ import type { ConfigPath, Problem } from './problem.ts';
 /** Finds conflicts between routes, and incompatible keys. */
 
 /** `at` is the path to each route in the config's data. A route must include the defaults of its system. */
-export function* routeProblems(
+export function* routeConfigProblems(
   routes: readonly { readonly route: Route; readonly at: ConfigPath }[],
   gateway: GatewayConfig,
 ): Iterable<Problem> {
@@ -48,7 +48,7 @@ export function* staticPageConfigProblems(
 }
 
 /** `path` leads to the settings that contain `auth`. */
-export function authProblems(auth: TokenSource | undefined, path: ConfigPath): Problem[] {
+export function authConfigProblems(auth: TokenSource | undefined, path: ConfigPath): Problem[] {
   if (auth === undefined) return [];
   const { service, jwksUrl, issuer, audience, authorizedParties } = auth as Readonly<
     Record<string, unknown>

@@ -2,14 +2,14 @@ import * as z from 'zod';
 import { type AnyConfig, isAppService } from './app.ts';
 import {
   gatewaySettingsSchemaFields,
-  pagesSchema,
   routeSchema,
-  trustedPeersSchema,
+  staticPagesSchema,
+  trustedProxiesSchema,
 } from './gateway-schema.ts';
 import {
   limits,
-  reservedEnvironment,
-  reservedLoadCommandOptions,
+  reservedEnvVariables,
+  reservedLoadTestOptionNames,
   reservedServices,
   reservedSystems,
 } from './limits.ts';
@@ -51,10 +51,10 @@ const systemName = schemaFromPredicate<string>(nameRule, isName).refine(
 );
 
 const environmentName = textPatternSchema('a variable name', /^[A-Za-z_]\w*$/).refine(
-  (name) => reservedEnvironment[name] === undefined,
+  (name) => reservedEnvVariables[name] === undefined,
   {
     error: ({ input }: ValidationIssue) =>
-      `is set by holdfast (${reservedEnvironment[String(input)]}): leave it out here`,
+      `is set by holdfast (${reservedEnvVariables[String(input)]}): leave it out here`,
   },
 );
 
@@ -114,7 +114,7 @@ const option = schemaFromPredicate<readonly [string, string]>(
     value.length === 2 &&
     value.every((each) => typeof each === 'string' && /^[^\0\r\n]+$/.test(each)) &&
     flagsPattern.test(value[0]),
-).refine(([flags]) => !reservedLoadCommandOptions.includes(flagsPattern.exec(flags)?.[1] ?? ''), {
+).refine(([flags]) => !reservedLoadTestOptionNames.includes(flagsPattern.exec(flags)?.[1] ?? ''), {
   error: ({ input }: ValidationIssue) =>
     `${describeValue((input as readonly string[])[0])} is an option of holdfast itself`,
 });
@@ -167,7 +167,7 @@ const system = objectSchema('a system made by defineSystem', {
     objectSchema('a service { main, port }', { main: file, api: api.optional(), ...runtime }),
   ),
   routes: listSchema('routes', routeSchema, limits.routesMax).optional(),
-  pages: pagesSchema.optional(),
+  pages: staticPagesSchema.optional(),
   gateway: objectSchema('an object { defaults, services, auth }', gatewaySettingsSchemaFields).optional(),
   commands: listSchema('commands', command, limits.commandsMax).optional(),
   load: load.optional(),
@@ -188,7 +188,7 @@ const gateway = objectSchema('an object { port } or false', {
   ...serverShape,
   zone: zone.optional(),
   ...gatewaySettingsSchemaFields,
-  trustedPeers: trustedPeersSchema,
+  trustedPeers: trustedProxiesSchema,
   ...gatewayNetworkSchemaFields,
 });
 
@@ -219,7 +219,7 @@ const config = objectSchema('an object made by defineConfig', {
   systems: listSchema('systems', system, limits.systemsMax),
   services: recordSchema('services', text, z.unknown()).optional(),
   routes: listSchema('routes', routeSchema, limits.routesMax).optional(),
-  pages: pagesSchema.optional(),
+  pages: staticPagesSchema.optional(),
   drill: drill.optional(),
   scenario: scenario.optional(),
   try: tries.optional(),

@@ -10,7 +10,7 @@ export interface SourceFile {
 }
 
 /** Returns undefined if the file cannot be read or parsed; the caller then omits the location. */
-export function readSource(file: string): SourceFile | undefined {
+export function parseSourceFile(file: string): SourceFile | undefined {
   try {
     const source = readFileSync(file, 'utf8');
     // Mode 'strip' puts blanks in place of types, so line and column stay what they were.

@@ -2,7 +2,7 @@ import { type ErrorCode, HoldfastError } from '../../foundation/std/index.ts';
 import { limits } from './limits.ts';
 
 /** An error with an HTTP status that none of the sixteen HoldfastError codes maps to. */
-export class HttpProblem extends HoldfastError {
+export class HttpStatusError extends HoldfastError {
   readonly #status: number;
 
   constructor(status: number, code: ErrorCode, message: string) {
@@ -17,7 +17,7 @@ export class HttpProblem extends HoldfastError {
 
 /** A permanent error: a retry cannot succeed. */
 export function tooLargeError(bound: string): HoldfastError {
-  return new HttpProblem(413, 'out_of_range', `The body is too large: ${bound}.`);
+  return new HttpStatusError(413, 'out_of_range', `The body is too large: ${bound}.`);
 }
 
 /** A retryable error: the queue is full. */

@@ -6,24 +6,24 @@ import { queueFullError, tooLargeError } from './errors.ts';
 import type { TelemetryForwarder } from './forward/forwarder.ts';
 import { limits } from './limits.ts';
 import { readBody } from './otlp/body.ts';
-import { type OtlpSignal, otlpSignals, type RawRequest } from './otlp/decode.ts';
-import type { RejectionReason } from './refusals.ts';
+import { type OtlpSignal, otlpSignals, type UndecodedOtlpRequest } from './otlp/decode.ts';
+import type { TelemetryRejectionReason } from './refusals.ts';
 import type { TelemetryStoreResult, TelemetryStoreThread } from './store/thread.ts';
 
 /** Counters for one OTLP signal (logs, traces or metrics) since the process started. */
-export interface IntakeCounters {
+export interface TelemetryIntakeCounters {
   /** The total size of the request bodies as received. */
   bytes: number;
   stored: number;
   /** Rejected records, by reason. */
-  readonly refused: Partial<Record<RejectionReason, number>>;
+  readonly refused: Partial<Record<TelemetryRejectionReason, number>>;
   /** Malformed requests. */
   badRequests: number;
   /** Requests shed for overload or a disk failure, which the sender retries. */
   busyRequests: number;
 }
 
-export interface IntakeOptions {
+export interface TelemetryIntakeOptions {
   readonly store: TelemetryStoreThread;
   readonly clock: Clock;
   readonly forwarder: TelemetryForwarder | undefined;
@@ -33,17 +33,17 @@ export interface IntakeOptions {
 /** Admits requests up to its capacity, and counts their outcomes. */
 export class TelemetryIntake {
   readonly tallies = Object.fromEntries(
-    otlpSignals.map((signal): [OtlpSignal, IntakeCounters] => [
+    otlpSignals.map((signal): [OtlpSignal, TelemetryIntakeCounters] => [
       signal,
       { bytes: 0, stored: 0, refused: {}, badRequests: 0, busyRequests: 0 },
     ]),
-  ) as Readonly<Record<OtlpSignal, IntakeCounters>>;
-  readonly #options: IntakeOptions;
+  ) as Readonly<Record<OtlpSignal, TelemetryIntakeCounters>>;
+  readonly #options: TelemetryIntakeOptions;
   /** Results by a hash of signal, key and body. A sender retries a request whose response was lost. */
   readonly #results = new Map<string, Promise<TelemetryStoreResult>>();
   #bytes = 0;
 
-  constructor(options: IntakeOptions) {
+  constructor(options: TelemetryIntakeOptions) {
     this.#options = options;
   }
 
@@ -66,7 +66,7 @@ export class TelemetryIntake {
    * there is no deduplication.
    */
   async take(
-    head: Omit<RawRequest, 'body'>,
+    head: Omit<UndecodedOtlpRequest, 'body'>,
     request: IncomingMessage,
     key: string,
   ): Promise<TelemetryStoreResult> {
@@ -85,7 +85,7 @@ export class TelemetryIntake {
     }
   }
 
-  #storeOnce(raw: RawRequest, key: string): Promise<TelemetryStoreResult> {
+  #storeOnce(raw: UndecodedOtlpRequest, key: string): Promise<TelemetryStoreResult> {
     if (key === '') return this.#store(raw);
     const hash = createHash('sha256').update(`${raw.signal}\n${key}\n`).update(raw.body).digest('hex');
     const known = this.#results.get(hash);
@@ -98,7 +98,7 @@ export class TelemetryIntake {
     return result;
   }
 
-  async #store(raw: RawRequest, key?: string): Promise<TelemetryStoreResult> {
+  async #store(raw: UndecodedOtlpRequest, key?: string): Promise<TelemetryStoreResult> {
     const { store, clock, forwarder } = this.#options;
     const { signal, body } = raw;
     const tally = this.tallies[signal];

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { ServiceProcess } from '../../application/service/testing/index.ts';
-import { logsRequest } from './testing/messages.ts';
+import { encodeOtlpLogsRequest } from './testing/messages.ts';
 
 it('keeps all acknowledged log records after SIGKILL', async () => {
   const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-collector-'));
@@ -19,7 +19,7 @@ it('keeps all acknowledged log records after SIGKILL', async () => {
         sent += 1;
         const lines = Array.from({ length: 10 }, () => ({ timeMs: Date.now(), body: 'kept' }));
         const answer = await collector
-          .ask('POST', '/v1/logs', logsRequest(lines), protobuf)
+          .ask('POST', '/v1/logs', encodeOtlpLogsRequest(lines), protobuf)
           .catch(() => undefined);
         if (answer?.status === 200) acknowledged += 1;
         else isDead = true;

@@ -1,5 +1,5 @@
 import type { Meter } from '../../foundation/telemetry/index.ts';
-import type { IntakeCounters } from './intake.ts';
+import type { TelemetryIntakeCounters } from './intake.ts';
 import { otlpSignals } from './otlp/decode.ts';
 import type { LogShipper } from './shipping/shipper.ts';
 import { type CollectorStatusDependencies, collectorStatusOf } from './status.ts';
@@ -15,7 +15,7 @@ export function registerCollectorMetrics(meter: Meter, parts: CollectorStatusDep
   const { intake, lost, forwarder, shippers } = parts;
   const countOutcomes = (
     metric: ReturnType<typeof about>,
-    countsOf: (tally: IntakeCounters) => Record<string, number>,
+    countsOf: (tally: TelemetryIntakeCounters) => Record<string, number>,
   ) =>
     meter.total(metric, ['holdfast.signal', 'holdfast.outcome'], (report) => {
       for (const [signal, tally] of Object.entries(intake.tallies))

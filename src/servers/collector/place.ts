@@ -4,10 +4,10 @@ import path from 'node:path';
 import type { ServiceContext } from '../../application/service/index.ts';
 import type { Disk, DiskLock, DiskOutcome } from '../../foundation/host/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
-import { makeFolder } from './store/folder.ts';
+import { makeOwnerOnlyFolder } from './store/folder.ts';
 
 /** A telemetry folder that this collector holds exclusively. */
-export interface LockedFolder {
+export interface LockedTelemetryFolder {
   readonly folder: string;
   /** Releases the folder. Call it after the last write. */
   leave(): Promise<void>;
@@ -17,11 +17,15 @@ export interface LockedFolder {
  * Without a data folder, telemetry is deleted at shutdown, which suits a trial run. Throws
  * `failed_precondition` if another collector holds the folder.
  */
-export async function lockTelemetryFolder({ env, host, log }: ServiceContext): Promise<LockedFolder> {
+export async function lockTelemetryFolder({
+  env,
+  host,
+  log,
+}: ServiceContext): Promise<LockedTelemetryFolder> {
   if (env.dataFolder !== undefined) {
     const folder = env.dataFolder;
     // The folder must exist before its size is queried, and the threads take a moment to start.
-    makeFolder(folder);
+    makeOwnerOnlyFolder(folder);
     const lock = await lockFolder(host.disk, folder);
     return { folder, leave: () => new Promise((resolve) => lock.release(() => resolve())) };
   }

@@ -1,4 +1,4 @@
-import type { RejectionCounts } from './refusals.ts';
+import type { TelemetryRejectionCounts } from './refusals.ts';
 
 /** The row types into which OTLP telemetry is converted, with validated timestamps, before it is stored. */
 
@@ -44,7 +44,7 @@ export interface SpanRecord {
   readonly events: string;
 }
 
-export type SeriesKind = 'counter' | 'gauge' | 'total' | 'histogram';
+export type MetricSeriesKind = 'counter' | 'gauge' | 'total' | 'histogram';
 
 /** The identity of a series. */
 export interface MetricSeries {
@@ -52,7 +52,7 @@ export interface MetricSeries {
   readonly name: string;
   readonly unit: string;
   /** A `counter` is monotonic. A `total` is a sum that may decrease. */
-  readonly kind: SeriesKind;
+  readonly kind: MetricSeriesKind;
   /** Whether each point is the increase since the previous one, rather than since the start. */
   readonly isDelta: boolean;
   /** Attributes as JSON, in the order of their names. */
@@ -79,10 +79,10 @@ export interface TelemetryBatch {
   readonly logs: readonly LogRecord[];
   readonly spans: readonly SpanRecord[];
   readonly points: readonly MetricPointRecord[];
-  readonly refused: RejectionCounts;
+  readonly refused: TelemetryRejectionCounts;
 }
 
-export function countRecords({ logs, spans, points }: TelemetryBatch): number {
+export function countTelemetryRecords({ logs, spans, points }: TelemetryBatch): number {
   return logs.length + spans.length + points.length;
 }
 

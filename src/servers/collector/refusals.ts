@@ -3,7 +3,7 @@ import { limits } from './limits.ts';
 const crowdedMinutes = limits.crowdedSliceMs / 60_000;
 
 /** The reasons for rejecting single records while the rest of their request is accepted. */
-export const rejectionReasons = {
+export const telemetryRejectionReasons = {
   future: `more than ${limits.aheadMs / 60_000} minutes ahead of the collector's clock`,
   ancient: `more than ${limits.behindMs / 3_600_000} hours old`,
   'no-time': 'without a time',
@@ -15,13 +15,13 @@ export const rejectionReasons = {
   'too-many-series': `of more than ${limits.seriesMax} series within ${crowdedMinutes} minutes`,
 } as const;
 
-export type RejectionReason = keyof typeof rejectionReasons;
+export type TelemetryRejectionReason = keyof typeof telemetryRejectionReasons;
 
 /** Counts what was refused, and why. */
-export class RejectionCounts {
-  readonly counts = new Map<RejectionReason, number>();
+export class TelemetryRejectionCounts {
+  readonly counts = new Map<TelemetryRejectionReason, number>();
 
-  add(reason: RejectionReason, count = 1): void {
+  add(reason: TelemetryRejectionReason, count = 1): void {
     this.counts.set(reason, (this.counts.get(reason) ?? 0) + count);
   }
 
@@ -41,13 +41,18 @@ export class RejectionCounts {
 
   /** One sentence; empty when nothing was refused. */
   get message(): string {
-    const parts = [...this.counts].map(([reason, count]) => `${count} ${rejectionReasons[reason]}`);
+    const parts = [...this.counts].map(
+      ([reason, count]) => `${count} ${telemetryRejectionReasons[reason]}`,
+    );
     return parts.length === 0 ? '' : `Not stored: ${parts.join('; ')}.`;
   }
 }
 
 /** Returns why a timestamp is rejected, or undefined if it is valid. */
-export function timestampRejectionReason(timeMs: number, nowMs: number): RejectionReason | undefined {
+export function timestampRejectionReason(
+  timeMs: number,
+  nowMs: number,
+): TelemetryRejectionReason | undefined {
   if (timeMs <= 0) return 'no-time';
   if (timeMs > nowMs + limits.aheadMs) return 'future';
   return timeMs < nowMs - limits.behindMs ? 'ancient' : undefined;

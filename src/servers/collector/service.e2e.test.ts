@@ -4,7 +4,7 @@ import path from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { RawConnection } from '../../application/service/testing/index.ts';
 import { type CollectorUnderTest, clusterKey, startCollector } from './testing/collector.ts';
-import { logsRequest, msToNanoseconds, tracesRequest } from './testing/messages.ts';
+import { encodeOtlpLogsRequest, encodeOtlpTracesRequest, msToNanoseconds } from './testing/messages.ts';
 
 let collector: CollectorUnderTest;
 
@@ -80,13 +80,13 @@ it('filters traces by each criterion, and returns all spans of a trace', async (
   const stock = { 'service.name': 'stock', 'service.instance.id': 'stock-1' };
   await collector.send(
     'traces',
-    tracesRequest([span(2, 1, 'call stock', 2, 10), span(1, 0, 'GET /buy', 0, 20)]),
+    encodeOtlpTracesRequest([span(2, 1, 'call stock', 2, 10), span(1, 0, 'GET /buy', 0, 20)]),
   );
   // The span is sent twice, as after a lost response.
-  for (const _ of [1, 2]) await collector.send('traces', tracesRequest([failed], stock));
+  for (const _ of [1, 2]) await collector.send('traces', encodeOtlpTracesRequest([failed], stock));
   // This is a background call, outside any served request.
   const own = { ...span(9, 0, 'other', 0, 1), traceId: Buffer.alloc(16, 9), kind: 3 };
-  await collector.send('traces', tracesRequest([own]));
+  await collector.send('traces', encodeOtlpTracesRequest([own]));
 
   const summary = {
     traceId: traceId.toString('hex'),
@@ -122,7 +122,7 @@ it('filters traces by each criterion, and returns all spans of a trace', async (
 
   // The first trace recovered from its failed span. In this one the root span fails.
   const inVain = { ...span(8, 0, 'GET /buy', 0, 1), traceId: Buffer.alloc(16, 8), status: { code: 2 } };
-  await collector.send('traces', tracesRequest([inVain]));
+  await collector.send('traces', encodeOtlpTracesRequest([inVain]));
   const { body } = await collector.get('/v1/traces?failed=true');
   expect(body.traces).toMatchObject([{ traceId: '08'.repeat(16), isFailed: true }]);
 });
@@ -136,7 +136,7 @@ it('skips no trace from page to page', async () => {
     startTimeUnixNano: msToNanoseconds(startMs + afterMs),
     endTimeUnixNano: msToNanoseconds(startMs + afterMs),
   }));
-  await collector.send('traces', tracesRequest(spans));
+  await collector.send('traces', encodeOtlpTracesRequest(spans));
   const pages: string[] = [];
   let after: string | undefined = '';
   while (after !== undefined && pages.length < spans.length) {
@@ -148,7 +148,7 @@ it('skips no trace from page to page', async () => {
 });
 
 it('lists the instances that have sent telemetry', async () => {
-  await collector.send('logs', logsRequest([{ timeMs: Date.now(), body: 'hello' }]));
+  await collector.send('logs', encodeOtlpLogsRequest([{ timeMs: Date.now(), body: 'hello' }]));
   const { instances } = (await collector.get('/v1/instances')).body;
   expect(instances).toContainEqual({
     service: 'shop',
@@ -163,7 +163,7 @@ it('counts received, stored and rejected telemetry on /metrics', async () => {
   const own = await startCollector();
   try {
     const ancient = { timeMs: Date.now() - 25 * 3_600_000, body: 'old' };
-    const body = logsRequest([{ timeMs: Date.now(), body: 'new' }, ancient]);
+    const body = encodeOtlpLogsRequest([{ timeMs: Date.now(), body: 'new' }, ancient]);
     await own.send('logs', body);
     await own.send('logs', 'garbage');
     const lines = (await own.get('/metrics')).bytes.toString().split('\n');
@@ -189,7 +189,10 @@ it('streams matching log records to a live tail', async () => {
   });
   expect(tail.headers.get('content-type')).toBe('text/event-stream; charset=utf-8');
   const line = (body: string, severity: number) => ({ timeMs: Date.now(), body, severity });
-  await collector.send('logs', logsRequest([line('wanted', 9), line('other', 17), line('wanted too', 17)]));
+  await collector.send(
+    'logs',
+    encodeOtlpLogsRequest([line('wanted', 9), line('other', 17), line('wanted too', 17)]),
+  );
   const reader = (tail.body as ReadableStream<Uint8Array>).getReader();
   let text = '';
   while (!text.includes('\n\n')) text += Buffer.from((await reader.read()).value ?? []).toString();
@@ -207,7 +210,7 @@ it('disconnects a live tail that does not read, without blocking ingestion', asy
   await expect
     .poll(async () => {
       const lines = Array.from({ length: 50 }, () => ({ timeMs: Date.now(), body }));
-      await collector.send('logs', logsRequest(lines));
+      await collector.send('logs', encodeOtlpLogsRequest(lines));
       return collector.logged.join('');
     })
     .toContain('tail ended');

@@ -6,12 +6,12 @@ import { limits } from './limits.ts';
 import { registerCollectorMetrics } from './metrics.ts';
 import { addOtlpRoutes } from './otlp/routes.ts';
 import { lockTelemetryFolder } from './place.ts';
-import { addQueryRoutes } from './query/routes.ts';
-import type { QueryRequest, UnreadableTelemetryFileNotice } from './query/thread.ts';
+import { addTelemetryQueryRoutes } from './query/routes.ts';
+import type { TelemetryQueryRequest, UnreadableTelemetryFileNotice } from './query/thread.ts';
 import { collectorSettings } from './settings.ts';
 import { collectorStatusOf } from './status.ts';
 import type { TelemetryStoreNotice, TelemetryStoreOptions, TelemetryStoreRequest } from './store/thread.ts';
-import type { DropReason, TelemetryWriterEvent } from './store/writer.ts';
+import type { TelemetryDropReason, TelemetryWriterEvent } from './store/writer.ts';
 import { LiveTailStreams } from './tail/streams.ts';
 import { WorkerThreadClient } from './thread.ts';
 
@@ -37,7 +37,7 @@ export function collectorService({
       const { forward, shipping, bytesMax, ageMaxMs } = collectorSettings(env.variables);
       const place = await lockTelemetryFolder(context);
       const { folder } = place;
-      const reader = new WorkerThreadClient<QueryRequest, UnreadableTelemetryFileNotice>(
+      const reader = new WorkerThreadClient<TelemetryQueryRequest, UnreadableTelemetryFileNotice>(
         new URL('./query/main.ts', import.meta.url),
         { folder },
         ({ startMs, error }) =>
@@ -70,7 +70,7 @@ export function collectorService({
       const parts = { folder, bytesMax, lost, intake, forwarder, shippers };
       registerCollectorMetrics(context.meter, parts);
       addOtlpRoutes(app, intake, context.requireCaller('*'));
-      addQueryRoutes(app, { reader, tails, clock, requireKey });
+      addTelemetryQueryRoutes(app, { reader, tails, clock, requireKey });
       app.get('/v1/status', { onRequest: requireKey }, () => collectorStatusOf(parts));
       context.onDrain(() => tails.close());
       app.addHook('onClose', async () => {
@@ -82,7 +82,7 @@ export function collectorService({
   });
 }
 
-const whyDropped: Readonly<Record<DropReason, string>> = {
+const whyDropped: Readonly<Record<TelemetryDropReason, string>> = {
   age: 'it is old enough',
   budget: 'telemetry has used up its disk budget (TELEMETRY_DISK_MB)',
   'full-disk': 'THE DISK IS FULL',

@@ -1,6 +1,6 @@
 import type { Variables } from '../../application/service/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
-import { type ShippingSettings, shippingSettings } from './shipping/settings.ts';
+import { type LogShippingSettings, readLogShippingSettings } from './shipping/settings.ts';
 
 export interface CollectorSettings {
   /** The disk budget for telemetry. */
@@ -8,7 +8,7 @@ export interface CollectorSettings {
   readonly ageMaxMs: number;
   /** Undefined if forwarding is off. */
   readonly forward: OtlpForwardingSettings | undefined;
-  readonly shipping: readonly ShippingSettings[];
+  readonly shipping: readonly LogShippingSettings[];
 }
 
 export interface OtlpForwardingSettings {
@@ -46,7 +46,7 @@ export function collectorSettings(variables: Variables): CollectorSettings {
   const headers = headersIn(textOf('OTEL_FORWARD_HEADERS'));
   if (headers === undefined) problems.push('OTEL_FORWARD_HEADERS must be like api-key=secret,tenant=a.');
   const shipping = (['elasticsearch', 'logstash'] as const).flatMap(
-    (kind) => shippingSettings(kind, textOf, problems) ?? [],
+    (kind) => readLogShippingSettings(kind, textOf, problems) ?? [],
   );
   if (problems.length > 0) throw new HoldfastError('invalid_argument', problems.join(' '));
   const forward = endpoint === '' ? undefined : { endpoint, headers: headers ?? {} };

@@ -2,14 +2,14 @@ import type { TelemetryForwarder } from './forward/forwarder.ts';
 import type { TelemetryIntake } from './intake.ts';
 import type { LogShipper } from './shipping/shipper.ts';
 import { listTelemetryFileStartTimes, telemetryFileSizeBytes } from './store/folder.ts';
-import type { DropReason } from './store/writer.ts';
+import type { TelemetryDropReason } from './store/writer.ts';
 
 /** The parts of the collector that its status and its metrics describe. */
 export interface CollectorStatusDependencies {
   readonly folder: string;
   readonly bytesMax: number;
   /** The number of removed files by reason, and the number abandoned as corrupt. */
-  readonly lost: Readonly<Record<DropReason | 'damaged', number>>;
+  readonly lost: Readonly<Record<TelemetryDropReason | 'damaged', number>>;
   readonly intake: TelemetryIntake;
   readonly forwarder: TelemetryForwarder | undefined;
   readonly shippers: readonly LogShipper[];

@@ -1,14 +1,14 @@
 import { type ResourceLimits, Worker } from 'node:worker_threads';
 import { HoldfastError } from '../../foundation/std/index.ts';
-import { HttpProblem } from './errors.ts';
+import { HttpStatusError } from './errors.ts';
 
 /** A request to a thread. Requests and replies are plain data, and a `Notice` is sent unrequested. */
-export interface ThreadRequest<Input> {
+export interface WorkerThreadRequest<Input> {
   readonly id: number;
   readonly input: Input;
 }
 
-export type ThreadReply =
+export type WorkerThreadReply =
   | { readonly id: number; readonly value: unknown }
   | { readonly id: number; readonly failure: Failure };
 
@@ -38,7 +38,7 @@ export class WorkerThreadClient<Input, Notice = never> {
     resourceLimits: ResourceLimits = {},
   ) {
     this.#worker = new Worker(main, { workerData, resourceLimits });
-    this.#worker.on('message', (message: ThreadReply | { readonly notice: Notice }) => {
+    this.#worker.on('message', (message: WorkerThreadReply | { readonly notice: Notice }) => {
       if ('notice' in message) onNotice(message.notice);
       else this.#settle(message);
     });
@@ -55,7 +55,7 @@ export class WorkerThreadClient<Input, Notice = never> {
 
   /** `transfer` lists buffers that are transferred to the thread instead of copied. */
   request<Value>(input: Input, transfer: ArrayBuffer[] = []): Promise<Value> {
-    const request: ThreadRequest<Input> = { id: ++this.#lastId, input };
+    const request: WorkerThreadRequest<Input> = { id: ++this.#lastId, input };
     this.#worker.postMessage(request, transfer);
     const reply = Promise.withResolvers<unknown>();
     this.#waiting.set(request.id, reply);
@@ -68,7 +68,7 @@ export class WorkerThreadClient<Input, Notice = never> {
     await this.#ended;
   }
 
-  #settle(reply: ThreadReply): void {
+  #settle(reply: WorkerThreadReply): void {
     const waiting = this.#waiting.get(reply.id);
     this.#waiting.delete(reply.id);
     if ('value' in reply) waiting?.resolve(reply.value);
@@ -77,6 +77,6 @@ export class WorkerThreadClient<Input, Notice = never> {
 }
 
 function errorOf({ code, message, retryAfterMs }: Failure): HoldfastError {
-  if (code === 'out_of_range') return new HttpProblem(413, code, message);
+  if (code === 'out_of_range') return new HttpStatusError(413, code, message);
   return new HoldfastError(code, message, retryAfterMs === undefined ? {} : { retryAfterMs });
 }

@@ -4,7 +4,7 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { isAlwaysAnswered, isLoopback } from '../../application/service/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 
-export interface AccessOptions {
+export interface ConsoleAccessOptions {
   token(): string;
   /** The listen address, which is accepted as Host in addition to the loopback names. */
   readonly host: string;
@@ -22,7 +22,10 @@ const iconPaths = ['/icon.svg', '/favicon.ico'];
  * page in a browser can send requests there. For the same reason it checks Host, against DNS rebinding, and
  * Origin, because cookies treat pages on other ports as the same site.
  */
-export function requireConsoleToken(app: FastifyInstance, { token, host, port }: AccessOptions): void {
+export function requireConsoleToken(
+  app: FastifyInstance,
+  { token, host, port }: ConsoleAccessOptions,
+): void {
   const cookie = `holdfast-console-${port ?? 0}`;
   const isToken = (given: unknown): boolean =>
     typeof given === 'string' && timingSafeEqual(digest(given), digest(token()));

@@ -10,7 +10,7 @@ export interface ServiceContract {
   readonly events?: EventsStatus | undefined;
 }
 
-export function addContractRoutes(app: FastifyInstance, client: InstanceClient): void {
+export function addServiceContractRoutes(app: FastifyInstance, client: InstanceClient): void {
   app.get<{ Params: { service: string } }>('/api/contracts/:service', async ({ params: { service } }) => {
     const [api, events] = await Promise.all([
       client.first<ServiceContract>(service, operationsPath),

@@ -18,7 +18,7 @@ type Listing = Pick<ProcessList, 'processes' | 'events'>;
  * The console's backend for a deployment without `holdfast up`. It lists processes from the registry, and is
  * read-only.
  */
-export function deploymentBackend(place: ClusterAddresses, clock: Clock): ConsoleBackend {
+export function readOnlyConsoleBackend(place: ClusterAddresses, clock: Clock): ConsoleBackend {
   const refuse = () => Promise.reject(new HoldfastError('permission_denied', consoleReadOnlyMessage));
   let last: { readonly atMs: number; readonly listing: Promise<Listing> } | undefined;
   return {

@@ -3,7 +3,7 @@ import { createServer, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { expect, it } from 'vitest';
 import { nodeHost } from '../../foundation/host/node/index.ts';
-import { DrillFeed } from './drill-feed.ts';
+import { DrillEventFeed } from './drill-feed.ts';
 import { SupervisorBackend } from './platform.ts';
 
 it('the drill feed reconnects after a broken connection, but not after close', async () => {
@@ -12,7 +12,7 @@ it('the drill feed reconnects after a broken connection, but not after close', a
   const { port } = server.address() as AddressInfo;
   const { clock } = nodeHost({ faultsAllowed: false });
   let pauses = 0;
-  const feed = new DrillFeed({
+  const feed = new DrillEventFeed({
     platform: new SupervisorBackend({ port, key: '' }),
     clock: {
       nowMs: () => clock.nowMs(),

@@ -4,20 +4,20 @@ import { limits } from './limits.ts';
 import type { ConsoleBackend } from './platform.ts';
 import type { ConsoleStreamEvents } from './wire.ts';
 
-export interface DrillFeedOptions {
+export interface DrillEventFeedOptions {
   readonly platform: ConsoleBackend;
   readonly clock: Clock;
   readonly onEvent: (update: ConsoleStreamEvents['drill']) => void;
 }
 
 /** The events of the current or last drill, whichever client started it. */
-export class DrillFeed {
-  readonly #options: DrillFeedOptions;
+export class DrillEventFeed {
+  readonly #options: DrillEventFeedOptions;
   #events: DrillEvent[] = [];
   readonly #closing = new AbortController();
   #pause: Timer | undefined;
 
-  constructor(options: DrillFeedOptions) {
+  constructor(options: DrillEventFeedOptions) {
     this.#options = options;
   }
 

@@ -1,5 +1,9 @@
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
-import { isProcessRowRunning, type ProcessRow, requestJson } from '../../operations/control/index.ts';
+import {
+  isListedProcessRunning,
+  type ProcessStatusRow,
+  requestJson,
+} from '../../operations/control/index.ts';
 import { servicesReportingMetric } from './core/services.ts';
 import { consoleReadOnlyMessage } from './deployed.ts';
 import { limits } from './limits.ts';
@@ -23,13 +27,13 @@ export class InstanceClient {
   }
 
   /** Throws `not_found` when there is no such service. */
-  instancesOf(service: string): readonly ProcessRow[] {
+  instancesOf(service: string): readonly ProcessStatusRow[] {
     const rows = this.options.poller.processesOf(service);
     if (rows.length === 0) throw new HoldfastError('not_found', `There is no service ${service}.`);
     return rows;
   }
 
-  request<Body>({ host, port }: ProcessRow, path: string, body?: unknown): Promise<Body> {
+  request<Body>({ host, port }: ProcessStatusRow, path: string, body?: unknown): Promise<Body> {
     const { clusterKey: key = '' } = this.options;
     return requestJson({ host, port, key, path, body, waitMs: limits.instanceTimeoutMs });
   }
@@ -37,7 +41,7 @@ export class InstanceClient {
   /** Queries all instances of a service. */
   async each<Body>(service: string, path: string): Promise<InstanceResponses<Body>> {
     const responses = this.instancesOf(service).map(async (row) => {
-      if (!isProcessRowRunning(row)) return [row.instance, `It is ${row.state}.`];
+      if (!isListedProcessRunning(row)) return [row.instance, `It is ${row.state}.`];
       const onFailure = (error: unknown): string => `It reports nothing: ${describeError(error)}`;
       return [row.instance, await this.request(row, path).catch(onFailure)];
     });
@@ -82,7 +86,10 @@ export class InstanceClient {
 }
 
 /** Returns the first ready instance of a service, or throws `unavailable`. */
-export function firstReadyInstance(instances: readonly ProcessRow[], service: string): ProcessRow {
+export function firstReadyInstance(
+  instances: readonly ProcessStatusRow[],
+  service: string,
+): ProcessStatusRow {
   const row = instances.find(({ state }) => state === 'ready');
   if (row === undefined) throw new HoldfastError('unavailable', `No instance of ${service} is ready.`);
   return row;

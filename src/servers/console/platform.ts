@@ -3,7 +3,7 @@ import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import {
   type ControlActionRequest,
   type ControlActionResponse,
-  controlPaths,
+  controlServerPaths,
   type DrillEvent,
   type DrillRequest,
   isConnectionRefused,
@@ -28,29 +28,32 @@ export class SupervisorBackend {
   }
 
   processes(): Promise<Pick<ProcessList, 'processes' | 'events'>> {
-    return this.#request(controlPaths.processes);
+    return this.#request(controlServerPaths.processes);
   }
 
   systems(): Promise<RunningSystemList> {
-    return this.#request(controlPaths.systems);
+    return this.#request(controlServerPaths.systems);
   }
 
   act(body: ControlActionRequest): Promise<ControlActionResponse> {
-    return this.#request(controlPaths.act, body, limits.actTimeoutMs);
+    return this.#request(controlServerPaths.act, body, limits.actTimeoutMs);
   }
 
   /** Resolves once the drill has started. */
   startDrill(body: DrillRequest): Promise<object> {
-    return this.#request(controlPaths.drillStart, body, limits.actTimeoutMs);
+    return this.#request(controlServerPaths.drillStart, body, limits.actTimeoutMs);
   }
 
   stopDrill(): Promise<StopDrillResponse> {
-    return this.#request(controlPaths.drillStop, {}, limits.drillStopTimeoutMs);
+    return this.#request(controlServerPaths.drillStop, {}, limits.drillStopTimeoutMs);
   }
 
   /** Yields the events of the current or last drill and all later ones, until the connection ends. */
   async *drillEvents(signal: AbortSignal): AsyncGenerator<DrillEvent> {
-    const response = await sendControlRequest({ ...this.#control, path: controlPaths.drillEvents }, signal);
+    const response = await sendControlRequest(
+      { ...this.#control, path: controlServerPaths.drillEvents },
+      signal,
+    );
     for await (const line of createInterface(response)) if (line !== '') yield JSON.parse(line);
   }
 

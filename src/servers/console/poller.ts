@@ -4,12 +4,16 @@ import { jsonOrUndefined } from '../../foundation/std/index.ts';
 import type { UpstreamState } from '../../network/calls/index.ts';
 import {
   type DrillEvent,
-  isProcessRowRunning,
-  type ProcessRow,
+  isListedProcessRunning,
+  type ProcessStatusRow,
   processUrlOf,
 } from '../../operations/control/index.ts';
-import { emptyConsoleTables, isEmptyDelta, tablesDeltaBetween } from './core/difference.ts';
-import { SnapshotHistory } from './core/history.ts';
+import {
+  consoleTablesDeltaBetween,
+  emptyConsoleTables,
+  isEmptyConsoleTablesDelta,
+} from './core/difference.ts';
+import { ConsoleTablesHistory } from './core/history.ts';
 import { diffMetricsSnapshots, parseMetricsSnapshot } from './core/metrics-snapshot.ts';
 import { buildConsoleTables, type MetricsScrape, processIdentityOf } from './core/tables.ts';
 import { limits } from './limits.ts';
@@ -31,12 +35,12 @@ export interface InstancePollerOptions {
  * that the history is available when a user opens the console.
  */
 export class InstancePoller {
-  readonly history = new SnapshotHistory();
+  readonly history = new ConsoleTablesHistory();
   readonly #options: InstancePollerOptions;
   readonly #scrapes = new Map<string, MetricsScrape>();
   readonly #scraping = new Set<string>();
   readonly #timers = new Set<Timer>();
-  #processes: readonly ProcessRow[] = [];
+  #processes: readonly ProcessStatusRow[] = [];
   #tables: ConsoleTables = emptyConsoleTables;
   /** Keyed by time and text, because some events are reported more than once. */
   #marks = new Map<string, ChartAnnotation>();
@@ -71,7 +75,7 @@ export class InstancePoller {
     return this.#isThere;
   }
 
-  processesOf(service: string): readonly ProcessRow[] {
+  processesOf(service: string): readonly ProcessStatusRow[] {
     return this.#processes.filter((row) => row.service === service);
   }
 
@@ -132,7 +136,7 @@ export class InstancePoller {
     if (this.#processes.length === 0) return;
     const waiting = this.#processes.filter(
       (row) =>
-        isProcessRowRunning(row) &&
+        isListedProcessRunning(row) &&
         !['starting', 'paused'].includes(row.state) &&
         !this.#scraping.has(row.instance),
     );
@@ -154,7 +158,7 @@ export class InstancePoller {
     this.#timers.delete(timer);
   }
 
-  async #scrape(row: ProcessRow): Promise<void> {
+  async #scrape(row: ProcessStatusRow): Promise<void> {
     const { instance, external } = row;
     const pid = processIdentityOf(row);
     this.#scraping.add(instance);
@@ -182,7 +186,7 @@ export class InstancePoller {
   }
 
   /** Returns undefined if the endpoint does not exist, as in a third-party program. */
-  async #get(row: ProcessRow, path: string): Promise<string | undefined> {
+  async #get(row: ProcessStatusRow, path: string): Promise<string | undefined> {
     const { clusterKey } = this.#options;
     const response = await fetch(processUrlOf(row) + path, {
       headers: keyHeaders(clusterKey),
@@ -203,8 +207,8 @@ export class InstancePoller {
     const oldestMs = atMs - this.#periodMs * limits.metricsPeriodsMax;
     const rows = buildConsoleTables(this.#processes, this.#scrapes, oldestMs);
     const tables = { ...rows, marks: Object.fromEntries(this.#marks) };
-    const delta = tablesDeltaBetween(this.#tables, tables, atMs);
-    if (!isEmptyDelta(delta)) this.history.add(atMs, tables);
+    const delta = consoleTablesDeltaBetween(this.#tables, tables, atMs);
+    if (!isEmptyConsoleTablesDelta(delta)) this.history.add(atMs, tables);
     this.#tables = tables;
     this.#polledAtMs = atMs;
     // An empty delta serves as a heartbeat.
@@ -212,7 +216,7 @@ export class InstancePoller {
   }
 }
 
-const statesOf = (rows: readonly ProcessRow[]): string =>
+const statesOf = (rows: readonly ProcessStatusRow[]): string =>
   rows
     .map((row) => `${row.instance} ${row.state} ${processIdentityOf(row)}`)
     .sort()

@@ -2,7 +2,7 @@ import type { FastifyInstance } from 'fastify';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { processActions } from '../../operations/control/index.ts';
 import type { AuditLogRecorder } from './audit.ts';
-import type { DrillFeed } from './drill-feed.ts';
+import type { DrillEventFeed } from './drill-feed.ts';
 import type { ConsoleBackend } from './platform.ts';
 import type { InstancePoller } from './poller.ts';
 import { listDrillReports, readDrillReport } from './reports.ts';
@@ -12,11 +12,11 @@ export interface ConsoleRouteDependencies {
   readonly platform: ConsoleBackend;
   readonly poller: InstancePoller;
   readonly viewers: ConsoleEventStreams;
-  readonly drills: DrillFeed;
+  readonly drills: DrillEventFeed;
   readonly reports: string | undefined;
 }
 
-export function addReadRoutes(app: FastifyInstance, parts: ConsoleRouteDependencies): void {
+export function addConsoleReadRoutes(app: FastifyInstance, parts: ConsoleRouteDependencies): void {
   const { platform, poller, viewers, drills, reports } = parts;
   // HEAD is disabled, because a HEAD request for a stream would never end.
   app.get('/api/stream', { exposeHeadRoute: false }, (_request, reply) => {
@@ -44,7 +44,7 @@ export function addReadRoutes(app: FastifyInstance, parts: ConsoleRouteDependenc
 }
 
 /** Registers the routes that change state. Each request is audited, even if it is rejected. */
-export function addActionRoutes(
+export function addConsoleActionRoutes(
   app: FastifyInstance,
   platform: ConsoleBackend,
   audit: AuditLogRecorder,

@@ -11,7 +11,7 @@ import {
 import type { JsonSchema } from '../../application/api/schemas/index.ts';
 import { describeError, HoldfastError, operationsPath } from '../../foundation/std/index.ts';
 import type { RequestOptions } from '../../network/calls/index.ts';
-import type { ProcessRow } from '../../operations/control/index.ts';
+import type { ProcessStatusRow } from '../../operations/control/index.ts';
 import type { AuditLogRecorder } from './audit.ts';
 import type { ServiceContract } from './contracts.ts';
 import { consoleReadOnlyMessage } from './deployed.ts';
@@ -42,7 +42,7 @@ export interface ApiFormResponse {
  * Registers the route that sends a request from the APIs screen. The browser names only a service and an
  * operation; it never supplies the address, method or path.
  */
-export function addSendRequestRoute(
+export function addApiFormRequestRoute(
   app: FastifyInstance,
   instances: InstanceClient,
   audit: AuditLogRecorder,
@@ -126,7 +126,7 @@ const schemaOf = (described: JsonSchema) => ({
 });
 
 async function exchange(
-  { instance, host = '127.0.0.1', port }: ProcessRow,
+  { instance, host = '127.0.0.1', port }: ProcessStatusRow,
   { method, path, json, headers: own, timeoutMs = limits.sendTimeoutMs }: RequestOptions,
 ): Promise<ApiFormResponse> {
   const traceId = randomBytes(16).toString('hex');

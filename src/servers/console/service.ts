@@ -3,20 +3,20 @@ import { clusterTls, useMutualTlsFor } from '../../foundation/tls/index.ts';
 import { consoleTokenOf } from '../../operations/control/index.ts';
 import { requireConsoleToken } from './access.ts';
 import { createAuditLogRecorder } from './audit.ts';
-import { addContractRoutes } from './contracts.ts';
-import { deploymentBackend } from './deployed.ts';
-import { DrillFeed } from './drill-feed.ts';
+import { addServiceContractRoutes } from './contracts.ts';
+import { readOnlyConsoleBackend } from './deployed.ts';
+import { DrillEventFeed } from './drill-feed.ts';
 import { addEffectiveConfigRoute } from './effective.ts';
 import { InstanceClient } from './instance-client.ts';
 import { addJobRoutes } from './jobs.ts';
 import { addPageRoutes } from './page-files.ts';
 import { SupervisorBackend } from './platform.ts';
 import { InstancePoller } from './poller.ts';
-import { addActionRoutes, addReadRoutes } from './routes.ts';
-import { addSendRequestRoute } from './sending.ts';
+import { addConsoleActionRoutes, addConsoleReadRoutes } from './routes.ts';
+import { addApiFormRequestRoute } from './sending.ts';
 import { consoleSettings } from './settings.ts';
 import { addSlowStatementRoute } from './statements.ts';
-import { addTelemetryRoutes } from './telemetry.ts';
+import { addTelemetryProxyRoutes } from './telemetry.ts';
 import { addTransactionRoutes } from './transactions.ts';
 import { addKeyVersionRoute } from './versions.ts';
 import { ConsoleEventStreams } from './viewers.ts';
@@ -36,7 +36,7 @@ export function consoleService(): ServiceDefinition {
       const served = env.variables.HOLDFAST_SERVE?.trim() || undefined;
       const place = { registries: env.registries, served, collector, key: clusterKey ?? '' };
       const platform =
-        control === undefined ? deploymentBackend(place, clock) : new SupervisorBackend(control);
+        control === undefined ? readOnlyConsoleBackend(place, clock) : new SupervisorBackend(control);
       const viewers = new ConsoleEventStreams();
       const poller = new InstancePoller({
         platform,
@@ -45,7 +45,7 @@ export function consoleService(): ServiceDefinition {
         changed: (delta) => viewers.broadcast('delta', delta),
         platformThere: (isThere) => viewers.broadcast('platform', { isThere }),
       });
-      const drills = new DrillFeed({
+      const drills = new DrillEventFeed({
         platform,
         clock,
         onEvent: (update) => {
@@ -58,20 +58,20 @@ export function consoleService(): ServiceDefinition {
       const isDerived = control === undefined && token === consoleTokenOf(env.variables.CLUSTER_KEY ?? '');
       const currentToken = (): string => (isDerived ? consoleTokenOf(env.clusterKey ?? '') : token);
       requireConsoleToken(app, { token: currentToken, host: env.host, port: env.port });
-      addReadRoutes(app, { platform, poller, viewers, drills, reports });
-      addActionRoutes(app, platform, audit);
-      const endTails = addTelemetryRoutes(app, {
+      addConsoleReadRoutes(app, { platform, poller, viewers, drills, reports });
+      addConsoleActionRoutes(app, platform, audit);
+      const endTails = addTelemetryProxyRoutes(app, {
         collector: () => poller.addressOf('collector'),
         clusterKey,
       });
       const instanceClient = new InstanceClient({ poller, clusterKey, isReadOnly: !control });
       addEffectiveConfigRoute(app, instanceClient);
       addKeyVersionRoute(app, instanceClient);
-      addContractRoutes(app, instanceClient);
+      addServiceContractRoutes(app, instanceClient);
       addTransactionRoutes(app, instanceClient, audit);
       addJobRoutes(app, instanceClient, audit);
       addSlowStatementRoute(app, instanceClient);
-      addSendRequestRoute(app, instanceClient, audit);
+      addApiFormRequestRoute(app, instanceClient, audit);
       addPageRoutes(app);
       poller.start();
       drills.follow();

@@ -3,7 +3,7 @@ import { createServer, get, type IncomingMessage, type ServerResponse } from 'no
 import type { AddressInfo } from 'node:net';
 import fastify from 'fastify';
 import { expect, it } from 'vitest';
-import { addTelemetryRoutes } from './telemetry.ts';
+import { addTelemetryProxyRoutes } from './telemetry.ts';
 
 it('proxies queries to the collector without the console token', async () => {
   const asked: string[] = [];
@@ -14,7 +14,7 @@ it('proxies queries to the collector without the console token', async () => {
   await new Promise((resolve) => collector.once('listening', resolve));
   const { port } = collector.address() as AddressInfo;
   const app = fastify();
-  addTelemetryRoutes(app, { collector: () => `http://127.0.0.1:${port}`, clusterKey: 'the-key' });
+  addTelemetryProxyRoutes(app, { collector: () => `http://127.0.0.1:${port}`, clusterKey: 'the-key' });
   for (const path of ['logs?token=secret', 'logs?text=a%26b&token=secret&field=x=y', 'traces'])
     await app.inject(`/api/telemetry/${path}`);
   await app.inject('/api/tail?token=secret&level=warn');
@@ -34,7 +34,7 @@ it('closes the collector tail when the page disconnects before the response', as
   await once(collector, 'listening');
   const { port } = collector.address() as AddressInfo;
   const app = fastify();
-  addTelemetryRoutes(app, { collector: () => `http://127.0.0.1:${port}`, clusterKey: undefined });
+  addTelemetryProxyRoutes(app, { collector: () => `http://127.0.0.1:${port}`, clusterKey: undefined });
   const left = new Promise<void>((resolve) => {
     app.addHook('onRequestAbort', async (_request) => resolve());
   });
@@ -55,7 +55,7 @@ it('sends the headers of a live tail before the first log record', async () => {
   await once(collector, 'listening');
   const { port } = collector.address() as AddressInfo;
   const app = fastify();
-  const endTails = addTelemetryRoutes(app, {
+  const endTails = addTelemetryProxyRoutes(app, {
     collector: () => `http://127.0.0.1:${port}`,
     clusterKey: undefined,
   });

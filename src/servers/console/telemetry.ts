@@ -5,7 +5,7 @@ import { keyHeaders } from '../../foundation/cluster-key/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { limits } from './limits.ts';
 
-export interface TelemetryOptions {
+export interface TelemetryProxyOptions {
   /** Returns the collector's address, or undefined while no collector is running. */
   readonly collector: () => string | undefined;
   readonly clusterKey: string | undefined;
@@ -28,9 +28,9 @@ function queryIn(url: string): string {
  * Proxies the browser's queries to the collector, adding the cluster key. Returns a function that ends the
  * proxied live tails.
  */
-export function addTelemetryRoutes(
+export function addTelemetryProxyRoutes(
   app: FastifyInstance,
-  { collector, clusterKey }: TelemetryOptions,
+  { collector, clusterKey }: TelemetryProxyOptions,
 ): () => void {
   const tails = new Set<AbortController>();
   const query = async (path: string, signal: AbortSignal): Promise<Response> => {

@@ -4,7 +4,7 @@ import type { KeyVersion } from '../../storage/causal-store/index.ts';
 import type { InstanceClient, InstanceResponses } from './instance-client.ts';
 
 /** Each replica's version of a key in a causal store, or null if it has seen no write to that key. */
-export interface KeyVersions {
+export interface KeyVersionsByReplica {
   readonly replicas: InstanceResponses<VersionResponse>;
 }
 
@@ -18,7 +18,7 @@ export function addKeyVersionRoute(app: FastifyInstance, client: InstanceClient)
     async ({ params: { service }, query: { key } }) => {
       if (typeof key !== 'string') throw new HoldfastError('invalid_argument', 'Name one key: ?key=a');
       const path = `/_holdfast/version?key=${encodeURIComponent(key)}`;
-      return { replicas: await client.each<VersionResponse>(service, path) } satisfies KeyVersions;
+      return { replicas: await client.each<VersionResponse>(service, path) } satisfies KeyVersionsByReplica;
     },
   );
 }

@@ -1,4 +1,4 @@
-import type { DrillEvent, ProcessRow } from '../../operations/control/index.ts';
+import type { DrillEvent, ProcessStatusRow } from '../../operations/control/index.ts';
 
 /**
  * The data that the console server sends to the browser: first all rows, then only the rows that change.
@@ -8,7 +8,7 @@ export interface ConsoleTables {
   /** The instance rows, by instance name. */
   readonly instances: RowsByKey<InstanceRow>;
   /** The service rows, by service name. `*` is all services together. */
-  readonly services: RowsByKey<ServiceRow>;
+  readonly services: RowsByKey<ServiceMetricsRow>;
   /** The rows of calls between services, by `caller>service`. */
   readonly edges: RowsByKey<ServiceCallTrafficRow>;
   /** The chart annotations, by their time and text. */
@@ -54,7 +54,7 @@ export interface TrafficStats {
   readonly p99Ms: number | null;
 }
 
-export interface InstanceRow extends ProcessRow {
+export interface InstanceRow extends ProcessStatusRow {
   /** The instance has not responded for several seconds, or not yet. */
   readonly isSilent: boolean;
   /** Null until the instance has reported metrics. */
@@ -88,7 +88,7 @@ export interface CallerHealthWarning {
   readonly probeAtMs: number | null;
 }
 
-export interface ServiceRow extends Omit<TrafficStats, 'perS'> {
+export interface ServiceMetricsRow extends Omit<TrafficStats, 'perS'> {
   readonly service: string;
   /** Null if neither the service nor any of its callers reports metrics. */
   readonly perS: number | null;

@@ -4,14 +4,14 @@ import type { Logger } from '../../foundation/telemetry/index.ts';
 import type { Calls, Instance, UpstreamPolicy } from '../../network/calls/index.ts';
 import type { KeySet } from '../../network/identity/index.ts';
 import {
-  coordinatorServiceName,
   type GatewayRules,
-  type PageRules,
+  gatewayCoordinatorServiceName,
   type RateLimitRules,
   type RouteRules,
+  type StaticPageRules,
   trustedPeerPredicate,
 } from './config/index.ts';
-import type { CoordinatorThread } from './coordinator/thread.ts';
+import type { TransactionCoordinatorThread } from './coordinator/thread.ts';
 import { type ClientIdentity, type RequestHeaderLookup, rateLimitKeyOf } from './core/client.ts';
 import { type RateLimitDecision, RateLimiter } from './core/rate-limiter.ts';
 import { RateLimitTable } from './core/rate-table.ts';
@@ -29,7 +29,7 @@ export interface ActiveConfigOptions {
   readonly log: Logger;
   readonly pool: ConnectionPool;
   readonly sharing: CrossWorkerState;
-  readonly coordinator: CoordinatorThread;
+  readonly coordinator: TransactionCoordinatorThread;
   /** Signs the user identities that are sent to services. */
   readonly keys: KeySet;
   /**
@@ -45,7 +45,7 @@ export interface ActiveConfigOptions {
  */
 export class ActiveGatewayConfig {
   readonly options: ActiveConfigOptions;
-  table: RouteTable<RouteRules | PageRules> = new RouteTable([]);
+  table: RouteTable<RouteRules | StaticPageRules> = new RouteTable([]);
   /** Logs the requests that are shed because a service is overloaded. */
   readonly shedLog: RateLimitedLog;
   readonly pages: StaticPageServer;
@@ -74,7 +74,7 @@ export class ActiveGatewayConfig {
     for (const [name, service] of rules.services) {
       const known = this.#loads.get(name);
       const upstream = () =>
-        name === coordinatorServiceName ? coordinator.upstream : calls.upstream(name);
+        name === gatewayCoordinatorServiceName ? coordinator.upstream : calls.upstream(name);
       if (known === undefined) this.#loads.set(name, new ServiceLoadTracker(upstream(), service));
       else known.adopt(service);
     }
@@ -130,7 +130,7 @@ export class ActiveGatewayConfig {
 
 /** Whether the route leads to a service rather than to static pages. */
 export function isServiceRouteMatch(
-  found: RouteMatch<RouteRules | PageRules>,
+  found: RouteMatch<RouteRules | StaticPageRules>,
 ): found is FoundRoute<RouteRules> {
   return found.kind === 'route' && 'service' in found.route;
 }

@@ -2,7 +2,7 @@ import type { ActiveGatewayConfig } from './active-config.ts';
 import type { RouteRules } from './config/index.ts';
 import type { ClientIdentity, RequestHeaderLookup } from './core/client.ts';
 import { rateLimitHeaderValue, rateLimitPolicyHeaderValue } from './core/rate-headers.ts';
-import { type GatewayRefusal, serviceAtCapacity, tooManyRequests } from './refusals.ts';
+import { type GatewayRefusal, serviceAtCapacityRefusal, tooManyRequestsRefusal } from './refusals.ts';
 
 /**
  * Applies the rate limit and the service's concurrency limit to an authenticated request of any protocol.
@@ -17,7 +17,7 @@ export function admitGatewayRequest(
   const lines = limit(activeConfig, route, client, fields);
   if (typeof lines !== 'string') return lines;
   const load = activeConfig.loadOf(route);
-  return load.hasRoom(route.roomShare) ? lines : serviceAtCapacity(load.label);
+  return load.hasRoom(route.roomShare) ? lines : serviceAtCapacityRefusal(load.label);
 }
 
 function limit(
@@ -33,5 +33,5 @@ function limit(
   if (decision.isAllowed && name === 'default') return '';
   const policy = `ratelimit-policy: ${rateLimitPolicyHeaderValue(name, rateLimit)}\r\n`;
   const lines = `${policy}ratelimit: ${rateLimitHeaderValue(name, decision)}\r\n`;
-  return decision.isAllowed ? lines : tooManyRequests(decision.retryAfterS, lines);
+  return decision.isAllowed ? lines : tooManyRequestsRefusal(decision.retryAfterS, lines);
 }

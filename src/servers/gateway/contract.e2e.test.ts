@@ -7,7 +7,7 @@ import { createLogger } from '../../foundation/telemetry/index.ts';
 import type { GatewayConfig } from '../../operations/topology/index.ts';
 import { fixedConfigSource } from './config/index.ts';
 import { gatewayService } from './service.ts';
-import { addCleanup, startHttpInstance, startRegistryWithInstances } from './testing/stage.ts';
+import { addCleanup, startHttpUpstream, startRegistryWithInstances } from './testing/stage.ts';
 
 /** Starts a gateway with the legacy error format in front of these instances of `authen`. */
 async function serve(
@@ -15,7 +15,7 @@ async function serve(
   options: { readonly env?: Record<string, string>; readonly route?: object } = {},
 ): Promise<{ service: RunningService; ports: readonly number[]; lines: readonly string[] }> {
   const ports: number[] = [];
-  for (const answer of answers) ports.push((await startHttpInstance(answer)).port);
+  for (const answer of answers) ports.push((await startHttpUpstream(answer)).port);
   const config: GatewayConfig = {
     routes: [
       { prefix: '/authen', service: 'authen', ...options.route },
@@ -87,7 +87,7 @@ describe('gateway contract with legacy clients', { timeout: 30_000 }, () => {
   });
 
   it('sheds requests by route priority as a service nears its in-flight limit', async () => {
-    const { port } = await startHttpInstance(silent);
+    const { port } = await startHttpUpstream(silent);
     const config: GatewayConfig = {
       routes: [
         { path: '/pay', service: 'authen', priority: 'critical' },

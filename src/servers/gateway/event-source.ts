@@ -1,5 +1,5 @@
 import type { ClientConnection } from './forward/client.ts';
-import type { GatewayResponse } from './forward/own-response.ts';
+import type { GatewayGeneratedResponse } from './forward/own-response.ts';
 import type { GatewayRefusal } from './refusals.ts';
 
 const passingStatuses = [429, 502, 503, 504];
@@ -11,7 +11,7 @@ const passingStatuses = [429, 502, 503, 504];
 export function eventSourceRetryResponse(
   { reader }: ClientConnection,
   refused: GatewayRefusal,
-): GatewayResponse | undefined {
+): GatewayGeneratedResponse | undefined {
   const { method, head } = reader;
   // Browsers send these Accept and Cache-Control values with every `EventSource` request. Other clients can
   // handle an error status.

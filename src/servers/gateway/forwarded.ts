@@ -4,7 +4,7 @@ import type { ClientConnection } from './forward/client.ts';
 import { gatewayHeaderCodes } from './forward/headers.ts';
 
 /** The client, as services and rate limits see it. */
-export interface ClientOrigin {
+export interface ForwardedClientAddress {
   /** The client's address, as far as trusted proxies report it. */
   readonly address: string;
   /** Headers for the service, each line with its end. */
@@ -15,13 +15,18 @@ export interface ClientOrigin {
  * Forwarding headers count only from a trusted proxy, because any client can write them. `prefix` is what the
  * route stripped from the path.
  */
-export function clientOriginOf(
+export function forwardedClientAddressOf(
   { address, reader, socket }: ClientConnection,
   isTrusted: boolean,
   prefix: string,
-): ClientOrigin {
+): ForwardedClientAddress {
   const forwardedValues = isTrusted ? (name: string) => valuesOf(reader.head, name) : undefined;
-  const origin = clientOriginFromHeaders(address, reader.host, isHttpsClient(socket), forwardedValues);
+  const origin = clientAddressFromProxyHeaders(
+    address,
+    reader.host,
+    isHttpsClient(socket),
+    forwardedValues,
+  );
   const whole = (forwardedValues?.('x-forwarded-prefix')[0]?.replace(/\/$/, '') ?? '') + prefix;
   return whole === ''
     ? origin
@@ -29,12 +34,12 @@ export function clientOriginOf(
 }
 
 /** `forwardedValues` returns the values of a trusted header. */
-export function clientOriginFromHeaders(
+export function clientAddressFromProxyHeaders(
   address: string,
   ownHost: string | undefined,
   isSecure: boolean,
   forwardedValues?: (name: string) => readonly string[],
-): ClientOrigin {
+): ForwardedClientAddress {
   const host = ownHost === undefined ? '' : `x-forwarded-host: ${ownHost}\r\n`;
   const scheme = isSecure ? 'https' : 'http';
   if (forwardedValues === undefined) {

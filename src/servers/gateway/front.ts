@@ -2,10 +2,10 @@ import type { Socket } from 'node:net';
 import { type FrontPort, type HttpFront, isAlwaysAnswered } from '../../application/service/index.ts';
 import type { Clock, Timer } from '../../foundation/host/index.ts';
 import { newTraceId } from '../../network/calls/index.ts';
-import type { ParseProblem } from '../../network/http1/index.ts';
+import type { HttpParseProblem } from '../../network/http1/index.ts';
 import type { ActiveGatewayConfig } from './active-config.ts';
 import { ClientConnection, type ClientConnectionOwner } from './forward/client.ts';
-import type { GatewayResponse } from './forward/own-response.ts';
+import type { GatewayGeneratedResponse } from './forward/own-response.ts';
 import { limits } from './limits.ts';
 import { refusalResponseOf } from './refusals.ts';
 import { RequestRouter } from './request-router.ts';
@@ -61,7 +61,7 @@ export class GatewayHttpServer implements HttpFront, ClientConnectionOwner {
     }
   }
 
-  refusal(problem: ParseProblem): GatewayResponse {
+  refusal(problem: HttpParseProblem): GatewayGeneratedResponse {
     const { activeConfig, port } = this.#options;
     port.requests?.refused('', problem.status);
     return refusalResponseOf(problem, 'envelope', newTraceId(activeConfig.options.host.random));

@@ -8,7 +8,7 @@ import { nodeHost } from '../../foundation/host/node/index.ts';
 import { createLogger } from '../../foundation/telemetry/index.ts';
 import { fixedConfigSource } from './config/index.ts';
 import { gatewayService } from './service.ts';
-import { addCleanup, startHttpInstance, waitForText } from './testing/stage.ts';
+import { addCleanup, startHttpUpstream, waitForTextOnConnection } from './testing/stage.ts';
 
 let folder: string;
 let address: string;
@@ -24,7 +24,7 @@ const large = 'x'.repeat(3_000_000);
 beforeEach(async () => {
   folder = mkdtempSync(join(tmpdir(), 'holdfast-pages-'));
   addCleanup(() => rmSync(folder, { recursive: true }));
-  const behind = await startHttpInstance((request, response) => response.end(`service ${request.url}`));
+  const behind = await startHttpUpstream((request, response) => response.end(`service ${request.url}`));
   const source = fixedConfigSource({
     routes: [
       { prefix: '/shop/api', service: 'shop' },
@@ -104,7 +104,7 @@ it('serves HEAD, If-None-Match and pipelined requests for a large file', async (
   const request = (path: string, more = '') => `GET ${path} HTTP/1.1\r\nhost: x\r\n${more}\r\n`;
   const known = request('/shop/large.txt', `if-none-match: ${etag}\r\n`);
   connection.write(known + request('/shop/large.txt').repeat(2) + request('/shop/api/last'));
-  const text = await waitForText(connection, 'service /last');
+  const text = await waitForTextOnConnection(connection, 'service /last');
   expect(text.match(/HTTP\/1\.1 \d+/g)).toEqual([304, 200, 200, 200].map((status) => `HTTP/1.1 ${status}`));
   expect(text.length).toBeGreaterThan(2 * large.length);
 });

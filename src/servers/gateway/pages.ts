@@ -1,7 +1,7 @@
 import { describeError } from '../../foundation/std/index.ts';
 import type { Logger } from '../../foundation/telemetry/index.ts';
 import { type FileResponse, hasIndexPage, serveFile } from '../files/index.ts';
-import type { PageRules } from './config/index.ts';
+import type { StaticPageRules } from './config/index.ts';
 import type { FoundRoute } from './core/route-table.ts';
 import type { ClientConnection } from './forward/client.ts';
 import { formatHeaderLines } from './forward/own-response.ts';
@@ -21,7 +21,7 @@ export class StaticPageServer {
   }
 
   /** Warns of pages that have not been built. */
-  adopt(pages: readonly PageRules[]): void {
+  adopt(pages: readonly StaticPageRules[]): void {
     this.#problems.clear();
     for (const page of pages) if (!hasIndexPage(page.files)) this.#unavailable(page);
   }
@@ -29,7 +29,7 @@ export class StaticPageServer {
   /** Serves a file, or returns the refusal for the caller to send. It never rejects. */
   async serve(
     client: ClientConnection,
-    page: PageRules,
+    page: StaticPageRules,
     { path, isBare }: Pick<FoundRoute<unknown>, 'path' | 'isBare'>,
   ): Promise<GatewayRefusal | undefined> {
     const { head, method, target } = client.reader;
@@ -59,7 +59,7 @@ export class StaticPageServer {
   }
 
   #unavailable(
-    { prefix, files }: PageRules,
+    { prefix, files }: StaticPageRules,
     problem = `There is no page in ${files}: build it first.`,
   ): GatewayRefusal {
     if (this.#problems.get(files) !== problem) this.#log.warn(problem);

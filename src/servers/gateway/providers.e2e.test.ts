@@ -8,7 +8,7 @@ import { identityHeader } from '../../network/identity/index.ts';
 import { fixedConfigSource } from './config/index.ts';
 import { postGrpcRequest } from './grpc/testing/stage.ts';
 import { gatewayService } from './service.ts';
-import { addCleanup, startHttpInstance } from './testing/stage.ts';
+import { addCleanup, startHttpUpstream } from './testing/stage.ts';
 
 const issuer = 'https://login.example/';
 const groups = Array.from({ length: 200 }, () => crypto.randomUUID());
@@ -20,7 +20,7 @@ async function serve(alg = 'ES256', keysPath = '/keys', expected = {}) {
     { ...(await exportJWK(former.publicKey)), kid: 'k0' },
     { ...(await exportJWK(current.publicKey)), kid: 'k1' },
   ];
-  const { port } = await startHttpInstance(({ url = '', headers }, response) => {
+  const { port } = await startHttpUpstream(({ url = '', headers }, response) => {
     const documents = {
       '/keys': { keys },
       '/discovery': { issuer, jwks_uri: `${issuer}keys` },

@@ -13,7 +13,7 @@ import { identityHeader } from '../../network/identity/index.ts';
 import type { ActiveGatewayConfig } from './active-config.ts';
 import { admitGatewayRequest } from './admission.ts';
 import type { RouteRules } from './config/index.ts';
-import { balancingKeyOf, type ClientIdentity } from './core/client.ts';
+import { type ClientIdentity, loadBalancerHashKeyOf } from './core/client.ts';
 import { corsResponseHeaders } from './core/cors.ts';
 import type { FoundRoute } from './core/route-table.ts';
 import { eventSourceRetryResponse } from './event-source.ts';
@@ -22,7 +22,7 @@ import { bodyTooLarge, type ClientConnection } from './forward/client.ts';
 import { type ForwardingObserver, RequestForwarder } from './forward/forwarding.ts';
 import { droppedRequestHeaders, requestHeadersDroppedWithToken } from './forward/headers.ts';
 import { formatHeaderLines } from './forward/own-response.ts';
-import { clientOriginOf } from './forwarded.ts';
+import { forwardedClientAddressOf } from './forwarded.ts';
 import {
   failedCallRefusal,
   type GatewayRefusal,
@@ -129,7 +129,11 @@ export class ProxiedRequest implements ForwardingObserver {
 
   #admit(user: AuthenticatedUser | undefined): void {
     const client = this.#client;
-    const origin = clientOriginOf(client, this.#activeConfig.isTrusted(client.address), this.#found.prefix);
+    const origin = forwardedClientAddressOf(
+      client,
+      this.#activeConfig.isTrusted(client.address),
+      this.#found.prefix,
+    );
     const who = { address: addressKey(origin.address), user: user?.identity.user };
     const admitted = admitGatewayRequest(this.#activeConfig, this.#route, who, client.reader.head);
     if (typeof admitted !== 'string') {
@@ -202,7 +206,7 @@ export class ProxiedRequest implements ForwardingObserver {
       attemptTimeoutMs: route.isAttemptTimeoutSoft ? undefined : route.attemptTimeoutMs,
       patienceMs: route.attemptTimeoutMs,
       attemptsMax: route.attemptsMax,
-      key: balancingKeyOf(route.hashBy, who, head, this.#found.params),
+      key: loadBalancerHashKeyOf(route.hashBy, who, head, this.#found.params),
       context: this.#context,
     });
   }

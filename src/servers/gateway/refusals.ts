@@ -2,7 +2,7 @@ import { refusal, toErrorResponse } from '../../application/service/index.ts';
 import { authorityOf, type HoldfastError } from '../../foundation/std/index.ts';
 import type { Instance } from '../../network/calls/index.ts';
 import { asGatewayError } from './errors.ts';
-import type { GatewayResponse } from './forward/own-response.ts';
+import type { GatewayGeneratedResponse } from './forward/own-response.ts';
 
 /** The format of the gateway's own errors, which the route selects. */
 export type ErrorBodyFormat = 'envelope' | 'detail';
@@ -37,13 +37,13 @@ export const invalidTokenRefusal: GatewayRefusal = {
   lines: 'www-authenticate: Bearer error="invalid_token"\r\n',
 };
 
-export function tooManyRequests(retryAfterS: number, lines: string): GatewayRefusal {
+export function tooManyRequestsRefusal(retryAfterS: number, lines: string): GatewayRefusal {
   const message = `Too many requests: the next one is welcome in ${retryAfterS} s.`;
   return { status: 429, message, detail: 'Too many requests.', retryAfterS, lines };
 }
 
 /** `label` is the service's name in error messages. */
-export function serviceAtCapacity(label: string): GatewayRefusal {
+export function serviceAtCapacityRefusal(label: string): GatewayRefusal {
   const message = `${label} has no capacity for more: try again in a moment.`;
   return { status: 503, message, retryAfterS: 1 };
 }
@@ -78,7 +78,7 @@ export function refusalResponseOf(
   refused: GatewayRefusal,
   style: ErrorBodyFormat,
   requestId: string,
-): GatewayResponse {
+): GatewayGeneratedResponse {
   const { status, message, detail = message, retryAfterS, lines = '' } = refused;
   const { code } = refused.code === undefined ? refusal(status, message) : refused;
   const retry = retryAfterS === undefined ? '' : `retry-after: ${retryAfterS}\r\n`;

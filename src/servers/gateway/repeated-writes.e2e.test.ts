@@ -10,7 +10,7 @@ import { createCalls, currentContext, fixedDiscovery, instanceAt } from '../../n
 import { checkLinearizable, registerModel } from '../../verification/checkers/index.ts';
 import { fixedConfigSource } from './config/index.ts';
 import { gatewayService } from './service.ts';
-import { addCleanup, startHttpInstance, startRegistryWithInstances } from './testing/stage.ts';
+import { addCleanup, startHttpUpstream, startRegistryWithInstances } from './testing/stage.ts';
 
 const host = nodeHost({ faultsAllowed: false });
 
@@ -64,7 +64,7 @@ async function firstThen(treatFirst, status) {
     if (seen.push(request.method) === 1) treatFirst(response);
     else response.writeHead(status).end();
   };
-  return { seen, ports: [(await startHttpInstance(serve)).port, (await startHttpInstance(serve)).port] };
+  return { seen, ports: [(await startHttpUpstream(serve)).port, (await startHttpUpstream(serve)).port] };
 }
 
 /**

@@ -8,18 +8,18 @@ import { nodeHost } from '../../foundation/host/node/index.ts';
 import { fixedDiscovery } from '../../network/calls/index.ts';
 import { fixedConfigSource } from './config/index.ts';
 import { gatewayService } from './service.ts';
-import { addCleanup, startHttpInstance } from './testing/stage.ts';
+import { addCleanup, startHttpUpstream } from './testing/stage.ts';
 
 it.each([421, 404])(
   'retries a POST elsewhere when another program at a reused address responds %i',
   async (status) => {
     const named: unknown[] = [];
-    const stranger = await startHttpInstance(async (request, response) => {
+    const stranger = await startHttpUpstream(async (request, response) => {
       named.push(request.headers['x-holdfast-service']);
       await text(request);
       response.writeHead(status, status === 421 ? { 'x-holdfast-service': named.at(-1) } : {}).end();
     });
-    const real = await startHttpInstance(async (request, response) => response.end(await text(request)));
+    const real = await startHttpUpstream(async (request, response) => response.end(await text(request)));
     const up = [stranger, real].map(({ port }) => {
       const place = { id: `up-${port}`, host: '127.0.0.1', port };
       return { ...place, incarnation: '1', state: 'ready', weight: 1, metadata: { named: 'up' } };

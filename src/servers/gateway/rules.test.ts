@@ -12,10 +12,10 @@ import {
   openGatewayConfigSource,
 } from './config/index.ts';
 import { gatewayService } from './service.ts';
-import { addCleanup, startHttpInstance } from './testing/stage.ts';
+import { addCleanup, startHttpUpstream } from './testing/stage.ts';
 
 it('enforces its route rules, and applies new ones when the config file changes', async () => {
-  const { port } = await startHttpInstance((request, response) => response.end(request.url));
+  const { port } = await startHttpUpstream((request, response) => response.end(request.url));
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-gateway-'));
   addCleanup(() => rmSync(folder, { recursive: true }));
   const file = join(folder, 'gateway.json');
@@ -55,7 +55,7 @@ it('serves a request whose route loses its rate limit during authentication', as
   const asked = Promise.withResolvers<void>();
   const answer = Promise.withResolvers<void>();
   const keys = new KeySet([await createSigningKey()]);
-  const { port } = await startHttpInstance(async (request, response) => {
+  const { port } = await startHttpUpstream(async (request, response) => {
     if (request.url !== '/.well-known/jwks.json') {
       response.end('welcome');
       return;

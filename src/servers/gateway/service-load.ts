@@ -1,13 +1,13 @@
 import type { Instance, Upstream } from '../../network/calls/index.ts';
 import type { ServiceRules } from './config/index.ts';
-import { ConcurrencyLimit, isBelowConcurrencyLimit } from './core/concurrency-limit.ts';
+import { AdaptiveConcurrencyLimit, isBelowConcurrencyLimit } from './core/concurrency-limit.ts';
 import { RequestRateMeter } from './core/load-meter.ts';
 
 /** Tracks the gateway's load on one service, and its remaining capacity. */
 export class ServiceLoadTracker {
   readonly upstream: Upstream;
   #rules: ServiceRules;
-  #limit: ConcurrencyLimit | undefined;
+  #limit: AdaptiveConcurrencyLimit | undefined;
   #inFlight = 0;
   /** One meter per instance address. Those of departed instances are kept, since they are few and small. */
   #meters = new Map<string, RequestRateMeter>();
@@ -66,5 +66,5 @@ export class ServiceLoadTracker {
   }
 }
 
-const limitOf = ({ adaptiveLimit, inFlightMax }: ServiceRules): ConcurrencyLimit | undefined =>
-  adaptiveLimit ? new ConcurrencyLimit(inFlightMax * 100) : undefined;
+const limitOf = ({ adaptiveLimit, inFlightMax }: ServiceRules): AdaptiveConcurrencyLimit | undefined =>
+  adaptiveLimit ? new AdaptiveConcurrencyLimit(inFlightMax * 100) : undefined;

@@ -15,7 +15,7 @@ import type { ServerCall } from '../../network/grpc/index.ts';
 import { KeySet } from '../../network/identity/index.ts';
 import { ActiveGatewayConfig, isServiceRouteMatch } from './active-config.ts';
 import type { GatewayConfigSource, GatewayRules } from './config/index.ts';
-import { CoordinatorThread } from './coordinator/thread.ts';
+import { TransactionCoordinatorThread } from './coordinator/thread.ts';
 import { ConnectionPool } from './forward/pool.ts';
 import { GatewayHttpServer } from './front.ts';
 import { forwardGrpc } from './grpc/forward.ts';
@@ -78,7 +78,7 @@ export function gatewayService(
     },
     async http(app, context) {
       const { calls, host, log, env, meter, requireKey, serveWith } = context;
-      const coordinator = new CoordinatorThread(context);
+      const coordinator = new TransactionCoordinatorThread(context);
       app.addHook('onClose', () => coordinator.close());
       coordinator.addRoutes(app);
       await coordinator.adopt(rules.transactions);

@@ -3,13 +3,13 @@ import type { ConfigFileState, GatewayRules, RateLimitRules, RouteRules } from '
 /** The response of GET `/_holdfast/gateway`: the active config and its source. */
 export interface GatewayState {
   /** The routes in config order. */
-  readonly routes: readonly RouteState[];
+  readonly routes: readonly EffectiveRouteSettings[];
   /** Null if the config does not come from a file, and so never changes. */
   readonly file: ConfigFileState | null;
 }
 
 /** A route with its effective settings, including defaults. */
-export interface RouteState
+export interface EffectiveRouteSettings
   extends Pick<
     RouteRules,
     'name' | 'service' | 'auth' | 'timeoutMs' | 'attemptTimeoutMs' | 'attemptsMax' | 'priority'
@@ -19,7 +19,7 @@ export interface RouteState
 }
 
 export function gatewayState(rules: GatewayRules, file: ConfigFileState | undefined): GatewayState {
-  const routes = rules.routes.map((route): RouteState => {
+  const routes = rules.routes.map((route): EffectiveRouteSettings => {
     const { name, service, auth, timeoutMs, attemptTimeoutMs, attemptsMax, priority } = route;
     const terms = { timeoutMs, attemptTimeoutMs, attemptsMax, priority };
     return { name, service, auth, ...terms, rateLimit: route.rateLimit ?? null };

@@ -7,11 +7,11 @@ import { Agent, request } from 'undici';
 import { afterAll, afterEach, expect, it, vi } from 'vitest';
 import { WebSocket, WebSocketServer } from 'ws';
 import { startUnderTest } from '../../application/service/testing/index.ts';
-import { clusterServerName } from '../../foundation/tls/index.ts';
+import { clusterTlsServerName } from '../../foundation/tls/index.ts';
 import { TestCertificateAuthority } from '../../foundation/tls/testing/index.ts';
 import { grpcService } from '../../network/grpc/index.ts';
 import { fixedConfigSource } from './config/index.ts';
-import { echoHandlers, testGrpcService } from './grpc/testing/subject.ts';
+import { grpcEchoHandlers, testGrpcService } from './grpc/testing/subject.ts';
 import { gatewayService } from './service.ts';
 import { addCleanup } from './testing/stage.ts';
 
@@ -45,7 +45,7 @@ async function startGateway(url: string, variables = {}) {
 async function startBoth() {
   for (const [name, file] of Object.entries(cluster.mount('member'))) vi.stubEnv(name, file);
   const upstream = await start({
-    grpc: () => [grpcService(testGrpcService, echoHandlers as never)],
+    grpc: () => [grpcService(testGrpcService, grpcEchoHandlers as never)],
     http(app, { acceptWebSockets }) {
       app.post('/', ({ body, headers }) => ({ body, scheme: headers['x-forwarded-proto'] }));
       const sockets = new WebSocketServer({ noServer: true });
@@ -92,7 +92,7 @@ it('restricts internal endpoints to cluster members, and plain HTTP to health pr
   const { origin, port } = await startBoth();
   for (const path of ['/_holdfast/gateway', '/metrics']) {
     expect((await ask(origin + path)).status).toBe(403);
-    const member = { ...cluster.issue('peer'), servername: clusterServerName };
+    const member = { ...cluster.issue('peer'), servername: clusterTlsServerName };
     expect((await ask(origin + path, { ...member, checkServerIdentity: () => undefined })).status).toBe(
       200,
     );

@@ -14,7 +14,7 @@ import {
 import type { GatewayConfig } from '../../operations/topology/index.ts';
 import { fixedConfigSource } from './config/index.ts';
 import { gatewayService } from './service.ts';
-import { addCleanup, startHttpInstance } from './testing/stage.ts';
+import { addCleanup, startHttpUpstream } from './testing/stage.ts';
 
 const host = nodeHost({ faultsAllowed: false });
 
@@ -22,7 +22,7 @@ const host = nodeHost({ faultsAllowed: false });
 async function serve(options: { readonly env?: Record<string, string>; readonly config?: object } = {}) {
   const keys = new KeySet([await createSigningKey()]);
   const issuer = new TokenIssuer('authen', keys, host.clock);
-  const { port } = await startHttpInstance(({ url, headers }, response) => {
+  const { port } = await startHttpUpstream(({ url, headers }, response) => {
     response.end(JSON.stringify(url === '/.well-known/jwks.json' ? keys.publicKeys : headers));
   });
   const config: GatewayConfig = {

@@ -1,7 +1,7 @@
 import { encodeFrame, formatPosition, type WatchFrame } from '../../network/registry/index.ts';
 
 /** An encoded frame, shared by all watchers that receive it. */
-export interface EncodedFrame {
+export interface EncodedWatchFrame {
   readonly key: string;
   readonly bytes: Buffer;
   holders: number;
@@ -12,7 +12,7 @@ export interface EncodedFrame {
  * once, until the last of them has read it or disconnected.
  */
 export class UnreadWatchFrameTracker {
-  readonly #frames = new Map<string, EncodedFrame>();
+  readonly #frames = new Map<string, EncodedWatchFrame>();
   #bytes = 0;
 
   get bytes(): number {
@@ -23,7 +23,7 @@ export class UnreadWatchFrameTracker {
    * Records that a watcher of `service` has yet to read this frame. Each call must be paired with a
    * `release`.
    */
-  hold(frame: WatchFrame, service: string | undefined): EncodedFrame {
+  hold(frame: WatchFrame, service: string | undefined): EncodedWatchFrame {
     const key = keyOf(frame, service);
     const known = this.#frames.get(key);
     if (known !== undefined) {
@@ -36,7 +36,7 @@ export class UnreadWatchFrameTracker {
     return encoded;
   }
 
-  release(frame: EncodedFrame): void {
+  release(frame: EncodedWatchFrame): void {
     frame.holders -= 1;
     if (frame.holders > 0) return;
     this.#frames.delete(frame.key);

@@ -3,7 +3,12 @@ import { once } from 'node:events';
 import path from 'node:path';
 import { afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { RegistryClientUnderTest, testInstance } from './testing/client-under-test.ts';
-import { connectToRedis, redisUrl, removeKeys, uniqueKeyPrefix } from './testing/redis-under-test.ts';
+import {
+  connectToRedis,
+  deleteRedisKeysWithPrefix,
+  redisUrl,
+  uniqueKeyPrefix,
+} from './testing/redis-under-test.ts';
 import { RawWatchClient } from './testing/registry-under-test.ts';
 
 // These tests use the Redis at 127.0.0.1:6379, with a key prefix of their own.
@@ -25,7 +30,7 @@ afterEach(async () => {
   for (const watch of watches.splice(0)) watch.break();
   await Promise.all(clients.splice(0).map(({ client }) => client.close()));
   await Promise.all(processes.splice(0).map((one) => one.kill()));
-  await removeKeys(prefix);
+  await deleteRedisKeysWithPrefix(prefix);
 });
 
 /** A registry in its own process, as in production. */

@@ -17,10 +17,10 @@ import {
   type RegistryStore,
   serviceName,
 } from '../../network/registry/index.ts';
-import { addProbedRegistrationRoute, type ProbedRegistrationHooks } from './classic/routes.ts';
+import { addInstanceRegistrationRoute, type ProbedInstanceRegistryHooks } from './classic/routes.ts';
 import { openRegistryStore, type RegistryStoreSettings } from './open-store.ts';
-import { listInstances, putInstance, removeInstance } from './store-calls.ts';
-import { WatchStreams } from './watch-streams.ts';
+import { listInstances, putRegistryInstance, removeInstance } from './store-calls.ts';
+import { RegistryWatchStreams } from './watch-streams.ts';
 
 export interface RegistryServiceOptions extends RegistryStoreSettings {
   /** How long a watcher may take to read what it was sent. */
@@ -37,12 +37,12 @@ export function registryService(options: RegistryServiceOptions = {}): ServiceDe
       const { warmingMs, historyMax } = options;
       const { store, enrolments } = await openRegistryStore(context, { warmingMs, historyMax });
       app.addHook('onClose', async () => store.close());
-      const streams = new WatchStreams(store, {
+      const streams = new RegistryWatchStreams(store, {
         clock: context.host.clock,
         takeMs: options.watcherTakeMs,
         onSlow: (service, why) => context.log.warn('watcher cut off', { service, why }),
       });
-      const classic = await addProbedRegistrationRoute(app, store, context, enrolments);
+      const classic = await addInstanceRegistrationRoute(app, store, context, enrolments);
       addReadRoutes(app, store, streams, classic);
       addWriteRoutes(app, store, context, classic);
       context.onDrain(() => streams.close());
@@ -57,8 +57,8 @@ interface Identified {
 function addReadRoutes(
   app: FastifyInstance,
   store: RegistryStore,
-  streams: WatchStreams,
-  classic: ProbedRegistrationHooks,
+  streams: RegistryWatchStreams,
+  classic: ProbedInstanceRegistryHooks,
 ): void {
   app.get('/status', ({ host, socket }) => {
     const where = host === '' ? `${socket.localAddress}:${socket.localPort}` : host;
@@ -96,7 +96,7 @@ function addWriteRoutes(
   app: FastifyInstance,
   store: RegistryStore,
   { requireCaller }: ServiceContext,
-  { endProbing }: ProbedRegistrationHooks,
+  { endProbing }: ProbedInstanceRegistryHooks,
 ): void {
   const internal = { onRequest: requireCaller('*') };
 
@@ -107,7 +107,7 @@ function addWriteRoutes(
     const parsed = putBody.safeParse(request.body);
     if (!parsed.success) throw invalid(`The body is not an instance: ${explain(parsed.error)}.`);
     const { leaseMs, sequence, ...described } = parsed.data;
-    return putInstance(store, { service, instance: { id, ...described }, leaseMs, sequence });
+    return putRegistryInstance(store, { service, instance: { id, ...described }, leaseMs, sequence });
   });
 
   app.delete<Identified>('/v1/services/:service/instances/:id', internal, async (request) => {

@@ -16,7 +16,7 @@ import {
  */
 
 /** Throws `resource_exhausted` if the registry is full, and `already_exists` if the incarnation has ended. */
-export async function putInstance(
+export async function putRegistryInstance(
   store: RegistryStore,
   request: PutRequest,
 ): Promise<{ readonly revision: number; readonly leaseMs: number }> {
@@ -59,7 +59,7 @@ export function listInstances(store: RegistryStore, service: string | undefined)
   return callStore<ListOutcome>((done) => store.list(service, done));
 }
 
-export function storeUnavailable(why: string): HoldfastError {
+export function registryStoreUnavailableError(why: string): HoldfastError {
   return new HoldfastError('unavailable', why, { retryAfterMs: limits.backoffMaxMs });
 }
 
@@ -67,6 +67,6 @@ async function callStore<Outcome extends PutOutcome | RemoveOutcome | ListOutcom
   call: (done: (outcome: Outcome) => void) => void,
 ): Promise<Exclude<Outcome, Unavailable>> {
   const outcome = await new Promise<Outcome>(call);
-  if (outcome.result === 'unavailable') throw storeUnavailable(outcome.why);
+  if (outcome.result === 'unavailable') throw registryStoreUnavailableError(outcome.why);
   return outcome as Exclude<Outcome, Unavailable>;
 }

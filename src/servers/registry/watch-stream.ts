@@ -1,16 +1,16 @@
 import type { ServerResponse } from 'node:http';
 import { startEventStream } from '../../application/service/index.ts';
 import { limits } from '../../network/registry/index.ts';
-import type { EncodedFrame, UnreadWatchFrameTracker } from './frames-in-flight.ts';
+import type { EncodedWatchFrame, UnreadWatchFrameTracker } from './frames-in-flight.ts';
 
 interface Unread {
-  readonly frame: EncodedFrame;
+  readonly frame: EncodedWatchFrame;
   readonly sinceMs: number;
   readonly isBeginning: boolean;
 }
 
 /** One watcher's HTTP response, and its unread backlog. */
-export class WatchStream {
+export class RegistryWatchStream {
   readonly #response: ServerResponse;
   readonly #frames: UnreadWatchFrameTracker;
   /** The unread frames, in send order, which is also the order in which they are read. */
@@ -40,7 +40,7 @@ export class WatchStream {
   }
 
   /** Writes a frame. `isLastOfBeginning` means that no further initial frame follows it. */
-  write(frame: EncodedFrame, nowMs: number, isLastOfBeginning: boolean): void {
+  write(frame: EncodedWatchFrame, nowMs: number, isLastOfBeginning: boolean): void {
     this.begin();
     const unread = { frame, sinceMs: nowMs, isBeginning: !this.#hasBegun };
     this.#hasBegun ||= isLastOfBeginning;

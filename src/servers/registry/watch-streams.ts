@@ -8,10 +8,10 @@ import {
   type WatchRequest,
 } from '../../network/registry/index.ts';
 import { UnreadWatchFrameTracker } from './frames-in-flight.ts';
-import { storeUnavailable } from './store-calls.ts';
-import { WatchStream } from './watch-stream.ts';
+import { registryStoreUnavailableError } from './store-calls.ts';
+import { RegistryWatchStream } from './watch-stream.ts';
 
-export interface WatchStreamsOptions {
+export interface RegistryWatchStreamsOptions {
   readonly clock: Clock;
   /** `limits.watcherTakeMs` by default. */
   readonly takeMs?: number | undefined;
@@ -21,7 +21,7 @@ export interface WatchStreamsOptions {
 
 interface Watch {
   readonly service: string | undefined;
-  readonly stream: WatchStream;
+  readonly stream: RegistryWatchStream;
   unwatch: (() => void) | undefined;
 }
 
@@ -29,14 +29,14 @@ interface Watch {
  * The watch streams of a registry, each an HTTP response that lasts until either side ends it. Any client may
  * watch, so unread data is bounded: in bytes per watcher, in total bytes, and in time.
  */
-export class WatchStreams {
+export class RegistryWatchStreams {
   readonly #store: RegistryStore;
-  readonly #options: WatchStreamsOptions;
+  readonly #options: RegistryWatchStreamsOptions;
   readonly #watches = new Set<Watch>();
   readonly #frames = new UnreadWatchFrameTracker();
   #isClosing = false;
 
-  constructor(store: RegistryStore, options: WatchStreamsOptions) {
+  constructor(store: RegistryStore, options: RegistryWatchStreamsOptions) {
     this.#store = store;
     this.#options = options;
   }
@@ -47,7 +47,7 @@ export class WatchStreams {
    */
   open(response: ServerResponse, request: WatchRequest): void {
     this.#admit();
-    const stream = new WatchStream(response, this.#frames);
+    const stream = new RegistryWatchStream(response, this.#frames);
     const watch: Watch = { service: request.service, stream, unwatch: undefined };
     this.#watches.add(watch);
     response.on('close', () => this.#drop(watch));
@@ -62,7 +62,7 @@ export class WatchStreams {
     );
     if (refused !== undefined && !response.headersSent) {
       this.#drop(watch);
-      throw storeUnavailable(refused);
+      throw registryStoreUnavailableError(refused);
     }
     stream.begin();
     // The stream was disconnected while it started.
@@ -107,7 +107,7 @@ export class WatchStreams {
    * Returns why a stream's client is too slow, if it is. Every stream gets keep-alives, so each is checked
    * every `limits.keepAliveMs`.
    */
-  #slowness(stream: WatchStream, nowMs: number): string | undefined {
+  #slowness(stream: RegistryWatchStream, nowMs: number): string | undefined {
     if (stream.isOverfull) return 'it left too much unread';
     const unreadMs = nowMs - (stream.unreadSinceMs ?? nowMs);
     const { takeMs = limits.watcherTakeMs } = this.#options;

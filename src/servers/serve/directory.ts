@@ -1,10 +1,10 @@
 import type { ColocatedService } from '../../application/service/index.ts';
 import {
-  type LocalPort,
-  localHostOf,
+  type InProcessPort,
+  inProcessHostNameOf,
   type MemorySocket,
-  openLocalPort,
-  withLocalPeer,
+  openInProcessPort,
+  withInProcessPeer,
 } from '../../foundation/local-sockets/index.ts';
 import {
   type Discovery,
@@ -31,7 +31,7 @@ export class ServiceDirectory {
   readonly #options: ServiceDirectoryOptions;
   readonly #expected: ReadonlySet<string>;
   readonly #running = new Map<string, ColocatedService>();
-  readonly #ports = new Map<string, LocalPort>();
+  readonly #ports = new Map<string, InProcessPort>();
   readonly #watchers = new Set<{ readonly service: string; notify(): void }>();
 
   constructor(options: ServiceDirectoryOptions) {
@@ -67,7 +67,7 @@ export class ServiceDirectory {
     if (service === undefined) throw new Error(`${name} does not run in this process`);
     if (service.state === 'draining') throw new Error(`${name} is stopping`);
 
-    withLocalPeer(socket, { caller, service: name, authority, hasIdentity: this.#options.hasIdentity });
+    withInProcessPeer(socket, { caller, service: name, authority, hasIdentity: this.#options.hasIdentity });
     acceptExternalConnection(service, socket);
   }
 
@@ -76,9 +76,9 @@ export class ServiceDirectory {
     this.#ports.clear();
   }
 
-  #portOf(caller: string): LocalPort {
+  #portOf(caller: string): InProcessPort {
     const port =
-      this.#ports.get(caller) ?? openLocalPort((name, socket) => this.#connect(caller, name, socket));
+      this.#ports.get(caller) ?? openInProcessPort((name, socket) => this.#connect(caller, name, socket));
     this.#ports.set(caller, port);
     return port;
   }
@@ -93,12 +93,12 @@ export class ServiceDirectory {
     const url = plan.remote.get(service)?.[Number(index)];
 
     if (url !== undefined) await openTunnel({ url, key: clusterKey, service, caller }, socket);
-    else this.accept(caller, service, `${localHostOf(name)}:${this.#portOf(caller).port}`, socket);
+    else this.accept(caller, service, `${inProcessHostNameOf(name)}:${this.#portOf(caller).port}`, socket);
   }
 
   #view(service: string, port: number): DiscoveryView {
     const { remote, external } = this.#options.plan;
-    const at = (name: string): Instance => instanceAt(name, `http://${localHostOf(name)}:${port}`);
+    const at = (name: string): Instance => instanceAt(name, `http://${inProcessHostNameOf(name)}:${port}`);
 
     if (this.#expected.has(service)) {
       const running = this.#running.get(service);

@@ -57,7 +57,7 @@ export function serviceEnvVariables(spec: ProcessSpec, settings: ProcessSettings
 }
 
 /** Returns the SQLite file that a service has written, if it is about to use PostgreSQL instead. */
-export function unusedSqliteFile(service: string, variables: Variables): string | undefined {
+export function findAbandonedSqliteFile(service: string, variables: Variables): string | undefined {
   if (!variables.DATABASE_URL?.trim()) return undefined;
 
   const place = databasePlace(service, { ...variables, DATABASE_URL: undefined });
@@ -68,7 +68,7 @@ export function unusedSqliteFile(service: string, variables: Variables): string 
  * Splits the config's variables into those that all services agree on, which can go into `process.env`, and
  * those that conflict.
  */
-export function partitionSharedEnvVariables(all: readonly Readonly<Record<string, string>>[]): {
+export function splitEnvVariablesByConflict(all: readonly Readonly<Record<string, string>>[]): {
   readonly common: ReadonlyMap<string, string>;
   readonly conflicting: readonly string[];
 } {

@@ -1,6 +1,6 @@
 import { resolve } from 'node:path';
 import type { ServiceDefinition, Variables } from '../../application/service/index.ts';
-import { acceptedKeys } from '../../foundation/cluster-key/index.ts';
+import { acceptedClusterKeys } from '../../foundation/cluster-key/index.ts';
 import { deriveSigningKey, KeySet } from '../../network/identity/index.ts';
 import { type Topology, withTrustedPeers } from '../../operations/topology/index.ts';
 import { fixedConfigSource } from '../gateway/config/source.ts';
@@ -9,7 +9,7 @@ import type { ServiceDirectory } from './directory.ts';
 import type { DatabaseRevocationStore } from './revocations.ts';
 import { addTunnelEndpoint } from './tunnel-endpoint.ts';
 
-export interface ProcessGatewayOptions {
+export interface EmbeddedGatewayOptions {
   readonly topology: Topology;
   /** The config's folder. */
   readonly folder: string;
@@ -28,7 +28,7 @@ export interface ProcessGatewayOptions {
  * Defines the service behind the process's one port: the gateway, plus a tunnel to the services for callers
  * with the cluster key.
  */
-export async function defineProcessGateway(options: ProcessGatewayOptions): Promise<ServiceDefinition> {
+export async function defineEmbeddedGateway(options: EmbeddedGatewayOptions): Promise<ServiceDefinition> {
   const { topology, folder, hasRoutes, variables, clusterKey } = options;
   const config = hasRoutes ? withTrustedPeers(topology.gateway, variables) : { routes: [] };
   const pages = config.pages?.map((page) => ({ ...page, files: resolve(folder, page.files) }));
@@ -47,7 +47,7 @@ export async function defineProcessGateway(options: ProcessGatewayOptions): Prom
 
   // A service that runs separately sees all `holdfast serve` processes as one gateway, so they must sign with
   // one key.
-  const [, ...otherKeys] = acceptedKeys(clusterKey) ?? [];
+  const [, ...otherKeys] = acceptedClusterKeys(clusterKey) ?? [];
   const keys = new KeySet([
     await deriveSigningKey(clusterKey),
     ...(await Promise.all(otherKeys.map(deriveSigningKey))),

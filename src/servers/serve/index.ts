@@ -1,3 +1,3 @@
 export { EmbeddedRequestListener } from './listener.ts';
 export { MultiServiceProcess } from './process.ts';
-export { openProject, type ProjectSource } from './project.ts';
+export { openProject, type ProjectConfigSource } from './project.ts';

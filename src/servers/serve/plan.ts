@@ -1,6 +1,6 @@
 import { isLoopback, type Variables } from '../../application/service/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
-import { tlsVariables } from '../../foundation/tls/index.ts';
+import { tlsEnvVariableNames } from '../../foundation/tls/index.ts';
 import type { ProcessSpec, Topology } from '../../operations/topology/index.ts';
 
 /** Which services this process runs, and where it finds the others. */
@@ -102,9 +102,9 @@ function networkProblems(
 ): string[] {
   const { network, production } = topology;
   const problems: string[] = [];
-  if (tlsVariables.some((name) => environment[name])) {
+  if (tlsEnvVariableNames.some((name) => environment[name])) {
     problems.push(
-      `Mutual TLS connects processes of their own: unset ${tlsVariables.join(', ')}, ${useUp}.`,
+      `Mutual TLS connects processes of their own: unset ${tlsEnvVariableNames.join(', ')}, ${useUp}.`,
     );
   }
   if (remote.size === 0) return problems;

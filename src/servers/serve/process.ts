@@ -19,12 +19,12 @@ import { ServiceDirectory } from './directory.ts';
 import {
   configuredEnvVariables,
   exportToProcessEnv,
+  findAbandonedSqliteFile,
   type ProcessSettings,
-  partitionSharedEnvVariables,
   serviceEnvVariables,
-  unusedSqliteFile,
+  splitEnvVariablesByConflict,
 } from './environment.ts';
-import { defineProcessGateway } from './front.ts';
+import { defineEmbeddedGateway } from './front.ts';
 import { limits } from './limits.ts';
 import { mergeMetricsWithServiceLabel } from './metrics.ts';
 import { loadServiceDefinition } from './modules.ts';
@@ -131,7 +131,7 @@ export class MultiServiceProcess {
     const { folder, definitions } = this.#options;
 
     // A module may read `process.env` as it loads.
-    const { common, conflicting } = partitionSharedEnvVariables(
+    const { common, conflicting } = splitEnvVariablesByConflict(
       local.map((spec) => configuredEnvVariables(spec, this.#settings)),
     );
     this.#unexport = exportToProcessEnv(common);
@@ -164,7 +164,7 @@ export class MultiServiceProcess {
     const { name } = definition;
     const env = { ...serviceEnvVariables(spec, this.#settings), ...(await databaseFor?.(definition)) };
 
-    const file = definition.database && unusedSqliteFile(name, env);
+    const file = definition.database && findAbandonedSqliteFile(name, env);
     if (file) this.#log.warn({ error: `${name} uses DATABASE_URL, and so not its data in ${file}.` });
 
     const discovery = this.directory.discoveryFor(name);
@@ -188,7 +188,7 @@ export class MultiServiceProcess {
     const place = { PORT: String(address?.port ?? 0), HOST: address?.host };
     const variables = { ...serviceEnvVariables(this.#gatewaySpec, this.#settings), ...place };
 
-    const definition = await defineProcessGateway({
+    const definition = await defineEmbeddedGateway({
       ...{ topology, folder, hasPort, variables, clusterKey, directory },
       hasRoutes: this.#plan.hasRoutes,
       revocations: this.#revocations,

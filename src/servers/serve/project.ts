@@ -7,12 +7,12 @@ import { type AnyConfig, loadTopology, resolveTopology } from '../../operations/
 import type { MultiServiceProcessOptions } from './process.ts';
 
 /** A config, the path or URL of its file, or a list of services that get the default routes. */
-export type ProjectSource = AnyConfig | string | URL | readonly ServiceDefinition[];
+export type ProjectConfigSource = AnyConfig | string | URL | readonly ServiceDefinition[];
 
 type Project = Pick<MultiServiceProcessOptions, 'topology' | 'folder' | 'definitions'>;
 
 /** The paths in a config that is given as an object are relative to `folder`. */
-export async function openProject(source: ProjectSource, folder = process.cwd()): Promise<Project> {
+export async function openProject(source: ProjectConfigSource, folder = process.cwd()): Promise<Project> {
   if (typeof source === 'string' || source instanceof URL) {
     const file = resolve(folder, source instanceof URL ? fileURLToPath(source) : source);
     const loaded = await loadTopology(file);

@@ -9,7 +9,7 @@ import {
   type HostedServiceList,
   hostedServicesPath,
   pipeSocketThroughTunnel,
-  tunnelBytesMax,
+  tunnelMessageBytesMax,
 } from '../../operations/control/index.ts';
 import type { ServiceDirectory } from './directory.ts';
 
@@ -52,7 +52,7 @@ export function addTunnelEndpoint(
     server ??= new ws.WebSocketServer({
       noServer: true,
       clientTracking: false,
-      maxPayload: tunnelBytesMax,
+      maxPayload: tunnelMessageBytesMax,
     });
     server.handleUpgrade(request, socket, head, (tunnel) => pipeSocketThroughTunnel(tunnel, outer));
   };

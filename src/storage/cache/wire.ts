@@ -30,7 +30,7 @@ export interface LeaseGrant {
 const writer = new ByteWriter();
 
 /** Encodes the payload of `ask` and `confirm`. */
-export function encodeNumber(number: number): Uint8Array {
+export function encodeVarintPayload(number: number): Uint8Array {
   writer.varint(number);
   return writer.take();
 }
@@ -53,7 +53,7 @@ export function encodeInvalidation(number: number, keys: readonly string[]): Uin
 }
 
 /** Throws `MalformedBytes` for invalid input, as does `decodeInvalidation`. */
-export function decodeNumber(payload: Uint8Array): number {
+export function decodeVarintPayload(payload: Uint8Array): number {
   const reader = new ByteReader(payload);
   const number = reader.varint();
   reader.end();

@@ -1,24 +1,24 @@
 import { describe, expect, it } from 'vitest';
 import * as messages from './messages.ts';
-import { parseRecordId, parseVersionVector, testId } from './testing/records.ts';
+import { parseRecordIdShorthand, parseVersionVector, testNodeIdFromHexDigit } from './testing/records.ts';
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
 const greeting = {
   group: 0,
   address: 'r1:8090',
-  node: testId('1'),
+  node: testNodeIdFromHexDigit('1'),
   start: 2,
-  origin: testId('a'),
+  origin: testNodeIdFromHexDigit('a'),
   applied: parseVersionVector('a5 b300'),
 };
-const setBy = { rank: 2, stamp: 300, origin: testId('b'), sequence: 4 };
+const setBy = { rank: 2, stamp: 300, origin: testNodeIdFromHexDigit('b'), sequence: 4 };
 const verdict = {
   judgement: 'rejoin',
   listed: true,
   presenceBy: setBy,
   bindingBy: undefined,
-  forgotten: parseRecordId('a300'),
+  forgotten: parseRecordIdShorthand('a300'),
 } as const;
 const records = {
   epoch: 3,
@@ -49,26 +49,32 @@ const golden = [
     messages.decodePullRecordsRequest,
     '0301aaaaaaaaaaaaaaaa05',
   ],
-  ['records', records, messages.encodeRecords(records), messages.decodeRecords, '03010101020203'],
+  [
+    'records',
+    records,
+    messages.encodeReplicationBatch(records),
+    messages.decodeReplicationBatch,
+    '03010101020203',
+  ],
   [
     'ack',
-    parseRecordId('a7'),
-    messages.encodeAck(parseRecordId('a7')),
+    parseRecordIdShorthand('a7'),
+    messages.encodeAck(parseRecordIdShorthand('a7')),
     messages.decodeAck,
     'aaaaaaaaaaaaaaaa07',
   ],
   [
     'join',
-    { epoch: 2, node: testId('c') },
-    messages.encodeJoinRequest({ epoch: 2, node: testId('c') }),
-    messages.decodeJoinRequest,
+    { epoch: 2, node: testNodeIdFromHexDigit('c') },
+    messages.encodeReplicaJoinRequest({ epoch: 2, node: testNodeIdFromHexDigit('c') }),
+    messages.decodeReplicaJoinRequest,
     '02cccccccccccccccc',
   ],
   [
     'head of a snapshot',
     { epoch: 300, isWhole: true },
-    messages.encodeSnapshotHead({ epoch: 300, isWhole: true }),
-    messages.decodeSnapshotHead,
+    messages.encodeSnapshotStreamHeader({ epoch: 300, isWhole: true }),
+    messages.decodeSnapshotStreamHeader,
     'ac0201',
   ],
 ] as const;

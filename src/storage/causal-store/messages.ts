@@ -52,7 +52,7 @@ export interface PullRecordsRequest {
   readonly accepted: ReadonlyMap<string, number>;
 }
 
-export interface RecordsMessage {
+export interface ReplicationBatchMessage {
   readonly epoch: number;
   /** Whether a request waits for the acknowledgement that the records are durable. */
   readonly wantsAck: boolean;
@@ -128,7 +128,7 @@ export function decodePullRecordsRequest(bytes: Uint8Array): PullRecordsRequest 
   return pull;
 }
 
-export function encodeRecords({ epoch, wantsAck, records }: RecordsMessage): Uint8Array {
+export function encodeReplicationBatch({ epoch, wantsAck, records }: ReplicationBatchMessage): Uint8Array {
   writer.varint(epoch);
   writer.u8(wantsAck ? 1 : 0);
   for (const bytes of records) {
@@ -138,7 +138,7 @@ export function encodeRecords({ epoch, wantsAck, records }: RecordsMessage): Uin
   return writer.take();
 }
 
-export function decodeRecords(bytes: Uint8Array): RecordsMessage {
+export function decodeReplicationBatch(bytes: Uint8Array): ReplicationBatchMessage {
   const reader = new ByteReader(bytes);
   const epoch = reader.varint();
   const wantsAck = reader.u8() === 1;
@@ -163,20 +163,20 @@ export function decodeAck(bytes: Uint8Array): CausalRecordId {
 /**
  * Identifies the request that a snapshot responds to: a pull of this epoch or, for a whole snapshot, a join.
  */
-export interface SnapshotHead {
+export interface SnapshotStreamHeader {
   readonly epoch: number;
   /** If true, the snapshot is complete and replaces the state. Otherwise it is merged into it. */
   readonly isWhole: boolean;
 }
 
-export function encodeSnapshotHead({ epoch, isWhole }: SnapshotHead): Uint8Array {
+export function encodeSnapshotStreamHeader({ epoch, isWhole }: SnapshotStreamHeader): Uint8Array {
   writer.varint(epoch);
   writer.u8(isWhole ? 1 : 0);
   return writer.take();
 }
 
 /** Throws `MalformedBytes`. */
-export function decodeSnapshotHead(bytes: Uint8Array): SnapshotHead {
+export function decodeSnapshotStreamHeader(bytes: Uint8Array): SnapshotStreamHeader {
   const reader = new ByteReader(bytes);
   const head = { epoch: reader.varint(), isWhole: reader.u8() === 1 };
   reader.end();
@@ -184,18 +184,18 @@ export function decodeSnapshotHead(bytes: Uint8Array): SnapshotHead {
 }
 
 /** Requests admission of this node at the sender's address, and a whole snapshot under this epoch. */
-export interface JoinRequest {
+export interface ReplicaJoinRequest {
   readonly epoch: number;
   readonly node: string;
 }
 
-export function encodeJoinRequest({ epoch, node }: JoinRequest): Uint8Array {
+export function encodeReplicaJoinRequest({ epoch, node }: ReplicaJoinRequest): Uint8Array {
   writer.varint(epoch);
   writer.id(node);
   return writer.take();
 }
 
-export function decodeJoinRequest(bytes: Uint8Array): JoinRequest {
+export function decodeReplicaJoinRequest(bytes: Uint8Array): ReplicaJoinRequest {
   const reader = new ByteReader(bytes);
   const join = { epoch: reader.varint(), node: reader.id() };
   reader.end();

@@ -3,7 +3,7 @@ import { createSimulation } from '../../verification/simulator/index.ts';
 import { type CausalStore, openCausalStore, type StoreResult } from './index.ts';
 import { limits } from './limits.ts';
 import { CausalStoreTestCluster, causalTokenOf } from './testing/cluster.ts';
-import { testId } from './testing/records.ts';
+import { testNodeIdFromHexDigit } from './testing/records.ts';
 import { encodeCausalToken } from './token.ts';
 
 /** Returns the duration and the result of a request. */
@@ -99,7 +99,9 @@ describe('a store of three replicas', () => {
     }
     expect(cluster.store('r1').replica.ledger.state.stampMax).toBe(stampBefore);
     expect(cluster.get('r1', 'a')).toMatchObject({ value: '1' });
-    expect(cluster.get('r1', 'a', encodeCausalToken(0, [{ origin: testId('0'), sequence: 1 }]))).toEqual({
+    expect(
+      cluster.get('r1', 'a', encodeCausalToken(0, [{ origin: testNodeIdFromHexDigit('0'), sequence: 1 }])),
+    ).toEqual({
       kind: 'uncovered',
     });
   });

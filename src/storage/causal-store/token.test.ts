@@ -1,21 +1,21 @@
 import { describe, expect, it } from 'vitest';
 import { forEachSeed, pickRandomElement } from '../../foundation/std/testing/index.ts';
 import { limits } from './limits.ts';
-import { parseRecordIds, randomRecordId, testId } from './testing/records.ts';
+import { parseRecordIdListShorthand, randomRecordId, testNodeIdFromHexDigit } from './testing/records.ts';
 import { decodeToken, encodeCausalToken } from './token.ts';
 
 function token(hex: string): string {
   return Buffer.from(hex.replaceAll(' ', ''), 'hex').toString('base64url');
 }
 
-const a = testId('a');
+const a = testNodeIdFromHexDigit('a');
 
 describe('a token', () => {
   it('a token matches the golden encoding', () => {
-    expect(encodeCausalToken(0, parseRecordIds('a5 b300'))).toBe(
-      token(`01 01 00 02 ${a} 05 ${testId('b')} ac02`),
+    expect(encodeCausalToken(0, parseRecordIdListShorthand('a5 b300'))).toBe(
+      token(`01 01 00 02 ${a} 05 ${testNodeIdFromHexDigit('b')} ac02`),
     );
-    expect(encodeCausalToken(7, parseRecordIds('a5'))).toBe(token(`01 01 07 01 ${a} 05`));
+    expect(encodeCausalToken(7, parseRecordIdListShorthand('a5'))).toBe(token(`01 01 07 01 ${a} 05`));
     expect(encodeCausalToken(0, [])).toBe('');
   });
 
@@ -55,7 +55,7 @@ describe('a token', () => {
   });
 
   it('decodes arbitrary input without throwing', () => {
-    const whole = encodeCausalToken(0, parseRecordIds('a5 b300 c70000'));
+    const whole = encodeCausalToken(0, parseRecordIdListShorthand('a5 b300 c70000'));
     forEachSeed(2_000, (prng) => {
       const bytes = Buffer.from(whole, 'base64url');
       for (let count = prng.below(3); count >= 0; count--)

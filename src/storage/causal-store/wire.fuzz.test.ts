@@ -7,21 +7,31 @@ import { decodeJournalMetadataEntry, encodeJournalMetadataEntry } from './core/n
 import { emptyStagedSnapshot, IncrementalSnapshotScan, stageSnapshotChunk } from './core/scan.ts';
 import { State } from './core/state.ts';
 import * as messages from './messages.ts';
-import { parseVersionVector, randomRecord, testId, toEncodedRecord } from './testing/records.ts';
-import { decodeRecord, encodeRecord } from './wire.ts';
+import {
+  parseVersionVector,
+  randomCausalRecord,
+  testNodeIdFromHexDigit,
+  toEncodedRecord,
+} from './testing/records.ts';
+import { decodeCausalRecord, encodeCausalRecord } from './wire.ts';
 
 function randomState(prng: Prng): State {
   const state = new State();
-  for (let count = prng.below(20); count >= 0; count--) state.apply(randomRecord(prng));
+  for (let count = prng.below(20); count >= 0; count--) state.apply(randomCausalRecord(prng));
   return state;
 }
 
-const identity = { node: testId('1'), start: 2, origin: testId('a'), address: 'r1:8090' };
+const identity = {
+  node: testNodeIdFromHexDigit('1'),
+  start: 2,
+  origin: testNodeIdFromHexDigit('a'),
+  address: 'r1:8090',
+};
 
 /** Every format read from a disk or a peer, with a generator of valid bytes and its decoder. */
 const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: Uint8Array) => unknown])[] =
   [
-    ['records', (prng) => encodeRecord(randomRecord(prng)), decodeRecord],
+    ['records', (prng) => encodeCausalRecord(randomCausalRecord(prng)), decodeCausalRecord],
     [
       'notes',
       (prng) =>
@@ -43,7 +53,7 @@ const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: U
         messages.encodeHandshakeVerdict({
           judgement: 'rejoin',
           listed: true,
-          presenceBy: { rank: 2, stamp: 300, origin: testId('b'), sequence: 4 },
+          presenceBy: { rank: 2, stamp: 300, origin: testNodeIdFromHexDigit('b'), sequence: 4 },
           bindingBy: undefined,
           forgotten: undefined,
         }),
@@ -57,18 +67,22 @@ const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: U
     [
       'batches',
       (prng) =>
-        messages.encodeRecords({ epoch: 3, wantsAck: true, records: [encodeRecord(randomRecord(prng))] }),
-      (bytes) => messages.decodeRecords(bytes).records.map(decodeRecord),
+        messages.encodeReplicationBatch({
+          epoch: 3,
+          wantsAck: true,
+          records: [encodeCausalRecord(randomCausalRecord(prng))],
+        }),
+      (bytes) => messages.decodeReplicationBatch(bytes).records.map(decodeCausalRecord),
     ],
     [
       'acknowledgements',
-      () => messages.encodeAck({ origin: testId('a'), sequence: 7 }),
+      () => messages.encodeAck({ origin: testNodeIdFromHexDigit('a'), sequence: 7 }),
       messages.decodeAck,
     ],
     [
       'joins',
-      () => messages.encodeJoinRequest({ epoch: 2, node: testId('c') }),
-      messages.decodeJoinRequest,
+      () => messages.encodeReplicaJoinRequest({ epoch: 2, node: testNodeIdFromHexDigit('c') }),
+      messages.decodeReplicaJoinRequest,
     ],
     [
       'headers',
@@ -82,7 +96,7 @@ const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: U
     [
       'chunks of snapshots',
       (prng) => {
-        const tail = [toEncodedRecord(randomRecord(prng))];
+        const tail = [toEncodedRecord(randomCausalRecord(prng))];
         return (
           new IncrementalSnapshotScan(randomState(prng), { tail: () => tail }).next() ?? new Uint8Array(0)
         );

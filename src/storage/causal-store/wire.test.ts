@@ -11,19 +11,19 @@ import { limits } from './limits.ts';
 import {
   incarnationStartRecord,
   memberChangeRecord,
-  parseRecordIds,
-  progressReportRecord,
-  randomRecord,
-  testId,
+  parseRecordIdListShorthand,
+  randomCausalRecord,
+  testNodeIdFromHexDigit,
+  testReplicaProgressRecord,
   testWriteRecord,
 } from './testing/records.ts';
-import { decodeRecord, encodeRecord, wireVersion } from './wire.ts';
+import { decodeCausalRecord, encodeCausalRecord, wireVersion } from './wire.ts';
 
 /**
  * Golden encodings that existing disks and other versions rely on. A change makes journals unreadable and
  * peers incompatible, so it needs a new version and a reader for the old one.
  */
-const first = { stamp: 7, origin: testId('c'), sequence: 9 };
+const first = { stamp: 7, origin: testNodeIdFromHexDigit('c'), sequence: 9 };
 const golden: readonly (readonly [string, StoreRecord, string])[] = [
   [
     'put',
@@ -47,15 +47,15 @@ const golden: readonly (readonly [string, StoreRecord, string])[] = [
   ],
   [
     'claim',
-    progressReportRecord('a4', 'b1 c2'),
+    testReplicaProgressRecord('a4', 'b1 c2'),
     '0300aaaaaaaaaaaaaaaa040402bbbbbbbbbbbbbbbb01cccccccccccccccc02',
   ],
-  ['echo', progressReportRecord('a5', 'b1', true), '0800aaaaaaaaaaaaaaaa050501bbbbbbbbbbbbbbbb01'],
+  ['echo', testReplicaProgressRecord('a5', 'b1', true), '0800aaaaaaaaaaaaaaaa050501bbbbbbbbbbbbbbbb01'],
   [
     'opening',
     incarnationStartRecord('a1', {
-      ...{ node: testId('d'), start: 3, leaves: 'o:1' },
-      ...{ abandons: [testId('e')], vouches: parseRecordIds('b9'), handsIn: 2 },
+      ...{ node: testNodeIdFromHexDigit('d'), start: 3, leaves: 'o:1' },
+      ...{ abandons: [testNodeIdFromHexDigit('e')], vouches: parseRecordIdListShorthand('b9'), handsIn: 2 },
     }),
     '0400aaaaaaaaaaaaaaaa010100dddddddddddddddd0303613a3101036f3a3101eeeeeeeeeeeeeeee' +
       '01bbbbbbbbbbbbbbbb0902',
@@ -67,12 +67,17 @@ const golden: readonly (readonly [string, StoreRecord, string])[] = [
   ],
   [
     'admission',
-    memberChangeRecord('a6', { address: 'x:1', present: true, who: testId('f') }),
+    memberChangeRecord('a6', { address: 'x:1', present: true, who: testNodeIdFromHexDigit('f') }),
     '0500aaaaaaaaaaaaaaaa06060003783a3103ffffffffffffffff',
   ],
   [
     'admission that replaces a member',
-    memberChangeRecord('a6', { address: 'x:1', present: true, who: testId('f'), rebinds: true }),
+    memberChangeRecord('a6', {
+      address: 'x:1',
+      present: true,
+      who: testNodeIdFromHexDigit('f'),
+      rebinds: true,
+    }),
     '0500aaaaaaaaaaaaaaaa06060003783a3107ffffffffffffffff',
   ],
   [
@@ -82,7 +87,12 @@ const golden: readonly (readonly [string, StoreRecord, string])[] = [
   ],
 ];
 
-const identity = { node: testId('1'), start: 2, origin: testId('a'), address: 'r1:8090' };
+const identity = {
+  node: testNodeIdFromHexDigit('1'),
+  start: 2,
+  origin: testNodeIdFromHexDigit('a'),
+  address: 'r1:8090',
+};
 const notes: readonly (readonly [JournalMetadataEntry, string])[] = [
   [{ note: 'identity', ...identity }, '40111111111111111102aaaaaaaaaaaaaaaa0772313a38303930'],
   [{ note: 'list', addresses: ['a:1', 'b:2'] }, '410203613a3103623a32'],
@@ -97,7 +107,7 @@ const notes: readonly (readonly [JournalMetadataEntry, string])[] = [
     { note: 'publish', rejoins: { ...identity, stamp: 300, leaves: 'o:1' } },
     '45111111111111111102aaaaaaaaaaaaaaaa0772313a38303930ac02036f3a31',
   ],
-  [{ note: 'quarantine-kept', origin: testId('a') }, '46aaaaaaaaaaaaaaaa'],
+  [{ note: 'quarantine-kept', origin: testNodeIdFromHexDigit('a') }, '46aaaaaaaaaaaaaaaa'],
 ];
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
@@ -106,14 +116,14 @@ describe('the record format', () => {
   it('the record format is version 1', () => expect(wireVersion).toBe(1));
 
   it.each(golden)('matches the golden encoding: %s', (_, record, bytes) => {
-    expect(hex(encodeRecord(record))).toBe(bytes);
-    expect(decodeRecord(Buffer.from(bytes, 'hex')).record).toEqual(record);
+    expect(hex(encodeCausalRecord(record))).toBe(bytes);
+    expect(decodeCausalRecord(Buffer.from(bytes, 'hex')).record).toEqual(record);
   });
 
   it('round-trips random records', () => {
     forEachSeed(500, (prng) => {
-      const record = randomRecord(prng);
-      expect(decodeRecord(encodeRecord(record)).record).toEqual(record);
+      const record = randomCausalRecord(prng);
+      expect(decodeCausalRecord(encodeCausalRecord(record)).record).toEqual(record);
     });
   });
 
@@ -124,32 +134,32 @@ describe('the record format', () => {
     ['a rebinding without a node', '0500aaaaaaaaaaaaaaaa01010003783a3105'],
     [
       'more resubmitted writes than the sequence limit',
-      hex(encodeRecord(incarnationStartRecord('a1', { handsIn: limits.sequenceMax }))),
+      hex(encodeCausalRecord(incarnationStartRecord('a1', { handsIn: limits.sequenceMax }))),
     ],
     [
       'too long a key',
-      hex(encodeRecord(testWriteRecord('a1', { key: 'k'.repeat(limits.keyCharactersMax + 1) }))),
+      hex(encodeCausalRecord(testWriteRecord('a1', { key: 'k'.repeat(limits.keyCharactersMax + 1) }))),
     ],
     [
       'too long a value',
-      hex(encodeRecord(testWriteRecord('a1', { value: 'x'.repeat(limits.valueCharactersMax + 1) }))),
+      hex(encodeCausalRecord(testWriteRecord('a1', { value: 'x'.repeat(limits.valueCharactersMax + 1) }))),
     ],
     [
       'a size above the limit',
       hex(
-        encodeRecord(
-          progressReportRecord('a1', Array.from({ length: 420_000 }, (_, n) => `b${n + 1}`).join(' ')),
+        encodeCausalRecord(
+          testReplicaProgressRecord('a1', Array.from({ length: 420_000 }, (_, n) => `b${n + 1}`).join(' ')),
         ),
       ),
     ],
     ['trailing bytes', '0300aaaaaaaaaaaaaaaa01010000'],
   ])('rejects a record with %s', (_, bytes) => {
-    expect(() => decodeRecord(Buffer.from(bytes, 'hex'))).toThrow(MalformedBytes);
+    expect(() => decodeCausalRecord(Buffer.from(bytes, 'hex'))).toThrow(MalformedBytes);
   });
 
   it.each(['a b:80', 'a\u202e:80', 'a:0', 'a', `${'a'.repeat(255)}:1`])('rejects address %j', (address) => {
-    const bytes = encodeRecord(memberChangeRecord('a1', { address, present: true }));
-    expect(() => decodeRecord(bytes)).toThrow(MalformedBytes);
+    const bytes = encodeCausalRecord(memberChangeRecord('a1', { address, present: true }));
+    expect(() => decodeCausalRecord(bytes)).toThrow(MalformedBytes);
   });
 });
 

@@ -1,5 +1,5 @@
 import { ByteReader, ByteWriter, MalformedBytes, readAddress } from '../../foundation/std/index.ts';
-import type { CausalRecordId, EncodedRecord, StoreRecord, VersionId, Write } from './core/record.ts';
+import type { CausalRecordId, EncodedRecord, StoreRecord, Write, WriteVersion } from './core/record.ts';
 import type { VersionVector } from './core/vector.ts';
 import { limits } from './limits.ts';
 
@@ -24,7 +24,7 @@ const kinds = {
 const kept = new ByteWriter(64 * 1024);
 
 /** Encodes a record. By default it uses the shared buffer for long-lived records. */
-export function encodeRecord(record: StoreRecord, writer: ByteWriter = kept): Uint8Array {
+export function encodeCausalRecord(record: StoreRecord, writer: ByteWriter = kept): Uint8Array {
   writer.u8(kindOf(record));
   writer.varint(record.group);
   writeRecordId(writer, record);
@@ -43,7 +43,7 @@ function kindOf(record: StoreRecord): number {
 
 function writeBody(writer: ByteWriter, record: StoreRecord): void {
   if (record.kind === 'write') {
-    if (record.first !== undefined) writeVersion(writer, record.first);
+    if (record.first !== undefined) serializeWriteVersion(writer, record.first);
     writer.text(record.key);
     if (record.value !== undefined) writer.text(record.value);
   } else if (record.kind === 'opening') {
@@ -65,7 +65,7 @@ function writeBody(writer: ByteWriter, record: StoreRecord): void {
 }
 
 /** Throws `MalformedBytes`. */
-export function decodeRecord(bytes: Uint8Array): EncodedRecord {
+export function decodeCausalRecord(bytes: Uint8Array): EncodedRecord {
   if (bytes.byteLength > limits.recordBytesMax)
     throw new MalformedBytes('A record is longer than any can be.');
   const reader = new ByteReader(bytes);
@@ -141,8 +141,8 @@ function readRecord(reader: ByteReader): StoreRecord {
 }
 
 /** A resubmitted write also carries its original, earlier version. */
-function readFirst(reader: ByteReader, stamp: number): VersionId {
-  const first = readVersion(reader);
+function readFirst(reader: ByteReader, stamp: number): WriteVersion {
+  const first = deserializeWriteVersion(reader);
   if (first.stamp > stamp) throw new MalformedBytes('A write is handed in before it was written.');
   return first;
 }
@@ -190,12 +190,12 @@ export function readRecordIds(reader: ByteReader): readonly CausalRecordId[] {
   return dots;
 }
 
-export function writeVersion(to: ByteWriter, version: VersionId): void {
+export function serializeWriteVersion(to: ByteWriter, version: WriteVersion): void {
   to.varint(version.stamp);
   writeRecordId(to, version);
 }
 
-export function readVersion(reader: ByteReader): VersionId {
+export function deserializeWriteVersion(reader: ByteReader): WriteVersion {
   const stamp = reader.varint();
   return { stamp, ...readRecordId(reader) };
 }

@@ -12,8 +12,8 @@ import { classifyStatement, type StatementClassification } from './operation.ts'
 import { supersededAttemptError, throwIfAttemptSuperseded } from './replaced-attempt.ts';
 import { type DatabaseClockAndRandom, withRetries } from './retry.ts';
 import type { DatabaseTelemetry } from './telemetry.ts';
-import type { ColumnCatalog } from './values/catalog.ts';
-import type { PostgresDifferenceChecker } from './values/differences.ts';
+import type { ColumnMetadataCache } from './values/catalog.ts';
+import type { SqlPortabilityChecker } from './values/differences.ts';
 import { bindParameters } from './values/parameters.ts';
 import { convertComputedColumns } from './values/results.ts';
 import type { WarnOnce } from './warnings.ts';
@@ -22,7 +22,7 @@ export interface ConnectionOptions extends Pick<BeginTransactionOptions, 'kind'>
   readonly engine: DatabaseEngine;
   readonly host: DatabaseClockAndRandom;
   readonly telemetry: DatabaseTelemetry;
-  readonly catalog: ColumnCatalog;
+  readonly catalog: ColumnMetadataCache;
   readonly loadCatalog: () => Promise<void>;
   /**
    * Skips the automatic reload of the column catalog, for a caller that reloads it itself after changing the
@@ -30,7 +30,7 @@ export interface ConnectionOptions extends Pick<BeginTransactionOptions, 'kind'>
    */
   readonly skipsCatalog?: boolean | undefined;
   /** Warns of differences from PostgreSQL. Set only on SQLite. */
-  readonly differences: PostgresDifferenceChecker | undefined;
+  readonly differences: SqlPortabilityChecker | undefined;
   readonly warn: WarnOnce;
   /** If set, only reads are accepted, and they may go to replicas. */
   readonly stalenessMsMax?: number | undefined;
@@ -53,7 +53,7 @@ export class KyselyConnection implements DatabaseConnection {
   #failure: unknown;
   #hasHandlerStatement = false;
   /** The catalog to restore if a transaction that changed the schema does not commit. */
-  #tablesBefore: ColumnCatalog['tables'] | undefined;
+  #tablesBefore: ColumnMetadataCache['tables'] | undefined;
 
   constructor(options: ConnectionOptions) {
     this.#options = options;

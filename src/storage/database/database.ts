@@ -4,8 +4,8 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 import type { ConnectionOptions } from './connection.ts';
 import { TransactionConflictThrottle } from './contention.ts';
 import { type KyselyInstanceProps, kyselyPropsOf } from './dialect.ts';
-import type { InstanceWakeSignals } from './engine.ts';
-import { type Enqueuer, type JobTable, rejectingJobTable } from './enqueuer.ts';
+import type { CrossInstanceNotifier } from './engine.ts';
+import { type JobTable, type TransactionalJobEnqueuer, unconfiguredJobTable } from './enqueuer.ts';
 import { readMigrationHistory } from './migrations/history.ts';
 import type { Migrations } from './migrations/list.ts';
 import { Migrator } from './migrations/migrator.ts';
@@ -17,9 +17,9 @@ import {
   ManualTransactionBuilder,
   type Outbox,
   RetryingTransactionBuilder,
-  rejectingOutbox,
   type Transaction,
   type TransactionDependencies,
+  unconfiguredOutbox,
 } from './transaction.ts';
 
 /**
@@ -50,8 +50,8 @@ export class Database<Tables> extends Kysely<Tables> {
     this.#fresh = new Kysely(this.#with({ stalenessMsMax: 0 }));
     this.#exclusive = this.#with({ kind: 'exclusive' });
     this.#parts = {
-      outbox: rejectingOutbox,
-      jobs: rejectingJobTable,
+      outbox: unconfiguredOutbox,
+      jobs: unconfiguredJobTable,
       contention:
         options.engine.system === 'postgresql'
           ? new TransactionConflictThrottle(options.host.clock)
@@ -84,19 +84,19 @@ export class Database<Tables> extends Kysely<Tables> {
   }
 
   /** Stores a job of `holdfast/jobs`, and returns its id once that is durable. */
-  readonly enqueue: Enqueuer['enqueue'] = async (job, payload, options) => {
+  readonly enqueue: TransactionalJobEnqueuer['enqueue'] = async (job, payload, options) => {
     throwIfAttemptSuperseded();
     return (await this.#parts.jobs.add(job, [payload], options))[0] as string;
   };
 
   /** Stores a job for each payload, all or none. */
-  readonly enqueueAll: Enqueuer['enqueueAll'] = async (job, payloads, options) => {
+  readonly enqueueAll: TransactionalJobEnqueuer['enqueueAll'] = async (job, payloads, options) => {
     throwIfAttemptSuperseded();
     return this.#parts.jobs.add(job, payloads, options);
   };
 
   /** Removes the waiting job with this key. Returns false if there is none. */
-  readonly cancelJob: Enqueuer['cancelJob'] = async (job, key) => {
+  readonly cancelJob: TransactionalJobEnqueuer['cancelJob'] = async (job, key) => {
     throwIfAttemptSuperseded();
     return this.#parts.jobs.cancel(job, key);
   };
@@ -165,7 +165,7 @@ export class Database<Tables> extends Kysely<Tables> {
    * @internal The wake-up signals between instances, which use PostgreSQL's LISTEN/NOTIFY. Undefined on
    * SQLite.
    */
-  get signals(): InstanceWakeSignals | undefined {
+  get signals(): CrossInstanceNotifier | undefined {
     return this.#options.engine.signals;
   }
 

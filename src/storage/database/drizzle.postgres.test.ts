@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { drizzleDriver } from './index.ts';
 import { newSqlite } from './testing/index.ts';
-import { openWithMigrations, removeAfterTest, selectRows } from './testing/open.ts';
+import { openTestDatabaseWithMigrations, removeAfterTest, selectRows } from './testing/open.ts';
 import { newPostgres } from './testing/postgres/index.ts';
 
 const Noted = { name: 'noted', payload: z.string() };
@@ -49,7 +49,10 @@ describe.each([
   },
 ])('Drizzle on $name', ({ name, create, drizzle, alias, notes }) => {
   async function open() {
-    const database = await openWithMigrations((await removeAfterTest(create())).place, migrations);
+    const database = await openTestDatabaseWithMigrations(
+      (await removeAfterTest(create())).place,
+      migrations,
+    );
     database.useOutbox({
       add: (tx, _event, [payload]) => tx.insertInto('outbox').values({ payload }).execute(),
       committed() {},

@@ -56,7 +56,7 @@ export interface DatabaseEngine {
   readonly system: 'sqlite' | 'postgresql';
   /** The PostgreSQL schema that the URL names, unless it is `public`. */
   readonly schema?: string | undefined;
-  readonly signals?: InstanceWakeSignals | undefined;
+  readonly signals?: CrossInstanceNotifier | undefined;
   /** Reads from the primary, or from a replica that is at most `stalenessMsMax` behind if that is given. */
   read(statement: SqlStatement, stalenessMsMax?: number): Promise<StatementResult>;
   /** Runs a statement that may be forbidden inside a transaction, such as VACUUM. */
@@ -80,7 +80,7 @@ export interface DatabaseEngine {
  * Wakes the other instances that use a database. A signal can be lost, so signals reduce polling but do not
  * replace it.
  */
-export interface InstanceWakeSignals {
+export interface CrossInstanceNotifier {
   /** Whether wake-up signals from other instances (LISTEN/NOTIFY) are currently being received. */
   isListening(): boolean;
   listen(topic: string, receive: () => void): void;

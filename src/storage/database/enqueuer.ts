@@ -20,7 +20,7 @@ export interface EnqueueOptions {
 }
 
 /** In a transaction, each of these methods takes effect if and when the transaction commits. */
-export interface Enqueuer {
+export interface TransactionalJobEnqueuer {
   /** Stores a job of `holdfast/jobs`. Returns its id, or that of the job that is waiting with its key. */
   enqueue<Payload>(
     job: Enqueueable<Payload>,
@@ -61,4 +61,4 @@ async function refuse({ name }: Enqueueable): Promise<never> {
   throw new HoldfastError('internal', `The service has no job ${name}: list it in its "jobs".`);
 }
 
-export const rejectingJobTable: JobTable = { add: refuse, cancel: refuse };
+export const unconfiguredJobTable: JobTable = { add: refuse, cancel: refuse };

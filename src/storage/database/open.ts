@@ -11,8 +11,8 @@ import type { ProcessConnections } from './process-connections.ts';
 import { type DatabaseClockAndRandom, withRetries } from './retry.ts';
 import { DatabaseTelemetry, type TelemetryOptions } from './telemetry.ts';
 import { warnOfRenamedJsonKeys } from './values/camel-case.ts';
-import { ColumnCatalog } from './values/catalog.ts';
-import { PostgresDifferenceChecker } from './values/differences.ts';
+import { ColumnMetadataCache } from './values/catalog.ts';
+import { SqlPortabilityChecker } from './values/differences.ts';
 import { createWarnOnce } from './warnings.ts';
 
 /** The `database` option of a service definition. */
@@ -50,7 +50,7 @@ export async function openDatabase<Tables = AnyTables>(
 ): Promise<Database<Tables>> {
   let engine: DatabaseEngine | undefined;
   try {
-    engine = await engineFactory.open(place, options);
+    engine = await databaseEngineFactory.open(place, options);
     return await openDatabaseOnEngine(engine, options);
   } catch (error) {
     await engine?.close();
@@ -67,9 +67,9 @@ export async function openDatabaseOnEngine<Tables = AnyTables>(
 ): Promise<Database<Tables>> {
   const { host, schema, plugins = [] } = options;
   const telemetry = new DatabaseTelemetry(engine, host.clock, options);
-  const catalog = new ColumnCatalog(engine.system);
+  const catalog = new ColumnMetadataCache(engine.system);
   const warn = createWarnOnce(options.log);
-  const differences = engine.system === 'sqlite' ? new PostgresDifferenceChecker(catalog, warn) : undefined;
+  const differences = engine.system === 'sqlite' ? new SqlPortabilityChecker(catalog, warn) : undefined;
   const readSchema = async (): Promise<void> => {
     await catalog.load((statement) => engine.read(statement));
     await engine.schemaChanged?.();
@@ -85,7 +85,7 @@ export async function openDatabaseOnEngine<Tables = AnyTables>(
 /**
  * A simulation replaces `open`, to inject faults between a `Database` and its SQLite or PostgreSQL backend.
  */
-export const engineFactory = { open: openDatabaseEngine };
+export const databaseEngineFactory = { open: openDatabaseEngine };
 
 /** Opens the SQLite or PostgreSQL backend. Only the code of the backend in use is loaded. */
 export async function openDatabaseEngine(

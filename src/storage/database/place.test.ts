@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { classifyStatement } from './operation.ts';
-import { databasePlace, splitServerUrls } from './place.ts';
+import { databasePlace, splitMultiHostPostgresUrl } from './place.ts';
 
 it.each([
   [{}, '.holdfast/data/notes/notes.sqlite'],
@@ -13,12 +13,14 @@ it.each([
 });
 
 it('a URL with several hosts is split', () => {
-  expect(splitServerUrls('postgresql://u:p,@w@a:1,b,[::1]:3/db?sslmode=require')).toEqual([
+  expect(splitMultiHostPostgresUrl('postgresql://u:p,@w@a:1,b,[::1]:3/db?sslmode=require')).toEqual([
     { name: 'a:1', url: 'postgresql://u:p,@w@a:1/db?sslmode=require' },
     { name: 'b:5432', url: 'postgresql://u:p,@w@b/db?sslmode=require' },
     { name: '[::1]:3', url: 'postgresql://u:p,@w@[::1]:3/db?sslmode=require' },
   ]);
-  expect(splitServerUrls('postgres:///db?host=/run/postgresql')[0]?.name).toBe('/run/postgresql:5432');
+  expect(splitMultiHostPostgresUrl('postgres:///db?host=/run/postgresql')[0]?.name).toBe(
+    '/run/postgresql:5432',
+  );
 });
 
 it.each([

@@ -6,7 +6,7 @@ import { limits } from './limits.ts';
 export type DatabasePlace = { readonly url: string } | { readonly file: string };
 
 /** The SQLite file name for a database that lives and ends with its process. */
-export const inMemoryPath = ':memory:';
+export const sqliteInMemoryPath = ':memory:';
 
 /**
  * Returns the database location that the environment gives a service: `DATABASE_URL`, else `DATABASE_FILE`,
@@ -20,11 +20,11 @@ export function databasePlace(
   const read = (name: string): string | undefined => variables[name]?.trim() || undefined;
   const url = read('DATABASE_URL');
   if (url !== undefined) {
-    splitServerUrls(url);
+    splitMultiHostPostgresUrl(url);
     return { url };
   }
   const own = read('HOLDFAST_DATA') ?? read('DATA_DIR');
-  if (own === inMemoryPath) return { file: inMemoryPath };
+  if (own === sqliteInMemoryPath) return { file: sqliteInMemoryPath };
   const folder = read('HOLDFAST_SERVICE_DATA') ?? own ?? join('.holdfast', 'data', service);
   return { file: read('DATABASE_FILE') ?? join(folder, `${service}.sqlite`) };
 }
@@ -36,7 +36,7 @@ export interface ServerAddress {
 }
 
 /** Splits a URL with a list of hosts, as libpq accepts it, into one URL for each host. */
-export function splitServerUrls(url: string): readonly ServerAddress[] {
+export function splitMultiHostPostgresUrl(url: string): readonly ServerAddress[] {
   const [, start, list, rest] = /^(postgres(?:ql)?:\/\/(?:[^/?#]*@)?)([^/?#]*)(.*)$/.exec(url) ?? [];
   const hosts = [...new Set(list?.split(','))];
   if (hosts.length === 0 || hosts.length > limits.serversMax) throw malformed();

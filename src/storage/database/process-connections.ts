@@ -4,7 +4,7 @@ interface Shared {
 }
 
 /** One service's use of a shared resource. The resource is closed when the last use is released. */
-export interface ProcessConnectionsLease<Value> {
+export interface RefCountedConnectionsHandle<Value> {
   readonly value: Value;
   release(): Promise<void>;
 }
@@ -23,7 +23,7 @@ export class ProcessConnections {
   async lease<Value extends { close(): Promise<void> }>(
     url: string,
     open: () => Promise<Value>,
-  ): Promise<ProcessConnectionsLease<Value>> {
+  ): Promise<RefCountedConnectionsHandle<Value>> {
     const shared = this.#byUrl.get(url) ?? { opened: open(), userCount: 0 };
     this.#byUrl.set(url, shared);
     shared.userCount += 1;

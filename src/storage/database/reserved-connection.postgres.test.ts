@@ -1,8 +1,15 @@
 import { expect, test } from 'vitest';
-import { insertNote, noteTextsOf, openNotesDatabase, removeAfterTest, selectRows } from './testing/open.ts';
+import {
+  insertTestNote,
+  openNotesTestDatabase,
+  removeAfterTest,
+  selectRows,
+  selectTestNoteTexts,
+} from './testing/open.ts';
 import { askPostgres, newPostgres } from './testing/postgres/index.ts';
 
-const open = async () => openNotesDatabase((await removeAfterTest(newPostgres())).place, { poolSize: 2 });
+const open = async () =>
+  openNotesTestDatabase((await removeAfterTest(newPostgres())).place, { poolSize: 2 });
 const session = "SELECT pg_backend_pid() AS pid, current_setting('app.who', true) AS who";
 
 test('keeps statements and transactions in one session, whose state ends with the callback', async () => {
@@ -24,14 +31,14 @@ test('fails instead of moving to another session, and gives the pool its connect
   const db = await open();
   for (const text of ['a', 'b', 'c']) {
     const lost = db.connection().execute(async (one) => {
-      await insertNote(one, text);
+      await insertTestNote(one, text);
       const [{ pid }] = await selectRows(one, session);
       await askPostgres(`SELECT pg_terminate_backend(${pid}, 5000)`);
       await selectRows(one, session);
     });
     await expect(lost).rejects.toMatchObject({ code: 'unavailable' });
   }
-  expect(await noteTextsOf(db)).toEqual(['a', 'b', 'c']);
+  expect(await selectTestNoteTexts(db)).toEqual(['a', 'b', 'c']);
 
   const escaped = await db.connection().execute(async (one) => one);
   await expect(selectRows(escaped, session)).rejects.toMatchObject({ code: 'unavailable' });

@@ -6,17 +6,17 @@ interface SemaphoreOptions {
   /** Further permits, which only urgent callers get. */
   readonly reserve: number;
   /** The services that share the permits, if there are several. */
-  readonly holders?: ReadonlySet<PermitHolder> | undefined;
+  readonly holders?: ReadonlySet<SemaphorePermitHolder> | undefined;
 }
 
 /** One of several services that share the permits. */
-export interface PermitHolder {
+export interface SemaphorePermitHolder {
   readonly permitsMax: number;
 }
 
 interface Waiter {
   readonly timer: Timer;
-  readonly holder: PermitHolder | undefined;
+  readonly holder: SemaphorePermitHolder | undefined;
   resolve(isGranted: boolean): void;
 }
 
@@ -32,7 +32,7 @@ export class Semaphore {
   readonly #waiting = new Set<Waiter>();
   readonly #urgent = new Set<Waiter>();
   /** The number of permits that each service holds. Services that hold no permit have no entry. */
-  readonly #heldCountBy = new Map<PermitHolder, number>();
+  readonly #heldCountBy = new Map<SemaphorePermitHolder, number>();
   #heldCount = 0;
 
   constructor(clock: Clock, options: SemaphoreOptions) {
@@ -41,7 +41,7 @@ export class Semaphore {
   }
 
   /** Resolves to whether the caller got a permit before `endMs`. */
-  acquire(endMs: number, isUrgent = false, holder?: PermitHolder): Promise<boolean> {
+  acquire(endMs: number, isUrgent = false, holder?: SemaphorePermitHolder): Promise<boolean> {
     if (isUrgent ? this.#hasReserve : this.#mayTake(holder)) {
       this.#count(holder, 1);
       return Promise.resolve(true);
@@ -54,7 +54,7 @@ export class Semaphore {
     });
   }
 
-  release(holder?: PermitHolder): void {
+  release(holder?: SemaphorePermitHolder): void {
     this.#count(holder, -1);
 
     for (const waiter of this.#urgent) {
@@ -76,7 +76,7 @@ export class Semaphore {
     return this.#heldCount < this.#options.size + this.#options.reserve;
   }
 
-  #mayTake(holder: PermitHolder | undefined): boolean {
+  #mayTake(holder: SemaphorePermitHolder | undefined): boolean {
     const { size, holders } = this.#options;
     const freeCount = size - this.#heldCount;
     const ownCount = holder && this.#heldCountBy.get(holder);
@@ -87,7 +87,7 @@ export class Semaphore {
     return freeCount > keptCount && ownCount < holder.permitsMax;
   }
 
-  #count(holder: PermitHolder | undefined, change: 1 | -1): void {
+  #count(holder: SemaphorePermitHolder | undefined, change: 1 | -1): void {
     this.#heldCount += change;
     if (holder === undefined) return;
 

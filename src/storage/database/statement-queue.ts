@@ -4,7 +4,7 @@ import { CommittedTransactionError, type ConnectionProvider, type DatabaseConnec
 type ConnectionSource = DatabaseConnection | (() => Promise<DatabaseConnection>);
 
 /** Lends a transaction's connection to one statement at a time, in the order of their calls. */
-export class StatementQueue implements ConnectionProvider {
+export class SqlStatementQueue implements ConnectionProvider {
   #connection: ConnectionSource;
   /** Resolves when the last statement has finished. Undefined while none is running. */
   #last: Promise<void> | undefined;

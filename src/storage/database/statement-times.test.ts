@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
 import { sql } from './index.ts';
 import { limits } from './limits.ts';
-import { StatementTimer } from './statement-times.ts';
-import { databaseTestHost, openNotesDatabase } from './testing/open.ts';
+import { SqlStatementTimer } from './statement-times.ts';
+import { databaseTestHost, openNotesTestDatabase } from './testing/open.ts';
 
 it('logs a slow statement without its values, and then once a minute with the count', () => {
   const lines = [];
-  const timer = new StatementTimer({ log: { warn: (...line) => lines.push(line) }, slowQueryMs: 100 });
+  const timer = new SqlStatementTimer({ log: { warn: (...line) => lines.push(line) }, slowQueryMs: 100 });
   const text = "SELECT a /* why */ FROM t\n  WHERE secret = 'hunter2' AND b IN ($1, $2, $3)";
   for (const [durationMs, nowMs] of [
     [99, 0],
@@ -40,32 +40,32 @@ it.each([
   ["SELECT 'secret", 'SELECT [cut]'],
   ["SELECT a[$1], $2::int[], 'it''s' -- it's\r\nFROM `t` -- end", 'SELECT a[?], ?::int[], ? FROM `t`'],
 ])('shows no string literal of %s', (text, statement) => {
-  const timer = new StatementTimer({});
+  const timer = new SqlStatementTimer({});
   timer.record(text, 1, 0);
   expect(timer.slowest()).toMatchObject([{ statement }]);
 });
 
 it('times a statement with a string of many megabytes', () => {
-  const timer = new StatementTimer({});
+  const timer = new SqlStatementTimer({});
   timer.record(`INSERT INTO t VALUES (E'${'x'.repeat(9e6)}')`, 1, 0);
   expect(timer.slowest()).toMatchObject([{ statement: 'INSERT INTO t VALUES (E[cut]' }]);
 });
 
 it("does not list the migrator's statements", () => {
-  const timer = new StatementTimer({});
+  const timer = new SqlStatementTimer({});
   timer.record("SELECT name FROM unnest(ARRAY['a', 'b']) name WHERE to_regclass(name) IS NOT NULL", 1, 0);
   timer.record("SELECT current_schema() AS schema, to_regtype('a') AS type", 1, 0);
   expect(timer.slowest()).toEqual([]);
 });
 
 it('counts inserts of any number of rows as one statement', () => {
-  const timer = new StatementTimer({});
+  const timer = new SqlStatementTimer({});
   for (const rows of ['($1, $2)', '($1, $2), ($3, $4)']) timer.record(`INSERT INTO t VALUES ${rows}`, 1, 0);
   expect(timer.slowest()).toMatchObject([{ statement: 'INSERT INTO t VALUES (?)', count: 2 }]);
 });
 
 it('keeps the slowest of more statements than it can hold', () => {
-  const timer = new StatementTimer({});
+  const timer = new SqlStatementTimer({});
   timer.record('SELECT slow', 50, 0);
   for (let n = 0; n < 5 * limits.timedStatementsMax; n++) timer.record(`SELECT ${n}`, 1, 0);
   timer.record('SELECT slow', 30, 0);
@@ -74,7 +74,7 @@ it('keeps the slowest of more statements than it can hold', () => {
 });
 
 it('a database lists its slowest statements', async () => {
-  const db = await openNotesDatabase({ file: ':memory:' });
+  const db = await openNotesTestDatabase({ file: ':memory:' });
   const scan = 'WITH n(i) AS (SELECT 1 UNION SELECT i + 1 FROM n WHERE i < 20000) SELECT max(i) FROM n';
   const rows = (...texts) => texts.map((text) => ({ text, count: sql.raw(`(${scan})`) }));
   await db.insertInto('notes').values(rows('a')).execute();
@@ -90,7 +90,7 @@ it.each([
 ])('with slowQueryMs %d, CREATE TABLE AS is logged and listed: %s', async (slowQueryMs, isShown) => {
   const logged = [];
   const log = { info() {}, warn: (_, fields) => logged.push(fields?.statement) };
-  const db = await openNotesDatabase({ file: ':memory:' }, { log, slowQueryMs });
+  const db = await openNotesTestDatabase({ file: ':memory:' }, { log, slowQueryMs });
   const scan = 'WITH n(i) AS (SELECT 1 UNION SELECT i + 1 FROM n WHERE i < 100000) SELECT max(i) FROM n';
   const text = `CREATE TABLE report AS ${scan}`;
   await sql.raw(text).execute(db);
@@ -100,6 +100,6 @@ it.each([
 
 it.each([0, 1.5, Number.NaN])('refuses slowQueryMs %d', async (slowQueryMs) => {
   await expect(
-    openNotesDatabase({ file: ':memory:' }, { host: databaseTestHost, slowQueryMs }),
+    openNotesTestDatabase({ file: ':memory:' }, { host: databaseTestHost, slowQueryMs }),
   ).rejects.toThrow(/slowQueryMs must be/);
 });

@@ -11,7 +11,7 @@ export interface StatementTimes {
   readonly maxMs: number;
 }
 
-export interface StatementTimerOptions {
+export interface SqlStatementTimerOptions {
   readonly log?: Logger | undefined;
   readonly slowQueryMs?: number | undefined;
 }
@@ -32,7 +32,7 @@ const slowestFirst = (left: Entry, right: Entry): number =>
   right.totalMs / right.count - left.totalMs / left.count;
 
 /** Adds up the durations of each statement, and logs slow executions. */
-export class StatementTimer {
+export class SqlStatementTimer {
   readonly #log: Logger | undefined;
   readonly #slowMs: number;
   #byShape = new Map<string, Entry>();
@@ -40,7 +40,7 @@ export class StatementTimer {
   readonly #byText = new Map<string, Entry>();
   #textLength = 0;
 
-  constructor({ log, slowQueryMs = limits.slowQueryMs }: StatementTimerOptions) {
+  constructor({ log, slowQueryMs = limits.slowQueryMs }: SqlStatementTimerOptions) {
     this.#log = log;
     this.#slowMs = slowQueryMs;
   }

@@ -5,7 +5,7 @@ import type { DatabaseEngine, DatabaseServerState, SqlStatement, StatementResult
 import { addStatementToError } from './errors.ts';
 import { limits } from './limits.ts';
 import type { StatementClassification } from './operation.ts';
-import { StatementTimer, type StatementTimerOptions } from './statement-times.ts';
+import { SqlStatementTimer, type SqlStatementTimerOptions } from './statement-times.ts';
 
 /** @internal A finished statement or commit, for a span. */
 export interface QueryEnded {
@@ -32,7 +32,7 @@ export interface ServerStatus extends DatabaseServerState {
   readonly readShare: number;
 }
 
-export interface TelemetryOptions extends StatementTimerOptions {
+export interface TelemetryOptions extends SqlStatementTimerOptions {
   readonly meter?: Meter | undefined;
   /** Called in the async context of the query. */
   readonly onQuery?: ((query: QueryEnded) => void) | undefined;
@@ -40,7 +40,7 @@ export interface TelemetryOptions extends StatementTimerOptions {
 
 /** Records the metrics and spans of one database. */
 export class DatabaseTelemetry {
-  readonly statements: StatementTimer;
+  readonly statements: SqlStatementTimer;
   readonly #engine: DatabaseEngine;
   readonly #clock: Clock;
   readonly #onQuery: TelemetryOptions['onQuery'];
@@ -50,7 +50,7 @@ export class DatabaseTelemetry {
 
   constructor(engine: DatabaseEngine, clock: Clock, options: TelemetryOptions) {
     const { meter, onQuery } = options;
-    this.statements = new StatementTimer(options);
+    this.statements = new SqlStatementTimer(options);
     this.#engine = engine;
     this.#clock = clock;
     this.#onQuery = onQuery;

@@ -10,7 +10,7 @@ import type { ReleaseThrottleSlot, TransactionConflictThrottle } from './content
 import type { KyselyInstanceProps } from './dialect.ts';
 import { withoutDrizzleWrapper } from './drizzle.ts';
 import { isTransactionConflict } from './errors.ts';
-import { StatementQueue } from './statement-queue.ts';
+import { SqlStatementQueue } from './statement-queue.ts';
 
 /** How the platform prepares a transaction that it hands to a handler. */
 export interface TransactionHooks {
@@ -69,7 +69,7 @@ export class TransactionAttempt<Tables> {
 
     // A failure to begin is retried here, which spares repeating what the callback has done so far.
     const beginLate = (): Promise<KyselyConnection> => (this.#begun ??= retry(() => this.#begin()));
-    const queue = new StatementQueue((await this.#begun) ?? beginLate);
+    const queue = new SqlStatementQueue((await this.#begun) ?? beginLate);
 
     try {
       const value = await work(this.#transactionOn(queue));
@@ -95,7 +95,7 @@ export class TransactionAttempt<Tables> {
     try {
       await whileWaiting?.(connected);
       await connected;
-      await first?.(this.#transactionOn(new StatementQueue(connection)));
+      await first?.(this.#transactionOn(new SqlStatementQueue(connection)));
       return connection;
     } catch (error) {
       await connected.catch(ignore);

@@ -13,7 +13,7 @@ import { HoldfastError } from '../../foundation/std/index.ts';
 import type { Queryable } from './bookkeeping.ts';
 import type { TransactionConflictThrottle } from './contention.ts';
 import type { KyselyInstanceProps } from './dialect.ts';
-import type { Enqueuer, JobTable } from './enqueuer.ts';
+import type { JobTable, TransactionalJobEnqueuer } from './enqueuer.ts';
 import { throwIfAttemptSuperseded } from './replaced-attempt.ts';
 import { TransactionAttempt, type TransactionHooks } from './transaction-attempt.ts';
 
@@ -36,7 +36,7 @@ interface Publisher {
  *   await tx.publish(OrderPaid, order);
  * }
  */
-export type Transaction<Tables> = KyselyTransaction<Tables> & Publisher & Enqueuer;
+export type Transaction<Tables> = KyselyTransaction<Tables> & Publisher & TransactionalJobEnqueuer;
 
 /** @internal Stores published events. `holdfast/events` implements it. */
 export interface Outbox {
@@ -45,7 +45,7 @@ export interface Outbox {
   committed(): void;
 }
 
-export const rejectingOutbox: Outbox = {
+export const unconfiguredOutbox: Outbox = {
   async add(_tx, { name }) {
     throw new HoldfastError('internal', `The service cannot publish ${name}: list it in its "publishes".`);
   },
@@ -71,7 +71,7 @@ function extend<Tx extends Queryable>(
   tx: Tx,
   parts: TransactionDependencies,
   writes: Writes,
-): Tx & Publisher & Enqueuer {
+): Tx & Publisher & TransactionalJobEnqueuer {
   const inOrder = <T>(write: () => Promise<T>): Promise<T> => {
     // Chained, because validation is asynchronous and must not reorder the calls.
     const written = Promise.resolve(writes.last).then(() => {
@@ -87,7 +87,7 @@ function extend<Tx extends Queryable>(
     return inOrder(() => parts.outbox.add(tx, event, payloads));
   };
   const within = { tx, onCommit: writes.onCommit };
-  const enqueuer: Enqueuer = {
+  const enqueuer: TransactionalJobEnqueuer = {
     enqueue: (job, payload, options) =>
       inOrder(async () => (await parts.jobs.add(job, [payload], options, within))[0] as string),
     enqueueAll: (job, payloads, options) => inOrder(() => parts.jobs.add(job, payloads, options, within)),
@@ -177,7 +177,7 @@ export class ManualTransactionBuilder<Tables> extends ControlledTransactionBuild
     return new ManualTransactionBuilder(this.#builder.setIsolationLevel(level), this.#parts);
   }
 
-  override async execute(): Promise<ControlledTransaction<Tables> & Publisher & Enqueuer> {
+  override async execute(): Promise<ControlledTransaction<Tables> & Publisher & TransactionalJobEnqueuer> {
     return extend(await this.#builder.execute(), this.#parts, { onCommit: [] });
   }
 }

@@ -1,10 +1,10 @@
 import type { JournalSegment } from './segment.ts';
-import { headerBlockBytes, journalFrameHeaderBytes, writeFrame, writeHeaderBlock } from './wire.ts';
+import { headerBlockBytes, journalFrameHeaderBytes, writeHeaderBlock, writeJournalFrame } from './wire.ts';
 
 const initialBytes = 4096;
 
 /** The buffer of a batch. Later batches reuse it, so a busy journal does not allocate. */
-export class BatchBuffer {
+export class JournalBatchBuffer {
   bytes = new Uint8Array(initialBytes);
   view = new DataView(this.bytes.buffer);
 
@@ -28,11 +28,11 @@ export class WriteBatch {
   readonly durables: (() => void)[] = [];
   /** Called when the batch is durable, and also when it is abandoned. */
   readonly settled: (() => void)[] = [];
-  readonly memory: BatchBuffer;
+  readonly memory: JournalBatchBuffer;
   #length = 0;
 
   /** Begins after the segment's reserved bytes. The first batch includes the segment's header. */
-  constructor(segment: JournalSegment, position: number, memory: BatchBuffer) {
+  constructor(segment: JournalSegment, position: number, memory: JournalBatchBuffer) {
     this.segment = segment;
     this.first = position;
     this.memory = memory;
@@ -54,7 +54,11 @@ export class WriteBatch {
   /** Copies the record, and reserves its space in the segment. */
   add(payload: Uint8Array, sequence: number, durable: () => void): void {
     this.memory.grow(this.#length, this.#length + journalFrameHeaderBytes + payload.byteLength);
-    const end = writeFrame(this.memory, this.#length, { payload, sequence, opens: this.#length === 0 });
+    const end = writeJournalFrame(this.memory, this.#length, {
+      payload,
+      sequence,
+      opens: this.#length === 0,
+    });
     this.segment.usedBytes += end - this.#length;
     this.#length = end;
     this.durables.push(durable);

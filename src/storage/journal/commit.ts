@@ -1,12 +1,12 @@
 import type { Clock, DiskFailure, Timer } from '../../foundation/host/index.ts';
 import { ignore, type Observe } from '../../foundation/std/index.ts';
-import { BatchBuffer, WriteBatch } from './batch.ts';
+import { JournalBatchBuffer, WriteBatch } from './batch.ts';
 import type { JournalEvent } from './events.ts';
 import { limits } from './limits.ts';
 import type { JournalSegment } from './segment.ts';
 import { type DiskCoroutine, runDiskCoroutine } from './steps.ts';
 
-export interface CommitOptions {
+export interface GroupCommitOptions {
   readonly clock: Clock;
   readonly observe: Observe<JournalEvent>;
   /** Called after each write, before the callbacks of its records. */
@@ -24,14 +24,14 @@ export interface CommitOptions {
  * batch follows a missing one.
  */
 export class GroupCommit {
-  readonly #options: CommitOptions;
+  readonly #options: GroupCommitOptions;
   #current: WriteBatch | undefined;
   #waiting: WriteBatch[] = [];
   /**
    * The buffer of an earlier batch, for reuse. Two buffers alternate: one is written while the other is
    * filled.
    */
-  #spare: BatchBuffer | undefined;
+  #spare: JournalBatchBuffer | undefined;
   #queuedBytes = 0;
   #startedMs = 0;
   /** The timer that starts the next write at the end of this event-loop turn. */
@@ -41,7 +41,7 @@ export class GroupCommit {
   /** The segment of the last write. */
   #segment: JournalSegment | undefined;
 
-  constructor(options: CommitOptions) {
+  constructor(options: GroupCommitOptions) {
     this.#options = options;
   }
 
@@ -122,7 +122,7 @@ export class GroupCommit {
   #batchFor(segment: JournalSegment, bytes: number, position: number): WriteBatch {
     const last = this.#waiting.at(-1);
     if (last?.segment === segment && last.length + bytes <= limits.writeBytesMax) return last;
-    const batch = new WriteBatch(segment, position, this.#spare ?? new BatchBuffer());
+    const batch = new WriteBatch(segment, position, this.#spare ?? new JournalBatchBuffer());
     this.#spare = undefined;
     this.#waiting.push(batch);
     return batch;

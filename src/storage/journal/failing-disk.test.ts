@@ -4,13 +4,13 @@ import {
   type SimulatedJournalFixture as Story,
 } from './testing/simulated.ts';
 import {
-  damageFile,
+  corruptJournalFile,
+  journalRecordFromText,
+  journalRecordsToTexts,
   listJournalFiles,
   type OpenedTestJournal,
   openTestJournal,
-  recordLabels,
-  recordTexts,
-  textRecord,
+  testRecordLabelsInRange,
   tryOpenJournal,
 } from './testing/stage.ts';
 import { InstrumentedDisk } from './testing/watched-disk.ts';
@@ -20,7 +20,7 @@ async function fill(at: Story, opened: OpenedTestJournal, from: number): Promise
   let taken = 0;
   for (;;) {
     let durable = false;
-    const accepted = opened.journal.append(textRecord(`r${from + taken}`, 100), () => {
+    const accepted = opened.journal.append(journalRecordFromText(`r${from + taken}`, 100), () => {
       durable = true;
     });
     if (!accepted) return taken;
@@ -45,13 +45,16 @@ describe('a failed journal write', () => {
       let toldBeforeEnd = -1;
       for (let index = 0; index < 100 && fatal.length === 0; index++) {
         const { position } = journal;
-        journal.append(textRecord('x', 100), () => told.push(position));
+        journal.append(journalRecordFromText('x', 100), () => told.push(position));
         at.simulation.step();
         if (fatal.length > 0) toldBeforeEnd = told.length;
       }
       if (fatal.length === 0) continue;
       ends++;
-      expect([journal.append(textRecord('late'), () => {}), journal.refusing]).toEqual([false, 'stopped']);
+      expect([journal.append(journalRecordFromText('late'), () => {}), journal.refusing]).toEqual([
+        false,
+        'stopped',
+      ]);
       expect(
         journal.snapshot(
           () => () => undefined,
@@ -74,12 +77,12 @@ describe('a failed journal write', () => {
     const at = begin(1, { latencyMsMin: 10, latencyMsMax: 20 });
     const disk = new InstrumentedDisk(at.host.disk);
     const opened = await openTestJournal(at, { segmentBytes: 1024, disk });
-    await opened.append(...recordLabels(0, 6).map((label) => textRecord(label, 100)));
+    await opened.append(...testRecordLabelsInRange(0, 6).map((label) => journalRecordFromText(label, 100)));
     // The next segment is ready. Two of these records go into the current segment, and the remaining records
     // into the next segment.
     at.simulation.runFor(1000);
-    for (const label of recordLabels(6, 10))
-      opened.journal.append(textRecord(label, 100), () => expect.unreachable());
+    for (const label of testRecordLabelsInRange(6, 10))
+      opened.journal.append(journalRecordFromText(label, 100), () => expect.unreachable());
     disk.failing = { write: 'io' };
     await at.until(() => opened.fatal.length > 0, 'the write fails');
     await opened.close();
@@ -105,7 +108,7 @@ describe('a failed journal write', () => {
       const { opened } = await tryOpenJournal(at, { segmentBytes: 65_536 });
       if (opened === undefined) continue;
       const outcome = await opened.snapshot(
-        ...recordLabels(0, 4).map((label) => textRecord(label, 300_000)),
+        ...testRecordLabelsInRange(0, 4).map((label) => journalRecordFromText(label, 300_000)),
       );
       if (outcome.ok) continue;
       failures++;
@@ -122,9 +125,9 @@ describe('a failed directory sync', () => {
     const at = begin(1);
     const disk = new InstrumentedDisk(at.host.disk);
     const opened = await openTestJournal(at, { disk });
-    await opened.append(textRecord('r0'));
+    await opened.append(journalRecordFromText('r0'));
     disk.failing = { syncDirectory: 'io' };
-    expect(await opened.snapshot(textRecord('chunk'))).toMatchObject({
+    expect(await opened.snapshot(journalRecordFromText('chunk'))).toMatchObject({
       ok: false,
       failure: { kind: 'io' },
     });
@@ -142,7 +145,7 @@ describe('a journal without free file descriptors', () => {
     disk.failing = { open: 'too-many-open', syncDirectory: 'too-many-open' };
     const taken = await fill(at, opened, 0);
     expect([opened.journal.refusing, opened.fatal]).toEqual(['full', []]);
-    expect(await opened.snapshot(textRecord('chunk'))).toMatchObject({
+    expect(await opened.snapshot(journalRecordFromText('chunk'))).toMatchObject({
       ok: false,
       failure: { kind: 'too-many-open' },
     });
@@ -154,10 +157,11 @@ describe('a journal without free file descriptors', () => {
     expect([disk.counts.write, opened.journal.refusing]).toEqual([write, 'full']);
     disk.failing = {};
     await at.until(() => opened.journal.refusing === undefined, 'it takes records again');
-    for (const label of recordLabels(taken, taken + 10)) await opened.append(textRecord(label, 100));
+    for (const label of testRecordLabelsInRange(taken, taken + 10))
+      await opened.append(journalRecordFromText(label, 100));
     await opened.close();
     opened = await openTestJournal(at);
-    expect(recordTexts(opened.records)).toEqual(recordLabels(0, taken + 10));
+    expect(journalRecordsToTexts(opened.records)).toEqual(testRecordLabelsInRange(0, taken + 10));
     await opened.close();
   });
 
@@ -165,12 +169,12 @@ describe('a journal without free file descriptors', () => {
     const at = begin(1);
     const disk = new InstrumentedDisk(at.host.disk);
     const opened = await openTestJournal(at, { disk });
-    await opened.append(textRecord('r0'));
+    await opened.append(journalRecordFromText('r0'));
     disk.failing = { syncDirectory: 'too-many-open' };
     at.simulation.after(1000, () => {
       disk.failing = {};
     });
-    expect(await opened.snapshot(textRecord('chunk'))).toMatchObject({ ok: true, position: 1 });
+    expect(await opened.snapshot(journalRecordFromText('chunk'))).toMatchObject({ ok: true, position: 1 });
     expect(opened.fatal).toEqual([]);
     await opened.close();
   });
@@ -183,7 +187,8 @@ describe('a journal on a slow disk', () => {
       const opened = await openTestJournal(at, { segmentBytes: 65_536 });
       let durable = 0;
       let durableThen = -1;
-      for (const label of recordLabels(0, 5)) opened.journal.append(textRecord(label), () => durable++);
+      for (const label of testRecordLabelsInRange(0, 5))
+        opened.journal.append(journalRecordFromText(label), () => durable++);
       opened.journal.snapshot(
         () => () => undefined,
         () => {
@@ -201,41 +206,43 @@ describe('a journal on a full disk', () => {
     const at = begin(1);
     let opened = await openTestJournal(at, { segmentBytes: 1024 });
     // Eight records fit into a segment, so the next one has been preallocated by now.
-    await opened.append(...recordLabels(0, 6).map((label) => textRecord(label, 100)));
+    await opened.append(...testRecordLabelsInRange(0, 6).map((label) => journalRecordFromText(label, 100)));
     at.simulation.runFor(100);
     at.host.setDiskFull(true);
     expect(await fill(at, opened, 6)).toBe(2 + 8);
     expect(opened.journal.refusing).toBe('full');
     expect(opened.counted('full')).toBe(1);
     at.simulation.runFor(5000);
-    expect(opened.journal.append(textRecord('refused', 100), () => {})).toBe(false);
+    expect(opened.journal.append(journalRecordFromText('refused', 100), () => {})).toBe(false);
     at.host.setDiskFull(false);
     await at.until(() => opened.journal.refusing === undefined, 'it notices that there is room');
     expect([opened.counted('full'), opened.counted('room')]).toEqual([1, 1]);
-    for (const label of recordLabels(16, 40)) await opened.append(textRecord(label, 100));
+    for (const label of testRecordLabelsInRange(16, 40))
+      await opened.append(journalRecordFromText(label, 100));
     await opened.close();
     opened = await openTestJournal(at);
-    expect(recordTexts(opened.records)).toEqual(recordLabels(0, 40));
+    expect(journalRecordsToTexts(opened.records)).toEqual(testRecordLabelsInRange(0, 40));
     await opened.close();
   });
 
   it('recovers the intact records of a torn tail, without a quarantine file', async () => {
     const at = begin(1);
     let opened = await openTestJournal(at, { segmentBytes: 1024 });
-    for (const label of recordLabels(0, 5)) await opened.append(textRecord(label, 100));
+    for (const label of testRecordLabelsInRange(0, 5))
+      await opened.append(journalRecordFromText(label, 100));
     await opened.close();
     const [segment = ''] = await listJournalFiles(at, '.segment');
-    await damageFile(at, segment, 32 + 4 * 112 + 60, new Uint8Array([1, 2, 3]));
+    await corruptJournalFile(at, segment, 32 + 4 * 112 + 60, new Uint8Array([1, 2, 3]));
     at.host.setDiskFull(true);
     opened = await openTestJournal(at, { onDamage: 'truncate' });
-    expect(recordTexts(opened.records)).toEqual(recordLabels(0, 4));
+    expect(journalRecordsToTexts(opened.records)).toEqual(testRecordLabelsInRange(0, 4));
     expect(await listJournalFiles(at, 'damaged')).toEqual([]);
     at.host.setDiskFull(false);
     await at.until(() => opened.counted('room') === 1, 'there is room');
-    await opened.append(textRecord('later'));
+    await opened.append(journalRecordFromText('later'));
     await opened.close();
     opened = await openTestJournal(at);
-    expect(recordTexts(opened.records)).toEqual([...recordLabels(0, 4), 'later']);
+    expect(journalRecordsToTexts(opened.records)).toEqual([...testRecordLabelsInRange(0, 4), 'later']);
     await opened.close();
   });
 
@@ -246,32 +253,33 @@ describe('a journal on a full disk', () => {
     const told: string[] = [];
     // Eight records fit into the first segment. The journal has not yet found that the disk lacks space for
     // the next segment.
-    for (const label of recordLabels(0, 12)) {
-      expect(opened.journal.append(textRecord(label, 100), () => told.push(label))).toBe(true);
+    for (const label of testRecordLabelsInRange(0, 12)) {
+      expect(opened.journal.append(journalRecordFromText(label, 100), () => told.push(label))).toBe(true);
     }
     at.simulation.runFor(1000);
-    expect(told).toEqual(recordLabels(0, 8));
-    expect(opened.journal.append(textRecord('refused'), () => expect.unreachable())).toBe(false);
+    expect(told).toEqual(testRecordLabelsInRange(0, 8));
+    expect(opened.journal.append(journalRecordFromText('refused'), () => expect.unreachable())).toBe(false);
     expect(opened.journal.refusing).toBe('full');
     at.host.setDiskFull(false);
     await at.until(() => told.length === 12, 'what was held is durable');
-    expect(told).toEqual(recordLabels(0, 12));
+    expect(told).toEqual(testRecordLabelsInRange(0, 12));
     await opened.close();
     opened = await openTestJournal(at);
-    expect(recordTexts(opened.records)).toEqual(recordLabels(0, 12));
+    expect(journalRecordsToTexts(opened.records)).toEqual(testRecordLabelsInRange(0, 12));
     await opened.close();
   });
 
   it('opens, replays and closes on a full disk, and fails a snapshot cleanly', async () => {
     const at = begin(2);
     let opened = await openTestJournal(at, { segmentBytes: 1024 });
-    for (const label of recordLabels(0, 30)) await opened.append(textRecord(label, 100));
+    for (const label of testRecordLabelsInRange(0, 30))
+      await opened.append(journalRecordFromText(label, 100));
     await opened.close();
     at.host.setDiskFull(true);
     opened = await openTestJournal(at, { segmentBytes: 1024 });
-    expect(recordTexts(opened.records)).toEqual(recordLabels(0, 30));
+    expect(journalRecordsToTexts(opened.records)).toEqual(testRecordLabelsInRange(0, 30));
     expect(await fill(at, opened, 30)).toBe(0);
-    expect(await opened.snapshot(textRecord('chunk'))).toMatchObject({
+    expect(await opened.snapshot(journalRecordFromText('chunk'))).toMatchObject({
       ok: false,
       failure: { kind: 'full' },
     });
@@ -279,8 +287,8 @@ describe('a journal on a full disk', () => {
     await opened.close();
     at.host.setDiskFull(false);
     opened = await openTestJournal(at, { segmentBytes: 1024 });
-    expect(recordTexts(opened.records)).toEqual(recordLabels(0, 30));
-    await opened.append(textRecord('r30'));
+    expect(journalRecordsToTexts(opened.records)).toEqual(testRecordLabelsInRange(0, 30));
+    await opened.append(journalRecordFromText('r30'));
     await opened.close();
   });
 });

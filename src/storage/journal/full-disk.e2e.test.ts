@@ -2,14 +2,14 @@ import { describe, expect, it } from 'vitest';
 import { calm, createSimulation } from '../../verification/simulator/index.ts';
 import { type SimulatedJournalFixture, simulatedJournalFixture } from './testing/simulated.ts';
 import {
-  damageFile,
+  corruptJournalFile,
   expectDiskSuccess,
+  journalRecordFromText,
+  journalRecordsToTexts,
   listJournalFiles,
   type OpenedTestJournal,
   openTestJournal,
-  recordLabels,
-  recordTexts,
-  textRecord,
+  testRecordLabelsInRange,
   withFile,
 } from './testing/stage.ts';
 import { JournalUnderTest } from './testing/subject.ts';
@@ -29,7 +29,7 @@ async function fill(
   for (;;) {
     let durable = false;
     const label = `r${opened.journal.position}`;
-    if (opened.journal.append(textRecord(label, bytes), () => (durable = true))) {
+    if (opened.journal.append(journalRecordFromText(label, bytes), () => (durable = true))) {
       taken++;
       await at.until(() => durable, 'it is durable');
       // The pause keeps a record from being assigned to a segment whose allocation is about to fail.
@@ -50,7 +50,10 @@ async function expectKept(
   options: Parameters<typeof openTestJournal>[1] = { segmentBytes },
 ): Promise<void> {
   const opened = await openTestJournal(at, options);
-  expect([recordTexts(opened.chunks), recordTexts(opened.records)]).toEqual([chunks, records]);
+  expect([journalRecordsToTexts(opened.chunks), journalRecordsToTexts(opened.records)]).toEqual([
+    chunks,
+    records,
+  ]);
   await opened.close();
 }
 
@@ -65,10 +68,10 @@ describe('a journal on a nearly full disk', () => {
     for (let round = 0; round < 5; round++) {
       expect(await fill(at, opened)).toBeGreaterThan(0);
       at.simulation.runFor(1000);
-      expect(await opened.snapshot(textRecord('chunk', 5000))).toMatchObject({ ok: true });
+      expect(await opened.snapshot(journalRecordFromText('chunk', 5000))).toMatchObject({ ok: true });
       await takesRecords(at, opened);
     }
-    await opened.append(textRecord('later'));
+    await opened.append(journalRecordFromText('later'));
     await opened.close();
     await expectKept(at, ['chunk'], ['later']);
   });
@@ -95,7 +98,7 @@ describe('a journal on a nearly full disk', () => {
       const opened = await openTestJournal(at, { segmentBytes: large });
       await fill(at, opened, 800_000, 4000);
       at.simulation.runFor(300 * moment);
-      const chunks = recordLabels(0, 12).map((label) => textRecord(label, 250_000));
+      const chunks = testRecordLabelsInRange(0, 12).map((label) => journalRecordFromText(label, 250_000));
       expect(await opened.snapshot(...chunks), `moment ${moment}`).toMatchObject({ ok: true });
       await takesRecords(at, opened);
       await opened.close();
@@ -105,8 +108,8 @@ describe('a journal on a nearly full disk', () => {
   it('reclaims a last segment covered by a snapshot when it opens on a full disk', async () => {
     const at = simulatedJournalFixture(1, { roomBytes: 2 * segmentBytes });
     let opened = await openTestJournal(at, { segmentBytes });
-    await opened.append(textRecord('r0'));
-    expect(await opened.snapshot(textRecord('all'))).toMatchObject({ ok: true });
+    await opened.append(journalRecordFromText('r0'));
+    expect(await opened.snapshot(journalRecordFromText('all'))).toMatchObject({ ok: true });
     await opened.close();
     await withFile(at, '../other', (file) =>
       expectDiskSuccess<void>(at, (done) => file.write(0, new Uint8Array(2 * blockBytes), done)),
@@ -114,7 +117,7 @@ describe('a journal on a nearly full disk', () => {
     opened = await openTestJournal(at, { segmentBytes });
     expect(opened.counted('full')).toBe(1);
     await at.until(() => opened.counted('room') === 1, 'there is room');
-    await opened.append(textRecord('r1'));
+    await opened.append(journalRecordFromText('r1'));
     await opened.close();
     await expectKept(at, ['all'], ['r1']);
   });
@@ -124,7 +127,7 @@ describe('a journal on a nearly full disk', () => {
     let opened = await openTestJournal(at, { segmentBytes });
     for (let round = 0; round < 3; round++) {
       await fill(at, opened);
-      expect(await opened.snapshot(textRecord(`to ${opened.journal.position}`))).toMatchObject({
+      expect(await opened.snapshot(journalRecordFromText(`to ${opened.journal.position}`))).toMatchObject({
         ok: true,
       });
       await takesRecords(at, opened);
@@ -135,12 +138,14 @@ describe('a journal on a nearly full disk', () => {
     await opened.close();
     // The same holds when the journal is opened on the full disk.
     opened = await openTestJournal(at, { segmentBytes });
-    expect(recordTexts(opened.chunks)).toEqual([`to ${position - taken}`]);
-    expect(recordTexts(opened.records)).toEqual(recordLabels(position - taken, position));
+    expect(journalRecordsToTexts(opened.chunks)).toEqual([`to ${position - taken}`]);
+    expect(journalRecordsToTexts(opened.records)).toEqual(
+      testRecordLabelsInRange(position - taken, position),
+    );
     expect(await fill(at, opened)).toBe(0);
-    await opened.snapshot(textRecord('all'));
+    await opened.snapshot(journalRecordFromText('all'));
     await takesRecords(at, opened);
-    await opened.append(textRecord('later'));
+    await opened.append(journalRecordFromText('later'));
     await opened.close();
     await expectKept(at, ['all'], ['later']);
   });
@@ -148,15 +153,15 @@ describe('a journal on a nearly full disk', () => {
   it('keeps the last segment while an older snapshot needs it', async () => {
     const at = simulatedJournalFixture(1, { roomBytes: segmentBytes + 4 * blockBytes });
     const opened = await openTestJournal(at, { segmentBytes, olderSnapshots: 1 });
-    await opened.append(textRecord('r0', 4000));
-    expect(await opened.snapshot(textRecord('first'))).toMatchObject({ ok: true });
+    await opened.append(journalRecordFromText('r0', 4000));
+    expect(await opened.snapshot(journalRecordFromText('first'))).toMatchObject({ ok: true });
     const taken = 1 + (await fill(at, opened));
-    expect(await opened.snapshot(textRecord('all'))).toMatchObject({ ok: true });
+    expect(await opened.snapshot(journalRecordFromText('all'))).toMatchObject({ ok: true });
     at.simulation.runFor(10_000);
     expect(opened.journal.refusing).toBe('full');
     await opened.close();
-    await damageFile(at, '0000000000000008.snapshot', 40);
-    await expectKept(at, ['first'], recordLabels(1, taken), { segmentBytes, olderSnapshots: 1 });
+    await corruptJournalFile(at, '0000000000000008.snapshot', 40);
+    await expectKept(at, ['first'], testRecordLabelsInRange(1, taken), { segmentBytes, olderSnapshots: 1 });
   });
 
   it('shrinks a segment to the records already assigned to it', async () => {
@@ -165,14 +170,14 @@ describe('a journal on a nearly full disk', () => {
     let durable = 0;
     // Eight records fit into the first segment. The journal has not yet found that the disk lacks space for
     // the next segment.
-    for (const label of recordLabels(0, 10))
-      opened.journal.append(textRecord(label, 4000), () => durable++);
+    for (const label of testRecordLabelsInRange(0, 10))
+      opened.journal.append(journalRecordFromText(label, 4000), () => durable++);
     await at.until(() => durable === 10, 'all are durable');
     expect(await fill(at, opened)).toBe(0);
     await at.until(() => opened.counted('full') === 1, 'there is no room for another');
-    expect(await opened.snapshot(textRecord('all'))).toMatchObject({ ok: true });
+    expect(await opened.snapshot(journalRecordFromText('all'))).toMatchObject({ ok: true });
     await takesRecords(at, opened);
-    await opened.append(textRecord('later'));
+    await opened.append(journalRecordFromText('later'));
     await opened.close();
     await expectKept(at, ['all'], ['later']);
   });
@@ -180,9 +185,10 @@ describe('a journal on a nearly full disk', () => {
   it('resumes appends after a snapshot that waited for a shrunken segment', async () => {
     const at = simulatedJournalFixture(1, { roomBytes: 2 * segmentBytes - blockBytes });
     const opened = await openTestJournal(at, { segmentBytes });
-    for (const label of recordLabels(0, 10)) opened.journal.append(textRecord(label, 4000), () => {});
-    expect(await opened.snapshot(textRecord('all'))).toMatchObject({ ok: true, position: 10 });
-    const accepted = (): boolean => opened.journal.append(textRecord('later', 4000), () => {});
+    for (const label of testRecordLabelsInRange(0, 10))
+      opened.journal.append(journalRecordFromText(label, 4000), () => {});
+    expect(await opened.snapshot(journalRecordFromText('all'))).toMatchObject({ ok: true, position: 10 });
+    const accepted = (): boolean => opened.journal.append(journalRecordFromText('later', 4000), () => {});
     await at.until(accepted, 'it takes records again');
     await opened.close();
   });
@@ -194,15 +200,16 @@ describe('a journal on a nearly full disk', () => {
     let durable = 0;
     let taken = 0;
     // These records fill two segments, of which the second is still being created.
-    while (taken < 190) if (opened.journal.append(textRecord('r', 65_536), () => durable++)) taken++;
-    expect(await opened.snapshot(textRecord('chunk', 200_000))).toMatchObject({
+    while (taken < 190)
+      if (opened.journal.append(journalRecordFromText('r', 65_536), () => durable++)) taken++;
+    expect(await opened.snapshot(journalRecordFromText('chunk', 200_000))).toMatchObject({
       ok: false,
       failure: { kind: 'full', message: 'Records before the snapshot wait for disk space.' },
     });
     expect(await listJournalFiles(at, '.snapshot')).toEqual([]);
     await at.until(() => durable === taken, 'all are durable');
     expect(opened.counted('full')).toBe(1);
-    expect(await opened.snapshot(textRecord('chunk', 20_000))).toMatchObject({ ok: true });
+    expect(await opened.snapshot(journalRecordFromText('chunk', 20_000))).toMatchObject({ ok: true });
     await opened.close();
   });
 

@@ -55,7 +55,7 @@ export function parseJournalFileNames(names: readonly string[]): JournalFileList
 }
 
 /** Returns the number of the next damage incident, and the quarantine files that are too old to keep. */
-export function planQuarantineRotation(asides: JournalFileListing['asides']): {
+export function planQuarantineFileRotation(asides: JournalFileListing['asides']): {
   readonly turn: number;
   readonly tooOld: string[];
 } {

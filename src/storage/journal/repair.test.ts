@@ -4,11 +4,11 @@ import {
   type SimulatedJournalFixture as Story,
 } from './testing/simulated.ts';
 import {
-  damageFile,
+  corruptJournalFile,
+  journalRecordFromText,
+  journalRecordsToTexts,
   openTestJournal,
-  recordLabels,
-  recordTexts,
-  textRecord,
+  testRecordLabelsInRange,
   tryOpenJournal,
 } from './testing/stage.ts';
 
@@ -27,27 +27,28 @@ const damages = {
 async function damaged(seed: number, damage: keyof typeof damages): Promise<Story> {
   const at = begin(seed);
   const opened = await openTestJournal(at, { segmentBytes: 1000 });
-  for (const label of recordLabels(0, 24)) await opened.append(textRecord(label, 100));
+  for (const label of testRecordLabelsInRange(0, 24))
+    await opened.append(journalRecordFromText(label, 100));
   await opened.close();
   const { segment, offset } = damages[damage];
-  await damageFile(at, `000000000000000${segment}.segment`, offset);
+  await corruptJournalFile(at, `000000000000000${segment}.segment`, offset);
   powerCycle(at);
   return at;
 }
 
 describe.each(Object.keys(damages) as (keyof typeof damages)[])('the repair of %s', (damage) => {
-  const left = recordLabels(0, damages[damage].left);
+  const left = testRecordLabelsInRange(0, damages[damage].left);
 
   it('the repair is durable as soon as the journal is open', async () => {
     for (let seed = 1; seed <= 10; seed++) {
       const at = await damaged(seed, damage);
       const opened = await openTestJournal(at, { onDamage: 'truncate' });
-      expect(recordTexts(opened.records)).toEqual(left);
+      expect(journalRecordsToTexts(opened.records)).toEqual(left);
       expect(opened.outcome.recovered.damage.length).toBe(1);
       powerCycle(at);
       const { outcome, opened: again } = await tryOpenJournal(at, { onDamage: 'stop' });
       expect(outcome, `seed ${seed}`).toMatchObject({ ok: true, recovered: { damage: [] } });
-      expect(recordTexts(again?.records ?? [])).toEqual(left);
+      expect(journalRecordsToTexts(again?.records ?? [])).toEqual(left);
     }
   });
 
@@ -67,12 +68,12 @@ describe.each(Object.keys(damages) as (keyof typeof damages)[])('the repair of %
       await tryOpenJournal({ ...at, until }, { onDamage: 'truncate', observe }).catch(() => {});
       powerCycle(at);
       const opened = await openTestJournal(at, { onDamage: 'truncate', observe });
-      expect(recordTexts(opened.records), `event ${moment}`).toEqual(left);
+      expect(journalRecordsToTexts(opened.records), `event ${moment}`).toEqual(left);
       expect(reports, `event ${moment}`).toBeGreaterThan(0);
-      await opened.append(textRecord('next'));
+      await opened.append(journalRecordFromText('next'));
       powerCycle(at);
       const last = await openTestJournal(at, { onDamage: 'stop' });
-      expect(recordTexts(last.records), `event ${moment}`).toEqual([...left, 'next']);
+      expect(journalRecordsToTexts(last.records), `event ${moment}`).toEqual([...left, 'next']);
       if (ended) break;
     }
   });

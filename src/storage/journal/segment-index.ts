@@ -3,24 +3,24 @@ import type { JournalLocation } from './place.ts';
 import { type DiskCoroutine, tryDiskOperation } from './steps.ts';
 
 /** A segment, and the sequence number of its first record. */
-export interface SegmentStart {
+export interface JournalSegmentStart {
   readonly number: number;
   readonly first: number;
 }
 
 /** Tracks a journal's files: its segments in order, and its intact snapshots by position. */
-export class SegmentIndex {
-  #segments: SegmentStart[];
+export class JournalSegmentIndex {
+  #segments: JournalSegmentStart[];
   #snapshots: number[];
   /** The end position of the records in all segments, once the last segment is closed to appends. */
   #end = Number.POSITIVE_INFINITY;
 
-  constructor(segments: readonly SegmentStart[], snapshots: readonly number[]) {
+  constructor(segments: readonly JournalSegmentStart[], snapshots: readonly number[]) {
     this.#segments = [...segments];
     this.#snapshots = [...snapshots];
   }
 
-  addSegment(begun: SegmentStart): void {
+  addSegment(begun: JournalSegmentStart): void {
     this.#segments.push(begun);
     this.#end = Number.POSITIVE_INFINITY;
   }
@@ -49,7 +49,7 @@ export class SegmentIndex {
     // With too few snapshots, the fallback is the empty state, which needs all segments.
     if (oldest === undefined) return;
     // A segment ends at the first record of the next one.
-    const isDone = (_: SegmentStart, index: number): boolean =>
+    const isDone = (_: JournalSegmentStart, index: number): boolean =>
       (this.#segments[index + 1]?.first ?? this.#end) <= oldest;
     for (const segment of this.#segments.filter(isDone)) {
       const path = `${folder}/${segmentFileName(segment.number)}`;

@@ -4,7 +4,7 @@ import { limits } from './limits.ts';
 import { snapshotFileName, temporarySnapshotFileName } from './names.ts';
 import type { JournalLocation } from './place.ts';
 import { awaitDiskOperation, type DiskCoroutine, DiskStepFailure, tryDiskOperation } from './steps.ts';
-import { headerBlockBytes, journalFrameHeaderBytes, writeFrame, writeHeaderBlock } from './wire.ts';
+import { headerBlockBytes, journalFrameHeaderBytes, writeHeaderBlock, writeJournalFrame } from './wire.ts';
 
 /**
  * The source of a snapshot. It is called once inside `snapshot`, and returns a function that yields one chunk
@@ -105,7 +105,7 @@ class SnapshotPart {
     assert(byteLength > 0 && byteLength <= limits.recordBytesMax, 'a chunk is 1 byte to 8 MiB long');
     this.#makeRoom(journalFrameHeaderBytes + byteLength);
     const into = { bytes: this.#bytes, view: this.#view };
-    this.#length = writeFrame(into, this.#length, { payload, sequence, opens: false });
+    this.#length = writeJournalFrame(into, this.#length, { payload, sequence, opens: false });
   }
 
   /** Returns the buffered bytes, which must be written before the next chunk is added. */

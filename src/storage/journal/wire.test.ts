@@ -2,20 +2,20 @@ import { describe, expect, it } from 'vitest';
 import { Prng } from '../../foundation/std/index.ts';
 import { createSimulation } from '../../verification/simulator/index.ts';
 import {
-  damageFile,
+  corruptJournalFile,
   expectDiskSuccess,
   type JournalFixture,
+  journalRecordFromText,
+  journalRecordsToTexts,
   openTestJournal,
   readJournalFile,
-  recordTexts,
-  textRecord,
 } from './testing/stage.ts';
 import {
-  containsLaterWriteFrame,
+  containsFrameOfLaterBatch,
   dataViewOf,
   readHeaderBlock,
-  writeFrame,
   writeHeaderBlock,
+  writeJournalFrame,
 } from './wire.ts';
 
 // Existing journals have these bytes. A format change must raise the version, and keep reading this one.
@@ -63,10 +63,10 @@ describe('journal files', () => {
   it('writes segments and snapshots in exactly the version 1 format', async () => {
     const at = stage();
     const opened = await openTestJournal(at, { segmentBytes: 256, olderSnapshots: 1 });
-    await opened.append(textRecord('one'));
-    await opened.append(textRecord('two'));
-    await opened.append(textRecord('three'), textRecord('four'));
-    await opened.snapshot(textRecord('chunk'), textRecord('other'));
+    await opened.append(journalRecordFromText('one'));
+    await opened.append(journalRecordFromText('two'));
+    await opened.append(journalRecordFromText('three'), journalRecordFromText('four'));
+    await opened.snapshot(journalRecordFromText('chunk'), journalRecordFromText('other'));
     await opened.close();
     const written = await readJournalFile(at, segmentName);
     const used = bytesOf(segment).byteLength;
@@ -82,13 +82,16 @@ describe('journal files', () => {
   it('reads segments and snapshots in the version 1 format', async () => {
     const at = stage();
     await expectDiskSuccess<void>(at, (done) => at.host.disk.makeDirectory('/data/journal', done));
-    await damageFile(at, segmentName, 0, bytesOf(segment));
+    await corruptJournalFile(at, segmentName, 0, bytesOf(segment));
     let opened = await openTestJournal(at);
-    expect(recordTexts(opened.records)).toEqual(['one', 'two', 'three', 'four']);
+    expect(journalRecordsToTexts(opened.records)).toEqual(['one', 'two', 'three', 'four']);
     await opened.close();
-    await damageFile(at, snapshotName, 0, bytesOf(snapshot));
+    await corruptJournalFile(at, snapshotName, 0, bytesOf(snapshot));
     opened = await openTestJournal(at);
-    expect([recordTexts(opened.chunks), recordTexts(opened.records)]).toEqual([['chunk', 'other'], []]);
+    expect([journalRecordsToTexts(opened.chunks), journalRecordsToTexts(opened.records)]).toEqual([
+      ['chunk', 'other'],
+      [],
+    ]);
     await opened.close();
   });
 });
@@ -115,7 +118,7 @@ describe('holdsLaterWrite', () => {
     for (const sequence of sequences) {
       const payload = new Uint8Array(50).fill(1);
       const frame = { payload, sequence, opens: opening.includes(sequence) };
-      end = writeFrame({ bytes, view: dataViewOf(bytes) }, end, frame);
+      end = writeJournalFrame({ bytes, view: dataViewOf(bytes) }, end, frame);
     }
     return bytes;
   };
@@ -129,27 +132,27 @@ describe('holdsLaterWrite', () => {
       view.setUint32(offset + 4, 0x8000_0000 + 8 * 1024 * 1024, true);
       view.setUint32(offset + 8, 600_000, true);
     }
-    expect(containsLaterWriteFrame(bytes, 5)).toBe(true);
-    expect(containsLaterWriteFrame(bytes.subarray(0, 10_000), 5)).toBe(false);
+    expect(containsFrameOfLaterBatch(bytes, 5)).toBe(true);
+    expect(containsFrameOfLaterBatch(bytes.subarray(0, 10_000), 5)).toBe(false);
   });
 
   it('finds only an intact frame that opens a write and has a later sequence number', () => {
-    expect(containsLaterWriteFrame(frames([5, 6, 7], [7]), 4)).toBe(true);
-    expect(containsLaterWriteFrame(frames([5, 6, 7], []), 4)).toBe(false);
+    expect(containsFrameOfLaterBatch(frames([5, 6, 7], [7]), 4)).toBe(true);
+    expect(containsFrameOfLaterBatch(frames([5, 6, 7], []), 4)).toBe(false);
     // The damaged frame itself and earlier frames do not count as a later write.
-    expect(containsLaterWriteFrame(frames([4], [4]), 4)).toBe(false);
-    expect(containsLaterWriteFrame(frames([3], [3]), 4)).toBe(false);
+    expect(containsFrameOfLaterBatch(frames([4], [4]), 4)).toBe(false);
+    expect(containsFrameOfLaterBatch(frames([3], [3]), 4)).toBe(false);
     // This sequence number is impossible, because that many records do not fit before it.
-    expect(containsLaterWriteFrame(frames([5000], [5000]), 4)).toBe(false);
+    expect(containsFrameOfLaterBatch(frames([5000], [5000]), 4)).toBe(false);
     // Sequence numbers beyond 32 bits work too.
-    expect(containsLaterWriteFrame(frames([2 ** 32 + 1], [2 ** 32 + 1]), 2 ** 32 - 1)).toBe(true);
+    expect(containsFrameOfLaterBatch(frames([2 ** 32 + 1], [2 ** 32 + 1]), 2 ** 32 - 1)).toBe(true);
     const broken = frames([5], [5]);
     broken[120] = 9;
-    expect(containsLaterWriteFrame(broken, 4)).toBe(false);
+    expect(containsFrameOfLaterBatch(broken, 4)).toBe(false);
   });
 
   it('returns false for 4 MiB of random bytes without timing out', () => {
     const rubbish = new Prng(1).bytes(4 * 1024 * 1024);
-    expect(containsLaterWriteFrame(rubbish, 17)).toBe(false);
+    expect(containsFrameOfLaterBatch(rubbish, 17)).toBe(false);
   });
 });

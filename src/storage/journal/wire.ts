@@ -57,7 +57,7 @@ export function readHeaderBlock(bytes: Uint8Array, magic: HeaderBlockMagic): Rea
 }
 
 /** Writes a frame at `offset` and returns where it ends. `bytes` and `view` are of the same memory. */
-export function writeFrame(
+export function writeJournalFrame(
   into: { readonly bytes: Uint8Array; readonly view: DataView },
   offset: number,
   frame: { readonly payload: Uint8Array; readonly sequence: number; readonly opens: boolean },
@@ -72,7 +72,7 @@ export function writeFrame(
 }
 
 /** Returns the payload's length, 0 where zeros mark the end of the frames, or undefined if it is invalid. */
-export function frameLength(view: DataView, offset: number): number | undefined {
+export function journalFramePayloadLength(view: DataView, offset: number): number | undefined {
   const word = view.getUint32(offset + 4, true);
   const length = word & lengthMask;
   if (word !== 0 && length === 0) return undefined;
@@ -82,7 +82,7 @@ export function frameLength(view: DataView, offset: number): number | undefined 
 /**
  * Whether the frame at `offset` opens a write. The frame after a header does not, as it shares that write.
  */
-export function isFirstFrameOfWrite(view: DataView, offset: number): boolean {
+export function isFirstFrameOfBatch(view: DataView, offset: number): boolean {
   return view.getUint32(offset + 4, true) >= openingBit;
 }
 
@@ -105,15 +105,15 @@ export function validateJournalFrame(
  * at `sequence` was once written completely, because each write waits for the previous one. Payloads may be
  * full of apparent headers, each with megabytes to checksum, so past a limit it conservatively returns true.
  */
-export function containsLaterWriteFrame(bytes: Uint8Array, sequence: number): boolean {
+export function containsFrameOfLaterBatch(bytes: Uint8Array, sequence: number): boolean {
   const view = dataViewOf(bytes);
   const framesMax = Math.ceil(bytes.byteLength / (journalFrameHeaderBytes + 1));
   let summedBytes = 0;
   for (let offset = 0; offset + journalFrameHeaderBytes < bytes.byteLength; offset++) {
-    if (!isFirstFrameOfWrite(view, offset)) continue;
+    if (!isFirstFrameOfBatch(view, offset)) continue;
     const later = (view.getUint32(offset + 8, true) - sequence) >>> 0;
     if (later === 0 || later > framesMax) continue;
-    const length = frameLength(view, offset);
+    const length = journalFramePayloadLength(view, offset);
     const end = offset + journalFrameHeaderBytes + (length ?? 0);
     if (length === undefined || end > bytes.byteLength) continue;
     summedBytes += end - offset;

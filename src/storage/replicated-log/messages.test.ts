@@ -2,14 +2,14 @@ import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../foundation/std/index.ts';
 import { forEachSeed, randomNumber } from '../../foundation/std/testing/index.ts';
 import {
-  decodeMessage,
-  encodeMessage,
+  decodeRaftMessage,
+  encodeRaftMessage,
   type RaftMessage,
   raftMessageKinds,
   snapshotStreamKind,
 } from './messages.ts';
-import { parseEntries, votersWithIds } from './testing/entries.ts';
-import { randomMessage } from './testing/messages.ts';
+import { parseRaftLogShorthand, votersWithIds } from './testing/entries.ts';
+import { randomRaftMessage } from './testing/messages.ts';
 
 const last = { term: 2, index: 300 };
 
@@ -23,7 +23,7 @@ const golden: readonly (readonly [RaftMessage, string])[] = [
   [{ kind: 'vote', term: 4, isPreVote: true, isGranted: false }, '0401'],
   [{ kind: 'vote', term: 4, isPreVote: false, isGranted: true }, '0402'],
   [
-    { kind: 'append', term: 4, previous: last, commit: 7, entries: parseEntries('4 4x') },
+    { kind: 'append', term: 4, previous: last, commit: 7, entries: parseRaftLogShorthand('4 4x') },
     '04' + '02ac02' + '07' + '0104' + '0204000178',
   ],
   [{ kind: 'appended', term: 4, match: 300 }, '04ac02'],
@@ -50,17 +50,17 @@ describe('messages between replicas', () => {
   });
 
   it.each(golden)('messages match the golden encoding: %j', (message, bytes) => {
-    const payload = encodeMessage(message, sender);
+    const payload = encodeRaftMessage(message, sender);
     expect(Buffer.from(payload).toString('hex')).toBe(`0305${bytes}`);
-    expect(decodeMessage(raftMessageKinds[message.kind], payload)).toEqual({ sender, message });
+    expect(decodeRaftMessage(raftMessageKinds[message.kind], payload)).toEqual({ sender, message });
   });
 
   it('messages round-trip with random contents', () => {
     forEachSeed(500, (prng) => {
-      const message = randomMessage(prng);
+      const message = randomRaftMessage(prng);
       const from = { id: randomNumber(prng), mark: randomNumber(prng) };
-      const payload = encodeMessage(message, from);
-      expect(decodeMessage(raftMessageKinds[message.kind], payload)).toEqual({ sender: from, message });
+      const payload = encodeRaftMessage(message, from);
+      expect(decodeRaftMessage(raftMessageKinds[message.kind], payload)).toEqual({ sender: from, message });
     });
   });
 
@@ -69,6 +69,6 @@ describe('messages between replicas', () => {
     ['trailing bytes', raftMessageKinds['timeout-now'], '03050400'],
     ['half an entry', raftMessageKinds.append, '0305040201070104' + '02'],
   ])('messages are refused with %s', (_, kind, bytes) => {
-    expect(() => decodeMessage(kind, Buffer.from(bytes, 'hex'))).toThrow(MalformedBytes);
+    expect(() => decodeRaftMessage(kind, Buffer.from(bytes, 'hex'))).toThrow(MalformedBytes);
   });
 });

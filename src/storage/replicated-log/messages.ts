@@ -1,6 +1,6 @@
 import { ByteReader, ByteWriter, MalformedBytes } from '../../foundation/std/index.ts';
 import type { LogEntry, LogPosition, Seat } from './core/entry.ts';
-import { readEntries, readMembership, writeMembership } from './wire.ts';
+import { readMembership, readRaftEntries, writeMembership } from './wire.ts';
 
 /**
  * Messages between replicas, named as in the Raft paper where it has a name. Each carries the sender's term,
@@ -93,7 +93,7 @@ export interface RaftSenderHeader {
   readonly mark: number;
 }
 
-export function encodeMessage(message: RaftMessage, { id, mark }: RaftSenderHeader): Uint8Array {
+export function encodeRaftMessage(message: RaftMessage, { id, mark }: RaftSenderHeader): Uint8Array {
   writer.varint(id);
   writer.varint(mark);
   if (message.kind !== 'recall') writer.varint(message.term);
@@ -138,7 +138,7 @@ export function encodeMessage(message: RaftMessage, { id, mark }: RaftSenderHead
 }
 
 /** Throws `MalformedBytes`. Decoded entries share memory with the payload. */
-export function decodeMessage(
+export function decodeRaftMessage(
   kind: number,
   payload: Uint8Array,
 ): { readonly sender: RaftSenderHeader; readonly message: RaftMessage } {
@@ -165,7 +165,7 @@ function readMessage(kind: RaftMessage['kind'] | undefined, reader: ByteReader):
     }
     case 'append': {
       const previous = readPosition(reader);
-      return { kind, term, previous, commit: reader.varint(), entries: readEntries(reader) };
+      return { kind, term, previous, commit: reader.varint(), entries: readRaftEntries(reader) };
     }
     case 'appended':
       return { kind, term, match: reader.varint() };

@@ -2,25 +2,28 @@ import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../foundation/std/index.ts';
 import { forEachSeed } from '../../foundation/std/testing/index.ts';
 import {
-  decodeChunk,
-  decodeRecord,
-  encodeChunk,
-  encodeRecord,
-  type LogRecord,
+  decodeRaftJournalRecord,
+  decodeRaftSnapshotChunk,
+  encodeRaftJournalRecord,
+  encodeRaftSnapshotChunk,
+  type RaftJournalRecord,
   type SnapshotChunk,
 } from './records.ts';
-import { parseEntries, votersWithIds } from './testing/entries.ts';
-import { randomChunk, randomRecord } from './testing/records.ts';
+import { parseRaftLogShorthand, votersWithIds } from './testing/entries.ts';
+import { randomRaftJournalRecord, randomRaftSnapshotChunk } from './testing/records.ts';
 
 const marks = new Map([[2, 300]]);
 
 /** Golden encodings of journal records, which must stay readable forever. */
-const records: readonly (readonly [LogRecord, string])[] = [
+const records: readonly (readonly [RaftJournalRecord, string])[] = [
   [{ kind: 'owner', id: 3 }, '010103'],
   [{ kind: 'ballot', ballot: { term: 300, vote: undefined } }, '02ac0200'],
   [{ kind: 'ballot', ballot: { term: 1, vote: 'nobody' } }, '020101'],
   [{ kind: 'ballot', ballot: { term: 1, vote: 3 } }, '020105'],
-  [{ kind: 'entries', first: 300, entries: parseEntries('4 4x') }, '03ac02' + '0104' + '0204000178'],
+  [
+    { kind: 'entries', first: 300, entries: parseRaftLogShorthand('4 4x') },
+    '03ac02' + '0104' + '0204000178',
+  ],
   [{ kind: 'marks', marks }, '040102ac02'],
 ];
 
@@ -37,21 +40,21 @@ const chunks: readonly (readonly [SnapshotChunk, string])[] = [
   ],
   [{ kind: 'state', bytes: Buffer.from('abc') }, '02616263'],
   [{ kind: 'requests', bytes: Buffer.from('abc') }, '03616263'],
-  [{ kind: 'entries', entries: parseEntries('4') }, '040104'],
+  [{ kind: 'entries', entries: parseRaftLogShorthand('4') }, '040104'],
 ];
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
 describe('the record format', () => {
   it.each(records)('matches the golden encoding: %j', (record, bytes) => {
-    expect(hex(encodeRecord(record))).toBe(bytes);
-    expect(decodeRecord(Buffer.from(bytes, 'hex'))).toEqual(record);
+    expect(hex(encodeRaftJournalRecord(record))).toBe(bytes);
+    expect(decodeRaftJournalRecord(Buffer.from(bytes, 'hex'))).toEqual(record);
   });
 
   it('round-trips random records', () => {
     forEachSeed(300, (prng) => {
-      const record = randomRecord(prng);
-      expect(decodeRecord(encodeRecord(record))).toEqual(record);
+      const record = randomRaftJournalRecord(prng);
+      expect(decodeRaftJournalRecord(encodeRaftJournalRecord(record))).toEqual(record);
     });
   });
 
@@ -60,20 +63,20 @@ describe('the record format', () => {
     ['of another version', '010203'],
     ['with trailing bytes', '01010300'],
   ])('rejects a record %s', (_, bytes) => {
-    expect(() => decodeRecord(Buffer.from(bytes, 'hex'))).toThrow(MalformedBytes);
+    expect(() => decodeRaftJournalRecord(Buffer.from(bytes, 'hex'))).toThrow(MalformedBytes);
   });
 });
 
 describe('the snapshot format', () => {
   it.each(chunks)('matches the golden encoding: %j', (chunk, bytes) => {
-    expect(hex(encodeChunk(chunk))).toBe(bytes);
-    expect(decodeChunk(Buffer.from(bytes, 'hex'))).toEqual(chunk);
+    expect(hex(encodeRaftSnapshotChunk(chunk))).toBe(bytes);
+    expect(decodeRaftSnapshotChunk(Buffer.from(bytes, 'hex'))).toEqual(chunk);
   });
 
   it('round-trips random chunks', () => {
     forEachSeed(300, (prng) => {
-      const chunk = randomChunk(prng);
-      expect(decodeChunk(encodeChunk(chunk))).toEqual(chunk);
+      const chunk = randomRaftSnapshotChunk(prng);
+      expect(decodeRaftSnapshotChunk(encodeRaftSnapshotChunk(chunk))).toEqual(chunk);
     });
   });
 
@@ -81,6 +84,6 @@ describe('the snapshot format', () => {
     ['of an unknown kind', '05'],
     ['with a head of another version', '0102'],
   ])('rejects a chunk %s', (_, bytes) => {
-    expect(() => decodeChunk(Buffer.from(bytes, 'hex'))).toThrow(MalformedBytes);
+    expect(() => decodeRaftSnapshotChunk(Buffer.from(bytes, 'hex'))).toThrow(MalformedBytes);
   });
 });

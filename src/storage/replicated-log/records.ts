@@ -1,20 +1,20 @@
 import { ByteReader, ByteWriter, MalformedBytes } from '../../foundation/std/index.ts';
 import type { TermAndVote } from './core/ballot.ts';
 import type { LogEntry, LogPosition, Seat } from './core/entry.ts';
-import { readEntries, readMembership, wireVersion, writeMembership } from './wire.ts';
+import { readMembership, readRaftEntries, wireVersion, writeMembership } from './wire.ts';
 
 /**
  * The contents of a replica's journal: records, and snapshots that begin with a header. A record of entries
  * replaces all entries from its first index on.
  */
-export type LogRecord =
+export type RaftJournalRecord =
   /** The id of the replica that owns the journal. */
   | { readonly kind: 'owner'; readonly id: number }
   | { readonly kind: 'ballot'; readonly ballot: TermAndVote }
   | { readonly kind: 'entries'; readonly first: number; readonly entries: readonly LogEntry[] }
   | { readonly kind: 'marks'; readonly marks: ReadonlyMap<number, number> };
 
-export interface SnapshotHead {
+export interface RaftSnapshotHeader {
   readonly id: number;
   readonly ballot: TermAndVote;
   /** The number of votes and entries made durable so far; see `PeerDurableWriteCounts`. */
@@ -31,7 +31,7 @@ export interface SnapshotHead {
  * snapshot.
  */
 export type SnapshotChunk =
-  | { readonly kind: 'head'; readonly head: SnapshotHead }
+  | { readonly kind: 'head'; readonly head: RaftSnapshotHeader }
   | { readonly kind: 'state'; readonly bytes: Uint8Array }
   | { readonly kind: 'requests'; readonly bytes: Uint8Array }
   | { readonly kind: 'entries'; readonly entries: readonly LogEntry[] };
@@ -41,7 +41,7 @@ const chunkKinds = { head: 1, state: 2, requests: 3, entries: 4 } as const;
 
 const writer = new ByteWriter(64 * 1024);
 
-export function encodeRecord(record: LogRecord): Uint8Array {
+export function encodeRaftJournalRecord(record: RaftJournalRecord): Uint8Array {
   writer.u8(kinds[record.kind]);
   switch (record.kind) {
     case 'owner':
@@ -63,14 +63,14 @@ export function encodeRecord(record: LogRecord): Uint8Array {
 }
 
 /** Throws `MalformedBytes`. */
-export function decodeRecord(bytes: Uint8Array): LogRecord {
+export function decodeRaftJournalRecord(bytes: Uint8Array): RaftJournalRecord {
   const reader = new ByteReader(bytes);
   const record = readRecord(reader);
   reader.end();
   return record;
 }
 
-function readRecord(reader: ByteReader): LogRecord {
+function readRecord(reader: ByteReader): RaftJournalRecord {
   const kind = reader.u8();
   switch (kind) {
     case kinds.owner:
@@ -79,7 +79,7 @@ function readRecord(reader: ByteReader): LogRecord {
     case kinds.ballot:
       return { kind: 'ballot', ballot: readBallot(reader) };
     case kinds.entries:
-      return { kind: 'entries', first: reader.varint(), entries: readEntries(reader) };
+      return { kind: 'entries', first: reader.varint(), entries: readRaftEntries(reader) };
     case kinds.marks:
       return { kind: 'marks', marks: readMarks(reader) };
     default:
@@ -87,7 +87,7 @@ function readRecord(reader: ByteReader): LogRecord {
   }
 }
 
-export function encodeChunk(chunk: SnapshotChunk): Uint8Array {
+export function encodeRaftSnapshotChunk(chunk: SnapshotChunk): Uint8Array {
   writer.u8(chunkKinds[chunk.kind]);
   switch (chunk.kind) {
     case 'head':
@@ -105,7 +105,7 @@ export function encodeChunk(chunk: SnapshotChunk): Uint8Array {
 }
 
 /** Throws `MalformedBytes`. */
-export function decodeChunk(bytes: Uint8Array): SnapshotChunk {
+export function decodeRaftSnapshotChunk(bytes: Uint8Array): SnapshotChunk {
   const reader = new ByteReader(bytes);
   const kind = reader.u8();
   switch (kind) {
@@ -119,13 +119,13 @@ export function decodeChunk(bytes: Uint8Array): SnapshotChunk {
     case chunkKinds.requests:
       return { kind: 'requests', bytes: reader.rest() };
     case chunkKinds.entries:
-      return { kind: 'entries', entries: readEntries(reader) };
+      return { kind: 'entries', entries: readRaftEntries(reader) };
     default:
       throw new MalformedBytes(`There is no kind ${kind} of chunk.`);
   }
 }
 
-function writeHead({ id, ballot, mark, marks, base, seats }: SnapshotHead): void {
+function writeHead({ id, ballot, mark, marks, base, seats }: RaftSnapshotHeader): void {
   writer.varint(wireVersion);
   writer.varint(id);
   writeBallot(ballot);
@@ -136,7 +136,7 @@ function writeHead({ id, ballot, mark, marks, base, seats }: SnapshotHead): void
   writeMembership(writer, seats);
 }
 
-function readHead(reader: ByteReader): SnapshotHead {
+function readHead(reader: ByteReader): RaftSnapshotHeader {
   checkVersion(reader.varint());
   return {
     id: reader.varint(),

@@ -2,7 +2,7 @@ import type { LogEntry } from './core/entry.ts';
 import type { Replica } from './core/replica.ts';
 import { DeduplicationTable } from './core/requests.ts';
 import { type LogBuffers, limits } from './limits.ts';
-import { decodeChunk, encodeChunk, type SnapshotHead } from './records.ts';
+import { decodeRaftSnapshotChunk, encodeRaftSnapshotChunk, type RaftSnapshotHeader } from './records.ts';
 
 /**
  * Captures a replica's current state, to be read in chunks while it keeps running. A snapshot for its own
@@ -18,12 +18,14 @@ export function createSnapshotSource(
   const parts = applied.snapshot();
   const tail = hasTail ? state.log.tail(index) : [];
   function* chunks(): Generator<Uint8Array, undefined> {
-    yield encodeChunk({ kind: 'head', head });
+    yield encodeRaftSnapshotChunk({ kind: 'head', head });
     for (const kind of ['state', 'requests'] as const) {
       const next = parts[kind];
-      for (let bytes = next(); bytes !== undefined; bytes = next()) yield encodeChunk({ kind, bytes });
+      for (let bytes = next(); bytes !== undefined; bytes = next())
+        yield encodeRaftSnapshotChunk({ kind, bytes });
     }
-    for (const entries of batches(tail, batchBytesMax)) yield encodeChunk({ kind: 'entries', entries });
+    for (const entries of batches(tail, batchBytesMax))
+      yield encodeRaftSnapshotChunk({ kind: 'entries', entries });
   }
   const remaining = chunks();
   return () => remaining.next().value;
@@ -41,7 +43,7 @@ function* batches(entries: readonly LogEntry[], bytesMax: number): Generator<rea
 
 /** Reassembles the chunks of `createSnapshotSource`. */
 export class SnapshotReader {
-  head: SnapshotHead | undefined;
+  head: RaftSnapshotHeader | undefined;
   readonly chunks: Record<'state' | 'requests', Uint8Array[]> = { state: [], requests: [] };
   readonly entries: LogEntry[] = [];
   bytes = 0;
@@ -49,7 +51,7 @@ export class SnapshotReader {
   /** Adds a chunk, and keeps a reference to its bytes. Throws `MalformedBytes`. */
   take(bytes: Uint8Array): void {
     this.bytes += bytes.byteLength;
-    const chunk = decodeChunk(bytes);
+    const chunk = decodeRaftSnapshotChunk(bytes);
     if (chunk.kind === 'head') this.head = chunk.head;
     else if (chunk.kind === 'entries') for (const entry of chunk.entries) this.entries.push(entry);
     else {

@@ -3,13 +3,18 @@ import type { Prng } from '../../foundation/std/index.ts';
 import { ByteReader, MalformedBytes } from '../../foundation/std/index.ts';
 import { forEachSeed, pickRandomElement } from '../../foundation/std/testing/index.ts';
 import { DeduplicationTable } from './core/requests.ts';
-import { decodeMessage, encodeMessage, raftMessageKinds } from './messages.ts';
-import { decodeChunk, decodeRecord, encodeChunk, encodeRecord } from './records.ts';
+import { decodeRaftMessage, encodeRaftMessage, raftMessageKinds } from './messages.ts';
+import {
+  decodeRaftJournalRecord,
+  decodeRaftSnapshotChunk,
+  encodeRaftJournalRecord,
+  encodeRaftSnapshotChunk,
+} from './records.ts';
 import { collectChunks } from './testing/core-disk.ts';
-import { randomEntry } from './testing/entries.ts';
-import { randomMessage } from './testing/messages.ts';
-import { randomChunk, randomRecord } from './testing/records.ts';
-import { readEntries } from './wire.ts';
+import { randomRaftEntry } from './testing/entries.ts';
+import { randomRaftMessage } from './testing/messages.ts';
+import { randomRaftJournalRecord, randomRaftSnapshotChunk } from './testing/records.ts';
+import { readRaftEntries } from './wire.ts';
 
 function randomRequests(prng: Prng): Uint8Array {
   const requests = new DeduplicationTable(100);
@@ -22,8 +27,11 @@ const messages = Object.entries(raftMessageKinds).map(
     [
       `messages: ${name}`,
       (prng: Prng) =>
-        encodeMessage(randomMessage(prng, name as keyof typeof raftMessageKinds), { id: 1, mark: 300 }),
-      (bytes: Uint8Array) => decodeMessage(kind, bytes),
+        encodeRaftMessage(randomRaftMessage(prng, name as keyof typeof raftMessageKinds), {
+          id: 1,
+          mark: 300,
+        }),
+      (bytes: Uint8Array) => decodeRaftMessage(kind, bytes),
     ] as const,
 );
 
@@ -32,12 +40,16 @@ const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: U
   [
     [
       'entries',
-      (prng) => Buffer.concat([randomEntry(prng).encoded, randomEntry(prng).encoded]),
-      (bytes) => readEntries(new ByteReader(bytes)),
+      (prng) => Buffer.concat([randomRaftEntry(prng).encoded, randomRaftEntry(prng).encoded]),
+      (bytes) => readRaftEntries(new ByteReader(bytes)),
     ],
     ...messages,
-    ['records', (prng) => encodeRecord(randomRecord(prng)), decodeRecord],
-    ['chunks of snapshots', (prng) => encodeChunk(randomChunk(prng)), decodeChunk],
+    ['records', (prng) => encodeRaftJournalRecord(randomRaftJournalRecord(prng)), decodeRaftJournalRecord],
+    [
+      'chunks of snapshots',
+      (prng) => encodeRaftSnapshotChunk(randomRaftSnapshotChunk(prng)),
+      decodeRaftSnapshotChunk,
+    ],
     ['remembered requests', randomRequests, (bytes) => new DeduplicationTable(100).restore([bytes])],
   ];
 

@@ -3,13 +3,13 @@ import { ByteReader, MalformedBytes } from '../../foundation/std/index.ts';
 import { forEachSeed } from '../../foundation/std/testing/index.ts';
 import type { LogEntry } from './core/entry.ts';
 import { limits } from './limits.ts';
-import { randomEntry, votersWithIds } from './testing/entries.ts';
+import { randomRaftEntry, votersWithIds } from './testing/entries.ts';
 import {
-  commandEntry,
-  emptyEntry,
-  membershipLogEntry,
-  readEntries,
-  readEntry,
+  commandRaftEntry,
+  membershipRaftEntry,
+  noOpRaftEntry,
+  readRaftEntries,
+  readRaftEntry,
   wireVersion,
 } from './wire.ts';
 
@@ -18,12 +18,12 @@ import {
  * peers incompatible, so it needs a new version and a reader for the old one.
  */
 const golden: readonly (readonly [string, LogEntry, string])[] = [
-  ['an empty entry', emptyEntry(300), '01ac02'],
-  ['a command', commandEntry(1, Buffer.from('abc'), ''), '02010003616263'],
-  ['a command with a request', commandEntry(1, Buffer.from('abc'), 'q1'), '020102713103616263'],
+  ['an empty entry', noOpRaftEntry(300), '01ac02'],
+  ['a command', commandRaftEntry(1, Buffer.from('abc'), ''), '02010003616263'],
+  ['a command with a request', commandRaftEntry(1, Buffer.from('abc'), 'q1'), '020102713103616263'],
   [
     'members',
-    membershipLogEntry(2, [...votersWithIds(1), { id: 300, address: 'a:1', isVoter: false }]),
+    membershipRaftEntry(2, [...votersWithIds(1), { id: 300, address: 'a:1', isVoter: false }]),
     '030202' + '0102723101' + 'ac0203613a3100',
   ],
 ];
@@ -36,20 +36,20 @@ describe('the entry format', () => {
 
   it.each(golden)('matches the golden encoding: %s', (_, entry, bytes) => {
     expect(hex(entry.encoded)).toBe(bytes);
-    expect(readEntry(reader(bytes))).toEqual(entry);
+    expect(readRaftEntry(reader(bytes))).toEqual(entry);
   });
 
   it('round-trips a sequence of random entries', () => {
     forEachSeed(300, (prng) => {
-      const entries = Array.from({ length: prng.below(5) }, () => randomEntry(prng));
+      const entries = Array.from({ length: prng.below(5) }, () => randomRaftEntry(prng));
       const bytes = Buffer.concat(entries.map(({ encoded }) => encoded));
-      expect(readEntries(new ByteReader(bytes))).toEqual(entries);
+      expect(readRaftEntries(new ByteReader(bytes))).toEqual(entries);
     });
   });
 
   it('copies the bytes of a command when the entry is created', () => {
     const command = Buffer.from('before');
-    const entry = commandEntry(1, command, '');
+    const entry = commandRaftEntry(1, command, '');
     command.fill(0);
     expect(Buffer.from(entry.encoded).subarray(-6).toString()).toBe('before');
   });
@@ -60,12 +60,12 @@ describe('the entry format', () => {
     ['too many members', '030110'.padEnd(200, '0')],
     ['a truncated body', '01'],
   ])('rejects an entry with %s', (_, bytes) => {
-    expect(() => readEntry(reader(bytes))).toThrow(MalformedBytes);
+    expect(() => readRaftEntry(reader(bytes))).toThrow(MalformedBytes);
   });
 
   it('round-trips the maximum number of members', () => {
     const ids = Array.from({ length: limits.membersMax }, (_, index) => index + 1);
-    const entry = membershipLogEntry(1, votersWithIds(...ids));
-    expect(readEntry(new ByteReader(entry.encoded))).toEqual(entry);
+    const entry = membershipRaftEntry(1, votersWithIds(...ids));
+    expect(readRaftEntry(new ByteReader(entry.encoded))).toEqual(entry);
   });
 });

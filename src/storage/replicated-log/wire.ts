@@ -18,14 +18,14 @@ const kinds = { empty: 1, command: 2, members: 3 } as const;
  */
 const writer = new ByteWriter();
 
-export function emptyEntry(term: number): LogEntry {
+export function noOpRaftEntry(term: number): LogEntry {
   writer.u8(kinds.empty);
   writer.varint(term);
   return { kind: 'empty', term, encoded: writer.take() };
 }
 
 /** The command's bytes are copied. */
-export function commandEntry(term: number, command: Uint8Array, request: string): LogEntry {
+export function commandRaftEntry(term: number, command: Uint8Array, request: string): LogEntry {
   writer.u8(kinds.command);
   writer.varint(term);
   writer.text(request);
@@ -35,7 +35,7 @@ export function commandEntry(term: number, command: Uint8Array, request: string)
   return { kind: 'command', term, request, commandBytes: command.byteLength, encoded };
 }
 
-export function membershipLogEntry(term: number, seats: readonly Seat[]): LogEntry {
+export function membershipRaftEntry(term: number, seats: readonly Seat[]): LogEntry {
   writer.u8(kinds.members);
   writer.varint(term);
   writeMembership(writer, seats);
@@ -43,7 +43,7 @@ export function membershipLogEntry(term: number, seats: readonly Seat[]): LogEnt
 }
 
 /** The returned entry shares memory with the reader's bytes. */
-export function readEntry(reader: ByteReader): LogEntry {
+export function readRaftEntry(reader: ByteReader): LogEntry {
   const start = reader.position;
   const kind = reader.u8();
   const term = reader.varint();
@@ -66,9 +66,9 @@ export function readEntry(reader: ByteReader): LogEntry {
 }
 
 /** Reads all remaining entries. */
-export function readEntries(reader: ByteReader): LogEntry[] {
+export function readRaftEntries(reader: ByteReader): LogEntry[] {
   const entries: LogEntry[] = [];
-  while (!reader.done) entries.push(readEntry(reader));
+  while (!reader.done) entries.push(readRaftEntry(reader));
   return entries;
 }
 

@@ -7,7 +7,7 @@ import { limits } from './limits.ts';
 import type { CallOutcomeCounter } from './outcomes.ts';
 import type { Simulated } from './scenario.ts';
 
-export interface ClientSettings {
+export interface ScenarioClientSettings {
   readonly clusterKey: string | undefined;
   /** The services whose public operations the gateway has routes for. */
   readonly routed: readonly string[];
@@ -17,9 +17,9 @@ export interface ClientSettings {
  * Creates the client through which a scenario calls the services, in a simulation or in a drill. `from` may
  * be the addresses of registries.
  */
-export function connectClient(
+export function createScenarioClient(
   from: Discovery | readonly string[],
-  { clusterKey, routed }: ClientSettings,
+  { clusterKey, routed }: ScenarioClientSettings,
   outcomes: CallOutcomeCounter,
 ): Pick<Simulated, 'client' | 'request'> & { close(): Promise<unknown> } {
   const host = nodeHost({ faultsAllowed: false });

@@ -2,16 +2,16 @@ import { nodeHost } from '../../foundation/host/node/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import {
   type DatabaseEngine,
-  engineFactory,
+  databaseEngineFactory,
   openDatabaseOnEngine,
 } from '../../storage/database/engines/index.ts';
 import type { AnyTables, Database } from '../../storage/database/index.ts';
-import { runInThread, type VirtualProcess } from '../virtual-node/index.ts';
+import { runInVirtualThread, type VirtualProcess } from '../virtual-node/index.ts';
 import { withDatabaseFaults } from './engine.ts';
-import { engineApplicationName, simulatedDatabaseUrl } from './postgres/address.ts';
+import { enginePostgresApplicationName, simulatedDatabaseUrl } from './postgres/address.ts';
 import type { SimulationRunContext } from './world.ts';
 
-type Open = typeof engineFactory.open;
+type Open = typeof databaseEngineFactory.open;
 type Opened = Parameters<Open>;
 
 /** The databases of one run. The instances of a service share one SQLite engine, as they would a file. */
@@ -30,7 +30,7 @@ export class SimulatedDatabases {
     this.#sqlite = world.universe.spawn({ name: sqliteProcessName, env: {} });
   }
 
-  /** Takes the place of `engineFactory.open` in a simulated process. */
+  /** Takes the place of `databaseEngineFactory.open` in a simulated process. */
   async open(process: VirtualProcess, open: Open, ...[place, options]: Opened): Promise<DatabaseEngine> {
     const service = process.env.HOLDFAST_SERVICE;
     if (service !== undefined && !this.#firstOpened.has(service))
@@ -39,7 +39,7 @@ export class SimulatedDatabases {
     if (file !== undefined && !this.#files.has(file)) {
       const shared = (): Promise<DatabaseEngine> =>
         open(place, { ...options, host: nodeHost({ faultsAllowed: false }) });
-      this.#files.set(file, runInThread(this.#sqlite, shared));
+      this.#files.set(file, runInVirtualThread(this.#sqlite, shared));
     }
     const engine = await (this.#files.get(file ?? '') ?? open(markedAsEngine(place), options));
     return withDatabaseFaults(engine, this.#world, process, file !== undefined);
@@ -57,7 +57,9 @@ export class SimulatedDatabases {
     for (const [service, [place, { plugins, statementTimeoutMs }]] of this.#firstOpened) {
       const options = { host, plugins, statementTimeoutMs };
       const engine =
-        'file' in place ? await this.#files.get(place.file) : await engineFactory.open(place, options);
+        'file' in place
+          ? await this.#files.get(place.file)
+          : await databaseEngineFactory.open(place, options);
       if (engine !== undefined) this.#direct.set(service, await openDatabaseOnEngine(engine, options));
     }
   }
@@ -86,7 +88,7 @@ export class SimulatedDatabases {
 function markedAsEngine(place: Opened[0]): Opened[0] {
   if (!('url' in place)) return place;
   const separator = place.url.includes('?') ? '&' : '?';
-  return { ...place, url: `${place.url}${separator}application_name=${engineApplicationName}` };
+  return { ...place, url: `${place.url}${separator}application_name=${enginePostgresApplicationName}` };
 }
 
 export const sqliteProcessName = 'sqlite';

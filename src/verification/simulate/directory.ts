@@ -2,7 +2,7 @@ import { type ServiceDefinition, startService } from '../../application/service/
 import { nodeHost } from '../../foundation/host/node/index.ts';
 import { describeError, must } from '../../foundation/std/index.ts';
 import { type Discovery, type Instance, instanceAt } from '../../network/calls/index.ts';
-import { currentProcess, type VirtualProcess } from '../virtual-node/index.ts';
+import { currentVirtualProcess, type VirtualProcess } from '../virtual-node/index.ts';
 import { limits } from './limits.ts';
 import type { SimulationRunContext } from './world.ts';
 
@@ -21,7 +21,7 @@ export class SimulatedDiscovery implements Discovery {
   }
 
   readonly watch: Discovery['watch'] = (service, listener) => {
-    const process = must(currentProcess(), 'a simulated process');
+    const process = must(currentVirtualProcess(), 'a simulated process');
     const listed = this.#instances.get(service);
     const notify = (): void => {
       // While no fault has been injected, a service without instances is still starting, so calls wait for
@@ -42,7 +42,7 @@ export class SimulatedDiscovery implements Discovery {
 
   /** Starts the service in the current process. */
   async start(definition: ServiceDefinition): Promise<void> {
-    const own = must(currentProcess(), 'a simulated process');
+    const own = must(currentVirtualProcess(), 'a simulated process');
     let incarnation = '';
     const onState = (news: { readonly incarnation: string }): void => {
       incarnation = news.incarnation;

@@ -7,7 +7,7 @@ import {
 import type { VirtualProcess } from '../virtual-node/index.ts';
 import {
   applicationCallSite,
-  describeStatement,
+  describeSqlStatement,
   type FaultPoint,
   isPlatformTable,
   tableNamesInSql,
@@ -90,7 +90,7 @@ function pointAfterRead(
   const tables = statement.sql.includes('holdfast_') ? [] : tableNamesInSql(statement.sql);
   if (tables.length === 0) return undefined;
 
-  const detail = `${describeStatement(statement)}\n${rows.length} ${rows.length === 1 ? 'row' : 'rows'}`;
+  const detail = `${describeSqlStatement(statement)}\n${rows.length} ${rows.length === 1 ? 'row' : 'rows'}`;
   const site = world.needsSites ? applicationCallSite() : undefined;
   return { kind: 'read', phase: 'after', tables, detail, rows, site };
 }
@@ -158,7 +158,7 @@ class FallibleSession implements TransactionSession {
   async #commitWrites(): Promise<Error | undefined> {
     const { world, process, isShared } = this.#user;
     const tables = [...new Set(this.#writes.flatMap(({ sql }) => writtenTablesOf(sql)))];
-    const detail = this.#writes.map(describeStatement).join('\n');
+    const detail = this.#writes.map(describeSqlStatement).join('\n');
     const point = { kind: 'commit', tables, detail, site: this.#site } as const;
     if (!this.#isMigration && !tables.every(isPlatformTable)) world.hasApplicationWrites = true;
 

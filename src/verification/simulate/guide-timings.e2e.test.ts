@@ -6,7 +6,7 @@ import { defineEvent } from '../../application/events/index.ts';
 import { defineService } from '../../application/service/index.ts';
 import { defineSaga, openParticipant, withDates } from '../../application/transactions/index.ts';
 import { simulate } from '../../operations/scenario/index.ts';
-import { currentProcess } from '../virtual-node/index.ts';
+import { currentVirtualProcess } from '../virtual-node/index.ts';
 
 const calm = { faults: [], seeds: 1, invariant() {} };
 const Shop = defineApi('shop', { run: { idempotent: true } });
@@ -18,7 +18,7 @@ const shopWith = (saga, input = {}) =>
 
 it('another instance resumes a saga 1.2 s after its owner dies, if a caller is waiting', async () => {
   const attemptsMs = [];
-  const run = () => void (attemptsMs.push(Date.now()) === 1 && currentProcess().crash());
+  const run = () => void (attemptsMs.push(Date.now()) === 1 && currentVirtualProcess().crash());
   const saga = defineSaga('work').step('work', { run, compensate() {} });
   await simulate({ ...calm, services: [shopWith(saga)], workload: ({ client }) => client(Shop).run() });
   expect(attemptsMs[1] - attemptsMs[0]).toBeGreaterThan(1_100);

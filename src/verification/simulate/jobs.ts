@@ -3,7 +3,7 @@ import { planConsumers } from '../../application/events/index.ts';
 import { type AnyJobOptions, planQueues } from '../../application/jobs/index.ts';
 import type { ReceivedMessage, ServiceDefinition } from '../../application/service/index.ts';
 import { must, Prng } from '../../foundation/std/index.ts';
-import { currentProcess, type VirtualProcess } from '../virtual-node/index.ts';
+import { currentVirtualProcess, type VirtualProcess } from '../virtual-node/index.ts';
 import { limits } from './limits.ts';
 import { type FaultPoint, touchesOnlyPlatformTables } from './points.ts';
 import type { SimulationRunContext } from './world.ts';
@@ -89,7 +89,7 @@ export class JobSequencer {
 
   /** Returns a definition whose jobs, and whose consumers with an `effect`, run through this sequencer. */
   control(definition: ServiceDefinition): ServiceDefinition {
-    const process = must(currentProcess(), 'a simulated process');
+    const process = must(currentVirtualProcess(), 'a simulated process');
     const handlers = handlersOf(definition);
     if (handlers.size === 0) return definition;
     for (const { name } of handlers.values()) this.declared.add(name);

@@ -63,7 +63,7 @@ export class CallOutcomeCounter {
     place: string,
     request: Promise<R>,
   ): Promise<R> {
-    const operation = operationName(method, place);
+    const operation = httpOperationNameOf(method, place);
     const succeeded = ({ status }: R): Ending =>
       status < 400
         ? { name: 'ok' }
@@ -102,7 +102,7 @@ export class CallOutcomeCounter {
 }
 
 /** Names an HTTP request's operation. A segment with a digit in it is most likely an id. */
-export function operationName(method: string, place: string): string {
+export function httpOperationNameOf(method: string, place: string): string {
   const [path = ''] = place.split('?', 1);
   return `${method} ${path.replace(/\/(?!v\d+(\/|$))[^/]*\d[^/]*/g, '/*')}`;
 }
@@ -128,7 +128,7 @@ export function addOutcomeCounts(total: OutcomeCounts, more: OutcomeCounts): voi
 }
 
 /** Records a call of `fetch`. */
-export function recordFetch(
+export function fetchAndRecordOutcome(
   outcomes: CallOutcomeCounter,
   fetch: typeof globalThis.fetch,
   ...[input, init]: Parameters<typeof fetch>

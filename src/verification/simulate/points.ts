@@ -28,7 +28,7 @@ export function describeFaultPoint({ kind, phase, tables }: FaultPoint): string 
 }
 
 /** Formats a statement for the `detail` of a fault point. */
-export function describeStatement(statement: {
+export function describeSqlStatement(statement: {
   readonly sql: string;
   readonly parameters: readonly unknown[];
 }): string {

@@ -1,9 +1,9 @@
 import type { Api } from '../../application/api/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { Environment, VirtualProcess } from '../virtual-node/index.ts';
-import type { DescribedOperation, SimulatedCallSource } from './calls/call.ts';
+import type { HttpOperationWithSchema, SimulatedCallSource } from './calls/call.ts';
 import type { SimulatedDiscovery } from './directory.ts';
-import type { SchemaSource } from './programs/migration/schema.ts';
+import type { DatabaseSchemaSource } from './programs/migration/schema.ts';
 import { type StandaloneProgram, startStandaloneProgram } from './programs/standalone.ts';
 import { infrastructureProcesses } from './traffic.ts';
 import type { SimulationRunContext } from './world.ts';
@@ -39,9 +39,9 @@ export interface SimulationPlan {
   readonly routed: readonly string[];
   /** The services' files are in here. It is emptied after each run. */
   readonly dataFolder: string;
-  readonly schemas: readonly SchemaSource[];
+  readonly schemas: readonly DatabaseSchemaSource[];
   /** The calls of a recording, or the operations of OpenAPI documents. */
-  readonly calls?: SimulatedCallSource | DescribedOperation[] | undefined;
+  readonly calls?: SimulatedCallSource | HttpOperationWithSchema[] | undefined;
   /**
    * Starts a PostgreSQL or Redis server for this simulation only. Resolves to undefined if the server is not
    * installed.
@@ -50,7 +50,7 @@ export interface SimulationPlan {
 }
 
 /** Starts the programs, and restarts each after a crash. Resolves when all are ready and registered. */
-export async function startPrograms(
+export async function startSimulatedPrograms(
   world: SimulationRunContext,
   programs: readonly SimulatedProgram[],
   directory: SimulatedDiscovery,

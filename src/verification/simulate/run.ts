@@ -8,7 +8,7 @@ import {
   operationsPath,
 } from '../../foundation/std/index.ts';
 import {
-  currentProcess,
+  currentVirtualProcess,
   SimulationEscapeError,
   throwSimulationEscape,
   type VirtualCluster,
@@ -16,18 +16,18 @@ import {
 } from '../virtual-node/index.ts';
 import { ApplicationTimers } from './application-timers.ts';
 import type { CallReply, SimulatedCall } from './calls/call.ts';
-import { connectClient } from './client.ts';
+import { createScenarioClient } from './client.ts';
 import { SimulatedDatabases } from './databases.ts';
 import { SimulatedDiscovery } from './directory.ts';
 import { SimulatedExternalApi } from './externals.ts';
 import { JobSequencer } from './jobs.ts';
 import { limits } from './limits.ts';
 import { CallOutcomeCounter } from './outcomes.ts';
-import { ServerUnusableError } from './postgres/errors.ts';
+import { PostgresServerUnusableError } from './postgres/errors.ts';
 import type { SimulatedServers, SimulatedServersState } from './programs/servers.ts';
-import { type SimulatedProgram, type SimulationPlan, startPrograms } from './programs.ts';
+import { type SimulatedProgram, type SimulationPlan, startSimulatedPrograms } from './programs.ts';
 import type { ScenarioSettings, Simulated } from './scenario.ts';
-import { PlatformBackgroundWork } from './tables/platform-work.ts';
+import { PlatformBackgroundWorkInspector } from './tables/platform-work.ts';
 import { SnapshottableSqlStore } from './tables/sql-store.ts';
 import type { BackgroundWorkInspector, RowsByTable, SnapshottableStore } from './tables/store.ts';
 import type { SimulationRunContext } from './world.ts';
@@ -37,11 +37,11 @@ const runs = new WeakMap<VirtualCluster, SimulationRun>();
 export const simulationRunOf = (process: VirtualProcess): SimulationRun | undefined =>
   runs.get(process.universe);
 export const currentSimulationRun = (): SimulationRun =>
-  must(simulationRunOf(must(currentProcess(), 'a simulated process')), 'a run');
+  must(simulationRunOf(must(currentVirtualProcess(), 'a simulated process')), 'a run');
 
 /** Whether an error says that the system cannot be simulated, as opposed to showing a bug in it. */
 export const isFatalSimulationError = (error: unknown): boolean =>
-  error instanceof SimulationEscapeError || error instanceof ServerUnusableError;
+  error instanceof SimulationEscapeError || error instanceof PostgresServerUnusableError;
 
 const originOf = ({ port }: SimulatedProgram): string => `http://127.0.0.1:${port}`;
 
@@ -230,7 +230,7 @@ export class SimulationRun {
       world,
       programs.map(({ service }) => service),
     );
-    await startPrograms(world, programs, directory);
+    await startSimulatedPrograms(world, programs, directory);
     await databases.openDirectly(served.databases);
 
     const skip = (byMs: number): void => {
@@ -238,7 +238,7 @@ export class SimulationRun {
       world.busy(limits.quietMs);
     };
     this.background.push(
-      new PlatformBackgroundWork(
+      new PlatformBackgroundWorkInspector(
         new Map(databases.services.map((name) => [name, databases.get(name)])),
         skip,
       ),
@@ -252,7 +252,11 @@ export class SimulationRun {
         : throwSimulationEscape(client, `called ${name}`, 'add it or a stand-in to the services');
     };
     const hasRegistry = programs.some(({ service }) => service === 'registry');
-    const calls = connectClient(hasRegistry ? [address('registry')] : directory, this.plan, outcomes);
+    const calls = createScenarioClient(
+      hasRegistry ? [address('registry')] : directory,
+      this.plan,
+      outcomes,
+    );
     // Give the gateway and the callers time to discover the last instance.
     await client.sleep(50);
 

@@ -1,16 +1,16 @@
 import fs from 'node:fs';
 import { nodeHost } from '../../foundation/host/node/index.ts';
 import { createCalls, type RequestOptions } from '../../network/calls/index.ts';
-import { engineFactory } from '../../storage/database/engines/index.ts';
-import type { PatchSet, VirtualProcess } from '../virtual-node/index.ts';
+import { databaseEngineFactory } from '../../storage/database/engines/index.ts';
+import type { MonkeyPatchSet, VirtualProcess } from '../virtual-node/index.ts';
 import { sqliteProcessName } from './databases.ts';
-import { recordFetch } from './outcomes.ts';
+import { fetchAndRecordOutcome } from './outcomes.ts';
 import { simulationRunOf } from './run.ts';
 import { formatFaultDuration } from './world.ts';
 
 /** Patches the few parts of the platform for which virtualizing Node is not enough. */
-export function patchPlatform(patches: PatchSet): void {
-  patches.replace(engineFactory, 'open', (process, open) => (place, options) => {
+export function patchPlatformForSimulation(patches: MonkeyPatchSet): void {
+  patches.replace(databaseEngineFactory, 'open', (process, open) => (place, options) => {
     return simulationRunOf(process)?.databases.open(process, open, place, options) ?? open(place, options);
   });
   // Skip fsync of SQLite's write-ahead log, because a simulated crash ends only a process, not its machine.
@@ -53,7 +53,7 @@ export function patchPlatform(patches: PatchSet): void {
     run?.jobs.noteRequest(process);
     if (run?.client !== process) return fetch(input, init);
     if (run.onFetch === undefined)
-      return whenAdmitted(process, () => recordFetch(run.outcomes, fetch, input, init));
+      return whenAdmitted(process, () => fetchAndRecordOutcome(run.outcomes, fetch, input, init));
 
     const request = new Request(input, init);
     const response = fetch(request.clone());

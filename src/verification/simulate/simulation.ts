@@ -7,33 +7,33 @@ import { scriptedCallSource } from './calls/script.ts';
 import { WorkloadRecorder } from './calls/workload.ts';
 import { unfinishedWorkName } from './explore/checks/check.ts';
 import { StateExplorer } from './explore/explorer.ts';
-import { exploreWithInvariant } from './explore/with-invariant.ts';
+import { runScenarioAtEachFaultPoint } from './explore/with-invariant.ts';
 import {
-  type AcceptedProblemPredicate,
   backgroundWorkInvariant,
   generatedWorkload,
   ignoreErrorsAfterFaults,
+  type KnownIssuePredicate,
 } from './generated/scenario.ts';
 import { GeneratedCallSource } from './generated/source.ts';
 import { limits } from './limits.ts';
 import type { OutcomeCounts } from './outcomes.ts';
-import { describeFirstRunDifference } from './programs/difference.ts';
+import { describeFirstDivergenceOfRuns } from './programs/difference.ts';
 import { SimulatedServers } from './programs/servers.ts';
 import type { SimulationPlan } from './programs.ts';
 import { findingSeverityOf, writeExplorationReports } from './report/exploration.ts';
-import { reportFailure, type SimulationFailure } from './report/failure.ts';
+import { reportSeedFailure, type SimulationFailure } from './report/failure.ts';
 import { type Exploration, findingId } from './report/finding.ts';
 import { type RolloutRecord, RolloutRunner } from './rollout/rollouts.ts';
 import { isFatalSimulationError, SimulationRun } from './run.ts';
 import type { Scenario } from './scenario.ts';
-import { patchPlatform } from './seams.ts';
+import { patchPlatformForSimulation } from './seams.ts';
 import { MigratedSqliteFileCache } from './seeds/migrated-files.ts';
 import { runScenarioOnce, type ScenarioRunResult } from './seeds/play.ts';
-import { minimizeFailingFaults } from './seeds/reduce.ts';
+import { minimizeFaultsOfFailingRun } from './seeds/reduce.ts';
 import { type FaultKind, faultKinds, SimulationRunContext } from './world.ts';
 
 /** What one passing seed adds to the summary. */
-export interface SeedResult {
+export interface PassingSeedResult {
   readonly seed: number;
   readonly virtualMs: number;
   readonly faults: readonly FaultKind[];
@@ -61,7 +61,7 @@ export interface SimulationSettings {
   replay(replayed: ReplayTarget): string;
 }
 
-export interface ExploreRequest {
+export interface ExplorationRunOptions {
   readonly seed: number;
   /** The default is to explore unless the scenario has an invariant. */
   readonly explore?: boolean | undefined;
@@ -71,7 +71,7 @@ export interface ExploreRequest {
 }
 
 /** Virtualizes Node and patches the platform, until the result is disposed of. */
-export const virtualizeNodeAndPlatform = (): Disposable => virtualizeNode(patchPlatform);
+export const virtualizeNodeAndPlatform = (): Disposable => virtualizeNode(patchPlatformForSimulation);
 
 /** Explores one scenario on one system, and runs it with random seeds. Node must be virtualized meanwhile. */
 export class Simulation {
@@ -95,7 +95,7 @@ export class Simulation {
     this.#settings = settings;
     this.#hasTestedSomething = given.allowOnlyErrors === true;
 
-    const isKnown: AcceptedProblemPredicate = (check, subject) =>
+    const isKnown: KnownIssuePredicate = (check, subject) =>
       findingId(check, check === 'background' ? unfinishedWorkName(subject) : subject) in
       (given.accept ?? {});
     let { workload } = given;
@@ -145,7 +145,12 @@ export class Simulation {
   }
 
   /** Resolves to undefined if the scenario is not to be explored. Findings do not make it reject. */
-  async explore({ seed, explore, replay, isOutOfTime }: ExploreRequest): Promise<Exploration | undefined> {
+  async explore({
+    seed,
+    explore,
+    replay,
+    isOutOfTime,
+  }: ExplorationRunOptions): Promise<Exploration | undefined> {
     const { invariant, faults = faultKinds, ignore = [], accept = {} } = this.#given;
     if (this.#rollouts !== undefined) return undefined;
     if (replay === undefined && !(explore ?? invariant === undefined)) return undefined;
@@ -165,7 +170,7 @@ export class Simulation {
         start: (each) => this.#startForExploration(each),
         isFailure: (evidence) => findingSeverityOf(evidence, judging) === 'failure',
       });
-    const explored = await (explorer?.explore() ?? exploreWithInvariant(playOnce, options));
+    const explored = await (explorer?.explore() ?? runScenarioAtEachFaultPoint(playOnce, options));
 
     const noted = { ...explored, notes: [...explored.notes, ...this.#servers.refusals.values()] };
     return writeExplorationReports(noted, {
@@ -182,7 +187,7 @@ export class Simulation {
    * Runs one seed. Rejects with a `SimulationFailure`, or with `failed_precondition` if the code accesses
    * something outside the simulation.
    */
-  async seed(seed: number): Promise<SeedResult> {
+  async seed(seed: number): Promise<PassingSeedResult> {
     const played = await this.#play(seed);
     const { world, outcomes } = played.run;
     this.#hasTestedSomething ||= outcomes.expectedCount > 0;
@@ -210,7 +215,7 @@ export class Simulation {
       return undefined;
     this.#hasCheckedRepetition = true;
     const { run } = await this.#play(world.universe.seed);
-    return describeFirstRunDifference(world, run.world, this.#source?.redact);
+    return describeFirstDivergenceOfRuns(world, run.world, this.#source?.redact);
   }
 
   #newRun(world: SimulationRunContext, migrates = false): SimulationRun {
@@ -276,16 +281,16 @@ export class Simulation {
     const again = await this.#play(seed);
     if (again.failure === undefined) {
       const difference =
-        describeFirstRunDifference(full.run.world, again.run.world, this.#source?.redact) ?? '';
+        describeFirstDivergenceOfRuns(full.run.world, again.run.world, this.#source?.redact) ?? '';
       const why =
         'It did not repeat. Some state probably outlives a run, such as a variable of a shared module.';
       return this.#report(seed, full, `${why} ${difference}`.trim());
     }
-    return this.#report(seed, await minimizeFailingFaults(full, (keys) => this.#play(seed, keys)));
+    return this.#report(seed, await minimizeFaultsOfFailingRun(full, (keys) => this.#play(seed, keys)));
   }
 
   #report(seed: number, played: ScenarioRunResult, advice = this.#replay(seed)): SimulationFailure {
-    return reportFailure(seed, played, {
+    return reportSeedFailure(seed, played, {
       folder: this.#settings.reportFolder,
       advice,
       redact: this.#source?.redact,

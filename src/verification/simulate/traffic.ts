@@ -1,4 +1,8 @@
-import type { DeliveryDecision, PacketDeliveryPolicy, VirtualEndpoint } from '../virtual-node/index.ts';
+import type {
+  PacketDeliveryDecision,
+  PacketDeliveryPolicy,
+  VirtualEndpoint,
+} from '../virtual-node/index.ts';
 import { limits } from './limits.ts';
 import { ConnectionMessageParser, type LoggedNetworkMessage } from './messages.ts';
 import { formatFaultDuration, type RunLogEvent, type SimulationRunContext } from './world.ts';
@@ -69,7 +73,7 @@ export class TrafficFaultInjector {
     from: VirtualEndpoint,
     { label }: LoggedNetworkMessage,
     pair: string,
-  ): DeliveryDecision | undefined {
+  ): PacketDeliveryDecision | undefined {
     const world = this.#world;
     const sender = from.process;
     const receiver = from.peer.process;

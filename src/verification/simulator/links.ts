@@ -1,5 +1,5 @@
 /** One direction between two hosts. The reverse direction is a separate link. */
-export interface LinkState {
+export interface NetworkLinkState {
   /** The number of partitions that cut the link, since they may overlap. */
   cuts: number;
   cloggedUntilUs: number;
@@ -13,11 +13,11 @@ export interface Partition {
 }
 
 /** The state of every link, indexed by the numbers of its two hosts. */
-export class LinkTable {
-  readonly #links: (LinkState | undefined)[][] = [];
+export class NetworkLinkTable {
+  readonly #links: (NetworkLinkState | undefined)[][] = [];
   readonly #partitions = new Set<Partition>();
 
-  link(from: number, to: number): LinkState {
+  link(from: number, to: number): NetworkLinkState {
     let row = this.#links[from];
     if (row === undefined) {
       row = [];

@@ -1,5 +1,5 @@
 import type { Prng } from '../../foundation/std/index.ts';
-import type { LinkTable } from './links.ts';
+import type { NetworkLinkTable } from './links.ts';
 import type { NetworkProfile } from './profile.ts';
 import type { ScheduledEventOwner, VirtualTimeline } from './timeline.ts';
 import type { TraceRecorder } from './trace.ts';
@@ -24,14 +24,14 @@ export class PacketNetwork {
   readonly #timeline: VirtualTimeline;
   readonly #world: ScheduledEventOwner;
   readonly #prng: Prng;
-  readonly #links: LinkTable;
+  readonly #links: NetworkLinkTable;
   readonly #recorder: TraceRecorder;
 
   constructor(options: {
     readonly timeline: VirtualTimeline;
     readonly world: ScheduledEventOwner;
     readonly prng: Prng;
-    readonly links: LinkTable;
+    readonly links: NetworkLinkTable;
     readonly recorder: TraceRecorder;
     readonly profile: NetworkProfile;
   }) {

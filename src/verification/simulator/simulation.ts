@@ -4,7 +4,7 @@ import { describeMessage } from './describe.ts';
 import { SimulatedHost } from './host.ts';
 import { FaultInjector } from './injector.ts';
 import { limits } from './limits.ts';
-import { LinkTable, type Partition } from './links.ts';
+import { NetworkLinkTable, type Partition } from './links.ts';
 import { PacketNetwork } from './packets.ts';
 import { calm, type FaultProfile } from './profile.ts';
 import { ScheduledEventOwner, VirtualTimeline } from './timeline.ts';
@@ -33,7 +33,7 @@ export class Simulation {
   readonly #timeline = new VirtualTimeline();
   readonly #lifetime = new ScheduledEventOwner();
   readonly #trace: ExecutionTrace;
-  readonly #links = new LinkTable();
+  readonly #links = new NetworkLinkTable();
   readonly #packets: PacketNetwork;
   readonly #hosts = new Map<string, SimulatedHost>();
   readonly #world: SimulationState;

@@ -1,14 +1,14 @@
-import type { AnyFunction, PatchSet } from './patch.ts';
-import { currentProcess } from './process.ts';
+import type { AnyFunction, MonkeyPatchSet } from './patch.ts';
+import { currentVirtualProcess } from './process.ts';
 
 /** Makes every clock show virtual time. */
-export function patchClocks(patches: PatchSet): void {
+export function patchClocks(patches: MonkeyPatchSet): void {
   const RealDate = Date;
   patches.replace(RealDate, 'now', (process) => () => process.wallMs());
   const VirtualDate: DateConstructor = new Proxy(RealDate, {
     apply: () => new VirtualDate().toString(),
     construct(_target, args, newTarget) {
-      const process = args.length === 0 ? currentProcess() : undefined;
+      const process = args.length === 0 ? currentVirtualProcess() : undefined;
       const given = process === undefined ? args : [process.wallMs()];
       return Reflect.construct(RealDate, given, newTarget === VirtualDate ? RealDate : newTarget);
     },
@@ -21,7 +21,7 @@ export function patchClocks(patches: PatchSet): void {
   const { timeOrigin } = performance;
   patches.define(performance, 'timeOrigin', {
     get() {
-      const process = currentProcess();
+      const process = currentVirtualProcess();
       return process === undefined ? timeOrigin : process.timeOriginMs;
     },
   });
@@ -38,7 +38,7 @@ export function patchClocks(patches: PatchSet): void {
 }
 
 /** `Intl` and `Temporal` read the clock without `Date`. */
-function patchCalendars(patches: PatchSet): void {
+function patchCalendars(patches: MonkeyPatchSet): void {
   const { prototype } = Intl.DateTimeFormat;
   const boundFormat = Object.getOwnPropertyDescriptor(prototype, 'format')?.get as AnyFunction;
   patches.define(prototype, 'format', {

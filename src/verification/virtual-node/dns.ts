@@ -1,5 +1,5 @@
 import dns from 'node:dns';
-import type { PatchSet } from './patch.ts';
+import type { MonkeyPatchSet } from './patch.ts';
 
 const loopback = '127.0.0.1';
 
@@ -7,7 +7,7 @@ const loopback = '127.0.0.1';
 export const simulatedDnsMethods: readonly string[] = ['resolve4', 'resolve6'];
 
 /** Resolves every host name to the loopback address. */
-export function virtualizeDns(patches: PatchSet): void {
+export function virtualizeDns(patches: MonkeyPatchSet): void {
   const found = { address: loopback, family: 4 };
   patches.replace(dns.promises, 'lookup', () => async (_host, options) => (options?.all ? [found] : found));
   patches.replace(dns, 'lookup', () => (_host, ...rest) => {

@@ -3,9 +3,9 @@ import http from 'node:http';
 import { createRequire } from 'node:module';
 import { Agent, type Dispatcher, getGlobalDispatcher, setGlobalDispatcher } from 'undici';
 import { must } from '../../foundation/std/index.ts';
-import type { PatchSet } from './patch.ts';
-import { currentProcess, type VirtualProcess } from './process.ts';
-import { requireKnownAddress } from './sockets.ts';
+import type { MonkeyPatchSet } from './patch.ts';
+import { currentVirtualProcess, type VirtualProcess } from './process.ts';
+import { assertSimulatedAddress } from './sockets.ts';
 
 interface Own {
   readonly id: number;
@@ -28,7 +28,7 @@ export function withPerProcessUndiciDispatcher(
   module: Readonly<Record<string, unknown>>,
 ): Readonly<Record<string, unknown>> {
   if (typeof module.setGlobalDispatcher !== 'function') return module;
-  const own = (): Own => ownOf(must(currentProcess(), 'a simulated process'));
+  const own = (): Own => ownOf(must(currentVirtualProcess(), 'a simulated process'));
   const functions = {
     getGlobalDispatcher: (): Dispatcher => own().agent,
     setGlobalDispatcher(agent: Dispatcher): void {
@@ -42,7 +42,7 @@ export function withPerProcessUndiciDispatcher(
  * Gives each simulated process its own HTTP connection pools and timers, which clients would otherwise share
  * globally.
  */
-export function patchHttpClients(patches: PatchSet): void {
+export function patchHttpClients(patches: MonkeyPatchSet): void {
   patches.replace(
     http.Agent.prototype,
     'getName',
@@ -55,7 +55,7 @@ export function patchHttpClients(patches: PatchSet): void {
   // The built-in `fetch` and `WebSocket` use undici's global dispatcher too.
   const real = getGlobalDispatcher();
   const dispatch: Dispatcher['dispatch'] = (options, handler) => {
-    const process = currentProcess();
+    const process = currentVirtualProcess();
     return (process === undefined ? real : ownOf(process).agent).dispatch(options, handler);
   };
   const get = (target: Dispatcher, name: string | symbol): unknown =>
@@ -67,7 +67,7 @@ export function patchHttpClients(patches: PatchSet): void {
   patches.replace(globalThis, 'fetch', (process, fetch) => async (input, init) => {
     const url = URL.parse(input instanceof Request ? input.url : String(input));
     if (url?.protocol.startsWith('http') && init?.dispatcher === undefined)
-      requireKnownAddress(process, hostAndPortOfUrl(url));
+      assertSimulatedAddress(process, hostAndPortOfUrl(url));
     return fetch(input, init);
   });
 
@@ -78,7 +78,7 @@ export function patchHttpClients(patches: PatchSet): void {
 
   const onRequest = (message: unknown): void => {
     const { response } = message as { response: http.ServerResponse };
-    const process = currentProcess();
+    const process = currentVirtualProcess();
     // Omit the Date header, because node:http caches it across all simulated processes.
     if (process !== undefined) response.sendDate = false;
     // Disable keep-alive, so that a client's next request may go to another instance, as it would behind a

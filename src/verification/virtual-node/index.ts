@@ -7,16 +7,16 @@ export { hostAndPortOfUrl } from './http-clients.ts';
 export { http2Frames, startsWithHttp2Preface } from './http2.ts';
 export { virtualizeNode } from './install.ts';
 export { virtualEpochMs } from './limits.ts';
-export { readExports } from './modules/exports.ts';
+export { evaluateModuleExportsInSandbox } from './modules/exports.ts';
 export { ThreadModuleLoader } from './modules/modules.ts';
 export type {
   Address,
-  DeliveryDecision,
+  PacketDeliveryDecision,
   PacketDeliveryPolicy,
   VirtualEndpoint,
   VirtualListener,
 } from './network.ts';
-export type { PatchSet } from './patch.ts';
-export { currentProcess, type Environment, runInThread, VirtualProcess } from './process.ts';
+export type { MonkeyPatchSet } from './patch.ts';
+export { currentVirtualProcess, type Environment, runInVirtualThread, VirtualProcess } from './process.ts';
 export type { VirtualTimeScheduler } from './scheduler.ts';
 export { VirtualCluster, type VirtualTimeout } from './universe.ts';

@@ -4,41 +4,46 @@ import { syncBuiltinESMExports } from 'node:module';
 import { patchClocks } from './clock.ts';
 import { SimulationEscapeError, sandboxEscapeAdviceByResource } from './escapes.ts';
 import { patchDirectoryListings } from './files/listings.ts';
-import { patchProgramFiles } from './files/program-files.ts';
+import { patchFsWithOverlay } from './files/program-files.ts';
 import { patchHttpClients } from './http-clients.ts';
 import { patchCryptoKeys } from './keys.ts';
 import { limits } from './limits.ts';
-import { PatchSet } from './patch.ts';
-import { currentProcess, currentThread, runInThread } from './process.ts';
+import { MonkeyPatchSet } from './patch.ts';
+import { currentVirtualProcess, currentVirtualThread, runInVirtualThread } from './process.ts';
 import { patchProcess, patchProcessCwdAndStats } from './process-object.ts';
 import { patchRandom } from './random.ts';
 import { patchSockets } from './sockets.ts';
-import { patchFiles, patchWebAssembly, virtualizeCryptoJob, virtualizeZlibStream } from './thread-pool.ts';
+import {
+  patchFsAsReadOnly,
+  patchWebAssembly,
+  virtualizeCryptoJob,
+  virtualizeZlibStream,
+} from './thread-pool.ts';
 import { patchWorkers } from './threads.ts';
 import { patchTimers, virtualizeImmediate, virtualizeTimeout } from './timers.ts';
 
-const patches = new PatchSet();
+const patches = new MonkeyPatchSet();
 let users = 0;
 
 /**
  * Virtualizes Node for simulated processes until the result is disposed of. Other code is not affected.
  * `extend` adds patches of the caller's own.
  */
-export function virtualizeNode(extend?: (patches: PatchSet) => void): Disposable {
+export function virtualizeNode(extend?: (patches: MonkeyPatchSet) => void): Disposable {
   if (users++ === 0) {
     const all = [
       patchClocks,
       patchTimers,
       patchRandom,
       patchCryptoKeys,
-      patchFiles,
+      patchFsAsReadOnly,
       patchProcess,
       patchSockets,
     ];
     for (const patch of [
       ...all,
       patchProcessCwdAndStats,
-      patchProgramFiles,
+      patchFsWithOverlay,
       patchDirectoryListings,
       patchHttpClients,
       patchWorkers,
@@ -62,9 +67,9 @@ export function virtualizeNode(extend?: (patches: PatchSet) => void): Disposable
 let importCount = 0;
 
 /** Virtualizes or rejects each asynchronous resource that simulated code creates. */
-function watchResources(patches: PatchSet): void {
+function watchResources(patches: MonkeyPatchSet): void {
   const init = (_id: number, type: string, _trigger: number, resource: object): void => {
-    const thread = currentThread();
+    const thread = currentVirtualThread();
     if (thread === undefined) return;
     const { process } = thread;
     const { scheduler } = process.universe;
@@ -95,16 +100,16 @@ function watchResources(patches: PatchSet): void {
 }
 
 /** Loading a module takes no virtual time. */
-function watchImports(patches: PatchSet): void {
+function watchImports(patches: MonkeyPatchSet): void {
   const pending = new WeakMap<object, () => void>();
   const onStart = (message: unknown): void => {
-    const scheduler = currentProcess()?.universe.scheduler;
+    const scheduler = currentVirtualProcess()?.universe.scheduler;
     if (scheduler === undefined) return;
     importCount += 1;
     const { promise, resolve } = Promise.withResolvers<void>();
     // The wait for an import has a real-time limit, because a module that awaits a virtual timer at its top
     // level would never finish loading.
-    const timer = runInThread(undefined, () => setTimeout(resolve, limits.importRealMsMax));
+    const timer = runInVirtualThread(undefined, () => setTimeout(resolve, limits.importRealMsMax));
     pending.set(message as object, resolve);
     scheduler.hold(
       promise.then(() => {

@@ -1,6 +1,6 @@
 import crypto, { KeyObject } from 'node:crypto';
 import { throwSimulationEscape } from './escapes.ts';
-import type { AnyFunction, PatchSet } from './patch.ts';
+import type { AnyFunction, MonkeyPatchSet } from './patch.ts';
 import type { VirtualProcess } from './process.ts';
 import { seededBytes } from './random.ts';
 
@@ -12,7 +12,7 @@ interface Pair<Key> {
   readonly privateKey: Key;
 }
 
-export function patchCryptoKeys(patches: PatchSet): void {
+export function patchCryptoKeys(patches: MonkeyPatchSet): void {
   const { generateKeySync, generateKeyPairSync } = crypto;
   const secret = (process: VirtualProcess, type: 'aes', options: { length: number }): KeyObject =>
     seededLike(process, generateKeySync(type, options));
@@ -54,7 +54,7 @@ export function patchCryptoKeys(patches: PatchSet): void {
   patchAgreements(patches);
 }
 
-function patchWebCrypto(patches: PatchSet): void {
+function patchWebCrypto(patches: MonkeyPatchSet): void {
   patches.replace(
     Object.getPrototypeOf(crypto.subtle),
     'generateKey',
@@ -72,7 +72,7 @@ function patchWebCrypto(patches: PatchSet): void {
   );
 }
 
-function patchAgreements(patches: PatchSet): void {
+function patchAgreements(patches: MonkeyPatchSet): void {
   for (const name of ['generatePrime', 'generatePrimeSync', 'createDiffieHellman', 'getDiffieHellman']) {
     patches.replace(
       crypto,

@@ -4,14 +4,17 @@ import type { VirtualProcess } from './process.ts';
 import type { VirtualTimeScheduler } from './scheduler.ts';
 
 /** The delivery outcome of the bytes that one side of a connection has written in one event. */
-export type DeliveryDecision =
+export type PacketDeliveryDecision =
   /** The bytes arrive at this time, but never before earlier bytes. */
   | { readonly arrivalMs: number }
   /** The connection breaks: the bytes are lost, and both sides see a reset at this time. */
   | { readonly resetMs: number };
 
 /** Decides the latency and faults of a transmission. `bytes` is undefined for a handshake or a close. */
-export type PacketDeliveryPolicy = (from: VirtualEndpoint, bytes: Buffer | undefined) => DeliveryDecision;
+export type PacketDeliveryPolicy = (
+  from: VirtualEndpoint,
+  bytes: Buffer | undefined,
+) => PacketDeliveryDecision;
 
 export interface EndpointReceiver {
   /** Returns false to stop reading until `resume` is called. */

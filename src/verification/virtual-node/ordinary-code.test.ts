@@ -14,7 +14,7 @@ import Fastify from 'fastify';
 import { expect, it } from 'vitest';
 import { WebSocketServer, WebSocket as WsSocket } from 'ws';
 import { createSigningKey, KeySet, TokenIssuer } from '../../network/identity/index.ts';
-import { runInSimulatedRoute } from './testing/observe.ts';
+import { runHandlerInSimulatedService } from './testing/observe.ts';
 
 // Copies made before the simulation starts, as libraries make them.
 const [hash, gzip, gunzip] = [promisify(scrypt), promisify(zlib.gzip), promisify(zlib.gunzip)];
@@ -26,7 +26,7 @@ const listening = async (server) => {
 };
 
 it('runs every kind of timer on virtual time', async () => {
-  const [seen] = await runInSimulatedRoute(async () => {
+  const [seen] = await runHandlerInSimulatedService(async () => {
     const elapsed = async (wait) => {
       const [wall, monotonic, precise] = [Date.now(), performance.now(), process.hrtime.bigint()];
       await wait();
@@ -74,7 +74,7 @@ it('runs every kind of timer on virtual time', async () => {
 });
 
 it('shows virtual time in Intl and Temporal, and compiles WebAssembly', async () => {
-  const seen = await runInSimulatedRoute(async () => {
+  const seen = await runHandlerInSimulatedService(async () => {
     await WebAssembly.compile(Buffer.from('0061736d01000000', 'hex'));
     const year = new Intl.DateTimeFormat('en', { year: 'numeric', timeZone: 'UTC' });
     return [year.format(), year.formatToParts()[0].value, String(Temporal.Now.plainDateISO('UTC'))];
@@ -83,7 +83,7 @@ it('shows virtual time in Intl and Temporal, and compiles WebAssembly', async ()
 });
 
 it('ends loops that wait for the clock', async () => {
-  const seen = await runInSimulatedRoute(async () => {
+  const seen = await runHandlerInSimulatedService(async () => {
     for (const endMs = Date.now() + 50; Date.now() < endMs; );
     let isDue = false;
     setTimeout(() => (isDue = true), 50);
@@ -117,10 +117,10 @@ it('takes random values and generated keys from the seed', async () => {
       await issuer.issue({ user: 'ada', audience: 'a', lifetimeMs: 1_000 }),
     ];
   };
-  const [first, second] = await runInSimulatedRoute(draw, { seeds: 2 });
+  const [first, second] = await runHandlerInSimulatedService(draw, { seeds: 2 });
   expect(first).toHaveLength(11);
   expect(first.filter((value, index) => value === second[index])).toEqual([]);
-  expect(await runInSimulatedRoute(draw, { seed: 2 })).toEqual([second]);
+  expect(await runHandlerInSimulatedService(draw, { seed: 2 })).toEqual([second]);
 });
 
 it('runs thread pool tasks, and delivers their results in an order that the seed decides', async () => {
@@ -143,7 +143,7 @@ it('runs thread pool tasks, and delivers their results in an order that the seed
     ]);
     return { results: Object.fromEntries(await Promise.all(results)), order: order.join() };
   };
-  const seen = await runInSimulatedRoute(work, { seeds: 3 });
+  const seen = await runHandlerInSimulatedService(work, { seeds: 3 });
   expect(seen[0].results).toEqual({
     scrypt: crypto.scryptSync('secret', 'salt', 8, { N: 4_096 }).toString('hex'),
     digest: 'a9993e36',
@@ -152,11 +152,11 @@ it('runs thread pool tasks, and delivers their results in an order that the seed
     file: 'import',
   });
   expect(new Set(seen.map(({ order }) => order)).size).toBeGreaterThan(1);
-  expect(await runInSimulatedRoute(work, { seeds: 3 })).toEqual(seen);
+  expect(await runHandlerInSimulatedService(work, { seeds: 3 })).toEqual(seen);
 });
 
 it('runs Express, Fastify with plugins, HTTP/2 and WebSockets on the simulated network', async () => {
-  const [seen] = await runInSimulatedRoute(async () => {
+  const [seen] = await runHandlerInSimulatedService(async () => {
     const app = express().use(express.json({ limit: '5mb' }));
     app.post('/', ({ body }, response) => response.json(body.text.length));
     const body = JSON.stringify({ text: 'x'.repeat(2_000_000) });
@@ -214,7 +214,9 @@ it('serves an origin from externals to fetch and to node:https, with timeouts on
     );
     return [fetched.status, await fetched.json(), JSON.parse(await text(response)).url, slow];
   };
-  expect(await runInSimulatedRoute(call, { externals: { 'https://pay.example.com': pay } })).toEqual([
+  expect(
+    await runHandlerInSimulatedService(call, { externals: { 'https://pay.example.com': pay } }),
+  ).toEqual([
     [
       201,
       { url: 'https://pay.example.com/charges?a=1', body: 'five' },
@@ -228,7 +230,7 @@ it('leaves code outside the simulation on real time and the real network', async
   const server = http.createServer((_request, response) => response.end('real'));
   const address = await listening(server);
   const before = [Date, Math.random, fetch, process.env];
-  const simulated = runInSimulatedRoute(() => timers.setTimeout(500_000, 'virtual'));
+  const simulated = runHandlerInSimulatedService(() => timers.setTimeout(500_000, 'virtual'));
   const body = await (await fetch(`http://${address}`)).text();
   expect([body, Math.abs(Date.now() - performance.timeOrigin - performance.now()) < 60_000]).toEqual([
     'real',
@@ -242,7 +244,7 @@ it('leaves code outside the simulation on real time and the real network', async
 });
 
 it('answers the address queries that a mail library asks', async () => {
-  const [seen] = await runInSimulatedRoute(async () => {
+  const [seen] = await runHandlerInSimulatedService(async () => {
     const resolver = new dns.Resolver();
     const missing = await dns.promises.resolve6('mail.example').catch(({ code }) => code);
     return [await promisify(resolver.resolve4.bind(resolver))('mail.example'), missing];

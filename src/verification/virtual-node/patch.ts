@@ -1,10 +1,10 @@
-import { currentProcess, type VirtualProcess } from './process.ts';
+import { currentVirtualProcess, type VirtualProcess } from './process.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: each replacement declares the parameters of its original
 export type AnyFunction = (this: any, ...args: any[]) => any;
 
 /** Changes to Node's objects, which can be undone. */
-export class PatchSet {
+export class MonkeyPatchSet {
   readonly #undos: (() => void)[] = [];
 
   /**
@@ -19,7 +19,7 @@ export class PatchSet {
     const original: AnyFunction | undefined = Reflect.get(target, name);
     if (original === undefined) return;
     function patched(this: unknown, ...args: unknown[]): unknown {
-      const process = currentProcess();
+      const process = currentVirtualProcess();
       return (
         process === undefined ? (original as AnyFunction) : make(process, original as AnyFunction)
       ).apply(this, args);

@@ -8,8 +8,8 @@ import perfHooks from 'node:perf_hooks';
 import { parseEnv } from 'node:util';
 import { simulatedDnsMethods } from './dns.ts';
 import { sandboxEscapeAdviceByResource, throwSimulationEscape } from './escapes.ts';
-import type { AnyFunction, PatchSet } from './patch.ts';
-import { currentThread, runInThread, type VirtualThread } from './process.ts';
+import type { AnyFunction, MonkeyPatchSet } from './patch.ts';
+import { currentVirtualThread, runInVirtualThread, type VirtualThread } from './process.ts';
 
 const ipv4 = { family: 'IPv4', netmask: '255.0.0.0', mac: '00:00:00:00:00:00' } as const;
 
@@ -32,17 +32,17 @@ class Exited extends Error {}
  * Gives each simulated process its own environment variables, `process.exit`, IPC channel to its parent, and
  * handling of uncaught errors.
  */
-export function patchProcess(patches: PatchSet): void {
+export function patchProcess(patches: MonkeyPatchSet): void {
   const own = (name: string, read: (thread: VirtualThread) => unknown): void => {
     let real: unknown = Reflect.get(process, name);
     const get = (): unknown => {
-      const thread = currentThread();
+      const thread = currentVirtualThread();
       return (thread && read(thread)) ?? real;
     };
     // Restore the real value on undo, because the program may have assigned this property in the meantime.
     patches.onUndo(() => Reflect.set(process, name, real));
     const set = (value: unknown): void => {
-      const thread = currentThread();
+      const thread = currentVirtualThread();
       if (thread === undefined) real = value;
       else if (name === 'env') Object.assign(thread.env, value);
     };
@@ -60,7 +60,7 @@ export function patchProcess(patches: PatchSet): void {
   });
   patches.replace(os, 'hostname', (simulated) => () => simulated.name);
   patches.replace(process, 'exit', () => (code) => {
-    const thread = currentThread() as VirtualThread;
+    const thread = currentVirtualThread() as VirtualThread;
     const { events } = thread;
     thread.events = undefined;
     events?.emit('exit', Number(code ?? 0));
@@ -78,7 +78,7 @@ export function patchProcess(patches: PatchSet): void {
       return emit.call(process, event, ...args);
     simulated.uncaught(
       args[0],
-      currentThread() ?? simulated,
+      currentVirtualThread() ?? simulated,
       event === 'unhandledRejection' ? args[1] : undefined,
     );
     return true;
@@ -87,7 +87,7 @@ export function patchProcess(patches: PatchSet): void {
   // sockets.
   const outside = (_: unknown, original: AnyFunction): AnyFunction =>
     function (...args) {
-      return runInThread(undefined, () => original.apply(this, args));
+      return runInVirtualThread(undefined, () => original.apply(this, args));
     };
   for (const name of ['log', 'info', 'debug', 'warn', 'error', 'dir', 'table'])
     patches.replace(console, name, outside);
@@ -98,7 +98,7 @@ export function patchProcess(patches: PatchSet): void {
 }
 
 /** Computation takes no virtual time, so the event loop is always idle, and no server sheds load. */
-function patchEventLoopReadings(patches: PatchSet): void {
+function patchEventLoopReadings(patches: MonkeyPatchSet): void {
   // These observers are disabled, because they would measure the real process and keep the simulated one in
   // memory.
   patches.replace(perfHooks.PerformanceObserver.prototype, 'observe', () => () => {});
@@ -120,7 +120,7 @@ function patchEventLoopReadings(patches: PatchSet): void {
  * Gives a program its own working directory and warnings, and process statistics that are the same in every
  * run.
  */
-export function patchProcessCwdAndStats(patches: PatchSet): void {
+export function patchProcessCwdAndStats(patches: MonkeyPatchSet): void {
   patches.replace(
     process,
     'cwd',
@@ -156,7 +156,7 @@ export function patchProcessCwdAndStats(patches: PatchSet): void {
 }
 
 /** Blocks calls that would leave the simulation. An async hook detects them too, but cannot prevent them. */
-function refuseAccess(patches: PatchSet): void {
+function refuseAccess(patches: MonkeyPatchSet): void {
   const queries = Object.getOwnPropertyNames(dns.Resolver.prototype).filter(
     (name) => name.startsWith('re') && !simulatedDnsMethods.includes(name),
   );

@@ -49,18 +49,18 @@ export interface VirtualThread {
 const threads = new AsyncLocalStorage<VirtualThread | undefined>();
 
 /** Returns the simulated thread that the calling code belongs to, if any. */
-export const currentThread = (): VirtualThread | undefined => threads.getStore();
-export const currentProcess = (): VirtualProcess | undefined => threads.getStore()?.process;
+export const currentVirtualThread = (): VirtualThread | undefined => threads.getStore();
+export const currentVirtualProcess = (): VirtualProcess | undefined => threads.getStore()?.process;
 
 /**
  * Runs `work`, and everything that it starts, in `thread`, or outside the simulation if `thread` is
  * undefined.
  */
-export const runInThread = <T>(thread: VirtualThread | undefined, work: () => T): T =>
+export const runInVirtualThread = <T>(thread: VirtualThread | undefined, work: () => T): T =>
   threads.run(thread, work);
 
 /** A cheaper equivalent of `AsyncLocalStorage.snapshot`. */
-export function captureContext(): <A extends unknown[], R>(work: (...args: A) => R, ...args: A) => R {
+export function captureAsyncContext(): <A extends unknown[], R>(work: (...args: A) => R, ...args: A) => R {
   const resource = new AsyncResource('Context');
   return (work, ...args) => resource.runInAsyncScope(work, undefined, ...args);
 }
@@ -156,13 +156,13 @@ export class VirtualProcess implements VirtualThread {
 
   /** Resolves later, and only while the process is running. */
   sleep(delayMs: number): Promise<void> {
-    return new Promise((resolve) => this.after(delayMs, resolve, currentThread()));
+    return new Promise((resolve) => this.after(delayMs, resolve, currentVirtualThread()));
   }
 
   /** Delivers the result of real work at a virtual time that does not depend on how long the work takes. */
   deliver<T>(work: Promise<T>): Promise<T> {
-    const thread = currentThread();
-    const settled = runInThread(undefined, () => work.then(noop, noop));
+    const thread = currentVirtualThread();
+    const settled = runInVirtualThread(undefined, () => work.then(noop, noop));
     const delayMs = limits.taskMsMax * this.random('tasks').fraction();
     return new Promise((resolve) => {
       this.universe.scheduler.after(delayMs, () =>

@@ -1,5 +1,5 @@
 import crypto from 'node:crypto';
-import type { AnyFunction, PatchSet } from './patch.ts';
+import type { AnyFunction, MonkeyPatchSet } from './patch.ts';
 import type { VirtualProcess } from './process.ts';
 
 export function seededBytes(process: VirtualProcess, count: number): Buffer {
@@ -10,7 +10,7 @@ export function seededBytes(process: VirtualProcess, count: number): Buffer {
  * Derives random numbers, bytes and UUIDs from the seed. Node's original functions still validate the
  * arguments.
  */
-export function patchRandom(patches: PatchSet): void {
+export function patchRandom(patches: MonkeyPatchSet): void {
   const { randomBytes, randomFillSync, randomInt } = crypto;
   const bytes = (process: VirtualProcess, count: number): Buffer =>
     seededBytes(process, randomBytes(count).length);

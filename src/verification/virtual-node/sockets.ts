@@ -3,8 +3,13 @@ import tls from 'node:tls';
 import { virtualizeDns } from './dns.ts';
 import { SimulationEscapeError, throwSimulationEscape } from './escapes.ts';
 import type { Address, VirtualEndpoint } from './network.ts';
-import type { AnyFunction, PatchSet } from './patch.ts';
-import { captureContext, currentThread, runInThread, type VirtualProcess } from './process.ts';
+import type { AnyFunction, MonkeyPatchSet } from './patch.ts';
+import {
+  captureAsyncContext,
+  currentVirtualThread,
+  runInVirtualThread,
+  type VirtualProcess,
+} from './process.ts';
 
 // Sockets and servers stay Node's own objects. Only their libuv handle is replaced.
 
@@ -31,7 +36,7 @@ interface NodeServer extends net.Server {
 
 const loopback = '127.0.0.1';
 
-export function patchSockets(patches: PatchSet): void {
+export function patchSockets(patches: MonkeyPatchSet): void {
   patches.replace(
     net.Socket.prototype,
     'connect',
@@ -104,7 +109,7 @@ function normalize(args: unknown[]): [Target, AnyFunction | undefined] {
 }
 
 /** Ends the run unless the address belongs to a simulated process or a mock. */
-export function requireKnownAddress(process: VirtualProcess, address: Address): void {
+export function assertSimulatedAddress(process: VirtualProcess, address: Address): void {
   const { network } = process.universe;
   if (network.knows(network.seenFrom(process, address))) return;
 
@@ -129,10 +134,10 @@ function connect(process: VirtualProcess, socket: NodeSocket, { host, port, path
         `connected to the Unix socket ${path}`,
         'use TCP, with a stand-in in `externals`',
       );
-    requireKnownAddress(process, address);
+    assertSimulatedAddress(process, address);
   }
 
-  const inContext = captureContext();
+  const inContext = captureAsyncContext();
   const bind = virtualize(process, socket);
   socket.connecting = true;
   socket._unrefTimer();
@@ -159,7 +164,7 @@ function listen(process: VirtualProcess, server: NodeServer, wanted: Address): N
     host: machine === undefined ? wanted.host : process.name,
     port: wanted.port || network.freePort(),
   };
-  const inContext = captureContext();
+  const inContext = captureAsyncContext();
   const accept = (endpoint: VirtualEndpoint): void => {
     if (server._connections >= (server.maxConnections ?? Number.POSITIVE_INFINITY)) {
       endpoint.close();
@@ -195,7 +200,7 @@ const succeed = (): number => 0;
 
 /** Gives the socket a handle, and returns the function that connects the handle to an endpoint. */
 function virtualize(process: VirtualProcess, socket: NodeSocket): (endpoint: VirtualEndpoint) => void {
-  const thread = currentThread();
+  const thread = currentVirtualThread();
   let endpoint: VirtualEndpoint | undefined;
   const handle = {
     reading: false,
@@ -238,10 +243,10 @@ function virtualize(process: VirtualProcess, socket: NodeSocket): (endpoint: Vir
   // simulated process, in memory.
   process.universe.cleanUps.push(() => {
     if (socket.destroyed) return;
-    runInThread(thread, () => socket.on('error', () => {}).destroy());
+    runInVirtualThread(thread, () => socket.on('error', () => {}).destroy());
   });
   return (given) => {
-    const inContext = captureContext();
+    const inContext = captureAsyncContext();
     const push = readerOf(socket);
     endpoint = given;
     given.attach({

@@ -1,5 +1,5 @@
 import fs from 'node:fs';
-import type { AnyFunction, PatchSet } from './patch.ts';
+import type { AnyFunction, MonkeyPatchSet } from './patch.ts';
 import type { VirtualProcess } from './process.ts';
 
 // Work for the thread pool is really carried out, and its result is delivered as a scheduled event.
@@ -59,7 +59,7 @@ function ownerOf(handle: object): { readonly destroyed: boolean; readonly errore
   return Reflect.get(handle, owner ?? '');
 }
 
-export function patchWebAssembly(patches: PatchSet): void {
+export function patchWebAssembly(patches: MonkeyPatchSet): void {
   for (const name of ['compile', 'instantiate']) {
     patches.replace(
       Reflect.get(globalThis, 'WebAssembly') ?? {},
@@ -75,7 +75,7 @@ export function patchWebAssembly(patches: PatchSet): void {
  * Patches `node:fs` so that simulated code can read files. Any other asynchronous file access ends the run,
  * and the standard streams are captured.
  */
-export function patchFiles(patches: PatchSet): void {
+export function patchFsAsReadOnly(patches: MonkeyPatchSet): void {
   const read = (process: VirtualProcess, path: string, options?: undefined): Promise<unknown> =>
     process.deliver((async () => fs.readFileSync(path, options))());
   patches.replace(fs.promises, 'readFile', (process) => (path, options) => read(process, path, options));

@@ -4,17 +4,17 @@ import { pathToFileURL } from 'node:url';
 import workerThreads, { type WorkerOptions } from 'node:worker_threads';
 import { throwSimulationEscape } from './escapes.ts';
 import { ThreadModuleLoader } from './modules/modules.ts';
-import type { PatchSet } from './patch.ts';
-import { currentThread, type Environment, type VirtualThread } from './process.ts';
+import type { MonkeyPatchSet } from './patch.ts';
+import { currentVirtualThread, type Environment, type VirtualThread } from './process.ts';
 
 /**
  * Virtualizes worker threads. A worker runs its own copy of a module, in the simulated event loop of the
  * process that started it.
  */
-export function patchWorkers(patches: PatchSet): void {
+export function patchWorkers(patches: MonkeyPatchSet): void {
   const Worker = new Proxy(workerThreads.Worker, {
     construct(Real, [file, options], newTarget) {
-      const parent = currentThread();
+      const parent = currentVirtualThread();
       return parent === undefined
         ? Reflect.construct(Real, [file, options], newTarget)
         : new VirtualWorker(parent, file, options);

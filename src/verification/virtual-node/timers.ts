@@ -1,8 +1,8 @@
 import { getEventListeners } from 'node:events';
 import { clearImmediate, clearTimeout, setTimeout } from 'node:timers';
 import { limits } from './limits.ts';
-import type { AnyFunction, PatchSet } from './patch.ts';
-import { captureContext, type VirtualThread } from './process.ts';
+import type { AnyFunction, MonkeyPatchSet } from './patch.ts';
+import { captureAsyncContext, type VirtualThread } from './process.ts';
 
 // Timers are intercepted as Node creates them, not by replacing `setTimeout`. This also covers Node's
 // internal timers, such as those of sockets and of `AbortSignal.timeout`, and timers set by code that kept a
@@ -31,7 +31,7 @@ const sample = setTimeout(() => {}, neverMs);
 clearTimeout(sample);
 const { refresh } = sample;
 
-export function patchTimers(patches: PatchSet): void {
+export function patchTimers(patches: MonkeyPatchSet): void {
   // Node keeps a signal from `AbortSignal.timeout` or `AbortSignal.any` in memory until it aborts, and with
   // it its listeners and their simulated process.
   for (const name of ['timeout', 'any']) {
@@ -74,7 +74,7 @@ export function virtualizeTimeout(resource: object, thread: VirtualThread): void
   // Leave this timer alone: node:http uses it to measure the age of incomplete requests in real time.
   if (name === 'bound checkConnections') return;
 
-  const inContext = captureContext();
+  const inContext = captureAsyncContext();
   let armings = 0;
   let isArmed = false;
   const isPending = (): boolean => isArmed && timeout[arm] === own && Boolean(timeout._onTimeout);
@@ -106,7 +106,7 @@ export function virtualizeImmediate(resource: object, thread: VirtualThread): vo
   const { process } = thread;
   const { scheduler } = process.universe;
   const callback: AnyFunction = immediate._onImmediate as AnyFunction;
-  const inContext = captureContext();
+  const inContext = captureAsyncContext();
   const run = (): void => inContext(() => callback.apply(immediate, immediate._argv ?? []));
   let hasFired = false;
   // The real event loop calls this only if native code called `setImmediate` during a turn of the real event

@@ -6,10 +6,14 @@ import { parse } from 'csv-parse/sync';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import type { DemoClient } from '../demo/guest.ts';
 import { BarbershopUnderTest } from '../testing/barbershop.ts';
-import { bookingRequestShortcuts } from '../testing/booking.ts';
+import { createBookingTestClient } from '../testing/booking.ts';
 import { signUpAndSignIn } from '../testing/stage.ts';
-import { schema3FixtureUrl } from '../testing/upgrade-acceptance.ts';
-import { expectExactBarberMetrics, newAdmin, runWorkloadWithProcessKills } from './testing/crashes.ts';
+import { schemaVersion3FixtureUrl } from '../testing/upgrade-acceptance.ts';
+import {
+  expectExactBarberMetrics,
+  runWorkloadWithProcessKills,
+  signUpTestAdmin,
+} from './testing/crashes.ts';
 import { expectedBarberMetrics } from './testing/ledger.ts';
 import { AnalyticsTestWorkload } from './testing/workload.ts';
 
@@ -17,17 +21,17 @@ vi.setConfig({ testTimeout: 180_000, hookTimeout: 90_000 });
 
 let shop: BarbershopUnderTest;
 let admin: DemoClient;
-const { ask, newUser } = bookingRequestShortcuts(() => ({ shop, isLab: false }));
+const { ask, newUser } = createBookingTestClient(() => ({ shop, isLab: false }));
 
 beforeAll(async () => {
   shop = await BarbershopUnderTest.start({ ETL_INTERVAL_S: '0.5' }, (stopped) => {
     for (const service of ['authen', 'chat'] as const) {
       const { file } = stopped.databaseOf(service);
       mkdirSync(dirname(file), { recursive: true });
-      copyFileSync(schema3FixtureUrl(`${service}.sqlite`), file);
+      copyFileSync(schemaVersion3FixtureUrl(`${service}.sqlite`), file);
     }
   });
-  admin = await newAdmin(shop, 'chief');
+  admin = await signUpTestAdmin(shop, 'chief');
 });
 afterAll(() => shop?.stop());
 

@@ -8,7 +8,13 @@ import { type ParseArgsOptionsConfig, parseArgs } from 'node:util';
 import { keyHeaders } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
 import type { CommandContext, SystemCommand } from 'holdfast/topology';
-import { type EtlProgressLine, etlPath, exportedTables, exportFormats, exportPath } from './wire.ts';
+import {
+  type EtlProgressLine,
+  etlUrlPrefix,
+  exportedTables,
+  exportFormats,
+  tableExportUrlPrefix,
+} from './wire.ts';
 
 export const etlCommand: SystemCommand = {
   name: 'etl',
@@ -17,7 +23,7 @@ export const etlCommand: SystemCommand = {
   async run(context) {
     const options = optionsIn(context.args, { rebuild: { type: 'boolean', default: false } });
     if (options === undefined) return misused(context, 'etl [--rebuild]');
-    const input = await request(context, 'POST', `${etlPath}/run?rebuild=${options.rebuild}`);
+    const input = await request(context, 'POST', `${etlUrlPrefix}/run?rebuild=${options.rebuild}`);
     for await (const text of createInterface({ input })) {
       const line = JSON.parse(text) as EtlProgressLine;
       if ('detail' in line) throw new HoldfastError('unavailable', line.detail);
@@ -52,7 +58,7 @@ export const exportWarehouseCommand: SystemCommand = {
       return misused(context, `export ${exportUsage}`);
     for (const table of exportedTables) {
       const name = `${table}.${options.format}`;
-      const body = await request(context, 'GET', `${exportPath}/${name}`);
+      const body = await request(context, 'GET', `${tableExportUrlPrefix}/${name}`);
       const file = join(options.out, name);
       await mkdir(options.out, { recursive: true });
       // Downloads to a temporary file, so that an interrupted transfer leaves the earlier export intact.

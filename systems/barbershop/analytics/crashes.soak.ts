@@ -3,7 +3,11 @@ import { join } from 'node:path';
 import { newPostgres } from 'holdfast/database/testing/postgres';
 import { expect, it, onTestFinished } from 'vitest';
 import { BarbershopUnderTest } from '../testing/barbershop.ts';
-import { expectExactBarberMetrics, newAdmin, runWorkloadWithProcessKills } from './testing/crashes.ts';
+import {
+  expectExactBarberMetrics,
+  runWorkloadWithProcessKills,
+  signUpTestAdmin,
+} from './testing/crashes.ts';
 import { generateSampleChats, seedChats } from './testing/seed.ts';
 import { AnalyticsTestWorkload } from './testing/workload.ts';
 
@@ -19,7 +23,7 @@ it.each(['SQLite', 'PostgreSQL'])(
     onTestFinished(() => place?.remove());
     const shop = await BarbershopUnderTest.start({ ETL_INTERVAL_S: '0.1', ...place?.env });
     onTestFinished(() => shop.stop(), 30_000);
-    const admin = await newAdmin(shop, 'chief');
+    const admin = await signUpTestAdmin(shop, 'chief');
     const workload = new AnalyticsTestWorkload(`http://${shop.gateway}`, seed);
     for (let count = 0; count < 4; count++) await workload.hire();
     for (let count = 0; count < 20; count++) await workload.step();

@@ -2,7 +2,7 @@ import { HoldfastError } from 'holdfast';
 import { describeError } from 'holdfast/std';
 import type { RollingUpgradeGate } from '../upgrade/gate.ts';
 import { EtlExtractor, type ExtractorContext } from './extractor.ts';
-import { warehouseLoadedUpTo } from './reports.ts';
+import { warehouseDataAsOfTime } from './reports.ts';
 import { etlSources } from './sources.ts';
 import type { EtlCheckpoint, Warehouse } from './warehouse.ts';
 import type { EtlRunResult } from './wire.ts';
@@ -114,7 +114,7 @@ export class EtlPipeline {
     if (rebuilds || (await warehouse.needsRebuild())) await this.#rebuild();
     for (const extractor of loaded) await extractor.complete(startMs);
     if (problems.length > 0) throw unavailable(problems.sort().join(' '));
-    return { as_of: warehouseLoadedUpTo(this.#extractors), rows: this.#rows - this.#rowsBefore };
+    return { as_of: warehouseDataAsOfTime(this.#extractors), rows: this.#rows - this.#rowsBefore };
   }
 
   async #rebuild(): Promise<void> {

@@ -7,11 +7,11 @@ import {
   type ExportCursor,
   type ExportedRows,
   type ExportedRowsPage,
-  exportPath,
   type SourceTableName,
+  tableExportUrlPrefix,
 } from './wire.ts';
 
-export interface ExportedTable<Name extends SourceTableName, Row> {
+export interface TableExportDefinition<Name extends SourceTableName, Row> {
   readonly name: Name;
   /** The table whose column `id` the first part of the key refers to. */
   readonly idsFrom: string;
@@ -24,7 +24,7 @@ export interface ExportedTable<Name extends SourceTableName, Row> {
 export function addTableExportRoute<Name extends SourceTableName, Row, Tables>(
   app: FastifyInstance,
   { database, requireCaller }: Pick<ServiceContext<Tables>, 'database' | 'requireCaller'>,
-  { name, idsFrom, select, toRow }: ExportedTable<Name, Row>,
+  { name, idsFrom, select, toRow }: TableExportDefinition<Name, Row>,
 ): void {
   async function read<Result>(query: RawBuilder<Result>): Promise<Result[]> {
     const replica = database.replica() as unknown as typeof database;
@@ -32,7 +32,7 @@ export function addTableExportRoute<Name extends SourceTableName, Row, Tables>(
   }
 
   app.get<{ Querystring: { after?: unknown } }>(
-    `${exportPath}/${name}`,
+    `${tableExportUrlPrefix}/${name}`,
     { onRequest: requireCaller('analytics') },
     async ({ query }): Promise<ExportedRowsPage<Name>> => {
       const [, id, seq] = /^(\d{1,10}),(\d{1,10})$/.exec(String(query.after ?? '0,0')) ?? [];

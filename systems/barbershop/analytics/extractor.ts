@@ -5,13 +5,13 @@ import { limits } from './limits.ts';
 import type { EtlSource } from './sources.ts';
 import { type EtlCheckpoint, sqlStringLiteral, type Warehouse } from './warehouse.ts';
 import {
+  type EtlRowBatch,
   type ExportCursor,
   type ExportedRowsPage,
-  emptyBatch,
-  exportPath,
-  type RowBatch,
+  emptyEtlRowBatch,
   rowCountOf,
   type SourceTableName,
+  tableExportUrlPrefix,
 } from './wire.ts';
 
 export type ExtractorContext = Pick<ServiceContext, 'name' | 'calls' | 'env' | 'host' | 'log'>;
@@ -65,7 +65,7 @@ export class EtlExtractor {
 
   /** Records that the reports include everything that the source committed up to this time. */
   complete(asOfMs: number): Promise<void> {
-    return this.#commit(emptyBatch(), { asOfMs });
+    return this.#commit(emptyEtlRowBatch(), { asOfMs });
   }
 
   async #readEvents(signal: AbortSignal): Promise<void> {
@@ -125,7 +125,7 @@ export class EtlExtractor {
   async #page(table: SourceTableName, after: ExportCursor, signal: AbortSignal): Promise<ExportedRowsPage> {
     const { calls, env } = this.#context;
     const response = await calls.request(this.source.service, {
-      path: `${exportPath}/${table}?after=${after.join(',')}`,
+      path: `${tableExportUrlPrefix}/${table}?after=${after.join(',')}`,
       headers: keyHeaders(env.clusterKey),
       timeoutMs: limits.pageTimeoutMs,
       attemptTimeoutMs: limits.pageTimeoutMs,
@@ -145,23 +145,23 @@ export class EtlExtractor {
       (table) => `COPY ${table} TO ${sqlStringLiteral(`${prefix}.${table}.parquet`)}; TRUNCATE ${table};`,
     );
     const first = `${moves.join('')} UPDATE warehouse SET needs_rebuild = true`;
-    await this.#commit(emptyBatch(), this.#beginning, first);
+    await this.#commit(emptyEtlRowBatch(), this.#beginning, first);
     await this.#warehouse.rebuild();
     this.#warn(
       `Its database was replaced, so it is loaded again. The old facts are in ${prefix}.*.parquet.`,
     );
   }
 
-  async #commit(batch: RowBatch, change: Partial<EtlCheckpoint>, first?: string): Promise<void> {
+  async #commit(batch: EtlRowBatch, change: Partial<EtlCheckpoint>, first?: string): Promise<void> {
     const checkpoint = { ...this.#checkpoint, ...change };
     await this.#warehouse.load(batch, { source: this.source.service, checkpoint }, first);
     this.#checkpoint = checkpoint;
     this.rows += rowCountOf(batch);
   }
 
-  #newBatch(): [batch: RowBatch, isFull: () => boolean] {
+  #newBatch(): [batch: EtlRowBatch, isFull: () => boolean] {
     const { clock } = this.#context.host;
-    const batch = emptyBatch();
+    const batch = emptyEtlRowBatch();
     const endMs = clock.nowMs() + limits.batchMs;
     return [batch, () => rowCountOf(batch) >= limits.batchRowsMax || clock.nowMs() >= endMs];
   }

@@ -14,11 +14,11 @@ import { limits } from './limits.ts';
 import { sqlStringLiteral, type Warehouse } from './warehouse.ts';
 import {
   type EtlProgressLine,
-  etlPath,
+  etlUrlPrefix,
   exportedTables,
   exportFormats,
-  exportPath,
   rowCountOf,
+  tableExportUrlPrefix,
 } from './wire.ts';
 
 /** The id of an imported fact. It is negative, so that it cannot collide with the ids of the services. */
@@ -46,17 +46,17 @@ export function addEtlAdminRoutes(
   rmSync(scratch, { recursive: true, force: true });
   let exports = 0;
 
-  app.post<{ Querystring: { rebuild?: string } }>(`${etlPath}/run`, guarded, ({ query }, reply) =>
+  app.post<{ Querystring: { rebuild?: string } }>(`${etlUrlPrefix}/run`, guarded, ({ query }, reply) =>
     reply.type('application/x-ndjson').send(Readable.from(runLines(etl, query.rebuild === 'true'))),
   );
 
-  app.post(`${etlPath}/import`, guarded, async ({ body }) => {
+  app.post(`${etlUrlPrefix}/import`, guarded, async ({ body }) => {
     const batch = { barbers: [], ...parse(History, body) };
     await warehouse.load(batch);
     return { rows: rowCountOf(batch) };
   });
 
-  app.get(`${exportPath}/:table.:format`, guarded, async ({ params }, reply) => {
+  app.get(`${tableExportUrlPrefix}/:table.:format`, guarded, async ({ params }, reply) => {
     const { table, format } = parse(Export, params);
     const file = join(scratch, `${++exports}.${format}`);
     const remove = (): void => rmSync(file, { force: true });

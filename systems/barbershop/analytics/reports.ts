@@ -1,8 +1,8 @@
 import type { DuckDBConnection } from '@duckdb/node-api';
 import {
   BarberMetrics,
+  type BarberMetricsRow,
   type BarberReport,
-  type BarberRow,
   type BarbersReport,
 } from '../contracts/analytics.ts';
 import { etlSources } from './sources.ts';
@@ -30,7 +30,7 @@ const noMetrics = {
 } as BarberMetrics;
 
 /** Returns the time up to which all sources are loaded, or null if a source has never been loaded. */
-export function warehouseLoadedUpTo(
+export function warehouseDataAsOfTime(
   loaded: readonly (Pick<EtlCheckpoint, 'asOfMs'> | undefined)[],
 ): string | null {
   const atMs = Math.min(...loaded.map((each) => each?.asOfMs ?? 0));
@@ -60,7 +60,7 @@ export function queryBarberReport(
 
 async function totals(connection: DuckDBConnection, range: DateRange, id?: number): Promise<BarbersReport> {
   const checkpoints = await readCheckpoints(connection);
-  const barbers = await queryRows<Omit<BarberRow, keyof BarberMetrics>>(
+  const barbers = await queryRows<Omit<BarberMetricsRow, keyof BarberMetrics>>(
     connection,
     `SELECT * REPLACE (rating::VARCHAR AS rating) FROM dim_barber
       WHERE ${isBarber(id)} ORDER BY employee_id`,
@@ -68,7 +68,7 @@ async function totals(connection: DuckDBConnection, range: DateRange, id?: numbe
   const rows = await figures(connection, 'employee_id', range, id);
   const byId = new Map(rows.map((row) => [row.employee_id, row]));
   return {
-    as_of: warehouseLoadedUpTo(etlSources.map(({ service }) => checkpoints.get(service))),
+    as_of: warehouseDataAsOfTime(etlSources.map(({ service }) => checkpoints.get(service))),
     barbers: barbers.map((barber) => ({ ...barber, ...noMetrics, ...byId.get(barber.employee_id) })),
   };
 }

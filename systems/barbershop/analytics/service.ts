@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { implement, variable } from 'holdfast';
 import type { ServiceContext } from 'holdfast/service';
 import { createGrpcUserLookup } from '../chat/people.ts';
-import { AnalyticsApi, BarberMetrics, BarberRow } from '../contracts/analytics.ts';
+import { AnalyticsApi, BarberMetrics, BarberMetricsRow } from '../contracts/analytics.ts';
 import { detailErrorBody, handleStatusRequest } from '../responses.ts';
 import { type AuthenticatedCaller, labModeCaller, openIdentityVerifier } from '../tokens.ts';
 import { RollingUpgradeGate } from '../upgrade/gate.ts';
@@ -48,7 +48,7 @@ export function analyticsService({ intervalMs }: { readonly intervalMs: number }
       async barbers({ format, ...range }, { state, response }) {
         const report = await queryAllBarbersReport(state.warehouse, range);
         if (format !== 'csv') return report;
-        return toCsvDownload(response, 'barbers', BarberRow.keyof().options, report.barbers);
+        return toCsvDownload(response, 'barbers', BarberMetricsRow.keyof().options, report.barbers);
       },
       async barber({ id, format, ...range }, { state, response, fail }) {
         const report = await queryBarberReport(state.warehouse, id, range);

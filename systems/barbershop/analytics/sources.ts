@@ -1,7 +1,7 @@
 import type { EventType, Received } from 'holdfast/events';
 import { AppointmentChanged, AppointmentErased } from '../booking/events.ts';
 import { authenEvents, ChatErased, ChatStarted, MessageSent } from '../events.ts';
-import type { RowBatch, SourceTableName } from './wire.ts';
+import type { EtlRowBatch, SourceTableName } from './wire.ts';
 
 /** A service that the warehouse extracts from. */
 export interface EtlSource<Types extends readonly EventType[] = readonly EventType[]> {
@@ -12,7 +12,7 @@ export interface EtlSource<Types extends readonly EventType[] = readonly EventTy
   readonly targets: readonly string[];
   readonly events: Types;
   /** Converts an event into warehouse rows and adds them to the batch. */
-  stage(event: Received<Types>, batch: RowBatch): void;
+  stage(event: Received<Types>, batch: EtlRowBatch): void;
 }
 
 const source = <const Types extends readonly EventType[]>(given: EtlSource<Types>): EtlSource =>

@@ -8,7 +8,7 @@ import { queryBarberReport } from './reports.ts';
 import { expectedBarberMetrics } from './testing/ledger.ts';
 import { generateSampleChats } from './testing/seed.ts';
 import { Warehouse } from './warehouse.ts';
-import { emptyBatch, type RowBatch } from './wire.ts';
+import { type EtlRowBatch, emptyEtlRowBatch } from './wire.ts';
 
 async function open() {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-warehouse-'));
@@ -21,7 +21,7 @@ it.each(['in order', 'shuffled'])(
   'batches loaded %s, with duplicates, yield the expected statistics',
   async (order) => {
     const [warehouse, prng, chats] = [await open(), new Prng(7), [...generateSampleChats(1, 150, [1, 2])]];
-    const facts: RowBatch = {
+    const facts: EtlRowBatch = {
       barbers: [1, 2].map((id) => [id, 'A', 'B', 45, false]),
       chats: chats.map(({ chat }) => chat),
       messages: chats.flatMap(({ messages }) => messages),
@@ -63,7 +63,7 @@ it.each(['in order', 'shuffled'])(
 it('a batch that fails leaves neither its rows nor its checkpoint', async () => {
   const warehouse = await open();
   const checkpoint = { cursor: { stream: 'a', position: 1 }, backfill: { tables: [], after: [0, 0] } };
-  const batch = { ...emptyBatch(), barbers: [[1, 'A', 'B', 0, false]] };
+  const batch = { ...emptyEtlRowBatch(), barbers: [[1, 'A', 'B', 0, false]] };
   // The price is too large for its column, and appointments are merged last.
   const failing = { ...batch, appointments: [[1, 2, 1, 0, 1e30, 'requested']] };
   await expect(warehouse.load(failing, { source: 'authen', checkpoint })).rejects.toThrow(/DECIMAL/);

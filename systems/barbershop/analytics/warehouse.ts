@@ -5,7 +5,7 @@ import { HoldfastError } from 'holdfast';
 import type { FeedCursor } from 'holdfast/events';
 import { describeError } from 'holdfast/std';
 import { limits } from './limits.ts';
-import type { ExportCursor, RowBatch, SourceTableName } from './wire.ts';
+import type { EtlRowBatch, ExportCursor, SourceTableName } from './wire.ts';
 
 /** How far a source has been loaded. */
 export interface EtlCheckpoint {
@@ -117,7 +117,7 @@ export class Warehouse {
    * statement to run at the start of that transaction.
    */
   load(
-    batch: RowBatch,
+    batch: EtlRowBatch,
     saved?: { source: string; checkpoint: EtlCheckpoint },
     first?: string,
   ): Promise<void> {
@@ -181,7 +181,7 @@ export async function readCheckpoints(connection: DuckDBConnection): Promise<Map
   return new Map(rows.map(({ source, state }) => [source, JSON.parse(state)]));
 }
 
-async function stage(connection: DuckDBConnection, batch: RowBatch): Promise<void> {
+async function stage(connection: DuckDBConnection, batch: EtlRowBatch): Promise<void> {
   await connection.run(scripts.staging);
   for (const [table, rows] of Object.entries(batch)) {
     const appender = await connection.createAppender(`staged_${table}`, 'main', 'temp');

@@ -24,10 +24,15 @@ export interface ExportedRows {
   ];
 }
 export type SourceTableName = keyof ExportedRows;
-export type RowBatch = { readonly [Name in SourceTableName]: ExportedRows[Name][] };
+export type EtlRowBatch = { readonly [Name in SourceTableName]: ExportedRows[Name][] };
 
-export const emptyBatch = (): RowBatch => ({ barbers: [], chats: [], messages: [], appointments: [] });
-export const rowCountOf = (batch: RowBatch): number =>
+export const emptyEtlRowBatch = (): EtlRowBatch => ({
+  barbers: [],
+  chats: [],
+  messages: [],
+  appointments: [],
+});
+export const rowCountOf = (batch: EtlRowBatch): number =>
   Object.values(batch).reduce((sum, rows) => sum + rows.length, 0);
 
 /** The key of the last row read: an id, and for a message its `seq`. */
@@ -41,8 +46,8 @@ export interface ExportedRowsPage<Name extends SourceTableName = SourceTableName
 }
 
 /** The path prefix of the sources' and the warehouse's table exports, which need the cluster key. */
-export const exportPath = '/_holdfast/export';
-export const etlPath = '/_holdfast/etl';
+export const tableExportUrlPrefix = '/_holdfast/export';
+export const etlUrlPrefix = '/_holdfast/etl';
 
 /**
  * Fact tables are exported before dimension tables, so that an export made during a load has no dangling

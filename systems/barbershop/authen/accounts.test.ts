@@ -7,10 +7,10 @@ import { parseEnvironment } from 'holdfast/service';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { authenEvents } from '../events.ts';
 import { AccountLifecycle } from './accounts.ts';
-import { SignInAttempts } from './attempts.ts';
+import { SignInAttemptLimiter } from './attempts.ts';
 import { UserChangeFeed } from './changes.ts';
 import { limits } from './limits.ts';
-import { RevocationNotifier } from './revocations.ts';
+import { TokenRevocationNotifier } from './revocations.ts';
 import { type AuthenTables, migrations } from './schema.ts';
 import { openSigningKeys } from './signing-keys.ts';
 import { UserRepository } from './users.ts';
@@ -42,9 +42,9 @@ async function accountsAt(cost: Argon2Cost): Promise<AccountLifecycle> {
   return new AccountLifecycle({
     users: new UserRepository(database, changes),
     passwords: new Passwords(random, cost, (event) => work.push(event.cost)),
-    attempts: new SignInAttempts(database, clock),
+    attempts: new SignInAttemptLimiter(database, clock),
     keys: await openSigningKeys(database, clock),
-    revocations: new RevocationNotifier(changes, new Gateways(context), context),
+    revocations: new TokenRevocationNotifier(changes, new Gateways(context), context),
     clock,
   });
 }
@@ -68,7 +68,7 @@ it('refuses a password change whose session has ended since it arrived', async (
 describe('signing in', () => {
   it('does not count below zero after refunds from the previous window', async () => {
     let nowMs = 0;
-    const attempts = new SignInAttempts(database, { wallMs: () => nowMs });
+    const attempts = new SignInAttemptLimiter(database, { wallMs: () => nowMs });
     for (let n = 0; n < 3; n++) await attempts.begin('anna', '::1');
     nowMs += limits.attemptsWindowMs;
     for (let n = 0; n < 3; n++) await attempts.takeBack('anna', '::1');

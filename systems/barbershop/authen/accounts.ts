@@ -1,18 +1,18 @@
 import type { Clock } from 'holdfast/host';
 import type { Identity, Passwords, SigningKeys } from 'holdfast/identity';
 import { type AuthenticatedCaller, invalidCredentialsError, tokenAudience } from '../tokens.ts';
-import type { SignInAttempts } from './attempts.ts';
-import { normalizeUnicode, type Registration } from './core/fields.ts';
+import type { SignInAttemptLimiter } from './attempts.ts';
+import { normalizeUnicode, type SignUpDetails } from './core/fields.ts';
 import { limits } from './limits.ts';
-import type { RevocationNotifier } from './revocations.ts';
-import type { Account, User, UserRepository } from './users.ts';
+import type { TokenRevocationNotifier } from './revocations.ts';
+import type { User, UserRepository, UserWithPasswordHash } from './users.ts';
 
-export interface AccountDependencies {
+export interface AccountLifecycleDependencies {
   readonly users: UserRepository;
   readonly passwords: Passwords;
-  readonly attempts: SignInAttempts;
+  readonly attempts: SignInAttemptLimiter;
   readonly keys: SigningKeys;
-  readonly revocations: RevocationNotifier;
+  readonly revocations: TokenRevocationNotifier;
   readonly clock: Clock;
 }
 
@@ -25,14 +25,14 @@ export interface Session {
 
 /** Manages the lifecycle of accounts, from sign-up to deletion. */
 export class AccountLifecycle {
-  readonly #parts: AccountDependencies;
+  readonly #parts: AccountLifecycleDependencies;
 
-  constructor(parts: AccountDependencies) {
+  constructor(parts: AccountLifecycleDependencies) {
     this.#parts = parts;
   }
 
   /** Creates an account. Returns undefined if the username is taken. */
-  async signUp(registration: Registration): Promise<User | undefined> {
+  async signUp(registration: SignUpDetails): Promise<User | undefined> {
     const { users, passwords } = this.#parts;
     if ((await users.withPassword(registration.username)) !== undefined) return undefined;
     return users.add(registration, await passwords.hash(registration.password));
@@ -100,7 +100,11 @@ export class AccountLifecycle {
   }
 
   /** Returns the account if the password is correct. */
-  async #verifyPassword(username: string, password: string, address: string): Promise<Account | undefined> {
+  async #verifyPassword(
+    username: string,
+    password: string,
+    address: string,
+  ): Promise<UserWithPasswordHash | undefined> {
     const { users, passwords, attempts } = this.#parts;
     await attempts.begin(username, address);
     let isWrong = false;

@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { type Database, HoldfastError, isOutcomeUnknown, sql } from 'holdfast';
 import type { Clock } from 'holdfast/host';
-import { usernameKey } from './core/fields.ts';
+import { canonicalUsername } from './core/fields.ts';
 import { limits } from './limits.ts';
 import type { AuthenTables } from './schema.ts';
 
@@ -18,7 +18,7 @@ interface Subject {
  * accounts count too. If a failover leaves a write unconfirmed, the count errs high: an increment is retried,
  * and a decrement is not.
  */
-export class SignInAttempts {
+export class SignInAttemptLimiter {
   readonly #database: Database<AuthenTables>;
   readonly #clock: Clock;
 
@@ -98,7 +98,7 @@ export class SignInAttempts {
 /** Returns the rows in a fixed order, so that PostgreSQL cannot deadlock on them. */
 function subjectsOf(username: string, address: string): readonly Subject[] {
   // Every spelling of a username reaches the same account, so all share one count.
-  const account = usernameKey(username);
+  const account = canonicalUsername(username);
   const subjects = [
     { key: digest('both', address, account), countMax: limits.attemptsAtAccountMax },
     { key: digest('address', address), countMax: limits.attemptsOfAddressMax },

@@ -1,6 +1,6 @@
 import { newPostgres } from 'holdfast/database/testing/postgres';
 import { authenAcceptance } from './testing/acceptance.ts';
-import { usernameAcceptance } from './testing/username-acceptance.ts';
+import { usernameNormalizationAcceptance } from './testing/username-acceptance.ts';
 
 authenAcceptance('PostgreSQL', newPostgres);
-usernameAcceptance('PostgreSQL', newPostgres);
+usernameNormalizationAcceptance('PostgreSQL', newPostgres);

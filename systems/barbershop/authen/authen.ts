@@ -3,11 +3,11 @@ import type { ServiceContext } from 'holdfast/service';
 import type { Guard } from 'holdfast/transactions';
 import { openIdentityVerifier } from '../tokens.ts';
 import { AccountLifecycle } from './accounts.ts';
-import { SignInAttempts } from './attempts.ts';
+import { SignInAttemptLimiter } from './attempts.ts';
 import { UserChangeFeed } from './changes.ts';
 import type { AuthenEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
-import { RevocationNotifier } from './revocations.ts';
+import { TokenRevocationNotifier } from './revocations.ts';
 import type { AuthenTables } from './schema.ts';
 import { openSigningKeys } from './signing-keys.ts';
 import { UserRepository } from './users.ts';
@@ -35,9 +35,9 @@ export async function createAuthenComponents(
     keys: async () => keys.publicKeys,
   });
   const { gateways } = identities;
-  const attempts = new SignInAttempts(database, clock);
+  const attempts = new SignInAttemptLimiter(database, clock);
   const passwords = new Passwords(random, { ...limits.argon2, memoryKib });
-  const revocations = new RevocationNotifier(changes, gateways, context);
+  const revocations = new TokenRevocationNotifier(changes, gateways, context);
   const accounts = new AccountLifecycle({ users, passwords, attempts, keys, revocations, clock });
   const endUpkeep = keepUp(context, async () => {
     await keys.refresh();

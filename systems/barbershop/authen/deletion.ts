@@ -1,7 +1,7 @@
 import { HoldfastError } from 'holdfast';
 import type { Clock } from 'holdfast/host';
 import type { Action, ActionContext } from 'holdfast/transactions';
-import { deletionActionDefaults, type UserDeletion } from '../deletion/wire.ts';
+import { type UserDeletion, userDeletionActionDefaults } from '../deletion/wire.ts';
 import type { AuthenTables } from './schema.ts';
 import { eraseUser } from './users.ts';
 
@@ -11,7 +11,7 @@ type Context = ActionContext<UserDeletion, AuthenTables>;
  * The authen service's actions for account deletion by two-phase commit and by saga. `announce` revokes the
  * tokens of an erased user.
  */
-export function authenDeletionActions(
+export function authenUserDeletionActions(
   clock: Clock,
   announce: (userId: number) => Promise<void>,
 ): Record<string, Action<UserDeletion, AuthenTables>> {
@@ -20,9 +20,9 @@ export function authenDeletionActions(
   // transaction is not exclusive.
   const after = ({ input }: Pick<Context, 'input'>): Promise<void> => announce(input.userId);
   return {
-    'delete-account': { ...deletionActionDefaults, prepare: authorize, commit: erase, after },
+    'delete-account': { ...userDeletionActionDefaults, prepare: authorize, commit: erase, after },
     deactivate: {
-      ...deletionActionDefaults,
+      ...userDeletionActionDefaults,
       async run(context) {
         const { tx, input, transactionId } = context;
         await authorize(context);
@@ -38,7 +38,7 @@ export function authenDeletionActions(
           .where((eb) => eb.and({ user_id: input.userId, transaction_id: transactionId }))
           .execute(),
     },
-    'erase-account': { ...deletionActionDefaults, run: erase, after },
+    'erase-account': { ...userDeletionActionDefaults, run: erase, after },
   };
 }
 

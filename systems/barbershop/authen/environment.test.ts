@@ -1,12 +1,12 @@
 import { expect, it } from 'vitest';
-import { readEnvironment } from './environment.ts';
+import { readAuthenEnvironment } from './environment.ts';
 
 it('reads the duration of the slow route', () => {
-  expect([readEnvironment({}), readEnvironment({ SLEEP_DURATION_S: '1.5' })]).toMatchObject([
+  expect([readAuthenEnvironment({}), readAuthenEnvironment({ SLEEP_DURATION_S: '1.5' })]).toMatchObject([
     { sleepS: 20 },
     { sleepS: 1.5 },
   ]);
-  expect(() => readEnvironment({ SLEEP_DURATION_S: '-1' })).toThrow(
+  expect(() => readAuthenEnvironment({ SLEEP_DURATION_S: '-1' })).toThrow(
     /^SLEEP_DURATION_S must be .* 0 to 3600, not "-1"/,
   );
 });

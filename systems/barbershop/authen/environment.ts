@@ -13,7 +13,7 @@ export interface AuthenEnvironment {
   readonly passwordMemoryKib?: number | undefined;
 }
 
-export function readEnvironment(variables: Variables): AuthenEnvironment {
+export function readAuthenEnvironment(variables: Variables): AuthenEnvironment {
   const env = readVariables(schema, variables);
   return { sleepS: env.SLEEP_DURATION_S, passwordMemoryKib: Math.round(env.PASSWORD_MEMORY_KIB) };
 }

@@ -1,10 +1,10 @@
 import { faultsAllowedBy, nodeHost } from 'holdfast/host/node';
 import { exitOnBadUsage, runService } from 'holdfast/service';
-import { readEnvironment } from './environment.ts';
+import { readAuthenEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
 import { authenService } from './service.ts';
 
-const environment = exitOnBadUsage(() => readEnvironment(process.env));
+const environment = exitOnBadUsage(() => readAuthenEnvironment(process.env));
 await runService(authenService(environment), {
   host: nodeHost({ faultsAllowed: faultsAllowedBy(process.env) }),
   port: limits.port,

@@ -9,7 +9,7 @@ import { limits } from './limits.ts';
  * Notifies every gateway of revoked tokens. A gateway that was down is notified when it is back. Until then
  * it accepts those tokens, but the services behind it do not.
  */
-export class RevocationNotifier {
+export class TokenRevocationNotifier {
   readonly #changes: UserChangeFeed;
   readonly #followers = new Map<string, UserChangeFollower>();
 

@@ -2,14 +2,14 @@ import { HoldfastError, implement } from 'holdfast';
 import { grpcService } from 'holdfast/grpc';
 import { keyCheck } from 'holdfast/service';
 import { AuthenApi } from '../contracts/authen.ts';
-import { withPhaseLogging } from '../deletion/logged.ts';
+import { withTransactionPhaseLogging } from '../deletion/logged.ts';
 import { authenEvents } from '../events.ts';
 import { detailErrorBody } from '../responses.ts';
-import { upgradeCapabilities } from '../upgrade/gate.ts';
+import { rollingUpgradeCapabilities } from '../upgrade/gate.ts';
 import { addGrantAdminRoute } from './admin-route.ts';
 import { type AuthenStartContext, createAuthenComponents } from './authen.ts';
 import { addUserChangeFeedRoutes } from './change-routes.ts';
-import { authenDeletionActions } from './deletion.ts';
+import { authenUserDeletionActions } from './deletion.ts';
 import type { AuthenEnvironment } from './environment.ts';
 import { addBarberExportRoutes } from './export.ts';
 import { Authen } from './gen/authen_pb.js';
@@ -25,7 +25,7 @@ export function authenService(environment: AuthenEnvironment) {
   // The gRPC services are created before the state, so they get the users through this promise.
   const opened = Promise.withResolvers<UserRepository>();
   return implement(AuthenApi, {
-    metadata: upgradeCapabilities,
+    metadata: rollingUpgradeCapabilities,
     database: { migrations },
     limits: { bodyBytesMax: limits.bodyBytesMax },
     publishes: authenEvents,
@@ -42,8 +42,8 @@ export function authenService(environment: AuthenEnvironment) {
     handlers: authenApiHandlers,
     allow: { actions: ['gateway'] },
     actions: ({ host, log, state }) =>
-      withPhaseLogging(
-        authenDeletionActions(host.clock, (id) => state.accounts.noteErased(id)),
+      withTransactionPhaseLogging(
+        authenUserDeletionActions(host.clock, (id) => state.accounts.noteErased(id)),
         log,
       ),
     http(app, context) {

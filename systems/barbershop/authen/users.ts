@@ -1,10 +1,10 @@
 import { type Database, isOutcomeUnknown, sql, type Transaction } from 'holdfast';
 import type { Guard } from 'holdfast/transactions';
-import { withoutDeletionGuard } from '../deletion/unguarded.ts';
+import { noOpDeletionGuard } from '../deletion/unguarded.ts';
 import { userLockKey } from '../deletion/wire.ts';
 import { BarberRated, UserCreated, UserDeleted, UserTypeChanged } from '../events.ts';
 import type { UserChangeFeed } from './changes.ts';
-import { type Registration, type UserType, usernameKey } from './core/fields.ts';
+import { canonicalUsername, type SignUpDetails, type UserType } from './core/fields.ts';
 import { limits } from './limits.ts';
 import type { AuthenTables } from './schema.ts';
 
@@ -19,7 +19,7 @@ export interface User {
   readonly session: number;
 }
 
-export interface Account {
+export interface UserWithPasswordHash {
   readonly user: User;
   /** The hash of the password. */
   readonly password: string;
@@ -46,7 +46,7 @@ export class UserRepository {
   constructor(
     database: Database<AuthenTables>,
     changes: UserChangeFeed,
-    guard = withoutDeletionGuard(database),
+    guard = noOpDeletionGuard(database),
   ) {
     this.#guard = guard;
     this.#database = database;
@@ -54,9 +54,9 @@ export class UserRepository {
   }
 
   /** Returns undefined if an account has the same username key, also when sign-ups are concurrent. */
-  async add(user: Registration, password: string): Promise<User | undefined> {
+  async add(user: SignUpDetails, password: string): Promise<User | undefined> {
     const { username, firstName, lastName, userType } = user;
-    const key = usernameKey(username);
+    const key = canonicalUsername(username);
     const names = { username, username_key: key, first_name: firstName, last_name: lastName };
     await this.fillKeys();
     // The key has no unique index, so the check and the insert run under the exclusive lock.
@@ -98,7 +98,7 @@ export class UserRepository {
       .where('username_key', 'is', null)
       .limit(limits.keysFilledMax);
     for (let rows = await missing.execute(); rows.length > 0; rows = await missing.execute()) {
-      const cases = rows.map(({ id, username }) => sql`WHEN ${id} THEN ${usernameKey(username)}`);
+      const cases = rows.map(({ id, username }) => sql`WHEN ${id} THEN ${canonicalUsername(username)}`);
       const ids = rows.map(({ id }) => id);
       const keys = { username_key: sql<string>`CASE id ${sql.join(cases, sql` `)} END` };
       // The transaction is exclusive, so that instances that start together do not deadlock on these rows.
@@ -141,18 +141,18 @@ export class UserRepository {
   }
 
   /** Finds the account with exactly this username, or else the only account with the same key. */
-  async withPassword(username: string): Promise<Account | undefined> {
+  async withPassword(username: string): Promise<UserWithPasswordHash | undefined> {
     const named = this.#database
       .selectFrom('users')
       .select([...columns, 'password'])
-      .where((eb) => eb.or({ username, username_key: usernameKey(username) }));
+      .where((eb) => eb.or({ username, username_key: canonicalUsername(username) }));
     const rows = await this.#guard.read(() => named.execute(), keysOf);
     const row = rows.length === 1 ? rows[0] : rows.find((each) => each.username === username);
     return row && accountIn(row);
   }
 
   /** Stores a new hash of the same password, unless the password has changed meanwhile. */
-  async rehash({ user: { id }, password }: Account, hash: string): Promise<void> {
+  async rehash({ user: { id }, password }: UserWithPasswordHash, hash: string): Promise<void> {
     await this.#database
       .updateTable('users')
       .set({ password: hash })
@@ -161,7 +161,7 @@ export class UserRepository {
   }
 
   /** Ends all sessions. Returns false if the user is gone or the password has changed meanwhile. */
-  async changePassword({ user: { id }, password }: Account, hash: string): Promise<boolean> {
+  async changePassword({ user: { id }, password }: UserWithPasswordHash, hash: string): Promise<boolean> {
     const changed = await this.#change((tx) =>
       tx
         .updateTable('users')
@@ -256,7 +256,10 @@ export async function eraseUser(tx: Transaction<AuthenTables>, id: number): Prom
 
 const keysOf = (users: readonly Pick<User, 'id'>[]): string[] => users.map(({ id }) => userLockKey(id));
 
-const accountIn = ({ password, ...user }: User & Pick<Account, 'password'>): Account => ({
+const accountIn = ({
+  password,
+  ...user
+}: User & Pick<UserWithPasswordHash, 'password'>): UserWithPasswordHash => ({
   user,
   password,
 });

@@ -3,7 +3,7 @@ import { AppointmentChanged, AppointmentErased } from './events.ts';
 import type { AppointmentSlot } from './hours.ts';
 import { limits } from './limits.ts';
 import type { BookingTables } from './schema.ts';
-import { type AppointmentState, slotOccupyingStates, upcomingStates } from './states.ts';
+import { type AppointmentState, slotOccupyingStates, upcomingAppointmentStates } from './states.ts';
 
 export interface Appointment extends AppointmentSlot {
   readonly id: number;
@@ -58,7 +58,7 @@ export const appointmentsOf = (
     .execute();
 
 export const openAppointmentsOf = (from: BookingDatabaseReader, userId: number): Promise<Appointment[]> =>
-  all(from).where(involves(userId)).where('state', 'in', upcomingStates).execute();
+  all(from).where(involves(userId)).where('state', 'in', upcomingAppointmentStates).execute();
 
 /** Looks for overlap and not for equal times, because a barber may have changed the length of slots. */
 export const overlappingAppointments = (

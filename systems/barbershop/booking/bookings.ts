@@ -14,7 +14,7 @@ import {
   overlappingAppointments,
   setAppointmentState,
 } from './appointments.ts';
-import { type DeletionDependencies, isDeactivated, isUserErased } from './deletion.ts';
+import { type BookingUserDeletionDependencies, isUserErased, isUserPendingDeletion } from './deletion.ts';
 import {
   type AppointmentSlot,
   appointmentSlotStartingAt,
@@ -22,12 +22,12 @@ import {
   type WorkingHoursConfig,
 } from './hours.ts';
 import { limits } from './limits.ts';
-import { cancelReminder, planReminder } from './reminders.ts';
+import { cancelReminder, scheduleAppointmentReminder } from './reminders.ts';
 import { appointmentNoticeOf } from './sagas.ts';
 import type { BookingTables } from './schema.ts';
 import type { AppointmentTransition } from './states.ts';
 
-export interface BookingDependencies extends DeletionDependencies {
+export interface BookingDependencies extends BookingUserDeletionDependencies {
   readonly database: Database<BookingTables>;
   readonly guard: Guard<BookingTables>;
   readonly gate: RollingUpgradeGate;
@@ -101,7 +101,7 @@ export class BookingOperations {
     await this.#requireBarber(employeeId);
     const appointment = await guard.write(chatMemberLockKeys({ customerId, employeeId }), async (tx) => {
       if (await isUserErased(tx, customerId)) throw invalidCredentialsError();
-      if (await isDeactivated(tx, customerId))
+      if (await isUserPendingDeletion(tx, customerId))
         throw new HoldfastError('permission_denied', 'Your account is being deleted.');
       const offer = await offerIn(tx, await bookableHours(tx, employeeId));
       const expiresAtMs = clock.wallMs() + confirmMs;
@@ -136,7 +136,7 @@ export class BookingOperations {
         );
       if (state === 'requested') await sagas.booking.signal(transactionId, 'reply', to, { tx });
       else if (to === 'cancelled') await sagas.notice.start(appointmentNoticeOf(appointment, to), { tx });
-      if (to === 'confirmed') await planReminder(tx, appointment, clock);
+      if (to === 'confirmed') await scheduleAppointmentReminder(tx, appointment, clock);
       else if (state === 'confirmed') await cancelReminder(tx, appointment);
       return setAppointmentState(tx, appointment, to);
     });
@@ -159,7 +159,7 @@ async function bookableHours(
   from: BookingDatabaseReader,
   employeeId: number,
 ): Promise<WorkingHoursConfig | undefined> {
-  if (await isDeactivated(from, employeeId)) throw noSuchBarber();
+  if (await isUserPendingDeletion(from, employeeId)) throw noSuchBarber();
   const row = await from
     .selectFrom('working_hours')
     .select('hours')

@@ -1,7 +1,7 @@
 import { HoldfastError } from 'holdfast';
 import type { Clock } from 'holdfast/host';
 import type { Action } from 'holdfast/transactions';
-import { deletionActionDefaults, type UserDeletion } from '../deletion/wire.ts';
+import { type UserDeletion, userDeletionActionDefaults } from '../deletion/wire.ts';
 import {
   type BookingDatabaseReader,
   type BookingTransaction,
@@ -12,18 +12,18 @@ import {
 import type { BookingSagaClients } from './sagas.ts';
 import type { BookingTables } from './schema.ts';
 
-export interface DeletionDependencies {
+export interface BookingUserDeletionDependencies {
   readonly sagas: BookingSagaClients;
   readonly clock: Clock;
 }
 
 /** The booking service's actions for account deletion by two-phase commit and by saga. */
-export function bookingDeletionActions(
-  parts: DeletionDependencies,
+export function bookingUserDeletionActions(
+  parts: BookingUserDeletionDependencies,
 ): Record<string, Action<UserDeletion, BookingTables>> {
   return {
     'delete-account': {
-      ...deletionActionDefaults,
+      ...userDeletionActionDefaults,
       async prepare({ tx, input }) {
         const open = await openAppointmentsOf(tx, input.userId);
         if (open.some(({ endsAtMs }) => endsAtMs > parts.clock.wallMs()))
@@ -32,7 +32,7 @@ export function bookingDeletionActions(
       commit: ({ tx, input }) => eraseUser(tx, input.userId, parts),
     },
     'stop-bookings': {
-      ...deletionActionDefaults,
+      ...userDeletionActionDefaults,
       async run({ tx, input, transactionId }) {
         await tx
           .insertInto('booking_stops')
@@ -46,7 +46,7 @@ export function bookingDeletionActions(
           .execute(),
     },
     'erase-appointments': {
-      ...deletionActionDefaults,
+      ...userDeletionActionDefaults,
       run: ({ tx, input }) => eraseUser(tx, input.userId, parts),
     },
   };
@@ -56,7 +56,7 @@ export function bookingDeletionActions(
 export async function eraseUser(
   tx: BookingTransaction,
   userId: number,
-  { sagas, clock }: DeletionDependencies,
+  { sagas, clock }: BookingUserDeletionDependencies,
 ): Promise<void> {
   for (const appointment of await openAppointmentsOf(tx, userId)) {
     const isRequested = appointment.state === 'requested';
@@ -82,4 +82,4 @@ const isIn =
 export const isUserErased = isIn('erased_users');
 
 /** Whether a deletion of the user is in its grace period. */
-export const isDeactivated = isIn('booking_stops');
+export const isUserPendingDeletion = isIn('booking_stops');

@@ -51,12 +51,12 @@ export function appointmentSlotStartingAt(
   hours: WorkingHoursConfig,
   atMs: number,
 ): AppointmentSlot | undefined {
-  const date = wallTimeOf(hours.time_zone, atMs).split(' ')[0] as string;
+  const date = formatLocalTimeInZone(hours.time_zone, atMs).split(' ')[0] as string;
   return appointmentSlotsOnDate(hours, date).find(({ startsAtMs }) => startsAtMs === atMs);
 }
 
 /** Formats an instant as local time in the zone, such as `2027-03-28 09:30`. */
-export function wallTimeOf(zone: string, atMs: number): string {
+export function formatLocalTimeInZone(zone: string, atMs: number): string {
   return new Date(atMs + offsetMs(zone, atMs)).toISOString().slice(0, -8).replace('T', ' ');
 }
 

@@ -2,7 +2,7 @@ import { defineJob } from 'holdfast';
 import type { Clock } from 'holdfast/host';
 import { z } from 'zod';
 import { type Appointment, type BookingTransaction, findAppointment } from './appointments.ts';
-import { type DeletionDependencies, isDeactivated } from './deletion.ts';
+import { type BookingUserDeletionDependencies, isUserPendingDeletion } from './deletion.ts';
 import { limits } from './limits.ts';
 import { appointmentNoticeOf } from './sagas.ts';
 
@@ -12,7 +12,7 @@ export const ReminderJob = defineJob('remind', z.object({ id: z.int() }));
  * Schedules a reminder, unless the appointment is within a day, in which case the confirmation message
  * suffices.
  */
-export async function planReminder(
+export async function scheduleAppointmentReminder(
   tx: BookingTransaction,
   { id, startsAtMs }: Appointment,
   clock: Clock,
@@ -31,13 +31,13 @@ export const cancelReminder = (tx: BookingTransaction, { id }: Appointment): Pro
 export async function sendReminder(
   tx: BookingTransaction,
   id: number,
-  { sagas, clock }: DeletionDependencies,
+  { sagas, clock }: BookingUserDeletionDependencies,
 ): Promise<void> {
   const appointment = await findAppointment(tx, id);
   if (appointment?.state !== 'confirmed' || appointment.startsAtMs <= clock.wallMs()) return;
   if (
-    (await isDeactivated(tx, appointment.customerId)) ||
-    (await isDeactivated(tx, appointment.employeeId))
+    (await isUserPendingDeletion(tx, appointment.customerId)) ||
+    (await isUserPendingDeletion(tx, appointment.employeeId))
   )
     await tx.enqueue(ReminderJob, { id }, { delayMs: limits.reminderPauseMs, key: `${id}` });
   else await sagas.notice.start(appointmentNoticeOf(appointment, 'reminder'), { tx });

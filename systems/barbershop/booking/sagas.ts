@@ -9,7 +9,7 @@ import {
   findAppointment,
   setAppointmentState,
 } from './appointments.ts';
-import { wallTimeOf } from './hours.ts';
+import { formatLocalTimeInZone } from './hours.ts';
 import type { BookingTables } from './schema.ts';
 import { type AppointmentState, appointmentStates } from './states.ts';
 
@@ -78,6 +78,6 @@ export function appointmentNoticeOf(
   return {
     customerId,
     employeeId,
-    text: `Appointment ${state}: ${wallTimeOf(timeZone, startsAtMs)} (${timeZone}).`,
+    text: `Appointment ${state}: ${formatLocalTimeInZone(timeZone, startsAtMs)} (${timeZone}).`,
   };
 }

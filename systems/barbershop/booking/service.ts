@@ -1,7 +1,7 @@
 import { implement, variable } from 'holdfast';
 import { createGrpcUserLookup } from '../chat/people.ts';
 import { BookingApi } from '../contracts/booking.ts';
-import { withPhaseLogging } from '../deletion/logged.ts';
+import { withTransactionPhaseLogging } from '../deletion/logged.ts';
 import { userLockKey } from '../deletion/wire.ts';
 import { UserDeleted } from '../events.ts';
 import { handleStatusRequest, permissionDeniedError } from '../responses.ts';
@@ -9,7 +9,7 @@ import { type AuthenticatedCaller, isUnauthenticatedError, openIdentityVerifier 
 import { RollingUpgradeGate } from '../upgrade/gate.ts';
 import type { Appointment } from './appointments.ts';
 import { BookingOperations } from './bookings.ts';
-import { bookingDeletionActions, eraseUser, isUserErased } from './deletion.ts';
+import { bookingUserDeletionActions, eraseUser, isUserErased } from './deletion.ts';
 import { AppointmentChanged, AppointmentErased } from './events.ts';
 import { addAppointmentExportRoutes } from './export.ts';
 import type { AppointmentSlot } from './hours.ts';
@@ -114,7 +114,8 @@ export const booking = implement(BookingApi, {
     status: handleStatusRequest,
   },
   allow: { actions: ['gateway'] },
-  actions: ({ sagas, state, log }) => withPhaseLogging(bookingDeletionActions({ ...state, sagas }), log),
+  actions: ({ sagas, state, log }) =>
+    withTransactionPhaseLogging(bookingUserDeletionActions({ ...state, sagas }), log),
   jobs: {
     remind: {
       on: ReminderJob,

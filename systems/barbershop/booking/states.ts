@@ -18,7 +18,7 @@ export const slotOccupyingStates: readonly AppointmentState[] = [
 ];
 
 /** An appointment in one of these states is still to take place. */
-export const upcomingStates: readonly AppointmentState[] = ['requested', 'confirmed'];
+export const upcomingAppointmentStates: readonly AppointmentState[] = ['requested', 'confirmed'];
 
 export interface AppointmentTransition {
   readonly from: readonly AppointmentState[];
@@ -31,5 +31,5 @@ export const appointmentTransitions = {
   decline: { from: ['requested'], to: 'declined' },
   complete: { from: ['confirmed'], to: 'completed' },
   noShow: { from: ['confirmed'], to: 'no_show' },
-  cancel: { from: upcomingStates, to: 'cancelled', isForCustomer: true },
+  cancel: { from: upcomingAppointmentStates, to: 'cancelled', isForCustomer: true },
 } satisfies Record<string, AppointmentTransition>;

@@ -1,12 +1,13 @@
 import { expect, it } from 'vitest';
 import { encodeMessageBatches } from './batch.ts';
 import { limits } from './limits.ts';
-import { messageFrame, textFrame } from './wire.ts';
+import { chatMessageFrame, encodeWebSocketTextFrame } from './wire.ts';
 
 const message = (seq: number, text = 'Hello') => ({
   ...{ seq, text, userId: 7, author: 'Anna D.', clientId: undefined, atMs: 0 },
 });
-const frameOf = (...args: Parameters<typeof message>) => textFrame(messageFrame(message(...args)));
+const frameOf = (...args: Parameters<typeof message>) =>
+  encodeWebSocketTextFrame(chatMessageFrame(message(...args)));
 
 it("returns the frames after a member's sequence as one buffer, or nothing across a gap", () => {
   const [batch, ...others] = [...encodeMessageBatches([4, 5, 6].map((seq) => message(seq)))];

@@ -1,6 +1,6 @@
 import { limits } from './limits.ts';
 import type { Message } from './messages.ts';
-import { messageFrame, textFrame } from './wire.ts';
+import { chatMessageFrame, encodeWebSocketTextFrame } from './wire.ts';
 
 /** Consecutive messages, encoded once for all recipients. */
 export class EncodedMessageBatch {
@@ -33,7 +33,7 @@ export function* encodeMessageBatches(messages: readonly Message[]): Generator<E
   let frames: Buffer[] = [];
   let bytes = 0;
   for (const message of messages) {
-    const frame = textFrame(messageFrame(message));
+    const frame = encodeWebSocketTextFrame(chatMessageFrame(message));
     frames.push(frame);
     bytes += frame.length;
     if (bytes < limits.batchBytes && message !== messages.at(-1)) continue;

@@ -5,7 +5,7 @@ import type { ChatSocketConnection } from './member.ts';
 const wrongEvery = 20;
 
 /** `holdfast up --break double-message`: now and then a connected client gets its latest messages twice. */
-export function withDuplicatedMessages({ socket, stream }: ChatSocketConnection): ChatSocketConnection {
+export function withDuplicateMessageBug({ socket, stream }: ChatSocketConnection): ChatSocketConnection {
   let count = 0;
   return {
     socket,

@@ -4,7 +4,7 @@ import type { Guard } from 'holdfast/transactions';
 import type { UserChangeFollower } from '../changes/follower.ts';
 import { userLockKey } from '../deletion/wire.ts';
 import { openIdentityVerifier } from '../tokens.ts';
-import { withDuplicatedMessages } from './broken.ts';
+import { withDuplicateMessageBug } from './broken.ts';
 import { UserChangeRepository } from './changed-users.ts';
 import { ChatRepository } from './chats.ts';
 import { ChatMemberHandler } from './conversations.ts';
@@ -19,7 +19,7 @@ import { PresenceTracker } from './presence.ts';
 import { ReadReceiptStore } from './read-marks.ts';
 import { ChatRoomRegistry } from './rooms.ts';
 import type { ChatTables } from './schema.ts';
-import { SessionChecker } from './sessions.ts';
+import { EndedSessionDisconnector } from './sessions.ts';
 import { ChatSocketServer } from './sockets.ts';
 import { WebSocketTickets } from './tickets.ts';
 import { openUserCache } from './user-cache/user-cache.ts';
@@ -64,7 +64,7 @@ export async function createChatComponents(context: ChatStartContext, environmen
   const userCache = await openUserCache(place, { isCurrent }, context);
   const people: UserDirectory = new UserDirectory(createGrpcUserLookup(context), userCache);
 
-  const sessions = new SessionChecker(changedUsers);
+  const sessions = new EndedSessionDisconnector(changedUsers);
   let userChanges: UserChangeFollower | undefined;
   const conversations = new ChatMemberHandler(
     { inbox, readMarks, rooms, presence, peers, sessions },
@@ -72,7 +72,7 @@ export async function createChatComponents(context: ChatStartContext, environmen
   );
   const isDoubling = context.env.broken === 'double-message';
   const join: ChatMemberHandler['join'] = (connection, admitted) =>
-    conversations.join(isDoubling ? withDuplicatedMessages(connection) : connection, admitted);
+    conversations.join(isDoubling ? withDuplicateMessageBug(connection) : connection, admitted);
   const sockets = new ChatSocketServer({ chats, tickets, people, identities, join }, context);
 
   return {

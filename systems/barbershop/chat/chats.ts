@@ -1,7 +1,7 @@
 import { type Database, HoldfastError, sql, type Transaction } from 'holdfast';
 import type { Random } from 'holdfast/host';
 import type { Guard } from 'holdfast/transactions';
-import { withoutDeletionGuard } from '../deletion/unguarded.ts';
+import { noOpDeletionGuard } from '../deletion/unguarded.ts';
 import { chatMemberLockKeys } from '../deletion/wire.ts';
 import { ChatDeleted, ChatErased, ChatStarted } from '../events.ts';
 import { limits } from './limits.ts';
@@ -39,7 +39,7 @@ export class ChatRepository {
   readonly #random: Random;
   readonly #guard: Guard<ChatTables>;
 
-  constructor(database: Database<ChatTables>, random: Random, guard = withoutDeletionGuard(database)) {
+  constructor(database: Database<ChatTables>, random: Random, guard = noOpDeletionGuard(database)) {
     this.#database = database;
     this.#random = random;
     this.#guard = guard;

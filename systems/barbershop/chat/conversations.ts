@@ -2,8 +2,8 @@ import { HoldfastError, isOutcomeUnknown } from 'holdfast';
 import type { ServiceContext } from 'holdfast/service';
 import type { WebSocket } from 'ws';
 import type { AdmittedChatMember } from './admission.ts';
-import { FrameRateLimiter } from './core/allowance.ts';
-import { type ClientFrame, readClientFrame } from './core/client-frame.ts';
+import { WebSocketMessageRateLimiter } from './core/allowance.ts';
+import { type ChatClientFrame, parseChatClientFrame } from './core/client-frame.ts';
 import type { MessageWriteBatcher } from './inbox.ts';
 import { limits } from './limits.ts';
 import { ChatMemberConnection, type ChatSocketConnection } from './member.ts';
@@ -12,8 +12,14 @@ import type { ChatUser } from './person.ts';
 import type { PresenceTracker } from './presence.ts';
 import type { ReadReceiptStore } from './read-marks.ts';
 import type { ChatRoomRegistry } from './rooms.ts';
-import type { SessionChecker } from './sessions.ts';
-import { errorFrame, messageFrame, readReceiptFrame, typingFrame, webSocketCloseCodes } from './wire.ts';
+import type { EndedSessionDisconnector } from './sessions.ts';
+import {
+  chatMessageFrame,
+  errorFrame,
+  readReceiptFrame,
+  typingIndicatorFrame,
+  webSocketCloseCodes,
+} from './wire.ts';
 
 export interface ChatMemberHandlerDependencies {
   readonly inbox: MessageWriteBatcher;
@@ -21,7 +27,7 @@ export interface ChatMemberHandlerDependencies {
   readonly rooms: ChatRoomRegistry;
   readonly presence: PresenceTracker;
   readonly peers: ChatPeerLinks;
-  readonly sessions: SessionChecker;
+  readonly sessions: EndedSessionDisconnector;
 }
 
 /** A member's connection and its user. */
@@ -90,13 +96,13 @@ export class ChatMemberHandler {
   #listen(socket: WebSocket, speaker: Speaker): void {
     const { member } = speaker;
     const { clock } = this.#context.host;
-    const allowance = new FrameRateLimiter(clock.nowMs());
+    const allowance = new WebSocketMessageRateLimiter(clock.nowMs());
     socket.on('message', (data, isBinary) => {
       // A client that is being disconnected has to resend the message to another instance.
       if (!member.isOpen) return;
       const verdict = allowance.take(clock.nowMs());
       // With the default `binaryType`, the data is a single buffer.
-      const frame = readClientFrame(data as Buffer, isBinary, member.isLive);
+      const frame = parseChatClientFrame(data as Buffer, isBinary, member.isLive);
       const id = 'id' in frame ? frame.id : undefined;
       if (verdict === 'spent') member.close(webSocketCloseCodes.flood, 'Too many messages.');
       else if (verdict === 'refused') member.say(errorFrame('Too many messages: wait a moment.', id));
@@ -108,7 +114,7 @@ export class ChatMemberHandler {
     });
   }
 
-  async #take(speaker: Speaker, frame: ClientFrame): Promise<void> {
+  async #take(speaker: Speaker, frame: ChatClientFrame): Promise<void> {
     const { chat, member } = speaker;
     const { userId } = member;
     if (frame.type === 'message') await this.#post(speaker, frame);
@@ -117,7 +123,10 @@ export class ChatMemberHandler {
     else member.say(errorFrame(frame.why, frame.id));
   }
 
-  async #post({ chat, member, author }: Speaker, frame: ClientFrame & { type: 'message' }): Promise<void> {
+  async #post(
+    { chat, member, author }: Speaker,
+    frame: ChatClientFrame & { type: 'message' },
+  ): Promise<void> {
     const { text, id } = frame;
     const post = { chatId: chat.id, userId: member.userId, author, text, clientId: id };
     const verdict = await this.#parts.inbox.post(post);
@@ -128,7 +137,7 @@ export class ChatMemberHandler {
     // A resent message is echoed here only if it is not after the connection's starting sequence number. A
     // later message reaches the member through normal delivery.
     if (verdict.kind === 'known' && verdict.message.seq <= member.firstSeq) {
-      member.say(messageFrame(verdict.message));
+      member.say(chatMessageFrame(verdict.message));
     }
   }
 
@@ -137,7 +146,7 @@ export class ChatMemberHandler {
     const nowMs = this.#context.host.clock.nowMs();
     if (nowMs - speaker.typedAtMs < limits.typingMs) return;
     speaker.typedAtMs = nowMs;
-    this.#parts.peers.broadcastLive(chat.id, typingFrame(member.userId), member.userId);
+    this.#parts.peers.broadcastLive(chat.id, typingIndicatorFrame(member.userId), member.userId);
   }
 
   #notStored({ chat, member }: Speaker, error: unknown, id: string | undefined): void {

@@ -1,6 +1,6 @@
 import { sql, type Transaction } from 'holdfast';
 import type { Action, ActionContext } from 'holdfast/transactions';
-import { deletionActionDefaults, type UserDeletion } from '../deletion/wire.ts';
+import { type UserDeletion, userDeletionActionDefaults } from '../deletion/wire.ts';
 import { chatHasMemberSql, removeChat } from './chats.ts';
 import type { ChatTables } from './schema.ts';
 
@@ -10,11 +10,11 @@ type Context = ActionContext<UserDeletion, ChatTables>;
  * The chat service's actions for account deletion by two-phase commit and by saga. `end` closes the
  * connections to a chat.
  */
-export function chatDeletionActions(
+export function chatUserDeletionActions(
   end: (chatId: number) => void,
 ): Record<'delete-account' | 'hide-chats' | 'erase-chats', Action<UserDeletion, ChatTables>> {
   const common = {
-    ...deletionActionDefaults,
+    ...userDeletionActionDefaults,
     after({ result, phase }: Pick<Context, 'result'> & { readonly phase: string }): void {
       if (phase !== 'compensate') for (const chatId of result as number[]) end(chatId);
     },

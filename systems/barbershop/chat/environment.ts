@@ -23,7 +23,7 @@ export interface ChatEnvironment {
   readonly addresses: readonly string[];
 }
 
-export function readEnvironment(variables: Variables): ChatEnvironment {
+export function readChatEnvironment(variables: Variables): ChatEnvironment {
   const env = readVariables(schema, variables);
   const { CHAT_ADDRESS: address, CHAT_ADDRESSES: addresses } = env;
   if (address === undefined && addresses.length > 0) {

@@ -1,7 +1,7 @@
 import { type Database, type Selectable, sql, type Transaction } from 'holdfast';
 import type { Clock } from 'holdfast/host';
 import type { Guard } from 'holdfast/transactions';
-import { withoutDeletionGuard } from '../deletion/unguarded.ts';
+import { noOpDeletionGuard } from '../deletion/unguarded.ts';
 import { chatMemberLockKeys } from '../deletion/wire.ts';
 import { MessageSent } from '../events.ts';
 import { type Chat, chatColumns, isChatVisibleSql } from './chats.ts';
@@ -43,7 +43,7 @@ export class MessageRepository {
   readonly #clock: Clock;
   readonly #guard: Guard<ChatTables>;
 
-  constructor(database: Database<ChatTables>, clock: Clock, guard = withoutDeletionGuard(database)) {
+  constructor(database: Database<ChatTables>, clock: Clock, guard = noOpDeletionGuard(database)) {
     this.#guard = guard;
     this.#database = database;
     this.#clock = clock;

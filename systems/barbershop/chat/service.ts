@@ -1,12 +1,12 @@
 import { implement } from 'holdfast';
 import { ChatApi } from '../contracts/chat.ts';
-import { withPhaseLogging } from '../deletion/logged.ts';
+import { withTransactionPhaseLogging } from '../deletion/logged.ts';
 import { chatEvents } from '../events.ts';
 import { detailErrorBody } from '../responses.ts';
-import { upgradeCapabilities } from '../upgrade/gate.ts';
+import { rollingUpgradeCapabilities } from '../upgrade/gate.ts';
 import { withEarlyCommitBug } from './broken.ts';
 import { type ChatStartContext, createChatComponents } from './chat.ts';
-import { chatDeletionActions } from './deletion.ts';
+import { chatUserDeletionActions } from './deletion.ts';
 import type { ChatEnvironment } from './environment.ts';
 import { addChatExportRoutes } from './export.ts';
 import { authenticate, chatApiHandlers } from './handlers.ts';
@@ -18,7 +18,7 @@ import { migrations } from './schema.ts';
 export function chatService(environment: ChatEnvironment) {
   const { authen } = environment;
   return implement(ChatApi, {
-    metadata: upgradeCapabilities,
+    metadata: rollingUpgradeCapabilities,
     database: { migrations },
     limits: { bodyBytesMax: limits.bodyBytesMax },
     upstreams: { authen: { idempotent: ['POST /barbershop.authen.v1.Authen/Check'] } },
@@ -32,8 +32,8 @@ export function chatService(environment: ChatEnvironment) {
     handlers: chatApiHandlers,
     allow: { actions: ['gateway', 'booking'] },
     actions({ state: { peers }, host, env, log }) {
-      const deletions = withPhaseLogging(
-        chatDeletionActions((chatId) => peers.chatDeleted(chatId)),
+      const deletions = withTransactionPhaseLogging(
+        chatUserDeletionActions((chatId) => peers.chatDeleted(chatId)),
         log,
       );
       if (env.broken === 'early-commit')

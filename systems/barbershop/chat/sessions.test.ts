@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { SessionChecker } from './sessions.ts';
+import { EndedSessionDisconnector } from './sessions.ts';
 
 it('connections end with the session they were opened in', () => {
   const ended: string[] = [];
-  const sessions = new SessionChecker({ isCurrent: async () => true });
+  const sessions = new EndedSessionDisconnector({ isCurrent: async () => true });
   const add = (id: number, session: number, name: string) =>
     sessions.add({ id, session }, () => ended.push(name));
   add(1, 0, 'another user');
@@ -16,7 +16,7 @@ it('connections end with the session they were opened in', () => {
 
 it('closes a connection whose session had ended before it was registered', async () => {
   const ended = Promise.withResolvers<void>();
-  const sessions = new SessionChecker({ isCurrent: async ({ session }) => session > 0 });
+  const sessions = new EndedSessionDisconnector({ isCurrent: async ({ session }) => session > 0 });
   sessions.add({ id: 1, session: 0 }, ended.resolve);
   await ended.promise;
 });

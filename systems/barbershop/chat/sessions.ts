@@ -10,7 +10,7 @@ interface Connected {
  * Closes connections when their session ends. A connection stays open after the token that opened it has
  * expired.
  */
-export class SessionChecker {
+export class EndedSessionDisconnector {
   readonly #changedUsers: Pick<UserChangeRepository, 'isCurrent'>;
   readonly #connected = new Map<number, Set<Connected>>();
 

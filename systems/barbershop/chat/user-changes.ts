@@ -5,12 +5,12 @@ import { UserChangeFollower } from '../changes/follower.ts';
 import type { UserChangeRepository } from './changed-users.ts';
 import { limits } from './limits.ts';
 import type { ChatPeerLinks } from './peers.ts';
-import type { SessionChecker } from './sessions.ts';
+import type { EndedSessionDisconnector } from './sessions.ts';
 
 export interface UserChangeConsumers {
   readonly changedUsers: UserChangeRepository;
   readonly peers: Pick<ChatPeerLinks, 'chatDeleted'>;
-  readonly sessions: Pick<SessionChecker, 'changed'>;
+  readonly sessions: Pick<EndedSessionDisconnector, 'changed'>;
 }
 
 /**

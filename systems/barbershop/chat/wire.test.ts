@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import {
+  chatMessageFrame,
   decodeChatPeerNotification,
   encodeChatPeerNotification,
-  messageFrame,
+  encodeWebSocketTextFrame,
   peerMessageKinds,
   presenceFrame,
   readReceiptFrame,
-  textFrame,
-  typingFrame,
+  typingIndicatorFrame,
   webSocketCloseCodes,
 } from './wire.ts';
 
@@ -15,10 +15,10 @@ import {
 it('frames, close codes and peer messages keep their format', () => {
   const message = { seq: 4, userId: 7, author: 'Anna D.', text: 'Hello', clientId: undefined, atMs: 0 };
   const at = '1970-01-01T00:00:00.000Z';
-  expect(String(messageFrame(message))).toBe(
+  expect(String(chatMessageFrame(message))).toBe(
     `{"type":"chat_message","message":"Anna D. : Hello","seq":4,"user_id":7,"at":"${at}"}`,
   );
-  expect(String(messageFrame({ ...message, clientId: 'a' }))).toMatch(/,"id":"a"}$/);
+  expect(String(chatMessageFrame({ ...message, clientId: 'a' }))).toMatch(/,"id":"a"}$/);
   expect(Object.values(webSocketCloseCodes)).toEqual([1008, 1012, 1013, 4001, 4002, 4003]);
   expect(peerMessageKinds).toEqual({ news: 1, notice: 2, deleted: 3, missed: 4, live: 5, present: 6 });
   expect(String(encodeChatPeerNotification({ chat: 3, text: 'a' }))).toBe('{"chat":3,"text":"a"}');
@@ -28,7 +28,7 @@ it('frames, close codes and peer messages keep their format', () => {
   });
   const present = { chat: 3, users: [7, 8] };
   expect(decodeChatPeerNotification(encodeChatPeerNotification(present))).toEqual(present);
-  expect([presenceFrame([7, 8]), typingFrame(7), readReceiptFrame(7, 4)].map(String)).toEqual([
+  expect([presenceFrame([7, 8]), typingIndicatorFrame(7), readReceiptFrame(7, 4)].map(String)).toEqual([
     '{"type":"presence","user_ids":[7,8]}',
     '{"type":"typing","user_id":7}',
     '{"type":"read","user_id":7,"seq":4}',
@@ -47,6 +47,6 @@ it('encodes the WebSocket frame length in the shortest form', () => {
   ] as const;
   for (const [length, head] of heads) {
     const text = Buffer.alloc(length, 'a');
-    expect(textFrame(text)).toEqual(Buffer.concat([Buffer.from(head), text]));
+    expect(encodeWebSocketTextFrame(text)).toEqual(Buffer.concat([Buffer.from(head), text]));
   }
 });

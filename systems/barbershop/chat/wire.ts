@@ -14,7 +14,7 @@ export const webSocketCloseCodes = {
 
 const frame = (content: object): Buffer => Buffer.from(JSON.stringify(content));
 
-export function messageFrame({ author, text, seq, userId, atMs, clientId }: Message): Buffer {
+export function chatMessageFrame({ author, text, seq, userId, atMs, clientId }: Message): Buffer {
   return frame({
     type: 'chat_message',
     message: `${author} : ${text}`,
@@ -35,7 +35,7 @@ export const joinOrLeaveFrame = (message: string): Buffer => frame({ type: 'chat
 export const presenceFrame = (userIds: readonly number[]): Buffer =>
   frame({ type: 'presence', user_ids: userIds });
 
-export const typingFrame = (userId: number): Buffer => frame({ type: 'typing', user_id: userId });
+export const typingIndicatorFrame = (userId: number): Buffer => frame({ type: 'typing', user_id: userId });
 
 export const readReceiptFrame = (userId: number, seq: number): Buffer =>
   frame({ type: 'read', user_id: userId, seq });
@@ -44,7 +44,7 @@ export const readReceiptFrame = (userId: number, seq: number): Buffer =>
 export const errorFrame = (detail: string, id?: string): Buffer => frame({ type: 'error', detail, id });
 
 /** Encodes text as one unmasked WebSocket frame for a client (RFC 6455, 5.2). */
-export function textFrame(text: Buffer): Buffer {
+export function encodeWebSocketTextFrame(text: Buffer): Buffer {
   const { length } = text;
   const start = length < 126 ? 2 : length <= 0xffff ? 4 : 10;
   const bytes = Buffer.allocUnsafe(start + length);

@@ -7,7 +7,7 @@ const readsLine = /^holdfast_db_reads_total\{.*?holdfast_db_server="([^"]*)".*\}
 const roleLine = /^holdfast_db_role\{.*?holdfast_db_server="([^"]*)".*holdfast_db_role="(\w+)".*\} 1$/gm;
 
 /** `holdfast barbershop reads`: sums the metric `holdfast.db.reads` over the instances of authen. */
-export const readDistributionCommand: SystemCommand = {
+export const databaseReadStatsCommand: SystemCommand = {
   name: 'reads',
   summary: "show how authen's reads are spread over its database servers",
   async run({ addressesOf, clusterKey, print }) {

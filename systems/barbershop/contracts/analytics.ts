@@ -2,12 +2,12 @@ import { defineApi } from 'holdfast';
 import { z } from 'zod';
 import {
   ErrorDetailBody,
+  FirstAndLastNameSchema,
   notFoundErrorSpec,
-  PersonNames,
-  statusOperation,
+  statusEndpointDefinition,
   Timestamp,
   UrlIdSchema,
-  urlParameter,
+  urlParameterSchema,
 } from './schemas.ts';
 
 const DateText = z.iso.date();
@@ -15,7 +15,7 @@ const TimeText = z.iso.datetime({ offset: true });
 
 /** A timestamp selects the UTC day that contains it. An unescaped `+` in its offset arrives as a space. */
 const day = (name: string) =>
-  urlParameter(z.string().describe('A UTC date such as 2027-03-28.'))
+  urlParameterSchema(z.string().describe('A UTC date such as 2027-03-28.'))
     .transform((text) => text.toUpperCase().replace(' ', '+'))
     .transform((text) =>
       TimeText.safeParse(text).success ? new Date(text).toISOString().slice(0, 10) : text,
@@ -29,7 +29,7 @@ const day = (name: string) =>
 
 const Query = z
   .object({
-    format: urlParameter(z.enum(['json', 'csv', ''], 'format must be json or csv.')).optional(),
+    format: urlParameterSchema(z.enum(['json', 'csv', ''], 'format must be json or csv.')).optional(),
     from: day('from'),
     to: day('to'),
   })
@@ -49,24 +49,24 @@ export const BarberMetrics = z.object({
 });
 export type BarberMetrics = z.infer<typeof BarberMetrics>;
 
-export const BarberRow = z.object({
+export const BarberMetricsRow = z.object({
   employee_id: z.int(),
-  ...PersonNames.shape,
+  ...FirstAndLastNameSchema.shape,
   rating: z.string(),
   ...BarberMetrics.shape,
 });
-export type BarberRow = z.infer<typeof BarberRow>;
+export type BarberMetricsRow = z.infer<typeof BarberMetricsRow>;
 
 const AsOf = z.object({
   as_of: Timestamp.nullable().describe(
     'All that was committed before is included. Null before the first load.',
   ),
 });
-const BarbersReport = AsOf.extend({ barbers: z.array(BarberRow) });
+const BarbersReport = AsOf.extend({ barbers: z.array(BarberMetricsRow) });
 export type BarbersReport = z.infer<typeof BarbersReport>;
 
 const BarberReport = AsOf.extend({
-  ...BarberRow.shape,
+  ...BarberMetricsRow.shape,
   days: z
     .array(z.object({ date: z.string(), ...BarberMetrics.shape }))
     .describe('The days that have facts.'),
@@ -97,7 +97,7 @@ export const AnalyticsApi = defineApi(
       output: AsOf.extend({ rows: z.int() }),
       timeoutMs: 300_000,
     },
-    status: statusOperation,
+    status: statusEndpointDefinition,
   },
   { prefix: '/analytics', errorBody: ErrorDetailBody },
 );

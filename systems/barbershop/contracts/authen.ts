@@ -1,18 +1,18 @@
 import { defineApi } from 'holdfast';
 import { z } from 'zod';
-import { usernameKey } from '../authen/core/fields.ts';
+import { canonicalUsername } from '../authen/core/fields.ts';
 import { limits } from '../authen/limits.ts';
 import {
   ErrorDetailBody,
+  FirstAndLastNameSchema,
   IdParameter,
   listQuerySchema,
   MessageBody,
   notFoundErrorSpec,
-  PersonNames,
   parseId,
-  statusOperation,
+  statusEndpointDefinition,
   Timestamp,
-  urlParameter,
+  urlParameterSchema,
 } from './schemas.ts';
 
 /**
@@ -31,7 +31,7 @@ const Text = z.string({
   error: ({ input }) => (input == null ? 'This field is required.' : 'This must be a text.'),
 });
 /** A name made of invisible characters counts as blank. */
-const Name = Text.overwrite((name) => (usernameKey(name) === '' ? '' : name.trim()));
+const Name = Text.overwrite((name) => (canonicalUsername(name) === '' ? '' : name.trim()));
 const field = (text: z.ZodString, lengthMax: number) =>
   text
     .normalize('NFC')
@@ -66,10 +66,10 @@ const Rating = Given.trim()
   .pipe(z.number(notNumber).min(0, outOfRange).max(5, outOfRange));
 
 const Session = z.object({ user_id: z.int(), token: z.string() });
-const Person = PersonNames.extend({ user_type: z.enum(['customer', 'employee', 'admin']) });
+const Person = FirstAndLastNameSchema.extend({ user_type: z.enum(['customer', 'employee', 'admin']) });
 const Barber = z.object({
   id: z.int(),
-  ...PersonNames.shape,
+  ...FirstAndLastNameSchema.shape,
   rating: z.string().describe('Such as "4.5", and "0.0" until the first rating.'),
 });
 export type Barber = z.infer<typeof Barber>;
@@ -128,8 +128,8 @@ export const AuthenApi = defineApi(
       auth: 'required',
       inputIn: 'query',
       input: z.object({
-        user_id: urlParameter(Given.transform(parseId)),
-        new_rating: urlParameter(Rating),
+        user_id: urlParameterSchema(Given.transform(parseId)),
+        new_rating: urlParameterSchema(Rating),
       }),
       output: MessageBody.extend({ new_rating: z.number() }),
       errors: { ...notFoundErrorSpec, refused: { status: 403 } },
@@ -144,12 +144,14 @@ export const AuthenApi = defineApi(
       http: 'GET /utilities/check',
       auth: 'required',
       input: z.object({
-        user_id: urlParameter(z.string().min(1, 'user_id to check was not provided.').transform(parseId)),
+        user_id: urlParameterSchema(
+          z.string().min(1, 'user_id to check was not provided.').transform(parseId),
+        ),
       }),
       output: Person,
       errors: { not_found: { status: 400 } },
     },
-    status: statusOperation,
+    status: statusEndpointDefinition,
     sleep: { http: 'GET /utilities/sleepy', status: 202, abortable: true, output: MessageBody },
     keys: {
       http: 'GET /.well-known/jwks.json',

@@ -7,7 +7,7 @@ import {
   IdParameter,
   notFoundErrorSpec,
   parseId,
-  statusOperation,
+  statusEndpointDefinition,
   Timestamp,
 } from './schemas.ts';
 
@@ -79,7 +79,7 @@ export const BookingApi = defineApi(
     complete: { http: 'POST /appointments/:id/complete', ...change },
     noShow: { http: 'POST /appointments/:id/no-show', ...change },
     cancel: { http: 'POST /appointments/:id/cancel', ...change },
-    status: statusOperation,
+    status: statusEndpointDefinition,
   },
   { prefix: '/booking', errorBody: ErrorDetailBody },
 );

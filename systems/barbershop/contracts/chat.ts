@@ -3,14 +3,14 @@ import { z } from 'zod';
 import { limits } from '../chat/limits.ts';
 import {
   ErrorDetailBody,
+  FirstAndLastNameSchema,
   IdParameter,
   listQuerySchema,
   notFoundErrorSpec,
-  PersonNames,
   parseId,
-  statusOperation,
+  statusEndpointDefinition,
   Timestamp,
-  urlParameter,
+  urlParameterSchema,
 } from './schemas.ts';
 
 function whole(name: string, min: number, max?: number) {
@@ -19,7 +19,7 @@ function whole(name: string, min: number, max?: number) {
   // The pattern accepts an empty string, which the range check then refuses. Otherwise an empty parameter
   // would be treated as absent.
   const Digits = z.string().regex(/^\d{0,10}$/, error);
-  return urlParameter(Digits.transform((text) => Number.parseInt(text, 10)).refine(inRange, error));
+  return urlParameterSchema(Digits.transform((text) => Number.parseInt(text, 10)).refine(inRange, error));
 }
 
 const EmployeeId = z
@@ -37,7 +37,9 @@ export type Message = z.infer<typeof Message>;
 const ChatOverview = z.object({
   id: z.int(),
   identifier: z.string(),
-  with: PersonNames.extend({ id: z.int() }).nullable().describe('Null while the user cannot be looked up.'),
+  with: FirstAndLastNameSchema.extend({ id: z.int() })
+    .nullable()
+    .describe('Null while the user cannot be looked up.'),
   last: Preview.nullable(),
   unread: z.int(),
 });
@@ -54,7 +56,7 @@ export const ChatApi = defineApi(
       status: 201,
       auth: 'required',
       inputIn: 'query',
-      input: z.object({ employee_id: urlParameter(EmployeeId) }),
+      input: z.object({ employee_id: urlParameterSchema(EmployeeId) }),
       output: Connection,
       errors: notFoundErrorSpec,
     },
@@ -105,7 +107,7 @@ export const ChatApi = defineApi(
       input: z.object({ seq: whole('seq', 0), id: whole('id', 1) }),
       errors: notFoundErrorSpec,
     },
-    status: statusOperation,
+    status: statusEndpointDefinition,
   },
   { prefix: '/chat', errorBody: ErrorDetailBody },
 );

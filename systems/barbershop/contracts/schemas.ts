@@ -11,10 +11,10 @@ export const parseId = (text: string): number =>
 /**
  * A schema for a URL parameter. A missing parameter counts as empty, and a repeated one uses its first value.
  */
-export const urlParameter = <Text extends z.ZodType>(schema: Text) =>
+export const urlParameterSchema = <Text extends z.ZodType>(schema: Text) =>
   z.preprocess((given: string | readonly string[]) => [given].flat()[0] ?? '', schema);
 
-export const UrlIdSchema = urlParameter(z.string().transform(parseId));
+export const UrlIdSchema = urlParameterSchema(z.string().transform(parseId));
 export const IdParameter = z.object({ id: UrlIdSchema });
 
 /** The query parameters of a paginated list, whose cursor is the last id of the previous page. */
@@ -22,9 +22,13 @@ export const listQuerySchema = (noun: string) =>
   z.object({ after: UrlIdSchema.refine((id) => id > 0, `after must be the id of a ${noun}.`).default(0) });
 
 export const Timestamp = z.string().meta({ format: 'date-time' });
-export const PersonNames = z.object({ first_name: z.string(), last_name: z.string() });
+export const FirstAndLastNameSchema = z.object({ first_name: z.string(), last_name: z.string() });
 export const MessageBody = z.object({ message: z.string() });
 export const ErrorDetailBody = z.object({ detail: z.string() });
 
 export const notFoundErrorSpec = { not_found: { status: 404 } } as const;
-export const statusOperation = { http: 'GET /utilities/status', status: 202, output: MessageBody } as const;
+export const statusEndpointDefinition = {
+  http: 'GET /utilities/status',
+  status: 202,
+  output: MessageBody,
+} as const;

@@ -6,7 +6,7 @@ import type { UserDeletion } from './wire.ts';
  * Logs each phase as it starts, so that searching for a deletion's trace id finds a log line in every
  * service.
  */
-export function withPhaseLogging<Name extends string, Tables>(
+export function withTransactionPhaseLogging<Name extends string, Tables>(
   actions: Readonly<Record<Name, Action<UserDeletion, Tables>>>,
   log: Logger,
 ): Record<Name, Action<UserDeletion, Tables>> {

@@ -1,7 +1,7 @@
 import { defineSaga, defineTwoPhaseCommit, HoldfastError } from 'holdfast';
 import { defineTransactionRoute, type RouteCaller } from 'holdfast/transactions';
 import { z } from 'zod';
-import { UrlIdSchema, urlParameter } from '../contracts/schemas.ts';
+import { UrlIdSchema, urlParameterSchema } from '../contracts/schemas.ts';
 import { limits } from '../limits.ts';
 import { RollingUpgradeGate } from '../upgrade/gate.ts';
 import { UserDeletion } from './wire.ts';
@@ -24,8 +24,8 @@ const later = defineSaga('delete-account-later', UserDeletion)
   .remote('erase-account', { service: 'authen' });
 
 const Query = z.object({
-  mode: urlParameter(z.string()).default('2pc'),
-  grace_s: urlParameter(z.string()).default('0'),
+  mode: urlParameterSchema(z.string()).default('2pc'),
+  grace_s: urlParameterSchema(z.string()).default('0'),
 });
 
 const isAdmin = ({ user, isLab }: RouteCaller): boolean => isLab || user?.claims.user_type === 'admin';

@@ -20,7 +20,7 @@ export const chatMemberLockKeys = (pair: {
 }): string[] => [userLockKey(pair.customerId), userLockKey(pair.employeeId)];
 
 /** The part that all actions of a deletion have in common. */
-export const deletionActionDefaults = {
+export const userDeletionActionDefaults = {
   input: UserDeletion,
   keys: ({ userId }: UserDeletion): string[] => [userLockKey(userId)],
 };

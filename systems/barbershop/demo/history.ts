@@ -1,6 +1,6 @@
 import { keyHeader, Prng } from 'holdfast/std';
 import type { DemoContext } from 'holdfast/topology';
-import { emptyBatch, etlPath, type RowBatch } from '../analytics/wire.ts';
+import { type EtlRowBatch, emptyEtlRowBatch, etlUrlPrefix } from '../analytics/wire.ts';
 import { limits } from './limits.ts';
 import { retryTransient } from './persist.ts';
 import { sendJsonRequest } from './request.ts';
@@ -18,14 +18,14 @@ export async function addDemoHistory(
   { addressOf, clusterKey }: DemoContext,
 ): Promise<void> {
   if (clusterKey === undefined) return;
-  const history = emptyBatch();
+  const history = emptyEtlRowBatch();
   const today = Math.floor(Date.now() / dayMs);
   for (let day = today - limits.historyDays; day < today; day++) {
     const isSunday = new Date(day * dayMs).getUTCDay() === 0;
     if (!isSunday) for (const [rank, id] of barberIds.entries()) addDay(history, id, rank, day);
   }
   const post = (path: string, body?: object) =>
-    sendJsonRequest(addressOf('analytics'), 'POST', `${etlPath}/${path}`, body, {
+    sendJsonRequest(addressOf('analytics'), 'POST', `${etlUrlPrefix}/${path}`, body, {
       [keyHeader]: clusterKey,
     });
   // The ETL runs before the import, because if the services have new databases, it archives the existing
@@ -39,7 +39,7 @@ export async function addDemoHistory(
  * rows.
  */
 function addDay(
-  { chats, messages, appointments }: RowBatch,
+  { chats, messages, appointments }: EtlRowBatch,
   barberId: number,
   rank: number,
   day: number,

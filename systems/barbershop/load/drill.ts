@@ -1,7 +1,7 @@
 import type { Clients, DrillContext } from 'holdfast/topology';
-import type { ChatViolations } from './flaws.ts';
+import type { ChatDeliveryViolations } from './flaws.ts';
 import { LoadTestUserFactory, urlsBehindGateway } from './guests.ts';
-import { startRatingLoad } from './ratings.ts';
+import { startBarberRatingLoadTest } from './ratings.ts';
 import { ChatClients, type SentMessage } from './talk.ts';
 
 const chats = 3;
@@ -36,9 +36,9 @@ export async function startClients(context: DrillContext): Promise<Clients> {
   // (PostgreSQL and Redis).
   const hasEngines = context.instancesOf('postgres').length > 0;
   const pairs = talks.map((talk) => talk.guests);
-  const stopRatings = hasEngines ? startRatingLoad(guests, pairs, context.record) : undefined;
+  const stopRatings = hasEngines ? startBarberRatingLoadTest(guests, pairs, context.record) : undefined;
   let staleReads: readonly string[] | undefined;
-  let flaws: readonly ChatViolations[] = [];
+  let flaws: readonly ChatDeliveryViolations[] = [];
   return {
     async stop() {
       staleReads = await stopRatings?.();

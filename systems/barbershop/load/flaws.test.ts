@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { findChatViolations } from './flaws.ts';
+import { findChatDeliveryViolations } from './flaws.ts';
 
 const places = new Map([
   ['a', 1],
@@ -9,7 +9,7 @@ const all = ['1 a', '2 b'];
 
 it('detects lost, duplicated, moved and inconsistently delivered messages', () => {
   const flawsOf = (anna: readonly string[], ben = anna) =>
-    findChatViolations(places, [
+    findChatDeliveryViolations(places, [
       { name: 'anna', messages: anna },
       { name: 'ben', messages: ben },
     ]);

@@ -1,22 +1,22 @@
 /** The violations found, with a message for each. */
-export interface ChatViolations {
+export interface ChatDeliveryViolations {
   /** Acknowledged messages that were not received exactly once and at their position. */
   readonly lostOrDoubled: readonly string[];
   /** Members that did not receive the same messages, in the same order, as the first member. */
   readonly unequal: readonly string[];
 }
 
-export interface ClientTranscript {
+export interface ChatClientTranscript {
   readonly name: string;
   /** The received messages in arrival order, each as its position and id, such as `17 anna.4`. */
   readonly messages: readonly string[];
 }
 
 /** Compares `places`, the acknowledged positions by id, with `heard`, what each member received. */
-export function findChatViolations(
+export function findChatDeliveryViolations(
   places: ReadonlyMap<string, number>,
-  heard: readonly ClientTranscript[],
-): ChatViolations {
+  heard: readonly ChatClientTranscript[],
+): ChatDeliveryViolations {
   const [first = { name: 'nobody', messages: [] }, ...others] = heard;
   return {
     lostOrDoubled: lostOrDoubled(places, first.messages),
@@ -39,7 +39,7 @@ function lostOrDoubled(
   });
 }
 
-function unequal(first: ClientTranscript, other: ClientTranscript): readonly string[] {
+function unequal(first: ChatClientTranscript, other: ChatClientTranscript): readonly string[] {
   const length = Math.max(first.messages.length, other.messages.length);
   for (let at = 0; at < length; at++) {
     const one = first.messages[at];

@@ -9,7 +9,7 @@ const restMs = 150;
  * In each pair the customer rates the employee, reads the rating back and views their chats, over and over.
  * Returns a function that stops them, and resolves to the reads that missed an acknowledged rating.
  */
-export function startRatingLoad(
+export function startBarberRatingLoadTest(
   guests: LoadTestUserFactory,
   pairs: readonly (readonly LoadTestUser[])[],
   record: DrillContext['record'],

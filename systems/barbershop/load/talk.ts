@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { RecordingChatClient } from './chatter.ts';
-import { type ChatViolations, findChatViolations } from './flaws.ts';
+import { type ChatDeliveryViolations, findChatDeliveryViolations } from './flaws.ts';
 import type { LoadTestUser } from './guests.ts';
 import { RetryingChatSender } from './persistent.ts';
 
@@ -60,7 +60,7 @@ export class ChatClients {
   }
 
   /** Resolves when every client has received every message and left. Rejects at the timeout. */
-  async finish(withinMs = finishMaxMs): Promise<ChatViolations> {
+  async finish(withinMs = finishMaxMs): Promise<ChatDeliveryViolations> {
     const giveUp = (): void => {
       const why = new Error(`The chat did not respond within ${withinMs / 1_000} s of the end.`);
       for (const { persistent } of this.#speakers) persistent.giveUp(why);
@@ -74,7 +74,7 @@ export class ChatClients {
     }
   }
 
-  async #receiveAll(): Promise<ChatViolations> {
+  async #receiveAll(): Promise<ChatDeliveryViolations> {
     this.#isOver = true;
     await this.#running;
     const members = this.#speakers.map(({ persistent }) => persistent);
@@ -86,7 +86,7 @@ export class ChatClients {
       name,
       messages: persistent.messages.map(({ seq, id }) => `${seq} ${id}`),
     }));
-    return findChatViolations(this.#places, heard);
+    return findChatDeliveryViolations(this.#places, heard);
   }
 
   async #talk({ name, persistent }: Speaker): Promise<void> {

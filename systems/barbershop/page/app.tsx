@@ -2,7 +2,7 @@ import { useEffect } from 'react';
 import { AccountPage } from './account/account.tsx';
 import { currentRoute, navigate } from './address.ts';
 import { AppointmentsPage } from './appointments/appointments.tsx';
-import { WorkingHours } from './appointments/hours.tsx';
+import { WorkingHoursForm } from './appointments/hours.tsx';
 import { AppointmentSlotPicker } from './appointments/slots.tsx';
 import { BarbersPage } from './barbers/barbers.tsx';
 import { UnreadBadge } from './chats/chat-list.tsx';
@@ -71,7 +71,7 @@ function Inside({ session: current }: { readonly session: Session }) {
           ))}
         {place === '/appointments' &&
           (part === 'hours' ? (
-            <WorkingHours barberId={current.userId} />
+            <WorkingHoursForm barberId={current.userId} />
           ) : (
             <AppointmentsPage session={current} />
           ))}

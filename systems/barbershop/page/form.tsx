@@ -8,7 +8,7 @@ import {
   useId,
   useState,
 } from 'react';
-import { userMessageOf } from './session/problems.ts';
+import { userFacingErrorMessageOf } from './session/problems.ts';
 
 interface FormState {
   readonly isBusy: boolean;
@@ -40,7 +40,10 @@ export function Form({ send, children }: FormProps) {
     } catch (error) {
       const fields = error instanceof InvalidInput ? error.fields : [];
       const first = form.elements.namedItem(fields[0]?.field ?? '') as HTMLElement | null;
-      setErrors({ fields, problem: first ? 'Please correct the marked fields.' : userMessageOf(error) });
+      setErrors({
+        fields,
+        problem: first ? 'Please correct the marked fields.' : userFacingErrorMessageOf(error),
+      });
       first?.focus();
     } finally {
       setBusy(false);

@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
 import { BarberPoleSpinner } from './pole.tsx';
-import type { LoadState } from './use-loaded.ts';
+import type { AsyncValueState } from './use-loaded.ts';
 
 interface NoticeProps {
   /** Marks the notice as a loading state, which is shown only after a short delay. */
@@ -19,7 +19,7 @@ export function EmptyStateNotice({ waits = false, children }: NoticeProps) {
 }
 
 /** Says that something could not be loaded, and offers to try again. */
-export function LoadFailure({
+export function LoadFailureNotice({
   retry,
   children,
 }: {
@@ -42,8 +42,8 @@ export function LoadingPlaceholder({
   loaded,
 }: {
   readonly what: string;
-  readonly loaded: LoadState<unknown>;
+  readonly loaded: AsyncValueState<unknown>;
 }) {
   if (!loaded.hasFailed) return <EmptyStateNotice waits>Loading {what} …</EmptyStateNotice>;
-  return <LoadFailure retry={loaded.reload}>Could not load {what}.</LoadFailure>;
+  return <LoadFailureNotice retry={loaded.reload}>Could not load {what}.</LoadFailureNotice>;
 }

@@ -1,5 +1,5 @@
 import { useState } from 'react';
-import { userMessageOf } from './session/problems.ts';
+import { userFacingErrorMessageOf } from './session/problems.ts';
 
 /**
  * Returns the error message of the last attempt, and a function that starts a new attempt unless one is in
@@ -15,7 +15,7 @@ export function useAsyncAction(): [string, (work: () => Promise<unknown>) => Pro
     try {
       await work();
     } catch (error) {
-      setProblem(userMessageOf(error));
+      setProblem(userFacingErrorMessageOf(error));
     } finally {
       setBusy(false);
     }

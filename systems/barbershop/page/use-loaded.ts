@@ -1,6 +1,6 @@
 import { useCallback, useEffect, useRef, useState } from 'react';
 
-export interface LoadState<Value> {
+export interface AsyncValueState<Value> {
   /** Undefined until it has loaded. */
   readonly value: Value | undefined;
   readonly hasFailed: boolean;
@@ -11,8 +11,11 @@ export interface LoadState<Value> {
  * Returns the result of `load`, which must be a stable function, and reloads it every `refreshMs` if that is
  * given. The old value stays during a reload.
  */
-export function useAsyncValue<Value>(load: () => Promise<Value>, refreshMs?: number): LoadState<Value> {
-  const [state, setState] = useState<Omit<LoadState<Value>, 'reload'>>({
+export function useAsyncValue<Value>(
+  load: () => Promise<Value>,
+  refreshMs?: number,
+): AsyncValueState<Value> {
+  const [state, setState] = useState<Omit<AsyncValueState<Value>, 'reload'>>({
     value: undefined,
     hasFailed: false,
   });

@@ -7,7 +7,12 @@ import {
   expectedNoTokenResponse,
   expectResponses,
 } from './rows.ts';
-import { type BarbershopFixture, signUpAndSignIn, testPassword, testUserNames } from './stage.ts';
+import {
+  type BarbershopFixture,
+  signUpAndSignIn,
+  testPassword,
+  testUserFirstAndLastName,
+} from './stage.ts';
 
 const unknown = errorBody('User not found.');
 const tooLong = (length: number) => [`Ensure this field has no more than ${length} characters.`];
@@ -25,7 +30,7 @@ export function authenGatewayAcceptance(stage: () => BarbershopFixture): void {
 }
 
 async function signsPeopleUp(stage: BarbershopFixture): Promise<void> {
-  const dora = { username: 'dora', password: testPassword, ...testUserNames };
+  const dora = { username: 'dora', password: testPassword, ...testUserFirstAndLastName };
   const required = ['This field is required.'];
   const all = { username: required, password: required, first_name: required, last_name: required };
   const long = {
@@ -62,7 +67,7 @@ async function signsPeopleUp(stage: BarbershopFixture): Promise<void> {
 async function answersUsers(stage: BarbershopFixture): Promise<void> {
   const { anna, carl, isLab } = stage;
   const emil = await signUpAndSignIn(stage, 'emil', { type: 'employee' });
-  const listed = { id: emil.id, ...testUserNames, rating: '4.5' };
+  const listed = { id: emil.id, ...testUserFirstAndLastName, rating: '4.5' };
   const inFull = { ...listed, username: 'emil', user_type: 'employee' };
   const message = expect.stringMatching(
     /^The instance of authenService running on 127\.0\.0\.1:\d+ is alive!$/,
@@ -83,7 +88,12 @@ async function answersUsers(stage: BarbershopFixture): Promise<void> {
     ],
     ['GET', '/utilities/check', 400, errorBody('user_id to check was not provided.')],
     ['GET', '/utilities/check?user_id=999999', 400, unknown],
-    ['GET', `/utilities/check?user_id=${emil.id}`, 200, { ...testUserNames, user_type: 'employee' }],
+    [
+      'GET',
+      `/utilities/check?user_id=${emil.id}`,
+      200,
+      { ...testUserFirstAndLastName, user_type: 'employee' },
+    ],
     ['GET', '/utilities/status', 202, { message }],
     ['POST', '/authen/refresh', 200, { user_id: anna.id, token: expect.any(String) }],
     ['DELETE', '/users/delete/999999', 404, unknown],

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { RecordingChatClient } from '../load/chatter.ts';
-import { allDayHours, bookingDate, bookingRequestShortcuts, bookingTimeAt } from './booking.ts';
+import { allDayWorkingHours, bookingDate, bookingTimeAt, createBookingTestClient } from './booking.ts';
 import { type BarbershopFixture, signIn, testPassword } from './stage.ts';
 import { atomicVisibilityAcceptance } from './visibility-acceptance.ts';
 
@@ -9,7 +9,7 @@ import { atomicVisibilityAcceptance } from './visibility-acceptance.ts';
  * confirmation timeout of 4 s (`BOOKING_CONFIRM_S=4`).
  */
 export function bookingAcceptance(stage: () => Pick<BarbershopFixture, 'shop' | 'isLab'>): void {
-  const shop = bookingRequestShortcuts(stage);
+  const shop = createBookingTestClient(stage);
   const timeout = 60_000;
   atomicVisibilityAcceptance(stage);
   it('books, confirms, cancels and completes, with notices in the chat', { timeout }, () => confirms(shop));
@@ -34,7 +34,7 @@ export function bookingAcceptance(stage: () => Pick<BarbershopFixture, 'shop' | 
   );
 }
 
-type Shop = ReturnType<typeof bookingRequestShortcuts>;
+type Shop = ReturnType<typeof createBookingTestClient>;
 const notice = (state: string, hour: number): string =>
   `Appointment ${state}: ${bookingDate} ${hour}:00 (UTC).`;
 const patience = { timeout: 15_000 };
@@ -88,7 +88,7 @@ async function refuses({ newUser, newBarber, book, act, ask, free }: Shop): Prom
   const ben = await newBarber();
   const taken = (await book(anna, ben, bookingTimeAt(10))).body;
   await act(ben, taken, 'confirm');
-  await ask(ben, 'PUT', '/booking/hours', { ...allDayHours, slot_minutes: 30 });
+  await ask(ben, 'PUT', '/booking/hours', { ...allDayWorkingHours, slot_minutes: 30 });
   expect(await free(anna, ben)).toHaveLength(46);
   const responses = [
     [409, book(carl, ben, `${bookingDate}T10:30:00Z`)],
@@ -99,8 +99,8 @@ async function refuses({ newUser, newBarber, book, act, ask, free }: Shop): Prom
     [404, book(carl, { id: 2 ** 40 }, bookingTimeAt(12))],
     [403, book(ben, ben, bookingTimeAt(12))],
     [404, act(carl, taken, 'cancel')],
-    [403, ask(anna, 'PUT', '/booking/hours', allDayHours)],
-    [400, ask(ben, 'PUT', '/booking/hours', { ...allDayHours, time_zone: 'Mars/Olympus' })],
+    [403, ask(anna, 'PUT', '/booking/hours', allDayWorkingHours)],
+    [400, ask(ben, 'PUT', '/booking/hours', { ...allDayWorkingHours, time_zone: 'Mars/Olympus' })],
     [400, ask(anna, 'GET', `/booking/slots?employee_id=${ben.id}&date=2027-02-30`)],
     [401, ask(undefined, 'GET', '/booking/appointments')],
     [401, ask(undefined, 'DELETE', `/accounts/${anna.id}`)],

@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import { type BarbershopFixture, signUpAndSignIn, type TestUser } from './stage.ts';
 
 const weekdays = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'];
-export const allDayHours = {
+export const allDayWorkingHours = {
   time_zone: 'UTC',
   slot_minutes: 60,
   price: 15,
@@ -18,7 +18,7 @@ type Body = any;
 let count = 0;
 
 /** Returns shortcuts for booking and deletion requests through the gateway. */
-export function bookingRequestShortcuts(stage: () => Pick<BarbershopFixture, 'shop' | 'isLab'>) {
+export function createBookingTestClient(stage: () => Pick<BarbershopFixture, 'shop' | 'isLab'>) {
   async function ask(by: TestUser | undefined, method: string, path: string, body?: object, headers = {}) {
     const response = await fetch(`http://${stage().shop.gateway}${path}`, {
       method,
@@ -44,9 +44,9 @@ export function bookingRequestShortcuts(stage: () => Pick<BarbershopFixture, 'sh
     newUser,
     async newBarber() {
       const barber = await newUser('employee');
-      expect(await ask(barber, 'PUT', '/booking/hours', allDayHours)).toMatchObject({
+      expect(await ask(barber, 'PUT', '/booking/hours', allDayWorkingHours)).toMatchObject({
         status: 200,
-        body: allDayHours,
+        body: allDayWorkingHours,
       });
       return barber;
     },

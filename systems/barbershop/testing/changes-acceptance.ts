@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { RecordingChatClient } from '../load/chatter.ts';
-import { newChat } from './chat-acceptance.ts';
+import { startTestChat } from './chat-acceptance.ts';
 import { expectedBadTokenResponse, expectResponses } from './rows.ts';
 import { type BarbershopFixture, signUpAndSignIn, type TestUser } from './stage.ts';
 
@@ -37,7 +37,7 @@ async function enter(
   username: string,
 ): Promise<{ user: TestUser; url: string; inside: RecordingChatClient }> {
   const user = await signUpAndSignIn(stage, username);
-  const { url } = await newChat({ ...stage, anna: user });
+  const { url } = await startTestChat({ ...stage, anna: user });
   const inside = new RecordingChatClient(url, user.headers);
   await inside.hears('has joined');
   return { user, url, inside };

@@ -14,17 +14,17 @@ const gone = [404, errorBody('Chat not found.')] as const;
 const someTime = expect.stringMatching(/^\d{4}-\d\d-\d\dT[\d:.]+Z$/);
 
 /** Starts a chat between Anna and Ben. */
-export async function newChat({ shop, anna, ben }: BarbershopFixture) {
+export async function startTestChat({ shop, anna, ben }: BarbershopFixture) {
   const start = `/chat/chats/start?employee_id=${ben.id}`;
   const { status, body } = await shop.ask('POST', start, undefined, anna.headers);
   expect(status).toBe(201);
   const url = String(body.connect_url);
   expect(url).toMatch(new RegExp(`^ws://${shop.gateway}/chat/chat/[0-9a-f]{8}$`));
-  return { url, ...(await lastChat({ shop, anna })) };
+  return { url, ...(await fetchLatestTestChat({ shop, anna })) };
 }
 
 /** The chat that Anna has started last. */
-export async function lastChat({ shop, anna }: Pick<BarbershopFixture, 'shop' | 'anna'>) {
+export async function fetchLatestTestChat({ shop, anna }: Pick<BarbershopFixture, 'shop' | 'anna'>) {
   const { text } = await shop.ask('GET', '/chat/chats/list/my', undefined, anna.headers);
   return must((JSON.parse(text) as { id: number; identifier: string }[]).at(-1), 'a chat of Anna');
 }
@@ -38,7 +38,7 @@ export async function newWebSocketTicket(
 }
 
 /** Returns the frames that a refused WebSocket receives. */
-export async function refusedSocketFrames(url: string, headers = {}): Promise<unknown> {
+export async function collectRejectedWebSocketFrames(url: string, headers = {}): Promise<unknown> {
   const chatter = new RecordingChatClient(url, headers);
   expect(await chatter.closed).toBe(1008);
   return chatter.heard.map(({ type, detail }) => `${type}: ${detail}`).join();
@@ -61,7 +61,7 @@ export function chatGatewayAcceptance(stage: () => BarbershopFixture): void {
 
 async function answersMembers(stage: BarbershopFixture): Promise<void> {
   const { anna, ben, carl, isLab } = stage;
-  const { id, identifier, url } = await newChat(stage);
+  const { id, identifier, url } = await startTestChat(stage);
   const chat = { id, identifier, customer_id: anna.id, employee_id: ben.id };
   const chatters = [anna, ben].map(({ headers }) => new RecordingChatClient(url, headers)) as [
     RecordingChatClient,
@@ -104,7 +104,7 @@ async function answersMembers(stage: BarbershopFixture): Promise<void> {
 
 async function keepsOthersOut(stage: BarbershopFixture): Promise<void> {
   const { anna, carl, isLab } = stage;
-  const { id, url } = await newChat(stage);
+  const { id, url } = await startTestChat(stage);
   await expectResponses(stage, '/chat', carl.headers, [
     ['GET', '/chats/list/my', 200, []],
     ['GET', '/chats/overview', 200, []],
@@ -113,11 +113,11 @@ async function keepsOthersOut(stage: BarbershopFixture): Promise<void> {
     ['PUT', `/chats/read?id=${id}&seq=1`, ...gone],
     ['POST', `/chats/ticket?id=${id}`, ...gone],
   ]);
-  expect(await refusedSocketFrames(url, carl.headers)).toBe(unauthorized);
+  expect(await collectRejectedWebSocketFrames(url, carl.headers)).toBe(unauthorized);
   const refused = isLab ? expectedForbiddenResponse : expectedNoTokenResponse;
   const open = (body: unknown) => (isLab ? ([200, body] as const) : refused);
   for (const nobody of anonymousHeaders(stage)) {
-    expect(await refusedSocketFrames(url, nobody)).toBe('error: No auth. credentials provided.');
+    expect(await collectRejectedWebSocketFrames(url, nobody)).toBe('error: No auth. credentials provided.');
     await expectResponses(stage, '/chat', nobody, [
       ['POST', '/chats/start?employee_id=1', ...refused],
       ['GET', '/chats/list/my', ...refused],
@@ -141,26 +141,28 @@ async function keepsOthersOut(stage: BarbershopFixture): Promise<void> {
 
 async function takesTickets(stage: BarbershopFixture): Promise<void> {
   const { shop } = stage;
-  const own = await newChat(stage);
-  const other = await newChat(stage);
+  const own = await startTestChat(stage);
+  const other = await startTestChat(stage);
   const tickets = await Promise.all([own, own, own].map(({ id }) => newWebSocketTicket(stage, id)));
   const page = new RecordingChatClient(`${own.url}?ticket=${tickets[0]}`, {
     origin: `http://${shop.gateway}`,
   });
   await page.hears('has joined');
-  expect(await refusedSocketFrames(`${own.url}?ticket=${tickets[0]}`)).toBe(invalid);
-  expect(await refusedSocketFrames(`${other.url}?ticket=${tickets[1]}`)).toBe(unauthorized);
+  expect(await collectRejectedWebSocketFrames(`${own.url}?ticket=${tickets[0]}`)).toBe(invalid);
+  expect(await collectRejectedWebSocketFrames(`${other.url}?ticket=${tickets[1]}`)).toBe(unauthorized);
   // Presenting a ticket to the wrong chat also consumes it.
-  expect(await refusedSocketFrames(`${own.url}?ticket=${tickets[1]}`)).toBe(invalid);
+  expect(await collectRejectedWebSocketFrames(`${own.url}?ticket=${tickets[1]}`)).toBe(invalid);
   const foreign = { origin: 'http://elsewhere.example' };
-  expect(await refusedSocketFrames(`${own.url}?ticket=${tickets[2]}`, foreign)).toBe(unauthorized);
+  expect(await collectRejectedWebSocketFrames(`${own.url}?ticket=${tickets[2]}`, foreign)).toBe(
+    unauthorized,
+  );
   await page.leave();
   for (const ticket of tickets) expect(shop.log).not.toContain(ticket);
 }
 
 async function takesTexts(stage: BarbershopFixture): Promise<void> {
   const { shop, anna, ben } = stage;
-  const { id, url } = await newChat(stage);
+  const { id, url } = await startTestChat(stage);
   const texts = [
     `'; DROP TABLE messages; --`,
     '<script>alert(1)</script>',
@@ -193,15 +195,17 @@ async function takesTexts(stage: BarbershopFixture): Promise<void> {
     ['POST', `/chats/ticket?id=${sql}`, ...gone],
     ['DELETE', `/chats/delete/${sql}`, ...gone],
   ]);
-  expect(await refusedSocketFrames(url.replace(/[^/]+$/, sql), anna.headers)).toBe(unauthorized);
-  expect(await refusedSocketFrames(`${url}?ticket=${sql}`)).toBe(invalid);
-  expect(await refusedSocketFrames(`${url}?after=${sql}`, anna.headers)).toContain('after must be');
+  expect(await collectRejectedWebSocketFrames(url.replace(/[^/]+$/, sql), anna.headers)).toBe(unauthorized);
+  expect(await collectRejectedWebSocketFrames(`${url}?ticket=${sql}`)).toBe(invalid);
+  expect(await collectRejectedWebSocketFrames(`${url}?after=${sql}`, anna.headers)).toContain(
+    'after must be',
+  );
 }
 
 async function showsNames(stage: BarbershopFixture): Promise<void> {
   const given = { first_name: '<b>Bobby</b>', last_name: "'; DROP TABLE--" };
   const bobby = await signUpAndSignIn(stage, 'bobby', given);
-  const { url } = await newChat({ ...stage, anna: bobby });
+  const { url } = await startTestChat({ ...stage, anna: bobby });
   const chatter = new RecordingChatClient(url, bobby.headers);
   await chatter.hears("<b>Bobby</b> '. has joined the conversation.");
   await chatter.leave();

@@ -2,7 +2,7 @@ import { LoadTestUserFactory, urlsBehindGateway } from '../load/guests.ts';
 import { ChatClients } from '../load/talk.ts';
 import type { BarbershopUnderTest } from './barbershop.ts';
 
-export interface ChatLoadSize {
+export interface ChatLoadTestSize {
   /** The number of customer and employee pairs, and the chats per pair. */
   readonly pairs: number;
   readonly chatsEach: number;
@@ -22,7 +22,7 @@ export class ConcurrentChatUsers {
 
   static async gather(
     { gateway }: Pick<BarbershopUnderTest, 'gateway'>,
-    size: ChatLoadSize,
+    size: ChatLoadTestSize,
   ): Promise<ConcurrentChatUsers> {
     const { pairs, chatsEach, connectionsEach, restMs } = size;
     const guests = new LoadTestUserFactory(urlsBehindGateway(`http://${gateway}`));

@@ -2,7 +2,7 @@ import type { Browser } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { DemoClient } from '../demo/guest.ts';
 import { sendJsonRequest } from '../demo/request.ts';
-import { customer, password } from './page-users.ts';
+import { password, testCustomer } from './page-users.ts';
 import { BrowserUser } from './visitor.ts';
 
 /**
@@ -12,7 +12,7 @@ import { BrowserUser } from './visitor.ts';
 export function pageSessionAcceptance(running: () => { gateway: string; browser: Browser }): void {
   it.each([-3, 3])('sign-in works with a clock that is off by %i hours', async (hours) => {
     const { gateway, browser } = running();
-    const person = customer(`ida${hours}`, 'Ida', 'Holm');
+    const person = testCustomer(`ida${hours}`, 'Ida', 'Holm');
     await DemoClient.signUp(gateway, person);
     const ida = await BrowserUser.come(gateway, browser);
     const shiftedMs = hours * 3_600_000;
@@ -33,7 +33,7 @@ export function pageSessionAcceptance(running: () => { gateway: string; browser:
 
   it('signing out ends the session in all tabs and revokes the token', async () => {
     const { gateway, browser } = running();
-    const person = customer('carla', 'Carla', 'Berg');
+    const person = testCustomer('carla', 'Carla', 'Berg');
     await DemoClient.signUp(gateway, person);
     const carla = await BrowserUser.come(gateway, browser);
     await carla.signIn(person, '/account');
@@ -59,7 +59,7 @@ export function pageSessionAcceptance(running: () => { gateway: string; browser:
 
   it('a user stays signed in after a password change even if another tab clears the session', async () => {
     const { gateway, browser } = running();
-    const person = customer('kurt', 'Kurt', 'Roth');
+    const person = testCustomer('kurt', 'Kurt', 'Roth');
     await DemoClient.signUp(gateway, person);
     const kurt = await BrowserUser.come(gateway, browser);
     const { page } = kurt;
@@ -84,7 +84,7 @@ export function pageSessionAcceptance(running: () => { gateway: string; browser:
 
   it('a page restored from the back/forward cache notices that its session has ended', async () => {
     const { gateway, browser } = running();
-    const person = customer('jane', 'Jane', 'Roe');
+    const person = testCustomer('jane', 'Jane', 'Roe');
     await DemoClient.signUp(gateway, person);
     const jane = await BrowserUser.come(gateway, browser);
     await jane.signIn(person, '/account');

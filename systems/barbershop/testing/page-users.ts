@@ -2,7 +2,7 @@ import type { DemoUser } from '../demo/guest.ts';
 
 export const password = 'a long secret';
 
-export const ben: DemoUser = {
+export const testBarberBen: DemoUser = {
   username: 'ben',
   password,
   first_name: 'Ben',
@@ -10,6 +10,6 @@ export const ben: DemoUser = {
   user_type: 'employee',
 };
 
-export const customer = (username: string, first_name: string, last_name: string): DemoUser => {
+export const testCustomer = (username: string, first_name: string, last_name: string): DemoUser => {
   return { username, password, first_name, last_name, user_type: 'customer' };
 };

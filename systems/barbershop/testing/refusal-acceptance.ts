@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { RecordingChatClient } from '../load/chatter.ts';
-import { lastChat, newChat, newWebSocketTicket } from './chat-acceptance.ts';
+import { fetchLatestTestChat, newWebSocketTicket, startTestChat } from './chat-acceptance.ts';
 import { errorBody, expectResponses } from './rows.ts';
 import { type BarbershopFixture, testPassword } from './stage.ts';
 
@@ -8,7 +8,7 @@ import { type BarbershopFixture, testPassword } from './stage.ts';
  * Tests the responses when services are slow, overloaded or down. It stops authen and then chat, so it must
  * run last.
  */
-export function gatewayOutageAcceptance(stage: () => BarbershopFixture): void {
+export function upstreamOutageAcceptance(stage: () => BarbershopFixture): void {
   it('names the instance that timed out or is overloaded', () => hasTooMuchToDo(stage()));
   it('keeps open chats working while authen is down, but refuses new ones', () => losesAuthen(stage()));
   it('returns 503 while chat is down and logs no secrets', () => losesChat(stage()));
@@ -36,7 +36,7 @@ async function hasTooMuchToDo({ shop }: BarbershopFixture): Promise<void> {
 
 async function losesAuthen(stage: BarbershopFixture): Promise<void> {
   const { shop, anna, ben } = stage;
-  const { url } = await newChat(stage);
+  const { url } = await startTestChat(stage);
   const chatters = [anna, ben].map(({ headers }) => new RecordingChatClient(url, headers)) as [
     RecordingChatClient,
     RecordingChatClient,
@@ -57,7 +57,7 @@ async function losesAuthen(stage: BarbershopFixture): Promise<void> {
 
 async function losesChat(stage: BarbershopFixture): Promise<void> {
   const { shop, anna } = stage;
-  const { id, identifier } = await lastChat(stage);
+  const { id, identifier } = await fetchLatestTestChat(stage);
   const ticket = await newWebSocketTicket(stage, id);
   await shop.halt('chat');
   await untilNobodyIsThere(stage, 'chat');

@@ -8,7 +8,7 @@ import { freePort, ServiceProcess, type ServiceResponse } from 'holdfast/service
 import { keyHeader, must } from 'holdfast/std';
 import type { ProcessSpec } from 'holdfast/topology';
 import { expect } from 'vitest';
-import { checkOutRelease, currentCheckout } from './release.ts';
+import { checkOutRelease, currentCheckoutPath } from './release.ts';
 
 const released = '3a11edb';
 const counts = { authen: 2, chat: 3, booking: 2, analytics: 1 };
@@ -38,7 +38,7 @@ export class RollingUpgradeFixture {
    * is ready.
    */
   upgrade(instance: string): Promise<void> {
-    return this.#replace(instance, must(this.#processesOf(currentCheckout).get(instance), instance));
+    return this.#replace(instance, must(this.#processesOf(currentCheckoutPath).get(instance), instance));
   }
 
   get gateway(): string {

@@ -2,7 +2,7 @@ import { expect } from 'vitest';
 import type { BarbershopFixture, UserHeaders } from './stage.ts';
 
 /** A request and its expected response. The body is JSON, or undefined if it is empty. */
-export type RequestCase = readonly [
+export type HttpRequestTestCase = readonly [
   method: string,
   path: string,
   status: number,
@@ -21,7 +21,7 @@ export async function expectResponses(
   { shop }: Pick<BarbershopFixture, 'shop'>,
   prefix: '/authen' | '/chat',
   by: UserHeaders,
-  rows: readonly RequestCase[],
+  rows: readonly HttpRequestTestCase[],
 ): Promise<void> {
   for (const [method, path, status, body, sent] of rows) {
     const told = await shop.ask(method, prefix + path, sent, by);

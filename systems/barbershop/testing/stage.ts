@@ -6,7 +6,7 @@ const startMs = 60_000;
 
 /** The password of every test user. Tests search for it in places where it must not appear. */
 export const testPassword = 'known to me alone';
-export const testUserNames = { first_name: 'Anna', last_name: 'Dunn' };
+export const testUserFirstAndLastName = { first_name: 'Anna', last_name: 'Dunn' };
 
 export type UserHeaders = Readonly<Record<string, string>>;
 
@@ -56,7 +56,7 @@ export async function signUpAndSignIn(
   username: string,
   given: object = {},
 ): Promise<TestUser> {
-  const body = { username, password: testPassword, ...testUserNames, ...given };
+  const body = { username, password: testPassword, ...testUserFirstAndLastName, ...given };
   const { status, text } = await place.shop.ask('POST', '/authen/authen/signup', body);
   expect([status, text]).toEqual([201, '{"detail":"Successfully registered."}']);
   return signIn(place, username);

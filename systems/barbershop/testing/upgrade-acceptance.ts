@@ -5,7 +5,7 @@ import { nodeHost } from 'holdfast/host/node';
 import { expect, it, onTestFinished } from 'vitest';
 import { ChatInstances } from '../chat/testing/chat-instances.ts';
 
-export const schema3FixtureUrl = (name: string): URL =>
+export const schemaVersion3FixtureUrl = (name: string): URL =>
   new URL(`../testdata/schema-3/${name}`, import.meta.url);
 
 const tables = {
@@ -41,7 +41,7 @@ export function upgradeAcceptance(engine: string, restore: (service: string) => 
 
     const { authen } = chat;
     for (const { user, path, body } of JSON.parse(
-      readFileSync(schema3FixtureUrl(`responses-${engine}.json`), 'utf8'),
+      readFileSync(schemaVersion3FixtureUrl(`responses-${engine}.json`), 'utf8'),
     )) {
       const { headers } = await authen.signIn(user);
       const response = path.startsWith('/users')

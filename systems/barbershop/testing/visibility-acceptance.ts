@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { RecordingChatClient } from '../load/chatter.ts';
-import { bookingDate, bookingRequestShortcuts, bookingTimeAt } from './booking.ts';
+import { bookingDate, bookingTimeAt, createBookingTestClient } from './booking.ts';
 import { type BarbershopFixture, testPassword } from './stage.ts';
 
 const participants = ['authen', 'chat', 'booking'];
@@ -12,7 +12,7 @@ const participants = ['authen', 'chat', 'booking'];
  * commit and the next.
  */
 export function atomicVisibilityAcceptance(stage: () => Pick<BarbershopFixture, 'shop' | 'isLab'>): void {
-  const { newUser, newBarber, book, act, ask, get, reaches } = bookingRequestShortcuts(stage);
+  const { newUser, newBarber, book, act, ask, get, reaches } = createBookingTestClient(stage);
 
   async function send(service: string, phase: string, id: string, userId: number): Promise<void> {
     const { shop } = stage();

@@ -5,7 +5,7 @@ import type { Discovery, DiscoveryView, Instance } from 'holdfast/calls';
  * The capabilities that the authen and chat services advertise in the registry since the release in which
  * they began to respect the locks of prepared transactions and to publish events.
  */
-export const upgradeCapabilities = { capabilities: 'locks,events' };
+export const rollingUpgradeCapabilities = { capabilities: 'locks,events' };
 
 /**
  * Detects an instance of the previous release, which registers no metadata. Manually registered instances get

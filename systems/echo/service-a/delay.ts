@@ -1,17 +1,17 @@
 import { HoldfastError } from 'holdfast/std';
 
 /** Maximum delay of an echo, in seconds. The delay shows how a slow service affects its callers. */
-export const delaySecondsMax = 5;
+export const echoDelaySecondsMax = 5;
 
 /** Clamps the requested delay to its limits. Throws `invalid_argument` if it is not a number. */
-export function clampDelay(seconds: unknown): number {
+export function clampEchoDelaySeconds(seconds: unknown): number {
   const value = typeof seconds === 'string' && seconds.trim() !== '' ? Number(seconds) : seconds;
   if (typeof value !== 'number' || Number.isNaN(value)) {
     const given = JSON.stringify(seconds);
-    const text = `The delay must be a number of seconds from 0 to ${delaySecondsMax}, not ${given}.`;
+    const text = `The delay must be a number of seconds from 0 to ${echoDelaySecondsMax}, not ${given}.`;
     throw new HoldfastError('invalid_argument', text);
   }
-  return Math.min(delaySecondsMax, Math.max(0, value));
+  return Math.min(echoDelaySecondsMax, Math.max(0, value));
 }
 
 /** Reads `-d N`, `--delay N`, `-dN`, `--delay=N`. Throws `invalid_argument` on anything else. */
@@ -26,7 +26,7 @@ export function parseDelayArgument(args: readonly string[]): number {
     }
     const inline = match[1] ?? match[2];
     if (inline === undefined) index += 1;
-    seconds = clampDelay(inline ?? args[index]);
+    seconds = clampEchoDelaySeconds(inline ?? args[index]);
   }
   return seconds;
 }

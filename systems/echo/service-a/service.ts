@@ -3,15 +3,15 @@ import { after } from 'holdfast/host';
 import { defineService } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
 import { ServiceA } from '../gen/service_a_pb.js';
-import { clampDelay } from './delay.ts';
+import { clampEchoDelaySeconds } from './delay.ts';
 
 interface EchoQuery {
   readonly Querystring: { readonly msg?: string | readonly string[] };
 }
 
 /** Echoes a message over HTTP and gRPC, after a delay that can be changed at run time. */
-export function serviceA(options: { readonly delaySeconds: number }) {
-  let delaySeconds = clampDelay(options.delaySeconds);
+export function echoServiceA(options: { readonly delaySeconds: number }) {
+  let delaySeconds = clampEchoDelaySeconds(options.delaySeconds);
 
   return defineService({
     name: 'echo-a',
@@ -34,7 +34,7 @@ export function serviceA(options: { readonly delaySeconds: number }) {
         if (typeof body !== 'object' || body === null || Array.isArray(body)) {
           throw new HoldfastError('invalid_argument', 'Send the delay as {"seconds": 2}.');
         }
-        delaySeconds = clampDelay(body.seconds);
+        delaySeconds = clampEchoDelaySeconds(body.seconds);
         log.info({ endpoint: '/delay', status: 'ok', seconds: delaySeconds });
         return { seconds: delaySeconds };
       });

@@ -36,7 +36,7 @@ function badResponse(what: string, text: string): HoldfastError {
 }
 
 /** Returns the message that B sends to its client when a call to A fails. */
-export function clientErrorOf(failure: unknown): string {
+export function clientErrorMessageOf(failure: unknown): string {
   if (!(failure instanceof HoldfastError)) throw failure;
   if (failure.code === 'deadline_exceeded') return 'Request timed out';
   if (failure.code === 'unavailable') return 'Provider is down or unreachable';
@@ -46,8 +46,8 @@ export function clientErrorOf(failure: unknown): string {
 }
 
 /** Returns the message that B logs, which includes the cause that is hidden from the client. */
-export function loggedErrorOf(failure: unknown): string {
-  const detail = clientErrorOf(failure);
+export function logErrorMessageOf(failure: unknown): string {
+  const detail = clientErrorMessageOf(failure);
   const cause = describeError(failure);
   return cause === detail ? detail : `${detail}: ${cause}`;
 }

@@ -1,5 +1,5 @@
 import { defineService } from 'holdfast/service';
-import { clientErrorOf, createEchoServiceAClient, loggedErrorOf } from './call-a.ts';
+import { clientErrorMessageOf, createEchoServiceAClient, logErrorMessageOf } from './call-a.ts';
 import type { CallProtocol } from './via.ts';
 
 interface CallQuery {
@@ -7,7 +7,7 @@ interface CallQuery {
 }
 
 /** Forwards a message to A and returns the result. B stays healthy even if A is not. */
-export function serviceB(options: { readonly via: CallProtocol }) {
+export function echoServiceB(options: { readonly via: CallProtocol }) {
   return defineService({
     name: 'echo-b',
     label: 'B',
@@ -27,11 +27,11 @@ export function serviceB(options: { readonly via: CallProtocol }) {
             log.info({ endpoint: '/call-echo', status: 'ok', latency_ms: latencyMs() });
           return { service_b: 'ok', service_a: { echo } };
         } catch (failure) {
-          const error = clientErrorOf(failure);
+          const error = clientErrorMessageOf(failure);
           log.error({
             endpoint: '/call-echo',
             status: 'error',
-            error: loggedErrorOf(failure),
+            error: logErrorMessageOf(failure),
             latency_ms: latencyMs(),
           });
           return reply.code(503).send({ service_b: 'ok', service_a: 'unavailable', error });

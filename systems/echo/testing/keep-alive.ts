@@ -1,6 +1,6 @@
 import { Agent } from 'node:http';
 import { callEcho } from '../load/call-echo.ts';
-import { type LoadResult, LoadResultCounter } from './tally.ts';
+import { type LoadTestResult, LoadTestResultCounter } from './tally.ts';
 
 /**
  * Runs simple closed-loop clients, each with one keep-alive connection, until `stop` resolves and each has
@@ -11,8 +11,8 @@ export async function runKeepAliveClients(
   clients: number,
   stop: Promise<unknown>,
   atLeast = 0,
-): Promise<LoadResult> {
-  const tally = new LoadResultCounter(stop);
+): Promise<LoadTestResult> {
+  const tally = new LoadTestResultCounter(stop);
   const client = async (): Promise<void> => {
     const agent = new Agent({ keepAlive: true, maxSockets: 1 });
     for (let turn = 0; tally.isRunning || turn < atLeast; turn++) {

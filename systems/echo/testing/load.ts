@@ -3,10 +3,14 @@ import { createCalls, fixedDiscovery, instanceAt } from 'holdfast/calls';
 import { nodeHost } from 'holdfast/host/node';
 import { Agent, type Dispatcher, request } from 'undici';
 import { ServiceA } from '../gen/service_a_pb.js';
-import { type LoadResult, LoadResultCounter } from './tally.ts';
+import { type LoadTestResult, LoadTestResultCounter } from './tally.ts';
 
 /** Sends echo requests through B at a fixed rate, regardless of the responses, until `stop` settles. */
-export function runEchoLoadUntil(url: string, perS: number, stop: Promise<unknown>): Promise<LoadResult> {
+export function runEchoLoadUntil(
+  url: string,
+  perS: number,
+  stop: Promise<unknown>,
+): Promise<LoadTestResult> {
   return sendUntil(perS, stop, async (number, dispatcher) => {
     const answer = await request(`${url}?msg=n${number}`, { dispatcher });
     const text = await answer.body.text();
@@ -19,7 +23,11 @@ export function runEchoLoadUntil(url: string, perS: number, stop: Promise<unknow
  * Like `runEchoLoadUntil`, but with POST requests, which must not be retried once sent. The service has no
  * such route, so its 405 proves that the request reached it.
  */
-export function runPostLoadUntil(url: string, perS: number, stop: Promise<unknown>): Promise<LoadResult> {
+export function runHttpPostLoadUntil(
+  url: string,
+  perS: number,
+  stop: Promise<unknown>,
+): Promise<LoadTestResult> {
   return sendUntil(perS, stop, async (_, dispatcher) => {
     const answer = await request(url, { method: 'POST', body: '{}', dispatcher });
     const text = await answer.body.text();
@@ -32,7 +40,7 @@ export async function runGrpcLoadUntil(
   address: string,
   perS: number,
   stop: Promise<unknown>,
-): Promise<LoadResult> {
+): Promise<LoadTestResult> {
   const calls = createCalls({
     host: nodeHost({ faultsAllowed: false }),
     discovery: fixedDiscovery({ a: [instanceAt('a', address)] }),
@@ -52,10 +60,10 @@ async function sendUntil(
   perS: number,
   stop: Promise<unknown>,
   ask: (number: number, dispatcher: Dispatcher) => Promise<string | undefined>,
-): Promise<LoadResult> {
+): Promise<LoadTestResult> {
   const dispatcher = new Agent({ connections: 128 });
   const pending = new Set<Promise<void>>();
-  const tally = new LoadResultCounter(stop);
+  const tally = new LoadTestResultCounter(stop);
   const startedAtMs = performance.now();
   while (tally.isRunning) {
     const due = Math.floor(((performance.now() - startedAtMs) * perS) / 1_000);

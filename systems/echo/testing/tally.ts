@@ -1,5 +1,5 @@
 /** The result of a load run. */
-export interface LoadResult {
+export interface LoadTestResult {
   readonly sent: number;
   /** One line for each request that did not get the expected response. */
   readonly failures: readonly string[];
@@ -7,7 +7,7 @@ export interface LoadResult {
 }
 
 /** Counts requests and failures until `stop` settles. */
-export class LoadResultCounter implements LoadResult {
+export class LoadTestResultCounter implements LoadTestResult {
   sent = 0;
   readonly failures: string[] = [];
   slowestMs = 0;

@@ -1,9 +1,14 @@
 import { jsonOrUndefined } from 'holdfast/std';
 import type { CommandContext } from 'holdfast/topology';
-import { rawJsonMember } from '../replica/member-text.ts';
+import { rawJsonPropertyText } from '../replica/member-text.ts';
 import { type CommandArguments, defineCommand } from './define.ts';
-import { type ReplicaRequest, type ReplicaResponse, reportRefusal, sendToReplica } from './request.ts';
-import { forgetToken, readToken, saveToken } from './token-file.ts';
+import {
+  printReplicaRefusal,
+  type ReplicaRequest,
+  type ReplicaResponse,
+  sendToReplica,
+} from './request.ts';
+import { deleteSavedCausalToken, readSavedCausalToken, saveCausalToken } from './token-file.ts';
 
 /** The command `holdfast kvs put greeting '"hello"'`, which stores a JSON value under a key. */
 export const putCommand = defineCommand({
@@ -36,15 +41,15 @@ export const getCommand = defineCommand({
   wordCounts: [1],
   async run(context, given) {
     const response = await sendInSession(context, given, 'GET');
-    if (response.status !== 200) return reportRefusal(context, response);
+    if (response.status !== 200) return printReplicaRefusal(context, response);
     // Print the value as it was written, so that numbers keep all their digits.
-    context.print(rawJsonMember(response.text, 'value') ?? response.text);
+    context.print(rawJsonPropertyText(response.text, 'value') ?? response.text);
     return 0;
   },
 });
 
 function reportWrite(context: CommandContext, response: ReplicaResponse): number {
-  if (response.status >= 300) return reportRefusal(context, response);
+  if (response.status >= 300) return printReplicaRefusal(context, response);
   context.print(`${response.fields.result} on ${response.replica}`);
   if (response.status === 202) {
     context.complain('The write is persisted on that replica, but the requested copies are not confirmed.');
@@ -59,7 +64,7 @@ async function sendInSession(
   method: ReplicaRequest['method'],
   body?: string,
 ): Promise<ReplicaResponse> {
-  const token = fresh ? '' : readToken(context.dataFolder);
+  const token = fresh ? '' : readSavedCausalToken(context.dataFolder);
   const headers = {
     ...(token === '' ? {} : { 'causal-metadata': token }),
     ...(copies === undefined ? {} : { copies }),
@@ -68,7 +73,7 @@ async function sendInSession(
   const response = await sendToReplica(context, replica, { method, path, body, headers });
   const metadata = response.fields['causal-metadata'];
   // Empty metadata comes from a fresh session, which also discards the previous token.
-  if (metadata === '') forgetToken(context.dataFolder);
-  else if (typeof metadata === 'string') saveToken(context.dataFolder, metadata);
+  if (metadata === '') deleteSavedCausalToken(context.dataFolder);
+  else if (typeof metadata === 'string') saveCausalToken(context.dataFolder, metadata);
   return response;
 }

@@ -47,7 +47,7 @@ export async function sendToReplica(
 }
 
 /** Prints why a replica refused a request, and returns the exit code. */
-export function reportRefusal(context: CommandContext, response: ReplicaResponse): number {
+export function printReplicaRefusal(context: CommandContext, response: ReplicaResponse): number {
   const { replica, status, text, fields } = response;
   const why = typeof fields.error === 'string' ? fields.error : text.slice(0, 200);
   context.complain(`${replica}: ${why.replace(/\.$/, '')} (${status}).`);

@@ -1,5 +1,5 @@
 import { defineCommand } from './define.ts';
-import { forgetToken, readToken } from './token-file.ts';
+import { deleteSavedCausalToken, readSavedCausalToken } from './token-file.ts';
 
 /**
  * `holdfast kvs token`: prints the saved causal token, for use in `curl -H "causal-metadata: $(npx holdfast
@@ -12,8 +12,8 @@ export const causalTokenCommand = defineCommand({
   options: ['fresh'],
   wordCounts: [0],
   async run(context, { fresh }) {
-    if (fresh) forgetToken(context.dataFolder);
-    else context.print(readToken(context.dataFolder));
+    if (fresh) deleteSavedCausalToken(context.dataFolder);
+    else context.print(readSavedCausalToken(context.dataFolder));
     return 0;
   },
 });

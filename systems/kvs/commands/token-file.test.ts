@@ -11,7 +11,7 @@ import {
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { forgetToken, readToken, saveToken } from './token-file.ts';
+import { deleteSavedCausalToken, readSavedCausalToken, saveCausalToken } from './token-file.ts';
 
 let folder: string;
 let file: string;
@@ -25,30 +25,30 @@ afterEach(() => rmSync(folder, { recursive: true }));
 
 it('stores, reads and deletes the token, creating its folder', () => {
   const inner = path.join(folder, 'a/b');
-  expect(readToken(inner)).toBe('');
-  saveToken(inner, 'one');
-  expect(readToken(inner)).toBe('one');
-  forgetToken(inner);
-  expect(readToken(inner)).toBe('');
+  expect(readSavedCausalToken(inner)).toBe('');
+  saveCausalToken(inner, 'one');
+  expect(readSavedCausalToken(inner)).toBe('one');
+  deleteSavedCausalToken(inner);
+  expect(readSavedCausalToken(inner)).toBe('');
 });
 
 it('replaces the token file atomically and preserves its mode', () => {
-  saveToken(folder, 'one');
+  saveCausalToken(folder, 'one');
   for (const mode of [0o600, 0o666]) {
     chmodSync(file, mode);
     const before = path.join(folder, 'before');
     linkSync(file, before);
-    saveToken(folder, 'two');
+    saveCausalToken(folder, 'two');
     expect(readFileSync(before, 'utf8')).toBe('one\n');
     expect(statSync(file).mode & 0o777).toBe(mode);
     expect(readdirSync(folder).toSorted()).toEqual(['before', 'kvs-token']);
     rmSync(before);
-    saveToken(folder, 'one');
+    saveCausalToken(folder, 'one');
   }
 });
 
 it('leaves no temporary file when replacing the token file fails', () => {
   mkdirSync(path.join(file, 'in the way'), { recursive: true });
-  expect(() => saveToken(folder, 'one')).toThrow();
+  expect(() => saveCausalToken(folder, 'one')).toThrow();
   expect(readdirSync(folder)).toEqual(['kvs-token']);
 });

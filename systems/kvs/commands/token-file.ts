@@ -8,7 +8,7 @@ function fileIn(dataFolder: string): string {
 }
 
 /** Returns the stored token, or the empty string if there is none. */
-export function readToken(dataFolder: string): string {
+export function readSavedCausalToken(dataFolder: string): string {
   try {
     return readFileSync(fileIn(dataFolder), 'utf8').trim();
   } catch (error) {
@@ -21,7 +21,7 @@ export function readToken(dataFolder: string): string {
  * Writes a temporary file and renames it, so that readers never see a partial token and a full disk keeps the
  * old one.
  */
-export function saveToken(dataFolder: string, token: string): void {
+export function saveCausalToken(dataFolder: string, token: string): void {
   const file = fileIn(dataFolder);
   const draft = `${file}.${randomUUID()}`;
   mkdirSync(dataFolder, { recursive: true });
@@ -37,6 +37,6 @@ export function saveToken(dataFolder: string, token: string): void {
   }
 }
 
-export function forgetToken(dataFolder: string): void {
+export function deleteSavedCausalToken(dataFolder: string): void {
   rmSync(fileIn(dataFolder), { force: true });
 }

@@ -1,6 +1,6 @@
 import { HoldfastError, keyHeader } from 'holdfast/std';
 import { defineCommand } from './define.ts';
-import { reportRefusal, sendToReplica } from './request.ts';
+import { printReplicaRefusal, sendToReplica } from './request.ts';
 
 const usage = '[add|remove <host:port>] [--replica N|host:port]';
 
@@ -17,7 +17,7 @@ export const clusterViewCommand = defineCommand({
       if (response.status === 404) {
         throw new HoldfastError('not_found', `${response.replica} is a standalone store: it has no view.`);
       }
-      if (response.status !== 200) return reportRefusal(context, response);
+      if (response.status !== 200) return printReplicaRefusal(context, response);
       const members = Array.isArray(response.fields.view) ? response.fields.view : [];
       for (const member of members) context.print(String(member));
       return 0;
@@ -32,7 +32,7 @@ export const clusterViewCommand = defineCommand({
       // Only this request needs the cluster key, so no other carries it.
       headers: context.clusterKey === undefined ? {} : { [keyHeader]: context.clusterKey },
     });
-    if (response.status >= 300) return reportRefusal(context, response);
+    if (response.status >= 300) return printReplicaRefusal(context, response);
     context.print(`${address}: ${response.fields.result}`);
     return 0;
   },

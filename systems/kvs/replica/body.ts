@@ -2,7 +2,7 @@ import { isUtf8 } from 'node:buffer';
 import type { FastifyInstance } from 'fastify';
 import { decompressBody } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
-import { rawJsonMember } from './member-text.ts';
+import { rawJsonPropertyText } from './member-text.ts';
 
 type Done = (error: Error | null, body?: unknown) => void;
 
@@ -56,7 +56,7 @@ export function bodyFieldOf(body: KvsRequestBody | undefined, name: string): unk
 
 /** The value to be stored, as JSON text. */
 export function valueFromBody(body: KvsRequestBody | undefined): string {
-  const text = body === undefined ? undefined : rawJsonMember(body.text, 'value');
+  const text = body === undefined ? undefined : rawJsonPropertyText(body.text, 'value');
   if (text === undefined) {
     throw new HoldfastError('invalid_argument', 'PUT request does not specify a value');
   }

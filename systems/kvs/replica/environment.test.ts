@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { readEnvironment } from './environment.ts';
+import { readKvsEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
 
 const view = '10.0.0.1:8090,10.0.0.2:8090';
@@ -10,7 +10,7 @@ function addresses(count: number): string {
 
 describe("the store's environment", () => {
   it('defaults to a standalone store on loopback port 8090', () => {
-    expect(readEnvironment({})).toMatchObject({
+    expect(readKvsEnvironment({})).toMatchObject({
       mode: { kind: 'alone' },
       port: 8090,
       listenOn: undefined,
@@ -19,24 +19,24 @@ describe("the store's environment", () => {
   });
 
   it('derives the port, a wildcard listener and the data folder from SOCKET_ADDRESS', () => {
-    expect(readEnvironment({ SOCKET_ADDRESS: '10.0.0.1:8099' })).toMatchObject({
+    expect(readKvsEnvironment({ SOCKET_ADDRESS: '10.0.0.1:8099' })).toMatchObject({
       mode: { kind: 'alone', address: '10.0.0.1:8099' },
       port: 8099,
       listenOn: '0.0.0.0',
       folder: '.holdfast/data/kvs-10.0.0.1-8099',
     });
-    expect(readEnvironment({ SOCKET_ADDRESS: '[::1]:8099' }).listenOn).toBe('::');
+    expect(readKvsEnvironment({ SOCKET_ADDRESS: '[::1]:8099' }).listenOn).toBe('::');
   });
 
   it('selects replica mode with VIEW and adds the local address if it is missing', () => {
-    const { mode } = readEnvironment({ SOCKET_ADDRESS: '10.0.0.2:8090', VIEW: view });
+    const { mode } = readKvsEnvironment({ SOCKET_ADDRESS: '10.0.0.2:8090', VIEW: view });
     expect(mode).toEqual({
       kind: 'replica',
       address: '10.0.0.2:8090',
       members: ['10.0.0.1:8090', '10.0.0.2:8090'],
       isAdded: false,
     });
-    const missing = readEnvironment({ SOCKET_ADDRESS: '10.0.0.3:1', VIEW: ` ${view}, 10.0.0.1:8090 ` });
+    const missing = readKvsEnvironment({ SOCKET_ADDRESS: '10.0.0.3:1', VIEW: ` ${view}, 10.0.0.1:8090 ` });
     expect(missing.mode).toMatchObject({
       members: ['10.0.0.1:8090', '10.0.0.2:8090', '10.0.0.3:1'],
       isAdded: true,
@@ -44,7 +44,7 @@ describe("the store's environment", () => {
   });
 
   it('selects proxy mode with FORWARDING_ADDRESS', () => {
-    expect(readEnvironment({ FORWARDING_ADDRESS: '10.0.0.1:8090' }).mode).toEqual({
+    expect(readKvsEnvironment({ FORWARDING_ADDRESS: '10.0.0.1:8090' }).mode).toEqual({
       kind: 'proxy',
       to: '10.0.0.1:8090',
     });
@@ -59,7 +59,7 @@ describe("the store's environment", () => {
     { to: 'kvs-1:8090', HOST: 'kvs-1' },
   ])('rejects a proxy that forwards to itself: %j', ({ to, ...others }) => {
     const variables = { FORWARDING_ADDRESS: to, ...others };
-    expect(() => readEnvironment(variables)).toThrow(/^FORWARDING_ADDRESS is the address of this proxy/);
+    expect(() => readKvsEnvironment(variables)).toThrow(/^FORWARDING_ADDRESS is the address of this proxy/);
   });
 
   it.each([
@@ -70,25 +70,29 @@ describe("the store's environment", () => {
     { to: '127.0.0.1:8090', HOST: '10.0.0.1' },
     { to: '127.0.0.1:8090', HOST: '127.0.0.2' },
   ])('accepts a proxy to another instance on the same machine: %j', ({ to, ...others }) => {
-    expect(readEnvironment({ FORWARDING_ADDRESS: to, ...others }).mode).toEqual({ kind: 'proxy', to });
+    expect(readKvsEnvironment({ FORWARDING_ADDRESS: to, ...others }).mode).toEqual({ kind: 'proxy', to });
   });
 
   it('limits the size of VIEW, counting the local address', () => {
     const VIEW = addresses(limits.viewMax - 1);
-    const { mode } = readEnvironment({ SOCKET_ADDRESS: '10.0.0.1:1', VIEW });
+    const { mode } = readKvsEnvironment({ SOCKET_ADDRESS: '10.0.0.1:1', VIEW });
     expect(mode).toMatchObject({ isAdded: true, members: { length: limits.viewMax } });
     const more = { SOCKET_ADDRESS: '10.0.0.1:1', VIEW: addresses(limits.viewMax) };
-    expect(() => readEnvironment(more)).toThrow('VIEW has 257 addresses with its own: 256 are the most.');
+    expect(() => readKvsEnvironment(more)).toThrow(
+      'VIEW has 257 addresses with its own: 256 are the most.',
+    );
   });
 
   it('selects the data folder, or memory, from DATA_DIR and the instance name', () => {
-    expect(readEnvironment({ DATA_DIR: ':memory:' }).folder).toBeUndefined();
-    expect(readEnvironment({ DATA_DIR: '/data' }).folder).toBe('/data');
-    expect(readEnvironment({ HOLDFAST_INSTANCE: 'kvs-2' }).folder).toBe('.holdfast/data/kvs-2');
+    expect(readKvsEnvironment({ DATA_DIR: ':memory:' }).folder).toBeUndefined();
+    expect(readKvsEnvironment({ DATA_DIR: '/data' }).folder).toBe('/data');
+    expect(readKvsEnvironment({ HOLDFAST_INSTANCE: 'kvs-2' }).folder).toBe('.holdfast/data/kvs-2');
   });
 
   it('treats empty variables as unset', () => {
-    expect(readEnvironment({ VIEW: '', SHARD_COUNT: ' ', FORWARDING_ADDRESS: '' }).mode.kind).toBe('alone');
+    expect(readKvsEnvironment({ VIEW: '', SHARD_COUNT: ' ', FORWARDING_ADDRESS: '' }).mode.kind).toBe(
+      'alone',
+    );
   });
 
   it.each([
@@ -106,6 +110,6 @@ describe("the store's environment", () => {
     [{ ANTI_ENTROPY_MS: '99' }, 'ANTI_ENTROPY_MS must be a whole number of milliseconds from 100'],
     [{ PORT: 'x' }, 'PORT must be a whole number'],
   ])('the environment %j is refused', (variables, message) => {
-    expect(() => readEnvironment(variables)).toThrow(message);
+    expect(() => readKvsEnvironment(variables)).toThrow(message);
   });
 });

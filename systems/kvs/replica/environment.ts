@@ -30,7 +30,7 @@ const schema = {
 };
 
 /** The mode of an instance, as its environment selects it. */
-export type InstanceMode =
+export type KvsInstanceMode =
   /** Stores nothing and forwards every request to `to`, a `host:port`. */
   | { readonly kind: 'proxy'; readonly to: string }
   /** A standalone store. */
@@ -44,7 +44,7 @@ export type InstanceMode =
     };
 
 export interface KvsEnvironment {
-  readonly mode: InstanceMode;
+  readonly mode: KvsInstanceMode;
   /**
    * The defaults for `PORT` and `HOST`, taken from the address at which peers reach this instance, or else
    * loopback.
@@ -59,7 +59,7 @@ export interface KvsEnvironment {
 
 const defaultPort = 8090;
 
-export function readEnvironment(variables: Variables): KvsEnvironment {
+export function readKvsEnvironment(variables: Variables): KvsEnvironment {
   const env = readVariables(schema, variables);
   const own = env.SOCKET_ADDRESS;
   const address = own === undefined ? undefined : parseAddress(own);
@@ -76,7 +76,7 @@ export function readEnvironment(variables: Variables): KvsEnvironment {
   };
 }
 
-function modeOf(env: VariablesOf<typeof schema>, listensOn: Address): InstanceMode {
+function modeOf(env: VariablesOf<typeof schema>, listensOn: Address): KvsInstanceMode {
   const { SOCKET_ADDRESS: own, VIEW: view, FORWARDING_ADDRESS: to } = env;
   if (view !== undefined && to !== undefined) {
     throw wrong('VIEW and FORWARDING_ADDRESS are both set: an instance is a replica or a proxy.');

@@ -5,7 +5,7 @@ import { currentTraceparent, type DirectReply, type DirectRoute } from 'holdfast
 import { HoldfastError } from 'holdfast/std';
 import { type KvsRequestBody, parseKvsRequestBody, valueFromBody } from './body.ts';
 import { limits } from './limits.ts';
-import { causalMetadataOf, checkKey, requiredWriteAcksOf } from './requests.ts';
+import { causalMetadataOf, requiredWriteAcksOf, validateKvsKey } from './requests.ts';
 import type { KvsResponseSender } from './responses.ts';
 
 type KeyHandler = (
@@ -31,7 +31,7 @@ interface ListRoute {
  * reported: the body is not a JSON object; the key is invalid; the value is missing; `copies` is invalid.
  * Returns the routes of single keys for `serveDirectly`.
  */
-export function addKeyRoutes(
+export function addKeyValueRoutes(
   app: FastifyInstance,
   store: CausalStore,
   responses: KvsResponseSender,
@@ -79,12 +79,13 @@ function addKeyRoute(app: FastifyInstance, method: string, handler: KeyHandler):
   app.route<KeyRoute>({
     method,
     url: path,
-    handler: ({ params, body, headers }, reply) => handler(checkKey(params.key), body, headers, reply),
+    handler: ({ params, body, headers }, reply) =>
+      handler(validateKvsKey(params.key), body, headers, reply),
   });
   const handle: DirectRoute['handle'] = ({ params, body, headers }, reply) => {
     const parsed = parseKvsRequestBody(body);
     if (parsed instanceof Error) throw parsed;
-    handler(checkKey(params.key ?? ''), parsed, headers, reply);
+    handler(validateKvsKey(params.key ?? ''), parsed, headers, reply);
   };
   return { method, path, handle };
 }

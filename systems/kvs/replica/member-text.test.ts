@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { rawJsonMember } from './member-text.ts';
+import { rawJsonPropertyText } from './member-text.ts';
 
 describe('rawJsonMember', () => {
   it.each([
@@ -16,7 +16,7 @@ describe('rawJsonMember', () => {
     ['{"value": -1 }', '-1'],
     ['{"a":"value","value":false\n}', 'false'],
   ])('extracts the raw value of %s as %s', (text, expected) => {
-    expect(rawJsonMember(text, 'value')).toBe(expected);
+    expect(rawJsonPropertyText(text, 'value')).toBe(expected);
   });
 
   it('agrees with JSON.parse on random objects', () => {
@@ -25,7 +25,7 @@ describe('rawJsonMember', () => {
     fc.assert(
       fc.property(fc.dictionary(names, json), fc.constantFrom(0, 1, '\t \n'), (object, space) => {
         const text = JSON.stringify(object, null, space);
-        const found = rawJsonMember(text, 'value');
+        const found = rawJsonPropertyText(text, 'value');
         const expected = Object.hasOwn(object, 'value') ? JSON.stringify(object.value) : undefined;
         expect(found === undefined ? undefined : JSON.stringify(JSON.parse(found))).toBe(expected);
       }),

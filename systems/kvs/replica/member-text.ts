@@ -3,7 +3,7 @@
  * keep all their digits. If the name is repeated, the last member counts, as in JSON.parse. `text` must be
  * valid JSON: nothing is checked here.
  */
-export function rawJsonMember(text: string, name: string): string | undefined {
+export function rawJsonPropertyText(text: string, name: string): string | undefined {
   let at = skipSpace(text, text.indexOf('{') + 1);
   let found: string | undefined;
   while (text.charCodeAt(at) === quote) {

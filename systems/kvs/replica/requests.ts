@@ -9,7 +9,7 @@ import { limits } from './limits.ts';
  */
 
 /** Validates a key that is already percent-decoded. */
-export function checkKey(key: string): string {
+export function validateKvsKey(key: string): string {
   if (key === '') throw new HoldfastError('invalid_argument', 'Key is empty');
   if (isTooLong(key)) throw new HoldfastError('invalid_argument', 'Key is too long');
   return key;

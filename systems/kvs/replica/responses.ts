@@ -43,10 +43,10 @@ export class KvsResponseSender {
         sendLater(reply, 503, limits.retryAfterS, texts.uncovered);
         return;
       case 'unsettled':
-        sendUnknownOutcome(reply);
+        sendUnknownWriteOutcome(reply);
         return;
       case 'refused':
-        sendRefusal(reply, result.why);
+        sendWriteRefusedResponse(reply, result.why);
         return;
       default:
         unreachable(result);
@@ -76,13 +76,13 @@ export class KvsResponseSender {
 }
 
 /** Responds to a write that was refused and changed nothing. */
-export function sendRefusal(reply: DirectReply, why: 'full' | 'busy'): void {
+export function sendWriteRefusedResponse(reply: DirectReply, why: 'full' | 'busy'): void {
   if (why === 'full') sendLater(reply, 507, limits.fullRetryAfterS, texts.full);
   else sendLater(reply, 503, limits.retryAfterS, texts.busy);
 }
 
 /** The write may still take effect, so the client cannot retry as if nothing had happened. */
-export function sendUnknownOutcome(reply: DirectReply): void {
+export function sendUnknownWriteOutcome(reply: DirectReply): void {
   sendJson(reply, 504, texts.unsettled);
 }
 

@@ -3,11 +3,11 @@ import { openStore } from 'holdfast/replicas';
 import { defineService, type ServiceContext, type ServiceDefinition } from 'holdfast/service';
 import { mainInstanceName } from './address.ts';
 import { addKvsBodyParser } from './body.ts';
-import type { InstanceMode, KvsEnvironment } from './environment.ts';
-import { addKeyRoutes } from './key-routes.ts';
+import type { KvsEnvironment, KvsInstanceMode } from './environment.ts';
+import { addKeyValueRoutes } from './key-routes.ts';
 import { addStatelessRoutes } from './plain-routes.ts';
 import { KvsResponseSender } from './responses.ts';
-import { addVersionRoute } from './version-route.ts';
+import { addKvsKeyVersionRoute } from './version-route.ts';
 import { addMembershipRoutes } from './view-routes.ts';
 
 export interface KvsOptions {
@@ -46,7 +46,7 @@ export function kvsService({ environment, end }: KvsOptions): ServiceDefinition 
 async function addStore(
   app: FastifyInstance,
   context: ServiceContext,
-  options: KvsOptions & { readonly mode: Exclude<InstanceMode, { kind: 'proxy' }> },
+  options: KvsOptions & { readonly mode: Exclude<KvsInstanceMode, { kind: 'proxy' }> },
 ): Promise<void> {
   const { environment, mode, end } = options;
   const isReplicated = mode.kind === 'replica';
@@ -55,10 +55,10 @@ async function addStore(
   const store = await openStore(app, context, { ...place, causalWaitMs, antiEntropyMs, onFatal: end });
   app.register(async (scope) => {
     addKvsBodyParser(scope);
-    const routes = addKeyRoutes(scope, store, new KvsResponseSender({ isReplicated }));
+    const routes = addKeyValueRoutes(scope, store, new KvsResponseSender({ isReplicated }));
     await context.serveDirectly?.(routes);
     if (isReplicated) addMembershipRoutes(scope, store, context);
-    addVersionRoute(scope, store, context);
+    addKvsKeyVersionRoute(scope, store, context);
   });
   if (!isReplicated) return;
   const { log, env } = context;

@@ -1,7 +1,7 @@
 import { nodeHost } from 'holdfast/host/node';
 import { type RunningService, startService } from 'holdfast/service';
 import { afterEach, expect, it } from 'vitest';
-import { readEnvironment } from './environment.ts';
+import { readKvsEnvironment } from './environment.ts';
 import { kvsService } from './service.ts';
 
 let service: RunningService;
@@ -9,7 +9,7 @@ let service: RunningService;
 afterEach(() => service.drain(0));
 
 it('the version route returns the winning write of a key and requires the cluster key', async () => {
-  const environment = readEnvironment({ DATA_DIR: ':memory:' });
+  const environment = readKvsEnvironment({ DATA_DIR: ':memory:' });
   service = await startService(kvsService({ environment, end: () => {} }), {
     host: nodeHost({ faultsAllowed: false }),
     env: { HOLDFAST_REGISTRY: 'none', LOG_LEVEL: 'silent', CLUSTER_KEY: 'k3y' },

@@ -6,7 +6,7 @@ import { HoldfastError } from 'holdfast/std';
 /**
  * The response of GET `/_holdfast/version?key=a`. Null means that this replica knows of no write to the key.
  */
-export interface VersionResponse {
+export interface KeyVersionResponse {
   readonly version: KeyVersion | null;
 }
 
@@ -14,7 +14,7 @@ export interface VersionResponse {
  * Adds a diagnostic route that returns the value that this replica holds for a key, and the write that set
  * it. The route ignores causal metadata.
  */
-export function addVersionRoute(
+export function addKvsKeyVersionRoute(
   app: FastifyInstance,
   store: CausalStore,
   { requireKey }: Pick<ServiceContext, 'requireKey'>,
@@ -22,6 +22,6 @@ export function addVersionRoute(
   const options = { onRequest: requireKey };
   app.get<{ Querystring: { key?: unknown } }>('/_holdfast/version', options, ({ query: { key } }) => {
     if (typeof key !== 'string') throw new HoldfastError('invalid_argument', 'Name one key: ?key=a');
-    return { version: store.version(key) ?? null } satisfies VersionResponse;
+    return { version: store.version(key) ?? null } satisfies KeyVersionResponse;
   });
 }

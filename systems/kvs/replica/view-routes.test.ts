@@ -1,7 +1,7 @@
 import { nodeHost } from 'holdfast/host/node';
 import { type RunningService, startService } from 'holdfast/service';
 import { afterEach, expect, it } from 'vitest';
-import { readEnvironment } from './environment.ts';
+import { readKvsEnvironment } from './environment.ts';
 import { kvsService } from './service.ts';
 
 /** Tests cluster members whose addresses neither the VIEW variable nor PUT /view would accept. */
@@ -13,7 +13,7 @@ let service: RunningService;
 afterEach(() => service.drain(0));
 
 it('DELETE /view removes a member with an invalid address but rejects an invalid non-member', async () => {
-  const environment = readEnvironment({ DATA_DIR: ':memory:' });
+  const environment = readKvsEnvironment({ DATA_DIR: ':memory:' });
   const mode = { kind: 'replica', address, members: [address, ...odd], isAdded: false } as const;
   service = await startService(kvsService({ environment: { ...environment, mode }, end: () => {} }), {
     host: nodeHost({ faultsAllowed: false }),

@@ -4,7 +4,7 @@ import type { ServiceContext } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
 import { addressFormatHint, parseAddress } from './address.ts';
 import { bodyFieldOf, type KvsRequestBody } from './body.ts';
-import { sendJson, sendRefusal, sendUnknownOutcome } from './responses.ts';
+import { sendJson, sendUnknownWriteOutcome, sendWriteRefusedResponse } from './responses.ts';
 
 interface ViewRoute {
   readonly Body: KvsRequestBody | undefined;
@@ -58,7 +58,7 @@ class Turns {
 
 function send(reply: FastifyReply, result: ViewChangeResult, address: string, present: boolean): void {
   if (result.kind === 'refused') refuse(reply, result);
-  else if (result.kind === 'unsettled') sendUnknownOutcome(reply);
+  else if (result.kind === 'unsettled') sendUnknownWriteOutcome(reply);
   else if (result.kind === 'changed' && present) sendJson(reply, 201, '{"result":"added"}');
   else if (result.kind === 'changed') sendJson(reply, 200, '{"result":"deleted"}');
   else if (present) sendJson(reply, 200, '{"result":"already present"}');
@@ -79,6 +79,6 @@ function noAddress(): HoldfastError {
 }
 
 function refuse(reply: FastifyReply, { why }: Extract<ViewChangeResult, { kind: 'refused' }>): void {
-  if (why !== 'too-many') sendRefusal(reply, why);
+  if (why !== 'too-many') sendWriteRefusedResponse(reply, why);
   else sendJson(reply, 409, '{"error":"The view has as many replicas as it may have: remove one first"}');
 }

@@ -4,7 +4,14 @@ import { getKeyValue, KvsTestCluster, putKeyValue, responseCausalMetadataOf } fr
 import type { KvsInstanceProcess } from '../testing/instance.ts';
 import { sendRawBytes } from './testing/raw.ts';
 import { newId } from './testing/rogue-peer.ts';
-import { concatBytes, encodeId, encodeUint8, encodeVector, varint, wireNumberMax } from './testing/wire.ts';
+import {
+  concatBytes,
+  encodeId,
+  encodeTestVersionVector,
+  encodeUint8,
+  varint,
+  wireNumberMax,
+} from './testing/wire.ts';
 
 /** Tests that each malformed request to a replica's port is refused without side effects. */
 
@@ -37,7 +44,9 @@ async function expectWell(): Promise<void> {
 }
 
 function token(...dots: readonly (readonly [string, number])[]): string {
-  return concatBytes(encodeUint8(1), varint(1), varint(0), encodeVector(dots)).toString('base64url');
+  return concatBytes(encodeUint8(1), varint(1), varint(0), encodeTestVersionVector(dots)).toString(
+    'base64url',
+  );
 }
 
 async function strangeTokens(): Promise<readonly unknown[]> {
@@ -51,7 +60,9 @@ async function strangeTokens(): Promise<readonly unknown[]> {
     token([ownOrigin, 1], [ownOrigin, 2]),
     token(...many),
     token(...many.slice(0, 4_000)),
-    concatBytes(encodeUint8(1), varint(1), varint(7), encodeVector([[ownOrigin, 1]])).toString('base64url'),
+    concatBytes(encodeUint8(1), varint(1), varint(7), encodeTestVersionVector([[ownOrigin, 1]])).toString(
+      'base64url',
+    ),
     concatBytes(encodeUint8(1), varint(1), varint(0), varint(wireNumberMax), encodeId(ownOrigin)).toString(
       'base64url',
     ),

@@ -11,14 +11,14 @@ import {
 import type { KvsInstanceProcess } from '../testing/instance.ts';
 import {
   encodeFinalSnapshotChunk,
-  encodeIncarnationEntry,
-  encodeMemberEntry,
-  encodeProgressReportEntry,
+  encodeSnapshotIncarnationEntry,
+  encodeSnapshotMemberEntry,
+  encodeSnapshotProgressEntry,
   encodeSnapshotWritesChunk,
+  encodeTestSnapshotTrailer,
   lengthPrefixed,
   sendSnapshot,
   singleChunkSnapshot,
-  snapshotHeader,
 } from './testing/lies.ts';
 import { limits } from './testing/limits.ts';
 import { mutateBytes } from './testing/mutation.ts';
@@ -27,10 +27,10 @@ import { expectHealthyReplicas } from './testing/well.ts';
 import {
   concatBytes,
   encodeMemberChange,
-  encodeRecord,
+  encodeTestCausalRecord,
   encodeText,
   recordKinds,
-  type TestRecordHead,
+  type TestCausalRecordHeader,
   varint,
   wireNumberMax,
 } from './testing/wire.ts';
@@ -72,12 +72,17 @@ async function asMember(attack: (rogue: RoguePeer) => Promise<void>): Promise<vo
   expect(await fetchClusterView(target)).toEqual(await fetchClusterView(other));
 }
 
-function headOf(rogue: RoguePeer, changes: Partial<TestRecordHead> = {}): TestRecordHead {
+function headOf(rogue: RoguePeer, changes: Partial<TestCausalRecordHeader> = {}): TestCausalRecordHeader {
   return { origin: rogue.origin, sequence: rogue.sequence++, stamp: Date.now() * 1024, ...changes };
 }
 
-function write(rogue: RoguePeer, changes: Partial<TestRecordHead> = {}): Buffer {
-  return encodeRecord(recordKinds.put, headOf(rogue, changes), encodeText('rogue'), encodeText('"rogue"'));
+function write(rogue: RoguePeer, changes: Partial<TestCausalRecordHeader> = {}): Buffer {
+  return encodeTestCausalRecord(
+    recordKinds.put,
+    headOf(rogue, changes),
+    encodeText('rogue'),
+    encodeText('"rogue"'),
+  );
 }
 
 /** Returns a replica's incarnation and last sequence number, read from one of its causal tokens. */
@@ -93,7 +98,7 @@ async function lastOf(replica: KvsInstanceProcess): Promise<readonly [origin: st
  * timeout.
  */
 const manyOrigins = encodeFinalSnapshotChunk(
-  concatBytes(varint(0), snapshotHeader({ applied: origins(200_000) })),
+  concatBytes(varint(0), encodeTestSnapshotTrailer({ applied: origins(200_000) })),
 );
 const moreThanAStoreTakes = singleChunkSnapshot([], { applied: origins(130_000) });
 
@@ -116,7 +121,10 @@ describe('an invalid snapshot from a member', () => {
       'a record that is not a write',
       (rogue) => singleChunkSnapshot([encodeMemberChange(headOf(rogue), other.address, false)]),
     ],
-    ['a record of unknown kind', (rogue) => singleChunkSnapshot([encodeRecord(77, headOf(rogue))])],
+    [
+      'a record of unknown kind',
+      (rogue) => singleChunkSnapshot([encodeTestCausalRecord(77, headOf(rogue))]),
+    ],
     ['a stamp out of range', (rogue) => singleChunkSnapshot([write(rogue, { stamp: wireNumberMax })])],
     ['a dot out of range', (rogue) => singleChunkSnapshot([write(rogue, { sequence: wireNumberMax })])],
     [
@@ -133,14 +141,16 @@ describe('an invalid snapshot from a member', () => {
     [
       'a list length beyond the data',
       () =>
-        encodeFinalSnapshotChunk(concatBytes(varint(0), snapshotHeader().subarray(0, 5), varint(2 ** 40))),
+        encodeFinalSnapshotChunk(
+          concatBytes(varint(0), encodeTestSnapshotTrailer().subarray(0, 5), varint(2 ** 40)),
+        ),
     ],
     ['a sequence out of range', () => singleChunkSnapshot([], { applied: [[newId(), wireNumberMax]] })],
     [
       'a claim out of range',
       () =>
         singleChunkSnapshot([], {
-          steps: [encodeProgressReportEntry(newId(), newId(), 1, sequenceMax + 1)],
+          steps: [encodeSnapshotProgressEntry(newId(), newId(), 1, sequenceMax + 1)],
         }),
     ],
     ['more origins than a store takes', () => moreThanAStoreTakes],
@@ -149,14 +159,19 @@ describe('an invalid snapshot from a member', () => {
       'too long a key',
       (rogue) =>
         singleChunkSnapshot([
-          encodeRecord(recordKinds.put, headOf(rogue), encodeText('k'.repeat(2_000)), encodeText('1')),
+          encodeTestCausalRecord(
+            recordKinds.put,
+            headOf(rogue),
+            encodeText('k'.repeat(2_000)),
+            encodeText('1'),
+          ),
         ]),
     ],
     [
       'an incarnation with a stamp out of range',
       (rogue) =>
         singleChunkSnapshot([], {
-          lives: [encodeIncarnationEntry(rogue.origin, newId(), 1, wireNumberMax)],
+          lives: [encodeSnapshotIncarnationEntry(rogue.origin, newId(), 1, wireNumberMax)],
         }),
     ],
     [
@@ -164,7 +179,7 @@ describe('an invalid snapshot from a member', () => {
       (rogue) =>
         singleChunkSnapshot([], {
           members: [
-            encodeMemberEntry(other.address, false, { stamp: wireNumberMax, origin: rogue.origin }),
+            encodeSnapshotMemberEntry(other.address, false, { stamp: wireNumberMax, origin: rogue.origin }),
           ],
         }),
     ],
@@ -172,14 +187,16 @@ describe('an invalid snapshot from a member', () => {
       'a member change with a rank above the operator rank',
       (rogue) =>
         singleChunkSnapshot([], {
-          members: [encodeMemberEntry(other.address, false, { rank: 255, stamp: 1, origin: rogue.origin })],
+          members: [
+            encodeSnapshotMemberEntry(other.address, false, { rank: 255, stamp: 1, origin: rogue.origin }),
+          ],
         }),
     ],
     [
       'a member without an address',
       () =>
         singleChunkSnapshot([], {
-          members: [encodeMemberEntry('nowhere', true, { stamp: 1, origin: newId() })],
+          members: [encodeSnapshotMemberEntry('nowhere', true, { stamp: 1, origin: newId() })],
         }),
     ],
   ])(
@@ -221,7 +238,7 @@ describe('an invalid snapshot from a member', () => {
       // The rounds are few, because each snapshot stream that stays open blocks the test for ten seconds.
       for (let round = 0; round < 6; round++) {
         const { ups } = rogue;
-        const changed = encodeRecord(
+        const changed = encodeTestCausalRecord(
           recordKinds.put,
           headOf(rogue),
           encodeText('changed'),
@@ -294,7 +311,7 @@ describe('a snapshot with false metadata', () => {
       async () => {
         const [origin] = await lastOf(other);
         return singleChunkSnapshot([], {
-          lives: [encodeIncarnationEntry(origin, newId(), wireNumberMax, Date.now() * 1024)],
+          lives: [encodeSnapshotIncarnationEntry(origin, newId(), wireNumberMax, Date.now() * 1024)],
         });
       },
     ],
@@ -304,8 +321,8 @@ describe('a snapshot with false metadata', () => {
         const [origin] = await lastOf(other);
         const [own] = await lastOf(target);
         const steps = [
-          encodeProgressReportEntry(origin, own, sequenceMax, sequenceMax),
-          encodeProgressReportEntry(own, origin, 1, sequenceMax),
+          encodeSnapshotProgressEntry(origin, own, sequenceMax, sequenceMax),
+          encodeSnapshotProgressEntry(own, origin, 1, sequenceMax),
         ];
         return singleChunkSnapshot([], { steps, claims: [[origin, 2 ** 47]] });
       },

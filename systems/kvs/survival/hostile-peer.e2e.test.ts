@@ -18,14 +18,14 @@ import {
   encodeId,
   encodeIncarnationStart,
   encodeMemberChange,
-  encodeRecord,
-  encodeRecords,
+  encodeTestCausalRecord,
+  encodeTestReplicationBatch,
+  encodeTestVersionVector,
   encodeText,
   encodeUint8,
-  encodeVector,
   messageKinds,
   recordKinds,
-  type TestRecordHead,
+  type TestCausalRecordHeader,
   varint,
   wireNumberMax,
 } from './testing/wire.ts';
@@ -56,7 +56,7 @@ async function asRogue(attack: (rogue: RoguePeer) => Promise<void>): Promise<voi
   }
 }
 
-function headOf(rogue: RoguePeer, changes: Partial<TestRecordHead> = {}): TestRecordHead {
+function headOf(rogue: RoguePeer, changes: Partial<TestCausalRecordHeader> = {}): TestCausalRecordHeader {
   const sequence = rogue.sequence++;
   return { origin: rogue.origin, sequence, stamp: Date.now() * 1024 + sequence, ...changes };
 }
@@ -68,7 +68,7 @@ describe('a peer that was not admitted', () => {
     ['greets with sequences out of range', (rogue) => rogue.greet([[newId(), wireNumberMax]])],
     [
       'sends unrequested records',
-      (rogue) => rogue.say(messageKinds.records, encodeRecords(1, [Buffer.alloc(9)])),
+      (rogue) => rogue.say(messageKinds.records, encodeTestReplicationBatch(1, [Buffer.alloc(9)])),
     ],
     ['says the replica was restored', (rogue) => strange(rogue, 'restored')],
     ['says the replica was removed', (rogue) => strange(rogue, 'fenced')],
@@ -79,7 +79,7 @@ describe('a peer that was not admitted', () => {
     ],
     [
       'pulls all records',
-      (rogue) => rogue.say(messageKinds.pull, concatBytes(varint(1), encodeVector([]))),
+      (rogue) => rogue.say(messageKinds.pull, concatBytes(varint(1), encodeTestVersionVector([]))),
     ],
     [
       'begins a snapshot',
@@ -126,7 +126,7 @@ describe('an admitted peer', () => {
     ['a record far ahead', (rogue) => [write(rogue, { sequence: wireNumberMax })]],
     ['records whose dependencies never arrive', (rogue) => waiting(rogue)],
     ['a record that depends on itself', (rogue) => [write(rogue, { dependencies: [[rogue.origin, 5]] })]],
-    ['a record of unknown kind', (rogue) => [encodeRecord(77, headOf(rogue))]],
+    ['a record of unknown kind', (rogue) => [encodeTestCausalRecord(77, headOf(rogue))]],
     ['half a record', (rogue) => [write(rogue).subarray(0, 20)]],
     ['an empty record', () => [Buffer.alloc(0)]],
   ])(
@@ -141,7 +141,7 @@ describe('an admitted peer', () => {
           encodeUint8(1),
           varint(1),
           varint(0),
-          encodeVector([[rogue.origin, 1]]),
+          encodeTestVersionVector([[rogue.origin, 1]]),
         ).toString('base64url');
         for (const replica of cluster.replicas) {
           expect([200, 404, 503]).toContain((await getKeyValue(replica, 'rogue', token)).status);
@@ -165,7 +165,7 @@ describe('an admitted peer', () => {
       for (let ahead = 1; ahead <= 3; ahead++) {
         const key = encodeText('forged');
         const head = { origin, sequence: last + ahead, stamp: Date.now() * 1024 };
-        rogue.send(encodeRecord(recordKinds.put, head, key, encodeText('1')));
+        rogue.send(encodeTestCausalRecord(recordKinds.put, head, key, encodeText('1')));
       }
       await until(async () => rogue.downs > 0, 'the link is broken off', limits.waitMs);
       expect((await getKeyValue(target, 'forged')).status).toBe(404);
@@ -197,13 +197,18 @@ function strange(rogue: RoguePeer, judgement: 'restored' | 'fenced' | 'rejoin'):
   rogue.judge(judgement);
 }
 
-function write(rogue: RoguePeer, changes: Partial<TestRecordHead> = {}): Buffer {
-  return encodeRecord(recordKinds.put, headOf(rogue, changes), encodeText('rogue'), encodeText('"rogue"'));
+function write(rogue: RoguePeer, changes: Partial<TestCausalRecordHeader> = {}): Buffer {
+  return encodeTestCausalRecord(
+    recordKinds.put,
+    headOf(rogue, changes),
+    encodeText('rogue'),
+    encodeText('"rogue"'),
+  );
 }
 
 function again(rogue: RoguePeer, stamp: number): Buffer {
   const first = concatBytes(varint(stamp), encodeId(rogue.origin), varint(1));
-  return encodeRecord(
+  return encodeTestCausalRecord(
     recordKinds.putAgain,
     headOf(rogue),
     first,

@@ -1,7 +1,7 @@
 import { setTimeout as pass } from 'node:timers/promises';
 import { afterEach, expect, inject, it } from 'vitest';
 import { KvsTestCluster } from '../testing/cluster.ts';
-import { ContinuousLoad } from './testing/load.ts';
+import { ContinuousKvsLoadClients } from './testing/load.ts';
 import { ConcurrentWriters } from './testing/writers.ts';
 
 const kills = inject('isFull') ? 50 : 10;
@@ -12,7 +12,7 @@ afterEach(() => cluster?.stop());
 
 it(`no acknowledged write is lost when all replicas are killed ${kills} times under heavy load`, async () => {
   cluster = await KvsTestCluster.start(3);
-  const load = new ContinuousLoad(cluster.replicas, 3).start();
+  const load = new ContinuousKvsLoadClients(cluster.replicas, 3).start();
   const writers = new ConcurrentWriters(cluster.replicas, 48);
   const rates: number[] = [];
   for (let round = 0; round < kills; round++) {
@@ -35,7 +35,7 @@ it(`no acknowledged write is lost when all replicas are killed ${kills} times un
 
 it('no acknowledged write is lost when one replica is killed every second under load', async () => {
   cluster = await KvsTestCluster.start(3);
-  const load = new ContinuousLoad(cluster.replicas, 8).start();
+  const load = new ContinuousKvsLoadClients(cluster.replicas, 8).start();
   for (let round = 0; round < 30; round++) {
     await pass(1_000);
     const replica = cluster.at((round * 2 + (round >> 2)) % 3);

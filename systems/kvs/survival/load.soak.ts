@@ -4,7 +4,7 @@ import { Pool } from 'undici';
 import { afterEach, expect, it } from 'vitest';
 import { getKeyValue, KvsTestCluster, putKeyValue, responseCausalMetadataOf } from '../testing/cluster.ts';
 import { limits } from './testing/limits.ts';
-import { ContinuousLoad } from './testing/load.ts';
+import { ContinuousKvsLoadClients } from './testing/load.ts';
 import { residentMib } from './testing/memory.ts';
 
 let cluster: KvsTestCluster;
@@ -18,7 +18,7 @@ const grownMibMax = 200;
 
 it('2,000 busy connections all get responses, with bounded memory and no lost write', async () => {
   cluster = await KvsTestCluster.start(3);
-  const steady = new ContinuousLoad(cluster.replicas, 3).start();
+  const steady = new ContinuousKvsLoadClients(cluster.replicas, 3).start();
   await steady.more(100);
   const before = cluster.replicas.map(residentMib);
   const statuses = new Map<number | string, number>();
@@ -63,7 +63,7 @@ async function overload(url: string, endMs: number, statuses: Map<number | strin
 
 it.each([1_000, 3_000, 10_000])('no write is lost when a replica pauses for %i ms', async (ms) => {
   cluster = await KvsTestCluster.start(3);
-  const load = new ContinuousLoad(cluster.replicas, 6).start();
+  const load = new ContinuousKvsLoadClients(cluster.replicas, 6).start();
   for (const replica of cluster.replicas) {
     await load.more(50);
     replica.pause();
@@ -77,7 +77,7 @@ it.each([1_000, 3_000, 10_000])('no write is lost when a replica pauses for %i m
 
 it('replication resumes without loss after all replicas are paused for 5 s', async () => {
   cluster = await KvsTestCluster.start(3);
-  const load = new ContinuousLoad(cluster.replicas, 6).start();
+  const load = new ContinuousKvsLoadClients(cluster.replicas, 6).start();
   await load.more(100);
   for (const replica of cluster.replicas) replica.pause();
   await pass(5_000);

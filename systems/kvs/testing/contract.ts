@@ -11,14 +11,14 @@ const contract = JSON.parse(readFileSync(file, 'utf8')) as Json;
 const methods = ['get', 'put', 'post', 'delete', 'patch'];
 
 /** Lists the documented responses, such as `PUT /kvs/{key} 201`. */
-export function documentedResponses(): string[] {
+export function openApiDocumentedResponses(): string[] {
   return operations().flatMap(({ name, operation }) =>
     Object.keys(operation.responses as Json).map((status) => `${name} ${status}`),
   );
 }
 
 /** Lists the documented routes, such as `PUT /kvs/{key}`. */
-export function documentedRoutes(): string[] {
+export function openApiDocumentedRoutes(): string[] {
   return operations().map(({ name }) => name);
 }
 

@@ -1,10 +1,10 @@
 import type { Host, Timer } from 'holdfast/host';
 import type { Journal } from 'holdfast/journal';
-import type { LedgerEntry, RequestId } from './core/entries.ts';
+import type { RequestId, StockLedgerEntry } from './core/entries.ts';
 import type { Order, ReservationDecision, StockLedger } from './core/ledger.ts';
 import { Stock } from './core/stock.ts';
 import { limits } from './limits.ts';
-import { createSnapshotSource, encodeEntry } from './wire.ts';
+import { createSnapshotSource, encodeStockLedgerEntry } from './wire.ts';
 
 /** The result that the caller receives. */
 export type StockReservationResult =
@@ -45,7 +45,7 @@ export class Catalog {
   /** The stock that readers see, which excludes entries that are not durable yet. */
   readonly #visible: Stock;
   /** Durable entries that become visible at the end of this event-loop turn. */
-  #durable: LedgerEntry[] = [];
+  #durable: StockLedgerEntry[] = [];
   #appended = 0;
   #visibleEntries = 0;
   #waiting: Waiting[] = [];
@@ -101,13 +101,13 @@ export class Catalog {
   }
 
   /** Returns false, with no change, if the journal rejects the entry. */
-  #append(entry: LedgerEntry): boolean {
+  #append(entry: StockLedgerEntry): boolean {
     const { journal, ledger } = this.#parts;
     const durable = (): void => {
       this.#durable.push(entry);
       this.#publishSoon();
     };
-    if (journal?.append(encodeEntry(entry), durable) === false) return false;
+    if (journal?.append(encodeStockLedgerEntry(entry), durable) === false) return false;
     ledger.enter(entry);
     this.#appended++;
     if (journal === undefined) durable();

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { readEnvironment } from './environment.ts';
+import { readCatalogEnvironment } from './environment.ts';
 
 describe("the catalog's environment", () => {
   it('defaults to its own data folder and a restock every 10 s', () => {
-    const { folder, restockMs, acceptsLoss } = readEnvironment({});
+    const { folder, restockMs, acceptsLoss } = readCatalogEnvironment({});
     expect([folder, restockMs, acceptsLoss]).toEqual([
       '.holdfast/data/toystore-catalog-8101',
       10_000,
@@ -14,9 +14,9 @@ describe("the catalog's environment", () => {
   it('sets every option from its variable', () => {
     const variables = { DATA_DIR: '/d', RESTOCK_MS: '50', CATALOG_CSV: '/c.csv', ACCEPT_LOSS: 'on' };
     const said = { folder: '/d', restockMs: 50, productsFile: '/c.csv', acceptsLoss: true };
-    expect(readEnvironment(variables)).toEqual(said);
-    expect(readEnvironment({ DATA_DIR: ':memory:' }).folder).toBeUndefined();
-    expect(readEnvironment({ HOLDFAST_INSTANCE: 'c-1' }).folder).toBe('.holdfast/data/c-1');
+    expect(readCatalogEnvironment(variables)).toEqual(said);
+    expect(readCatalogEnvironment({ DATA_DIR: ':memory:' }).folder).toBeUndefined();
+    expect(readCatalogEnvironment({ HOLDFAST_INSTANCE: 'c-1' }).folder).toBe('.holdfast/data/c-1');
   });
 
   it.each([
@@ -28,6 +28,6 @@ describe("the catalog's environment", () => {
     [{ RESTOCK_MS: '1e3' }, 'RESTOCK_MS must be'],
     [{ ACCEPT_LOSS: 'yes' }, 'ACCEPT_LOSS must be on or off, not "yes".'],
   ])('an invalid environment is refused: %j', (variables, words) => {
-    expect(() => readEnvironment(variables)).toThrow(words);
+    expect(() => readCatalogEnvironment(variables)).toThrow(words);
   });
 });

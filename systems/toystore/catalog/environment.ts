@@ -20,7 +20,7 @@ export interface CatalogEnvironment {
   readonly acceptsLoss: boolean;
 }
 
-export function readEnvironment(variables: Variables): CatalogEnvironment {
+export function readCatalogEnvironment(variables: Variables): CatalogEnvironment {
   const env = readVariables(schema, variables);
   const { dataFolder, instance, port = limits.port } = parseEnvironment(variables);
   const ownFolder = join('.holdfast', 'data', instance ?? `toystore-catalog-${port}`);

@@ -1,10 +1,10 @@
 import { faultsAllowedBy, nodeHost } from 'holdfast/host/node';
 import { exitOnBadUsage, runService } from 'holdfast/service';
-import { readEnvironment } from './environment.ts';
+import { readCatalogEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
 import { catalogService } from './service.ts';
 
-const environment = exitOnBadUsage(() => readEnvironment(process.env));
+const environment = exitOnBadUsage(() => readCatalogEnvironment(process.env));
 await runService(
   catalogService(environment, () => process.exit(1)),
   {

@@ -8,10 +8,10 @@ import {
 } from 'holdfast/journal';
 import { HoldfastError, MalformedBytes, type Observe } from 'holdfast/std';
 import { Catalog, type CatalogDependencies } from './catalog.ts';
-import type { LedgerEntry, Product } from './core/entries.ts';
+import type { Product, StockLedgerEntry } from './core/entries.ts';
 import { StockLedger } from './core/ledger.ts';
 import { limits } from './limits.ts';
-import { decodeEntry, encodeEntry, readSnapshotPart } from './wire.ts';
+import { applyStockLedgerSnapshotChunk, decodeStockLedgerEntry, encodeStockLedgerEntry } from './wire.ts';
 
 export interface CatalogOptions extends Pick<CatalogDependencies, 'restockMs' | 'publish'> {
   readonly host: Pick<Host, 'clock' | 'disk'>;
@@ -106,7 +106,7 @@ function openWith(
     if (ledger.stock.holdings.length > 0) return run();
 
     // This is the first start, so the products become the first entry.
-    let entry: LedgerEntry;
+    let entry: StockLedgerEntry;
     try {
       entry = { kind: 'opened', products: options.products() };
     } catch (error) {
@@ -114,7 +114,7 @@ function openWith(
       return fail(error.message);
     }
     ledger.enter(entry);
-    const isAccepted = journal.append(encodeEntry(entry), run);
+    const isAccepted = journal.append(encodeStockLedgerEntry(entry), run);
     if (!isAccepted) fail('The disk has no space for the journal. Make some, and start again.');
   });
 }
@@ -127,12 +127,12 @@ class Replaying implements Replay {
 
   snapshot(part: Uint8Array): void {
     this.#read(() => {
-      this.ledger = readSnapshotPart(this.ledger, part);
+      this.ledger = applyStockLedgerSnapshotChunk(this.ledger, part);
     });
   }
 
   record(bytes: Uint8Array): void {
-    this.#read(() => this.ledger.enter(decodeEntry(bytes)));
+    this.#read(() => this.ledger.enter(decodeStockLedgerEntry(bytes)));
   }
 
   #read(read: () => void): void {

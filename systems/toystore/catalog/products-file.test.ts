@@ -1,6 +1,6 @@
 import { HoldfastError } from 'holdfast/std';
 import { describe, expect, it } from 'vitest';
-import { readEnvironment } from './environment.ts';
+import { readCatalogEnvironment } from './environment.ts';
 import { parseProductsCsv, productsToCsv, readProducts } from './products-file.ts';
 
 const head = 'name,price,quantity';
@@ -8,7 +8,7 @@ const read = (text: string) => parseProductsCsv(Buffer.from(text), 'f');
 
 describe('the list of toys', () => {
   it('the product list has fifteen toys with 100 of each by default', () => {
-    const products = readProducts(readEnvironment({}).productsFile);
+    const products = readProducts(readCatalogEnvironment({}).productsFile);
     const asked = [
       'Tux',
       'Uno',

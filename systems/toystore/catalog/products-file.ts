@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { decodeTextFile, HoldfastError } from 'holdfast/std';
-import { csvField, unescapeFormula } from '../csv.ts';
+import { csvField, unescapeCsvFormula } from '../csv.ts';
 import type { Product } from './core/entries.ts';
 import { type CsvRow, readCsvTable } from './csv-table.ts';
 import { limits } from './limits.ts';
@@ -42,7 +42,7 @@ function productsOf(all: readonly Row[]): Product[] {
   const names = new Set<string>();
   return rows.map((row) => {
     if (row.isTooLong) throw problem(row, 'more fields than the header: quote a field that has a comma');
-    const name = unescapeFormula(row.cells.name.replaceAll('\u200b', '').trim()).normalize('NFC');
+    const name = unescapeCsvFormula(row.cells.name.replaceAll('\u200b', '').trim()).normalize('NFC');
     if (name === '' || name.length > limits.nameCharactersMax) {
       throw problem(
         row,

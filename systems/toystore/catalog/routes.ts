@@ -1,7 +1,7 @@
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import type { ServiceContext } from 'holdfast/service';
 import { unreachable } from 'holdfast/std';
-import { refusalResponses, sendError } from '../errors.ts';
+import { purchaseRefusalResponses, sendError } from '../errors.ts';
 import type { Catalog, StockReservationResult } from './catalog.ts';
 import { quantityLeft, type Stock, type StockedProduct } from './core/stock.ts';
 import { limits } from './limits.ts';
@@ -45,7 +45,11 @@ export function addProductRoutes(app: FastifyInstance, catalog: Catalog): void {
 }
 
 /** Registers the ledger routes, for the order service and for operators. */
-export function addLedgerRoutes(app: FastifyInstance, catalog: Catalog, context: ServiceContext): void {
+export function addStockLedgerRoutes(
+  app: FastifyInstance,
+  catalog: Catalog,
+  context: ServiceContext,
+): void {
   const guard = { onRequest: context.requireCaller('toystore-order') };
   for (const end of ends) {
     app.post(`/orders${end}`, guard, async ({ body }, reply) => {
@@ -90,7 +94,7 @@ function sendRefusal(
 ): FastifyReply {
   switch (result.kind) {
     case 'refused':
-      return sendError(reply, ...refusalResponses[result.why]);
+      return sendError(reply, ...purchaseRefusalResponses[result.why]);
     case 'released':
       return sendError(reply, 409, 'the request was released: it takes no stock any more');
     case 'settled':

@@ -17,7 +17,7 @@ import { logCatalogEvents } from './catalog-log.ts';
 import type { CatalogEnvironment } from './environment.ts';
 import { type OpenedCatalog, openCatalog } from './open.ts';
 import { readProducts } from './products-file.ts';
-import { addLedgerRoutes, addProductRoutes } from './routes.ts';
+import { addProductRoutes, addStockLedgerRoutes } from './routes.ts';
 
 /**
  * The catalog service: the toys, their stock, and the stock reservations. `exit` must end the process at
@@ -44,7 +44,7 @@ export function catalogService(environment: CatalogEnvironment, exit: () => void
         else source.publish(names, done);
       });
       addProductRoutes(app, catalog);
-      addLedgerRoutes(app, catalog, context);
+      addStockLedgerRoutes(app, catalog, context);
       // This hook runs last, because requests in flight may still need these resources.
       app.addHook('onClose', async () => {
         await new Promise<void>((resolve) => catalog.close(resolve));

@@ -1,15 +1,20 @@
 import { MalformedBytes } from 'holdfast/std';
 import { describe, expect, it } from 'vitest';
-import type { LedgerEntry } from './core/entries.ts';
+import type { StockLedgerEntry } from './core/entries.ts';
 import { StockLedger } from './core/ledger.ts';
-import { createSnapshotSource, decodeEntry, encodeEntry, readSnapshotPart } from './wire.ts';
+import {
+  applyStockLedgerSnapshotChunk,
+  createSnapshotSource,
+  decodeStockLedgerEntry,
+  encodeStockLedgerEntry,
+} from './wire.ts';
 
 /**
  * Golden encodings that existing disks rely on. A change makes journals unreadable, so it needs a new version
  * and a reader for the old one.
  */
 const tux = { name: 'Tux', quantity: 3 };
-const golden: readonly (readonly [LedgerEntry, string])[] = [
+const golden: readonly (readonly [StockLedgerEntry, string])[] = [
   [
     { kind: 'opened', products: [{ name: 'Tux', price: 15.99, quantity: 100 }] },
     '010101035475780531352e393964',
@@ -27,20 +32,20 @@ const hex = (bytes: Uint8Array | undefined): string => Buffer.from(bytes ?? []).
 
 describe('a catalog journal entry', () => {
   it.each(golden)('a journal entry matches the golden encoding: %j', (entry, bytes) => {
-    expect(hex(encodeEntry(entry))).toBe(bytes);
-    expect(decodeEntry(Buffer.from(bytes, 'hex'))).toEqual(entry);
+    expect(hex(encodeStockLedgerEntry(entry))).toBe(bytes);
+    expect(decodeStockLedgerEntry(Buffer.from(bytes, 'hex'))).toEqual(entry);
   });
 
   it('a journal entry is rejected when it is truncated, too long or of a newer version', () => {
     for (const [, bytes] of golden) {
       const whole = Buffer.from(bytes, 'hex');
       for (let length = 0; length < whole.length; length++) {
-        expect(() => decodeEntry(whole.subarray(0, length))).toThrow(MalformedBytes);
+        expect(() => decodeStockLedgerEntry(whole.subarray(0, length))).toThrow(MalformedBytes);
       }
-      expect(() => decodeEntry(Buffer.concat([whole, Buffer.alloc(1)]))).toThrow(MalformedBytes);
+      expect(() => decodeStockLedgerEntry(Buffer.concat([whole, Buffer.alloc(1)]))).toThrow(MalformedBytes);
     }
-    expect(() => decodeEntry(Buffer.from('0102', 'hex'))).toThrow('It has version 2, not 1.');
-    expect(() => decodeEntry(Buffer.from('09', 'hex'))).toThrow('no entry of kind 9');
+    expect(() => decodeStockLedgerEntry(Buffer.from('0102', 'hex'))).toThrow('It has version 2, not 1.');
+    expect(() => decodeStockLedgerEntry(Buffer.from('09', 'hex'))).toThrow('no entry of kind 9');
   });
 });
 
@@ -54,10 +59,15 @@ it('a catalog snapshot matches the golden encoding and round-trips', () => {
     '0101ab0201035475780531352e393964000603',
     '020300ac02020354757803000104000102c3a4020354757803',
   ]);
-  const read = parts.reduce((made, part) => readSnapshotPart(made, part as Uint8Array), new StockLedger());
+  const read = parts.reduce(
+    (made, part) => applyStockLedgerSnapshotChunk(made, part as Uint8Array),
+    new StockLedger(),
+  );
   expect(read).toEqual(ledger);
-  expect(() => readSnapshotPart(new StockLedger(), Buffer.from('0102', 'hex'))).toThrow(
+  expect(() => applyStockLedgerSnapshotChunk(new StockLedger(), Buffer.from('0102', 'hex'))).toThrow(
     'It has version 2, not 1.',
   );
-  expect(() => readSnapshotPart(new StockLedger(), Buffer.from('03', 'hex'))).toThrow('no part of kind 3');
+  expect(() => applyStockLedgerSnapshotChunk(new StockLedger(), Buffer.from('03', 'hex'))).toThrow(
+    'no part of kind 3',
+  );
 });

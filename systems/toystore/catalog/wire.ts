@@ -1,11 +1,11 @@
 import { ByteReader, ByteWriter, MalformedBytes, unreachable } from 'holdfast/std';
 import type {
-  LedgerEntry,
   Product,
   ProductQuantity,
   PurchaseRefusal,
   RequestId,
   ReservationOutcome,
+  StockLedgerEntry,
 } from './core/entries.ts';
 import { StockLedger } from './core/ledger.ts';
 import { Stock, type StockedProduct } from './core/stock.ts';
@@ -25,7 +25,7 @@ const refusals: readonly PurchaseRefusal[] = ['unknown-product', 'not-enough-sto
 
 const writer = new ByteWriter();
 
-export function encodeEntry(entry: LedgerEntry): Uint8Array {
+export function encodeStockLedgerEntry(entry: StockLedgerEntry): Uint8Array {
   writer.u8(kinds[entry.kind]);
   switch (entry.kind) {
     case 'opened':
@@ -58,14 +58,14 @@ export function encodeEntry(entry: LedgerEntry): Uint8Array {
 }
 
 /** Throws `MalformedBytes` for data that no version up to this one writes. */
-export function decodeEntry(bytes: Uint8Array): LedgerEntry {
+export function decodeStockLedgerEntry(bytes: Uint8Array): StockLedgerEntry {
   const reader = new ByteReader(bytes);
   const entry = readEntry(reader);
   reader.end();
   return entry;
 }
 
-function readEntry(reader: ByteReader): LedgerEntry {
+function readEntry(reader: ByteReader): StockLedgerEntry {
   const kind = reader.u8();
   switch (kind) {
     case kinds.opened:
@@ -133,7 +133,7 @@ export function createSnapshotSource({ stock, verdicts }: StockLedger): () => Ui
 }
 
 /** Applies the next part of a snapshot and returns the ledger. Throws `MalformedBytes`. */
-export function readSnapshotPart(ledger: StockLedger, bytes: Uint8Array): StockLedger {
+export function applyStockLedgerSnapshotChunk(ledger: StockLedger, bytes: Uint8Array): StockLedger {
   const reader = new ByteReader(bytes);
   const kind = reader.u8();
   if (kind === parts.stock) {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { readEnvironment } from './environment.ts';
+import { readFrontEndEnvironment } from './environment.ts';
 
 describe("the front end's environment", () => {
   it('defaults to registry discovery and a cache of ten products', () => {
-    expect(readEnvironment({})).toEqual({
+    expect(readFrontEndEnvironment({})).toEqual({
       cacheEntries: 10,
       leaderCheckMs: 250,
       catalog: undefined,
@@ -12,7 +12,7 @@ describe("the front end's environment", () => {
   });
 
   it('defaults to loopback addresses without a registry', () => {
-    expect(readEnvironment({ HOLDFAST_REGISTRY: 'none' })).toMatchObject({
+    expect(readFrontEndEnvironment({ HOLDFAST_REGISTRY: 'none' })).toMatchObject({
       catalog: '127.0.0.1:8101',
       orders: [
         { id: 1, address: '127.0.0.1:8111' },
@@ -24,23 +24,23 @@ describe("the front end's environment", () => {
 
   it('sets upstream hosts and ports, with defaults for the parts omitted', () => {
     const named = { CATALOG_HOST: 'catalog', ORDER_HOST_1: 'one', ORDER_PORT_2: '9', ORDER_HOST_3: '::1' };
-    expect(readEnvironment(named)).toMatchObject({
+    expect(readFrontEndEnvironment(named)).toMatchObject({
       catalog: 'catalog:8101',
       orders: [{ address: 'one:8111' }, { address: '127.0.0.1:9' }, { address: '[::1]:8113' }],
     });
-    expect(readEnvironment({ CATALOG_PORT: '9' })).toMatchObject({
+    expect(readFrontEndEnvironment({ CATALOG_PORT: '9' })).toMatchObject({
       catalog: '127.0.0.1:9',
       orders: undefined,
     });
   });
 
   it('sets the cache size and the leader check interval', () => {
-    expect(readEnvironment({ CACHE_SIZE: '3', CACHE: 'ON', LEADER_CHECK_MS: '50' })).toMatchObject({
+    expect(readFrontEndEnvironment({ CACHE_SIZE: '3', CACHE: 'ON', LEADER_CHECK_MS: '50' })).toMatchObject({
       cacheEntries: 3,
       leaderCheckMs: 50,
     });
-    expect(readEnvironment({ CACHE_SIZE: '3', CACHE: 'off' }).cacheEntries).toBeUndefined();
-    expect(readEnvironment({ CACHE_SIZE: ' ', CACHE: '' }).cacheEntries).toBe(10);
+    expect(readFrontEndEnvironment({ CACHE_SIZE: '3', CACHE: 'off' }).cacheEntries).toBeUndefined();
+    expect(readFrontEndEnvironment({ CACHE_SIZE: ' ', CACHE: '' }).cacheEntries).toBe(10);
   });
 
   it.each([
@@ -53,6 +53,6 @@ describe("the front end's environment", () => {
     [{ ORDER_HOST_1: 'http://one' }, 'ORDER_HOST_1 must be a host name'],
     [{ PORT: 'x' }, 'PORT must be a whole number'],
   ])('the environment %j is refused', (variables, message) => {
-    expect(() => readEnvironment(variables)).toThrow(message);
+    expect(() => readFrontEndEnvironment(variables)).toThrow(message);
   });
 });

@@ -1,6 +1,11 @@
 import { variable } from 'holdfast';
 import { parseEnvironment, readVariables, type Variables } from 'holdfast/service';
-import { addressVariables, catalogAddress, type OrderAddress, orderAddresses } from '../addresses.ts';
+import {
+  catalogAddress,
+  type OrderReplicaAddress,
+  orderReplicaAddresses,
+  serviceAddressEnvVariables,
+} from '../addresses.ts';
 import { limits } from './limits.ts';
 
 const schema = {
@@ -9,7 +14,7 @@ const schema = {
   LEADER_CHECK_MS: variable
     .integer(limits.leaderCheckMsMin, limits.leaderCheckMsMax)
     .default(limits.leaderCheckMs),
-  ...addressVariables,
+  ...serviceAddressEnvVariables,
 };
 
 export interface FrontEndEnvironment {
@@ -19,10 +24,10 @@ export interface FrontEndEnvironment {
   /** The catalog's `host:port`. If undefined, it is looked up in the registry. */
   readonly catalog: string | undefined;
   /** The order replicas. If undefined, they are looked up in the registry. */
-  readonly orders: readonly OrderAddress[] | undefined;
+  readonly orders: readonly OrderReplicaAddress[] | undefined;
 }
 
-export function readEnvironment(variables: Variables): FrontEndEnvironment {
+export function readFrontEndEnvironment(variables: Variables): FrontEndEnvironment {
   const env = readVariables(schema, variables);
   const hasRegistry = parseEnvironment(variables).registries.length > 0;
   const namesOrders = Object.entries(env).some(([name, value]) => name.startsWith('ORDER_') && value);
@@ -30,6 +35,6 @@ export function readEnvironment(variables: Variables): FrontEndEnvironment {
     cacheEntries: env.CACHE === 'on' ? env.CACHE_SIZE : undefined,
     leaderCheckMs: env.LEADER_CHECK_MS,
     catalog: catalogAddress(env, hasRegistry),
-    orders: namesOrders || !hasRegistry ? orderAddresses(env) : undefined,
+    orders: namesOrders || !hasRegistry ? orderReplicaAddresses(env) : undefined,
   };
 }

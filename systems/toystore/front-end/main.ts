@@ -1,9 +1,9 @@
 import { faultsAllowedBy, nodeHost } from 'holdfast/host/node';
 import { exitOnBadUsage, runService } from 'holdfast/service';
-import { readEnvironment } from './environment.ts';
+import { readFrontEndEnvironment } from './environment.ts';
 import { frontEndService } from './service.ts';
 
-const environment = exitOnBadUsage(() => readEnvironment(process.env));
+const environment = exitOnBadUsage(() => readFrontEndEnvironment(process.env));
 await runService(frontEndService(environment), {
   host: nodeHost({ faultsAllowed: faultsAllowedBy(process.env) }),
   port: 8100,

@@ -2,7 +2,7 @@ import path from 'node:path';
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { limits } from './limits.ts';
 import type { LatencySummary } from './samples.ts';
-import { runLoadCommand } from './testing/shop-visit.ts';
+import { runLoadTestCommand } from './testing/shop-visit.ts';
 import { FakeToystore, type FakeToystoreFault } from './testing/store.ts';
 
 let store: FakeToystore;
@@ -12,7 +12,7 @@ const few = { prob: '0.5', requests: '40', clients: '5' } as const;
 
 it('reports a table, plots and JSON results, and verifies all orders', async () => {
   store = await FakeToystore.start();
-  const { code, out, err, files } = await runLoadCommand(store, { ...few, prob: '0,0.5' });
+  const { code, out, err, files } = await runLoadTestCommand(store, { ...few, prob: '0,0.5' });
   expect([code, err]).toEqual([0, '']);
   expect(out).toMatch(/p {2}cache +count +avg ms +p50 ms +p99 ms\n/);
   expect(out).toMatch(
@@ -43,7 +43,7 @@ it('reports a table, plots and JSON results, and verifies all orders', async () 
 
 it('orders only toys in stock, with the given probability', async () => {
   store = await FakeToystore.start();
-  const { code, out } = await runLoadCommand(store, { ...few, prob: '1', requests: '100' });
+  const { code, out } = await runLoadTestCommand(store, { ...few, prob: '1', requests: '100' });
   expect(code).toBe(0);
   expect(store.orders.some(({ name }) => name === 'Sold out')).toBe(false);
   expect(out).toMatch(/\n\d+ lookups found the toy sold out, and no order followed/);
@@ -54,8 +54,8 @@ it('orders only toys in stock, with the given probability', async () => {
 
 it('passes when the store already has orders', async () => {
   store = await FakeToystore.start();
-  expect((await runLoadCommand(store, few)).code).toBe(0);
-  expect((await runLoadCommand(store, few)).code).toBe(0);
+  expect((await runLoadTestCommand(store, few)).code).toBe(0);
+  expect((await runLoadTestCommand(store, few)).code).toBe(0);
 });
 
 const faults: readonly (readonly [FakeToystoreFault, RegExp])[] = [
@@ -74,7 +74,7 @@ const faults: readonly (readonly [FakeToystoreFault, RegExp])[] = [
 describe('the load command against a store with an intermittent order fault', () => {
   it.each(faults)('exits with code 1 when the store %s', async (fault, expected) => {
     store = await FakeToystore.start(fault);
-    const { code, err, files } = await runLoadCommand(store, few);
+    const { code, err, files } = await runLoadTestCommand(store, few);
     expect(code).toBe(1);
     expect(err).toMatch(expected);
     expect(err).toMatch(/\nFAILED: a guarantee was violated, see above\.$/);
@@ -85,7 +85,7 @@ describe('the load command against a store with an intermittent order fault', ()
 describe('the load command with --kill', () => {
   it('kills replicas in turn and reports which were the leader', async () => {
     store = await FakeToystore.start();
-    const { code, out, killed, files } = await runLoadCommand(store, {
+    const { code, out, killed, files } = await runLoadTestCommand(store, {
       prob: '0.5',
       seconds: '4',
       kill: '1',
@@ -106,13 +106,13 @@ describe('the load command with --kill', () => {
 
   it('refuses to run unless three replicas are running', async () => {
     store = await FakeToystore.start();
-    const running = runLoadCommand(store, { ...few, kill: '5' }, { running: false });
+    const running = runLoadTestCommand(store, { ...few, kill: '5' }, { running: false });
     await expect(running).rejects.toThrow('3 order replicas have to run, not 0. See: npx holdfast ps');
   });
 
   it('warns when the run ends before the first kill', async () => {
     store = await FakeToystore.start();
-    const { code, err } = await runLoadCommand(store, { ...few, kill: '60' });
+    const { code, err } = await runLoadTestCommand(store, { ...few, kill: '60' });
     expect([code, err]).toEqual([0, expect.stringMatching(/^It ended before a replica was killed/)]);
   });
 });
@@ -120,21 +120,21 @@ describe('the load command with --kill', () => {
 it('checks an external store using only what its clients observe', async () => {
   store = await FakeToystore.start('gives its number twice');
   const elsewhere = { ...few, port: `${store.port}` };
-  const { code, out, err } = await runLoadCommand(store, elsewhere, { running: false });
+  const { code, out, err } = await runLoadTestCommand(store, elsewhere, { running: false });
   expect([code, out]).toEqual([1, expect.stringMatching(/ 0\.5 {2}as it is /)]);
   expect(err).toMatch(/Number \d+ was given twice\./);
 });
 
 it('explains how to start the store when it is unreachable', async () => {
   store = await FakeToystore.start();
-  await expect(runLoadCommand(store, { host: '127.0.0.1', port: '1' }, { running: false })).rejects.toThrow(
-    /127\.0\.0\.1:1 did not list its toys \(ECONNREFUSED\)\. Nothing runs here: start it/,
-  );
+  await expect(
+    runLoadTestCommand(store, { host: '127.0.0.1', port: '1' }, { running: false }),
+  ).rejects.toThrow(/127\.0\.0\.1:1 did not list its toys \(ECONNREFUSED\)\. Nothing runs here: start it/);
 });
 
 it('measures latency from the scheduled start, avoiding coordinated omission', async () => {
   store = await FakeToystore.start();
-  const running = runLoadCommand(store, { prob: '0', seconds: '2', rate: '200', clients: '2' });
+  const running = runLoadTestCommand(store, { prob: '0', seconds: '2', rate: '200', clients: '2' });
   await expect.poll(() => store.asked, { interval: 5 }).toBeGreaterThan(limits.warmUpLookups + 100);
   store.delayMs = 500;
   await expect.poll(() => store.waiting, { interval: 5 }).toBe(2);
@@ -152,7 +152,7 @@ it('ends each part of a timed run at its share of the lookups that fit in memory
   onTestFinished(() => void Object.assign(limits, { lookupsMax }));
   store = await FakeToystore.start();
 
-  const { code, err, files } = await runLoadCommand(store, { prob: '0,0.5', seconds: '3600' });
+  const { code, err, files } = await runLoadTestCommand(store, { prob: '0,0.5', seconds: '3600' });
 
   expect(code).toBe(0);
   expect(err).toContain('This part ended after 150 lookups');
@@ -163,7 +163,7 @@ it('ends each part of a timed run at its share of the lookups that fit in memory
 it('reports partial results when it is interrupted', async () => {
   store = await FakeToystore.start();
   const interruption = new AbortController();
-  const running = runLoadCommand(
+  const running = runLoadTestCommand(
     store,
     { prob: '0.5', seconds: '60' },
     { interrupted: interruption.signal },
@@ -178,7 +178,7 @@ it('reports partial results when it is interrupted', async () => {
 it('fails before sending load when the output folder cannot be created', async () => {
   store = await FakeToystore.start();
   await expect(
-    runLoadCommand(store, { ...few, out: path.join(import.meta.filename, 'x') }),
+    runLoadTestCommand(store, { ...few, out: path.join(import.meta.filename, 'x') }),
   ).rejects.toThrow(/ENOTDIR/);
   expect(store.asked).toBe(0);
 });

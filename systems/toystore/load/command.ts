@@ -2,20 +2,20 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { loadCharts } from 'holdfast/telemetry';
 import type { LoadContext } from 'holdfast/topology';
-import { runLoad } from './load.ts';
-import { latencyByOrderProbability, latencyOverTime } from './plots.ts';
-import { exportableMetricsOf, hasLoadTestPassed, type LoadResults } from './results.ts';
-import { readLoadSettings } from './settings.ts';
-import { loadTestSummaryLines, resultsTable } from './summary.ts';
+import { runToystoreLoadTest } from './load.ts';
+import { plotLatencyByOrderProbability, plotLatencyOverTime } from './plots.ts';
+import { exportableMetricsOf, hasLoadTestPassed, type ToystoreLoadTestResults } from './results.ts';
+import { parseLoadTestSettings } from './settings.ts';
+import { formatLoadTestResultsTable, loadTestSummaryLines } from './summary.ts';
 
 /** `holdfast load toystore`: resolves to 0 if all guarantees held, and otherwise to 1. */
-export async function loadToystore(context: LoadContext): Promise<number> {
-  const settings = readLoadSettings(context.options);
+export async function runToystoreLoadTestCommand(context: LoadContext): Promise<number> {
+  const settings = parseLoadTestSettings(context.options);
   const folder = path.resolve(settings.folder ?? path.join(context.dataFolder, 'load/toystore'));
   // Fails early, before a run whose results could not be saved.
   mkdirSync(folder, { recursive: true });
-  const results = await runLoad(context, settings);
-  for (const line of resultsTable(results.parts)) context.print(line);
+  const results = await runToystoreLoadTest(context, settings);
+  for (const line of formatLoadTestResultsTable(results.parts)) context.print(line);
   context.print('');
   const say = hasLoadTestPassed(results) ? context.print : context.complain;
   for (const line of loadTestSummaryLines(results)) say(line);
@@ -32,11 +32,11 @@ export async function loadToystore(context: LoadContext): Promise<number> {
   return hasLoadTestPassed(results) ? 0 : 1;
 }
 
-async function writeFiles(folder: string, results: LoadResults): Promise<void> {
+async function writeFiles(folder: string, results: ToystoreLoadTestResults): Promise<void> {
   const { drawLineChart, drawTimeline } = await loadCharts();
   const files = {
-    'latency-by-p.svg': drawLineChart(latencyByOrderProbability(results)),
-    'latency-over-time.svg': drawTimeline(latencyOverTime(results)),
+    'latency-by-p.svg': drawLineChart(plotLatencyByOrderProbability(results)),
+    'latency-over-time.svg': drawTimeline(plotLatencyOverTime(results)),
     'results.json': `${JSON.stringify(exportableMetricsOf(results, new Date()), undefined, 2)}\n`,
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(path.join(folder, name), text);

@@ -1,10 +1,10 @@
 import { must, Prng } from 'holdfast/std';
-import type { ClientHistory, RecordedRequest } from './history.ts';
+import type { ClientRequestHistory, RecordedRequest } from './history.ts';
 import type { LoadRatePacer } from './pacer.ts';
 import { LatencySamples } from './samples.ts';
 import type { Order, ToystoreHttpClient, ToystoreResponse } from './store-client.ts';
 
-export interface CustomerLoadOptions {
+export interface CustomerLoadTestOptions {
   readonly store: ToystoreHttpClient;
   readonly toys: readonly string[];
   readonly clients: number;
@@ -14,7 +14,7 @@ export interface CustomerLoadOptions {
   readonly quantity: number;
   readonly seed: number;
   readonly pace: LoadRatePacer;
-  readonly clientHistory: ClientHistory;
+  readonly clientHistory: ClientRequestHistory;
   /** Stops the clients from reading back their orders. */
   readonly interrupted?: AbortSignal;
 }
@@ -28,7 +28,7 @@ export interface CustomerLatencies {
 }
 
 /** Runs all clients concurrently. Each client looks up and buys toys, and finally reads back its orders. */
-export async function runCustomers(options: CustomerLoadOptions): Promise<CustomerLatencies> {
+export async function runLoadTestCustomers(options: CustomerLoadTestOptions): Promise<CustomerLatencies> {
   const measured = {
     lookups: new LatencySamples(),
     orders: new LatencySamples(),
@@ -41,7 +41,7 @@ export async function runCustomers(options: CustomerLoadOptions): Promise<Custom
 
 async function runCustomer(
   index: number,
-  options: CustomerLoadOptions,
+  options: CustomerLoadTestOptions,
   measured: CustomerLatencies,
 ): Promise<void> {
   const { store, toys, chance, quantity, pace, clientHistory, interrupted } = options;

@@ -1,12 +1,12 @@
 import { HoldfastError } from 'holdfast';
 import { checkLog, type FinalLog } from 'holdfast/checkers';
 import type { Check, Clients, DrillContext } from 'holdfast/topology';
-import { runCustomers } from './customers.ts';
-import { ClientHistory } from './history.ts';
+import { runLoadTestCustomers } from './customers.ts';
+import { ClientRequestHistory } from './history.ts';
 import { limits } from './limits.ts';
 import { LoadRatePacer } from './pacer.ts';
 import { countOrders, fetchFinalOrderLogs } from './replicas.ts';
-import { checkStock } from './stock.ts';
+import { checkStockMatchesOrders } from './stock.ts';
 import { ToystoreHttpClient } from './store-client.ts';
 
 /** Starts customers who look up toys, buy after half of the lookups, and finally read back their orders. */
@@ -19,8 +19,8 @@ export async function startClients(context: DrillContext): Promise<Clients> {
   if (toys === undefined)
     throw new HoldfastError('unavailable', `The toy store did not list its toys: ${problem}`);
   const leaving = new AbortController();
-  const clientHistory = new ClientHistory(context.record);
-  const customers = runCustomers({
+  const clientHistory = new ClientRequestHistory(context.record);
+  const customers = runLoadTestCustomers({
     store,
     toys: toys.map(({ name }) => name),
     clients,
@@ -42,7 +42,7 @@ export async function startClients(context: DrillContext): Promise<Clients> {
     },
     async check() {
       const checks = orderLogChecks(clientHistory, await fetchFinalOrderLogs(replicas), firstNumber);
-      return [...checks, await checkStock(context, replicas)];
+      return [...checks, await checkStockMatchesOrders(context, replicas)];
     },
   };
 }
@@ -59,7 +59,7 @@ const mayBeForeign =
  * broken. The other guarantees are reported as not checked.
  */
 export function orderLogChecks(
-  { appends, reads }: Pick<ClientHistory, 'appends' | 'reads'>,
+  { appends, reads }: Pick<ClientRequestHistory, 'appends' | 'reads'>,
   finals: readonly FinalLog[],
   firstNumber: number,
 ): readonly Check[] {

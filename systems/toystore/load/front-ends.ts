@@ -1,6 +1,6 @@
 import type { LoadContext } from 'holdfast/topology';
 import type { CacheMode } from './results.ts';
-import type { LoadSettings } from './settings.ts';
+import type { LoadTestSettings } from './settings.ts';
 import { startUncachedFrontEnd } from './uncached-front-end.ts';
 
 /** A front end that the clients send requests to. */
@@ -15,9 +15,9 @@ export interface FrontEnd {
  * Returns the running front end, and a second one without a cache. A front end given with `--host` or started
  * manually is used as it is.
  */
-export async function openFrontEnds(
+export async function openLoadTestFrontEnds(
   context: LoadContext,
-  settings: LoadSettings,
+  settings: LoadTestSettings,
 ): Promise<readonly FrontEnd[]> {
   if (settings.frontEnd !== undefined) return [{ cache: 'as it is', address: settings.frontEnd }];
   const address = context.addressOf('toystore');

@@ -4,7 +4,7 @@ import { limits } from './limits.ts';
 import type { Order, ToystoreResponse } from './store-client.ts';
 
 /** Formats an order as the log checker sees it, such as `1 Tux`. */
-export function orderTextOf({ name, quantity }: Omit<Order, 'number'>): string {
+export function formatOrderForLogChecker({ name, quantity }: Omit<Order, 'number'>): string {
   return `${quantity} ${name}`;
 }
 
@@ -17,7 +17,7 @@ export interface RecordedRequest<Data = unknown> {
 }
 
 /** Records the clients' requests and responses for the log checker, and their errors. */
-export class ClientHistory {
+export class ClientRequestHistory {
   readonly #record: DrillContext['record'];
   readonly appends: Append[] = [];
   readonly reads: NumberRead[] = [];
@@ -37,7 +37,7 @@ export class ClientHistory {
 
   ordered(purchase: Omit<Order, 'number'>, exchange: RecordedRequest<{ order_number: number }>): void {
     const { client, callMs, returnMs } = rounded(exchange);
-    const request = { client, callMs, input: orderTextOf(purchase) };
+    const request = { client, callMs, input: formatOrderForLogChecker(purchase) };
     const { status, data, problem } = exchange.reply;
     // The contract guarantees that these requests had no effect.
     const isRefused = status === 400 || status === 404 || status === 503;
@@ -52,15 +52,15 @@ export class ClientHistory {
   queried(order: Order, exchange: RecordedRequest<Order>): void {
     const { client, callMs, returnMs } = rounded(exchange);
     const { status, data } = exchange.reply;
-    const found = data === undefined ? null : orderTextOf(data);
+    const found = data === undefined ? null : formatOrderForLogChecker(data);
     if (data === undefined && status !== 404) {
       this.#failed(exchange, `read order ${order.number}`);
       return;
     }
     this.#served(exchange);
     this.reads.push({ client, callMs, input: order.number, answer: { returnMs, output: found } });
-    if (found === orderTextOf(order) && data?.number === order.number) return;
-    const made = `Order ${order.number} of ${client} was ${orderTextOf(order)}`;
+    if (found === formatOrderForLogChecker(order) && data?.number === order.number) return;
+    const made = `Order ${order.number} of ${client} was ${formatOrderForLogChecker(order)}`;
     this.mismatches.add(`${made} and reads ${found ?? 'not found'}.`);
   }
 

@@ -17,7 +17,7 @@ const leaderShare = 0.6;
  * Kills a replica periodically until stopped, and `holdfast up` restarts it. It waits for each to return
  * before killing another, because the order service tolerates only the loss of a minority.
  */
-export async function killPeriodically(
+export async function killReplicasPeriodically(
   context: LoadContext,
   replicas: readonly RunningInstance[],
   everyS: number,

@@ -2,22 +2,25 @@ import { HoldfastError } from 'holdfast';
 import { checkLog } from 'holdfast/checkers';
 import { describeError } from 'holdfast/std';
 import type { LoadContext } from 'holdfast/topology';
-import { runCustomers } from './customers.ts';
-import { type FrontEnd, openFrontEnds } from './front-ends.ts';
-import { ClientHistory } from './history.ts';
-import { killPeriodically } from './killer.ts';
+import { runLoadTestCustomers } from './customers.ts';
+import { type FrontEnd, openLoadTestFrontEnds } from './front-ends.ts';
+import { ClientRequestHistory } from './history.ts';
+import { killReplicasPeriodically } from './killer.ts';
 import { limits } from './limits.ts';
 import { LoadRatePacer } from './pacer.ts';
 import { countOrders, fetchFinalOrderLogs } from './replicas.ts';
-import type { LoadPhase, LoadResults } from './results.ts';
-import type { LoadSettings } from './settings.ts';
+import type { LoadTestPhase, ToystoreLoadTestResults } from './results.ts';
+import type { LoadTestSettings } from './settings.ts';
 import { ToystoreHttpClient } from './store-client.ts';
 
 /**
  * Runs the load phase by phase, and checks the clients' observations against each other and against the
  * replicas' final logs. Throws `unavailable` if it cannot start.
  */
-export async function runLoad(context: LoadContext, settings: LoadSettings): Promise<LoadResults> {
+export async function runToystoreLoadTest(
+  context: LoadContext,
+  settings: LoadTestSettings,
+): Promise<ToystoreLoadTestResults> {
   const { killEveryS, isShared } = settings;
   const replicas = settings.frontEnd === undefined ? context.instancesOf('toystore-order') : [];
   if (killEveryS !== undefined && replicas.length < limits.replicasToKill) {
@@ -25,13 +28,13 @@ export async function runLoad(context: LoadContext, settings: LoadSettings): Pro
     throw new HoldfastError('failed_precondition', `${sentence} ${replicas.length}. See: npx holdfast ps`);
   }
   const firstNumber = await countOrders(replicas);
-  const clientHistory = new ClientHistory();
-  const frontEnds = await openFrontEnds(context, settings);
+  const clientHistory = new ClientRequestHistory();
+  const frontEnds = await openLoadTestFrontEnds(context, settings);
   const startMs = performance.now();
   const killing = new AbortController();
   const kills =
-    killEveryS === undefined ? [] : killPeriodically(context, replicas, killEveryS, killing.signal);
-  const parts: LoadPhase[] = [];
+    killEveryS === undefined ? [] : killReplicasPeriodically(context, replicas, killEveryS, killing.signal);
+  const parts: LoadTestPhase[] = [];
   try {
     const all = settings.chances.flatMap((chance) => frontEnds.map((frontEnd) => ({ chance, frontEnd })));
     for (const [index, part] of all.entries()) {
@@ -59,13 +62,17 @@ export async function runLoad(context: LoadContext, settings: LoadSettings): Pro
 interface PartPlan {
   readonly chance: number;
   readonly frontEnd: FrontEnd;
-  readonly clientHistory: ClientHistory;
+  readonly clientHistory: ClientRequestHistory;
   /** The index of this phase of the load run, and the number of all phases. */
   readonly index: number;
   readonly count: number;
 }
 
-async function runPart(context: LoadContext, settings: LoadSettings, plan: PartPlan): Promise<LoadPhase> {
+async function runPart(
+  context: LoadContext,
+  settings: LoadTestSettings,
+  plan: PartPlan,
+): Promise<LoadTestPhase> {
   const { chance, frontEnd, clientHistory, index, count } = plan;
   const { clients, requests, seconds, rate } = settings;
   const { interrupted } = context;
@@ -86,7 +93,14 @@ async function runPart(context: LoadContext, settings: LoadSettings, plan: PartP
       context.progress((index + share) / count, `p ${chance}, cache ${frontEnd.cache}: ${perS} lookups/s`);
     }, limits.progressPeriodMs);
     const customers = { clients, chance, quantity: 1, seed: index * clients };
-    const measured = await runCustomers({ ...customers, store, toys, pace, clientHistory, interrupted });
+    const measured = await runLoadTestCustomers({
+      ...customers,
+      store,
+      toys,
+      pace,
+      clientHistory,
+      interrupted,
+    });
 
     if (seconds !== undefined && pace.begun === visitsMax) {
       const lookups = visitsMax.toLocaleString('en');

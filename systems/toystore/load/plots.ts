@@ -1,6 +1,6 @@
 import type { ChartPanel, LineChart, Timeline, TimelineSeries } from 'holdfast/telemetry';
 import { limits } from './limits.ts';
-import type { LoadResults } from './results.ts';
+import type { ToystoreLoadTestResults } from './results.ts';
 
 const kinds = [
   { title: 'lookups', key: 'lookups' },
@@ -16,7 +16,7 @@ const statistics = [
 ] as const;
 
 /** Plots latency against the order probability, with and without the cache. */
-export function latencyByOrderProbability({ parts }: LoadResults): LineChart {
+export function plotLatencyByOrderProbability({ parts }: ToystoreLoadTestResults): LineChart {
   const caches = [...new Set(parts.map(({ cache }) => cache))];
   const chances = [...new Set(parts.map(({ chance }) => chance))];
   const panel = (kind: Kind, statistic: (typeof statistics)[number]): ChartPanel => ({
@@ -45,7 +45,7 @@ export function latencyByOrderProbability({ parts }: LoadResults): LineChart {
 }
 
 /** Plots latency over time and marks when replicas were killed. */
-export function latencyOverTime({ startMs, parts, kills }: LoadResults): Timeline {
+export function plotLatencyOverTime({ startMs, parts, kills }: ToystoreLoadTestResults): Timeline {
   const durationS = Math.max(0.001, ((parts.at(-1)?.endMs ?? startMs) - startMs) / 1_000);
   const sinceStartS = (ms: number): number => (ms - startMs) / 1_000;
   const slowest = ({ title: name, key }: Kind): TimelineSeries => {

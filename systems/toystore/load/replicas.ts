@@ -5,7 +5,7 @@ import { describeError, jsonOrUndefined } from 'holdfast/std';
 import type { RunningInstance } from 'holdfast/topology';
 import { request } from 'undici';
 import { z } from 'zod';
-import { orderTextOf } from './history.ts';
+import { formatOrderForLogChecker } from './history.ts';
 import { limits } from './limits.ts';
 import { Order } from './store-client.ts';
 
@@ -90,6 +90,7 @@ async function logOf(replica: RunningInstance): Promise<FinalLog> {
     const last = entries.at(-1)?.number ?? -1;
     const { orders } = await query(replica, `/get_missed_orders/${last}`, Page);
     if (orders.length === 0) return { replica: replica.name, entries };
-    for (const order of orders) entries.push({ number: order.number, content: orderTextOf(order) });
+    for (const order of orders)
+      entries.push({ number: order.number, content: formatOrderForLogChecker(order) });
   }
 }

@@ -5,7 +5,7 @@ import type { ReplicaKill } from './killer.ts';
 import type { LatencySummary } from './samples.ts';
 
 /** One phase of a load run, with a fixed order probability and front end. */
-export interface LoadPhase extends CustomerLatencies {
+export interface LoadTestPhase extends CustomerLatencies {
   readonly chance: number;
   readonly cache: CacheMode;
   readonly startMs: number;
@@ -16,9 +16,9 @@ export interface LoadPhase extends CustomerLatencies {
 export type CacheMode = 'on' | 'off' | 'as it is';
 
 /** The results of a load run. Times are on this process's clock. */
-export interface LoadResults {
+export interface ToystoreLoadTestResults {
   readonly startMs: number;
-  readonly parts: readonly LoadPhase[];
+  readonly parts: readonly LoadTestPhase[];
   readonly kills: readonly ReplicaKill[];
   readonly errors: ViolationCounter;
   readonly mismatches: ViolationCounter;
@@ -28,12 +28,12 @@ export interface LoadResults {
   readonly replicas: number;
 }
 
-export function hasLoadTestPassed({ errors, mismatches, violation }: LoadResults): boolean {
+export function hasLoadTestPassed({ errors, mismatches, violation }: ToystoreLoadTestResults): boolean {
   return errors.count === 0 && mismatches.count === 0 && violation === undefined;
 }
 
 /** Returns the results for export: times in seconds from the start, latencies in milliseconds. */
-export function exportableMetricsOf(results: LoadResults, at: Date): unknown {
+export function exportableMetricsOf(results: ToystoreLoadTestResults, at: Date): unknown {
   const { startMs, parts, kills, errors, mismatches, violation, replicas } = results;
   const sinceStartS = (ms: number): number => Math.round(ms - startMs) / 1_000;
   return {

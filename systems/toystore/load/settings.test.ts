@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
-import { loadOptions, readLoadSettings } from './settings.ts';
+import { loadTestCliOptions, parseLoadTestSettings } from './settings.ts';
 
 it('defaults to five clients and five order probabilities, with and without the cache', () => {
-  expect(readLoadSettings({})).toMatchObject({
+  expect(parseLoadTestSettings({})).toMatchObject({
     chances: [0, 0.2, 0.4, 0.6, 0.8],
     clients: 5,
     requests: 1_000,
@@ -12,9 +12,14 @@ it('defaults to five clients and five order probabilities, with and without the 
 });
 
 it('accepts every option that the help lists', () => {
-  const { frontEnd } = readLoadSettings({ host: 'shop.example', port: '80', prob: '0.5', requests: '10' });
+  const { frontEnd } = parseLoadTestSettings({
+    host: 'shop.example',
+    port: '80',
+    prob: '0.5',
+    requests: '10',
+  });
   expect(frontEnd).toBe('http://shop.example:80');
-  expect(readLoadSettings({ host: '::1' }).frontEnd).toBe('http://[::1]:8100');
+  expect(parseLoadTestSettings({ host: '::1' }).frontEnd).toBe('http://[::1]:8100');
   const given = {
     seconds: '9',
     clients: '7',
@@ -24,7 +29,7 @@ it('accepts every option that the help lists', () => {
     others: true,
     out: 'x',
   } as const;
-  expect(readLoadSettings({ ...given, prob: '0.5, 1' })).toEqual({
+  expect(parseLoadTestSettings({ ...given, prob: '0.5, 1' })).toEqual({
     chances: [0.5, 1],
     clients: 7,
     requests: undefined,
@@ -36,7 +41,7 @@ it('accepts every option that the help lists', () => {
     isShared: true,
     folder: 'x',
   });
-  const known = loadOptions.map(([flags]) => flags.slice(2).split(' ', 1)[0]);
+  const known = loadTestCliOptions.map(([flags]) => flags.slice(2).split(' ', 1)[0]);
   expect(known.toSorted()).toEqual([...Object.keys(given), 'prob', 'requests', 'host', 'port'].toSorted());
 });
 
@@ -59,6 +64,6 @@ describe('invalid load settings', () => {
       '--cache and --kill are for the toy store of holdfast up: leave out --host and --port.',
     ],
   ])('invalid settings are rejected: %j', (given, message) => {
-    expect(() => readLoadSettings(given)).toThrow(message);
+    expect(() => parseLoadTestSettings(given)).toThrow(message);
   });
 });

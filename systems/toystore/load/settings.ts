@@ -3,7 +3,7 @@ import type { LoadContext } from 'holdfast/topology';
 import { limits } from './limits.ts';
 
 /** The options of `holdfast load toystore`. */
-export interface LoadSettings {
+export interface LoadTestSettings {
   /** The probabilities of an order after a lookup. Each is measured in a separate phase of the run. */
   readonly chances: readonly number[];
   readonly clients: number;
@@ -22,7 +22,7 @@ export interface LoadSettings {
   readonly folder: string | undefined;
 }
 
-export const loadOptions = [
+export const loadTestCliOptions = [
   ['--prob <p>', 'chance of an order after each lookup, 0 to 1; several with commas (0,0.2,0.4,0.6,0.8)'],
   ['--requests <count>', `lookups of each client, for each p (${limits.requests})`],
   ['--seconds <seconds>', 'how long for each p, instead of --requests'],
@@ -39,14 +39,14 @@ export const loadOptions = [
 type Given = LoadContext['options'];
 
 /** Throws `invalid_argument` with a message that names the invalid option. */
-export function readLoadSettings(given: Given): LoadSettings {
+export function parseLoadTestSettings(given: Given): LoadTestSettings {
   const frontEnd = frontEndIn(given);
   if (given.requests !== undefined && given.seconds !== undefined) {
     throw wrong('--requests and --seconds both say when to end: leave one out.');
   }
   const seconds = numberIn(given, 'seconds', 1, limits.secondsMax);
   const requests = wholeIn(given, 'requests', 1, limits.requestsMax);
-  const settings: LoadSettings = {
+  const settings: LoadTestSettings = {
     chances: chancesIn(given),
     clients: wholeIn(given, 'clients', 1, limits.clientsMax) ?? limits.clients,
     requests: seconds === undefined ? (requests ?? limits.requests) : undefined,
@@ -77,7 +77,7 @@ function chancesIn({ prob }: Given): readonly number[] {
   throw wrong(`--prob must be a number from 0 to 1, or several with commas, not "${prob}".`);
 }
 
-function cachesIn({ cache }: Given): LoadSettings['caches'] {
+function cachesIn({ cache }: Given): LoadTestSettings['caches'] {
   const caches = String(cache ?? 'on,off').split(',');
   const isRight = caches.every((each) => each === 'on' || each === 'off');
   if (isRight && new Set(caches).size === caches.length) return caches as ('on' | 'off')[];

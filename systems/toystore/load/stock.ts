@@ -8,7 +8,7 @@ import { limits } from './limits.ts';
 import { countOrders, fetchFinalOrderLogs } from './replicas.ts';
 
 /** Checks that the stock taken from the catalog equals the orders, if the two can be compared. */
-export async function checkStock(
+export async function checkStockMatchesOrders(
   context: CommandContext,
   replicas: readonly RunningInstance[],
 ): Promise<Check> {

@@ -1,19 +1,19 @@
 import type { ViolationCounter } from './history.ts';
-import { hasLoadTestPassed, type LoadPhase, type LoadResults } from './results.ts';
+import { hasLoadTestPassed, type LoadTestPhase, type ToystoreLoadTestResults } from './results.ts';
 import type { LatencySummary } from './samples.ts';
 
 const columns = ['count', 'avg ms', 'p50 ms', 'p99 ms'] as const;
 const cellWidth = 8;
 
 /** Formats the results as three lines per phase of the run, which fit an 80-column terminal. */
-export function resultsTable(parts: readonly LoadPhase[]): readonly string[] {
+export function formatLoadTestResultsTable(parts: readonly LoadTestPhase[]): readonly string[] {
   const head = line('p', 'cache', '', columns);
   const isCompared = parts.some(({ cache }) => cache === 'off');
   const note = 'Cache off: the same again, with a front end that queries the catalog each time.';
   return [head, ...parts.flatMap(rows), ...(isCompared ? ['', note] : [])];
 }
 
-function rows({ chance, cache, lookups, orders, queries }: LoadPhase): readonly string[] {
+function rows({ chance, cache, lookups, orders, queries }: LoadTestPhase): readonly string[] {
   return [
     line(`${chance}`, cache, 'lookups', cellsOf(lookups.summary)),
     line('', '', 'orders', cellsOf(orders.summary)),
@@ -36,7 +36,7 @@ function latencyText(ms: number | null): string {
 }
 
 /** Returns the conclusions, one sentence per line. */
-export function loadTestSummaryLines(results: LoadResults): readonly string[] {
+export function loadTestSummaryLines(results: ToystoreLoadTestResults): readonly string[] {
   const { parts, kills, errors, mismatches, violation, replicas } = results;
   const numbered = parts.reduce((sum, { queries }) => sum + queries.count, 0);
   const lines: string[] = [];

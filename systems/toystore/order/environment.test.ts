@@ -1,13 +1,13 @@
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { readEnvironment } from './environment.ts';
+import { readOrderServiceEnvironment } from './environment.ts';
 
 const alone = { HOLDFAST_REGISTRY: 'none' };
 const addresses = 'a:1,b:2,c:3';
 
 describe('the environment of an order replica', () => {
   it('defaults to the first of three local replicas', () => {
-    expect(readEnvironment({})).toEqual({
+    expect(readOrderServiceEnvironment({})).toEqual({
       id: 1,
       members: [
         { id: 1, address: '127.0.0.1:8111' },
@@ -29,36 +29,42 @@ describe('the environment of an order replica', () => {
     [{ ORDER_ADDRESSES: addresses, ORDER_ADDRESS: 'c:3' }, 3, 3],
     [{ ORDER_ADDRESSES: ' a:1, b:2', ORDER_ID: '2' }, 2, 2],
   ])('determines the id and the port from %j', (variables, id, port) => {
-    expect(readEnvironment(variables)).toMatchObject({ id, port });
+    expect(readOrderServiceEnvironment(variables)).toMatchObject({ id, port });
   });
 
   it('configures the listening address and the addresses of the members separately', () => {
-    const own = readEnvironment({ ORDER_ID: '2', PORT: '9000' });
+    const own = readOrderServiceEnvironment({ ORDER_ID: '2', PORT: '9000' });
     expect(own.members[1]?.address).toBe('127.0.0.1:9000');
-    const behindProxy = readEnvironment({ ORDER_ID: '2', PORT: '9000', ORDER_PORT_2: '9100' });
+    const behindProxy = readOrderServiceEnvironment({ ORDER_ID: '2', PORT: '9000', ORDER_PORT_2: '9100' });
     expect(behindProxy.members[1]?.address).toBe('127.0.0.1:9100');
-    const elsewhere = readEnvironment({ ORDER_ID: '2', ORDER_HOST_2: 'toys.lan', ORDER_HOST_3: '::2' });
+    const elsewhere = readOrderServiceEnvironment({
+      ORDER_ID: '2',
+      ORDER_HOST_2: 'toys.lan',
+      ORDER_HOST_3: '::2',
+    });
     expect(elsewhere.members.map(({ address }) => address)).toEqual([
       '127.0.0.1:8111',
       'toys.lan:8112',
       '[::2]:8113',
     ]);
     expect(elsewhere.listenOn).toBe('0.0.0.0');
-    expect(readEnvironment({ ORDER_ID: '3', ORDER_HOST_3: '::2' }).listenOn).toBe('::');
+    expect(readOrderServiceEnvironment({ ORDER_ID: '3', ORDER_HOST_3: '::2' }).listenOn).toBe('::');
   });
 
   it('gives each replica its own folder under a shared DATA_DIR', () => {
-    expect(readEnvironment({ ORDER_ID: '2', DATA_DIR: 'd' }).folder).toBe(join('d', 'order-2'));
-    expect(readEnvironment({ DATA_DIR: ':memory:' }).folder).toBeUndefined();
-    const named = readEnvironment({ HOLDFAST_INSTANCE: 'toystore-order-7' });
+    expect(readOrderServiceEnvironment({ ORDER_ID: '2', DATA_DIR: 'd' }).folder).toBe(join('d', 'order-2'));
+    expect(readOrderServiceEnvironment({ DATA_DIR: ':memory:' }).folder).toBeUndefined();
+    const named = readOrderServiceEnvironment({ HOLDFAST_INSTANCE: 'toystore-order-7' });
     expect(named.folder).toBe(join('.holdfast', 'data', 'toystore-order-7'));
   });
 
   it('locates the catalog through the registry unless an address is configured', () => {
-    expect(readEnvironment({}).catalog).toBeUndefined();
-    expect(readEnvironment(alone).catalog).toBe('127.0.0.1:8101');
-    expect(readEnvironment({ CATALOG_PORT: '9' }).catalog).toBe('127.0.0.1:9');
-    expect(readEnvironment({ ...alone, CATALOG_HOST: 'toys.lan' }).catalog).toBe('toys.lan:8101');
+    expect(readOrderServiceEnvironment({}).catalog).toBeUndefined();
+    expect(readOrderServiceEnvironment(alone).catalog).toBe('127.0.0.1:8101');
+    expect(readOrderServiceEnvironment({ CATALOG_PORT: '9' }).catalog).toBe('127.0.0.1:9');
+    expect(readOrderServiceEnvironment({ ...alone, CATALOG_HOST: 'toys.lan' }).catalog).toBe(
+      'toys.lan:8101',
+    );
   });
 
   it.each([
@@ -73,6 +79,6 @@ describe('the environment of an order replica', () => {
     [{ ORDER_PORT_2: 'x' }, /ORDER_PORT_2 must be a whole number from 1 to 65535/],
     [{ CATALOG_PORT: '70000' }, /CATALOG_PORT must be a whole number from 1 to 65535/],
   ])('rejects %j with an explanation', (variables, message) => {
-    expect(() => readEnvironment(variables)).toThrow(message);
+    expect(() => readOrderServiceEnvironment(variables)).toThrow(message);
   });
 });

@@ -3,7 +3,7 @@ import { HoldfastError, variable } from 'holdfast';
 import type { Member } from 'holdfast/replicated-log';
 import { parseEnvironment, readVariables, type Variables, type VariablesOf } from 'holdfast/service';
 import { must, readAddress } from 'holdfast/std';
-import { addressVariables, catalogAddress, orderAddresses } from '../addresses.ts';
+import { catalogAddress, orderReplicaAddresses, serviceAddressEnvVariables } from '../addresses.ts';
 import { limits } from './limits.ts';
 
 const addresses = variable.list(variable.address(), limits.replicasMax);
@@ -16,7 +16,7 @@ const schema = {
       return new Set(list).size === list?.length ? list : undefined;
     })
     .optional(),
-  ...addressVariables,
+  ...serviceAddressEnvVariables,
 };
 
 export interface OrderEnvironment {
@@ -36,11 +36,12 @@ export interface OrderEnvironment {
  * Reads the environment. The replicas are configured either with separate variables for each replica, or as a
  * list in which this replica finds its own address.
  */
-export function readEnvironment(variables: Variables): OrderEnvironment {
+export function readOrderServiceEnvironment(variables: Variables): OrderEnvironment {
   const env = readVariables(schema, variables);
   const { port, registries, dataFolder, instance } = parseEnvironment(variables);
   const members =
-    env.ORDER_ADDRESSES?.map((address, index) => ({ id: index + 1, address })) ?? orderAddresses(env);
+    env.ORDER_ADDRESSES?.map((address, index) => ({ id: index + 1, address })) ??
+    orderReplicaAddresses(env);
   const { id, address } = ownMember(env, members, port);
   const own = must(readAddress(address), 'a checked address');
   const isNamed = env.ORDER_ADDRESSES !== undefined || env[`ORDER_PORT_${id as 1 | 2 | 3}`] !== undefined;

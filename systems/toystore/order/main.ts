@@ -1,9 +1,9 @@
 import { faultsAllowedBy, nodeHost } from 'holdfast/host/node';
 import { exitOnBadUsage, runService } from 'holdfast/service';
-import { readEnvironment } from './environment.ts';
+import { readOrderServiceEnvironment } from './environment.ts';
 import { orderService } from './service.ts';
 
-const environment = exitOnBadUsage(() => readEnvironment(process.env));
+const environment = exitOnBadUsage(() => readOrderServiceEnvironment(process.env));
 await runService(
   orderService(environment, () => process.exit(1)),
   {

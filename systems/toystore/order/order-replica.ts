@@ -2,15 +2,15 @@ import type { Clock, Timer } from 'holdfast/host';
 import type { LogStatus, Proposed, ReplicatedLog } from 'holdfast/replicated-log';
 import { drive, unreachable } from 'holdfast/std';
 import type { OrderBook } from './core/book.ts';
-import { decodeRequestState, encodeCommand } from './core/commands.ts';
+import { decodePurchaseRequestState, encodeOrderBookCommand } from './core/commands.ts';
 import type {
   CatalogRequest,
   CatalogReservationResult,
-  CoordinatorEffect,
-  CoordinatorEvent,
-  CoordinatorInput,
   OrderResult,
   ProposalOutcome,
+  PurchaseCoordinatorEffect,
+  PurchaseCoordinatorEvent,
+  PurchaseCoordinatorInput,
 } from './core/events.ts';
 import type { Order } from './core/orders.ts';
 import { PurchaseCoordinator } from './core/purchase-coordinator.ts';
@@ -68,7 +68,7 @@ export type FindOrderResult =
 export class OrderReplica {
   readonly #options: OrderReplicaOptions;
   readonly #coordinator: PurchaseCoordinator;
-  readonly #step: (event: CoordinatorEvent) => void;
+  readonly #step: (event: PurchaseCoordinatorEvent) => void;
   /** The waiting clients, by the ticket number that identifies each. */
   readonly #waiting = new Map<number, Customer>();
   /** The term in which this replica leads, or undefined if it does not. */
@@ -103,7 +103,7 @@ export class OrderReplica {
     const ticket = ++this.#lastTicket;
     const leadMs = Math.min(limits.failureLeadMs, timeoutMs * limits.failureLeadShare);
     this.#waiting.set(ticket, { done, traceparent });
-    const input: CoordinatorInput = {
+    const input: PurchaseCoordinatorInput = {
       type: 'ordered',
       ticket,
       key: idempotencyDigestOf(key),
@@ -162,7 +162,7 @@ export class OrderReplica {
     return this.#options.clock;
   }
 
-  #dispatch(input: CoordinatorInput): void {
+  #dispatch(input: PurchaseCoordinatorInput): void {
     if (this.#isClosed) {
       if (input.type === 'ordered') this.#respond(input.ticket, { kind: 'elsewhere' });
       return;
@@ -175,13 +175,18 @@ export class OrderReplica {
     });
   }
 
-  #run(effect: CoordinatorEffect): void {
+  #run(effect: PurchaseCoordinatorEffect): void {
     switch (effect.type) {
       case 'propose': {
         const { id, command, ticket } = effect;
         const proposed = (result: Proposed) =>
           this.#dispatch({ type: 'proposed', id, outcome: outcomeOf(result) });
-        this.#options.log.propose(encodeCommand(command), proposed, undefined, this.#traceOf(ticket));
+        this.#options.log.propose(
+          encodeOrderBookCommand(command),
+          proposed,
+          undefined,
+          this.#traceOf(ticket),
+        );
         return;
       }
       case 'call-catalog': {
@@ -224,6 +229,6 @@ export class OrderReplica {
 
 function outcomeOf(proposed: Proposed): ProposalOutcome {
   if (proposed.kind === 'applied')
-    return { kind: 'applied', standing: decodeRequestState(proposed.result) };
+    return { kind: 'applied', standing: decodePurchaseRequestState(proposed.result) };
   return proposed.kind === 'refused' ? proposed : { kind: 'lost' };
 }

@@ -1,6 +1,6 @@
 import type { FastifyReply } from 'fastify';
 import { unreachable } from 'holdfast/std';
-import { errorBody, refusalResponses, sendError } from '../errors.ts';
+import { errorBody, purchaseRefusalResponses, sendError } from '../errors.ts';
 import type { OrderResult } from './core/events.ts';
 import { limits } from './limits.ts';
 import type { FindOrderResult, OrderLog } from './order-replica.ts';
@@ -23,7 +23,7 @@ export function sendOrderResult(
     case 'found':
       return reply.send({ data: result.order });
     case 'refused':
-      return sendError(reply, ...refusalResponses[result.why]);
+      return sendError(reply, ...purchaseRefusalResponses[result.why]);
     case 'unknown':
       return sendError(reply, 404, 'order not found');
     case 'busy':

@@ -1,6 +1,6 @@
 import { expect, inject, it } from 'vitest';
 import { OrderSimulation } from './testing/schedule.ts';
-import { orderViolationsOf } from './testing/verdict.ts';
+import { orderSimulationViolationsOf } from './testing/verdict.ts';
 
 const schedules = inject('isFull') ? 2_000 : 200;
 
@@ -10,6 +10,6 @@ it(`no order is lost, duplicated or altered in ${schedules} random schedules`, {
   for (let seed = 10_001; seed <= 10_000 + schedules; seed++) {
     const schedule = new OrderSimulation(seed);
     schedule.run();
-    expect(orderViolationsOf(schedule), `seed ${seed}`).toEqual([]);
+    expect(orderSimulationViolationsOf(schedule), `seed ${seed}`).toEqual([]);
   }
 });

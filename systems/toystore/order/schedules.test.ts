@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { OrderSimulation } from './testing/schedule.ts';
-import { orderViolationsOf } from './testing/verdict.ts';
+import { orderSimulationViolationsOf } from './testing/verdict.ts';
 
 const seeds = 30;
 
@@ -9,7 +9,7 @@ it(`no order is lost, duplicated or altered in ${seeds} random schedules`, { tim
   for (let seed = 1; seed <= seeds; seed++) {
     const schedule = new OrderSimulation(seed);
     schedule.run();
-    expect(orderViolationsOf(schedule), `seed ${seed}`).toEqual([]);
+    expect(orderSimulationViolationsOf(schedule), `seed ${seed}`).toEqual([]);
     orders += schedule.nodes[0]?.book.orders.length ?? 0;
   }
   expect(orders).toBeGreaterThan(20 * seeds);
@@ -19,5 +19,5 @@ it(`no order is lost, duplicated or altered in ${seeds} random schedules`, { tim
 it.each([10_628, 10_903, 11_749])('passes with the regression seed %i', (seed) => {
   const schedule = new OrderSimulation(seed);
   schedule.run();
-  expect(orderViolationsOf(schedule)).toEqual([]);
+  expect(orderSimulationViolationsOf(schedule)).toEqual([]);
 });

@@ -42,7 +42,7 @@ export async function killAndRestart(replica: ServiceProcess): Promise<void> {
 }
 
 /** Returns a fault that sends SIGSTOP, then SIGCONT after `forMs`. */
-export function pauseFault(forMs: number): (process: ServiceProcess) => Promise<void> {
+export function createProcessPauseFault(forMs: number): (process: ServiceProcess) => Promise<void> {
   return async (process) => {
     process.pause();
     await setTimeout(forMs);

@@ -8,7 +8,7 @@ import { expect, onTestFinished } from 'vitest';
 export const repositoryRoot = path.resolve(import.meta.dirname, '../../..');
 
 /** Copies the files that a clone would have. Packing rewrites package.json, so it is done in a copy. */
-export function copyCheckout(clone) {
+export function copyGitCheckout(clone) {
   const files = execFileSync('git', ['ls-files', '--cached', '--others', '--exclude-standard'], {
     cwd: repositoryRoot,
   });
@@ -22,8 +22,8 @@ export function copyCheckout(clone) {
  * Packs a copy of the checkout in the terminal's folder, and returns the path of the tarball, which is in the
  * parent folder.
  */
-export async function packCheckout({ cwd: clone, run }) {
-  copyCheckout(clone);
+export async function npmPackCheckout({ cwd: clone, run }) {
+  copyGitCheckout(clone);
   // Reuse the dependencies and built pages of this checkout, instead of installing and building them again.
   fs.symlinkSync(path.join(repositoryRoot, 'node_modules'), path.join(clone, 'node_modules'));
   for (const built of ['.cache/pages', 'src/servers/console/page/dist', 'systems/barbershop/page/dist']) {
@@ -37,7 +37,7 @@ export async function packCheckout({ cwd: clone, run }) {
  * Simulates a user's terminal in `folder`. Its PATH has the machine's Node or the given Node version, but not
  * this checkout's Node.
  */
-export function openTerminal(work, folder, version) {
+export function createTestUserShell(work, folder, version) {
   const tools = path.join(work, 'tools');
   const cwd = path.join(work, folder);
   fs.mkdirSync(cwd, { recursive: true });
@@ -137,7 +137,7 @@ const entries = Object.keys(
   .map((entry) => `holdfast${entry.slice(1)}`);
 
 /** Every entry point loads, and compiles under a plain strict config that also checks the declarations. */
-export async function expectLibraryToWork({ cwd, run }) {
+export async function expectEntryPointsLoadAndCompile({ cwd, run }) {
   const lines = entries.map((entry, index) => `export * as entry${index} from '${entry}';\n`).join('');
   fs.writeFileSync(path.join(cwd, 'entries.mts'), lines);
   await run('node entries.mts');

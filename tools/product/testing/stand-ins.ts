@@ -17,7 +17,7 @@ async function listen(server) {
  * A mock of Stripe's checkout API and its hosted payment page, which delivers the webhook event twice when
  * the customer pays. `/hostile` is a page of another origin that posts a form to the shop.
  */
-export async function startStripe(shopUrl, secret) {
+export async function startFakeStripeServer(shopUrl, secret) {
   const deliveries = [];
   const deliver = async (order, key = secret) => {
     const data = { object: { client_reference_id: order } };
@@ -50,7 +50,7 @@ export async function startStripe(shopUrl, secret) {
 }
 
 /** Accepts every mail. */
-export async function startSmtp() {
+export async function startFakeSmtpServer() {
   const mails = [];
   const server = createTcpServer(async (socket) => {
     let lines: string[] | undefined;

@@ -1,5 +1,11 @@
 import { defineImportLintRule } from '../import-rule.ts';
-import { isTestFile, layerRankOf, srcFolderOf, testOnlyFolders, upwardTestImports } from '../layout.ts';
+import {
+  allowedUpwardTestImports,
+  isTestFile,
+  layerRankOf,
+  srcFolderOf,
+  testOnlyFolders,
+} from '../layout.ts';
 
 /**
  * Imports between the folders of src point one way only. Type imports count, since they also create coupling.
@@ -10,7 +16,7 @@ export const importDirectionRule = defineImportLintRule('direction', ({ from, to
   const other = srcFolderOf(to);
   if (other === undefined) return `The platform does not import from outside src (${to}).`;
   if (own === other || (isTestFile(from) && testOnlyFolders.includes(other))) return undefined;
-  if (isTestFile(from) && upwardTestImports[own]?.includes(other)) return undefined;
+  if (isTestFile(from) && allowedUpwardTestImports[own]?.includes(other)) return undefined;
   const rank = layerRankOf(own);
   const otherRank = layerRankOf(other);
   if (rank === undefined || otherRank === undefined) {

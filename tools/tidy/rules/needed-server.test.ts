@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { lintFindingsForFiles } from '../small-tree.ts';
-import { testServerSuffixRule } from './needed-server.ts';
+import { serverTestFileNameRule } from './needed-server.ts';
 
 const testing = {
   'src/a/testing/redis-server.ts': "import { createClient } from 'redis';",
@@ -16,7 +16,7 @@ describe('needed-server', () => {
       'src/a/outage.test.ts': "import { stage } from './testing/stage.ts';",
       'src/a/client.test.ts': "const { createClient } = await import('redis');",
     };
-    expect(lintFindingsForFiles(testServerSuffixRule, files)).toEqual([
+    expect(lintFindingsForFiles(serverTestFileNameRule, files)).toEqual([
       'src/a/client.test.ts:1 needed-server: It needs redis: call it client.redis.test.ts.',
       'src/a/outage.test.ts:1 needed-server: It needs redis: call it outage.redis.test.ts.',
       'src/a/store.test.ts:1 needed-server: It needs redis: call it store.redis.test.ts.',
@@ -28,7 +28,7 @@ describe('needed-server', () => {
       'systems/a/testing/chromium.ts': "import { chromium } from 'playwright-core';",
       'systems/a/page.test.ts': "import { open } from './testing/chromium.ts';",
     };
-    expect(lintFindingsForFiles(testServerSuffixRule, files)).toEqual([
+    expect(lintFindingsForFiles(serverTestFileNameRule, files)).toEqual([
       'systems/a/page.test.ts:1 needed-server: It needs browser: call it page.browser.test.ts.',
     ]);
   });
@@ -42,7 +42,7 @@ describe('needed-server', () => {
       'src/a/address.test.ts': "import { parse } from './redis-address.ts';",
       'src/a/type.test.ts': "import { other } from './testing/other.ts';",
     };
-    expect(lintFindingsForFiles(testServerSuffixRule, files)).toEqual([
+    expect(lintFindingsForFiles(serverTestFileNameRule, files)).toEqual([
       'a/b.redis.test.ts:1 needed-server: It imports nothing that needs redis: leave that out of its name.',
     ]);
   });

@@ -10,7 +10,7 @@ import type { RepositoryTree } from '../tree.ts';
  * may, because such tests are skipped where the server is missing. The code that needs the server is: a
  * module called `testing/redis...`, its importers, and test code that imports the client library itself.
  */
-export const testServerSuffixRule: LintRule = {
+export const serverTestFileNameRule: LintRule = {
   name: 'needed-server',
   *check(tree) {
     for (const { name: server, client } of testServerDependencies) {

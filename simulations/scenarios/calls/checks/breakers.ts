@@ -9,7 +9,7 @@ import {
 } from '../watch.ts';
 
 /** Checks the rules `probe` and `ejection`: which instances are ejected, and how they return. */
-export class BreakersCheck implements UpstreamInvariantCheck {
+export class CircuitBreakerCheck implements UpstreamInvariantCheck {
   readonly #violations: InvariantViolations;
 
   constructor(violations: InvariantViolations) {

@@ -1,9 +1,9 @@
 import type { InvariantViolations } from '../rules.ts';
 import {
   endpointInstanceId,
-  type InstanceSnapshot,
   type ObservedCallAttempt,
   type ObservedUpstreamEndpoint,
+  type UpstreamEndpointSnapshot,
   type UpstreamInvariantCheck,
   type UpstreamTransition,
 } from '../watch.ts';
@@ -18,7 +18,7 @@ export class StaleAttemptCheck implements UpstreamInvariantCheck {
 
   stepped(step: UpstreamTransition): void {
     const fresh = new Set<ObservedUpstreamEndpoint>();
-    const stale = new Map<ObservedUpstreamEndpoint, InstanceSnapshot>();
+    const stale = new Map<ObservedUpstreamEndpoint, UpstreamEndpointSnapshot>();
     for (const { attempt } of step.ended) {
       const standing = step.before.get(attempt.endpoint);
       if (standing === undefined) continue;
@@ -32,7 +32,7 @@ export class StaleAttemptCheck implements UpstreamInvariantCheck {
 
   #unchanged(
     endpoint: ObservedUpstreamEndpoint,
-    standing: InstanceSnapshot,
+    standing: UpstreamEndpointSnapshot,
     { effects, nowMs }: UpstreamTransition,
   ): void {
     const { recent, latency, breaker, avoidUntilMs } = endpoint;
@@ -55,6 +55,6 @@ export class StaleAttemptCheck implements UpstreamInvariantCheck {
   }
 }
 
-function isStale({ epoch }: ObservedCallAttempt, standing: InstanceSnapshot): boolean {
+function isStale({ epoch }: ObservedCallAttempt, standing: UpstreamEndpointSnapshot): boolean {
   return standing.isGone || epoch !== standing.epoch;
 }

@@ -1,10 +1,15 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { type Api, isRedirect } from '../contract.ts';
-import { browserLimits } from '../limits.ts';
+import { browserRetryLimits } from '../limits.ts';
 import { type JsonSchema, jsonSchemaOf } from '../openapi/json-schema.ts';
-import { clientMethodsOf, fromFetchResponse, type OutgoingRequest, type ReceivedResponse } from './call.ts';
+import {
+  type ApiClientRequest,
+  type ApiClientResponse,
+  clientMethodsOf,
+  fromFetchResponse,
+} from './call.ts';
 import type { ClientOf, FetchCallOptions } from './call-types.ts';
-import type { InputEncodingCheck } from './request.ts';
+import type { LossyEncodingCheck } from './request.ts';
 
 type Headers = Readonly<Record<string, string | undefined>>;
 
@@ -25,9 +30,9 @@ export function createFetchClient<A extends Api>(api: A, given: FetchClientOptio
   const { baseUrl = '', headers: common, credentials = 'same-origin', fetch: request = fetch } = given;
 
   const send = async (
-    outgoing: OutgoingRequest,
+    outgoing: ApiClientRequest,
     options: FetchCallOptions = {},
-  ): Promise<ReceivedResponse> => {
+  ): Promise<ApiClientResponse> => {
     const { binding, path, json, form } = outgoing;
     const { method, isRetryable, operation } = binding;
     const { signal, file, timeoutMs = operation.timeoutMs } = options;
@@ -54,7 +59,7 @@ export function createFetchClient<A extends Api>(api: A, given: FetchClientOptio
 
     try {
       for (let attempt = 1; ; attempt += 1) {
-        const isLast = !isRetryable || attempt === browserLimits.attemptsMax;
+        const isLast = !isRetryable || attempt === browserRetryLimits.attemptsMax;
 
         try {
           const response = await request(baseUrl.replace(/\/$/, '') + (api.prefix ?? '') + path, init);
@@ -80,7 +85,7 @@ export function createFetchClient<A extends Api>(api: A, given: FetchClientOptio
             throw new HoldfastError(code, `${method} ${path} got no response.`, { cause });
         }
 
-        await pause(browserLimits.backoffMs * attempt);
+        await pause(browserRetryLimits.backoffMs * attempt);
       }
       throw new HoldfastError('unavailable', `${method} ${path} may have succeeded.`);
     } finally {
@@ -92,7 +97,7 @@ export function createFetchClient<A extends Api>(api: A, given: FetchClientOptio
 }
 
 /** A field is safe to send as URL text if its schema names exactly one type, and the value has that type. */
-const urlCheck: InputEncodingCheck['urlCheck'] = (schema) => {
+const urlCheck: LossyEncodingCheck['urlCheck'] = (schema) => {
   const { properties } = jsonSchemaOf(schema, 'input') ?? {};
 
   const isUnambiguous = (value: unknown, { type, items }: JsonSchema = {}): boolean => {

@@ -62,7 +62,7 @@ type Arguments<Op extends Operation, Options> = Op extends { readonly upload: ob
   ? [input: InputOf<Op['input']>, options: OptionsOf<Op, Options>]
   : [input: InputOf<Op['input']>, options?: OptionsOf<Op, Options>];
 
-export interface OperationMethod<Op extends Operation, Options> {
+export interface ApiClientMethod<Op extends Operation, Options> {
   /** Rejects with an `ApiError` for a declared failure, and with a `HoldfastError` for any other. */
   (...given: Arguments<Op, Options>): Promise<ValueOf<Op>>;
   /** Makes the call, but returns a declared failure as a typed value instead of rejecting. */
@@ -74,5 +74,5 @@ export interface OperationMethod<Op extends Operation, Options> {
 export type ClientOf<A extends Api, Options> = {
   readonly [Name in keyof A['operations']]: A['operations'][Name] extends { readonly stream: infer Item }
     ? (...given: Arguments<A['operations'][Name], Options>) => AsyncGenerator<DecodedOutput<Item>, void>
-    : OperationMethod<A['operations'][Name], Options>;
+    : ApiClientMethod<A['operations'][Name], Options>;
 };

@@ -2,12 +2,12 @@ import { decodeOutput } from '../../../foundation/schema/index.ts';
 import { envelopeType, HoldfastError } from '../../../foundation/std/index.ts';
 import type { Api, Binding } from '../contract.ts';
 import { ApiError, errorFromResponse } from '../errors.ts';
-import { urlTextOf } from '../url.ts';
+import { toUrlParameterText } from '../url.ts';
 import type { FetchCallOptions } from './call-types.ts';
-import { createRequestWriter, type InputEncodingCheck } from './request.ts';
+import { createApiRequestEncoder, type LossyEncodingCheck } from './request.ts';
 import { readOperationStream } from './stream-reader.ts';
 
-export interface OutgoingRequest {
+export interface ApiClientRequest {
   readonly binding: Binding;
   /** The path with its query. */
   readonly path: string;
@@ -17,7 +17,7 @@ export interface OutgoingRequest {
   readonly idempotencyKey: string | undefined;
 }
 
-export interface ReceivedResponse {
+export interface ApiClientResponse {
   readonly status: number;
   readonly headers?: Readonly<Record<string, unknown>>;
   /** Set by a transport that uses `fetch`. */
@@ -26,12 +26,12 @@ export interface ReceivedResponse {
 }
 
 /** How requests are sent. The client of a service and the client of a browser each have their own. */
-export interface ApiClientTransport<Options> extends InputEncodingCheck {
-  send(request: OutgoingRequest, options: Options | undefined): Promise<ReceivedResponse>;
+export interface ApiClientTransport<Options> extends LossyEncodingCheck {
+  send(request: ApiClientRequest, options: Options | undefined): Promise<ApiClientResponse>;
   pause(delayMs: number): Promise<unknown>;
 }
 
-export const fromFetchResponse = (fetched: Response): ReceivedResponse => ({
+export const fromFetchResponse = (fetched: Response): ApiClientResponse => ({
   status: fetched.status,
   headers: Object.fromEntries(
     [...fetched.headers].map(([name, text]) => [
@@ -67,13 +67,13 @@ function methodOf<Options extends FetchCallOptions>(
   transport: ApiClientTransport<Options>,
 ): object {
   const { operation } = binding;
-  const write = createRequestWriter(binding, api.bindings, transport);
+  const write = createApiRequestEncoder(binding, api.bindings, transport);
 
   const open = async (
     input: unknown,
     options?: Options,
     after = options?.after,
-  ): Promise<ReceivedResponse> => {
+  ): Promise<ApiClientResponse> => {
     const hasKeyHeader = operation.idempotencyKey === 'header';
     const idempotencyKey = hasKeyHeader ? (options?.idempotencyKey ?? newKey()) : undefined;
     const headers = headersOf(options, idempotencyKey, after);
@@ -105,7 +105,7 @@ function methodOf<Options extends FetchCallOptions>(
       );
   }
 
-  const read = async (received: ReceivedResponse): Promise<unknown> => {
+  const read = async (received: ApiClientResponse): Promise<unknown> => {
     const isJson = operation.output && /^application\/json/.test(`${received.headers?.['content-type']}`);
     if (operation.download && !isJson) return received.fetched;
     if (!operation.output || received.status === 204) return undefined;
@@ -142,7 +142,8 @@ function headersOf(
   if (after !== undefined) headers['last-event-id'] = encodeURIComponent(after);
 
   for (const [name, value] of Object.entries(options?.headers ?? {})) {
-    if (value !== undefined) headers[name.toLowerCase()] = urlTextOf(JSON.parse(JSON.stringify(value)));
+    if (value !== undefined)
+      headers[name.toLowerCase()] = toUrlParameterText(JSON.parse(JSON.stringify(value)));
   }
   return headers;
 }

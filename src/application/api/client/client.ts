@@ -10,17 +10,22 @@ import type { Calls, RequestOptions, ResponsePreferences } from '../../../networ
 import { type Api, needsHttpTransport } from '../contract.ts';
 import { limits } from '../limits.ts';
 import { createUrlParameterParser } from '../url.ts';
-import { type AnyUser, operationHeader, userHeader } from '../wire.ts';
-import { clientMethodsOf, fromFetchResponse, type OutgoingRequest, type ReceivedResponse } from './call.ts';
+import { operationNameHeader, type UserWithId, userHeader } from '../wire.ts';
+import {
+  type ApiClientRequest,
+  type ApiClientResponse,
+  clientMethodsOf,
+  fromFetchResponse,
+} from './call.ts';
 import type { ClientOf, FetchCallOptions } from './call-types.ts';
-import type { InputEncodingCheck } from './request.ts';
+import type { LossyEncodingCheck } from './request.ts';
 
 /** Sends one request to a service. `calls.request` is such a function. */
-export type Send = (service: string, request: RequestOptions) => Promise<ReceivedResponse>;
+export type Send = (service: string, request: RequestOptions) => Promise<ApiClientResponse>;
 
 export interface CallOptions extends ResponsePreferences, FetchCallOptions {
   /** The user on whose behalf the call is made. */
-  readonly user?: (AnyUser & { readonly claims?: Readonly<Record<string, unknown>> }) | undefined;
+  readonly user?: (UserWithId & { readonly claims?: Readonly<Record<string, unknown>> }) | undefined;
   readonly cookies?: Readonly<Record<string, string>> | undefined;
 }
 
@@ -40,7 +45,7 @@ export function createClient<A extends Api>(
   clusterKey?: string,
   fetch?: Calls['fetch'],
 ): Client<A> {
-  const transport = (request: OutgoingRequest, options: CallOptions = {}): Promise<ReceivedResponse> => {
+  const transport = (request: ApiClientRequest, options: CallOptions = {}): Promise<ApiClientResponse> => {
     const { binding, path, json, idempotencyKey } = request;
     const { name, method, operation } = binding;
     const { timeoutMs = operation.timeoutMs } = options;
@@ -58,7 +63,7 @@ export function createClient<A extends Api>(
 
       // Only clients inside the cluster send this header. The gateway would drop it, and a browser would need
       // a preflight for it.
-      if (binding.params.length > 0) headers[operationHeader] = `${api.name}.${name}`;
+      if (binding.params.length > 0) headers[operationNameHeader] = `${api.name}.${name}`;
     }
 
     const contractTimeouts = operation.timeoutMs && {
@@ -88,9 +93,9 @@ export function createClient<A extends Api>(
 async function sendWithFetch(
   api: Api,
   fetch: Calls['fetch'] | undefined,
-  { binding: { name, method, operation }, path, json, form, headers }: OutgoingRequest,
+  { binding: { name, method, operation }, path, json, form, headers }: ApiClientRequest,
   { file, signal = null as never, timeoutMs, ...holdfast }: CallOptions,
-): Promise<ReceivedResponse> {
+): Promise<ApiClientResponse> {
   if (fetch === undefined) {
     const text = `${api.name}.${name} has a stream or a file: give createClient a fetch function.`;
     throw new HoldfastError('failed_precondition', text);
@@ -120,7 +125,7 @@ async function acceptsLossy(schema: Schema, input: unknown, json: unknown): Prom
  * the service would otherwise read a different value, which matters because older services do not know that
  * parameter.
  */
-const urlCheck: InputEncodingCheck['urlCheck'] = (schema, isPartial) => {
+const urlCheck: LossyEncodingCheck['urlCheck'] = (schema, isPartial) => {
   const read = createUrlParameterParser(schema, isPartial);
   return (fields, texts) =>
     read(texts).every((each) => firstDifferingField(fields, each, false) === undefined);

@@ -1,12 +1,12 @@
 import {
-  describeProblems,
+  describeFieldProblems,
   type FieldProblem,
   type Schema,
   toJson,
 } from '../../../foundation/schema/index.ts';
-import { type Binding, reservedPaths } from '../contract.ts';
+import { type Binding, reservedPathPattern } from '../contract.ts';
 import { InvalidInput } from '../errors.ts';
-import { jsonInputParameter, urlTextOf } from '../url.ts';
+import { jsonInputQueryParameterName, toUrlParameterText } from '../url.ts';
 
 interface Encoded {
   /** The path with its query. */
@@ -22,7 +22,7 @@ type Fields = Readonly<Record<string, unknown>>;
  * Decides whether the service will decode the same value that the client encodes. The browser's
  * implementation is smaller, and returns false when it is unsure.
  */
-export interface InputEncodingCheck {
+export interface LossyEncodingCheck {
   /** Whether `json` is an acceptable encoding of an input that JSON cannot represent in full. */
   acceptsLossy?(schema: Schema, input: unknown, json: unknown): Promise<boolean>;
   /**
@@ -36,17 +36,17 @@ export interface InputEncodingCheck {
  * Returns a function that encodes the input of an operation as a request. It rejects with `InvalidInput` if
  * the handler would receive a value that differs from the input.
  */
-export function createRequestWriter(
+export function createApiRequestEncoder(
   binding: Binding,
   bindings: readonly Binding[],
-  check: InputEncodingCheck,
+  check: LossyEncodingCheck,
 ): (input: unknown) => Encoded | Promise<Encoded> {
   const { path, params, hasBody, operation } = binding;
   const schema = operation.input;
   if (schema === undefined) return () => ({ path });
 
   const rivals = bindings.filter((other) => other !== binding && other.method === binding.method);
-  let isUnambiguous: ReturnType<InputEncodingCheck['urlCheck']> | undefined;
+  let isUnambiguous: ReturnType<LossyEncodingCheck['urlCheck']> | undefined;
 
   const toUrl = (json: unknown): Encoded => {
     isUnambiguous ??= check.urlCheck(schema, hasBody);
@@ -56,10 +56,10 @@ export function createRequestWriter(
     const rest = pick((name) => !params.includes(name));
     const inUrl = pick((name) => !hasBody || params.includes(name));
 
-    const texts = Object.fromEntries(params.map((name) => [name, urlTextOf(inUrl[name] ?? '')]));
+    const texts = Object.fromEntries(params.map((name) => [name, toUrlParameterText(inUrl[name] ?? '')]));
     const query: Query = hasBody ? {} : queryOf(rest);
-    const needsJson = jsonInputParameter in query || !isUnambiguous(inUrl, { ...query, ...texts });
-    if (needsJson) query[jsonInputParameter] = JSON.stringify(inUrl);
+    const needsJson = jsonInputQueryParameterName in query || !isUnambiguous(inUrl, { ...query, ...texts });
+    if (needsJson) query[jsonInputQueryParameterName] = JSON.stringify(inUrl);
 
     return { path: fillPath(binding, texts, rivals) + searchOf(query), json: hasBody ? rest : undefined };
   };
@@ -80,7 +80,7 @@ export function createRequestWriter(
     // The input differs from the given one only if files were taken out of it.
     if (!form || input === given) return encoded;
 
-    form.set(jsonInputParameter, JSON.stringify(encoded.json));
+    form.set(jsonInputQueryParameterName, JSON.stringify(encoded.json));
     return { path: encoded.path, form };
   };
 }
@@ -99,7 +99,7 @@ function withoutFiles(input: unknown, form: FormData): unknown {
 }
 
 const invalid = (problems: readonly FieldProblem[]): InvalidInput =>
-  new InvalidInput(`Invalid input: ${describeProblems(problems)}`, problems);
+  new InvalidInput(`Invalid input: ${describeFieldProblems(problems)}`, problems);
 
 /**
  * Substitutes the parameters into the path. Throws if the resulting path would match a different route, such
@@ -126,7 +126,7 @@ function fillPath(
 
   const path = segments.join('/');
   const reachesPlatformRoute = method === 'GET' || segments.length > 2;
-  if (reservedPaths.test(path) && reachesPlatformRoute) refuse(1, `${path} is reserved`);
+  if (reservedPathPattern.test(path) && reachesPlatformRoute) refuse(1, `${path} is reserved`);
 
   for (const rival of rivals) {
     const others = rival.path.split('/');
@@ -147,8 +147,8 @@ type Query = Record<string, string | readonly string[]>;
 
 function queryOf(fields: Fields): Query {
   const entries = Object.entries(fields).flatMap(([name, value]) => {
-    const texts = [value].flat().map(urlTextOf);
-    return texts.length === 0 ? [] : [[urlTextOf(name), texts.length === 1 ? texts[0] : texts]];
+    const texts = [value].flat().map(toUrlParameterText);
+    return texts.length === 0 ? [] : [[toUrlParameterText(name), texts.length === 1 ? texts[0] : texts]];
   });
   return Object.fromEntries(entries);
 }

@@ -3,7 +3,7 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { Api, Binding } from '../contract.ts';
 import { errorFromResponse } from '../errors.ts';
 import { streamLimits } from '../limits.ts';
-import type { ReceivedResponse } from './call.ts';
+import type { ApiClientResponse } from './call.ts';
 
 const eventPattern = /^(?:event: (\w+)\n)?(?:id: (\S*)\n)?data: (.*)/s;
 const heartbeatEvent = ': alive';
@@ -15,7 +15,7 @@ const heartbeatEvent = ': alive';
 export async function* readOperationStream(
   api: Api,
   binding: Binding,
-  open: (after: string | undefined) => Promise<ReceivedResponse>,
+  open: (after: string | undefined) => Promise<ApiClientResponse>,
   pause: (delayMs: number) => Promise<unknown>,
   signal: AbortSignal | undefined,
 ): AsyncGenerator<unknown, void> {

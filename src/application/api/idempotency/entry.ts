@@ -53,7 +53,10 @@ export function idempotencyEntryOf(service: string, request: IdempotentRequest):
   return { ...request, id, fingerprint: fingerprintOf(input), idempotencyKey };
 }
 
-export function encodeResponse({ user, cookies }: IdempotencyEntry, response: EndpointResponse): string {
+export function encodeResponseForStorage(
+  { user, cookies }: IdempotencyEntry,
+  response: EndpointResponse,
+): string {
   // A cookie may hold a session, which must not be replayed to another client that knows the key.
   const { 'set-cookie': _cookies, ...headers } = response.headers ?? {};
   const kept = user === undefined && response.headers ? { ...response, headers } : response;

@@ -13,7 +13,7 @@ import type { EndpointResponse, ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import type { CallOnceAcrossRetries } from '../server/context.ts';
 import {
-  encodeResponse,
+  encodeResponseForStorage,
   type IdempotencyEntry,
   type IdempotencyRow,
   type IdempotentRequest,
@@ -156,7 +156,7 @@ export class IdempotencyStore {
 
   async #store(tx: Tx, entry: IdempotencyEntry, response: EndpointResponse): Promise<EndpointResponse> {
     // Unlike an UPDATE, an upsert takes no predicate lock that requests with other keys could conflict with.
-    const insert = this.#insert(entry, encodeResponse(entry, response));
+    const insert = this.#insert(entry, encodeResponseForStorage(entry, response));
     await sql`${insert} DO UPDATE SET response = excluded.response`.execute(bookkeeping(tx, 'deferred'));
     return response;
   }

@@ -1,6 +1,6 @@
 import type { Schema } from '../../../foundation/schema/index.ts';
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
-import { type JsonSchema, jsonSchemaOf, resolveReference } from './json-schema.ts';
+import { type JsonSchema, jsonSchemaOf, resolveJsonSchemaReference } from './json-schema.ts';
 
 export type SchemaDirection = 'input' | 'output';
 
@@ -49,7 +49,11 @@ export class OpenApiComponents {
     this.schemas[name] = rebase(own);
 
     const all = { $defs: this.schemas };
-    return { reference: { $ref: prefix + name }, schema: resolveReference(rebase(own), all), root: all };
+    return {
+      reference: { $ref: prefix + name },
+      schema: resolveJsonSchemaReference(rebase(own), all),
+      root: all,
+    };
   }
 
   /**

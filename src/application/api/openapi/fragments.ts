@@ -1,6 +1,6 @@
 /** The pieces of an OpenAPI document that the descriptions of requests and of responses share. */
 import type { Schema } from '../../../foundation/schema/index.ts';
-import type { FileLimits } from '../contract.ts';
+import type { FileTransferLimits } from '../contract.ts';
 import type { OpenApiComponent, SchemaDirection } from './components.ts';
 import type { JsonSchema } from './json-schema.ts';
 
@@ -23,11 +23,11 @@ export function objectSchema(
 const fields = { type: 'array', items: objectSchema({ field: stringSchema, message: stringSchema }) };
 
 /** The default body of an error response. */
-export const errorSchema = objectSchema({
+export const errorResponseJsonSchema = objectSchema({
   error: objectSchema({ code: stringSchema, message: stringSchema, fields }, ['code', 'message']),
 });
 
-export function describeFileBody({ types = ['*/*'], bytesMax }: FileLimits): {
+export function describeOpenApiFileBody({ types = ['*/*'], bytesMax }: FileTransferLimits): {
   description: string;
   content: object;
 } {
@@ -39,7 +39,7 @@ export function describeFileBody({ types = ['*/*'], bytesMax }: FileLimits): {
 }
 
 /** The fields of an object schema, each as OpenAPI describes a header or a parameter. */
-export function describeParameters({ schema }: OpenApiComponent): [string, object][] {
+export function describeOpenApiParameters({ schema }: OpenApiComponent): [string, object][] {
   const { properties = {}, required = [] } = schema;
   return Object.entries(properties).map(([name, field]) => [
     name,

@@ -34,7 +34,7 @@ export function jsonSchemaOf(schema: Schema, side: 'input' | 'output'): JsonSche
 }
 
 /** Follows a reference to one of the definitions of `root`. */
-export function resolveReference(schema: JsonSchema, root: JsonSchema): JsonSchema {
+export function resolveJsonSchemaReference(schema: JsonSchema, root: JsonSchema): JsonSchema {
   const name = schema.$ref?.replace(/^#\/(\$defs|components\/schemas)\//, '') ?? '';
   return root.$defs?.[name] ?? schema;
 }
@@ -45,7 +45,7 @@ export function schemaAlternativesOf(
   root: JsonSchema,
   outer: readonly JsonSchema[] = [],
 ): JsonSchema[] {
-  const own = schema.$ref === '#' ? root : resolveReference(schema, root);
+  const own = schema.$ref === '#' ? root : resolveJsonSchemaReference(schema, root);
   const isRecursive = outer.includes(own);
   if (isRecursive) return [];
 
@@ -102,6 +102,6 @@ export function schemaFieldsOf(schema: JsonSchema, root: JsonSchema): Map<string
 /** Whether the schema describes a file or a list of files. A file's `anyOf` lists its media types. */
 export const isFileSchema = (schema: JsonSchema, root: JsonSchema): boolean => {
   const isBinary = (each: JsonSchema): boolean =>
-    resolveReference(each, root).format === 'binary' || (each.anyOf ?? []).some(isBinary);
+    resolveJsonSchemaReference(each, root).format === 'binary' || (each.anyOf ?? []).some(isBinary);
   return isBinary(arraySchemaOf(schema, root)?.items || schema);
 };

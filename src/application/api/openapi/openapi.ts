@@ -1,7 +1,7 @@
 import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
 import type { Api, Binding } from '../contract.ts';
 import { OpenApiComponents } from './components.ts';
-import { errorSchema, type OpenApiSchemaRegistrar } from './fragments.ts';
+import { errorResponseJsonSchema, type OpenApiSchemaRegistrar } from './fragments.ts';
 import { describeOpenApiRequest } from './request.ts';
 import { describeErrorResponses, describeSuccessResponses } from './responses.ts';
 
@@ -46,7 +46,7 @@ function securityOf(api: Api, { isPublic, auth }: Binding): object[] {
 /** Describes APIs as OpenAPI 3.1. Throws `invalid_argument` if a JSON Schema is missing or routes clash. */
 export function openApi(apis: readonly Api[], options: OpenApiOptions = {}): Record<string, unknown> {
   const { title = apis.map(({ name }) => name).join(', '), version = '0.0.0', internal = false } = options;
-  const components = new OpenApiComponents({ Error: errorSchema });
+  const components = new OpenApiComponents({ Error: errorResponseJsonSchema });
 
   const paths: Record<string, Record<string, object>> = {};
   for (const api of apis) {

@@ -1,9 +1,9 @@
 import type { Schema } from '../../../foundation/schema/index.ts';
-import type { Binding, FileLimits } from '../contract.ts';
+import type { Binding, FileTransferLimits } from '../contract.ts';
 import { limits } from '../limits.ts';
 import {
-  describeFileBody,
-  describeParameters,
+  describeOpenApiFileBody,
+  describeOpenApiParameters,
   type OpenApiSchemaRegistrar,
   stringSchema,
 } from './fragments.ts';
@@ -16,7 +16,7 @@ export function describeOpenApiRequest(binding: Binding, describe: OpenApiSchema
 
   const parametersIn = (place: string, schema: Schema | undefined): object[] => {
     if (!schema) return [];
-    const fields = describeParameters(describe(schema, 'input', place));
+    const fields = describeOpenApiParameters(describe(schema, 'input', place));
     return fields.map(([name, field]) => ({ name, in: place, ...field }));
   };
 
@@ -54,9 +54,9 @@ function idempotencyKeyParameter(): object {
  * A generated client always sends the first media type that is listed. So several types are described as a
  * wildcard, for which the service detects the type from the file's first bytes.
  */
-function uploadBody({ types = ['*/*'], bytesMax }: FileLimits): object {
-  if (types.length === 1) return describeFileBody({ types, bytesMax });
+function uploadBody({ types = ['*/*'], bytesMax }: FileTransferLimits): object {
+  if (types.length === 1) return describeOpenApiFileBody({ types, bytesMax });
 
-  const { description, content } = describeFileBody({ bytesMax });
+  const { description, content } = describeOpenApiFileBody({ bytesMax });
   return { description: `${description}: ${types.join(', ')}`, content };
 }

@@ -7,10 +7,10 @@ import {
   type Operation,
   successStatusesOf,
 } from '../contract.ts';
-import { statusAndCodeOf } from '../errors.ts';
+import { failureStatusAndCodeOf } from '../errors.ts';
 import {
-  describeFileBody,
-  describeParameters,
+  describeOpenApiFileBody,
+  describeOpenApiParameters,
   type OpenApiSchemaRegistrar,
   objectSchema,
   stringSchema,
@@ -24,7 +24,7 @@ const json = (schema: object): { content: object } => ({ content: { 'application
 export function describeSuccessResponses(operation: Operation, describe: OpenApiSchemaRegistrar): object {
   const { output, responseHeaders } = operation;
   const declaredHeaders = responseHeaders
-    ? describeParameters(describe(responseHeaders, 'input', 'responseHeaders'))
+    ? describeOpenApiParameters(describe(responseHeaders, 'input', 'responseHeaders'))
     : [];
   const body = successBodyOf(operation, describe);
 
@@ -56,7 +56,7 @@ function successBodyOf(operation: Operation, describe: OpenApiSchemaRegistrar): 
     };
   }
 
-  const file = download && describeFileBody(download);
+  const file = download && describeOpenApiFileBody(download);
   if (!output) return file;
 
   const { content } = json(describe(output, 'output', 'output').reference);
@@ -78,7 +78,7 @@ export function describeErrorResponses(
 
   const failures = Object.keys(errors).map((reason) => {
     const declaredBody = failureBodyOf(operation, reason, describe);
-    const { status } = statusAndCodeOf(operation, reason);
+    const { status } = failureStatusAndCodeOf(operation, reason);
 
     // Any status but 422 can also come from a HoldfastError or from the gateway.
     const otherBodies = status === 422 ? [] : genericBodies;

@@ -1,6 +1,6 @@
 // Size limits, media types and errors for uploads, downloads and forms.
 
-import type { FileLimits } from '../contract.ts';
+import type { FileTransferLimits } from '../contract.ts';
 
 export const httpError = (statusCode: number, text: string): Error =>
   Object.assign(new Error(text), { statusCode });
@@ -11,7 +11,7 @@ export const bodyTooLargeError = (bytesMax: number): Error =>
 export const mediaTypeEssence = (type: string | undefined): string =>
   type?.split(';', 1)[0]?.trim().toLowerCase() || 'application/octet-stream';
 
-export const allowsMediaType = ({ types = ['*/*'] }: FileLimits, type: string): boolean =>
+export const allowsMediaType = ({ types = ['*/*'] }: FileTransferLimits, type: string): boolean =>
   types.some((each) => each === '*/*' || each === type || each === `${type.split('/', 1)[0]}/*`);
 
 export async function* withByteLimit(

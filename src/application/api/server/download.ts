@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import type { ReadableStream as NodeStream } from 'node:stream/web';
 import { ignore } from '../../../foundation/std/index.ts';
 import type { EndpointResponse, ServiceContext } from '../../service/index.ts';
-import type { FileLimits } from '../contract.ts';
+import type { FileTransferLimits } from '../contract.ts';
 import { allowsMediaType, mediaTypeEssence, withByteLimit } from './bodies.ts';
 import { type ByteRange, parseRangeHeader, sliceChunks } from './range.ts';
 
@@ -22,7 +22,7 @@ export interface Download {
 
 export interface DownloadRequest {
   readonly operation: string;
-  readonly fileLimits: FileLimits;
+  readonly fileLimits: FileTransferLimits;
   /** The request's `Range` header, if it applies. */
   readonly range: string | undefined;
   readonly onClose: (listener: () => void) => void;

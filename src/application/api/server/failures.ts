@@ -1,8 +1,8 @@
-import { describeProblems, encodeOutput, type Schema } from '../../../foundation/schema/index.ts';
+import { describeFieldProblems, encodeOutput, type Schema } from '../../../foundation/schema/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { EndpointResponse } from '../../service/index.ts';
 import { type Binding, failureDataSchemaOf } from '../contract.ts';
-import { type ApiError, InvalidInput, receivedErrorSchemas, statusAndCodeOf } from '../errors.ts';
+import { type ApiError, failureStatusAndCodeOf, InvalidInput, receivedErrorSchemas } from '../errors.ts';
 import type { ErrorEnvelope } from '../wire.ts';
 import { maskUpstreamError } from './foreign-errors.ts';
 
@@ -29,7 +29,7 @@ export async function declaredFailureResponse(binding: Binding, error: unknown):
     const what = `The data of ${name}'s error ${reason}`;
     const data = schema && (await validatedOutput(isParsed ? undefined : schema, error.data, what));
 
-    const { status, code } = statusAndCodeOf(operation, reason);
+    const { status, code } = failureStatusAndCodeOf(operation, reason);
     return errorResponse(status, { code, message, reason, data });
   }
 
@@ -52,6 +52,6 @@ export async function validatedOutput(
   const result = await encodeOutput(schema, value);
   if (result.problems === undefined) return result.value;
 
-  const text = `${what} does not match its schema, or cannot be sent: ${describeProblems(result.problems)}`;
+  const text = `${what} does not match its schema, or cannot be sent: ${describeFieldProblems(result.problems)}`;
   throw new Error(text);
 }

@@ -4,11 +4,11 @@
 /** Maps the signal of each open stream to the listener to call if the stream turns out to be a feed. */
 const streams = new WeakMap<AbortSignal, () => void>();
 
-export const onStreamMarkedAsFeed = (signal: AbortSignal, listener: () => void): void =>
+export const onStreamMarkedToEndOnDrain = (signal: AbortSignal, listener: () => void): void =>
   void streams.set(signal, listener);
 
 /**
  * Marks the stream that owns `signal` as a feed, which a draining service ends at once. It does nothing for
  * any other signal.
  */
-export const markStreamAsFeed = (signal: AbortSignal): void => streams.get(signal)?.();
+export const markStreamToEndOnDrain = (signal: AbortSignal): void => streams.get(signal)?.();

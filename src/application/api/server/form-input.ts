@@ -2,24 +2,24 @@ import type { FieldProblem } from '../../../foundation/schema/index.ts';
 import type { EndpointRequest } from '../../service/index.ts';
 import type { Binding } from '../contract.ts';
 import { arraySchemaOf, jsonSchemaOf, schemaFieldsOf } from '../openapi/json-schema.ts';
-import { createUrlParameterParser, jsonInputParameter } from '../url.ts';
+import { createUrlParameterParser, jsonInputQueryParameterName } from '../url.ts';
 import type { FormBody } from './form.ts';
-import { HtmlFormFields } from './html-form-fields.ts';
-import { QueryFieldSyntaxHandler } from './query-notations.ts';
+import { HtmlFormFieldReader } from './html-form-fields.ts';
+import { QueryFieldNotationParser } from './query-notations.ts';
 import type { SpooledFile } from './spool.ts';
 
 /** Turns the fields and files of a form into the values that the input's schema describes. */
 export class FormInputConverter {
-  readonly #notations: QueryFieldSyntaxHandler;
-  readonly #fields: HtmlFormFields;
+  readonly #notations: QueryFieldNotationParser;
+  readonly #fields: HtmlFormFieldReader;
   readonly #read: ReturnType<typeof createUrlParameterParser>;
   readonly #lists: ReadonlySet<string>;
 
   constructor(binding: Binding, schema: NonNullable<Binding['operation']['input']>) {
     const root = jsonSchemaOf(schema, 'input') ?? {};
     const lists = [...schemaFieldsOf(root, root)].filter(([, field]) => arraySchemaOf(field.schema, root));
-    this.#notations = new QueryFieldSyntaxHandler(binding);
-    this.#fields = new HtmlFormFields(schema);
+    this.#notations = new QueryFieldNotationParser(binding);
+    this.#fields = new HtmlFormFieldReader(schema);
     this.#read = createUrlParameterParser(schema, false);
     this.#lists = new Set(lists.map(([name]) => name));
   }
@@ -63,7 +63,7 @@ export class FormInputConverter {
 /** A typed client sends all fields but the files as one JSON text. */
 function exactFieldsOf(texts: EndpointRequest['query']): unknown {
   try {
-    return JSON.parse(String(texts[jsonInputParameter]));
+    return JSON.parse(String(texts[jsonInputQueryParameterName]));
   } catch {
     return undefined;
   }

@@ -16,7 +16,7 @@ type Texts = EndpointRequest['query'];
  * Reads the fields of an HTML form as its user meant them. A browser sends an empty text for a control that
  * was left blank, `on` for a ticked checkbox, and nothing for one that is not ticked.
  */
-export class HtmlFormFields {
+export class HtmlFormFieldReader {
   readonly #root: JsonSchema;
   readonly #fields: ReturnType<typeof schemaFieldsOf>;
 

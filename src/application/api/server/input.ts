@@ -13,12 +13,12 @@ import {
   schemaAlternativesOf,
   schemaFieldsOf,
 } from '../openapi/json-schema.ts';
-import { createUrlParameterParser, jsonInputParameter, urlTextOf } from '../url.ts';
+import { createUrlParameterParser, jsonInputQueryParameterName, toUrlParameterText } from '../url.ts';
 import type { OperationRequest } from './exchange.ts';
 import type { FormBody } from './form.ts';
 import { FormInputConverter } from './form-input.ts';
-import { HtmlFormFields } from './html-form-fields.ts';
-import { QueryFieldSyntaxHandler } from './query-notations.ts';
+import { HtmlFormFieldReader } from './html-form-fields.ts';
+import { QueryFieldNotationParser } from './query-notations.ts';
 
 type Request = Pick<EndpointRequest, 'params' | 'query' | 'body'>;
 
@@ -36,7 +36,7 @@ export interface ValidatedRequest {
 type Checked = ValidatedRequest | { readonly problems: readonly FieldProblem[] };
 
 /** Returns a function that validates the input, the headers and the cookies of a request. */
-export function createRequestReader(
+export function createRequestValidator(
   binding: Binding,
 ): (raw: Request, request: OperationRequest, form?: FormBody) => Promise<Checked> {
   const { operation } = binding;
@@ -102,9 +102,9 @@ function validatingReader(
     };
   }
 
-  const notations = new QueryFieldSyntaxHandler(binding);
+  const notations = new QueryFieldNotationParser(binding);
   // Blank fields are dropped only for GET. For a DELETE, dropping a blank filter could delete everything.
-  const fields = method === 'GET' ? new HtmlFormFields(schema) : undefined;
+  const fields = method === 'GET' ? new HtmlFormFieldReader(schema) : undefined;
   return async ({ params, query: given, body }, { headers }) => {
     let query = notations.normalize(given);
 
@@ -168,7 +168,7 @@ function inputReader(binding: Binding): InputReader {
 
     if (exact === undefined) return read({ ...request.query, ...segmentsOf(request.params) });
 
-    const covered = new Set([jsonInputParameter, ...Object.keys(exact).map(urlTextOf)]);
+    const covered = new Set([jsonInputQueryParameterName, ...Object.keys(exact).map(toUrlParameterText)]);
     const others = Object.entries(request.query).filter(([name]) => !covered.has(name));
     if (others.length === 0) return [exact];
 
@@ -188,7 +188,7 @@ function segmentReader(
 
   const itemsOf = (text = ''): string | string[] => {
     try {
-      return JSON.parse(text).map(urlTextOf);
+      return JSON.parse(text).map(toUrlParameterText);
     } catch {
       return text;
     }
@@ -205,12 +205,14 @@ function segmentReader(
  * hook may have authorized the request by its path.
  */
 function exactFieldsOf({ query, params }: Request): Record<string, unknown> | undefined {
-  const text = query[jsonInputParameter];
+  const text = query[jsonInputQueryParameterName];
   if (typeof text !== 'string') return undefined;
 
   try {
     const fields = JSON.parse(text);
-    const agrees = Object.entries(params).every(([name, segment]) => urlTextOf(fields[name]) === segment);
+    const agrees = Object.entries(params).every(
+      ([name, segment]) => toUrlParameterText(fields[name]) === segment,
+    );
     return agrees && typeof fields === 'object' && fields !== null ? fields : undefined;
   } catch {
     return undefined;

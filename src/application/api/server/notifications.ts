@@ -4,7 +4,7 @@ import type { Calls, Discovery, Instance } from '../../../network/calls/index.ts
 import { CallContext } from '../../../network/calls/serving/index.ts';
 import type { Endpoint, ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
-import { markStreamAsFeed } from './feeds.ts';
+import { markStreamToEndOnDrain } from './feeds.ts';
 
 /**
  * Wakes handlers on all instances of a service. A notification has no data, so watchers reread their state.
@@ -96,7 +96,7 @@ export class InstanceNotifier {
   }
 
   async *#watch(topic: string, signal: AbortSignal): AsyncGenerator<void, void> {
-    markStreamAsFeed(signal);
+    markStreamToEndOnDrain(signal);
     const relay = this.#context.notificationRelay;
     if (relay === undefined) this.#discover();
 

@@ -10,11 +10,15 @@ import type { AuthenticationRequest, OperationRequest } from './exchange.ts';
 import { maskUpstreamError } from './foreign-errors.ts';
 import { operationListEndpoint } from './listing.ts';
 import { InstanceNotifier } from './notifications.ts';
-import { type AnyHandler, type OperationDependencies, operationEndpointOf } from './operation.ts';
+import {
+  type OperationDependencies,
+  operationEndpointOf,
+  type UntypedOperationHandler,
+} from './operation.ts';
 import { openRequestAuthenticator } from './users.ts';
 
 /** The options of `implement`, with their type parameters erased. */
-export interface UntypedImplementation
+export interface UntypedApiImplementation
   extends AnyEventOptions,
     AnyJobOptions,
     Pick<OperationDependencies, 'authorize' | 'middleware' | 'idempotencyScope' | 'errorBody'> {
@@ -22,7 +26,7 @@ export interface UntypedImplementation
   stop?(state: unknown): unknown;
   authenticate?(request: AuthenticationRequest, scope: object): unknown;
   actions?(scope: object): Record<string, Action>;
-  readonly handlers: Readonly<Record<string, AnyHandler>>;
+  readonly handlers: Readonly<Record<string, UntypedOperationHandler>>;
   readonly uses?: Readonly<Record<string, Api>> | undefined;
   readonly idempotencyRetentionMs?: number | undefined;
   readonly sagas?: TransactionDefinitions | undefined;
@@ -30,18 +34,18 @@ export interface UntypedImplementation
 }
 
 /** A typed service that is running, but not yet attached to a server. */
-export interface OpenedService {
+export interface OpenedTypedService {
   readonly endpoints: readonly Endpoint[];
   /** The service's context with its clients. */
   readonly scope: ServiceContext;
   close(): Promise<void>;
 }
 
-export async function openService(
+export async function openTypedService(
   api: Api,
-  options: UntypedImplementation,
+  options: UntypedApiImplementation,
   context: ServiceContext,
-): Promise<OpenedService> {
+): Promise<OpenedTypedService> {
   const { name, bindings } = api;
   const { handlers, idempotencyRetentionMs = limits.idempotencyRetentionMs } = options;
   const clients = clientsOf(name, options, context);
@@ -83,7 +87,7 @@ export async function openService(
 
     const parts = { ...options, api, context, scope, clients, users, store, notifier, transfers };
     const endpoints = bindings
-      .map((each) => operationEndpointOf(each, handlers[each.name] as AnyHandler, parts))
+      .map((each) => operationEndpointOf(each, handlers[each.name] as UntypedOperationHandler, parts))
       .map(hidingForeignErrors);
     context.meter.gauge(operationCount, [], (report) => report(bindings.length));
 
@@ -132,11 +136,11 @@ function hidingForeignErrors(endpoint: Endpoint): Endpoint {
 }
 
 const authenticator =
-  (options: UntypedImplementation, scope: object) =>
+  (options: UntypedApiImplementation, scope: object) =>
   (request: OperationRequest, { name, operation }: Binding): unknown =>
     options.authenticate?.({ ...request, operation: { ...operation, name } }, scope);
 
-function clientsOf(name: string, { uses = {} }: UntypedImplementation, context: ServiceContext): object {
+function clientsOf(name: string, { uses = {} }: UntypedApiImplementation, context: ServiceContext): object {
   const call: Send = (service, request) => context.calls.request(service, request);
   const fetch: ServiceContext['calls']['fetch'] = (input, init) => context.calls.fetch(input, init);
 

@@ -1,4 +1,4 @@
-import { describeProblems } from '../../../foundation/schema/index.ts';
+import { describeFieldProblems } from '../../../foundation/schema/index.ts';
 import { HoldfastError, must } from '../../../foundation/std/index.ts';
 import {
   type Endpoint,
@@ -9,21 +9,21 @@ import {
   wantsEnvelope,
 } from '../../service/index.ts';
 import { type Api, type Binding, needsHttpTransport, successStatusesOf } from '../contract.ts';
-import { ApiError, statusAndCodeOf } from '../errors.ts';
+import { ApiError, failureStatusAndCodeOf } from '../errors.ts';
 import type { IdempotentRequest } from '../idempotency/entry.ts';
 import type { IdempotencyStore, IdempotentHandlerContext } from '../idempotency/idempotency.ts';
-import type { AnyUser, ApiErrorResponse, ErrorEnvelope } from '../wire.ts';
+import type { ApiErrorResponse, ErrorEnvelope, UserWithId } from '../wire.ts';
 import { mergeHeaders, type OperationRequest, operationRequestOf, ResponseBuilder } from './exchange.ts';
 import { declaredFailureResponse, errorResponse, validatedOutput } from './failures.ts';
 import type { FormBody } from './form.ts';
-import { createRequestReader, type ValidatedRequest } from './input.ts';
+import { createRequestValidator, type ValidatedRequest } from './input.ts';
 import type { InstanceNotifier } from './notifications.ts';
 import type { StreamOrFileHandlerResult, StreamOrFileHandlerRunner } from './transfers.ts';
-import { UnstorableValueMapper } from './unstorable-values.ts';
+import { UnstorableValueErrorMapper } from './unstorable-values.ts';
 import { type RequestAuthenticator, refuseCrossSiteRequest, unauthenticatedResponse } from './users.ts';
 
-export type AnyHandler = (input: unknown, context: object) => unknown;
-export type AnyMiddleware = (context: object, next: (added?: object) => Promise<unknown>) => unknown;
+export type UntypedOperationHandler = (input: unknown, context: object) => unknown;
+export type UntypedMiddleware = (context: object, next: (added?: object) => Promise<unknown>) => unknown;
 
 type AnyAuthorizer = (user: unknown, params: object) => unknown;
 
@@ -39,7 +39,7 @@ export interface OperationDependencies {
   readonly notifier: InstanceNotifier;
   readonly transfers: StreamOrFileHandlerRunner | undefined;
   readonly authorize?: Readonly<Record<string, AnyAuthorizer | undefined>> | undefined;
-  readonly middleware?: readonly AnyMiddleware[] | undefined;
+  readonly middleware?: readonly UntypedMiddleware[] | undefined;
   readonly idempotencyScope?: ((context: object) => unknown) | undefined;
   readonly errorBody?: ((error: ApiErrorResponse) => unknown) | undefined;
 }
@@ -47,7 +47,7 @@ export interface OperationDependencies {
 /** A request that has been authenticated and validated. */
 interface Admitted extends ValidatedRequest {
   readonly raw: EndpointRequest;
-  readonly user: AnyUser | undefined;
+  readonly user: UserWithId | undefined;
   /** The headers that middleware sets. */
   readonly outer?: ResponseBuilder;
 }
@@ -55,7 +55,7 @@ interface Admitted extends ValidatedRequest {
 /** Wraps a handler with authentication, authorization, validation, middleware and deduplication, in order. */
 export function operationEndpointOf(
   binding: Binding,
-  handler: AnyHandler,
+  handler: UntypedOperationHandler,
   parts: OperationDependencies,
 ): Endpoint {
   const { method, path, isPublic, hasBody, operation } = binding;
@@ -79,22 +79,24 @@ export function operationEndpointOf(
 
 class ServedOperation {
   readonly #binding: Binding;
-  readonly #handler: AnyHandler;
+  readonly #handler: UntypedOperationHandler;
   readonly #parts: OperationDependencies;
   readonly #statuses: readonly number[];
-  readonly #read: ReturnType<typeof createRequestReader>;
-  readonly #unstorable: UnstorableValueMapper | undefined;
+  readonly #read: ReturnType<typeof createRequestValidator>;
+  readonly #unstorable: UnstorableValueErrorMapper | undefined;
   #template: object | undefined;
 
-  constructor(binding: Binding, handler: AnyHandler, parts: OperationDependencies) {
+  constructor(binding: Binding, handler: UntypedOperationHandler, parts: OperationDependencies) {
     this.#binding = binding;
     this.#handler = handler;
     this.#parts = parts;
     this.#statuses = successStatusesOf(binding.operation);
-    this.#read = createRequestReader(binding);
+    this.#read = createRequestValidator(binding);
 
     const isAtomic = typeof binding.operation.idempotencyKey === 'function';
-    this.#unstorable = isAtomic ? new UnstorableValueMapper(binding.name, parts.context.log) : undefined;
+    this.#unstorable = isAtomic
+      ? new UnstorableValueErrorMapper(binding.name, parts.context.log)
+      : undefined;
   }
 
   handle(raw: EndpointRequest): Promise<EndpointResponse> {
@@ -147,7 +149,7 @@ class ServedOperation {
   async #admit(
     raw: EndpointRequest,
     request: OperationRequest,
-    user: AnyUser | undefined,
+    user: UserWithId | undefined,
     form: FormBody | undefined,
   ): Promise<EndpointResponse> {
     const { operation } = this.#binding;
@@ -155,7 +157,7 @@ class ServedOperation {
 
     const valid = await this.#read(raw, request, form);
     if (valid.problems !== undefined) {
-      const message = `Invalid input: ${describeProblems(valid.problems)}`;
+      const message = `Invalid input: ${describeFieldProblems(valid.problems)}`;
       const status = operation.invalidStatus ?? api.invalidStatus ?? 400;
       return errorResponse(status, { code: 'invalid_argument', message, fields: valid.problems });
     }
@@ -312,5 +314,5 @@ class ServedOperation {
   readonly #noDatabase = { get: (): unknown => this.#parts.context.database };
 
   readonly #fail = (reason: string, data: unknown, message?: string): ApiError =>
-    new ApiError(reason, data, message, statusAndCodeOf(this.#binding.operation, reason).code);
+    new ApiError(reason, data, message, failureStatusAndCodeOf(this.#binding.operation, reason).code);
 }

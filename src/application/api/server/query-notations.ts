@@ -18,7 +18,7 @@ const unsupportedNotation = 'cannot be read: repeat the parameter for a list, an
  * Handles other notations for the fields of a query, such as `ids[]=1`. A schema would ignore them as unknown
  * fields, so a filter would silently be dropped and the request would apply to all rows.
  */
-export class QueryFieldSyntaxHandler {
+export class QueryFieldNotationParser {
   /** Undefined if the schema cannot list its fields. */
   readonly #declared: ReadonlyMap<string, SchemaField> | undefined;
   readonly #root: JsonSchema;

@@ -4,7 +4,7 @@ import type { Binding } from '../contract.ts';
 import { streamLimits } from '../limits.ts';
 import { declaredFailureResponse, validatedOutput } from './failures.ts';
 
-export const streamHeaders = {
+export const serverSentEventHeaders = {
   'content-type': 'text/event-stream; charset=utf-8',
   'cache-control': 'no-store',
   'x-accel-buffering': 'no',

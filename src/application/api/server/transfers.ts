@@ -7,11 +7,11 @@ import { limits } from '../limits.ts';
 import { bodyTooLargeError, httpError, withByteLimit } from './bodies.ts';
 import { type Download, downloadResponseOf } from './download.ts';
 import type { ResponseBuilder } from './exchange.ts';
-import { onStreamMarkedAsFeed } from './feeds.ts';
+import { onStreamMarkedToEndOnDrain } from './feeds.ts';
 import { type FormBody, readForm } from './form.ts';
 import { requestedRange } from './range.ts';
 import { FormFileSpool } from './spool.ts';
-import { streamHeaders, writeOperationStream } from './stream-writer.ts';
+import { serverSentEventHeaders, writeOperationStream } from './stream-writer.ts';
 import { openUpload } from './upload.ts';
 
 export interface StreamOrFileHandlerResult extends Partial<EndpointResponse> {
@@ -78,7 +78,7 @@ export class StreamOrFileHandlerRunner {
     const ending = new AbortController();
     const { signal } = ending;
     if (cursor) this.#endAtDrain(ending);
-    else if (stream) onStreamMarkedAsFeed(signal, () => this.#endAtDrain(ending));
+    else if (stream) onStreamMarkedToEndOnDrain(signal, () => this.#endAtDrain(ending));
     http.onClose(() => {
       this.#streams.delete(ending);
       ending.abort();
@@ -102,7 +102,7 @@ export class StreamOrFileHandlerRunner {
     const items = (value as AsyncIterable<unknown>)[Symbol.asyncIterator]();
     const stop = (): void => this.#awaitAtClose(Promise.resolve(items.return?.()).catch(ignore));
     const content = await writeOperationStream(binding, items, stop, signal, this.#context);
-    return { content, headers: streamHeaders };
+    return { content, headers: serverSentEventHeaders };
   }
 
   #endAtDrain(ending: AbortController): void {

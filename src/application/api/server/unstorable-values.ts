@@ -14,7 +14,7 @@ function isUnstorableValue(error: unknown): error is Error {
  * retry the step and then its compensation forever. A 4xx promises that nothing has happened, so this is only
  * for handlers whose whole effect is their transaction.
  */
-export class UnstorableValueMapper {
+export class UnstorableValueErrorMapper {
   readonly #rolledBack = new WeakSet<Error>();
   readonly #operation: string;
   readonly #log: Logger;

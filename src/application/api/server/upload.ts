@@ -1,6 +1,6 @@
 import { buffer } from 'node:stream/consumers';
 import type { EndpointRequest } from '../../service/index.ts';
-import type { FileLimits } from '../contract.ts';
+import type { FileTransferLimits } from '../contract.ts';
 import {
   allowsMediaType,
   bodyTooLargeError,
@@ -43,7 +43,7 @@ const signatureBytesMax = 12;
 export async function openUpload(
   { headers }: EndpointRequest,
   chunks: AsyncIterable<Uint8Array>,
-  fileLimits: FileLimits,
+  fileLimits: FileTransferLimits,
 ): Promise<Upload> {
   const claimed = mediaTypeEssence(headers['content-type']);
   const isEncoded = (headers['content-encoding'] ?? 'identity') !== 'identity';

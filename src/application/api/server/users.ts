@@ -8,7 +8,7 @@ import {
   type ServiceContext,
 } from '../../service/index.ts';
 import type { Api, Binding, Operation } from '../contract.ts';
-import { type AnyUser, type User, userHeader } from '../wire.ts';
+import { type User, type UserWithId, userHeader } from '../wire.ts';
 import type { OperationRequest } from './exchange.ts';
 import { errorResponse } from './failures.ts';
 
@@ -16,7 +16,11 @@ export interface RequestAuthenticator {
   /** Whether the service has its own `authenticate`. */
   readonly isOwn: boolean;
   /** Returns undefined for an anonymous request, and rejects with `unauthenticated` for a forged one. */
-  identify(request: OperationRequest, binding: Binding, raw: EndpointRequest): Promise<AnyUser | undefined>;
+  identify(
+    request: OperationRequest,
+    binding: Binding,
+    raw: EndpointRequest,
+  ): Promise<UserWithId | undefined>;
   close(): void;
 }
 
@@ -54,8 +58,8 @@ export async function openRequestAuthenticator(
   };
 }
 
-const isUser = (value: unknown): value is AnyUser => {
-  const { id } = Object(value) as Partial<AnyUser>;
+const isUser = (value: unknown): value is UserWithId => {
+  const { id } = Object(value) as Partial<UserWithId>;
   return typeof id === 'string' || Number.isFinite(id);
 };
 
@@ -85,7 +89,7 @@ async function gatewayUsers(service: string, context: ServiceContext): Promise<R
   };
 }
 
-function decodeUser(text: string, isOwn: boolean): AnyUser | User {
+function decodeUser(text: string, isOwn: boolean): UserWithId | User {
   try {
     const user: unknown = JSON.parse(Buffer.from(text, 'base64url').toString());
     if (isUser(user)) return isOwn ? user : { id: String(user.id), claims: (user as User).claims ?? {} };

@@ -25,7 +25,7 @@ const effect =
   };
 const effects = (table: string) => ({ migrations: [`CREATE TABLE ${table} (id TEXT, what TEXT)`] });
 
-export const participantFixture = (name: string) =>
+export const participantServiceFixture = (name: string) =>
   defineService({
     name,
     database: effects(name),
@@ -51,7 +51,7 @@ export const participantFixture = (name: string) =>
  * `provider` stands for a system outside the database, and records refunds. Release 2 adds a step and a
  * condition to the saga.
  */
-export function shopFixture(release: 1 | 2, provider: Map<string, string>, instances: object[]) {
+export function shopServiceFixture(release: 1 | 2, provider: Map<string, string>, instances: object[]) {
   const start = defineSaga('order')
     .local('hold', { run: effect('shop', 'hold'), compensate: effect('shop', 'undo hold') })
     .step('pay', {

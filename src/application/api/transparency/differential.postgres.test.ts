@@ -5,8 +5,8 @@ import { Prng } from '../../../foundation/std/index.ts';
 import { sql } from '../../../storage/database/index.ts';
 import { askPostgres, newPostgres } from '../../../storage/database/testing/postgres/index.ts';
 import {
-  generateSqlProgram,
-  runSqlProgram,
+  generateRandomSqlSteps,
+  runSqlSteps,
   schemaSqlForRole,
   tableSnapshotSql,
 } from './testing/programs.ts';
@@ -15,7 +15,7 @@ import { startTransactionalHandlers, TestNoteEvent, transactionalHandlerKinds } 
 const seed = Number(process.env.HOLDFAST_SEED ?? 1);
 const role = `holdfast_test_${randomBytes(6).toString('hex')}`;
 const prng = new Prng(seed);
-const programs = Array.from({ length: 50 }, (_, id) => generateSqlProgram(prng, id, role));
+const programs = Array.from({ length: 50 }, (_, id) => generateRandomSqlSteps(prng, id, role));
 const ids = [...programs.keys()];
 
 /** Runs the programs one by one through plain `pg`. A table stands in for the events. */
@@ -30,7 +30,7 @@ async function runPlainly(url) {
 
   const failed = [];
   for (const [id, program] of programs.entries()) {
-    await runSqlProgram(['BEGIN ISOLATION LEVEL SERIALIZABLE', ...program, 'COMMIT'], send).catch(
+    await runSqlSteps(['BEGIN ISOLATION LEVEL SERIALIZABLE', ...program, 'COMMIT'], send).catch(
       async () => {
         await send('ROLLBACK');
         failed.push(id);
@@ -52,7 +52,7 @@ beforeAll(async () => {
   expected = await runPlainly(plain.place.url).finally(plain.remove);
 
   service = await startTransactionalHandlers(schemaSqlForRole(role), (id, tx) =>
-    runSqlProgram(programs[id], (text) =>
+    runSqlSteps(programs[id], (text) =>
       text === 'publish' ? tx.publish(TestNoteEvent, id) : sql.raw(text).execute(tx),
     ),
   );

@@ -2,9 +2,9 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import type { ResolvedConsumerConfig } from '../options.ts';
-import { eventTables, inEventTransaction, nextVersionSql } from '../schema.ts';
+import { eventTables, inEventTablesTransaction, nextCursorVersionSql } from '../schema.ts';
 import type { ConsumerStatus, StoredEvent } from '../wire.ts';
-import { PartitionStore } from './store.ts';
+import { ConsumerPartitionStore } from './store.ts';
 
 export async function consumerStatus(
   service: string,
@@ -49,21 +49,21 @@ export function resolveDeadLetters(
   context: ServiceContext,
 ): Promise<number> {
   const nowMs = Math.floor(context.host.clock.wallMs());
-  return inEventTransaction(context.database, async (tx) => {
+  return inEventTablesTransaction(context.database, async (tx) => {
     const dead = tx.selectFrom('holdfast_event_parked').where((eb) => eb.and({ service, state: 'dead' }));
     const chosen = id === 'all' ? dead : dead.where('id', '=', id);
     // Changing the cursors' versions locks the partitions, and aborts any worker that is about to queue an
     // event behind these dead letters.
     await tx
       .updateTable('holdfast_event_cursors')
-      .set({ version: nextVersionSql(context.host.random) })
+      .set({ version: nextCursorVersionSql(context.host.random) })
       .where('service', '=', service)
       .execute();
     const rows = await chosen.select(['id', 'consumer', 'part', 'key']).limit(limits.batchMax).execute();
     if (rows.length === 0 && id !== 'all')
       throw new HoldfastError('not_found', `${service} has no dead letter ${id}.`);
     for (const { id, consumer, part, key } of rows) {
-      const store = new PartitionStore({ service, consumer, part }, context);
+      const store = new ConsumerPartitionStore({ service, consumer, part }, context);
       if (action === 'skip') await store.release(tx, key, id, nowMs);
       else await store.update(tx, id, { state: 'retrying', attempts: 0, due: nowMs, error: '' });
     }

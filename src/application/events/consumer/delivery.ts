@@ -1,10 +1,10 @@
 import type { Kysely } from 'kysely';
-import { describeProblems, validateJson } from '../../../foundation/schema/index.ts';
-import { sharesTransaction } from '../../background/index.ts';
+import { describeFieldProblems, validateJson } from '../../../foundation/schema/index.ts';
+import { mayBatchInOneTransaction } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import type { ResolvedConsumerConfig } from '../options.ts';
-import { type EventTableSchema, eventTables, inEventTransaction } from '../schema.ts';
+import { type EventTableSchema, eventTables, inEventTablesTransaction } from '../schema.ts';
 import type { StoredEvent } from '../wire.ts';
 import { StaleCursorError } from './store.ts';
 
@@ -12,7 +12,7 @@ import { StaleCursorError } from './store.ts';
 export type RecordHandledEvents = (tx: Kysely<EventTableSchema>, count: number) => Promise<void>;
 
 /** The first `count` events are committed. `failure`, if set, is the error of the next event. */
-export interface DeliveryResult {
+export interface EventBatchDeliveryResult {
   readonly count: number;
   readonly failure?: { readonly error: unknown } | undefined;
 }
@@ -29,21 +29,24 @@ export class EventBatchDeliverer {
     this.#scope = scope;
 
     const isSqlite = scope.database.status().system === 'sqlite';
-    const needsOwnTransaction = plan.isTransactional && !sharesTransaction(plan, isSqlite);
+    const needsOwnTransaction = plan.isTransactional && !mayBatchInOneTransaction(plan, isSqlite);
     this.batchLengthMax = needsOwnTransaction ? 1 : limits.batchMax;
   }
 
   /**
    * Handles and commits as many events as fit into one batch. Rejects for a failure that no event has caused.
    */
-  async deliver(events: readonly StoredEvent[], commit: RecordHandledEvents): Promise<DeliveryResult> {
+  async deliver(
+    events: readonly StoredEvent[],
+    commit: RecordHandledEvents,
+  ): Promise<EventBatchDeliveryResult> {
     if (this.#plan.isTransactional && events.length > 0) {
       return this.#inTransaction(events.slice(0, this.batchLengthMax), commit);
     }
 
     const delivered = await this.#handleEach(events, this.#scope);
     if (delivered.count > 0 || events.length === 0) {
-      await inEventTransaction(this.#scope.database, (tx) => commit(tx, delivered.count));
+      await inEventTablesTransaction(this.#scope.database, (tx) => commit(tx, delivered.count));
     }
     return delivered;
   }
@@ -55,8 +58,8 @@ export class EventBatchDeliverer {
   async #inTransaction(
     events: readonly StoredEvent[],
     commit: RecordHandledEvents,
-  ): Promise<DeliveryResult> {
-    let last: DeliveryResult | undefined;
+  ): Promise<EventBatchDeliveryResult> {
+    let last: EventBatchDeliveryResult | undefined;
     try {
       return await this.#scope.database.transaction().execute(async (tx) => {
         last = await this.#handleEach(
@@ -77,7 +80,7 @@ export class EventBatchDeliverer {
     }
   }
 
-  async #handleEach(events: readonly StoredEvent[], context: object): Promise<DeliveryResult> {
+  async #handleEach(events: readonly StoredEvent[], context: object): Promise<EventBatchDeliveryResult> {
     const { host, handleMessage } = this.#scope;
     const endMs = host.clock.nowMs() + limits.batchMs;
     let count = 0;
@@ -101,7 +104,7 @@ export class EventBatchDeliverer {
     if (type === undefined) throw new Error(`The consumer no longer lists ${name}.`);
     const checked = await validateJson(type.payload, JSON.parse(payload));
     if (checked.problems !== undefined) {
-      throw new Error(`The payload does not match the schema: ${describeProblems(checked.problems)}`);
+      throw new Error(`The payload does not match the schema: ${describeFieldProblems(checked.problems)}`);
     }
     const handled = run({ id, name, key, payload: checked.value, publishedAtMs: created }, context);
     const { promise, resolve, reject } = Promise.withResolvers<unknown>();

@@ -1,17 +1,17 @@
 import type { Kysely } from 'kysely';
 import type { EventTableSchema } from '../schema.ts';
-import type { EventPage, StoredEvent } from '../wire.ts';
-import type { CursorRow, PartitionCursor, PartitionStore } from './store.ts';
+import type { EventFeedPage, StoredEvent } from '../wire.ts';
+import type { ConsumerCursorRow, ConsumerPartitionStore, PartitionCursor } from './store.ts';
 
 /** Moves a partition's cursor through one page of events, a transaction at a time. */
-export class PageCursorAdvancer {
+export class PartitionCursorAdvancer {
   /** The cursor as it was last committed. */
-  row: CursorRow;
-  readonly #store: PartitionStore;
+  row: ConsumerCursorRow;
+  readonly #store: ConsumerPartitionStore;
   readonly #lastPosition: number;
-  readonly #history: Pick<CursorRow, 'stream' | 'mark' | 'lost'>;
+  readonly #history: Pick<ConsumerCursorRow, 'stream' | 'mark' | 'lost'>;
   /** The cursor as it was last written, by a transaction that may still roll back. */
-  #written: CursorRow;
+  #written: ConsumerCursorRow;
   #remaining: readonly StoredEvent[];
   /**
    * The keys that have a parked event, meaning one stored for a later retry. Later events with these keys are
@@ -20,18 +20,18 @@ export class PageCursorAdvancer {
   #blockedKeys = new Set<string>();
 
   static async start(
-    store: PartitionStore,
+    store: ConsumerPartitionStore,
     { row, hasParked }: PartitionCursor,
-    page: EventPage,
-  ): Promise<PageCursorAdvancer> {
-    const progress = new PageCursorAdvancer(store, row, page);
+    page: EventFeedPage,
+  ): Promise<PartitionCursorAdvancer> {
+    const progress = new PartitionCursorAdvancer(store, row, page);
     if (hasParked) progress.#blockedKeys = await store.blockedKeys(row, page.events);
     if (progress.#history.lost > 0)
       progress.#remaining = await store.excludeReceivedEvents(row, page.events);
     return progress;
   }
 
-  private constructor(store: PartitionStore, row: CursorRow, page: EventPage) {
+  private constructor(store: ConsumerPartitionStore, row: ConsumerCursorRow, page: EventFeedPage) {
     this.row = row;
     this.#written = row;
     this.#store = store;

@@ -28,7 +28,7 @@ export async function addEventReceipt(
     .execute();
 }
 
-export async function excludeReceivedEvents(
+export async function excludeAlreadyHandledEvents(
   tables: Kysely<EventTableSchema>,
   partition: EventPartition,
   events: readonly StoredEvent[],

@@ -5,7 +5,7 @@ import { newPostgres } from '../../../storage/database/testing/postgres/index.ts
 import { defineService } from '../../service/index.ts';
 import { freePort, startUnderTest } from '../../service/testing/index.ts';
 import { defineEvent, withEvents } from '../index.ts';
-import { PartitionStore } from './store.ts';
+import { ConsumerPartitionStore } from './store.ts';
 
 const Ticked = defineEvent('clock.ticked', z.number(), () => 'one');
 afterEach(() => vi.restoreAllMocks());
@@ -49,14 +49,14 @@ async function startParked() {
  * failover then undoes that removal.
  */
 function loseReleaseAround(method, { database, parked }) {
-  const read = PartitionStore.prototype[method];
+  const read = ConsumerPartitionStore.prototype[method];
   const change = (step, work) =>
     database.transaction().execute(async (tx) => {
       const version = (eb) => eb('version', '+', step);
       await tx.updateTable('holdfast_event_cursors').set({ version }).execute();
       await work(tx);
     });
-  vi.spyOn(PartitionStore.prototype, method).mockImplementationOnce(async function (...args) {
+  vi.spyOn(ConsumerPartitionStore.prototype, method).mockImplementationOnce(async function (...args) {
     const [first] = await parked();
     await change(1, (tx) => tx.deleteFrom('holdfast_event_parked').where('id', '=', first.id).execute());
     try {

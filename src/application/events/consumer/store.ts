@@ -5,16 +5,16 @@ import {
   type EventPartition,
   type EventTableSchema,
   eventTables,
-  inEventTransaction,
-  nextVersionSql,
+  inEventTablesTransaction,
+  nextCursorVersionSql,
 } from '../schema.ts';
 import type { StoredEvent } from '../wire.ts';
-import { addEventReceipt, excludeReceivedEvents } from './receipts.ts';
+import { addEventReceipt, excludeAlreadyHandledEvents } from './receipts.ts';
 
-export type CursorRow = EventTableSchema['holdfast_event_cursors'];
+export type ConsumerCursorRow = EventTableSchema['holdfast_event_cursors'];
 
 export interface PartitionCursor {
-  readonly row: CursorRow;
+  readonly row: ConsumerCursorRow;
   readonly hasParked: boolean;
   /** When the next retry is due, in wall time. */
   readonly dueMs: number;
@@ -38,7 +38,7 @@ export class StaleCursorError extends Error {}
 const waiting: FailedEvent = { state: 'waiting', attempts: 0, due: null, error: '' };
 
 /** The cursor of one partition, and its parked events: those that failed or wait behind a failed one. */
-export class PartitionStore {
+export class ConsumerPartitionStore {
   readonly #partition: EventPartition;
   readonly #database: ServiceContext['database'];
   readonly #random: Random;
@@ -65,9 +65,9 @@ export class PartitionStore {
   /** Stores `changes` under a new version, and throws `StaleCursorError` if `from` is no longer stored. */
   async save(
     tx: Kysely<EventTableSchema>,
-    from: CursorRow,
-    changes: Partial<CursorRow> = {},
-  ): Promise<CursorRow> {
+    from: ConsumerCursorRow,
+    changes: Partial<ConsumerCursorRow> = {},
+  ): Promise<ConsumerCursorRow> {
     const row = { ...from, ...changes };
     const { service, consumer, part, parts, source, stream, position, mark, lost } = row;
     // This is an upsert, because an UPDATE would scan this small table, and so conflict with every other
@@ -79,7 +79,7 @@ export class PartitionStore {
         ${mark}, ${lost})
       ON CONFLICT (service, consumer, part) DO UPDATE SET stream = excluded.stream,
         position = excluded.position, mark = excluded.mark, lost = excluded.lost,
-        version = ${nextVersionSql(this.#random)}
+        version = ${nextCursorVersionSql(this.#random)}
       WHERE holdfast_event_cursors.version = ${from.version}
         AND holdfast_event_cursors.position = ${from.position}
       RETURNING version`.execute(tx);
@@ -93,14 +93,14 @@ export class PartitionStore {
   }
 
   async excludeReceivedEvents(
-    at: CursorRow,
+    at: ConsumerCursorRow,
     events: readonly StoredEvent[],
   ): Promise<readonly StoredEvent[]> {
     if (events.length === 0) return events;
-    return this.#readAt(at, (tx) => excludeReceivedEvents(tx, this.#partition, events));
+    return this.#readAt(at, (tx) => excludeAlreadyHandledEvents(tx, this.#partition, events));
   }
 
-  async blockedKeys(at: CursorRow, events: readonly StoredEvent[]): Promise<Set<string>> {
+  async blockedKeys(at: ConsumerCursorRow, events: readonly StoredEvent[]): Promise<Set<string>> {
     if (events.length === 0) return new Set();
     const keys = [...new Set(events.map(({ key }) => key))];
     const rows = await this.#readAt(at, (tx) =>
@@ -127,7 +127,7 @@ export class PartitionStore {
   /**
    * Finds the key whose retry is the most overdue, and returns the first events in that key's retry queue.
    */
-  due(at: CursorRow, nowMs: number, countMax: number): Promise<ParkedEvent[]> {
+  due(at: ConsumerCursorRow, nowMs: number, countMax: number): Promise<ParkedEvent[]> {
     return this.#readAt(at, async (tx) => {
       const due = this.#parked(tx).select(['key', 'attempts']).where('due', '<=', nowMs);
       const first = await due.orderBy('due').limit(1).executeTakeFirst();
@@ -167,7 +167,7 @@ export class PartitionStore {
    * see a newer state that a failover then loses, and `save` would accept a decision based on it. One
    * transaction keeps the check and the read on the same server.
    */
-  #readAt<T>(at: CursorRow, read: (tx: Kysely<EventTableSchema>) => Promise<T>): Promise<T> {
+  #readAt<T>(at: ConsumerCursorRow, read: (tx: Kysely<EventTableSchema>) => Promise<T>): Promise<T> {
     const readAndCheck = async (tx: Kysely<EventTableSchema>): Promise<T> => {
       const result = await read(tx);
       const stored = await tx
@@ -178,7 +178,7 @@ export class PartitionStore {
       if (stored?.version !== at.version) throw new StaleCursorError();
       return result;
     };
-    return inEventTransaction(this.#database, readAndCheck, 'read only');
+    return inEventTablesTransaction(this.#database, readAndCheck, 'read only');
   }
 
   #parked(from = eventTables(this.#database)) {

@@ -6,16 +6,16 @@ import { limits } from '../limits.ts';
 import type { EventMetrics } from '../metrics.ts';
 import type { ResolvedConsumerConfig } from '../options.ts';
 import { type RepeatedTask, sleepUnlessAborted, startRepeatedTask } from '../repeat.ts';
-import { type EventTableSchema, inEventTransaction } from '../schema.ts';
-import type { EventPage, EventsRequest, StoredEvent } from '../wire.ts';
+import { type EventTableSchema, inEventTablesTransaction } from '../schema.ts';
+import type { EventFeedPage, EventFeedRequest, StoredEvent } from '../wire.ts';
 import { EventBatchDeliverer } from './delivery.ts';
-import { PageCursorAdvancer } from './page-progress.ts';
+import { PartitionCursorAdvancer } from './page-progress.ts';
 import {
-  type CursorRow,
+  type ConsumerCursorRow,
+  ConsumerPartitionStore,
   type FailedEvent,
   type ParkedEvent,
   type PartitionCursor,
-  PartitionStore,
   StaleCursorError,
 } from './store.ts';
 
@@ -24,7 +24,7 @@ export interface PartitionWorkerDependencies {
   /** The service's context, which handlers get. */
   readonly scope: ServiceContext;
   readonly metrics: EventMetrics;
-  pull(source: string, pull: EventsRequest, signal: AbortSignal): Promise<EventPage>;
+  pull(source: string, pull: EventFeedRequest, signal: AbortSignal): Promise<EventFeedPage>;
 }
 
 /**
@@ -36,7 +36,7 @@ export class PartitionWorker {
   readonly #plan: ResolvedConsumerConfig;
   readonly #part: number;
   readonly #parts: PartitionWorkerDependencies;
-  readonly #store: PartitionStore;
+  readonly #store: ConsumerPartitionStore;
   readonly #delivery: EventBatchDeliverer;
   readonly #task: RepeatedTask;
   #outage: { readonly sinceMs: number; isLogged: boolean } | undefined;
@@ -46,7 +46,7 @@ export class PartitionWorker {
     this.#plan = plan;
     this.#part = part;
     this.#parts = parts;
-    this.#store = new PartitionStore({ service, consumer: plan.name, part }, scope);
+    this.#store = new ConsumerPartitionStore({ service, consumer: plan.name, part }, scope);
     this.#delivery = new EventBatchDeliverer(plan, scope);
 
     this.#task = startRepeatedTask(scope.host.clock, limits.recoverMs, (signal) =>
@@ -94,11 +94,11 @@ export class PartitionWorker {
     }
   }
 
-  #pull({ row, dueMs }: PartitionCursor, waitMs: number, signal: AbortSignal): Promise<EventPage> {
+  #pull({ row, dueMs }: PartitionCursor, waitMs: number, signal: AbortSignal): Promise<EventFeedPage> {
     const { name, source, types, partitions } = this.#plan;
     const untilRetryMs = dueMs - this.#nowMs();
 
-    const pull: EventsRequest = {
+    const pull: EventFeedRequest = {
       consumer: `${this.#parts.service}/${name}`,
       names: [...types.keys()],
       part: this.#part,
@@ -111,9 +111,13 @@ export class PartitionWorker {
     return this.#parts.pull(source, pull, signal);
   }
 
-  async #consume(cursor: PartitionCursor, page: EventPage, signal: AbortSignal): Promise<PartitionCursor> {
+  async #consume(
+    cursor: PartitionCursor,
+    page: EventFeedPage,
+    signal: AbortSignal,
+  ): Promise<PartitionCursor> {
     this.#reportGap(cursor.row, page);
-    const progress = await PageCursorAdvancer.start(this.#store, cursor, page);
+    const progress = await PartitionCursorAdvancer.start(this.#store, cursor, page);
 
     do {
       await this.#deliverNext(progress);
@@ -126,7 +130,7 @@ export class PartitionWorker {
    * Handles the next batch of events from a fetched page. If an event fails, it is parked (stored for a later
    * retry).
    */
-  async #deliverNext(progress: PageCursorAdvancer): Promise<void> {
+  async #deliverNext(progress: PartitionCursorAdvancer): Promise<void> {
     const events = progress.deliverable();
     const { count, failure } = await this.#delivery.deliver(events, (tx, handledCount) =>
       progress.saveBefore(tx, events[handledCount]),
@@ -166,7 +170,7 @@ export class PartitionWorker {
   }
 
   /** Redelivers the events of one key that were stored for a retry. */
-  async #retry(row: CursorRow, parked: readonly ParkedEvent[]): Promise<void> {
+  async #retry(row: ConsumerCursorRow, parked: readonly ParkedEvent[]): Promise<void> {
     const store = this.#store;
     const events = parked.map(({ event }) => event);
     let written = row;
@@ -205,7 +209,7 @@ export class PartitionWorker {
       // PostgreSQL refuses NUL in a text.
       error: describeError(cause).replaceAll('\0', ' ').slice(0, limits.errorLengthMax),
     };
-    await inEventTransaction(database, (tx) => write(tx, failed));
+    await inEventTablesTransaction(database, (tx) => write(tx, failed));
 
     this.#parts.metrics.failed(consumer);
     const fields = { consumer, event: event.name, event_id: event.id, attempts, error: cause };
@@ -213,7 +217,7 @@ export class PartitionWorker {
     else log.warn({ status: 'event failed', ...fields });
   }
 
-  #reportGap({ stream }: CursorRow, page: EventPage): void {
+  #reportGap({ stream }: ConsumerCursorRow, page: EventFeedPage): void {
     const { name: consumer, source } = this.#plan;
     const { log } = this.#parts.scope;
 
@@ -257,11 +261,11 @@ export class PartitionWorker {
   }
 }
 
-function isSamePosition(one: CursorRow, other: CursorRow): boolean {
+function isSamePosition(one: ConsumerCursorRow, other: ConsumerCursorRow): boolean {
   return one.position === other.position && one.stream === other.stream && one.mark === other.mark;
 }
 
-function changesCursor(page: EventPage, row: CursorRow): boolean {
+function changesCursor(page: EventFeedPage, row: ConsumerCursorRow): boolean {
   const { next: position, stream, mark = row.mark, lost = 0 } = page;
   return lost > 0 || !isSamePosition(row, { ...row, position, stream, mark });
 }

@@ -2,8 +2,8 @@ import { type CompiledQuery, type Kysely, sql } from 'kysely';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
-import { type EventTableSchema, eventTables, inEventTransaction } from '../schema.ts';
-import type { EventPage, EventsRequest, StoredEvent } from '../wire.ts';
+import { type EventTableSchema, eventTables, inEventTablesTransaction } from '../schema.ts';
+import type { EventFeedPage, EventFeedRequest, StoredEvent } from '../wire.ts';
 
 /**
  * The events of one service, in order.
@@ -69,7 +69,7 @@ export class EventLog {
     const service = this.#service;
     const { clock, random } = this.#context.host;
 
-    const { locked, rows, tip } = await inEventTransaction(this.#context.database, async (tx) => {
+    const { locked, rows, tip } = await inEventTablesTransaction(this.#context.database, async (tx) => {
       const lock = sql<Stamped & { head: number }>`UPDATE holdfast_event_logs SET head = head
         WHERE service = ${service} RETURNING head, stamped, stamp`;
       const locked = (await lock.execute(tx)).rows[0] ?? noLog(service);
@@ -109,8 +109,8 @@ export class EventLog {
    */
   pageOf(
     { before, rows, mark }: SequencedEventBatch,
-    { stream, after, names, part, parts, ...pull }: EventsRequest,
-  ): EventPage | undefined {
+    { stream, after, names, part, parts, ...pull }: EventFeedRequest,
+  ): EventFeedPage | undefined {
     if (stream !== this.stream || after !== before.head || pull.mark !== before.mark) return undefined;
     const wanted = rows.filter(({ name, hash }) => names.includes(name) && hash % parts === part);
     if (wanted.some(({ payload }) => payload === null)) return undefined;
@@ -163,10 +163,10 @@ export class EventLog {
   }
 
   async read(
-    { names, part, parts }: EventsRequest,
+    { names, part, parts }: EventFeedRequest,
     after: number,
     head: number,
-  ): Promise<Pick<EventPage, 'events' | 'next'>> {
+  ): Promise<Pick<EventFeedPage, 'events' | 'next'>> {
     const end = Math.min(head, after + limits.scanMax);
     if (end <= after) return { events: [], next: after };
     const wanted = this.#between(after, end)
@@ -200,7 +200,7 @@ export class EventLog {
     const firstKept = rows.findIndex(({ created }) => created >= beforeMs);
     const trimmed = rows[(firstKept < 0 ? rows.length : firstKept) - 1]?.position;
     if (trimmed === undefined) return 0;
-    return inEventTransaction(this.#context.database, async (tx) => {
+    return inEventTablesTransaction(this.#context.database, async (tx) => {
       const log = tx.updateTable('holdfast_event_logs').where('service', '=', this.#service);
       await log.set({ trimmed }).where('trimmed', '<', trimmed).execute();
       const { numDeletedRows } = await tx

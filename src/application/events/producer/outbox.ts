@@ -1,6 +1,6 @@
 import { sql } from 'kysely';
 import type { Host } from '../../../foundation/host/index.ts';
-import { describeProblems, encodeInput } from '../../../foundation/schema/index.ts';
+import { describeFieldProblems, validateAndEncodeInput } from '../../../foundation/schema/index.ts';
 import { HoldfastError, hash32 } from '../../../foundation/std/index.ts';
 import { currentTraceparent } from '../../../network/calls/serving/index.ts';
 import { bookkeeping, type Outbox } from '../../../storage/database/index.ts';
@@ -51,10 +51,10 @@ export function outboxWriter(
 
 /** Validates a payload and returns its key and JSON. Fields that the schema does not name are left out. */
 async function encode(type: EventType, given: unknown): Promise<{ key: string; payload: string }> {
-  const encoded = await encodeInput(type.payload, given);
+  const encoded = await validateAndEncodeInput(type.payload, given);
   if (encoded.problems !== undefined) {
     throw misuse(
-      `The payload of ${type.name} does not match its schema: ${describeProblems(encoded.problems)}`,
+      `The payload of ${type.name} does not match its schema: ${describeFieldProblems(encoded.problems)}`,
     );
   }
 

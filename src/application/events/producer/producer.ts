@@ -2,10 +2,10 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { EventType } from '../event.ts';
 import { limits } from '../limits.ts';
-import type { EventLogStatus, EventPage, EventsRequest } from '../wire.ts';
+import type { EventFeedPage, EventFeedRequest, EventLogStatus } from '../wire.ts';
 import { EventLog, type SequencedEventBatch } from './log.ts';
 import { outboxWriter } from './outbox.ts';
-import { ConsumerPositions } from './readers.ts';
+import { ConsumerPositionTracker } from './readers.ts';
 
 interface Waiter {
   /** Identifies the history of the log that the consumer has caught up with (see `Mark`). */
@@ -17,7 +17,7 @@ interface Waiter {
 
 /** Serves a service's events to long-polling consumers, and deletes those that are old and read. */
 export class EventProducer {
-  readonly readers: ConsumerPositions;
+  readonly readers: ConsumerPositionTracker;
   readonly #log: EventLog;
   readonly #names: readonly string[];
   readonly #context: ServiceContext;
@@ -46,7 +46,7 @@ export class EventProducer {
   }
 
   private constructor(service: string, publishes: readonly EventType[], context: ServiceContext) {
-    this.readers = new ConsumerPositions(service, context);
+    this.readers = new ConsumerPositionTracker(service, context);
     this.#log = new EventLog(service, context);
     this.#names = publishes.map(({ name }) => name);
     this.#context = context;
@@ -67,7 +67,7 @@ export class EventProducer {
     });
   }
 
-  async pull(pull: EventsRequest): Promise<EventPage> {
+  async pull(pull: EventFeedRequest): Promise<EventFeedPage> {
     if (this.#isClosed) throw new HoldfastError('unavailable', 'The instance is stopping.');
     const log = this.#log;
 
@@ -102,7 +102,7 @@ export class EventProducer {
 
   /** Returns where a consumer continues, which is further back if it has read events that were lost. */
   async #startOf(
-    { consumer, after, mark = '' }: EventsRequest,
+    { consumer, after, mark = '' }: EventFeedRequest,
     head: number,
     newest: string,
   ): Promise<{ start: number; lost: number }> {

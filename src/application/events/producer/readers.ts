@@ -3,10 +3,10 @@ import type { Clock } from '../../../foundation/host/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import { type EventTableSchema, eventTables } from '../schema.ts';
-import type { EventsRequest } from '../wire.ts';
+import type { EventFeedRequest } from '../wire.ts';
 
 /** A producer's record of how far its consumers have read. The record may lag, which only delays deletion. */
-export class ConsumerPositions {
+export class ConsumerPositionTracker {
   readonly #service: string;
   readonly #tables: Kysely<EventTableSchema>;
   readonly #clock: Clock;
@@ -18,7 +18,11 @@ export class ConsumerPositions {
     this.#clock = host.clock;
   }
 
-  async record({ consumer, part, parts }: EventsRequest, position: number, trimmed: number): Promise<void> {
+  async record(
+    { consumer, part, parts }: EventFeedRequest,
+    position: number,
+    trimmed: number,
+  ): Promise<void> {
     const id = `${consumer} ${part}`;
     const service = this.#service;
     const atMs = this.#clock.nowMs();

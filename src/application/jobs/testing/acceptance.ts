@@ -7,7 +7,7 @@ import { sql } from '../../../storage/database/index.ts';
 import { defineJob, enableEnqueuing } from '../index.ts';
 import {
   expectEventually,
-  GroupedJob,
+  GroupedTestJob,
   IntegerTestJob,
   integerRange,
   recordJobPayloadHandler,
@@ -238,10 +238,10 @@ function limits(start): void {
       await sleep(10);
       running.delete(payload);
     };
-    const shop = await start({ on: GroupedJob, effect, concurrency: 3, groupConcurrency: 2 }, 3);
+    const shop = await start({ on: GroupedTestJob, effect, concurrency: 3, groupConcurrency: 2 }, 3);
     await shop
       .db()
-      .enqueueAll(GroupedJob, [
+      .enqueueAll(GroupedTestJob, [
         ...integerRange(40),
         ...integerRange(3, 100),
         ...integerRange(3, 200),

@@ -5,7 +5,7 @@ import { sql } from '../../../storage/database/index.ts';
 import { defineJob } from '../index.ts';
 import {
   expectEventually,
-  GroupedJob,
+  GroupedTestJob,
   IntegerTestJob,
   integerRange,
   recordJobPayloadHandler,
@@ -60,9 +60,9 @@ function neighbours(start): void {
     const gate = Promise.withResolvers();
     const effect = ({ payload }, { signal }) =>
       seen.push(payload) === 1 ? gate.promise : sleep(300, 0, { signal });
-    const shop = await start({ on: GroupedJob, effect, concurrency: 1 });
-    await shop.db().enqueueAll(GroupedJob, Array(4_000).fill(1), { delayMs: hourMs });
-    await shop.db().enqueue(GroupedJob, 100, { delayMs: hourMs + 1 });
+    const shop = await start({ on: GroupedTestJob, effect, concurrency: 1 });
+    await shop.db().enqueueAll(GroupedTestJob, Array(4_000).fill(1), { delayMs: hourMs });
+    await shop.db().enqueue(GroupedTestJob, 100, { delayMs: hourMs + 1 });
     shop.all.moveClock(2 * hourMs);
     const delayed = shop.db().selectFrom('holdfast_jobs').select('id').where('state', '=', 'delayed');
     await expectEventually(() => delayed.limit(1).execute()).toEqual([]);

@@ -5,7 +5,7 @@ import { startServices } from '../../api/testing/index.ts';
 import { defineJob } from '../index.ts';
 
 export const IntegerTestJob = defineJob('work', z.int());
-export const GroupedJob = defineJob('grouped', z.int(), { group: (n) => Math.floor(n / 100) });
+export const GroupedTestJob = defineJob('grouped', z.int(), { group: (n) => Math.floor(n / 100) });
 
 export const expectEventually = (read) => expect.poll(read, { timeout: 15_000, interval: 10 });
 export const integerRange = (count, from = 0) => Array.from({ length: count }, (_, n) => from + n);

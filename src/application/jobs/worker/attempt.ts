@@ -1,11 +1,11 @@
-import { describeProblems, validateJson } from '../../../foundation/schema/index.ts';
+import { describeFieldProblems, validateJson } from '../../../foundation/schema/index.ts';
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import { retryDelayMs } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import type { ResolvedQueueConfig } from '../options.ts';
 import type { ClaimedJob } from './claim.ts';
-import type { AttemptOutcome } from './outcomes.ts';
+import type { JobAttemptOutcome } from './outcomes.ts';
 
 /** A job that this instance has claimed. */
 export class JobAttempt {
@@ -40,7 +40,7 @@ export class JobAttempt {
     this.#abort?.(this.revocation);
   }
 
-  failure(error: unknown): AttemptOutcome {
+  failure(error: unknown): JobAttemptOutcome {
     const { host } = this.#scope;
     const { attemptsMax } = this.plan;
     const { attempts } = this.job;
@@ -105,7 +105,7 @@ export class JobAttempt {
 
     const checked = await validateJson(type.payload, JSON.parse(payload));
     if (checked.problems !== undefined)
-      throw new Error(`The payload does not match the schema: ${describeProblems(checked.problems)}`);
+      throw new Error(`The payload does not match the schema: ${describeFieldProblems(checked.problems)}`);
 
     const job = { id, name, attempt, payload: checked.value, key: key ?? undefined, enqueuedAtMs: created };
     if (this.revocation === undefined) await run(job, context);

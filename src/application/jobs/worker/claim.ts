@@ -3,7 +3,7 @@ import { limits } from '../limits.ts';
 import type { ResolvedQueueConfig } from '../options.ts';
 import type { JobRow } from '../schema.ts';
 import { type JobStore, jobsInStateSql, type RunSql } from '../store.ts';
-import { JobRateWindow } from './rate.ts';
+import { JobRateLimitWindow } from './rate.ts';
 
 const claimed = 'id, grp, rank, due, key, payload, trace, created, attempts, interruptions';
 
@@ -66,7 +66,7 @@ export async function claimJobs(
     for (const { grp } of rows) running.set(grp, (running.get(grp) ?? 0) + 1);
   }
 
-  const window = rate && lockedQueue && new JobRateWindow(rate, lockedQueue.starts, request.wallMs());
+  const window = rate && lockedQueue && new JobRateLimitWindow(rate, lockedQueue.starts, request.wallMs());
   const total = [...running.values()].reduce((sum, count) => sum + count, 0);
   const freeByConcurrency = (concurrency ?? Infinity) - total;
   const freeByRate = window?.free ?? Infinity;

@@ -13,7 +13,7 @@ import { releaseJobs } from './outcomes.ts';
 
 const ownRow = 'service = :service AND member = :member';
 
-export class InstanceLease {
+export class JobWorkerLease {
   /** The name of the lease holder. A name is never used again once its lease is lost. */
   member: string | undefined;
   readonly #store: JobStore;
@@ -90,7 +90,7 @@ export class InstanceLease {
 }
 
 /** Takes over the jobs of worker instances whose heartbeat has stopped. */
-export class LeaseTakeover {
+export class ExpiredJobLeaseReclaimer {
   readonly #store: JobStore;
   readonly #context: ServiceContext;
   /** Each member's latest heartbeat count, and when this instance first saw that count. */

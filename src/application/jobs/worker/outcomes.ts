@@ -6,7 +6,7 @@ import { limits } from '../limits.ts';
 import type { JobRow } from '../schema.ts';
 import type { JobStore, RunSql } from '../store.ts';
 
-export type AttemptOutcome =
+export type JobAttemptOutcome =
   | { readonly type: 'done' }
   /** A failure without a due time makes the job a dead letter. */
   | {

@@ -5,11 +5,11 @@ import type { ResolvedQueueConfig } from '../options.ts';
 import type { JobStore, RunSql } from '../store.ts';
 import { JobAttempt } from './attempt.ts';
 import { type ClaimedJob, claimJobs, type JobClaimResult, promoteDueJobs } from './claim.ts';
-import type { InstanceLease } from './lease.ts';
+import type { JobWorkerLease } from './lease.ts';
 import {
-  type AttemptOutcome,
   completeJobs,
   failJob,
+  type JobAttemptOutcome,
   releaseJobs,
   restoreDeduplicationKeys,
 } from './outcomes.ts';
@@ -18,13 +18,13 @@ export interface JobQueueDependencies {
   readonly store: JobStore;
   /** The service's context, which handlers get. */
   readonly scope: ServiceContext;
-  readonly lease: InstanceLease;
+  readonly lease: JobWorkerLease;
   readonly metrics: JobMetrics;
 }
 
 interface EndedAttempt {
   readonly attempt: JobAttempt;
-  readonly outcome: AttemptOutcome;
+  readonly outcome: JobAttemptOutcome;
 }
 
 interface RoundResult {
@@ -54,7 +54,7 @@ export class JobQueue {
   dueMs = Number.POSITIVE_INFINITY;
 
   readonly #parts: JobQueueDependencies;
-  readonly #outcomes = new Map<JobAttempt, AttemptOutcome>();
+  readonly #outcomes = new Map<JobAttempt, JobAttemptOutcome>();
   #lastGroup: string | undefined;
 
   constructor(plan: ResolvedQueueConfig, parts: JobQueueDependencies) {
@@ -71,7 +71,7 @@ export class JobQueue {
     return [...this.held.values()].some(({ job }) => isSuspect(job));
   }
 
-  end(attempt: JobAttempt, outcome: AttemptOutcome): void {
+  end(attempt: JobAttempt, outcome: JobAttemptOutcome): void {
     const isHeld = this.held.get(attempt.job.id) === attempt;
     if (isHeld && !this.#outcomes.has(attempt)) this.#outcomes.set(attempt, outcome);
   }

@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts';
 
 /** A sliding window of job starts. A start counts until the end of its time bucket has left the window. */
-export class JobRateWindow {
+export class JobRateLimitWindow {
   readonly #rate: { readonly count: number; readonly perMs: number };
   readonly #nowMs: number;
   /** Maps the end time of each bucket to its number of job starts. */

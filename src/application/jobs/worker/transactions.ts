@@ -1,14 +1,14 @@
 import type { Clock, Timer } from '../../../foundation/host/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { sharesTransaction } from '../../background/index.ts';
+import { mayBatchInOneTransaction } from '../../background/index.ts';
 import { limits } from '../limits.ts';
 import type { ResolvedQueueConfig } from '../options.ts';
 import type { JobStore } from '../store.ts';
 import type { JobAttempt } from './attempt.ts';
-import { type AttemptOutcome, completeJobs } from './outcomes.ts';
+import { completeJobs, type JobAttemptOutcome } from './outcomes.ts';
 
 /** Reports the end of an attempt. With `committed` or `lost` there is no outcome left to store. */
-type Ended = (attempt: JobAttempt, result: AttemptOutcome | 'committed' | 'lost') => void;
+type Ended = (attempt: JobAttempt, result: JobAttemptOutcome | 'committed' | 'lost') => void;
 
 class LeaseLost extends Error {}
 
@@ -115,7 +115,7 @@ export class JobTransactionRunner {
   }
 
   #shares({ plan }: JobAttempt): boolean {
-    return sharesTransaction(plan, this.#store.isSqlite);
+    return mayBatchInOneTransaction(plan, this.#store.isSqlite);
   }
 
   #nextMayJoin(last: JobAttempt): boolean {
@@ -128,7 +128,7 @@ export class JobTransactionRunner {
     const singleCount = Math.ceil(limits.batchMs / Math.max(1, durationMs));
 
     for (const [plan, attempts] of Map.groupBy(batch, ({ plan }) => plan)) {
-      const count = sharesTransaction(plan, this.#store.isSqlite) ? attempts.length : singleCount;
+      const count = mayBatchInOneTransaction(plan, this.#store.isSqlite) ? attempts.length : singleCount;
       const halvedWindow = this.windowOf(plan) >> 1;
       this.#windows.set(plan, Math.max(limits.transactionsMax * count, halvedWindow));
     }

@@ -7,8 +7,8 @@ import type { ResolvedQueueConfig } from '../options.ts';
 import type { ScheduleRunner } from '../schedules.ts';
 import type { JobStore } from '../store.ts';
 import type { JobAttempt } from './attempt.ts';
-import { InstanceLease, LeaseTakeover } from './lease.ts';
-import { type AttemptOutcome, releaseJobs } from './outcomes.ts';
+import { ExpiredJobLeaseReclaimer, JobWorkerLease } from './lease.ts';
+import { type JobAttemptOutcome, releaseJobs } from './outcomes.ts';
 import { JobQueue } from './queue.ts';
 import { readQueuePollSnapshot } from './survey.ts';
 import { JobTransactionRunner } from './transactions.ts';
@@ -24,8 +24,8 @@ interface WorkerParts {
 export class JobWorker implements Drainable {
   readonly #parts: WorkerParts;
   readonly #queues: ReadonlyMap<string, JobQueue>;
-  readonly #lease: InstanceLease;
-  readonly #takeover: LeaseTakeover;
+  readonly #lease: JobWorkerLease;
+  readonly #takeover: ExpiredJobLeaseReclaimer;
   readonly #transactions: JobTransactionRunner;
   readonly #poller: BackgroundPoller;
   #surveyAtMs = 0;
@@ -38,14 +38,14 @@ export class JobWorker implements Drainable {
     const { store, scope } = parts;
     this.#parts = parts;
 
-    this.#lease = new InstanceLease(store, scope, () => {
+    this.#lease = new JobWorkerLease(store, scope, () => {
       for (const attempt of this.#attempts()) this.#drop(attempt, 'The attempt has lost its lease.');
     });
     this.#queues = new Map(
       plans.map((plan) => [plan.name, new JobQueue(plan, { ...parts, lease: this.#lease })]),
     );
 
-    this.#takeover = new LeaseTakeover(store, scope);
+    this.#takeover = new ExpiredJobLeaseReclaimer(store, scope);
     this.#transactions = new JobTransactionRunner(store, scope.host.clock, (...ended) =>
       this.#ended(...ended),
     );
@@ -182,7 +182,7 @@ export class JobWorker implements Drainable {
     return this.#isStopping ? 0 : Math.min(plan.instanceConcurrency, window) - busyCount;
   }
 
-  #ended(attempt: JobAttempt, result: AttemptOutcome | 'committed' | 'lost'): void {
+  #ended(attempt: JobAttempt, result: JobAttemptOutcome | 'committed' | 'lost'): void {
     const queue = this.#queueOf(attempt);
     if (result === 'committed') this.#parts.metrics.ended(queue.plan.name, 'succeeded');
     else if (attempt.revocation !== undefined) return;

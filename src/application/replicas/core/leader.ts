@@ -4,7 +4,7 @@ import type { CheckResult, LeaderEffect, LeaderEvent } from './leader-events.ts'
 
 type Effects<Token> = readonly LeaderEffect<Token>[];
 
-export interface LeaderOptions {
+export interface LeaderDiscoveryOptions {
   /** Interval between leadership checks while the leader is known. */
   readonly checkMs: number;
 }
@@ -37,7 +37,7 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
   readonly #queried = new Set<string>();
   #immediateRetries = 0;
 
-  constructor({ checkMs }: LeaderOptions) {
+  constructor({ checkMs }: LeaderDiscoveryOptions) {
     this.#checkMs = checkMs;
   }
 

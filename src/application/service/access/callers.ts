@@ -1,4 +1,4 @@
-import { localPeerOf } from '../../../foundation/local-sockets/index.ts';
+import { inProcessPeerOf } from '../../../foundation/local-sockets/index.ts';
 import { areCallers, HoldfastError } from '../../../foundation/std/index.ts';
 import { callerOf, clusterTls, operatorIdentity } from '../../../foundation/tls/index.ts';
 
@@ -25,19 +25,22 @@ export const everyService: AllowedCallers = ['*'];
 type Request = Parameters<typeof callerOf>[0];
 
 /** @internal Throws `permission_denied` for a request of a service that is not listed. */
-export type CallerCheck = (request: Request) => void;
+export type AllowedCallerGuard = (request: Request) => void;
 
 /**
  * @internal `list` names the option for the error message. Without service identity every request passes,
  * except that an explicit list is still enforced between services in the same process.
  */
-export function callerCheck(callers?: AllowedCallers, list = 'the callers of this endpoint'): CallerCheck {
+export function callerCheck(
+  callers?: AllowedCallers,
+  list = 'the callers of this endpoint',
+): AllowedCallerGuard {
   const identity = clusterTls()?.identity;
   const names = new Set([operatorIdentity, ...(callers ?? [])]);
   if (names.has('*') && identity === undefined) return () => {};
 
   return (request) => {
-    const local = localPeerOf(request.socket);
+    const local = inProcessPeerOf(request.socket);
     const holdsLocally = local !== undefined && (local.hasIdentity || callers !== undefined);
     const own = holdsLocally ? local.service : identity;
     if (own === undefined) return;

@@ -1,7 +1,7 @@
 import { hash, timingSafeEqual } from 'node:crypto';
 import type { IncomingHttpHeaders } from 'node:http';
 import type { onRequestHookHandler } from 'fastify';
-import { acceptedKeys } from '../../../foundation/cluster-key/index.ts';
+import { acceptedClusterKeys } from '../../../foundation/cluster-key/index.ts';
 import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
 import type { ServiceEnvironment } from '../settings/environment.ts';
 import { type AllowedCallers, callerCheck } from './callers.ts';
@@ -67,7 +67,9 @@ export function keyCheck(clusterKey: string | undefined): (headers: IncomingHttp
     const given = headers[keyHeader];
     if (typeof given !== 'string') return false;
     const sent = digest(given);
-    return (acceptedKeys(clusterKey)?.map(digest) ?? only).some((each) => timingSafeEqual(sent, each));
+    return (acceptedClusterKeys(clusterKey)?.map(digest) ?? only).some((each) =>
+      timingSafeEqual(sent, each),
+    );
   };
 }
 

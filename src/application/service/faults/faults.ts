@@ -10,7 +10,7 @@ const faultsPath = `${internalPrefix}faults`;
  * heals one fault (`?id=`) or all. The routes are internal, are refused unless fault injection is enabled,
  * and work during a pause fault.
  */
-export function addFaultRoutes(
+export function addFaultInjectionRoutes(
   app: FastifyInstance,
   faults: Faults,
   requireKey: onRequestHookHandler,

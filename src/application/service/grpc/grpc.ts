@@ -24,7 +24,7 @@ export type ForwardGrpc = ((call: ServerCall) => void) & {
   readonly routes?: ((path: string) => boolean) | undefined;
 };
 
-export interface GrpcOptions extends ProtocolServerContext {
+export interface GrpcServerTransportOptions extends ProtocolServerContext {
   readonly services: readonly GrpcService[];
   readonly forward?: ForwardGrpc | undefined;
 }
@@ -38,16 +38,16 @@ type TracedCall = GrpcCall & { [traced]?: CallContext };
 type GrpcLibrary = typeof import('../../../network/grpc/index.ts');
 
 /** The gRPC half of a service's port. Loaded only by services that have gRPC. */
-export class GrpcTransport {
+export class GrpcServerTransport {
   /** Gets its connections by `emit('connection', socket)`; it never listens itself. */
   readonly http2: Http2Server;
   readonly #server: GrpcServer;
   readonly #health: HealthSwitch;
-  readonly #options: GrpcOptions;
+  readonly #options: GrpcServerTransportOptions;
   readonly #sessions = new Set<ServerHttp2Session>();
   #isClosing = false;
 
-  private constructor(options: GrpcOptions, library: GrpcLibrary, http2: Http2Server) {
+  private constructor(options: GrpcServerTransportOptions, library: GrpcLibrary, http2: Http2Server) {
     this.#options = options;
     this.http2 = http2;
     this.#health = new library.HealthSwitch();
@@ -75,7 +75,7 @@ export class GrpcTransport {
     http2.on('session', (session) => this.#track(session));
   }
 
-  static async create(options: GrpcOptions): Promise<GrpcTransport> {
+  static async create(options: GrpcServerTransportOptions): Promise<GrpcServerTransport> {
     const [library, http2] = await Promise.all([
       import('../../../network/grpc/index.ts'),
       import('node:http2'),
@@ -83,7 +83,7 @@ export class GrpcTransport {
     const { serverOptions } = library;
     const settings = { ...serverOptions.settings };
     if (options.forward !== undefined) settings.maxConcurrentStreams = options.limits.forwardedCallsMax;
-    return new GrpcTransport(options, library, http2.createServer({ ...serverOptions, settings }));
+    return new GrpcServerTransport(options, library, http2.createServer({ ...serverOptions, settings }));
   }
 
   get inFlight(): number {

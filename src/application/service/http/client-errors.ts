@@ -14,7 +14,7 @@ interface ParseError extends Error {
   readonly bytesParsed?: unknown;
 }
 
-export interface ClientErrorOptions {
+export interface MalformedRequestResponderOptions {
   readonly clock: Clock;
   readonly limits: ServiceLimits;
   readonly errorBody: ErrorBody;
@@ -26,11 +26,11 @@ const lineSeen = Symbol('lineSeen');
 type NotedSocket = Socket & { [lineSeen]?: boolean };
 
 /** Responds to input that never became a request (floods, garbage, endless headers), then closes. */
-export class ClientErrorResponder {
-  readonly #options: ClientErrorOptions;
+export class MalformedRequestResponder {
+  readonly #options: MalformedRequestResponderOptions;
   readonly #closing = new WeakSet<Socket>();
 
-  constructor(options: ClientErrorOptions) {
+  constructor(options: MalformedRequestResponderOptions) {
     this.#options = options;
   }
 

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { runInContext } from '../../../network/calls/serving/index.ts';
 import { toErrorResponse } from '../errors.ts';
-import type { DirectReply, DirectRoute, DirectRoutesPort } from '../port/front.ts';
+import type { DirectReply, DirectRoute, FastPathConnectionHooks } from '../port/front.ts';
 import { writeBatched } from '../requests/batching.ts';
 import { errorResponseFor, type ServedRequest } from '../requests/served-request.ts';
 import type { ProtocolServerContext } from '../requests/serving.ts';
@@ -15,7 +15,7 @@ const plainSegment = /^[\w~:@-][\w~:@.-]{0,199}$/;
  * have arrived whole. At the first request that does not qualify, the connection is handed to node:http,
  * which handles all timeouts and protocol errors.
  */
-export class DirectRoutes {
+export class FastPathRouteServer {
   readonly #options: ProtocolServerContext;
   readonly #routes: readonly (DirectRoute & { readonly prefix: string; readonly param: string })[];
   readonly #parse: ReturnType<typeof rawRequestParser>;
@@ -30,7 +30,7 @@ export class DirectRoutes {
   }
 
   /** Takes a paused connection and its first bytes. */
-  accept(socket: Socket, first: Buffer, port: DirectRoutesPort): void {
+  accept(socket: Socket, first: Buffer, port: FastPathConnectionHooks): void {
     let isBusy = false;
     let waiting: Buffer | undefined;
     const take = (bytes: Buffer): void => {
@@ -62,7 +62,7 @@ export class DirectRoutes {
   }
 
   /** Returns false, without any effect, if the app must serve the request. */
-  #serve(socket: Socket, bytes: Buffer, port: DirectRoutesPort, responded: () => void): boolean {
+  #serve(socket: Socket, bytes: Buffer, port: FastPathConnectionHooks, responded: () => void): boolean {
     const { host, intake } = this.#options;
     const raw = this.#parse(bytes);
     if (raw === undefined) return false;

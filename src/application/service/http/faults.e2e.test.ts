@@ -1,27 +1,34 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { currentContext } from '../../../network/calls/index.ts';
-import { ask, start, stop } from '../testing/http-fixture.ts';
+import {
+  fetchFromCurrentTestService,
+  startCurrentTestService,
+  stopCurrentTestService,
+} from '../testing/http-fixture.ts';
 
-afterEach(stop);
+afterEach(stopCurrentTestService);
 
 describe('faults', () => {
   const faults = '/_holdfast/faults';
 
   it('faults are injected, listed and healed', async () => {
-    await start(undefined);
+    await startCurrentTestService(undefined);
     const fault = { kind: 'call', service: 'echo-a', delayMs: 300 };
-    const first = await ask(faults, { method: 'POST', body: JSON.stringify(fault) });
+    const first = await fetchFromCurrentTestService(faults, {
+      method: 'POST',
+      body: JSON.stringify(fault),
+    });
     expect(first).toMatchObject({ status: 201, body: { id: 1 } });
-    await ask(faults, { method: 'POST', body: '{"kind":"clock","offsetMs":-5}' });
-    expect((await ask(faults)).body.faults).toEqual([
+    await fetchFromCurrentTestService(faults, { method: 'POST', body: '{"kind":"clock","offsetMs":-5}' });
+    expect((await fetchFromCurrentTestService(faults)).body.faults).toEqual([
       { id: 1, fault },
       { id: 2, fault: { kind: 'clock', offsetMs: -5 } },
     ]);
-    expect((await ask(`${faults}?id=1`, { method: 'DELETE' })).status).toBe(200);
-    expect((await ask(`${faults}?id=1`, { method: 'DELETE' })).status).toBe(404);
-    expect((await ask(`${faults}?id=x`, { method: 'DELETE' })).status).toBe(400);
-    expect((await ask(faults, { method: 'DELETE' })).status).toBe(200);
-    expect((await ask(faults)).body.faults).toEqual([]);
+    expect((await fetchFromCurrentTestService(`${faults}?id=1`, { method: 'DELETE' })).status).toBe(200);
+    expect((await fetchFromCurrentTestService(`${faults}?id=1`, { method: 'DELETE' })).status).toBe(404);
+    expect((await fetchFromCurrentTestService(`${faults}?id=x`, { method: 'DELETE' })).status).toBe(400);
+    expect((await fetchFromCurrentTestService(faults, { method: 'DELETE' })).status).toBe(200);
+    expect((await fetchFromCurrentTestService(faults)).body.faults).toEqual([]);
   });
 
   it.each([
@@ -32,44 +39,51 @@ describe('faults', () => {
     '{"kind":"disk","delayMs":-1}',
     '{"kind":"pause","for":3}',
   ])('faults are rejected with 400 if the specification is invalid: %s', async (body) => {
-    await start(undefined);
-    const answer = await ask(faults, { method: 'POST', ...(body === undefined ? {} : { body }) });
+    await startCurrentTestService(undefined);
+    const answer = await fetchFromCurrentTestService(faults, {
+      method: 'POST',
+      ...(body === undefined ? {} : { body }),
+    });
     expect(answer).toMatchObject({ status: 400, body: { error: { code: 'invalid_argument' } } });
   });
 
   it('faults are refused in production', async () => {
-    await start(undefined, { env: { HOLDFAST_REGISTRY: 'none', HOLDFAST_FAULTS: 'off' } });
-    expect(await ask(faults, { method: 'POST', body: '{"kind":"pause"}' })).toMatchObject({
+    await startCurrentTestService(undefined, {
+      env: { HOLDFAST_REGISTRY: 'none', HOLDFAST_FAULTS: 'off' },
+    });
+    expect(
+      await fetchFromCurrentTestService(faults, { method: 'POST', body: '{"kind":"pause"}' }),
+    ).toMatchObject({
       status: 400,
       body: { error: { code: 'failed_precondition' } },
     });
   });
 
   it('a pause fault holds back requests until it is healed, except /health', async () => {
-    await start((app) => {
+    await startCurrentTestService((app) => {
       app.get('/echo', () => ({ echo: 'late' }));
     });
-    await ask(faults, { method: 'POST', body: '{"kind":"pause"}' });
+    await fetchFromCurrentTestService(faults, { method: 'POST', body: '{"kind":"pause"}' });
     let isAnswered = false;
-    const held = ask('/echo').then((answer) => {
+    const held = fetchFromCurrentTestService('/echo').then((answer) => {
       isAnswered = true;
       return answer;
     });
-    expect((await ask('/health')).status).toBe(200);
+    expect((await fetchFromCurrentTestService('/health')).status).toBe(200);
     expect(isAnswered).toBe(false);
-    await ask(faults, { method: 'DELETE' });
+    await fetchFromCurrentTestService(faults, { method: 'DELETE' });
     expect((await held).body).toEqual({ echo: 'late' });
   });
 });
 
 describe('pause faults', () => {
   const faults = '/_holdfast/faults';
-  const pause = () => ask(faults, { method: 'POST', body: '{"kind":"pause"}' });
-  const heal = () => ask(faults, { method: 'DELETE' });
+  const pause = () => fetchFromCurrentTestService(faults, { method: 'POST', body: '{"kind":"pause"}' });
+  const heal = () => fetchFromCurrentTestService(faults, { method: 'DELETE' });
 
   it('pause faults drop a held request and free its slot when its caller disconnects', async () => {
     const ran: string[] = [];
-    const { connect } = await start(
+    const { connect } = await startCurrentTestService(
       (app) => {
         app.get('/run/:name', ({ params }) => {
           ran.push((params as { name: string }).name);
@@ -79,7 +93,7 @@ describe('pause faults', () => {
       { limits: { requestsInFlightMax: 1 } },
     );
     const probe = async () => {
-      const answer = ask('/run/probe', { signal: AbortSignal.timeout(100) });
+      const answer = fetchFromCurrentTestService('/run/probe', { signal: AbortSignal.timeout(100) });
       return answer.then(
         ({ status }) => status,
         () => 'held',
@@ -91,22 +105,22 @@ describe('pause faults', () => {
     connection.send('GET', '/run/gone');
     // This round trip ensures that the request is admitted before the polling requests below can take its
     // concurrency slot.
-    await ask('/health');
+    await fetchFromCurrentTestService('/health');
     await expect.poll(probe).toBe(503);
     connection.close();
     await expect.poll(probe).toBe('held');
     await heal();
-    await expect.poll(async () => (await ask('/run/next')).status).toBe(200);
+    await expect.poll(async () => (await fetchFromCurrentTestService('/run/next')).status).toBe(200);
     expect(ran).not.toContain('gone');
   });
 
   it('pause faults count the held time against the deadline of a request', async () => {
-    await start((app, { host }) => {
+    await startCurrentTestService((app, { host }) => {
       app.get('/left', () => ({ leftMs: (currentContext()?.deadlineMs ?? 0) - host.clock.nowMs() }));
     });
     await pause();
     const startedAtMs = performance.now();
-    const held = ask('/left', { headers: { 'x-holdfast-timeout-ms': '5000' } });
+    const held = fetchFromCurrentTestService('/left', { headers: { 'x-holdfast-timeout-ms': '5000' } });
     await expect.poll(() => performance.now() - startedAtMs).toBeGreaterThan(100);
     await heal();
     // The request arrived slightly after it was sent, so less than 100 ms may have passed.

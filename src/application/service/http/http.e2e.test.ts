@@ -2,10 +2,15 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { type AssertionFailure, assert, HoldfastError } from '../../../foundation/std/index.ts';
 import { type CallContext, currentContext } from '../../../network/calls/index.ts';
 import type { ServiceDefinition } from '../define.ts';
-import { ask, start, stop, subject } from '../testing/http-fixture.ts';
+import {
+  currentTestService,
+  fetchFromCurrentTestService,
+  startCurrentTestService,
+  stopCurrentTestService,
+} from '../testing/http-fixture.ts';
 import type { ServiceUnderTest } from '../testing/service-under-test.ts';
 
-afterEach(stop);
+afterEach(stopCurrentTestService);
 
 describe('request bodies', () => {
   const body: ServiceDefinition['http'] = (app) => {
@@ -21,8 +26,8 @@ describe('request bodies', () => {
   it.each(['GET', 'POST', 'PUT', 'PATCH', 'DELETE', 'OPTIONS'])(
     'request bodies are parsed as JSON for %s, whatever the Content-Type',
     async (method) => {
-      await start(body);
-      const connection = await (subject as ServiceUnderTest).connect();
+      await startCurrentTestService(body);
+      const connection = await (currentTestService as ServiceUnderTest).connect();
       const types = [
         [],
         ['text/plain'],
@@ -46,8 +51,8 @@ describe('request bodies', () => {
   );
 
   it('a HEAD request needs no body, and its response has none', async () => {
-    await start(body);
-    const connection = await (subject as ServiceUnderTest).connect();
+    await startCurrentTestService(body);
+    const connection = await (currentTestService as ServiceUnderTest).connect();
     for (let n = 0; n < 2; n++) {
       const answer = await connection.send('HEAD', '/body').answer({ hasBody: false });
       expect(answer).toMatchObject({ status: 200, headers: { 'content-length': '15' }, body: '' });
@@ -57,7 +62,7 @@ describe('request bodies', () => {
 
 describe('handler errors', () => {
   it('handler errors return the status, code, message and Retry-After of a HoldfastError', async () => {
-    await start((app) => {
+    await startCurrentTestService((app) => {
       app.get('/gone', () => {
         throw new HoldfastError('not_found', 'There is no order 7.');
       });
@@ -65,23 +70,23 @@ describe('handler errors', () => {
         throw new HoldfastError('unavailable', 'Come back.', { retryAfterMs: 1_500 });
       });
     });
-    expect(await ask('/gone')).toMatchObject({
+    expect(await fetchFromCurrentTestService('/gone')).toMatchObject({
       status: 404,
       body: { error: { code: 'not_found', message: 'There is no order 7.' } },
     });
-    const busy = await ask('/busy');
+    const busy = await fetchFromCurrentTestService('/busy');
     expect(busy.status).toBe(503);
     expect(busy.headers.get('retry-after')).toBe('2');
   });
 
   it('handler errors are logged with their cause but hidden from the client if unexpected', async () => {
-    const { logged } = await start((app) => {
+    const { logged } = await startCurrentTestService((app) => {
       app.post('/items/:id', async () => {
         await new Promise((resolve) => setTimeout(resolve, 5));
         throw new Error('query failed', { cause: new Error('no such table: items') });
       });
     });
-    expect(await ask('/items/1', { method: 'POST', body: '{}' })).toMatchObject({
+    expect(await fetchFromCurrentTestService('/items/1', { method: 'POST', body: '{}' })).toMatchObject({
       status: 500,
       body: { error: { code: 'internal', message: 'The service failed to respond.' } },
     });
@@ -92,7 +97,7 @@ describe('handler errors', () => {
 
   it('handler errors return 500, log FATAL and report a bug if an assertion fails', async () => {
     const bug = Promise.withResolvers<AssertionFailure>();
-    const { logged } = await start(
+    const { logged } = await startCurrentTestService(
       (app) => {
         app.get('/bug', () => {
           assert(1 + 1 === 3, 'sums are right');
@@ -100,7 +105,7 @@ describe('handler errors', () => {
       },
       { onBug: bug.resolve },
     );
-    const answer = await ask('/bug');
+    const answer = await fetchFromCurrentTestService('/bug');
     expect(answer.status).toBe(500);
     expect(answer.headers.get('connection')).toBe('close');
     expect(await bug.promise).toMatchObject({ message: 'Broken invariant: sums are right' });
@@ -113,7 +118,7 @@ describe('handler errors', () => {
 describe('the context of a request', () => {
   it("the request context has the headers' trace and deadline across async boundaries", async () => {
     const seen: (CallContext | undefined)[] = [];
-    const { service } = await start((app, { host }) => {
+    const { service } = await startCurrentTestService((app, { host }) => {
       app.put('/context', async () => {
         seen.push(currentContext());
         await new Promise((resolve) => setTimeout(resolve, 1));
@@ -123,13 +128,13 @@ describe('the context of a request', () => {
     });
     const traceId = '4bf92f3577b34da6a3ce929d0e0e4736';
     const headers = { traceparent: `00-${traceId}-00f067aa0ba902b7-01`, 'x-holdfast-timeout-ms': '700' };
-    const { body } = await ask('/context', { method: 'PUT', headers, body: '{}' });
+    const { body } = await fetchFromCurrentTestService('/context', { method: 'PUT', headers, body: '{}' });
     expect(seen[0]?.trace.traceId).toBe(traceId);
     expect(seen[1]).toBe(seen[0]);
     expect(body.remainingMs).toBeGreaterThan(0);
     expect(body.remainingMs).toBeLessThanOrEqual(700);
     expect(service.state).toBe('ready');
-    await ask('/context', { method: 'PUT' });
+    await fetchFromCurrentTestService('/context', { method: 'PUT' });
     expect(seen[2]?.deadlineMs).toBeUndefined();
     expect(seen[2]?.trace.traceId).not.toBe(traceId);
   });
@@ -141,34 +146,36 @@ describe('internal endpoints', () => {
   };
 
   it('internal endpoints require the cluster key', async () => {
-    await start(internal, { env: { HOLDFAST_REGISTRY: 'none', CLUSTER_KEY: 'k3y' } });
+    await startCurrentTestService(internal, { env: { HOLDFAST_REGISTRY: 'none', CLUSTER_KEY: 'k3y' } });
     for (const key of [undefined, '', 'k3', 'k3y2', 'K3Y']) {
       const headers: Record<string, string> = key === undefined ? {} : { 'x-holdfast-key': key };
       for (const path of ['/internal', '/_holdfast/faults']) {
         const method = path === '/internal' ? 'PUT' : 'DELETE';
-        const { status, body } = await ask(path, { method, headers, body: '{bad' });
+        const { status, body } = await fetchFromCurrentTestService(path, { method, headers, body: '{bad' });
         expect({ status, code: body.error.code }).toEqual({ status: 401, code: 'unauthenticated' });
       }
     }
     const headers = { 'x-holdfast-key': 'k3y' };
-    expect(await ask('/internal', { method: 'PUT', headers, body: '1' })).toMatchObject({
+    expect(
+      await fetchFromCurrentTestService('/internal', { method: 'PUT', headers, body: '1' }),
+    ).toMatchObject({
       body: { took: 1 },
     });
-    expect((await ask('/_holdfast/faults', { headers })).status).toBe(200);
-    expect(subject?.logged.join('')).not.toContain('WARN');
+    expect((await fetchFromCurrentTestService('/_holdfast/faults', { headers })).status).toBe(200);
+    expect(currentTestService?.logged.join('')).not.toContain('WARN');
   });
 
   it('internal endpoints are open without a cluster key, which logs a warning', async () => {
-    await start(internal);
-    expect((await ask('/internal', { method: 'PUT' })).status).toBe(200);
-    expect(subject?.logged.join('')).toMatch(
+    await startCurrentTestService(internal);
+    expect((await fetchFromCurrentTestService('/internal', { method: 'PUT' })).status).toBe(200);
+    expect(currentTestService?.logged.join('')).toMatch(
       /WARN service=S error="CLUSTER_KEY is not set: any process on this/,
     );
   });
 
   it('logs a stronger warning without a cluster key on a non-loopback address', async () => {
-    await start(internal, { env: { HOLDFAST_REGISTRY: 'none', HOST: '0.0.0.0' } });
-    expect(subject?.logged.join('')).toMatch(
+    await startCurrentTestService(internal, { env: { HOLDFAST_REGISTRY: 'none', HOST: '0.0.0.0' } });
+    expect(currentTestService?.logged.join('')).toMatch(
       /WARN service=S error="CLUSTER_KEY is not set and 0\.0\.0\.0 .*ANY CLIENT/,
     );
   });
@@ -176,8 +183,14 @@ describe('internal endpoints', () => {
 
 describe('health', () => {
   it('reports ok on /health and ready on /ready', async () => {
-    await start(undefined);
-    expect(await ask('/health')).toMatchObject({ status: 200, body: { status: 'ok' } });
-    expect(await ask('/ready')).toMatchObject({ status: 200, body: { status: 'ready' } });
+    await startCurrentTestService(undefined);
+    expect(await fetchFromCurrentTestService('/health')).toMatchObject({
+      status: 200,
+      body: { status: 'ok' },
+    });
+    expect(await fetchFromCurrentTestService('/ready')).toMatchObject({
+      status: 200,
+      body: { status: 'ready' },
+    });
   });
 });

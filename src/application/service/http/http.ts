@@ -14,20 +14,20 @@ import { errorResponseFor, type ServedRequest } from '../requests/served-request
 import type { ProtocolServerContext } from '../requests/serving.ts';
 import { AllowedMethodFinder } from './allow.ts';
 import { readBodiesAsJson } from './body.ts';
-import type { ClientErrorResponder } from './client-errors.ts';
+import type { MalformedRequestResponder } from './client-errors.ts';
 import { lazySchemaCompilers, markCompilersAsDefault } from './schema-compilers.ts';
 import { recordHandlerPromise, servedRequestOf } from './served.ts';
-import type { HttpTransport } from './transport.ts';
+import type { HttpServerTransport } from './transport.ts';
 
-export interface HttpOptions extends ProtocolServerContext {
+export interface FastifyAppOptions extends ProtocolServerContext {
   readonly listener: PortListener;
-  readonly transport: HttpTransport;
-  readonly clientErrors: ClientErrorResponder;
+  readonly transport: HttpServerTransport;
+  readonly clientErrors: MalformedRequestResponder;
   readonly rewriteUrl?: ((url: string, method: string) => string) | undefined;
 }
 
 /** Creates a service's Fastify app, with limits, JSON bodies and error responses, but no routes. */
-export function createFastifyApp(options: HttpOptions): FastifyInstance {
+export function createFastifyApp(options: FastifyAppOptions): FastifyInstance {
   const { listener, transport, clientErrors, limits, rewriteUrl } = options;
   const app = fastify({
     serverFactory: (handle) => {
@@ -79,7 +79,7 @@ function noteRoutes(app: FastifyInstance): void {
 }
 
 /** Responds 404, or 405 with the methods that the path supports, without reading the request body. */
-function handleUnknownRoutes(app: FastifyInstance, options: HttpOptions): void {
+function handleUnknownRoutes(app: FastifyInstance, options: FastifyAppOptions): void {
   const allowed = new AllowedMethodFinder();
   app.addHook('onRoute', ({ method, url }) => allowed.add(method, url));
   app.register(async (scope) => {
@@ -101,13 +101,18 @@ function handleUnknownRoutes(app: FastifyInstance, options: HttpOptions): void {
   });
 }
 
-function sendError(options: HttpOptions, reply: FastifyReply, response: ErrorResponse): void {
+function sendError(options: FastifyAppOptions, reply: FastifyReply, response: ErrorResponse): void {
   const { status, headers, body } = errorResponseFor(reply.request, response, options);
   reply.code(status).headers(headers);
   reply.type('application/json; charset=utf-8').send(JSON.stringify(body));
 }
 
-function onError(options: HttpOptions, error: unknown, request: FastifyRequest, reply: FastifyReply): void {
+function onError(
+  options: FastifyAppOptions,
+  error: unknown,
+  request: FastifyRequest,
+  reply: FastifyReply,
+): void {
   const response =
     error instanceof Error && (error as FastifyError).code === 'FST_ERR_CTP_BODY_TOO_LARGE'
       ? refusal(413, `The body is too large: it may have ${request.routeOptions.bodyLimit} bytes.`)

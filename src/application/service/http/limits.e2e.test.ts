@@ -1,12 +1,17 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { ask, start, stop, subject } from '../testing/http-fixture.ts';
+import {
+  currentTestService,
+  fetchFromCurrentTestService,
+  startCurrentTestService,
+  stopCurrentTestService,
+} from '../testing/http-fixture.ts';
 
-afterEach(stop);
+afterEach(stopCurrentTestService);
 
 describe('limits', () => {
   it('start-up has no plugin timeout, so that opening a journal can take long', async () => {
     let pluginTimeoutMs: number | undefined;
-    await start((app) => {
+    await startCurrentTestService((app) => {
       pluginTimeoutMs = app.initialConfig.pluginTimeout;
     });
     expect(pluginTimeoutMs).toBe(0);
@@ -14,7 +19,7 @@ describe('limits', () => {
 
   it('a handler counts as in flight until it ends, even after its caller disconnects', async () => {
     const ends: (() => void)[] = [];
-    const { connect } = await start(
+    const { connect } = await startCurrentTestService(
       (app) => {
         const end = (): Promise<void> => new Promise((resolve) => ends.push(resolve));
         app.get('/answers', async () => {
@@ -36,18 +41,19 @@ describe('limits', () => {
       await expect.poll(() => ends.length).toBe(1);
       connection.close();
       await connection.ended();
-      for (let n = 0; n < 3; n++) expect([path, (await ask('/quick')).status]).toEqual([path, 503]);
+      for (let n = 0; n < 3; n++)
+        expect([path, (await fetchFromCurrentTestService('/quick')).status]).toEqual([path, 503]);
       ends.pop()?.();
-      await expect.poll(async () => (await ask('/quick')).status).toBe(200);
+      await expect.poll(async () => (await fetchFromCurrentTestService('/quick')).status).toBe(200);
     }
-    expect(subject?.logged.filter((line) => line.includes('ERROR'))).toEqual([
+    expect(currentTestService?.logged.filter((line) => line.includes('ERROR'))).toEqual([
       expect.stringContaining('error="too late" stack='),
     ]);
   });
 
   it('an abandoned handler stops counting as in flight after abandonedKeptMs', async () => {
     const reached = Promise.withResolvers<void>();
-    const { connect } = await start(
+    const { connect } = await startCurrentTestService(
       (app) => {
         app.get('/never', () => {
           reached.resolve();
@@ -60,24 +66,24 @@ describe('limits', () => {
     const connection = (await connect()).send('GET', '/never');
     await reached.promise;
     connection.close();
-    await expect.poll(async () => (await ask('/quick')).status).toBe(200);
+    await expect.poll(async () => (await fetchFromCurrentTestService('/quick')).status).toBe(200);
   });
 
   it('requests to platform endpoints do not count as in flight', async () => {
-    const { connect } = await start((app) => void app.get('/quick', () => ({})), {
+    const { connect } = await startCurrentTestService((app) => void app.get('/quick', () => ({})), {
       limits: { requestsInFlightMax: 1 },
     });
     const connection = await connect();
     connection.write('POST /_holdfast/faults HTTP/1.1\r\nHost: test\r\nContent-Length: 16\r\n\r\n{"kind":');
-    await ask('/health');
-    expect((await ask('/quick')).status).toBe(200);
+    await fetchFromCurrentTestService('/health');
+    expect((await fetchFromCurrentTestService('/quick')).status).toBe(200);
     connection.write('"none" }');
     expect((await connection.answer()).status).toBe(400);
   });
 
   it('requests beyond the in-flight limit get 503 with Retry-After, except health checks', async () => {
     const release = Promise.withResolvers<void>();
-    const { logged } = await start(
+    const { logged } = await startCurrentTestService(
       (app) => {
         app.get('/slow', async () => {
           await release.promise;
@@ -86,23 +92,26 @@ describe('limits', () => {
       },
       { limits: { requestsInFlightMax: 2 } },
     );
-    const under = [ask('/slow'), ask('/slow')];
+    const under = [fetchFromCurrentTestService('/slow'), fetchFromCurrentTestService('/slow')];
     await expect
-      .poll(async () => (await ask('/slow', { signal: AbortSignal.timeout(500) })).status)
+      .poll(
+        async () =>
+          (await fetchFromCurrentTestService('/slow', { signal: AbortSignal.timeout(500) })).status,
+      )
       .toBe(503);
-    const refused = await ask('/slow');
+    const refused = await fetchFromCurrentTestService('/slow');
     expect(refused.body.error.code).toBe('unavailable');
     expect(refused.headers.get('retry-after')).toBe('1');
-    expect((await ask('/health')).status).toBe(200);
-    expect((await ask('/ready')).status).toBe(200);
+    expect((await fetchFromCurrentTestService('/health')).status).toBe(200);
+    expect((await fetchFromCurrentTestService('/ready')).status).toBe(200);
     release.resolve();
     expect((await Promise.all(under)).map(({ status }) => status)).toEqual([200, 200]);
-    expect((await ask('/slow')).status).toBe(200);
+    expect((await fetchFromCurrentTestService('/slow')).status).toBe(200);
     expect(logged.join('')).not.toContain('ERROR');
   });
 
   it('a connection beyond connectionsMax is closed', async () => {
-    const { connect } = await start(undefined, { limits: { connectionsMax: 2 } });
+    const { connect } = await startCurrentTestService(undefined, { limits: { connectionsMax: 2 } });
     const first = await connect();
     const second = await connect();
     await first.send('GET', '/health').answer();

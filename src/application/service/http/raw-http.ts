@@ -3,7 +3,11 @@
 
 import type { IncomingHttpHeaders } from 'node:http';
 import { addresseeHeader, mustEchoTargetServiceHeader } from '../../../network/calls/serving/index.ts';
-import { HeaderNameMatcher, limits as http1Limits, RequestReader } from '../../../network/http1/index.ts';
+import {
+  HeaderNameMatcher,
+  HttpRequestHeadReader,
+  limits as http1Limits,
+} from '../../../network/http1/index.ts';
 import type { ServiceLimits } from '../limits.ts';
 
 const { STATUS_CODES } = process.getBuiltinModule('node:http');
@@ -19,7 +23,11 @@ export interface RawRequest {
 export function rawRequestParser(limits: ServiceLimits): (bytes: Buffer) => RawRequest | undefined {
   const headBytesMax = Math.min(http1Limits.headBytesMax, limits.headBytesMax);
   const fieldsMax = Math.min(http1Limits.fieldsMax, limits.headersMax);
-  const reader = new RequestReader(new HeaderNameMatcher(), { ...http1Limits, headBytesMax, fieldsMax });
+  const reader = new HttpRequestHeadReader(new HeaderNameMatcher(), {
+    ...http1Limits,
+    headBytesMax,
+    fieldsMax,
+  });
   return (bytes) => {
     reader.reset();
     const end = reader.take(bytes, 0);

@@ -7,7 +7,7 @@ const slash = 0x2f;
  * Converts a request target in absolute form (`GET http://host/path`), which every server must accept, to
  * origin form. Its authority replaces the Host header (RFC 9112, 3.2.2). Returns false for any other form.
  */
-export function toOriginForm(request: IncomingMessage): boolean {
+export function rewriteTargetToOriginForm(request: IncomingMessage): boolean {
   const target = request.url as string;
   // `OPTIONS *` addresses the server as a whole; the router does not know it.
   if (target.charCodeAt(0) === slash || target === '*') return true;

@@ -7,21 +7,21 @@ import { deferToEndOfTurn } from '../requests/batching.ts';
 import { tooBusyMessage } from '../requests/intake.ts';
 import type { ServedRequest } from '../requests/served-request.ts';
 import type { ProtocolServerContext } from '../requests/serving.ts';
-import type { ClientErrorResponder } from './client-errors.ts';
+import type { MalformedRequestResponder } from './client-errors.ts';
 import { attachServedRequest, handlerPromiseOf, servedRequestOf } from './served.ts';
-import { hasOneHostHeader, toOriginForm } from './target.ts';
+import { hasOneHostHeader, rewriteTargetToOriginForm } from './target.ts';
 
 /** As Fastify reads it: `type/subtype`, then parameters. */
 const mediaType = /^[\w!#$%&'*+.^`|~-]+\/[\w!#$%&'*+.^`|~-]+\s*(;|$)/;
 
 /** Carries requests from node:http to the Fastify app. It is on the hot path, so it allocates very little. */
-export class HttpTransport {
+export class HttpServerTransport {
   readonly #serving: ProtocolServerContext;
-  readonly #clientErrors: ClientErrorResponder;
+  readonly #clientErrors: MalformedRequestResponder;
   /** Fastify's own handler, known once the app is made. */
   #handle: RequestListener | undefined;
 
-  constructor(serving: ProtocolServerContext, clientErrors: ClientErrorResponder) {
+  constructor(serving: ProtocolServerContext, clientErrors: MalformedRequestResponder) {
     this.#serving = serving;
     this.#clientErrors = clientErrors;
   }
@@ -95,7 +95,7 @@ export class HttpTransport {
     if (intake.isMisdirected(headers)) {
       return refusal(421, `This is ${intake.names[0]}, and the request names another service.`);
     }
-    if (!toOriginForm(request)) {
+    if (!rewriteTargetToOriginForm(request)) {
       return refusal(400, 'The address is not valid: it begins with / or with http:// and a host.');
     }
 

@@ -26,7 +26,7 @@ export function addEjectionRoutes(
 type EjectionParts = Pick<DrainDependencies, 'clock' | 'limits' | 'registry' | 'setState'>;
 
 /** Resolves to the instance's state once the reachable registries have notified callers. */
-export async function setEjected(
+export async function setInstanceEjected(
   { name, instance, state: before, log }: RunningService,
   { clock, limits, registry, setState }: EjectionParts,
   isEjected: boolean,

@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import type { Calls, InstanceState } from '../../../network/calls/index.ts';
 import type { ServiceContext } from '../define.ts';
-import { addFaultRoutes } from '../faults/faults.ts';
+import { addFaultInjectionRoutes } from '../faults/faults.ts';
 import { addUpstreamStatusRoute } from '../outbound/calls.ts';
 import { addReplacedAttemptRoute } from '../requests/replaced-route.ts';
 import type { ProtocolServerContext } from '../requests/serving.ts';
@@ -33,7 +33,7 @@ export function addPlatformRoutes(
   addHealthRoutes(app, parts.state, parts.areDatabasesReady);
   parts.database.addTo(app, context);
   parts.telemetry.addRoute(app);
-  addFaultRoutes(app, host.faults, requireKey);
+  addFaultInjectionRoutes(app, host.faults, requireKey);
   addEjectionRoutes(app, parts.setEjected, requireKey);
   addReplacedAttemptRoute(app, intake.replaced, env.clusterKey);
   addUpstreamStatusRoute(app, parts.allCalls, requireKey);

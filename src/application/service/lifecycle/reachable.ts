@@ -6,7 +6,7 @@ const retryMs = 500;
 /**
  * Polls `url` until it accepts a connection, then calls `done`. Returns a function that stops the polling.
  */
-export function whenReachable(clock: Clock, url: string, done: () => void): () => void {
+export function pollUntilUrlReachable(clock: Clock, url: string, done: () => void): () => void {
   const { hostname, port } = new URL(url);
   let timer: Timer | undefined;
   const attempt = () =>

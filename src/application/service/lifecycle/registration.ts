@@ -7,7 +7,7 @@ import { fixedDiscovery, instanceAt } from '../../../network/calls/serving/index
 import { newIncarnation } from '../../../network/registry/incarnation/index.ts';
 import type { Announcement, RegistryClient, RegistryEvent } from '../../../network/registry/index.ts';
 import { isLoopback, isWildcardHost, type ServiceEnvironment } from '../settings/environment.ts';
-import { whenReachable } from './reachable.ts';
+import { pollUntilUrlReachable } from './reachable.ts';
 
 /** A service's use of the registry: discovering other services and registering this instance. */
 export class RegistryConnection {
@@ -72,7 +72,7 @@ export class RegistryConnection {
     this.#state = state;
     if (this.#client === undefined && registry !== undefined) {
       this.#log.info('will register once a registry listens', { registry });
-      this.#stopWaiting = whenReachable(this.#host.clock, registry, async () => {
+      this.#stopWaiting = pollUntilUrlReachable(this.#host.clock, registry, async () => {
         await this.open({ isNeededNow: true });
         if (this.#stopWaiting === undefined) await this.close();
         else this.announce(service, id, port, this.#state);

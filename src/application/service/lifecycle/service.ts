@@ -6,20 +6,20 @@ import type { Instance, InstanceState } from '../../../network/calls/index.ts';
 import { outsideRequestContext, serviceNameEchoMetadata } from '../../../network/calls/serving/index.ts';
 import { type AllowedCallers, everyService } from '../access/callers.ts';
 import { clusterKeyGuard } from '../access/key.ts';
-import { logKeyChanges } from '../access/key-changes.ts';
+import { logClusterKeyChanges } from '../access/key-changes.ts';
 import { endpointExposureWarnings } from '../access/plaintext.ts';
 import type { ServiceContext, ServiceDefinition } from '../define.ts';
 import { withErrorBodyFallback } from '../errors.ts';
-import type { GrpcTransport } from '../grpc/grpc.ts';
-import { ClientErrorResponder } from '../http/client-errors.ts';
+import type { GrpcServerTransport } from '../grpc/grpc.ts';
+import { MalformedRequestResponder } from '../http/client-errors.ts';
 import { createFastifyApp } from '../http/http.ts';
-import { HttpTransport } from '../http/transport.ts';
+import { HttpServerTransport } from '../http/transport.ts';
 import { limits as defaultLimits, type ServiceLimits } from '../limits.ts';
 import type { LinkRpcServer } from '../links/link-endpoints.ts';
 import { noOutboundClients, openOutboundClients } from '../outbound/outbound.ts';
 import type { DirectRoute } from '../port/front.ts';
 import { PortListener } from '../port/listener.ts';
-import { checkPortIsFree, formatHostAndPort, openPort } from '../port/open-port.ts';
+import { checkPortIsFree, httpBaseUrlOf, listenOnPort } from '../port/open-port.ts';
 import {
   customProtocol,
   customProtocolNoRegistryError,
@@ -31,12 +31,12 @@ import { RequestIntake } from '../requests/intake.ts';
 import type { ProtocolServerContext } from '../requests/serving.ts';
 import type { ServiceEnvironment } from '../settings/environment.ts';
 import { ServiceDatabase } from '../storage/database.ts';
-import { messageHandler } from '../telemetry/messages.ts';
+import { createTracedMessageHandler } from '../telemetry/messages.ts';
 import { ServiceTelemetry } from '../telemetry/telemetry.ts';
-import { reportBug } from './bugs.ts';
+import { reportAssertionFailure } from './bugs.ts';
 import type { ColocatedService, Colocation } from './colocation.ts';
 import { type DrainDependencies, drainService } from './drain.ts';
-import { setEjected } from './ejection.ts';
+import { setInstanceEjected } from './ejection.ts';
 import { addPlatformRoutes } from './platform-routes.ts';
 import { announcedHost, RegistryConnection } from './registration.ts';
 import type { StartOptions } from './running.ts';
@@ -57,8 +57,8 @@ export class ServiceRuntime implements ColocatedService {
   #outbound = noOutboundClients;
   readonly #intake: RequestIntake;
   readonly #serving: ProtocolServerContext;
-  readonly #transport: HttpTransport;
-  readonly #clientErrors: ClientErrorResponder;
+  readonly #transport: HttpServerTransport;
+  readonly #clientErrors: MalformedRequestResponder;
   readonly #telemetry: ServiceTelemetry;
   readonly #database = new ServiceDatabase();
   readonly #drainCallbacks: (() => unknown)[] = [];
@@ -66,7 +66,7 @@ export class ServiceRuntime implements ColocatedService {
   #context: ServiceContext | undefined;
   #listener: PortListener | undefined;
   #app: FastifyInstance | undefined;
-  #grpc: GrpcTransport | undefined;
+  #grpc: GrpcServerTransport | undefined;
   #linkEndpoints: LinkRpcServer | undefined;
   #state: InstanceState = 'starting';
   #isListed = false;
@@ -109,13 +109,13 @@ export class ServiceRuntime implements ColocatedService {
       host,
       colocation,
     });
-    this.#clientErrors = new ClientErrorResponder({ clock, limits, errorBody });
+    this.#clientErrors = new MalformedRequestResponder({ clock, limits, errorBody });
     const { requests } = this.#telemetry;
-    const onBug = (error: AssertionFailure): void => reportBug(error, this.log, options.onBug);
+    const onBug = (error: AssertionFailure): void => reportAssertionFailure(error, this.log, options.onBug);
     const names = [this.name, options.env?.HOLDFAST_SERVICE ?? this.name];
     this.#intake = new RequestIntake(names, { host, limits, errorBody, log, requests, onBug });
     this.#serving = this.#intake.serving;
-    this.#transport = new HttpTransport(this.#serving, this.#clientErrors);
+    this.#transport = new HttpServerTransport(this.#serving, this.#clientErrors);
   }
 
   get instance(): string {
@@ -136,7 +136,7 @@ export class ServiceRuntime implements ColocatedService {
   }
 
   get address(): string {
-    return formatHostAndPort(this.host, this.#port);
+    return httpBaseUrlOf(this.host, this.#port);
   }
 
   get state(): InstanceState {
@@ -170,7 +170,7 @@ export class ServiceRuntime implements ColocatedService {
     const { colocation } = this.#options;
     const warnings = colocation === undefined ? endpointExposureWarnings(this.#definition, this.#env) : [];
     for (const error of warnings) this.log.warn({ error });
-    logKeyChanges(this.log);
+    logClusterKeyChanges(this.log);
 
     const registered = { host: announcedHost(this.#env), port: this.#port };
     this.#linkEndpoints?.start(registered, this.#registry.incarnation);
@@ -244,7 +244,7 @@ export class ServiceRuntime implements ColocatedService {
       allCalls: this.#outbound.all,
       state: () => this.#state,
       areDatabasesReady: () => this.isDatabaseReady && colocation?.front?.areOthersReady() !== false,
-      setEjected: (isEjected) => setEjected(this, this.#parts(), isEjected),
+      setEjected: (isEjected) => setInstanceEjected(this, this.#parts(), isEjected),
     });
     app.register(async (scope) => {
       const { broken } = this.#env;
@@ -280,7 +280,7 @@ export class ServiceRuntime implements ColocatedService {
       },
       acceptWebSockets: (accept) =>
         must(this.#listener, 'WebSockets are accepted by what `http` sets up').acceptWebSockets(accept),
-      handleMessage: messageHandler(host, this.#telemetry.requests),
+      handleMessage: createTracedMessageHandler(host, this.#telemetry.requests),
       serveOverLink: (endpoints, unwrappedHttp) => this.#serveOverLink(endpoints, unwrappedHttp),
       serveDirectly: (routes) => this.#serveDirectly(routes),
       serveWith: (make) => must(this.#listener, 'a front is set up by `http`').serveWith(make),
@@ -307,7 +307,10 @@ export class ServiceRuntime implements ColocatedService {
 
   async #serveDirectly(routes: readonly DirectRoute[]): Promise<void> {
     if (this.#env.broken !== undefined) return;
-    const direct = new (await import('../http/direct-routes.ts')).DirectRoutes(routes, this.#serving);
+    const direct = new (await import('../http/direct-routes.ts')).FastPathRouteServer(
+      routes,
+      this.#serving,
+    );
     must(this.#listener, 'routes are set up by `http`').serveDirectly(direct.accept.bind(direct));
   }
 
@@ -322,7 +325,7 @@ export class ServiceRuntime implements ColocatedService {
     const services = await this.#definition.grpc?.(context);
     const forward = await this.#definition.forwardGrpc?.(context);
     if (services !== undefined || forward !== undefined) {
-      const { GrpcTransport } = await import('../grpc/grpc.ts');
+      const { GrpcServerTransport: GrpcTransport } = await import('../grpc/grpc.ts');
       this.#grpc = await GrpcTransport.create({ ...this.#serving, services: services ?? [], forward });
     }
     this.#listener = new PortListener({
@@ -343,9 +346,13 @@ export class ServiceRuntime implements ColocatedService {
 
     const listener = must(this.#listener, 'a listener');
     const reusePort = this.#options.sharesPort !== undefined;
-    this.#port = await openPort(listener.server, { host: this.host, port: this.#requestedPort, reusePort });
+    this.#port = await listenOnPort(listener.server, {
+      host: this.host,
+      port: this.#requestedPort,
+      reusePort,
+    });
     if (this.#env.variables.HOLDFAST_ALSO_LOOPBACK === 'true') {
-      await openPort(listener.secondServer(), { host: '127.0.0.1', port: this.#port, reusePort });
+      await listenOnPort(listener.secondServer(), { host: '127.0.0.1', port: this.#port, reusePort });
     }
     // A failed accept (too many open files) concerns one connection; the service goes on.
     listener.server.on('error', (error) => this.log.error({ status: 'error', error }));

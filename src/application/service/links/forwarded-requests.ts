@@ -26,7 +26,7 @@ export function refuseForwardedRequest(stream: LinkStream): StreamHandlers {
 }
 
 /** Carries the HTTP requests that a gateway forwards over a link, each on a stream of its own. */
-export class ForwardedRequestServer {
+export class GatewayLinkRequestServer {
   readonly #serving: LinkServing;
   readonly #router: EndpointRouter;
   readonly #parse: ReturnType<typeof rawRequestParser>;

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import { keyHeaders } from '../../../foundation/cluster-key/index.ts';
 import type { Address, Connection, ConnectionHandlers } from '../../../foundation/host/index.ts';
-import { localPeerOf, withLocalPeer } from '../../../foundation/local-sockets/index.ts';
+import { inProcessPeerOf, withInProcessPeer } from '../../../foundation/local-sockets/index.ts';
 import {
   authorityOf,
   envelopeType,
@@ -12,14 +12,14 @@ import {
 import { withPeerIdentity } from '../../../foundation/tls/index.ts';
 import {
   attemptHeader,
-  encodeResponse,
+  encodeLinkResponse,
   forwardingSupportMetadata,
   type LinkRequestFields,
   linkMessageKinds,
+  linkResponseTooLargeStatus,
   linkSupportMetadata,
   rpcLinkLimits,
   timeoutHeader,
-  tooLargeStatus,
 } from '../../../network/calls/serving/index.ts';
 import {
   type Link,
@@ -33,7 +33,7 @@ import { callerCheck } from '../access/callers.ts';
 import { parseQueryString, pathParametersOf, prototypeKeyPattern } from '../requests/endpoint-router.ts';
 import type { Endpoint, EndpointRequest, EndpointResponse } from '../requests/endpoints.ts';
 import type { ProtocolServerContext } from '../requests/serving.ts';
-import { ForwardedRequestServer, refuseForwardedRequest } from './forwarded-requests.ts';
+import { GatewayLinkRequestServer, refuseForwardedRequest } from './forwarded-requests.ts';
 import { LinkDrainBarrier } from './link-delivery.ts';
 
 export interface LinkRpcServerOptions extends ProtocolServerContext {
@@ -61,7 +61,7 @@ export class LinkRpcServer {
    */
   readonly #links = new Map<string | undefined, Links>();
   readonly #delivery: LinkDrainBarrier;
-  readonly #forwarded: ForwardedRequestServer | undefined;
+  readonly #forwarded: GatewayLinkRequestServer | undefined;
   /** The addresses and the caller of each accepted connection. */
   readonly #sockets = new WeakMap<object, EndpointRequest['socket']>();
   #registered: { readonly address: string; readonly session: string } | undefined;
@@ -72,7 +72,7 @@ export class LinkRpcServer {
     const delivery = new LinkDrainBarrier(options);
     this.#delivery = delivery;
     if (options.takesForwarded)
-      this.#forwarded = new ForwardedRequestServer(endpoints, { ...options, delivery });
+      this.#forwarded = new GatewayLinkRequestServer(endpoints, { ...options, delivery });
     const served = endpoints.filter(({ needsHttp }) => !needsHttp);
     this.#routes = new Map(
       served.map((endpoint) => [`${endpoint.method} ${endpoint.path}`, guarded(endpoint)]),
@@ -95,9 +95,9 @@ export class LinkRpcServer {
       return { received: ignore, closed: ignore };
     }
     const { host, clusterKey } = this.#options;
-    const local = localPeerOf(tcp);
+    const local = inProcessPeerOf(tcp);
     const identified = <Fields extends object>(fields: Fields): Fields =>
-      withLocalPeer(withPeerIdentity(fields, caller), local);
+      withInProcessPeer(withPeerIdentity(fields, caller), local);
 
     const socket = identified({});
     const request = (link: Link, kind: number, payload: Uint8Array, reply: Reply): void => {
@@ -223,8 +223,10 @@ function encoded({ status, headers = {}, body }: EndpointResponse): Buffer {
   const isShort = Object.keys(others).length === 0 && /^\d*$/.test(String(retryAfter ?? ''));
   const head = isShort ? (retryAfter === undefined ? undefined : Number(retryAfter)) : headers;
 
-  const bytes = encodeResponse(status, JSON.stringify(body) ?? '', head);
-  return bytes.length <= rpcLinkLimits.payloadBytesMax ? bytes : encodeResponse(tooLargeStatus, '');
+  const bytes = encodeLinkResponse(status, JSON.stringify(body) ?? '', head);
+  return bytes.length <= rpcLinkLimits.payloadBytesMax
+    ? bytes
+    : encodeLinkResponse(linkResponseTooLargeStatus, '');
 }
 
 /** Adds the authorization check for the calling service, which over HTTP is part of the route's guard. */

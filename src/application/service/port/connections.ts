@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import type { Clock, Timer } from '../../../foundation/host/index.ts';
-import type { ClientErrorResponder } from '../http/client-errors.ts';
+import type { MalformedRequestResponder } from '../http/client-errors.ts';
 import type { ServiceLimits } from '../limits.ts';
 
 const use = Symbol('use');
@@ -38,7 +38,7 @@ export class ConnectionRequestCounts {
 export interface ConnectionTrackerOptions {
   readonly clock: Clock;
   readonly limits: ServiceLimits;
-  readonly clientErrors: ClientErrorResponder;
+  readonly clientErrors: MalformedRequestResponder;
 }
 
 /** Tracks the connections of a port and closes them during a drain, never with a request in flight. */

@@ -8,7 +8,7 @@ export function startsWithBytes(bytes: Buffer, start: Uint8Array): boolean {
 }
 
 /** Reads from a new connection until its protocol is known, or until the header timeout expires. */
-export function readFirstBytes(
+export function readUntilProtocolKnown(
   socket: Socket,
   needsMore: (bytes: Buffer) => boolean,
   { clock, limits, clientErrors }: ConnectionTrackerOptions,

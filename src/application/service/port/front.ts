@@ -66,7 +66,7 @@ export interface DirectRoute {
 /**
  * The functions that routes which bypass node:http need from the listener, which tracks their connections.
  */
-export interface DirectRoutesPort {
+export interface FastPathConnectionHooks {
   isDraining(): boolean;
   isClosing(socket: Socket): boolean;
   requested(socket: Socket): void;

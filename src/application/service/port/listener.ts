@@ -7,8 +7,8 @@ import { connectionAwareResponseClass } from '../http/counted-responses.ts';
 import { hasOneHostHeader } from '../http/target.ts';
 import type { RequestTelemetry } from '../telemetry/requests.ts';
 import { ConnectionTracker, type ConnectionTrackerOptions } from './connections.ts';
-import { readFirstBytes, startsWithBytes } from './first-bytes.ts';
-import type { AcceptWebSocket, DirectRoutesPort, HttpFront, MakeFront } from './front.ts';
+import { readUntilProtocolKnown, startsWithBytes } from './first-bytes.ts';
+import type { AcceptWebSocket, FastPathConnectionHooks, HttpFront, MakeFront } from './front.ts';
 import type { CustomProtocol } from './own-protocol.ts';
 import type { ListenerTlsTerminator } from './port-tls.ts';
 
@@ -19,7 +19,7 @@ const { createServer } = process.getBuiltinModule('node:http');
 const preface = Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n', 'latin1');
 const prefaceLine = preface.subarray(0, 'PRI * HTTP/2.0\r\n'.length);
 
-export interface ListenerOptions extends ConnectionTrackerOptions {
+export interface PortListenerOptions extends ConnectionTrackerOptions {
   readonly onRequest: http.RequestListener;
   /** Takes HTTP/2 connections. Without it they are refused. */
   readonly http2: Http2Server | undefined;
@@ -36,7 +36,7 @@ export interface ListenerOptions extends ConnectionTrackerOptions {
  */
 export class PortListener {
   readonly server: http.Server;
-  readonly #options: ListenerOptions;
+  readonly #options: PortListenerOptions;
   readonly #acceptHttp1: (socket: Socket) => void;
   readonly #connections: ConnectionTracker;
   #isDraining = false;
@@ -49,7 +49,7 @@ export class PortListener {
   #undetectedCount = 0;
   #detectionWaiters: (() => void)[] = [];
 
-  constructor(options: ListenerOptions) {
+  constructor(options: PortListenerOptions) {
     this.#options = options;
     const { limits, clientErrors, tls } = options;
     const connections = new ConnectionTracker(options);
@@ -137,9 +137,9 @@ export class PortListener {
    * Offers the HTTP/1.1 connections of cluster members to `accept` before the app. Call it before the port
    * opens.
    */
-  serveDirectly(accept: (socket: Socket, bytes: Buffer, port: DirectRoutesPort) => void): void {
+  serveDirectly(accept: (socket: Socket, bytes: Buffer, port: FastPathConnectionHooks) => void): void {
     const { clientErrors } = this.#options;
-    const port: DirectRoutesPort = {
+    const port: FastPathConnectionHooks = {
       isDraining: () => this.#isDraining,
       isClosing: (socket) => clientErrors.isClosing(socket),
       requested: (socket) => this.#connections.requested(socket),
@@ -226,7 +226,7 @@ export class PortListener {
     const needsMore = (bytes: Buffer): boolean =>
       tls?.needsMore(bytes) ||
       starts.some((start) => bytes.length < start.length && bytes.equals(start.subarray(0, bytes.length)));
-    readFirstBytes(socket, needsMore, this.#options, (bytes) => {
+    readUntilProtocolKnown(socket, needsMore, this.#options, (bytes) => {
       if (bytes !== undefined && tls?.isHello(bytes) && !this.#options.clientErrors.isClosing(socket)) {
         tls.accept(socket, bytes, (secure) => {
           if (secure !== undefined) this.#detectProtocol(secure, undefined);

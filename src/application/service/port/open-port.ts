@@ -13,7 +13,7 @@ const acceptBacklog = 4_096;
  * Listens and returns the port number. Port 0 picks a free port. Throws `failed_precondition` with a message
  * that says how to fix the problem.
  */
-export async function openPort(
+export async function listenOnPort(
   server: Server,
   place: { readonly host: string; readonly port: number; readonly reusePort?: boolean | undefined },
 ): Promise<number> {
@@ -28,7 +28,7 @@ export async function openPort(
 }
 
 /**
- * Throws as `openPort` would if the port is in use. It does not listen on the port even briefly, because a
+ * Throws as `listenOnPort` would if the port is in use. It does not listen on the port even briefly, because a
  * caller could connect and mistake that listener for the service.
  */
 export async function checkPortIsFree(host: string, port: number, withinMs: number): Promise<void> {
@@ -48,7 +48,7 @@ export async function checkPortIsFree(host: string, port: number, withinMs: numb
 }
 
 /** Returns a base URL such as `http://127.0.0.1:8080`. An IPv6 address is put in brackets. */
-export function formatHostAndPort(host: string, port: number): string {
+export function httpBaseUrlOf(host: string, port: number): string {
   return host.includes(':') ? `http://[${host}]:${port}` : `http://${host}:${port}`;
 }
 

@@ -12,14 +12,14 @@ export interface CustomProtocol {
   readonly take: (socket: Socket) => void;
 }
 
-export type CallerConnectionAcceptor = (
+export type IdentifiedConnectionAcceptor = (
   connection: Connection,
   caller: string | undefined,
 ) => ConnectionHandlers;
 
 /** Also gets the socket, to read its addresses. */
 export type SocketAcceptor = (
-  ...args: [...Parameters<CallerConnectionAcceptor>, socket: Socket]
+  ...args: [...Parameters<IdentifiedConnectionAcceptor>, socket: Socket]
 ) => ConnectionHandlers;
 
 /** Hands the connections of the listed services to `accept`, and closes the others. */

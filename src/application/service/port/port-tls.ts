@@ -2,18 +2,18 @@ import type { IncomingMessage, RequestListener } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Logger } from '../../../foundation/telemetry/index.ts';
 import {
-  CertificateFiles,
-  clusterServerName,
   clusterTls,
+  clusterTlsServerName,
   describeCertificate,
   isEncrypted,
+  ReloadingCertificateFiles,
   TlsAcceptor,
   type TlsCredentials,
 } from '../../../foundation/tls/index.ts';
 import { hasMetricsToken } from '../access/key.ts';
 import type { ServiceDefinition } from '../define.ts';
 import { refusal } from '../errors.ts';
-import type { ClientErrorResponder } from '../http/client-errors.ts';
+import type { MalformedRequestResponder } from '../http/client-errors.ts';
 import { isAlwaysAnswered, metricsPath } from '../lifecycle/health.ts';
 import { isLoopback, type ServiceEnvironment } from '../settings/environment.ts';
 
@@ -26,7 +26,7 @@ const recordBytesMax = 16_384;
  * and `probe` allows only `/health` and `/ready` over HTTP/1.1. Without mutual TLS, the cluster key alone
  * guards the platform's endpoints.
  */
-export type ConnectionAccess = 'member' | 'client' | 'probe';
+export type ConnectionAccessLevel = 'member' | 'client' | 'probe';
 
 /** TLS on a service's port: which connections are decrypted with which certificate, and what each may use. */
 export class ListenerTlsTerminator {
@@ -34,7 +34,7 @@ export class ListenerTlsTerminator {
   readonly #forMembers: TlsAcceptor | undefined;
   readonly #forClients: TlsAcceptor | undefined;
   readonly #members = new WeakSet<Socket>();
-  readonly #files: CertificateFiles[] = [];
+  readonly #files: ReloadingCertificateFiles[] = [];
   readonly #log: Logger;
   readonly #metricsToken: string | undefined;
 
@@ -60,7 +60,7 @@ export class ListenerTlsTerminator {
     }
     if (definition.public?.tls !== undefined) {
       const { cert, key } = definition.public.tls;
-      const files = new CertificateFiles({ cert, key });
+      const files = new ReloadingCertificateFiles({ cert, key });
       this.#forClients = new TlsAcceptor({ files });
       this.#files.push(files);
     }
@@ -93,7 +93,7 @@ export class ListenerTlsTerminator {
   accept(socket: Socket, hello: Buffer, done: (secure: Socket | undefined) => void): void {
     // The TLS configuration is chosen before the handshake, because a browser that is asked for a client
     // certificate prompts its user.
-    const preferred = hello.includes(clusterServerName) ? this.#forMembers : this.#forClients;
+    const preferred = hello.includes(clusterTlsServerName) ? this.#forMembers : this.#forClients;
     socket.unshift(hello);
     (preferred ?? this.#forMembers ?? this.#forClients)?.accept(socket, (secure, isMember) => {
       if (secure !== undefined && isMember) this.#members.add(secure);
@@ -101,7 +101,7 @@ export class ListenerTlsTerminator {
     });
   }
 
-  accessOf(socket: Socket): ConnectionAccess {
+  accessOf(socket: Socket): ConnectionAccessLevel {
     if (this.#members.has(socket)) return 'member';
     if (!this.#isPublic) return 'probe';
     if (this.#forMembers !== undefined) {
@@ -113,7 +113,7 @@ export class ListenerTlsTerminator {
   }
 
   /** Wraps a handler so that it gets only the requests that their connection allows. */
-  guard(handle: RequestListener, clientErrors: ClientErrorResponder): RequestListener {
+  guard(handle: RequestListener, clientErrors: MalformedRequestResponder): RequestListener {
     return (request, response) => {
       if (clientErrors.isClosing(request.socket)) return;
       const why = this.refusalOf(request);

@@ -4,12 +4,12 @@ import {
   contextFromHeaders,
   isForAnotherService,
   ReplacedAttempts,
-  type ResponseState,
+  type ResponseHeadersSentFlag,
 } from '../../../network/calls/serving/index.ts';
 import { PauseFaultGate } from '../faults/faults.ts';
 import { AbandonedHandlerTracker } from './abandoned.ts';
 import { AdmissionController } from './admission.ts';
-import { type RequestHead, type RequestSlot, ServedRequest } from './served-request.ts';
+import { type InFlightRequestSlot, type RequestHead, ServedRequest } from './served-request.ts';
 import type { ProtocolServerContext } from './serving.ts';
 
 export const tooBusyMessage = 'The service is too busy: try again in a moment.';
@@ -32,8 +32,8 @@ export class RequestIntake {
   #inFlight = 0;
   #idle: (() => void)[] = [];
 
-  readonly #exemptSlot: RequestSlot = { isRecorded: false, release: () => this.#left() };
-  readonly #admittedSlot: RequestSlot = {
+  readonly #exemptSlot: InFlightRequestSlot = { isRecorded: false, release: () => this.#left() };
+  readonly #admittedSlot: InFlightRequestSlot = {
     isRecorded: true,
     release: () => {
       this.admission.leave();
@@ -64,7 +64,7 @@ export class RequestIntake {
   }
 
   /** Admits a request, unless the service is full. Its deadline starts now, and ends with `response`. */
-  admit(head: RequestHead, response: ResponseState): ServedRequest | undefined {
+  admit(head: RequestHead, response: ResponseHeadersSentFlag): ServedRequest | undefined {
     return this.admission.tryEnter() ? this.#enter(head, response, this.#admittedSlot) : undefined;
   }
 
@@ -72,7 +72,7 @@ export class RequestIntake {
    * Accepts a request without admission control: a request for the platform's endpoints, or a request that is
    * about to be refused.
    */
-  exempt(head: RequestHead, response: ResponseState): ServedRequest {
+  exempt(head: RequestHead, response: ResponseHeadersSentFlag): ServedRequest {
     return this.#enter(head, response, this.#exemptSlot);
   }
 
@@ -100,7 +100,7 @@ export class RequestIntake {
     this.abandoned.close();
   }
 
-  #enter(head: RequestHead, response: ResponseState, slot: RequestSlot): ServedRequest {
+  #enter(head: RequestHead, response: ResponseHeadersSentFlag, slot: InFlightRequestSlot): ServedRequest {
     const { host, requests } = this.serving;
     const context = contextFromHeaders(head.headers, host.clock, host.random, requests?.startTrace);
     context.endsWith(response, this.replaced);

@@ -21,7 +21,7 @@ export interface RequestHead {
   readonly route?: string | undefined;
 }
 
-export interface FailureDetails {
+export interface RequestFailureDetails {
   /** The endpoint's name in the log. The default is the route. */
   readonly endpoint?: string | undefined;
   /** Whether the error only follows from the caller's disconnecting, and so is not logged. */
@@ -29,7 +29,7 @@ export interface FailureDetails {
 }
 
 /** Releases a request's share of the limit on requests in flight. */
-export interface RequestSlot {
+export interface InFlightRequestSlot {
   /** False for the platform's own endpoints, which have no metrics and no span. */
   readonly isRecorded: boolean;
   release(): void;
@@ -48,12 +48,17 @@ export class ServedRequest {
   sentAtMs: number | undefined;
   readonly #serving: ProtocolServerContext;
   readonly #head: RequestHead;
-  readonly #slot: RequestSlot;
+  readonly #slot: InFlightRequestSlot;
   readonly #startedAtMs: number;
   #hasEnded = false;
   #bug: { readonly error: AssertionFailure; readonly timer: Timer } | undefined;
 
-  constructor(serving: ProtocolServerContext, head: RequestHead, context: CallContext, slot: RequestSlot) {
+  constructor(
+    serving: ProtocolServerContext,
+    head: RequestHead,
+    context: CallContext,
+    slot: InFlightRequestSlot,
+  ) {
     this.context = context;
     this.route = head.route;
     this.#serving = serving;
@@ -84,7 +89,7 @@ export class ServedRequest {
   }
 
   /** Records what a handler threw, and returns `response`. A failed assertion then ends the process. */
-  failed(error: unknown, response: ErrorResponse, details: FailureDetails = {}): ErrorResponse {
+  failed(error: unknown, response: ErrorResponse, details: RequestFailureDetails = {}): ErrorResponse {
     const { host, limits, log } = this.#serving;
     this.context.thrown = error;
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { ServiceChain } from './testing/chain.ts';
-import { printResults, waitUntil } from './testing/figures.ts';
+import { ServiceChainFixture } from './testing/chain.ts';
+import { printScenarioResults, waitUntil } from './testing/figures.ts';
 
 /** A generous timeout, so that the counts do not depend on how busy the machine is. */
 const timeoutMs = 8_000;
@@ -9,10 +9,10 @@ const requests = 10;
 const toleranceMs = 500;
 const hops = ['a', 'b', 'c'] as const;
 
-let chain: ServiceChain;
+let chain: ServiceChainFixture;
 
 beforeAll(async () => {
-  chain = await ServiceChain.start();
+  chain = await ServiceChainFixture.start();
 }, 90_000);
 
 afterAll(() => chain?.close());
@@ -40,7 +40,7 @@ describe.each(['http', 'grpc'] as const)('A -> B -> C -> D over %s', (via) => {
     const most = Math.max(...seen.map(({ d }) => d));
     // Retries did occur, so the bounds above are meaningful.
     expect(most).toBeGreaterThan(3);
-    printResults(`three hops over ${via}, the last service failing`, {
+    printScenarioResults(`three hops over ${via}, the last service failing`, {
       requests,
       'seen by it for one of them': `at most ${most}`,
     });
@@ -73,7 +73,7 @@ describe.each(['http', 'grpc'] as const)('A -> B -> C -> D over %s', (via) => {
     expect(remaining[0]).toBeLessThanOrEqual(300);
     for (const [index, ms] of remaining.slice(1).entries()) expect(ms).toBeLessThan(remaining[index] ?? 0);
     expect(remaining.at(-1)).toBeGreaterThan(0);
-    printResults(`three hops over ${via}, a ${method} with 300 ms`, {
+    printScenarioResults(`three hops over ${via}, a ${method} with 300 ms`, {
       'the client ended after': `${Math.round(tookMs)} ms`,
       'the last of the hops': `${Math.round(lastMs - endedAtMs)} ms after it`,
       'remaining at A, B, C, D': remaining.map((ms) => ms.toFixed(1)).join(' > '),
@@ -87,7 +87,7 @@ describe('services that do not propagate the attempt header', () => {
     const { id } = await chain.ask({ method: 'GET', via: 'forgetful', how: 'fail', timeoutMs });
     const { d } = chain.attempts(id);
     expect(d).toBeGreaterThan(7);
-    printResults('three hops without the header', { 'seen by D for one request': d });
+    printScenarioResults('three hops without the header', { 'seen by D for one request': d });
   });
 });
 

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { attemptSpan } from './call-spans.ts';
+import { traceSpanOfAttempt } from './call-spans.ts';
 
 it('the span of an attempt records the skipped instances and the error', () => {
   const error = new HoldfastError('unavailable', 'a-2 refused the connection.');
@@ -27,7 +27,7 @@ it('the span of an attempt records the skipped instances and the error', () => {
     spanId: '00f067aa0ba902b7',
   } as const;
   const place = { traceId: '4bf92f3577b34da6a3ce929d0e0e4736', parent: undefined, offsetMs: 1_000 };
-  expect(attemptSpan(attempt, place)).toMatchObject({
+  expect(traceSpanOfAttempt(attempt, place)).toMatchObject({
     name: 'GET a',
     startMs: 1_010,
     endMs: 1_030,

@@ -10,7 +10,7 @@ interface Place {
 }
 
 /** The span of a whole call, with its outcome, which is the parent of its attempts. */
-export function callSpan(call: CallEnded, place: Place & { readonly spanId: string }): Span {
+export function traceSpanOfCall(call: CallEnded, place: Place & { readonly spanId: string }): Span {
   const { service, operation, attempts, endedAtMs, latencyMs, error } = call;
   return {
     traceId: place.traceId,
@@ -31,7 +31,7 @@ export function callSpan(call: CallEnded, place: Place & { readonly spanId: stri
 }
 
 /** The span of one attempt: its instance, why that was chosen, which were skipped, and the outcome. */
-export function attemptSpan(attempt: AttemptEnded, { traceId, parent, offsetMs }: Place): Span {
+export function traceSpanOfAttempt(attempt: AttemptEnded, { traceId, parent, offsetMs }: Place): Span {
   const { service, instance, host, port, operation, by, passedOver, endedAtMs, latencyMs } = attempt;
   const { result, error, spanId } = attempt;
   const passed = passedOver?.map((each) => `${each.instance} (${each.why})`).join(', ');

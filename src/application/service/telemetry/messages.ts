@@ -16,7 +16,10 @@ export interface ReceivedMessage {
 export type HandleMessage = <Result>(message: ReceivedMessage, handle: () => Result) => Result;
 
 /** Handles each message as a request of its own: calls and log lines of `handle` belong to its trace. */
-export function messageHandler(host: Host, requests: RequestTelemetry | undefined): HandleMessage {
+export function createTracedMessageHandler(
+  host: Host,
+  requests: RequestTelemetry | undefined,
+): HandleMessage {
   const { clock, random } = host;
   return ({ name, traceparent }, handle) => {
     const context = new CallContext({ random, traceparent, startTrace: requests?.startTrace });

@@ -31,7 +31,7 @@ export interface ServiceTelemetryOptions {
 }
 
 /** The details of a service that are available once it is listening. */
-export interface ListeningService {
+export interface ServiceTelemetrySources {
   readonly instance: string;
   readonly calls: Calls;
   /** The number of HTTP requests and gRPC calls in flight, and the limit on that number. */
@@ -112,7 +112,7 @@ export class ServiceTelemetry {
   }
 
   /** Starts the observers once the service takes requests, so that they do not delay start-up. */
-  started({ instance, calls, inFlight, inFlightMax }: ListeningService): void {
+  started({ instance, calls, inFlight, inFlightMax }: ServiceTelemetrySources): void {
     this.#resource['service.instance.id'] ??= instance;
     if (this.requests === undefined) return;
     const { meter } = this;

@@ -12,7 +12,7 @@ import {
 import type { CallContext, CallEnded, StartTrace } from '../../../network/calls/index.ts';
 import { currentContext, NewTrace } from '../../../network/calls/serving/index.ts';
 import type { QueryEnded } from '../../../storage/database/index.ts';
-import { attemptSpan, callSpan } from './call-spans.ts';
+import { traceSpanOfAttempt, traceSpanOfCall } from './call-spans.ts';
 import { WallTimeConverter } from './wall-time.ts';
 
 /** A finished request or message. */
@@ -132,13 +132,13 @@ export class RequestTracer {
     const isPlain = call.attempts === 1 && only !== undefined;
     const around = isPlain
       ? undefined
-      : callSpan(call, { traceId, spanId: context.newSpanId(), parent, offsetMs });
+      : traceSpanOfCall(call, { traceId, spanId: context.newSpanId(), parent, offsetMs });
     if (around !== undefined) this.#addSpan(() => around);
     const place = { traceId, parent: around?.spanId ?? parent, offsetMs };
     for (const attempt of call.ended) {
       // An attempt that never connected has sent no span id.
       this.#addSpan(() =>
-        attemptSpan({ ...attempt, spanId: attempt.spanId || context.newSpanId() }, place),
+        traceSpanOfAttempt({ ...attempt, spanId: attempt.spanId || context.newSpanId() }, place),
       );
     }
   }

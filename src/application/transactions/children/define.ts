@@ -1,17 +1,17 @@
 /** The steps that run other sagas: `each`, `repeat` and `child`. */
-import { checkWholeNumber, throwInvalidDefinition, unknownOptions } from '../../background/index.ts';
+import { checkWholeNumber, throwInvalidDefinition, unknownOptionMessages } from '../../background/index.ts';
 import type { Failure } from '../core/record.ts';
-import type { StepOptions, TransactionDefinition } from '../define.ts';
+import type { SagaStepOptions, TransactionDefinition } from '../define.ts';
 import { limits } from '../limits.ts';
 
 type Awaitable<Value> = Value | Promise<Value>;
 
 interface ChildrenOptions<Context, Input, Results>
-  extends Pick<StepOptions<Context>, 'when' | 'formerName'> {
+  extends Pick<SagaStepOptions<Context>, 'when' | 'formerName'> {
   readonly saga: TransactionDefinition<Input, Results>;
 }
 
-export interface EachChildOptions<Context, Input, Results, Collects>
+export interface ForEachChildSagaOptions<Context, Input, Results, Collects>
   extends ChildrenOptions<Context, Input, Results> {
   /**
    * Returns the input of each child saga. It may be called repeatedly until the children are stored, but
@@ -34,7 +34,7 @@ interface Round<Last> {
   readonly round: number;
 }
 
-export interface RepeatChildOptions<Context, Input, Results>
+export interface RepeatChildSagaOptions<Context, Input, Results>
   extends ChildrenOptions<Context, Input, Results> {
   /** The input of the next child; by default that of the parent. */
   input?(context: Context & Round<NoInfer<Results> | undefined>): Awaitable<NoInfer<Input>>;
@@ -42,7 +42,8 @@ export interface RepeatChildOptions<Context, Input, Results>
   until(context: Context & Round<NoInfer<Results>>): Awaitable<boolean>;
 }
 
-export interface ChildOptions<Context, Input, Results> extends ChildrenOptions<Context, Input, Results> {
+export interface ChildSagaOptions<Context, Input, Results>
+  extends ChildrenOptions<Context, Input, Results> {
   /** The input of the child; by default that of the parent. */
   input?(context: Context): Awaitable<NoInfer<Input>>;
 }
@@ -79,7 +80,7 @@ export function checkChildSagaStepConfig(
   method: ChildSagaStepKind,
   plan: ChildSagaStepConfig,
 ): void {
-  const [unknown] = unknownOptions(subject, plan ?? {}, [
+  const [unknown] = unknownOptionMessages(subject, plan ?? {}, [
     'saga',
     ...ownOptions[method],
     'when',

@@ -8,7 +8,7 @@ import {
 import type { ChildSagaFamily } from '../core/family.ts';
 import type { TransactionRecord } from '../core/record.ts';
 import { limits } from '../limits.ts';
-import { readChildren, readChildSagaFamily } from './rows.ts';
+import { readChildSagaFamily, readChildSagas } from './rows.ts';
 
 /**
  * Returns the details of a saga and of some of its descendants. Each deeper level includes fewer child sagas.
@@ -31,7 +31,7 @@ export async function sagaDetailsWithChildren(
 
     const family = await readChildSagaFamily(log, bookkeeping(database), familyId);
     const shown: TransactionDetails[] = [];
-    for (const child of await readChildren(log, familyId, shownPositions(family, shownMax))) {
+    for (const child of await readChildSagas(log, familyId, shownPositions(family, shownMax))) {
       shown.push(await sagaDetailsWithChildren(log, database, child, Math.floor(shownMax / 3)));
     }
     steps.push({ ...step, children: { ...countsOf(family), shown } });

@@ -11,17 +11,17 @@ import {
   denyChildSagaAbort,
   hasIrreversibleEffect,
   markWaitingForChildSagas,
-  parentLinkOf,
+  parentSagaLinkOf,
 } from '../core/child.ts';
 import {
   type ChildSagaFamily,
-  hasCompensatedAllChildren,
-  hasRunAllChildren,
-  preventsParentAbort,
-  recordChildEnd,
-  recordChildFailure,
-  takeChildrenToCompensate,
-  takeChildrenToStart,
+  hasCompensatedAllChildSagas,
+  hasRunAllChildSagas,
+  preventsParentSagaAbort,
+  recordChildSagaEnd,
+  recordChildSagaFailure,
+  takeChildSagasToCompensate,
+  takeChildSagasToStart,
 } from '../core/family.ts';
 import {
   cancellationFailure,
@@ -31,19 +31,19 @@ import {
   transactionStateOf,
   wakeTransaction,
 } from '../core/record.ts';
-import { isCancelling } from '../core/saga.ts';
+import { isSagaCancellationPending } from '../core/saga.ts';
 import type { SagaTree } from './tree.ts';
 
 /**
  * Handles a child saga's request for a permission, or its report that it has ended. Afterwards the child is
  * scheduled to run, unless it has to wait.
  */
-export async function handleChildRequest(tree: SagaTree, child: TransactionRecord): Promise<void> {
-  const link = parentLinkOf(child);
+export async function handleChildSagaRequest(tree: SagaTree, child: TransactionRecord): Promise<void> {
+  const link = parentSagaLinkOf(child);
   const { request } = link;
   link.request = undefined;
   releaseLeaseUntil(child, tree.nowMs);
-  if (isCancelling(child)) return;
+  if (isSagaCancellationPending(child)) return;
 
   const family = await tree.family(link.familyId);
   if (request === 'pivot') await answerPivot(tree, child, family);
@@ -60,7 +60,7 @@ export async function suspendUntilChildSagasEnd(
   tree.families.set(family.id, family);
   markWaitingForChildSagas(parent, family.id);
 
-  if (isCancelling(parent)) {
+  if (isSagaCancellationPending(parent)) {
     family.isStopped = true;
     wakeTransaction(parent, tree.nowMs);
   } else if (parent.decision === 'abort' && family.compensatedFrom === undefined) {
@@ -74,19 +74,19 @@ export async function suspendUntilChildSagasEnd(
  * Starts or compensates further children up to the concurrency limit, and wakes the parent when none is left.
  */
 export async function advanceChildSagas(tree: SagaTree, family: ChildSagaFamily): Promise<void> {
-  const starting = tree.isCompensating ? [] : takeChildrenToStart(family);
+  const starting = tree.isCompensating ? [] : takeChildSagasToStart(family);
   for (const child of await tree.childrenAt(family, starting)) {
     // Permissions that are already certain to be granted are stored with the new child, so that it does not
     // have to request them.
-    parentLinkOf(child).isPivotGranted = family.isIrreversible;
-    parentLinkOf(child).mustSucceed = family.isIrreversible && !family.collectsFailures;
+    parentSagaLinkOf(child).isPivotGranted = family.isIrreversible;
+    parentSagaLinkOf(child).mustSucceed = family.isIrreversible && !family.collectsFailures;
     wakeTransaction(child, tree.nowMs);
   }
 
-  for (const child of await tree.childrenAt(family, takeChildrenToCompensate(family)))
+  for (const child of await tree.childrenAt(family, takeChildSagasToCompensate(family)))
     cancelChildSaga(child, tree.nowMs);
 
-  const isOver = family.isStopped ? hasCompensatedAllChildren(family) : hasRunAllChildren(family);
+  const isOver = family.isStopped ? hasCompensatedAllChildSagas(family) : hasRunAllChildSagas(family);
   if (isOver) wakeTransaction(await tree.parentOf(family), tree.nowMs);
 }
 
@@ -97,14 +97,14 @@ async function answerPivot(
 ): Promise<void> {
   if (await stopIfAborted(tree, family)) return cancelChildSaga(child, tree.nowMs);
 
-  parentLinkOf(child).isPivotGranted = true;
+  parentSagaLinkOf(child).isPivotGranted = true;
   await setPin(tree, child, 'held');
 }
 
 /** Returns whether an ancestor is aborted or cancelled. If so, the sagas in between are aborted too. */
 async function stopIfAborted(tree: SagaTree, family: ChildSagaFamily): Promise<boolean> {
   if (family.isStopped) return true;
-  if (preventsParentAbort(family)) return false;
+  if (preventsParentSagaAbort(family)) return false;
 
   const parent = await tree.parentOf(family);
   const outer = parent.parent && (await tree.family(parent.parent.familyId));
@@ -124,7 +124,7 @@ async function answerAbort(
   child: TransactionRecord,
   family: ChildSagaFamily,
 ): Promise<void> {
-  const link = parentLinkOf(child);
+  const link = parentSagaLinkOf(child);
   if (!hasIrreversibleEffect(child)) {
     link.isPivotGranted = false;
     await setPin(tree, child, 'released');
@@ -150,13 +150,13 @@ async function abortUpwards(
 
   const family = await tree.family(member.parent.familyId);
   if (family.collectsFailures || family.isStopped) return true;
-  if (preventsParentAbort(family)) return false;
+  if (preventsParentSagaAbort(family)) return false;
 
   const parent = await tree.parentOf(family);
   if (!(await abortUpwards(tree, parent, refuser))) return false;
 
   family.isStopped = true;
-  recordChildFailure(family, member.parent.position);
+  recordChildSagaFailure(family, member.parent.position);
   abortParentSaga(parent, must(refuser.cause, 'the cause of an abort'), tree.nowMs);
   return true;
 }
@@ -166,7 +166,7 @@ async function takeReport(
   child: TransactionRecord,
   family: ChildSagaFamily,
 ): Promise<void> {
-  const link = parentLinkOf(child);
+  const link = parentSagaLinkOf(child);
   child.decision ??= 'commit';
   finishTransaction(child, tree.nowMs);
 
@@ -176,7 +176,7 @@ async function takeReport(
   await setPin(tree, child, wasGranted && hasIrreversibleEffect(child) ? 'permanent' : 'released');
 
   if (transactionStateOf(child) === 'abandoned') family.hasAbandoned = true;
-  recordChildEnd(family, link.position, child.decision === 'commit');
+  recordChildSagaEnd(family, link.position, child.decision === 'commit');
 }
 
 /**
@@ -188,18 +188,18 @@ async function setPin(
   child: TransactionRecord,
   pin: 'held' | 'released' | 'permanent',
 ): Promise<void> {
-  const { familyId, position } = parentLinkOf(child);
+  const { familyId, position } = parentSagaLinkOf(child);
   const family = await tree.family(familyId);
-  const wasPinned = preventsParentAbort(family);
+  const wasPinned = preventsParentSagaAbort(family);
 
   family.pivotHolders = family.pivotHolders.filter((each) => each !== position);
   if (pin === 'held') family.pivotHolders.push(position);
   if (pin === 'permanent') family.isIrreversible = true;
-  if (preventsParentAbort(family) === wasPinned) return;
+  if (preventsParentSagaAbort(family) === wasPinned) return;
 
   const parent = await tree.parentOf(family);
   for (const step of parent.steps) {
-    if (step.familyId === familyId) step.isPivot = preventsParentAbort(family);
+    if (step.familyId === familyId) step.isPivot = preventsParentSagaAbort(family);
   }
   if (parent.parent !== undefined)
     await setPin(tree, parent, hasIrreversibleEffect(parent) ? 'held' : 'released');

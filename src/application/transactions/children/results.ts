@@ -4,12 +4,12 @@ import type { ChildSagaFamily } from '../core/family.ts';
 import type { TransactionRecord } from '../core/record.ts';
 import { limits } from '../limits.ts';
 import type { StoredStepResult } from '../values.ts';
-import { readChildren, splitIntoBatches } from './rows.ts';
+import { readChildSagas, splitIntoBatches } from './rows.ts';
 
 /**
  * Returns the results of a child saga's steps by name. `path` is their location within the parent's result.
  */
-export function resultOfChild(
+export function resultOfChildSaga(
   { steps }: TransactionRecord,
   path: readonly string[] = [],
 ): StoredStepResult {
@@ -26,12 +26,12 @@ export function resultOfChild(
 function settledResultOf(child: TransactionRecord, position: string): StoredStepResult {
   if (child.decision !== 'commit') return { result: { status: 'rejected', reason: child.cause } };
 
-  const { result: value, lost } = resultOfChild(child, [position, 'value']);
+  const { result: value, lost } = resultOfChildSaga(child, [position, 'value']);
   return { result: { status: 'fulfilled', value }, lost };
 }
 
 /** The results of all children, in order. As for any step, a result that is too large is recorded as lost. */
-export async function resultsOfAllChildren(
+export async function resultsOfAllChildSagas(
   log: TransactionLog,
   family: ChildSagaFamily,
 ): Promise<StoredStepResult> {
@@ -40,11 +40,11 @@ export async function resultsOfAllChildren(
   let length = 0;
 
   for (const positions of splitIntoBatches([...Array(family.total).keys()], limits.batchLengthMax)) {
-    for (const child of await readChildren(log, family.id, positions)) {
+    for (const child of await readChildSagas(log, family.id, positions)) {
       const position = String(results.length);
       const own = family.collectsFailures
         ? settledResultOf(child, position)
-        : resultOfChild(child, [position]);
+        : resultOfChildSaga(child, [position]);
       results.push(own.result);
       for (const problem of own.lost ?? []) lost.push(problem);
       length += JSON.stringify(own.result).length + (JSON.stringify(own.lost)?.length ?? 0);

@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { TransactionLog } from '../coordinator/log.ts';
-import type { TransactionLogExecutor } from '../coordinator/table.ts';
+import type { TransactionLogQueryExecutor } from '../coordinator/table.ts';
 import type { ChildSagaFamily } from '../core/family.ts';
 import type { TransactionRecord } from '../core/record.ts';
 
@@ -10,10 +10,10 @@ import type { TransactionRecord } from '../core/record.ts';
  * Derives a child's id from its family's id. That id is random and never exposed, so one child's id does not
  * reveal its siblings' ids.
  */
-export const childIdOf = (familyId: string, position: number): string =>
+export const childSagaIdOf = (familyId: string, position: number): string =>
   hash('sha256', `${familyId} ${position}`).slice(0, 32);
 
-export const rootIdOf = ({ id, parent }: TransactionRecord): string => parent?.rootId ?? id;
+export const rootSagaIdOf = ({ id, parent }: TransactionRecord): string => parent?.rootId ?? id;
 
 /** The error for a row that a failover or a restore has removed. */
 export const missingRowError = (what: string): HoldfastError =>
@@ -21,7 +21,7 @@ export const missingRowError = (what: string): HoldfastError =>
 
 export async function readChildSagaFamily(
   log: TransactionLog,
-  executor: TransactionLogExecutor,
+  executor: TransactionLogQueryExecutor,
   id: string,
 ): Promise<ChildSagaFamily> {
   const text = `SELECT data FROM ${log.familiesTable} WHERE id = ?`;
@@ -31,12 +31,12 @@ export async function readChildSagaFamily(
 }
 
 /** Returns the children at these positions, in that order. */
-export async function readChildren(
+export async function readChildSagas(
   log: TransactionLog,
   familyId: string,
   positions: readonly number[],
 ): Promise<TransactionRecord[]> {
-  const ids = positions.map((position) => childIdOf(familyId, position));
+  const ids = positions.map((position) => childSagaIdOf(familyId, position));
   const found = new Map((await log.find(ids)).map((child) => [child.id, child]));
   if (found.size < ids.length) throw missingRowError('a child saga');
   return ids.map((id) => found.get(id) as TransactionRecord);

@@ -1,20 +1,26 @@
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import { bookkeeping } from '../../../storage/database/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
-import { newId, type TransactionLog } from '../coordinator/log.ts';
+import { randomHexId, type TransactionLog } from '../coordinator/log.ts';
 import { newTransactionRecord } from '../coordinator/plan.ts';
 import { stepResultsOf } from '../coordinator/results.ts';
 import { hasIrreversibleEffect } from '../core/child.ts';
-import { type ChildSagaFamily, hasCompensatedAllChildren, hasRunAllChildren } from '../core/family.ts';
+import { type ChildSagaFamily, hasCompensatedAllChildSagas, hasRunAllChildSagas } from '../core/family.ts';
 import type { TransactionRecord } from '../core/record.ts';
-import { currentStep, type StepOutcome } from '../core/saga.ts';
+import { currentSagaStep, type SagaStepOutcome } from '../core/saga.ts';
 import { limits } from '../limits.ts';
 import { refuseUnstorableText } from '../unstorable-text.ts';
 import { toStorableValue } from '../values.ts';
 import type { ChildSagaStepConfig } from './define.ts';
 import { suspendUntilChildSagasEnd } from './protocol.ts';
-import { resultOfChild, resultsOfAllChildren } from './results.ts';
-import { childIdOf, readChildren, readChildSagaFamily, rootIdOf, splitIntoBatches } from './rows.ts';
+import { resultOfChildSaga, resultsOfAllChildSagas } from './results.ts';
+import {
+  childSagaIdOf,
+  readChildSagaFamily,
+  readChildSagas,
+  rootSagaIdOf,
+  splitIntoBatches,
+} from './rows.ts';
 import type { SagaTreeChange } from './tree-writer.ts';
 
 interface ChildrenStepParts {
@@ -25,7 +31,7 @@ interface ChildrenStepParts {
   /** The context of the step's functions. */
   readonly given: { readonly input: unknown };
   /** Calls the step's user-supplied functions, and converts an error that they throw into a step outcome. */
-  evaluate<T>(work: () => Promise<T>): Promise<T | StepOutcome>;
+  evaluate<T>(work: () => Promise<T>): Promise<T | SagaStepOutcome>;
 }
 
 /** One evaluation of a parent's step that has children. The parent holds no lease between evaluations. */
@@ -40,30 +46,30 @@ export class ChildSagaStepRunner {
    * Returns the step's outcome, or a change to the saga tree that suspends the parent until its child sagas
    * end.
    */
-  async attempt(): Promise<StepOutcome | SagaTreeChange> {
+  async attempt(): Promise<SagaStepOutcome | SagaTreeChange> {
     const { context, log, parent, plan } = this.#parts;
-    const familyId = currentStep(parent)?.familyId;
+    const familyId = currentSagaStep(parent)?.familyId;
     if (familyId === undefined) return this.#addChildren(this.#newFamily());
 
     const family = await readChildSagaFamily(log, bookkeeping(context.database), familyId);
     const isCompensating = parent.decision === 'abort';
     const isOver = isCompensating
-      ? hasCompensatedAllChildren(family)
-      : hasRunAllChildren(family) && !family.isStopped;
+      ? hasCompensatedAllChildSagas(family)
+      : hasRunAllChildSagas(family) && !family.isStopped;
     if (!isOver)
       return async (tree, draft) => suspendUntilChildSagasEnd(tree, draft, await tree.family(familyId));
 
     if (isCompensating) return { type: family.hasAbandoned ? 'abandoned' : 'done' };
-    if (plan.items !== undefined) return { type: 'done', ...(await resultsOfAllChildren(log, family)) };
+    if (plan.items !== undefined) return { type: 'done', ...(await resultsOfAllChildSagas(log, family)) };
 
-    const [last] = await readChildren(log, familyId, [family.total - 1]);
+    const [last] = await readChildSagas(log, familyId, [family.total - 1]);
     return this.#addChildren(family, last);
   }
 
   #newFamily(): ChildSagaFamily {
     const { context, parent, plan } = this.#parts;
     return {
-      id: newId(context.host),
+      id: randomHexId(context.host),
       parentId: parent.id,
       // The iterations of a loop are compensated one after the other.
       concurrency: plan.items === undefined ? 1 : (plan.concurrency ?? limits.childConcurrency),
@@ -85,15 +91,15 @@ export class ChildSagaStepRunner {
   async #addChildren(
     family: ChildSagaFamily,
     last?: TransactionRecord,
-  ): Promise<StepOutcome | SagaTreeChange> {
+  ): Promise<SagaStepOutcome | SagaTreeChange> {
     const { context, log, parent, evaluate } = this.#parts;
     const children = await evaluate(() => this.#nextChildren(family, last));
     if (!Array.isArray(children)) return children;
-    if (children.length === 0 && last !== undefined) return { type: 'done', ...resultOfChild(last) };
+    if (children.length === 0 && last !== undefined) return { type: 'done', ...resultOfChildSaga(last) };
 
     const firstIds: string[] = [];
     for (const portion of splitIntoBatches(children, limits.batchLengthMax)) {
-      const rows = portion.map((record) => ({ id: record.id, key: rootIdOf(parent), record }));
+      const rows = portion.map((record) => ({ id: record.id, key: rootSagaIdOf(parent), record }));
       await log.children.insert(bookkeeping(context.database), rows);
       firstIds.push((portion[0] as TransactionRecord).id);
     }
@@ -149,11 +155,11 @@ export class ChildSagaStepRunner {
     }
 
     const { startedBy, traceparent } = parent;
-    const fields = { id: childIdOf(familyId, position), input, startedBy, traceparent };
+    const fields = { id: childSagaIdOf(familyId, position), input, startedBy, traceparent };
     return {
       ...newTransactionRecord(plan.saga, fields, Math.floor(context.host.clock.wallMs())),
       dueMs: null,
-      parent: { id: parent.id, rootId: rootIdOf(parent), familyId, position },
+      parent: { id: parent.id, rootId: rootSagaIdOf(parent), familyId, position },
     };
   }
 
@@ -161,7 +167,7 @@ export class ChildSagaStepRunner {
     const { parent } = this.#parts;
     return new HoldfastError(
       'invalid_argument',
-      `The step ${currentStep(parent)?.name} of ${parent.name} ${problem}`,
+      `The step ${currentSagaStep(parent)?.name} of ${parent.name} ${problem}`,
     );
   }
 }

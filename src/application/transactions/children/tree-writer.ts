@@ -4,7 +4,7 @@ import type { ServiceContext } from '../../service/index.ts';
 import type { TransactionLog } from '../coordinator/log.ts';
 import type { TransactionRecord } from '../core/record.ts';
 import { advanceChildSagas } from './protocol.ts';
-import { rootIdOf } from './rows.ts';
+import { rootSagaIdOf } from './rows.ts';
 import { type ChangedTransactionRecord, SagaTree } from './tree.ts';
 
 /**
@@ -49,7 +49,7 @@ export class SagaTreeWriter {
    * the time it runs.
    */
   async change(known: TransactionRecord, change: SagaTreeChange): Promise<void> {
-    const rootId = rootIdOf(known);
+    const rootId = rootSagaIdOf(known);
     const queue = this.#queues.get(rootId) ?? {
       batcher: new RowBatcher<TreeRequest>(this.#parts.context.host.clock, (batch) =>
         this.#write(rootId, batch),

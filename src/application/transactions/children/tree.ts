@@ -1,7 +1,7 @@
 import type { TransactionLog } from '../coordinator/log.ts';
 import {
   idInListSql,
-  type TransactionLogExecutor,
+  type TransactionLogQueryExecutor,
   type TransactionRecordTable,
 } from '../coordinator/table.ts';
 import type { ChildSagaFamily } from '../core/family.ts';
@@ -11,7 +11,7 @@ import {
   type TransactionState,
 } from '../core/record.ts';
 import { limits } from '../limits.ts';
-import { childIdOf, missingRowError, readChildSagaFamily, splitIntoBatches } from './rows.ts';
+import { childSagaIdOf, missingRowError, readChildSagaFamily, splitIntoBatches } from './rows.ts';
 
 export interface ChangedTransactionRecord {
   readonly before: TransactionRecord;
@@ -30,12 +30,12 @@ export class SagaTree {
   /** Whether the root was cancelled or aborted, which its descendants may not know yet. */
   readonly isCompensating: boolean;
   readonly #log: TransactionLog;
-  readonly #tx: TransactionLogExecutor;
+  readonly #tx: TransactionLogQueryExecutor;
   readonly #rootId: string;
 
   static async lock(
     log: TransactionLog,
-    tx: TransactionLogExecutor,
+    tx: TransactionLogQueryExecutor,
     rootId: string,
     wallMs: () => number,
   ): Promise<SagaTree> {
@@ -47,7 +47,7 @@ export class SagaTree {
 
   private constructor(
     log: TransactionLog,
-    tx: TransactionLogExecutor,
+    tx: TransactionLogQueryExecutor,
     root: { readonly id: string; readonly state: TransactionState },
     nowMs: number,
   ) {
@@ -70,7 +70,7 @@ export class SagaTree {
   }
 
   childrenAt(family: ChildSagaFamily, positions: readonly number[]): Promise<TransactionRecord[]> {
-    return this.load(positions.map((position) => childIdOf(family.id, position)));
+    return this.load(positions.map((position) => childSagaIdOf(family.id, position)));
   }
 
   /** Returns mutable copies (drafts) of these records, in that order. */

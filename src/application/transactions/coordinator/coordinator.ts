@@ -7,26 +7,31 @@ import type { ServiceContext } from '../../service/index.ts';
 import { sagaDetailsWithChildren } from '../children/progress.ts';
 import {
   cancelTransactionRecord,
-  type OperatorResolution,
+  type OperatorStepDecision,
   type TransactionRecord,
   wakeTransaction,
 } from '../core/record.ts';
-import { applyOperatorResolution } from '../core/resolution.ts';
+import { applyOperatorStepDecision } from '../core/resolution.ts';
 import { mayAbortedSagaStillCommit, storeSagaSignal } from '../core/saga.ts';
 import type { TransactionDefinition } from '../define.ts';
-import { usageError } from '../errors.ts';
+import { transactionApiMisuseError } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { refuseUnstorableText } from '../unstorable-text.ts';
 import { toStorableValue } from '../values.ts';
 import {
   hashTransactionKey,
-  newId,
+  randomHexId,
   type TransactionLog,
   type TransactionRecordMutator,
   transactionNotFoundError,
 } from './log.ts';
 import { TransactionOutcomeWaiters, type WaitOptions } from './outcomes.ts';
-import { claimTransaction, markFinalSteps, newTransactionRecord, storedStepNameOf } from './plan.ts';
+import {
+  claimTransaction,
+  markTrailingIrreversibleSteps,
+  newTransactionRecord,
+  storedStepNameOf,
+} from './plan.ts';
 import { stepResultsOf } from './results.ts';
 import { TransactionScheduler } from './scheduler.ts';
 import type { TransactionDetails } from './status.ts';
@@ -132,7 +137,7 @@ export class TransactionCoordinator {
       wait: async (id, options = {}) => wait(await get(id), options),
       run: async (input, options: StartOptions & WaitOptions<Record<string, unknown>> = {}) => {
         if (options.tx !== undefined)
-          throw usageError('run() cannot wait inside a transaction: use start().');
+          throw transactionApiMisuseError('run() cannot wait inside a transaction: use start().');
         return wait(await this.#start(definition, input, options), options);
       },
       signal: async (id, name, given, { tx } = {}) => {
@@ -171,9 +176,9 @@ export class TransactionCoordinator {
   }
 
   /** Applies an operator's decision about a failing step. Rejects with `aborted` if it does not apply. */
-  async resolve(id: string, decided: Omit<OperatorResolution, 'atMs'>): Promise<void> {
+  async resolve(id: string, decided: Omit<OperatorStepDecision, 'atMs'>): Promise<void> {
     await this.#request(await this.log.get(id), undefined, (draft, atMs) => {
-      const problem = applyOperatorResolution(draft, { ...decided, atMs });
+      const problem = applyOperatorStepDecision(draft, { ...decided, atMs });
       if (problem === undefined) return true;
       throw new HoldfastError('aborted', `The transaction ${id} ${problem}.`);
     });
@@ -200,7 +205,7 @@ export class TransactionCoordinator {
     refuseUnstorableText(input, `The input of ${name}`, this.#context.database);
 
     const nowMs = Math.floor(host.clock.wallMs());
-    const fields = { id: newId(host), input, startedBy, traceparent: currentTraceparent() };
+    const fields = { id: randomHexId(host), input, startedBy, traceparent: currentTraceparent() };
     const record = newTransactionRecord(definition, fields, nowMs);
 
     const plan = { context: this.#context, definition };
@@ -230,7 +235,7 @@ export class TransactionCoordinator {
   ): Promise<boolean> {
     let isAccepted = false;
     const change: TransactionRecordMutator = (draft, nowMs) => {
-      markFinalSteps(draft, this.#definitions.get(draft.name));
+      markTrailingIrreversibleSteps(draft, this.#definitions.get(draft.name));
       isAccepted = request(draft, nowMs);
     };
     await this.log.change(known, change, tx);

@@ -15,9 +15,9 @@ import {
   type TransactionState,
 } from '../core/record.ts';
 import { limits } from '../limits.ts';
-import { childMigrations, coordinatorMigrations, tablePrefix } from '../schema.ts';
+import { childSagaMigrations, coordinatorMigrations, transactionTablePrefix } from '../schema.ts';
 import { isTransactionId } from '../wire.ts';
-import { idInListSql, type TransactionLogExecutor, TransactionRecordTable } from './table.ts';
+import { idInListSql, type TransactionLogQueryExecutor, TransactionRecordTable } from './table.ts';
 
 /**
  * Changes a mutable copy (draft) of a transaction record, or throws to leave the record as it is. It may be
@@ -25,7 +25,7 @@ import { idInListSql, type TransactionLogExecutor, TransactionRecordTable } from
  */
 export type TransactionRecordMutator = (draft: TransactionRecord, nowMs: number) => void;
 
-export const newId = ({ random }: Pick<Host, 'random'>): string =>
+export const randomHexId = ({ random }: Pick<Host, 'random'>): string =>
   Buffer.from(random.bytes(16)).toString('hex');
 
 export const transactionNotFoundError = (id: string): HoldfastError =>
@@ -48,23 +48,23 @@ export class TransactionLog {
   readonly familiesTable: string;
   readonly #tables: readonly TransactionRecordTable[];
   readonly #database: Database<AnyTables>;
-  readonly #plain: TransactionLogExecutor;
+  readonly #plain: TransactionLogQueryExecutor;
   readonly #host: Host;
 
   static async open(context: ServiceContext, hasChildren: boolean): Promise<TransactionLog> {
     const { database, host, name } = context;
-    const prefix = tablePrefix(name);
+    const prefix = transactionTablePrefix(name);
     await database.migrate(`${name}/coordinator`, coordinatorMigrations(prefix));
-    if (hasChildren) await database.migrate(`${name}/coordinator/children`, childMigrations(prefix));
+    if (hasChildren) await database.migrate(`${name}/coordinator/children`, childSagaMigrations(prefix));
 
     const identity = sql<{ id: string }>`INSERT INTO ${sql.table(`${prefix}_log_identity`)} (one, id)
-      VALUES (1, ${newId(host)}) ON CONFLICT (one) DO UPDATE SET one = 1 RETURNING id`;
+      VALUES (1, ${randomHexId(host)}) ON CONFLICT (one) DO UPDATE SET one = 1 RETURNING id`;
     const { rows } = await identity.execute(bookkeeping(database));
     return new TransactionLog(context, rows[0]?.id as string, hasChildren);
   }
 
   private constructor({ database, host, name }: ServiceContext, id: string, hasChildren: boolean) {
-    const prefix = tablePrefix(name);
+    const prefix = transactionTablePrefix(name);
     this.id = id;
     this.isSqlite = database.status().system === 'sqlite';
     this.roots = new TransactionRecordTable(database, host.clock, `${prefix}_log`);

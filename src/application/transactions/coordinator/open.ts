@@ -14,11 +14,11 @@ import { transactionStates } from '../core/record.ts';
 import type { TransactionDefinition } from '../define.ts';
 import { limits } from '../limits.ts';
 import {
-  DecisionInquiry,
-  type DecisionInquiryResponse,
+  CommitDecisionQuery,
+  type CommitDecisionQueryResponse,
+  OperatorStepDecisionRequest,
   parseWireValue,
-  StepResolution,
-  transactionPaths,
+  transactionEndpointPaths,
 } from '../wire.ts';
 import { type CoordinatorOptions, type TransactionClient, TransactionCoordinator } from './coordinator.ts';
 import { TransactionLog } from './log.ts';
@@ -46,11 +46,12 @@ export async function openCoordinator<Definitions extends TransactionDefinitions
   definitions: Definitions,
   options: CoordinatorOptions = {},
 ): Promise<TransactionClients<Definitions>> {
-  return serveCoordinator(app, context, await prepareCoordinator(context, definitions, options)).clients;
+  return serveTransactionCoordinator(app, context, await prepareCoordinator(context, definitions, options))
+    .clients;
 }
 
 /** A coordinator that is not attached to a server yet, and does not look for unfinished transactions yet. */
-export interface PreparedCoordinator<Definitions> {
+export interface PreparedTransactionCoordinator<Definitions> {
   readonly coordinator: TransactionCoordinator;
   readonly clients: TransactionClients<Definitions>;
   readonly endpoints: readonly Endpoint[];
@@ -58,11 +59,11 @@ export interface PreparedCoordinator<Definitions> {
   close(): Promise<void>;
 }
 
-export function serveCoordinator<Definitions>(
+export function serveTransactionCoordinator<Definitions>(
   app: FastifyInstance,
   context: ServiceContext,
-  prepared: PreparedCoordinator<Definitions>,
-): PreparedCoordinator<Definitions> {
+  prepared: PreparedTransactionCoordinator<Definitions>,
+): PreparedTransactionCoordinator<Definitions> {
   app.addHook('onClose', prepared.close);
   addEndpoints(app, prepared.endpoints, context);
   prepared.resume();
@@ -74,7 +75,7 @@ export async function prepareCoordinator<Definitions extends TransactionDefiniti
   context: ServiceContext,
   definitions: Definitions,
   options: CoordinatorOptions = {},
-): Promise<PreparedCoordinator<Definitions>> {
+): Promise<PreparedTransactionCoordinator<Definitions>> {
   const byName = new Map<string, TransactionDefinition>();
   // Iterating a Set also visits the entries that are added during the loop, so the children of child sagas
   // are found too.
@@ -122,14 +123,14 @@ function endpointsOf(coordinator: TransactionCoordinator, service: string): Endp
   const control = (action: 'retry' | 'cancel', problem: string): Endpoint =>
     internalEndpoint(
       'POST',
-      `${transactionPaths.transactions}/:id/${action}`,
+      `${transactionEndpointPaths.transactions}/:id/${action}`,
       async ({ params: { id = '' } }) => {
         if (await coordinator[action](id)) return transactionDetailsOf(await log.get(id));
         throw new HoldfastError('aborted', `The transaction ${id} ${problem}.`);
       },
     );
-  const decisions = async ({ body }: EndpointRequest): Promise<DecisionInquiryResponse> => {
-    const inquiry = parseWireValue(DecisionInquiry, body);
+  const decisions = async ({ body }: EndpointRequest): Promise<CommitDecisionQueryResponse> => {
+    const inquiry = parseWireValue(CommitDecisionQuery, body);
     if (inquiry.log !== log.id) {
       const text = `This instance of ${service} has another log: all must share one database.`;
       throw new HoldfastError('failed_precondition', text);
@@ -138,17 +139,17 @@ function endpointsOf(coordinator: TransactionCoordinator, service: string): Endp
     return Object.fromEntries(records.map(({ id, decision }) => [id, decision ?? 'undecided']));
   };
   return [
-    internalEndpoint('POST', transactionPaths.inquiry, decisions, {
+    internalEndpoint('POST', transactionEndpointPaths.inquiry, decisions, {
       names: everyService,
       option: 'the participants',
     }),
-    internalEndpoint('GET', transactionPaths.transactions, async ({ query }) => {
+    internalEndpoint('GET', transactionEndpointPaths.transactions, async ({ query }) => {
       const { state, limit } = parseWireValue(ListQuery, query);
       return (await log.list(state, limit)).map(transactionDetailsOf);
     }),
     internalEndpoint(
       'GET',
-      `${transactionPaths.transactions}/:id`,
+      `${transactionEndpointPaths.transactions}/:id`,
       async ({ params: { id = '' } }) => coordinator.details(await log.get(id)),
       // The gateway shows clients the status of a transaction.
       { names: ['gateway'], option: 'the readers of its transactions' },
@@ -156,9 +157,9 @@ function endpointsOf(coordinator: TransactionCoordinator, service: string): Endp
     ...(['skip', 'abort'] as const).map((action) =>
       internalEndpoint(
         'POST',
-        `${transactionPaths.transactions}/:id/${action}`,
+        `${transactionEndpointPaths.transactions}/:id/${action}`,
         async ({ params: { id = '' }, body }) => {
-          await coordinator.resolve(id, { action, ...parseWireValue(StepResolution, body) });
+          await coordinator.resolve(id, { action, ...parseWireValue(OperatorStepDecisionRequest, body) });
           return transactionDetailsOf(await log.get(id));
         },
       ),

@@ -5,8 +5,8 @@
 import { decodeOutput, withSchemaDefaults } from '../../../foundation/schema/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { TransactionRecord } from '../core/record.ts';
-import { applyStepOutcome, currentStep, resumeSagaRecord as resumeSaga } from '../core/saga.ts';
-import { resumeTwoPhaseRecord as resumeTwoPhase } from '../core/two-phase.ts';
+import { applySagaStepOutcome, currentSagaStep, resumeSagaRecord as resumeSaga } from '../core/saga.ts';
+import { resumeTwoPhaseCommit as resumeTwoPhase } from '../core/two-phase.ts';
 import type { StepDefinition, TransactionDefinition } from '../define.ts';
 import { cloneJson, stepResultsOf, storedStepResults, transactionHasDateFields } from './results.ts';
 
@@ -43,7 +43,7 @@ export function newTransactionRecord(
       attempts: 0,
     })),
   };
-  markFinalSteps(record, definition);
+  markTrailingIrreversibleSteps(record, definition);
   return record;
 }
 
@@ -55,7 +55,7 @@ export const transactionInputOf = (record: TransactionRecord): unknown =>
  * cancellation must not cause one. A last remote step counts too, because only its participant knows whether
  * it has a compensation.
  */
-export function markFinalSteps(
+export function markTrailingIrreversibleSteps(
   draft: TransactionRecord,
   definition: TransactionDefinition | undefined,
 ): void {
@@ -74,10 +74,10 @@ export function markFinalSteps(
 export function claimTransaction(
   draft: TransactionRecord,
   nowMs: number,
-  plan: TransactionDefinitionContext,
+  plan: DefinitionAndServiceContext,
 ): void {
   draft.epoch += 1;
-  markFinalSteps(draft, plan.definition);
+  markTrailingIrreversibleSteps(draft, plan.definition);
 
   // The input's default values are stored, so that a generated default such as a random id is the same for
   // every step.
@@ -87,13 +87,13 @@ export function claimTransaction(
     : withSchemaDefaults(plan.definition?.schema, transactionInputOf(draft));
   if (input !== draft.input) draft.inputWithDefaults = input;
 
-  const attemptsMax = findStepDefinition(plan.definition, currentStep(draft)?.name)?.attemptsMax;
+  const attemptsMax = findStepDefinition(plan.definition, currentSagaStep(draft)?.name)?.attemptsMax;
   if (draft.kind === 'saga') resumeSaga(draft, nowMs, attemptsMax);
   else resumeTwoPhase(draft, nowMs);
   skipExcludedSteps(draft, nowMs, plan);
 }
 
-export interface TransactionDefinitionContext {
+export interface DefinitionAndServiceContext {
   readonly context: ServiceContext;
   readonly definition: TransactionDefinition | undefined;
 }
@@ -102,11 +102,11 @@ export interface TransactionDefinitionContext {
 export function skipExcludedSteps(
   draft: TransactionRecord,
   nowMs: number,
-  plan: TransactionDefinitionContext,
+  plan: DefinitionAndServiceContext,
 ): void {
   const { definition } = plan;
   while (draft.isLeased && draft.decision === undefined && draft.parent?.request === undefined) {
-    const step = currentStep(draft);
+    const step = currentSagaStep(draft);
     const defined = findStepDefinition(definition, step?.name);
     if (step?.attempts !== 1 || defined?.when === undefined) return;
     if (definition && transactionHasDateFields(definition)) return;
@@ -122,13 +122,13 @@ export function skipExcludedSteps(
       // records the error.
       return;
     }
-    applyStepOutcome(draft, { type: 'skipped' }, nowMs);
+    applySagaStepOutcome(draft, { type: 'skipped' }, nowMs);
   }
 }
 
 /** The context of a step's functions. */
 export async function stepContextOf(
-  plan: TransactionDefinitionContext,
+  plan: DefinitionAndServiceContext,
   record: TransactionRecord,
   step: string,
 ): Promise<SagaInputAndResults> {
@@ -142,7 +142,7 @@ export interface SagaInputAndResults {
 }
 
 function contextWith(
-  { context }: TransactionDefinitionContext,
+  { context }: DefinitionAndServiceContext,
   { id }: TransactionRecord,
   step: string,
   { input, results }: SagaInputAndResults,

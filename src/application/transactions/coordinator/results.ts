@@ -3,7 +3,7 @@ import { decodeOutput, toJsonQuickly, withSchemaDefaults } from '../../../founda
 import { childSagasOf, type SettledChild } from '../children/define.ts';
 import type { TransactionRecord } from '../core/record.ts';
 import type { StepDefinition, TransactionDefinition } from '../define.ts';
-import { defineStepResult } from '../values.ts';
+import { setStepResultProperty } from '../values.ts';
 
 type Results = Record<string, unknown>;
 
@@ -18,7 +18,7 @@ export function storedStepResults(
 ): Results {
   const results = {};
   for (const { name, result, lost } of record.steps)
-    defineStepResult(results, name, { result: cloneJson(result), lost });
+    setStepResultProperty(results, name, { result: cloneJson(result), lost });
 
   for (const { step, holder } of stepsIn(definition, results)) {
     const stored = Object.getOwnPropertyDescriptor(holder, step.name);

@@ -3,34 +3,44 @@ import { isOutcomeUnknown } from '../../../storage/database/index.ts';
 import { retryAfterMsOf, retryDelayMs, settlesWithin } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { ChildSagaStepConfig } from '../children/define.ts';
-import { handleChildRequest } from '../children/protocol.ts';
+import { handleChildSagaRequest } from '../children/protocol.ts';
 import { ChildSagaStepRunner } from '../children/step.ts';
 import type { SagaTreeChange, SagaTreeWriter } from '../children/tree-writer.ts';
 import type { ParticipantPhase } from '../core/participation.ts';
 import { leaseTransaction, type TransactionRecord } from '../core/record.ts';
 import {
   advanceSaga,
-  applyStepOutcome,
+  applySagaStepOutcome,
   canStepRefusalAbortSaga,
-  currentStep,
+  currentSagaStep,
   hasStepBegun,
-  isCancelling,
+  isSagaCancellationPending,
   mayAbortedSagaStillCommit,
-  postponeAttempt,
-  type StepOutcome,
-  withdrawAttempt,
+  postponeSagaStepAttempt,
+  type SagaStepOutcome,
+  withdrawSagaStepAttempt,
 } from '../core/saga.ts';
 import {
-  decideFromVotes,
+  decideTwoPhaseCommit,
   type ParticipantVotes,
-  recordAcknowledgements,
-  uninformedParticipants,
+  participantsAwaitingDecision,
+  recordDecisionAcknowledgements,
 } from '../core/two-phase.ts';
 import type { StepDefinition, TransactionDefinition } from '../define.ts';
-import { deliveryStatusFromError, errorText, stepOutcomeFromError, usageError } from '../errors.ts';
+import {
+  deliveryStatusFromError,
+  stepOutcomeFromError,
+  transactionApiMisuseError,
+  truncatedErrorText,
+} from '../errors.ts';
 import { limits } from '../limits.ts';
 import { toStorableStepResult, toStorableValue } from '../values.ts';
-import { postInternalRequest, type StepRequest, type StepResponse, transactionPaths } from '../wire.ts';
+import {
+  type ParticipantStepRequest,
+  type ParticipantStepResponse,
+  postInternalRequest,
+  transactionEndpointPaths,
+} from '../wire.ts';
 import type { TransactionLog, TransactionRecordMutator } from './log.ts';
 import {
   findStepDefinition,
@@ -53,7 +63,7 @@ export interface TransactionRunDependencies {
 }
 
 /** Another coordinator has claimed the transaction. */
-export class FencedError extends Error {}
+export class TransactionLeaseLostError extends Error {}
 
 /** Rolls back a local step whose saga was cancelled while it ran. */
 class Cancelled extends Error {}
@@ -63,7 +73,7 @@ class Cancelled extends Error {}
  * cancelled.
  */
 const resumeAfterChange: TransactionRecordMutator = (draft, nowMs) => {
-  if (isCancelling(draft)) advanceSaga(draft, nowMs);
+  if (isSagaCancellationPending(draft)) advanceSaga(draft, nowMs);
   else leaseTransaction(draft, nowMs);
 };
 
@@ -97,24 +107,24 @@ export class TransactionRun {
     while (this.#record.isLeased && !this.#parts.isStopped()) {
       if (this.#record.kind === 'saga') {
         const outcome =
-          this.#record.parent?.request === undefined ? await this.#attempt() : handleChildRequest;
+          this.#record.parent?.request === undefined ? await this.#attempt() : handleChildSagaRequest;
         // A change to the tree of parent and child sagas ends this run, and starts a new one for each saga
         // that can continue.
         if (typeof outcome === 'function') return this.#parts.trees.change(this.#record, outcome);
         if (outcome !== undefined) await this.#store((draft, nowMs) => this.#settle(draft, outcome, nowMs));
       } else if (this.#record.decision === undefined) {
         const votes = await this.#renewing(this.#collectVotes());
-        await this.#store((draft, nowMs) => decideFromVotes(draft, votes, nowMs));
+        await this.#store((draft, nowMs) => decideTwoPhaseCommit(draft, votes, nowMs));
       } else {
         const errors = await this.#renewing(this.#announce(this.#record.decision));
-        await this.#store((draft, nowMs) => recordAcknowledgements(draft, errors, nowMs));
+        await this.#store((draft, nowMs) => recordDecisionAcknowledgements(draft, errors, nowMs));
       }
     }
   }
 
   /** Runs or compensates the current step. Returns undefined if the outcome is stored already. */
-  async #attempt(): Promise<StepOutcome | SagaTreeChange | undefined> {
-    const current = must(currentStep(this.#record), 'a step of a leased saga');
+  async #attempt(): Promise<SagaStepOutcome | SagaTreeChange | undefined> {
+    const current = must(currentSagaStep(this.#record), 'a step of a leased saga');
     const { name, kind } = current;
     const { decision } = this.#record;
     this.#thrown = undefined;
@@ -124,7 +134,7 @@ export class TransactionRun {
 
     const { attemptsMax, timeoutMs = limits.stepTimeoutMs } = step;
     const isIrreversible = step.pivot === true || current.isFinal === true;
-    const failed = (error: unknown): StepOutcome => {
+    const failed = (error: unknown): SagaStepOutcome => {
       this.#thrown = error;
       return stepOutcomeFromError(error, step, isIrreversible);
     };
@@ -136,7 +146,7 @@ export class TransactionRun {
       if (maySkip && step.when !== undefined && !step.when(given)) return { type: 'skipped' };
       if (step.waitMs !== undefined) return { type: 'wait', untilMs: this.#waitEndMs(step, given) };
     } catch (error) {
-      return { ...failed(error), reach: 'unsent' } as StepOutcome;
+      return { ...failed(error), reach: 'unsent' } as SagaStepOutcome;
     }
 
     if (step.children !== undefined) return this.#runChildren(step.children, given, failed);
@@ -150,7 +160,7 @@ export class TransactionRun {
     const code = step[phase];
     if (code === undefined) return { type: 'done' };
 
-    const invoke = async (context: object): Promise<StepOutcome> => {
+    const invoke = async (context: object): Promise<SagaStepOutcome> => {
       const returned = await code(context);
       if (decision !== undefined) return { type: 'done' };
       return { type: 'done', ...(await toStorableStepResult(step.result, returned)) };
@@ -164,10 +174,10 @@ export class TransactionRun {
   #runChildren(
     plan: ChildSagaStepConfig,
     given: SagaInputAndResults,
-    failed: (error: unknown) => StepOutcome,
-  ): Promise<StepOutcome | SagaTreeChange> {
+    failed: (error: unknown) => SagaStepOutcome,
+  ): Promise<SagaStepOutcome | SagaTreeChange> {
     const { context, log } = this.#parts;
-    const evaluate = async <T>(work: () => Promise<T>): Promise<T | StepOutcome> => {
+    const evaluate = async <T>(work: () => Promise<T>): Promise<T | SagaStepOutcome> => {
       const result = work().catch(failed);
       const isInTime = await settlesWithin(context.host.clock, result, limits.stepTimeoutMs);
       return isInTime ? result : failed(timeoutError(limits.stepTimeoutMs));
@@ -178,13 +188,13 @@ export class TransactionRun {
   }
 
   async #commitLocally(
-    invoke: (tx: unknown) => Promise<StepOutcome>,
-    failed: (error: unknown) => StepOutcome,
-  ): Promise<StepOutcome | undefined> {
+    invoke: (tx: unknown) => Promise<SagaStepOutcome>,
+    failed: (error: unknown) => SagaStepOutcome,
+  ): Promise<SagaStepOutcome | undefined> {
     const { context, log } = this.#parts;
     // On SQLite the lease is not renewed while waiting, because a renewal needs the same write lock that this
     // transaction is waiting for.
-    const kind = `${this.#record.name}.${currentStep(this.#record)?.name}`;
+    const kind = `${this.#record.name}.${currentSagaStep(this.#record)?.name}`;
     const hooks = log.isSqlite
       ? {}
       : { kind, whileWaiting: (connected: Promise<void>) => this.#renewing(connected) };
@@ -198,7 +208,7 @@ export class TransactionRun {
         const outcome = await invoke(tx);
 
         const change = this.#owned((draft, nowMs) => {
-          if (isCancelling(draft)) throw new Cancelled();
+          if (isSagaCancellationPending(draft)) throw new Cancelled();
           this.#settle(draft, outcome, nowMs);
         });
         // A retried database transaction often follows a signal that has changed the record, perhaps a signal
@@ -207,7 +217,7 @@ export class TransactionRun {
         return log.changeAtCommit(this.#record, change, tx);
       });
     } catch (error) {
-      if (error instanceof FencedError || isOutcomeUnknown(error)) throw error;
+      if (error instanceof TransactionLeaseLostError || isOutcomeUnknown(error)) throw error;
 
       if (log.tableOf(this.#record).isVersionConflict(error)) {
         this.#hasHadVersionConflict = true;
@@ -217,7 +227,9 @@ export class TransactionRun {
 
       const isBusy = runCount === 0 && error instanceof HoldfastError && error.code === 'unavailable';
       if (isBusy) {
-        await this.#store((draft, nowMs) => postponeAttempt(draft, errorText(error), nowMs));
+        await this.#store((draft, nowMs) =>
+          postponeSagaStepAttempt(draft, truncatedErrorText(error), nowMs),
+        );
         return undefined;
       }
 
@@ -229,16 +241,16 @@ export class TransactionRun {
     return undefined;
   }
 
-  #settle(draft: TransactionRecord, outcome: StepOutcome, nowMs: number): void {
-    applyStepOutcome(draft, outcome, nowMs, outcome.type === 'done' ? undefined : this.#pauseMs(draft));
+  #settle(draft: TransactionRecord, outcome: SagaStepOutcome, nowMs: number): void {
+    applySagaStepOutcome(draft, outcome, nowMs, outcome.type === 'done' ? undefined : this.#pauseMs(draft));
     skipExcludedSteps(draft, nowMs, { context: this.#parts.context, definition: this.#definition });
-    if (draft.isLeased && this.#parts.handsBack(draft)) withdrawAttempt(draft, nowMs);
+    if (draft.isLeased && this.#parts.handsBack(draft)) withdrawSagaStepAttempt(draft, nowMs);
   }
 
   /** The pause after a failure of the current step, or undefined for the default. */
   #pauseMs(record: TransactionRecord): number | undefined {
     const { host } = this.#parts.context;
-    const { backoffMs, backoffMsMax } = this.#stepNamed(currentStep(record)?.name) ?? {};
+    const { backoffMs, backoffMsMax } = this.#stepNamed(currentSagaStep(record)?.name) ?? {};
     const error = this.#thrown;
     const failure = { earlierCount: record.failures, error };
 
@@ -258,7 +270,9 @@ export class TransactionRun {
   #waitEndMs({ name, waitMs }: StepDefinition, given: object): number | null {
     const delayMs = typeof waitMs === 'function' ? waitMs(given) : waitMs;
     if (typeof delayMs !== 'number' || Number.isNaN(delayMs)) {
-      throw usageError(`The step ${name} must wait for a number of milliseconds, not ${delayMs}.`);
+      throw transactionApiMisuseError(
+        `The step ${name} must wait for a number of milliseconds, not ${delayMs}.`,
+      );
     }
     const untilMs = Math.floor(this.#parts.context.host.clock.wallMs() + Math.max(0, delayMs));
     return Number.isSafeInteger(untilMs) ? untilMs : null;
@@ -285,7 +299,7 @@ export class TransactionRun {
   async #announce(decision: 'commit' | 'abort'): Promise<Map<string, string>> {
     const errors = new Map<string, string>();
     await Promise.all(
-      uninformedParticipants(this.#record).map(async (name) => {
+      participantsAwaitingDecision(this.#record).map(async (name) => {
         const response = await this.#send(name, decision);
         if (response.type === 'done' || response.type === 'kept') return;
         errors.set(name, response.type === 'failed' ? response.error : response.failure.message);
@@ -294,7 +308,7 @@ export class TransactionRun {
     return errors;
   }
 
-  async #send(name: string, phase: ParticipantPhase): Promise<StepResponse> {
+  async #send(name: string, phase: ParticipantPhase): Promise<ParticipantStepResponse> {
     const { context, log } = this.#parts;
     const record = this.#record;
     const step = this.#stepNamed(name);
@@ -306,7 +320,7 @@ export class TransactionRun {
       let input = needsInput ? transactionInputOf(record) : undefined;
       if (needsInput && step.input) input = step.input(await this.#contextOf(name));
 
-      const json: StepRequest = {
+      const json: ParticipantStepRequest = {
         coordinator: context.name,
         log: log.id,
         id: record.id,
@@ -321,14 +335,18 @@ export class TransactionRun {
       const timeoutMs = step.timeoutMs ?? limits.participantTimeoutMs;
       isSent = true;
       return await postInternalRequest(context, step.service, {
-        path: transactionPaths.participant,
+        path: transactionEndpointPaths.participant,
         json,
         timeoutMs,
       });
     } catch (error) {
       this.#thrown = error;
       const mayHaveArrived = isSent && deliveryStatusFromError(error) !== 'unsent';
-      return { type: 'failed', error: errorText(error), reach: mayHaveArrived ? 'cut off' : undefined };
+      return {
+        type: 'failed',
+        error: truncatedErrorText(error),
+        reach: mayHaveArrived ? 'cut off' : undefined,
+      };
     }
   }
 
@@ -368,9 +386,9 @@ export class TransactionRun {
   #owned(change: TransactionRecordMutator): TransactionRecordMutator {
     const { epoch, version } = this.#record;
     return (draft, nowMs) => {
-      if (draft.epoch !== epoch) throw new FencedError();
+      if (draft.epoch !== epoch) throw new TransactionLeaseLostError();
       // A failover has rolled the log back, so this outcome belongs to a step that the log has not reached.
-      if (draft.version <= version) throw new FencedError();
+      if (draft.version <= version) throw new TransactionLeaseLostError();
       change(draft, nowMs);
     };
   }

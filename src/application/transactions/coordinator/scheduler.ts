@@ -1,16 +1,16 @@
 import { AssertionFailure } from '../../../foundation/std/index.ts';
 import { CallContext, runInContext } from '../../../network/calls/index.ts';
-import { BackgroundPoller, drainWithService, settlesWithin } from '../../background/index.ts';
-import { rootIdOf } from '../children/rows.ts';
+import { BackgroundPoller, drainWorkOnServiceDrain, settlesWithin } from '../../background/index.ts';
+import { rootSagaIdOf } from '../children/rows.ts';
 import { SagaTreeWriter } from '../children/tree-writer.ts';
 import { type TransactionRecord, transactionStateOf } from '../core/record.ts';
-import { currentStep } from '../core/saga.ts';
+import { currentSagaStep } from '../core/saga.ts';
 import type { TransactionDefinition } from '../define.ts';
 import { limits } from '../limits.ts';
 import { recoveryPollOptions } from '../timing.ts';
 import { logTransactionChange } from './messages.ts';
 import { claimTransaction } from './plan.ts';
-import { FencedError, TransactionRun, type TransactionRunDependencies } from './run.ts';
+import { TransactionLeaseLostError, TransactionRun, type TransactionRunDependencies } from './run.ts';
 
 export interface TransactionSchedulerOptions extends Pick<TransactionRunDependencies, 'context' | 'log'> {
   readonly definitions: ReadonlyMap<string, TransactionDefinition>;
@@ -59,11 +59,14 @@ export class TransactionScheduler {
         run: (record) => this.run(record),
       }),
       isStopped: () => this.#state === 'closed',
-      handsBack: (record) => this.#state !== 'open' && !options.isAwaited(rootIdOf(record)),
+      handsBack: (record) => this.#state !== 'open' && !options.isAwaited(rootSagaIdOf(record)),
     };
     // There is nothing to release here, because each running transaction releases its own lease when its step
     // ends.
-    this.#drain = drainWithService(context, { finish: () => this.#finish(), release: async () => {} });
+    this.#drain = drainWorkOnServiceDrain(context, {
+      finish: () => this.#finish(),
+      release: async () => {},
+    });
 
     this.#poller = new BackgroundPoller(context, recoveryPollOptions(limits.pollMs), () => this.#poll());
     this.#maintenance = new BackgroundPoller(
@@ -122,7 +125,7 @@ export class TransactionScheduler {
     const running = runInContext(new CallContext({ random: context.host.random, traceparent }), () =>
       run.execute().catch((error: unknown) => {
         if (error instanceof AssertionFailure) throw error;
-        if (error instanceof FencedError || this.#state === 'closed') return;
+        if (error instanceof TransactionLeaseLostError || this.#state === 'closed') return;
         context.log.warn({ status: 'transaction interrupted', transaction: id, error });
       }),
     ).finally(() => this.#runs.get(id) === running && this.#runs.delete(id));
@@ -174,25 +177,25 @@ export class TransactionScheduler {
 
   async #claim(known: TransactionRecord, mayClaim: typeof isDue): Promise<void> {
     const { context, definitions } = this.#options;
-    const isInLocalStep = known.isLeased && currentStep(known)?.kind === 'local';
+    const isInLocalStep = known.isLeased && currentSagaStep(known)?.kind === 'local';
     if (isInLocalStep && (await this.#options.log.isHeld(known.id))) return;
 
     try {
       const record = await this.#options.log.change(known, (draft, nowMs) => {
-        if (!mayClaim(draft, nowMs)) throw new FencedError();
+        if (!mayClaim(draft, nowMs)) throw new TransactionLeaseLostError();
         claimTransaction(draft, nowMs, { context, definition: definitions.get(draft.name) });
       });
       this.#stored(record, known);
       if (record.isLeased) this.run(record);
     } catch (error) {
-      if (!(error instanceof FencedError)) throw error;
+      if (!(error instanceof TransactionLeaseLostError)) throw error;
     }
   }
 
   #claimAll(drafts: readonly TransactionRecord[], nowMs: number): readonly TransactionRecord[] {
     const { context, definitions, isAwaited } = this.#options;
     const claimed = drafts
-      .filter((draft) => this.#state === 'open' || isAwaited(rootIdOf(draft)))
+      .filter((draft) => this.#state === 'open' || isAwaited(rootSagaIdOf(draft)))
       .slice(0, Math.max(0, limits.runsMax - this.#runs.size));
 
     for (const draft of claimed)

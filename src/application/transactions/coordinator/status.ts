@@ -1,14 +1,14 @@
 import { parseTraceparent } from '../../../network/calls/index.ts';
 import {
   mayCancelTransaction,
-  type OperatorResolution,
+  type OperatorStepDecision,
   type StepState,
   type TransactionRecord,
   type TransactionState,
   transactionStateOf,
 } from '../core/record.ts';
-import { mayOperatorAbortSaga, maySkipStep } from '../core/resolution.ts';
-import { currentStep } from '../core/saga.ts';
+import { mayOperatorAbortSaga, mayOperatorSkipSagaStep } from '../core/resolution.ts';
+import { currentSagaStep } from '../core/saga.ts';
 
 /**
  * The status that anyone who knows the transaction's id may see. It contains no input, results or error
@@ -49,7 +49,7 @@ export interface TransactionDetails extends TransactionStatus {
   /** The failing step that an operator may skip, and whether the saga may be aborted from it instead. */
   readonly skippable?: string | undefined;
   readonly mayAbort?: boolean | undefined;
-  readonly resolutions?: readonly OperatorResolution[] | undefined;
+  readonly resolutions?: readonly OperatorStepDecision[] | undefined;
 }
 
 /** The counts of a step's child sagas, and the details of a few failed, active and recent children. */
@@ -74,7 +74,7 @@ export function transactionDetailsOf(record: TransactionRecord): TransactionDeta
     cause: record.cause?.message,
     traceId: parseTraceparent(record.traceparent, undefined)?.traceId,
     nextMs: record.isLeased ? undefined : (record.dueMs ?? undefined),
-    skippable: maySkipStep(record) ? currentStep(record)?.name : undefined,
+    skippable: mayOperatorSkipSagaStep(record) ? currentSagaStep(record)?.name : undefined,
     mayAbort: mayOperatorAbortSaga(record),
     resolutions: record.resolutions,
     mayRetry: record.failures > 0,

@@ -6,7 +6,7 @@ import { RowBatcher } from '../../background/index.ts';
 import { type TransactionRecord, transactionStateOf } from '../core/record.ts';
 
 /** The platform's access to the database, or to an open transaction on it. */
-export type TransactionLogExecutor = Kysely<AnyTables>;
+export type TransactionLogQueryExecutor = Kysely<AnyTables>;
 
 export interface NewTransactionRow {
   readonly id: string;
@@ -37,7 +37,7 @@ export class TransactionRecordTable {
   }
 
   async select(
-    executor: TransactionLogExecutor,
+    executor: TransactionLogQueryExecutor,
     condition: string,
     values: readonly unknown[],
   ): Promise<TransactionRecord[]> {
@@ -47,7 +47,7 @@ export class TransactionRecordTable {
   }
 
   /** Inserts the rows whose id and idempotency key are both new, and returns their ids. */
-  insert(executor: TransactionLogExecutor, rows: readonly NewTransactionRow[]): Promise<Set<string>> {
+  insert(executor: TransactionLogQueryExecutor, rows: readonly NewTransactionRow[]): Promise<Set<string>> {
     const text = `INSERT INTO ${this.name} (${insertedColumns})
       VALUES ${rows.map(() => '(?,?,?,?,?,?,?,?)').join(',')} ON CONFLICT DO NOTHING RETURNING id`;
     const values = rows.flatMap(({ key, record }) => [key, record.createdMs, ...columnsOf(record)]);
@@ -58,7 +58,10 @@ export class TransactionRecordTable {
    * Updates each record whose stored version is exactly one lower, and returns the ids of the updated
    * records.
    */
-  update(executor: TransactionLogExecutor, records: readonly TransactionRecord[]): Promise<Set<string>> {
+  update(
+    executor: TransactionLogQueryExecutor,
+    records: readonly TransactionRecord[],
+  ): Promise<Set<string>> {
     const number = this.#isSqlite ? '?' : '?::bigint';
     const row = `(?,${number},?,${number},${number},?)`;
     const text = `WITH new (i, v, s, d, f, j) AS (VALUES ${records.map(() => row).join(',')})
@@ -71,7 +74,7 @@ export class TransactionRecordTable {
    * Like `update`, for a serializable transaction. An UPDATE would lock the index page that it reads, and so
    * conflict with unrelated sagas. An upsert takes no such lock.
    */
-  async updateWithin(tx: TransactionLogExecutor, record: TransactionRecord): Promise<boolean> {
+  async updateWithin(tx: TransactionLogQueryExecutor, record: TransactionRecord): Promise<boolean> {
     const text = `${this.#upsertSql('excluded.version')} WHERE ${isNextVersion} RETURNING created`;
     const [row] = await this.query<{ created: number }>(tx, text, columnsOf(record));
 
@@ -86,7 +89,7 @@ export class TransactionRecordTable {
    * needed. On a version mismatch it writes NULL, an error that `isVersionConflict` recognizes. If the row is
    * missing, it divides by zero.
    */
-  async updateOrFail(tx: TransactionLogExecutor, record: TransactionRecord): Promise<void> {
+  async updateOrFail(tx: TransactionLogQueryExecutor, record: TransactionRecord): Promise<void> {
     const version = `CASE WHEN ${isNextVersion} THEN excluded.version END`;
     await this.query(tx, `${this.#upsertSql(version)} RETURNING 1 / (created + 1)`, columnsOf(record));
   }
@@ -98,7 +101,7 @@ export class TransactionRecordTable {
 
   /** Plain SQL, because building a statement of hundreds of values costs more than running it. */
   async query<Row>(
-    executor: TransactionLogExecutor,
+    executor: TransactionLogQueryExecutor,
     text: string,
     values: readonly unknown[],
   ): Promise<Row[]> {
@@ -118,7 +121,7 @@ export class TransactionRecordTable {
   }
 
   async #writtenIds(
-    executor: TransactionLogExecutor,
+    executor: TransactionLogQueryExecutor,
     text: string,
     values: readonly unknown[],
   ): Promise<Set<string>> {

@@ -7,18 +7,18 @@ import {
   backOffTransaction,
   cancellationFailure,
   type Failure,
-  type ParentLink,
+  type ParentSagaLink,
   releaseLeaseUntil,
-  type StepRecord,
   type TransactionRecord,
+  type TransactionStepRecord,
   wakeTransaction,
 } from './record.ts';
-import { currentStep, markSagaAborted } from './saga.ts';
+import { currentSagaStep, markSagaAborted } from './saga.ts';
 
-export const parentLinkOf = (child: TransactionRecord): ParentLink =>
+export const parentSagaLinkOf = (child: TransactionRecord): ParentSagaLink =>
   must(child.parent, 'the parent of a child');
 
-function isIrreversible({ isPivot, isFinal, hasEffect, state }: StepRecord): boolean {
+function isIrreversible({ isPivot, isFinal, hasEffect, state }: TransactionStepRecord): boolean {
   // A skipped pivot counts as having taken effect: only an operator can skip a pivot, and doing so declares
   // that it has.
   if (isPivot === true && state === 'skipped') return true;
@@ -35,7 +35,7 @@ export function denyChildSagaAbort(child: TransactionRecord, nowMs: number): voi
   delete child.decision;
   delete child.cause;
 
-  const step = must(currentStep(child), 'the step that refused');
+  const step = must(currentSagaStep(child), 'the step that refused');
   step.state = 'running';
   child.failures = Math.max(1, step.attempts);
   backOffTransaction(child, nowMs);
@@ -46,7 +46,7 @@ export function denyChildSagaAbort(child: TransactionRecord, nowMs: number): voi
  * or has already ended.
  */
 export function cancelChildSaga(child: TransactionRecord, nowMs: number): void {
-  parentLinkOf(child).isAbortGranted = true;
+  parentSagaLinkOf(child).isAbortGranted = true;
   child.isCancelled = true;
   delete child.finishedMs;
 
@@ -59,7 +59,7 @@ export function abortParentSaga(parent: TransactionRecord, cause: Failure, nowMs
   if (parent.parent !== undefined) parent.parent.isAbortGranted = true;
   if (parent.decision !== undefined || parent.isCancelled === true) return;
 
-  markSagaAborted(parent, { ...cause, step: currentStep(parent)?.name });
+  markSagaAborted(parent, { ...cause, step: currentSagaStep(parent)?.name });
   // The new fencing token stops a coordinator that is evaluating the children at this moment.
   parent.epoch += 1;
   releaseLeaseUntil(parent, nowMs);
@@ -70,7 +70,7 @@ export function abortParentSaga(parent: TransactionRecord, cause: Failure, nowMs
  * iterations of a loop do not use up `attemptsMax`.
  */
 export function markWaitingForChildSagas(parent: TransactionRecord, familyId: string): void {
-  const step = must(currentStep(parent), 'a step with children');
+  const step = must(currentSagaStep(parent), 'a step with children');
   step.familyId = familyId;
   step.hasEffect = true;
 

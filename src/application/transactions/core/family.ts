@@ -29,19 +29,19 @@ export interface ChildSagaFamily {
 }
 
 /** Whether the children keep their parent from being aborted or cancelled. */
-export const preventsParentAbort = (family: ChildSagaFamily): boolean =>
+export const preventsParentSagaAbort = (family: ChildSagaFamily): boolean =>
   family.isIrreversible || family.pivotHolders.length > 0;
 
-export const hasRunAllChildren = (family: ChildSagaFamily): boolean =>
+export const hasRunAllChildSagas = (family: ChildSagaFamily): boolean =>
   family.startedCount === family.total && family.active.length === 0;
 
-export const hasCompensatedAllChildren = (family: ChildSagaFamily): boolean =>
+export const hasCompensatedAllChildSagas = (family: ChildSagaFamily): boolean =>
   family.compensatedFrom === 0 && family.active.length === 0;
 
 const hasRoom = (family: ChildSagaFamily): boolean => family.active.length < family.concurrency;
 
 /** Activates as many new child sagas as the concurrency limit allows, and returns their positions. */
-export function takeChildrenToStart(family: ChildSagaFamily): number[] {
+export function takeChildSagasToStart(family: ChildSagaFamily): number[] {
   const activeCount = family.active.length;
 
   while (!family.isStopped && family.startedCount < family.total && hasRoom(family)) {
@@ -52,7 +52,7 @@ export function takeChildrenToStart(family: ChildSagaFamily): number[] {
 }
 
 /** Reactivates finished child sagas for compensation, in reverse order, and returns their positions. */
-export function takeChildrenToCompensate(family: ChildSagaFamily): number[] {
+export function takeChildSagasToCompensate(family: ChildSagaFamily): number[] {
   const activeCount = family.active.length;
 
   while (family.compensatedFrom !== undefined && family.compensatedFrom > 0 && hasRoom(family)) {
@@ -63,18 +63,18 @@ export function takeChildrenToCompensate(family: ChildSagaFamily): number[] {
   return family.active.slice(activeCount);
 }
 
-export function recordChildEnd(family: ChildSagaFamily, position: number, hasCommitted: boolean): void {
+export function recordChildSagaEnd(family: ChildSagaFamily, position: number, hasCommitted: boolean): void {
   family.active = family.active.filter((each) => each !== position);
   if (family.compensatedFrom !== undefined) return;
 
   if (hasCommitted) {
     family.committedCount += 1;
   } else if (family.collectsFailures && !family.isStopped) {
-    recordChildFailure(family, position);
+    recordChildSagaFailure(family, position);
   }
 }
 
-export function recordChildFailure(family: ChildSagaFamily, position: number): void {
+export function recordChildSagaFailure(family: ChildSagaFamily, position: number): void {
   family.failedCount += 1;
   family.firstFailedPosition ??= position;
 }

@@ -13,9 +13,9 @@ export interface TransactionRecord {
   readonly input: unknown;
   /** The input that steps get, if a later release has added fields with defaults to its schema. */
   inputWithDefaults?: unknown;
-  readonly parent?: ParentLink | undefined;
+  readonly parent?: ParentSagaLink | undefined;
   /** The plan is fixed at the start, so a deployment that adds steps affects only later transactions. */
-  readonly steps: StepRecord[];
+  readonly steps: TransactionStepRecord[];
   readonly startedBy?: string | undefined;
   readonly traceparent?: string | undefined;
   readonly createdMs: number;
@@ -44,13 +44,13 @@ export interface TransactionRecord {
   failures: number;
   /** How many of the latest attempts ended because their coordinator stopped. */
   interruptions?: number;
-  resolutions?: readonly OperatorResolution[];
+  resolutions?: readonly OperatorStepDecision[];
   /** Set when nothing is left to do. */
   finishedMs?: number;
 }
 
 /** A child's position in its parent's step, and the permissions that it has requested or received. */
-export interface ParentLink {
+export interface ParentSagaLink {
   readonly id: string;
   readonly rootId: string;
   readonly familyId: string;
@@ -71,14 +71,21 @@ export interface ParentLink {
 }
 
 /** What an operator has decided about a step, and why. */
-export interface OperatorResolution {
+export interface OperatorStepDecision {
   readonly action: 'skip' | 'commit' | 'abort';
   readonly step: string;
   readonly reason: string;
   readonly atMs: number;
 }
 
-export type StepKind = 'step' | 'local' | 'remote' | 'sleep' | 'signal' | 'participant' | 'children';
+export type TransactionStepKind =
+  | 'step'
+  | 'local'
+  | 'remote'
+  | 'sleep'
+  | 'signal'
+  | 'participant'
+  | 'children';
 
 export type StepState =
   | 'pending'
@@ -95,9 +102,9 @@ export type StepState =
   | 'committed'
   | 'aborted';
 
-export interface StepRecord {
+export interface TransactionStepRecord {
   readonly name: string;
-  readonly kind: StepKind;
+  readonly kind: TransactionStepKind;
   /**
    * A step that runs child sagas counts as a pivot (an irreversible step) for as long as any child is past
    * its own pivot.
@@ -105,7 +112,7 @@ export interface StepRecord {
   isPivot?: boolean | undefined;
   /** Set once the step's children are stored. */
   familyId?: string;
-  /** The step is one of those at the end of the saga that have no compensation: see `markFinalSteps`. */
+  /** The step is one of those at the end of the saga that have no compensation: see `markTrailingIrreversibleSteps`. */
   isFinal?: boolean;
   state: StepState;
   attempts: number;
@@ -202,21 +209,21 @@ export function wakeTransaction(record: TransactionRecord, nowMs: number): void 
   if (!record.isLeased && record.finishedMs === undefined) record.dueMs = nowMs;
 }
 
-export const isPastPivot = ({ steps, parent }: TransactionRecord): boolean =>
+export const isSagaPastPivotStep = ({ steps, parent }: TransactionRecord): boolean =>
   parent?.mustSucceed === true || steps.some(({ isPivot, attempts }) => isPivot === true && attempts > 0);
 
 /**
  * Whether the step may have had an effect that nothing compensates. For a remote step, the participant knows
  * this.
  */
-export const hasUncompensatedStepEffect = ({ isFinal, kind, hasEffect }: StepRecord): boolean =>
+export const hasUncompensatedStepEffect = ({ isFinal, kind, hasEffect }: TransactionStepRecord): boolean =>
   isFinal === true && kind !== 'remote' && hasEffect === true;
 
 /**
  * Whether a final step (a trailing step without compensation) has taken effect or still may. A local step in
  * flight does not count, because it can be rolled back.
  */
-export const isPastFinalStep = ({ steps, isLeased }: TransactionRecord): boolean =>
+export const isSagaPastFinalStep = ({ steps, isLeased }: TransactionRecord): boolean =>
   steps.some(hasUncompensatedStepEffect) ||
   steps.some(
     ({ isFinal, kind, state, isInDoubt }) =>
@@ -228,8 +235,8 @@ export const isPastFinalStep = ({ steps, isLeased }: TransactionRecord): boolean
 export const mayCancelTransaction = (record: TransactionRecord): boolean =>
   record.parent === undefined &&
   record.decision === undefined &&
-  !isPastPivot(record) &&
-  !isPastFinalStep(record);
+  !isSagaPastPivotStep(record) &&
+  !isSagaPastFinalStep(record);
 
 export const cancellationFailure: Failure = { code: 'aborted', message: 'The transaction was cancelled.' };
 

@@ -1,20 +1,25 @@
 /** How an operator resolves a saga that cannot end by itself. Each resolution is recorded in the saga. */
 import {
   mayCancelTransaction,
-  type OperatorResolution,
+  type OperatorStepDecision,
   releaseLeaseUntil,
   type TransactionRecord,
 } from './record.ts';
-import { abandonCompensation, currentStep, markSagaAborted, mayHaveIrreversibleEffect } from './saga.ts';
+import {
+  abandonCompensation,
+  currentSagaStep,
+  markSagaAborted,
+  mayHaveIrreversibleEffect,
+} from './saga.ts';
 
 /** Whether the saga has a failing step or compensation that a cancellation would not end. */
-export const maySkipStep = (record: TransactionRecord): boolean =>
+export const mayOperatorSkipSagaStep = (record: TransactionRecord): boolean =>
   record.kind === 'saga' && record.failures > 0 && !mayCancelTransaction(record);
 
 /** Whether the saga is failing at a step from which it could be compensated, if the step had no effect. */
 export function mayOperatorAbortSaga(record: TransactionRecord): boolean {
-  const step = currentStep(record);
-  if (!maySkipStep(record) || record.decision !== undefined || step === undefined) return false;
+  const step = currentSagaStep(record);
+  if (!mayOperatorSkipSagaStep(record) || record.decision !== undefined || step === undefined) return false;
   if (step.kind === 'children' || record.parent?.mustSucceed === true) return false;
 
   const earlier = record.steps.slice(0, record.steps.indexOf(step));
@@ -25,12 +30,13 @@ export function mayOperatorAbortSaga(record: TransactionRecord): boolean {
 }
 
 /** Returns why the resolution does not apply, or undefined after applying it. */
-export function applyOperatorResolution(
+export function applyOperatorStepDecision(
   record: TransactionRecord,
-  resolution: OperatorResolution,
+  resolution: OperatorStepDecision,
 ): string | undefined {
-  const step = currentStep(record);
-  if (!maySkipStep(record) || step === undefined) return 'has no step that only an operator can end';
+  const step = currentSagaStep(record);
+  if (!mayOperatorSkipSagaStep(record) || step === undefined)
+    return 'has no step that only an operator can end';
   if (step.name !== resolution.step) return `is at the step ${step.name}, not ${resolution.step}`;
   if (resolution.action === 'abort') {
     if (!mayOperatorAbortSaga(record)) return 'has passed the last step at which it could be aborted';

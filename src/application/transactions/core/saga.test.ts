@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { transactionStateOf, wakeTransaction } from './record.ts';
-import { applyStepOutcome, resumeSagaRecord } from './saga.ts';
+import { applySagaStepOutcome, resumeSagaRecord } from './saga.ts';
 
 /** Returns a saga whose first step is done, and whose second is being attempted. */
 function attempting(second) {
@@ -15,7 +15,7 @@ function attempting(second) {
     steps: steps.map((step) => ({ ...step, state: 'pending', attempts: 0 })),
   };
   resumeSagaRecord(record, 0, 10);
-  applyStepOutcome(record, { type: 'done' }, 0);
+  applySagaStepOutcome(record, { type: 'done' }, 0);
   return record;
 }
 
@@ -50,7 +50,7 @@ describe('a step that kills its process', () => {
     ]);
     wakeTransaction(record, 0);
     resumeSagaRecord(record, 0, attemptsMax);
-    applyStepOutcome(record, { type: 'done' }, 0);
+    applySagaStepOutcome(record, { type: 'done' }, 0);
     expect(transactionStateOf(record)).toBe('committed');
   });
 
@@ -68,7 +68,7 @@ describe('a step that kills its process', () => {
 it('gives up a failing step after about 20 s, and marks a failing pivot stuck after about 70 s', () => {
   const failUntil = (record, state) => {
     for (let nowMs = 0; ; resumeSagaRecord(record, nowMs, 10)) {
-      applyStepOutcome(record, { type: 'failed', error: 'down', attemptsMax: 10 }, nowMs);
+      applySagaStepOutcome(record, { type: 'failed', error: 'down', attemptsMax: 10 }, nowMs);
       if (transactionStateOf(record) === state)
         return [Math.round(nowMs / 10_000) * 10, record.dueMs - nowMs];
       nowMs = record.dueMs;
@@ -81,7 +81,7 @@ it('gives up a failing step after about 20 s, and marks a failing pivot stuck af
 it('makes a saga stuck, and does not give it up, while the program lacks its step', () => {
   const record = attempting();
   for (let count = 0; count < 20; count++) {
-    applyStepOutcome(record, { type: 'missing', error: 'no step pay' }, 0);
+    applySagaStepOutcome(record, { type: 'missing', error: 'no step pay' }, 0);
     resumeSagaRecord(record, 0, 10);
   }
   expect([transactionStateOf(record), record.decision, record.steps[1].error]).toEqual([
@@ -94,7 +94,7 @@ it('makes a saga stuck, and does not give it up, while the program lacks its ste
 it('keeps retrying a final step that sets no attemptsMax', () => {
   const record = attempting({ isFinal: true });
   for (let count = 0; count < 20; count++) {
-    applyStepOutcome(record, { type: 'failed', error: 'down' }, 0);
+    applySagaStepOutcome(record, { type: 'failed', error: 'down' }, 0);
     resumeSagaRecord(record, 0);
   }
   expect([transactionStateOf(record), record.decision]).toEqual(['stuck', undefined]);
@@ -103,6 +103,6 @@ it('keeps retrying a final step that sets no attemptsMax', () => {
 it('ends as abandoned if an earlier release accepts a cancellation during a final step', () => {
   const record = attempting({ isFinal: true });
   record.isCancelled = true;
-  while (record.finishedMs === undefined) applyStepOutcome(record, { type: 'done' }, 0);
+  while (record.finishedMs === undefined) applySagaStepOutcome(record, { type: 'done' }, 0);
   expect([transactionStateOf(record), record.cause.code]).toEqual(['abandoned', 'unknown']);
 });

@@ -12,22 +12,22 @@ import {
   type Failure,
   finishTransaction,
   hasUncompensatedStepEffect,
-  isPastPivot,
+  isSagaPastPivotStep,
   leaseTransaction,
-  type ParentLink,
+  type ParentSagaLink,
   releaseLeaseUntil,
-  type StepRecord,
   type TransactionRecord,
+  type TransactionStepRecord,
   wakeTransaction,
 } from './record.ts';
 
 /** `unsent`: the attempt had no effect. `cut off`: it was still in flight when it ended. */
 export type AttemptDeliveryStatus = 'unsent' | 'cut off';
 
-export type StepOutcome =
-  | ({ readonly type: 'done' } & Pick<StepRecord, 'result' | 'lost'>)
+export type SagaStepOutcome =
+  | ({ readonly type: 'done' } & Pick<TransactionStepRecord, 'result' | 'lost'>)
   /** The last step has taken effect after all, and its participant cannot compensate it. */
-  | ({ readonly type: 'kept' } & Pick<StepRecord, 'result' | 'lost'>)
+  | ({ readonly type: 'kept' } & Pick<TransactionStepRecord, 'result' | 'lost'>)
   | { readonly type: 'skipped' }
   /**
    * The compensation of a step with child sagas has ended, but an effect of some child could not be undone.
@@ -59,11 +59,11 @@ const interruption = 'The coordinator stopped during the attempt.';
 /**
  * Whether the step's code has been called. If so, a condition that a later deployment adds does not apply.
  */
-export const hasStepBegun = ({ hasEffect, error }: StepRecord): boolean =>
+export const hasStepBegun = ({ hasEffect, error }: TransactionStepRecord): boolean =>
   hasEffect === true && error !== interruption;
 
 /** The step to run or to compensate next. */
-export function currentStep({ decision, steps }: TransactionRecord): StepRecord | undefined {
+export function currentSagaStep({ decision, steps }: TransactionRecord): TransactionStepRecord | undefined {
   if (decision === 'abort') return steps.findLast(({ hasEffect }) => hasEffect === true);
   return steps.find(({ state }) => state !== 'done' && state !== 'skipped');
 }
@@ -74,17 +74,17 @@ export function currentStep({ decision, steps }: TransactionRecord): StepRecord 
  */
 export function canStepRefusalAbortSaga(record: TransactionRecord): boolean {
   if (record.decision !== undefined || record.parent?.mustSucceed === true) return false;
-  if (!isPastPivot(record)) return true;
+  if (!isSagaPastPivotStep(record)) return true;
 
   const firstPivot = record.steps.find(({ isPivot }) => isPivot === true);
-  return firstPivot === currentStep(record) && firstPivot?.kind !== 'children';
+  return firstPivot === currentSagaStep(record) && firstPivot?.kind !== 'children';
 }
 
 /** Continues a saga that is new, due, or whose owner's lease has expired. */
 export function resumeSagaRecord(record: TransactionRecord, nowMs: number, attemptsMax?: number): void {
   // A parent or a child that was interrupted between steps, while updating their shared `ChildSagaFamily`
   // record, has made no attempt.
-  if (record.parent?.request !== undefined || currentStep(record)?.kind === 'children') {
+  if (record.parent?.request !== undefined || currentSagaStep(record)?.kind === 'children') {
     advanceSaga(record, nowMs);
     return;
   }
@@ -96,15 +96,16 @@ export function resumeSagaRecord(record: TransactionRecord, nowMs: number, attem
 
   // One interruption is usually a restart. Several suggest that the step itself kills its process.
   const wasInterruptedAgain = record.isLeased && (record.interruptions ?? 0) > 1;
-  if (wasInterruptedAgain && !isCancelling(record)) holdBack(record, nowMs, attemptsMax);
+  if (wasInterruptedAgain && !isSagaCancellationPending(record)) holdBack(record, nowMs, attemptsMax);
   else advanceSaga(record, nowMs);
 }
 
 function holdBack(record: TransactionRecord, nowMs: number, ownMax: number | undefined): void {
   const attemptsMax = attemptsMaxOf(record, ownMax);
-  const step = must(currentStep(record), 'a step that was attempted');
+  const step = must(currentSagaStep(record), 'a step that was attempted');
   const { interruptions = 0 } = record;
-  const isLimited = record.decision === undefined && !isPastPivot(record) && Number.isFinite(attemptsMax);
+  const isLimited =
+    record.decision === undefined && !isSagaPastPivotStep(record) && Number.isFinite(attemptsMax);
   const hasUsedAllAttempts = isLimited && step.attempts >= attemptsMax;
 
   if (interruptions < limits.interruptionsMax && !hasUsedAllAttempts) {
@@ -122,7 +123,7 @@ function holdBack(record: TransactionRecord, nowMs: number, ownMax: number | und
   }
 }
 
-export const isCancelling = ({ isCancelled, decision }: TransactionRecord): boolean =>
+export const isSagaCancellationPending = ({ isCancelled, decision }: TransactionRecord): boolean =>
   isCancelled === true && decision === undefined;
 
 /**
@@ -141,13 +142,13 @@ export function mayAbortedSagaStillCommit({ decision, isCancelled, steps }: Tran
 }
 
 /** Applies the outcome of the attempt at the current step. `pauseMs` replaces the default backoff. */
-export function applyStepOutcome(
+export function applySagaStepOutcome(
   record: TransactionRecord,
-  outcome: StepOutcome,
+  outcome: SagaStepOutcome,
   nowMs: number,
   pauseMs?: number,
 ): void {
-  const step = must(currentStep(record), 'a step that was attempted');
+  const step = must(currentSagaStep(record), 'a step that was attempted');
   const failuresBefore = record.failures;
   delete record.interruptions;
 
@@ -175,15 +176,15 @@ export function applyStepOutcome(
   }
 
   const hasFailed = record.failures > failuresBefore;
-  if (!hasFailed || isCancelling(record)) advanceSaga(record, nowMs);
+  if (!hasFailed || isSagaCancellationPending(record)) advanceSaga(record, nowMs);
   else if (pauseMs === undefined) backOffTransaction(record, nowMs);
   else releaseLeaseUntil(record, nowMs + pauseMs);
 }
 
 function settleRefusal(
   record: TransactionRecord,
-  step: StepRecord,
-  outcome: Extract<StepOutcome, { type: 'refused' }>,
+  step: TransactionStepRecord,
+  outcome: Extract<SagaStepOutcome, { type: 'refused' }>,
 ): void {
   const { failure } = outcome;
 
@@ -207,7 +208,7 @@ function settleRefusal(
  */
 export function storeSagaSignal(
   record: TransactionRecord,
-  step: StepRecord,
+  step: TransactionStepRecord,
   payload: unknown,
   nowMs: number,
 ): boolean {
@@ -223,8 +224,9 @@ export function storeSagaSignal(
 
 /** Advances the saga to its next state: another attempt, a wait, or its end. */
 export function advanceSaga(record: TransactionRecord, nowMs: number): void {
-  if (isCancelling(record)) markSagaAborted(record, causeOfAbort(record, cancellationFailure), 'cancelled');
-  const step = currentStep(record);
+  if (isSagaCancellationPending(record))
+    markSagaAborted(record, causeOfAbort(record, cancellationFailure), 'cancelled');
+  const step = currentSagaStep(record);
   const { parent } = record;
   if (parent !== undefined) parent.request = requestBefore(step, record, parent);
 
@@ -255,10 +257,10 @@ export function advanceSaga(record: TransactionRecord, nowMs: number): void {
  * The permission that a child saga must request, or the end that it must report, before it goes on to `step`.
  */
 function requestBefore(
-  step: StepRecord | undefined,
+  step: TransactionStepRecord | undefined,
   { decision }: TransactionRecord,
-  link: ParentLink,
-): ParentLink['request'] {
+  link: ParentSagaLink,
+): ParentSagaLink['request'] {
   if (decision === 'abort' && !link.isAbortGranted) return 'abort';
   if (step === undefined) return 'report';
 
@@ -268,7 +270,7 @@ function requestBefore(
 }
 
 /** Gives up the compensation of a step. */
-export function abandonCompensation(record: TransactionRecord, step: StepRecord): void {
+export function abandonCompensation(record: TransactionRecord, step: TransactionStepRecord): void {
   const message = `The transaction has failed, and its step ${step.name} could not be compensated.`;
   record.cause = { code: 'unknown', message, step: step.name };
   record.failures = 0;
@@ -277,10 +279,10 @@ export function abandonCompensation(record: TransactionRecord, step: StepRecord)
 }
 
 /** Undoes the attempt that `advanceSaga` has recorded, so that any coordinator can start the step at once. */
-export function withdrawAttempt(record: TransactionRecord, nowMs: number): void {
+export function withdrawSagaStepAttempt(record: TransactionRecord, nowMs: number): void {
   if (record.parent?.request !== undefined) return;
 
-  const step = must(currentStep(record), 'a step of a leased saga');
+  const step = must(currentSagaStep(record), 'a step of a leased saga');
   if (record.decision === 'abort') {
     step.compensationAttempts = (step.compensationAttempts ?? 1) - 1;
   } else {
@@ -295,13 +297,18 @@ export function withdrawAttempt(record: TransactionRecord, nowMs: number): void 
  * because the many children of a fan-out would otherwise use up their attempts while they wait for
  * connections.
  */
-export function postponeAttempt(record: TransactionRecord, error: string, nowMs: number): void {
-  must(currentStep(record), 'a step of a leased saga').error = error;
-  withdrawAttempt(record, nowMs + limits.busyPauseMs);
+export function postponeSagaStepAttempt(record: TransactionRecord, error: string, nowMs: number): void {
+  must(currentSagaStep(record), 'a step of a leased saga').error = error;
+  withdrawSagaStepAttempt(record, nowMs + limits.busyPauseMs);
 }
 
 /** Whether an earlier attempt may have had an effect that nothing compensates. */
-export const mayHaveIrreversibleEffect = ({ kind, isPivot, isFinal, hasEffect }: StepRecord): boolean =>
+export const mayHaveIrreversibleEffect = ({
+  kind,
+  isPivot,
+  isFinal,
+  hasEffect,
+}: TransactionStepRecord): boolean =>
   kind === 'step' && (isPivot === true || isFinal === true) && hasEffect === true;
 
 /**
@@ -311,12 +318,12 @@ export const mayHaveIrreversibleEffect = ({ kind, isPivot, isFinal, hasEffect }:
 const attemptsMaxOf = ({ steps }: TransactionRecord, ownMax: number | undefined): number =>
   ownMax ?? (steps.some(hasUncompensatedStepEffect) ? Number.POSITIVE_INFINITY : limits.attemptsMax);
 
-const mayGiveUp = (record: TransactionRecord, step: StepRecord): boolean =>
+const mayGiveUp = (record: TransactionRecord, step: TransactionStepRecord): boolean =>
   record.decision === undefined &&
-  !isPastPivot(record) &&
+  !isSagaPastPivotStep(record) &&
   !(hasUncompensatedStepEffect(step) && step.isInDoubt === true);
 
-function giveUp(record: TransactionRecord, { name }: StepRecord): void {
+function giveUp(record: TransactionRecord, { name }: TransactionStepRecord): void {
   const message = `The step ${name} did not succeed: try again later.`;
   markSagaAborted(record, causeOfAbort(record, { code: 'unavailable', message, step: name }));
 }
@@ -334,8 +341,8 @@ function causeOfAbort({ steps }: TransactionRecord, cause: Failure): Failure {
 
 function complete(
   record: TransactionRecord,
-  step: StepRecord,
-  outcome: Extract<StepOutcome, { type: 'done' | 'skipped' }>,
+  step: TransactionStepRecord,
+  outcome: Extract<SagaStepOutcome, { type: 'done' | 'skipped' }>,
 ): void {
   record.failures = 0;
   if (outcome.type === 'skipped') {
@@ -357,7 +364,7 @@ function complete(
 }
 
 function fail(record: TransactionRecord, error: string, reach?: AttemptDeliveryStatus): void {
-  const step = must(currentStep(record), 'a step that was attempted');
+  const step = must(currentSagaStep(record), 'a step that was attempted');
   step.error = error;
   record.failures += 1;
   if (reach === 'unsent') return;
@@ -373,7 +380,7 @@ export function markSagaAborted(
   cause: Failure,
   state: 'failed' | 'cancelled' = 'failed',
 ): void {
-  const step = currentStep(record);
+  const step = currentSagaStep(record);
   if (step !== undefined && step.state !== 'pending') step.state = state;
   record.decision = 'abort';
   record.cause = cause;

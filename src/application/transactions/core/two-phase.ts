@@ -25,7 +25,7 @@ export interface ParticipantVotes {
   readonly error?: string | undefined;
 }
 
-export function resumeTwoPhaseRecord(record: TransactionRecord, nowMs: number): void {
+export function resumeTwoPhaseCommit(record: TransactionRecord, nowMs: number): void {
   if (record.isLeased && record.decision === undefined) {
     record.decision = 'abort';
     record.cause = { code: 'unavailable', message: 'The transaction was interrupted: try again.' };
@@ -33,7 +33,11 @@ export function resumeTwoPhaseRecord(record: TransactionRecord, nowMs: number): 
   leaseTransaction(record, nowMs);
 }
 
-export function decideFromVotes(record: TransactionRecord, votes: ParticipantVotes, nowMs: number): void {
+export function decideTwoPhaseCommit(
+  record: TransactionRecord,
+  votes: ParticipantVotes,
+  nowMs: number,
+): void {
   assert(record.decision === undefined, 'a transaction is decided once');
   const {
     prepared,
@@ -51,16 +55,16 @@ export function decideFromVotes(record: TransactionRecord, votes: ParticipantVot
 }
 
 /** The participants that have not yet acknowledged the decision. */
-export const uninformedParticipants = ({ steps }: TransactionRecord): string[] =>
+export const participantsAwaitingDecision = ({ steps }: TransactionRecord): string[] =>
   steps.filter(({ state }) => state !== 'committed' && state !== 'skipped').map(({ name }) => name);
 
 /** `errors` has the participants that did not acknowledge the decision. */
-export function recordAcknowledgements(
+export function recordDecisionAcknowledgements(
   record: TransactionRecord,
   errors: ReadonlyMap<string, string>,
   nowMs: number,
 ): void {
-  const informed = uninformedParticipants(record);
+  const informed = participantsAwaitingDecision(record);
   for (const step of record.steps.filter(({ name }) => informed.includes(name))) {
     const error = errors.get(step.name);
     if (record.decision === 'abort') {

@@ -7,7 +7,7 @@ import {
   type Database,
   type Transaction,
 } from '../../../storage/database/index.ts';
-import { usageError } from '../errors.ts';
+import { transactionApiMisuseError } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { transactionWaitDeadlineMs } from '../timing.ts';
 import type { HeldLocks } from '../wire.ts';
@@ -121,7 +121,9 @@ export class ParticipantLocks implements Guard {
   async acquire(tx: Transaction<AnyTables>, keys: readonly string[], { id, step }: Holder): Promise<void> {
     if (keys.length === 0) return;
     if (keys.length > limits.keysMax || keys.some(({ length }) => length > limits.keyLengthMax)) {
-      throw usageError(`A step may lock ${limits.keysMax} keys of ${limits.keyLengthMax} characters each.`);
+      throw transactionApiMisuseError(
+        `A step may lock ${limits.keysMax} keys of ${limits.keyLengthMax} characters each.`,
+      );
     }
 
     const since = Math.floor(this.#clock.wallMs());
@@ -159,7 +161,7 @@ export class ParticipantLocks implements Guard {
 
   async #find(executor: Kysely<AnyTables>, keys: readonly string[]): Promise<Lock[]> {
     if (!Array.isArray(keys) || keys.some((key) => typeof key !== 'string')) {
-      throw usageError('Keys must be a list of strings, such as ["user:7"].');
+      throw transactionApiMisuseError('Keys must be a list of strings, such as ["user:7"].');
     }
 
     const locks: Lock[] = [];

@@ -10,9 +10,14 @@ import {
   type ServiceContext,
 } from '../../service/index.ts';
 import { limits } from '../limits.ts';
-import { participantMigrations, tablePrefix } from '../schema.ts';
+import { participantMigrations, transactionTablePrefix } from '../schema.ts';
 import { recoveryPollOptions } from '../timing.ts';
-import { LockRelease, parseWireValue, StepRequest, transactionPaths } from '../wire.ts';
+import {
+  LockReleaseRequest,
+  ParticipantStepRequest,
+  parseWireValue,
+  transactionEndpointPaths,
+} from '../wire.ts';
 import type { Action } from './action.ts';
 import { type Guard, ParticipantLocks } from './locks.ts';
 import { TransactionParticipant } from './participant.ts';
@@ -43,7 +48,7 @@ export async function prepareParticipant(
   context: ServiceContext,
 ): Promise<{ readonly guard: Guard; serve(actions: Record<string, Action>): ServedParticipant }> {
   const { name, database, host } = context;
-  const prefix = tablePrefix(name);
+  const prefix = transactionTablePrefix(name);
   await database.migrate(`${name}/participant`, participantMigrations(prefix));
   const locks = new ParticipantLocks(database, host.clock, `${prefix}_locks`);
   return { guard: locks, serve: (actions) => serve(context, locks, actions) };
@@ -65,7 +70,12 @@ function serve(
     throw new HoldfastError('invalid_argument', `The action ${action} needs a run or a commit function.`);
   }
 
-  const participant = new TransactionParticipant(context, byName, locks, `${tablePrefix(name)}_steps`);
+  const participant = new TransactionParticipant(
+    context,
+    byName,
+    locks,
+    `${transactionTablePrefix(name)}_steps`,
+  );
   let lockAgeMs = 0;
   const poller = new BackgroundPoller(context, recoveryPollOptions(limits.inquiryMs), async () => {
     lockAgeMs = await locks.oldestAgeMs();
@@ -87,18 +97,21 @@ function serve(
 
   const coordinators = { names: context.allowed?.actions, option: 'allow.actions' };
   const step = (request: EndpointRequest): Promise<unknown> => {
-    const parsed = parseWireValue(StepRequest, request.body);
+    const parsed = parseWireValue(ParticipantStepRequest, request.body);
     checkClaim(request, parsed.coordinator);
     return participant.handle(parsed);
   };
 
   return {
     endpoints: [
-      internalEndpoint('GET', transactionPaths.locks, () => locks.list()),
-      internalEndpoint('POST', `${transactionPaths.locks}/:id/release`, ({ params: { id = '' }, body }) =>
-        participant.release(id, parseWireValue(LockRelease, body)),
+      internalEndpoint('GET', transactionEndpointPaths.locks, () => locks.list()),
+      internalEndpoint(
+        'POST',
+        `${transactionEndpointPaths.locks}/:id/release`,
+        ({ params: { id = '' }, body }) =>
+          participant.release(id, parseWireValue(LockReleaseRequest, body)),
       ),
-      internalEndpoint('POST', transactionPaths.participant, step, coordinators),
+      internalEndpoint('POST', transactionEndpointPaths.participant, step, coordinators),
     ],
     async close() {
       for (const each of [poller, cleanup]) each.close();

@@ -8,25 +8,25 @@ import {
 } from '../../../storage/database/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { type ParticipationState, participantActionFor } from '../core/participation.ts';
-import type { Failure, OperatorResolution } from '../core/record.ts';
-import { errorText, stepRefusalFromError, usageError } from '../errors.ts';
+import type { Failure, OperatorStepDecision } from '../core/record.ts';
+import { stepRefusalFromError, transactionApiMisuseError, truncatedErrorText } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { type StoredStepResult, toStorableStepResult, toStorableValue } from '../values.ts';
 import {
-  type DecisionInquiryResponse,
+  type CommitDecisionQueryResponse,
   type HeldLocks,
-  type LockRelease,
+  type LockReleaseRequest,
+  type ParticipantStepRequest,
+  type ParticipantStepResponse,
   postInternalRequest,
-  type StepRequest,
-  type StepResponse,
-  transactionPaths,
+  transactionEndpointPaths,
 } from '../wire.ts';
 import type { Action } from './action.ts';
 import type { ParticipantLocks } from './locks.ts';
 
 /** The record of one step of one transaction. */
 interface Participation
-  extends Pick<StepRequest, 'coordinator' | 'log' | 'id' | 'step' | 'action' | 'input'> {
+  extends Pick<ParticipantStepRequest, 'coordinator' | 'log' | 'id' | 'step' | 'action' | 'input'> {
   readonly state: ParticipationState;
   /**
    * Whether a handler has run. No handler runs if the compensation or abort arrived before the original
@@ -35,11 +35,11 @@ interface Participation
   readonly wasApplied?: boolean | undefined;
   readonly result?: unknown;
   readonly lost?: StoredStepResult['lost'];
-  readonly resolution?: OperatorResolution | undefined;
+  readonly resolution?: OperatorStepDecision | undefined;
   readonly failure?: Failure | undefined;
 }
 
-const late: StepResponse = {
+const late: ParticipantStepResponse = {
   type: 'refused',
   failure: { code: 'aborted', message: 'The transaction has already been aborted.' },
 };
@@ -68,7 +68,7 @@ export class TransactionParticipant {
     this.#table = table;
   }
 
-  async handle(request: StepRequest): Promise<StepResponse> {
+  async handle(request: ParticipantStepRequest): Promise<ParticipantStepResponse> {
     const { phase, id: transactionId } = request;
     const isAction = phase === 'run' || phase === 'prepare';
 
@@ -111,7 +111,11 @@ export class TransactionParticipant {
       }
 
       const mayHaveEffect = isApplied || isOutcomeUnknown(error);
-      return { type: 'failed', error: errorText(error), ...(mayHaveEffect && { reach: 'cut off' }) };
+      return {
+        type: 'failed',
+        error: truncatedErrorText(error),
+        ...(mayHaveEffect && { reach: 'cut off' }),
+      };
     }
   }
 
@@ -127,7 +131,7 @@ export class TransactionParticipant {
   }
 
   /** A failover may have lost the commit, and the keys must then stay locked until it is repeated. */
-  #unlock(request: StepRequest): Promise<void> {
+  #unlock(request: ParticipantStepRequest): Promise<void> {
     return this.#locks.write([], async (tx) => {
       const record = await this.#find(tx, request.id, request.step);
       if (record?.state !== 'committed') {
@@ -166,7 +170,7 @@ export class TransactionParticipant {
    * Releases a transaction's locks at an operator's request, unless the requested outcome contradicts the
    * coordinator's decision.
    */
-  async release(id: string, request: LockRelease): Promise<HeldLocks[]> {
+  async release(id: string, request: LockReleaseRequest): Promise<HeldLocks[]> {
     const held = await this.#locks.list(id);
     if (held.length === 0)
       throw new HoldfastError('not_found', `The transaction ${id} holds no locks here.`);
@@ -175,7 +179,7 @@ export class TransactionParticipant {
     return held;
   }
 
-  async #releaseStep(id: string, step: string, request: LockRelease): Promise<void> {
+  async #releaseStep(id: string, step: string, request: LockReleaseRequest): Promise<void> {
     const { outcome, reason, skipHandler = false } = request;
     const record = await this.#find(this.#plain, id, step);
     const known = record && (await this.#knownOutcomeOf(record));
@@ -187,7 +191,7 @@ export class TransactionParticipant {
     }
 
     const action = skipHandler ? 'skip' : outcome;
-    const resolution: OperatorResolution = { action, step, reason, atMs: this.#nowMs() };
+    const resolution: OperatorStepDecision = { action, step, reason, atMs: this.#nowMs() };
     if (record !== undefined && !skipHandler) {
       const response = await this.handle({ ...record, phase: outcome, mayRefuse: false });
       if (response.type === 'failed') {
@@ -209,7 +213,7 @@ export class TransactionParticipant {
   }
 
   /** Returns undefined if only the coordinator knows the outcome, and cannot be reached. */
-  async #knownOutcomeOf(record: Participation): Promise<DecisionInquiryResponse[string] | undefined> {
+  async #knownOutcomeOf(record: Participation): Promise<CommitDecisionQueryResponse[string] | undefined> {
     const decisions = await this.#query([record]).catch(() => undefined);
     if (record.state === 'committed') return 'commit';
     return decisions && (decisions[record.id] ?? 'abort');
@@ -223,7 +227,7 @@ export class TransactionParticipant {
     comparison: '=' | '<>',
     work: (
       records: Participation[],
-      decisions: DecisionInquiryResponse | undefined,
+      decisions: CommitDecisionQueryResponse | undefined,
     ) => Promise<Participation[]>,
   ): Promise<boolean> {
     const due = this.#plain.selectFrom(this.#table).select('data').where('due', '<=', this.#nowMs());
@@ -253,11 +257,11 @@ export class TransactionParticipant {
   }
 
   /** The records must all belong to one coordinator log. */
-  #query(records: readonly Participation[]): Promise<DecisionInquiryResponse> {
+  #query(records: readonly Participation[]): Promise<CommitDecisionQueryResponse> {
     const { coordinator, log } = records[0] as Participation;
     const json = { log, ids: records.map(({ id }) => id) };
     return postInternalRequest(this.#context, coordinator, {
-      path: transactionPaths.inquiry,
+      path: transactionEndpointPaths.inquiry,
       json,
       timeoutMs: limits.inquiryMs,
     });
@@ -271,7 +275,7 @@ export class TransactionParticipant {
 
   async #apply(
     tx: Transaction<AnyTables>,
-    request: StepRequest,
+    request: ParticipantStepRequest,
     failure?: Failure,
   ): Promise<Participation | 'late'> {
     const { coordinator, log, id, step, phase } = request;
@@ -281,7 +285,7 @@ export class TransactionParticipant {
     if (reaction.type === 'late') return 'late';
     if (reaction.type === 'repeat') return known as Participation;
     if (reaction.type === 'conflict')
-      throw usageError(`Cannot ${phase} a step that is ${known?.state ?? 'unknown'}.`);
+      throw transactionApiMisuseError(`Cannot ${phase} a step that is ${known?.state ?? 'unknown'}.`);
 
     const base = known ?? { coordinator, log, id, step, action: request.action };
     if (failure !== undefined) return this.#store(tx, { ...base, state: 'refused', failure });
@@ -290,7 +294,9 @@ export class TransactionParticipant {
     const action = this.#actions.get(base.action);
     const required = phase === 'run' || phase === 'compensate' ? 'run' : 'commit';
     if (action?.[required] === undefined) {
-      throw usageError(`${this.#context.name} has no action ${base.action} with a ${required} function.`);
+      throw transactionApiMisuseError(
+        `${this.#context.name} has no action ${base.action} with a ${required} function.`,
+      );
     }
     if (phase === 'compensate' && request.mayKeep === true && action.compensate === undefined) {
       return known as Participation;

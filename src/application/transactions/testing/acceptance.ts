@@ -4,12 +4,12 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import { sql } from '../../../storage/database/index.ts';
 import type { TestPlace } from '../../../storage/database/testing/index.ts';
 import { defineSaga, defineTwoPhaseCommit } from '../index.ts';
-import { transactionPaths } from '../wire.ts';
+import { transactionEndpointPaths } from '../wire.ts';
 import { openTransactionFixture } from './stage.ts';
 
 export const pollExpectation = (read) => expect.poll(read, { timeout: 10_000, interval: 20 });
 export const textTableMigration = (name) => [`CREATE TABLE ${name} (id {id}, text TEXT NOT NULL)`];
-export const insertTextStep =
+export const sagaStepThatInsertsText =
   (name, text) =>
   async ({ tx }) =>
     void (await tx.insertInto(name).values({ text }).execute());
@@ -29,17 +29,20 @@ export function defineSagaAcceptanceTests(newPlace: () => Promise<TestPlace>): v
   it('runs steps of each kind, and compensates them in reverse order after a refusal', async () => {
     const start = await openTransactionFixture(newPlace, ['shop', 'bank']);
     const x = {
-      run: async (given) => (await insertTextStep('t', 'pay')(given)) ?? 'receipt',
-      compensate: insertTextStep('t', 'refund'),
+      run: async (given) => (await sagaStepThatInsertsText('t', 'pay')(given)) ?? 'receipt',
+      compensate: sagaStepThatInsertsText('t', 'refund'),
     };
     await start('bank', { migrations: textTableMigration('t'), actions: { x } });
     const saga = defineSaga('order', z.boolean())
-      .local('hold', { run: insertTextStep('t', 'hold'), compensate: insertTextStep('t', 'free') })
+      .local('hold', {
+        run: sagaStepThatInsertsText('t', 'hold'),
+        compensate: sagaStepThatInsertsText('t', 'free'),
+      })
       .remote('x', { service: 'bank' })
       .step('never', { when: () => false, run: throwStepRefusal, compensate: throwStepRefusal })
       .local('ship', {
         run: async (given) =>
-          (await insertTextStep('t', 'ship')(given)) ??
+          (await sagaStepThatInsertsText('t', 'ship')(given)) ??
           (given.input ? given.results.x : throwStepRefusal()),
       });
     const shop = await start('shop', { transactions: { saga } });
@@ -70,7 +73,7 @@ export function defineSagaAcceptanceTests(newPlace: () => Promise<TestPlace>): v
     const run = async (given) =>
       (await given.tx.selectFrom('t').select('id').executeTakeFirst())
         ? throwStepRefusal()
-        : insertTextStep('t', 'taken')(given);
+        : sagaStepThatInsertsText('t', 'taken')(given);
     const parts = {
       migrations: textTableMigration('t'),
       transactions: { book: defineSaga('book').local('hold', { run }) },
@@ -87,7 +90,10 @@ export function defineSagaAcceptanceTests(newPlace: () => Promise<TestPlace>): v
   it('waitFor accepts an early signal, times out or is cancelled, and a start joins `tx`', async () => {
     const start = await openTransactionFixture(newPlace, ['shop']);
     const saga = defineSaga('ask')
-      .local('hold', { run: insertTextStep('t', 'hold'), compensate: insertTextStep('t', 'free') })
+      .local('hold', {
+        run: sagaStepThatInsertsText('t', 'hold'),
+        compensate: sagaStepThatInsertsText('t', 'free'),
+      })
       .waitFor('reply', { timeoutMs: ({ input }) => input, payload: z.string() });
     const shop = await start('shop', { migrations: textTableMigration('t'), transactions: { saga } });
     const early = await shop.database.transaction().execute(async (tx) => {
@@ -108,14 +114,14 @@ export function defineSagaAcceptanceTests(newPlace: () => Promise<TestPlace>): v
     expect(await shop.saga.cancel(waiting)).toBe(true);
     await expect(shop.saga.wait(waiting)).rejects.toThrow(/cancelled/);
     expect(await readTextRows(shop, 't')).toEqual(['hold', 'hold', 'hold', 'free']);
-    expect(await (await shop.send(transactionPaths.transactions)).json()).toHaveLength(3);
+    expect(await (await shop.send(transactionEndpointPaths.transactions)).json()).toHaveLength(3);
   });
 
   it('keeps a sleeping saga and its steps across a deployment for 30 days, then removes it', async () => {
     const start = await openTransactionFixture(newPlace, ['shop']);
     const dayMs = 86_400_000;
     const first = defineSaga('later').sleep('month', 30 * dayMs);
-    const end = { run: insertTextStep('t', 'end') };
+    const end = { run: sagaStepThatInsertsText('t', 'end') };
     const old = await start('shop', {
       migrations: textTableMigration('t'),
       transactions: { saga: first.local('end', end) },
@@ -123,7 +129,7 @@ export function defineSagaAcceptanceTests(newPlace: () => Promise<TestPlace>): v
     const started = await old.saga.start();
     await pollExpectation(() => old.saga.status(started)).toMatchObject({ state: 'waiting' });
     await old.stop();
-    const saga = first.local('added', { run: insertTextStep('t', 'added') }).local('end', end);
+    const saga = first.local('added', { run: sagaStepThatInsertsText('t', 'added') }).local('end', end);
     const parts = { migrations: textTableMigration('t'), transactions: { saga }, isFurther: true };
     const early = await start('shop', { ...parts, aheadMs: 29 * dayMs });
     await expect(early.saga.wait(started, { timeoutMs: 100 })).rejects.toMatchObject({ httpStatus: 504 });
@@ -139,11 +145,17 @@ export function defineSagaAcceptanceTests(newPlace: () => Promise<TestPlace>): v
 export function defineParticipantTests(newPlace: () => Promise<TestPlace>): void {
   it('deduplicates, refuses an action after its compensation, and requires the cluster key', async () => {
     const start = await openTransactionFixture(newPlace, ['bank']);
-    const x = { run: insertTextStep('t', 'run'), compensate: insertTextStep('t', 'undo') };
+    const x = {
+      run: sagaStepThatInsertsText('t', 'run'),
+      compensate: sagaStepThatInsertsText('t', 'undo'),
+    };
     const bank = await start('bank', { migrations: textTableMigration('t'), actions: { x } });
     const send = async (phase, more) =>
-      (await (await bank.send(transactionPaths.participant, participantStepRequest(phase, more))).json())
-        .type;
+      (
+        await (
+          await bank.send(transactionEndpointPaths.participant, participantStepRequest(phase, more))
+        ).json()
+      ).type;
     for (const phase of ['run', 'compensate']) {
       expect(await Promise.all([1, 2, 3, 4].map(() => send(phase)))).toEqual(Array(4).fill('done'));
     }
@@ -152,19 +164,22 @@ export function defineParticipantTests(newPlace: () => Promise<TestPlace>): void
     expect(await send('commit', { step: 'z' })).toBe('failed');
     expect(await readTextRows(bank, 't')).toEqual(['run', 'undo']);
     expect(
-      (await bank.send(transactionPaths.participant, participantStepRequest('run'), 'wrong')).status,
+      (await bank.send(transactionEndpointPaths.participant, participantStepRequest('run'), 'wrong'))
+        .status,
     ).toBe(401);
-    expect((await bank.send(transactionPaths.participant, { id: 1 })).status).toBe(400);
+    expect((await bank.send(transactionEndpointPaths.participant, { id: 1 })).status).toBe(400);
   });
 
   it('commits everywhere or nowhere, and guarded reads and writes wait for the outcome', async () => {
     const start = await openTransactionFixture(newPlace, ['shop', 'a', 'b']);
     const keys = () => ['k'];
     const gate = Promise.withResolvers();
-    const commit = { keys, commit: insertTextStep('t', 'a'), after: () => gate.promise };
+    const commit = { keys, commit: sagaStepThatInsertsText('t', 'a'), after: () => gate.promise };
     const a = await start('a', { migrations: textTableMigration('t'), actions: { both: commit } });
     const prepare = ({ input }) => input || throwStepRefusal();
-    const b = await start('b', { actions: { both: { keys, prepare, commit: insertTextStep('t', 'b') } } });
+    const b = await start('b', {
+      actions: { both: { keys, prepare, commit: sagaStepThatInsertsText('t', 'b') } },
+    });
     const both = defineTwoPhaseCommit('both', { participants: ['a', 'b'] });
     const shop = await start('shop', { transactions: { both } });
     await expect(shop.both.run(false)).rejects.toMatchObject({ code: 'already_exists', step: 'b' });
@@ -174,7 +189,7 @@ export function defineParticipantTests(newPlace: () => Promise<TestPlace>): void
     const waiting = [
       a.guard.wait(['k']),
       a.guard.read(() => readTextRows(a, 't'), keys),
-      a.guard.write(['k'], (tx) => insertTextStep('t', 'write')({ tx })),
+      a.guard.write(['k'], (tx) => sagaStepThatInsertsText('t', 'write')({ tx })),
     ].map((each) => each.then(() => order.push('guarded')));
     await a.guard.write(['other'], (tx) => sql`SELECT 1`.execute(tx));
     order.push('released');
@@ -198,10 +213,13 @@ export function defineParticipantTests(newPlace: () => Promise<TestPlace>): void
       .selectAll()
       .executeTakeFirst();
     await a.send(
-      transactionPaths.participant,
+      transactionEndpointPaths.participant,
       participantStepRequest('prepare', { step: 'foreign', input: 'foreign' }),
     );
-    await a.send(transactionPaths.participant, participantStepRequest('prepare', { log, input: 'own' }));
+    await a.send(
+      transactionEndpointPaths.participant,
+      participantStepRequest('prepare', { log, input: 'own' }),
+    );
     await a.guard.wait(['own']);
     expect(await a.database.selectFrom('holdfast_a_locks').select('key').execute()).toEqual([
       { key: 'foreign' },

@@ -8,10 +8,10 @@ import type {
 } from '../../../operations/topology/index.ts';
 import type { ComposeProcess, DockerCompose } from '../../compose/docker.ts';
 import {
-  type DrillClientsCall,
-  type DrillClientsMessage,
-  drillClientsVariable,
-  drillLinePrefix,
+  type DrillClientsRpcMessage,
+  type DrillClientsRpcRequest,
+  drillClientsEnvVariable,
+  drillProtocolLinePrefix,
   drillProtocolVersion,
 } from './wire.ts';
 
@@ -36,12 +36,12 @@ export class RemoteDrillClients {
       '--name',
       name,
       '-e',
-      `${drillClientsVariable}=${drillProtocolVersion}`,
+      `${drillClientsEnvVariable}=${drillProtocolVersion}`,
     ];
     this.#process = compose.start(['run', ...flags, 'console', 'holdfast', 'drill', ...args]);
     createInterface(this.#process.stdout).on('line', (line) => {
-      const at = line.indexOf(drillLinePrefix);
-      if (at >= 0) this.#receive(JSON.parse(line.slice(at + drillLinePrefix.length)));
+      const at = line.indexOf(drillProtocolLinePrefix);
+      if (at >= 0) this.#receive(JSON.parse(line.slice(at + drillProtocolLinePrefix.length)));
     });
     this.#ended = this.#process.done
       .then(
@@ -55,7 +55,7 @@ export class RemoteDrillClients {
     this.#ended.catch(() => {});
   }
 
-  async call<Result = void>(call: DrillClientsCall): Promise<Result> {
+  async call<Result = void>(call: DrillClientsRpcRequest): Promise<Result> {
     const id = ++this.#lastId;
     const response = Promise.withResolvers<unknown>();
     this.#pending.set(id, response);
@@ -64,7 +64,7 @@ export class RemoteDrillClients {
   }
 
   /** Returns a proxy for a system's `drill` definition, whose code runs in the container. */
-  drillOf(own: SystemDrill, start: Extract<DrillClientsCall, { method: 'start' }>): SystemDrill {
+  drillOf(own: SystemDrill, start: Extract<DrillClientsRpcRequest, { method: 'start' }>): SystemDrill {
     const startClients = async ({ record }: DrillContext) => {
       this.#record = record;
       await this.call(start);
@@ -84,7 +84,7 @@ export class RemoteDrillClients {
     await this.#ended.catch(() => {});
   }
 
-  #receive(message: DrillClientsMessage): void {
+  #receive(message: DrillClientsRpcMessage): void {
     if ('operation' in message) {
       const { operation } = message;
       this.#record?.({ ...operation, startMs: operation.startMs + performance.now() });

@@ -3,14 +3,14 @@ import { createInterface } from 'node:readline';
 import { describeError, HoldfastError, must } from '../../../foundation/std/index.ts';
 import { planDeployment } from '../../../operations/deploy/index.ts';
 import type { Clients, DrillContext, Topology } from '../../../operations/topology/index.ts';
-import { deploymentFromEnvironment } from '../../commands/cluster.ts';
+import { clusterAddressesFromEnv } from '../../commands/cluster.ts';
 import type { CommandInvocation } from '../../invocation.ts';
 import { drillableSystems } from '../plan.ts';
 import {
-  type DrillClientsCall,
-  type DrillClientsMessage,
-  drillClientsVariable,
-  drillLinePrefix,
+  type DrillClientsRpcMessage,
+  type DrillClientsRpcRequest,
+  drillClientsEnvVariable,
+  drillProtocolLinePrefix,
   drillProtocolVersion,
 } from './wire.ts';
 
@@ -22,10 +22,11 @@ export async function serveDrillClients(
   { environment, out, err }: CommandInvocation,
   topology: Topology,
 ): Promise<void> {
-  if (environment[drillClientsVariable] !== drillProtocolVersion)
+  if (environment[drillClientsEnvVariable] !== drillProtocolVersion)
     throw stale('has another release of Holdfast');
-  const send = (message: DrillClientsMessage): void => out.exact(drillLinePrefix + JSON.stringify(message));
-  const place = await deploymentFromEnvironment(environment);
+  const send = (message: DrillClientsRpcMessage): void =>
+    out.exact(drillProtocolLinePrefix + JSON.stringify(message));
+  const place = await clusterAddressesFromEnv(environment);
   let { workloads } = planDeployment(topology, 'drill');
 
   // Instances are addressed by name, because a container's IP address changes when it restarts.
@@ -57,7 +58,7 @@ export async function serveDrillClients(
   };
 
   let clients: Clients | undefined;
-  const handle = async (call: DrillClientsCall): Promise<unknown> => {
+  const handle = async (call: DrillClientsRpcRequest): Promise<unknown> => {
     if (call.method === 'ping') return;
     if (call.method === 'leader') return drillOf(call.system).leader?.(context);
     if (call.method !== 'start') return clients?.[call.method]?.();
@@ -67,7 +68,7 @@ export async function serveDrillClients(
   };
 
   for await (const line of createInterface(process.stdin)) {
-    const { id, ...call } = JSON.parse(line) as DrillClientsCall & { id: number };
+    const { id, ...call } = JSON.parse(line) as DrillClientsRpcRequest & { id: number };
     handle(call).then(
       (result) => send({ id, result }),
       (error: unknown) => send({ id, error: describeError(error) }),

@@ -7,16 +7,16 @@ import type { ClientOperation } from '../../../operations/topology/index.ts';
  */
 
 /** If this variable is set to `drillProtocolVersion`, `holdfast drill` serves the protocol. */
-export const drillClientsVariable = 'HOLDFAST_DRILL_CLIENTS';
+export const drillClientsEnvVariable = 'HOLDFAST_DRILL_CLIENTS';
 export const drillProtocolVersion = '1';
 
 /**
  * The prefix of each protocol line that the container prints, which distinguishes it from the clients' own
  * output.
  */
-export const drillLinePrefix = 'holdfast-drill ';
+export const drillProtocolLinePrefix = 'holdfast-drill ';
 
-export type DrillClientsCall =
+export type DrillClientsRpcRequest =
   | { readonly method: 'ping' | 'stop' | 'check' | 'cleanUp' }
   | { readonly method: 'leader'; readonly system: string }
   | {
@@ -28,7 +28,7 @@ export type DrillClientsCall =
       readonly databases: Readonly<Record<string, string>>;
     };
 
-export type DrillClientsMessage =
+export type DrillClientsRpcMessage =
   | { readonly id: number; readonly result?: unknown; readonly error?: string }
   /** The two processes share no clock, so `startMs` counts from when the message is sent. */
   | { readonly operation: ClientOperation };

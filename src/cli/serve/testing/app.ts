@@ -3,7 +3,7 @@ import { type CliProcess, startTimeoutMs, TestFolder } from '../../testing/harne
 const fileOf = (name: string): string => new URL(`./${name}.ts`, import.meta.url).href;
 
 /** A config of three services on free ports. `rest` is TypeScript: further members of the config. */
-export const appConfigText = (rest = ''): string => `
+export const testAppConfigText = (rest = ''): string => `
   import { DeskFixtureApi, StoreApi } from '${fileOf('contracts')}';
   export default {
     services: {
@@ -17,7 +17,7 @@ export const appConfigText = (rest = ''): string => `
   };`;
 
 export function createTestAppFolder(rest?: string): TestFolder {
-  const folder = new TestFolder(appConfigText(rest));
+  const folder = new TestFolder(testAppConfigText(rest));
   folder.write('package.json', '{"type":"module"}');
   return folder;
 }

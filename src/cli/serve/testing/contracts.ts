@@ -10,7 +10,7 @@ const Observed = z.object({ leftMs: z.number(), traceId: z.string(), user: z.str
 export const NoteStoredEvent = defineEvent('store.stored', Id, (note) => note.id);
 export const RemindJob = defineJob('remind', Id);
 
-export const StoreApi = defineApi('store', {
+export const NoteStoreFixtureApi = defineApi('store', {
   keep: { input: Note, output: Note },
   kept: { output: Note },
   put: { input: Id, idempotencyKey: (note) => note.id, errors: { refused: z.object({ why: z.string() }) } },

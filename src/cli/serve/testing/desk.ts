@@ -2,10 +2,10 @@ import { createHash } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
 import { implement } from '../../../application/api/index.ts';
 import { currentContext } from '../../../network/calls/index.ts';
-import { DeskFixtureApi, NoteStoredEvent, RemindJob, StoreApi } from './contracts.ts';
+import { DeskFixtureApi, NoteStoredEvent, NoteStoreFixtureApi, RemindJob } from './contracts.ts';
 
 export default implement(DeskFixtureApi, {
-  uses: { store: StoreApi },
+  uses: { store: NoteStoreFixtureApi },
   // The `store` service has a table of the same name, with different columns.
   database: { migrations: ['CREATE TABLE notes (text TEXT NOT NULL)'] },
   consumers: {

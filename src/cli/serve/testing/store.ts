@@ -1,11 +1,11 @@
 import { setTimeout } from 'node:timers/promises';
 import { implement } from '../../../application/api/index.ts';
 import { currentContext } from '../../../network/calls/index.ts';
-import { NoteStoredEvent, StoreApi } from './contracts.ts';
+import { NoteStoredEvent, NoteStoreFixtureApi } from './contracts.ts';
 
 let kept = { id: '', tags: [] as string[] };
 
-export default implement(StoreApi, {
+export default implement(NoteStoreFixtureApi, {
   database: { migrations: ['CREATE TABLE notes (id TEXT PRIMARY KEY)'] },
   publishes: [NoteStoredEvent],
   handlers: {

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
-import type { ProcessAction, ProcessRow, ProcessState } from '../../../operations/control/index.ts';
-import { actionWarnings } from './action-warnings.ts';
+import type { ProcessAction, ProcessState, ProcessStatusRow } from '../../../operations/control/index.ts';
+import { processActionWarnings } from './action-warnings.ts';
 
 /** Builds a row from a text such as `echo-a-1 stopped`, or `echo-b-1 ready 0` with a weight. */
-function rowOf(text: string): ProcessRow {
+function rowOf(text: string): ProcessStatusRow {
   const [instance = '', state = 'ready', weight] = text.split(' ');
   const service = instance.replace(/-\d+$/, '');
   return {
-    role: service === instance ? (service as ProcessRow['role']) : 'service',
+    role: service === instance ? (service as ProcessStatusRow['role']) : 'service',
     service,
     instance,
     pid: 7,
@@ -28,7 +28,7 @@ const told = (
   ...changes: readonly string[]
 ): readonly string[] => {
   const changed = rows.map((name) => changes.find((each) => each.startsWith(`${name} `)) ?? name);
-  return actionWarnings(action, changed.map(rowOf), names);
+  return processActionWarnings(action, changed.map(rowOf), names);
 };
 const paused = 'the registry is paused. Undo it with: npx holdfast resume registry';
 

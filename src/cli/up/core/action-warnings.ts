@@ -1,15 +1,15 @@
 import type {
   ControlActionResult,
   ProcessAction,
-  ProcessRow,
   ProcessState,
+  ProcessStatusRow,
 } from '../../../operations/control/index.ts';
 import { withUndoCommand } from './describe.ts';
 
 /** Returns warnings about an action's effect on callers, to be printed before it runs. */
-export function actionWarnings(
+export function processActionWarnings(
   action: ProcessAction,
-  rows: readonly ProcessRow[],
+  rows: readonly ProcessStatusRow[],
   names: readonly string[],
 ): readonly string[] {
   if (action !== 'restart' && action !== 'start') return [];
@@ -26,7 +26,11 @@ export function actionWarnings(
  * Warns if no other instance can take over. The warning applies only to services and the gateway, not to
  * platform servers such as the registry.
  */
-function lonelyText(row: ProcessRow, rows: readonly ProcessRow[], meant: readonly ProcessRow[]): string[] {
+function lonelyText(
+  row: ProcessStatusRow,
+  rows: readonly ProcessStatusRow[],
+  meant: readonly ProcessStatusRow[],
+): string[] {
   const { role, service, instance } = row;
   if (role !== 'service' && role !== 'gateway') return [];
   const siblings = rows.filter((other) => other.service === service);
@@ -40,7 +44,7 @@ function lonelyText(row: ProcessRow, rows: readonly ProcessRow[], meant: readonl
   return [`${who}: callers find no instance until it is back.`];
 }
 
-function unlistedText(rows: readonly ProcessRow[], meant: readonly ProcessRow[]): string[] {
+function unlistedText(rows: readonly ProcessStatusRow[], meant: readonly ProcessStatusRow[]): string[] {
   const registry = rows.find(({ role }) => role === 'registry');
   const isAnyListed = meant.some(({ role }) => role === 'service');
   if (registry === undefined || meant.includes(registry) || !isAnyListed) return [];

@@ -1,7 +1,7 @@
 import type {
   ControlActionResult,
   ProcessAction,
-  ProcessRow,
+  ProcessStatusRow,
   ShutdownResponse,
 } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
@@ -107,14 +107,17 @@ export function supervisorReportText(
 }
 
 /** Formats how many processes are ready, such as `18 of 20 are ready after 15.8 s`. */
-export function describeReadyProcesses(rows: readonly Pick<ProcessRow, 'state'>[], tookMs: number): string {
+export function describeReadyProcesses(
+  rows: readonly Pick<ProcessStatusRow, 'state'>[],
+  tookMs: number,
+): string {
   const ready = rows.filter(({ state }) => state === 'ready').length;
   return `${ready} of ${rows.length} are ready after ${formatDuration(tookMs)}`;
 }
 
 /** Names the processes that startup still waits for. */
 export function describeSlowStartup(
-  rows: readonly Pick<ProcessRow, 'instance' | 'state'>[],
+  rows: readonly Pick<ProcessStatusRow, 'instance' | 'state'>[],
   tookMs: number,
 ): string {
   const missing = rows.filter(({ state }) => state !== 'ready').map(({ instance }) => instance);

@@ -1,5 +1,5 @@
 import { type Core, must, unreachable } from '../../../foundation/std/index.ts';
-import type { ProcessState, ReportedState } from '../../../operations/control/index.ts';
+import type { ProcessState, SelfReportedProcessState } from '../../../operations/control/index.ts';
 import { limits } from '../../limits.ts';
 
 /**
@@ -16,7 +16,7 @@ export type SupervisorEvent = { readonly atMs: number } & (
   | { readonly kind: 'spawned'; readonly pid: number }
   | { readonly kind: 'spawn-failed' }
   /** The status that the process reported over its IPC channel. */
-  | ({ readonly kind: 'status' } & StatusReport)
+  | ({ readonly kind: 'status' } & ProcessStatusReport)
   | { readonly kind: 'exited'; readonly code: number | null; readonly signal: string | null }
   | { readonly kind: 'timer' }
 );
@@ -24,8 +24,8 @@ export type SupervisorEvent = { readonly atMs: number } & (
 /** `end` kills the process permanently. `kill` sends SIGKILL, after which the process is restarted. */
 export type SupervisorCommand = 'start' | 'stop' | 'restart' | 'kill' | 'pause' | 'resume' | 'end';
 
-export interface StatusReport {
-  readonly state: ReportedState;
+export interface ProcessStatusReport {
+  readonly state: SelfReportedProcessState;
   readonly incarnation?: string | undefined;
   /** Whether a registry lists the process yet. Undefined if it does not register. */
   readonly listed?: boolean | undefined;
@@ -75,7 +75,7 @@ export interface SupervisedProcessStatus {
 interface Incarnation {
   pid: number | undefined;
   readonly startedMs: number;
-  reported: ReportedState;
+  reported: SelfReportedProcessState;
   incarnation: string | undefined;
   listed: boolean | undefined;
   paused: boolean;
@@ -220,7 +220,7 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
     return [{ kind: 'signal', signal: 'SIGKILL' }];
   }
 
-  #reported(atMs: number, { state, incarnation, listed }: StatusReport): SupervisorEffect[] {
+  #reported(atMs: number, { state, incarnation, listed }: ProcessStatusReport): SupervisorEffect[] {
     const current = this.#current;
     if (current === undefined) return [];
     const newlyReady = state === 'ready' && current.reported === 'starting';

@@ -12,7 +12,7 @@ import type { SupervisedProcess } from './member.ts';
  * instances stays available. Each instance stops only when the previous instance is ready and its callers
  * have discovered it.
  */
-export async function applyActionToAll(
+export async function applyActionToProcesses(
   members: readonly SupervisedProcess[],
   action: Exclude<ProcessAction, EjectionAction>,
   registry: SupervisedProcess | undefined,

@@ -4,7 +4,7 @@ import {
   type ClearFaultsResponse,
   type ControlActionRequest,
   type ControlActionResponse,
-  controlPaths,
+  controlServerPaths,
   type DrillEvent,
   type DrillRequest,
   type FaultPlan,
@@ -21,16 +21,16 @@ import { clusterKeyFile, readClusterKey } from './data-folder.ts';
 import { isSupervisorAlive, readSupervisorPidFile, type SupervisorPidRecord } from './run-file.ts';
 
 /** The client of a running `up`. */
-export interface ControlClient {
+export interface SupervisorControlClient {
   readonly record: SupervisorPidRecord;
   list(): Promise<ProcessList>;
   act(request: ControlActionRequest): Promise<ControlActionResponse>;
   down(): Promise<ShutdownResponse>;
-  readonly drills: DrillClient;
+  readonly drills: SupervisorDrillClient;
 }
 
 /** The drill operations of a running `up`. */
-export interface DrillClient {
+export interface SupervisorDrillClient {
   /**
    * Starts a drill, which lasts until it is stopped or this process exits. The returned signal is aborted
    * then. Rejects with `failed_precondition` if the drill cannot start now.
@@ -47,8 +47,8 @@ export interface DrillClient {
   stop(): Promise<StopDrillResponse>;
 }
 
-export type SupervisorLookup =
-  | { readonly kind: 'running'; readonly client: ControlClient; readonly list: ProcessList }
+export type SupervisorLookupResult =
+  | { readonly kind: 'running'; readonly client: SupervisorControlClient; readonly list: ProcessList }
   | { readonly kind: 'nothing' }
   /** `up` was killed, and its processes have ended with it. */
   | { readonly kind: 'dead'; readonly record: SupervisorPidRecord }
@@ -60,7 +60,7 @@ export type SupervisorLookup =
   | { readonly kind: 'unreadable'; readonly error: unknown };
 
 /** Finds the `up` that a data folder belongs to. */
-export async function findRunningSupervisor(folder: string): Promise<SupervisorLookup> {
+export async function findRunningSupervisor(folder: string): Promise<SupervisorLookupResult> {
   const startedMs = performance.now();
   for (;;) {
     const found = readSupervisorPidFile(folder);
@@ -83,7 +83,7 @@ async function connectAt(
   folder: string,
   record: SupervisorPidRecord,
   port: number,
-): Promise<SupervisorLookup> {
+): Promise<SupervisorLookupResult> {
   const file = clusterKeyFile(folder);
   try {
     const key = readClusterKey(folder);
@@ -113,29 +113,40 @@ const actWaitMs = ({ action }: ControlActionRequest): number =>
 const downWaitMs = 3 * limits.drainMaxMs + limits.controlTimeoutMs;
 const healWaitMs = limits.healMaxMs + limits.controlTimeoutMs;
 
-function clientOf(record: SupervisorPidRecord, port: number, key: string): ControlClient {
+function clientOf(record: SupervisorPidRecord, port: number, key: string): SupervisorControlClient {
   return {
     record,
-    list: () => requestJson({ port, key, path: controlPaths.processes, waitMs: limits.controlTimeoutMs }),
-    act: (body) => requestJson({ port, key, path: controlPaths.act, body, waitMs: actWaitMs(body) }),
-    down: () => requestJson({ port, key, path: controlPaths.down, body: {}, waitMs: downWaitMs }),
-    drills: drillClient(port, key),
+    list: () =>
+      requestJson({ port, key, path: controlServerPaths.processes, waitMs: limits.controlTimeoutMs }),
+    act: (body) => requestJson({ port, key, path: controlServerPaths.act, body, waitMs: actWaitMs(body) }),
+    down: () => requestJson({ port, key, path: controlServerPaths.down, body: {}, waitMs: downWaitMs }),
+    drills: createSupervisorDrillClient(port, key),
   };
 }
 
-export function drillClient(port: number, key: string): DrillClient {
+export function createSupervisorDrillClient(port: number, key: string): SupervisorDrillClient {
   return {
     async hold(body) {
-      const response = await sendControlRequest({ port, key, path: controlPaths.drill, body });
+      const response = await sendControlRequest({ port, key, path: controlServerPaths.drill, body });
       const lost = new AbortController();
       response.on('close', () => lost.abort()).resume();
       return lost.signal;
     },
     tell: (body) =>
-      requestJson({ port, key, path: controlPaths.drillEvents, body, waitMs: limits.controlTimeoutMs }),
-    act: (body) => requestJson({ port, key, path: controlPaths.drillAct, body, waitMs: actWaitMs(body) }),
-    impose: (body) => requestJson({ port, key, path: controlPaths.drillFaults, body, waitMs: healWaitMs }),
-    heal: () => requestJson({ port, key, path: controlPaths.drillHeal, body: {}, waitMs: healWaitMs }),
-    stop: () => requestJson({ port, key, path: controlPaths.drillStop, body: {}, waitMs: healWaitMs }),
+      requestJson({
+        port,
+        key,
+        path: controlServerPaths.drillEvents,
+        body,
+        waitMs: limits.controlTimeoutMs,
+      }),
+    act: (body) =>
+      requestJson({ port, key, path: controlServerPaths.drillAct, body, waitMs: actWaitMs(body) }),
+    impose: (body) =>
+      requestJson({ port, key, path: controlServerPaths.drillFaults, body, waitMs: healWaitMs }),
+    heal: () =>
+      requestJson({ port, key, path: controlServerPaths.drillHeal, body: {}, waitMs: healWaitMs }),
+    stop: () =>
+      requestJson({ port, key, path: controlServerPaths.drillStop, body: {}, waitMs: healWaitMs }),
   };
 }

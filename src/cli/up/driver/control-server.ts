@@ -6,7 +6,7 @@ import { HoldfastError, jsonOrUndefined, keyHeader } from '../../../foundation/s
 import {
   type ControlActionRequest,
   type ControlActionResponse,
-  controlPaths,
+  controlServerPaths,
   type DrillEvent,
   type DrillRequest,
   type FaultPlan,
@@ -19,7 +19,7 @@ import { limits } from '../../limits.ts';
 import type { DrillCoordinator } from './drills.ts';
 
 /** The operations that a running `up` offers to other commands. */
-export interface ControlOperations {
+export interface SupervisorControlOperations {
   list(): ProcessList;
   act(request: ControlActionRequest, who: 'operator' | 'drill'): Promise<ControlActionResponse>;
   /** Resolves when everything has stopped. */
@@ -34,7 +34,7 @@ export interface ControlOperations {
 /** Listens on a free port of loopback. Every request needs the cluster key. */
 export async function startControlServer(
   key: string,
-  controlled: ControlOperations,
+  controlled: SupervisorControlOperations,
 ): Promise<{ server: Server; port: number }> {
   /**
    * The unauthenticated connections, oldest first. They are limited, so that they cannot lock out a client
@@ -72,36 +72,36 @@ export async function startControlServer(
 async function route(
   request: IncomingMessage,
   response: ServerResponse,
-  controlled: ControlOperations,
+  controlled: SupervisorControlOperations,
 ): Promise<unknown> {
   const { drills } = controlled;
   switch (`${request.method} ${request.url}`) {
-    case `GET ${controlPaths.processes}`:
+    case `GET ${controlServerPaths.processes}`:
       return controlled.list();
-    case `GET ${controlPaths.systems}`:
+    case `GET ${controlServerPaths.systems}`:
       return controlled.systems();
-    case `POST ${controlPaths.act}`:
+    case `POST ${controlServerPaths.act}`:
       return controlled.act(actRequest(await bodyOf(request)), 'operator');
-    case `POST ${controlPaths.down}`:
+    case `POST ${controlServerPaths.down}`:
       return controlled.down();
-    case `POST ${controlPaths.drill}`:
+    case `POST ${controlServerPaths.drill}`:
       return drills.hold(drillRequest(await bodyOf(request)), response);
-    case `POST ${controlPaths.drillStart}`:
+    case `POST ${controlServerPaths.drillStart}`:
       return controlled.startDrill(drillRequest(await bodyOf(request)));
-    case `GET ${controlPaths.drillEvents}`:
+    case `GET ${controlServerPaths.drillEvents}`:
       return drills.follow(response);
-    case `POST ${controlPaths.drillEvents}`:
+    case `POST ${controlServerPaths.drillEvents}`:
       return drills.forward((await bodyOf(request)) as unknown as DrillEvent);
-    case `POST ${controlPaths.drillAct}`: {
+    case `POST ${controlServerPaths.drillAct}`: {
       const action = actRequest(await bodyOf(request));
       drills.requireRunning();
       return controlled.act(action, 'drill');
     }
-    case `POST ${controlPaths.drillFaults}`:
+    case `POST ${controlServerPaths.drillFaults}`:
       return drills.impose((await bodyOf(request)) as FaultPlan);
-    case `POST ${controlPaths.drillHeal}`:
+    case `POST ${controlServerPaths.drillHeal}`:
       return drills.heal();
-    case `POST ${controlPaths.drillStop}`:
+    case `POST ${controlServerPaths.drillStop}`:
       return drills.stop();
     default:
       throw new HoldfastError('not_found', `There is no ${request.method} ${request.url} here.`);

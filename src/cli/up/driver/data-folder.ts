@@ -29,7 +29,7 @@ export function makeDataFolder(path: string): void {
  * Returns the cluster key of a data folder that this process owns, and creates the key if it is missing.
  * Errors have a one-sentence message for the user.
  */
-export function openClusterKey(path: string): string {
+export function readOrCreateClusterKey(path: string): string {
   try {
     return clusterKeyOf(path);
   } catch (error) {
@@ -82,11 +82,11 @@ export function readClusterKey(path: string): string | undefined {
   if (isClusterKey(key)) return key;
   throw new HoldfastError(
     'failed_precondition',
-    `${file} holds no key (${clusterKeyRequirement}): ${remedy}.`,
+    `${file} holds no key (${clusterKeyFormatText}): ${remedy}.`,
   );
 }
 
-export const clusterKeyRequirement = 'one line of 1 to 512 printable ASCII characters without spaces';
+export const clusterKeyFormatText = 'one line of 1 to 512 printable ASCII characters without spaces';
 const remedy = 'remove it, and the next holdfast up makes a new one';
 
 export const clusterKeyFile = (path: string): string => join(path, 'cluster.key');

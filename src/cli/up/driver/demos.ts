@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { describeError } from '../../../foundation/std/index.ts';
 import type { DemoContext, Topology } from '../../../operations/topology/index.ts';
 
-export interface DemoEnvironment extends DemoContext {
+export interface DemoDataLoadContext extends DemoContext {
   readonly dataFolder: string;
   /** Whether `up` is shutting down, in which case failures are not reported. */
   isStopping(): boolean;
@@ -13,7 +13,10 @@ export interface DemoEnvironment extends DemoContext {
  * Loads each system's demo data. If that fails or is interrupted, the next start resumes it. Once it has
  * completed it never runs again, so that users' changes are kept.
  */
-export async function runDemos(systems: Topology['systems'], surroundings: DemoEnvironment): Promise<void> {
+export async function loadDemoDataOfSystems(
+  systems: Topology['systems'],
+  surroundings: DemoDataLoadContext,
+): Promise<void> {
   const { dataFolder, addressOf, clusterKey, print, isStopping } = surroundings;
   for (const { name, demo } of systems) {
     const mark = markOf(dataFolder, name);

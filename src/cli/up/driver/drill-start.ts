@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { DrillRequest } from '../../../operations/control/index.ts';
-import type { UpOptions } from '../options.ts';
+import type { UpCommandOptions } from '../options.ts';
 import { LineSplitter } from './lines.ts';
 
 // The path goes through the package root, because the compiled package has this file in dist and the
@@ -18,7 +18,7 @@ const namePattern = /^[a-z][a-z0-9-]*$/;
  */
 export async function startDrill(
   { drill, system }: DrillRequest,
-  { configFile, dataFolder, environment }: UpOptions,
+  { configFile, dataFolder, environment }: UpCommandOptions,
 ): Promise<object> {
   // `holdfast drill stop` is a valid command too, but starts no drill.
   if (!namePattern.test(drill) || drill === 'stop') throw noSuch('drill', drill);

@@ -3,28 +3,28 @@ import { get, type IncomingMessage } from 'node:http';
 import { createInterface } from 'node:readline';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { keyHeader } from '../../../foundation/std/index.ts';
-import { controlPaths } from '../../../operations/control/index.ts';
-import { type DrillControl, startDrillControl } from '../../testing/drill-control.ts';
+import { controlServerPaths } from '../../../operations/control/index.ts';
+import { type DrillControlServerFixture, startDrillControlFixture } from '../../testing/drill-control.ts';
 import { ProcessFleet } from './fleet.ts';
 
 const request = { drill: 'kill', system: 'shop' };
-let control: DrillControl;
+let control: DrillControlServerFixture;
 
 beforeEach(async () => {
-  control = await startDrillControl();
+  control = await startDrillControlFixture();
 });
 afterEach(() => control.close());
 
 /** Replaces the control server with one that has these options. */
-async function restart(options: Parameters<typeof startDrillControl>[0]): Promise<void> {
+async function restart(options: Parameters<typeof startDrillControlFixture>[0]): Promise<void> {
   control.close();
-  control = await startDrillControl(options);
+  control = await startDrillControlFixture(options);
 }
 
 async function follow(): Promise<AsyncIterator<string>> {
   const asked = get({
     port: control.port,
-    path: controlPaths.drillEvents,
+    path: controlServerPaths.drillEvents,
     headers: { [keyHeader]: control.key },
   });
   asked.on('error', () => {});

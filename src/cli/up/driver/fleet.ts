@@ -1,6 +1,6 @@
 import { setTimeout } from 'node:timers/promises';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import type { ProcessRow } from '../../../operations/control/index.ts';
+import type { ProcessStatusRow } from '../../../operations/control/index.ts';
 import { engineLimits } from '../../../operations/engines/index.ts';
 import type { ProcessSpec } from '../../../operations/topology/index.ts';
 import { limits } from '../../limits.ts';
@@ -29,7 +29,7 @@ export class ProcessFleet {
     return this.#of('registry')[0];
   }
 
-  rows(): ProcessRow[] {
+  rows(): ProcessStatusRow[] {
     return this.members.map(({ spec, view, reason }) => ({
       role: spec.role,
       service: spec.service,

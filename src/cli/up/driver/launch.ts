@@ -10,7 +10,7 @@ import {
 const resolver = new URL('../../../../src/cli/resolve.mjs', import.meta.url).href;
 
 /** Node's arguments that let a user's own program import TypeScript. */
-export const typeScriptArguments = [
+export const typeScriptLoaderNodeArguments = [
   '--import',
   new URL('../../../entries/register/index.ts', import.meta.url).href,
 ];
@@ -41,6 +41,6 @@ export function launchProcess(
 }
 
 export function nodeArguments({ main, args, role }: ProcessSpec): string[] {
-  const loader = role === 'service' ? typeScriptArguments : [];
+  const loader = role === 'service' ? typeScriptLoaderNodeArguments : [];
   return ['--import', resolver, ...loader, fileURLToPath(main), ...args];
 }

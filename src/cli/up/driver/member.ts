@@ -1,11 +1,11 @@
 import type { ChildProcess } from 'node:child_process';
 import { drive, unreachable } from '../../../foundation/std/index.ts';
-import { reportedStates } from '../../../operations/control/index.ts';
+import { selfReportedProcessStates } from '../../../operations/control/index.ts';
 import type { ProcessSpec } from '../../../operations/topology/index.ts';
 import { limits } from '../../limits.ts';
 import { CrashOutput } from '../core/crash-output.ts';
 import {
-  type StatusReport,
+  type ProcessStatusReport,
   type SupervisedProcessStatus,
   Supervisor,
   type SupervisorCommand,
@@ -233,9 +233,9 @@ function signalGroup(leaderPid: number, signal: NodeJS.Signals): void {
   }
 }
 
-function statusIn(message: unknown): StatusReport | undefined {
+function statusIn(message: unknown): ProcessStatusReport | undefined {
   const { type, state, incarnation, listed } = Object(message) as Readonly<Record<string, unknown>>;
-  const known = reportedStates.find((each) => each === state);
+  const known = selfReportedProcessStates.find((each) => each === state);
   if (type !== 'state' || known === undefined) return undefined;
   return {
     state: known,

@@ -24,11 +24,11 @@ export function watchParentProcesses(env: NodeJS.ProcessEnv, lost: () => void): 
 }
 
 /** Set by bin.mjs in the process it starts on the pinned Node. */
-export const launcherVariable = 'HOLDFAST_LAUNCHER';
+export const launcherEnvVariable = 'HOLDFAST_LAUNCHER';
 
 /** Whether `up` was started by a package manager's script or by bin.mjs, which forward signals. */
 export function isStartedByLauncher(env: NodeJS.ProcessEnv): boolean {
-  return env.npm_lifecycle_event !== undefined || env[launcherVariable] === String(process.ppid);
+  return env.npm_lifecycle_event !== undefined || env[launcherEnvVariable] === String(process.ppid);
 }
 
 /** Returns the ancestors up to the package manager, nearest first, or else only the parent. */

@@ -7,7 +7,7 @@ import { limits } from '../../limits.ts';
 import { sanitizeLine } from '../../terminal/safe-line.ts';
 import { portOwner } from './processes.ts';
 
-export interface PortRequest {
+export interface InstancePortRequest {
   readonly service: string;
   readonly instance: string;
   /** The port, or 0 for any free one. */
@@ -20,14 +20,14 @@ interface AssignOptions {
   /** How long to wait for ports in use, whose owners are about to exit. */
   readonly waitMs?: number;
   /** Ports that were assigned earlier, and that are free only because their processes have not started. */
-  readonly reserved?: readonly PortRequest[];
+  readonly reserved?: readonly InstancePortRequest[];
 }
 
 /**
  * Checks that every port is free by listening on it, and replaces port 0 with a free one. Throws with a line
  * for each unavailable port.
  */
-export async function assignPorts<Wanted extends PortRequest>(
+export async function assignPorts<Wanted extends InstancePortRequest>(
   host: string,
   wanted: readonly Wanted[],
   { config, waitMs = 0, reserved = [] }: AssignOptions = {},
@@ -54,10 +54,10 @@ interface Attempt<Wanted> {
 }
 
 /** Holds every port until the last is tried, so that no process gets a free port that another needs. */
-async function tryAll<Wanted extends PortRequest>(
+async function tryAll<Wanted extends InstancePortRequest>(
   host: string,
   wanted: readonly Wanted[],
-  reserved: readonly PortRequest[],
+  reserved: readonly InstancePortRequest[],
 ): Promise<Attempt<Wanted>[]> {
   const attempts = wanted.map((spec): Attempt<Wanted> => ({ spec, port: spec.port }));
   const servers: Server[] = [];
@@ -79,14 +79,17 @@ async function tryAll<Wanted extends PortRequest>(
   return attempts;
 }
 
-function* candidates(reserved: readonly PortRequest[]): Generator<number> {
+function* candidates(reserved: readonly InstancePortRequest[]): Generator<number> {
   for (let tries = 0; tries < limits.freePortTriesMax; tries++) {
     const port = randomInt(limits.freePortMin, limits.freePortMax + 1);
     if (reserved.every((other) => other.port !== port)) yield port;
   }
 }
 
-async function describe({ spec, port, code }: Attempt<PortRequest>, config?: string): Promise<string> {
+async function describe(
+  { spec, port, code }: Attempt<InstancePortRequest>,
+  config?: string,
+): Promise<string> {
   const { service } = spec;
   // The ports of PostgreSQL and Redis are stored in their data folder, so changing the config would not
   // change those ports.

@@ -6,7 +6,7 @@ import { limits } from '../../limits.ts';
 import type { ExtraLaunchOptions } from '../driver/launch.ts';
 import { assignPorts } from '../driver/ports.ts';
 import { loopback } from '../options.ts';
-import { inspectClockVariable, PausableClock } from './pausable-clock.ts';
+import { PausableClock, pausableClockFileEnvVariable } from './pausable-clock.ts';
 
 const preload = new URL(`./preload${extname(import.meta.url)}`, import.meta.url).href;
 
@@ -68,7 +68,7 @@ export class InspectorSession {
     const inspect = spec === this.#target ? [`--inspect=${this.#address}`] : [];
     return {
       nodeOptions: [...inspect, '--import', preload],
-      variables: { [inspectClockVariable]: this.#file },
+      variables: { [pausableClockFileEnvVariable]: this.#file },
     };
   }
 

@@ -7,7 +7,7 @@ import { openSync, readSync, writeSync } from 'node:fs';
 import { limits } from '../../limits.ts';
 
 /** The environment variable that names the file of the clock. */
-export const inspectClockVariable = 'HOLDFAST_INSPECT_CLOCK';
+export const pausableClockFileEnvVariable = 'HOLDFAST_INSPECT_CLOCK';
 
 /** The machine's monotonic time, which is the same in every process. */
 const machineMs = (): number => Number(process.hrtime.bigint()) / 1e6;

@@ -4,9 +4,9 @@
 import inspector from 'node:inspector';
 import { isMainThread } from 'node:worker_threads';
 import { limits } from '../../limits.ts';
-import { inspectClockVariable, PausableClock } from './pausable-clock.ts';
+import { PausableClock, pausableClockFileEnvVariable } from './pausable-clock.ts';
 
-const clock = new PausableClock(process.env[inspectClockVariable] ?? '', 'r+');
+const clock = new PausableClock(process.env[pausableClockFileEnvVariable] ?? '', 'r+');
 const realNow = performance.now.bind(performance);
 const realDateNow = Date.now;
 const stoppedBeforeMs = clock.stoppedMs();

@@ -6,7 +6,7 @@ import type { ExtraLaunchOptions } from '../driver/launch.ts';
 const fileVariable = 'HOLDFAST_GATEWAY_CONFIG';
 
 /** Under `up --watch` the gateway reads its config from a file, and applies a change without a restart. */
-export class RoutesFile {
+export class GatewayRoutesFile {
   readonly #file: string;
   #text = '';
 

@@ -3,11 +3,11 @@ import { basename, dirname, join } from 'node:path';
 import { describeError, must } from '../../../foundation/std/index.ts';
 import { limits } from '../../limits.ts';
 import { displayPath } from '../../workspace.ts';
-import { applyActionToAll } from '../driver/act.ts';
+import { applyActionToProcesses } from '../driver/act.ts';
 import type { ProcessFleet } from '../driver/fleet.ts';
 import type { SupervisedProcess } from '../driver/member.ts';
-import type { UpOptions } from '../options.ts';
-import type { RoutesFile } from './routes-file.ts';
+import type { UpCommandOptions } from '../options.ts';
+import type { GatewayRoutesFile } from './routes-file.ts';
 import {
   checkServiceSources,
   importedFiles,
@@ -15,8 +15,8 @@ import {
   type ServiceSourceFiles,
 } from './sources.ts';
 
-export interface WatchOptions extends Pick<UpOptions, 'configFile' | 'systems'> {
-  readonly routes: RoutesFile | undefined;
+export interface SourceWatcherOptions extends Pick<UpCommandOptions, 'configFile' | 'systems'> {
+  readonly routes: GatewayRoutesFile | undefined;
   readonly say: (text: string) => void;
   readonly isStopping: () => boolean;
 }
@@ -30,7 +30,7 @@ const isModule = (file: string): boolean => /\.[cm]?[jt]sx?$/.test(file);
  */
 export class SourceWatcher {
   readonly #fleet: ProcessFleet;
-  readonly #options: WatchOptions;
+  readonly #options: SourceWatcherOptions;
   #config: ServiceSourceFiles = { files: [], error: undefined };
   readonly #folder: string;
   readonly #services: ReadonlyMap<string, readonly SupervisedProcess[]>;
@@ -42,7 +42,7 @@ export class SourceWatcher {
   /** Changes are handled one batch after the other. */
   #work: Promise<void> = Promise.resolve();
 
-  constructor(fleet: ProcessFleet, options: WatchOptions) {
+  constructor(fleet: ProcessFleet, options: SourceWatcherOptions) {
     this.#options = options;
     this.#fleet = fleet;
     this.#folder = dirname(options.configFile);
@@ -152,7 +152,7 @@ export class SourceWatcher {
     // Unready instances restart first, so that the last ready one is never stopped before them.
     const isReady = ({ view }: SupervisedProcess): number => Number(view.state === 'ready');
     const ordered = members.toSorted((one, other) => isReady(one) - isReady(other));
-    const failed = (await applyActionToAll(ordered, 'restart', this.#fleet.registry)).filter(
+    const failed = (await applyActionToProcesses(ordered, 'restart', this.#fleet.registry)).filter(
       ({ ok }) => !ok,
     );
     for (const { text } of failed) this.#say(text);

@@ -9,13 +9,13 @@ import {
   writeTextFile,
 } from './disk-operations.ts';
 import type { DiskStage } from './disk-stage.ts';
-import { expectEqualBytes, patternBytes } from './network-pair.ts';
+import { expectEqualBytes, testPatternBytes } from './network-pair.ts';
 
 export async function testFileReadsWrittenBytes(stage: DiskStage): Promise<void> {
   const file = await openFile(stage, `${stage.folder}/file`);
-  const bytes = patternBytes(5000, 1);
+  const bytes = testPatternBytes(5000, 1);
   await expectDiskSuccess<void>(stage, (done) => file.write(0, bytes, done));
-  expectEqualBytes(bytes, patternBytes(5000, 1));
+  expectEqualBytes(bytes, testPatternBytes(5000, 1));
   expect(await expectDiskSuccess<number>(stage, (done) => file.size(done))).toBe(5000);
   for (const [position, length] of [
     [0, 5000],
@@ -93,7 +93,7 @@ export async function testZeroLengthFileIo(stage: DiskStage): Promise<void> {
 
 export async function testLargeFileWrite(stage: DiskStage): Promise<void> {
   const path = `${stage.folder}/file`;
-  const bytes = patternBytes(5_000_000, 2);
+  const bytes = testPatternBytes(5_000_000, 2);
   const file = await openFile(stage, path);
   await expectDiskSuccess<void>(stage, (done) => file.write(0, bytes, done));
   await expectDiskSuccess<void>(stage, (done) => file.sync(done));
@@ -106,7 +106,7 @@ export async function testLargeFileWrite(stage: DiskStage): Promise<void> {
 
 export async function testConcurrentFileOperations(stage: DiskStage): Promise<void> {
   const file = await openFile(stage, `${stage.folder}/file`);
-  const bytes = patternBytes(64 * 1000, 3);
+  const bytes = testPatternBytes(64 * 1000, 3);
   const writes = Array.from({ length: 64 }, (_, index) =>
     startDiskOperation<void>(stage, (done) =>
       file.write(index * 1000, bytes.subarray(index * 1000, (index + 1) * 1000), done),
@@ -129,7 +129,7 @@ export async function testConcurrentFileOperations(stage: DiskStage): Promise<vo
 export async function testFileSync(stage: DiskStage): Promise<void> {
   const file = await openFile(stage, `${stage.folder}/file`);
   await expectDiskSuccess<void>(stage, (done) => file.sync(done));
-  await expectDiskSuccess<void>(stage, (done) => file.write(0, patternBytes(1000, 4), done));
+  await expectDiskSuccess<void>(stage, (done) => file.write(0, testPatternBytes(1000, 4), done));
   await expectDiskSuccess<void>(stage, (done) => file.sync(done));
   await expectDiskSuccess<void>(stage, (done) => file.truncate(10, done));
   await expectDiskSuccess<void>(stage, (done) => file.sync(done));
@@ -141,7 +141,7 @@ export async function testWriteThroughFile(stage: DiskStage): Promise<void> {
   const path = `${stage.folder}/file`;
   const options = { create: true, writeThrough: true };
   const file = await expectDiskSuccess<DiskFile>(stage, (done) => stage.disk.open(path, options, done));
-  const bytes = patternBytes(100_000, 6);
+  const bytes = testPatternBytes(100_000, 6);
   await expectDiskSuccess<void>(stage, (done) => file.write(0, bytes.subarray(0, 60_000), done));
   await expectDiskSuccess<void>(stage, (done) => file.write(60_000, bytes.subarray(60_000), done));
   await expectDiskSuccess<void>(stage, (done) => file.write(10, new Uint8Array(0), done));
@@ -175,7 +175,7 @@ export async function testFileCloseAwaitsPendingIo(stage: DiskStage): Promise<vo
   const path = `${stage.folder}/file`;
   const file = await openFile(stage, path);
   const order: string[] = [];
-  const bytes = patternBytes(2_000_000, 5);
+  const bytes = testPatternBytes(2_000_000, 5);
   const written = startDiskOperation<void>(stage, (done) =>
     file.write(0, bytes, (outcome) => {
       order.push('written');

@@ -9,7 +9,7 @@ import {
   writeTextFile,
 } from './disk-operations.ts';
 import type { DiskStage } from './disk-stage.ts';
-import { expectEqualBytes, patternBytes } from './network-pair.ts';
+import { expectEqualBytes, testPatternBytes } from './network-pair.ts';
 
 export async function testDiskFullFailures(stage: DiskStage): Promise<void> {
   const { disk, folder, faults } = stage;
@@ -37,7 +37,7 @@ export async function testDiskFullFailures(stage: DiskStage): Promise<void> {
 export async function testDiskFailureKeepsOtherData(stage: DiskStage): Promise<void> {
   const { disk, folder, faults } = stage;
   const path = `${folder}/file`;
-  const bytes = patternBytes(10_000, 7);
+  const bytes = testPatternBytes(10_000, 7);
   const plain = await openFile(stage, path);
   const through = await expectDiskSuccess<DiskFile>(stage, (done) =>
     disk.open(path, { create: false, writeThrough: true }, done),

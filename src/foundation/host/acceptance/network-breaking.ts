@@ -1,19 +1,19 @@
 import { expect } from 'vitest';
 import {
-  closePair,
-  connectedPair,
+  closeConnectionPair,
   expectEqualBytes,
+  openConnectionPair,
   openRecordedConnection,
-  patternBytes,
   startRecordingListener,
-  writeAll,
+  testPatternBytes,
+  writeAllWithBackpressure,
 } from './network-pair.ts';
 import type { NetworkStage } from './network-stage.ts';
 import type { ConnectionRecorder } from './transcript.ts';
 
 export async function testEndFlushesQueuedBytes(stage: NetworkStage): Promise<void> {
-  const pair = await connectedPair(stage);
-  const bytes = patternBytes(3_000_000, 1);
+  const pair = await openConnectionPair(stage);
+  const bytes = testPatternBytes(3_000_000, 1);
   for (let index = 0; index < bytes.byteLength; index += 500_000) {
     pair.client.do((connection) => connection.write(bytes.subarray(index, index + 500_000)));
   }
@@ -21,16 +21,16 @@ export async function testEndFlushesQueuedBytes(stage: NetworkStage): Promise<vo
   await stage.until(() => pair.server.has('ended'), 'the end has come');
   expectEqualBytes(pair.server.bytes(), bytes);
   expect(pair.server.events.at(-1)).toBe('ended');
-  await closePair(stage, pair);
+  await closeConnectionPair(stage, pair);
 }
 
 export async function testConnectionHalfClose(stage: NetworkStage): Promise<void> {
-  const pair = await connectedPair(stage);
+  const pair = await openConnectionPair(stage);
   const { client, server } = pair;
   client.do((connection) => connection.end());
   await stage.until(() => server.has('ended'), 'the end has come');
-  const bytes = patternBytes(200_000, 2);
-  writeAll(server, bytes, { pieceBytes: 1000, end: false });
+  const bytes = testPatternBytes(200_000, 2);
+  writeAllWithBackpressure(server, bytes, { pieceBytes: 1000, end: false });
   await stage.until(() => client.receivedBytes === bytes.byteLength, 'the response has arrived');
   expectEqualBytes(client.bytes(), bytes);
   expect(client.closes || server.closes).toBe(false);
@@ -42,7 +42,7 @@ export async function testConnectionHalfClose(stage: NetworkStage): Promise<void
 }
 
 export async function testCloseWhenBothSidesEnd(stage: NetworkStage): Promise<void> {
-  const pair = await connectedPair(stage);
+  const pair = await openConnectionPair(stage);
   // Both sides call `end` at the same time, and each calls it twice.
   for (const end of [pair.client, pair.server, pair.client, pair.server]) {
     end.do((connection) => connection.end());
@@ -62,22 +62,22 @@ export async function testCloseWhenBothSidesEnd(stage: NetworkStage): Promise<vo
 }
 
 export async function testWriteAfterEndFails(stage: NetworkStage): Promise<void> {
-  const pair = await connectedPair(stage);
+  const pair = await openConnectionPair(stage);
   const { client, server } = pair;
   client.do((connection) => connection.write(new Uint8Array([1])));
   client.do((connection) => connection.end());
   expect(client.do((connection) => connection.write(new Uint8Array([2])))).toBe(false);
   await stage.until(() => server.has('ended'), 'the end has come');
   expectEqualBytes(server.bytes(), new Uint8Array([1]));
-  await closePair(stage, pair);
+  await closeConnectionPair(stage, pair);
   expect(client.has('drained')).toBe(false);
 }
 
 export async function testDestroyClosesConnection(stage: NetworkStage): Promise<void> {
-  const pair = await connectedPair(stage);
+  const pair = await openConnectionPair(stage);
   const { client, server } = pair;
-  server.do((connection) => connection.write(patternBytes(100_000, 3)));
-  client.do((connection) => connection.write(patternBytes(100_000, 3)));
+  server.do((connection) => connection.write(testPatternBytes(100_000, 3)));
+  client.do((connection) => connection.write(testPatternBytes(100_000, 3)));
   client.do((connection) => connection.destroy());
   client.do((connection) => connection.destroy());
   expect(client.do((connection) => connection.write(new Uint8Array(1)))).toBe(false);
@@ -92,7 +92,7 @@ export async function testDestroyClosesConnection(stage: NetworkStage): Promise<
 
 export async function testPeerSeesConnectionReset(stage: NetworkStage): Promise<void> {
   // An idle peer notices the closed connection without writing a byte.
-  const pair = await connectedPair(stage);
+  const pair = await openConnectionPair(stage);
   pair.server.do((connection) => connection.destroy());
   await stage.until(() => pair.client.closes && pair.server.closes, 'both are closed');
   expect(pair.client.events).toEqual(['opened', 'closed']);
@@ -109,9 +109,9 @@ export async function testDestroyInsideHandlers(stage: NetworkStage): Promise<vo
   expect(early.events).toEqual(['opened', 'closed']);
   atOpening.listener.close();
 
-  const pair = await connectedPair(stage);
+  const pair = await openConnectionPair(stage);
   pair.server.on.received = () => pair.server.do((connection) => connection.destroy());
-  pair.client.do((connection) => connection.write(patternBytes(500_000, 4)));
+  pair.client.do((connection) => connection.write(testPatternBytes(500_000, 4)));
   await stage.until(() => pair.client.closes && pair.server.closes, 'both are closed');
   expect(pair.server.chunks.length).toBe(1);
   expect(pair.server.failure).toBeUndefined();
@@ -127,12 +127,12 @@ export async function testDestroyInsideHandlers(stage: NetworkStage): Promise<vo
 }
 
 export async function testBrokenConnectionKeepsPrefix(stage: NetworkStage): Promise<void> {
-  const pair = await connectedPair(stage);
-  const bytes = patternBytes(8_000_000, 5);
+  const pair = await openConnectionPair(stage);
+  const bytes = testPatternBytes(8_000_000, 5);
   pair.server.on.received = () => {
     if (pair.server.receivedBytes > 1_000_000) pair.client.do((connection) => connection.destroy());
   };
-  writeAll(pair.client, bytes, { pieceBytes: 50_000, end: false });
+  writeAllWithBackpressure(pair.client, bytes, { pieceBytes: 50_000, end: false });
   await stage.until(() => pair.client.closes && pair.server.closes, 'both sides are closed');
   // Only a prefix is expected, because an unknown amount of data was lost in the kernel buffers.
   const received = pair.server.bytes();
@@ -151,17 +151,17 @@ export async function testConnectionsAreIsolated(stage: NetworkStage): Promise<v
   ] as const;
   await stage.until(() => accepted.length === 2, 'both stand');
   ends[0].do((connection) => connection.destroy());
-  ends[1].do((connection) => connection.write(patternBytes(70_000, 6)));
+  ends[1].do((connection) => connection.write(testPatternBytes(70_000, 6)));
   await stage.until(() => accepted.some((end) => end.receivedBytes === 70_000), 'the other goes on');
   const other = accepted.find((end) => end.receivedBytes > 0) as ConnectionRecorder;
-  await closePair(stage, { client: ends[1], server: other, listener });
+  await closeConnectionPair(stage, { client: ends[1], server: other, listener });
   await stage.until(() => accepted.every((end) => end.closes), 'all are closed');
 }
 
 /** Waits long enough for anything still in flight to arrive. */
 async function anotherRoundTrip(stage: NetworkStage): Promise<void> {
-  const pair = await connectedPair(stage);
+  const pair = await openConnectionPair(stage);
   pair.server.do((connection) => connection.write(new Uint8Array([1])));
   await stage.until(() => pair.client.receivedBytes === 1, 'a byte has come');
-  await closePair(stage, pair);
+  await closeConnectionPair(stage, pair);
 }

@@ -1,8 +1,8 @@
 import { expect } from 'vitest';
 import type { NetworkFailure } from '../network.ts';
 import {
-  closePair,
-  connectedPair,
+  closeConnectionPair,
+  openConnectionPair,
   openRecordedConnection,
   startRecordingListener,
 } from './network-pair.ts';
@@ -42,7 +42,7 @@ export async function testListenOnTakenPortFails(stage: NetworkStage): Promise<v
 }
 
 export async function testListenerCloseFreesPort(stage: NetworkStage): Promise<void> {
-  const pair = await connectedPair(stage);
+  const pair = await openConnectionPair(stage);
   const { port } = pair.listener.address;
   let free = false;
   pair.listener.close(() => {
@@ -59,7 +59,7 @@ export async function testListenerCloseFreesPort(stage: NetworkStage): Promise<v
   // The existing connection still works.
   pair.client.do((connection) => connection.write(new Uint8Array([1, 2, 3])));
   await stage.until(() => pair.server.receivedBytes === 3, 'the old connection goes on');
-  await closePair(stage, pair);
+  await closeConnectionPair(stage, pair);
 }
 
 export async function testListenerDoubleClose(stage: NetworkStage): Promise<void> {
@@ -71,7 +71,7 @@ export async function testListenerDoubleClose(stage: NetworkStage): Promise<void
 }
 
 export async function testConnectionRemoteAddress(stage: NetworkStage): Promise<void> {
-  const pair = await connectedPair(stage);
+  const pair = await openConnectionPair(stage);
   expect(pair.client.do((connection) => connection.remote)).toEqual({
     host: stage.host,
     port: pair.listener.address.port,
@@ -79,7 +79,7 @@ export async function testConnectionRemoteAddress(stage: NetworkStage): Promise<
   const remote = pair.server.do((connection) => connection.remote);
   expect(remote.host).not.toBe('');
   expect(remote.port).toBeGreaterThan(0);
-  await closePair(stage, pair);
+  await closeConnectionPair(stage, pair);
 }
 
 export async function testAcceptManyConnections(stage: NetworkStage): Promise<void> {
@@ -105,10 +105,10 @@ export async function testAcceptManyConnections(stage: NetworkStage): Promise<vo
 
 export async function testConnectIsAsynchronous(stage: NetworkStage): Promise<void> {
   // `ConnectionRecorder` fails the test if a handler is called before `connect` returns.
-  const pair = await connectedPair(stage);
+  const pair = await openConnectionPair(stage);
   expect(pair.client.events).toEqual(['opened']);
   expect(pair.server.events).toEqual([]);
-  await closePair(stage, pair);
+  await closeConnectionPair(stage, pair);
 }
 
 export async function testConnectionRefused(stage: NetworkStage): Promise<void> {

@@ -45,7 +45,7 @@ export interface ConnectionPair {
 }
 
 /** Returns a connection that is established on both sides. */
-export async function connectedPair(
+export async function openConnectionPair(
   stage: NetworkStage,
   onAccept?: (end: ConnectionRecorder) => void,
 ): Promise<ConnectionPair> {
@@ -59,7 +59,7 @@ export async function connectedPair(
 }
 
 /** Ends both sides and waits until they are closed. */
-export async function closePair(
+export async function closeConnectionPair(
   stage: NetworkStage,
   { client, server, listener }: ConnectionPair,
 ): Promise<void> {
@@ -70,7 +70,7 @@ export async function closePair(
 }
 
 /** Returns bytes whose values depend on their position in the stream. */
-export function patternBytes(length: number, salt: number): Uint8Array {
+export function testPatternBytes(length: number, salt: number): Uint8Array {
   const bytes = new Uint8Array(length);
   let state = salt + 1;
   for (let index = 0; index < length; index++) {
@@ -81,7 +81,7 @@ export function patternBytes(length: number, salt: number): Uint8Array {
 }
 
 /** Writes all of `bytes` in pieces, waiting for `drained` when necessary, and optionally ends the stream. */
-export function writeAll(
+export function writeAllWithBackpressure(
   end: ConnectionRecorder,
   bytes: Uint8Array,
   options: { readonly pieceBytes: number; readonly end: boolean },

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 
 const pattern = /^\d{1,10}$/;
 
-export interface SeedEnvironment {
+export interface TestSeedDependencies {
   readonly environment: Readonly<Record<string, string | undefined>>;
   readonly print: (line: string) => void;
 }
@@ -15,7 +15,7 @@ export interface SeedEnvironment {
  */
 export function seedOf(
   test: string,
-  { environment, print }: SeedEnvironment = { environment: process.env, print: console.log },
+  { environment, print }: TestSeedDependencies = { environment: process.env, print: console.log },
 ): number {
   const { SEED: given } = environment;
   const seed = given === undefined ? Math.floor(Math.random() * 2 ** 31) : Number(given);

@@ -1,5 +1,5 @@
 import { createServer, type Server, Socket } from 'node:net';
-import { isLocalHost } from '../../local-sockets/index.ts';
+import { isInProcessHost } from '../../local-sockets/index.ts';
 import { clusterTls, dial, TlsAcceptor } from '../../tls/index.ts';
 import type { Clock } from '../clock.ts';
 import type { Disturbance, Faults } from '../faults.ts';
@@ -67,7 +67,7 @@ export class NodeNetwork implements Network {
 
   connect(address: Address, handlers: ConnectionHandlers): Connection {
     // A TLS socket cannot postpone connecting, so an injected fault holds back its bytes and events instead.
-    const isDialled = clusterTls() !== undefined || isLocalHost(address.host);
+    const isDialled = clusterTls() !== undefined || isInProcessHost(address.host);
     const socket = isDialled ? dial(address, { allowHalfOpen: true }) : new Socket({ allowHalfOpen: true });
     socket.setNoDelay(true);
     const connection = this.#connection(socket, address, false);

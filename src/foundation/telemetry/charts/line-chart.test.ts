@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { drawLineChart, type LineChart } from './line-chart.ts';
-import { tickStep } from './scale.ts';
+import { axisTickInterval } from './scale.ts';
 
 const chart = (values: readonly (readonly number[])[], hasOneScale = false): LineChart => ({
   title: 'Size & <weight>',
@@ -136,7 +136,7 @@ describe('point labels', () => {
 });
 
 it('tickStep picks 1, 2 or 5 times a power of ten', () => {
-  expect([0, 0.5, 7, 46, 100, 299, 6_939, 99_214].map(tickStep)).toEqual([
+  expect([0, 0.5, 7, 46, 100, 299, 6_939, 99_214].map(axisTickInterval)).toEqual([
     1, 0.1, 2, 10, 20, 100, 2_000, 20_000,
   ]);
 });

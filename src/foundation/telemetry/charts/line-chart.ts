@@ -1,9 +1,9 @@
-import { formatNumber, tickStep } from './scale.ts';
+import { axisTickInterval, formatNumber } from './scale.ts';
 import { drawLegend, drawSeriesLine, drawSeriesMarker, seriesStyleOf } from './series.ts';
 import {
+  chartMarginLeft,
   chartWidth,
-  gridLine,
-  marginLeft,
+  drawGridLine,
   type PlotArea,
   roundCoordinate,
   type SvgDescription,
@@ -43,7 +43,7 @@ const panelHeight = 190;
 const rowHeight = 268;
 const titleHeight = 18;
 const headHeight = 44;
-const margin = { left: marginLeft, between: 50, right: 22, legend: 28 } as const;
+const margin = { left: chartMarginLeft, between: 50, right: 22, legend: 28 } as const;
 const labelHeight = 12;
 /** The distance between a point and its label. */
 const labelGap = 8;
@@ -75,7 +75,7 @@ function drawRow({ yLabel, series, hasOneScale, panels }: ChartRow, top: number,
 }
 
 function drawPanel({ xLabel, places, values }: ChartPanel, box: PlotArea, most: number): string[] {
-  const step = tickStep(most);
+  const step = axisTickInterval(most);
   // The axis is extended to leave room for the label above the highest point.
   const end = Math.max(1, Math.ceil((most * 1.12) / step)) * step;
   const bottom = box.top + box.height;
@@ -83,7 +83,9 @@ function drawPanel({ xLabel, places, values }: ChartPanel, box: PlotArea, most: 
   const yOf = (value: number): number => bottom - (box.height * value) / end;
   const lines: string[] = [];
   for (let tick = 0; tick <= Math.round(end / step); tick++) {
-    lines.push(...gridLine(box, roundCoordinate(yOf(tick * step)), formatNumber(tick * step), tick === 0));
+    lines.push(
+      ...drawGridLine(box, roundCoordinate(yOf(tick * step)), formatNumber(tick * step), tick === 0),
+    );
   }
   for (const [place, label] of places.entries()) {
     lines.push(svgText(xOf(place), bottom + 16, label, 'text-anchor="middle"'));

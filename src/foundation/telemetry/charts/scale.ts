@@ -1,5 +1,5 @@
 /** Returns a tick interval of 1, 2 or 5 times a power of ten, for about five ticks up to `most`. */
-export function tickStep(most: number): number {
+export function axisTickInterval(most: number): number {
   if (most <= 0) return 1;
   const rough = most / 5;
   const power = 10 ** Math.floor(Math.log10(rough));

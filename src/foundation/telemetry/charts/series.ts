@@ -1,4 +1,4 @@
-import { marginLeft, roundCoordinate, svgText } from './svg.ts';
+import { chartMarginLeft, roundCoordinate, svgText } from './svg.ts';
 
 /**
  * Series differ by colour, dash and marker. The colours are from Okabe and Ito's colour-blind-safe palette.
@@ -40,8 +40,8 @@ export function drawLegend(
   top: number,
   options: { hasMarks: boolean },
 ) {
-  const lines = [svgText(marginLeft, top + 12, yLabel, 'font-weight="600"')];
-  let left = marginLeft + 24 + yLabel.length * 6.4;
+  const lines = [svgText(chartMarginLeft, top + 12, yLabel, 'font-weight="600"')];
+  let left = chartMarginLeft + 24 + yLabel.length * 6.4;
   for (const [index, name] of names.entries()) {
     lines.push(
       `<path d="M${roundCoordinate(left)} ${top + 8}h26" ${strokeOf(index)}/>`,

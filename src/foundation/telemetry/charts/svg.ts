@@ -10,7 +10,7 @@ export interface SvgDescription {
 }
 
 export const chartWidth = 960;
-export const marginLeft = 62;
+export const chartMarginLeft = 62;
 
 export const chartColors = { text: '#24292f', axis: '#5a6168', grid: '#e3e6e9' } as const;
 
@@ -33,7 +33,7 @@ export function svgDocument(
     `<title id="title">${escaped(title)}</title>`,
     `<desc id="description">${escaped(description)}</desc>`,
     `<rect width="${chartWidth}" height="${height}" rx="8" fill="#ffffff" stroke="#c8ccd0"/>`,
-    svgText(marginLeft, 28, title, 'font-size="15" font-weight="600"'),
+    svgText(chartMarginLeft, 28, title, 'font-size="15" font-weight="600"'),
     ...lines,
     '</svg>',
     '',
@@ -52,7 +52,7 @@ export function svgText(
 }
 
 /** Draws a horizontal grid line with its label. The lowest one is the axis. */
-export function gridLine(box: PlotArea, y: number, label: string, isAxis: boolean): string[] {
+export function drawGridLine(box: PlotArea, y: number, label: string, isAxis: boolean): string[] {
   const color = isAxis ? chartColors.axis : chartColors.grid;
   return [
     `<path d="M${roundCoordinate(box.left)} ${y}h${roundCoordinate(box.width)}" stroke="${color}"/>`,

@@ -1,10 +1,10 @@
-import { formatNumber, tickStep } from './scale.ts';
+import { axisTickInterval, formatNumber } from './scale.ts';
 import { drawLegend, drawSeriesLine } from './series.ts';
 import {
   chartColors,
+  chartMarginLeft,
   chartWidth,
-  gridLine,
-  marginLeft,
+  drawGridLine,
   type PlotArea,
   roundCoordinate,
   type SvgDescription,
@@ -47,7 +47,12 @@ export interface TimelineSection {
   readonly label: readonly string[];
 }
 
-const box: PlotArea = { left: marginLeft, top: 112, width: chartWidth - marginLeft - 22, height: 190 };
+const box: PlotArea = {
+  left: chartMarginLeft,
+  top: 112,
+  width: chartWidth - chartMarginLeft - 22,
+  height: 190,
+};
 const bottom = box.top + box.height;
 const legendTop = 44;
 const eventColors = ['#c62828', '#8a8f94'] as const;
@@ -131,14 +136,14 @@ function valueAxis({ low, high }: Powers, yOf: (value: number) => number): strin
   const lines: string[] = [];
   for (let power = low; power <= high; power++) {
     lines.push(
-      ...gridLine(box, roundCoordinate(yOf(10 ** power)), formatNumber(10 ** power), power === low),
+      ...drawGridLine(box, roundCoordinate(yOf(10 ** power)), formatNumber(10 ** power), power === low),
     );
   }
   return lines;
 }
 
 function timeAxis(durationS: number, xOf: (atS: number) => number): string[] {
-  const step = tickStep(durationS / 2);
+  const step = axisTickInterval(durationS / 2);
   const lines = [svgText(box.left + box.width / 2, bottom + 34, 'seconds', 'text-anchor="middle"')];
   for (let tick = 0; tick * step <= durationS * (1 + 1e-9); tick++) {
     lines.push(svgText(xOf(tick * step), bottom + 16, formatNumber(tick * step), 'text-anchor="middle"'));

@@ -14,7 +14,7 @@ export interface MetricValuePoint {
   readonly value: number;
 }
 
-export interface DistributionPoint {
+export interface HistogramMetricPoint {
   readonly attributes: Attributes;
   /** How many values were in each bucket; the last is for those above all bounds. */
   readonly buckets: readonly number[];
@@ -29,6 +29,6 @@ export type Metric = MetricInfo &
         readonly kind: 'histogram';
         /** Upper bounds of the buckets, each bound included. */
         readonly bounds: readonly number[];
-        readonly points: readonly DistributionPoint[];
+        readonly points: readonly HistogramMetricPoint[];
       }
   );

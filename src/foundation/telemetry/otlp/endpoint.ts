@@ -9,7 +9,7 @@ import { limits } from '../limits.ts';
 import type { BatchSendResult } from './batch-processor.ts';
 import { otlpJsonToProtobuf } from './protobuf.ts';
 import { parseOtlpResponse } from './response.ts';
-import type { ExportTarget } from './target.ts';
+import type { OtlpExportTarget } from './target.ts';
 
 /**
  * The HTTP status codes that OTLP defines as retryable
@@ -22,7 +22,7 @@ export type OtlpPostResult = BatchSendResult & { readonly problem?: string };
 
 /** Sends one signal as OTLP over HTTP. */
 export class OtlpEndpoint {
-  readonly #target: ExportTarget;
+  readonly #target: OtlpExportTarget;
   readonly #headers: Record<string, string>;
   readonly #timeoutMs: number;
   /** Buffers of finished requests, for reuse. */
@@ -30,7 +30,7 @@ export class OtlpEndpoint {
   readonly #agent: Agent;
   readonly #http: Pick<typeof import('node:https'), 'Agent' | 'request'>;
 
-  constructor(target: ExportTarget) {
+  constructor(target: OtlpExportTarget) {
     const { url, headers, protocol, compression, tls, timeoutMs = limits.exportTimeoutMs } = target;
     const { username, password, protocol: scheme } = new URL(url);
     const basic = Buffer.from(percentDecode(`${username}:${password}`)).toString('base64');

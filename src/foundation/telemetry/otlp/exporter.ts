@@ -8,10 +8,10 @@ import type { Span } from '../traces/span.ts';
 import { BatchProcessor, type BatchSendResult } from './batch-processor.ts';
 import type { OtlpEndpoint, OtlpPostResult } from './endpoint.ts';
 import { logRecordJson } from './logs.ts';
-import { type ExportTarget, type OtlpSignal, otlpSignalUrlOf } from './target.ts';
+import { type OtlpExportTarget, type OtlpSignal, otlpSignalUrlOf } from './target.ts';
 import { spanJson } from './traces.ts';
 
-export interface ExporterOptions {
+export interface OtlpExporterOptions {
   readonly host: Pick<Host, 'clock' | 'random'>;
   readonly settings: ExportSettings;
   readonly meter: Meter;
@@ -27,7 +27,7 @@ interface Batch {
 }
 
 interface Channel {
-  readonly target: ExportTarget;
+  readonly target: OtlpExportTarget;
   readonly endpoint: OtlpEndpoint;
   /** Retryable failures in a row. */
   failures: number;
@@ -43,14 +43,14 @@ type Wire = typeof import('./wire.ts');
 export class Exporter {
   readonly #spans: BatchProcessor<() => Span> | undefined;
   readonly #logs: BatchProcessor<LogRecord> | undefined;
-  readonly #options: ExporterOptions;
+  readonly #options: OtlpExporterOptions;
   readonly #startedAtMs: number;
   readonly #channels = new Map<OtlpSignal, Channel>();
   #wire: Promise<Wire> | undefined;
   #timer: Timer | undefined;
   #isClosed = false;
 
-  constructor(options: ExporterOptions) {
+  constructor(options: OtlpExporterOptions) {
     this.#options = options;
     const { host, settings, meter } = options;
     this.#startedAtMs = host.clock.wallMs();

@@ -5,7 +5,7 @@ export const otlpSignals = ['traces', 'metrics', 'logs'] as const;
 export type OtlpSignal = (typeof otlpSignals)[number];
 
 /** Where and how one signal is exported (https://opentelemetry.io/docs/specs/otel/protocol/exporter/). */
-export interface ExportTarget {
+export interface OtlpExportTarget {
   /** The whole URL, such as `http://127.0.0.1:4318/v1/traces`. */
   readonly url: string;
   /** An `http://` URL stays unencrypted even when the process has mutual TLS. */
@@ -23,7 +23,10 @@ export interface ExportTarget {
 const tlsOptions = { ca: 'CERTIFICATE', cert: 'CLIENT_CERTIFICATE', key: 'CLIENT_KEY' };
 
 /** Returns undefined if the signal is not exported. A signal's own variable replaces the general one. */
-export function readExportTarget(variables: OtelVariables, signal: OtlpSignal): ExportTarget | undefined {
+export function readOtlpExportTarget(
+  variables: OtelVariables,
+  signal: OtlpSignal,
+): OtlpExportTarget | undefined {
   const nameOf = (option: string): string => {
     const names = [`OTEL_EXPORTER_OTLP_${signal.toUpperCase()}_${option}`, `OTEL_EXPORTER_OTLP_${option}`];
     return names.filter((name) => variables.text(name) !== undefined)[0] ?? (names[1] as string);

@@ -10,7 +10,7 @@ import {
 import { isIP } from 'node:net';
 
 /** A certificate and its private key, both PEM. */
-export interface KeyPair {
+export interface CertificateAndKey {
   readonly cert: string;
   readonly key: string;
 }
@@ -21,7 +21,7 @@ export interface CertificateRequest {
   readonly hosts?: readonly string[] | undefined;
   readonly notAfter: Date;
   /** A CA that this module issued. Without one the result is a self-signed CA. */
-  readonly issuer?: KeyPair | undefined;
+  readonly issuer?: CertificateAndKey | undefined;
 }
 
 /** Certificates are valid from this long ago, for machines whose clocks are behind. */
@@ -33,7 +33,7 @@ export function issueCertificate({
   hosts = [],
   notAfter,
   issuer,
-}: CertificateRequest): KeyPair {
+}: CertificateRequest): CertificateAndKey {
   const { publicKey, privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   const ca = issuer && new X509Certificate(issuer.cert);
   const extensions = [

@@ -1,12 +1,12 @@
 import { mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type CertificateRequest, issueCertificate, type KeyPair } from '../issue/index.ts';
+import { type CertificateAndKey, type CertificateRequest, issueCertificate } from '../issue/index.ts';
 
 /** A throwaway CA whose certificates are laid out as Kubernetes mounts a Secret. */
 export class TestCertificateAuthority {
   readonly folder: string = mkdtempSync(join(tmpdir(), 'holdfast-tls-'));
-  readonly ca: KeyPair;
+  readonly ca: CertificateAndKey;
   #versions = 0;
 
   constructor(commonName = 'test CA') {
@@ -14,7 +14,7 @@ export class TestCertificateAuthority {
   }
 
   /** Returns options for a TLS client or server. */
-  issue(commonName: string, request: Partial<CertificateRequest> = {}): KeyPair & { ca: string } {
+  issue(commonName: string, request: Partial<CertificateRequest> = {}): CertificateAndKey & { ca: string } {
     const defaults = { commonName, hosts: ['localhost'], notAfter: tomorrow(), issuer: this.ca };
     return { ...issueCertificate({ ...defaults, ...request }), ca: this.ca.cert };
   }

@@ -2,7 +2,7 @@ import { limits } from '../limits.ts';
 import { LatencyHistogram } from './latency-histogram.ts';
 
 /** Tracks the response times of a service, and derives the timeout of an attempt from them. */
-export class AttemptTimeout {
+export class AdaptiveAttemptTimeout {
   readonly #latencies = new LatencyHistogram();
 
   answered(latencyMs: number, nowMs: number): void {

@@ -7,14 +7,19 @@ import type { Balancer } from './balance/balancer.ts';
 import { createBalancer } from './balance/create.ts';
 import type { UpstreamEndpoint } from './endpoint.ts';
 import type { UpstreamReport } from './events.ts';
-import { ejectionReason, isPossibleOutlier, type OutcomeCounts, sumOutcomeCounts } from './outlier.ts';
+import {
+  ejectionReason,
+  isPossibleOutlier,
+  type SuccessAndFailureCounts,
+  sumOutcomeCounts,
+} from './outlier.ts';
 import { mayResendSlowCall } from './retry.ts';
-import { InstanceList } from './roster.ts';
+import { UpstreamEndpointList } from './roster.ts';
 import { type CallTerms, countsAsInFlight } from './terms.ts';
-import { preferredZone } from './zone.ts';
+import { endpointsInPreferredZone } from './zone.ts';
 
 /** The properties of a call that affect the choice of an instance. */
-export interface SelectionCriteria {
+export interface InstanceSelectionCriteria {
   readonly terms: CallTerms;
   readonly tried: readonly string[] | undefined;
 }
@@ -47,7 +52,7 @@ export class InstanceSelector {
   #ejects: boolean;
   #ejectAfterFailures: number | undefined;
   readonly #report: (report: UpstreamReport) => void;
-  readonly #roster = new InstanceList();
+  readonly #roster = new UpstreamEndpointList();
   #ejected: readonly UpstreamEndpoint[] = [];
   /** The non-ejected instances in the local zone, if there are enough of them. */
   #preferred: readonly UpstreamEndpoint[] = [];
@@ -118,7 +123,7 @@ export class InstanceSelector {
    * Chooses the instance for the next attempt. Returns `busy` if all remaining candidates are at their
    * in-flight limit, and undefined if no candidate remains.
    */
-  choose(call: SelectionCriteria, nowMs: number): UpstreamEndpoint | 'busy' | undefined {
+  choose(call: InstanceSelectionCriteria, nowMs: number): UpstreamEndpoint | 'busy' | undefined {
     this.#skipped = this.#ejected;
     // Only a first attempt may probe an ejected instance. A retry needs an instance that is known to be
     // healthy.
@@ -138,7 +143,7 @@ export class InstanceSelector {
    * Returns whether a retry would find a healthy instance with capacity among those that the call has not
    * tried yet.
    */
-  prospect(call: SelectionCriteria, nowMs: number): RetryTargetAvailability {
+  prospect(call: InstanceSelectionCriteria, nowMs: number): RetryTargetAvailability {
     let best: RetryTargetAvailability = 'none';
     let isAnyReachable = false;
     let canRestore = false;
@@ -184,7 +189,7 @@ export class InstanceSelector {
     if (!this.eligible.some(speaks)) this.#restoreAsLastResort(this.#ejected, nowMs);
   }
 
-  #peersOf(endpoint: UpstreamEndpoint, nowMs: number): OutcomeCounts {
+  #peersOf(endpoint: UpstreamEndpoint, nowMs: number): SuccessAndFailureCounts {
     const peers = this.eligible.filter((other) => other !== endpoint);
     return sumOutcomeCounts(peers, nowMs);
   }
@@ -220,7 +225,7 @@ export class InstanceSelector {
 
   /** Lists why other instances were skipped. Returns undefined, at no cost, while all are healthy. */
   passedOver(
-    call: SelectionCriteria,
+    call: InstanceSelectionCriteria,
     chosen: UpstreamEndpoint,
     nowMs: number,
   ): readonly PassedOver[] | undefined {
@@ -242,7 +247,7 @@ export class InstanceSelector {
 
   #obstacle(
     endpoint: UpstreamEndpoint,
-    call: SelectionCriteria,
+    call: InstanceSelectionCriteria,
     nowMs: number,
   ): PassedOver['why'] | undefined {
     if (isTried(endpoint, call)) return 'tried';
@@ -256,7 +261,7 @@ export class InstanceSelector {
     return endpoint;
   }
 
-  #probedBy({ terms }: SelectionCriteria, nowMs: number): UpstreamEndpoint | undefined {
+  #probedBy({ terms }: InstanceSelectionCriteria, nowMs: number): UpstreamEndpoint | undefined {
     const isRepeatable = mayResendSlowCall(terms);
     for (const endpoint of this.#ejected) {
       if (!endpoint.breaker.takesProbe(isRepeatable, nowMs)) continue;
@@ -276,7 +281,7 @@ export class InstanceSelector {
   }
 
   /** The slow path, for when the balancer's first choice is unusable. */
-  #search(call: SelectionCriteria, nowMs: number): UpstreamEndpoint | 'busy' | undefined {
+  #search(call: InstanceSelectionCriteria, nowMs: number): UpstreamEndpoint | 'busy' | undefined {
     this.#skipped = this.eligible;
     let left = this.eligible.filter((endpoint) => !isTried(endpoint, call));
     const canReach = (endpoint: UpstreamEndpoint): boolean => isReachable(endpoint, nowMs);
@@ -294,7 +299,7 @@ export class InstanceSelector {
     return this.#chosen(this.#balancer.pick(near.length > 0 ? near : free, nowMs, call.terms.key), nowMs);
   }
 
-  #hasRoom(endpoint: UpstreamEndpoint, call: SelectionCriteria): boolean {
+  #hasRoom(endpoint: UpstreamEndpoint, call: InstanceSelectionCriteria): boolean {
     return !countsAsInFlight(call.terms) || !this.isFull(endpoint);
   }
 
@@ -347,11 +352,13 @@ export class InstanceSelector {
       this.#ejected.length === 0 ? this.eligible : this.eligible.filter(({ isEjected }) => !isEjected);
     // Ring-hash ignores zones, so that callers in all zones map a key to the same instance.
     const isByKey = this.#balance === 'ring-hash';
-    this.#preferred = isByKey ? this.#usable : preferredZone(this.#usable, this.eligible, this.#zone);
+    this.#preferred = isByKey
+      ? this.#usable
+      : endpointsInPreferredZone(this.#usable, this.eligible, this.#zone);
   }
 }
 
-function isTried({ instance }: UpstreamEndpoint, { tried }: SelectionCriteria): boolean {
+function isTried({ instance }: UpstreamEndpoint, { tried }: InstanceSelectionCriteria): boolean {
   return tried?.includes(instance.id) === true;
 }
 

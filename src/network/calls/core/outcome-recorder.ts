@@ -1,13 +1,13 @@
 import { Misdirected } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { CallAttempt } from './attempt.ts';
-import type { AttemptTimeout } from './attempt-timeout.ts';
+import type { AdaptiveAttemptTimeout } from './attempt-timeout.ts';
 import type { Outcome } from './events.ts';
 import type { InstanceSelector } from './fleet.ts';
 import { isRequestProvablyUnsent } from './retry.ts';
 
 /** `late`: the deadline passed. `left`: the caller cancelled. `beaten`: another attempt responded first. */
-export type AbortCause = 'late' | 'left' | 'beaten';
+export type AttemptAbortCause = 'late' | 'left' | 'beaten';
 
 /**
  * Updates the statistics of an instance and its service from each attempt's outcome. An outcome is ignored if
@@ -15,9 +15,9 @@ export type AbortCause = 'late' | 'left' | 'beaten';
  */
 export class AttemptOutcomeRecorder {
   readonly #fleet: InstanceSelector;
-  readonly #attemptTimeout: AttemptTimeout;
+  readonly #attemptTimeout: AdaptiveAttemptTimeout;
 
-  constructor(fleet: InstanceSelector, attemptTimeout: AttemptTimeout) {
+  constructor(fleet: InstanceSelector, attemptTimeout: AdaptiveAttemptTimeout) {
     this.#fleet = fleet;
     this.#attemptTimeout = attemptTimeout;
   }
@@ -70,7 +70,7 @@ export class AttemptOutcomeRecorder {
   }
 
   /** Records an abandoned attempt. Returns true if it counts against the instance as a timeout. */
-  givenUp(attempt: CallAttempt<unknown>, why: AbortCause, nowMs: number): boolean {
+  givenUp(attempt: CallAttempt<unknown>, why: AttemptAbortCause, nowMs: number): boolean {
     if (attempt.isOverdue) return true;
     const isSilent = this.#isSilent(attempt, why, nowMs);
     if (isStale(attempt)) return isSilent;
@@ -95,7 +95,7 @@ export class AttemptOutcomeRecorder {
    * after nearly all responses would have arrived. Time spent on a stream, or on a body that is still
    * arriving, does not count.
    */
-  #isSilent(attempt: CallAttempt<unknown>, why: AbortCause, nowMs: number): boolean {
+  #isSilent(attempt: CallAttempt<unknown>, why: AttemptAbortCause, nowMs: number): boolean {
     const { call, isResponding, sending } = attempt;
     if (call.terms.isStream === true) return false;
     if (isResponding) return why === 'late' && sending?.isStalled === true;

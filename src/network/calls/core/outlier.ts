@@ -1,13 +1,13 @@
 import { limits } from '../limits.ts';
 import type { UpstreamEndpoint } from './endpoint.ts';
 
-export interface OutcomeCounts {
+export interface SuccessAndFailureCounts {
   readonly good: number;
   readonly bad: number;
 }
 
 /** Adds a small statistical prior, so that peers without samples count as healthy. */
-const withPrior = ({ good, bad }: OutcomeCounts): OutcomeCounts => ({
+const withPrior = ({ good, bad }: SuccessAndFailureCounts): SuccessAndFailureCounts => ({
   good: good + limits.peersGoodPrior,
   bad: bad + limits.peersBadPrior,
 });
@@ -17,7 +17,7 @@ const withPrior = ({ good, bad }: OutcomeCounts): OutcomeCounts => ({
  * proportions. The comparison is relative, so a request that fails at every instance gets none of them
  * ejected.
  */
-export function failsMoreThanPeers(own: OutcomeCounts, peers: OutcomeCounts): boolean {
+export function failsMoreThanPeers(own: SuccessAndFailureCounts, peers: SuccessAndFailureCounts): boolean {
   const known = withPrior(peers);
   const ownTotal = own.good + own.bad;
   const peersTotal = known.good + known.bad;
@@ -32,13 +32,16 @@ export function failsMoreThanPeers(own: OutcomeCounts, peers: OutcomeCounts): bo
  * Whether a run of consecutive failures is unlikely for an instance as healthy as its peers. Its earlier
  * outcomes do not count, because it may just have become unhealthy.
  */
-export function isUnlikelyFailureStreak(inARow: number, peers: OutcomeCounts): boolean {
+export function isUnlikelyFailureStreak(inARow: number, peers: SuccessAndFailureCounts): boolean {
   const { good, bad } = withPrior(peers);
   return (bad / (good + bad)) ** inARow < limits.rowChanceMax;
 }
 
 /** Sums the recent outcomes of the endpoints. */
-export function sumOutcomeCounts(endpoints: readonly UpstreamEndpoint[], nowMs: number): OutcomeCounts {
+export function sumOutcomeCounts(
+  endpoints: readonly UpstreamEndpoint[],
+  nowMs: number,
+): SuccessAndFailureCounts {
   let good = 0;
   let bad = 0;
   for (const { recent } of endpoints) {
@@ -61,7 +64,7 @@ export function isPossibleOutlier({ recent, silences }: UpstreamEndpoint): boole
 /** Returns the reason to eject an instance, if any, by comparing it with its peers. */
 export function ejectionReason(
   { recent, silences }: UpstreamEndpoint,
-  peers: OutcomeCounts,
+  peers: SuccessAndFailureCounts,
 ): string | undefined {
   if (silences >= limits.silencesInARow && isUnlikelyFailureStreak(silences, peers)) {
     return `silent for ${silences} attempts in a row`;

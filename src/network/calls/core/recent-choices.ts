@@ -2,7 +2,7 @@ import { limits } from '../limits.ts';
 import type { CallAttempt, ChosenBy, PassedOver } from './attempt.ts';
 
 /** Where an attempt went, and why. */
-export interface InstanceChoice {
+export interface LoadBalancerDecision {
   /** When the choice was made, in milliseconds on the monotonic clock. */
   atMs: number;
   instance: string;
@@ -14,8 +14,8 @@ export interface InstanceChoice {
 }
 
 /** The latest choices of an upstream. They are copied into reused slots, so no attempt is kept alive. */
-export class RecentInstanceChoices {
-  readonly #slots: InstanceChoice[] = [];
+export class RecentLoadBalancerDecisions {
+  readonly #slots: LoadBalancerDecision[] = [];
   #next = 0;
 
   add(attempt: CallAttempt<unknown>, nowMs: number): void {
@@ -34,10 +34,10 @@ export class RecentInstanceChoices {
   }
 
   /** Returns the choices, newest first. */
-  all(): readonly Readonly<InstanceChoice>[] {
+  all(): readonly Readonly<LoadBalancerDecision>[] {
     const { length } = this.#slots;
     return this.#slots.map(
-      (_, index) => this.#slots[(this.#next - 1 - index + 2 * length) % length] as InstanceChoice,
+      (_, index) => this.#slots[(this.#next - 1 - index + 2 * length) % length] as LoadBalancerDecision,
     );
   }
 }

@@ -1,6 +1,6 @@
 import { limits } from '../limits.ts';
 import type { CallAttempt } from './attempt.ts';
-import type { AttemptTimeout } from './attempt-timeout.ts';
+import type { AdaptiveAttemptTimeout } from './attempt-timeout.ts';
 import type { RetryBudget } from './budget.ts';
 import type { Call } from './call.ts';
 import type { Outcome } from './events.ts';
@@ -46,7 +46,7 @@ export class RetryPolicy {
   }
 
   /** Sets the times at which a newly started attempt counts as overdue, and at which its call is hedged. */
-  schedule(attempt: CallAttempt<unknown>, timeout: AttemptTimeout, nowMs: number): void {
+  schedule(attempt: CallAttempt<unknown>, timeout: AdaptiveAttemptTimeout, nowMs: number): void {
     const { call } = attempt;
     const remainingMs = call.deadlineMs - nowMs;
     const { attemptTimeoutMs, patienceMs, hedge } = call.terms;

@@ -5,12 +5,12 @@ import {
   brokenConnectionOutcome,
   connectionRefusedOutcome,
   failedOutcome,
+  instanceIdInEffectText,
   invalidRequestOutcome,
   okOutcome,
   overloadedOutcome,
   rateLimitedOutcome,
   TestUpstream,
-  targetInstanceOfEffectLine,
   testInstance,
   testInstances,
 } from '../testing/upstream.ts';
@@ -25,7 +25,7 @@ describe('retry', () => {
   it('retries an unsent request at once on another instance, even if not idempotent', () => {
     const upstream = new TestUpstream([testInstance('a1'), testInstance('a2')]);
     upstream.call('x');
-    const first = targetInstanceOfEffectLine(upstream.take()[0]);
+    const first = instanceIdInEffectText(upstream.take()[0]);
     upstream.ends('x', connectionRefusedOutcome);
     const [line] = upstream.take();
     expect(line).toBe(`send x to ${first === 'a1' ? 'a2' : 'a1'} attempt 2`);
@@ -42,11 +42,11 @@ describe('retry', () => {
   it('repeats an idempotent call on another instance after a backoff', () => {
     const upstream = new TestUpstream([testInstance('a1'), testInstance('a2')]);
     upstream.call('x', { idempotent: true });
-    const first = targetInstanceOfEffectLine(upstream.take()[0]);
+    const first = instanceIdInEffectText(upstream.take()[0]);
     upstream.ends('x', brokenConnectionOutcome);
     expect(upstream.take()).toEqual(['backing-off x']);
     upstream.pass('x');
-    const second = targetInstanceOfEffectLine(upstream.take()[0]);
+    const second = instanceIdInEffectText(upstream.take()[0]);
     expect(second).not.toBe('');
     expect(second).not.toBe(first);
   });
@@ -87,7 +87,7 @@ describe('retry', () => {
     upstream.ends('x', connectionRefusedOutcome);
     upstream.ends('x', connectionRefusedOutcome);
     const lines = upstream.take();
-    expect(new Set(lines.slice(0, 3).map(targetInstanceOfEffectLine)).size).toBe(3);
+    expect(new Set(lines.slice(0, 3).map(instanceIdInEffectText)).size).toBe(3);
     expect(lines[3]).toBe('fail x: unavailable, refused');
   });
 

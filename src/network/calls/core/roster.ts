@@ -6,7 +6,7 @@ import { UpstreamEndpoint } from './endpoint.ts';
  * The listed instances and their state. The state outlives a short absence from the list, so that a flapping
  * list neither forgets an ejection nor loses count of the calls in flight.
  */
-export class InstanceList {
+export class UpstreamEndpointList {
   #listed = new Map<string, UpstreamEndpoint>();
   /** Instances that are no longer listed, oldest first. The map is bounded. */
   readonly #departed = new Map<string, UpstreamEndpoint>();

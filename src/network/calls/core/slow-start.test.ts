@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { countPicks } from '../testing/endpoints.ts';
+import { countBalancerPicks } from '../testing/endpoints.ts';
 import { TestUpstream, testInstance, testInstances } from '../testing/upstream.ts';
 
 const warm = ['a1', 'a2', 'a3'];
@@ -35,7 +35,7 @@ describe('slow start', () => {
       const upstream = joined(balance);
       const load = (): number => {
         const targets = upstream.serve(1_000);
-        return countPicks(targets.length, (index) => targets[index] as string)('new');
+        return countBalancerPicks(targets.length, (index) => targets[index] as string)('new');
       };
       const early = load();
       upstream.nowMs = joinedAtMs + limits.slowStartMs;

@@ -4,9 +4,9 @@ import { limits } from '../limits.ts';
 import {
   brokenConnectionOutcome,
   connectionRefusedOutcome,
+  instanceIdInEffectText,
   okOutcome,
   TestUpstream,
-  targetInstanceOfEffectLine,
   testInstance,
 } from '../testing/upstream.ts';
 import type { Outcome } from './events.ts';
@@ -101,10 +101,10 @@ describe('upstream', () => {
       testInstance('weightless', 'ready', 0),
     ]);
     for (let index = 0; index < 20; index++) upstream.call(`x${index}`);
-    expect(new Set(upstream.take().map(targetInstanceOfEffectLine))).toEqual(new Set(['ready']));
+    expect(new Set(upstream.take().map(instanceIdInEffectText))).toEqual(new Set(['ready']));
     upstream.know([testInstance('draining', 'draining'), testInstance('starting', 'starting')]);
     upstream.call('y');
-    expect(upstream.take().map(targetInstanceOfEffectLine)).toEqual(['draining']);
+    expect(upstream.take().map(instanceIdInEffectText)).toEqual(['draining']);
   });
 
   it('skips a refusing instance with exponential backoff, unless it is the only one', () => {
@@ -128,7 +128,7 @@ describe('upstream', () => {
     }
     upstream.know([testInstance('a1')]);
     upstream.call('alone');
-    expect(upstream.take().map(targetInstanceOfEffectLine)).toEqual(['a1']);
+    expect(upstream.take().map(instanceIdInEffectText)).toEqual(['a1']);
   });
 
   it('does not send a burst to a refusing instance when the other is busy', () => {

@@ -4,7 +4,7 @@ import type { DiscoveryView } from '../discovery.ts';
 import { limits } from '../limits.ts';
 import type { UpstreamPolicy } from '../policy.ts';
 import { CallAttempt } from './attempt.ts';
-import { AttemptTimeout } from './attempt-timeout.ts';
+import { AdaptiveAttemptTimeout } from './attempt-timeout.ts';
 import { RetryBudget } from './budget.ts';
 import type { Call } from './call.ts';
 import { InFlightCallList } from './call-list.ts';
@@ -22,8 +22,8 @@ import {
 import { InstanceSelector } from './fleet.ts';
 import { instanceSelectorSettings } from './fleet-settings.ts';
 import type { UpstreamCoreOptions } from './options.ts';
-import { type AbortCause, AttemptOutcomeRecorder } from './outcome-recorder.ts';
-import { RecentInstanceChoices } from './recent-choices.ts';
+import { type AttemptAbortCause, AttemptOutcomeRecorder } from './outcome-recorder.ts';
+import { RecentLoadBalancerDecisions } from './recent-choices.ts';
 import { isRequestProvablyUnsent } from './retry.ts';
 import { RetryPolicy } from './retry-policy.ts';
 import { WaitingCalls } from './waiting-calls.ts';
@@ -41,9 +41,9 @@ type Effects<Token> = readonly UpstreamEffect<Token>[];
 export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamEffect<Token>> {
   /** This field and the next three are public, so that observers and tests can read them. */
   readonly fleet: InstanceSelector;
-  readonly attemptTimeout = new AttemptTimeout();
+  readonly attemptTimeout = new AdaptiveAttemptTimeout();
   readonly budget = new RetryBudget();
-  readonly choices = new RecentInstanceChoices();
+  readonly choices = new RecentLoadBalancerDecisions();
   readonly #service: string;
   readonly #prng: Prng;
   readonly #learning: AttemptOutcomeRecorder;
@@ -305,7 +305,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
     return chosen === undefined || chosen === 'busy' ? [] : [this.#send(call, chosen, nowMs)];
   }
 
-  #givenUp(call: Call<Token>, error: HoldfastError, why: AbortCause, nowMs: number): Effects<Token> {
+  #givenUp(call: Call<Token>, error: HoldfastError, why: AttemptAbortCause, nowMs: number): Effects<Token> {
     if (call.state === 'ended') return [];
     return [...this.#abandonAll(call, why, nowMs), ...this.#fail(call, error)];
   }
@@ -319,7 +319,7 @@ export class UpstreamCore<Token> implements Core<UpstreamEvent<Token>, UpstreamE
 
   #abandonAll(
     call: Call<Token>,
-    why: AbortCause,
+    why: AttemptAbortCause,
     nowMs: number,
     winner?: CallAttempt<Token>,
   ): Effects<Token> {

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Instance } from '../discovery.ts';
 import { connectionRefusedOutcome, okOutcome, TestUpstream, testInstance } from '../testing/upstream.ts';
 import { UpstreamEndpoint } from './endpoint.ts';
-import { preferredZone } from './zone.ts';
+import { endpointsInPreferredZone } from './zone.ts';
 
 const inZone = (zone: string | undefined, id: string, weight = 1): Instance => ({
   ...testInstance(id, 'ready', weight),
@@ -22,7 +22,7 @@ function preferred(zone: string | undefined, ...names: string[]): string {
     );
   });
   const usable = all.filter((_, index) => !names[index]?.startsWith('-'));
-  return idsOf(preferredZone(usable, all, zone));
+  return idsOf(endpointsInPreferredZone(usable, all, zone));
 }
 
 describe('preferred zone', () => {

@@ -6,7 +6,7 @@ import type { UpstreamEndpoint } from './endpoint.ts';
  * least half of a zone's fair share. Otherwise returns all instances. Calls that exceed the local zone's
  * capacity go to other zones in either case.
  */
-export function preferredZone(
+export function endpointsInPreferredZone(
   usable: readonly UpstreamEndpoint[],
   all: readonly UpstreamEndpoint[],
   zone: string | undefined,

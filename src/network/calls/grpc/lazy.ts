@@ -9,7 +9,7 @@ interface Loaded {
 }
 
 /** Loads gRPC when the first transport is requested, so that HTTP-only callers never load it. */
-export class LazyGrpc {
+export class LazyGrpcClientLoader {
   // The module may be loaded during a request, but must not inherit that request's context.
   readonly #outside = AsyncLocalStorage.snapshot();
   #loaded: Loaded | undefined;

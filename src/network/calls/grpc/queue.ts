@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts';
 
 /** Received messages that have not been read yet, as an async iterable for one reader. */
-export class MessageQueue implements AsyncIterable<Buffer> {
+export class ReceivedGrpcMessageQueue implements AsyncIterable<Buffer> {
   readonly #messages: Buffer[] = [];
   readonly #setReading: (reading: boolean) => void;
   #end: { readonly error: Error | undefined } | undefined;

@@ -5,10 +5,10 @@ import type { Outcome } from '../core/events.ts';
 import { Exchange, failureOf, type Target } from '../driver/exchange.ts';
 import { limits } from '../limits.ts';
 import type { GrpcConnections } from './connections.ts';
-import { MessageQueue } from './queue.ts';
+import { ReceivedGrpcMessageQueue } from './queue.ts';
 import { verdictOf } from './verdict.ts';
 
-export interface StreamRequest {
+export interface GrpcStreamRequest {
   readonly path: string;
   /** The frames to send, in order. Read only once the call has an instance. */
   readonly frames: AsyncIterable<Buffer>;
@@ -22,10 +22,10 @@ export interface StreamRequest {
  * buffered. Its outcome is known when it ends, but its latency is the time to the first message, because the
  * application decides its duration.
  */
-export class StreamExchange extends Exchange {
-  readonly answers = new MessageQueue((reading) => this.#attempt?.setReading(reading));
+export class GrpcStreamExchange extends Exchange {
+  readonly answers = new ReceivedGrpcMessageQueue((reading) => this.#attempt?.setReading(reading));
   readonly #connections: GrpcConnections;
-  readonly #request: StreamRequest;
+  readonly #request: GrpcStreamRequest;
   #attempt: ClientCall | undefined;
   #error: HoldfastError | undefined;
   #frames: AsyncIterator<Buffer> | undefined;
@@ -36,7 +36,7 @@ export class StreamExchange extends Exchange {
   /** Resumes the loop that sends request frames (`#pump`) when the stream drains or closes. */
   #resume: (() => void) | undefined;
 
-  constructor(connections: GrpcConnections, request: StreamRequest) {
+  constructor(connections: GrpcConnections, request: GrpcStreamRequest) {
     super();
     this.#connections = connections;
     this.#request = request;

@@ -16,7 +16,7 @@ import { CallContext, runInContext } from '../context.ts';
 import type { Outcome } from '../core/events.ts';
 import { fixedDiscovery, type Instance } from '../discovery.ts';
 import { GrpcConnections } from './connections.ts';
-import { StreamExchange } from './streaming.ts';
+import { GrpcStreamExchange } from './streaming.ts';
 
 const host = nodeHost({ faultsAllowed: false });
 
@@ -211,7 +211,7 @@ describe('a stream', () => {
       const frames = (async function* () {
         yield frame;
       })();
-      const exchange = new StreamExchange(connections, {
+      const exchange = new GrpcStreamExchange(connections, {
         path: '/test.Subject/List',
         frames,
         headers: () => [],

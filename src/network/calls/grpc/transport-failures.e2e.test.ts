@@ -9,35 +9,35 @@ import { freePort } from '../../../foundation/ports/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { GrpcServer, grpcService } from '../../grpc/index.ts';
 import { Parrot } from '../testing/gen/parrot_pb.js';
-import { callsTo, failure, serve } from '../testing/parrot.ts';
+import { createTestClientForPorts, expectHoldfastError, startGrpcEchoServer } from '../testing/parrot.ts';
 
 const host = nodeHost({ faultsAllowed: true });
 
 describe('typed gRPC clients', () => {
   it('clients fail over on a refused connection, and report it when all refuse', async () => {
-    const { port } = await serve((msg) => msg);
+    const { port } = await startGrpcEchoServer((msg) => msg);
     const dead = await freePort();
-    const { client } = callsTo(dead, port);
+    const { client } = createTestClientForPorts(dead, port);
     for (let index = 0; index < 20; index++) expect((await client.say({ text: 'x' })).text).toBe('x');
-    const error = await failure(callsTo(dead).client.say({ text: 'x' }));
+    const error = await expectHoldfastError(createTestClientForPorts(dead).client.say({ text: 'x' }));
     expect([error.code, error.mayHaveExecuted]).toEqual(['unavailable', false]);
     expect(error.message).toContain('ECONNREFUSED');
   });
 
   it('clients retry only idempotent methods when the connection breaks mid-call', async () => {
-    const broken = await serve(() => {
+    const broken = await startGrpcEchoServer(() => {
       for (const socket of sockets) socket.destroy();
       return new Promise<string>(() => {});
     });
     const sockets = new Set<{ destroy(): void }>();
     broken.server.on('connection', (socket) => sockets.add(socket));
-    const good = await serve((msg) => msg);
-    const { client, events } = callsTo(broken.port, good.port);
+    const good = await startGrpcEchoServer((msg) => msg);
+    const { client, events } = createTestClientForPorts(broken.port, good.port);
     for (let index = 0; index < 10; index++) expect((await client.say({ text: 'x' })).text).toBe('x');
     const failed = events.filter((event) => event.type === 'attempt-ended' && event.result === 'error');
     expect(failed.length).toBeGreaterThan(0);
-    const only = callsTo(broken.port, broken.port);
-    expect((await failure(only.client.learn({ text: 'x' }))).mayHaveExecuted).toBe(true);
+    const only = createTestClientForPorts(broken.port, broken.port);
+    expect((await expectHoldfastError(only.client.learn({ text: 'x' }))).mayHaveExecuted).toBe(true);
     expect(only.events.filter((event) => event.type === 'attempt-ended')).toHaveLength(1);
   });
 
@@ -49,13 +49,17 @@ describe('typed gRPC clients', () => {
         runs += 1;
         throw new HoldfastError(code, 'Not now.');
       };
-      const ports = [await serve(echo), await serve(echo), await serve(echo)].map(({ port }) => port);
-      const { client, events } = callsTo(...ports);
-      const error = await failure(client.learn({ text: 'x' }));
+      const ports = [
+        await startGrpcEchoServer(echo),
+        await startGrpcEchoServer(echo),
+        await startGrpcEchoServer(echo),
+      ].map(({ port }) => port);
+      const { client, events } = createTestClientForPorts(...ports);
+      const error = await expectHoldfastError(client.learn({ text: 'x' }));
       expect(error).toMatchObject({ code, message: 'Not now.', answered: true, mayHaveExecuted: true });
       expect(runs).toBe(1);
       runs = 0;
-      expect((await failure(client.say({ text: 'x' }))).code).toBe(code);
+      expect((await expectHoldfastError(client.say({ text: 'x' }))).code).toBe(code);
       // `aborted` is about the request, so a retry on another instance would not help.
       expect(runs).toBe(code === 'aborted' ? 1 : 3);
       expect(events.filter((event) => event.type === 'attempt-ended' && event.result === 'error')).toEqual(
@@ -65,11 +69,11 @@ describe('typed gRPC clients', () => {
   );
 
   it('clients make a new connection after the server came back', async () => {
-    const first = await serve((msg) => `1${msg}`);
-    const { client } = callsTo(first.port);
+    const first = await startGrpcEchoServer((msg) => `1${msg}`);
+    const { client } = createTestClientForPorts(first.port);
     expect((await client.say({ text: 'x' })).text).toBe('1x');
     first.stop();
-    expect((await failure(client.say({ text: 'x' }))).code).toBe('unavailable');
+    expect((await expectHoldfastError(client.say({ text: 'x' }))).code).toBe('unavailable');
     const again = http2.createServer();
     const grpc = new GrpcServer({
       clock: host.clock,
@@ -84,8 +88,8 @@ describe('typed gRPC clients', () => {
 
   it('clients finish calls in flight after GOAWAY, and reconnect for the next call', async () => {
     const finish = Promise.withResolvers<string>();
-    const { port, server } = await serve((msg) => (msg === 'slow' ? finish.promise : msg));
-    const { client } = callsTo(port);
+    const { port, server } = await startGrpcEchoServer((msg) => (msg === 'slow' ? finish.promise : msg));
+    const { client } = createTestClientForPorts(port);
     const session = once(server, 'session');
     const slow = client.say({ text: 'slow' });
     const [accepted] = (await session) as [http2.ServerHttp2Session];
@@ -160,13 +164,13 @@ describe('typed gRPC clients', () => {
       'not a holdfast.testing.Saying',
     ],
   ])('clients report a clear error for a response with %s', async (_, answer, code, words) => {
-    const { port, server } = await serve((msg) => msg);
+    const { port, server } = await startGrpcEchoServer((msg) => msg);
     server.removeAllListeners('stream');
     server.on('stream', (stream: http2.ServerHttp2Stream) => {
       stream.on('error', () => {});
       answer(stream);
     });
-    const error = await failure(callsTo(port).client.say({ text: 'x' }));
+    const error = await expectHoldfastError(createTestClientForPorts(port).client.say({ text: 'x' }));
     expect(error.code).toBe(code);
     expect(error.message).toContain(words);
   });
@@ -178,7 +182,9 @@ describe('typed gRPC clients', () => {
     );
     await once(server, 'listening');
     onTestFinished(() => server.close());
-    const error = await failure(callsTo((server.address() as AddressInfo).port).client.say({ text: 'x' }));
+    const error = await expectHoldfastError(
+      createTestClientForPorts((server.address() as AddressInfo).port).client.say({ text: 'x' }),
+    );
     expect(error.code).toBe('unavailable');
     expect(error.message).toMatch(/cannot be reached|disconnected/);
   });
@@ -192,7 +198,10 @@ it.each([
   async (level, code) => {
     const codes = ['internal', 'not_found'];
     const refuse = () => Promise.reject(new HoldfastError(codes.shift(), 'No.'));
-    const { calls } = callsTo((await serve(refuse)).port, (await serve(refuse)).port);
+    const { calls } = createTestClientForPorts(
+      (await startGrpcEchoServer(refuse)).port,
+      (await startGrpcEchoServer(refuse)).port,
+    );
     const methods = [{ ...Parrot.method.learn, idempotency: Idempotency[level] }];
     const client = createClient({ ...Parrot, methods }, calls.transport('a'));
 

@@ -8,24 +8,24 @@ import { freePort } from '../../../foundation/ports/index.ts';
 import { Health, ServerReflection } from '../../grpc/index.ts';
 import { CallContext, runInContext } from '../context.ts';
 import { SayingSchema } from '../testing/gen/parrot_pb.js';
-import { callsTo, failure, serve } from '../testing/parrot.ts';
+import { createTestClientForPorts, expectHoldfastError, startGrpcEchoServer } from '../testing/parrot.ts';
 
 const host = nodeHost({ faultsAllowed: true });
 
 describe('typed gRPC clients', () => {
   it('clients round-trip empty, Unicode and large strings unchanged', async () => {
-    const { port } = await serve((msg) => msg);
-    const { client } = callsTo(port);
+    const { port } = await startGrpcEchoServer((msg) => msg);
+    const { client } = createTestClientForPorts(port);
     for (const text of ['', 'a b&c=%', '🎈 größer', 'x'.repeat(8_192), 'y'.repeat(1_000_000)]) {
       expect((await client.say({ text })).text).toBe(text);
     }
   });
 
   it('clients use one connection until it is busy, and four at most', async () => {
-    const { port, server } = await serve((msg) => msg);
+    const { port, server } = await startGrpcEchoServer((msg) => msg);
     let sessions = 0;
     server.on('session', () => sessions++);
-    const { client } = callsTo(port);
+    const { client } = createTestClientForPorts(port);
     const burst = async (length) => {
       const texts = Array.from({ length }, (_, index) => String(index));
       const responses = await Promise.all(texts.map((text) => client.say({ text }, { timeoutMs: 10_000 })));
@@ -70,14 +70,14 @@ describe('typed gRPC clients', () => {
       bound.resolve(port),
     );
     onTestFinished(() => server.forceShutdown());
-    const { client } = callsTo(await bound.promise);
+    const { client } = createTestClientForPorts(await bound.promise);
     expect((await client.say({ text: 'hi' })).text).toBe('<hi>');
-    const error = await failure(client.say({ text: 'fail' }));
+    const error = await expectHoldfastError(client.say({ text: 'fail' }));
     expect([error.code, error.message]).toEqual(['not_found', 'größe 404 %']);
   });
 
   it('clients pass response trailers to onTrailer', async () => {
-    const { port, server } = await serve((msg) => msg);
+    const { port, server } = await startGrpcEchoServer((msg) => msg);
     server.removeAllListeners('stream');
     server.on('stream', (stream: http2.ServerHttp2Stream) => {
       stream.respond({ ':status': 200 }, { waitForTrailers: true });
@@ -88,17 +88,17 @@ describe('typed gRPC clients', () => {
     const onTrailer = (trailer: Headers): void => {
       own = trailer.get('x-own');
     };
-    await callsTo(port).client.say({ text: 'x' }, { onTrailer });
+    await createTestClientForPorts(port).client.say({ text: 'x' }, { onTrailer });
     expect(own).toBe('yes');
   });
 
   it('clients send deadline, trace and their own headers', async () => {
     let heard: http2.IncomingHttpHeaders = {};
-    const { port } = await serve((msg, headers) => {
+    const { port } = await startGrpcEchoServer((msg, headers) => {
       heard = headers;
       return msg;
     });
-    const { client } = callsTo(port);
+    const { client } = createTestClientForPorts(port);
     const traceparent = '00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01';
     const context = new CallContext({
       deadlineMs: host.clock.nowMs() + 400,
@@ -114,9 +114,9 @@ describe('typed gRPC clients', () => {
   });
 
   it('clients fail at the deadline and cancel the call on the server', async () => {
-    const { port, grpc } = await serve(() => new Promise<string>(() => {}));
-    const { client } = callsTo(port);
-    const error = await failure(client.say({ text: 'x' }, { timeoutMs: 100 }));
+    const { port, grpc } = await startGrpcEchoServer(() => new Promise<string>(() => {}));
+    const { client } = createTestClientForPorts(port);
+    const error = await expectHoldfastError(client.say({ text: 'x' }, { timeoutMs: 100 }));
     expect(error.code).toBe('deadline_exceeded');
     expect(error.message).toBe(`a-1 at 127.0.0.1:${port} did not respond within 100 ms.`);
     await new Promise<void>((resolve) => grpc.whenIdle(resolve));
@@ -125,8 +125,8 @@ describe('typed gRPC clients', () => {
 
 describe('streams', () => {
   it('streams deliver messages in order, and end on the server when the caller aborts', async () => {
-    const { port, grpc } = await serve((msg) => msg);
-    const { calls } = callsTo(port);
+    const { port, grpc } = await startGrpcEchoServer((msg) => msg);
+    const { calls } = createTestClientForPorts(port);
     const reflection = createClient(ServerReflection, calls.transport('a'));
     async function* questions() {
       for (let index = 0; index < 50; index++) {
@@ -150,18 +150,18 @@ describe('streams', () => {
   });
 
   it('streams fail over before anything is sent, and throw to the reader if all refuse', async () => {
-    const { port } = await serve((msg) => msg);
+    const { port } = await startGrpcEchoServer((msg) => msg);
     const dead = await freePort();
     for (let index = 0; index < 10; index++) {
-      const { calls } = callsTo(dead, port);
+      const { calls } = createTestClientForPorts(dead, port);
       for await (const { status } of createClient(Health, calls.transport('a')).watch({})) {
         expect(status).toBe(1);
         break;
       }
     }
-    const { calls } = callsTo(dead);
+    const { calls } = createTestClientForPorts(dead);
     const none = createClient(Health, calls.transport('a')).watch({});
-    const error = await failure(none[Symbol.asyncIterator]().next());
+    const error = await expectHoldfastError(none[Symbol.asyncIterator]().next());
     expect(error.code).toBe('unavailable');
   });
 });

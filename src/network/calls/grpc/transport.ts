@@ -27,8 +27,8 @@ import type { Target } from '../driver/exchange.ts';
 import { limits } from '../limits.ts';
 import { grpcAttemptHeaderNames, mergeHeaders } from '../propagation.ts';
 import type { GrpcConnections } from './connections.ts';
-import { StreamExchange } from './streaming.ts';
-import { UnaryExchange } from './unary.ts';
+import { GrpcStreamExchange } from './streaming.ts';
+import { GrpcUnaryExchange } from './unary.ts';
 
 /**
  * A Connect Transport that calls a service's instances over gRPC. A method whose `idempotency_level` is
@@ -72,7 +72,7 @@ function unary<I extends DescMessage, O extends DescMessage>(
       frame: compressedFrameOf(toBinary(method.input, create(method.input, input)), compressionOf(options)),
       headers: travellingHeaders(options, context),
     };
-    const exchange = new UnaryExchange(
+    const exchange = new GrpcUnaryExchange(
       connections,
       request,
       ({ message, trailers }) => {
@@ -136,7 +136,7 @@ async function stream<I extends DescMessage, O extends DescMessage>(
 ): Promise<StreamResponse<I, O>> {
   const { caller, connections, service } = options;
   const context = caller.contextOf();
-  const exchange = new StreamExchange(connections, {
+  const exchange = new GrpcStreamExchange(connections, {
     path: pathOf(method),
     frames: framesOf(method.input, input, compressionOf(options)),
     headers: travellingHeaders(options, context),

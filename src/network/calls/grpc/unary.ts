@@ -7,12 +7,12 @@ import { Exchange, type Target } from '../driver/exchange.ts';
 import type { GrpcConnections } from './connections.ts';
 import { verdictOf } from './verdict.ts';
 
-export interface UnaryResult {
+export interface GrpcUnaryResult {
   readonly message: Buffer;
   readonly trailers: IncomingHttpHeaders;
 }
 
-export interface UnaryRequest {
+export interface GrpcUnaryRequest {
   /** The request path, such as `/package.Service/Method`. */
   readonly path: string;
   readonly frame: Buffer;
@@ -21,16 +21,16 @@ export interface UnaryRequest {
 }
 
 /** One unary gRPC call: a response with an error status is the call's error, not a failed attempt. */
-export class UnaryExchange extends Exchange<UnaryAttempt> {
+export class GrpcUnaryExchange extends Exchange<UnaryAttempt> {
   readonly #connections: GrpcConnections;
-  readonly #request: UnaryRequest;
-  readonly #resolve: (response: UnaryResult) => void;
+  readonly #request: GrpcUnaryRequest;
+  readonly #resolve: (response: GrpcUnaryResult) => void;
   readonly #reject: (error: HoldfastError) => void;
 
   constructor(
     connections: GrpcConnections,
-    request: UnaryRequest,
-    resolve: (response: UnaryResult) => void,
+    request: GrpcUnaryRequest,
+    resolve: (response: GrpcUnaryResult) => void,
     reject: (error: HoldfastError) => void,
   ) {
     super();
@@ -64,7 +64,7 @@ export class UnaryExchange extends Exchange<UnaryAttempt> {
 }
 
 class UnaryAttempt implements Sending, CallSink {
-  answer: UnaryResult | undefined;
+  answer: GrpcUnaryResult | undefined;
   error: HoldfastError | undefined;
   call: ClientCall | undefined;
   readonly #target: Target;

@@ -6,13 +6,13 @@ import type { Sending } from '../core/attempt.ts';
 import type { Outcome } from '../core/events.ts';
 import type { Target } from '../driver/exchange.ts';
 import { limits } from '../limits.ts';
-import { requestFailure, transportFailure } from './failure.ts';
+import { transportFailure, unsendableRequestError } from './failure.ts';
 import type { ConnectionPools } from './pools.ts';
 import type { ResponseHeaders } from './response.ts';
 import { overrideResponse } from './verdict.ts';
 
 /** What one attempt sends. */
-export interface OutgoingMessage extends Dispatcher.DispatchOptions {
+export interface HttpAttemptRequest extends Dispatcher.DispatchOptions {
   /** The request is idempotent and its body can be replayed. */
   readonly isRepeatable: boolean;
 }
@@ -33,14 +33,14 @@ export abstract class HttpAttempt implements Sending, Dispatcher.DispatchHandler
   protected isSettled = false;
   protected isAborted = false;
   readonly #pools: ConnectionPools;
-  readonly #message: OutgoingMessage;
+  readonly #message: HttpAttemptRequest;
   #isDispatching = false;
   /** Part of the request may have reached the instance. */
   #hasLeft = false;
   #hasResponseBegun = false;
   #resends = 0;
 
-  constructor(pools: ConnectionPools, target: Target, message: OutgoingMessage) {
+  constructor(pools: ConnectionPools, target: Target, message: HttpAttemptRequest) {
     this.#pools = pools;
     this.target = target;
     this.#message = message;
@@ -97,7 +97,7 @@ export abstract class HttpAttempt implements Sending, Dispatcher.DispatchHandler
   }
 
   protected failureOf(cause: Error): HoldfastError {
-    if (this.#isDispatching && !this.#hasLeft) return requestFailure(cause);
+    if (this.#isDispatching && !this.#hasLeft) return unsendableRequestError(cause);
     return transportFailure(cause, this.target.instance, this.#hasLeft);
   }
 
@@ -141,7 +141,7 @@ export abstract class HttpAttempt implements Sending, Dispatcher.DispatchHandler
 }
 
 /** Sets a header in either representation: an object, or a flat list of names and values. */
-function setHeader({ headers }: OutgoingMessage, name: string, value: string): void {
+function setHeader({ headers }: HttpAttemptRequest, name: string, value: string): void {
   if (!Array.isArray(headers)) {
     (headers as Record<string, string>)[name] = value;
     return;

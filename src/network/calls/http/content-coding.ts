@@ -57,7 +57,7 @@ export function codingsOf(header: string | readonly string[] | undefined): reado
 }
 
 /** The size limit and the errors of decoding, which the reader of the body supplies. */
-export interface DecodeLimits {
+export interface DecompressionLimits {
   /** The size limit of the output of each decompression stage. */
   readonly bytesMax: number;
   tooLarge(): Error;
@@ -68,7 +68,7 @@ export interface DecodeLimits {
 export function decodeWhole(
   bytes: Uint8Array,
   codings: readonly string[],
-  terms: DecodeLimits,
+  terms: DecompressionLimits,
 ): Uint8Array {
   const maxOutputLength = Math.min(terms.bytesMax, 2 ** 31);
   return codings.reduce((encoded, coding) => {
@@ -86,11 +86,19 @@ export function decodeWhole(
 type Chunks = AsyncIterable<Uint8Array>;
 
 /** Reads `source` only as the result is read. Errors of the source are thrown as they are. */
-export function decodeStream(source: Chunks, codings: readonly string[], terms: DecodeLimits): Chunks {
+export function decompressBodyStream(
+  source: Chunks,
+  codings: readonly string[],
+  terms: DecompressionLimits,
+): Chunks {
   return codings.reduce((encoded, coding) => decodeOne(encoded, coding, terms), source);
 }
 
-async function* decodeOne(source: Chunks, coding: string, terms: DecodeLimits): AsyncGenerator<Uint8Array> {
+async function* decodeOne(
+  source: Chunks,
+  coding: string,
+  terms: DecompressionLimits,
+): AsyncGenerator<Uint8Array> {
   const chunks = source[Symbol.asyncIterator]();
   const first = await chunks.next();
   // An empty body needs no decoding, whatever its Content-Encoding.
@@ -117,16 +125,16 @@ async function* decodeOne(source: Chunks, coding: string, terms: DecodeLimits): 
 }
 
 /** Returns the size limit and the errors for decoding a response body. */
-export function responseDecodeLimits(bytesMax: number): DecodeLimits {
+export function responseDecompressionLimits(bytesMax: number): DecompressionLimits {
   return {
     bytesMax,
-    tooLarge: () => responseTooLarge('The decompressed response', bytesMax),
+    tooLarge: () => responseTooLargeError('The decompressed response', bytesMax),
     corrupt: (coding, cause) =>
       new HoldfastError('internal', `The response is not valid ${coding} data.`, { cause }),
   };
 }
 
-export function responseTooLarge(what: string, bytesMax: number): HoldfastError {
+export function responseTooLargeError(what: string, bytesMax: number): HoldfastError {
   const text = `${what} is larger than ${bytesMax} bytes. Raise the call's responseBytesMax to accept it.`;
   return new HoldfastError('resource_exhausted', text, { retryable: false, mayHaveExecuted: true });
 }

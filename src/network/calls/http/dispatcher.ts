@@ -3,11 +3,11 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { CallPreferences, TransportCallStarter } from '../caller.ts';
 import type { Target } from '../driver/exchange.ts';
 import { attemptHeaderNames, mergeHeaders } from '../propagation.ts';
-import { callTimeoutsOf, listHeaders, refuseUnsupportedRequest, targetServiceOf } from './outgoing.ts';
+import { callTimeoutsOf, refuseUnsupportedRequest, targetServiceOf, toFlatHeaderList } from './outgoing.ts';
 import type { ConnectionPools } from './pools.ts';
 import { ResponseRelay } from './relay.ts';
 import { RequestBody } from './request-body.ts';
-import { StreamedExchange } from './streamed.ts';
+import { StreamedHttpExchange } from './streamed.ts';
 import { Dispatcher as BaseDispatcher, loadDispatcherMethods } from './undici.ts';
 
 type Callback = () => void;
@@ -56,7 +56,7 @@ export class ServiceDispatcher extends BaseDispatcher {
       throw new HoldfastError('invalid_argument', text);
     }
     const abandoned = new AbortController();
-    let exchange: StreamedExchange | undefined;
+    let exchange: StreamedHttpExchange | undefined;
     const relay: ResponseRelay = new ResponseRelay(handler, () => {
       this.#ended(relay);
       exchange?.over();
@@ -80,14 +80,14 @@ export class ServiceDispatcher extends BaseDispatcher {
     options: Dispatcher.DispatchOptions,
     relay: ResponseRelay,
     signal: AbortSignal,
-    onExchange: (exchange: StreamedExchange) => void,
+    onExchange: (exchange: StreamedHttpExchange) => void,
   ): void {
     refuseUnsupportedRequest(options);
     const caller = this.#caller;
     const service = targetServiceOf(this.#service, options.origin);
     const { path, method, query, bodyTimeout } = options;
     const body = new RequestBody(options.body);
-    const own = listHeaders(options.headers);
+    const own = toFlatHeaderList(options.headers);
     const context = caller.contextOf();
     const idempotent = this.#preferences.idempotent ?? options.idempotent;
     const preferences = {
@@ -116,7 +116,7 @@ export class ServiceDispatcher extends BaseDispatcher {
         ...(typeof bodyTimeout === 'number' ? { bodyTimeout } : {}),
       }),
     };
-    const exchange = new StreamedExchange(this.#pools, caller.clock, request, relay);
+    const exchange = new StreamedHttpExchange(this.#pools, caller.clock, request, relay);
     onExchange(exchange);
     caller.start(service, exchange, { ...terms, timeoutMs, signal, context });
   }

@@ -1,11 +1,11 @@
 import type { Dispatcher } from 'undici';
 import type { HoldfastError } from '../../../foundation/std/index.ts';
 import { Exchange, type Target } from '../driver/exchange.ts';
-import { HttpAttempt, type OutgoingMessage } from './attempt.ts';
-import { responseTooLarge } from './content-coding.ts';
+import { HttpAttempt, type HttpAttemptRequest } from './attempt.ts';
+import { responseTooLargeError } from './content-coding.ts';
 import type { ConnectionPools } from './pools.ts';
 import { CallResponse, type ResponseHeaders } from './response.ts';
-import { outcomeOfResponse } from './verdict.ts';
+import { attemptOutcomeOfResponse } from './verdict.ts';
 
 export interface OutgoingRequest {
   readonly method: Dispatcher.HttpMethod;
@@ -20,7 +20,7 @@ export interface OutgoingRequest {
 }
 
 /** A call over HTTP/1.1 that uses undici's low-level `dispatch`, to avoid the cost of its stream APIs. */
-export class HttpExchange extends Exchange<BufferedAttempt> {
+export class HttpExchange extends Exchange<BufferedHttpAttempt> {
   readonly #pools: ConnectionPools;
   readonly request: OutgoingRequest;
   readonly resolve: (response: CallResponse) => void;
@@ -47,13 +47,13 @@ export class HttpExchange extends Exchange<BufferedAttempt> {
     return this.request.path;
   }
 
-  override send(target: Target): BufferedAttempt {
-    const attempt = new BufferedAttempt(this.#pools, target, this.request);
+  override send(target: Target): BufferedHttpAttempt {
+    const attempt = new BufferedHttpAttempt(this.#pools, target, this.request);
     attempt.begin();
     return attempt;
   }
 
-  override deliver(attempt: BufferedAttempt): void {
+  override deliver(attempt: BufferedHttpAttempt): void {
     this.resolve(
       new CallResponse(attempt.status, attempt.headers, attempt.body(), this.request.responseBytesMax),
     );
@@ -65,7 +65,7 @@ export class HttpExchange extends Exchange<BufferedAttempt> {
 }
 
 /** An attempt that buffers the whole response. */
-export class BufferedAttempt extends HttpAttempt {
+export class BufferedHttpAttempt extends HttpAttempt {
   status = 0;
   headers: ResponseHeaders = {};
   #chunks: Buffer[] | undefined;
@@ -75,7 +75,7 @@ export class BufferedAttempt extends HttpAttempt {
 
   constructor(pools: ConnectionPools, target: Target, request: OutgoingRequest) {
     const { method, path, body, isRepeatable } = request;
-    const message: OutgoingMessage = {
+    const message: HttpAttemptRequest = {
       method,
       path,
       body: body ?? null,
@@ -104,7 +104,7 @@ export class BufferedAttempt extends HttpAttempt {
   override onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {
     this.bytes += chunk.length;
     if (this.bytes > this.bytesMax) {
-      const error = responseTooLarge(`The response of ${this.target.instance.id}`, this.bytesMax);
+      const error = responseTooLargeError(`The response of ${this.target.instance.id}`, this.bytesMax);
       this.settle({ type: 'failed', error });
       controller.abort(new Error('aborted'));
       return;
@@ -115,6 +115,6 @@ export class BufferedAttempt extends HttpAttempt {
   }
 
   override onResponseEnd(): void {
-    this.settle(outcomeOfResponse(this.status, this.headers));
+    this.settle(attemptOutcomeOfResponse(this.status, this.headers));
   }
 }

@@ -10,7 +10,7 @@ const requestFaults = new Set([
 ]);
 
 /** The error for a request that is invalid for every instance. */
-export function requestFailure(cause: Error): HoldfastError {
+export function unsendableRequestError(cause: Error): HoldfastError {
   const text = `The request cannot be sent: ${cause.message.replace(/\.$/, '')}.`;
   return new HoldfastError('invalid_argument', text, { cause });
 }
@@ -19,7 +19,7 @@ export function requestFailure(cause: Error): HoldfastError {
 export function transportFailure(cause: Error, instance: Instance, sent: boolean): HoldfastError {
   const where = `${instance.id} at ${authorityOf(instance)}`;
   const code = (cause as NodeJS.ErrnoException).code ?? '';
-  if (requestFaults.has(code)) return requestFailure(cause);
+  if (requestFaults.has(code)) return unsendableRequestError(cause);
   if (code === 'UND_ERR_HEADERS_OVERFLOW') {
     const text = `${where} sent headers over the limit of ${limits.responseHeaderBytesMax} bytes.`;
     return new HoldfastError('resource_exhausted', text, {

@@ -5,10 +5,10 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { Instance } from '../discovery.ts';
 import { Exchange, type Target } from '../driver/exchange.ts';
 import { limits } from '../limits.ts';
-import { BufferedAttempt, type OutgoingRequest } from './exchange.ts';
+import { BufferedHttpAttempt, type OutgoingRequest } from './exchange.ts';
 import type { ConnectionPools } from './pools.ts';
 import type { ResponseHeaders } from './response.ts';
-import { verdictOfStatus } from './verdict.ts';
+import { healthVerdictOfHttpStatus } from './verdict.ts';
 
 /** One response as it came, before redirects and decompression. */
 export interface RawFetchResponse {
@@ -70,7 +70,7 @@ export class FetchExchange extends Exchange<FetchedAttempt> {
   }
 }
 
-class FetchedAttempt extends BufferedAttempt {
+class FetchedAttempt extends BufferedHttpAttempt {
   readonly #exchange: FetchExchange;
   #statusText = '';
   #stream: Readable | undefined;
@@ -99,7 +99,7 @@ class FetchedAttempt extends BufferedAttempt {
     if (status < 200 || this.isSettled) return;
     super.onResponseStart(controller, status, headers);
     this.#statusText = statusText;
-    if (this.isSettled || verdictOfStatus(status) !== 'ok') return;
+    if (this.isSettled || healthVerdictOfHttpStatus(status) !== 'ok') return;
     const length = headers['content-length'];
     this.#isEventStream = /^text\/event-stream/i.test(String(headers['content-type']));
     if (this.#isEventStream || Number(length) > this.bytesMax) this.#beginStream();
@@ -109,7 +109,7 @@ class FetchedAttempt extends BufferedAttempt {
   override onResponseData(controller: Dispatcher.DispatchController, chunk: Buffer): void {
     if (this.isSettled) return;
     const isTooLarge = this.#stream === undefined && this.bytes + chunk.length > this.bytesMax;
-    if (isTooLarge && verdictOfStatus(this.status) === 'ok') this.#beginStream();
+    if (isTooLarge && healthVerdictOfHttpStatus(this.status) === 'ok') this.#beginStream();
     if (this.#stream === undefined) {
       super.onResponseData(controller, chunk);
     } else if (this.#stream.push(chunk)) {

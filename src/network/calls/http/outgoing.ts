@@ -64,7 +64,7 @@ export function callTimeoutsOf(
 }
 
 /** Normalises any of undici's header forms to a flat list of names and values. */
-export function listHeaders(headers: unknown): HeaderValue[] {
+export function toFlatHeaderList(headers: unknown): HeaderValue[] {
   if (headers === null || headers === undefined) return [];
   if (typeof headers !== 'object') throw unreadable();
   if (Array.isArray(headers) && !Array.isArray(headers[0])) {

@@ -1,10 +1,10 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { buildConnector, Dispatcher, Pool } from 'undici';
 import { authorityOf, HoldfastError } from '../../../foundation/std/index.ts';
-import { clusterConnector } from '../../../foundation/tls/index.ts';
+import { clusterUndiciConnector } from '../../../foundation/tls/index.ts';
 import type { Instance } from '../discovery.ts';
 import { limits } from '../limits.ts';
-import { loadPool } from './undici.ts';
+import { loadUndiciPoolClass } from './undici.ts';
 
 /** Keep-alive connections, in one pool per instance. An idle pool holds no connection. */
 export class ConnectionPools {
@@ -12,7 +12,7 @@ export class ConnectionPools {
   readonly #outside = AsyncLocalStorage.snapshot();
   /** The errors of connections that had already carried a response. */
   readonly #breaksAfterUse = new WeakSet<Error>();
-  readonly #connect = clusterConnector(limits.connectTimeoutMs);
+  readonly #connect = clusterUndiciConnector(limits.connectTimeoutMs);
   #closed = false;
 
   /** Runs outside the caller's async context, because a connection serves many callers. */
@@ -39,7 +39,7 @@ export class ConnectionPools {
       const text = `${instance.id} is listed at ${instance.host}:${instance.port}, which is not an address.`;
       throw new HoldfastError('unavailable', text, { mayHaveExecuted: false });
     }
-    const pool = new (loadPool())(origin, {
+    const pool = new (loadUndiciPoolClass())(origin, {
       connections: limits.connectionsPerInstanceMax,
       pipelining: 1,
       keepAliveTimeout: limits.connectionIdleMs,

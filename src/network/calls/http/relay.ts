@@ -14,7 +14,7 @@ export interface ResponseHead {
 }
 
 /** Where the body of a response comes from. */
-export interface BodySource {
+export interface PausableBodySource {
   pause(): void;
   resume(): void;
 }
@@ -33,7 +33,7 @@ export class ResponseRelay implements Dispatcher.DispatchController {
   isOver = false;
   readonly #handler: Dispatcher.DispatchHandler;
   readonly #onOver: () => void;
-  #source: BodySource | undefined;
+  #source: PausableBodySource | undefined;
 
   /** `onOver`: called once, when nothing more will reach the handler. */
   constructor(handler: Dispatcher.DispatchHandler, onOver: () => void) {
@@ -63,7 +63,7 @@ export class ResponseRelay implements Dispatcher.DispatchController {
     this.#source?.resume();
   }
 
-  head(source: BodySource, { status, statusText, headers, raw }: ResponseHead): void {
+  head(source: PausableBodySource, { status, statusText, headers, raw }: ResponseHead): void {
     this.#source = source;
     this.rawHeaders = raw;
     if (this.paused) source.pause();

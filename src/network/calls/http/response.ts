@@ -1,6 +1,6 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import { codingsOf, decodeWhole, responseDecodeLimits } from './content-coding.ts';
+import { codingsOf, decodeWhole, responseDecompressionLimits } from './content-coding.ts';
 
 export type ResponseHeaders = Readonly<Record<string, string | readonly string[] | undefined>>;
 
@@ -29,7 +29,7 @@ export class CallResponse {
   decompressed(): Uint8Array {
     const encoding = this.headers['content-encoding'];
     if (encoding === undefined) return this.bytes;
-    return decodeWhole(this.bytes, codingsOf(encoding) ?? [], responseDecodeLimits(this.#bytesMax));
+    return decodeWhole(this.bytes, codingsOf(encoding) ?? [], responseDecompressionLimits(this.#bytesMax));
   }
 
   /** The decompressed body as UTF-8. */

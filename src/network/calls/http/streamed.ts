@@ -3,21 +3,21 @@ import type { Clock, Timer } from '../../../foundation/host/index.ts';
 import { HoldfastError, must } from '../../../foundation/std/index.ts';
 import { Exchange, type Target } from '../driver/exchange.ts';
 import { limits } from '../limits.ts';
-import { HttpAttempt, type OutgoingMessage } from './attempt.ts';
+import { HttpAttempt, type HttpAttemptRequest } from './attempt.ts';
 import type { ConnectionPools } from './pools.ts';
-import type { BodySource, RawHeaders, ResponseHead, ResponseRelay } from './relay.ts';
+import type { PausableBodySource, RawHeaders, ResponseHead, ResponseRelay } from './relay.ts';
 import type { RequestBody } from './request-body.ts';
 import type { ResponseHeaders } from './response.ts';
-import { outcomeOfResponse, verdictOfStatus } from './verdict.ts';
+import { attemptOutcomeOfResponse, healthVerdictOfHttpStatus } from './verdict.ts';
 
-export interface StreamedRequest {
+export interface StreamedResponseHttpRequest {
   readonly service: string;
   readonly body: RequestBody;
   readonly deadlineMs: number;
   readonly method: string;
   readonly path: string;
   /** What one attempt sends. */
-  message(target: Target): OutgoingMessage;
+  message(target: Target): HttpAttemptRequest;
 }
 
 /**
@@ -25,17 +25,22 @@ export interface StreamedRequest {
  * response arrive, the call is no longer retried. A failure response is held back until it is known whether a
  * retry follows. Invariant: at most one response is held back, and none once the call has ended.
  */
-export class StreamedExchange extends Exchange<StreamedAttempt> {
+export class StreamedHttpExchange extends Exchange<StreamedHttpAttempt> {
   readonly #pools: ConnectionPools;
   readonly clock: Clock;
-  readonly request: StreamedRequest;
+  readonly request: StreamedResponseHttpRequest;
   readonly #relay: ResponseRelay;
-  #held: StreamedAttempt | undefined;
+  #held: StreamedHttpAttempt | undefined;
   /** The attempt whose response is streamed to the caller. */
-  #passing: StreamedAttempt | undefined;
+  #passing: StreamedHttpAttempt | undefined;
   #deadline: Timer | undefined;
 
-  constructor(pools: ConnectionPools, clock: Clock, request: StreamedRequest, relay: ResponseRelay) {
+  constructor(
+    pools: ConnectionPools,
+    clock: Clock,
+    request: StreamedResponseHttpRequest,
+    relay: ResponseRelay,
+  ) {
     super();
     this.#pools = pools;
     this.clock = clock;
@@ -51,14 +56,14 @@ export class StreamedExchange extends Exchange<StreamedAttempt> {
     return this.request.path;
   }
 
-  override send(target: Target): StreamedAttempt {
+  override send(target: Target): StreamedHttpAttempt {
     const message = this.request.message(target);
-    const attempt = new StreamedAttempt(this, this.#pools, target, message);
+    const attempt = new StreamedHttpAttempt(this, this.#pools, target, message);
     attempt.begin();
     return attempt;
   }
 
-  override deliver(attempt: StreamedAttempt): void {
+  override deliver(attempt: StreamedHttpAttempt): void {
     if (attempt !== this.#held) {
       this.#relay.end(attempt.trailers, attempt.rawTrailers);
       return;
@@ -93,24 +98,24 @@ export class StreamedExchange extends Exchange<StreamedAttempt> {
   }
 
   /** Called by an attempt when a successful response begins. */
-  pass(attempt: StreamedAttempt): ResponseRelay {
+  pass(attempt: StreamedHttpAttempt): ResponseRelay {
     this.#passing = attempt;
     return this.#relay;
   }
 
   /** Called by an attempt when a failure response begins. */
-  hold(attempt: StreamedAttempt): void {
+  hold(attempt: StreamedHttpAttempt): void {
     this.#held?.discard();
     this.#held = attempt;
   }
 }
 
 /** One streamed attempt. Its response is forwarded, held back or discarded. */
-export class StreamedAttempt extends HttpAttempt implements BodySource {
+export class StreamedHttpAttempt extends HttpAttempt implements PausableBodySource {
   trailers: ResponseHeaders = {};
   rawTrailers: RawHeaders = null;
   hasEnded = false;
-  readonly #exchange: StreamedExchange;
+  readonly #exchange: StreamedHttpExchange;
   #heardAtMs = 0;
   #head: ResponseHead | undefined;
   #relay: ResponseRelay | undefined;
@@ -121,10 +126,10 @@ export class StreamedAttempt extends HttpAttempt implements BodySource {
   #error: HoldfastError | undefined;
 
   constructor(
-    exchange: StreamedExchange,
+    exchange: StreamedHttpExchange,
     pools: ConnectionPools,
     target: Target,
-    message: OutgoingMessage,
+    message: HttpAttemptRequest,
   ) {
     super(pools, target, message);
     this.#exchange = exchange;
@@ -145,7 +150,7 @@ export class StreamedAttempt extends HttpAttempt implements BodySource {
     if (status < 200 || this.isSettled || this.discardsResponse(status, headers)) return;
     this.#heardAtMs = this.#exchange.clock.nowMs();
     this.#head = { status, headers, statusText, raw: controller.rawHeaders ?? null };
-    if (verdictOfStatus(status) === 'ok') {
+    if (healthVerdictOfHttpStatus(status) === 'ok') {
       this.target.committed();
       this.#relay = this.#exchange.pass(this);
       this.#relay.head(this, this.#head);
@@ -153,7 +158,7 @@ export class StreamedAttempt extends HttpAttempt implements BodySource {
     }
     controller.pause();
     this.#exchange.hold(this);
-    this.settle(outcomeOfResponse(status, headers));
+    this.settle(attemptOutcomeOfResponse(status, headers));
   }
 
   override onResponseData(_: Dispatcher.DispatchController, chunk: Buffer): void {

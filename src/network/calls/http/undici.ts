@@ -7,7 +7,7 @@ const require = createRequire(import.meta.url);
 
 export const Dispatcher: typeof Undici.Dispatcher = require('undici/lib/dispatcher/dispatcher.js');
 
-export const loadPool = (): typeof Undici.Pool => require('undici/lib/dispatcher/pool.js');
+export const loadUndiciPoolClass = (): typeof Undici.Pool => require('undici/lib/dispatcher/pool.js');
 
 /** Adds `request`, `stream` and `pipeline` to every `Dispatcher`. */
 export const loadDispatcherMethods = (): void =>

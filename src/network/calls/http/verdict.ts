@@ -4,7 +4,7 @@ import type { Target } from '../driver/exchange.ts';
 import type { ResponseHeaders } from './response.ts';
 
 /** Classifies an HTTP status by what it indicates about the instance. */
-export function verdictOfStatus(status: number): Verdict {
+export function healthVerdictOfHttpStatus(status: number): Verdict {
   if (status === 503) return 'overloaded';
   if (status === 429) return 'limited';
   // 501 (not implemented) and 505 (version not supported) are caused by the request, so they do not count
@@ -23,8 +23,8 @@ export function overrideResponse(
   return misdirectionError(target.instance, status, hasAddressee) ?? target.overrideRefusal(status);
 }
 
-export function outcomeOfResponse(status: number, headers: ResponseHeaders): Outcome {
-  const verdict = verdictOfStatus(status);
+export function attemptOutcomeOfResponse(status: number, headers: ResponseHeaders): Outcome {
+  const verdict = healthVerdictOfHttpStatus(status);
   const retryAfterMs = verdict === 'overloaded' ? readRetryAfterMs(headers) : undefined;
   return { type: 'answered', verdict, status, retryAfterMs };
 }

@@ -3,14 +3,19 @@ import type { RequestOutcome } from '../../link/index.ts';
 import type { CallContext } from '../context.ts';
 import type { Sending } from '../core/attempt.ts';
 import { Exchange, type Target } from '../driver/exchange.ts';
-import { responseTooLarge } from '../http/content-coding.ts';
-import type { BufferedAttempt, HttpExchange } from '../http/exchange.ts';
+import { responseTooLargeError } from '../http/content-coding.ts';
+import type { BufferedHttpAttempt, HttpExchange } from '../http/exchange.ts';
 import { CallResponse } from '../http/response.ts';
-import { outcomeOfResponse, overrideResponse } from '../http/verdict.ts';
+import { attemptOutcomeOfResponse, overrideResponse } from '../http/verdict.ts';
 import { limits } from '../limits.ts';
 import { formatTraceparent } from '../trace.ts';
 import type { LinkConnections } from './connections.ts';
-import { decodeResponse, linkMessageKinds, linkRequestBytesMax, tooLargeStatus } from './wire.ts';
+import {
+  decodeLinkResponse,
+  linkMessageKinds,
+  linkRequestBytesMax,
+  linkResponseTooLargeStatus,
+} from './wire.ts';
 
 /** What a typed client adds to a request, so that it can travel over a link. */
 export interface LinkRequestOptions {
@@ -58,7 +63,7 @@ export class LinkExchange extends Exchange<LinkAttempt> {
 
 class LinkAttempt implements Sending {
   response: CallResponse | undefined;
-  overHttp: BufferedAttempt | undefined;
+  overHttp: BufferedHttpAttempt | undefined;
   readonly #exchange: LinkExchange;
   readonly #target: Target;
   #isAborted = false;
@@ -107,14 +112,14 @@ class LinkAttempt implements Sending {
   #settle(outcome: RequestOutcome): void {
     const target = this.#target;
     if (outcome.kind === 'answered') {
-      const { status, headers, body } = decodeResponse(outcome.payload);
-      if (status === tooLargeStatus) {
-        const error = responseTooLarge(`The response of ${target.instance.id}`, limits.answerBytesMax);
+      const { status, headers, body } = decodeLinkResponse(outcome.payload);
+      if (status === linkResponseTooLargeStatus) {
+        const error = responseTooLargeError(`The response of ${target.instance.id}`, limits.answerBytesMax);
         target.settled({ type: 'failed', error });
         return;
       }
       this.response = new CallResponse(status, headers, body);
-      target.settled(overrideResponse(target, status, true) ?? outcomeOfResponse(status, headers));
+      target.settled(overrideResponse(target, status, true) ?? attemptOutcomeOfResponse(status, headers));
     } else if (outcome.kind === 'down' && outcome.mayHaveBeenDelivered) {
       const text = `The link to ${target.instance.id} at ${authorityOf(target.instance)} gave no response.`;
       target.settled({ type: 'failed', error: new HoldfastError('unavailable', text) });

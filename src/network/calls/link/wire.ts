@@ -60,9 +60,9 @@ export const rpcLinkLimits = {
 } as const;
 
 /** A pseudo-status which reports that the response body exceeds the link's payload limit. */
-export const tooLargeStatus = 999;
+export const linkResponseTooLargeStatus = 999;
 
-export const encodeResponse = (status: number, body: string, head?: number | object): Buffer =>
+export const encodeLinkResponse = (status: number, body: string, head?: number | object): Buffer =>
   Buffer.from(`${status}${JSON.stringify(head) ?? ''}\n${body}`);
 
 export interface LinkResponse {
@@ -73,7 +73,7 @@ export interface LinkResponse {
 
 const noHeaders = {};
 
-export function decodeResponse(bytes: Uint8Array): LinkResponse {
+export function decodeLinkResponse(bytes: Uint8Array): LinkResponse {
   const digit = (index: number): number => (bytes[index] ?? 0) - 48;
   const end = bytes[3] === 10 ? 3 : bytes.indexOf(10);
   const head = end > 3 ? JSON.parse(Buffer.from(bytes.subarray(3, end)).toString()) : noHeaders;

@@ -13,7 +13,7 @@ export {
   currentTraceparent,
   outsideRequestContext,
   previousAttemptsHeader,
-  type ResponseState,
+  type ResponseHeadersSentFlag,
   readAttempt,
   runInContext,
   timeoutHeader,
@@ -21,13 +21,13 @@ export {
 export { fixedDiscovery, instanceAt } from '../discovery.ts';
 export { codingsOf, contentCodings, decodeWhole } from '../http/content-coding.ts';
 export {
-  encodeResponse,
+  encodeLinkResponse,
   forwardingSupportMetadata,
   type LinkRequestFields,
   linkMessageKinds,
+  linkResponseTooLargeStatus,
   linkSupportMetadata,
   rpcLinkLimits,
-  tooLargeStatus,
 } from '../link/wire.ts';
 export { ReplacedAttempts, replacedAttemptsPath } from '../replaced-attempts.ts';
 export { NewTrace } from '../trace.ts';

@@ -68,7 +68,7 @@ export interface IdleConnectionTestResult {
 }
 
 /** Sends `count` requests to a closing server, eight at a time, with pauses that leave connections idle. */
-export async function checkIdleConnections(
+export async function runIdleConnectionTest(
   stage: CallsFixture,
   { seed, way, method, count }: IdleConnectionTestOptions,
 ): Promise<IdleConnectionTestResult> {

@@ -2,7 +2,7 @@ import { UpstreamEndpoint } from '../core/endpoint.ts';
 import { testInstance } from './upstream.ts';
 
 /** Returns idle instances that are past slow start, with the given shares of a full load. */
-export function testEndpoints(shares: Readonly<Record<string, number>>): UpstreamEndpoint[] {
+export function testUpstreamEndpoints(shares: Readonly<Record<string, number>>): UpstreamEndpoint[] {
   return Object.entries(shares).map(([id, share]) => {
     const endpoint = new UpstreamEndpoint(testInstance(id, 'ready', share), 0, 0);
     endpoint.share = share;
@@ -11,7 +11,10 @@ export function testEndpoints(shares: Readonly<Record<string, number>>): Upstrea
 }
 
 /** Counts how often `next` returns each name. */
-export function countPicks(times: number, next: (index: number) => string): (name: string) => number {
+export function countBalancerPicks(
+  times: number,
+  next: (index: number) => string,
+): (name: string) => number {
   const counts = new Map<string, number>();
   for (let index = 0; index < times; index++) {
     const name = next(index);

@@ -29,7 +29,7 @@ interface ParrotServer {
 }
 
 /** Serves the Parrot test service on its own HTTP/2 server, until the test ends. */
-export async function serve(echo: Echo): Promise<ParrotServer> {
+export async function startGrpcEchoServer(echo: Echo): Promise<ParrotServer> {
   const health = new HealthSwitch();
   health.set(true);
   const grpc = new GrpcServer({
@@ -58,7 +58,7 @@ export async function serve(echo: Echo): Promise<ParrotServer> {
   return { port: (server.address() as AddressInfo).port, server, grpc, stop };
 }
 
-export function callsTo(...ports: number[]) {
+export function createTestClientForPorts(...ports: number[]) {
   const events: CallsEvent[] = [];
   const instances = ports.map((port, index) => ({
     id: `a-${index + 1}`,
@@ -74,7 +74,7 @@ export function callsTo(...ports: number[]) {
   return { calls, events, client: createClient(Parrot, calls.transport('a')) };
 }
 
-export async function failure(promise: Promise<unknown>): Promise<HoldfastError> {
+export async function expectHoldfastError(promise: Promise<unknown>): Promise<HoldfastError> {
   const error = await promise.catch((reason: unknown) => reason);
   expect(error).toBeInstanceOf(HoldfastError);
   return error as HoldfastError;

@@ -229,5 +229,5 @@ function lineOf(effect: UpstreamEffect<string>): string | undefined {
   }
 }
 
-export const targetInstanceOfEffectLine = (line: string | undefined): string =>
+export const instanceIdInEffectText = (line: string | undefined): string =>
   / to (\S+)/.exec(line ?? '')?.[1] ?? '';

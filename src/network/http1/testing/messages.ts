@@ -1,16 +1,16 @@
 import {
-  ChunkReader,
-  chunkedBodyLength,
+  ChunkedBodyDecoder,
+  chunkedBodyLengthSentinel,
   HeaderNameMatcher,
   type Http1Limits,
   type HttpHeadParser,
+  type HttpParseProblem,
+  HttpRequestHeadReader,
+  HttpResponseHeadReader,
   httpHeadIncomplete,
   httpHeadInvalid,
   limits,
-  type ParseProblem,
-  RequestReader,
-  ResponseReader,
-  untilCloseBodyLength,
+  untilCloseBodyLengthSentinel,
 } from '../index.ts';
 
 const names = new HeaderNameMatcher({ 'x-own': 16 });
@@ -29,21 +29,24 @@ export interface ParsedHttpMessage {
 export class HttpMessageCollector {
   /** The messages so far. The last one may be incomplete. */
   readonly messages: ParsedHttpMessage[] = [];
-  problem: ParseProblem | undefined;
+  problem: HttpParseProblem | undefined;
   /** The number of complete messages. */
   whole = 0;
-  readonly reader: RequestReader | ResponseReader;
+  readonly reader: HttpRequestHeadReader | HttpResponseHeadReader;
   readonly #methods: readonly string[];
-  readonly #chunks: ChunkReader;
-  /** The remaining body bytes, `chunkedBodyLength` or `untilCloseBodyLength`; undefined between messages. */
+  readonly #chunks: ChunkedBodyDecoder;
+  /** The remaining body bytes, `chunkedBodyLengthSentinel` or `untilCloseBodyLengthSentinel`; undefined between messages. */
   #left: number | undefined;
 
   /** With `answersTo`, reads the responses to requests with these methods. The last method repeats. */
   constructor(answersTo?: readonly string[], own: Partial<Http1Limits> = {}) {
     const all = { ...limits, ...own };
-    this.reader = answersTo === undefined ? new RequestReader(names, all) : new ResponseReader(names, all);
+    this.reader =
+      answersTo === undefined
+        ? new HttpRequestHeadReader(names, all)
+        : new HttpResponseHeadReader(names, all);
     this.#methods = answersTo ?? [''];
-    this.#chunks = new ChunkReader(names, all);
+    this.#chunks = new ChunkedBodyDecoder(names, all);
   }
 
   /** Whether all input so far belongs to complete messages. */
@@ -70,7 +73,7 @@ export class HttpMessageCollector {
     const { head, problem: _, ...about } = this.reader;
     this.messages.push({ about, fields: fieldsOf(head), body: '', trailer: [] });
     this.#left = about.bodyLength;
-    if (this.#left === chunkedBodyLength) this.#chunks.reset();
+    if (this.#left === chunkedBodyLengthSentinel) this.#chunks.reset();
     if (this.#left === 0) this.#end();
     return end;
   }
@@ -78,7 +81,7 @@ export class HttpMessageCollector {
   #takeBody(bytes: Buffer, from: number): number {
     const message = this.messages.at(-1) as ParsedHttpMessage;
     const left = this.#left as number;
-    if (left === chunkedBodyLength) {
+    if (left === chunkedBodyLengthSentinel) {
       const end = this.#chunks.take(bytes, from, (data) => {
         message.body += data.toString('latin1');
       });
@@ -87,9 +90,9 @@ export class HttpMessageCollector {
       this.#end();
       return end;
     }
-    const end = left === untilCloseBodyLength ? bytes.length : Math.min(bytes.length, from + left);
+    const end = left === untilCloseBodyLengthSentinel ? bytes.length : Math.min(bytes.length, from + left);
     message.body += bytes.toString('latin1', from, end);
-    if (left === untilCloseBodyLength) return httpHeadIncomplete;
+    if (left === untilCloseBodyLengthSentinel) return httpHeadIncomplete;
     this.#left = left - (end - from);
     if (this.#left === 0) this.#end();
     return end;
@@ -123,4 +126,4 @@ export function parseHttpChunks(pieces: readonly Buffer[], options: HttpParseTes
   return { messages, problem, isBetween };
 }
 
-export type ParseResult = ReturnType<typeof parseHttpChunks>;
+export type HttpParseTestResult = ReturnType<typeof parseHttpChunks>;

@@ -1,8 +1,11 @@
 import { isDeepStrictEqual } from 'node:util';
-import { type HttpParseTestOptions, type ParseResult, parseHttpChunks } from './messages.ts';
+import { type HttpParseTestOptions, type HttpParseTestResult, parseHttpChunks } from './messages.ts';
 
 /** Parses the Latin-1 text whole, byte by byte and split at every offset, and expects the same outcome. */
-export function parseAtEveryChunkBoundary(text: string, options: HttpParseTestOptions = {}): ParseResult {
+export function parseAtEveryChunkBoundary(
+  text: string,
+  options: HttpParseTestOptions = {},
+): HttpParseTestResult {
   const bytes = Buffer.from(text, 'latin1');
   const whole = parseHttpChunks([bytes], options);
   expectSameParseResult(
@@ -20,7 +23,11 @@ export function parseAtEveryChunkBoundary(text: string, options: HttpParseTestOp
   return whole;
 }
 
-export function expectSameParseResult(whole: ParseResult, other: ParseResult, how: string): void {
+export function expectSameParseResult(
+  whole: HttpParseTestResult,
+  other: HttpParseTestResult,
+  how: string,
+): void {
   if (isDeepStrictEqual(whole, other)) return;
   throw new Error(`Read otherwise ${how}: ${JSON.stringify(other)}\nwhole: ${JSON.stringify(whole)}`);
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import {
-  isConnectionArbiter,
+  isDuplicateConnectionArbiter,
   lastSeenConnectionNumber,
   shouldAdoptConnection,
   shouldSwitchConnection,
@@ -8,8 +8,14 @@ import {
 
 describe('choosing between duplicate connections', () => {
   it('makes the process with the smaller address the arbiter', () => {
-    expect([isConnectionArbiter('a:1', 'b:1'), isConnectionArbiter('b:1', 'a:1')]).toEqual([true, false]);
-    expect([isConnectionArbiter('a:9', 'a:10'), isConnectionArbiter('a:10', 'a:9')]).toEqual([false, true]);
+    expect([
+      isDuplicateConnectionArbiter('a:1', 'b:1'),
+      isDuplicateConnectionArbiter('b:1', 'a:1'),
+    ]).toEqual([true, false]);
+    expect([
+      isDuplicateConnectionArbiter('a:9', 'a:10'),
+      isDuplicateConnectionArbiter('a:10', 'a:9'),
+    ]).toEqual([false, true]);
   });
 
   it('keeps the current connection unless the peer has lost it or restarted', () => {

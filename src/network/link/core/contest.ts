@@ -25,7 +25,7 @@ export interface ChosenConnectionId {
   readonly number: number;
 }
 
-export function isConnectionArbiter(own: string, peer: string): boolean {
+export function isDuplicateConnectionArbiter(own: string, peer: string): boolean {
   return own < peer;
 }
 

@@ -1,7 +1,7 @@
 import type { RefusalReason } from '../refusal.ts';
 
 /** The input events of a handshake, in the order in which they occur. */
-export type HandshakeEvent =
+export type LinkHandshakeEvent =
   /** The connection is established. */
   | { readonly type: 'start' }
   | {
@@ -35,7 +35,7 @@ export interface PeerIdentity {
   readonly streamWindowBytes: number;
 }
 
-export type HandshakeEffect =
+export type LinkHandshakeEffect =
   | {
       readonly type: 'send';
       readonly frame: number;

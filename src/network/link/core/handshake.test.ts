@@ -3,9 +3,9 @@ import { describe, expect, it } from 'vitest';
 import { encodeHello, type HelloMessage } from '../hello.ts';
 import { encodeReasonText } from '../reason.ts';
 import { connectionRefusalCodes, type RefusalReason } from '../refusal.ts';
-import { frameType } from '../wire.ts';
-import { type HandshakeOptions, LinkHandshake } from './handshake.ts';
-import type { HandshakeEffect, HandshakeEvent } from './handshake-events.ts';
+import { linkFrameTypes } from '../wire.ts';
+import { LinkHandshake, type LinkHandshakeOptions } from './handshake.ts';
+import type { LinkHandshakeEffect, LinkHandshakeEvent } from './handshake-events.ts';
 import { handshakeTranscript } from './transcript.ts';
 
 const nothing = new Uint8Array(0);
@@ -36,19 +36,19 @@ interface Side {
   /** The decision of the side that chooses the connection: the connection's number, or a refusal. */
   readonly verdict?: number | 'refuse';
   /** Modifies each outgoing frame. Returning undefined drops the frame. */
-  readonly tamper?: (frame: Extract<HandshakeEffect, { type: 'send' }>) => typeof frame | undefined;
+  readonly tamper?: (frame: Extract<LinkHandshakeEffect, { type: 'send' }>) => typeof frame | undefined;
 }
 
 class Player {
   readonly log: string[] = [];
   readonly handshake: LinkHandshake;
   readonly #side: Side;
-  readonly #out: Extract<HandshakeEffect, { type: 'send' }>[];
+  readonly #out: Extract<LinkHandshakeEffect, { type: 'send' }>[];
 
   constructor(
-    options: Omit<HandshakeOptions, 'mac' | 'seen'>,
+    options: Omit<LinkHandshakeOptions, 'mac' | 'seen'>,
     side: Side,
-    out: Extract<HandshakeEffect, { type: 'send' }>[],
+    out: Extract<LinkHandshakeEffect, { type: 'send' }>[],
   ) {
     const { key, seen = 0 } = side;
     this.#side = side;
@@ -60,11 +60,11 @@ class Player {
     });
   }
 
-  step(event: HandshakeEvent): void {
+  step(event: LinkHandshakeEvent): void {
     for (const effect of this.handshake.step(event)) this.#run(effect);
   }
 
-  #run(effect: HandshakeEffect): void {
+  #run(effect: LinkHandshakeEffect): void {
     const { verdict = 5, tamper } = this.#side;
     switch (effect.type) {
       case 'send': {
@@ -94,7 +94,7 @@ class Player {
 
 /** Runs a handshake in which `a` dials `b`, and returns the log of each side. */
 function shake(a: Side, b: Side, expected = 'b:1'): { a: string[]; b: string[] } {
-  const [toB, toA]: Extract<HandshakeEffect, { type: 'send' }>[][] = [[], []];
+  const [toB, toA]: Extract<LinkHandshakeEffect, { type: 'send' }>[][] = [[], []];
   if (toA === undefined || toB === undefined) throw new Error('There are two.');
   const own = (name: string, side: Side): HelloMessage =>
     helloOf(name, { keyed: side.key !== undefined, ...side.hello });
@@ -179,7 +179,9 @@ describe('a handshake is refused', () => {
     const total = encodeHello(helloOf('a')).length;
     for (let at = 0; at < total; at++) {
       const tamper: Side['tamper'] = (sent) =>
-        sent.frame === frameType.hello ? { ...sent, payload: flip(sent.payload ?? nothing, at) } : sent;
+        sent.frame === linkFrameTypes.hello
+          ? { ...sent, payload: flip(sent.payload ?? nothing, at) }
+          : sent;
       for (const [a, b] of [
         [{ key, tamper }, { key }],
         [{ key }, { key, tamper }],
@@ -198,7 +200,8 @@ describe('a handshake is refused', () => {
   });
 
   it('refuses a handshake when the adoption number of a proof is changed in transit', () => {
-    const tamper: Side['tamper'] = (sent) => (sent.frame === frameType.proof ? { ...sent, id: 9 } : sent);
+    const tamper: Side['tamper'] = (sent) =>
+      sent.frame === linkFrameTypes.proof ? { ...sent, id: 9 } : sent;
     expect(shake({ key }, { key, tamper }).a).toEqual(['refuses: key-wrong']);
     expect(shake({ key, tamper }, { key }).b).toEqual(['refuses: key-wrong']);
   });
@@ -206,7 +209,7 @@ describe('a handshake is refused', () => {
   it('refuses a handshake when the proof is missing, truncated or reflected', () => {
     for (const length of [0, 31]) {
       const tamper: Side['tamper'] = (sent) =>
-        sent.frame === frameType.proof
+        sent.frame === linkFrameTypes.proof
           ? { ...sent, payload: sent.payload?.subarray(0, length) ?? nothing }
           : sent;
       expect(shake({ key }, { key, tamper }).a).toEqual(['refuses: key-wrong']);
@@ -220,18 +223,18 @@ describe('a handshake is refused', () => {
       seen: () => 0,
     });
     acceptor.step({ type: 'start' });
-    const frame = (type: number, payload: Uint8Array): readonly HandshakeEffect[] =>
+    const frame = (type: number, payload: Uint8Array): readonly LinkHandshakeEffect[] =>
       acceptor.step({ type: 'frame', frame: type, kind: 0, id: 0, payload });
-    const stolen = frame(frameType.hello, encodeHello(thief)).find(
-      (effect) => effect.type === 'send' && effect.frame === frameType.proof,
+    const stolen = frame(linkFrameTypes.hello, encodeHello(thief)).find(
+      (effect) => effect.type === 'send' && effect.frame === linkFrameTypes.proof,
     );
     const payload = stolen?.type === 'send' ? (stolen.payload ?? nothing) : nothing;
     expect(payload.length).toBe(32);
-    expect(frame(frameType.proof, payload).at(-1)).toMatchObject({ refusal: { reason: 'key-wrong' } });
+    expect(frame(linkFrameTypes.proof, payload).at(-1)).toMatchObject({ refusal: { reason: 'key-wrong' } });
   });
 
   it('refuses a handshake when an unexpected frame arrives', () => {
-    const all = Object.values(frameType).filter((type) => type !== frameType.refuse);
+    const all = Object.values(linkFrameTypes).filter((type) => type !== linkFrameTypes.refuse);
     for (const role of ['dialler', 'acceptor'] as const) {
       for (const type of all) {
         const handshake = new LinkHandshake({ role, own: helloOf('b'), mac: mac(key), seen: () => 0 });
@@ -241,7 +244,7 @@ describe('a handshake is refused', () => {
           refusal: { reason: 'malformed' },
           there: false,
         });
-        expect(effects.at(-2)).toMatchObject({ type: 'send', frame: frameType.refuse });
+        expect(effects.at(-2)).toMatchObject({ type: 'send', frame: linkFrameTypes.refuse });
         expect(handshake.step({ type: 'frame', frame: type, kind: 0, id: 0, payload: nothing })).toEqual(
           [],
         );
@@ -258,7 +261,13 @@ describe('a handshake is refused', () => {
     });
     handshake.step({ type: 'start' });
     const payload = new TextEncoder().encode(`\u001b[31mred${'x'.repeat(1000)}`);
-    const [effect] = handshake.step({ type: 'frame', frame: frameType.refuse, kind: 999, id: 0, payload });
+    const [effect] = handshake.step({
+      type: 'frame',
+      frame: linkFrameTypes.refuse,
+      kind: 999,
+      id: 0,
+      payload,
+    });
     expect(effect).toMatchObject({ refusal: { reason: 'malformed' }, there: true });
     const why = effect?.type === 'refused' ? effect.refusal.why : '';
     expect(why).toMatch(/^\?\[31mredx+$/);

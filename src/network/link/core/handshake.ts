@@ -2,17 +2,17 @@ import { assert, type Core, must, unreachable } from '../../../foundation/std/in
 import { decodeHello, encodeHello, type HelloMessage } from '../hello.ts';
 import { decodeReasonText, encodeReasonText } from '../reason.ts';
 import { connectionRefusalCodes, connectionRefusalReasonOf, type RefusalReason } from '../refusal.ts';
-import { frameType } from '../wire.ts';
-import { isConnectionArbiter } from './contest.ts';
+import { linkFrameTypes } from '../wire.ts';
+import { isDuplicateConnectionArbiter } from './contest.ts';
 import type {
-  HandshakeEffect,
-  HandshakeEvent,
   HandshakeRefusal,
+  LinkHandshakeEffect,
+  LinkHandshakeEvent,
   PeerIdentity,
 } from './handshake-events.ts';
 import { constantTimeEqualProofs, handshakeTranscript } from './transcript.ts';
 
-export interface HandshakeOptions {
+export interface LinkHandshakeOptions {
   readonly role: 'dialler' | 'acceptor';
   readonly own: HelloMessage;
   /** The address that was dialled. */
@@ -39,15 +39,15 @@ export interface HandshakeOptions {
  * Invariants: `candidate` and `settled` follow only a valid proof, unless neither side has a key; nothing
  * follows `settled` or `refused`. Confidentiality and integrity of later traffic need TLS below the link.
  */
-export class LinkHandshake implements Core<HandshakeEvent, HandshakeEffect> {
-  readonly #options: HandshakeOptions;
+export class LinkHandshake implements Core<LinkHandshakeEvent, LinkHandshakeEffect> {
+  readonly #options: LinkHandshakeOptions;
   readonly #ownBytes: Uint8Array;
   #phase: 'new' | 'hello' | 'proof' | 'verdict' | 'adoption' | 'over' = 'new';
   #peerBytes: Uint8Array | undefined;
   #peer: PeerIdentity | undefined;
-  #effects: HandshakeEffect[] = [];
+  #effects: LinkHandshakeEffect[] = [];
 
-  constructor(options: HandshakeOptions) {
+  constructor(options: LinkHandshakeOptions) {
     this.#options = options;
     this.#ownBytes = encodeHello(options.own);
   }
@@ -56,21 +56,21 @@ export class LinkHandshake implements Core<HandshakeEvent, HandshakeEffect> {
     return this.#phase === 'over';
   }
 
-  step(event: HandshakeEvent): readonly HandshakeEffect[] {
+  step(event: LinkHandshakeEvent): readonly LinkHandshakeEffect[] {
     this.#effects = [];
     if (this.#phase === 'over') return this.#effects;
     switch (event.type) {
       case 'start':
         assert(this.#phase === 'new', 'a handshake starts once');
         this.#phase = 'hello';
-        if (this.#options.role === 'dialler') this.#send(frameType.hello, 0, this.#ownBytes);
+        if (this.#options.role === 'dialler') this.#send(linkFrameTypes.hello, 0, this.#ownBytes);
         break;
       case 'frame':
         this.#frame(event);
         break;
       case 'adopt':
         assert(this.#phase === 'verdict', 'only a candidate is adopted');
-        this.#send(frameType.adopt, event.number);
+        this.#send(linkFrameTypes.adopt, event.number);
         this.#settle(event.number);
         break;
       case 'refuse':
@@ -82,12 +82,12 @@ export class LinkHandshake implements Core<HandshakeEvent, HandshakeEffect> {
     return this.#effects;
   }
 
-  #frame(event: Extract<HandshakeEvent, { type: 'frame' }>): void {
+  #frame(event: Extract<LinkHandshakeEvent, { type: 'frame' }>): void {
     const { frame, payload } = event;
-    if (frame === frameType.refuse) this.#refusedThere(event.kind, payload);
-    else if (frame === frameType.hello && this.#phase === 'hello') this.#onHello(payload);
-    else if (frame === frameType.proof && this.#phase === 'proof') this.#check(event.id, payload);
-    else if (frame === frameType.adopt && this.#phase === 'adoption') this.#settle(event.id);
+    if (frame === linkFrameTypes.refuse) this.#refusedThere(event.kind, payload);
+    else if (frame === linkFrameTypes.hello && this.#phase === 'hello') this.#onHello(payload);
+    else if (frame === linkFrameTypes.proof && this.#phase === 'proof') this.#check(event.id, payload);
+    else if (frame === linkFrameTypes.adopt && this.#phase === 'adoption') this.#settle(event.id);
     else this.#refuse('malformed', `The peer sent a frame of type ${frame} in the middle of a handshake.`);
   }
 
@@ -110,7 +110,7 @@ export class LinkHandshake implements Core<HandshakeEvent, HandshakeEffect> {
     this.#phase = 'proof';
     this.#effects.push({ type: 'introduced', address, session });
     if (this.#options.role === 'dialler') return;
-    this.#send(frameType.hello, 0, this.#ownBytes);
+    this.#send(linkFrameTypes.hello, 0, this.#ownBytes);
     this.#prove();
   }
 
@@ -145,7 +145,7 @@ export class LinkHandshake implements Core<HandshakeEvent, HandshakeEffect> {
     const { role } = this.#options;
     const peer = must(this.#peer, 'the peer whose hello was read');
     const seen = this.#options.seen(peer.address, peer.session);
-    this.#send(frameType.proof, seen, this.#proofsOf(role, seen)[0]);
+    this.#send(linkFrameTypes.proof, seen, this.#proofsOf(role, seen)[0]);
   }
 
   #proofsOf(role: 'dialler' | 'acceptor', seen: number): Uint8Array[] {
@@ -169,7 +169,7 @@ export class LinkHandshake implements Core<HandshakeEvent, HandshakeEffect> {
       return;
     }
     if (role === 'dialler') this.#prove();
-    if (isConnectionArbiter(own.address, peer.address)) {
+    if (isDuplicateConnectionArbiter(own.address, peer.address)) {
       this.#phase = 'verdict';
       this.#effects.push({ type: 'candidate', peer, seen });
     } else this.#phase = 'adoption';
@@ -184,7 +184,12 @@ export class LinkHandshake implements Core<HandshakeEvent, HandshakeEffect> {
   #refuse(reason: RefusalReason, why: string): void {
     this.#phase = 'over';
     const kind = connectionRefusalCodes[reason];
-    this.#effects.push({ type: 'send', frame: frameType.refuse, kind, payload: encodeReasonText(why) });
+    this.#effects.push({
+      type: 'send',
+      frame: linkFrameTypes.refuse,
+      kind,
+      payload: encodeReasonText(why),
+    });
     this.#effects.push({ type: 'refused', refusal: { reason, why }, there: false });
   }
 

@@ -12,7 +12,7 @@ import { protocolSniffingAcceptor } from './sniffing-port.ts';
 
 export type TestHost = Pick<Host, 'clock' | 'random' | 'network' | 'faults'>;
 
-export interface ProcessOptions {
+export interface LinkTestPeerOptions {
   readonly host: TestHost;
   /** Where the host listens and is dialled. */
   readonly ip: string;
@@ -30,14 +30,14 @@ export interface ProcessOptions {
 }
 
 /** A process with links and a listening port, which records its link events. */
-export class TestProcess {
+export class LinkTestPeer {
   readonly log: string[] = [];
   readonly events: LinkEvent[] = [];
-  readonly #options: ProcessOptions;
+  readonly #options: LinkTestPeerOptions;
   #listener: Listener | undefined;
   #links: Links | undefined;
 
-  constructor(options: ProcessOptions) {
+  constructor(options: LinkTestPeerOptions) {
     this.#options = options;
     const { host, ip, port } = options;
     const accept: Accept = (connection) => this.links.accept(connection);
@@ -69,15 +69,15 @@ export class TestProcess {
   }
 
   /** The link to another process, when there is one. */
-  link(peer: TestProcess): Link | undefined {
+  link(peer: LinkTestPeer): Link | undefined {
     return [...this.links.links()].find(({ address }) => address === peer.address);
   }
 
-  connect(peer: TestProcess): Link {
+  connect(peer: LinkTestPeer): Link {
     return this.links.connect(peer.address);
   }
 
-  isUp(peer: TestProcess): boolean {
+  isUp(peer: LinkTestPeer): boolean {
     return this.link(peer)?.peer !== undefined;
   }
 

@@ -1,13 +1,13 @@
 import type { Connection } from '../../../foundation/host/index.ts';
 import { parseAddress } from '../address.ts';
 import { LinkHandshake } from '../core/handshake.ts';
-import type { HandshakeEvent } from '../core/handshake-events.ts';
+import type { LinkHandshakeEvent } from '../core/handshake-events.ts';
 import { FrameReader } from '../frame-reader.ts';
 import { nonceBytes } from '../hello.ts';
 import { OutgoingFrameBuffer } from '../outbox.ts';
 import type { RefusalReason } from '../refusal.ts';
 import { magic } from '../wire.ts';
-import type { TestHost, TestProcess } from './process.ts';
+import type { LinkTestPeer, TestHost } from './process.ts';
 
 export interface ReceivedFrame {
   readonly type: number;
@@ -30,7 +30,7 @@ export class MisbehavingPeer {
    * `address` decides which side chooses the connection. `seen` is the number of the last chosen connection
    * that this peer claims to know.
    */
-  constructor(host: TestHost, to: TestProcess, address: string, seen = 0) {
+  constructor(host: TestHost, to: LinkTestPeer, address: string, seen = 0) {
     this.#handshake = new LinkHandshake({
       role: 'dialler',
       own: {
@@ -78,7 +78,7 @@ export class MisbehavingPeer {
     else this.#step({ type: 'frame', frame: type, kind, id, payload });
   }
 
-  #step(event: HandshakeEvent): void {
+  #step(event: LinkHandshakeEvent): void {
     for (const effect of this.#handshake.step(event)) {
       if (effect.type === 'send') this.send(effect.frame, effect.kind, effect.id, effect.payload);
       else if (effect.type === 'candidate') this.#step({ type: 'adopt', number: 1 });

@@ -1,32 +1,32 @@
 import type { Stage } from '../../../foundation/host/acceptance/index.ts';
-import { type ProcessOptions, TestProcess } from './process.ts';
+import { LinkTestPeer, type LinkTestPeerOptions } from './process.ts';
 
 /** The environment of the link test suite: up to three processes on separate machines, real or simulated. */
 export interface LinkFixture extends Stage {
   /** The running processes, which are closed at the end. */
-  readonly processes: TestProcess[];
+  readonly processes: LinkTestPeer[];
   /** Advances time by `ms`. */
   pass(ms: number): Promise<void>;
   /** Where process number `index` runs. */
-  place(index: number): Pick<ProcessOptions, 'host' | 'ip'>;
+  place(index: number): Pick<LinkTestPeerOptions, 'host' | 'ip'>;
 }
 
-export type TestProcessOptions = Omit<ProcessOptions, 'host' | 'ip' | 'session'> & {
+export type LinkFixturePeerOptions = Omit<LinkTestPeerOptions, 'host' | 'ip' | 'session'> & {
   readonly session?: string;
   /** The index of the machine that it runs on; by default its position in the list. */
   readonly at?: number;
 };
 
-type Processes = readonly [TestProcess, TestProcess, ...TestProcess[]];
+type Processes = readonly [LinkTestPeer, LinkTestPeer, ...LinkTestPeer[]];
 
 /** Starts listening processes. */
-export async function startProcesses(
+export async function startLinkTestPeers(
   stage: LinkFixture,
-  ...choices: readonly TestProcessOptions[]
+  ...choices: readonly LinkFixturePeerOptions[]
 ): Promise<Processes> {
   const made = choices.map((choice, index) => {
     const session = choice.session ?? `session-${index}`;
-    const process = new TestProcess({ ...stage.place(choice.at ?? index), ...choice, session });
+    const process = new LinkTestPeer({ ...stage.place(choice.at ?? index), ...choice, session });
     stage.processes.push(process);
     return process;
   });
@@ -35,13 +35,13 @@ export async function startProcesses(
 }
 
 /** Two processes with a link between them. */
-export async function startLinkedTestProcesses(
+export async function startConnectedLinkTestPeers(
   stage: LinkFixture,
-  left: TestProcessOptions = {},
-  right: TestProcessOptions = {},
-): Promise<readonly [TestProcess, TestProcess]> {
+  left: LinkFixturePeerOptions = {},
+  right: LinkFixturePeerOptions = {},
+): Promise<readonly [LinkTestPeer, LinkTestPeer]> {
   const key = { clusterKey: 'the key' };
-  const [a, b] = await startProcesses(stage, { ...key, ...left }, { ...key, ...right });
+  const [a, b] = await startLinkTestPeers(stage, { ...key, ...left }, { ...key, ...right });
   a.connect(b);
   await stage.until(() => a.isUp(b) && b.isUp(a), 'the link stands');
   return [a, b];

@@ -1,13 +1,13 @@
 import { untilReal } from '../../../foundation/host/acceptance/index.ts';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { calm, createSimulation, type FaultProfile } from '../../../verification/simulator/index.ts';
-import type { TestHost, TestProcess } from './process.ts';
+import type { LinkTestPeer, TestHost } from './process.ts';
 import type { LinkFixture } from './stage.ts';
 
 /** Runs all test processes inside this one, each with its own host and port. */
 export function realLinkFixture(): LinkFixture {
   const hosts: TestHost[] = [];
-  const processes: TestProcess[] = [];
+  const processes: LinkTestPeer[] = [];
   return {
     processes,
     close: () => {

@@ -1,15 +1,15 @@
 import type { Connection } from '../../../foundation/host/index.ts';
 import { parseAddress } from '../address.ts';
 import { OutgoingFrameBuffer } from '../outbox.ts';
-import type { TestHost, TestProcess } from './process.ts';
+import type { LinkTestPeer, TestHost } from './process.ts';
 
 /** A raw connection that sends whatever a test specifies. */
-export class RawPeer {
+export class RawBytesTestPeer {
   readonly heard: Uint8Array[] = [];
   closed = false;
   readonly #connection: Connection;
 
-  constructor(host: TestHost, to: TestProcess) {
+  constructor(host: TestHost, to: LinkTestPeer) {
     this.#connection = host.network.connect(parseAddress(to.address), {
       received: (bytes) => void this.heard.push(bytes),
       ended: () => this.#connection.end(),

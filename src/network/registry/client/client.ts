@@ -5,7 +5,7 @@ import { Sequence } from '../core/sequence.ts';
 import type { RegistryEvent } from '../events.ts';
 import { names } from '../wire.ts';
 import { AnnouncerDriver } from './announcing.ts';
-import { HttpTransport } from './http-transport.ts';
+import { HttpRegistryTransport } from './http-transport.ts';
 import type { RegistryTransport } from './transport.ts';
 import { ServiceWatch } from './watching.ts';
 
@@ -54,7 +54,7 @@ export function createRegistryClient(options: RegistryClientOptions): RegistryCl
   const registries = options.registries.map(registryAddress);
   if (registries.length === 0) throw new HoldfastError('invalid_argument', 'Name at least one registry.');
   const { host, key, confirmBeats } = options;
-  const transport = options.transport ?? new HttpTransport(key);
+  const transport = options.transport ?? new HttpRegistryTransport(key);
   const observe = refusedOnce(options.observe ?? ignore);
   const watches = new Map<string, ServiceWatch>();
   const announcings: AnnouncerDriver[] = [];

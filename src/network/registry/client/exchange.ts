@@ -8,7 +8,7 @@ export interface HttpRequest {
 }
 
 /** Called in this order. `ended` comes last and once, unless the exchange was aborted. */
-export interface HttpListener {
+export interface HttpResponseCallbacks {
   started(status: number): void;
   received(chunk: Buffer): void;
   /** `error` is set if the response is incomplete. */
@@ -19,7 +19,7 @@ export interface HttpListener {
 export function sendHttpRequest(
   agent: Agent,
   { url, body, ...options }: HttpRequest,
-  listener: HttpListener,
+  listener: HttpResponseCallbacks,
 ): () => void {
   let isOver = false;
   const end = (error?: Error): void => {

@@ -13,7 +13,7 @@ import type { PutCall, RegistryTransport, RemoveCall, WatchListener } from './tr
  * Sends requests over HTTP/1.1, with one connection for each watch stream. It has no timeouts, because the
  * state machines for registration and for watches set them.
  */
-export class HttpTransport implements RegistryTransport {
+export class HttpRegistryTransport implements RegistryTransport {
   readonly #key: string | undefined;
   readonly #agent = clusterHttpAgent();
 

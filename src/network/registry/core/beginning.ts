@@ -1,7 +1,7 @@
 import type { Registered } from '../instance.ts';
 import { limits } from '../limits.ts';
 import type { Change, Position, WatchFrame } from '../watch-frame.ts';
-import type { ChangeHistory } from './history.ts';
+import type { RegistryChangeHistory } from './history.ts';
 
 /**
  * The instance list at one position (epoch and revision) of the change history, and the changes that led to
@@ -10,14 +10,14 @@ import type { ChangeHistory } from './history.ts';
 export interface RegistryHistory {
   readonly position: Position;
   readonly warming: boolean;
-  readonly history: ChangeHistory;
+  readonly history: RegistryChangeHistory;
 }
 
 /**
  * Returns the changes of one service, or of all services, after `from`. Returns undefined if that position is
  * not in the history.
  */
-export function changesSince(
+export function registryChangesSince(
   { position, history }: RegistryHistory,
   service: string | undefined,
   from: Position | undefined,
@@ -35,7 +35,7 @@ export function initialWatchFrames(
   from: Position | undefined,
 ): readonly WatchFrame[] {
   const { position, warming } = known;
-  const missed = changesSince(known, service, from);
+  const missed = registryChangesSince(known, service, from);
   if (missed === undefined || missed.length > Math.max(limits.replayMax, instances.length)) {
     return [{ type: 'snapshot', position, warming, instances }];
   }

@@ -2,7 +2,7 @@ import { assert, must } from '../../../foundation/std/index.ts';
 import type { Change } from '../watch-frame.ts';
 
 /** The latest changes, consecutive in revision and bounded in number. */
-export class ChangeHistory {
+export class RegistryChangeHistory {
   readonly #lengthMax: number;
   #changes: Change[] = [];
 

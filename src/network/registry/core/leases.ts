@@ -6,9 +6,9 @@ import { limits } from '../limits.ts';
 import type { Change, Position } from '../watch-frame.ts';
 import { initialWatchFrames, watchFrameForChange } from './beginning.ts';
 import { FencedIncarnations } from './fences.ts';
-import { ChangeHistory } from './history.ts';
+import { RegistryChangeHistory } from './history.ts';
 import type { Held, LeasesEffect, LeasesEvent, LeasesReport, PutDecision } from './leases-events.ts';
-import { SelfPreservation } from './self-preservation.ts';
+import { MassExpiryGuard } from './self-preservation.ts';
 
 interface Lease {
   instance: Instance;
@@ -36,9 +36,9 @@ type WatchEvent = Extract<LeasesEvent, { type: 'watch' }>;
 export class LeasesCore implements Core<LeasesEvent, LeasesEffect> {
   readonly #epoch: string;
   readonly #services = new Map<string, Map<string, Lease>>();
-  readonly #history: ChangeHistory;
+  readonly #history: RegistryChangeHistory;
   readonly #fences = new FencedIncarnations();
-  readonly #hold = new SelfPreservation();
+  readonly #hold = new MassExpiryGuard();
   #size = 0;
   #bytes = 0;
   #revision = 0;
@@ -57,7 +57,7 @@ export class LeasesCore implements Core<LeasesEvent, LeasesEffect> {
     readonly historyMax?: number | undefined;
   }) {
     this.#epoch = options.epoch;
-    this.#history = new ChangeHistory(options.historyMax ?? limits.historyMax);
+    this.#history = new RegistryChangeHistory(options.historyMax ?? limits.historyMax);
     this.#warmingMs = options.warmingMs ?? limits.warmingMs;
     this.#startedMs = options.nowMs;
     this.#warmUntilMs = options.nowMs + this.#warmingMs;

@@ -2,14 +2,14 @@ import type { Registered } from '../instance.ts';
 import type { Change, Position, WatchFrame } from '../watch-frame.ts';
 
 /** The shared store's status. `askedMs` is the time of the query, on this registry's clock. */
-export interface StoreStatus {
+export interface RegistryStoreStatus {
   readonly askedMs: number;
   readonly position: Position;
   readonly warming: boolean;
 }
 
 /** A change as stored in the shared store's history. */
-export interface StoredChange {
+export interface StoredRegistryChange {
   readonly epoch: string;
   readonly change: Change;
 }
@@ -20,17 +20,17 @@ export interface StoredChange {
  */
 export type RegistryMirrorEvent =
   /** The response to the status query that is sent every `limits.tickMs`. */
-  | { readonly type: 'word'; readonly nowMs: number; readonly word: StoreStatus }
+  | { readonly type: 'word'; readonly nowMs: number; readonly word: RegistryStoreStatus }
   /** The whole instance list at a position, and the retained changes that led to it, oldest first. */
   | {
       readonly type: 'loaded';
       readonly nowMs: number;
-      readonly word: StoreStatus;
+      readonly word: RegistryStoreStatus;
       readonly instances: readonly Registered[];
       readonly changes: readonly Change[];
     }
   /** The changes after the mirror's own position, in order. */
-  | { readonly type: 'changes'; readonly nowMs: number; readonly changes: readonly StoredChange[] }
+  | { readonly type: 'changes'; readonly nowMs: number; readonly changes: readonly StoredRegistryChange[] }
   /** The store did not respond, or its response was invalid. */
   | { readonly type: 'failed'; readonly nowMs: number; readonly why: string }
   | {
@@ -45,7 +45,7 @@ export type RegistryMirrorEvent =
    * Requests a notification when the local copy of the instance list has caught up with this status of the
    * shared store.
    */
-  | { readonly type: 'await'; readonly request: number; readonly word: StoreStatus }
+  | { readonly type: 'await'; readonly request: number; readonly word: RegistryStoreStatus }
   | { readonly type: 'give-up'; readonly request: number };
 
 export type RegistryMirrorEffect =

@@ -3,7 +3,7 @@ import { limits } from '../limits.ts';
 import { formatWatchFrame, testInstance } from '../testing/lines.ts';
 import type { Change, Position } from '../watch-frame.ts';
 import { RegistryMirrorCore } from './mirror.ts';
-import type { RegistryMirrorEffect, RegistryMirrorEvent, StoreStatus } from './mirror-events.ts';
+import type { RegistryMirrorEffect, RegistryMirrorEvent, RegistryStoreStatus } from './mirror-events.ts';
 
 function line(effect: RegistryMirrorEffect): string {
   switch (effect.type) {
@@ -33,7 +33,7 @@ class Session {
   nowMs = 0;
   readonly core = new RegistryMirrorCore({ nowMs: 0 });
 
-  word(revision: number, { epoch = 'e', warming = false, askedMs = this.nowMs } = {}): StoreStatus {
+  word(revision: number, { epoch = 'e', warming = false, askedMs = this.nowMs } = {}): RegistryStoreStatus {
     return { askedMs, position: { epoch, revision }, warming };
   }
 
@@ -67,7 +67,7 @@ class Session {
     return this.#step({ type: 'failed', nowMs: this.nowMs, why });
   }
 
-  await(request: number, word: StoreStatus): string[] {
+  await(request: number, word: RegistryStoreStatus): string[] {
     return this.#step({ type: 'await', request, word });
   }
 

@@ -3,13 +3,13 @@ import type { Instance } from '../../calls/index.ts';
 import type { Registered } from '../instance.ts';
 import { limits } from '../limits.ts';
 import type { Change, Position } from '../watch-frame.ts';
-import { changesSince, initialWatchFrames, watchFrameForChange } from './beginning.ts';
-import { ChangeHistory } from './history.ts';
+import { initialWatchFrames, registryChangesSince, watchFrameForChange } from './beginning.ts';
+import { RegistryChangeHistory } from './history.ts';
 import type {
   RegistryMirrorEffect,
   RegistryMirrorEvent,
-  StoredChange,
-  StoreStatus,
+  RegistryStoreStatus,
+  StoredRegistryChange,
 } from './mirror-events.ts';
 
 type WatchEvent = Extract<RegistryMirrorEvent, { type: 'watch' }>;
@@ -29,14 +29,14 @@ export class RegistryMirrorCore implements Core<RegistryMirrorEvent, RegistryMir
   #position: Position | undefined;
   #warming = true;
   #services = new Map<string, Map<string, Instance>>();
-  #history: ChangeHistory;
+  #history: RegistryChangeHistory;
   #loading = false;
   #loadRequestedMs = Number.NEGATIVE_INFINITY;
   /**
    * A status reported by the shared store that the local copy has not caught up with yet, and since when it
    * has been behind.
    */
-  #ahead: { readonly word: StoreStatus; readonly sinceMs: number } | undefined;
+  #ahead: { readonly word: RegistryStoreStatus; readonly sinceMs: number } | undefined;
   #aliveMs: number;
   /** Since when the store has not responded. */
   #failing: { readonly sinceMs: number; why: string } | undefined;
@@ -44,12 +44,12 @@ export class RegistryMirrorCore implements Core<RegistryMirrorEvent, RegistryMir
   readonly #watchers = new Map<number, string | undefined>();
   /** Watchers that resume from a position which the mirror may not have reached yet. */
   readonly #arriving = new Map<number, WatchEvent>();
-  readonly #waiters = new Map<number, StoreStatus>();
+  readonly #waiters = new Map<number, RegistryStoreStatus>();
   #effects: RegistryMirrorEffect[] = [];
 
   constructor(options: { readonly nowMs: number; readonly historyMax?: number | undefined }) {
     this.#historyMax = options.historyMax ?? limits.historyMax;
-    this.#history = new ChangeHistory(this.#historyMax);
+    this.#history = new RegistryChangeHistory(this.#historyMax);
     this.#aliveMs = options.nowMs;
     this.#failing = { sinceMs: Number.NEGATIVE_INFINITY, why: 'The registry has not reached Redis yet.' };
   }
@@ -105,7 +105,7 @@ export class RegistryMirrorCore implements Core<RegistryMirrorEvent, RegistryMir
     return this.#effects;
   }
 
-  #onStatus(word: StoreStatus, nowMs: number): void {
+  #onStatus(word: RegistryStoreStatus, nowMs: number): void {
     const wasAway = this.#isStoreDown(nowMs);
     this.#failing = undefined;
     const isBehind = this.#ahead !== undefined && nowMs - this.#ahead.sinceMs > limits.storeBehindMs;
@@ -151,7 +151,7 @@ export class RegistryMirrorCore implements Core<RegistryMirrorEvent, RegistryMir
   #replace(to: Position, instances: readonly Registered[], changes: readonly Change[]): void {
     this.#services = new Map();
     for (const { service, instance } of instances) this.#show(service, instance);
-    this.#history = new ChangeHistory(this.#historyMax);
+    this.#history = new RegistryChangeHistory(this.#historyMax);
     for (const change of changes) this.#history.append(change);
     this.#position = to;
   }
@@ -166,7 +166,7 @@ export class RegistryMirrorCore implements Core<RegistryMirrorEvent, RegistryMir
     });
   }
 
-  #append({ epoch, change }: StoredChange): void {
+  #append({ epoch, change }: StoredRegistryChange): void {
     if (this.#position === undefined) return;
     const { revision } = this.#position;
     if (epoch === this.#position.epoch && change.revision <= revision) return;
@@ -214,7 +214,7 @@ export class RegistryMirrorCore implements Core<RegistryMirrorEvent, RegistryMir
   }
 
   /** Whether the local copy of the instance list has caught up with this status of the shared store. */
-  #hasReached({ position, askedMs }: StoreStatus): boolean {
+  #hasReached({ position, askedMs }: RegistryStoreStatus): boolean {
     if (this.#position?.epoch !== position.epoch) return this.#loadRequestedMs >= askedMs;
     return this.#position.revision >= position.revision;
   }
@@ -239,7 +239,7 @@ export class RegistryMirrorCore implements Core<RegistryMirrorEvent, RegistryMir
 
   #knows(from: Position): boolean {
     const known = this.#known();
-    return known !== undefined && changesSince(known, undefined, from) !== undefined;
+    return known !== undefined && registryChangesSince(known, undefined, from) !== undefined;
   }
 
   #known() {

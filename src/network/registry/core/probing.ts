@@ -7,7 +7,7 @@ import type {
   ProbingEvent,
   ProbingReport,
 } from './probing-events.ts';
-import { SelfPreservation } from './self-preservation.ts';
+import { MassExpiryGuard } from './self-preservation.ts';
 
 interface Probed {
   readonly id: string;
@@ -39,7 +39,7 @@ interface Probed {
 export class ProbingCore implements Core<ProbingEvent, ProbingEffect> {
   readonly #prng: Prng;
   readonly #probed = new Map<string, Probed>();
-  readonly #hold = new SelfPreservation();
+  readonly #hold = new MassExpiryGuard();
   #lastProbe = 0;
   #inFlight = 0;
   #wakeMs: number | undefined;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { SelfPreservation } from './self-preservation.ts';
+import { MassExpiryGuard } from './self-preservation.ts';
 
 const { massExpiryMin, massExpiryHoldMs, massExpiryRecoverMs } = limits;
 const most = { due: 1, failing: massExpiryMin, total: 2 * massExpiryMin - 1 };
@@ -14,13 +14,13 @@ describe('self-preservation', () => {
     ['most, but nothing is due', { ...most, due: 0 }, 'free'],
     ['most', most, 'begun'],
   ] as const)('decides whether to hold when the failing instances are %s', (_, sighting, verdict) => {
-    const hold = new SelfPreservation();
+    const hold = new MassExpiryGuard();
     expect(hold.judge(sighting, 0)).toBe(verdict);
     expect(hold.untilMs).toBe(verdict === 'begun' ? massExpiryHoldMs : undefined);
   });
 
   it('holds for a limited time, and reports the current counts', () => {
-    const hold = new SelfPreservation();
+    const hold = new MassExpiryGuard();
     hold.judge(most, 0);
     expect(hold.judge({ ...most, failing: most.total }, massExpiryHoldMs - 1)).toBe('held');
     const { total } = most;
@@ -31,7 +31,7 @@ describe('self-preservation', () => {
   });
 
   it('shortens the hold to a grace period once most recover, and never extends it', () => {
-    const hold = new SelfPreservation();
+    const hold = new MassExpiryGuard();
     hold.judge(most, 0);
     expect(hold.judge(few, 1_000)).toBe('held');
     expect(hold.untilMs).toBe(1_000 + massExpiryRecoverMs);
@@ -45,7 +45,7 @@ describe('self-preservation', () => {
   });
 
   it('ends as soon as no instance is due to expire, and can begin again', () => {
-    const hold = new SelfPreservation();
+    const hold = new MassExpiryGuard();
     hold.judge(most, 0);
     expect(hold.judge({ ...most, due: 0 }, 1)).toBe('free');
     expect(hold.untilMs).toBeUndefined();
@@ -53,7 +53,7 @@ describe('self-preservation', () => {
   });
 
   it('extends an active hold by the length of a registry pause', () => {
-    const hold = new SelfPreservation();
+    const hold = new MassExpiryGuard();
     hold.extend(500);
     hold.judge(most, 0);
     hold.extend(500);

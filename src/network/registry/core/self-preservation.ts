@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts';
 
 /** `failing` of the `total` listed instances are failing, and `due` of those would be dropped now. */
-export interface FailureCounts {
+export interface FailingInstanceCounts {
   readonly due: number;
   readonly failing: number;
   readonly total: number;
@@ -15,7 +15,7 @@ export interface FailureCounts {
  *
  * Invariants: a hold never exceeds its initial length; it ends when no instance is due to expire.
  */
-export class SelfPreservation {
+export class MassExpiryGuard {
   #held: { failing: number; total: number; untilMs: number; isRecovering: boolean } | undefined;
 
   /** The latest time at which self-preservation ends, or undefined while it is inactive. */
@@ -36,7 +36,10 @@ export class SelfPreservation {
    * self-preservation starts and keeps them. `held`: it still keeps them. `released`: it has ended, and they
    * expire after all.
    */
-  judge({ due, failing, total }: FailureCounts, nowMs: number): 'free' | 'begun' | 'held' | 'released' {
+  judge(
+    { due, failing, total }: FailingInstanceCounts,
+    nowMs: number,
+  ): 'free' | 'begun' | 'held' | 'released' {
     const most = failing >= limits.massExpiryMin && failing * 2 > total;
     const held = this.#held;
     if (due === 0 || (held === undefined && !most)) {

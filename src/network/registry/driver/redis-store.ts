@@ -1,7 +1,11 @@
 import type { Host, Timer } from '../../../foundation/host/index.ts';
 import { drive, ignore, type Observe, unreachable } from '../../../foundation/std/index.ts';
 import { RegistryMirrorCore } from '../core/mirror.ts';
-import type { RegistryMirrorEffect, RegistryMirrorEvent, StoreStatus } from '../core/mirror-events.ts';
+import type {
+  RegistryMirrorEffect,
+  RegistryMirrorEvent,
+  RegistryStoreStatus,
+} from '../core/mirror-events.ts';
 import { limits } from '../limits.ts';
 import type {
   ListOutcome,
@@ -19,8 +23,8 @@ import type { WatchFrame } from '../watch-frame.ts';
 import type { RedisAddress } from './redis/address.ts';
 import type { RedisConnection } from './redis/connection.ts';
 import { RedisFailure, redisFailure } from './redis/failures.ts';
-import { ChangeFeed } from './redis/feed.ts';
-import { RedisLeases, type ScriptReply } from './redis/leases.ts';
+import { RedisChangeFeed } from './redis/feed.ts';
+import { type LeaseScriptReply, RedisLeaseScriptRunner } from './redis/leases.ts';
 import { ReconnectingRedisClient } from './redis/link.ts';
 import { redisClockLua } from './redis/prologue.lua.ts';
 import { type RedisScript, runRedisScript, type ScriptOutcome } from './redis/script.ts';
@@ -46,13 +50,13 @@ export class RedisStore implements RegistryStore {
   readonly #host: Host;
   readonly #observe: Observe<StoreEvent>;
   readonly #address: RedisAddress;
-  readonly #leases: RedisLeases;
+  readonly #leases: RedisLeaseScriptRunner;
   readonly #mirror: RegistryMirrorCore;
   readonly #step: (event: RegistryMirrorEvent) => void;
   readonly #watchers: RegistryWatcherSet;
   readonly #awaiting = new Map<number, (reached: boolean) => void>();
   readonly #link: ReconnectingRedisClient;
-  readonly #feed: ChangeFeed;
+  readonly #feed: RedisChangeFeed;
   readonly #onBegun: (() => void)[] = [];
   #run = '';
   #lastNumber = 0;
@@ -75,7 +79,7 @@ export class RedisStore implements RegistryStore {
     };
     const nowMs = () => host.clock.nowMs();
     const newEpoch = () => Buffer.from(host.random.bytes(6)).toString('hex');
-    const leases = new RedisLeases({ prefix: address.prefix, settings, newEpoch, nowMs });
+    const leases = new RedisLeaseScriptRunner({ prefix: address.prefix, settings, newEpoch, nowMs });
     this.#leases = leases;
     this.#mirror = new RegistryMirrorCore({ nowMs: nowMs(), historyMax });
     this.#step = drive(this.#mirror, (effect) => this.#perform(effect));
@@ -83,14 +87,14 @@ export class RedisStore implements RegistryStore {
       host,
       address,
       prepare: async (connection) => {
-        this.#run = await RedisLeases.runOf(connection);
+        this.#run = await RedisLeaseScriptRunner.runOf(connection);
       },
       onUp: () => {
         if (this.#reached === false) this.#feed.reconnect();
       },
       onDown: ({ message }) => this.#failed(message),
     });
-    this.#feed = new ChangeFeed({
+    this.#feed = new RedisChangeFeed({
       host,
       address,
       leases,
@@ -193,9 +197,9 @@ export class RedisStore implements RegistryStore {
    * caller.
    */
   #query<Outcome>(
-    query: (connection: RedisConnection) => Promise<ScriptReply<Outcome>>,
+    query: (connection: RedisConnection) => Promise<LeaseScriptReply<Outcome>>,
     done: (outcome: Unavailable) => void,
-    then: (reply: ScriptReply<Outcome>, untilMs: number) => void,
+    then: (reply: LeaseScriptReply<Outcome>, untilMs: number) => void,
   ): void {
     const { state } = this.#link;
     if (state instanceof RedisFailure) {
@@ -220,7 +224,7 @@ export class RedisStore implements RegistryStore {
    * Calls `notify` with true once the local copy of the instance list has caught up with this status of
    * Redis, or with false on timeout.
    */
-  #whenReached(word: StoreStatus, untilMs: number, notify: (reached: boolean) => void): void {
+  #whenReached(word: RegistryStoreStatus, untilMs: number, notify: (reached: boolean) => void): void {
     if (this.#isClosed) {
       notify(false);
       return;
@@ -259,7 +263,7 @@ export class RedisStore implements RegistryStore {
     });
   }
 
-  #onTick({ word, reports }: ScriptReply<undefined>): void {
+  #onTick({ word, reports }: LeaseScriptReply<undefined>): void {
     if (this.#isClosed) return;
     if (this.#reached !== true) this.#observe({ type: 'store-reached' });
     this.#reached = true;

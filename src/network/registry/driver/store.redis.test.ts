@@ -1,6 +1,11 @@
 import { after } from '../../../foundation/host/index.ts';
 import type { StoreEvent } from '../store.ts';
-import { connectToRedis, isolatedRedisAddress, removeKeys, testHost } from '../testing/redis.ts';
+import {
+  connectToRedis,
+  isolatedRedisAddress,
+  removeRedisKeysWithPrefix,
+  testHost,
+} from '../testing/redis.ts';
 import { defineRegistryStoreTests } from '../testing/store-acceptance.ts';
 import { RedisStore } from './redis-store.ts';
 
@@ -48,7 +53,7 @@ defineRegistryStoreTests('Redis', async (options = {}) => {
     },
     close: async () => {
       store.close();
-      await removeKeys(address);
+      await removeRedisKeysWithPrefix(address);
     },
   };
 });

@@ -24,6 +24,6 @@ export function mayReplace(candidate: string, current: string): boolean {
 }
 
 /** The wall time of the process's start; undefined for an incarnation of another form. */
-export function incarnationStartOf(incarnation: string): number | undefined {
+export function incarnationStartTimeOf(incarnation: string): number | undefined {
   return ordered.test(incarnation) ? Number.parseInt(incarnation.slice(0, startDigits), 36) : undefined;
 }

@@ -1,1 +1,1 @@
-export { incarnationStartOf, mayReplace, newIncarnation } from './incarnation.ts';
+export { incarnationStartTimeOf, mayReplace, newIncarnation } from './incarnation.ts';

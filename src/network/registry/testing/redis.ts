@@ -26,7 +26,7 @@ export async function connectToRedis(url = redisUrl) {
 }
 
 /** Deletes the keys with this prefix. */
-export async function removeKeys({ url, prefix }: RedisAddress): Promise<void> {
+export async function removeRedisKeysWithPrefix({ url, prefix }: RedisAddress): Promise<void> {
   const client = await connectToRedis(url);
   await client.del(redisKeyNames.map((name) => prefix + name));
   client.destroy();

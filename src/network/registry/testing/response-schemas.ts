@@ -2,16 +2,16 @@
 // against them.
 
 import { z } from 'zod';
-import { incarnation, instanceFields, instanceId, serviceName } from '../schemas.ts';
+import { incarnation, instanceId, instanceSchemaFields, serviceName } from '../schemas.ts';
 
 export const registerResponseSchema = z.object({ revision: z.int(), leaseMs: z.number() });
 export const deregisterResponseSchema = z.object({ removed: z.boolean(), revision: z.int() });
 
-const instance = z.object({ id: instanceId, ...instanceFields });
+const instance = z.object({ id: instanceId, ...instanceSchemaFields });
 const registered = z.object({ service: serviceName, ...instance.shape });
 
 /** Reply of GET /v1/services/{service}. */
-export const serviceResponseSchema = z.object({
+export const serviceLookupResponseSchema = z.object({
   revision: z.int(),
   warming: z.boolean(),
   instances: z.array(instance),

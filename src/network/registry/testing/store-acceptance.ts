@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import { encodeFrame } from '../wire.ts';
 import {
-  type MakeStoreFixture,
+  type RegistryStoreFixtureFactory,
   type RegistryStoreFixtureOptions,
   RegistryStoreTestClient,
 } from './store-stage.ts';
@@ -18,7 +18,7 @@ const waiting = { timeout: testMs, concurrent: true };
 type Play = (session: RegistryStoreTestClient) => Promise<void>;
 
 /** Registers the tests that every `RegistryStore` must pass. */
-export function defineRegistryStoreTests(name: string, make: MakeStoreFixture): void {
+export function defineRegistryStoreTests(name: string, make: RegistryStoreFixtureFactory): void {
   const on = (leaseMs: number, options: RegistryStoreFixtureOptions, play: Play) => async () => {
     const stage = await make(options);
     try {

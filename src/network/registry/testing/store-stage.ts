@@ -17,7 +17,7 @@ export interface RegistryStoreFixtureOptions {
 }
 
 /** The environment of the store acceptance suite: one store and control over its time. */
-export interface StoreFixture {
+export interface RegistryStoreFixture {
   /** The store, which starts empty. After `stall` it may be another object with the same leases. */
   readonly store: RegistryStore;
   readonly events: readonly StoreEvent[];
@@ -32,15 +32,17 @@ export interface StoreFixture {
   close(): Promise<void>;
 }
 
-export type MakeStoreFixture = (options?: RegistryStoreFixtureOptions) => Promise<StoreFixture>;
+export type RegistryStoreFixtureFactory = (
+  options?: RegistryStoreFixtureOptions,
+) => Promise<RegistryStoreFixture>;
 
 /** A concise test API for a store, which returns outcomes and frames as lines of text. */
 export class RegistryStoreTestClient {
-  readonly stage: StoreFixture;
+  readonly stage: RegistryStoreFixture;
   readonly leaseMs: number;
   epoch = '';
 
-  constructor(stage: StoreFixture, leaseMs: number) {
+  constructor(stage: RegistryStoreFixture, leaseMs: number) {
     this.stage = stage;
     this.leaseMs = leaseMs;
   }

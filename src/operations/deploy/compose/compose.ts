@@ -1,9 +1,9 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { identityOf } from '../../topology/index.ts';
 import { deploymentDefaults } from '../limits.ts';
-import type { Deployment, Workload } from '../plan.ts';
+import type { Deployment, DeploymentWorkload } from '../plan.ts';
 import { generatedFileHeader, yamlText } from '../yaml.ts';
-import type { ImageBuild } from './container.ts';
+import type { ComposeBuildConfig } from './container.ts';
 import {
   type ComposeFragment,
   type ComposeService,
@@ -11,17 +11,17 @@ import {
   escapeForCompose,
   healthcheck,
   secretsVolume,
-  unprivilegedSettings,
+  unprivilegedContainerSettings,
 } from './container.ts';
-import { elkFragment, logstashVariables } from './elk.ts';
-import { databaseSecretName, postgresFragment, postgresUrl } from './postgres.ts';
+import { elkComposeFragment, logstashVariables } from './elk.ts';
+import { databaseSecretName, postgresComposeFragment, postgresUrl } from './postgres.ts';
 import {
-  redisClusterFragment,
+  redisClusterComposeFragment,
   redisClusterNodes,
   redisSecretName,
   redisUrls,
-  registryRedisFragment,
-  registryRedisNode,
+  registryRedisComposeFragment,
+  registryRedisNodeName,
 } from './redis.ts';
 
 /**
@@ -40,16 +40,20 @@ read -r _ status _ <&3
 }
 
 /** Returns the text of a Compose file. Throws `failed_precondition` if two containers would share a name. */
-export function renderCompose(deployment: Deployment, image: string, build: ImageBuild = '.'): string {
+export function renderCompose(
+  deployment: Deployment,
+  image: string,
+  build: ComposeBuildConfig = '.',
+): string {
   const { name, workloads } = deployment;
   const databases = workloads.flatMap((each) => (each.postgresVariable ? each.name : []));
   const onRedis = workloads.filter((each) => each.redisVariable).map(({ spec }) => spec.role);
   const parts = [
     appPart(deployment, image),
-    ...(databases.length > 0 ? [postgresFragment(databases)] : []),
-    ...(onRedis.includes('registry') ? [registryRedisFragment()] : []),
-    ...(onRedis.some((role) => role !== 'registry') ? [redisClusterFragment()] : []),
-    ...(workloads.some(({ spec }) => spec.role === 'collector') ? [elkFragment()] : []),
+    ...(databases.length > 0 ? [postgresComposeFragment(databases)] : []),
+    ...(onRedis.includes('registry') ? [registryRedisComposeFragment()] : []),
+    ...(onRedis.some((role) => role !== 'registry') ? [redisClusterComposeFragment()] : []),
+    ...(workloads.some(({ spec }) => spec.role === 'collector') ? [elkComposeFragment()] : []),
   ];
   const containers = [
     ['secrets', secretsContainer(parts, image, build)] as const,
@@ -78,7 +82,7 @@ function appPart({ workloads, serviceIdentity }: Deployment, image: string): Com
   const shared = {
     image,
     pull_policy: 'never',
-    ...unprivilegedSettings(),
+    ...unprivilegedContainerSettings(),
     stop_grace_period: `${deploymentDefaults.stopGraceS}s`,
     healthcheck: check('/ready'),
   };
@@ -110,7 +114,7 @@ function appPart({ workloads, serviceIdentity }: Deployment, image: string): Com
       return [instance, { '<<': shared, ...containerOf(workload, instance, servers), environment }];
     }),
   );
-  const secretsOf = (workload: Workload): string[] => [
+  const secretsOf = (workload: DeploymentWorkload): string[] => [
     'cluster-key',
     ...(workload.postgresVariable ? [databaseSecretName(workload.name)] : []),
     ...(workload.redisVariable ? [redisSecretName(redisNodesOf(workload))] : []),
@@ -130,7 +134,7 @@ function appPart({ workloads, serviceIdentity }: Deployment, image: string): Com
 function secretsContainer(
   parts: readonly ComposeFragment[],
   image: string,
-  build: ImageBuild,
+  build: ComposeBuildConfig,
 ): ComposeService {
   const shares = parts.flatMap(({ secrets = {} }) => Object.entries(secrets));
   return {
@@ -138,7 +142,7 @@ function secretsContainer(
     build,
     image,
     pull_policy: 'never',
-    ...unprivilegedSettings(),
+    ...unprivilegedContainerSettings(),
     // Runs as root, because a new volume belongs to root, whereas `/data` belongs to the image's user.
     user: '0:0',
     cap_add: ['CHOWN', 'DAC_OVERRIDE', 'FOWNER'],
@@ -156,7 +160,11 @@ function secretsContainer(
   };
 }
 
-function containerOf(workload: Workload, instance: string, servers: readonly string[]): ComposeService {
+function containerOf(
+  workload: DeploymentWorkload,
+  instance: string,
+  servers: readonly string[],
+): ComposeService {
   const { spec, port, readyPath, volumeGiB, postgresVariable, redisVariable } = workload;
   return {
     command: ['holdfast', 'run', instance],
@@ -171,10 +179,10 @@ function containerOf(workload: Workload, instance: string, servers: readonly str
   };
 }
 
-const redisNodesOf = ({ spec }: Workload): readonly string[] =>
-  spec.role === 'registry' ? [registryRedisNode] : redisClusterNodes;
+const redisNodesOf = ({ spec }: DeploymentWorkload): readonly string[] =>
+  spec.role === 'registry' ? [registryRedisNodeName] : redisClusterNodes;
 
-function variablesOf(workload: Workload, instance: string): Record<string, string> {
+function variablesOf(workload: DeploymentWorkload, instance: string): Record<string, string> {
   const { name, spec, port, instances, hasPeers, postgresVariable, redisVariable } = workload;
   const given = (variable: string) => [variable, `\${${variable}:?${name} needs it: set it in .env}`];
   return {

@@ -41,7 +41,7 @@ export const dependsOn = (
 ): object => Object.fromEntries(names.map((name) => [name, { condition: `service_${condition}` }]));
 
 /** Settings for a container that needs no privileges and writes to its volumes only. */
-export const unprivilegedSettings = (): object => ({
+export const unprivilegedContainerSettings = (): object => ({
   read_only: true,
   tmpfs: ['/tmp'],
   cap_drop: ['ALL'],
@@ -52,4 +52,4 @@ export const unprivilegedSettings = (): object => ({
 });
 
 /** Compose's `build`: the project's folder, or its workspace's root and the Dockerfile's path in that. */
-export type ImageBuild = '.' | { readonly context: string; readonly dockerfile: string };
+export type ComposeBuildConfig = '.' | { readonly context: string; readonly dockerfile: string };

@@ -39,7 +39,7 @@ export function logstashVariables({ env, deploy }: ProcessSpec): Record<string, 
  * Returns the containers of the Compose profile `elk`. No other container depends on them, so their failure
  * stops nothing else. Elasticsearch has no authentication here, so only Kibana is published, on loopback.
  */
-export function elkFragment(): ComposeFragment {
+export function elkComposeFragment(): ComposeFragment {
   const optional = () => ({ profiles: ['elk'], restart: 'unless-stopped' });
   const check = (url: string) => healthcheck(`curl -sf -o /dev/null "${url}"`);
   const setup = (script: string) => ({

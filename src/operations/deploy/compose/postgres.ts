@@ -5,7 +5,7 @@ import {
   dependsOn,
   healthcheck,
   secretsVolume,
-  unprivilegedSettings,
+  unprivilegedContainerSettings,
 } from './container.ts';
 
 const nodes = ['postgres-1', 'postgres-2', 'postgres-3'];
@@ -82,7 +82,7 @@ export const postgresUrl = (database: string): string =>
 const owner = 'postgres.cluster';
 
 /** A primary and two replicas. A commit waits for one replica. Promotion is left to the operator. */
-export function postgresFragment(databases: readonly string[]): ComposeFragment {
+export function postgresComposeFragment(databases: readonly string[]): ComposeFragment {
   const environment = {
     HOST: '0.0.0.0',
     PGDATA: '/var/lib/postgresql/data/cluster',
@@ -91,7 +91,7 @@ export function postgresFragment(databases: readonly string[]): ComposeFragment 
   const shared = {
     image: containerImages.postgres,
     user: 'postgres',
-    ...unprivilegedSettings(),
+    ...unprivilegedContainerSettings(),
     shm_size: '256m',
     stop_signal: 'SIGINT',
     stop_grace_period: '60s',

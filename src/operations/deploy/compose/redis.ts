@@ -6,18 +6,18 @@ import {
   dependsOn,
   healthcheck,
   secretsVolume,
-  unprivilegedSettings,
+  unprivilegedContainerSettings,
 } from './container.ts';
 
 export const redisClusterNodes = [1, 2, 3, 4, 5, 6].map((number) => `redis-${number}`);
-export const registryRedisNode = 'registry-redis';
+export const registryRedisNodeName = 'registry-redis';
 
 /**
  * Returns the name of the password secret. The registry's Redis has its own, because write access to it
  * allows registering as any service.
  */
 export const redisSecretName = (nodes: readonly string[]): string =>
-  nodes.includes(registryRedisNode) ? 'registry-redis-password' : 'redis-password';
+  nodes.includes(registryRedisNodeName) ? 'registry-redis-password' : 'redis-password';
 
 export const redisUrls = (nodes: readonly string[]): string =>
   nodes.map((name) => `redis://:{secret:${redisSecretName(nodes)}}@${name}:6379`).join();
@@ -73,7 +73,7 @@ const cli = 'export REDISCLI_AUTH=$(cat /secrets/*redis-password)\nredis-cli -h 
 const server = (script: string, check: string): object => ({
   image: containerImages.redis,
   user: 'redis',
-  ...unprivilegedSettings(),
+  ...unprivilegedContainerSettings(),
   entrypoint: bashCommand(script),
   healthcheck: healthcheck(`${cli} ${check}\n`),
   depends_on: dependsOn('completed_successfully', ['secrets']),
@@ -85,7 +85,7 @@ const own = (name: string, owner: string): ComposeService => ({
 });
 
 /** A Redis Cluster for caches: three primaries with one replica each. */
-export function redisClusterFragment(): ComposeFragment {
+export function redisClusterComposeFragment(): ComposeFragment {
   const shared = server(clusterNode, 'cluster info | grep -q cluster_state:ok');
   return {
     fragments: { 'x-redis': shared },
@@ -97,11 +97,13 @@ export function redisClusterFragment(): ComposeFragment {
 }
 
 /** Returns the registry's own Redis container, because it needs a single server that never evicts keys. */
-export function registryRedisFragment(): ComposeFragment {
+export function registryRedisComposeFragment(): ComposeFragment {
   const settings = server(serve(['appendonly yes']), 'ping | grep -q PONG');
   return {
     fragments: {},
-    containers: { [registryRedisNode]: { ...settings, ...own(registryRedisNode, 'redis.registry') } },
-    secrets: { 'redis.registry': [redisSecretName([registryRedisNode])] },
+    containers: {
+      [registryRedisNodeName]: { ...settings, ...own(registryRedisNodeName, 'redis.registry') },
+    },
+    secrets: { 'redis.registry': [redisSecretName([registryRedisNodeName])] },
   };
 }

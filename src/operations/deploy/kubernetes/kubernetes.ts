@@ -1,9 +1,14 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { deploymentDefaults } from '../limits.ts';
-import type { Deployment, Workload } from '../plan.ts';
+import type { Deployment, DeploymentWorkload } from '../plan.ts';
 import { generatedFileHeader, yamlText } from '../yaml.ts';
-import { ingressRouteOf, isGateway, networkPoliciesOf } from './network.ts';
-import { certificatesOf, dnsNamesOf, podMonitorOf, tlsSecretOf } from './operators.ts';
+import { ingressRouteOf, isGatewayWorkload, networkPoliciesOf } from './network.ts';
+import {
+  certificateDnsNamesBySecret,
+  certificateManifestsOf,
+  podMonitorOf,
+  tlsSecretOf,
+} from './operators.ts';
 import type { KubernetesOptions } from './options.ts';
 import { metricsTokenKey, type PodOptions, podTemplate, secretKeysOf, workloadLabelsOf } from './pod.ts';
 
@@ -28,7 +33,7 @@ export function renderKubernetes(deployment: Deployment, options: KubernetesOpti
     const tlsSecret = tlsSecretOf(each, deployment, options);
     documents.set(`service-${each.name}.yaml`, objectsOf(each, { project, tlsSecret, ingress }));
   }
-  if (issuer) documents.set('certificates.yaml', certificatesOf(deployment, options));
+  if (issuer) documents.set('certificates.yaml', certificateManifestsOf(deployment, options));
   if (prometheusNamespace) documents.set('monitoring.yaml', [podMonitorOf(deployment, options)]);
   if (ingress) documents.set('ingress.yaml', [ingressRouteOf(deployment, ingress)]);
   const [, newName, newTag, digest] = /^(.+?)(?::([\w.-]+))?(?:@(.+))?$/.exec(image) ?? [];
@@ -46,7 +51,7 @@ export function renderKubernetes(deployment: Deployment, options: KubernetesOpti
   return {
     files: new Map([...documents].map(([file, objects]) => [file, textOf(objects)])),
     secretKeys: [...new Set([...keys, ...(prometheusNamespace ? [metricsTokenKey] : [])])].sort(),
-    tlsSecrets: issuer ? [] : [...dnsNamesOf(deployment, options).keys()],
+    tlsSecrets: issuer ? [] : [...certificateDnsNamesBySecret(deployment, options).keys()],
   };
 }
 
@@ -55,7 +60,7 @@ function checkOptions({ serviceIdentity, workloads }: Deployment, options: Kuber
     const what = serviceIdentity ? 'The config has serviceIdentity, which' : '--issuer';
     throw new HoldfastError('failed_precondition', `${what} needs mutual TLS: add --tls <secret>.`);
   }
-  if (options.ingress && !workloads.some(isGateway)) {
+  if (options.ingress && !workloads.some(isGatewayWorkload)) {
     throw new HoldfastError(
       'failed_precondition',
       'An ingress leads to the gateway, and the config has none.',
@@ -71,7 +76,7 @@ function namespaceOf(name: string): object {
   return { apiVersion: 'v1', kind: 'Namespace', metadata: { name, labels } };
 }
 
-function objectsOf(workload: Workload, options: PodOptions): object[] {
+function objectsOf(workload: DeploymentWorkload, options: PodOptions): object[] {
   const { name, spec, port, hasPeers, volumeGiB } = workload;
   const labels = workloadLabelsOf(workload, options.project);
   const object = (apiVersion: string, kind: string, body: object): object => ({

@@ -1,7 +1,7 @@
 import { must } from '../../../foundation/std/index.ts';
-import type { Deployment, Workload } from '../plan.ts';
+import type { Deployment, DeploymentWorkload } from '../plan.ts';
 import type { Ingress, KubernetesOptions } from './options.ts';
-import { projectLabel, workloadLabelsOf } from './pod.ts';
+import { kubernetesProjectLabel, workloadLabelsOf } from './pod.ts';
 
 /**
  * Returns the network policies. Pods accept connections from the project's pods and from Prometheus, and the
@@ -9,8 +9,8 @@ import { projectLabel, workloadLabelsOf } from './pod.ts';
  */
 export function networkPoliciesOf({ name, workloads }: Deployment, options: KubernetesOptions): object[] {
   const { ingress, prometheusNamespace } = options;
-  const members = { matchLabels: { [projectLabel]: name } };
-  const gateways = workloads.filter(isGateway);
+  const members = { matchLabels: { [kubernetesProjectLabel]: name } };
+  const gateways = workloads.filter(isGatewayWorkload);
   return [
     // All ports are allowed, because the gateway's transaction coordinator listens on a dynamically chosen
     // port.
@@ -30,7 +30,7 @@ export function networkPoliciesOf({ name, workloads }: Deployment, options: Kube
   ];
 }
 
-export const isGateway = ({ spec }: Workload): boolean => spec.role === 'gateway';
+export const isGatewayWorkload = ({ spec }: DeploymentWorkload): boolean => spec.role === 'gateway';
 
 const policy = (name: string, podSelector: object, rule: object): object => ({
   apiVersion: 'networking.k8s.io/v1',
@@ -50,7 +50,7 @@ const sourcesOf = ({ proxies }: Ingress): object[] =>
 
 /** An Ingress or an HTTPRoute that sends all requests for the host to the gateway. */
 export function ingressRouteOf({ workloads }: Deployment, { host, through }: Ingress): object {
-  const { name, port } = must(workloads.find(isGateway), 'a gateway');
+  const { name, port } = must(workloads.find(isGatewayWorkload), 'a gateway');
   if ('className' in through) {
     const paths = [
       { path: '/', pathType: 'Prefix', backend: { service: { name, port: { number: port } } } },

@@ -1,15 +1,15 @@
 // Objects for cert-manager and for the Prometheus Operator.
 
 import { must } from '../../../foundation/std/index.ts';
-import { clusterServerName, serviceIdentityDnsName } from '../../../foundation/tls/index.ts';
+import { clusterTlsServerName, serviceIdentityDnsName } from '../../../foundation/tls/index.ts';
 import { identityOf } from '../../topology/index.ts';
-import type { Deployment, Workload } from '../plan.ts';
+import type { Deployment, DeploymentWorkload } from '../plan.ts';
 import type { KubernetesOptions } from './options.ts';
-import { metricsTokenKey, nameLabel, projectLabel } from './pod.ts';
+import { kubernetesNameLabel, kubernetesProjectLabel, metricsTokenKey } from './pod.ts';
 
 /** The Secret with a workload's certificate. Undefined without mutual TLS. */
 export function tlsSecretOf(
-  { name }: Workload,
+  { name }: DeploymentWorkload,
   { serviceIdentity }: Deployment,
   { tlsSecret }: KubernetesOptions,
 ): string | undefined {
@@ -17,19 +17,22 @@ export function tlsSecretOf(
 }
 
 /** The DNS names that the certificate in each Secret must have. */
-export function dnsNamesOf(deployment: Deployment, options: KubernetesOptions): Map<string, string[]> {
+export function certificateDnsNamesBySecret(
+  deployment: Deployment,
+  options: KubernetesOptions,
+): Map<string, string[]> {
   const names = new Map<string, string[]>();
   for (const workload of deployment.workloads) {
     const secret = tlsSecretOf(workload, deployment, options);
     const own = serviceIdentityDnsName(identityOf(workload.spec));
     if (secret !== undefined)
-      names.set(secret, [clusterServerName, ...(deployment.serviceIdentity ? [own] : [])]);
+      names.set(secret, [clusterTlsServerName, ...(deployment.serviceIdentity ? [own] : [])]);
   }
   return names;
 }
 
-export function certificatesOf(deployment: Deployment, options: KubernetesOptions): object[] {
-  return [...dnsNamesOf(deployment, options)].map(([secretName, dnsNames]) => ({
+export function certificateManifestsOf(deployment: Deployment, options: KubernetesOptions): object[] {
+  return [...certificateDnsNamesBySecret(deployment, options)].map(([secretName, dnsNames]) => ({
     apiVersion: 'cert-manager.io/v1',
     kind: 'Certificate',
     metadata: { name: secretName },
@@ -55,7 +58,7 @@ export function podMonitorOf(deployment: Deployment, options: KubernetesOptions)
     authorization: { type: 'Bearer', credentials: { name, key: metricsTokenKey } },
     ...(authority !== undefined && {
       scheme: 'https',
-      tlsConfig: { ca: { secret: { name: authority, key: 'ca.crt' } }, serverName: clusterServerName },
+      tlsConfig: { ca: { secret: { name: authority, key: 'ca.crt' } }, serverName: clusterTlsServerName },
     }),
     // The alerts and the dashboard group by this label.
     relabelings: [{ sourceLabels: ['__meta_kubernetes_pod_container_name'], targetLabel: 'service' }],
@@ -63,8 +66,8 @@ export function podMonitorOf(deployment: Deployment, options: KubernetesOptions)
   // `command` services are not scraped, because they have none of Holdfast's endpoints.
   const values = workloads.flatMap((each) => (each.spec.program?.command === undefined ? each.name : []));
   const selector = {
-    matchLabels: { [projectLabel]: name },
-    matchExpressions: [{ key: nameLabel, operator: 'In', values }],
+    matchLabels: { [kubernetesProjectLabel]: name },
+    matchExpressions: [{ key: kubernetesNameLabel, operator: 'In', values }],
   };
   const spec = { selector, podMetricsEndpoints: [endpoint] };
   return { apiVersion: 'monitoring.coreos.com/v1', kind: 'PodMonitor', metadata: { name }, spec };

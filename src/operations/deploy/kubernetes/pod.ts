@@ -1,5 +1,5 @@
 import { containerUserId, deploymentDefaults } from '../limits.ts';
-import type { Workload } from '../plan.ts';
+import type { DeploymentWorkload } from '../plan.ts';
 import type { Ingress } from './options.ts';
 
 export interface PodOptions {
@@ -10,8 +10,8 @@ export interface PodOptions {
   readonly ingress?: Ingress | undefined;
 }
 
-export const projectLabel = 'app.kubernetes.io/part-of';
-export const nameLabel = 'app.kubernetes.io/name';
+export const kubernetesProjectLabel = 'app.kubernetes.io/part-of';
+export const kubernetesNameLabel = 'app.kubernetes.io/name';
 export const metricsTokenKey = 'metrics-token';
 
 /** The keys that the project's Secret may lack, by variable. */
@@ -20,9 +20,12 @@ const optionalKeys = {
   HOLDFAST_METRICS_TOKEN: metricsTokenKey,
 };
 
-export const workloadLabelsOf = ({ name }: Workload, project: string): Record<string, string> => ({
-  [nameLabel]: name,
-  [projectLabel]: project,
+export const workloadLabelsOf = (
+  { name }: DeploymentWorkload,
+  project: string,
+): Record<string, string> => ({
+  [kubernetesNameLabel]: name,
+  [kubernetesProjectLabel]: project,
 });
 
 /** The keys of the project's Secret that a workload reads, by variable. */
@@ -31,7 +34,7 @@ export function secretKeysOf({
   spec,
   postgresVariable,
   redisVariable,
-}: Workload): Record<string, string> {
+}: DeploymentWorkload): Record<string, string> {
   return {
     CLUSTER_KEY: 'cluster-key',
     ...(postgresVariable && { [postgresVariable]: `postgres-${name}` }),
@@ -41,7 +44,7 @@ export function secretKeysOf({
 }
 
 /** A pod template that passes the `restricted` Pod Security profile. */
-export function podTemplate(workload: Workload, options: PodOptions): object {
+export function podTemplate(workload: DeploymentWorkload, options: PodOptions): object {
   const { project, tlsSecret } = options;
   const labels = workloadLabelsOf(workload, project);
   return {
@@ -87,7 +90,7 @@ function spreadOf(matchLabels: Record<string, string>): object {
   };
 }
 
-function containerOf(workload: Workload, options: PodOptions): object {
+function containerOf(workload: DeploymentWorkload, options: PodOptions): object {
   const { name, spec, port, readyPath, volumeGiB } = workload;
   const { cpu = deploymentDefaults.cpu, memoryMiB = deploymentDefaults.memoryMiB } = spec.deploy ?? {};
   const probe = (path: string | undefined): object =>
@@ -125,7 +128,7 @@ function containerOf(workload: Workload, options: PodOptions): object {
   };
 }
 
-function variablesOf(workload: Workload, { project, tlsSecret, ingress }: PodOptions): object[] {
+function variablesOf(workload: DeploymentWorkload, { project, tlsSecret, ingress }: PodOptions): object[] {
   const { name, spec, port, instances, hasPeers } = workload;
   const field = (fieldPath: string): object => ({ fieldRef: { fieldPath } });
   const values = {

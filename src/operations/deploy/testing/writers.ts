@@ -10,17 +10,17 @@ const restMs = 500;
 const readers = 6;
 
 /** Steady writes to kvs, the toy store and the barbershop through the gateway, with their results. */
-export class BackgroundWriters {
+export class BackgroundWriteLoad {
   acknowledged: { readonly store: string; readonly check: () => Promise<void> }[] = [];
   readonly failures: string[] = [];
   readonly #writers: Record<string, Writer>;
   #isStopped = true;
   #running: Promise<unknown> = Promise.resolve();
 
-  static async open(visit: ExampleSystemsClient): Promise<BackgroundWriters> {
+  static async open(visit: ExampleSystemsClient): Promise<BackgroundWriteLoad> {
     const { data: toys } = await visit.must('GET', '/toystore/products');
     const barber = await visit.join('barber', 'employee');
-    return new BackgroundWriters({
+    return new BackgroundWriteLoad({
       async kvs() {
         const path = `/kvs-service/kvs/${randomUUID()}`;
         const value = randomUUID();

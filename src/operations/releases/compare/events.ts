@@ -13,7 +13,7 @@ import {
 } from './change.ts';
 import { compareValueSchemas } from './values.ts';
 
-export function compareConsumers(
+export function compareDeclaredConsumers(
   service: string,
   before: DeclaredService,
   after: DeclaredService,
@@ -70,7 +70,7 @@ function compareConsumer(id: string, old: DeclaredConsumer, current: DeclaredCon
 }
 
 /** Compares the payloads of each event, in both directions, between its producer and its consumers. */
-export function compareEvents(
+export function compareDeclaredEvents(
   before: readonly DeclaredService[],
   after: readonly DeclaredService[],
 ): ReleaseChange[] {

@@ -8,7 +8,7 @@ import {
 } from './change.ts';
 import { compareValueSchemas } from './values.ts';
 
-export function compareQueues(
+export function compareDeclaredQueues(
   service: string,
   before: DeclaredService,
   after: DeclaredService,

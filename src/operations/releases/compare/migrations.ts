@@ -1,12 +1,12 @@
 import type { DeclaredMigration, DeclaredService } from '../declarations/wire.ts';
 import { breakingChange, type ReleaseChange, warningReleaseChange } from './change.ts';
-import { readStatements } from './statements.ts';
+import { parseSqlStatements } from './statements.ts';
 import { applyDdlStatements, type SqlColumn, type SqlTable, type SqlTables } from './tables.ts';
 
 const removeLater =
   'Keep it, and add any replacement beside it. Remove it in a release after the last one that uses it.';
 
-export function compareMigrations(
+export function compareDeclaredMigrations(
   service: string,
   before: DeclaredService,
   after: DeclaredService,
@@ -79,7 +79,7 @@ function describePending(id: string, { isBreaking, statements }: DeclaredMigrati
   if (statements === undefined)
     return [warningReleaseChange(id, 'Its function needs a database, so it was not checked.', remedy)];
 
-  if (statements.some((sql) => readStatements(sql).hasUncheckedBlock)) {
+  if (statements.some((sql) => parseSqlStatements(sql).hasUncheckedBlock)) {
     const problem =
       'A DO block in it uses EXECUTE or is not dollar-quoted PL/pgSQL, so it was not checked.';
     return [warningReleaseChange(id, problem, remedy)];

@@ -7,7 +7,7 @@ const addBeside = 'Keep the operation as it was, and add a new one beside it.';
 /** Returns the route without the names of its path parameters, which requests do not carry. */
 const routeOf = ({ route }: DeclaredOperation): string => route.replaceAll(/:\w+/g, ':');
 
-export function compareOperations(
+export function compareDeclaredOperations(
   service: string,
   before: DeclaredService,
   after: DeclaredService,

@@ -5,14 +5,14 @@ import { defineApi, implement } from '../../../application/api/index.ts';
 import { defineEvent } from '../../../application/events/index.ts';
 import { defineJob } from '../../../application/jobs/index.ts';
 import { defineSaga } from '../../../application/transactions/index.ts';
-import { describeService } from '../declarations/describe.ts';
+import { extractServiceDeclarations } from '../declarations/describe.ts';
 import { compareReleases } from './releases.ts';
 
 const handle = () => {};
 
 async function release({ operation = {}, ...options }) {
   const service = implement(defineApi('shop', { op: operation }), { handlers: { op() {} }, ...options });
-  return structuredClone({ shop: await describeService(service) });
+  return structuredClone({ shop: await extractServiceDeclarations(service) });
 }
 
 /** Each row has a title, both releases, and a pattern for each change that is expected. */

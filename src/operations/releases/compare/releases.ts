@@ -1,18 +1,18 @@
 import type { DeclaredRelease, DeclaredService } from '../declarations/wire.ts';
 import { breakingChange, getOwnRecordValue, type ReleaseChange, warningReleaseChange } from './change.ts';
-import { compareConsumers, compareEvents } from './events.ts';
-import { compareQueues } from './jobs.ts';
-import { compareMigrations } from './migrations.ts';
-import { compareOperations } from './operations.ts';
-import { compareParticipantActions, compareSagas } from './sagas.ts';
+import { compareDeclaredConsumers, compareDeclaredEvents } from './events.ts';
+import { compareDeclaredQueues } from './jobs.ts';
+import { compareDeclaredMigrations } from './migrations.ts';
+import { compareDeclaredOperations } from './operations.ts';
+import { compareDeclaredSagas, compareParticipantActions } from './sagas.ts';
 
 const comparisons = [
-  compareOperations,
-  compareConsumers,
-  compareQueues,
-  compareSagas,
+  compareDeclaredOperations,
+  compareDeclaredConsumers,
+  compareDeclaredQueues,
+  compareDeclaredSagas,
   compareParticipantActions,
-  compareMigrations,
+  compareDeclaredMigrations,
 ];
 
 /**
@@ -24,7 +24,7 @@ export function compareReleases(before: DeclaredRelease, after: DeclaredRelease)
     ...Object.entries(before).flatMap(([name, old]) =>
       compareService(name, old, getOwnRecordValue(after, name)),
     ),
-    ...compareEvents(declaringServices(before), declaringServices(after)),
+    ...compareDeclaredEvents(declaringServices(before), declaringServices(after)),
   ];
 
   // Several consumers, or several members of a union, may show the same change.

@@ -1,4 +1,4 @@
-import type { DeclaredSaga, DeclaredService, DeclaredStep } from '../declarations/wire.ts';
+import type { DeclaredSaga, DeclaredSagaStep, DeclaredService } from '../declarations/wire.ts';
 import {
   addedEntries,
   breakingChange,
@@ -8,7 +8,7 @@ import {
 } from './change.ts';
 import { compareValueSchemas } from './values.ts';
 
-export function compareSagas(
+export function compareDeclaredSagas(
   service: string,
   before: DeclaredService,
   after: DeclaredService,
@@ -55,7 +55,7 @@ function compareSteps(saga: string, before: DeclaredSaga, after: DeclaredSaga): 
   });
 }
 
-function compareStep(id: string, old: DeclaredStep, current: DeclaredStep): ReleaseChange[] {
+function compareStep(id: string, old: DeclaredSagaStep, current: DeclaredSagaStep): ReleaseChange[] {
   const replacement = describeReplacement(old, current);
   if (replacement !== undefined) {
     const remedy = 'Keep the step with `when: () => false`, and add one with another name.';
@@ -78,7 +78,7 @@ function compareStep(id: string, old: DeclaredStep, current: DeclaredStep): Rele
 }
 
 /** Says why a saga that has begun the old step cannot go on with the current one, if so. */
-function describeReplacement(old: DeclaredStep, current: DeclaredStep): string | undefined {
+function describeReplacement(old: DeclaredSagaStep, current: DeclaredSagaStep): string | undefined {
   // A `child` step is equivalent to a `repeat` step with one iteration.
   const becomesLoop = old.kind === 'child' && current.kind === 'repeat';
   if (old.kind !== current.kind && !becomesLoop)

@@ -12,7 +12,7 @@ const dollarQuoted = /^(\$\w*\$)(.*)\1$/s;
 /** Matches the PL/pgSQL before a statement that may change a table, such as `begin if ... then `. */
 const controlFlow = /^(?:.*?\b(?:begin|then|else|loop) )??(?=(?:create|alter|drop|execute) )/;
 
-export function readStatements(sql: string): SqlStatements {
+export function parseSqlStatements(sql: string): SqlStatements {
   const statements: string[] = [];
   let hasUncheckedBlock = false;
 

@@ -2,7 +2,7 @@
  * Infers the tables that migrations create by parsing their SQL, which works for both dialects and needs no
  * server. Statements that are not understood are ignored.
  */
-import { readStatements } from './statements.ts';
+import { parseSqlStatements } from './statements.ts';
 
 export interface SqlColumn {
   type: string;
@@ -37,7 +37,7 @@ const statements = {
 };
 
 export function applyDdlStatements(tables: SqlTables, sql: string): void {
-  for (const statement of readStatements(sql).statements) apply(tables, statement);
+  for (const statement of parseSqlStatements(sql).statements) apply(tables, statement);
 }
 
 function apply(tables: SqlTables, statement: string): void {

@@ -5,13 +5,13 @@ import { type AnyJobOptions, planQueues } from '../../../application/jobs/index.
 import type { ServiceDefinition } from '../../../application/service/index.ts';
 import type { Action, TransactionDefinition } from '../../../application/transactions/index.ts';
 import type { Schema } from '../../../foundation/schema/index.ts';
-import { describeMigrations } from './migrations.ts';
+import { extractDeclaredMigrations } from './migrations.ts';
 import type {
   DeclaredOperation,
   DeclaredSaga,
+  DeclaredSagaStep,
   DeclaredSchema,
   DeclaredService,
-  DeclaredStep,
   RecordByName,
 } from './wire.ts';
 
@@ -22,7 +22,7 @@ interface Definition extends ServiceDefinition, AnyEventOptions, AnyJobOptions {
   actions?(context: unknown): RecordByName<Action>;
 }
 
-export async function describeService(definition: Definition): Promise<DeclaredService> {
+export async function extractServiceDeclarations(definition: Definition): Promise<DeclaredService> {
   const { name, api, database, publishes = [], sagas = {} } = definition;
 
   const operations = api?.bindings.map((binding) => [binding.name, describeOperation(api, binding)]);
@@ -44,7 +44,7 @@ export async function describeService(definition: Definition): Promise<DeclaredS
       withChildren(Object.values(sagas)).map((saga) => [saga.name, describeSaga(saga)]),
     ),
     actions: describeActions(definition),
-    migrations: await describeMigrations(name, database),
+    migrations: await extractDeclaredMigrations(name, database),
   };
 }
 
@@ -112,7 +112,7 @@ function describeSaga({ schema, steps }: TransactionDefinition): DeclaredSaga {
   return { input: describeSchema(schema, 'output'), steps: Object.fromEntries(described) };
 }
 
-function describeStep(step: Step): DeclaredStep {
+function describeStep(step: Step): DeclaredSagaStep {
   const { name, service, action = name, children, result, payload, compensate } = step;
   return {
     kind: kindOf(step),

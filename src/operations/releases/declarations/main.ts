@@ -3,8 +3,8 @@
 import { subscribe } from 'node:diagnostics_channel';
 import { describeError } from '../../../foundation/std/index.ts';
 import { enableTypeScript } from '../../../foundation/typescript/index.ts';
-import { describeService } from './describe.ts';
-import type { DeclarationMessage } from './wire.ts';
+import { extractServiceDeclarations } from './describe.ts';
+import type { ServiceDeclarationsMessage } from './wire.ts';
 
 enableTypeScript();
 
@@ -20,9 +20,9 @@ process.channel?.unref();
 
 subscribe('holdfast:definition', async (definition) => {
   try {
-    const message: DeclarationMessage = {
+    const message: ServiceDeclarationsMessage = {
       type: 'declarations',
-      service: await describeService(definition as never),
+      service: await extractServiceDeclarations(definition as never),
     };
     process.send?.(message, () => process.exit(0));
   } catch (error) {

@@ -3,7 +3,7 @@ import { migrationStepsOf } from '../../../storage/database/engines/index.ts';
 import type { AnyTables, DatabaseDefinition, Transaction } from '../../../storage/database/index.ts';
 import type { DeclaredMigration } from './wire.ts';
 
-export async function describeMigrations(
+export async function extractDeclaredMigrations(
   service: string,
   { migrations, plugins = [] }: DatabaseDefinition = { migrations: [] },
 ): Promise<DeclaredMigration[]> {

@@ -12,7 +12,7 @@ import {
   programVariables,
 } from '../../topology/index.ts';
 import { limits } from '../limits.ts';
-import type { DeclarationMessage, DeclaredRelease, DeclaredService } from './wire.ts';
+import type { DeclaredRelease, DeclaredService, ServiceDeclarationsMessage } from './wire.ts';
 
 const host = '127.0.0.1';
 const preload = new URL('./main.ts', import.meta.url);
@@ -21,7 +21,7 @@ const preload = new URL('./main.ts', import.meta.url);
  * Runs each service's program as far as `runService`, and returns what it declares. No database is opened.
  * Throws `failed_precondition` if the config or a service cannot be loaded.
  */
-export async function readRelease(
+export async function readReleaseDeclarations(
   configFile: string,
   environment: NodeJS.ProcessEnv,
 ): Promise<DeclaredRelease> {
@@ -91,7 +91,7 @@ async function readService(
 
   let service: DeclaredService | undefined;
   let stderr = '';
-  child.on('message', (message: Partial<DeclarationMessage> | null) => {
+  child.on('message', (message: Partial<ServiceDeclarationsMessage> | null) => {
     if (message?.type === 'declarations') service = message.service;
   });
   child.stderr?.on('data', (data: Buffer) => {

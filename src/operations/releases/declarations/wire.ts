@@ -39,7 +39,7 @@ export interface DeclaredQueue {
   readonly payload: DeclaredSchema;
 }
 
-export interface DeclaredStep {
+export interface DeclaredSagaStep {
   /**
    * The step's kind as recorded in the saga log, except that a step that starts child sagas is `each`,
    * `repeat` or `child`.
@@ -55,7 +55,7 @@ export interface DeclaredStep {
 
 export interface DeclaredSaga {
   readonly input: DeclaredSchema;
-  readonly steps: RecordByName<DeclaredStep>;
+  readonly steps: RecordByName<DeclaredSagaStep>;
 }
 
 export interface DeclaredMigration {
@@ -85,7 +85,7 @@ export interface DeclaredService {
 export type DeclaredRelease = RecordByName<DeclaredService | 'command'>;
 
 /** The only message that a service's process sends to its parent. */
-export interface DeclarationMessage {
+export interface ServiceDeclarationsMessage {
   readonly type: 'declarations';
   readonly service: DeclaredService;
 }

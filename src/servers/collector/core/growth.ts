@@ -3,7 +3,7 @@
  * model, "Resets and gaps" and "Cumulative streams: inserting true reset points". A series that is reset, as
  * at every process restart, loses nothing that it has counted since.
  */
-export interface SeriesReading<Value> {
+export interface CumulativeMetricPoint<Value> {
   readonly timeMs: number;
   /** The start time of the count, or 0 if it is not given. */
   readonly startMs: number;
@@ -24,11 +24,11 @@ export interface CounterIncrease<Value> {
  * `sinceMs`, and is otherwise only a baseline. `minus` returns undefined for a decrease.
  */
 export function* counterIncreasesOf<Value>(
-  readings: Iterable<SeriesReading<Value>>,
+  readings: Iterable<CumulativeMetricPoint<Value>>,
   sinceMs: number,
   minus: (later: Value, earlier: Value) => Value | undefined,
 ): Generator<CounterIncrease<Value>> {
-  let before: SeriesReading<Value> | undefined;
+  let before: CumulativeMetricPoint<Value> | undefined;
   for (const reading of readings) {
     const { timeMs, startMs, value } = reading;
     if (before === undefined) {

@@ -6,7 +6,7 @@ import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { createLogger } from '../../../foundation/telemetry/index.ts';
 import { limits } from '../limits.ts';
 import { startCollector } from '../testing/collector.ts';
-import { logsRequest } from '../testing/messages.ts';
+import { encodeOtlpLogsRequest } from '../testing/messages.ts';
 import { TelemetryForwarder } from './forwarder.ts';
 
 const closers: (() => unknown)[] = [];
@@ -46,7 +46,10 @@ it('forwards accepted requests unchanged, with their unknown fields, and no reje
   const collector = await startCollector(env);
   closers.unshift(() => collector.stop());
   const unknownField = Buffer.from([(15 << 3) | 2, 3, ...Buffer.from('new')]);
-  const body = Buffer.concat([logsRequest([{ timeMs: Date.now(), body: 'hello' }]), unknownField]);
+  const body = Buffer.concat([
+    encodeOtlpLogsRequest([{ timeMs: Date.now(), body: 'hello' }]),
+    unknownField,
+  ]);
   await collector.send('logs', 'garbage');
   await collector.send('logs', body);
   await expect.poll(() => asked.length).toBe(1);

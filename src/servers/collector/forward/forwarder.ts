@@ -2,11 +2,11 @@ import type { Host, Timer } from '../../../foundation/host/index.ts';
 import { describeError } from '../../../foundation/std/index.ts';
 import type { Logger } from '../../../foundation/telemetry/index.ts';
 import { limits } from '../limits.ts';
-import type { RawRequest } from '../otlp/decode.ts';
-import { contentTypes } from '../otlp/responses.ts';
+import type { UndecodedOtlpRequest } from '../otlp/decode.ts';
+import { otlpContentTypes } from '../otlp/responses.ts';
 import type { OtlpForwardingSettings } from '../settings.ts';
 
-export interface ForwarderOptions extends OtlpForwardingSettings {
+export interface TelemetryForwarderOptions extends OtlpForwardingSettings {
   readonly host: Pick<Host, 'clock' | 'random'>;
   readonly log: Logger;
 }
@@ -28,8 +28,8 @@ interface ForwardTally {
  */
 export class TelemetryForwarder {
   readonly tally: ForwardTally = { sent: 0, dropped: 0, refused: 0 };
-  readonly #options: ForwarderOptions;
-  readonly #waiting: RawRequest[] = [];
+  readonly #options: TelemetryForwarderOptions;
+  readonly #waiting: UndecodedOtlpRequest[] = [];
   #waitingBytes = 0;
   readonly #inFlight = new Set<Promise<void>>();
   readonly #end = new AbortController();
@@ -38,7 +38,7 @@ export class TelemetryForwarder {
   #pause: Timer | undefined;
   #onIdle: (() => void) | undefined;
 
-  constructor(options: ForwarderOptions) {
+  constructor(options: TelemetryForwarderOptions) {
     this.#options = options;
   }
 
@@ -46,7 +46,7 @@ export class TelemetryForwarder {
     return this.#waitingBytes;
   }
 
-  offer(request: RawRequest): void {
+  offer(request: UndecodedOtlpRequest): void {
     this.#waiting.push(request);
     this.#waitingBytes += request.body.length;
     this.#evict();
@@ -99,7 +99,7 @@ export class TelemetryForwarder {
     }
   }
 
-  async #forward(request: RawRequest): Promise<void> {
+  async #forward(request: UndecodedOtlpRequest): Promise<void> {
     try {
       const response = await this.#post(request);
       if (response.ok) {
@@ -124,13 +124,13 @@ export class TelemetryForwarder {
     }
   }
 
-  async #post({ signal, isJson, isGzipped, body }: RawRequest): Promise<Response> {
+  async #post({ signal, isJson, isGzipped, body }: UndecodedOtlpRequest): Promise<Response> {
     const { endpoint, headers } = this.#options;
     const response = await fetch(`${endpoint.replace(/\/$/, '')}/v1/${signal}`, {
       method: 'POST',
       headers: {
         ...headers,
-        'content-type': isJson ? contentTypes.json : contentTypes.protobuf,
+        'content-type': isJson ? otlpContentTypes.json : otlpContentTypes.protobuf,
         ...(isGzipped ? { 'content-encoding': 'gzip' } : {}),
       },
       body: new Uint8Array(body),
@@ -140,7 +140,7 @@ export class TelemetryForwarder {
     return response;
   }
 
-  #retry(request: RawRequest, why: string, retryAfterS: number): void {
+  #retry(request: UndecodedOtlpRequest, why: string, retryAfterS: number): void {
     this.#waiting.unshift(request);
     this.#waitingBytes += request.body.length;
     this.#evict();

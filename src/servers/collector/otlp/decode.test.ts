@@ -3,23 +3,23 @@ import fc from 'fast-check';
 import { afterAll, expect, it } from 'vitest';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import { findMetrics } from '../query/known.ts';
+import { listStoredMetrics } from '../query/known.ts';
 import { countLogs } from '../query/log-counts.ts';
 import { findLogs } from '../query/logs.ts';
-import { findSeries } from '../query/series.ts';
+import { findMetricSeries } from '../query/series.ts';
 import { findTrace, findTraces } from '../query/traces.ts';
 import {
-  logsRequest,
-  metricsRequest,
+  encodeOtlpLogsRequest,
+  encodeOtlpMetricsRequest,
+  encodeOtlpTracesRequest,
   msToNanoseconds,
   otlpAttributes,
-  tracesRequest,
 } from '../testing/messages.ts';
-import { logQuery, StoreUnderTest } from '../testing/store.ts';
+import { logQuery, TelemetryStoreUnderTest } from '../testing/store.ts';
 import { decodeOtlpRequest, type OtlpSignal } from './decode.ts';
 
 const nowMs = Date.UTC(2026, 1, 3, 12);
-const store = new StoreUnderTest();
+const store = new TelemetryStoreUnderTest();
 afterAll(() => store.remove());
 
 const time = { timeUnixNano: msToNanoseconds(nowMs), startTimeUnixNano: msToNanoseconds(nowMs - 1_000) };
@@ -30,10 +30,10 @@ const exponential = { ...point, count: 3n, sum: 7, scale: 2, positive: { offset:
 
 /** Valid requests that use every kind of field. */
 const requests: readonly (readonly [OtlpSignal, Uint8Array])[] = [
-  ['logs', logsRequest([{ timeMs: nowMs, body: 'a line', fields, traceId: 'ab'.repeat(16) }])],
+  ['logs', encodeOtlpLogsRequest([{ timeMs: nowMs, body: 'a line', fields, traceId: 'ab'.repeat(16) }])],
   [
     'traces',
-    tracesRequest([
+    encodeOtlpTracesRequest([
       {
         traceId: Buffer.alloc(16, 1),
         spanId: Buffer.alloc(8, 1),
@@ -50,7 +50,7 @@ const requests: readonly (readonly [OtlpSignal, Uint8Array])[] = [
   ],
   [
     'metrics',
-    metricsRequest([
+    encodeOtlpMetricsRequest([
       {
         name: 'a',
         data: {
@@ -98,7 +98,7 @@ it('can query everything that was stored from corrupted requests', () => {
   };
   const found = findTraces(archive, { ...ofTraces, limit: 200 }).traces;
   for (const { traceId } of found) expect(findTrace(archive, traceId).length).toBeGreaterThan(0);
-  const names = findMetrics(archive).map(({ name }) => name);
+  const names = listStoredMetrics(archive).map(({ name }) => name);
   const common = {
     ...who,
     ...range,
@@ -107,7 +107,7 @@ it('can query everything that was stored from corrupted requests', () => {
     quantiles: [0.5],
     combine: 'sum' as const,
   };
-  for (const name of names) expect(findSeries(archive, { ...common, name }).kind).toBeDefined();
+  for (const name of names) expect(findMetricSeries(archive, { ...common, name }).kind).toBeDefined();
   expect([records.length, found.length, names.length].every((count) => count > 0)).toBe(true);
   expect(store.damaged).toEqual([]);
 });
@@ -185,7 +185,9 @@ it('rejects a histogram with too many buckets, and stores the other points', () 
   const bucketCounts = new Array<bigint>(limits.bucketsMax + 1).fill(1n);
   const large = { ...exponential, positive: { offset: 1, bucketCounts } };
   const data = { aggregationTemporality: 2, dataPoints: [large, exponential] };
-  const body = metricsRequest([{ name: 'm', data: { case: 'exponentialHistogram', value: data } }]);
+  const body = encodeOtlpMetricsRequest([
+    { name: 'm', data: { case: 'exponentialHistogram', value: data } },
+  ]);
   const { points, refused } = decodeOtlpRequest({ signal: 'metrics', isJson: false }, body, nowMs);
   expect([points.length, refused.message]).toEqual([1, 'Not stored: 1 over 262144 characters.']);
 });

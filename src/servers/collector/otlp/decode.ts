@@ -17,7 +17,7 @@ import {
 } from '../gen/otlp_pb.js';
 import { limits } from '../limits.ts';
 import type { TelemetryBatch } from '../records.ts';
-import { RejectionCounts } from '../refusals.ts';
+import { TelemetryRejectionCounts } from '../refusals.ts';
 import { DecodedSizeBudget } from './budget.ts';
 import { countJsonValues, countProtobufValues, otlpRecordListFieldNames } from './count.ts';
 import { readOtlpLogs } from './logs.ts';
@@ -29,7 +29,7 @@ export const otlpSignals = ['logs', 'traces', 'metrics'] as const;
 export type OtlpSignal = (typeof otlpSignals)[number];
 
 /** An undecoded request. */
-export interface RawRequest {
+export interface UndecodedOtlpRequest {
   readonly signal: OtlpSignal;
   readonly isJson: boolean;
   readonly isGzipped: boolean;
@@ -40,7 +40,7 @@ export interface RawRequest {
  * Decompresses a body. Throws `out_of_range` if the result is too large, and `invalid_argument` if it is not
  * gzip.
  */
-export function decompressBody({ isGzipped, body }: RawRequest): Uint8Array {
+export function decompressBody({ isGzipped, body }: UndecodedOtlpRequest): Uint8Array {
   if (!isGzipped) return body;
   try {
     return gunzipSync(body, { maxOutputLength: limits.bodyBytesMax });
@@ -50,7 +50,7 @@ export function decompressBody({ isGzipped, body }: RawRequest): Uint8Array {
   }
 }
 
-type Encoding = Pick<RawRequest, 'signal' | 'isJson'>;
+type Encoding = Pick<UndecodedOtlpRequest, 'signal' | 'isJson'>;
 
 /**
  * Decodes a decompressed body, all or nothing. Throws `invalid_argument` if it is malformed, and
@@ -64,7 +64,7 @@ export function decodeOtlpRequest(
 ): TelemetryBatch {
   checkValues(encoding, body);
   const { signal, isJson } = encoding;
-  const refused = new RejectionCounts();
+  const refused = new TelemetryRejectionCounts();
   const nothing = { logs: [], spans: [], points: [], refused };
   const message = <Schema extends DescMessage>(schema: Schema): MessageShape<Schema> =>
     isJson

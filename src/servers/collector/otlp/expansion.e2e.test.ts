@@ -2,7 +2,7 @@ import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { type CollectorUnderTest, startCollector } from '../testing/collector.ts';
 import { decompressionBombRequests } from '../testing/expanding.ts';
-import { logsRequest } from '../testing/messages.ts';
+import { encodeOtlpLogsRequest } from '../testing/messages.ts';
 
 let collector: CollectorUnderTest;
 
@@ -22,6 +22,6 @@ it.each(decompressionBombRequests(Date.now()))('responds 413 to %s in %s', async
 it('stores none of the rejected requests, and still accepts a large ordinary one', async () => {
   expect((await collector.get('/v1/logs')).body.records).toEqual([]);
   const line = { timeMs: Date.now(), body: 'word '.repeat(100), fields: { path: '/a'.repeat(100) } };
-  const { status, bytes } = await collector.send('logs', logsRequest(Array(10_000).fill(line)));
+  const { status, bytes } = await collector.send('logs', encodeOtlpLogsRequest(Array(10_000).fill(line)));
   expect([status, bytes.length]).toEqual([200, 0]);
 });

@@ -6,7 +6,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { Exporter, Meter, readTelemetryEnvironment } from '../../../foundation/telemetry/index.ts';
 import { decodeOtlpRequest, decompressBody, otlpSignals } from './decode.ts';
-import { encodeFailureResponse, encodeSuccessResponse } from './responses.ts';
+import { encodeOtlpFailureResponse, encodeOtlpSuccessResponse } from './responses.ts';
 
 /** Tests the services' exporter against the collector's decoder, which uses the generated OTLP schemas. */
 
@@ -91,12 +91,22 @@ const partly = { stored: 0, refused: [['ancient', 2] as const], message: 'too ol
 
 it.each([
   [401, 'text/plain', 'bad key s3cr3t-key', 'responded 401: bad key ***'],
-  [400, 'application/x-protobuf', encodeFailureResponse('no tenant', false), 'responded 400: no tenant'],
-  [200, 'application/json', encodeSuccessResponse('metrics', true, partly), 'rejected 2 records: too old'],
+  [
+    400,
+    'application/x-protobuf',
+    encodeOtlpFailureResponse('no tenant', false),
+    'responded 400: no tenant',
+  ],
+  [
+    200,
+    'application/json',
+    encodeOtlpSuccessResponse('metrics', true, partly),
+    'rejected 2 records: too old',
+  ],
   [
     200,
     'application/x-protobuf',
-    encodeSuccessResponse('metrics', false, partly),
+    encodeOtlpSuccessResponse('metrics', false, partly),
     'rejected 2 records: too old',
   ],
   [503, 'text/plain', '', 'responded 503'],

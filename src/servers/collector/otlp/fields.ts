@@ -6,14 +6,14 @@ import type { ProtobufReader } from './reader.ts';
 import { attributeTextOf, boundedJson, type JsonAttribute, toJsonAttribute } from './values.ts';
 
 /** The stored form of a log attribute. */
-export interface StoredAttribute {
+export interface StoredLogAttribute {
   /** The attribute as a JSON object member: `"name":value`. */
   readonly json: string;
   /** The attribute's search terms. */
   readonly words: string;
 }
 
-export function toStoredAttribute(name: string, value: JsonAttribute): StoredAttribute {
+export function toStoredLogAttribute(name: string, value: JsonAttribute): StoredLogAttribute {
   // The text is truncated, because a longer one makes its record too large to be stored anyway.
   const text = attributeTextOf(value).slice(0, limits.recordCharsMax);
   return {
@@ -23,10 +23,10 @@ export function toStoredAttribute(name: string, value: JsonAttribute): StoredAtt
 }
 
 /** Most attributes recur across records, so they are cached by their bytes. */
-const known = new Map<string, StoredAttribute>();
+const known = new Map<string, StoredLogAttribute>();
 
 /** Reads an OTLP KeyValue. */
-export function readAttribute(reader: ProtobufReader): StoredAttribute {
+export function readOtlpAttribute(reader: ProtobufReader): StoredLogAttribute {
   const end = reader.enter();
   if (end - reader.pos > limits.knownFieldBytesMax) return readNewField(reader, end);
   const start = reader.pos;
@@ -40,21 +40,21 @@ export function readAttribute(reader: ProtobufReader): StoredAttribute {
   return field;
 }
 
-function readNewField(reader: ProtobufReader, end: number): StoredAttribute {
+function readNewField(reader: ProtobufReader, end: number): StoredLogAttribute {
   let name = '';
   let value: JsonAttribute = null;
   while (reader.pos < end) {
     const [field, wireType] = reader.tag();
     if (field === 1) name = reader.text();
-    else if (field === 2) value = readAttributeValue(reader);
+    else if (field === 2) value = readOtlpAttributeValue(reader);
     else reader.skip(wireType, field);
   }
   reader.leave(end);
-  return toStoredAttribute(name, value);
+  return toStoredLogAttribute(name, value);
 }
 
 /** Reads an OTLP AnyValue. */
-export function readAttributeValue(reader: ProtobufReader): JsonAttribute {
+export function readOtlpAttributeValue(reader: ProtobufReader): JsonAttribute {
   const end = reader.enter();
   const start = reader.pos;
   if (start === end) return null;

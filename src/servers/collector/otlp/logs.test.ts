@@ -5,9 +5,9 @@ import {
   type LogRecordSchema,
   ResourceLogsSchema,
 } from '../gen/otlp_pb.js';
-import { RejectionCounts } from '../refusals.ts';
+import { TelemetryRejectionCounts } from '../refusals.ts';
 import {
-  logsRequest,
+  encodeOtlpLogsRequest,
   msToNanoseconds,
   otlpAttributes,
   testResourceAttributes,
@@ -21,7 +21,7 @@ function read(record: MessageInitShape<typeof LogRecordSchema>, scope = '') {
   const resourceLogs = [{ resource: { attributes: otlpAttributes(testResourceAttributes) }, scopeLogs }];
   const request = create(ExportLogsServiceRequestSchema, { resourceLogs });
   const body = Buffer.from(toBinary(ExportLogsServiceRequestSchema, request));
-  const [first] = readOtlpLogs(body, new RejectionCounts(), nowMs);
+  const [first] = readOtlpLogs(body, new TelemetryRejectionCounts(), nowMs);
   return { ...first, fields: JSON.parse(first?.fields ?? '{}') };
 }
 
@@ -89,7 +89,7 @@ it('reads a resource that follows its records, and replaces invalid UTF-8', () =
   ]);
   const records = readOtlpLogs(
     Buffer.concat([Buffer.from([10, both.length]), both]),
-    new RejectionCounts(),
+    new TelemetryRejectionCounts(),
     nowMs,
   );
   expect(records).toMatchObject([{ source: { service: 'shop' }, body: 'a\ufffdb' }]);
@@ -98,9 +98,11 @@ it('reads a resource that follows its records, and replaces invalid UTF-8', () =
 it('rejects a field whose length extends beyond its enclosing message', () => {
   const lines = [{ timeMs: nowMs, body: 'mine', fields: { a: 'b' } }];
   const body = Buffer.from(
-    logsRequest([...lines, { timeMs: nowMs, body: 'the secret of another record' }]),
+    encodeOtlpLogsRequest([...lines, { timeMs: nowMs, body: 'the secret of another record' }]),
   );
   const name = body.indexOf(Buffer.from([10, 1, 97]));
   body[name + 1] = 30;
-  expect(() => readOtlpLogs(body, new RejectionCounts(), nowMs)).toThrow('a part is longer than its whole');
+  expect(() => readOtlpLogs(body, new TelemetryRejectionCounts(), nowMs)).toThrow(
+    'a part is longer than its whole',
+  );
 });

@@ -2,9 +2,18 @@ import { create, type DescMessage, fromBinary, type MessageShape } from '@bufbui
 import { InstrumentationScopeSchema, ResourceSchema } from '../gen/otlp_pb.js';
 import { limits } from '../limits.ts';
 import { type LogLevelName, type LogRecord, logLevels, type TelemetrySource } from '../records.ts';
-import { type RejectionCounts, type RejectionReason, timestampRejectionReason } from '../refusals.ts';
+import {
+  type TelemetryRejectionCounts,
+  type TelemetryRejectionReason,
+  timestampRejectionReason,
+} from '../refusals.ts';
 import { DecodedSizeBudget } from './budget.ts';
-import { readAttribute, readAttributeValue, type StoredAttribute, toStoredAttribute } from './fields.ts';
+import {
+  readOtlpAttribute,
+  readOtlpAttributeValue,
+  type StoredLogAttribute,
+  toStoredLogAttribute,
+} from './fields.ts';
 import { ProtobufReader } from './reader.ts';
 import { attributeTextOf, telemetrySourceOf, validTraceOrSpanId } from './values.ts';
 
@@ -17,7 +26,7 @@ import { attributeTextOf, telemetrySourceOf, validTraceOrSpanId } from './values
 /** What the records of one scope have in common. */
 interface Common {
   readonly source: TelemetrySource;
-  readonly scope: StoredAttribute | undefined;
+  readonly scope: StoredLogAttribute | undefined;
   readonly nowMs: number;
   readonly budget: DecodedSizeBudget;
 }
@@ -25,7 +34,7 @@ interface Common {
 /** The log records of an ExportLogsServiceRequest that can be stored; the others are counted in `refused`. */
 export function readOtlpLogs(
   body: Buffer,
-  refused: RejectionCounts,
+  refused: TelemetryRejectionCounts,
   nowMs: number,
   budget = new DecodedSizeBudget(),
 ): LogRecord[] {
@@ -35,7 +44,7 @@ export function readOtlpLogs(
     const source = telemetrySourceOf(headOf(reader, resourceEnd, ResourceSchema), budget);
     for (const scopeEnd of reader.messages(2, resourceEnd)) {
       const { name } = headOf(reader, scopeEnd, InstrumentationScopeSchema);
-      const scope = name === '' ? undefined : toStoredAttribute('otel.scope.name', name);
+      const scope = name === '' ? undefined : toStoredLogAttribute('otel.scope.name', name);
       budget.addChars(scope?.json.length ?? 0);
       for (const end of reader.messages(2, scopeEnd)) {
         budget.addRecords(1);
@@ -70,7 +79,7 @@ function readLog(
   reader: ProtobufReader,
   end: number,
   { source, scope, nowMs, budget }: Common,
-): LogRecord | RejectionReason {
+): LogRecord | TelemetryRejectionReason {
   let happenedMs = 0;
   let seenMs = 0;
   let severity = 0;
@@ -78,7 +87,7 @@ function readLog(
   let body = '';
   let traceId: Buffer | null = null;
   let spanId: Buffer | null = null;
-  const fields: StoredAttribute[] = [];
+  const fields: StoredLogAttribute[] = [];
 
   // Rejects a record that must exceed the character limit, since a character takes at most four bytes.
   if (end - reader.pos > 4 * limits.recordCharsMax) return 'too-large';
@@ -88,11 +97,11 @@ function readLog(
     else if (field === 11) seenMs = reader.timeMs();
     else if (field === 2) severity = reader.int32();
     else if (field === 3) severityText = reader.text();
-    else if (field === 5) body = attributeTextOf(readAttributeValue(reader));
-    else if (field === 6) fields.push(readAttribute(reader));
+    else if (field === 5) body = attributeTextOf(readOtlpAttributeValue(reader));
+    else if (field === 6) fields.push(readOtlpAttribute(reader));
     else if (field === 9) traceId = validTraceOrSpanId(reader.part(reader.enter()), 16) ?? null;
     else if (field === 10) spanId = validTraceOrSpanId(reader.part(reader.enter()), 8) ?? null;
-    else if (field === 12) fields.push(toStoredAttribute('event.name', reader.text()));
+    else if (field === 12) fields.push(toStoredLogAttribute('event.name', reader.text()));
     else reader.skip(wireType, field);
   }
 
@@ -114,7 +123,7 @@ function readLog(
 }
 
 /** Returns a record's search terms besides its body: its trace, its values, and each attribute as a whole. */
-function wordsOf(fields: readonly StoredAttribute[], traceId: Buffer | null): string {
+function wordsOf(fields: readonly StoredLogAttribute[], traceId: Buffer | null): string {
   let words = traceId === null ? '' : traceId.toString('hex');
   for (const field of fields) {
     if (words.length >= limits.searchableCharsMax) break;

@@ -7,9 +7,13 @@ import {
   type NumberDataPoint,
 } from '../gen/otlp_pb.js';
 import { limits } from '../limits.ts';
-import type { MetricPointRecord, MetricSeries, SeriesKind, TelemetrySource } from '../records.ts';
-import { type RejectionCounts, type RejectionReason, timestampRejectionReason } from '../refusals.ts';
-import { explicitBuckets, exponentialBuckets } from './buckets.ts';
+import type { MetricPointRecord, MetricSeries, MetricSeriesKind, TelemetrySource } from '../records.ts';
+import {
+  type TelemetryRejectionCounts,
+  type TelemetryRejectionReason,
+  timestampRejectionReason,
+} from '../refusals.ts';
+import { explicitHistogramBuckets, exponentialHistogramBuckets } from './buckets.ts';
 import type { DecodedSizeBudget } from './budget.ts';
 import {
   boundedJson,
@@ -25,7 +29,7 @@ const noValueFlag = 1;
 /** The points of a request that can be stored; the others are counted in `refused`. */
 export function readOtlpMetricPoints(
   request: ExportMetricsServiceRequest,
-  refused: RejectionCounts,
+  refused: TelemetryRejectionCounts,
   nowMs: number,
   budget: DecodedSizeBudget,
 ): MetricPointRecord[] {
@@ -83,7 +87,7 @@ type Measured = Pick<MetricPointRecord, 'value' | 'count' | 'buckets'>;
 /** Returns a point's value, or the reason why it cannot be stored. */
 function measuredOf(
   point: NonNullable<Metric['data']['value']>['dataPoints'][number],
-): Measured | RejectionReason {
+): Measured | TelemetryRejectionReason {
   if ('value' in point) return numberOf(point);
   if ('explicitBounds' in point) return histogramOf(point);
   if ('zeroCount' in point) return exponentialOf(point);
@@ -91,22 +95,22 @@ function measuredOf(
   return { ...totalsOf(point), buckets: '[]' };
 }
 
-function numberOf({ value }: NumberDataPoint): Measured | RejectionReason {
+function numberOf({ value }: NumberDataPoint): Measured | TelemetryRejectionReason {
   const number = Number(value.value);
   return Number.isFinite(number) ? { value: number, count: 0, buckets: null } : 'no-value';
 }
 
-function histogramOf(point: HistogramDataPoint): Measured | RejectionReason {
+function histogramOf(point: HistogramDataPoint): Measured | TelemetryRejectionReason {
   if (point.bucketCounts.length > limits.bucketsMax) return 'too-large';
-  const buckets = explicitBuckets(point);
+  const buckets = explicitHistogramBuckets(point);
   return buckets === undefined ? 'no-value' : { ...totalsOf(point), buckets: JSON.stringify(buckets) };
 }
 
-function exponentialOf(point: ExponentialHistogramDataPoint): Measured | RejectionReason {
+function exponentialOf(point: ExponentialHistogramDataPoint): Measured | TelemetryRejectionReason {
   const { positive, negative } = point;
   const count = (positive?.bucketCounts.length ?? 0) + (negative?.bucketCounts.length ?? 0);
   if (count > limits.bucketsMax) return 'too-large';
-  return { ...totalsOf(point), buckets: JSON.stringify(exponentialBuckets(point)) };
+  return { ...totalsOf(point), buckets: JSON.stringify(exponentialHistogramBuckets(point)) };
 }
 
 function totalsOf(point: { readonly sum?: number | undefined; readonly count: bigint }) {
@@ -122,7 +126,7 @@ function seriesOf({ name, unit, data }: Metric, source: TelemetrySource): Omit<M
   return { source, name, unit, kind: kindOf(data), isDelta };
 }
 
-function kindOf(data: Metric['data']): SeriesKind {
+function kindOf(data: Metric['data']): MetricSeriesKind {
   if (data.case === 'gauge') return 'gauge';
   if (data.case === 'sum') return data.value.isMonotonic ? 'counter' : 'total';
   return 'histogram';

@@ -6,7 +6,7 @@ import { RawConnection } from '../../../application/service/testing/index.ts';
 import { ExportLogsServiceResponseSchema, FailureSchema } from '../gen/otlp_pb.js';
 import { limits } from '../limits.ts';
 import { type CollectorUnderTest, startCollector } from '../testing/collector.ts';
-import { logsRequest, msToNanoseconds, tracesRequest } from '../testing/messages.ts';
+import { encodeOtlpLogsRequest, encodeOtlpTracesRequest, msToNanoseconds } from '../testing/messages.ts';
 import { requireKeyUnlessLocal } from './routes.ts';
 
 let collector: CollectorUnderTest;
@@ -73,7 +73,7 @@ it('deduplicates a request that is retried with the same Idempotency-Key', async
 
 it('does not deduplicate a different body or signal under a reused key', async () => {
   const headers = { 'idempotency-key': 'reused' };
-  const bodyOf = (body: string) => logsRequest([{ timeMs: Date.now(), body }]);
+  const bodyOf = (body: string) => encodeOtlpLogsRequest([{ timeMs: Date.now(), body }]);
   for (const text of ['reused one', 'reused two']) await collector.send('logs', bodyOf(text), headers);
   const third = example({ body: { stringValue: 'reused three' } });
   await collector.send('traces', third, { ...json, ...headers });
@@ -82,7 +82,7 @@ it('does not deduplicate a different body or signal under a reused key', async (
 });
 
 it('deduplicates with a 1000-character Idempotency-Key', async () => {
-  const body = logsRequest([{ timeMs: Date.now(), body: 'lengthy' }]);
+  const body = encodeOtlpLogsRequest([{ timeMs: Date.now(), body: 'lengthy' }]);
   const headers = { 'idempotency-key': 'k'.repeat(1_000) };
   await collector.send('logs', body, headers);
   await collector.send('logs', body, headers);
@@ -90,7 +90,7 @@ it('deduplicates with a 1000-character Idempotency-Key', async () => {
 });
 
 it('accepts plain and gzipped protobuf, and responds in protobuf', async () => {
-  const body = logsRequest([{ timeMs: Date.now(), body: 'packed' }]);
+  const body = encodeOtlpLogsRequest([{ timeMs: Date.now(), body: 'packed' }]);
   for (const [sent, headers] of [
     [body, {}],
     [gzipSync(body), { 'content-encoding': 'gzip' }],
@@ -110,7 +110,7 @@ it('accepts plain and gzipped protobuf, and responds in protobuf', async () => {
 it('reports rejected records as a partial success, and stores the rest', async () => {
   const now = Date.now();
   const lines = [now, now + hourMs, now - 25 * hourMs].map((timeMs) => ({ timeMs, body: 'partly' }));
-  const { status, bytes } = await collector.send('logs', logsRequest(lines));
+  const { status, bytes } = await collector.send('logs', encodeOtlpLogsRequest(lines));
   expect(status).toBe(200);
   const message = fromBinary(ExportLogsServiceResponseSchema, bytes).partialSuccess;
   expect(message).toMatchObject({
@@ -125,7 +125,7 @@ it('reports rejected records as a partial success, and stores the rest', async (
     { ...span, endTimeUnixNano: at(1), traceId: Buffer.alloc(16) },
     { ...span, startTimeUnixNano: 0n },
   ];
-  expect((await collector.send('traces', tracesRequest(spans))).bytes.toString()).toContain(
+  expect((await collector.send('traces', encodeOtlpTracesRequest(spans))).bytes.toString()).toContain(
     'Not stored: 1 ended before it started; 1 without a valid trace id and span id; 1 without a time.',
   );
   const { body } = await collector.get('/v1/status');
@@ -138,7 +138,7 @@ it('reports rejected records as a partial success, and stores the rest', async (
 it('returns 429 with Retry-After when the intake queue is full', async () => {
   const busy = await startCollector({}, { waitingBytesMax: 0 });
   try {
-    const { status, headers, bytes } = await busy.send('traces', tracesRequest([]));
+    const { status, headers, bytes } = await busy.send('traces', encodeOtlpTracesRequest([]));
     expect([status, headers.get('retry-after')]).toEqual([429, '1']);
     expect(fromBinary(FailureSchema, bytes).message).toContain('The collector is busy');
     expect((await busy.get('/v1/status')).body.signals).toMatchObject({ traces: { busyRequests: 1 } });
@@ -153,7 +153,9 @@ it('counts a partially received body against the queue limit', async () => {
   const port = Number(new URL(small.address).port);
   const sender = await RawConnection.open(port);
   try {
-    const line = Buffer.from(logsRequest([{ timeMs: Date.now(), body: 'in pieces' }])).toString('latin1');
+    const line = Buffer.from(encodeOtlpLogsRequest([{ timeMs: Date.now(), body: 'in pieces' }])).toString(
+      'latin1',
+    );
     const pieces = [...line].map((byte) => `1\r\n${byte}\r\n`).join('');
     sender.write(Buffer.from(`${head}transfer-encoding: chunked\r\n\r\n${pieces}0\r\n\r\n`, 'latin1'));
     expect((await sender.answer()).status).toBe(200);
@@ -181,7 +183,7 @@ it('times out a stalled request, and frees its queue capacity', async () => {
   try {
     const head = 'POST /v1/logs HTTP/1.1\r\nhost: x\r\ncontent-type: application/x-protobuf\r\n';
     stalled.write(`${head}content-length: 100001\r\n\r\n${'x'.repeat(100_000)}`);
-    const body = logsRequest([{ timeMs: Date.now(), body: 'next' }]);
+    const body = encodeOtlpLogsRequest([{ timeMs: Date.now(), body: 'next' }]);
     await expect.poll(async () => (await small.send('logs', body)).status).toBe(429);
     expect((await stalled.answer()).status).toBe(408);
     await expect.poll(async () => (await small.send('logs', body)).status).toBe(200);

@@ -14,10 +14,10 @@ import {
 import type { TelemetryStoreResult } from '../store/thread.ts';
 import type { OtlpSignal } from './decode.ts';
 
-export const contentTypes = { json: 'application/json', protobuf: 'application/x-protobuf' } as const;
+export const otlpContentTypes = { json: 'application/json', protobuf: 'application/x-protobuf' } as const;
 
 /** Returns the body of a success response, in the encoding of the request. */
-export function encodeSuccessResponse(
+export function encodeOtlpSuccessResponse(
   signal: OtlpSignal,
   isJson: boolean,
   { refused, message }: TelemetryStoreResult,
@@ -36,7 +36,7 @@ export function encodeSuccessResponse(
   }
 }
 
-export function encodeFailureResponse(message: string, isJson: boolean): string | Buffer {
+export function encodeOtlpFailureResponse(message: string, isJson: boolean): string | Buffer {
   return encode(FailureSchema, { message }, isJson);
 }
 

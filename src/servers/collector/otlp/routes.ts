@@ -1,9 +1,9 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest, onRequestHookHandler } from 'fastify';
 import { isLoopback } from '../../../application/service/index.ts';
-import { HttpProblem } from '../errors.ts';
+import { HttpStatusError } from '../errors.ts';
 import type { TelemetryIntake } from '../intake.ts';
-import { otlpSignals, type RawRequest } from './decode.ts';
-import { contentTypes, encodeFailureResponse, encodeSuccessResponse } from './responses.ts';
+import { otlpSignals, type UndecodedOtlpRequest } from './decode.ts';
+import { encodeOtlpFailureResponse, encodeOtlpSuccessResponse, otlpContentTypes } from './responses.ts';
 
 /** OTLP/HTTP: `POST /v1/logs`, `/v1/traces` and `/v1/metrics`. */
 export function addOtlpRoutes(
@@ -28,8 +28,8 @@ export function addOtlpRoutes(
         const { isJson, isGzipped } = encodingOf(request);
         const { 'idempotency-key': key } = request.headers;
         const stored = await intake.take({ signal, isJson, isGzipped }, request.raw, String(key ?? ''));
-        reply.type(isJson ? contentTypes.json : contentTypes.protobuf);
-        return encodeSuccessResponse(signal, isJson, stored);
+        reply.type(isJson ? otlpContentTypes.json : otlpContentTypes.protobuf);
+        return encodeOtlpSuccessResponse(signal, isJson, stored);
       });
     }
   });
@@ -43,17 +43,21 @@ export function requireKeyUnlessLocal(requireKey: onRequestHookHandler): onReque
   };
 }
 
-function encodingOf({ headers }: FastifyRequest): Pick<RawRequest, 'isJson' | 'isGzipped'> {
+function encodingOf({ headers }: FastifyRequest): Pick<UndecodedOtlpRequest, 'isJson' | 'isGzipped'> {
   const type = typeOf(headers['content-type']);
-  if (type !== contentTypes.json && type !== contentTypes.protobuf) {
-    const text = `Send OTLP as ${contentTypes.protobuf} or as ${contentTypes.json}.`;
-    throw new HttpProblem(415, 'invalid_argument', text);
+  if (type !== otlpContentTypes.json && type !== otlpContentTypes.protobuf) {
+    const text = `Send OTLP as ${otlpContentTypes.protobuf} or as ${otlpContentTypes.json}.`;
+    throw new HttpStatusError(415, 'invalid_argument', text);
   }
   const encoding = headers['content-encoding']?.trim().toLowerCase() ?? 'identity';
   if (encoding !== 'gzip' && encoding !== 'identity') {
-    throw new HttpProblem(415, 'invalid_argument', 'Send the body uncompressed, or compressed with gzip.');
+    throw new HttpStatusError(
+      415,
+      'invalid_argument',
+      'Send the body uncompressed, or compressed with gzip.',
+    );
   }
-  return { isJson: type === contentTypes.json, isGzipped: encoding === 'gzip' };
+  return { isJson: type === otlpContentTypes.json, isGzipped: encoding === 'gzip' };
 }
 
 function typeOf(contentType: string | undefined): string {
@@ -63,7 +67,7 @@ function typeOf(contentType: string | undefined): string {
 /** OTLP wants every error as a google.rpc.Status, encoded as the request is. */
 function statusInstead(request: FastifyRequest, reply: FastifyReply, payload: string): string | Buffer {
   const { error } = JSON.parse(payload) as { readonly error: { readonly message: string } };
-  const isJson = typeOf(request.headers['content-type']) !== contentTypes.protobuf;
-  reply.type(isJson ? contentTypes.json : contentTypes.protobuf);
-  return encodeFailureResponse(error.message, isJson);
+  const isJson = typeOf(request.headers['content-type']) !== otlpContentTypes.protobuf;
+  reply.type(isJson ? otlpContentTypes.json : otlpContentTypes.protobuf);
+  return encodeOtlpFailureResponse(error.message, isJson);
 }

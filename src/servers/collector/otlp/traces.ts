@@ -1,14 +1,14 @@
 import { type ExportTraceServiceRequest, type Span, StatusCode } from '../gen/otlp_pb.js';
 import { limits } from '../limits.ts';
 import { type SpanRecord, spanKinds, type TelemetrySource } from '../records.ts';
-import { type RejectionCounts, timestampRejectionReason } from '../refusals.ts';
+import { type TelemetryRejectionCounts, timestampRejectionReason } from '../refusals.ts';
 import type { DecodedSizeBudget } from './budget.ts';
 import { boundedJson, telemetrySourceOf, toJsonAttributes, validTraceOrSpanId } from './values.ts';
 
 /** The spans of a request that can be stored; the others are counted in `refused`. */
 export function readOtlpSpans(
   request: ExportTraceServiceRequest,
-  refused: RejectionCounts,
+  refused: TelemetryRejectionCounts,
   nowMs: number,
   budget: DecodedSizeBudget,
 ): SpanRecord[] {

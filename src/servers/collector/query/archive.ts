@@ -3,16 +3,16 @@ import { describeError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { TelemetrySource } from '../records.ts';
 import { listTelemetryFileStartTimes, telemetryFilePathOf } from '../store/folder.ts';
-import { recordIdEpochMs, recordIdLayout } from '../store/record-id.ts';
-import { schemaVersion } from '../store/schema.ts';
-import { sqliteFailure } from '../store/sqlite-failure.ts';
+import { telemetryRecordIdEpochMs, telemetryRecordIdLayout } from '../store/record-id.ts';
+import { telemetrySchemaVersion } from '../store/schema.ts';
+import { sqliteFailureKindOf } from '../store/sqlite-failure.ts';
 import { matchesListFilter } from './log-filter.ts';
 import type { TelemetrySourceFilter } from './query-string.ts';
 
 export type SqliteRow = Readonly<Record<string, string | number | Uint8Array | null>>;
 
 /** Read access to all telemetry files, which are SQLite files that each hold one period of telemetry. */
-export class TelemetryArchive {
+export class TelemetryFileSetReader {
   readonly #folder: string;
   readonly #onDamaged: (startMs: number, error: string) => void;
   readonly #slices = new Map<number, TelemetryFileReader>();
@@ -44,7 +44,7 @@ export class TelemetryArchive {
         this.#slices.set(startMs, slice);
         yield run(slice);
       } catch (error) {
-        const failure = sqliteFailure(error);
+        const failure = sqliteFailureKindOf(error);
         if (failure === undefined) throw error;
         // Only damaged files are reported. A transient failure may be over by the next query, and a file that
         // was removed during the read no longer matters.
@@ -73,14 +73,14 @@ export class TelemetryFileReader {
   static open(folder: string, startMs: number): TelemetryFileReader | undefined {
     const slice = new TelemetryFileReader(telemetryFilePathOf(folder, startMs), startMs);
     const [version] = slice.all('PRAGMA user_version');
-    if (version?.user_version === schemaVersion) return slice;
+    if (version?.user_version === telemetrySchemaVersion) return slice;
     slice.close();
     return undefined;
   }
 
   private constructor(file: string, startMs: number) {
     this.startMs = startMs;
-    this.epochMs = recordIdEpochMs(startMs);
+    this.epochMs = telemetryRecordIdEpochMs(startMs);
     this.#database = new DatabaseSync(file, { readOnly: true, timeout: limits.busyMs });
   }
 
@@ -102,7 +102,7 @@ export class TelemetryFileReader {
    * Decodes the low bits of a record id: its source, and its mark (a log level, or whether a span failed).
    */
   originOf(id: number): TelemetrySource & { readonly mark: number } {
-    const { perPlace, marks } = recordIdLayout;
+    const { perPlace, marks } = telemetryRecordIdLayout;
     return { ...this.source(Math.floor((id % perPlace) / marks)), mark: id % marks };
   }
 

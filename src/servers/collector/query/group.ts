@@ -1,12 +1,12 @@
 import { type Distribution, HistogramAccumulator } from '../core/distribution.ts';
-import type { CounterIncrease, SeriesReading } from '../core/growth.ts';
+import type { CounterIncrease, CumulativeMetricPoint } from '../core/growth.ts';
 import type { ChartTimeSteps } from '../core/steps.ts';
 import { limits } from '../limits.ts';
-import type { SeriesKind } from '../records.ts';
-import type { Aggregation, SeriesQuery } from './series-query.ts';
+import type { MetricSeriesKind } from '../records.ts';
+import type { MetricAggregation, MetricSeriesQuery } from './series-query.ts';
 
 /** One time series for each measure, such as `rate` or `p99`. Time buckets without data are null. */
-export interface SeriesGroupResult {
+export interface MetricSeriesGroupResult {
   /** The attributes of the query's `by`, with this group's values. */
   readonly by: Readonly<Record<string, string>>;
   /**
@@ -17,7 +17,7 @@ export interface SeriesGroupResult {
 }
 
 /** A group of series that are aggregated into one. */
-export class SeriesGroup {
+export class MetricSeriesGroup {
   readonly #values: readonly string[];
   readonly #steps: ChartTimeSteps;
   readonly #mixtures: (HistogramAccumulator | undefined)[] = [];
@@ -36,7 +36,7 @@ export class SeriesGroup {
   /** Adds the increases of a cumulative series. */
   addGrowth(
     growth: Iterable<CounterIncrease<Distribution>>,
-    readings: readonly SeriesReading<unknown>[],
+    readings: readonly CumulativeMetricPoint<unknown>[],
   ): void {
     this.#note(readings);
     for (const { fromMs, toMs, value } of growth) {
@@ -50,7 +50,7 @@ export class SeriesGroup {
   }
 
   /** Adds a gauge series. Each point holds until the next one is due, plus half a period. */
-  addValues(readings: readonly SeriesReading<Distribution>[]): void {
+  addValues(readings: readonly CumulativeMetricPoint<Distribution>[]): void {
     const { startMs, stepMs, count } = this.#steps;
     const gapMs = this.#note(readings);
     let at = 0;
@@ -66,7 +66,7 @@ export class SeriesGroup {
     }
   }
 
-  result(kind: SeriesKind, { by, quantiles, combine }: SeriesQuery): SeriesGroupResult {
+  result(kind: MetricSeriesKind, { by, quantiles, combine }: MetricSeriesQuery): MetricSeriesGroupResult {
     const named = Object.fromEntries(by.map((name, index) => [name, this.#values[index] ?? '']));
     if (kind === 'gauge' || kind === 'total') {
       return { by: named, measures: { value: this.#each((step) => combined(this.#last[step], combine)) } };
@@ -115,7 +115,7 @@ export class SeriesGroup {
   }
 
   /** Records where a series ends, and returns the interval between its points. */
-  #note(readings: readonly SeriesReading<unknown>[]): number {
+  #note(readings: readonly CumulativeMetricPoint<unknown>[]): number {
     const lastMs = readings.at(-1)?.timeMs ?? 0;
     const before = readings.at(-2);
     const gapMs = before && Math.min(limits.pointGapMs, lastMs - before.timeMs);
@@ -128,7 +128,7 @@ export class SeriesGroup {
   }
 }
 
-function combined(values: readonly number[] | undefined, how: Aggregation): number | undefined {
+function combined(values: readonly number[] | undefined, how: MetricAggregation): number | undefined {
   if (values === undefined) return undefined;
   if (how === 'max') return Math.max(...values);
   if (how === 'min') return Math.min(...values);

@@ -1,8 +1,8 @@
 import type { MetricSeries } from '../records.ts';
-import type { TelemetryArchive } from './archive.ts';
+import type { TelemetryFileSetReader } from './archive.ts';
 
 /** An instance that has sent telemetry. */
-export interface KnownInstance {
+export interface TelemetrySenderInstance {
   readonly service: string;
   readonly instance: string;
   /** The OpenTelemetry resource attributes from the instance's latest start. */
@@ -12,12 +12,17 @@ export interface KnownInstance {
   readonly lastMs: number;
 }
 
-export function findInstances(archive: TelemetryArchive, sinceMs: number): KnownInstance[] {
-  const found = new Map<string, KnownInstance>();
+export function findTelemetrySenders(
+  archive: TelemetryFileSetReader,
+  sinceMs: number,
+): TelemetrySenderInstance[] {
+  const found = new Map<string, TelemetrySenderInstance>();
   const sql = `SELECT service, instance, resource, first AS firstMs, last AS lastMs FROM sources
     WHERE last >= ? ORDER BY last DESC`;
   // The rows are read latest first.
-  for (const row of [...archive.query((slice) => slice.all<KnownInstance>(sql, sinceMs))].flat()) {
+  for (const row of [
+    ...archive.query((slice) => slice.all<TelemetrySenderInstance>(sql, sinceMs)),
+  ].flat()) {
     const key = JSON.stringify([row.service, row.instance]);
     const latest = found.get(key) ?? { ...row, resource: JSON.parse(String(row.resource)) };
     found.set(key, { ...latest, firstMs: Math.min(latest.firstMs, row.firstMs) });
@@ -27,12 +32,12 @@ export function findInstances(archive: TelemetryArchive, sinceMs: number): Known
   );
 }
 
-export type KnownMetric = Pick<MetricSeries, 'name' | 'unit' | 'kind'>;
+export type StoredMetricDescriptor = Pick<MetricSeries, 'name' | 'unit' | 'kind'>;
 
 /** Lists the known metrics by name. */
-export function findMetrics(archive: TelemetryArchive): KnownMetric[] {
+export function listStoredMetrics(archive: TelemetryFileSetReader): StoredMetricDescriptor[] {
   const sql = 'SELECT DISTINCT name, unit, kind FROM series';
-  const rows = [...archive.query((slice) => slice.all<KnownMetric>(sql))].flat();
+  const rows = [...archive.query((slice) => slice.all<StoredMetricDescriptor>(sql))].flat();
   const found = new Map(rows.map((row) => [JSON.stringify(row), row]));
   return [...found.values()].toSorted((a, b) => order(a.name, b.name));
 }

@@ -1,13 +1,13 @@
 import { ChartTimeSteps } from '../core/steps.ts';
 import { limits } from '../limits.ts';
 import { type LogLevelName, logLevels } from '../records.ts';
-import { lowestRecordId, recordIdLayout } from '../store/record-id.ts';
-import type { TelemetryArchive, TelemetryFileReader } from './archive.ts';
-import { indexedTerms, type LogFilter, matchesListFilter } from './log-filter.ts';
+import { lowestRecordIdAtTime, telemetryRecordIdLayout } from '../store/record-id.ts';
+import type { TelemetryFileReader, TelemetryFileSetReader } from './archive.ts';
+import { fullTextSearchTermsOf, type LogFilter, matchesListFilter } from './log-filter.ts';
 import type { TimeRange } from './query-string.ts';
 import { fullTextQueryOf } from './words.ts';
 
-const { perPlace } = recordIdLayout;
+const { perPlace } = telemetryRecordIdLayout;
 
 /**
  * Counts of log records by time, level and source. Whole time buckets are counted, so the first and last
@@ -31,7 +31,7 @@ export interface LogCounts {
 
 export type ValueCounts = readonly (readonly [value: string, count: number])[];
 
-export function countLogs(archive: TelemetryArchive, query: LogFilter & TimeRange): LogCounts {
+export function countLogs(archive: TelemetryFileSetReader, query: LogFilter & TimeRange): LogCounts {
   const steps = new ChartTimeSteps(query.fromMs, query.toMs, stepFor(query.toMs - query.fromMs));
   const { startMs, stepMs, timesMs } = steps;
   const histogram: Partial<Record<LogLevelName, number[]>> = {};
@@ -57,7 +57,7 @@ export function countLogs(archive: TelemetryArchive, query: LogFilter & TimeRang
     total += count;
   };
 
-  const match = fullTextQueryOf(indexedTerms(query));
+  const match = fullTextQueryOf(fullTextSearchTermsOf(query));
   for (const { slice, rows } of archive.query((each) => countSlice(each, match, steps))) {
     for (const { counted, count } of rows) {
       const { service, instance, mark } = slice.originOf(Number(counted));
@@ -97,10 +97,16 @@ function countSlice(
     return { slice, rows };
   }
   const rows = slice.all(
-    `SELECT (rowid / ${recordIdLayout.perMs} + ?) / ? * ${perPlace} + rowid % ${perPlace} AS counted,
+    `SELECT (rowid / ${telemetryRecordIdLayout.perMs} + ?) / ? * ${perPlace} + rowid % ${perPlace} AS counted,
        count(*) AS count
      FROM logs_text WHERE logs_text MATCH ? AND rowid >= ? AND rowid < ? GROUP BY 1`,
-    ...[epochMs, stepMs, match, lowestRecordId(startMs, epochMs), lowestRecordId(endMs, epochMs)],
+    ...[
+      epochMs,
+      stepMs,
+      match,
+      lowestRecordIdAtTime(startMs, epochMs),
+      lowestRecordIdAtTime(endMs, epochMs),
+    ],
   );
   return { slice, rows };
 }

@@ -18,7 +18,7 @@ export function matchesListFilter<T>(list: readonly T[], value: T): boolean {
 }
 
 /** Returns the terms of a filter that the full-text index can match. */
-export function indexedTerms({ text, trace, fields }: LogFilter): SearchTerm[] {
+export function fullTextSearchTermsOf({ text, trace, fields }: LogFilter): SearchTerm[] {
   const whole = [
     ...fields.map(([name, value]) => attributeSearchTerm(name, value)),
     ...(trace === '' ? [] : [trace]),
@@ -33,7 +33,7 @@ export type LogPredicate = (record: LogRecord) => boolean;
 
 /** Returns the filter as a predicate for incoming records. */
 export function logPredicateOf(filter: LogFilter): LogPredicate {
-  const terms = indexedTerms(filter);
+  const terms = fullTextSearchTermsOf(filter);
   return ({ source, level, body, words }) =>
     matchesListFilter(filter.levels, logLevels[level] as LogLevelName) &&
     matchesListFilter(filter.services, source.service) &&

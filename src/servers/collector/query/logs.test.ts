@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { logLevels } from '../records.ts';
-import { logsRequest, type TestLogLine, testResourceAttributes } from '../testing/messages.ts';
-import { logQuery, StoreUnderTest } from '../testing/store.ts';
+import { encodeOtlpLogsRequest, type TestLogLine, testResourceAttributes } from '../testing/messages.ts';
+import { logQuery, TelemetryStoreUnderTest } from '../testing/store.ts';
 import { countLogs } from './log-counts.ts';
 import { logPredicateOf } from './log-filter.ts';
 import { findLogs, type LogQuery } from './logs.ts';
@@ -10,10 +10,10 @@ import { findLogs, type LogQuery } from './logs.ts';
 const nowMs = Date.UTC(2026, 1, 3, 12);
 const traceId = 'c0ffee00112233445566778899aabbcc';
 const till = { 'service.name': 'till', 'service.instance.id': 'till-7' };
-let store: StoreUnderTest;
+let store: TelemetryStoreUnderTest;
 
 beforeEach(() => {
-  store = new StoreUnderTest();
+  store = new TelemetryStoreUnderTest();
 });
 afterEach(() => store.remove());
 
@@ -25,11 +25,11 @@ it('filters log records by each criterion, latest first', () => {
   const fields = { 'http.route': '/orders', code: 503 };
   store.take(
     'logs',
-    logsRequest([{ timeMs: nowMs, body: 'order refused', severity: 17, fields, traceId }]),
+    encodeOtlpLogsRequest([{ timeMs: nowMs, body: 'order refused', severity: 17, fields, traceId }]),
     nowMs,
   );
-  store.take('logs', logsRequest([{ timeMs: nowMs + 1, body: 'order taken' }], till), nowMs);
-  store.take('logs', logsRequest([{ timeMs: nowMs - 1, body: 'till opened' }], till), nowMs);
+  store.take('logs', encodeOtlpLogsRequest([{ timeMs: nowMs + 1, body: 'order taken' }], till), nowMs);
+  store.take('logs', encodeOtlpLogsRequest([{ timeMs: nowMs - 1, body: 'till opened' }], till), nowMs);
 
   expect(found({})).toEqual(['order taken', 'order refused', 'till opened']);
   expect(found({ text: 'order' })).toEqual(['order taken', 'order refused']);
@@ -61,10 +61,10 @@ it('counts logs by time, level and source, without filtering a facet by itself',
   const line = (timeMs: number, severity: number): TestLogLine => ({ timeMs, body: 'a word', severity });
   store.take(
     'logs',
-    logsRequest([line(nowMs, 9), line(nowMs + 9_999, 9), line(nowMs + 10_000, 17)]),
+    encodeOtlpLogsRequest([line(nowMs, 9), line(nowMs + 9_999, 9), line(nowMs + 10_000, 17)]),
     nowMs,
   );
-  store.take('logs', logsRequest([line(nowMs, 17)], till), nowMs);
+  store.take('logs', encodeOtlpLogsRequest([line(nowMs, 17)], till), nowMs);
   const range = { fromMs: nowMs, toMs: nowMs + 20_000 };
   for (const text of ['', 'word']) {
     expect(countLogs(store.archive, logQuery({ ...range, text, levels: ['error'] }))).toEqual({
@@ -111,7 +111,7 @@ it('pages through each matching record once, in order, and agrees with the count
         const filter = logQuery({ levels: chosen, services, text, limit });
         const fits = logPredicateOf(filter);
         const expected: string[] = [];
-        const own = new StoreUnderTest();
+        const own = new TelemetryStoreUnderTest();
         try {
           for (const [hour, batch] of batches.entries()) {
             for (const [index, { ms, word, severity, service }] of batch.entries()) {
@@ -121,7 +121,7 @@ it('pages through each matching record once, in order, and agrees with the count
               // Batches that arrive hours apart go into different files.
               own.take(
                 'logs',
-                logsRequest([{ timeMs, body, severity }], who),
+                encodeOtlpLogsRequest([{ timeMs, body, severity }], who),
                 nowMs + (6 + hour) * 3_600_000,
               );
               const record = { timeMs, level: Math.ceil(severity / 4), body, words: '', fields: '{}' };

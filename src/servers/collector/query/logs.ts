@@ -1,20 +1,20 @@
 import { limits } from '../limits.ts';
 import type { JsonAttributes } from '../otlp/values.ts';
 import { type LogLevelName, logLevels } from '../records.ts';
-import { lowestRecordId, recordIdEpochMs, timeOfRecordId } from '../store/record-id.ts';
-import type { SqliteRow, TelemetryArchive, TelemetryFileReader } from './archive.ts';
-import { indexedTerms, type LogFilter } from './log-filter.ts';
-import { type SourceLevelSqlFilter, sourceLevelSqlFilter } from './origins.ts';
+import { lowestRecordIdAtTime, telemetryRecordIdEpochMs, timeOfRecordId } from '../store/record-id.ts';
+import type { SqliteRow, TelemetryFileReader, TelemetryFileSetReader } from './archive.ts';
+import { fullTextSearchTermsOf, type LogFilter } from './log-filter.ts';
+import { type SourceAndLevelSqlFilter, sourceAndLevelSqlFilter } from './origins.ts';
 import type { TimeRange } from './query-string.ts';
 import { fullTextQueryOf } from './words.ts';
 
-export interface PageQuery extends TimeRange {
+export interface PaginatedTimeRangeQuery extends TimeRange {
   readonly limit: number;
   /** The cursor from the previous page. Only later positions are returned. */
   readonly after?: PageCursor | undefined;
 }
 
-export type LogQuery = LogFilter & PageQuery;
+export type LogQuery = LogFilter & PaginatedTimeRangeQuery;
 
 /** A record's position in the result order: latest first, with ties broken by latest arrival. */
 export interface PageCursor {
@@ -48,7 +48,7 @@ interface Found {
 }
 
 /** Returns the latest records that match a filter. */
-export function findLogs(archive: TelemetryArchive, query: LogQuery): LogPage {
+export function findLogs(archive: TelemetryFileSetReader, query: LogQuery): LogPage {
   let found: Found[] = [];
   // Fetch one record more than the limit, to learn whether there is a next page.
   const enough = query.limit + 1;
@@ -78,11 +78,11 @@ function searchSlice(
   last: Found | undefined,
 ): Found[] {
   const { epochMs, startMs } = slice;
-  const low = lowestRecordId(Math.max(query.fromMs, last?.record.timeMs ?? 0), epochMs);
-  const high = Math.min(lowestRecordId(query.toMs, epochMs), endBefore(query.after, slice));
-  const condition = sourceLevelSqlFilter(slice, query, query.levels);
+  const low = lowestRecordIdAtTime(Math.max(query.fromMs, last?.record.timeMs ?? 0), epochMs);
+  const high = Math.min(lowestRecordIdAtTime(query.toMs, epochMs), endBefore(query.after, slice));
+  const condition = sourceAndLevelSqlFilter(slice, query, query.levels);
   if (low >= high || condition === undefined) return [];
-  const match = fullTextQueryOf(indexedTerms(query));
+  const match = fullTextQueryOf(fullTextSearchTermsOf(query));
   const rows =
     match === undefined
       ? scan(slice, condition, [low, high], limit)
@@ -109,8 +109,8 @@ function searchSlice(
 function endBefore(after: PageCursor | undefined, { startMs, epochMs }: TelemetryFileReader): number {
   if (after === undefined) return Number.MAX_SAFE_INTEGER;
   if (after.sliceMs === startMs) return after.id;
-  const timeMs = timeOfRecordId(after.id, recordIdEpochMs(after.sliceMs));
-  return lowestRecordId(startMs > after.sliceMs ? timeMs : timeMs + 1, epochMs);
+  const timeMs = timeOfRecordId(after.id, telemetryRecordIdEpochMs(after.sliceMs));
+  return lowestRecordIdAtTime(startMs > after.sliceMs ? timeMs : timeMs + 1, epochMs);
 }
 
 /**
@@ -119,7 +119,7 @@ function endBefore(after: PageCursor | undefined, { startMs, epochMs }: Telemetr
  */
 function* scan(
   slice: TelemetryFileReader,
-  condition: SourceLevelSqlFilter,
+  condition: SourceAndLevelSqlFilter,
   [low, high]: readonly [number, number],
   limit: number,
 ): Generator<SqliteRow> {
@@ -137,8 +137,8 @@ function* scan(
   );
   for (const { step } of steps) {
     const startMs = Number(step) * limits.countStepMs;
-    const from = Math.max(low, lowestRecordId(startMs, slice.epochMs));
-    const to = Math.min(high, lowestRecordId(startMs + limits.countStepMs, slice.epochMs));
+    const from = Math.max(low, lowestRecordIdAtTime(startMs, slice.epochMs));
+    const to = Math.min(high, lowestRecordIdAtTime(startMs + limits.countStepMs, slice.epochMs));
     for (const row of slice.each(page, from, to, missing)) {
       missing -= 1;
       yield row;

@@ -1,5 +1,5 @@
 import { type LogLevelName, logLevels } from '../records.ts';
-import { recordIdLayout } from '../store/record-id.ts';
+import { telemetryRecordIdLayout } from '../store/record-id.ts';
 import type { TelemetryFileReader } from './archive.ts';
 import type { TelemetrySourceFilter } from './query-string.ts';
 
@@ -7,19 +7,19 @@ import type { TelemetrySourceFilter } from './query-string.ts';
  * A WHERE suffix for a column of record ids, or of origins (the low bits of an id, which hold its source and
  * level). It is empty if all sources match.
  */
-export type SourceLevelSqlFilter = (column: string) => string;
+export type SourceAndLevelSqlFilter = (column: string) => string;
 
 /**
  * Filters by source and level, using ids alone. Returns undefined if no source in the telemetry file matches.
  */
-export function sourceLevelSqlFilter(
+export function sourceAndLevelSqlFilter(
   slice: TelemetryFileReader,
   filter: TelemetrySourceFilter,
   wanted: readonly LogLevelName[] = [],
-): SourceLevelSqlFilter | undefined {
+): SourceAndLevelSqlFilter | undefined {
   const sources = slice.sourcesOf(filter);
   if (sources?.length === 0) return undefined;
-  const { marks, perPlace } = recordIdLayout;
+  const { marks, perPlace } = telemetryRecordIdLayout;
   const marked = wanted.map((level) => logLevels.indexOf(level));
   // Only internal numbers are interpolated into the SQL, never user input.
   return (column) => {

@@ -18,7 +18,7 @@ export interface TimeRange {
  * Parses the URL parameters of a query. Anything unknown or malformed is rejected with `invalid_argument`,
  * because a mistyped name would otherwise match too much.
  */
-export class QueryString {
+export class TelemetryQueryParameters {
   readonly #given: Readonly<Record<string, unknown>>;
   readonly #nowMs: number;
 
@@ -110,7 +110,7 @@ const defaultRangeMs = 15 * 60_000;
 const rangeMsMax = 400 * 86_400_000;
 
 /** Returns the length of a chart's time buckets. Throws if there would be too many buckets. */
-export function chartTimeStepMsOf(query: QueryString): number {
+export function chartTimeStepMsOf(query: TelemetryQueryParameters): number {
   const { fromMs, toMs } = query.range;
   const fallback = Math.max(5_000, Math.ceil((toMs - fromMs) / 180 / 5_000) * 5_000);
   const stepMs = Math.round(query.number('stepMs', 1_000, 86_400_000, fallback));

@@ -6,14 +6,14 @@ import { limits } from '../limits.ts';
 import { logLevels } from '../records.ts';
 import type { LiveTailStreams } from '../tail/streams.ts';
 import { type LogFilter, logPredicateOf } from './log-filter.ts';
-import type { PageCursor, PageQuery } from './logs.ts';
-import { chartTimeStepMsOf, invalidQueryError, QueryString } from './query-string.ts';
-import { aggregations, type SeriesQuery } from './series-query.ts';
-import type { QueryHandlers, QueryName, QueryThread } from './thread.ts';
+import type { PageCursor, PaginatedTimeRangeQuery } from './logs.ts';
+import { chartTimeStepMsOf, invalidQueryError, TelemetryQueryParameters } from './query-string.ts';
+import { type MetricSeriesQuery, metricAggregations } from './series-query.ts';
+import type { TelemetryQueryHandlers, TelemetryQueryName, TelemetryQueryThread } from './thread.ts';
 import type { TraceQuery } from './traces.ts';
 
-export interface QueryOptions {
-  readonly reader: QueryThread;
+export interface TelemetryQueryRouteOptions {
+  readonly reader: TelemetryQueryThread;
   readonly tails: LiveTailStreams;
   readonly clock: Clock;
   readonly requireKey: onRequestHookHandler;
@@ -27,15 +27,15 @@ const traceFilter = ['name', 'field', 'durationMinMs', 'durationMaxMs', 'error',
 const seriesOptions = ['stepMs', 'field', 'by', 'quantile', 'combine'];
 
 type PathParams = Record<'id' | 'name', string>;
-type Query<Name extends QueryName> = Parameters<QueryHandlers[Name]>[1];
-type Result<Name extends QueryName> = ReturnType<QueryHandlers[Name]>;
+type Query<Name extends TelemetryQueryName> = Parameters<TelemetryQueryHandlers[Name]>[1];
+type Result<Name extends TelemetryQueryName> = ReturnType<TelemetryQueryHandlers[Name]>;
 
 /** Registers the query API that the console uses. docs/reference/collector.md describes it. */
-export function addQueryRoutes(
+export function addTelemetryQueryRoutes(
   app: FastifyInstance,
-  { reader, tails, clock, requireKey }: QueryOptions,
+  { reader, tails, clock, requireKey }: TelemetryQueryRouteOptions,
 ): void {
-  const run = <Name extends QueryName>(name: Name, query: Query<Name>): Promise<Result<Name>> => {
+  const run = <Name extends TelemetryQueryName>(name: Name, query: Query<Name>): Promise<Result<Name>> => {
     if (reader.waiting >= limits.queriesWaitingMax) throw queueFullError('too many queries wait');
     return reader.request({ name, query });
   };
@@ -43,10 +43,10 @@ export function addQueryRoutes(
   const get = (
     path: string,
     known: string[],
-    handle: (query: QueryString, params: PathParams) => Promise<unknown>,
+    handle: (query: TelemetryQueryParameters, params: PathParams) => Promise<unknown>,
   ) =>
     app.get<{ Params: PathParams }>(path, { onRequest: requireKey }, ({ query, params }) =>
-      handle(new QueryString(query, known, clock.wallMs()), params),
+      handle(new TelemetryQueryParameters(query, known, clock.wallMs()), params),
     );
 
   get('/v1/logs', [...logFilter, ...page], async (query) => {
@@ -61,7 +61,7 @@ export function addQueryRoutes(
   );
   // HEAD is disabled, because a HEAD request for a stream would never end.
   app.get('/v1/logs/tail', { onRequest: requireKey, exposeHeadRoute: false }, ({ query }, reply) => {
-    tails.open(reply.raw, filterOf(new QueryString(query, logFilter, clock.wallMs())));
+    tails.open(reply.raw, filterOf(new TelemetryQueryParameters(query, logFilter, clock.wallMs())));
     reply.hijack();
   });
 
@@ -85,12 +85,16 @@ export function addQueryRoutes(
   }));
 }
 
-function pageOf(query: QueryString, limitMax: number, limitDefault: number): PageQuery {
+function pageOf(
+  query: TelemetryQueryParameters,
+  limitMax: number,
+  limitDefault: number,
+): PaginatedTimeRangeQuery {
   const limit = query.number('limit', 1, limitMax, limitDefault);
   return { ...query.range, limit, after: positionIn(query.text('after')) };
 }
 
-function traceQueryOf(query: QueryString): TraceQuery {
+function traceQueryOf(query: TelemetryQueryParameters): TraceQuery {
   const longestMs = 1e12;
   return {
     ...pageOf(query, limits.tracesMax, 20),
@@ -104,7 +108,7 @@ function traceQueryOf(query: QueryString): TraceQuery {
   };
 }
 
-function seriesQueryOf(query: QueryString, name: string): SeriesQuery {
+function seriesQueryOf(query: TelemetryQueryParameters, name: string): MetricSeriesQuery {
   return {
     name,
     ...query.range,
@@ -112,12 +116,12 @@ function seriesQueryOf(query: QueryString, name: string): SeriesQuery {
     ...query.selection,
     by: query.list('by'),
     quantiles: quantilesIn(query.list('quantile')),
-    combine: query.choices('combine', aggregations)[0] ?? 'sum',
+    combine: query.choices('combine', metricAggregations)[0] ?? 'sum',
   };
 }
 
 /** Validates the filter here, so that the client receives the error. */
-function filterOf(query: QueryString): LogFilter {
+function filterOf(query: TelemetryQueryParameters): LogFilter {
   const trace = query.text('trace');
   const filter: LogFilter = {
     text: query.text('text'),

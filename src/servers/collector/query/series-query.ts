@@ -1,6 +1,6 @@
 import type { TelemetrySourceFilter, TimeRange } from './query-string.ts';
 
-export interface SeriesQuery extends TelemetrySourceFilter, TimeRange {
+export interface MetricSeriesQuery extends TelemetrySourceFilter, TimeRange {
   readonly name: string;
   readonly stepMs: number;
   /**
@@ -10,8 +10,8 @@ export interface SeriesQuery extends TelemetrySourceFilter, TimeRange {
   /** The quantiles to compute for histograms, each from 0 to 1. */
   readonly quantiles: readonly number[];
   /** How the values of several gauges, or of several sums that may decrease, are aggregated. */
-  readonly combine: Aggregation;
+  readonly combine: MetricAggregation;
 }
 
-export const aggregations = ['sum', 'mean', 'max', 'min'] as const;
-export type Aggregation = (typeof aggregations)[number];
+export const metricAggregations = ['sum', 'mean', 'max', 'min'] as const;
+export type MetricAggregation = (typeof metricAggregations)[number];

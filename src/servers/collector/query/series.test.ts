@@ -2,24 +2,24 @@ import type { MessageInitShape } from '@bufbuild/protobuf';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { AggregationTemporality, type MetricSchema } from '../gen/otlp_pb.js';
 import {
-  metricsRequest,
+  encodeOtlpMetricsRequest,
   msToNanoseconds,
   otlpAttributes,
-  type TestAttributes,
+  type TestOtlpAttributes,
   testResourceAttributes,
 } from '../testing/messages.ts';
-import { StoreUnderTest } from '../testing/store.ts';
-import { findSeries, type SeriesResult } from './series.ts';
-import type { SeriesQuery } from './series-query.ts';
+import { TelemetryStoreUnderTest } from '../testing/store.ts';
+import { findMetricSeries, type MetricSeriesResult } from './series.ts';
+import type { MetricSeriesQuery } from './series-query.ts';
 
 type Metric = MessageInitShape<typeof MetricSchema>;
 
 const nowMs = Date.UTC(2026, 1, 3, 12);
 const { CUMULATIVE, DELTA } = AggregationTemporality;
-let store: StoreUnderTest;
+let store: TelemetryStoreUnderTest;
 
 beforeEach(() => {
-  store = new StoreUnderTest();
+  store = new TelemetryStoreUnderTest();
 });
 afterEach(() => store.remove());
 
@@ -29,7 +29,7 @@ const at = (seconds: number): bigint => msToNanoseconds(nowMs + seconds * 1_000)
 function counter(
   seconds: number,
   value: number,
-  options: { since?: number; fields?: TestAttributes; delta?: boolean } = {},
+  options: { since?: number; fields?: TestOtlpAttributes; delta?: boolean } = {},
 ) {
   const { since = 0, fields = {}, delta = false } = options;
   const point = {
@@ -43,8 +43,8 @@ function counter(
   return { name: 'requests', unit: '1', data: { case: 'sum' as const, value: sum } } satisfies Metric;
 }
 
-function ask(query: Partial<SeriesQuery> = {}): SeriesResult {
-  return findSeries(store.archive, {
+function ask(query: Partial<MetricSeriesQuery> = {}): MetricSeriesResult {
+  return findMetricSeries(store.archive, {
     name: 'requests',
     fromMs: nowMs,
     toMs: nowMs + 40_000,
@@ -60,7 +60,7 @@ function ask(query: Partial<SeriesQuery> = {}): SeriesResult {
 }
 
 function take(...some: readonly Metric[]): void {
-  expect(store.take('metrics', metricsRequest(some), nowMs)).toBe('');
+  expect(store.take('metrics', encodeOtlpMetricsRequest(some), nowMs)).toBe('');
 }
 
 it('computes the rate of a counter across a process restart', () => {
@@ -80,7 +80,7 @@ it('shows a step once all live series have reported it, and ignores ended series
   const from = (instance: string, ...seconds: readonly number[]): void => {
     const who = { ...testResourceAttributes, 'service.instance.id': instance };
     const points = seconds.map((second) => counter(second, second * 10));
-    store.take('metrics', metricsRequest(points, who), nowMs);
+    store.take('metrics', encodeOtlpMetricsRequest(points, who), nowMs);
   };
   from('a', 10, 20, 30, 40);
   from('b', 9, 19, 29);
@@ -115,10 +115,10 @@ it('groups and filters series by attribute across files', () => {
   for (const [hour, seconds] of [10, 20, 30].entries()) {
     const laterMs = nowMs + hour * 3_600_000;
     const some = [counter(seconds, seconds * 10, route('/a')), counter(seconds, seconds * 20, route('/b'))];
-    store.take('metrics', metricsRequest(some), laterMs);
-    store.take('metrics', metricsRequest(some, second), laterMs);
+    store.take('metrics', encodeOtlpMetricsRequest(some), laterMs);
+    store.take('metrics', encodeOtlpMetricsRequest(some, second), laterMs);
   }
-  const rates = (query: Partial<SeriesQuery>) =>
+  const rates = (query: Partial<MetricSeriesQuery>) =>
     ask(query).groups.map(({ by, measures }) => [Object.values(by).join(), measures.rate?.[1]]);
   expect(rates({})).toEqual([['', 60]]);
   expect(rates({ by: ['http.route'] })).toEqual([
@@ -187,10 +187,13 @@ it('a gauge holds its value until the next one is overdue', () => {
   take(gauge(1, 5), gauge(11, 7));
   store.take(
     'metrics',
-    metricsRequest([gauge(1, 1), gauge(11, 1)], { ...testResourceAttributes, 'service.instance.id': 'b' }),
+    encodeOtlpMetricsRequest([gauge(1, 1), gauge(11, 1)], {
+      ...testResourceAttributes,
+      'service.instance.id': 'b',
+    }),
     nowMs,
   );
-  const value = (combine: SeriesQuery['combine']) =>
+  const value = (combine: MetricSeriesQuery['combine']) =>
     ask({ name: 'memory', combine, toMs: nowMs + 50_000 }).groups[0]?.measures.value;
   expect(value('sum')).toEqual([6, 8, 8, null, null]);
   expect(value('mean')).toEqual([3, 4, 4, null, null]);

@@ -1,24 +1,24 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { type Distribution, subtractDistribution } from '../core/distribution.ts';
-import { type CounterIncrease, counterIncreasesOf, type SeriesReading } from '../core/growth.ts';
+import { type CounterIncrease, type CumulativeMetricPoint, counterIncreasesOf } from '../core/growth.ts';
 import { ChartTimeSteps } from '../core/steps.ts';
 import { limits } from '../limits.ts';
-import type { StoredBucket } from '../otlp/buckets.ts';
+import type { StoredHistogramBucket } from '../otlp/buckets.ts';
 import { attributeTextOf, type JsonAttributes } from '../otlp/values.ts';
-import type { MetricSeries, SeriesKind, TelemetrySource } from '../records.ts';
-import type { TelemetryArchive, TelemetryFileReader } from './archive.ts';
-import { SeriesGroup, type SeriesGroupResult } from './group.ts';
-import type { SeriesQuery } from './series-query.ts';
+import type { MetricSeries, MetricSeriesKind, TelemetrySource } from '../records.ts';
+import type { TelemetryFileReader, TelemetryFileSetReader } from './archive.ts';
+import { MetricSeriesGroup, type MetricSeriesGroupResult } from './group.ts';
+import type { MetricSeriesQuery } from './series-query.ts';
 
-export interface SeriesResult {
+export interface MetricSeriesResult {
   readonly name: string;
   readonly unit: string;
   /** Undefined if there is no metric with that name. */
-  readonly kind: SeriesKind | undefined;
+  readonly kind: MetricSeriesKind | undefined;
   readonly stepMs: number;
   /** The start time of each time bucket. */
   readonly timesMs: readonly number[];
-  readonly groups: readonly SeriesGroupResult[];
+  readonly groups: readonly MetricSeriesGroupResult[];
   /** There are more groups than the result holds. */
   readonly isCut: boolean;
 }
@@ -28,11 +28,14 @@ type SeriesRow = Pick<MetricSeries, 'kind' | 'unit' | 'fields'> &
 
 interface Line extends Pick<MetricSeries, 'kind' | 'unit' | 'isDelta'> {
   readonly values: readonly string[];
-  readonly readings: SeriesReading<Distribution>[];
+  readonly readings: CumulativeMetricPoint<Distribution>[];
 }
 
 /** A metric over time: one line for each group of its series. */
-export function findSeries(archive: TelemetryArchive, query: SeriesQuery): SeriesResult {
+export function findMetricSeries(
+  archive: TelemetryFileSetReader,
+  query: MetricSeriesQuery,
+): MetricSeriesResult {
   const steps = new ChartTimeSteps(query.fromMs, query.toMs, query.stepMs);
   const lines = new Map<string, Line>();
 
@@ -54,7 +57,7 @@ export function findSeries(archive: TelemetryArchive, query: SeriesQuery): Serie
   }
 
   const [first] = lines.values();
-  const groups = new Map<string, SeriesGroup>();
+  const groups = new Map<string, MetricSeriesGroup>();
   let isCut = false;
   for (const line of lines.values()) {
     // Two programs may use one name for different kinds of metric. The first kind wins.
@@ -66,7 +69,7 @@ export function findSeries(archive: TelemetryArchive, query: SeriesQuery): Serie
         isCut = true;
         continue;
       }
-      group = new SeriesGroup(line.values, steps);
+      group = new MetricSeriesGroup(line.values, steps);
       groups.set(key, group);
     }
     if (line.kind === 'gauge' || line.kind === 'total') group.addValues(line.readings);
@@ -96,7 +99,7 @@ function growthIn(
 /** Returns the matching series of one telemetry file, keyed by an identity that is stable across files. */
 function linesIn(
   slice: TelemetryFileReader,
-  query: SeriesQuery,
+  query: MetricSeriesQuery,
   steps: ChartTimeSteps,
   counted: (points: number) => void,
 ): [string, Line][] {
@@ -144,7 +147,7 @@ function readingsOf(
   series: number,
   isDelta: boolean,
   { startMs, endMs, stepMs }: ChartTimeSteps,
-): SeriesReading<Distribution>[] {
+): CumulativeMetricPoint<Distribution>[] {
   const gapMs = limits.pointGapMs;
   const range = [series, series, startMs - gapMs, startMs, startMs, series, endMs, endMs + gapMs, endMs];
   // Downsample only if a time bucket divides exactly into quarters, so that the point before the range is
@@ -173,7 +176,7 @@ const within = `WHERE series = ?
   AND time <= ifnull((SELECT min(time) FROM points WHERE series = ? AND time >= ? AND time < ?), ?)`;
 
 function bucketsOf(json: string): Distribution['buckets'] {
-  return (JSON.parse(json) as StoredBucket<number | null>[]).map(([lower, upper, count]) => ({
+  return (JSON.parse(json) as StoredHistogramBucket<number | null>[]).map(([lower, upper, count]) => ({
     lower: lower ?? Number.NEGATIVE_INFINITY,
     upper: upper ?? Number.POSITIVE_INFINITY,
     count,

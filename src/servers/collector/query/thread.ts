@@ -1,31 +1,31 @@
 import type { WorkerThreadClient } from '../thread.ts';
-import type { TelemetryArchive } from './archive.ts';
-import { findInstances, findMetrics } from './known.ts';
+import type { TelemetryFileSetReader } from './archive.ts';
+import { findTelemetrySenders, listStoredMetrics } from './known.ts';
 import { countLogs } from './log-counts.ts';
 import { findLogs } from './logs.ts';
-import { findSeries } from './series.ts';
+import { findMetricSeries } from './series.ts';
 import { findTrace, findTraces } from './traces.ts';
 import { findUnshippedLogs } from './unshipped.ts';
 
 /** The queries that the reader thread runs. */
-export const queryHandlers = {
+export const telemetryQueryHandlers = {
   logs: findLogs,
   logCounts: countLogs,
   traces: findTraces,
   trace: findTrace,
-  series: findSeries,
-  metrics: findMetrics,
-  instances: findInstances,
+  series: findMetricSeries,
+  metrics: listStoredMetrics,
+  instances: findTelemetrySenders,
   unshipped: findUnshippedLogs,
   /** Closes the telemetry files that have been removed. */
-  refresh: (archive: TelemetryArchive) => void archive.refresh(),
+  refresh: (archive: TelemetryFileSetReader) => void archive.refresh(),
 } as const;
 
-export type QueryHandlers = typeof queryHandlers;
-export type QueryName = keyof QueryHandlers;
+export type TelemetryQueryHandlers = typeof telemetryQueryHandlers;
+export type TelemetryQueryName = keyof TelemetryQueryHandlers;
 
-export interface QueryRequest {
-  readonly name: QueryName;
+export interface TelemetryQueryRequest {
+  readonly name: TelemetryQueryName;
   readonly query?: unknown;
 }
 
@@ -35,4 +35,4 @@ export interface UnreadableTelemetryFileNotice {
   readonly error: string;
 }
 
-export type QueryThread = WorkerThreadClient<QueryRequest, UnreadableTelemetryFileNotice>;
+export type TelemetryQueryThread = WorkerThreadClient<TelemetryQueryRequest, UnreadableTelemetryFileNotice>;

@@ -1,11 +1,11 @@
 import { afterEach, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { msToNanoseconds, tracesRequest } from '../testing/messages.ts';
-import { StoreUnderTest } from '../testing/store.ts';
+import { encodeOtlpTracesRequest, msToNanoseconds } from '../testing/messages.ts';
+import { TelemetryStoreUnderTest } from '../testing/store.ts';
 import { findTrace, findTraces } from './traces.ts';
 
 const nowMs = Date.UTC(2026, 1, 3, 12);
-const store = new StoreUnderTest();
+const store = new TelemetryStoreUnderTest();
 afterEach(() => store.remove());
 
 const all = {
@@ -24,7 +24,7 @@ it('truncates a trace at the size limit, but counts all of its spans', () => {
     attributes: [{ key: 'large', value }],
   });
   const count = 150;
-  for (let id = 0; id < count; id++) store.take('traces', tracesRequest([span(id)]), nowMs);
+  for (let id = 0; id < count; id++) store.take('traces', encodeOtlpTracesRequest([span(id)]), nowMs);
 
   const spans = findTrace(store.archive, traceId.toString('hex'));
   expect(spans.length).toBe(Math.floor(limits.traceCharsMax / JSON.stringify(spans[0]?.fields).length));
@@ -39,7 +39,7 @@ it('orders traces by start time, latest first, regardless of later spans', () =>
     startTimeUnixNano: msToNanoseconds(nowMs + afterMs),
     endTimeUnixNano: msToNanoseconds(nowMs + afterMs),
   });
-  store.take('traces', tracesRequest([span(1, 1, 0), span(2, 2, 100), span(1, 3, 500)]), nowMs);
+  store.take('traces', encodeOtlpTracesRequest([span(1, 1, 0), span(2, 2, 100), span(1, 3, 500)]), nowMs);
   expect(findTraces(store.archive, all).traces.map(({ startMs }) => startMs - nowMs)).toEqual([100, 0]);
 });
 
@@ -50,8 +50,8 @@ it('pages through traces of the same millisecond across slices', () => {
     startTimeUnixNano: msToNanoseconds(nowMs),
     endTimeUnixNano: msToNanoseconds(nowMs),
   });
-  store.take('traces', tracesRequest([1, 2, 3].map(span)), nowMs);
-  store.take('traces', tracesRequest([4, 5, 6].map(span)), nowMs + 2 * 3_600_000);
+  store.take('traces', encodeOtlpTracesRequest([1, 2, 3].map(span)), nowMs);
+  store.take('traces', encodeOtlpTracesRequest([4, 5, 6].map(span)), nowMs + 2 * 3_600_000);
   const first = findTraces(store.archive, { ...all, limit: 2 });
   const second = findTraces(store.archive, { ...all, limit: 2, after: first.next });
   const third = findTraces(store.archive, { ...all, limit: 2, after: second.next });

@@ -1,13 +1,13 @@
 import { limits } from '../limits.ts';
 import { attributeTextOf, type JsonAttributes } from '../otlp/values.ts';
 import { spanKinds } from '../records.ts';
-import { lowestRecordId, recordIdLayout } from '../store/record-id.ts';
-import type { SqliteRow, TelemetryArchive, TelemetryFileReader } from './archive.ts';
-import { idToHex, type PageCursor, type PageQuery } from './logs.ts';
-import { sourceLevelSqlFilter } from './origins.ts';
+import { lowestRecordIdAtTime, telemetryRecordIdLayout } from '../store/record-id.ts';
+import type { SqliteRow, TelemetryFileReader, TelemetryFileSetReader } from './archive.ts';
+import { idToHex, type PageCursor, type PaginatedTimeRangeQuery } from './logs.ts';
+import { sourceAndLevelSqlFilter } from './origins.ts';
 import type { TelemetrySourceFilter } from './query-string.ts';
 
-export interface TraceQuery extends TelemetrySourceFilter, PageQuery {
+export interface TraceQuery extends TelemetrySourceFilter, PaginatedTimeRangeQuery {
   /** A case-insensitive substring of a span's name. */
   readonly name: string;
   readonly durationMinMs: number;
@@ -66,14 +66,14 @@ const having = (condition: string): string =>
   `SELECT 1 FROM (SELECT id, parent, kind FROM spans WHERE trace = ? LIMIT ${limits.spansPerTraceMax})
     WHERE ${condition} LIMIT 1`;
 const served = having(`kind IN (${servedKinds.join()})`);
-const isError = `id % ${recordIdLayout.marks} = 1`;
+const isError = `id % ${telemetryRecordIdLayout.marks} = 1`;
 const failedAsAWhole = having(`parent IS NULL AND ${isError}`);
 
 /**
  * Returns the latest traces with a span that matches every filter. A trace with several matching spans may
  * appear on more than one page.
  */
-export function findTraces(archive: TelemetryArchive, query: TraceQuery): TracePage {
+export function findTraces(archive: TelemetryFileSetReader, query: TraceQuery): TracePage {
   const found = new Set<string>();
   let next: PageCursor | undefined;
   for (const some of archive.query((slice) => tracesIn(slice, query))) {
@@ -91,7 +91,7 @@ export function findTraces(archive: TelemetryArchive, query: TraceQuery): TraceP
 }
 
 /** Returns a trace's spans by start time, without duplicates. `traceId` has 32 hex digits. */
-export function findTrace(archive: TelemetryArchive, traceId: string): SpanSearchHit[] {
+export function findTrace(archive: TelemetryFileSetReader, traceId: string): SpanSearchHit[] {
   return spansOf(archive, Buffer.from(traceId, 'hex'), '*');
 }
 
@@ -102,7 +102,7 @@ function tracesIn(
   const { after } = query;
   if (after !== undefined && slice.startMs > after.sliceMs) return [];
   const end = after?.sliceMs === slice.startMs ? after.id + 1 : Number.MAX_SAFE_INTEGER;
-  const condition = sourceLevelSqlFilter(slice, query);
+  const condition = sourceAndLevelSqlFilter(slice, query);
   if (condition === undefined) return [];
   const failed = query.onlyErrors || query.onlyFailed ? ` AND ${isError}` : '';
   const conditions = [...(query.onlyServed ? [served] : []), ...(query.onlyFailed ? [failedAsAWhole] : [])];
@@ -112,8 +112,8 @@ function tracesIn(
     `SELECT id, trace, ${fields} FROM spans WHERE id >= ? AND id < ? ${condition('id')} ${failed}
        AND duration_us BETWEEN ? AND ? AND instr(lower(name), lower(?)) > 0 ORDER BY id DESC`,
     ...[
-      lowestRecordId(query.fromMs, slice.epochMs),
-      Math.min(lowestRecordId(query.toMs, slice.epochMs), end),
+      lowestRecordIdAtTime(query.fromMs, slice.epochMs),
+      Math.min(lowestRecordIdAtTime(query.toMs, slice.epochMs), end),
     ],
     ...[query.durationMinMs * 1_000, query.durationMaxMs * 1_000, query.name],
   );
@@ -149,7 +149,7 @@ const outline = `id, span, parent, name, kind, start_us, duration_us,
   '' AS status, '{}' AS fields, '{}' AS events`;
 
 function spansOf(
-  archive: TelemetryArchive,
+  archive: TelemetryFileSetReader,
   traceId: Uint8Array,
   columns: '*' | typeof outline,
 ): SpanSearchHit[] {

@@ -1,23 +1,26 @@
 import { hash } from 'node:crypto';
 import { limits } from '../limits.ts';
 import { ecsDocument, type LogDocument } from '../shipping/document.ts';
-import type { SqliteRow, TelemetryArchive, TelemetryFileReader } from './archive.ts';
+import type { SqliteRow, TelemetryFileReader, TelemetryFileSetReader } from './archive.ts';
 import { logFromRow } from './logs.ts';
 
 /**
  * The last shipped record of each telemetry file, by the file's start time. `seq` is the order of arrival.
  */
-export type ShippingCursor = Readonly<Record<string, readonly [seq: number, id: number]>>;
+export type LogShippingCursor = Readonly<Record<string, readonly [seq: number, id: number]>>;
 
 export interface UnshippedLogs {
   readonly documents: readonly LogDocument[];
   /** The cursor to store once these records have been shipped. */
-  readonly cursor: ShippingCursor;
+  readonly cursor: LogShippingCursor;
   readonly isLast: boolean;
 }
 
 /** Returns the next records after the cursor, from the oldest telemetry file that has any. */
-export function findUnshippedLogs(archive: TelemetryArchive, given: ShippingCursor): UnshippedLogs {
+export function findUnshippedLogs(
+  archive: TelemetryFileSetReader,
+  given: LogShippingCursor,
+): UnshippedLogs {
   const starts = archive.refresh().map(String);
   const cursor = Object.fromEntries(Object.entries(given).filter(([start]) => starts.includes(start)));
   const after = (slice: TelemetryFileReader, count: number) =>
@@ -46,7 +49,7 @@ export function findUnshippedLogs(archive: TelemetryArchive, given: ShippingCurs
 
 function rowsAfter(
   slice: TelemetryFileReader,
-  last: ShippingCursor[string] | undefined,
+  last: LogShippingCursor[string] | undefined,
   count: number,
 ): Iterable<SqliteRow> {
   const hasOrder = slice.all("SELECT 1 FROM sqlite_schema WHERE name = 'log_order'").length > 0;

@@ -2,15 +2,17 @@ import { Agent, request } from 'undici';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { LogDocument } from './document.ts';
-import type { ShippingSettings } from './settings.ts';
+import type { LogShippingSettings } from './settings.ts';
 
 /** The outcome for one document. A `delayed` one is retried. */
-export type ShippingOutcome =
+export type LogShippingOutcome =
   | { readonly kind: 'stored' }
   | { readonly kind: 'delayed' | 'rejected'; readonly why: string };
 
 /** Returns an outcome for each document, or rejects if the request as a whole failed. */
-export type LogDocumentSender = (documents: readonly LogDocument[]) => Promise<readonly ShippingOutcome[]>;
+export type LogDocumentSender = (
+  documents: readonly LogDocument[],
+) => Promise<readonly LogShippingOutcome[]>;
 
 export interface LogShippingResponse {
   readonly status: number;
@@ -19,11 +21,11 @@ export interface LogShippingResponse {
 }
 
 /** HTTP requests to Elasticsearch or Logstash, with their credentials and certificate authority. */
-export class ShippingDestination {
-  readonly #settings: ShippingSettings;
+export class LogShippingDestination {
+  readonly #settings: LogShippingSettings;
   readonly #agent: Agent;
 
-  constructor(settings: ShippingSettings) {
+  constructor(settings: LogShippingSettings) {
     const { ca } = settings;
     this.#settings = settings;
     this.#agent = new Agent({
@@ -60,7 +62,7 @@ export class ShippingDestination {
 }
 
 /** Throws unless the reply is a success: `out_of_range` if the request was too large. */
-export function requireShippingSuccess({ status, text, retryAfterMs }: LogShippingResponse): void {
+export function requireLogShippingSuccess({ status, text, retryAfterMs }: LogShippingResponse): void {
   if (status >= 200 && status < 300) return;
   const hint = status === 401 || status === 403 ? ' Check the credentials.' : '';
   const message = `It responded with status ${status}: ${text.slice(0, 200)}${hint}`;
@@ -73,8 +75,8 @@ export function requireShippingSuccess({ status, text, retryAfterMs }: LogShippi
 
 /** Logstash's HTTP input makes an event of each element of a JSON array, and responds once all are queued. */
 export const logstashSender =
-  (destination: ShippingDestination): LogDocumentSender =>
+  (destination: LogShippingDestination): LogDocumentSender =>
   async (documents) => {
-    requireShippingSuccess(await destination.request('POST', '', JSON.stringify(documents)));
+    requireLogShippingSuccess(await destination.request('POST', '', JSON.stringify(documents)));
     return documents.map(() => ({ kind: 'stored' }));
   };

@@ -3,9 +3,9 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { Logger } from '../../../foundation/telemetry/index.ts';
 import {
   type LogDocumentSender,
-  requireShippingSuccess,
-  type ShippingDestination,
-  type ShippingOutcome,
+  type LogShippingDestination,
+  type LogShippingOutcome,
+  requireLogShippingSuccess,
 } from './destination.ts';
 import type { LogDocument } from './document.ts';
 
@@ -19,7 +19,7 @@ interface BulkItem {
  * Sends to the bulk API of Elasticsearch or OpenSearch, after installing the index template and the retention
  * policy.
  */
-export function elasticsearchSender(destination: ShippingDestination, log: Logger): LogDocumentSender {
+export function elasticsearchSender(destination: LogShippingDestination, log: Logger): LogDocumentSender {
   let isPrepared = false;
   return async (documents) => {
     if (!isPrepared) await prepare(destination, log);
@@ -30,7 +30,7 @@ export function elasticsearchSender(destination: ShippingDestination, log: Logge
     const path = '/_bulk?filter_path=items.*.status,items.*.error';
     const reply = await destination.request('POST', path, body, 'application/x-ndjson');
     isPrepared = true;
-    requireShippingSuccess(reply);
+    requireLogShippingSuccess(reply);
     const { items } = JSON.parse(reply.text) as { readonly items?: readonly BulkItem[] };
     if (items?.length === documents.length) return items.map(outcomeOf);
     throw new HoldfastError('unavailable', 'The response is not that of the bulk API. Check the URL.');
@@ -47,7 +47,7 @@ function bulkLines(document: LogDocument): string {
   return `${JSON.stringify(action)}\n${JSON.stringify(document)}\n`;
 }
 
-function outcomeOf({ create: { status, error } = { status: 500 } }: BulkItem): ShippingOutcome {
+function outcomeOf({ create: { status, error } = { status: 500 } }: BulkItem): LogShippingOutcome {
   // 409 means that an earlier attempt has stored the document.
   if (status < 300 || status === 409) return { kind: 'stored' };
   const why = `${status} ${error?.type}: ${error?.reason?.slice(0, 200)}`;
@@ -63,13 +63,14 @@ const shipped = async (file: string) =>
  * Installs the index template and the retention policy if they are missing, and leaves an operator's own
  * versions alone.
  */
-async function prepare(destination: ShippingDestination, log: Logger): Promise<void> {
+async function prepare(destination: LogShippingDestination, log: Logger): Promise<void> {
   const install = async (path: string, body: object): Promise<boolean> => {
     let reply = await destination.request('GET', path);
     if (reply.status === 404) reply = await destination.request('PUT', path, JSON.stringify(body));
     // 409 means that another collector created it first.
     if (reply.status < 300 || reply.status === 409) return true;
-    if (reply.status >= 500 || reply.status === 401 || reply.status === 429) requireShippingSuccess(reply);
+    if (reply.status >= 500 || reply.status === 401 || reply.status === 429)
+      requireLogShippingSuccess(reply);
     // Failing to install the index template or the retention policy is only a warning, because write-only
     // credentials are enough for shipping.
     log.warn({
@@ -81,7 +82,7 @@ async function prepare(destination: ShippingDestination, log: Logger): Promise<v
     ['retention-policy.json', 'index-template.json'].map(shipped),
   );
   const root = await destination.request('GET', '/');
-  if (root.status !== 403) requireShippingSuccess(root);
+  if (root.status !== 403) requireLogShippingSuccess(root);
   const isOpenSearch = /"distribution"\s*:\s*"opensearch"/.test(root.text);
   if (isOpenSearch)
     await install(`/_plugins/_ism/policies/${name}`, statePolicy(policy.policy.phases.delete.min_age));

@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { unescape as percentDecode } from 'node:querystring';
 import { describeError } from '../../../foundation/std/index.ts';
 
-export interface ShippingSettings {
+export interface LogShippingSettings {
   readonly kind: 'elasticsearch' | 'logstash';
   /** The destination's URL. It contains no credentials, so it may be logged. */
   readonly url: string;
@@ -14,11 +14,11 @@ export interface ShippingSettings {
 }
 
 /** Reads the variables of one destination, and adds to `problems` without repeating any secret. */
-export function shippingSettings(
-  kind: ShippingSettings['kind'],
+export function readLogShippingSettings(
+  kind: LogShippingSettings['kind'],
   textOf: (name: string) => string,
   problems: string[],
-): ShippingSettings | undefined {
+): LogShippingSettings | undefined {
   const prefix = kind.toUpperCase();
   const read = (name: string): string => textOf(`${prefix}_${name}`);
   if (read('URL') === '') return undefined;

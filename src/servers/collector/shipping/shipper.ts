@@ -6,21 +6,21 @@ import type { Host } from '../../../foundation/host/index.ts';
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import type { Logger } from '../../../foundation/telemetry/index.ts';
 import { limits } from '../limits.ts';
-import type { QueryThread } from '../query/thread.ts';
-import type { ShippingCursor, UnshippedLogs } from '../query/unshipped.ts';
+import type { TelemetryQueryThread } from '../query/thread.ts';
+import type { LogShippingCursor, UnshippedLogs } from '../query/unshipped.ts';
 import {
   type LogDocumentSender,
+  LogShippingDestination,
+  type LogShippingOutcome,
   logstashSender,
-  ShippingDestination,
-  type ShippingOutcome,
 } from './destination.ts';
 import type { LogDocument } from './document.ts';
 import { elasticsearchSender } from './elasticsearch.ts';
-import type { ShippingSettings } from './settings.ts';
+import type { LogShippingSettings } from './settings.ts';
 
-export interface ShipperDependencies {
+export interface LogShipperDependencies {
   readonly folder: string;
-  readonly reader: QueryThread;
+  readonly reader: TelemetryQueryThread;
   readonly host: Pick<Host, 'clock' | 'random'>;
   readonly log: Logger;
 }
@@ -37,14 +37,14 @@ const Saved = z.object({
  * after a crash have the same ids.
  */
 export class LogShipper {
-  readonly kind: ShippingSettings['kind'];
+  readonly kind: LogShippingSettings['kind'];
   /** Record counts since the process started. */
   readonly tally = { shipped: 0, rejected: 0 };
   /** The error that currently prevents shipping. */
   error: string | undefined;
   readonly #url: string;
-  readonly #parts: ShipperDependencies;
-  readonly #destination: ShippingDestination;
+  readonly #parts: LogShipperDependencies;
+  readonly #destination: LogShippingDestination;
   readonly #send: LogDocumentSender;
   readonly #running: Promise<void>;
   /** The last time at which all stored logs had been shipped. Initially it is the shipper's start time. */
@@ -54,12 +54,12 @@ export class LogShipper {
   #isClosed = false;
   #wake = (): void => {};
 
-  constructor(settings: ShippingSettings, parts: ShipperDependencies) {
+  constructor(settings: LogShippingSettings, parts: LogShipperDependencies) {
     this.kind = settings.kind;
     this.#url = settings.url;
     this.#parts = parts;
     this.#caughtUpMs = parts.host.clock.wallMs();
-    this.#destination = new ShippingDestination(settings);
+    this.#destination = new LogShippingDestination(settings);
     this.#send = (settings.kind === 'logstash' ? logstashSender : elasticsearchSender)(
       this.#destination,
       parts.log,
@@ -104,7 +104,7 @@ export class LogShipper {
     const saved = await readFile(file, 'utf8')
       .then((text) => Saved.parse(JSON.parse(text)))
       .catch(() => undefined);
-    let cursor: ShippingCursor = saved?.url === url ? saved.cursor : {};
+    let cursor: LogShippingCursor = saved?.url === url ? saved.cursor : {};
     while (!this.#isClosed) {
       try {
         const startMs = host.clock.wallMs();
@@ -133,7 +133,7 @@ export class LogShipper {
       const again: LogDocument[] = [];
       let delay: string | undefined;
       for (const [index, document] of left.entries()) {
-        const outcome = outcomes[index] as ShippingOutcome;
+        const outcome = outcomes[index] as LogShippingOutcome;
         if (outcome.kind === 'stored') this.tally.shipped++;
         else if (outcome.kind === 'delayed') {
           again.push(document);
@@ -148,7 +148,7 @@ export class LogShipper {
     }
   }
 
-  async #sendInParts(documents: readonly LogDocument[]): Promise<readonly ShippingOutcome[]> {
+  async #sendInParts(documents: readonly LogDocument[]): Promise<readonly LogShippingOutcome[]> {
     try {
       return await this.#send(documents);
     } catch (error) {

@@ -12,7 +12,7 @@ import { TestCertificateAuthority } from '../../../foundation/tls/testing/index.
 import { collectorSettings } from '../settings.ts';
 import { listTelemetryFileStartTimes, telemetryFilePathOf } from '../store/folder.ts';
 import { startCollector } from '../testing/collector.ts';
-import { logsRequest } from '../testing/messages.ts';
+import { encodeOtlpLogsRequest } from '../testing/messages.ts';
 
 vi.setConfig({ testTimeout: 60_000 });
 const eventually = (read) => expect.poll(read, { timeout: 20_000 });
@@ -76,7 +76,7 @@ it.each([
     const fields = { error: 'broken', latency_ms: 12, 'a.b': true };
     await collector.send(
       'logs',
-      logsRequest([
+      encodeOtlpLogsRequest([
         { timeMs, body: 'first', severity: 17, traceId, fields },
         ...lines('delayed', 'invalid', 'known', 'too many labels'),
       ]),
@@ -127,7 +127,7 @@ it('ships each line to Logstash under one id, despite old files, resends and SIG
   };
   const taken = () => attempts.filter((each) => !each.isDown).map(({ message }) => message);
 
-  await send(await plain.start(), logsRequest(lines('old')), 'a');
+  await send(await plain.start(), encodeOtlpLogsRequest(lines('old')), 'a');
   await plain.stop();
   // Simulate a telemetry file of the previous release, which had neither of these two tables.
   const slice = new DatabaseSync(telemetryFilePathOf(folder, listTelemetryFileStartTimes(folder)[0]));
@@ -137,13 +137,13 @@ it('ships each line to Logstash under one id, despite old files, resends and SIG
   await eventually(taken).toEqual(['old']);
 
   isDown = true;
-  const late = logsRequest(Array(2).fill({ timeMs: Date.now() - 60_000, body: 'late' }));
+  const late = encodeOtlpLogsRequest(Array(2).fill({ timeMs: Date.now() - 60_000, body: 'late' }));
   await send(collector, late, 'b');
   await eventually(() => attempts.length).toBeGreaterThan(1);
   await collector.kill();
   isDown = false;
   await send(await collector.start(), late, 'b');
-  await send(collector, logsRequest(lines('last')), 'c');
+  await send(collector, encodeOtlpLogsRequest(lines('last')), 'c');
   await eventually(taken).toEqual(['old', 'late', 'late', 'last']);
   expect(new Set(attempts.map(({ id }) => id)).size).toBe(4);
 });
@@ -159,7 +159,7 @@ it('ships earlier lines to an optional Logstash once its host name exists', asyn
     LOGSTASH_OPTIONAL: 'true',
   });
   onTestFinished(() => collector.stop());
-  await collector.send('logs', logsRequest(lines('early')));
+  await collector.send('logs', encodeOtlpLogsRequest(lines('early')));
   expect(collector.logged.join('')).toContain('not shipping logs until the host exists');
   expect(respond).not.toHaveBeenCalled();
   lookup.mockRestore();
@@ -171,7 +171,7 @@ it('sends nothing to a server whose certificate it does not trust', async () => 
   const respond = vi.fn(() => [200]);
   const collector = await startCollector({ LOGSTASH_URL: (await standIn(respond)).url });
   onTestFinished(() => collector.stop());
-  await collector.send('logs', logsRequest(lines('private')));
+  await collector.send('logs', encodeOtlpLogsRequest(lines('private')));
   await eventually(async () => (await collector.get('/v1/status')).body.shipping.logstash.error).toMatch(
     /certificate/,
   );

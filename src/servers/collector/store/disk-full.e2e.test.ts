@@ -3,8 +3,8 @@ import { expect, it } from 'vitest';
 import { mayMount, SmallDisk } from '../../../application/service/testing/index.ts';
 import { countLogs } from '../query/log-counts.ts';
 import { findLogs } from '../query/logs.ts';
-import { logsRequest } from '../testing/messages.ts';
-import { logQuery, StoreUnderTest } from '../testing/store.ts';
+import { encodeOtlpLogsRequest } from '../testing/messages.ts';
+import { logQuery, TelemetryStoreUnderTest } from '../testing/store.ts';
 
 const startMs = Date.UTC(2026, 1, 3, 12);
 const hourMs = 3_600_000;
@@ -12,11 +12,11 @@ const text = 'x'.repeat(1_000);
 
 it.runIf(mayMount)('drops the oldest slices on a full disk, and fails if that is not enough', () => {
   const disk = new SmallDisk(8);
-  const store = new StoreUnderTest({ folder: path.join(disk.folder, 'telemetry') });
+  const store = new TelemetryStoreUnderTest({ folder: path.join(disk.folder, 'telemetry') });
   const take = (hour: number, count = 700): void => {
     const timeMs = startMs + hour * hourMs;
     const lines = Array.from({ length: count }, () => ({ timeMs, body: `${hour} ${text}` }));
-    store.take('logs', logsRequest(lines), timeMs);
+    store.take('logs', encodeOtlpLogsRequest(lines), timeMs);
   };
   const latest = (): string | undefined =>
     findLogs(store.archive, logQuery({ limit: 1 })).records[0]?.body.split(' ')[0];
@@ -42,12 +42,12 @@ it.runIf(mayMount)('drops the oldest slices on a full disk, and fails if that is
 
 it.runIf(mayMount)('drops the oldest data when a single hour exceeds the disk', () => {
   const disk = new SmallDisk(16);
-  const store = new StoreUnderTest({ folder: path.join(disk.folder, 'telemetry') });
+  const store = new TelemetryStoreUnderTest({ folder: path.join(disk.folder, 'telemetry') });
   try {
     for (let minute = 0; minute < 40; minute++) {
       const timeMs = startMs + minute * 60_000;
       const lines = Array.from({ length: 500 }, () => ({ timeMs, body: `${minute} ${text}` }));
-      store.take('logs', logsRequest(lines), timeMs);
+      store.take('logs', encodeOtlpLogsRequest(lines), timeMs);
     }
     const why = store.events.map((event) => event.type === 'dropped' && event.why);
     expect(new Set(why)).toEqual(new Set(['full-disk']));

@@ -4,7 +4,7 @@ import path from 'node:path';
 /** A telemetry file is named `<start in ms>.sqlite`. */
 const slicePattern = /^\d{13}\.sqlite$/;
 
-export function makeFolder(folder: string): void {
+export function makeOwnerOnlyFolder(folder: string): void {
   // Logs may contain secrets, so only the owner can read the folder.
   mkdirSync(folder, { recursive: true, mode: 0o700 });
 }

@@ -4,9 +4,9 @@ import { limits } from '../limits.ts';
 import { DecodedSizeBudget } from '../otlp/budget.ts';
 import { decodeOtlpRequest, decompressBody } from '../otlp/decode.ts';
 import { type LogPredicate, logPredicateOf } from '../query/log-filter.ts';
-import { countRecords, type TelemetryBatch } from '../records.ts';
-import type { RejectionCounts } from '../refusals.ts';
-import { serializeError, type ThreadReply, type ThreadRequest } from '../thread.ts';
+import { countTelemetryRecords, type TelemetryBatch } from '../records.ts';
+import type { TelemetryRejectionCounts } from '../refusals.ts';
+import { serializeError, type WorkerThreadReply, type WorkerThreadRequest } from '../thread.ts';
 import { liveTailBatchOf } from './tails.ts';
 import type {
   TelemetryStoreNotice,
@@ -22,7 +22,7 @@ import { TelemetryWriter } from './writer.ts';
  */
 const channel = must(parentPort, 'a channel to the main thread');
 const { nowMs: startMs, ...options } = workerData as TelemetryStoreOptions;
-const reply = (message: ThreadReply): void => channel.postMessage(message);
+const reply = (message: WorkerThreadReply): void => channel.postMessage(message);
 const notify = (notice: TelemetryStoreNotice): void => channel.postMessage({ notice });
 
 const writer = new TelemetryWriter(options, startMs, notify);
@@ -34,12 +34,12 @@ interface Taken {
   readonly batch: TelemetryBatch;
 }
 
-channel.on('message', (first: ThreadRequest<TelemetryStoreRequest> | 'end') => {
+channel.on('message', (first: WorkerThreadRequest<TelemetryStoreRequest> | 'end') => {
   const taken: Taken[] = [];
   let bytes = 0;
   let records = 0;
   let nowMs = 0;
-  let next: ThreadRequest<TelemetryStoreRequest> | 'end' | undefined = first;
+  let next: WorkerThreadRequest<TelemetryStoreRequest> | 'end' | undefined = first;
   while (next !== undefined && next !== 'end') {
     const { id, input } = next;
     if (input.kind === 'tail') {
@@ -54,7 +54,7 @@ channel.on('message', (first: ThreadRequest<TelemetryStoreRequest> | 'end') => {
         bytes += body.length;
         const batch = decodeOtlpRequest(input.raw, body, nowMs, budget);
         bytes += Math.max(0, budget.chars - body.length);
-        records += countRecords(batch);
+        records += countTelemetryRecords(batch);
         taken.push({ id, batch: { ...batch, key: input.key } });
       } catch (error) {
         reply({ id, failure: serializeError(error) });
@@ -72,7 +72,7 @@ channel.on('message', (first: ThreadRequest<TelemetryStoreRequest> | 'end') => {
 
 function store(taken: readonly Taken[], nowMs: number): void {
   const batches = taken.map(({ batch }) => batch);
-  let refusals: RejectionCounts[];
+  let refusals: TelemetryRejectionCounts[];
   try {
     refusals = writer.write(batches, nowMs);
   } catch (error) {
@@ -81,7 +81,7 @@ function store(taken: readonly Taken[], nowMs: number): void {
     return;
   }
   for (const [index, { id, batch }] of taken.entries()) {
-    reply({ id, value: outcomeOf(batch, refusals[index] as RejectionCounts) });
+    reply({ id, value: outcomeOf(batch, refusals[index] as TelemetryRejectionCounts) });
   }
   const logs = batches.flatMap((batch) => batch.logs);
   for (const [tail, isMatch] of tails) {
@@ -91,9 +91,9 @@ function store(taken: readonly Taken[], nowMs: number): void {
 }
 
 /** `beyond` counts the records that exceeded the store's limits. */
-function outcomeOf(batch: TelemetryBatch, beyond: RejectionCounts): TelemetryStoreResult {
+function outcomeOf(batch: TelemetryBatch, beyond: TelemetryRejectionCounts): TelemetryStoreResult {
   const { refused } = batch;
-  const stored = countRecords(batch) - beyond.total;
+  const stored = countTelemetryRecords(batch) - beyond.total;
   for (const [reason, count] of beyond.counts) refused.add(reason, count);
   return { stored, refused: [...refused.counts], message: refused.message };
 }

@@ -7,7 +7,7 @@ import { limits } from '../limits.ts';
  *
  *     28 milliseconds since the slice's first possible time | 10 order within | 12 source | 3 mark
  */
-export const recordIdLayout = {
+export const telemetryRecordIdLayout = {
   /** The number of ids per millisecond. `id / perMs` is the time. */
   perMs: 2 ** 25,
   /**
@@ -18,23 +18,23 @@ export const recordIdLayout = {
   marks: 8,
 } as const;
 
-const placesPerMs = recordIdLayout.perMs / recordIdLayout.perPlace;
+const placesPerMs = telemetryRecordIdLayout.perMs / telemetryRecordIdLayout.perPlace;
 
 /**
  * Returns the time that a telemetry file's record ids count from. It allows `aheadMs` for a clock that is set
  * back.
  */
-export function recordIdEpochMs(startMs: number): number {
+export function telemetryRecordIdEpochMs(startMs: number): number {
   return startMs - limits.behindMs - limits.aheadMs;
 }
 
 export function timeOfRecordId(id: number, epochMs: number): number {
-  return Math.floor(id / recordIdLayout.perMs) + epochMs;
+  return Math.floor(id / telemetryRecordIdLayout.perMs) + epochMs;
 }
 
 /** The lowest id that a time can have. */
-export function lowestRecordId(timeMs: number, epochMs: number): number {
-  return Math.max(0, timeMs - epochMs) * recordIdLayout.perMs;
+export function lowestRecordIdAtTime(timeMs: number, epochMs: number): number {
+  return Math.max(0, timeMs - epochMs) * telemetryRecordIdLayout.perMs;
 }
 
 /**
@@ -51,18 +51,23 @@ export class RecordIdAllocator {
     this.#latestBetween = latestBetween;
   }
 
-  /** `ms` counts from the telemetry file's epoch (`recordIdEpochMs`), and must not decrease between calls. */
+  /** `ms` counts from the telemetry file's epoch (`telemetryRecordIdEpochMs`), and must not decrease between calls. */
   next(ms: number, origin: number): number {
     if (ms > this.#ms) this.#enter(ms);
     while (this.#place === placesPerMs) this.#enter(this.#ms + 1);
-    const id = this.#ms * recordIdLayout.perMs + this.#place * recordIdLayout.perPlace + origin;
+    const id =
+      this.#ms * telemetryRecordIdLayout.perMs + this.#place * telemetryRecordIdLayout.perPlace + origin;
     this.#place += 1;
     return id;
   }
 
   #enter(ms: number): void {
     this.#ms = ms;
-    const latest = this.#latestBetween(ms * recordIdLayout.perMs, (ms + 1) * recordIdLayout.perMs);
-    this.#place = latest === null ? 0 : (Math.floor(latest / recordIdLayout.perPlace) % placesPerMs) + 1;
+    const latest = this.#latestBetween(
+      ms * telemetryRecordIdLayout.perMs,
+      (ms + 1) * telemetryRecordIdLayout.perMs,
+    );
+    this.#place =
+      latest === null ? 0 : (Math.floor(latest / telemetryRecordIdLayout.perPlace) % placesPerMs) + 1;
   }
 }

@@ -7,7 +7,7 @@
  * The schema version, stored in SQLite's `user_version`. Files of another version are left alone until they
  * expire.
  */
-export const schemaVersion = 2;
+export const telemetrySchemaVersion = 2;
 
 export const telemetrySchemaSql = `
   CREATE TABLE sources (
@@ -45,14 +45,14 @@ export const telemetrySchemaSql = `
   -- still found in a few dozen places.
   INSERT INTO logs_text (logs_text, rank) VALUES ('automerge', 16);
 
-  PRAGMA user_version = ${schemaVersion};
+  PRAGMA user_version = ${telemetrySchemaVersion};
 `;
 
 /**
  * Additions to the schema, applied to new telemetry files and to files written by the previous release. That
  * release can still read the files afterwards.
  */
-export const schemaAdditionsSql = `
+export const telemetrySchemaAdditionsSql = `
   -- Ids follow the senders' clocks, so a cursor needs the order of arrival.
   CREATE TABLE log_order (seq INTEGER PRIMARY KEY, id INTEGER);
   INSERT INTO log_order SELECT id, id FROM logs;

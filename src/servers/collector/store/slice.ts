@@ -10,10 +10,10 @@ import type {
   TelemetryBatch,
   TelemetrySource,
 } from '../records.ts';
-import { RejectionCounts, type RejectionReason } from '../refusals.ts';
+import { TelemetryRejectionCounts, type TelemetryRejectionReason } from '../refusals.ts';
 import { telemetryFilePathOf, telemetryFileSizeBytes } from './folder.ts';
-import { RecordIdAllocator, recordIdEpochMs, recordIdLayout } from './record-id.ts';
-import { schemaAdditionsSql, schemaVersion, telemetrySchemaSql } from './schema.ts';
+import { RecordIdAllocator, telemetryRecordIdEpochMs, telemetryRecordIdLayout } from './record-id.ts';
+import { telemetrySchemaAdditionsSql, telemetrySchemaSql, telemetrySchemaVersion } from './schema.ts';
 
 type Statements = Readonly<Record<keyof typeof statements, StatementSync>>;
 
@@ -28,7 +28,7 @@ export class TelemetryFileWriter {
   readonly #sources = new Map<string, number>();
   readonly #series = new Map<string, number>();
   /** The most recently used source: a request has many records from few sources. */
-  #recent: { readonly source: TelemetrySource; readonly id: number | RejectionReason } | undefined;
+  #recent: { readonly source: TelemetrySource; readonly id: number | TelemetryRejectionReason } | undefined;
 
   /** The sources with records in the current transaction. */
   readonly #active = new Set<number>();
@@ -37,7 +37,7 @@ export class TelemetryFileWriter {
   constructor(folder: string, startMs: number) {
     this.startMs = startMs;
     this.#folder = folder;
-    this.#epochMs = recordIdEpochMs(startMs);
+    this.#epochMs = telemetryRecordIdEpochMs(startMs);
     const file = telemetryFilePathOf(folder, startMs);
     closeSync(openSync(file, 'a', 0o600));
     this.#database = new DatabaseSync(file, { timeout: limits.busyMs });
@@ -61,7 +61,7 @@ export class TelemetryFileWriter {
    * batch. A later kill of the process loses nothing. A power cut may lose the last seconds, but never the
    * file.
    */
-  write(batches: readonly TelemetryBatch[], nowMs: number): RejectionCounts[] {
+  write(batches: readonly TelemetryBatch[], nowMs: number): TelemetryRejectionCounts[] {
     this.#database.exec('BEGIN IMMEDIATE');
     try {
       this.#active.clear();
@@ -90,16 +90,16 @@ export class TelemetryFileWriter {
     database.exec('PRAGMA synchronous = NORMAL; PRAGMA cache_size = -32000;');
     const version = database.prepare('PRAGMA user_version').get()?.user_version;
     if (version === 0) database.exec(`BEGIN; ${telemetrySchemaSql} COMMIT;`);
-    else if (version !== schemaVersion) throw new Error(`It has the version ${version}.`);
+    else if (version !== telemetrySchemaVersion) throw new Error(`It has the version ${version}.`);
     const isCurrent = database.prepare("SELECT 1 FROM sqlite_schema WHERE name = 'log_order'").get();
-    if (isCurrent === undefined) database.exec(`BEGIN; ${schemaAdditionsSql} COMMIT;`);
+    if (isCurrent === undefined) database.exec(`BEGIN; ${telemetrySchemaAdditionsSql} COMMIT;`);
   }
 
-  #insert(batches: readonly TelemetryBatch[]): RejectionCounts[] {
+  #insert(batches: readonly TelemetryBatch[]): TelemetryRejectionCounts[] {
     const logs: [record: LogRecord, source: number][] = [];
     const spans: [record: SpanRecord, source: number][] = [];
     const refusals = batches.map((batch) => {
-      const refused = new RejectionCounts();
+      const refused = new TelemetryRejectionCounts();
       const isKeyed = batch.key !== undefined && batch.logs.length > 0;
       if (isKeyed && this.#statements.logRequest.run(batch.key).changes === 0) return refused;
       const place = <T extends { readonly source: TelemetrySource }>(
@@ -129,24 +129,28 @@ export class TelemetryFileWriter {
     const counts = new Map<number, number>();
     const ids: number[] = [];
     for (const [{ timeMs, level, traceId, spanId, body, fields, words }, source] of logs) {
-      const origin = source * recordIdLayout.marks + level;
+      const origin = source * telemetryRecordIdLayout.marks + level;
       const id = places.next(timeMs - this.#epochMs, origin);
       ids.push(id);
       log.run(id, traceId, spanId, body, fields);
       logText.run(id, body.slice(0, limits.searchableCharsMax), words);
-      const counted = Math.floor(timeMs / limits.countStepMs) * recordIdLayout.perPlace + origin;
+      const counted = Math.floor(timeMs / limits.countStepMs) * telemetryRecordIdLayout.perPlace + origin;
       counts.set(counted, (counts.get(counted) ?? 0) + 1);
     }
     if (ids.length > 0) this.#statements.logOrder.run(JSON.stringify(ids));
     for (const [counted, count] of counts) {
-      logCount.run(Math.floor(counted / recordIdLayout.perPlace), counted % recordIdLayout.perPlace, count);
+      logCount.run(
+        Math.floor(counted / telemetryRecordIdLayout.perPlace),
+        counted % telemetryRecordIdLayout.perPlace,
+        count,
+      );
     }
   }
 
   #insertSpans(spans: readonly (readonly [SpanRecord, number])[]): void {
     const places = this.#places('latestSpan');
     for (const [span, source] of spans) {
-      const origin = source * recordIdLayout.marks + Number(span.isError);
+      const origin = source * telemetryRecordIdLayout.marks + Number(span.isError);
       const { traceId, spanId, parentId, name, kind, startUs, durationUs } = span;
       const { statusText, fields, events } = span;
       this.#statements.span.run(
@@ -158,7 +162,7 @@ export class TelemetryFileWriter {
 
   #insertPoint(
     { series, timeMs, startMs, value, count, buckets }: MetricPointRecord,
-    refused: RejectionCounts,
+    refused: TelemetryRejectionCounts,
   ): void {
     const source = this.#idOfSource(series.source);
     const id = typeof source === 'string' ? source : this.#idOfSeries(series, source);
@@ -173,7 +177,7 @@ export class TelemetryFileWriter {
     );
   }
 
-  #idOfSource(source: TelemetrySource): number | RejectionReason {
+  #idOfSource(source: TelemetrySource): number | TelemetryRejectionReason {
     if (this.#recent?.source !== source) {
       const { service, instance, resource } = source;
       const { source: add, knownSource: find } = this.#statements;
@@ -188,7 +192,7 @@ export class TelemetryFileWriter {
   #idOfSeries(
     { name, unit, kind, isDelta, fields }: MetricSeries,
     source: number,
-  ): number | RejectionReason {
+  ): number | TelemetryRejectionReason {
     const values = [source, name, unit, kind, Number(isDelta), fields];
     const { series: add, knownSeries: find } = this.#statements;
     return idOf(this.#series, { add, find }, values, 'too-many-series');
@@ -203,8 +207,8 @@ function idOf(
   known: Map<string, number>,
   { add, find }: { readonly add: StatementSync; readonly find: StatementSync },
   values: readonly SQLInputValue[],
-  tooMany: RejectionReason,
-): number | RejectionReason {
+  tooMany: TelemetryRejectionReason,
+): number | TelemetryRejectionReason {
   const text = JSON.stringify(values);
   if (text.length > limits.recordCharsMax) return 'too-large';
   // A long key is hashed, because keys stay in memory for as long as the telemetry file is open.

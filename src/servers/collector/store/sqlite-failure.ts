@@ -1,8 +1,8 @@
 /** The category of a SQLite failure. Other errors, including SQL mistakes, have none. */
-export type SqliteFailure = 'damaged' | 'full' | 'transient';
+export type SqliteFailureKind = 'damaged' | 'full' | 'transient';
 
 /** https://sqlite.org/rescode.html */
-const failures: Readonly<Record<number, SqliteFailure>> = {
+const failures: Readonly<Record<number, SqliteFailureKind>> = {
   11: 'damaged',
   26: 'damaged',
   13: 'full',
@@ -14,7 +14,7 @@ const failures: Readonly<Record<number, SqliteFailure>> = {
   14: 'transient',
 };
 
-export function sqliteFailure(error: unknown): SqliteFailure | undefined {
+export function sqliteFailureKindOf(error: unknown): SqliteFailureKind | undefined {
   const { errcode = 0 } = error as { readonly errcode?: number };
   return failures[errcode & 0xff];
 }

@@ -1,7 +1,7 @@
-import type { RawRequest } from '../otlp/decode.ts';
+import type { UndecodedOtlpRequest } from '../otlp/decode.ts';
 import type { LogFilter } from '../query/log-filter.ts';
 import type { LogSearchHit } from '../query/logs.ts';
-import type { RejectionReason } from '../refusals.ts';
+import type { TelemetryRejectionReason } from '../refusals.ts';
 import type { WorkerThreadClient } from '../thread.ts';
 import type { TelemetryWriterEvent, TelemetryWriterOptions } from './writer.ts';
 
@@ -14,7 +14,7 @@ export interface TelemetryStoreOptions extends TelemetryWriterOptions {
 export type TelemetryStoreRequest =
   | {
       readonly kind: 'store';
-      readonly raw: RawRequest;
+      readonly raw: UndecodedOtlpRequest;
       readonly key: string | undefined;
       readonly nowMs: number;
     }
@@ -24,7 +24,7 @@ export type TelemetryStoreRequest =
 /** The outcome of a request, once its records are in the file. */
 export interface TelemetryStoreResult {
   readonly stored: number;
-  readonly refused: readonly (readonly [RejectionReason, number])[];
+  readonly refused: readonly (readonly [TelemetryRejectionReason, number])[];
   /** One sentence that explains why records were rejected, or the empty string if none were. */
   readonly message: string;
 }

@@ -7,17 +7,19 @@ import { limits } from '../limits.ts';
 import { countLogs } from '../query/log-counts.ts';
 import { findLogs } from '../query/logs.ts';
 import type { TelemetryBatch } from '../records.ts';
-import { RejectionCounts } from '../refusals.ts';
-import { logsRequest, metricsRequest, msToNanoseconds } from '../testing/messages.ts';
-import { logQuery, StoreUnderTest } from '../testing/store.ts';
+import { TelemetryRejectionCounts } from '../refusals.ts';
+import { encodeOtlpLogsRequest, encodeOtlpMetricsRequest, msToNanoseconds } from '../testing/messages.ts';
+import { logQuery, TelemetryStoreUnderTest } from '../testing/store.ts';
 import { listTelemetryFileStartTimes, telemetryFilePathOf, telemetryFileSizeBytes } from './folder.ts';
 
 const nowMs = Date.UTC(2026, 1, 3, 12);
 const hourMs = 3_600_000;
-let store: StoreUnderTest;
+let store: TelemetryStoreUnderTest;
 
-function begin(options?: ConstructorParameters<typeof StoreUnderTest>[0]): StoreUnderTest {
-  store = new StoreUnderTest(options);
+function begin(
+  options?: ConstructorParameters<typeof TelemetryStoreUnderTest>[0],
+): TelemetryStoreUnderTest {
+  store = new TelemetryStoreUnderTest(options);
   return store;
 }
 
@@ -31,7 +33,7 @@ it('writes one file per hour, and drops files beyond the retention period', () =
   begin({ ageMaxMs: 2 * hourMs });
   for (let hour = 0; hour < 5; hour++) {
     const timeMs = nowMs + hour * hourMs;
-    store.take('logs', logsRequest([{ timeMs, body: `hour ${hour}` }]), timeMs);
+    store.take('logs', encodeOtlpLogsRequest([{ timeMs, body: `hour ${hour}` }]), timeMs);
   }
   expect(bodies()).toEqual(['hour 4', 'hour 3', 'hour 2', 'hour 1']);
   expect(store.events).toEqual([{ type: 'dropped', why: 'age', startMs: nowMs, endMs: nowMs + hourMs }]);
@@ -39,9 +41,9 @@ it('writes one file per hour, and drops files beyond the retention period', () =
 
 it('continues the current file after a restart', () => {
   begin();
-  store.take('logs', logsRequest([{ timeMs: nowMs, body: 'first' }]), nowMs);
+  store.take('logs', encodeOtlpLogsRequest([{ timeMs: nowMs, body: 'first' }]), nowMs);
   store.stop();
-  store.take('logs', logsRequest([{ timeMs: nowMs, body: 'second' }]), nowMs + 1_000);
+  store.take('logs', encodeOtlpLogsRequest([{ timeMs: nowMs, body: 'second' }]), nowMs + 1_000);
   expect(listTelemetryFileStartTimes(store.folder)).toEqual([nowMs]);
   expect(bodies()).toEqual(['second', 'first']);
 });
@@ -55,7 +57,7 @@ it('stays within the disk budget by dropping the oldest files', () => {
       timeMs: nowMs + round,
       body: `${round} ${index} ${text}`,
     }));
-    store.take('logs', logsRequest(lines), nowMs + round);
+    store.take('logs', encodeOtlpLogsRequest(lines), nowMs + round);
     const bytes = listTelemetryFileStartTimes(store.folder).reduce(
       (sum, each) => sum + telemetryFileSizeBytes(store.folder, each),
       0,
@@ -71,7 +73,7 @@ it('stays within the disk budget by dropping the oldest files', () => {
 
 it('waits for a briefly locked file, as during crash recovery', async () => {
   begin();
-  store.take('logs', logsRequest([{ timeMs: nowMs, body: 'there' }]), nowMs);
+  store.take('logs', encodeOtlpLogsRequest([{ timeMs: nowMs, body: 'there' }]), nowMs);
   store.stop();
   const holder = new Worker(
     `const { parentPort, workerData } = require('node:worker_threads');
@@ -88,10 +90,10 @@ it('waits for a briefly locked file, as during crash recovery', async () => {
 
 it('skips a corrupt file and starts a new one', () => {
   begin();
-  store.take('logs', logsRequest([{ timeMs: nowMs, body: 'lost' }]), nowMs);
+  store.take('logs', encodeOtlpLogsRequest([{ timeMs: nowMs, body: 'lost' }]), nowMs);
   store.stop();
   writeFileSync(path.join(store.folder, `${nowMs}.sqlite`), 'x'.repeat(8_192));
-  store.take('logs', logsRequest([{ timeMs: nowMs, body: 'kept' }]), nowMs);
+  store.take('logs', encodeOtlpLogsRequest([{ timeMs: nowMs, body: 'kept' }]), nowMs);
   expect(store.events).toMatchObject([{ type: 'damaged', startMs: nowMs }]);
   expect(bodies()).toEqual(['kept']);
   expect(store.damaged).toEqual([nowMs]);
@@ -99,17 +101,17 @@ it('skips a corrupt file and starts a new one', () => {
 
 it('starts a new file when the clock is set back', () => {
   begin();
-  store.take('logs', logsRequest([{ timeMs: nowMs, body: 'later' }]), nowMs);
+  store.take('logs', encodeOtlpLogsRequest([{ timeMs: nowMs, body: 'later' }]), nowMs);
   const earlierMs = nowMs - 40 * hourMs;
-  store.take('logs', logsRequest([{ timeMs: earlierMs, body: 'earlier' }]), earlierMs);
+  store.take('logs', encodeOtlpLogsRequest([{ timeMs: earlierMs, body: 'earlier' }]), earlierMs);
   expect(bodies()).toEqual(['later', 'earlier']);
 });
 
 it('keeps the order of more records than one millisecond has ids for', () => {
   begin();
   const lines = Array.from({ length: 2_500 }, (_, index) => ({ timeMs: nowMs, body: `number ${index}` }));
-  store.take('logs', logsRequest(lines), nowMs);
-  store.take('logs', logsRequest([{ timeMs: nowMs, body: 'the last' }]), nowMs);
+  store.take('logs', encodeOtlpLogsRequest(lines), nowMs);
+  store.take('logs', encodeOtlpLogsRequest([{ timeMs: nowMs, body: 'the last' }]), nowMs);
   expect(bodies(1_000).slice(0, 3)).toEqual(['the last', 'number 2499', 'number 2498']);
   expect(countLogs(store.archive, logQuery({ fromMs: nowMs, toMs: nowMs + 1 })).total).toBe(2_501);
 });
@@ -121,10 +123,10 @@ it('rejects an oversized metric name or resource, and truncates a service name',
   const value = { case: 'asInt' as const, value: 1n };
   const gauge = { dataPoints: [{ timeUnixNano: msToNanoseconds(nowMs), value }] };
   const metric = { name: long, data: { case: 'gauge', value: gauge } } as const;
-  expect(store.take('metrics', metricsRequest([metric]), nowMs)).toBe(refusal);
+  expect(store.take('metrics', encodeOtlpMetricsRequest([metric]), nowMs)).toBe(refusal);
   const line = { timeMs: nowMs, body: 'a line' };
-  expect(store.take('logs', logsRequest([line], { 'host.name': long }), nowMs)).toBe(refusal);
-  expect(store.take('logs', logsRequest([line], { 'service.name': long }), nowMs)).toBe('');
+  expect(store.take('logs', encodeOtlpLogsRequest([line], { 'host.name': long }), nowMs)).toBe(refusal);
+  expect(store.take('logs', encodeOtlpLogsRequest([line], { 'service.name': long }), nowMs)).toBe('');
   const [found] = findLogs(store.archive, logQuery()).records;
   expect(found?.service).toHaveLength(limits.nameCharsMax);
 });
@@ -142,7 +144,12 @@ it('rejects records beyond the source limit of a file, and stores the rest', () 
       fields: '{}',
       words: '',
     };
-    return { logs: [{ ...record, source }], spans: [], points: [], refused: new RejectionCounts() };
+    return {
+      logs: [{ ...record, source }],
+      spans: [],
+      points: [],
+      refused: new TelemetryRejectionCounts(),
+    };
   };
   const refused = () =>
     store.write(

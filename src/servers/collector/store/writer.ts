@@ -1,16 +1,16 @@
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { TelemetryBatch } from '../records.ts';
-import type { RejectionCounts } from '../refusals.ts';
+import type { TelemetryRejectionCounts } from '../refusals.ts';
 import {
   freeDiskBytes,
   listTelemetryFileStartTimes,
-  makeFolder,
+  makeOwnerOnlyFolder,
   removeTelemetryFile,
   telemetryFileSizeBytes,
 } from './folder.ts';
 import { TelemetryFileWriter } from './slice.ts';
-import { sqliteFailure } from './sqlite-failure.ts';
+import { sqliteFailureKindOf } from './sqlite-failure.ts';
 
 export interface TelemetryWriterOptions {
   readonly folder: string;
@@ -23,11 +23,16 @@ export interface TelemetryWriterOptions {
 
 export type TelemetryWriterEvent =
   /** A telemetry file was removed. All of its records arrived before `endMs`. */
-  | { readonly type: 'dropped'; readonly why: DropReason; readonly startMs: number; readonly endMs: number }
+  | {
+      readonly type: 'dropped';
+      readonly why: TelemetryDropReason;
+      readonly startMs: number;
+      readonly endMs: number;
+    }
   /** A telemetry file cannot be written to any more, so another one was begun. */
   | { readonly type: 'damaged'; readonly startMs: number; readonly error: string };
 
-export type DropReason = 'age' | 'budget' | 'full-disk';
+export type TelemetryDropReason = 'age' | 'budget' | 'full-disk';
 
 /**
  * Writes to the latest telemetry file (a SQLite file that covers one period), rotates the files, and deletes
@@ -54,7 +59,7 @@ export class TelemetryWriter {
     this.#options = options;
     this.#observe = observe;
     const { folder } = options;
-    makeFolder(folder);
+    makeOwnerOnlyFolder(folder);
     for (const startMs of listTelemetryFileStartTimes(folder))
       this.#closed.set(startMs, telemetryFileSizeBytes(folder, startMs));
     this.#resume(nowMs);
@@ -65,7 +70,7 @@ export class TelemetryWriter {
    * Stores all batches atomically. Returns, for each batch, the counts of records that exceeded the telemetry
    * file's cardinality limits. Throws `unavailable` if the disk write fails.
    */
-  write(batches: readonly TelemetryBatch[], nowMs: number): RejectionCounts[] {
+  write(batches: readonly TelemetryBatch[], nowMs: number): TelemetryRejectionCounts[] {
     const slice = this.#slice;
     // Rotation is checked before the retry loop. Otherwise, on a full disk, every attempt would create
     // another telemetry file.
@@ -77,7 +82,7 @@ export class TelemetryWriter {
         this.#keepBudget(nowMs);
         return refused;
       } catch (error) {
-        const failure = sqliteFailure(error);
+        const failure = sqliteFailureKindOf(error);
         if (failure === 'full' && this.#dropOldest('full-disk', nowMs)) continue;
         if (failure !== 'damaged' || isSecond || this.#slice === undefined) throw writeFailure(error);
         isSecond = true;
@@ -169,7 +174,7 @@ export class TelemetryWriter {
   }
 
   /** Deletes the oldest telemetry file. Returns false if only the current file remains. */
-  #dropOldest(why: DropReason, nowMs: number): boolean {
+  #dropOldest(why: TelemetryDropReason, nowMs: number): boolean {
     const [startMs] = this.#closed.keys();
     if (startMs === undefined) return false;
     const endMs = this.#endOfOldest(nowMs);
@@ -181,7 +186,7 @@ export class TelemetryWriter {
 }
 
 function writeFailure(error: unknown): unknown {
-  if (sqliteFailure(error) === undefined) return error;
+  if (sqliteFailureKindOf(error) === undefined) return error;
   const text = `The collector cannot write to its disk: ${describeError(error)}.`;
   return new HoldfastError('unavailable', text, { cause: error, retryAfterMs: limits.retryAfterMs });
 }

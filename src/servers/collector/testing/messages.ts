@@ -10,24 +10,27 @@ import {
 
 /** OTLP requests as an SDK would send them. */
 
-export type TestAttributes = Readonly<Record<string, string | number | boolean>>;
+export type TestOtlpAttributes = Readonly<Record<string, string | number | boolean>>;
 
 export interface TestLogLine {
   readonly timeMs: number;
   readonly body: string;
   /** 9 (INFO) by default. */
   readonly severity?: number;
-  readonly fields?: TestAttributes;
+  readonly fields?: TestOtlpAttributes;
   /** The trace id, as 32 hex digits. */
   readonly traceId?: string;
 }
 
-export const testResourceAttributes: TestAttributes = {
+export const testResourceAttributes: TestOtlpAttributes = {
   'service.name': 'shop',
   'service.instance.id': 'shop-1',
 };
 
-export function logsRequest(lines: readonly TestLogLine[], who = testResourceAttributes): Uint8Array {
+export function encodeOtlpLogsRequest(
+  lines: readonly TestLogLine[],
+  who = testResourceAttributes,
+): Uint8Array {
   const logRecords = lines.map(({ timeMs, body, severity = 9, fields = {}, traceId = '' }) => ({
     timeUnixNano: msToNanoseconds(timeMs),
     severityNumber: severity,
@@ -39,7 +42,7 @@ export function logsRequest(lines: readonly TestLogLine[], who = testResourceAtt
   return toBinary(ExportLogsServiceRequestSchema, create(ExportLogsServiceRequestSchema, { resourceLogs }));
 }
 
-export function tracesRequest(
+export function encodeOtlpTracesRequest(
   spans: readonly MessageInitShape<typeof SpanSchema>[],
   who = testResourceAttributes,
 ): Uint8Array {
@@ -50,7 +53,7 @@ export function tracesRequest(
   return toBinary(ExportTraceServiceRequestSchema, request);
 }
 
-export function metricsRequest(
+export function encodeOtlpMetricsRequest(
   some: readonly MessageInitShape<typeof MetricSchema>[],
   who = testResourceAttributes,
 ): Uint8Array {
@@ -61,7 +64,7 @@ export function metricsRequest(
   return toBinary(ExportMetricsServiceRequestSchema, request);
 }
 
-export function otlpAttributes(values: TestAttributes): MessageInitShape<typeof KeyValueSchema>[] {
+export function otlpAttributes(values: TestOtlpAttributes): MessageInitShape<typeof KeyValueSchema>[] {
   return Object.entries(values).map(([key, value]) => ({ key, value: { value: anyValue(value) } }));
 }
 

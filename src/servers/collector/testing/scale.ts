@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { ServiceProcess } from '../../../application/service/testing/index.ts';
 import { Prng } from '../../../foundation/std/index.ts';
-import { logsRequest, msToNanoseconds, type TestLogLine } from './messages.ts';
+import { encodeOtlpLogsRequest, msToNanoseconds, type TestLogLine } from './messages.ts';
 
 /** The results of sending many log records, a multiple of 500, as fast as the collector accepts them. */
 export interface CollectorLoadTestResult {
@@ -150,7 +150,7 @@ class Request {
       if (index % 5 === 0) traceId = Buffer.from(random.bytes(16)).toString('hex');
       return { ...lineOf(random), traceId };
     });
-    this.#body = Buffer.from(logsRequest(lines, who));
+    this.#body = Buffer.from(encodeOtlpLogsRequest(lines, who));
     const time = Buffer.alloc(8);
     time.writeBigUInt64LE(msToNanoseconds(anyTimeMs));
     for (let at = this.#body.indexOf(time); at >= 0; at = this.#body.indexOf(time, at + 8)) {

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { decodeOtlpRequest, type OtlpSignal } from '../otlp/decode.ts';
-import { TelemetryArchive } from '../query/archive.ts';
+import { TelemetryFileSetReader } from '../query/archive.ts';
 import type { LogQuery } from '../query/logs.ts';
 import type { TelemetryBatch } from '../records.ts';
 import {
@@ -12,17 +12,17 @@ import {
 } from '../store/writer.ts';
 
 /** A store in a folder of its own, written and read without threads. */
-export class StoreUnderTest {
+export class TelemetryStoreUnderTest {
   readonly folder: string;
   readonly events: TelemetryWriterEvent[] = [];
   readonly damaged: number[] = [];
-  readonly archive: TelemetryArchive;
+  readonly archive: TelemetryFileSetReader;
   readonly #options: TelemetryWriterOptions;
   #writer: TelemetryWriter | undefined;
 
   constructor(options: Partial<TelemetryWriterOptions> = {}) {
     this.folder = options.folder ?? mkdtempSync(path.join(tmpdir(), 'holdfast-store-'));
-    this.archive = new TelemetryArchive(this.folder, (startMs) => this.damaged.push(startMs));
+    this.archive = new TelemetryFileSetReader(this.folder, (startMs) => this.damaged.push(startMs));
     this.#options = {
       folder: this.folder,
       bytesMax: 1024 ** 3,

@@ -4,7 +4,7 @@ export const emptyConsoleTables: ConsoleTables = { instances: {}, services: {}, 
 const names = Object.keys(emptyConsoleTables) as readonly ConsoleTableName[];
 
 /** Computes the delta between two states of the tables. */
-export function tablesDeltaBetween(
+export function consoleTablesDeltaBetween(
   earlier: ConsoleTables,
   later: ConsoleTables,
   atMs: number,
@@ -23,7 +23,10 @@ export function tablesDeltaBetween(
 }
 
 /** Applies a delta. Unchanged rows keep their identity. */
-export function applyDelta(tables: ConsoleTables, { set, gone }: ConsoleTablesDelta): ConsoleTables {
+export function applyConsoleTablesDelta(
+  tables: ConsoleTables,
+  { set, gone }: ConsoleTablesDelta,
+): ConsoleTables {
   const next: Record<string, RowsByKey<unknown>> = { ...tables };
   for (const name of new Set([...Object.keys(set), ...Object.keys(gone)]) as Set<ConsoleTableName>) {
     const rows: Record<string, unknown> = { ...next[name], ...set[name] };
@@ -33,7 +36,7 @@ export function applyDelta(tables: ConsoleTables, { set, gone }: ConsoleTablesDe
   return next as unknown as ConsoleTables;
 }
 
-export function isEmptyDelta({ set, gone }: ConsoleTablesDelta): boolean {
+export function isEmptyConsoleTablesDelta({ set, gone }: ConsoleTablesDelta): boolean {
   return Object.keys(set).length === 0 && Object.keys(gone).length === 0;
 }
 

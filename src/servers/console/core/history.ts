@@ -1,11 +1,11 @@
 import { limits } from '../limits.ts';
 import type { ConsoleTables, ConsoleTablesDelta, RecentConsoleHistory } from '../wire.ts';
 import {
-  applyDelta,
+  applyConsoleTablesDelta,
+  consoleTablesDeltaBetween,
   emptyConsoleTables,
   hasInstanceStateChanged,
-  isEmptyDelta,
-  tablesDeltaBetween,
+  isEmptyConsoleTablesDelta,
 } from './difference.ts';
 
 /**
@@ -13,7 +13,7 @@ import {
  * charts. Instance and call metrics are kept every few seconds, and at each change of an instance's state, so
  * that a replay shows every crash.
  */
-export class SnapshotHistory {
+export class ConsoleTablesHistory {
   #first: { readonly atMs: number; readonly tables: ConsoleTables } | undefined;
   #last: ConsoleTables = emptyConsoleTables;
   #wholeAtMs = Number.NEGATIVE_INFINITY;
@@ -30,9 +30,9 @@ export class SnapshotHistory {
       atMs - this.#wholeAtMs >= limits.historyStepMs || hasInstanceStateChanged(this.#last, tables);
     if (isWhole) this.#wholeAtMs = atMs;
     const kept = isWhole ? tables : { ...this.#last, services: tables.services, marks: tables.marks };
-    const delta = tablesDeltaBetween(this.#last, kept, atMs);
+    const delta = consoleTablesDeltaBetween(this.#last, kept, atMs);
     this.#last = kept;
-    if (isEmptyDelta(delta)) return;
+    if (isEmptyConsoleTablesDelta(delta)) return;
     const bytes = JSON.stringify(delta).length;
     this.#deltas.push({ delta, bytes });
     this.#bytes += bytes;
@@ -51,7 +51,10 @@ export class SnapshotHistory {
       if (oldest.delta.atMs >= untilMs && this.#bytes <= limits.historyBytesMax) return;
       this.#deltas.shift();
       this.#bytes -= oldest.bytes;
-      this.#first = { atMs: oldest.delta.atMs, tables: applyDelta(this.#first.tables, oldest.delta) };
+      this.#first = {
+        atMs: oldest.delta.atMs,
+        tables: applyConsoleTablesDelta(this.#first.tables, oldest.delta),
+      };
     }
   }
 }

@@ -1,16 +1,16 @@
-import type { ProcessRow } from '../../../operations/control/index.ts';
+import type { ProcessStatusRow } from '../../../operations/control/index.ts';
 import type { InstanceRow } from '../wire.ts';
 
 /** Whether a process only serves the platform, so that its requests are not user traffic. */
-export const isPlatformServer = ({ role }: Pick<ProcessRow, 'role'>): boolean =>
+export const isPlatformServer = ({ role }: Pick<ProcessStatusRow, 'role'>): boolean =>
   role !== 'service' && role !== 'gateway';
 
-export const serviceNamesOf = (rows: readonly Pick<ProcessRow, 'service'>[]): string[] => [
+export const serviceNamesOf = (rows: readonly Pick<ProcessStatusRow, 'service'>[]): string[] => [
   ...new Set(rows.map(({ service }) => service)),
 ];
 
 /** Lists the services that have user traffic. */
-export const userServicesOf = (rows: readonly ProcessRow[]): string[] =>
+export const servicesWithUserTraffic = (rows: readonly ProcessStatusRow[]): string[] =>
   serviceNamesOf(rows.filter((row) => !isPlatformServer(row)));
 
 /** Lists the services that report a protocol metric with one of these name prefixes. */

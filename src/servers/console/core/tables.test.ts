@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import type { EndpointState, UpstreamState } from '../../../network/calls/index.ts';
-import type { ProcessRow } from '../../../operations/control/index.ts';
+import type { ProcessStatusRow } from '../../../operations/control/index.ts';
 import type { InstanceMetricsDelta } from './metrics-snapshot.ts';
 import { buildConsoleTables, type MetricsScrape } from './tables.ts';
 
-const row = (instance: string, more: Partial<ProcessRow> = {}): ProcessRow => ({
+const row = (instance: string, more: Partial<ProcessStatusRow> = {}): ProcessStatusRow => ({
   role: 'service',
   service: instance.replace(/-\d+$/, ''),
   instance,

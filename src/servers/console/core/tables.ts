@@ -1,6 +1,6 @@
 import { must } from '../../../foundation/std/index.ts';
 import type { EndpointState, UpstreamState } from '../../../network/calls/index.ts';
-import type { ProcessRow } from '../../../operations/control/index.ts';
+import type { ProcessStatusRow } from '../../../operations/control/index.ts';
 import { HistogramAccumulator } from '../../collector/core/distribution.ts';
 import { limits } from '../limits.ts';
 import type {
@@ -8,7 +8,7 @@ import type {
   ConsoleTables,
   InstanceRow,
   ServiceCallTrafficRow,
-  ServiceRow,
+  ServiceMetricsRow,
   TrafficStats,
 } from '../wire.ts';
 import type { InstanceMetricsDelta, MetricsSnapshot } from './metrics-snapshot.ts';
@@ -30,7 +30,7 @@ export interface MetricsScrape {
 }
 
 /** Distinguishes the successive processes of an instance. */
-export const processIdentityOf = ({ pid, incarnation }: ProcessRow): MetricsScrape['pid'] =>
+export const processIdentityOf = ({ pid, incarnation }: ProcessStatusRow): MetricsScrape['pid'] =>
   incarnation ?? pid;
 
 /**
@@ -38,7 +38,7 @@ export const processIdentityOf = ({ pid, incarnation }: ProcessRow): MetricsScra
  * upstream state that each caller's load balancer reports. Stale scrapes are ignored.
  */
 export function buildConsoleTables(
-  processes: readonly ProcessRow[],
+  processes: readonly ProcessStatusRow[],
   scrapes: ReadonlyMap<string, MetricsScrape>,
   oldestMs: number,
 ): Omit<ConsoleTables, 'marks'> {
@@ -70,7 +70,7 @@ export function buildConsoleTables(
     instances: Object.fromEntries(
       processes.map((row) => [row.instance, instanceRow(row, fresh.get(row.instance), callerViews)]),
     ),
-    services: Object.fromEntries(services.map((row): [string, ServiceRow] => [row.service, row])),
+    services: Object.fromEntries(services.map((row): [string, ServiceMetricsRow] => [row.service, row])),
     edges: Object.fromEntries(edges.map((edge) => [`${edge.caller}>${edge.service}`, edge])),
   };
 }
@@ -95,7 +95,7 @@ function callerViewsIn(
 }
 
 function instanceRow(
-  row: ProcessRow,
+  row: ProcessStatusRow,
   scrape: MetricsScrape | undefined,
   callerViews: ReadonlyMap<string, readonly CallerView[]>,
 ): InstanceRow {
@@ -146,7 +146,7 @@ interface CallSource {
  * since it will call again once it restarts.
  */
 function edgesOf(
-  processes: readonly ProcessRow[],
+  processes: readonly ProcessStatusRow[],
   scrapes: ReadonlyMap<string, MetricsScrape>,
   fresh: ReadonlyMap<string, MetricsScrape>,
 ): ServiceCallTrafficRow[] {
@@ -198,7 +198,9 @@ function trafficOf(
 }
 
 /** Estimates the traffic of a service without metrics from what its callers observed. */
-function trafficSeenBy(edges: readonly ServiceCallTrafficRow[]): Omit<ServiceRow, 'service' | 'shedPerS'> {
+function trafficSeenBy(
+  edges: readonly ServiceCallTrafficRow[],
+): Omit<ServiceMetricsRow, 'service' | 'shedPerS'> {
   const slowest = edges.flatMap(({ p99Ms }) => p99Ms ?? []);
   return {
     perS: edges.length === 0 ? null : round(sum(edges.map(({ perS }) => perS))),

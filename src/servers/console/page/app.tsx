@@ -12,7 +12,7 @@ import { OverviewScreen } from './overview/overview.tsx';
 import { ErrorBoundary } from './parts/error-boundary.tsx';
 import { EmptyState } from './parts/heading.tsx';
 import { usePath } from './place.ts';
-import { RequestsScreen } from './requests/requests.tsx';
+import { RequestTracesScreen } from './requests/requests.tsx';
 import { ReplicatedStateScreen } from './state/state.tsx';
 import { TopologyScreen } from './topology/topology.tsx';
 import { TransactionsScreen } from './transactions/transactions.tsx';
@@ -26,7 +26,7 @@ const screens = [
   { path: '/topology', name: 'Topology', Screen: TopologyScreen },
   { path: '/drills', name: 'Drills', Screen: DrillsScreen },
   { path: '/instances', name: 'Instances', Screen: InstancesScreen },
-  { path: '/requests', name: 'Requests', Screen: RequestsScreen },
+  { path: '/requests', name: 'Requests', Screen: RequestTracesScreen },
   { path: '/logs', name: 'Logs', Screen: LogsScreen },
   { path: '/state', name: 'State', Screen: ReplicatedStateScreen, metrics: ['store.', 'log.', 'db.'] },
   { path: '/apis', name: 'APIs', Screen: ApisScreen, metrics: apiMetricPrefixes },

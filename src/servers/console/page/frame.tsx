@@ -3,8 +3,8 @@ import { drillProgressOf } from './drills/progress.ts';
 import { limits } from './limits.ts';
 import { lastActionNotice } from './live/act.ts';
 import { useObservable } from './live/cell.ts';
-import { useDisplayedSnapshot, useShownInstances } from './live/past.ts';
-import { type ConnectionStatus, connectionStatus, drillEvents } from './live/stream.ts';
+import { useDisplayedInstances, useDisplayedSnapshot } from './live/past.ts';
+import { type ConsoleConnectionStatus, consoleConnectionStatus, drillEvents } from './live/stream.ts';
 import { instanceHealthOf } from './parts/health.tsx';
 import { Link } from './parts/link.tsx';
 import { usePath } from './place.ts';
@@ -18,7 +18,7 @@ interface FrameProps {
 /** The layout around every screen: navigation, overall health and the timeline. */
 export function PageLayout({ screens, children }: FrameProps) {
   const path = usePath();
-  const trouble = troubles[useObservable(connectionStatus)];
+  const trouble = troubles[useObservable(consoleConnectionStatus)];
   return (
     <div className="frame">
       <a className="skip" href="#main">
@@ -76,7 +76,7 @@ export const isPathWithin = (path: string, to: string): boolean =>
 /** Summarizes the health of all instances. */
 function HealthSummary() {
   const shown = useDisplayedSnapshot();
-  const rows = useShownInstances();
+  const rows = useDisplayedInstances();
   if (shown === undefined || rows.length === 0) return <p className="standing" />;
   const troubled = rows.filter((row) => instanceHealthOf(row, shown.atMs) !== 'ready');
   const [first] = troubled;
@@ -95,7 +95,7 @@ function HealthSummary() {
   );
 }
 
-const troubles: Partial<Record<ConnectionStatus, string>> = {
+const troubles: Partial<Record<ConsoleConnectionStatus, string>> = {
   lost: 'The console is not responding. The data is stale until it reconnects.',
   alone: 'holdfast up has stopped or is not responding (in a deployment: the registry). The data is stale.',
   full: 'Too many pages of this console are open. Close one, and this page reconnects.',

@@ -3,13 +3,13 @@ import { limits } from './limits.ts';
 import { useObservable } from './live/cell.ts';
 import {
   type ConsoleSnapshot,
+  chartStartTimeMs,
   displayedTimeMs,
   freezeLiveSnapshot,
-  historyStartMs,
   liveSnapshot,
   serviceMetricsBetween,
 } from './live/past.ts';
-import { connectionStatus } from './live/stream.ts';
+import { consoleConnectionStatus } from './live/stream.ts';
 import { formatAge, formatRate, formatTimeOfDay } from './parts/format.ts';
 import { useElementSize } from './parts/size.ts';
 import { sparklineAreaOf } from './parts/sparkline.ts';
@@ -26,7 +26,7 @@ export function Timeline({ children }: { readonly children: ReactNode }) {
   const atMs = useObservable(displayedTimeMs);
   const [box, { width }] = useElementSize<HTMLDivElement>();
   const toMs = live?.atMs ?? 0;
-  const fromMs = historyStartMs(toMs, limits.pastMs);
+  const fromMs = chartStartTimeMs(toMs, limits.pastMs);
   const points = serviceMetricsBetween('*', fromMs, toMs);
   const top = Math.max(1, ...points.map(({ row }) => row?.perS ?? 0));
   const x = (ms: number): number => ((ms - fromMs) / (toMs - fromMs || 1)) * width;
@@ -89,7 +89,7 @@ export function Timeline({ children }: { readonly children: ReactNode }) {
 /** Shows the age of stale data, so that a stalled page does not look like an idle system. */
 function Age({ live }: { readonly live: ConsoleSnapshot | undefined }) {
   const [nowMs, setNowMs] = useState(Date.now);
-  const state = useObservable(connectionStatus);
+  const state = useObservable(consoleConnectionStatus);
   useEffect(() => {
     const timer = setInterval(() => setNowMs(Date.now()), 1_000);
     return () => clearInterval(timer);

@@ -2,9 +2,9 @@ import { createServer, type RequestListener, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { EndpointState, UpstreamState } from '../../../network/calls/index.ts';
 import {
-  controlPaths,
+  controlServerPaths,
   type ProcessList,
-  type ProcessRow,
+  type ProcessStatusRow,
   type RunningSystemList,
 } from '../../../operations/control/index.ts';
 
@@ -36,8 +36,8 @@ export class SyntheticTopology {
       events: [],
     };
     const control = await listen((request, response) => {
-      if (request.url === controlPaths.drillEvents) response.flushHeaders();
-      else if (request.url === controlPaths.systems)
+      if (request.url === controlServerPaths.drillEvents) response.flushHeaders();
+      else if (request.url === controlServerPaths.systems)
         response.end(JSON.stringify({ systems: [], refusal: null } satisfies RunningSystemList));
       else response.end(JSON.stringify(list));
     });
@@ -68,7 +68,7 @@ async function listen(
   return { server, port: (server.address() as AddressInfo).port };
 }
 
-function rowOf(service: number, number: number, port: number): ProcessRow {
+function rowOf(service: number, number: number, port: number): ProcessStatusRow {
   return {
     ...{
       role: 'service',

@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
-import { ConfigFile } from './config-file.ts';
+import { WatchedGatewayConfigFile } from './config-file.ts';
 import { limits } from './limits.ts';
 
 let folder: string;
 let file: string;
-let opened: ConfigFile | undefined;
+let opened: WatchedGatewayConfigFile | undefined;
 /** The reported changes, in order: the services of each new config, or the reason it was rejected. */
 let told: string[];
 
@@ -25,7 +25,7 @@ afterEach(() => {
 const leadingTo = (service: string): string => `[{"prefix":"/a","service":"${service}"}]`;
 
 async function open(clock = nodeHost({ faultsAllowed: false }).clock): Promise<void> {
-  opened = await ConfigFile.open(file);
+  opened = await WatchedGatewayConfigFile.open(file);
   opened.watch({
     clock,
     changed: ({ routes }) => told.push(routes.map(({ service }) => service).join()),

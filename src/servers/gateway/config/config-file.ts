@@ -36,7 +36,7 @@ export interface ConfigWatchOptions<Config = GatewayConfig> {
  * A gateway's config file, which may change at run time. Its folder is watched instead of the file, because
  * editors and Kubernetes replace the file.
  */
-export class ConfigFile {
+export class WatchedGatewayConfigFile {
   /** What the file held when it was opened. */
   readonly config: GatewayConfig;
   readonly #file: string;
@@ -55,10 +55,10 @@ export class ConfigFile {
    * Rejects with `invalid_argument` if the file is unreadable or invalid, because there is no earlier config
    * to fall back on.
    */
-  static async open(file: string): Promise<ConfigFile> {
+  static async open(file: string): Promise<WatchedGatewayConfigFile> {
     const content = await read(file);
     if (content.text === undefined) throw new HoldfastError('invalid_argument', content.why);
-    return new ConfigFile(file, content.text);
+    return new WatchedGatewayConfigFile(file, content.text);
   }
 
   private constructor(file: string, seen: string) {

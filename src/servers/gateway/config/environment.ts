@@ -15,7 +15,9 @@ export interface GatewayDefaults {
 export type EnvironmentVariables = Readonly<Record<string, string | undefined>>;
 
 /** Returns the files with which the gateway terminates TLS, if any. Throws `invalid_argument`. */
-export function gatewayTls(variables: EnvironmentVariables): { cert: string; key: string } | undefined {
+export function gatewayTlsFilesFromEnv(
+  variables: EnvironmentVariables,
+): { cert: string; key: string } | undefined {
   const { GATEWAY_TLS_CERT: cert, GATEWAY_TLS_KEY: key } = variables;
   if (cert && key) return { cert, key };
   if (!cert && !key) return undefined;
@@ -23,7 +25,7 @@ export function gatewayTls(variables: EnvironmentVariables): { cert: string; key
 }
 
 /** Throws `invalid_argument` with everything that is wrong. */
-export function gatewayDefaults(variables: EnvironmentVariables): GatewayDefaults {
+export function gatewayDefaultsFromEnv(variables: EnvironmentVariables): GatewayDefaults {
   const problems: string[] = [];
   const read = (name: string, max: number): number | undefined => {
     const text = variables[name]?.trim() ?? '';

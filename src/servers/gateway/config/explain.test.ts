@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { gatewayDefaults } from './environment.ts';
+import { gatewayDefaultsFromEnv } from './environment.ts';
 import { explainRoute } from './explain.ts';
 import { resolveGatewayRules } from './rules.ts';
 
@@ -17,7 +17,7 @@ const rules = resolveGatewayRules(
       },
     ],
   },
-  gatewayDefaults({}),
+  gatewayDefaultsFromEnv({}),
 );
 const explain = (url: string, method = 'GET') => explainRoute(rules, method, url).lines.join('\n');
 
@@ -49,7 +49,7 @@ it('explains why a request matches no route', () => {
   expect(explain('/status')).toBe('GET /status is handled by the gateway itself.');
   const only = resolveGatewayRules(
     { routes: [{ path: '/x', service: 'a', methods: ['PUT'] }] },
-    gatewayDefaults({}),
+    gatewayDefaultsFromEnv({}),
   );
   expect(explainRoute(only, 'GET', '/x').lines).toEqual([
     'GET /x is refused with 405: only PUT can be sent there.',
@@ -61,7 +61,7 @@ it('explains why a request matches no route', () => {
 it('explains requests for static pages as well as for routes', () => {
   const some = resolveGatewayRules(
     { routes: [{ prefix: '/shop/api', service: 'a' }], pages: [{ prefix: '/shop', files: '/srv/shop' }] },
-    gatewayDefaults({}),
+    gatewayDefaultsFromEnv({}),
   );
   const lines = (url: string, method = 'GET') => explainRoute(some, method, url).lines.join('\n');
   expect(lines('/shop/7')).toBe(

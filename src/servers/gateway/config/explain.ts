@@ -1,6 +1,6 @@
 import { didYouMean } from '../../../operations/topology/index.ts';
 import { RouteTable } from '../core/route-table.ts';
-import type { GatewayRules, PageRules, RouteRules } from './rules.ts';
+import type { GatewayRules, RouteRules, StaticPageRules } from './rules.ts';
 
 /** Explains the routing of a request, by querying the real route table for each route. */
 export interface RouteExplanation {
@@ -11,13 +11,13 @@ export interface RouteExplanation {
 }
 
 /** Paths that the gateway serves itself, whatever routes there are. */
-export const gatewayOwnPaths: readonly string[] = ['/status', '/health', '/ready'];
+export const gatewayReservedPaths: readonly string[] = ['/status', '/health', '/ready'];
 
 /** `url` is a URL or a path as a user typed it. It is not normalised first. */
 export function explainRoute(rules: GatewayRules, method: string, url: string): RouteExplanation {
   const target = targetOf(url);
   const path = target.split('?', 1)[0] ?? '';
-  if (gatewayOwnPaths.includes(path) || path.startsWith('/_holdfast/')) {
+  if (gatewayReservedPaths.includes(path) || path.startsWith('/_holdfast/')) {
     return { route: undefined, lines: [`${method} ${target} is handled by the gateway itself.`] };
   }
 
@@ -61,7 +61,7 @@ export function explainRoute(rules: GatewayRules, method: string, url: string): 
   }
 }
 
-const goalOf = (route: RouteRules | PageRules): string =>
+const goalOf = (route: RouteRules | StaticPageRules): string =>
   'files' in route ? `the files in ${route.files}` : route.service;
 
 function targetOf(url: string): string {

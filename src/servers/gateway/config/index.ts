@@ -1,22 +1,22 @@
 export type { ConfigFileState } from './config-file.ts';
-export { gatewayDefaults } from './environment.ts';
+export { gatewayDefaultsFromEnv } from './environment.ts';
 export { explainRoute } from './explain.ts';
 export { parseGatewayConfig } from './parse.ts';
 export {
   type AuthRules,
-  coordinatorServiceName,
   type GatewayRules,
-  type PageRules,
+  gatewayCoordinatorServiceName,
   type RateLimitRules,
   type RouteRules,
   resolveGatewayRules,
   type ServiceRules,
+  type StaticPageRules,
 } from './rules.ts';
 export {
-  configFileVariable,
   fixedConfigSource,
   type GatewayConfigSource,
+  gatewayConfigFileEnvName,
   openGatewayConfigSource,
 } from './source.ts';
 export { trustedPeerPredicate } from './trusted-peers.ts';
-export { gatewayWarnings } from './warnings.ts';
+export { gatewayConfigWarnings } from './warnings.ts';

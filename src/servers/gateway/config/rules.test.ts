@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import type { GatewayConfig, Route } from '../../../operations/topology/index.ts';
 import { RouteTable } from '../core/route-table.ts';
-import { gatewayDefaults } from './environment.ts';
+import { gatewayDefaultsFromEnv } from './environment.ts';
 import { resolveGatewayRules } from './rules.ts';
 
 const rulesOf = (config: GatewayConfig, variables = {}) =>
-  resolveGatewayRules(config, gatewayDefaults(variables));
+  resolveGatewayRules(config, gatewayDefaultsFromEnv(variables));
 
 /** Formats the attempts and timeouts of a route under this config and environment. */
 function times(route: Partial<Route>, config: Partial<GatewayConfig> = {}, variables = {}): string {
@@ -80,7 +80,7 @@ describe('gatewayRules', () => {
     ]);
     expect(times({}, {}, variables)).toBe('2 x 100 in 300');
     expect(times({ timeoutMs: 50 }, {}, variables)).toBe('2 x 50 in 50');
-    expect(() => gatewayDefaults({ TIMEOUT_MS: '2s', MAX_FAILURES: '4' })).toThrow(
+    expect(() => gatewayDefaultsFromEnv({ TIMEOUT_MS: '2s', MAX_FAILURES: '4' })).toThrow(
       'TIMEOUT_MS must be a whole number from 1 to 1200000, not "2s". ' +
         'MAX_FAILURES must be a whole number from 1 to 3, not "4".',
     );

@@ -15,15 +15,15 @@ import { corsWithRouteHeaders } from '../core/cors.ts';
 import type { RoutePattern } from '../core/route-table.ts';
 import type { GatewayDefaults } from './environment.ts';
 import { gatewayConfigDefaults, limits } from './limits.ts';
-import { gatewayWarnings } from './warnings.ts';
+import { gatewayConfigWarnings } from './warnings.ts';
 
 /** The service that transaction routes lead to, in a thread of the gateway. */
-export const coordinatorServiceName = 'gateway-coordinator';
+export const gatewayCoordinatorServiceName = 'gateway-coordinator';
 
 /** A resolved config: every route and service with all its effective settings. */
 export interface GatewayRules {
   readonly routes: readonly RouteRules[];
-  readonly pages: readonly PageRules[];
+  readonly pages: readonly StaticPageRules[];
   /** Every service that a route leads to, by its name. */
   readonly services: ReadonlyMap<string, ServiceRules>;
   /** The call policy of each service: the `upstreams` of the gateway's service definition. */
@@ -93,7 +93,7 @@ export interface RouteRules extends RoutePattern {
 }
 
 /** A static page, whose files the gateway serves itself. */
-export interface PageRules extends RoutePattern {
+export interface StaticPageRules extends RoutePattern {
   readonly name: string;
   readonly prefix: string;
   /** The folder that contains the files. */
@@ -137,7 +137,7 @@ export function resolveGatewayRules(written: GatewayConfig, given: GatewayDefaul
     const inFlightMax = given.inFlightMax ?? policy.inFlightMax ?? gatewayConfigDefaults.inFlightMax;
     const ejectAfterFailures = given.ejectAfterFailures ?? policy.ejectAfterFailures;
     const balance = policy.balance ?? (isHashed ? 'ring-hash' : 'round-robin');
-    if (name !== coordinatorServiceName)
+    if (name !== gatewayCoordinatorServiceName)
       upstreams[name] = { ...policy, balance, inFlightMax, ejectAfterFailures };
     services.set(name, {
       label: label ?? name,
@@ -162,7 +162,7 @@ export function resolveGatewayRules(written: GatewayConfig, given: GatewayDefaul
     transactions: [...new Set(written.routes.flatMap(({ transaction }) => transaction ?? []))],
     auth: authRules(config.auth),
     trustedPeers: config.trustedPeers ?? [],
-    warnings: gatewayWarnings(written),
+    warnings: gatewayConfigWarnings(written),
   };
 }
 
@@ -177,7 +177,7 @@ function withService(route: Route): ServedRoute {
   const timeoutMs =
     route.timeoutMs ?? gatewayConfigDefaults.timeoutFactor * gatewayConfigDefaults.attemptTimeoutMs;
   const terms = { timeoutMs, attemptTimeoutMs: timeoutMs, attemptsMax: 1, forwardToken: false };
-  return { ...route, ...terms, service: coordinatorServiceName };
+  return { ...route, ...terms, service: gatewayCoordinatorServiceName };
 }
 
 /**
@@ -245,7 +245,7 @@ function routeRules(
   };
 }
 
-function pageRules({ prefix, files, contentSecurityPolicy: sources }: Page): PageRules {
+function pageRules({ prefix, files, contentSecurityPolicy: sources }: Page): StaticPageRules {
   const methods = ['GET'];
   return {
     name: routeName({ prefix, methods }),

@@ -1,20 +1,24 @@
 import type { GatewayConfig } from '../../../operations/topology/index.ts';
-import { ConfigFile, type ConfigFileState, type ConfigWatchOptions } from './config-file.ts';
-import { type EnvironmentVariables, gatewayDefaults, gatewayTls } from './environment.ts';
+import { type ConfigFileState, type ConfigWatchOptions, WatchedGatewayConfigFile } from './config-file.ts';
+import {
+  type EnvironmentVariables,
+  gatewayDefaultsFromEnv,
+  gatewayTlsFilesFromEnv,
+} from './environment.ts';
 import { parseGatewayConfig } from './parse.ts';
 import { type GatewayRules, resolveGatewayRules } from './rules.ts';
 
 /** Names a file with the config, which may change while the gateway runs. */
-export const configFileVariable = 'HOLDFAST_GATEWAY_CONFIG';
+export const gatewayConfigFileEnvName = 'HOLDFAST_GATEWAY_CONFIG';
 /** Holds the config text, as `holdfast up` passes it. The file takes precedence. */
-export const configTextVariable = 'HOLDFAST_ROUTES';
+export const gatewayConfigTextEnvName = 'HOLDFAST_ROUTES';
 
 /** The gateway's configuration, as found through its environment. */
 export interface GatewayConfigSource {
   /** The rules at the time of opening. */
   readonly rules: GatewayRules;
   /** The files with which the gateway terminates TLS. */
-  readonly tls?: ReturnType<typeof gatewayTls>;
+  readonly tls?: ReturnType<typeof gatewayTlsFilesFromEnv>;
   /** Watches the file, and reports new rules or why the old ones stay active. */
   watch(watch: ConfigWatchOptions<GatewayRules>): void;
   /** The state of the config file, if there is one. */
@@ -27,21 +31,21 @@ export function fixedConfigSource(
   config: GatewayConfig,
   variables: EnvironmentVariables = {},
 ): GatewayConfigSource {
-  const rules = resolveGatewayRules(config, gatewayDefaults(variables));
-  return { rules, tls: gatewayTls(variables), watch: () => {}, close: () => {} };
+  const rules = resolveGatewayRules(config, gatewayDefaultsFromEnv(variables));
+  return { rules, tls: gatewayTlsFilesFromEnv(variables), watch: () => {}, close: () => {} };
 }
 
 /** Rejects with `invalid_argument` when something in the environment cannot be used. */
 export async function openGatewayConfigSource(
   variables: EnvironmentVariables,
 ): Promise<GatewayConfigSource> {
-  const given = gatewayDefaults(variables);
-  const path = variables[configFileVariable];
+  const given = gatewayDefaultsFromEnv(variables);
+  const path = variables[gatewayConfigFileEnvName];
   if (path) {
-    const file = await ConfigFile.open(path);
+    const file = await WatchedGatewayConfigFile.open(path);
     return {
       rules: resolveGatewayRules(file.config, given),
-      tls: gatewayTls(variables),
+      tls: gatewayTlsFilesFromEnv(variables),
       watch: (watch) =>
         file.watch({ ...watch, changed: (config) => watch.changed(resolveGatewayRules(config, given)) }),
       get file() {
@@ -51,7 +55,7 @@ export async function openGatewayConfigSource(
     };
   }
   return fixedConfigSource(
-    parseGatewayConfig(variables[configTextVariable] || '[]', configTextVariable),
+    parseGatewayConfig(variables[gatewayConfigTextEnvName] || '[]', gatewayConfigTextEnvName),
     variables,
   );
 }

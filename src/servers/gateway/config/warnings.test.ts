@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { gatewayWarnings } from './warnings.ts';
+import { gatewayConfigWarnings } from './warnings.ts';
 
 const route = { prefix: '/shop', service: 'shop' };
 
@@ -10,11 +10,13 @@ it.each([
   [{ hashBy: { header: 'x tenant' } }, 'x tenant'],
   [{ rateLimit: { perS: 1, by: { header: 'x-key:' } } }, 'x-key:'],
 ])('names the value in %j that can never match', (terms, value) => {
-  expect(gatewayWarnings({ routes: [{ ...route, ...terms }] })).toEqual([expect.stringContaining(value)]);
+  expect(gatewayConfigWarnings({ routes: [{ ...route, ...terms }] })).toEqual([
+    expect.stringContaining(value),
+  ]);
 });
 
 it('names an unused policy, and accepts any name for a fixed address', () => {
   const routes = [{ ...route, service: 'Old_Shop', cors: { origins: ['*', 'http://localhost:3000'] } }];
   const services = { Old_Shop: { url: 'https://shop.example' }, shpo: { eject: false } };
-  expect(gatewayWarnings({ routes, services })).toEqual([expect.stringContaining('shpo')]);
+  expect(gatewayConfigWarnings({ routes, services })).toEqual([expect.stringContaining('shpo')]);
 });

@@ -2,7 +2,7 @@ import { names } from '../../../network/registry/index.ts';
 import type { GatewayConfig, HashBy, Route } from '../../../operations/topology/index.ts';
 
 /** Names the values of a valid config that can never match anything. The rest of the config still works. */
-export function gatewayWarnings(config: GatewayConfig): readonly string[] {
+export function gatewayConfigWarnings(config: GatewayConfig): readonly string[] {
   const terms = [config.defaults ?? {}, ...config.routes];
   const warnings = [...serviceWarnings(config), ...terms.flatMap((each) => [...termWarnings(each)])];
   return [...new Set(warnings)];

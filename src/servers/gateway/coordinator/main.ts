@@ -5,7 +5,7 @@ import { announcedHost, parseEnvironment, startService } from '../../../applicat
 import { faultsAllowedBy, nodeHost } from '../../../foundation/host/node/index.ts';
 import { describeError, HoldfastError, must } from '../../../foundation/std/index.ts';
 import { enableTypeScript } from '../../../foundation/typescript/index.ts';
-import { coordinatorService } from './service.ts';
+import { gatewayCoordinatorService } from './service.ts';
 import type { CoordinatorStartupMessage, CoordinatorThreadConfig } from './wire.ts';
 
 const channel = must(parentPort, 'channel to the gateway');
@@ -17,10 +17,14 @@ const onStuckCount = (count: number): void => {
 try {
   // The coordinator listens on loopback if only this machine needs it, even when the gateway is public.
   const local = announcedHost(parseEnvironment(process.env)) === '127.0.0.1' && { HOST: '127.0.0.1' };
-  const definition = coordinatorService(workerData as CoordinatorThreadConfig, onStuckCount, (url) => {
-    enableTypeScript();
-    return import(url);
-  });
+  const definition = gatewayCoordinatorService(
+    workerData as CoordinatorThreadConfig,
+    onStuckCount,
+    (url) => {
+      enableTypeScript();
+      return import(url);
+    },
+  );
   const service = await startService(definition, {
     host: nodeHost({ faultsAllowed: faultsAllowedBy(process.env) }),
     isAuxiliary: true,

@@ -9,14 +9,14 @@ import {
 import { serveTransactionRoutes, type TransactionRoute } from '../../../application/transactions/index.ts';
 import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
 import { currentContext } from '../../../network/calls/index.ts';
-import { coordinatorServiceName } from '../config/index.ts';
+import { gatewayCoordinatorServiceName } from '../config/index.ts';
 import { type CoordinatorThreadConfig, type TransactionRouting, transactionRoutingHeader } from './wire.ts';
 
 /** `main.ts` imports the routes, so that in a simulation each gateway has its own copy of them. */
 type ImportModule = (url: string) => Promise<{ readonly default?: TransactionRoute }>;
 
 /** It registers like any service, so that a participant can query the coordinator of any gateway. */
-export function coordinatorService(
+export function gatewayCoordinatorService(
   { modules, secret }: CoordinatorThreadConfig,
   onStuckCount: (count: number) => void,
   importModule: ImportModule,
@@ -29,7 +29,7 @@ export function coordinatorService(
       : undefined;
   };
   return defineService({
-    name: coordinatorServiceName,
+    name: gatewayCoordinatorServiceName,
     database: { migrations: [] },
     // No drain delay is needed, because the gateway has finished all its requests by the time the coordinator
     // stops.

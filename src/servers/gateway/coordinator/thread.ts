@@ -4,7 +4,7 @@ import { internalPrefix, type ServiceContext } from '../../../application/servic
 import { keyHeaders } from '../../../foundation/cluster-key/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { type Calls, type DiscoveryView, instanceAt, type Upstream } from '../../../network/calls/index.ts';
-import { coordinatorServiceName } from '../config/index.ts';
+import { gatewayCoordinatorServiceName } from '../config/index.ts';
 import { limits } from '../limits.ts';
 import {
   type CoordinatorStartupMessage,
@@ -19,7 +19,7 @@ type Context = Pick<ServiceContext, 'callsBy' | 'env' | 'host' | 'log' | 'meter'
  * The gateway's transaction coordinator: a service in a worker thread, to which requests are proxied like any
  * others. The thread exists only while a route names a transaction, and is replaced if it fails.
  */
-export class CoordinatorThread {
+export class TransactionCoordinatorThread {
   readonly #context: Context;
   readonly #secret: string;
   #calls: Calls | undefined;
@@ -43,8 +43,8 @@ export class CoordinatorThread {
       },
     });
     // Ejection is off, because the coordinator's 503 and 504 report transaction outcomes, not its health.
-    this.#calls.adopt({ [coordinatorServiceName]: { eject: false } });
-    return this.#calls.upstream(coordinatorServiceName);
+    this.#calls.adopt({ [gatewayCoordinatorServiceName]: { eject: false } });
+    return this.#calls.upstream(gatewayCoordinatorServiceName);
   }
 
   /** Runs the coordinator with these modules. Rejects if it cannot start, and keeps the previous one then. */
@@ -83,7 +83,7 @@ export class CoordinatorThread {
           if (this.#calls === undefined || this.#modules.length === 0) {
             throw new HoldfastError('not_found', 'No route names a transaction.');
           }
-          const response = await this.#calls.request(coordinatorServiceName, {
+          const response = await this.#calls.request(gatewayCoordinatorServiceName, {
             method,
             path,
             headers,
@@ -157,7 +157,7 @@ export class CoordinatorThread {
     const instances =
       address === undefined
         ? []
-        : [{ ...instanceAt(coordinatorServiceName, address), incarnation: address }];
+        : [{ ...instanceAt(gatewayCoordinatorServiceName, address), incarnation: address }];
     this.#view = { status: 'known', instances };
     this.#listener?.(this.#view);
     if (previous === undefined) return;

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { balancingKeyOf, type RequestHeaderLookup, rateLimitKeyOf } from './client.ts';
+import { loadBalancerHashKeyOf, type RequestHeaderLookup, rateLimitKeyOf } from './client.ts';
 
 const client = { address: '10.0.0.1', user: '7' };
 const nobody = { address: '10.0.0.1', user: undefined };
@@ -24,14 +24,14 @@ describe('client keys', () => {
   });
 
   it('derives the hash key from the user, address, header or path parameter', () => {
-    expect(balancingKeyOf(undefined, client, tenant)).toBeUndefined();
-    expect([balancingKeyOf('user', client, none), balancingKeyOf('user', nobody, none)]).toEqual([
-      '7',
-      '10.0.0.1',
-    ]);
-    expect(balancingKeyOf('address', client, none)).toBe('10.0.0.1');
-    expect(balancingKeyOf({ header: 'X-Tenant' }, client, tenant)).toBe('a');
-    expect(balancingKeyOf({ param: 'room' }, client, none, { room: '1' })).toBe('1');
-    expect(balancingKeyOf({ param: 'room' }, client, none)).toBeUndefined();
+    expect(loadBalancerHashKeyOf(undefined, client, tenant)).toBeUndefined();
+    expect([
+      loadBalancerHashKeyOf('user', client, none),
+      loadBalancerHashKeyOf('user', nobody, none),
+    ]).toEqual(['7', '10.0.0.1']);
+    expect(loadBalancerHashKeyOf('address', client, none)).toBe('10.0.0.1');
+    expect(loadBalancerHashKeyOf({ header: 'X-Tenant' }, client, tenant)).toBe('a');
+    expect(loadBalancerHashKeyOf({ param: 'room' }, client, none, { room: '1' })).toBe('1');
+    expect(loadBalancerHashKeyOf({ param: 'room' }, client, none)).toBeUndefined();
   });
 });

@@ -24,7 +24,7 @@ export function rateLimitKeyOf(
 }
 
 /** Requests with the same key go to the same instance. `params` are the route's path parameters. */
-export function balancingKeyOf(
+export function loadBalancerHashKeyOf(
   by: HashBy | undefined,
   { address, user = address }: ClientIdentity,
   fields: RequestHeaderLookup,

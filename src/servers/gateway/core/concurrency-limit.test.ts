@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../foundation/std/index.ts';
-import { ConcurrencyLimit, isBelowConcurrencyLimit } from './concurrency-limit.ts';
+import { AdaptiveConcurrencyLimit, isBelowConcurrencyLimit } from './concurrency-limit.ts';
 import { limits } from './limits.ts';
 
 /** Models a service with a fixed capacity: excess requests queue, which raises the latency of all. */
 class Service {
-  readonly limit: ConcurrencyLimit;
+  readonly limit: AdaptiveConcurrencyLimit;
   nowMs = 0;
 
   constructor(max = 1_000) {
-    this.limit = new ConcurrencyLimit(max);
+    this.limit = new AdaptiveConcurrencyLimit(max);
   }
 
   /** Runs with as many requests in flight as the limit and `clients` allow. Returns the final limit. */
@@ -37,7 +37,7 @@ describe('ConcurrencyLimit', () => {
   });
 
   it('does not shrink because of latency jitter when responses are fast', () => {
-    const limit = new ConcurrencyLimit(1_000);
+    const limit = new AdaptiveConcurrencyLimit(1_000);
     const prng = new Prng(5);
     for (let nowMs = 0; nowMs < 20_000; nowMs += 1) limit.responded(0.2 + 2 * prng.fraction(), 90, nowMs);
     expect(limit.limit).toBeGreaterThanOrEqual(limits.concurrencyFirst);
@@ -52,7 +52,7 @@ describe('ConcurrencyLimit', () => {
     const service = new Service(30);
     expect(service.serve(60, 100)).toBe(30);
     expect(service.serve(2, 0.01)).toBeGreaterThanOrEqual(limits.concurrencyMin);
-    expect(new ConcurrencyLimit(3).limit).toBe(3);
+    expect(new AdaptiveConcurrencyLimit(3).limit).toBe(3);
   });
 
   it('stops admitting low-priority requests first as the limit fills', () => {

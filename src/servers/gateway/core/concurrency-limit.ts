@@ -6,7 +6,7 @@ import { limits } from './limits.ts';
  * proportion. The normal latency is a long-term average, so it follows a lasting change. The maximum always
  * applies.
  */
-export class ConcurrencyLimit {
+export class AdaptiveConcurrencyLimit {
   readonly #max: number;
   #estimate: number;
   #usualMs = 0;

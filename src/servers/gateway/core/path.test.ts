@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { findPathEndIndex, normalisePath } from './path.ts';
+import { findUrlPathEndIndex, normalisePath } from './path.ts';
 
 describe('endOfPath', () => {
   it.each(['/', '/a', '/a/', '/a/b.c/d', '/.', '/a?x=//%00\\..'])('classifies %s in one scan', (target) => {
-    const end = findPathEndIndex(target);
+    const end = findUrlPathEndIndex(target);
     if (target === '/.') expect(end).toBeLessThan(0);
     else expect(target.slice(0, end)).toBe(target.split('?')[0]);
   });
@@ -11,7 +11,7 @@ describe('endOfPath', () => {
   it.each(['/%61', '/a//b', '/a/./b', '/a/.well-known', '/a\\b', '/a;b', '/a\0', '*', '', 'a/b'])(
     'flags %j as needing normalisation',
     (target) => {
-      expect(~findPathEndIndex(`${target}?x`)).toBe(target.length);
+      expect(~findUrlPathEndIndex(`${target}?x`)).toBe(target.length);
     },
   );
 });

@@ -20,7 +20,7 @@ const backslash = 0x5c;
  * Returns the index at which the path of a request target ends. The result is negative (`~end`) if the path
  * may need `normalisePath`.
  */
-export function findPathEndIndex(target: string): number {
+export function findUrlPathEndIndex(target: string): number {
   let isPlain = target.charCodeAt(0) === slash;
   let last = 0;
   let index = 0;

@@ -1,4 +1,4 @@
-import { type BadPath, findPathEndIndex, normalisePath, normalisePathLeniently } from './path.ts';
+import { type BadPath, findUrlPathEndIndex, normalisePath, normalisePathLeniently } from './path.ts';
 
 /**
  * Finds the route of a request. Routes are stored in a trie of path segments, so a lookup's cost depends on
@@ -18,7 +18,7 @@ export interface RoutePattern {
   readonly admission?: string | undefined;
 }
 
-export type RouteMatch<Route> = FoundRoute<Route> | NoRoute | MethodNotAllowed | BadPath;
+export type RouteMatch<Route> = FoundRoute<Route> | RouteNotFound | MethodNotAllowed | BadPath;
 
 export interface FoundRoute<Route> {
   readonly kind: 'route';
@@ -33,7 +33,7 @@ export interface FoundRoute<Route> {
   readonly isBare: boolean;
 }
 
-export interface NoRoute {
+export interface RouteNotFound {
   readonly kind: 'no-route';
 }
 
@@ -60,7 +60,7 @@ class Segment<Route> {
   readonly ends: Entry<Route>[] = [];
 }
 
-const noRoute: NoRoute = { kind: 'no-route' };
+const noRoute: RouteNotFound = { kind: 'no-route' };
 
 export class RouteTable<Route extends RoutePattern> {
   readonly #root = new Segment<Route>();
@@ -76,7 +76,7 @@ export class RouteTable<Route extends RoutePattern> {
 
   /** `target` is a request target in origin form: `/echo-b/call-echo?msg=hi`. */
   find(method: string, target: string): RouteMatch<Route> {
-    const end = findPathEndIndex(target);
+    const end = findUrlPathEndIndex(target);
     if (end >= 0) return this.#find(method, target, end) ?? this.#missing(target, end);
     const path = normalisePath(target.slice(0, ~end));
     if (typeof path !== 'string') return path;
@@ -153,7 +153,7 @@ export class RouteTable<Route extends RoutePattern> {
     return params;
   }
 
-  #missing(target: string, end: number): NoRoute | MethodNotAllowed {
+  #missing(target: string, end: number): RouteNotFound | MethodNotAllowed {
     const allowed = [...this.#methods].filter((method) => this.#find(method, target, end) !== undefined);
     return allowed.length === 0 ? noRoute : { kind: 'no-method', allowed };
   }

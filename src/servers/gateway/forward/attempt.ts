@@ -9,7 +9,7 @@ import {
 } from '../../../network/calls/index.ts';
 import type { ClientConnection } from './client.ts';
 import type { ConnectionListener, InstanceConnection, UpstreamResponseSource } from './connection.ts';
-import { attemptFailure } from './failure.ts';
+import { forwardingAttemptError } from './failure.ts';
 import { MultiplexedRequest, type MultiplexedResponseListener } from './linked-request.ts';
 import type { ConnectionPool } from './pool.ts';
 import { healthVerdictOfStatus, retryAfterMsOf } from './verdict.ts';
@@ -208,7 +208,7 @@ export class ForwardedAttempt implements Sending, ConnectionListener, Multiplexe
       this.#connect(this.#resends > 1);
       return;
     }
-    const error = attemptFailure(cause, this.target.instance, this.#hasLeft);
+    const error = forwardingAttemptError(cause, this.target.instance, this.#hasLeft);
     this.#forwarding.attemptFailed(this, error.message);
     this.#settle({ type: 'failed', error });
   }

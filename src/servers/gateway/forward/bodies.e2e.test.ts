@@ -4,10 +4,10 @@ import { setTimeout as pass } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
 import {
   connectRawClient,
-  startGatewayForPort,
-  startHttpInstance,
-  startRawInstance,
-  waitForText,
+  startGatewayForUpstreamPort,
+  startHttpUpstream,
+  startRawTcpUpstream,
+  waitForTextOnConnection,
 } from '../testing/stage.ts';
 
 const mebibyte = 1024 * 1024;
@@ -15,32 +15,32 @@ const mebibyte = 1024 * 1024;
 describe('body forwarding', () => {
   it('streams a response: the first part reaches the client before the last is sent', async () => {
     const answers: ServerResponse[] = [];
-    const { port } = await startHttpInstance((_, response) => {
+    const { port } = await startHttpUpstream((_, response) => {
       response.setHeader('content-type', 'text/event-stream');
       response.write('data: 1\n\n');
       answers.push(response);
     });
-    const connection = await connectRawClient(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForUpstreamPort(port));
     connection.send('GET', '/up/events');
-    await waitForText(connection, 'data: 1\n\n');
+    await waitForTextOnConnection(connection, 'data: 1\n\n');
     answers[0]?.write('data: 2\n\n');
-    await waitForText(connection, 'data: 2\n\n');
+    await waitForTextOnConnection(connection, 'data: 2\n\n');
     answers[0]?.end();
-    expect(await waitForText(connection, '0\r\n\r\n')).toMatch(/transfer-encoding: chunked/i);
+    expect(await waitForTextOnConnection(connection, '0\r\n\r\n')).toMatch(/transfer-encoding: chunked/i);
   });
 
   it('measures the latency of an event stream only until its response begins', async () => {
     const lastsMs = 50;
-    const { port } = await startHttpInstance((_, response) => {
+    const { port } = await startHttpUpstream((_, response) => {
       response.setHeader('content-type', 'text/event-stream');
       response.write('data: 1\n\n');
       response.on('close', () => response.end());
     });
-    const gateway = await startGatewayForPort(port);
+    const gateway = await startGatewayForUpstreamPort(port);
     const connection = await connectRawClient(gateway);
     const startMs = performance.now();
     connection.send('GET', '/up/events');
-    await waitForText(connection, 'data: 1\n\n');
+    await waitForTextOnConnection(connection, 'data: 1\n\n');
     const begunMs = performance.now() - startMs;
     await pass(lastsMs);
     connection.close();
@@ -53,14 +53,14 @@ describe('body forwarding', () => {
   it('streams a request: the first part reaches the service before the last is sent', async () => {
     const parts: string[] = [];
     const first = Promise.withResolvers<void>();
-    const { port } = await startHttpInstance((request, response) => {
+    const { port } = await startHttpUpstream((request, response) => {
       request.on('data', (part) => {
         parts.push(String(part));
         first.resolve();
       });
       request.on('end', () => response.end(parts.join('+')));
     });
-    const connection = await connectRawClient(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForUpstreamPort(port));
     connection.write('POST /up HTTP/1.1\r\nhost: a\r\ncontent-length: 10\r\n\r\nfirst');
     await first.promise;
     connection.write('later');
@@ -68,7 +68,7 @@ describe('body forwarding', () => {
   });
 
   it('preserves a chunked body and its trailers, sent whole or byte by byte', async () => {
-    const { port } = await startHttpInstance((request, response) => {
+    const { port } = await startHttpUpstream((request, response) => {
       const parts: Buffer[] = [];
       request.on('data', (part) => parts.push(part));
       request.on('end', () => {
@@ -78,13 +78,13 @@ describe('body forwarding', () => {
         response.end();
       });
     });
-    const service = await startGatewayForPort(port);
+    const service = await startGatewayForUpstreamPort(port);
     const head = 'POST /up HTTP/1.1\r\nhost: a\r\ntransfer-encoding: chunked\r\n\r\n';
     const text = `${head}3\r\nabc\r\n2\r\nde\r\n0\r\nx-count: 7\r\n\r\n`;
     for (const size of [text.length, 1]) {
       const connection = await connectRawClient(service);
       for (let at = 0; at < text.length; at += size) connection.write(text.slice(at, at + size));
-      const answer = await waitForText(connection, 'x-sum: 7\r\n\r\n');
+      const answer = await waitForTextOnConnection(connection, 'x-sum: 7\r\n\r\n');
       expect(answer).toContain('5\r\nabcde\r\n0\r\n');
     }
   });
@@ -92,7 +92,7 @@ describe('body forwarding', () => {
   it('applies backpressure to the service while the client does not read', async () => {
     let written = 0;
     let isDone = false;
-    const { port } = await startHttpInstance((_, response) => {
+    const { port } = await startHttpUpstream((_, response) => {
       response.setHeader('content-length', 64 * mebibyte);
       const part = Buffer.alloc(mebibyte, 'x');
       const more = (): void => {
@@ -108,7 +108,7 @@ describe('body forwarding', () => {
       };
       more();
     });
-    const connection = await connectRawClient(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForUpstreamPort(port));
     connection.socket.pause();
     connection.send('GET', '/up');
     // The service writes until the kernel's buffers are full, and then stalls.
@@ -136,7 +136,7 @@ describe('body forwarding', () => {
   it('does not corrupt a response that keeps arriving while the client is paused', async () => {
     const parts = Array.from({ length: 1_000 }, (_, number) => Buffer.alloc(16_000, `part ${number}, `));
     const sent = Promise.withResolvers<void>();
-    const { port } = await startHttpInstance(async (_, response) => {
+    const { port } = await startHttpUpstream(async (_, response) => {
       response.setHeader('content-length', 16_000 * parts.length);
       for (const part of parts) {
         // Each part is sent separately, so that each read of the gateway is below its backpressure threshold.
@@ -147,7 +147,7 @@ describe('body forwarding', () => {
       sent.resolve();
       response.end();
     });
-    const connection = await connectRawClient(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForUpstreamPort(port));
     connection.send('GET', '/up').socket.pause();
     await sent.promise;
     connection.socket.resume();
@@ -157,11 +157,11 @@ describe('body forwarding', () => {
 
   it('applies backpressure to the client while the service does not read', async () => {
     const sockets: Socket[] = [];
-    const { port } = await startRawInstance((socket) => {
+    const { port } = await startRawTcpUpstream((socket) => {
       socket.pause();
       sockets.push(socket);
     });
-    const connection = await connectRawClient(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForUpstreamPort(port));
     connection.write(`PUT /up HTTP/1.1\r\nhost: a\r\ncontent-length: ${15 * mebibyte}\r\n\r\n`);
     const part = Buffer.alloc(mebibyte);
     for (let sent = 0; sent < 15; sent++) connection.write(part);
@@ -179,14 +179,14 @@ describe('body forwarding', () => {
   });
 
   it("does not count a slow upload against the route's timeout", async () => {
-    const { port } = await startHttpInstance((request, response) => {
+    const { port } = await startHttpUpstream((request, response) => {
       const parts: Buffer[] = [];
       request.on('data', (part) => parts.push(part));
       request.on('end', () => {
         if (request.url !== '/never') response.end(Buffer.concat(parts));
       });
     });
-    const service = await startGatewayForPort(port, {
+    const service = await startGatewayForUpstreamPort(port, {
       defaults: { attemptTimeoutMs: 100, timeoutMs: 150 },
     });
     const connection = await connectRawClient(service);
@@ -200,10 +200,10 @@ describe('body forwarding', () => {
   });
 
   it('forwards 100 Continue, and a rejection that precedes the request body', async () => {
-    const { port, server } = await startHttpInstance((request, response) => {
+    const { port, server } = await startHttpUpstream((request, response) => {
       request.resume().on('end', () => response.end('taken'));
     });
-    const service = await startGatewayForPort(port);
+    const service = await startGatewayForUpstreamPort(port);
     const connection = await connectRawClient(service);
     const head = 'POST /up HTTP/1.1\r\nhost: a\r\nexpect: 100-continue\r\ncontent-length: 2\r\n\r\n';
     connection.write(head);
@@ -220,13 +220,13 @@ describe('body forwarding', () => {
   });
 
   it('chunks a close-delimited response for HTTP/1.1 clients, but not for HTTP/1.0', async () => {
-    const { port } = await startRawInstance((socket) => {
+    const { port } = await startRawTcpUpstream((socket) => {
       socket.once('data', () => socket.end('HTTP/1.0 200 OK\r\nx-a: 1\r\n\r\nall of it'));
     });
-    const service = await startGatewayForPort(port);
+    const service = await startGatewayForUpstreamPort(port);
     const modern = await connectRawClient(service);
     modern.send('GET', '/up');
-    const answer = await waitForText(modern, '0\r\n\r\n');
+    const answer = await waitForTextOnConnection(modern, '0\r\n\r\n');
     expect(answer).toBe(
       'HTTP/1.1 200 OK\r\nx-a: 1\r\ntransfer-encoding: chunked\r\n\r\n9\r\nall of it\r\n0\r\n\r\n',
     );
@@ -237,26 +237,26 @@ describe('body forwarding', () => {
   });
 
   it('closes the client connection when the service truncates a response', async () => {
-    const { port } = await startRawInstance((socket) => {
+    const { port } = await startRawTcpUpstream((socket) => {
       socket.once('data', () => {
         socket.write('HTTP/1.1 200 OK\r\ncontent-length: 10\r\n\r\nhalf');
         setTimeout(() => socket.destroy(), 20);
       });
     });
-    const connection = await connectRawClient(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForUpstreamPort(port));
     connection.send('GET', '/up');
-    await waitForText(connection, 'half');
+    await waitForTextOnConnection(connection, 'half');
     await connection.ended();
     expect(connection.unread.endsWith('\r\n\r\nhalf')).toBe(true);
   });
 
   it('keeps the connection usable after bodiless responses: HEAD, 204 and 304', async () => {
-    const { port } = await startHttpInstance((request, response) => {
+    const { port } = await startHttpUpstream((request, response) => {
       if (request.url === '/304') response.writeHead(304, { etag: '"1"' }).end();
       else if (request.url === '/204') response.writeHead(204).end();
       else response.setHeader('content-length', 9).end('something');
     });
-    const connection = await connectRawClient(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForUpstreamPort(port));
     connection.send('HEAD', '/up').send('GET', '/up/304').send('GET', '/up/204').send('GET', '/up');
     expect((await connection.answer({ hasBody: false })).headers['content-length']).toBe('9');
     expect((await connection.answer({ hasBody: false })).status).toBe(304);
@@ -267,20 +267,20 @@ describe('body forwarding', () => {
   it('aborts the upstream request when the client disconnects at any stage', async () => {
     const gone: string[] = [];
     const reached: string[] = [];
-    const { port } = await startHttpInstance((request, response) => {
+    const { port } = await startHttpUpstream((request, response) => {
       const stage = request.url as string;
       reached.push(stage);
       response.on('close', () => gone.push(stage));
       if (stage === '/answering') response.write('a');
       request.resume();
     });
-    const service = await startGatewayForPort(port);
+    const service = await startGatewayForUpstreamPort(port);
     for (const stage of ['/waiting', '/sending', '/answering']) {
       const connection = await connectRawClient(service);
       const length = stage === '/sending' ? 10 : 1;
       connection.write(`POST /up${stage} HTTP/1.1\r\nhost: a\r\ncontent-length: ${length}\r\n\r\na`);
       await expect.poll(() => reached).toContain(stage);
-      if (stage === '/answering') await waitForText(connection, '\r\n\r\n');
+      if (stage === '/answering') await waitForTextOnConnection(connection, '\r\n\r\n');
       connection.socket.destroy();
       await expect.poll(() => gone).toContain(stage);
     }
@@ -292,7 +292,7 @@ describe('body forwarding', () => {
 describe('gateway connections', () => {
   it('resends an idempotent request when the service resets a reused connection', async () => {
     let connections = 0;
-    const { port } = await startRawInstance((socket) => {
+    const { port } = await startRawTcpUpstream((socket) => {
       connections += 1;
       let requests = 0;
       socket.on('data', () => {
@@ -302,7 +302,7 @@ describe('gateway connections', () => {
         else socket.resetAndDestroy();
       });
     });
-    const service = await startGatewayForPort(port);
+    const service = await startGatewayForUpstreamPort(port);
     const connection = await connectRawClient(service);
     for (let turn = 0; turn < 3; turn++) {
       connection.send('GET', '/up');
@@ -316,7 +316,7 @@ describe('gateway connections', () => {
 
   it('does not reuse an upstream connection that sent unsolicited bytes', async () => {
     let connections = 0;
-    const { port } = await startRawInstance((socket) => {
+    const { port } = await startRawTcpUpstream((socket) => {
       connections += 1;
       socket.on('data', () => {
         socket.write(
@@ -324,7 +324,7 @@ describe('gateway connections', () => {
         );
       });
     });
-    const connection = await connectRawClient(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForUpstreamPort(port));
     for (let turn = 0; turn < 3; turn++) {
       connection.send('GET', '/up');
       expect((await connection.answer()).body).toBe('ok');
@@ -333,13 +333,13 @@ describe('gateway connections', () => {
   });
 
   it('responds to pipelined requests in order when the first is the slowest', async () => {
-    const { port } = await startHttpInstance((request, response) => {
+    const { port } = await startHttpUpstream((request, response) => {
       setTimeout(
         () => response.setHeader('content-length', 2).end(request.url),
         request.url === '/1' ? 50 : 0,
       );
     });
-    const connection = await connectRawClient(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForUpstreamPort(port));
     connection
       .send('GET', '/up/1')
       .send('GET', '/up/2')
@@ -352,11 +352,11 @@ describe('gateway connections', () => {
 
   it('forwards nothing that follows a request with Connection: close', async () => {
     const asked: string[] = [];
-    const { port } = await startHttpInstance(({ url }, response) => {
+    const { port } = await startHttpUpstream(({ url }, response) => {
       asked.push(String(url));
       response.end();
     });
-    const service = await startGatewayForPort(port);
+    const service = await startGatewayForUpstreamPort(port);
     const connection = await connectRawClient(service);
     const last = 'GET /up/last HTTP/1.1\r\nhost: a\r\nconnection: close\r\n';
     // The first response proves that the start of the last request was read separately.
@@ -373,10 +373,10 @@ describe('gateway connections', () => {
   });
 
   it('closes a connection on an endless header, a stalled body or idleness', async () => {
-    const { port } = await startHttpInstance((request, response) =>
+    const { port } = await startHttpUpstream((request, response) =>
       request.resume().on('end', () => response.end()),
     );
-    const service = await startGatewayForPort(port, { checkEveryMs: 20 });
+    const service = await startGatewayForUpstreamPort(port, { checkEveryMs: 20 });
     const slow = await connectRawClient(service);
     slow.write('GET /up HTTP/1.1\r\nhost: a\r\n');
     const trickle = setInterval(() => slow.write('a: b\r\n'), 10);

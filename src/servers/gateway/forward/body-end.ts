@@ -1,35 +1,35 @@
 import { ignore } from '../../../foundation/std/index.ts';
 import {
-  ChunkReader,
-  chunkedBodyLength,
+  ChunkedBodyDecoder,
+  chunkedBodyLengthSentinel,
+  type HttpParseProblem,
   httpHeadIncomplete,
   httpHeadInvalid,
   limits,
-  type ParseProblem,
-  untilCloseBodyLength,
+  untilCloseBodyLengthSentinel,
 } from '../../../network/http1/index.ts';
 import { gatewayHeaderNameTable } from './headers.ts';
 
 /**
  * Finds where a body ends in the bytes of its connection; the bytes themselves are passed on as they came.
  */
-export class BodyEndDetector {
-  /** The remaining bytes, `chunkedBodyLength` or `untilCloseBodyLength`. It is 0 once the body has ended. */
+export class HttpBodyEndDetector {
+  /** The remaining bytes, `chunkedBodyLengthSentinel` or `untilCloseBodyLengthSentinel`. It is 0 once the body has ended. */
   #left = 0;
-  #chunks: ChunkReader | undefined;
+  #chunks: ChunkedBodyDecoder | undefined;
 
   get hasCome(): boolean {
     return this.#left === 0;
   }
 
-  get problem(): ParseProblem | undefined {
+  get problem(): HttpParseProblem | undefined {
     return this.#chunks?.problem;
   }
 
   begin(length: number): void {
     this.#left = length;
-    if (length !== chunkedBodyLength) return;
-    this.#chunks ??= new ChunkReader(gatewayHeaderNameTable, limits);
+    if (length !== chunkedBodyLengthSentinel) return;
+    this.#chunks ??= new ChunkedBodyDecoder(gatewayHeaderNameTable, limits);
     this.#chunks.reset();
   }
 
@@ -38,9 +38,9 @@ export class BodyEndDetector {
    * `httpHeadInvalid`, like `HttpHeadParser.take`. `onData` gets the data of chunks without their framing.
    */
   take(bytes: Buffer, from: number, onData: (data: Buffer) => void = ignore): number {
-    if (this.#left === untilCloseBodyLength) return httpHeadIncomplete;
-    if (this.#left === chunkedBodyLength) {
-      const end = (this.#chunks as ChunkReader).take(bytes, from, onData);
+    if (this.#left === untilCloseBodyLengthSentinel) return httpHeadIncomplete;
+    if (this.#left === chunkedBodyLengthSentinel) {
+      const end = (this.#chunks as ChunkedBodyDecoder).take(bytes, from, onData);
       if (end !== httpHeadIncomplete && end !== httpHeadInvalid) this.#left = 0;
       return end;
     }

@@ -1,15 +1,15 @@
 import type { Socket } from 'node:net';
 import { ignore } from '../../../foundation/std/index.ts';
 import {
+  type HttpParseProblem,
+  HttpRequestHeadReader,
   limits as http1Limits,
   httpHeadIncomplete,
   httpHeadInvalid,
-  type ParseProblem,
-  RequestReader,
 } from '../../../network/http1/index.ts';
-import { BodyEndDetector } from './body-end.ts';
+import { HttpBodyEndDetector } from './body-end.ts';
 import { gatewayHeaderNameTable } from './headers.ts';
-import { type GatewayResponse, serializeResponse } from './own-response.ts';
+import { type GatewayGeneratedResponse, serializeResponse } from './own-response.ts';
 import { SlowClientDetector } from './pace.ts';
 import { ResponseWriter } from './response-writer.ts';
 import type { UpgradeTunnel } from './tunnel.ts';
@@ -30,7 +30,7 @@ export interface ClientConnectionOwner {
   /** Handles a request whose head is complete. It must call `respond`, `forward` or `toApp`. */
   handle(client: ClientConnection): void;
   /** Returns the gateway's error response for a request that cannot be parsed. */
-  refusal(problem: ParseProblem): GatewayResponse;
+  refusal(problem: HttpParseProblem): GatewayGeneratedResponse;
   toApp(socket: Socket, bytes: Buffer): void;
   closeGently(socket: Socket): void;
   closed(client: ClientConnection): void;
@@ -42,11 +42,11 @@ export interface ClientConnectionOwner {
  */
 export class ClientConnection {
   readonly socket: Socket;
-  readonly reader: RequestReader = new RequestReader(gatewayHeaderNameTable, http1Limits);
+  readonly reader: HttpRequestHeadReader = new HttpRequestHeadReader(gatewayHeaderNameTable, http1Limits);
   readonly writer: ResponseWriter = new ResponseWriter(this);
   readonly address: string;
   readonly #owner: ClientConnectionOwner;
-  readonly #bodyEnd = new BodyEndDetector();
+  readonly #bodyEnd = new HttpBodyEndDetector();
   #forwarding: ClientConnectionListener | undefined;
   /** The tunnel, once the connection has been upgraded. */
   tunnel: UpgradeTunnel | undefined;
@@ -95,7 +95,7 @@ export class ClientConnection {
   }
 
   /** Sends the gateway's own response to the current request. */
-  respond(response: GatewayResponse): void {
+  respond(response: GatewayGeneratedResponse): void {
     // If the body is left unread, no later request on this connection can be parsed.
     const isLast = this.#decidesToClose() || !this.#bodyEnd.hasCome;
     this.#isLast = isLast;
@@ -105,7 +105,7 @@ export class ClientConnection {
   }
 
   /** Responds and closes, because further input on this connection would be ambiguous. */
-  refuse(response: GatewayResponse): void {
+  refuse(response: GatewayGeneratedResponse): void {
     this.#isBusy = true;
     this.socket.write(serializeResponse(response, '', true));
     this.close();
@@ -248,7 +248,7 @@ export class ClientConnection {
     const end = reader.take(bytes, 0);
     if (end === httpHeadIncomplete) return;
     if (end === httpHeadInvalid) {
-      this.#refuse(reader.problem as ParseProblem);
+      this.#refuse(reader.problem as HttpParseProblem);
       return;
     }
     this.#isBusy = true;
@@ -268,7 +268,7 @@ export class ClientConnection {
     }
     const end = this.#bodyEnd.take(bytes, 0);
     if (end === httpHeadInvalid) {
-      this.#refuseBody(this.#bodyEnd.problem as ParseProblem);
+      this.#refuseBody(this.#bodyEnd.problem as HttpParseProblem);
       return;
     }
     const isWhole = end !== httpHeadIncomplete;
@@ -283,7 +283,7 @@ export class ClientConnection {
   }
 
   /** Handles a malformed body in a request that is already being forwarded. */
-  #refuseBody(problem: ParseProblem): void {
+  #refuseBody(problem: HttpParseProblem): void {
     const forwarding = this.#forwarding;
     this.#forwarding = undefined;
     forwarding?.clientGone();
@@ -291,7 +291,7 @@ export class ClientConnection {
     else this.#refuse(problem);
   }
 
-  #refuse(problem: ParseProblem): void {
+  #refuse(problem: HttpParseProblem): void {
     this.refuse(this.#owner.refusal(problem));
   }
 
@@ -318,6 +318,6 @@ export class ClientConnection {
   };
 }
 
-export function bodyTooLarge(bytesMax: number): ParseProblem {
+export function bodyTooLarge(bytesMax: number): HttpParseProblem {
   return { status: 413, message: `The body is too large: it may have ${bytesMax} bytes.` };
 }

@@ -3,14 +3,14 @@ import { authorityOf } from '../../../foundation/std/index.ts';
 import { dial, socketConnectEventName } from '../../../foundation/tls/index.ts';
 import type { Instance } from '../../../network/calls/index.ts';
 import {
+  HttpResponseHeadReader,
   limits as http1Limits,
   httpHeadIncomplete,
   httpHeadInvalid,
-  ResponseReader,
-  untilCloseBodyLength,
+  untilCloseBodyLengthSentinel,
 } from '../../../network/http1/index.ts';
 import { limits } from '../limits.ts';
-import { BodyEndDetector } from './body-end.ts';
+import { HttpBodyEndDetector } from './body-end.ts';
 import { gatewayHeaderNameTable } from './headers.ts';
 
 /** The source of an upstream response: an HTTP connection, or one stream of a multiplexed link. */
@@ -18,8 +18,8 @@ export interface UpstreamResponseSource {
   readonly socket: { pause(): void; resume(): void };
   /** The instance's `host:port`. */
   readonly authority: string;
-  readonly reader: ResponseReader;
-  readonly bodyEnd: BodyEndDetector;
+  readonly reader: HttpResponseHeadReader;
+  readonly bodyEnd: HttpBodyEndDetector;
   /** The number of responses that this connection has carried. */
   readonly served: number;
   /** A byte of the current response has arrived. */
@@ -63,8 +63,8 @@ export interface ConnectionListener extends ResponseListener {
 export class InstanceConnection implements UpstreamResponseSource {
   readonly socket: Socket;
   readonly authority: string;
-  readonly reader: ResponseReader = new ResponseReader(gatewayHeaderNameTable, http1Limits);
-  readonly bodyEnd: BodyEndDetector = new BodyEndDetector();
+  readonly reader: HttpResponseHeadReader = new HttpResponseHeadReader(gatewayHeaderNameTable, http1Limits);
+  readonly bodyEnd: HttpBodyEndDetector = new HttpBodyEndDetector();
   served = 0;
   hasResponseBegun = false;
   /** Whether the current request has been fully written. */
@@ -226,7 +226,7 @@ export class InstanceConnection implements UpstreamResponseSource {
     // After an upgrade, the instance may still read from the half-closed connection.
     if (this.#isSwitched) return;
     const { user } = this;
-    const isWhole = this.#isInBody && this.reader.bodyLength === untilCloseBodyLength;
+    const isWhole = this.#isInBody && this.reader.bodyLength === untilCloseBodyLengthSentinel;
     if (isWhole) this.user = undefined;
     // An idle connection is removed from the pool immediately, because a non-idempotent request sent on it
     // would be lost.

@@ -6,7 +6,7 @@ import { MalformedResponseError } from './connection.ts';
  * Why an attempt brought no complete response. `hasLeft`: a byte of the request may have reached the
  * instance.
  */
-export function attemptFailure(cause: Error, instance: Instance, hasLeft: boolean): HoldfastError {
+export function forwardingAttemptError(cause: Error, instance: Instance, hasLeft: boolean): HoldfastError {
   const where = `${instance.id} at ${authorityOf(instance)}`;
   if (cause instanceof MalformedResponseError) {
     const text = `${where} responded with something that is not valid HTTP: ${cause.message}`;

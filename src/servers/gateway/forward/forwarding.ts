@@ -25,7 +25,7 @@ export interface ForwardedRequest extends ProxyRedirectRewrite {
   readonly method: string;
   /** The forwarded header lines, with their line ends. */
   readonly lines: string;
-  /** The length of the body in bytes, or `chunkedBodyLength`. */
+  /** The length of the body in bytes, or `chunkedBodyLengthSentinel`. */
   readonly bodyLength: number;
   /** The protocol of its Upgrade header. */
   readonly upgrade: string | undefined;

@@ -60,7 +60,7 @@ export const readWebSocketPayloadLength: PayloadLengthReader = (head) => {
 };
 
 /** The close code "Service Restart", which tells clients to reconnect. */
-export const serviceRestartCloseCode = 1012;
+export const webSocketRestartCloseCode = 1012;
 
 /**
  * Builds a close frame. A frame from a client is masked, here with a key of zeros (RFC 6455, 5.3 and 5.5.1).

@@ -1,8 +1,12 @@
 import { authorityOf } from '../../../foundation/std/index.ts';
 import type { Calls, Instance } from '../../../network/calls/index.ts';
-import { limits as http1Limits, httpHeadIncomplete, ResponseReader } from '../../../network/http1/index.ts';
+import {
+  HttpResponseHeadReader,
+  limits as http1Limits,
+  httpHeadIncomplete,
+} from '../../../network/http1/index.ts';
 import type { LinkStream, StreamHandlers } from '../../../network/link/index.ts';
-import { BodyEndDetector } from './body-end.ts';
+import { HttpBodyEndDetector } from './body-end.ts';
 import {
   MalformedResponseError,
   type ResponseListener,
@@ -14,7 +18,7 @@ import { gatewayHeaderNameTable } from './headers.ts';
  * All multiplexed requests share one response parser, because a response head arrives whole and is consumed
  * within one call.
  */
-const reader = new ResponseReader(gatewayHeaderNameTable, http1Limits);
+const reader = new HttpResponseHeadReader(gatewayHeaderNameTable, http1Limits);
 
 export interface MultiplexedResponseListener extends ResponseListener {
   /** Called if the instance has not executed the request and asks for it to be sent over HTTP instead. */
@@ -26,8 +30,8 @@ export interface MultiplexedResponseListener extends ResponseListener {
  * listener is `ended`, `broken` or `refused`.
  */
 export class MultiplexedRequest implements UpstreamResponseSource, StreamHandlers {
-  readonly reader: ResponseReader = reader;
-  readonly bodyEnd: BodyEndDetector = new BodyEndDetector();
+  readonly reader: HttpResponseHeadReader = reader;
+  readonly bodyEnd: HttpBodyEndDetector = new HttpBodyEndDetector();
   readonly authority: string;
   /** Backpressure works by not granting the stream further flow-control credit. */
   readonly socket: UpstreamResponseSource['socket'] = this;

@@ -4,7 +4,7 @@ import type { HeaderFields } from '../core/cors.ts';
 const { STATUS_CODES } = process.getBuiltinModule('node:http');
 
 /** A response that the gateway generates itself. */
-export interface GatewayResponse {
+export interface GatewayGeneratedResponse {
   readonly status: number;
   /** Bytes are sent unchanged, with their content type in `lines`. Any other value is sent as JSON. */
   readonly body: unknown;
@@ -17,7 +17,7 @@ export const formatHeaderLines = (fields: HeaderFields): string =>
 
 /** Serialises the whole response, except for a binary body. */
 export function serializeResponse(
-  { status, body, lines = '' }: GatewayResponse,
+  { status, body, lines = '' }: GatewayGeneratedResponse,
   method: string,
   isLast: boolean,
 ): string {

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { connectRawClient, startGatewayForPort, startHttpInstance } from '../testing/stage.ts';
+import { connectRawClient, startGatewayForUpstreamPort, startHttpUpstream } from '../testing/stage.ts';
 
 it('responds in order to thousands of pipelined requests', async () => {
-  const { port } = await startHttpInstance((request, response) => response.end(request.url));
-  const connection = await connectRawClient(await startGatewayForPort(port));
+  const { port } = await startHttpUpstream((request, response) => response.end(request.url));
+  const connection = await connectRawClient(await startGatewayForUpstreamPort(port));
   const count = 5_000;
   connection.write(
     `${'GET /x HTTP/1.1\r\nhost:a\r\n\r\n'.repeat(count)}GET /up/last HTTP/1.1\r\nhost:a\r\n\r\n`,
@@ -14,12 +14,12 @@ it('responds in order to thousands of pipelined requests', async () => {
 
 it('stops forwarding pipelined requests while the client does not read the responses', async () => {
   let asked = 0;
-  const { port } = await startHttpInstance((_, response) => {
+  const { port } = await startHttpUpstream((_, response) => {
     asked += 1;
     response.setHeader('content-length', 15_000);
     response.end(Buffer.alloc(15_000, 'x'));
   });
-  const connection = await connectRawClient(await startGatewayForPort(port));
+  const connection = await connectRawClient(await startGatewayForUpstreamPort(port));
   connection.socket.pause();
   const count = 2_000;
   connection.write('GET /up HTTP/1.1\r\nhost:a\r\n\r\n'.repeat(count));

@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { type Instance, instanceAt } from '../../../network/calls/index.ts';
 import { limits } from '../limits.ts';
-import { addCleanup, startRawInstance } from '../testing/stage.ts';
+import { addCleanup, startRawTcpUpstream } from '../testing/stage.ts';
 import type { InstanceConnection } from './connection.ts';
 import { ConnectionPool } from './pool.ts';
 
@@ -36,7 +36,7 @@ function ask(pool: ConnectionPool, instance: Instance): Promise<InstanceConnecti
 
 /** Creates a pool, and a raw TCP instance whose connections `talk` handles. */
 async function poolTo(talk: (socket: Socket) => void): Promise<readonly [ConnectionPool, Instance]> {
-  const { port } = await startRawInstance(talk);
+  const { port } = await startRawTcpUpstream(talk);
   const pool = new ConnectionPool(nodeHost({ faultsAllowed: false }).clock);
   addCleanup(() => pool.close());
   return [pool, instanceAt('subject', `http://127.0.0.1:${port}`)];

@@ -1,11 +1,11 @@
 import type { Socket } from 'node:net';
 import { writeBatched } from '../../../application/service/index.ts';
-import type { ResponseReader } from '../../../network/http1/index.ts';
+import type { HttpResponseHeadReader } from '../../../network/http1/index.ts';
 import {
-  ChunkReader,
-  chunkedBodyLength,
+  ChunkedBodyDecoder,
+  chunkedBodyLengthSentinel,
   limits as http1Limits,
-  untilCloseBodyLength,
+  untilCloseBodyLengthSentinel,
 } from '../../../network/http1/index.ts';
 import { limits } from '../limits.ts';
 import {
@@ -32,7 +32,7 @@ export class ResponseWriter {
   /** Whether a close-delimited response is chunked, so that the client's connection can stay open. */
   #addsChunking = false;
   /** Decodes a chunked response for an HTTP/1.0 client. */
-  #unchunking: ChunkReader | undefined;
+  #unchunking: ChunkedBodyDecoder | undefined;
 
   constructor(client: ResponseRecipient) {
     this.#client = client;
@@ -40,14 +40,16 @@ export class ResponseWriter {
 
   /** Returns the status line and headers for the client. `ownLines` are the headers that the gateway adds. */
   headOf(
-    { head, status, bodyLength }: ResponseReader,
+    { head, status, bodyLength }: HttpResponseHeadReader,
     ownLines: string,
     translate: (lines: string) => string,
   ): string {
     const { isHttp10 } = this.#client.reader;
-    const isUnchunked = bodyLength === chunkedBodyLength && isHttp10;
-    this.#addsChunking = bodyLength === untilCloseBodyLength && !isHttp10;
-    this.#unchunking = isUnchunked ? new ChunkReader(gatewayHeaderNameTable, http1Limits) : undefined;
+    const isUnchunked = bodyLength === chunkedBodyLengthSentinel && isHttp10;
+    this.#addsChunking = bodyLength === untilCloseBodyLengthSentinel && !isHttp10;
+    this.#unchunking = isUnchunked
+      ? new ChunkedBodyDecoder(gatewayHeaderNameTable, http1Limits)
+      : undefined;
     const line = head.text.slice('HTTP/1.x'.length, head.lineLength + 2);
     // Framing headers are stripped from a 204, or a client might wait for a body (RFC 9112, 6.1).
     const isFramed = !isUnchunked && status !== 204;
@@ -90,7 +92,7 @@ export class ResponseWriter {
   }
 
   /** Forwards an interim response (1xx), which HTTP/1.0 does not support (RFC 9110, 15.2). */
-  interim({ head }: ResponseReader): void {
+  interim({ head }: HttpResponseHeadReader): void {
     if (this.#client.reader.isHttp10) return;
     const line = head.text.slice(0, head.lineLength + 2);
     this.#client.socket.write(

@@ -10,11 +10,11 @@ import { gatewayService } from '../service.ts';
 import {
   addCleanup,
   connectRawClient,
-  startGatewayForPort,
-  startHttpInstance,
-  startRawInstance,
+  startGatewayForUpstreamPort,
+  startHttpUpstream,
+  startRawTcpUpstream,
   startRegistryWithInstances,
-  waitForText,
+  waitForTextOnConnection,
 } from '../testing/stage.ts';
 import { FrameBoundaryTracker, readWebSocketPayloadLength, webSocketCloseFrame } from './frames.ts';
 
@@ -26,7 +26,7 @@ const upgrade = [
 
 /** Starts a service that accepts WebSocket upgrades and hands each socket to `talk`. */
 async function speaker(talk: (socket: Socket) => void): Promise<number> {
-  const { port, server } = await startHttpInstance((_, response) => response.end());
+  const { port, server } = await startHttpUpstream((_, response) => response.end());
   server.on('upgrade', (request, socket: Socket, head: Buffer) => {
     const key = `${request.headers['sec-websocket-key']}258EAFA5-E914-47DA-95CA-C5AB0DC85B11`;
     const accept = createHash('sha1').update(key).digest('base64');
@@ -48,7 +48,7 @@ describe('WebSocket tunnel', () => {
       socket.write(frame('hello'), 'latin1');
       socket.on('data', (bytes) => socket.write(bytes));
     });
-    const connection = await connectRawClient(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForUpstreamPort(port));
     // Bytes that directly follow the request already belong to the new protocol.
     connection.send('GET', '/up/chat', upgrade).write(Buffer.from([0x82, 3, 1, 2, 255]));
     const answer = await connection.answer();
@@ -57,7 +57,9 @@ describe('WebSocket tunnel', () => {
       'websocket',
       'ICX+Yqv66kxgM0FcWaLWlFLwTAI=',
     ]);
-    expect(await waitForText(connection, '\x01\x02\xff')).toBe(`${frame('hello')}\x82\x03\x01\x02\xff`);
+    expect(await waitForTextOnConnection(connection, '\x01\x02\xff')).toBe(
+      `${frame('hello')}\x82\x03\x01\x02\xff`,
+    );
   });
 
   it('lets the service keep sending after the client half-closes', async () => {
@@ -65,11 +67,11 @@ describe('WebSocket tunnel', () => {
       socket.on('end', () => socket.end(frame('goodbye'), 'latin1'));
       socket.resume();
     });
-    const connection = await connectRawClient(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForUpstreamPort(port));
     connection.send('GET', '/up/chat', upgrade);
     await connection.answer();
     connection.socket.end();
-    await waitForText(connection, 'goodbye');
+    await waitForTextOnConnection(connection, 'goodbye');
     await connection.ended();
   });
 
@@ -81,7 +83,7 @@ describe('WebSocket tunnel', () => {
       });
       socket.end(frame('goodbye'), 'latin1');
     });
-    const connection = await connectRawClient(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForUpstreamPort(port));
     connection.send('GET', '/up/chat', upgrade);
     await connection.answer();
     await connection.ended();
@@ -97,11 +99,11 @@ describe('WebSocket tunnel', () => {
       socket.write('\x81\x08half', 'latin1');
       setTimeout(() => socket.write('done\x81\x04lost', 'latin1'), 600);
     });
-    const service = await startGatewayForPort(port);
+    const service = await startGatewayForUpstreamPort(port);
     const connection = await connectRawClient(service);
     connection.send('GET', '/up/chat', upgrade);
     await connection.answer();
-    await waitForText(connection, 'half');
+    await waitForTextOnConnection(connection, 'half');
     const drained = service.drain();
     await connection.ended();
     const close = webSocketCloseFrame(1012, false).toString('latin1');
@@ -112,11 +114,11 @@ describe('WebSocket tunnel', () => {
   });
 
   it('forwards a rejected upgrade as an ordinary response', async () => {
-    const { port, server } = await startHttpInstance(() => {});
+    const { port, server } = await startHttpUpstream(() => {});
     server.on('upgrade', (_, socket: Socket) => {
       socket.end('HTTP/1.1 403 Forbidden\r\ncontent-length: 2\r\n\r\nno');
     });
-    const connection = await connectRawClient(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForUpstreamPort(port));
     connection.send('GET', '/up/chat', upgrade);
     expect(await connection.answer()).toMatchObject({ status: 403, body: 'no' });
   });
@@ -124,7 +126,7 @@ describe('WebSocket tunnel', () => {
   it('retries the handshake elsewhere when an instance hangs, and counts the failure', async () => {
     const speaking = await speaker((socket) => socket.write(frame('hello'), 'latin1'));
     let asked = 0;
-    const hung = await startRawInstance((socket) => socket.on('data', () => (asked += 1)));
+    const hung = await startRawTcpUpstream((socket) => socket.on('data', () => (asked += 1)));
     const config: GatewayConfig = {
       routes: [{ prefix: '/up', service: 'up', attemptTimeoutMs: 1_000 }],
       services: { up: { balance: 'round-robin' } },
@@ -141,7 +143,7 @@ describe('WebSocket tunnel', () => {
       const connection = await connectRawClient(service);
       connection.send('GET', '/up/chat', upgrade);
       expect((await connection.answer()).status).toBe(101);
-      await waitForText(connection, 'hello');
+      await waitForTextOnConnection(connection, 'hello');
       connection.close();
     }
     expect(await (await fetch(`${service.address}/_holdfast/calls`)).text()).toContain('"bad":1');
@@ -150,7 +152,7 @@ describe('WebSocket tunnel', () => {
   it('closes both sides when either is reset', async () => {
     const sockets: Socket[] = [];
     const port = await speaker((socket) => sockets.push(socket.resume()));
-    const service = await startGatewayForPort(port);
+    const service = await startGatewayForUpstreamPort(port);
     const leaving = await connectRawClient(service);
     leaving.send('GET', '/up/chat', upgrade);
     await leaving.answer();
@@ -227,7 +229,7 @@ describe.each<readonly [string, readonly (readonly [number, Buffer])[]]>([
       socket.on('data', (bytes: Buffer) => heardThere.push(bytes));
       socket.write(fromService);
     });
-    const connection = await connectRawClient(await startGatewayForPort(port));
+    const connection = await connectRawClient(await startGatewayForUpstreamPort(port));
     connection.send('GET', '/up/chat', upgrade);
     await connection.answer();
     connection.write(fromClient);

@@ -3,8 +3,8 @@ import { resetSocket } from '../../../foundation/tls/index.ts';
 import {
   FrameBoundaryTracker,
   readWebSocketPayloadLength,
-  serviceRestartCloseCode,
   webSocketCloseFrame,
+  webSocketRestartCloseCode,
 } from './frames.ts';
 
 export interface UpgradeTunnelOptions {
@@ -57,8 +57,8 @@ export class UpgradeTunnel {
       this.destroy();
       return;
     }
-    this.#toClient.close(webSocketCloseFrame(serviceRestartCloseCode, false));
-    this.#toInstance.close(webSocketCloseFrame(serviceRestartCloseCode, true));
+    this.#toClient.close(webSocketCloseFrame(webSocketRestartCloseCode, false));
+    this.#toInstance.close(webSocketCloseFrame(webSocketRestartCloseCode, true));
   }
 
   destroy(): void {

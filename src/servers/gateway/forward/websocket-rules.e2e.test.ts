@@ -2,14 +2,14 @@ import { describe, expect, it } from 'vitest';
 import type { RunningService } from '../../../application/service/index.ts';
 import type { RawConnection, RawResponse } from '../../../application/service/testing/index.ts';
 import type { RouteTerms } from '../../../operations/topology/index.ts';
-import { connectRawClient, startGatewayForPort, startRawInstance } from '../testing/stage.ts';
+import { connectRawClient, startGatewayForUpstreamPort, startRawTcpUpstream } from '../testing/stage.ts';
 
 const upgrade = ['Connection: Upgrade', 'Upgrade: websocket'];
 
 /** Starts an instance that upgrades /chat, never responds to other paths, and records all input. */
 async function switching(): Promise<{ port: number; heard: string[] }> {
   const heard: string[] = [];
-  const { port } = await startRawInstance((socket) => {
+  const { port } = await startRawTcpUpstream((socket) => {
     socket.on('data', (bytes) => {
       heard.push(String(bytes));
       if (!String(bytes).startsWith('GET /chat ')) return;
@@ -35,14 +35,16 @@ describe('route rules for a WebSocket handshake', () => {
     ['applies the body limit to handshakes', { bodyBytesMax: 9 }, ['Content-Length: 10'], 413],
   ])('%s', async (_, defaults, fields, status) => {
     const { port, heard } = await switching();
-    const service = await startGatewayForPort(port, { defaults });
+    const service = await startGatewayForUpstreamPort(port, { defaults });
     const { answer } = await ask(service, '/up/chat', fields);
     expect([answer.status, heard]).toEqual([status, []]);
   });
 
   it('applies the rate limit to handshakes', async () => {
     const { port, heard } = await switching();
-    const service = await startGatewayForPort(port, { defaults: { rateLimit: { perS: 0.01, burst: 1 } } });
+    const service = await startGatewayForUpstreamPort(port, {
+      defaults: { rateLimit: { perS: 0.01, burst: 1 } },
+    });
     expect((await ask(service, '/up/chat')).answer.status).toBe(101);
     expect((await ask(service, '/up/chat')).answer.status).toBe(429);
     expect(heard).toHaveLength(1);
@@ -50,7 +52,7 @@ describe('route rules for a WebSocket handshake', () => {
 
   it('applies the timeout to the handshake, but not to the open WebSocket', async () => {
     const { port } = await switching();
-    const service = await startGatewayForPort(port, { defaults: { timeoutMs: 100 } });
+    const service = await startGatewayForUpstreamPort(port, { defaults: { timeoutMs: 100 } });
     expect((await ask(service, '/up/silence')).answer.status).toBe(504);
     const { connection, answer } = await ask(service, '/up/chat');
     expect(answer.status).toBe(101);
@@ -62,7 +64,7 @@ describe('route rules for a WebSocket handshake', () => {
   it('counts a handshake against the in-flight limit only until it completes', async () => {
     const { port, heard } = await switching();
     const services = { up: { inFlightMax: 1, queueLengthMax: 0 } };
-    const service = await startGatewayForPort(port, { services });
+    const service = await startGatewayForUpstreamPort(port, { services });
     for (const _ of 'ab') expect((await ask(service, '/up/chat')).answer.status).toBe(101);
     const waiting = await connectRawClient(service);
     waiting.send('GET', '/up/silence');

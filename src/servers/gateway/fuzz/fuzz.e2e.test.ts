@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { seedOf } from '../../../foundation/host/acceptance/index.ts';
-import { runFuzz } from './testing/fuzz.ts';
+import { runGatewayFuzzer } from './testing/fuzz.ts';
 import { RequestFuzzer } from './testing/requests.ts';
 import { ResponseFuzzer } from './testing/responses.ts';
 
@@ -12,5 +12,5 @@ it.each([
   ['responses', ResponseFuzzer],
 ] as const)(`mutated %s, from seed ${seed}, never cause a misrouted response`, async (_, kind) => {
   const fuzz = await kind.start();
-  expect(await runFuzz(fuzz, { seed, goesOn: (cases) => cases < count })).toBe(count);
+  expect(await runGatewayFuzzer(fuzz, { seed, goesOn: (cases) => cases < count })).toBe(count);
 });

@@ -1,6 +1,6 @@
 import { expect, inject, it } from 'vitest';
 import { seedOf } from '../../../foundation/host/acceptance/index.ts';
-import { runFuzz } from './testing/fuzz.ts';
+import { runGatewayFuzzer } from './testing/fuzz.ts';
 import { RequestFuzzer } from './testing/requests.ts';
 import { ResponseFuzzer } from './testing/responses.ts';
 
@@ -16,7 +16,10 @@ it.each([
   `mutated %s for half of ${minutes} minutes, from seed ${seed} on`,
   async (_, kind) => {
     const untilMs = performance.now() + eachMs;
-    const cases = await runFuzz(await kind.start(), { seed, goesOn: () => performance.now() < untilMs });
+    const cases = await runGatewayFuzzer(await kind.start(), {
+      seed,
+      goesOn: () => performance.now() < untilMs,
+    });
     console.log(`${cases.toLocaleString('en')} cases`);
     expect(cases).toBeGreaterThan(minutes * 100);
   },

@@ -6,19 +6,19 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { GrpcCall } from '../../../network/grpc/index.ts';
 import { stringGrpcServiceDescriptor } from '../../../network/grpc/testing/index.ts';
 import { createSigningKey, identityHeader, KeySet, TokenIssuer } from '../../../network/identity/index.ts';
-import { startGatewayForPort, startHttpInstance } from '../testing/stage.ts';
+import { startGatewayForUpstreamPort, startHttpUpstream } from '../testing/stage.ts';
 import { GrpcGatewayFixture, postGrpcRequest } from './testing/stage.ts';
-import { grpcTestHost, type TextMessage } from './testing/subject.ts';
+import { type GrpcTestTextMessage, grpcTestHost } from './testing/subject.ts';
 
 const stage = new GrpcGatewayFixture();
 
 afterEach(() => stage.clear());
 
-async function* texts(...values: string[]): AsyncGenerator<TextMessage> {
+async function* texts(...values: string[]): AsyncGenerator<GrpcTestTextMessage> {
   for (const value of values) yield { value };
 }
 
-async function valuesOf(answers: AsyncIterable<TextMessage>): Promise<string[]> {
+async function valuesOf(answers: AsyncIterable<GrpcTestTextMessage>): Promise<string[]> {
   const values: string[] = [];
   for await (const { value } of answers) values.push(value);
   return values;
@@ -42,7 +42,7 @@ describe('gRPC through the gateway', () => {
     const { port } = await stage.instance();
     const client = stage.client((await stage.gateway([port])).service.address);
     let heard = Promise.withResolvers<void>();
-    async function* inTurn(): AsyncGenerator<TextMessage> {
+    async function* inTurn(): AsyncGenerator<GrpcTestTextMessage> {
       for (const value of ['one', 'two', 'three']) {
         yield { value };
         await heard.promise;
@@ -59,7 +59,7 @@ describe('gRPC through the gateway', () => {
 
   it('shares its port and routes with HTTP/1.1', async () => {
     const { port } = await stage.instance();
-    const gateway = await startGatewayForPort(port);
+    const gateway = await startGatewayForUpstreamPort(port);
     const address = `http://127.0.0.1:${gateway.port}`;
     expect((await request(`${address}/status`)).statusCode).toBe(200);
     // The prefix is not stripped, so the instance gets a call to a procedure that it does not have.
@@ -184,7 +184,7 @@ describe('gRPC through the gateway', () => {
 
   it('rejects a missing or invalid token, and forwards the identity of a valid one', async () => {
     const keys = new KeySet([await createSigningKey()]);
-    const authen = await startHttpInstance((_, response) => response.end(JSON.stringify(keys.publicKeys)));
+    const authen = await startHttpUpstream((_, response) => response.end(JSON.stringify(keys.publicKeys)));
     let heard: GrpcCall['headers'] = {};
     const { port } = await stage.instance({
       async say(text, { headers }) {

@@ -7,9 +7,9 @@ import { identityHeader } from '../../../network/identity/index.ts';
 import { type ActiveGatewayConfig, isServiceRouteMatch } from '../active-config.ts';
 import { admitGatewayRequest } from '../admission.ts';
 import type { RouteRules } from '../config/index.ts';
-import { balancingKeyOf } from '../core/client.ts';
+import { loadBalancerHashKeyOf } from '../core/client.ts';
 import { droppedRequestHeaders, requestHeadersDroppedWithToken } from '../forward/headers.ts';
-import { clientOriginFromHeaders } from '../forwarded.ts';
+import { clientAddressFromProxyHeaders } from '../forwarded.ts';
 import { type GatewayRefusal, invalidTokenRefusal, missingTokenRefusal } from '../refusals.ts';
 import { type AuthenticatedUser, parseBearerToken, shouldDropBearerToken } from '../users.ts';
 import { ForwardedGrpcCall } from './forwarded-call.ts';
@@ -75,7 +75,7 @@ function passOn(
     ? (name: string) => [headers[name] ?? []].flat()
     : undefined;
   const isSecure = isHttpsClient(stream.session?.socket ?? {});
-  const origin = clientOriginFromHeaders(
+  const origin = clientAddressFromProxyHeaders(
     address,
     headers[':authority'] ?? headers.host,
     isSecure,
@@ -98,7 +98,7 @@ function passOn(
     connections,
     path,
     fields,
-    key: balancingKeyOf(route.hashBy, who, known),
+    key: loadBalancerHashKeyOf(route.hashBy, who, known),
     attemptsMax: route.attemptsMax,
     timeoutMs: deadlineMs === undefined ? undefined : deadlineMs - host.clock.nowMs(),
     responseTimeoutMs: route.ownTimeoutMs,

@@ -4,14 +4,14 @@ import { afterEach, describe, expect, it } from 'vitest';
 import type { GrpcCall } from '../../../network/grpc/index.ts';
 import { limits } from '../limits.ts';
 import {
-  connectionPreface,
-  dataFrame,
-  headersFrame,
-  resetFrame,
-  settingsAckFrame,
+  http2ConnectionPreface,
+  http2DataFrame,
+  http2HeadersFrame,
+  http2ResetStreamFrame,
+  http2SettingsAckFrame,
 } from './testing/frames.ts';
 import { GrpcGatewayFixture, postGrpcRequest } from './testing/stage.ts';
-import type { GrpcTestInstance, TextMessage } from './testing/subject.ts';
+import type { GrpcTestInstance, GrpcTestTextMessage } from './testing/subject.ts';
 
 const stage = new GrpcGatewayFixture();
 
@@ -65,7 +65,7 @@ describe('forwarded gRPC call', () => {
     });
     const client = stage.client((await stage.gateway([port])).service.address);
     let sent = 0;
-    async function* requests(): AsyncGenerator<TextMessage> {
+    async function* requests(): AsyncGenerator<GrpcTestTextMessage> {
       for (; sent < 400; sent++) yield { value: large };
     }
     const answer = client.gather(requests());
@@ -114,7 +114,7 @@ describe('forwarded gRPC call', () => {
     });
     const client = stage.client((await stage.gateway([instance.port])).service.address);
     const finished = Promise.withResolvers<void>();
-    async function* endless(): AsyncGenerator<TextMessage> {
+    async function* endless(): AsyncGenerator<GrpcTestTextMessage> {
       try {
         for (;;) yield { value: large };
       } finally {
@@ -129,7 +129,10 @@ describe('forwarded gRPC call', () => {
     const heard: GrpcTestInstance[] = [];
     const instances: GrpcTestInstance[] = [];
     for (const index of [0, 1]) {
-      const dies = async (text: TextMessage, { signal }: GrpcCall): Promise<TextMessage> => {
+      const dies = async (
+        text: GrpcTestTextMessage,
+        { signal }: GrpcCall,
+      ): Promise<GrpcTestTextMessage> => {
         const instance = instances[index] as GrpcTestInstance;
         heard.push(instance);
         instance.kill();
@@ -219,15 +222,20 @@ describe('forwarded gRPC call', () => {
     const path = '/test.Subject/Gather';
     if (frames === 1) {
       connection.write(
-        Buffer.concat([connectionPreface, headersFrame(path), dataFrame(5), resetFrame(code)]),
+        Buffer.concat([
+          http2ConnectionPreface,
+          http2HeadersFrame(path),
+          http2DataFrame(5),
+          http2ResetStreamFrame(code),
+        ]),
       );
     } else {
-      connection.write(Buffer.concat([connectionPreface, headersFrame(path)]));
+      connection.write(Buffer.concat([http2ConnectionPreface, http2HeadersFrame(path)]));
       await expect.poll(() => begun).toBe(true);
-      connection.write(settingsAckFrame);
-      for (let sent = 0; sent < frames; sent++) connection.write(dataFrame(16_000));
+      connection.write(http2SettingsAckFrame);
+      for (let sent = 0; sent < frames; sent++) connection.write(http2DataFrame(16_000));
       await settled(() => connection.socket.bytesWritten);
-      connection.write(resetFrame(code));
+      connection.write(http2ResetStreamFrame(code));
     }
     expect((await stage.client(service.address).say({ value: 'next' })).value).toBe('next');
     await idle(instance);

@@ -19,7 +19,7 @@ import { type ClientCall, formatTimeout, type ServerCall, uncut } from '../../..
 import { bodyNotReplayableError } from '../forward/attempt.ts';
 import { limits } from '../limits.ts';
 import { forwardedGrpcResponseHeaders } from './headers.ts';
-import { MessageSizeChecker } from './message-sizes.ts';
+import { GrpcMessageSizeChecker } from './message-sizes.ts';
 
 export interface ForwardedGrpcCallOptions {
   readonly context: CallContext;
@@ -50,7 +50,7 @@ export interface ForwardedGrpcCallOptions {
 export class ForwardedGrpcCall extends Exchange {
   readonly #client: ServerCall;
   readonly #options: ForwardedGrpcCallOptions;
-  readonly #sizes: MessageSizeChecker;
+  readonly #sizes: GrpcMessageSizeChecker;
   #cancel = (): void => {};
   #attempt: ClientCall | undefined;
   #kept: Buffer[] = [];
@@ -62,7 +62,7 @@ export class ForwardedGrpcCall extends Exchange {
     super();
     this.#client = client;
     this.#options = options;
-    this.#sizes = new MessageSizeChecker(options.messageBytesMax);
+    this.#sizes = new GrpcMessageSizeChecker(options.messageBytesMax);
     const { stream } = client;
     // The stream is not read until an attempt can receive its bytes.
     stream.pause();

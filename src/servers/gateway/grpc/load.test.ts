@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { afterEach, describe, expect, it } from 'vitest';
-import { connectionPreface, headersFrame } from './testing/frames.ts';
+import { http2ConnectionPreface, http2HeadersFrame } from './testing/frames.ts';
 import { GrpcGatewayFixture, postGrpcRequest } from './testing/stage.ts';
-import type { echoHandlers, GrpcTestInstance } from './testing/subject.ts';
+import type { GrpcTestInstance, grpcEchoHandlers } from './testing/subject.ts';
 
 const stage = new GrpcGatewayFixture();
 
@@ -12,7 +12,7 @@ const emptyFrame = Buffer.alloc(5);
 const say = { ':path': '/test.Subject/Say' };
 
 /** A handler that accepts calls and never responds. */
-const silent: Pick<typeof echoHandlers, 'say'> = {
+const silent: Pick<typeof grpcEchoHandlers, 'say'> = {
   async say(text, { signal }) {
     await once(signal, 'abort');
     return text;
@@ -67,10 +67,10 @@ describe('load limits for gRPC calls', () => {
     const callsMax = 128;
     expect(session.remoteSettings.maxConcurrentStreams).toBe(callsMax);
     const calls = Array.from({ length: callsMax + 10 }, (_, index) =>
-      headersFrame(say[':path'], 2 * index + 1),
+      http2HeadersFrame(say[':path'], 2 * index + 1),
     );
     const flood = await connect();
-    flood.write(Buffer.concat([connectionPreface, ...calls]));
+    flood.write(Buffer.concat([http2ConnectionPreface, ...calls]));
     await inFlight(instance).toBe(callsMax);
     expect(
       (await postGrpcRequest(session, { ':path': '/test.Subject/List' }, emptyFrame)).trailers,

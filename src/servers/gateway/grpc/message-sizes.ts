@@ -4,7 +4,7 @@ import { FrameBoundaryTracker, readBigEndian } from '../forward/frames.ts';
 const prefixBytes = 5;
 
 /** Detects an oversized gRPC message in a byte stream that is forwarded unchanged. */
-export class MessageSizeChecker {
+export class GrpcMessageSizeChecker {
   readonly #bytesMax: number;
   readonly #messages: FrameBoundaryTracker;
   #longest = 0;

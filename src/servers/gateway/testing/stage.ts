@@ -22,7 +22,7 @@ export function addCleanup(cleanup: () => unknown): void {
 }
 
 /** An instance of a service behind the gateway, on node:http. Returns its port. */
-export async function startHttpInstance(
+export async function startHttpUpstream(
   answer: RequestListener,
 ): Promise<{ port: number; server: Server }> {
   const server = createServer({ keepAliveTimeout: 60_000 }, answer).listen(0, '127.0.0.1');
@@ -35,7 +35,7 @@ export async function startHttpInstance(
 }
 
 /** Starts a raw TCP instance, which can send arbitrary bytes. */
-export async function startRawInstance(talk: (socket: Socket) => void): Promise<{ port: number }> {
+export async function startRawTcpUpstream(talk: (socket: Socket) => void): Promise<{ port: number }> {
   const sockets = new Set<Socket>();
   const server = createRawServer({ allowHalfOpen: true }, (socket) => {
     sockets.add(socket);
@@ -51,7 +51,7 @@ export async function startRawInstance(talk: (socket: Socket) => void): Promise<
 }
 
 /** A gateway whose `/up` leads to the service at this port, and `/down` to no instance. */
-export async function startGatewayForPort(
+export async function startGatewayForUpstreamPort(
   port: number,
   options: GatewayOptions & Partial<StartOptions> & Pick<GatewayConfig, 'defaults' | 'services'> = {},
 ): Promise<RunningService> {
@@ -80,7 +80,7 @@ export async function connectRawClient(service: RunningService): Promise<RawConn
 }
 
 /** Waits until the connection has received this text. */
-export async function waitForText(connection: RawConnection, text: string): Promise<string> {
+export async function waitForTextOnConnection(connection: RawConnection, text: string): Promise<string> {
   while (!connection.unread.includes(text)) {
     if (connection.isEnded) throw new Error(`It ended after: ${JSON.stringify(connection.unread)}`);
     await once(connection.socket, 'data', { signal: AbortSignal.timeout(10_000) });

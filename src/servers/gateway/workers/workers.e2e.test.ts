@@ -5,14 +5,14 @@ import { describe, expect, it } from 'vitest';
 import { freePort, ServiceProcess } from '../../../application/service/testing/index.ts';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { createLogger } from '../../../foundation/telemetry/index.ts';
-import { addCleanup, startHttpInstance, startRegistryWithInstances } from '../testing/stage.ts';
+import { addCleanup, startHttpUpstream, startRegistryWithInstances } from '../testing/stage.ts';
 import { readPortSharingSettings } from './port-sharing.ts';
 import { createCrossWorkerState } from './sharing.ts';
 import { GatewayWorkerPool } from './workers.ts';
 
 /** Starts a gateway process with three workers in front of one service. */
 async function threeWorkers(route: object): Promise<ServiceProcess> {
-  const { port } = await startHttpInstance((_, response) => setTimeout(() => response.end('{}'), 5));
+  const { port } = await startHttpUpstream((_, response) => setTimeout(() => response.end('{}'), 5));
   const gateway = new ServiceProcess('src/servers/gateway/main.ts', {
     port: await freePort(),
     env: {
@@ -110,7 +110,7 @@ describe('gateway workers', { timeout: 60_000 }, () => {
   });
 
   it('a new gateway takes over a shared port without losing a request', async () => {
-    const { port: upstream } = await startHttpInstance((_, response) =>
+    const { port: upstream } = await startHttpUpstream((_, response) =>
       setTimeout(() => response.end('{}'), 5),
     );
     const port = await freePort();

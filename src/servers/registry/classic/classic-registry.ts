@@ -9,18 +9,18 @@ import {
   type RegistryStore,
   limits as registryLimits,
 } from '../../../network/registry/index.ts';
-import type { RegistrationStore, StorageFailure, StoredRegistration } from './enrolments.ts';
+import type { RegistrationStore, StorageFailure, StoredInstanceRegistration } from './enrolments.ts';
 import { limits } from './limits.ts';
 import { SerialTaskQueue } from './one-at-a-time.ts';
 import {
   describeRegistrationRefusal,
   findRegisteredInstance,
-  isRegisteredByProbing,
+  isHealthProbedInstance,
   registerProbedInstance,
-  unreadableStoreResult,
+  registryStoreUnreadable,
 } from './probed-listing.ts';
 import { HealthProbeDriver, type HealthProbeEffect } from './probing.ts';
-import { mayBeProbedInstanceId, type Registration } from './registration.ts';
+import { type InstanceRegistrationRequest, mayBeProbedInstanceId } from './registration.ts';
 
 export interface ProbedInstanceRegistryOptions {
   readonly host: Host;
@@ -31,7 +31,7 @@ export interface ProbedInstanceRegistryOptions {
   readonly refreshMs?: number | undefined;
 }
 
-export type RegisterOutcome =
+export type RegisterInstanceOutcome =
   | { readonly result: 'registered' }
   /** The limit of `enrolmentsMax` registrations is reached. */
   | { readonly result: 'full' }
@@ -42,7 +42,7 @@ export type RegisterOutcome =
   | StorageFailure;
 
 interface Enrolled {
-  readonly enrolment: StoredRegistration;
+  readonly enrolment: StoredInstanceRegistration;
   /**
    * The incarnation under which the instance is listed, or will be listed next. If undefined, a new
    * incarnation is created, unless another registry already lists the instance.
@@ -70,7 +70,7 @@ export class ProbedInstanceRegistry {
   /** Serialises registrations, removals and refreshes, so that none sees another half done. */
   readonly #changes = new SerialTaskQueue(limits.changesWaitingMax);
   /** Rejected registrations that may have been stored anyway, oldest first. The next refresh removes them. */
-  readonly #rollbacks: StoredRegistration[] = [];
+  readonly #rollbacks: StoredInstanceRegistration[] = [];
   #refreshTimer: Timer | undefined;
   /** The last attempt to read the stored registrations failed. */
   #isBehind = false;
@@ -107,7 +107,7 @@ export class ProbedInstanceRegistry {
   }
 
   /** Lists the instance immediately, and starts probing it. */
-  async register(registration: Registration): Promise<RegisterOutcome> {
+  async register(registration: InstanceRegistrationRequest): Promise<RegisterInstanceOutcome> {
     const registered = this.#changes.run(() => this.#register(registration));
     return (await registered) ?? { result: 'failed', noRoom: false, why: 'too many registrations wait' };
   }
@@ -132,7 +132,12 @@ export class ProbedInstanceRegistry {
     await this.#changes.idle();
   }
 
-  async #register({ service, id, host, port }: Registration): Promise<RegisterOutcome> {
+  async #register({
+    service,
+    id,
+    host,
+    port,
+  }: InstanceRegistrationRequest): Promise<RegisterInstanceOutcome> {
     const before = this.#enrolled.get(id)?.enrolment;
     const enrolment = { service, id, host, port, incarnation: newIncarnation(this.#host) };
     const added = await this.#enrolments.add(enrolment);
@@ -153,7 +158,10 @@ export class ProbedInstanceRegistry {
     return { result: 'registered' };
   }
 
-  async #undo(enrolment: StoredRegistration, before: StoredRegistration | undefined): Promise<void> {
+  async #undo(
+    enrolment: StoredInstanceRegistration,
+    before: StoredInstanceRegistration | undefined,
+  ): Promise<void> {
     const undone =
       before === undefined ? await this.#enrolments.remove(enrolment) : await this.#enrolments.add(before);
     if (undone.result !== 'failed') return;
@@ -166,7 +174,10 @@ export class ProbedInstanceRegistry {
    * Schedules the removal of a rejected registration that may have been stored. None is needed if it would
    * only have replaced `before`, which is equivalent.
    */
-  #rollBackLater(enrolment: StoredRegistration, before: StoredRegistration | undefined): void {
+  #rollBackLater(
+    enrolment: StoredInstanceRegistration,
+    before: StoredInstanceRegistration | undefined,
+  ): void {
     if (before === undefined) this.#rollbacks.push(enrolment);
     if (this.#rollbacks.length > limits.rollbacksMax) this.#rollbacks.shift();
   }
@@ -177,7 +188,7 @@ export class ProbedInstanceRegistry {
     const enrolled = this.#enrolled.get(id);
     if (enrolled?.enrolment.service !== service) return false;
     const listed = await findRegisteredInstance(this.#store, enrolled.enrolment);
-    if (listed === unreadableStoreResult)
+    if (listed === registryStoreUnreadable)
       return { result: 'failed', noRoom: false, why: 'the list cannot be read' };
     if (listed !== undefined && listed.incarnation !== incarnation) return false;
     const removed = await this.#enrolments.remove(enrolled.enrolment);
@@ -242,10 +253,10 @@ export class ProbedInstanceRegistry {
     const { enrolment } = enrolled;
     await this.#changes.run(() => this.#refresh());
     const listed = await findRegisteredInstance(this.#store, enrolment);
-    if (listed === unreadableStoreResult || !this.#isCurrent(enrolled)) return false;
+    if (listed === registryStoreUnreadable || !this.#isCurrent(enrolled)) return false;
     // The instance has failed its probes again in the meantime.
     if (!this.#probing.isListed(enrolment.id)) return false;
-    const isOurs = listed !== undefined && isRegisteredByProbing(listed, enrolment);
+    const isOurs = listed !== undefined && isHealthProbedInstance(listed, enrolment);
     enrolled.incarnation = isOurs ? listed.incarnation : newIncarnation(this.#host);
     return true;
   }
@@ -344,7 +355,7 @@ function reportText(report: ProbingReport): string {
 /** Adopts the incarnation under which another registry has listed the same instance. */
 function adopt(enrolled: Enrolled, outcome: PutOutcome): boolean {
   if (outcome.result !== 'fenced' || outcome.by === undefined) return false;
-  if (!isRegisteredByProbing(outcome.by, enrolled.enrolment)) return false;
+  if (!isHealthProbedInstance(outcome.by, enrolled.enrolment)) return false;
   enrolled.incarnation = outcome.by.incarnation;
   return true;
 }

@@ -3,10 +3,10 @@ import { createLogger } from '../../../foundation/telemetry/index.ts';
 import { EmbeddedStore, type PutOutcome } from '../../../network/registry/index.ts';
 import { testHost } from '../testing/registry-under-test.ts';
 import { ProbedInstanceRegistry } from './classic-registry.ts';
-import type { RemoveRegistrationOutcome, StoredRegistration } from './enrolments.ts';
+import type { RemoveRegistrationOutcome, StoredInstanceRegistration } from './enrolments.ts';
 import { LocalRegistrationStore } from './local-enrolments.ts';
-import { parseRegistration } from './registration.ts';
-import { ProbedServer } from './testing/classic-under-test.ts';
+import { parseInstanceRegistration } from './registration.ts';
+import { FakeHealthProbeTarget } from './testing/classic-under-test.ts';
 
 /** A registration store whose removals block until the test releases them. */
 class SlowEnrolments extends LocalRegistrationStore {
@@ -14,7 +14,7 @@ class SlowEnrolments extends LocalRegistrationStore {
   readonly answer = Promise.withResolvers<void>();
 
   override async remove(
-    enrolment: Pick<StoredRegistration, 'id' | 'incarnation'>,
+    enrolment: Pick<StoredInstanceRegistration, 'id' | 'incarnation'>,
   ): Promise<RemoveRegistrationOutcome> {
     this.asked.resolve();
     await this.answer.promise;
@@ -27,8 +27,8 @@ it('ClassicRegistry.close waits for a pending enrolment removal', async () => {
   const enrolments = new SlowEnrolments();
   const log = createLogger({ format: 'text', level: 'info', write: () => {} });
   const classic = await ProbedInstanceRegistry.start({ host: testHost, log, store, enrolments });
-  const server = await ProbedServer.start();
-  const { service, id, ...given } = parseRegistration({ host: server.host, type: 'authen' });
+  const server = await FakeHealthProbeTarget.start();
+  const { service, id, ...given } = parseInstanceRegistration({ host: server.host, type: 'authen' });
   expect(await classic.register({ service, id, ...given })).toEqual({ result: 'registered' });
   // This incarnation is newer than any other, so it takes over the id from the probed instance.
   const incarnation = 'zzzzzzzzz-00000000';

@@ -8,7 +8,7 @@ import {
   limits as registryLimits,
   serviceName,
 } from '../../../network/registry/index.ts';
-import type { StoredRegistration } from './enrolments.ts';
+import type { StoredInstanceRegistration } from './enrolments.ts';
 
 /**
  * The registrations file is JSON with a version and a checksum, in one canonical form. A single changed byte
@@ -30,7 +30,7 @@ const shape = z.object({
   enrolments: z.array(storedRegistrationSchema).max(registryLimits.enrolmentsMax),
 });
 
-export function encodeStoredRegistrations(enrolments: readonly StoredRegistration[]): string {
+export function encodeStoredRegistrations(enrolments: readonly StoredInstanceRegistration[]): string {
   const plain = enrolments.map(({ service, id, host, port, incarnation: life }) => {
     return { service, id, host, port, incarnation: life };
   });
@@ -39,7 +39,7 @@ export function encodeStoredRegistrations(enrolments: readonly StoredRegistratio
 }
 
 /** Undefined for anything that `encodeStoredRegistrations` did not write. */
-export function decodeStoredRegistrations(text: string): readonly StoredRegistration[] | undefined {
+export function decodeStoredRegistrations(text: string): readonly StoredInstanceRegistration[] | undefined {
   const parsed = shape.safeParse(jsonOrUndefined(text));
   if (!parsed.success) return undefined;
   const { enrolments } = parsed.data;

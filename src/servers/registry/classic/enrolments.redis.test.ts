@@ -2,9 +2,9 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest
 import { limits, RedisStore, redisAddress } from '../../../network/registry/index.ts';
 import {
   connectToRedis,
+  deleteRedisKeysWithPrefix,
   openTestRedisStore,
   redisPort,
-  removeKeys,
   uniqueKeyPrefix,
 } from '../testing/redis-under-test.ts';
 import { testHost } from '../testing/registry-under-test.ts';
@@ -13,7 +13,7 @@ import {
   checkRegistrationLimit,
   listStoredRegistrations,
   registrationStoreAcceptance,
-  testRegistration,
+  testInstanceRegistration,
 } from './testing/enrolments-acceptance.ts';
 import { FaultyRedisProxy } from './testing/redis-between.ts';
 
@@ -38,7 +38,7 @@ registrationStoreAcceptance('in Redis', async () => {
   };
   const close = async () => {
     for (const store of stores) store.close();
-    await removeKeys(prefix);
+    await deleteRedisKeysWithPrefix(prefix);
   };
   return { enrolments: await reopen(), reopen, settle, close };
 });
@@ -54,7 +54,7 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
     lost.length = 0;
     await between?.close();
     between = undefined;
-    await removeKeys(prefix);
+    await deleteRedisKeysWithPrefix(prefix);
     prefix = '';
   });
 
@@ -83,7 +83,7 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
     const { enrolmentsMax } = limits;
     const outcomes = await Promise.all(
       Array.from({ length: enrolmentsMax + 20 }, (_, index) =>
-        both[index % 2]?.add(testRegistration(1 + index)),
+        both[index % 2]?.add(testInstanceRegistration(1 + index)),
       ),
     );
     expect(outcomes.filter((outcome) => outcome?.result === 'added')).toHaveLength(enrolmentsMax);
@@ -93,20 +93,22 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
 
   it('makes an enrolment immediately visible and removable at every registry', async () => {
     const [one, other] = [await open(), await open()];
-    await one.add(testRegistration(1));
-    expect(await listStoredRegistrations({ enrolments: other, settle })).toEqual([testRegistration(1)]);
-    await other.add(testRegistration(1, 'i2'));
-    expect(await one.remove(testRegistration(1))).toEqual({ result: 'absent' });
-    expect(await one.remove(testRegistration(1, 'i2'))).toEqual({ result: 'removed' });
+    await one.add(testInstanceRegistration(1));
+    expect(await listStoredRegistrations({ enrolments: other, settle })).toEqual([
+      testInstanceRegistration(1),
+    ]);
+    await other.add(testInstanceRegistration(1, 'i2'));
+    expect(await one.remove(testInstanceRegistration(1))).toEqual({ result: 'absent' });
+    expect(await one.remove(testInstanceRegistration(1, 'i2'))).toEqual({ result: 'removed' });
     expect(await idsKept(other)).toEqual([]);
   });
 
   it('times out when Redis does not respond, and reports that the outcome is unknown', async () => {
     const [enrolments, way] = await openThrough();
-    await enrolments.add(testRegistration(1));
+    await enrolments.add(testInstanceRegistration(1));
     way.loseAnswers();
     const startMs = performance.now();
-    expect(await enrolments.add(testRegistration(2))).toEqual({
+    expect(await enrolments.add(testInstanceRegistration(2))).toEqual({
       result: 'failed',
       noRoom: false,
       isUnsure: true,
@@ -115,8 +117,8 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
     expect(performance.now() - startMs).toBeLessThan(limits.storeCommandMs + 1_000);
     // After the timeout, further commands fail without being sent.
     for (const outcome of await Promise.all([
-      enrolments.add(testRegistration(3)),
-      enrolments.remove(testRegistration(1)),
+      enrolments.add(testInstanceRegistration(3)),
+      enrolments.remove(testInstanceRegistration(1)),
       enrolments.list(),
     ])) {
       expect(outcome).toEqual({
@@ -138,7 +140,7 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
     stores.push(store);
     const enrolments = new RedisRegistrationStore(store, nothingLost);
     await vi.waitFor(async () =>
-      expect(await enrolments.add(testRegistration(1))).toEqual({
+      expect(await enrolments.add(testInstanceRegistration(1))).toEqual({
         result: 'failed',
         noRoom: false,
         why: expect.stringMatching(/^Redis at 127\.0\.0\.1:1 cannot be used: .*ECONNREFUSED/),
@@ -149,24 +151,24 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
 
   it('restores the enrolments when a registry notices that Redis has lost them', async () => {
     const [one, other] = [await open(), await open()];
-    await one.add(testRegistration(1));
-    await one.add(testRegistration(2));
-    await one.remove(testRegistration(2));
+    await one.add(testInstanceRegistration(1));
+    await one.add(testInstanceRegistration(2));
+    await one.remove(testInstanceRegistration(2));
     expect(await idsKept(other)).toEqual([1]);
     await tests.del(`${prefix}enrolments`);
-    expect(await other.add(testRegistration(3))).toEqual({ result: 'added' });
+    expect(await other.add(testInstanceRegistration(3))).toEqual({ result: 'added' });
     expect(await idsKept(one)).toEqual([1, 3]);
     expect(lost).toEqual([1]);
     // A removed registration is not restored, even by a registry that still remembers it.
     await tests.del(`${prefix}enrolments`);
-    expect(await other.remove(testRegistration(1))).toEqual({ result: 'removed' });
+    expect(await other.remove(testInstanceRegistration(1))).toEqual({ result: 'removed' });
     expect(await idsKept(one)).toEqual([3]);
   });
 
   it('reports damage when an entry in Redis is invalid', async () => {
     const enrolments = await open();
-    await enrolments.add(testRegistration(1));
-    const damaged = JSON.stringify({ ...testRegistration(2), host: 'http://evil.example' });
+    await enrolments.add(testInstanceRegistration(1));
+    const damaged = JSON.stringify({ ...testInstanceRegistration(2), host: 'http://evil.example' });
     await tests.hSet(`${prefix}enrolments`, 'authen@127.0.0.1:2', damaged);
     expect(await enrolments.list()).toEqual({
       result: 'failed',

@@ -10,7 +10,7 @@ import {
   checkRegistrationLimit,
   listStoredRegistrations,
   registrationStoreAcceptance,
-  testRegistration,
+  testInstanceRegistration,
 } from './testing/enrolments-acceptance.ts';
 
 const host = nodeHost({ faultsAllowed: true });
@@ -84,7 +84,7 @@ describe('file enrolments under disk failures and power cuts', () => {
     let possible = [new Map<string, string>()];
     let failed = 0;
     for (let step = 0; step < 40; step++) {
-      const one = testRegistration(1 + prng.below(4), `i${step}`);
+      const one = testInstanceRegistration(1 + prng.below(4), `i${step}`);
       const isPower = prng.chance(0.15);
       if (isPower) {
         simulated.crash('power');
@@ -119,24 +119,26 @@ describe('file enrolments under disk failures and power cuts', () => {
     const run = settleIn(simulation);
     const simulated = simulation.host('registry');
     const enrolments = await run(LocalRegistrationStore.open(simulated, '/data', noDamage));
-    await run(enrolments.add(testRegistration(1)));
+    await run(enrolments.add(testInstanceRegistration(1)));
     simulated.setDiskFull(true);
-    expect(await run(enrolments.add(testRegistration(2)))).toEqual({
+    expect(await run(enrolments.add(testInstanceRegistration(2)))).toEqual({
       result: 'failed',
       noRoom: true,
       why: `/data/${registrationsFileName} cannot be written: there is no disk space`,
     });
-    expect(await run(enrolments.remove(testRegistration(1)))).toMatchObject({
+    expect(await run(enrolments.remove(testInstanceRegistration(1)))).toMatchObject({
       result: 'failed',
       noRoom: true,
     });
-    expect(await listStoredRegistrations({ enrolments, settle: run })).toEqual([testRegistration(1)]);
+    expect(await listStoredRegistrations({ enrolments, settle: run })).toEqual([
+      testInstanceRegistration(1),
+    ]);
     const names = await run(
       new Promise((resolve) => simulated.disk.list('/data', (outcome) => resolve(outcome))),
     );
     expect(names).toEqual({ ok: true, value: [registrationsFileName] });
     simulated.setDiskFull(false);
-    expect(await run(enrolments.add(testRegistration(2)))).toEqual({ result: 'added' });
+    expect(await run(enrolments.add(testInstanceRegistration(2)))).toEqual({ result: 'added' });
   });
 });
 
@@ -153,7 +155,7 @@ describe('a corrupt enrolments file', () => {
   it('detects any bit flip, quarantines the file, and reports its name', async () => {
     await withFolder(async (folder, file) => {
       const first = await LocalRegistrationStore.open(host, folder, noDamage);
-      await first.add(testRegistration(1));
+      await first.add(testInstanceRegistration(1));
       const whole = readFileSync(file);
       const prng = new Prng(3);
       for (let round = 0; round < 60; round++) {
@@ -186,14 +188,16 @@ describe('a corrupt enrolments file', () => {
   ])('detects a file that is %s, and keeps accepting registrations', async (_, damage) => {
     await withFolder(async (folder, file) => {
       const first = await LocalRegistrationStore.open(host, folder, noDamage);
-      await first.add(testRegistration(1));
+      await first.add(testInstanceRegistration(1));
       writeFileSync(file, damage(readFileSync(file)));
       const reports: unknown[] = [];
       const enrolments = await LocalRegistrationStore.open(host, folder, (report) => reports.push(report));
       expect(reports).toHaveLength(1);
-      expect(await enrolments.add(testRegistration(2))).toEqual({ result: 'added' });
+      expect(await enrolments.add(testInstanceRegistration(2))).toEqual({ result: 'added' });
       const again = await LocalRegistrationStore.open(host, folder, noDamage);
-      expect(await listStoredRegistrations({ enrolments: again, settle })).toEqual([testRegistration(2)]);
+      expect(await listStoredRegistrations({ enrolments: again, settle })).toEqual([
+        testInstanceRegistration(2),
+      ]);
     });
   });
 

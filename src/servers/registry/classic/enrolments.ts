@@ -1,5 +1,5 @@
 /** A stored registration from `POST /register`. Such an instance holds no lease, and is probed instead. */
-export interface StoredRegistration {
+export interface StoredInstanceRegistration {
   readonly service: string;
   /** Derived from service, host and port, and therefore unique. */
   readonly id: string;
@@ -25,13 +25,15 @@ export interface RegistrationStore {
    * result the previous registration remains, unless `failed` says that it could not be restored or that the
    * outcome is unknown.
    */
-  add(enrolment: StoredRegistration): Promise<AddRegistrationOutcome>;
+  add(enrolment: StoredInstanceRegistration): Promise<AddRegistrationOutcome>;
   /** Durably removes a registration, unless the stored registration has a different incarnation. */
-  remove(enrolment: Pick<StoredRegistration, 'id' | 'incarnation'>): Promise<RemoveRegistrationOutcome>;
+  remove(
+    enrolment: Pick<StoredInstanceRegistration, 'id' | 'incarnation'>,
+  ): Promise<RemoveRegistrationOutcome>;
 }
 
 export type ListRegistrationsOutcome =
-  | { readonly result: 'kept'; readonly enrolments: readonly StoredRegistration[] }
+  | { readonly result: 'kept'; readonly enrolments: readonly StoredInstanceRegistration[] }
   | StorageFailure;
 
 export type AddRegistrationOutcome =

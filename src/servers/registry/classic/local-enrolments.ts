@@ -8,7 +8,7 @@ import type {
   RegistrationStore,
   RemoveRegistrationOutcome,
   StorageFailure,
-  StoredRegistration,
+  StoredInstanceRegistration,
 } from './enrolments.ts';
 import { decodeStoredRegistrations, encodeStoredRegistrations } from './enrolments-text.ts';
 import { limits } from './limits.ts';
@@ -24,12 +24,12 @@ export const registrationsFileName = 'classic-enrolments.json';
 export class LocalRegistrationStore implements RegistrationStore {
   readonly #file: DurableFile | undefined;
   readonly #changes = new SerialTaskQueue(limits.changesWaitingMax);
-  #byId: ReadonlyMap<string, StoredRegistration>;
+  #byId: ReadonlyMap<string, StoredInstanceRegistration>;
   /** The file may differ from memory, because a change was written but is not known to be durable. */
   #isUnsure = false;
 
   /** Without a file, the registrations are lost when the process exits. */
-  constructor(file?: DurableFile, enrolments: readonly StoredRegistration[] = []) {
+  constructor(file?: DurableFile, enrolments: readonly StoredInstanceRegistration[] = []) {
     this.#file = file;
     this.#byId = new Map(enrolments.map((enrolment) => [enrolment.id, enrolment]));
   }
@@ -63,7 +63,7 @@ export class LocalRegistrationStore implements RegistrationStore {
     return { result: 'kept', enrolments: [...this.#byId.values()] };
   }
 
-  async add(enrolment: StoredRegistration): Promise<AddRegistrationOutcome> {
+  async add(enrolment: StoredInstanceRegistration): Promise<AddRegistrationOutcome> {
     const added = this.#changes.run<AddRegistrationOutcome>(async () => {
       const { id } = enrolment;
       if (this.#byId.size >= registryLimits.enrolmentsMax && !this.#byId.has(id)) return { result: 'full' };
@@ -76,7 +76,7 @@ export class LocalRegistrationStore implements RegistrationStore {
   async remove({
     id,
     incarnation,
-  }: Pick<StoredRegistration, 'id' | 'incarnation'>): Promise<RemoveRegistrationOutcome> {
+  }: Pick<StoredInstanceRegistration, 'id' | 'incarnation'>): Promise<RemoveRegistrationOutcome> {
     const removed = this.#changes.run<RemoveRegistrationOutcome>(async () => {
       if (this.#byId.get(id)?.incarnation !== incarnation) return { result: 'absent' };
       const next = new Map(this.#byId);
@@ -87,7 +87,7 @@ export class LocalRegistrationStore implements RegistrationStore {
   }
 
   /** All or nothing: when the change cannot be made durable, the file is put back as it was. */
-  async #store(next: ReadonlyMap<string, StoredRegistration>): Promise<StorageFailure | undefined> {
+  async #store(next: ReadonlyMap<string, StoredInstanceRegistration>): Promise<StorageFailure | undefined> {
     const failure = await this.#write(next);
     if (failure === undefined) {
       this.#byId = next;
@@ -98,7 +98,9 @@ export class LocalRegistrationStore implements RegistrationStore {
     return { ...failure, why: `${failure.why} (and it may turn up again after a restart)` };
   }
 
-  async #write(enrolments: ReadonlyMap<string, StoredRegistration>): Promise<StorageFailure | undefined> {
+  async #write(
+    enrolments: ReadonlyMap<string, StoredInstanceRegistration>,
+  ): Promise<StorageFailure | undefined> {
     if (this.#file === undefined) return undefined;
     const bytes = Buffer.from(encodeStoredRegistrations([...enrolments.values()]));
     try {
@@ -118,7 +120,7 @@ export class LocalRegistrationStore implements RegistrationStore {
 
 const tooMany: StorageFailure = { result: 'failed', noRoom: false, why: 'too many registrations wait' };
 
-function decode(bytes: Uint8Array): readonly StoredRegistration[] | undefined {
+function decode(bytes: Uint8Array): readonly StoredInstanceRegistration[] | undefined {
   return bytes.byteLength > limits.enrolmentsFileBytesMax
     ? undefined
     : decodeStoredRegistrations(Buffer.from(bytes).toString('utf8'));

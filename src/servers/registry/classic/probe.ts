@@ -1,11 +1,11 @@
 import { createRequire } from 'node:module';
 import type { Client } from 'undici';
 import { authorityOf, describeError } from '../../../foundation/std/index.ts';
-import { clusterConnector } from '../../../foundation/tls/index.ts';
+import { clusterUndiciConnector } from '../../../foundation/tls/index.ts';
 import { type ProbeOutcome, limits as registryLimits } from '../../../network/registry/index.ts';
 import { limits } from './limits.ts';
 
-export const probePath = '/utilities/status';
+export const healthProbePath = '/utilities/status';
 
 /**
  * Sends a health probe. Any 2xx passes once its body is read, in full or up to the limit. Each probe uses a
@@ -22,7 +22,7 @@ export function sendHealthProbe(
     pipelining: 1,
     allowH2: false,
     maxHeaderSize: limits.probeHeadBytesMax,
-    connect: clusterConnector(registryLimits.probeTimeoutMs),
+    connect: clusterUndiciConnector(registryLimits.probeTimeoutMs),
     headersTimeout: 0,
     bodyTimeout: 0,
   });
@@ -42,7 +42,11 @@ export function sendHealthProbe(
 
 async function requestStatus(client: Client): Promise<ProbeOutcome> {
   try {
-    const { statusCode, body } = await client.request({ method: 'GET', path: probePath, reset: true });
+    const { statusCode, body } = await client.request({
+      method: 'GET',
+      path: healthProbePath,
+      reset: true,
+    });
     await body.dump({ limit: limits.probeResponseBytesMax });
     return statusCode >= 200 && statusCode < 300
       ? { ok: true }

@@ -6,9 +6,9 @@ import type { Variables } from '../../../application/service/index.ts';
 import type { RegistryUnderTest } from '../testing/registry-under-test.ts';
 import { registrationsFileName } from './local-enrolments.ts';
 import {
+  FakeHealthProbeTarget,
   listedInstances,
-  ProbedServer,
-  postRegistration,
+  postInstanceRegistration,
   startRegistry,
 } from './testing/classic-under-test.ts';
 import { createFixtureTestWrapper } from './testing/on-stage.ts';
@@ -19,7 +19,7 @@ const patience = { timeout: 15_000, interval: 20 };
 /** A registry and the servers that it probes. Each test has its own, so that tests can run concurrently. */
 class Stage {
   readonly folder = mkdtempSync(join(tmpdir(), 'holdfast-classic-'));
-  readonly #servers: ProbedServer[] = [];
+  readonly #servers: FakeHealthProbeTarget[] = [];
   registry!: RegistryUnderTest;
 
   async start(env: Variables = { AUTH: 'lab' }): Promise<void> {
@@ -33,10 +33,12 @@ class Stage {
   }
 
   /** Starts a server and registers it under this service name. */
-  async registered(service: string): Promise<ProbedServer> {
-    const server = await ProbedServer.start();
+  async registered(service: string): Promise<FakeHealthProbeTarget> {
+    const server = await FakeHealthProbeTarget.start();
     this.#servers.push(server);
-    expect((await postRegistration(this.registry, { host: server.host, type: service })).status).toBe(200);
+    expect(
+      (await postInstanceRegistration(this.registry, { host: server.host, type: service })).status,
+    ).toBe(200);
     return server;
   }
 
@@ -160,7 +162,7 @@ describe('probing', { timeout: 60_000, concurrent: true }, () => {
       await stage.until('witness', true);
       expect(await stage.isListed('chat')).toBe(false);
       // The instance can register again.
-      await postRegistration(stage.registry, { host: server.host, type: 'chat' });
+      await postInstanceRegistration(stage.registry, { host: server.host, type: 'chat' });
       expect(await stage.isListed('chat')).toBe(true);
     }),
   );
@@ -236,7 +238,7 @@ describe('probing', { timeout: 60_000, concurrent: true }, () => {
     'keeps instances listed when most fail together, and reports the self-preservation',
     on(async (stage) => {
       const services = ['a', 'b', 'c', 'd', 'e'];
-      const servers = new Map<string, ProbedServer>();
+      const servers = new Map<string, FakeHealthProbeTarget>();
       for (const service of services) servers.set(service, await stage.registered(service));
       const before = await stage.registry.ask('GET', '/v1/services');
       expect(before.body).not.toHaveProperty('probesHeld');

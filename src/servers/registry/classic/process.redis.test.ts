@@ -1,6 +1,11 @@
 import { describe, expect, it, vi } from 'vitest';
-import { connectToRedis, redisUrl, removeKeys, uniqueKeyPrefix } from '../testing/redis-under-test.ts';
-import type { ProbedServer } from './testing/classic-under-test.ts';
+import {
+  connectToRedis,
+  deleteRedisKeysWithPrefix,
+  redisUrl,
+  uniqueKeyPrefix,
+} from '../testing/redis-under-test.ts';
+import type { FakeHealthProbeTarget } from './testing/classic-under-test.ts';
 import { type ProcessFixture, testWithProcesses } from './testing/process-stage.ts';
 import type { SpawnedRegistry } from './testing/spawned-registry.ts';
 
@@ -13,13 +18,13 @@ async function unregister(registry: SpawnedRegistry, service: string): Promise<v
 }
 
 /** Waits until the server has received `more` further probes. */
-function probed(server: ProbedServer, more: number): Promise<void> {
+function probed(server: FakeHealthProbeTarget, more: number): Promise<void> {
   const before = server.requests.length;
   return vi.waitFor(() => expect(server.requests.length).toBeGreaterThanOrEqual(before + more), patience);
 }
 
 /** Returns the expiry time of an instance's lease on the lease clock, or 0 if it has none. */
-async function leaseEnd(env: Record<string, string>, service: string, { host }: ProbedServer) {
+async function leaseEnd(env: Record<string, string>, service: string, { host }: FakeHealthProbeTarget) {
   const redis = await connectToRedis();
   const end = await redis.zScore(`${env.HOLDFAST_REDIS_PREFIX}leases`, `${service}/${service}@${host}`);
   redis.destroy();
@@ -35,7 +40,7 @@ describe('registry processes on one Redis', { timeout: 90_000, concurrent: true 
         await play(stage, { AUTH: 'lab', REDIS_URL: redisUrl, HOLDFAST_REDIS_PREFIX: prefix });
       } finally {
         await stage.close();
-        await removeKeys(prefix);
+        await deleteRedisKeysWithPrefix(prefix);
       }
     });
 

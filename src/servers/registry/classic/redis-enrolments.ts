@@ -14,7 +14,7 @@ import type {
   RegistrationStore,
   RemoveRegistrationOutcome,
   StorageFailure,
-  StoredRegistration,
+  StoredInstanceRegistration,
 } from './enrolments.ts';
 import { storedRegistrationSchema } from './enrolments-text.ts';
 
@@ -61,7 +61,7 @@ export class RedisRegistrationStore implements RegistrationStore {
   readonly #store: Pick<RedisStore, 'run'>;
   readonly #onLost: (putBack: number) => void;
   /** The last known content of the Redis hash. */
-  #seen: ReadonlyMap<string, StoredRegistration> = new Map();
+  #seen: ReadonlyMap<string, StoredInstanceRegistration> = new Map();
 
   /**
    * `onLost` is called after Redis has lost its data, with the number of restored registrations, if there
@@ -81,7 +81,7 @@ export class RedisRegistrationStore implements RegistrationStore {
     return { result: 'kept', enrolments };
   }
 
-  async add(enrolment: StoredRegistration): Promise<AddRegistrationOutcome> {
+  async add(enrolment: StoredInstanceRegistration): Promise<AddRegistrationOutcome> {
     const { id } = enrolment;
     const outcome = await this.#run(add, [id, encode(enrolment), String(registryLimits.enrolmentsMax)]);
     if (outcome.result === 'failed') return failure(outcome);
@@ -94,7 +94,7 @@ export class RedisRegistrationStore implements RegistrationStore {
   async remove({
     id,
     incarnation,
-  }: Pick<StoredRegistration, 'id' | 'incarnation'>): Promise<RemoveRegistrationOutcome> {
+  }: Pick<StoredInstanceRegistration, 'id' | 'incarnation'>): Promise<RemoveRegistrationOutcome> {
     const outcome = await this.#run(remove, [id, incarnation]);
     if (outcome.result === 'failed') return failure(outcome);
     const response = z.enum(['removed', 'absent']).safeParse(outcome.answer);
@@ -119,7 +119,7 @@ export class RedisRegistrationStore implements RegistrationStore {
   }
 }
 
-function encode({ service, id, host, port, incarnation }: StoredRegistration): string {
+function encode({ service, id, host, port, incarnation }: StoredInstanceRegistration): string {
   return JSON.stringify({ service, id, host, port, incarnation });
 }
 
@@ -127,10 +127,10 @@ function encode({ service, id, host, port, incarnation }: StoredRegistration): s
  * Returns the registrations, or an error message. They are validated because they list the hosts to which
  * passwords are sent.
  */
-function decode(response: unknown): readonly StoredRegistration[] | string {
+function decode(response: unknown): readonly StoredInstanceRegistration[] | string {
   const texts = z.array(z.string()).safeParse(response);
   if (!texts.success) return explain(texts.error);
-  const enrolments: StoredRegistration[] = [];
+  const enrolments: StoredInstanceRegistration[] = [];
   for (const text of texts.data.filter((value) => value !== '')) {
     const parsed = storedRegistrationSchema.safeParse(jsonOrUndefined(text));
     if (!parsed.success) return explain(parsed.error);

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { instanceId, putBody, serviceName } from '../../../network/registry/index.ts';
-import { parseRegistration } from './registration.ts';
+import { parseInstanceRegistration } from './registration.ts';
 
-const parse = (host: unknown, type: unknown = 'authen') => parseRegistration({ host, type });
+const parse = (host: unknown, type: unknown = 'authen') => parseInstanceRegistration({ host, type });
 
 describe('parseRegistration', () => {
   it.each([
@@ -105,7 +105,7 @@ describe('parseRegistration', () => {
     { host: ['127.0.0.1'], type: 'authen' },
     { host: { name: 'x' }, type: 'authen' },
   ])('rejects the incomplete body %j', (body) => {
-    expect(() => parseRegistration(body)).toThrow(/^Host and service type are required\.$/);
+    expect(() => parseInstanceRegistration(body)).toThrow(/^Host and service type are required\.$/);
   });
 
   it("produces a stable id and values that pass the registry's validation", () => {

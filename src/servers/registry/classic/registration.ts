@@ -5,7 +5,7 @@ import { canonicalHost, isWildcardAddress } from './addresses.ts';
 import { limits } from './limits.ts';
 
 /** The content of a `POST /register` request. */
-export interface Registration {
+export interface InstanceRegistrationRequest {
   /** The values as they were sent, which the response repeats. */
   readonly sentHost: string;
   readonly sentType: string;
@@ -17,7 +17,7 @@ export interface Registration {
 }
 
 /** Throws `invalid_argument` for an invalid registration. */
-export function parseRegistration(body: unknown): Registration {
+export function parseInstanceRegistration(body: unknown): InstanceRegistrationRequest {
   const { host: sentHost, type: sentType } = Object(body) as Record<string, unknown>;
   if (!isText(sentHost) || !isText(sentType)) throw invalid('Host and service type are required.');
   const service = parseType(sentType);

@@ -5,18 +5,18 @@ import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
 import type { Variables } from '../../../application/service/index.ts';
 import { type RegistryUnderTest, testHost } from '../testing/registry-under-test.ts';
 import {
+  FakeHealthProbeTarget,
   listedInstances,
-  ProbedServer,
-  postRegistration,
+  postInstanceRegistration,
   startRegistry,
 } from './testing/classic-under-test.ts';
 
 let registry: RegistryUnderTest;
-let server: ProbedServer;
+let server: FakeHealthProbeTarget;
 const withKey = { 'x-holdfast-key': 'k3y' };
 
 beforeEach(async () => {
-  server = await ProbedServer.start();
+  server = await FakeHealthProbeTarget.start();
 });
 
 afterEach(async () => {
@@ -36,7 +36,7 @@ describe('POST /register in lab mode', () => {
   beforeEach(() => start({ AUTH: 'lab', REGISTER_ALLOW: '10.9.0.0/16, chat.example' }));
 
   it('lists the instance immediately, and returns the legacy response', async () => {
-    expect(await postRegistration(registry, { host: server.host, type: 'authenService' })).toEqual({
+    expect(await postInstanceRegistration(registry, { host: server.host, type: 'authenService' })).toEqual({
       status: 200,
       body: { message: `Service registered: ${server.host} as authenService` },
     });
@@ -60,24 +60,28 @@ describe('POST /register in lab mode', () => {
     'parses the body as JSON when its content type is %s',
     async (type) => {
       const body = { host: server.host, type: 'chat', more: 1 };
-      expect((await postRegistration(registry, body, { 'content-type': type })).status).toBe(200);
+      expect((await postInstanceRegistration(registry, body, { 'content-type': type })).status).toBe(200);
       expect(await listedInstances(registry, 'chat')).toHaveLength(1);
     },
   );
 
   it('rejects a request with an Origin header', async () => {
     for (const origin of ['http://evil.example', 'null', 'http://127.0.0.1:8500']) {
-      const answer = await postRegistration(registry, { host: server.host, type: 'authen' }, { origin });
+      const answer = await postInstanceRegistration(
+        registry,
+        { host: server.host, type: 'authen' },
+        { origin },
+      );
       expect(answer).toEqual({ status: 401, body: { detail: expect.stringMatching(/web page/) } });
     }
     await isEmpty();
   });
 
   it('treats a repeated registration as a new incarnation of the same instance', async () => {
-    await postRegistration(registry, { host: server.host, type: 'authen' });
+    await postInstanceRegistration(registry, { host: server.host, type: 'authen' });
     const [before] = await listedInstances(registry, 'authen');
     const same = `127.1:${server.port}`;
-    expect((await postRegistration(registry, { host: same, type: 'AUTHEN' })).body).toEqual({
+    expect((await postInstanceRegistration(registry, { host: same, type: 'AUTHEN' })).body).toEqual({
       message: `Service registered: ${same} as AUTHEN`,
     });
     const after = await listedInstances(registry, 'authen');
@@ -89,7 +93,7 @@ describe('POST /register in lab mode', () => {
   it('accepts 60 concurrent registrations', async () => {
     const ports = Array.from({ length: 60 }, (_, index) => 20_001 + index);
     const answers = await Promise.all(
-      ports.map((port) => postRegistration(registry, { host: `127.0.0.1:${port}`, type: 'kvs' })),
+      ports.map((port) => postInstanceRegistration(registry, { host: `127.0.0.1:${port}`, type: 'kvs' })),
     );
     expect(new Set(answers.map(({ status }) => status))).toEqual(new Set([200]));
     expect(await listedInstances(registry, 'kvs')).toHaveLength(60);
@@ -105,7 +109,7 @@ describe('POST /register in lab mode', () => {
     ['a number', { host: 8200, type: 'authen' }],
   ])('returns 400 for a missing host or type: %s', async (_, body) => {
     const detail = 'Host and service type are required.';
-    expect(await postRegistration(registry, body)).toEqual({ status: 400, body: { detail } });
+    expect(await postInstanceRegistration(registry, body)).toEqual({ status: 400, body: { detail } });
     await isEmpty();
   });
 
@@ -129,7 +133,7 @@ describe('POST /register in lab mode', () => {
     ['an invalid type', { host: '127.0.0.1', type: '../a' }, 400, /^The service type .* is not possible/],
     ['a wildcard address', { host: '0.0.0.0:80', type: 'a' }, 400, /every address of a machine/],
   ])('rejects an invalid body with an explanation: %s', async (_, body, status, text) => {
-    expect(await postRegistration(registry, body)).toEqual({
+    expect(await postInstanceRegistration(registry, body)).toEqual({
       status,
       body: { detail: expect.stringMatching(text) },
     });
@@ -152,7 +156,7 @@ describe('POST /register in lab mode', () => {
     const detail = expect.stringMatching(
       /^Without the cluster key only hosts of this machine .*REGISTER_ALLOW/,
     );
-    expect(await postRegistration(registry, { host: name, type: 'authen' })).toEqual({
+    expect(await postInstanceRegistration(registry, { host: name, type: 'authen' })).toEqual({
       status: 401,
       body: { detail },
     });
@@ -162,7 +166,7 @@ describe('POST /register in lab mode', () => {
   it.each(['10.9.1.1:8200', 'Chat.Example', '[::1]:9', 'localhost:9', '127.9.9.9:9'])(
     'accepts the host %s without a key',
     async (name) => {
-      expect((await postRegistration(registry, { host: name, type: 'authen' })).status).toBe(200);
+      expect((await postInstanceRegistration(registry, { host: name, type: 'authen' })).status).toBe(200);
     },
   );
 
@@ -182,19 +186,19 @@ describe('POST /register outside lab mode', () => {
     await start({ CLUSTER_KEY: 'k3y', REGISTER_ALLOW: '127.0.0.1' });
     const body = { host: server.host, type: 'authen' };
     for (const headers of [{}, { 'x-holdfast-key': 'wrong' }, { 'x-holdfast-key': '' }]) {
-      expect(await postRegistration(registry, body, headers as Record<string, string>)).toEqual({
+      expect(await postInstanceRegistration(registry, body, headers as Record<string, string>)).toEqual({
         status: 401,
         body: { detail: 'Registering needs the cluster key in the header x-holdfast-key.' },
       });
     }
-    expect((await postRegistration(registry, 'no JSON')).status).toBe(401);
+    expect((await postInstanceRegistration(registry, 'no JSON')).status).toBe(401);
     await isEmpty();
-    expect((await postRegistration(registry, body, withKey)).status).toBe(200);
-    expect((await postRegistration(registry, { host: '192.0.2.1', type: 'authen' }, withKey)).status).toBe(
-      200,
-    );
+    expect((await postInstanceRegistration(registry, body, withKey)).status).toBe(200);
+    expect(
+      (await postInstanceRegistration(registry, { host: '192.0.2.1', type: 'authen' }, withKey)).status,
+    ).toBe(200);
     expect(await listedInstances(registry, 'authen')).toHaveLength(2);
-    expect((await postRegistration(registry, { host: '' }, withKey)).body).toEqual({
+    expect((await postInstanceRegistration(registry, { host: '' }, withKey)).body).toEqual({
       detail: 'Host and service type are required.',
     });
     const log = registry.logged.join('');
@@ -205,7 +209,7 @@ describe('POST /register outside lab mode', () => {
   it('rejects every request when the registry has no cluster key', async () => {
     await start({ REGISTER_ALLOW: '127.0.0.1' });
     for (const headers of [{}, withKey]) {
-      const answer = await postRegistration(
+      const answer = await postInstanceRegistration(
         registry,
         { host: server.host, type: 'authen' },
         headers as never,
@@ -223,10 +227,14 @@ describe('the cluster key in lab mode', () => {
   it('allows registering a host that is not in REGISTER_ALLOW', async () => {
     await start({ AUTH: 'lab', CLUSTER_KEY: 'k3y' });
     const body = { host: '192.0.2.1', type: 'authen' };
-    expect((await postRegistration(registry, body)).status).toBe(401);
-    expect((await postRegistration(registry, body, { 'x-holdfast-key': 'wrong' })).status).toBe(401);
-    expect((await postRegistration(registry, body, withKey)).status).toBe(200);
-    expect((await postRegistration(registry, { host: server.host, type: 'authen' })).status).toBe(200);
+    expect((await postInstanceRegistration(registry, body)).status).toBe(401);
+    expect((await postInstanceRegistration(registry, body, { 'x-holdfast-key': 'wrong' })).status).toBe(
+      401,
+    );
+    expect((await postInstanceRegistration(registry, body, withKey)).status).toBe(200);
+    expect((await postInstanceRegistration(registry, { host: server.host, type: 'authen' })).status).toBe(
+      200,
+    );
   });
 });
 
@@ -250,12 +258,12 @@ describe('a full disk', () => {
     const folder = mkdtempSync(join(tmpdir(), 'holdfast-classic-'));
     try {
       await start({ AUTH: 'lab', HOLDFAST_DATA: folder });
-      await postRegistration(registry, { host: server.host, type: 'authen' });
+      await postInstanceRegistration(registry, { host: server.host, type: 'authen' });
       const before = await listedInstances(registry, 'authen');
       testHost.faults.inject({ kind: 'disk', full: true });
       const detail = 'There is no disk space to store the registration: nothing has changed.';
       for (const type of ['chat', 'authen']) {
-        expect(await postRegistration(registry, { host: server.host, type })).toEqual({
+        expect(await postInstanceRegistration(registry, { host: server.host, type })).toEqual({
           status: 507,
           body: { detail },
         });
@@ -267,7 +275,9 @@ describe('a full disk', () => {
       expect((await registry.ask('DELETE', path)).status).toBe(503);
       expect(await listedInstances(registry, 'authen')).toEqual(before);
       testHost.faults.healAll();
-      expect((await postRegistration(registry, { host: server.host, type: 'chat' })).status).toBe(200);
+      expect((await postInstanceRegistration(registry, { host: server.host, type: 'chat' })).status).toBe(
+        200,
+      );
       expect((await registry.ask('DELETE', path)).body).toMatchObject({ removed: true });
     } finally {
       testHost.faults.healAll();
@@ -282,7 +292,7 @@ describe('the classic registration limit', () => {
   }, async () => {
     await start({ CLUSTER_KEY: 'k3y' });
     const one = (index: number) =>
-      postRegistration(registry, { host: `127.0.0.1:${10_000 + index}`, type: 'many' }, withKey);
+      postInstanceRegistration(registry, { host: `127.0.0.1:${10_000 + index}`, type: 'many' }, withKey);
     for (let index = 0; index < 1000; index += 50) {
       const answers = await Promise.all(Array.from({ length: 50 }, (_, offset) => one(index + offset)));
       expect(new Set(answers.map(({ status }) => status))).toEqual(new Set([200]));

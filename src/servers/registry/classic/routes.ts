@@ -7,23 +7,23 @@ import {
   limits as registryLimits,
 } from '../../../network/registry/index.ts';
 import { KeylessRegistrationPolicy } from './access.ts';
-import { ProbedInstanceRegistry, type RegisterOutcome } from './classic-registry.ts';
+import { ProbedInstanceRegistry, type RegisterInstanceOutcome } from './classic-registry.ts';
 import type { RegistrationStore, StorageFailure } from './enrolments.ts';
 import { limits } from './limits.ts';
 import { LocalRegistrationStore } from './local-enrolments.ts';
-import { parseRegistration } from './registration.ts';
+import { parseInstanceRegistration } from './registration.ts';
 
 /**
  * Adds `POST /register {host, type}`, and resumes probing the instances registered before a restart. Unless
  * `enrolments` is given, they are stored in the data folder, or in memory if there is none. Throws a
  * HoldfastError for an invalid or unsafe environment.
  */
-export async function addProbedRegistrationRoute(
+export async function addInstanceRegistrationRoute(
   app: FastifyInstance,
   store: RegistryStore,
   context: ServiceContext,
   enrolments?: RegistrationStore,
-): Promise<ProbedRegistrationHooks> {
+): Promise<ProbedInstanceRegistryHooks> {
   const { env, host, log } = context;
   const access = new KeylessRegistrationPolicy({
     auth: env.variables.AUTH,
@@ -51,7 +51,7 @@ export async function addProbedRegistrationRoute(
 }
 
 /** What the registry's other routes need from the `POST /register` implementation. */
-export interface ProbedRegistrationHooks {
+export interface ProbedInstanceRegistryHooks {
   /**
    * Set while most instances fail their probes at the same time and are therefore kept listed
    * (self-preservation mode).
@@ -93,7 +93,7 @@ function addRoute(
     // A web page in a local browser could send this request too. Browsers reveal that by sending Origin.
     const isFromPage = request.headers.origin !== undefined;
     if (!withKey.has(request) && isFromPage) throw fromPage();
-    const registration = parseRegistration(request.body);
+    const registration = parseInstanceRegistration(request.body);
     if (!withKey.has(request) && !access.mayRegister(registration.host)) throw notAllowed();
     checkClaim(request, registration.service);
     const outcome = await classic.register(registration);
@@ -153,7 +153,9 @@ function notAllowed(): HoldfastError {
   return new HoldfastError('unauthenticated', text);
 }
 
-function registrationError(outcome: Exclude<RegisterOutcome, { result: 'registered' }>): HoldfastError {
+function registrationError(
+  outcome: Exclude<RegisterInstanceOutcome, { result: 'registered' }>,
+): HoldfastError {
   if (outcome.result === 'failed') return storageError(outcome);
   if (outcome.result === 'unavailable') {
     return new HoldfastError('unavailable', outcome.why, { retryAfterMs: limits.retryAfterMs });

@@ -4,8 +4,8 @@ import { EmbeddedStore, type ListOutcome } from '../../../network/registry/index
 import { testHost } from '../testing/registry-under-test.ts';
 import { ProbedInstanceRegistry } from './classic-registry.ts';
 import { LocalRegistrationStore } from './local-enrolments.ts';
-import { parseRegistration } from './registration.ts';
-import { ProbedServer } from './testing/classic-under-test.ts';
+import { parseInstanceRegistration } from './registration.ts';
+import { FakeHealthProbeTarget } from './testing/classic-under-test.ts';
 import { createFixtureTestWrapper } from './testing/on-stage.ts';
 
 const patience = { timeout: 20_000, interval: 20 };
@@ -22,10 +22,10 @@ class Stage {
   });
   first!: ProbedInstanceRegistry;
   second!: ProbedInstanceRegistry;
-  server!: ProbedServer;
+  server!: FakeHealthProbeTarget;
 
   async start(): Promise<void> {
-    this.server = await ProbedServer.start();
+    this.server = await FakeHealthProbeTarget.start();
     const log = createLogger({ format: 'text', level: 'info', write: () => {} });
     const options = {
       host: testHost,
@@ -52,7 +52,7 @@ class Stage {
   }
 
   async register(): Promise<void> {
-    const registration = parseRegistration({ host: this.server.host, type: 'authen' });
+    const registration = parseInstanceRegistration({ host: this.server.host, type: 'authen' });
     expect(await this.first.register(registration)).toEqual({ result: 'registered' });
   }
 
@@ -106,9 +106,9 @@ describe('two registries with shared storage', { timeout: 60_000, concurrent: tr
       expect(await stage.first.end('authen', id, incarnation)).toBe(true);
       await new Promise((resolve) => stage.store.remove({ service: 'authen', id, incarnation }, resolve));
       // Five probes of a second instance show that enough time has passed for the removed one to reappear.
-      const witness = await ProbedServer.start();
+      const witness = await FakeHealthProbeTarget.start();
       try {
-        await stage.first.register(parseRegistration({ host: witness.host, type: 'witness' }));
+        await stage.first.register(parseInstanceRegistration({ host: witness.host, type: 'witness' }));
         await vi.waitFor(() => expect(witness.requests.length).toBeGreaterThan(4), patience);
       } finally {
         await witness.die();

@@ -1,5 +1,5 @@
 import { Worker } from 'node:worker_threads';
-import { firstLifecycleStep, stateAtLifecycleStep } from './steps.ts';
+import { initialInstanceLifecycleStep, stateAtLifecycleStep } from './steps.ts';
 import { DiscoveryViewChecker } from './watcher.ts';
 
 /** A large set of instances and their watchers. */
@@ -16,7 +16,7 @@ export class RegistryChurnFixture {
   }
 
   add(count: number): void {
-    for (let added = 0; added < count; added++) this.#set(this.#steps.length, firstLifecycleStep);
+    for (let added = 0; added < count; added++) this.#set(this.#steps.length, initialInstanceLifecycleStep);
   }
 
   /** Adds instances and resolves when all are listed. */

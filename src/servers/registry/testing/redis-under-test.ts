@@ -24,7 +24,7 @@ export async function connectToRedis() {
 }
 
 /** Deletes a test's keys. */
-export async function removeKeys(prefix: string): Promise<void> {
+export async function deleteRedisKeysWithPrefix(prefix: string): Promise<void> {
   const client = await connectToRedis();
   const keys: string[] = [];
   for await (const some of client.scanIterator({ MATCH: `${prefix}*`, COUNT: 1000 })) keys.push(...some);

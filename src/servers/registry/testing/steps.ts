@@ -5,14 +5,14 @@ const states: readonly (InstanceState | 'gone')[] = ['starting', 'ready', 'drain
 
 export const churnTestServiceName = 'many';
 
-export const firstLifecycleStep = states.indexOf('ready');
+export const initialInstanceLifecycleStep = states.indexOf('ready');
 
 export function stateAtLifecycleStep(step: number): InstanceState | 'gone' {
   return states[step % states.length] as InstanceState | 'gone';
 }
 
 /** Returns the last step of the incarnation that `step` belongs to. */
-export function lastStepOfIncarnation(step: number): number {
+export function lastLifecycleStepOfIncarnation(step: number): number {
   return step - (step % states.length) + states.indexOf('gone');
 }
 

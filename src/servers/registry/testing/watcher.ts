@@ -3,7 +3,7 @@ import { createRegistryClient, type RegistryClient } from '../../../network/regi
 import { testHost } from './registry-under-test.ts';
 import {
   churnTestServiceName,
-  lastStepOfIncarnation,
+  lastLifecycleStepOfIncarnation,
   lifecycleStepOf,
   stateAtLifecycleStep,
 } from './steps.ts';
@@ -62,7 +62,7 @@ export class DiscoveryViewChecker {
     if (dropped === undefined) return;
     const step = lifecycleStepOf(dropped);
     const real = this.#real[Number(dropped.id)] ?? -1;
-    if (real < lastStepOfIncarnation(step))
+    if (real < lastLifecycleStepOfIncarnation(step))
       this.faults.push(`${dropped.id} was dropped, but it lives, at step ${real}`);
   }
 }

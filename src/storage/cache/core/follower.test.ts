@@ -1,37 +1,37 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import {
-  InvalidationFollower,
-  type InvalidationFollowerEffect,
-  type InvalidationFollowerEvent,
+  InvalidationSubscriber,
+  type InvalidationSubscriberEffect,
+  type InvalidationSubscriberEvent,
 } from './follower.ts';
 
 const leaseMs = 1_000;
 const usedMs = leaseMs * limits.leaseShareUsed;
 
-const granted = (number: number, askedMs = 0, nowMs = askedMs + 1): InvalidationFollowerEvent => ({
+const granted = (number: number, askedMs = 0, nowMs = askedMs + 1): InvalidationSubscriberEvent => ({
   ...{ type: 'granted', leaseMs, number, askedMs, nowMs },
 });
-const told = (number: number, ...keys: string[]): InvalidationFollowerEvent => ({
+const told = (number: number, ...keys: string[]): InvalidationSubscriberEvent => ({
   type: 'told',
   number,
   keys,
 });
 
 /** Returns a follower that has applied all invalidations up to number 7. */
-function following(): InvalidationFollower {
-  const follower = new InvalidationFollower();
+function following(): InvalidationSubscriber {
+  const follower = new InvalidationSubscriber();
   follower.step({ type: 'up', session: 'first' });
   follower.step(granted(7));
   return follower;
 }
 
-const dropped = (effects: readonly InvalidationFollowerEffect[]): unknown[] =>
+const dropped = (effects: readonly InvalidationSubscriberEffect[]): unknown[] =>
   effects.flatMap((effect) => (effect.type === 'drop' ? [effect.keys] : []));
 
 describe('cache Follower', () => {
   it('clears the cache and confirms before it trusts its first lease', () => {
-    const follower = new InvalidationFollower();
+    const follower = new InvalidationSubscriber();
     follower.step({ type: 'up', session: 'first' });
     expect(follower.isLive(0)).toBe(false);
     expect(follower.step(granted(7, 100))).toEqual([
@@ -75,9 +75,9 @@ describe('cache Follower', () => {
   });
 
   it('does not trust a grant that arrives too late or was not requested', () => {
-    const follower = new InvalidationFollower();
+    const follower = new InvalidationSubscriber();
     follower.step({ type: 'up', session: 'first' });
-    const types = (event: InvalidationFollowerEvent): string[] =>
+    const types = (event: InvalidationSubscriberEvent): string[] =>
       follower.step(event).map(({ type }) => type);
     expect(types(granted(7, 0, usedMs))).toEqual(['drop', 'confirm']);
     expect(types(granted(7, 5_000, 4_000))).toEqual(['confirm']);

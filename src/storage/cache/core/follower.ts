@@ -4,7 +4,7 @@ import { limits } from '../limits.ts';
 /** The changed keys, or `all` if any key may have changed. */
 export type Changed = readonly string[] | 'all';
 
-export type InvalidationFollowerEvent =
+export type InvalidationSubscriberEvent =
   /** The connection to this incarnation of the invalidation source is up. */
   | { readonly type: 'up'; readonly session: string }
   /**
@@ -20,7 +20,7 @@ export type InvalidationFollowerEvent =
     }
   | { readonly type: 'told'; readonly number: number; readonly keys: Changed };
 
-export type InvalidationFollowerEffect =
+export type InvalidationSubscriberEffect =
   /** These keys must be dropped before any later effect runs. */
   | { readonly type: 'drop'; readonly keys: Changed }
   | { readonly type: 'confirm'; readonly number: number }
@@ -33,7 +33,9 @@ export type InvalidationFollowerEffect =
  *
  * Invariant: every invalidation up to `#number` of the source's current incarnation has been applied.
  */
-export class InvalidationFollower implements Core<InvalidationFollowerEvent, InvalidationFollowerEffect> {
+export class InvalidationSubscriber
+  implements Core<InvalidationSubscriberEvent, InvalidationSubscriberEffect>
+{
   #session: string | undefined;
   /** Undefined while nothing is known about what this incarnation of the source has published. */
   #number: number | undefined;
@@ -43,7 +45,7 @@ export class InvalidationFollower implements Core<InvalidationFollowerEvent, Inv
     return nowMs < this.#untilMs;
   }
 
-  step(event: InvalidationFollowerEvent): readonly InvalidationFollowerEffect[] {
+  step(event: InvalidationSubscriberEvent): readonly InvalidationSubscriberEffect[] {
     switch (event.type) {
       case 'up':
         if (event.session !== this.#session) this.#number = undefined;
@@ -62,7 +64,7 @@ export class InvalidationFollower implements Core<InvalidationFollowerEvent, Inv
     askedMs,
     leaseMs,
     nowMs,
-  }: Extract<InvalidationFollowerEvent, { type: 'granted' }>): readonly InvalidationFollowerEffect[] {
+  }: Extract<InvalidationSubscriberEvent, { type: 'granted' }>): readonly InvalidationSubscriberEffect[] {
     const untilMs = askedMs + leaseMs * limits.leaseShareUsed;
     // The grant arrived too late, or matches no request of this follower.
     if (untilMs <= nowMs || askedMs > nowMs) return [];
@@ -74,7 +76,7 @@ export class InvalidationFollower implements Core<InvalidationFollowerEvent, Inv
    * `keys` are the keys that changed between the two numbers. A confirmation may be repeated, because the
    * link may have broken before it arrived.
    */
-  #reach(from: number, to: number, keys: Changed): readonly InvalidationFollowerEffect[] {
+  #reach(from: number, to: number, keys: Changed): readonly InvalidationSubscriberEffect[] {
     const confirm = { type: 'confirm', number: to } as const;
     if (this.#number === to) return [confirm];
     const changed = this.#number === from ? keys : 'all';

@@ -5,7 +5,7 @@ import { limits } from '../limits.ts';
 import { hashSlot, redisClusterSlotCount } from './hash-slot.ts';
 import { RedisNode } from './redis-node.ts';
 import type { Shard } from './shard.ts';
-import { setResponseTimer, UnresponsiveNodeGuard } from './stall-guard.ts';
+import { setPauseTolerantTimeout, UnresponsiveNodeGuard } from './stall-guard.ts';
 
 /** The reply to CLUSTER SLOTS: ranges of slots, each with its primary and then its replicas. */
 type SlotRanges = readonly [first: number, last: number, ...nodes: [host: string | null, port: number][]][];
@@ -78,7 +78,7 @@ export class RedisShard implements Shard {
     let commands = [command];
     // A redirect shares the timeout of the first attempt.
     const late = Promise.withResolvers<never>();
-    const timer = setResponseTimer(this.#clock, limits.redisTimeoutMs, () => {
+    const timer = setPauseTolerantTimeout(this.#clock, limits.redisTimeoutMs, () => {
       late.reject(new HoldfastError('deadline_exceeded', `Redis at ${node.name} did not respond in time.`));
     });
     try {

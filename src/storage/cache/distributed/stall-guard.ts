@@ -22,7 +22,7 @@ export class UnresponsiveNodeGuard {
     const response = request();
     return new Promise((resolve, reject) => {
       let isOverdue = false;
-      const timer = setResponseTimer(this.#clock, this.#timeoutMs, () => {
+      const timer = setPauseTolerantTimeout(this.#clock, this.#timeoutMs, () => {
         isOverdue = true;
         this.#overdue++;
         const text = `${this.#name} did not respond within ${this.#timeoutMs} ms.`;
@@ -42,7 +42,7 @@ export class UnresponsiveNodeGuard {
  * Sets a timeout that lets pending input be read before it fires, so that a pause of this process does not
  * count as a failure of the node.
  */
-export function setResponseTimer(clock: Clock, timeoutMs: number, fire: () => void): Timer {
+export function setPauseTolerantTimeout(clock: Clock, timeoutMs: number, fire: () => void): Timer {
   let timer = clock.setTimer(timeoutMs, () => {
     timer = clock.setTimer(0, fire);
   });

@@ -4,13 +4,13 @@ import { type Link, type LinkHost, Links } from '../../../network/link/index.ts'
 import type { Cache } from '../cache.ts';
 import {
   type Changed,
-  InvalidationFollower,
-  type InvalidationFollowerEffect,
-  type InvalidationFollowerEvent,
+  InvalidationSubscriber,
+  type InvalidationSubscriberEffect,
+  type InvalidationSubscriberEvent,
 } from '../core/follower.ts';
 import type { FeedEvent } from '../events.ts';
 import { limits } from '../limits.ts';
-import { cacheMessageKinds, decodeInvalidation, decodeLeaseGrant, encodeNumber } from '../wire.ts';
+import { cacheMessageKinds, decodeInvalidation, decodeLeaseGrant, encodeVarintPayload } from '../wire.ts';
 
 export interface InvalidationFeedOptions {
   readonly host: LinkHost;
@@ -38,8 +38,8 @@ export class InvalidationFeed {
   readonly #observe: Observe<FeedEvent>;
   readonly #links: Links;
   readonly #link: Link;
-  readonly #follower = new InvalidationFollower();
-  readonly #step: (event: InvalidationFollowerEvent) => void;
+  readonly #follower = new InvalidationSubscriber();
+  readonly #step: (event: InvalidationSubscriberEvent) => void;
   #renewal: Timer | undefined;
   /** The timer for the lease's expiry. It is set while the cache is in use. */
   #lapse: Timer | undefined;
@@ -90,7 +90,7 @@ export class InvalidationFeed {
    * The request time is rounded down to whole milliseconds, so that the lease may end early but never late.
    */
   #requestLease(): void {
-    this.#link.send(cacheMessageKinds.ask, encodeNumber(Math.floor(this.#clock.nowMs())));
+    this.#link.send(cacheMessageKinds.ask, encodeVarintPayload(Math.floor(this.#clock.nowMs())));
     this.#renewal = this.#clock.setTimer(limits.renewMs, () => this.#requestLease());
   }
 
@@ -100,13 +100,13 @@ export class InvalidationFeed {
     else this.#step(event);
   }
 
-  #run(effect: InvalidationFollowerEffect): void {
+  #run(effect: InvalidationSubscriberEffect): void {
     switch (effect.type) {
       case 'drop':
         this.#drop(effect.keys);
         return;
       case 'confirm':
-        this.#link.send(cacheMessageKinds.confirm, encodeNumber(effect.number));
+        this.#link.send(cacheMessageKinds.confirm, encodeVarintPayload(effect.number));
         return;
       case 'trust':
         this.#trust(effect.untilMs);
@@ -147,7 +147,11 @@ export class InvalidationFeed {
 }
 
 /** Returns undefined for an invalid message. */
-function eventOf(kind: number, payload: Uint8Array, nowMs: number): InvalidationFollowerEvent | undefined {
+function eventOf(
+  kind: number,
+  payload: Uint8Array,
+  nowMs: number,
+): InvalidationSubscriberEvent | undefined {
   try {
     if (kind === cacheMessageKinds.grant) return { type: 'granted', ...decodeLeaseGrant(payload), nowMs };
     return kind === cacheMessageKinds.told ? { type: 'told', ...decodeInvalidation(payload) } : undefined;

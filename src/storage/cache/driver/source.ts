@@ -15,7 +15,7 @@ import {
 } from '../core/publisher.ts';
 import type { SourceEvent } from '../events.ts';
 import { limits } from '../limits.ts';
-import { cacheMessageKinds, decodeNumber, encodeInvalidation, encodeLeaseGrant } from '../wire.ts';
+import { cacheMessageKinds, decodeVarintPayload, encodeInvalidation, encodeLeaseGrant } from '../wire.ts';
 
 export interface InvalidationSourceOptions {
   readonly host: LinkHost;
@@ -164,9 +164,9 @@ function eventOf(
 ): InvalidationPublisherEvent | undefined {
   try {
     if (kind === cacheMessageKinds.ask)
-      return { type: 'asked', from, askedMs: decodeNumber(payload), nowMs };
+      return { type: 'asked', from, askedMs: decodeVarintPayload(payload), nowMs };
     if (kind === cacheMessageKinds.confirm)
-      return { type: 'confirmed', from, number: decodeNumber(payload), nowMs };
+      return { type: 'confirmed', from, number: decodeVarintPayload(payload), nowMs };
     return kind === cacheMessageKinds.leave ? { type: 'left', from, nowMs } : undefined;
   } catch (error) {
     if (error instanceof MalformedBytes) return undefined;

@@ -7,12 +7,12 @@ export const cacheOriginHostName = 'origin';
 export const cacheOriginPort = 7000;
 
 /** A request for the value of a key, and its response. */
-export interface OriginRequest {
+export interface CacheOriginRequest {
   readonly id: number;
   readonly key: string;
 }
 
-export interface OriginResponse {
+export interface CacheOriginResponse {
   readonly id: number;
   readonly value: number | undefined;
 }
@@ -40,11 +40,11 @@ export class SimulatedCacheOrigin {
       },
     );
     simulation.onMessage(cacheOriginHostName, (message, from) => {
-      const { id, key } = message as OriginRequest;
+      const { id, key } = message as CacheOriginRequest;
       simulation.send(cacheOriginHostName, from, {
         id,
         value: ledger.written(key),
-      } satisfies OriginResponse);
+      } satisfies CacheOriginResponse);
     });
   }
 

@@ -2,7 +2,12 @@ import type { Host, Timer } from '../../../foundation/host/index.ts';
 import type { Simulation } from '../../../verification/simulator/index.ts';
 import { Cache, type FeedEvent, InvalidationFeed, type Load } from '../index.ts';
 import type { StaleReadChecker } from './ledger.ts';
-import { cacheOriginHostName, cacheOriginPort, type OriginRequest, type OriginResponse } from './origin.ts';
+import {
+  type CacheOriginRequest,
+  type CacheOriginResponse,
+  cacheOriginHostName,
+  cacheOriginPort,
+} from './origin.ts';
 
 const loadMsMax = 2_000;
 
@@ -18,7 +23,7 @@ export class SimulatedCacheReader {
   readonly #ledger: StaleReadChecker;
   readonly #asked = new Map<
     number,
-    { readonly timer: Timer; readonly take: (answer: OriginResponse) => void }
+    { readonly timer: Timer; readonly take: (answer: CacheOriginResponse) => void }
   >();
 
   constructor(simulation: Simulation, host: Host, name: string, ledger: StaleReadChecker) {
@@ -37,7 +42,7 @@ export class SimulatedCacheReader {
       observe: (event) => this.events.push(event),
     });
     simulation.onMessage(name, (message) => {
-      const answer = message as OriginResponse;
+      const answer = message as CacheOriginResponse;
       this.#asked.get(answer.id)?.take(answer);
     });
   }
@@ -59,13 +64,13 @@ export class SimulatedCacheReader {
         this.#asked.delete(id);
         done({ ok: false, error: new Error('The origin does not answer.') });
       });
-      const take = ({ value }: OriginResponse): void => {
+      const take = ({ value }: CacheOriginResponse): void => {
         timer.cancel();
         this.#asked.delete(id);
         done({ ok: true, value });
       };
       this.#asked.set(id, { timer, take });
-      this.#simulation.send(this.name, cacheOriginHostName, { id, key } satisfies OriginRequest);
+      this.#simulation.send(this.name, cacheOriginHostName, { id, key } satisfies CacheOriginRequest);
     };
   }
 }

@@ -3,11 +3,11 @@ import { limits } from '../limits.ts';
 import {
   encodeHandshakeMessage,
   encodeHandshakeVerdict,
-  encodeJoinRequest,
+  encodeReplicaJoinRequest,
   messageKinds,
 } from '../messages.ts';
-import { ManualReplicaNetwork } from '../testing/core-network.ts';
-import { testId } from '../testing/records.ts';
+import { ManuallySteppedReplicaNetwork } from '../testing/core-network.ts';
+import { testNodeIdFromHexDigit } from '../testing/records.ts';
 import type { IncomingSnapshot } from './events.ts';
 import { IncrementalSnapshotScan } from './scan.ts';
 
@@ -15,8 +15,8 @@ const [here, there] = ['a:1', 'b:1'];
 const restored = { judgement: 'restored', forgotten: undefined } as const;
 
 /** Returns a replica that its peer told to rejoin and that has sent a join request with epoch 1. */
-function joining(): ManualReplicaNetwork {
-  const network = new ManualReplicaNetwork([here, there]);
+function joining(): ManuallySteppedReplicaNetwork {
+  const network = new ManuallySteppedReplicaNetwork([here, there]);
   network.link(here, there);
   network.settle();
   const verdict = {
@@ -33,7 +33,7 @@ function joining(): ManualReplicaNetwork {
 }
 
 /** Delivers a whole snapshot of the other replica. Returns whether this replica accepted it. */
-function bring(network: ManualReplicaNetwork, incoming: IncomingSnapshot): boolean {
+function bring(network: ManuallySteppedReplicaNetwork, incoming: IncomingSnapshot): boolean {
   network.do(here, { type: 'snapshot-begins', incoming });
   if (!network.replica(here).isTaking(incoming)) return false;
   const scan = new IncrementalSnapshotScan(network.replica(there).ledger.state);
@@ -44,7 +44,8 @@ function bring(network: ManualReplicaNetwork, incoming: IncomingSnapshot): boole
   return true;
 }
 
-const originOf = (network: ManualReplicaNetwork): string => network.replica(here).ledger.own.origin;
+const originOf = (network: ManuallySteppedReplicaNetwork): string =>
+  network.replica(here).ledger.own.origin;
 
 describe('a joining replica', () => {
   it('a joiner takes a new origin when it receives the full snapshot that it requested', () => {
@@ -64,7 +65,7 @@ describe('a joining replica', () => {
 });
 
 it('a replica rejects a full snapshot that it did not request', () => {
-  const network = new ManualReplicaNetwork([here, there]);
+  const network = new ManuallySteppedReplicaNetwork([here, there]);
   network.link(here, there);
   network.settle();
   expect(bring(network, { from: there, epoch: 1, isWhole: true })).toBe(false);
@@ -72,7 +73,7 @@ it('a replica rejects a full snapshot that it did not request', () => {
 
 it('a joining replica tries the next peer when its join request times out', () => {
   const others = ['b:1', 'c:1', 'd:1'];
-  const network = new ManualReplicaNetwork([here, ...others]);
+  const network = new ManuallySteppedReplicaNetwork([here, ...others]);
   for (const other of others) network.link(here, other);
   network.settle();
   const verdict = { ...restored, listed: true, presenceBy: undefined, bindingBy: undefined };
@@ -85,7 +86,7 @@ it('a joining replica tries the next peer when its join request times out', () =
 });
 
 it('a replica admits no joiner while a connected peer reports it as removed', () => {
-  const network = new ManualReplicaNetwork([here, there]);
+  const network = new ManuallySteppedReplicaNetwork([here, there]);
   network.link(here, there);
   network.settle();
   const fenced = {
@@ -102,7 +103,7 @@ it('a replica admits no joiner while a connected peer reports it as removed', ()
 });
 
 it('a replica that was never admitted does not admit a member that does not know it', () => {
-  const network = new ManualReplicaNetwork([here, there]);
+  const network = new ManuallySteppedReplicaNetwork([here, there]);
   network.link(here, there);
   network.settle();
   const { ledger, exchange } = network.replica(here);
@@ -116,13 +117,13 @@ it('a replica that was never admitted does not admit a member that does not know
   const said = encodeHandshakeVerdict({ ...verdict, forgotten: undefined });
   network.do(here, { type: 'message', from: there, kind: messageKinds.verdict, payload: said });
   const before = ledger.ownSequence;
-  const payload = encodeJoinRequest({ epoch: 1, node: testId('c') });
+  const payload = encodeReplicaJoinRequest({ epoch: 1, node: testNodeIdFromHexDigit('c') });
   network.do(here, { type: 'message', from: there, kind: messageKinds.join, payload });
   expect(ledger.ownSequence).toBe(before);
 });
 
 it('a replica admits no joiner while it is already sending two snapshots', () => {
-  const network = new ManualReplicaNetwork([here]);
+  const network = new ManuallySteppedReplicaNetwork([here]);
   expect(joinedBy(network, 'c:1')).toBe(true);
   network.sync(here);
   expect(joinedBy(network, 'd:1')).toBe(true);
@@ -131,10 +132,10 @@ it('a replica admits no joiner while it is already sending two snapshots', () =>
 });
 
 /** Sends a join request from an unknown node and returns whether it was admitted. */
-function joinedBy(network: ManualReplicaNetwork, stranger: string): boolean {
+function joinedBy(network: ManuallySteppedReplicaNetwork, stranger: string): boolean {
   const { ledger } = network.replica(here);
   const before = ledger.ownSequence;
-  const node = testId(stranger.slice(0, 1));
+  const node = testNodeIdFromHexDigit(stranger.slice(0, 1));
   const greeting = { group: 0, address: stranger, node, start: 1, origin: node, applied: new Map() };
   const { greet, join } = messageKinds;
   network.do(here, { type: 'peer-up', address: stranger });
@@ -148,7 +149,7 @@ function joinedBy(network: ManualReplicaNetwork, stranger: string): boolean {
     type: 'message',
     from: stranger,
     kind: join,
-    payload: encodeJoinRequest({ epoch: 1, node }),
+    payload: encodeReplicaJoinRequest({ epoch: 1, node }),
   });
   return ledger.ownSequence > before;
 }
@@ -161,7 +162,7 @@ describe('a join request from an unknown node', () => {
    * the reported refusals.
    */
   function asked(members: number) {
-    const network = new ManualReplicaNetwork([here]);
+    const network = new ManuallySteppedReplicaNetwork([here]);
     const { ledger } = network.replica(here);
     ledger.state.members.found([here, ...Array.from({ length: members - 1 }, (_, index) => `m${index}:1`)]);
     const isIn = joinedBy(network, stranger);
@@ -179,7 +180,7 @@ describe('a join request from an unknown node', () => {
 });
 
 it('a join in progress does not undo a concurrent removal by an operator', () => {
-  const network = new ManualReplicaNetwork([here, there]);
+  const network = new ManuallySteppedReplicaNetwork([here, there]);
   network.link(here, there);
   network.settle();
   const peer = () => network.replica(here).exchange.peer(there);
@@ -191,7 +192,7 @@ it('a join in progress does not undo a concurrent removal by an operator', () =>
   expect(peer()?.judgement).toBe('rejoin');
   // The operator's removal is not yet durable when the join request arrives.
   network.do(here, { ...removes, change: { id: 3, address: there, present: false } });
-  const payload = encodeJoinRequest({ epoch: 1, node: testId('c') });
+  const payload = encodeReplicaJoinRequest({ epoch: 1, node: testNodeIdFromHexDigit('c') });
   network.do(here, { type: 'message', from: there, kind: messageKinds.join, payload });
   network.sync(here);
   expect(network.replica(here).view(network.nowMs)).toEqual([here]);
@@ -199,7 +200,7 @@ it('a join in progress does not undo a concurrent removal by an operator', () =>
   const greeting = encodeHandshakeMessage({
     group: 0,
     address: there,
-    node: testId('c'),
+    node: testNodeIdFromHexDigit('c'),
     start: 1,
     origin,
     applied: new Map(),

@@ -1,22 +1,26 @@
 import { MalformedBytes, must } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import {
-  encodeJoinRequest,
+  encodeReplicaJoinRequest,
   type HandshakeVerdictMessage,
-  type JoinRequest,
   messageKinds,
+  type ReplicaJoinRequest,
 } from '../messages.ts';
 import type { IncomingSnapshot, ReplicaEffect } from './events.ts';
 import type { PeerReplication } from './exchange.ts';
-import { highestPlausibleTimestamp, type JournaledState } from './ledger.ts';
+import { highestPlausibleTimestamp, type JournaledReplicaState } from './ledger.ts';
 import { isMemberExplicitlyBound } from './members.ts';
 import type { RejoiningReplicaIdentity } from './notes.ts';
 import type { PeerState } from './peer.ts';
-import { hasLostReportedRecords, isMembershipOneSided, mustRejoin } from './peer-admission.ts';
+import {
+  hasLostAcknowledgedRecords,
+  isMembershipOneSided,
+  mustReplicaRejoinCluster,
+} from './peer-admission.ts';
 import type { MemberChange } from './record.ts';
 
 export interface ReplicaRejoinerOptions {
-  readonly ledger: JournaledState;
+  readonly ledger: JournaledReplicaState;
   readonly exchange: PeerReplication;
   readonly newId: () => string;
   readonly emit: (effect: ReplicaEffect) => void;
@@ -64,7 +68,7 @@ export class ReplicaRejoiner {
     const { judgement } = verdict;
     // The peer based its decision on an outdated handshake message: this replica does have the record that
     // the peer believes it lacks.
-    const isOutOfDate = judgement === 'restored' && !hasLostReportedRecords(ledger.state, verdict);
+    const isOutOfDate = judgement === 'restored' && !hasLostAcknowledgedRecords(ledger.state, verdict);
     if (isOutOfDate && !peer.isGreetedAgain) {
       peer.isGreetedAgain = true;
       exchange.greet(peer);
@@ -86,7 +90,8 @@ export class ReplicaRejoiner {
       if (!isUp || verdict === undefined || !isTrusted(from)) continue;
       const isOutdated = aloneMs > limits.outdatedMs && isMembershipOneSided(judgement, verdict);
       const isLost = aloneMs > limits.lostMs;
-      if (!isOutdated && !mustRejoin(ledger.state, ledger.own, from, verdict, isLost)) continue;
+      if (!isOutdated && !mustReplicaRejoinCluster(ledger.state, ledger.own, from, verdict, isLost))
+        continue;
       const epoch = ++this.#epochs;
       const node = newId();
       this.#lastAsked = from;
@@ -96,7 +101,7 @@ export class ReplicaRejoiner {
         type: 'send',
         to: from,
         kind: messageKinds.join,
-        payload: encodeJoinRequest({ epoch, node }),
+        payload: encodeReplicaJoinRequest({ epoch, node }),
       });
       return;
     }
@@ -115,7 +120,7 @@ export class ReplicaRejoiner {
    * then retries. If this replica joined while the peer was offline, it readmits that peer, which does not
    * know this replica yet.
    */
-  onJoin(peer: PeerState, { node, epoch }: JoinRequest): void {
+  onJoin(peer: PeerState, { node, epoch }: ReplicaJoinRequest): void {
     const { ledger, exchange, letIn } = this.#options;
     if (ledger.isPublishing || this.isDiskFull || !exchange.canSendSnapshot(peer)) return;
     for (const { isUp, verdict } of exchange.peers) if (isUp && verdict?.judgement === 'fenced') return;

@@ -2,26 +2,29 @@ import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import {
   incarnationStartRecord,
-  parseRecordIds,
-  progressReportRecord,
-  testId,
+  parseRecordIdListShorthand,
+  testNodeIdFromHexDigit,
+  testReplicaProgressRecord,
   testWriteRecord,
   toEncodedRecord,
 } from '../testing/records.ts';
-import { ProgressReportSchedule } from './claim-schedule.ts';
-import { JournaledState } from './ledger.ts';
+import { ReplicaProgressReportSchedule } from './claim-schedule.ts';
+import { JournaledReplicaState } from './ledger.ts';
 import type { StoreRecord } from './record.ts';
 
 const everyMs = limits.claimEveryMs;
 
 /** A replica whose first record is a1, with its schedule of progress reports. */
 class Claiming {
-  readonly ledger = new JournaledState({ group: 0, append: () => {} });
-  readonly schedule = new ProgressReportSchedule(this.ledger);
+  readonly ledger = new JournaledReplicaState({ group: 0, append: () => {} });
+  readonly schedule = new ReplicaProgressReportSchedule(this.ledger);
   #nowMs = 0;
 
   constructor() {
-    this.ledger.begin({ node: testId('1'), start: 1, origin: testId('a'), address: 'x:1' }, ['x:1']);
+    this.ledger.begin(
+      { node: testNodeIdFromHexDigit('1'), start: 1, origin: testNodeIdFromHexDigit('a'), address: 'x:1' },
+      ['x:1'],
+    );
     this.ledger.settle();
     this.ledger.settle();
     this.apply(incarnationStartRecord('a1'));
@@ -29,19 +32,19 @@ class Claiming {
   }
 
   apply(record: StoreRecord): void {
-    if (record.origin === testId('a')) this.ledger.write(record);
+    if (record.origin === testNodeIdFromHexDigit('a')) this.ledger.write(record);
     else this.ledger.take(toEncodedRecord(record));
     this.ledger.settle();
     this.schedule.applied(record);
   }
 
   /** Advances one period and returns the progress report that is due, if any. */
-  next(): ReturnType<ProgressReportSchedule['due']> {
+  next(): ReturnType<ReplicaProgressReportSchedule['due']> {
     this.#nowMs += everyMs;
     const due = this.schedule.due(this.#nowMs);
     if (due === undefined) return undefined;
     const sequence = this.ledger.ownSequence + 1;
-    const head = { group: 0, origin: testId('a'), sequence, stamp: sequence };
+    const head = { group: 0, origin: testNodeIdFromHexDigit('a'), sequence, stamp: sequence };
     const record = { ...head, kind: 'claim', ...due } as const;
     this.ledger.write(record);
     this.schedule.claimed(due);
@@ -57,17 +60,17 @@ describe('ProgressClaimSchedule', () => {
     expect(claiming.next()).toBeUndefined();
     claiming.apply(testWriteRecord('b1'));
     claiming.apply(testWriteRecord('b2'));
-    expect(claiming.next()).toEqual({ dependencies: parseRecordIds('b2'), isEcho: false });
+    expect(claiming.next()).toEqual({ dependencies: parseRecordIdListShorthand('b2'), isEcho: false });
     claiming.apply(testWriteRecord('c1'));
-    expect(claiming.next()).toEqual({ dependencies: parseRecordIds('c1'), isEcho: false });
+    expect(claiming.next()).toEqual({ dependencies: parseRecordIdListShorthand('c1'), isEcho: false });
   });
 
   it('claims the claims of peers once (an echo), but never claims an echo', () => {
     const claiming = new Claiming();
-    claiming.apply(progressReportRecord('b1', 'a1'));
-    expect(claiming.next()).toEqual({ dependencies: parseRecordIds('b1'), isEcho: true });
-    claiming.apply(progressReportRecord('b2', 'a2', true));
-    claiming.apply(progressReportRecord('c1', 'a2', true));
+    claiming.apply(testReplicaProgressRecord('b1', 'a1'));
+    expect(claiming.next()).toEqual({ dependencies: parseRecordIdListShorthand('b1'), isEcho: true });
+    claiming.apply(testReplicaProgressRecord('b2', 'a2', true));
+    claiming.apply(testReplicaProgressRecord('c1', 'a2', true));
     for (let period = 0; period < 10; period++) expect(claiming.next()).toBeUndefined();
   });
 

@@ -1,10 +1,10 @@
 import { limits } from '../limits.ts';
-import type { JournaledState } from './ledger.ts';
+import type { JournaledReplicaState } from './ledger.ts';
 import type { CausalRecordId, StoreRecord } from './record.ts';
 import { advanceVersionVector, type VersionVector, versionVectorEntryOf } from './vector.ts';
 
 /** A progress report (a record that announces what this replica has applied) that should be written now. */
-export interface DueProgressReport {
+export interface DueReplicaProgressReport {
   readonly dependencies: readonly CausalRecordId[];
   readonly isEcho: boolean;
 }
@@ -16,8 +16,8 @@ export interface DueProgressReport {
  * that it has applied the first round's reports. No third round follows, so reports stop some time after the
  * last write.
  */
-export class ProgressReportSchedule {
-  readonly #ledger: JournaledState;
+export class ReplicaProgressReportSchedule {
+  readonly #ledger: JournaledReplicaState;
   /** The version vector that this incarnation last announced in a progress report. */
   #claimed = new Map<string, number>();
   /**
@@ -26,7 +26,7 @@ export class ProgressReportSchedule {
   #since: 'nothing' | 'claims' | 'records' = 'nothing';
   #lastMs = 0;
 
-  constructor(ledger: JournaledState) {
+  constructor(ledger: JournaledReplicaState) {
     this.#ledger = ledger;
   }
 
@@ -72,7 +72,7 @@ export class ProgressReportSchedule {
   }
 
   /** Returns the progress report to write now, or undefined if none is needed or it is too early. */
-  due(nowMs: number): DueProgressReport | undefined {
+  due(nowMs: number): DueReplicaProgressReport | undefined {
     if (nowMs < this.dueMs) return undefined;
     this.#lastMs = nowMs;
     if (this.#since === 'nothing') return undefined;
@@ -86,7 +86,7 @@ export class ProgressReportSchedule {
     return { dependencies, isEcho: this.#since === 'claims' };
   }
 
-  claimed({ dependencies }: DueProgressReport): void {
+  claimed({ dependencies }: DueReplicaProgressReport): void {
     for (const { origin, sequence } of dependencies) advanceVersionVector(this.#claimed, origin, sequence);
     this.#since = 'nothing';
   }

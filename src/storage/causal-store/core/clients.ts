@@ -1,15 +1,15 @@
 import { limits } from '../limits.ts';
 import type { CausalStoreRequest, CausalStoreResult, ReplicaEffect } from './events.ts';
 import type { PeerReplication } from './exchange.ts';
-import type { JournaledState } from './ledger.ts';
+import type { JournaledReplicaState } from './ledger.ts';
 import type { CausalRecordId, StoreRecord, Write } from './record.ts';
 import { CausalDependencyWaitQueue, ReplicationAckWaitQueue } from './requests.ts';
 import type { RecordApplyResult } from './state.ts';
 import { advanceCausalToken, compactCausalToken } from './tokens.ts';
-import { advanceVersionVector, recordIdsOf } from './vector.ts';
+import { advanceVersionVector, versionVectorToRecordIds } from './vector.ts';
 
 export interface ClientRequestTrackerOptions {
-  readonly ledger: JournaledState;
+  readonly ledger: JournaledReplicaState;
   readonly exchange: PeerReplication;
   readonly causalWaitMs: number;
   readonly emit: (effect: ReplicaEffect) => void;
@@ -229,7 +229,7 @@ export class ClientRequestTracker {
       const { origin, sequence } = nodes.standInFor(applied, dot);
       advanceVersionVector(freed, origin, sequence);
     }
-    return recordIdsOf(freed);
+    return versionVectorToRecordIds(freed);
   }
 
   #respond(id: unknown, answer: CausalStoreResult): void {

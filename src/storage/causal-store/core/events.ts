@@ -1,4 +1,4 @@
-import type { SnapshotHead } from '../messages.ts';
+import type { SnapshotStreamHeader } from '../messages.ts';
 import type { CausalRecordId } from './record.ts';
 import type { IncrementalSnapshotScan } from './scan.ts';
 
@@ -55,7 +55,7 @@ interface Time {
 }
 
 /** A snapshot that is being received. */
-export interface IncomingSnapshot extends SnapshotHead {
+export interface IncomingSnapshot extends SnapshotStreamHeader {
   readonly from: string;
 }
 
@@ -107,7 +107,7 @@ export type ReplicaEffect =
   | {
       readonly type: 'send-snapshot';
       readonly to: string;
-      readonly head: SnapshotHead;
+      readonly head: SnapshotStreamHeader;
       readonly scan: IncrementalSnapshotScan;
     }
   /** The peer has sent invalid data. */

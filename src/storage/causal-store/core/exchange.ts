@@ -4,14 +4,14 @@ import {
   decodeAck,
   decodeHandshakeMessage,
   decodeHandshakeVerdict,
-  decodeJoinRequest,
   decodePullRecordsRequest,
-  decodeRecords,
+  decodeReplicaJoinRequest,
+  decodeReplicationBatch,
   encodeAck,
   encodePullRecordsRequest,
   messageKinds,
 } from '../messages.ts';
-import { decodeRecord } from '../wire.ts';
+import { decodeCausalRecord } from '../wire.ts';
 import type { ReplicaEvent } from './events.ts';
 import type { PeerReplicationOptions } from './exchange-options.ts';
 import { highestPlausibleTimestamp } from './ledger.ts';
@@ -270,7 +270,7 @@ export class PeerReplication {
         break;
       }
       case messageKinds.join: {
-        const join = decodeJoinRequest(payload);
+        const join = decodeReplicaJoinRequest(payload);
         if (peer.mayJoin) this.#options.onJoin(peer, join);
         break;
       }
@@ -307,14 +307,14 @@ export class PeerReplication {
 
   #onRecords(peer: PeerState, payload: Uint8Array, nowMs: number, wallMs: number): void {
     const { ledger, emit } = this.#options;
-    const { epoch, wantsAck, records } = decodeRecords(payload);
+    const { epoch, wantsAck, records } = decodeReplicationBatch(payload);
     if (!peer.isTaken || epoch !== peer.epoch) return;
     if (ledger.isPublishing || this.isDiskFull) {
       peer.hasDropped = true;
       return;
     }
     for (const bytes of records) {
-      const encoded = decodeRecord(bytes);
+      const encoded = decodeCausalRecord(bytes);
       const { stamp, group, origin, sequence } = encoded.record;
       if (group !== ledger.group) throw new MalformedBytes('A record is of another group.');
       if (origin === ledger.own.origin && sequence > ledger.ownSequence) {

@@ -1,19 +1,19 @@
 import { expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { incarnationStartRecord, progressReportRecord, testWriteRecord } from '../testing/records.ts';
+import { incarnationStartRecord, testReplicaProgressRecord, testWriteRecord } from '../testing/records.ts';
 import type { ReplicaEffect } from './events.ts';
-import { GarbageCollector } from './garbage-collector.ts';
-import { JournaledState } from './ledger.ts';
+import { ReplicaGarbageCollector } from './garbage-collector.ts';
+import { JournaledReplicaState } from './ledger.ts';
 
-function collectionWith(...records: Parameters<JournaledState['state']['apply']>[0][]) {
-  const ledger = new JournaledState({ group: 0, append: () => {} });
+function collectionWith(...records: Parameters<JournaledReplicaState['state']['apply']>[0][]) {
+  const ledger = new JournaledReplicaState({ group: 0, append: () => {} });
   ledger.state.members.found(['a:1', 'b:1']);
   for (const record of records) ledger.state.apply(record);
   const reports: ReplicaEffect[] = [];
   return {
     ledger,
     reports,
-    collection: new GarbageCollector({ ledger, emit: (effect) => reports.push(effect) }),
+    collection: new ReplicaGarbageCollector({ ledger, emit: (effect) => reports.push(effect) }),
   };
 }
 
@@ -39,8 +39,8 @@ it('restarts the stall timer when tombstones are collected', () => {
     incarnationStartRecord('a1'),
     incarnationStartRecord('b1'),
     tombstone,
-    progressReportRecord('b2', 'a2'),
-    progressReportRecord('a3', 'b2'),
+    testReplicaProgressRecord('b2', 'a2'),
+    testReplicaProgressRecord('a3', 'b2'),
   ];
   const { collection, ledger, reports } = collectionWith(...records);
   const isStuck = (nowMs: number): boolean => collection.isStuck(nowMs, all);

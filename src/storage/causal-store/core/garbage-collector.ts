@@ -1,15 +1,15 @@
 import { limits } from '../limits.ts';
 import type { ReplicaEffect } from './events.ts';
-import type { JournaledState } from './ledger.ts';
+import type { JournaledReplicaState } from './ledger.ts';
 
-export interface GarbageCollectorOptions {
-  readonly ledger: JournaledState;
+export interface ReplicaGarbageCollectorOptions {
+  readonly ledger: JournaledReplicaState;
   readonly emit: (effect: ReplicaEffect) => void;
 }
 
 /** Collects the data that was kept only for lagging members: tombstones, and records to forward. */
-export class GarbageCollector {
-  readonly #options: GarbageCollectorOptions;
+export class ReplicaGarbageCollector {
+  readonly #options: ReplicaGarbageCollectorOptions;
   #warnAtMs = 0;
   /**
    * When to force a progress report, which announces what this replica has applied so that tombstones can be
@@ -18,7 +18,7 @@ export class GarbageCollector {
   #nudgeAtMs: number | undefined;
   #nudgeMs: number = limits.nudgeMs;
 
-  constructor(options: GarbageCollectorOptions) {
+  constructor(options: ReplicaGarbageCollectorOptions) {
     this.#options = options;
   }
 

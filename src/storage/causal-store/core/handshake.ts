@@ -5,12 +5,12 @@ import {
   type PeerHandshakeMessage,
 } from '../messages.ts';
 import type { ReplicaEffect } from './events.ts';
-import type { JournaledState } from './ledger.ts';
+import type { JournaledReplicaState } from './ledger.ts';
 import type { PeerState } from './peer.ts';
 import { buildHandshakeVerdict, decidePeerAdmission, findRecordLostByPeer } from './peer-admission.ts';
 
 export interface HandshakeOptions {
-  readonly ledger: JournaledState;
+  readonly ledger: JournaledReplicaState;
   readonly emit: (effect: ReplicaEffect) => void;
   /** Whether a link to that address is up. */
   readonly isUp: (address: string) => boolean;
@@ -18,7 +18,7 @@ export interface HandshakeOptions {
 
 /** Exchanges handshake messages with peers, and tells each peer whether this replica accepts its records. */
 export class PeerHandshake {
-  readonly #ledger: JournaledState;
+  readonly #ledger: JournaledReplicaState;
   readonly #emit: (effect: ReplicaEffect) => void;
   readonly #isThere: (address: string) => boolean;
 

@@ -4,7 +4,7 @@ import { limits } from '../limits.ts';
 import {
   incarnationStartRecord,
   parseVersionVector,
-  testId,
+  testNodeIdFromHexDigit,
   testWriteRecord,
   toEncodedRecord,
 } from '../testing/records.ts';
@@ -60,7 +60,9 @@ describe('a record from a peer', () => {
     taking.durable(1);
     expect(taking.state.applied).toEqual(parseVersionVector('a1'));
     expect(taking.intake.durableEnd).toBe(1);
-    expect([...taking.intake.waiting()].map(({ record }) => record.origin)).toEqual([testId('b')]);
+    expect([...taking.intake.waiting()].map(({ record }) => record.origin)).toEqual([
+      testNodeIdFromHexDigit('b'),
+    ]);
   });
 
   it('a record is accepted in causal order regardless of arrival order', () => {
@@ -83,7 +85,11 @@ describe('a record from a peer', () => {
   it('a record stops waiting for an abandoned incarnation once its writes are resubmitted', () => {
     const taking = new Taking();
     expect(taking.write('b1', 'a7')).toBe('held');
-    taking.take(toEncodedRecord(incarnationStartRecord('c1', { abandons: [testId('a')], handsIn: 1 })));
+    taking.take(
+      toEncodedRecord(
+        incarnationStartRecord('c1', { abandons: [testNodeIdFromHexDigit('a')], handsIn: 1 }),
+      ),
+    );
     taking.durable(1);
     // The dependency a7 was replaced by resubmitted writes, and not all of them have arrived yet.
     expect(taking.write('d1', 'a7')).toBe('held');

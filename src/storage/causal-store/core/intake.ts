@@ -6,7 +6,7 @@ import type { State } from './state.ts';
 import { advanceVersionVector, versionVectorEntryOf } from './vector.ts';
 
 /** The outcome of receiving a record from a peer. */
-export type DeliveryResult = 'accepted' | 'known' | 'held' | 'dropped';
+export type RecordDeliveryResult = 'accepted' | 'known' | 'held' | 'dropped';
 
 /**
  * Admits records into the state. A record is accepted, in journal order, once all its dependencies are, and
@@ -68,7 +68,7 @@ export class CausalDeliveryQueue {
    * Takes a record from a peer. Calls `accepted` for it, if it is accepted, and for each held record that it
    * unblocks.
    */
-  take(encoded: EncodedRecord, accepted: (encoded: EncodedRecord) => void): DeliveryResult {
+  take(encoded: EncodedRecord, accepted: (encoded: EncodedRecord) => void): RecordDeliveryResult {
     const { record } = encoded;
     const next = versionVectorEntryOf(this.accepted, record.origin) + 1;
     if (record.sequence < next) return 'known';
@@ -119,7 +119,7 @@ export class CausalDeliveryQueue {
     this.#heldRecords = 0;
   }
 
-  #hold(encoded: EncodedRecord): DeliveryResult {
+  #hold(encoded: EncodedRecord): RecordDeliveryResult {
     const { origin, sequence } = encoded.record;
     const size = encoded.bytes.byteLength;
     let held = this.#held.get(origin);

@@ -3,17 +3,22 @@ import type { Prng } from '../../../foundation/std/index.ts';
 import { forEachSeed, pickRandomElement } from '../../../foundation/std/testing/index.ts';
 import {
   incarnationStartRecord,
-  parseRecordIds,
+  parseRecordIdListShorthand,
   parseVersionVector,
-  testId,
+  testNodeIdFromHexDigit,
   testWriteRecord,
   toEncodedRecord,
 } from '../testing/records.ts';
-import { JournaledState } from './ledger.ts';
+import { JournaledReplicaState } from './ledger.ts';
 import { IncrementalSnapshotScan } from './scan.ts';
 import { State } from './state.ts';
 
-const identity = { node: testId('1'), start: 1, origin: testId('a'), address: 'x:1' };
+const identity = {
+  node: testNodeIdFromHexDigit('1'),
+  start: 1,
+  origin: testNodeIdFromHexDigit('a'),
+  address: 'x:1',
+};
 
 /** Returns the parts of a state that must be a pure function of the applied records. */
 function described(state: State): unknown {
@@ -32,17 +37,17 @@ function described(state: State): unknown {
   };
 }
 
-/** A `JournaledState`, its journal, and its state after each entry became durable. */
+/** A `JournaledReplicaState`, its journal, and its state after each entry became durable. */
 class Lived {
   readonly journal: Uint8Array[] = [];
   readonly states: unknown[] = [];
-  readonly ledger = new JournaledState({ group: 0, append: (bytes) => this.journal.push(bytes) });
+  readonly ledger = new JournaledReplicaState({ group: 0, append: (bytes) => this.journal.push(bytes) });
 
   constructor() {
     this.ledger.begin(identity, ['x:1', 'y:1']);
     this.states.push(described(this.ledger.state));
     this.settle();
-    this.ledger.write(incarnationStartRecord('a1', { node: testId('1'), address: 'x:1' }));
+    this.ledger.write(incarnationStartRecord('a1', { node: testNodeIdFromHexDigit('1'), address: 'x:1' }));
     this.settle();
   }
 
@@ -76,8 +81,8 @@ class Lived {
   }
 }
 
-function replayed(journal: readonly Uint8Array[]): JournaledState {
-  const ledger = new JournaledState({ group: 0, append: () => {} });
+function replayed(journal: readonly Uint8Array[]): JournaledReplicaState {
+  const ledger = new JournaledReplicaState({ group: 0, append: () => {} });
   for (const bytes of journal) ledger.replay(bytes);
   ledger.recovered();
   return ledger;
@@ -93,7 +98,7 @@ function chunksOf(state: State): Uint8Array[] {
 function stateOfOthers(): State {
   const state = new State();
   state.members.found(['x:1', 'y:1']);
-  state.apply(incarnationStartRecord('d1', { node: testId('4'), address: 'y:1' }));
+  state.apply(incarnationStartRecord('d1', { node: testNodeIdFromHexDigit('4'), address: 'y:1' }));
   state.apply(testWriteRecord('d2', { key: 'k9', stamp: 3 }));
   return state;
 }
@@ -132,7 +137,7 @@ describe('journal replay', () => {
       lived.settle();
       lived.step(prng, sequences);
       expectPrefixesToAgree(lived);
-      expect(lived.ledger.state.covers({ origin: testId('d'), sequence: 2 })).toBe(true);
+      expect(lived.ledger.state.covers({ origin: testNodeIdFromHexDigit('d'), sequence: 2 })).toBe(true);
     });
   });
 
@@ -144,7 +149,12 @@ describe('journal replay', () => {
     const others = stateOfOthers();
     others.table.horizon = 10;
     lived.stage(chunksOf(others));
-    const becomes = { node: testId('2'), start: 1, origin: testId('f'), address: 'x:1' };
+    const becomes = {
+      node: testNodeIdFromHexDigit('2'),
+      start: 1,
+      origin: testNodeIdFromHexDigit('f'),
+      address: 'x:1',
+    };
     const rejoins = { ...becomes, stamp: 99, leaves: 'o:1' };
     lived.ledger.publish(rejoins);
     lived.settle();
@@ -152,9 +162,12 @@ describe('journal replay', () => {
     lived.settle();
     expectPrefixesToAgree(lived);
     const again = replayed(lived.journal);
-    expect(again.own).toMatchObject({ node: testId('2'), origin: testId('f') });
+    expect(again.own).toMatchObject({
+      node: testNodeIdFromHexDigit('2'),
+      origin: testNodeIdFromHexDigit('f'),
+    });
     expect(again.quarantines.map(({ origin, writes }) => [origin, writes.map(({ key }) => key)])).toEqual([
-      [testId('f'), ['old']],
+      [testNodeIdFromHexDigit('f'), ['old']],
     ]);
     expect(again.state.table.get('mine')?.value).toBe('"a2"');
   });
@@ -172,7 +185,7 @@ it('restores the state from a snapshot taken during writes plus the later entrie
   lived.settle();
   lived.ledger.write(testWriteRecord('a4', { key: 'k3' }));
   lived.settle();
-  const again = new JournaledState({ group: 0, append: () => {} });
+  const again = new JournaledReplicaState({ group: 0, append: () => {} });
   for (const chunk of snapshot) again.replaySnapshot(chunk);
   for (const bytes of lived.journal.slice(-1)) again.replay(bytes);
   again.recovered();
@@ -186,7 +199,7 @@ it('issues stamps above every accepted stamp and never below the clock', () => {
   expect(ledger.nextStamp(1)).toBe(5_000_001);
   expect(ledger.nextStamp(10_000)).toBe(10_240_000);
   expect(ledger.intake.accepted).toEqual(parseVersionVector('a1 b1'));
-  expect(ledger.state.coversAll(parseRecordIds('b1'))).toBe(false);
+  expect(ledger.state.coversAll(parseRecordIdListShorthand('b1'))).toBe(false);
 });
 
 it('rejects a snapshot with local records that this replica never wrote, and keeps its state', () => {

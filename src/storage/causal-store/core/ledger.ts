@@ -1,8 +1,8 @@
 import { assert, MalformedBytes, must } from '../../../foundation/std/index.ts';
 import { type BufferLimits, limits } from '../limits.ts';
-import { decodeRecord, encodeRecord } from '../wire.ts';
+import { decodeCausalRecord, encodeCausalRecord } from '../wire.ts';
 import type { QuarantinedWrites } from './events.ts';
-import { CausalDeliveryQueue, type DeliveryResult } from './intake.ts';
+import { CausalDeliveryQueue, type RecordDeliveryResult } from './intake.ts';
 import { IndexedQueue } from './log.ts';
 import {
   decodeJournalMetadataEntry,
@@ -13,7 +13,7 @@ import {
   type ReplicaIdentity,
 } from './notes.ts';
 import type { EncodedRecord, StoreRecord, Write } from './record.ts';
-import { planRejoin } from './rejoin.ts';
+import { planReplicaRejoin } from './rejoin.ts';
 import { emptyStagedSnapshot, type StagedSnapshot, stageSnapshotChunk } from './scan.ts';
 import { type RecordApplyResult, State } from './state.ts';
 import { type VersionVector, versionVectorEntryOf } from './vector.ts';
@@ -33,15 +33,15 @@ export type AppliedJournalEntry =
   | { readonly kind: 'note' };
 
 /** Hooks for tests, called synchronously before a record is applied and after a tombstone is collected. */
-export interface JournaledStateHooks {
+export interface JournaledReplicaStateHooks {
   applying(record: StoreRecord, state: State): void;
   collected(tombstone: Write): void;
 }
 
-export interface JournaledStateOptions {
+export interface JournaledReplicaStateOptions {
   readonly group: number;
   readonly append: (bytes: Uint8Array) => void;
-  readonly watch?: JournaledStateHooks | undefined;
+  readonly watch?: JournaledReplicaStateHooks | undefined;
   readonly buffers?: BufferLimits | undefined;
 }
 
@@ -53,11 +53,11 @@ type Appended = { readonly encoded: EncodedRecord } | { readonly note: JournalMe
  *
  * Invariant: `#appended` holds the entries that the journal has not yet made durable, in order.
  */
-export class JournaledState {
+export class JournaledReplicaState {
   readonly group: number;
   readonly buffers: BufferLimits;
   readonly #append: (bytes: Uint8Array) => void;
-  readonly #watch: JournaledStateHooks | undefined;
+  readonly #watch: JournaledReplicaStateHooks | undefined;
   readonly #appended = new IndexedQueue<Appended>();
   #state = new State();
   #intake: CausalDeliveryQueue;
@@ -68,7 +68,7 @@ export class JournaledState {
   #quarantines: QuarantinedWrites[] = [];
   #isPublishing = false;
 
-  constructor({ group, append, watch, buffers = limits }: JournaledStateOptions) {
+  constructor({ group, append, watch, buffers = limits }: JournaledReplicaStateOptions) {
     this.group = group;
     this.buffers = buffers;
     this.#intake = new CausalDeliveryQueue(this.#state, buffers);
@@ -132,13 +132,13 @@ export class JournaledState {
 
   /** Appends a local record. */
   write(record: StoreRecord): void {
-    const encoded = { record, bytes: encodeRecord(record) };
+    const encoded = { record, bytes: encodeCausalRecord(record) };
     this.#intake.accept(encoded);
     this.#accepted(encoded);
   }
 
   /** Accepts a record from a peer. */
-  take(encoded: EncodedRecord): DeliveryResult {
+  take(encoded: EncodedRecord): RecordDeliveryResult {
     return this.#intake.take(encoded, this.#accepted);
   }
 
@@ -207,7 +207,7 @@ export class JournaledState {
   /** Replays a journal entry (a record or a metadata entry) at startup. Throws `MalformedBytes`. */
   replay(bytes: Uint8Array): void {
     if (!isJournalMetadataEntry(bytes)) {
-      this.#replayRecord(decodeRecord(bytes).record);
+      this.#replayRecord(decodeCausalRecord(bytes).record);
       return;
     }
     const note = decodeJournalMetadataEntry(bytes);
@@ -308,14 +308,18 @@ export class JournaledState {
   }
 
   #rejoin(rejoins: RejoiningReplicaIdentity): QuarantinedWrites {
-    const rejoined = planRejoin(this.#state, this.#staged, this.own, { ...rejoins, group: this.group });
+    const rejoined = planReplicaRejoin(this.#state, this.#staged, this.own, {
+      ...rejoins,
+      group: this.group,
+    });
     const { node, start, origin, address } = rejoins;
     this.#staged = emptyStagedSnapshot();
     this.#identity = { node, start, origin, address };
     this.#state = rejoined.state;
     this.#state.table.onCollected = this.#watch?.collected;
     this.#intake = new CausalDeliveryQueue(this.#state, this.buffers);
-    for (const record of rejoined.records) this.#intake.addApplied({ record, bytes: encodeRecord(record) });
+    for (const record of rejoined.records)
+      this.#intake.addApplied({ record, bytes: encodeCausalRecord(record) });
     this.#stampMax = this.#state.stampMax;
     const quarantine = { origin, writes: rejoined.quarantined };
     if (quarantine.writes.length > 0) this.#quarantines.push(quarantine);

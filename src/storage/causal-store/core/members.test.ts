@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { Prng } from '../../../foundation/std/index.ts';
 import { forEachSeed, pickRandomElement, shuffled } from '../../../foundation/std/testing/index.ts';
 import { limits } from '../limits.ts';
-import { incarnationStartRecord, memberChangeRecord, testId } from '../testing/records.ts';
-import { isAwaitingFirstStart, isMemberExplicitlyBound, ReplicatedMembership } from './members.ts';
+import { incarnationStartRecord, memberChangeRecord, testNodeIdFromHexDigit } from '../testing/records.ts';
+import { hasMemberNeverStarted, isMemberExplicitlyBound, ReplicatedMembership } from './members.ts';
 import type { IncarnationStartRecord, MemberChange } from './record.ts';
 
 function changed(
@@ -31,7 +31,7 @@ function randomChange(prng: Prng, sequence: number): MemberChange | IncarnationS
   const word = `${pickRandomElement(prng, ['a', 'b', 'c'])}${sequence}`;
   const address = `x:${1 + prng.below(3)}`;
   const stamp = prng.below(6);
-  const node = testId(pickRandomElement(prng, ['1', '2']));
+  const node = testNodeIdFromHexDigit(pickRandomElement(prng, ['1', '2']));
   const leaves = prng.chance(0.3) ? `x:${1 + prng.below(3)}` : undefined;
   if (prng.chance(0.5)) return incarnationStartRecord(word, { address, stamp, node, leaves });
   const [isPresent, isNamed] = [prng.chance(0.5), prng.chance(0.5)];
@@ -62,8 +62,8 @@ describe('Members', () => {
 
   it('orders members by the initial list, then by join order', () => {
     const joined = [
-      memberChangeRecord('a9', { address: 'late:1', present: true, who: testId('9') }),
-      memberChangeRecord('a5', { address: 'early:1', present: true, who: testId('5') }),
+      memberChangeRecord('a9', { address: 'late:1', present: true, who: testNodeIdFromHexDigit('9') }),
+      memberChangeRecord('a5', { address: 'early:1', present: true, who: testNodeIdFromHexDigit('5') }),
     ];
     expect(present(changed(joined, ['one:1', 'two:1']))).toEqual(['one:1', 'two:1', 'early:1', 'late:1']);
   });
@@ -82,11 +82,11 @@ describe('Members', () => {
     const listed = changed([], ['x:1']).get('x:1');
     const opened = changed([incarnationStartRecord('a1', { address: 'x:1' })], ['x:1']).get('x:1');
     const joined = changed([
-      memberChangeRecord('b1', { address: 'x:1', present: true, who: testId('a') }),
+      memberChangeRecord('b1', { address: 'x:1', present: true, who: testNodeIdFromHexDigit('a') }),
     ]).get('x:1');
     expect(
       [listed, opened, joined].map(
-        (each) => each && [isAwaitingFirstStart(each), isMemberExplicitlyBound(each)],
+        (each) => each && [hasMemberNeverStarted(each), isMemberExplicitlyBound(each)],
       ),
     ).toEqual([
       [true, false],
@@ -99,7 +99,7 @@ describe('Members', () => {
     const joined = memberChangeRecord('b2', {
       address: 'x:1',
       present: true,
-      who: testId('a'),
+      who: testNodeIdFromHexDigit('a'),
       rebinds: true,
       stamp: 9,
     });
@@ -110,17 +110,21 @@ describe('Members', () => {
     ]) {
       const members = changed(changes, ['x:1', 'x:2']);
       expect(present(members)).toEqual(['x:2']);
-      expect(members.get('x:1')?.binding.node).toBe(testId('a'));
+      expect(members.get('x:1')?.binding.node).toBe(testNodeIdFromHexDigit('a'));
     }
     expect(present(changed([joined]))).toEqual([]);
     expect(present(changed([joined], ['x:1', 'x:2']))).toEqual(['x:1', 'x:2']);
   });
 
   it('removes the old address of a node that moves to a new one', () => {
-    const moved = incarnationStartRecord('a2', { address: 'new:1', leaves: 'x:1', node: testId('a') });
+    const moved = incarnationStartRecord('a2', {
+      address: 'new:1',
+      leaves: 'x:1',
+      node: testNodeIdFromHexDigit('a'),
+    });
     const members = changed([moved], ['x:1', 'x:2']);
     expect(present(members)).toEqual(['x:2', 'new:1']);
-    expect(members.get('new:1')?.binding.node).toBe(testId('a'));
+    expect(members.get('new:1')?.binding.node).toBe(testNodeIdFromHexDigit('a'));
   });
 
   it('limits members and former addresses, but allows a known address to be re-added', () => {

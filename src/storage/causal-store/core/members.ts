@@ -3,13 +3,13 @@ import {
   compareVersions,
   type IncarnationStartRecord,
   type MemberChange,
-  type VersionId,
+  type WriteVersion,
 } from './record.ts';
 
 /**
  * The write that last set a membership register. The higher rank wins, and within a rank the higher version.
  */
-export interface MembershipWriteVersion extends VersionId {
+export interface MembershipWriteVersion extends WriteVersion {
   readonly rank: number;
 }
 
@@ -25,13 +25,13 @@ const ranks = {
 
 export const highestMembershipWriteRank = 2;
 
-export interface MembershipRegister {
+export interface MemberPresenceLwwRegister {
   readonly present: boolean;
   readonly by: MembershipWriteVersion;
 }
 
 /** The membership of an address that was never written. Any write overrides it. */
-const unheardOf: MembershipRegister = {
+const unheardOf: MemberPresenceLwwRegister = {
   present: false,
   by: { rank: 0, stamp: 0, origin: '', sequence: 0 },
 };
@@ -48,7 +48,7 @@ export interface AddressToNodeBinding {
 
 export interface ReplicaMember {
   readonly address: string;
-  readonly presence: MembershipRegister;
+  readonly presence: MemberPresenceLwwRegister;
   readonly binding: AddressToNodeBinding;
 }
 
@@ -146,7 +146,7 @@ function registers(
   present: boolean,
   node: string | undefined,
   source: 'list' | 'opening' | 'word',
-  { stamp, origin, sequence }: VersionId,
+  { stamp, origin, sequence }: WriteVersion,
 ): ReplicaMember {
   const version = { stamp, origin, sequence };
   return {
@@ -157,7 +157,7 @@ function registers(
 }
 
 /** Whether the member is in the initial list and no node has been bound to it yet. */
-export function isAwaitingFirstStart({ binding }: ReplicaMember): boolean {
+export function hasMemberNeverStarted({ binding }: ReplicaMember): boolean {
   return binding.node === undefined && binding.by.rank === ranks.binding.list;
 }
 

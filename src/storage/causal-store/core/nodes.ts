@@ -1,6 +1,6 @@
 import { limits } from '../limits.ts';
 import type { CausalRecordId, IncarnationStartRecord } from './record.ts';
-import { includesRecord, type VersionVector } from './vector.ts';
+import { type VersionVector, versionVectorIncludesRecord } from './vector.ts';
 
 interface Incarnation {
   readonly origin: string;
@@ -81,7 +81,7 @@ export class IncarnationToNodeMap {
 
   /** Whether the version vector includes the record with this id, or the records that resubmitted it. */
   covers(vector: VersionVector, dot: CausalRecordId): boolean {
-    return includesRecord(vector, dot) || this.standInFor(vector, dot) !== dot;
+    return versionVectorIncludesRecord(vector, dot) || this.standInFor(vector, dot) !== dot;
   }
 
   /**
@@ -98,13 +98,13 @@ export class IncarnationToNodeMap {
       reached = reached
         .flatMap((each) => this.#standInsFor(vector, each))
         .filter((by) => isNew(passed, by));
-      standIn = reached.find((by) => includesRecord(vector, by)) ?? standIn;
+      standIn = reached.find((by) => versionVectorIncludesRecord(vector, by)) ?? standIn;
     }
     return standIn;
   }
 
   #standInsFor(vector: VersionVector, dot: CausalRecordId): CausalRecordId[] {
-    const isThere = includesRecord(vector, dot);
+    const isThere = versionVectorIncludesRecord(vector, dot);
     return (this.#standIns.get(dot.origin) ?? [])
       .filter(({ upTo, isAbandoned }) => isAbandoned || (!isThere && upTo >= dot.sequence))
       .map(({ by }) => by);

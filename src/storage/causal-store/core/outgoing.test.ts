@@ -1,19 +1,19 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { decodeRecords } from '../messages.ts';
+import { decodeReplicationBatch } from '../messages.ts';
 import {
   parseVersionVector,
-  progressReportRecord,
-  testId,
+  testNodeIdFromHexDigit,
+  testReplicaProgressRecord,
   testWriteRecord,
   toEncodedRecord,
 } from '../testing/records.ts';
-import { decodeRecord } from '../wire.ts';
+import { decodeCausalRecord } from '../wire.ts';
 import { CausalDeliveryQueue } from './intake.ts';
 import { nextReplicationBatch, type OutgoingRecordTransfer } from './outgoing.ts';
 import { State } from './state.ts';
 
-const own = testId('a');
+const own = testNodeIdFromHexDigit('a');
 
 function upTo(aheadTo: number): { aheadTo: number; bytesMax: number } {
   return { aheadTo, bytesMax: limits.batchBytesMax };
@@ -38,8 +38,8 @@ function names(
 ): readonly string[] | 'nothing' | 'too-far-behind' {
   if (message === undefined) return 'nothing';
   if (message === 'too-far-behind') return message;
-  return decodeRecords(message).records.map((bytes) => {
-    const { record } = decodeRecord(bytes);
+  return decodeReplicationBatch(message).records.map((bytes) => {
+    const { record } = decodeCausalRecord(bytes);
     return `${record.origin.slice(0, 1)}${record.sequence}`;
   });
 }
@@ -65,7 +65,7 @@ describe('nextBatch', () => {
 
   it('holds back a claim and all later records until the claim is durable', () => {
     const intake = new CausalDeliveryQueue(new State());
-    const records = [testWriteRecord('a1'), progressReportRecord('a2', ''), testWriteRecord('a3')];
+    const records = [testWriteRecord('a1'), testReplicaProgressRecord('a2', ''), testWriteRecord('a3')];
     for (const record of records) intake.accept(toEncodedRecord(record));
     const outgoing = outgoingTo('', 0);
     expect(names(nextReplicationBatch(intake, own, outgoing, upTo(3)))).toEqual(['a1']);
@@ -79,7 +79,7 @@ describe('nextBatch', () => {
     const outgoing = outgoingTo('', 0);
     const message = nextReplicationBatch(intake, own, outgoing, upTo(2));
     expect(names(message)).toEqual(['a1', 'a2']);
-    expect(message instanceof Uint8Array && decodeRecords(message)).toMatchObject({
+    expect(message instanceof Uint8Array && decodeReplicationBatch(message)).toMatchObject({
       epoch: 3,
       wantsAck: true,
     });
@@ -87,7 +87,7 @@ describe('nextBatch', () => {
     intake.nextDurable();
     const rest = nextReplicationBatch(intake, own, outgoing, upTo(2));
     expect(names(rest)).toEqual(['a3']);
-    expect(rest instanceof Uint8Array && decodeRecords(rest).wantsAck).toBe(false);
+    expect(rest instanceof Uint8Array && decodeReplicationBatch(rest).wantsAck).toBe(false);
   });
 
   it('limits the bytes of each batch', () => {

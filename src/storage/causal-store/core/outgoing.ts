@@ -1,4 +1,4 @@
-import { encodeRecords } from '../messages.ts';
+import { encodeReplicationBatch } from '../messages.ts';
 import type { CausalDeliveryQueue } from './intake.ts';
 import { advanceVersionVector, type VersionVector, versionVectorEntryOf } from './vector.ts';
 
@@ -48,5 +48,5 @@ export function nextReplicationBatch(
     wantsAck ||= isAhead;
   }
   if (records.length === 0) return undefined;
-  return encodeRecords({ epoch: outgoing.epoch, wantsAck, records });
+  return encodeReplicationBatch({ epoch: outgoing.epoch, wantsAck, records });
 }

@@ -3,17 +3,17 @@ import type { HandshakeVerdict, HandshakeVerdictMessage, PeerHandshakeMessage } 
 import {
   incarnationStartRecord,
   memberChangeRecord,
-  parseRecordId,
+  parseRecordIdShorthand,
   parseVersionVector,
-  progressReportRecord,
-  testId,
+  testNodeIdFromHexDigit,
+  testReplicaProgressRecord,
 } from '../testing/records.ts';
 import { PeerState } from './peer.ts';
 import {
   buildHandshakeVerdict,
   decidePeerAdmission,
   findRecordLostByPeer,
-  mustRejoin,
+  mustReplicaRejoinCluster,
 } from './peer-admission.ts';
 import type { StoreRecord } from './record.ts';
 import { State } from './state.ts';
@@ -30,7 +30,15 @@ function stateOf(records: readonly StoreRecord[], list: readonly string[] = [x, 
 
 function greetingOf(greeting: Partial<PeerHandshakeMessage> = {}): PeerHandshakeMessage {
   const { applied = parseVersionVector('') } = greeting;
-  return { group: 0, address: x, node: testId('a'), start: 1, origin: testId('a'), ...greeting, applied };
+  return {
+    group: 0,
+    address: x,
+    node: testNodeIdFromHexDigit('a'),
+    start: 1,
+    origin: testNodeIdFromHexDigit('a'),
+    ...greeting,
+    applied,
+  };
 }
 
 function judged(
@@ -45,8 +53,13 @@ function judged(
 }
 
 const opened = incarnationStartRecord('a1', { address: x });
-const removed = memberChangeRecord('b2', { address: x, present: false, who: testId('a'), stamp: 50 });
-const other = greetingOf({ node: testId('c'), origin: testId('c') });
+const removed = memberChangeRecord('b2', {
+  address: x,
+  present: false,
+  who: testNodeIdFromHexDigit('a'),
+  stamp: 50,
+});
+const other = greetingOf({ node: testNodeIdFromHexDigit('c'), origin: testNodeIdFromHexDigit('c') });
 
 describe('the judgement of a greeting', () => {
   it.each([
@@ -65,7 +78,7 @@ describe('the judgement of a greeting', () => {
     [
       'is rejoin for a later incarnation of a removed node',
       stateOf([opened, removed]),
-      greetingOf({ origin: testId('d') }),
+      greetingOf({ origin: testNodeIdFromHexDigit('d') }),
       'rejoin',
     ],
     [
@@ -73,7 +86,13 @@ describe('the judgement of a greeting', () => {
       stateOf([
         opened,
         removed,
-        memberChangeRecord('b4', { address: x, present: true, who: testId('c'), rebinds: true, stamp: 60 }),
+        memberChangeRecord('b4', {
+          address: x,
+          present: true,
+          who: testNodeIdFromHexDigit('c'),
+          rebinds: true,
+          stamp: 60,
+        }),
       ]),
       other,
       'fenced',
@@ -83,10 +102,16 @@ describe('the judgement of a greeting', () => {
       stateOf([
         opened,
         removed,
-        memberChangeRecord('b4', { address: x, present: true, who: testId('c'), rebinds: true, stamp: 60 }),
-        incarnationStartRecord('c1', { address: x, node: testId('c'), stamp: 61 }),
+        memberChangeRecord('b4', {
+          address: x,
+          present: true,
+          who: testNodeIdFromHexDigit('c'),
+          rebinds: true,
+          stamp: 60,
+        }),
+        incarnationStartRecord('c1', { address: x, node: testNodeIdFromHexDigit('c'), stamp: 61 }),
       ]),
-      greetingOf({ node: testId('c'), origin: testId('d'), start: 2 }),
+      greetingOf({ node: testNodeIdFromHexDigit('c'), origin: testNodeIdFromHexDigit('d'), start: 2 }),
       'rejoin',
     ],
     [
@@ -97,13 +122,13 @@ describe('the judgement of a greeting', () => {
     ],
     [
       'is restored for a node that has less than it claimed',
-      stateOf([opened, progressReportRecord('a4', 'b1')]),
+      stateOf([opened, testReplicaProgressRecord('a4', 'b1')]),
       greetingOf({ applied: parseVersionVector('a3 b1') }),
       'restored',
     ],
     [
       'is open for a node that has all that it claimed',
-      stateOf([opened, progressReportRecord('a4', 'b1')]),
+      stateOf([opened, testReplicaProgressRecord('a4', 'b1')]),
       greetingOf({ applied: parseVersionVector('a4 b1') }),
       'open',
     ],
@@ -111,10 +136,10 @@ describe('the judgement of a greeting', () => {
       'is restored for a node that lacks the claims of its previous incarnation',
       stateOf([
         opened,
-        progressReportRecord('a4', 'b1'),
-        incarnationStartRecord('d1', { address: x, node: testId('a'), start: 2 }),
+        testReplicaProgressRecord('a4', 'b1'),
+        incarnationStartRecord('d1', { address: x, node: testNodeIdFromHexDigit('a'), start: 2 }),
       ]),
-      greetingOf({ origin: testId('d'), start: 2, applied: parseVersionVector('a3 d1') }),
+      greetingOf({ origin: testNodeIdFromHexDigit('d'), start: 2, applied: parseVersionVector('a3 d1') }),
       'restored',
     ],
   ] as const)('%s', (_, state, greeting, judgement) => {
@@ -124,7 +149,11 @@ describe('the judgement of a greeting', () => {
 
 describe('a node that greets from a new address', () => {
   const elsewhere = stateOf([incarnationStartRecord('a1', { address: y })], [y]);
-  const moved = greetingOf({ origin: testId('d'), start: 2, applied: parseVersionVector('a1 d1') });
+  const moved = greetingOf({
+    origin: testNodeIdFromHexDigit('d'),
+    start: 2,
+    applied: parseVersionVector('a1 d1'),
+  });
 
   it('a moved node is accepted when its old address is not connected', () => {
     expect(judged(elsewhere, moved)).toBe('open');
@@ -136,21 +165,36 @@ describe('a node that greets from a new address', () => {
 
   it('a moved node is judged restored from a backup when it lacks what it claimed', () => {
     const claimed = stateOf(
-      [incarnationStartRecord('a1', { address: y }), progressReportRecord('a2', 'b1')],
+      [incarnationStartRecord('a1', { address: y }), testReplicaProgressRecord('a2', 'b1')],
       [y],
     );
     expect(judged(claimed, moved)).toBe('restored');
   });
 
   it('a moved node is fenced when it was removed at the new address', () => {
-    const out = memberChangeRecord('b2', { address: x, present: false, who: testId('d'), stamp: 50 });
+    const out = memberChangeRecord('b2', {
+      address: x,
+      present: false,
+      who: testNodeIdFromHexDigit('d'),
+      stamp: 50,
+    });
     expect(judged(stateOf([incarnationStartRecord('a1', { address: y }), out], [y]), moved)).toBe('fenced');
   });
 });
 
-const own = { node: testId('a'), start: 1, origin: testId('a'), address: x };
-const letIn = memberChangeRecord('b5', { address: x, present: true, who: testId('a'), stamp: 50 });
-const later = { rank: 2, stamp: 60, origin: testId('c'), sequence: 1 };
+const own = {
+  node: testNodeIdFromHexDigit('a'),
+  start: 1,
+  origin: testNodeIdFromHexDigit('a'),
+  address: x,
+};
+const letIn = memberChangeRecord('b5', {
+  address: x,
+  present: true,
+  who: testNodeIdFromHexDigit('a'),
+  stamp: 50,
+});
+const later = { rank: 2, stamp: 60, origin: testNodeIdFromHexDigit('c'), sequence: 1 };
 const earlier = { ...later, stamp: 40 };
 const knowsNothing = { listed: false, presenceBy: undefined, bindingBy: undefined, forgotten: undefined };
 
@@ -165,7 +209,7 @@ function verdict(
 function peerAt(address: string, judgement: HandshakeVerdict): PeerState {
   const peer = new PeerState(address);
   peer.judgement = judgement;
-  peer.forgotten = parseRecordId('a7');
+  peer.forgotten = parseRecordIdShorthand('a7');
   return peer;
 }
 
@@ -180,15 +224,15 @@ describe('a verdict', () => {
     ],
     [
       'of restored is ignored by a replica that has the supposedly lost record',
-      stateOf([letIn, progressReportRecord('a7', 'b1')]),
-      verdict('restored', { forgotten: parseRecordId('a7') }),
+      stateOf([letIn, testReplicaProgressRecord('a7', 'b1')]),
+      verdict('restored', { forgotten: parseRecordIdShorthand('a7') }),
       false,
       false,
     ],
     [
       'of restored forces a rejoin of a replica that lacks the lost record',
-      stateOf([letIn, progressReportRecord('a6', 'b1')]),
-      verdict('restored', { forgotten: parseRecordId('a7') }),
+      stateOf([letIn, testReplicaProgressRecord('a6', 'b1')]),
+      verdict('restored', { forgotten: parseRecordIdShorthand('a7') }),
       false,
       true,
     ],
@@ -197,7 +241,7 @@ describe('a verdict', () => {
     ['of rejoin is obeyed by a non-member', stateOf([removed]), verdict('rejoin'), false, true],
     [
       'of rejoin is obeyed when another node is bound to the local address',
-      stateOf([memberChangeRecord('b5', { address: x, present: true, who: testId('c') })]),
+      stateOf([memberChangeRecord('b5', { address: x, present: true, who: testNodeIdFromHexDigit('c') })]),
       verdict('rejoin'),
       false,
       true,
@@ -232,7 +276,7 @@ describe('a verdict', () => {
       false,
     ],
   ] as const)('%s', (_, state, said, isLost, follows) => {
-    expect(mustRejoin(state, own, y, said, isLost)).toBe(follows);
+    expect(mustReplicaRejoinCluster(state, own, y, said, isLost)).toBe(follows);
   });
 
   it('a verdict includes the membership versions that it was based on', () => {
@@ -249,6 +293,8 @@ describe('a verdict', () => {
       judgement: 'rejoin',
       ...knowsNothing,
     });
-    expect(buildHandshakeVerdict(state, peerAt(x, 'restored')).forgotten).toEqual(parseRecordId('a7'));
+    expect(buildHandshakeVerdict(state, peerAt(x, 'restored')).forgotten).toEqual(
+      parseRecordIdShorthand('a7'),
+    );
   });
 });

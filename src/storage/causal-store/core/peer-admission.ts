@@ -1,7 +1,7 @@
 import type { HandshakeVerdict, HandshakeVerdictMessage, PeerHandshakeMessage } from '../messages.ts';
 import {
   compareMembershipVersions,
-  isAwaitingFirstStart,
+  hasMemberNeverStarted,
   isMemberExplicitlyBound,
   type ReplicaMember,
 } from './members.ts';
@@ -9,7 +9,7 @@ import type { ReplicaIdentity } from './notes.ts';
 import type { PeerState } from './peer.ts';
 import type { CausalRecordId } from './record.ts';
 import type { State } from './state.ts';
-import { includesRecord, versionVectorEntryOf } from './vector.ts';
+import { versionVectorEntryOf, versionVectorIncludesRecord } from './vector.ts';
 
 /**
  * Decides whether to accept records from a replica that has sent its handshake message. It must be a member,
@@ -28,7 +28,7 @@ export function decidePeerAdmission(
     if (member !== undefined && wasRemoved(state, member, greeting)) return 'fenced';
     if (!hasMoved(state, greeting, isThere)) return 'rejoin';
   } else {
-    if (isAwaitingFirstStart(member)) return 'open';
+    if (hasMemberNeverStarted(member)) return 'open';
     if (member.binding.node !== greeting.node) return 'rejoin';
   }
   return forgotten === undefined ? 'open' : 'restored';
@@ -96,8 +96,8 @@ export function buildHandshakeVerdict(
  * replica's newer progress report with its older handshake message. By causality, a replica that has a
  * progress report also has every record that the report covers.
  */
-export function hasLostReportedRecords(state: State, { forgotten }: HandshakeVerdictMessage): boolean {
-  return forgotten === undefined || !includesRecord(state.applied, forgotten);
+export function hasLostAcknowledgedRecords(state: State, { forgotten }: HandshakeVerdictMessage): boolean {
+  return forgotten === undefined || !versionVectorIncludesRecord(state.applied, forgotten);
 }
 
 /**
@@ -117,22 +117,22 @@ export function isMembershipOneSided(
  * anyway: no peer has heard of the admission despite waiting, so the admitting replica may have lost its
  * disk.
  */
-export function mustRejoin(
+export function mustReplicaRejoinCluster(
   state: State,
   own: ReplicaIdentity,
   other: string,
   verdict: HandshakeVerdictMessage,
   isLost: boolean,
 ): boolean {
-  if (verdict.judgement === 'restored') return hasLostReportedRecords(state, verdict);
+  if (verdict.judgement === 'restored') return hasLostAcknowledgedRecords(state, verdict);
   if (verdict.judgement !== 'rejoin') return false;
   const mine = state.members.get(own.address);
   if (mine === undefined || !mine.presence.present) return true;
   // This replica's own membership state confirms that its address is bound to another node, or to no node.
-  if (!isAwaitingFirstStart(mine) && mine.binding.node !== own.node) return true;
+  if (!hasMemberNeverStarted(mine) && mine.binding.node !== own.node) return true;
   if (isLost) return true;
   const theirs = state.members.get(other);
-  const isInvited = theirs?.presence.present === true && !isAwaitingFirstStart(theirs);
+  const isInvited = theirs?.presence.present === true && !hasMemberNeverStarted(theirs);
   if (isInvited && !verdict.listed && verdict.presenceBy === undefined) return false;
   if (!isMemberExplicitlyBound(mine)) return true;
   return (

@@ -14,7 +14,7 @@ export interface CausalRecordId {
  * Orders two values of one key identically on all replicas: the higher timestamp wins, then the higher record
  * id (dot). Both are those of the original write; a value that a rejoining replica resubmits keeps them.
  */
-export interface VersionId extends CausalRecordId {
+export interface WriteVersion extends CausalRecordId {
   /** Hybrid logical time (Kulkarni et al. 2014): milliseconds of the wall clock times 1024, or later. */
   readonly stamp: number;
 }
@@ -33,14 +33,14 @@ export interface Write extends RecordHead {
   readonly key: string;
   readonly value: string | undefined;
   /** The original timestamp and record id, if this record resubmits an earlier write. */
-  readonly first: VersionId | undefined;
+  readonly first: WriteVersion | undefined;
 }
 
 /**
  * A record without a value that says what its origin has applied: its dependencies are those entries of the
  * origin's version vector that have changed since its last progress report.
  */
-export interface ProgressReportRecord extends RecordHead {
+export interface ReplicaProgressReportRecord extends RecordHead {
   readonly kind: 'claim';
   /**
    * Whether the origin has applied only other progress reports since its own last report. No replica responds
@@ -92,7 +92,7 @@ export interface MemberChange extends RecordHead {
 }
 
 /** @internal */
-export type StoreRecord = Write | ProgressReportRecord | IncarnationStartRecord | MemberChange;
+export type StoreRecord = Write | ReplicaProgressReportRecord | IncarnationStartRecord | MemberChange;
 
 /** A record with its wire form, which journal, log and network share. */
 export interface EncodedRecord {
@@ -101,13 +101,13 @@ export interface EncodedRecord {
 }
 
 /** @internal Returns a negative number if `one` loses to `two`. */
-export function compareVersions(one: VersionId, two: VersionId): number {
+export function compareVersions(one: WriteVersion, two: WriteVersion): number {
   if (one.stamp !== two.stamp) return one.stamp - two.stamp;
   if (one.origin !== two.origin) return one.origin < two.origin ? -1 : 1;
   return one.sequence - two.sequence;
 }
 
 /** @internal */
-export function versionOf(record: StoreRecord): VersionId {
+export function versionOf(record: StoreRecord): WriteVersion {
   return record.kind === 'write' ? (record.first ?? record) : record;
 }

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
 import {
   incarnationStartRecord,
-  parseRecordId,
-  parseRecordIds,
+  parseRecordIdListShorthand,
+  parseRecordIdShorthand,
   parseVersionVector,
-  testId,
+  testNodeIdFromHexDigit,
   testWriteRecord,
 } from '../testing/records.ts';
 import { versionOf } from './record.ts';
-import { planRejoin } from './rejoin.ts';
+import { planReplicaRejoin } from './rejoin.ts';
 import {
   emptyStagedSnapshot,
   IncrementalSnapshotScan,
@@ -17,9 +17,14 @@ import {
 } from './scan.ts';
 import { State } from './state.ts';
 
-const was = { node: testId('1'), start: 2, origin: testId('a'), address: 'x:1' };
+const was = {
+  node: testNodeIdFromHexDigit('1'),
+  start: 2,
+  origin: testNodeIdFromHexDigit('a'),
+  address: 'x:1',
+};
 const becomes = {
-  ...{ node: testId('2'), start: 1, origin: testId('f'), address: 'x:1' },
+  ...{ node: testNodeIdFromHexDigit('2'), start: 1, origin: testNodeIdFromHexDigit('f'), address: 'x:1' },
   ...{ stamp: 100, leaves: undefined, group: 0 },
 };
 
@@ -51,7 +56,8 @@ function comeBack(
   return {
     old,
     others,
-    back: (): ReturnType<typeof planRejoin> => planRejoin(old, snapshotOf(others), was, becomes),
+    back: (): ReturnType<typeof planReplicaRejoin> =>
+      planReplicaRejoin(old, snapshotOf(others), was, becomes),
   };
 }
 
@@ -60,21 +66,26 @@ describe('a rejoining replica', () => {
     const { records, state } = comeBack([testWriteRecord('a2', { stamp: 20 })], []).back();
     expect(records[0]).toMatchObject({
       kind: 'opening',
-      origin: testId('f'),
+      origin: testNodeIdFromHexDigit('f'),
       sequence: 1,
       stamp: 100,
-      dependencies: parseRecordIds('b2 a1'),
-      node: testId('2'),
-      abandons: [testId('a')],
+      dependencies: parseRecordIdListShorthand('b2 a1'),
+      node: testNodeIdFromHexDigit('2'),
+      abandons: [testNodeIdFromHexDigit('a')],
     });
-    expect(state.covers(parseRecordId('a2'))).toBe(true);
+    expect(state.covers(parseRecordIdShorthand('a2'))).toBe(true);
   });
 
   it('resubmits a winning write with its original version', () => {
     const mine = testWriteRecord('a2', { stamp: 20 });
     const { records, state } = comeBack([mine], []).back();
-    expect(records[1]).toMatchObject({ kind: 'write', origin: testId('f'), sequence: 2, stamp: 100 });
-    expect(records[1] && versionOf(records[1])).toEqual({ stamp: 20, ...parseRecordId('a2') });
+    expect(records[1]).toMatchObject({
+      kind: 'write',
+      origin: testNodeIdFromHexDigit('f'),
+      sequence: 2,
+      stamp: 100,
+    });
+    expect(records[1] && versionOf(records[1])).toEqual({ stamp: 20, ...parseRecordIdShorthand('a2') });
     expect(state.table.get('k')?.value).toBe(mine.value);
   });
 
@@ -108,7 +119,9 @@ describe('a rejoining replica', () => {
     const { others, back } = comeBack(mine, [testWriteRecord('b3', { stamp: 30, value: undefined })]);
     others.table.collect(parseVersionVector('b3'));
     const { state, records, quarantined } = back();
-    expect(quarantined).toEqual([{ key: 'k', value: '"a2"', stamp: 20, dot: `${testId('a')}:2` }]);
+    expect(quarantined).toEqual([
+      { key: 'k', value: '"a2"', stamp: 20, dot: `${testNodeIdFromHexDigit('a')}:2` },
+    ]);
     expect(records.slice(1).map((each) => each.kind === 'write' && each.key)).toEqual(['l']);
     expect([...state.table.writes()].map(({ key }) => key)).toEqual(['l']);
   });
@@ -135,32 +148,42 @@ describe('a rejoining replica', () => {
     );
     const { records, state } = back();
     expect(records[0]).toMatchObject({
-      abandons: [testId('a')],
-      vouches: parseRecordIds('b3'),
+      abandons: [testNodeIdFromHexDigit('a')],
+      vouches: parseRecordIdListShorthand('b3'),
       handsIn: 2,
     });
-    expect(state.covers(parseRecordId('b3'))).toBe(true);
+    expect(state.covers(parseRecordIdShorthand('b3'))).toBe(true);
     for (const each of records) others.apply(each);
-    expect(others.coversAll(parseRecordIds('a2 b3'))).toBe(true);
+    expect(others.coversAll(parseRecordIdListShorthand('a2 b3'))).toBe(true);
     expect(others.table.get('o')?.value).toBe('"b3"');
-    expect(others.covers(parseRecordId('b4'))).toBe(false);
+    expect(others.covers(parseRecordIdShorthand('b4'))).toBe(false);
     // The replica rejoins again, with peers that never saw the first rejoin.
-    const again = { ...becomes, node: testId('3'), origin: testId('e'), stamp: 200 };
-    const second = planRejoin(state, snapshotOf(common()), becomes, again);
-    expect(second.records[0]).toMatchObject({ vouches: parseRecordIds('b3') });
+    const again = {
+      ...becomes,
+      node: testNodeIdFromHexDigit('3'),
+      origin: testNodeIdFromHexDigit('e'),
+      stamp: 200,
+    };
+    const second = planReplicaRejoin(state, snapshotOf(common()), becomes, again);
+    expect(second.records[0]).toMatchObject({ vouches: parseRecordIdListShorthand('b3') });
   });
 
   it('keeps original versions and abandoned incarnations across a second rejoin', () => {
     const first = comeBack([testWriteRecord('a2', { stamp: 20 })], []).back();
-    const again = { ...becomes, node: testId('3'), origin: testId('e'), stamp: 200 };
-    const second = planRejoin(first.state, snapshotOf(common()), becomes, again);
+    const again = {
+      ...becomes,
+      node: testNodeIdFromHexDigit('3'),
+      origin: testNodeIdFromHexDigit('e'),
+      stamp: 200,
+    };
+    const second = planReplicaRejoin(first.state, snapshotOf(common()), becomes, again);
     expect(second.records[1] && versionOf(second.records[1])).toEqual({
       stamp: 20,
-      ...parseRecordId('a2'),
+      ...parseRecordIdShorthand('a2'),
     });
     const others = common();
     for (const each of second.records) others.apply(each);
-    expect(others.coversAll(parseRecordIds('a2 f2'))).toBe(true);
+    expect(others.coversAll(parseRecordIdListShorthand('a2 f2'))).toBe(true);
     expect(others.table.get('k')?.value).toBe('"a2"');
   });
 

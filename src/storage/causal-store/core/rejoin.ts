@@ -12,9 +12,14 @@ import {
 import type { StagedSnapshot } from './scan.ts';
 import { State } from './state.ts';
 import { resolveStaleWrite } from './table.ts';
-import { advanceVersionVector, includesRecord, recordIdsOf, versionVectorEntryOf } from './vector.ts';
+import {
+  advanceVersionVector,
+  versionVectorEntryOf,
+  versionVectorIncludesRecord,
+  versionVectorToRecordIds,
+} from './vector.ts';
 
-export interface RejoinResult {
+export interface ReplicaRejoinPlan {
   readonly state: State;
   /** The new incarnation's first records: the one that announces it, then the resubmitted writes. */
   readonly records: readonly StoreRecord[];
@@ -31,12 +36,12 @@ export interface RejoinResult {
  *
  * The function is pure, so replaying the journal yields the same records.
  */
-export function planRejoin(
+export function planReplicaRejoin(
   old: State,
   staged: StagedSnapshot,
   was: ReplicaIdentity,
   becomes: RejoiningReplicaIdentity & { group: number },
-): RejoinResult {
+): ReplicaRejoinPlan {
   const header = must(staged.header, 'the end of a published snapshot');
   const state = new State();
   for (const write of staged.writes) state.table.apply(write);
@@ -59,7 +64,7 @@ export function planRejoin(
     origin,
     sequence: 1,
     stamp: stampMax,
-    dependencies: recordIdsOf(state.applied),
+    dependencies: versionVectorToRecordIds(state.applied),
     node: becomes.node,
     start: becomes.start,
     address: becomes.address,
@@ -82,7 +87,8 @@ export function planRejoin(
 /** Returns the local writes that the other replicas lack, ordered by version so that every replay agrees. */
 function surplusOf(old: State, covered: ReadonlyMap<string, number>): Write[] {
   const surplus: Write[] = [];
-  for (const write of old.table.writes()) if (!includesRecord(covered, write)) surplus.push(write);
+  for (const write of old.table.writes())
+    if (!versionVectorIncludesRecord(covered, write)) surplus.push(write);
   return surplus.sort((one, two) => compareVersions(versionOf(one), versionOf(two)));
 }
 
@@ -90,7 +96,8 @@ function surplusOf(old: State, covered: ReadonlyMap<string, number>): Write[] {
 function abandonedBy(old: State, was: ReplicaIdentity, covered: ReadonlyMap<string, number>): string[] {
   const abandoned = new Set([was.origin]);
   // If the other replicas lack the record that marked an origin as abandoned, it must be marked again.
-  for (const [origin, by] of old.nodes.abandoned) if (!includesRecord(covered, by)) abandoned.add(origin);
+  for (const [origin, by] of old.nodes.abandoned)
+    if (!versionVectorIncludesRecord(covered, by)) abandoned.add(origin);
   for (const { origin, node } of old.nodes.lives) {
     if (
       node === was.node &&
@@ -118,9 +125,10 @@ function vouchedBy(
   };
   for (const [origin, sequence] of old.applied) vouch(origin, sequence);
   for (const [origin, { upTo: sequence, by }] of old.nodes.vouched) {
-    if (includesRecord(old.applied, by) && !includesRecord(covered, by)) vouch(origin, sequence);
+    if (versionVectorIncludesRecord(old.applied, by) && !versionVectorIncludesRecord(covered, by))
+      vouch(origin, sequence);
   }
-  return recordIdsOf(upTo).toSorted((one, other) => (one.origin < other.origin ? -1 : 1));
+  return versionVectorToRecordIds(upTo).toSorted((one, other) => (one.origin < other.origin ? -1 : 1));
 }
 
 function setAside(write: Write): Quarantined {

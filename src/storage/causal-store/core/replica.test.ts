@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { encodePullRecordsRequest, encodeRecords, messageKinds } from '../messages.ts';
-import { ManualReplicaNetwork } from '../testing/core-network.ts';
+import { encodePullRecordsRequest, encodeReplicationBatch, messageKinds } from '../messages.ts';
+import { ManuallySteppedReplicaNetwork } from '../testing/core-network.ts';
 import {
-  parseRecordIds,
+  parseRecordIdListShorthand,
   parseVersionVector,
-  testId,
+  testNodeIdFromHexDigit,
   testWriteRecord,
   toEncodedRecord,
 } from '../testing/records.ts';
@@ -15,8 +15,8 @@ import { IncrementalSnapshotScan } from './scan.ts';
 const a = 'a:1';
 const b = 'b:1';
 
-function linked(): ManualReplicaNetwork {
-  const network = new ManualReplicaNetwork([a, b]);
+function linked(): ManuallySteppedReplicaNetwork {
+  const network = new ManuallySteppedReplicaNetwork([a, b]);
   network.link(a, b);
   network.settle();
   // Both replicas have accepted each other's handshake, so they now pull records.
@@ -25,27 +25,27 @@ function linked(): ManualReplicaNetwork {
   return network;
 }
 
-function put(network: ManualReplicaNetwork, at: string, value: string, copies = 1): void {
+function put(network: ManuallySteppedReplicaNetwork, at: string, value: string, copies = 1): void {
   network.do(at, {
     type: 'request',
     request: { kind: 'put', id: value, key: 'k', value, token: [], copies },
   });
 }
 
-function valueAt(network: ManualReplicaNetwork, at: string): string | undefined {
+function valueAt(network: ManuallySteppedReplicaNetwork, at: string): string | undefined {
   return network.replica(at).ledger.state.table.get('k')?.value;
 }
 
 /** Delivers records from a peer in the epoch of the latest pull. */
 function say(
-  network: ManualReplicaNetwork,
+  network: ManuallySteppedReplicaNetwork,
   from: string,
   to: string,
   records: readonly StoreRecord[],
 ): void {
   const { epoch } = network.replica(to).exchange.known(from);
   const bytes = records.map((record) => toEncodedRecord(record).bytes);
-  const payload = encodeRecords({ epoch, wantsAck: false, records: bytes });
+  const payload = encodeReplicationBatch({ epoch, wantsAck: false, records: bytes });
   network.deliver({ from, to, kind: messageKinds.records, payload });
 }
 
@@ -92,7 +92,7 @@ describe('a write', () => {
   });
 
   it('a write is reported as unreplicated when no peer confirms it before the timeout', () => {
-    const network = new ManualReplicaNetwork([a, b]);
+    const network = new ManuallySteppedReplicaNetwork([a, b]);
     put(network, a, '1', 2);
     network.sync(a);
     network.wait(limits.copiesWaitMs - 1);
@@ -118,7 +118,10 @@ describe('a write', () => {
 it('a waiting read, unlike a delete, proceeds when its token becomes durable on a full disk', () => {
   const network = linked();
   const ask = (kind: 'get' | 'delete', token: string): void => {
-    network.do(b, { type: 'request', request: { kind, id: kind, key: 'k', token: parseRecordIds(token) } });
+    network.do(b, {
+      type: 'request',
+      request: { kind, id: kind, key: 'k', token: parseRecordIdListShorthand(token) },
+    });
   };
   say(network, a, b, [testWriteRecord('c1')]);
   ask('get', 'c1');
@@ -143,7 +146,7 @@ it('discards the acknowledgements of a disconnected peer when it greets all peer
 
 it('a replica judged on a stale greeting greets again and keeps its identity', () => {
   const c = 'c:1';
-  const network = new ManualReplicaNetwork([a, b, c]);
+  const network = new ManuallySteppedReplicaNetwork([a, b, c]);
   network.link(a, c);
   network.link(b, c);
   network.settle();
@@ -165,7 +168,7 @@ it('a replica judged on a stale greeting greets again and keeps its identity', (
 });
 
 /** Advances the clock by `seconds`, delivering all messages. */
-function rest(network: ManualReplicaNetwork, seconds: number): void {
+function rest(network: ManuallySteppedReplicaNetwork, seconds: number): void {
   for (let second = 0; second < seconds; second++) {
     network.wait(1_000);
     network.settle();
@@ -173,7 +176,7 @@ function rest(network: ManualReplicaNetwork, seconds: number): void {
 }
 
 describe('a write during snapshot publication', () => {
-  function leaping(): ManualReplicaNetwork {
+  function leaping(): ManuallySteppedReplicaNetwork {
     const network = linked();
     const { epoch } = network.replica(a).exchange.known(b);
     const incoming = { from: b, epoch, isWhole: false };
@@ -230,7 +233,7 @@ describe('a network partition', () => {
     const network = linked();
     network.do(b, { type: 'peer-down', address: a });
     network.wait(10_000);
-    const restarted = new ManualReplicaNetwork([a], 100);
+    const restarted = new ManuallySteppedReplicaNetwork([a], 100);
     const greetings = restarted.messages;
     restarted.do(a, { type: 'peer-up', address: b });
     network.do(b, { type: 'peer-up', address: a });
@@ -252,7 +255,7 @@ describe('a message from a peer', () => {
       [epoch + 1, false],
       [epoch, true],
     ] as const) {
-      const payload = encodeRecords({ epoch: other, wantsAck: false, records: [record] });
+      const payload = encodeReplicationBatch({ epoch: other, wantsAck: false, records: [record] });
       network.deliver({ from: a, to: b, kind: messageKinds.records, payload });
       network.sync(b);
       expect(valueAt(network, b) !== undefined).toBe(isTaken);
@@ -276,7 +279,9 @@ describe('a message from a peer', () => {
     const network = linked();
     say(network, a, b, [testWriteRecord('d1', { after: 'c1', key: 'late' })]);
     network.sync(b);
-    expect(network.replica(b).ledger.state.covers({ origin: testId('d'), sequence: 1 })).toBe(false);
+    expect(
+      network.replica(b).ledger.state.covers({ origin: testNodeIdFromHexDigit('d'), sequence: 1 }),
+    ).toBe(false);
     say(network, a, b, [testWriteRecord('c1')]);
     expect(network.replica(b).ledger.state.table.get('late')).toBeUndefined();
     network.sync(b);

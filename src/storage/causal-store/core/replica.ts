@@ -2,7 +2,7 @@ import { assert, type Core, Prng, unreachable } from '../../../foundation/std/in
 import { type BufferLimits, limits } from '../limits.ts';
 import { messageKinds } from '../messages.ts';
 import { ReplicaRejoiner } from './admission.ts';
-import { ProgressReportSchedule } from './claim-schedule.ts';
+import { ReplicaProgressReportSchedule } from './claim-schedule.ts';
 import { ClientRequestTracker } from './clients.ts';
 import type {
   CausalStoreRequest,
@@ -13,11 +13,11 @@ import type {
   ReplicaEvent,
 } from './events.ts';
 import { PeerReplication } from './exchange.ts';
-import { GarbageCollector } from './garbage-collector.ts';
+import { ReplicaGarbageCollector } from './garbage-collector.ts';
 import { PeerHandshake } from './handshake.ts';
-import { JournaledState, type JournaledStateHooks } from './ledger.ts';
+import { JournaledReplicaState, type JournaledReplicaStateHooks } from './ledger.ts';
 import type { MemberChange, StoreRecord } from './record.ts';
-import { recordIdsOf } from './vector.ts';
+import { versionVectorToRecordIds } from './vector.ts';
 
 export interface ReplicaOptions {
   /** This replica's address, `host:port`. */
@@ -31,23 +31,23 @@ export interface ReplicaOptions {
   readonly seed: number;
   /** Returns a new id for a disk or an incarnation: 16 random hexadecimal digits. */
   readonly newId: () => string;
-  readonly watch?: JournaledStateHooks | undefined;
+  readonly watch?: JournaledReplicaStateHooks | undefined;
   readonly buffers?: BufferLimits | undefined;
 }
 
 /**
  * One replica of the causal store. It dispatches client requests, journal events and peer messages to
- * `JournaledState` (durable state), `PeerReplication` (with peers), `ReplicaRejoiner` (joining),
- * `ClientRequestTracker`, `ProgressReportSchedule` (reports of the applied vector) and `GarbageCollector`.
+ * `JournaledReplicaState` (durable state), `PeerReplication` (with peers), `ReplicaRejoiner` (joining),
+ * `ClientRequestTracker`, `ReplicaProgressReportSchedule` (reports of the applied vector) and `ReplicaGarbageCollector`.
  */
 export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
   readonly #options: ReplicaOptions;
-  readonly #ledger: JournaledState;
+  readonly #ledger: JournaledReplicaState;
   readonly #exchange: PeerReplication;
   readonly #clients: ClientRequestTracker;
-  readonly #claims: ProgressReportSchedule;
+  readonly #claims: ReplicaProgressReportSchedule;
   readonly #admission: ReplicaRejoiner;
-  readonly #collection: GarbageCollector;
+  readonly #collection: ReplicaGarbageCollector;
   #effects: ReplicaEffect[] = [];
   #startedAtMs = 0;
   /** The wall-clock time of the current event. */
@@ -62,7 +62,7 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
     };
     const prng = new Prng(options.seed);
     const append = (bytes: Uint8Array): void => emit({ type: 'append', bytes });
-    const ledger = new JournaledState({ group, append, watch, buffers });
+    const ledger = new JournaledReplicaState({ group, append, watch, buffers });
     const isUp = (address: string): boolean => this.#exchange.peer(address)?.isUp === true;
     const reception = new PeerHandshake({ ledger, emit, isUp });
     const exchange = new PeerReplication({
@@ -77,8 +77,8 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
     this.#ledger = ledger;
     this.#exchange = exchange;
     this.#clients = new ClientRequestTracker({ ledger, exchange, causalWaitMs, emit });
-    this.#claims = new ProgressReportSchedule(ledger);
-    this.#collection = new GarbageCollector({ ledger, emit });
+    this.#claims = new ReplicaProgressReportSchedule(ledger);
+    this.#collection = new ReplicaGarbageCollector({ ledger, emit });
     this.#admission = new ReplicaRejoiner({
       ledger,
       exchange,
@@ -92,7 +92,7 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
     });
   }
 
-  get ledger(): JournaledState {
+  get ledger(): JournaledReplicaState {
     return this.#ledger;
   }
 
@@ -248,7 +248,7 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
     this.#ledger.write({
       ...this.#head(),
       kind: 'opening',
-      dependencies: recordIdsOf(applied),
+      dependencies: versionVectorToRecordIds(applied),
       node: identity.node,
       start: identity.start,
       address,

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { parseRecordIds } from '../testing/records.ts';
+import { parseRecordIdListShorthand } from '../testing/records.ts';
 import type { CausalStoreRequest } from './events.ts';
 import { CausalDependencyWaitQueue, ReplicationAckWaitQueue } from './requests.ts';
 
 function request(id: unknown): CausalStoreRequest {
-  return { kind: 'get', id, key: 'k', token: parseRecordIds('a1') };
+  return { kind: 'get', id, key: 'k', token: parseRecordIdListShorthand('a1') };
 }
 
 const ids = (requests: readonly { readonly id: unknown }[]): unknown[] => requests.map(({ id }) => id);

@@ -7,8 +7,8 @@ import {
   incarnationStartRecord,
   memberChangeRecord,
   parseVersionVector,
-  progressReportRecord,
-  testId,
+  testNodeIdFromHexDigit,
+  testReplicaProgressRecord,
   testWriteRecord,
   toEncodedRecord,
 } from '../testing/records.ts';
@@ -60,9 +60,11 @@ function expectEqual(one: State, two: State): void {
 function largeState(): State {
   const state = new State();
   state.members.found(['x:1', 'y:1']);
-  state.apply(incarnationStartRecord('a1', { address: 'x:1', abandons: [testId('9')] }));
-  state.apply(memberChangeRecord('a2', { address: 'z:1', present: true, who: testId('c') }));
-  state.apply(progressReportRecord('b1', 'a2'));
+  state.apply(incarnationStartRecord('a1', { address: 'x:1', abandons: [testNodeIdFromHexDigit('9')] }));
+  state.apply(
+    memberChangeRecord('a2', { address: 'z:1', present: true, who: testNodeIdFromHexDigit('c') }),
+  );
+  state.apply(testReplicaProgressRecord('b1', 'a2'));
   for (let sequence = 3; sequence < limits.scanEntriesPerTurn * 2.5; sequence++) {
     state.apply(testWriteRecord(`a${sequence}`, { key: `k${sequence}` }));
   }
@@ -70,7 +72,7 @@ function largeState(): State {
 }
 
 function changeSomewhere(state: State, prng: Prng): void {
-  const sequence = (state.applied.get(testId('a')) ?? 0) + 1;
+  const sequence = (state.applied.get(testNodeIdFromHexDigit('a')) ?? 0) + 1;
   const key = `k${prng.below(limits.scanEntriesPerTurn * 3)}`;
   state.apply(testWriteRecord(`a${sequence}`, { key, value: prng.chance(0.3) ? undefined : 'changed' }));
 }
@@ -160,7 +162,7 @@ describe('a scan', () => {
   it('respects the chunk size limit when maximum-size values change during the scan', () => {
     const state = new State();
     const change = (key: string, value: string): void => {
-      const sequence = (state.applied.get(testId('a')) ?? 0) + 1;
+      const sequence = (state.applied.get(testNodeIdFromHexDigit('a')) ?? 0) + 1;
       state.apply(testWriteRecord(`a${sequence}`, { key, value }));
     };
     // At three bytes a character this is the largest value. It follows small ones that nearly fill a chunk.
@@ -193,7 +195,10 @@ describe('a scan', () => {
 describe('stageChunk', () => {
   it.each([
     ['an unknown chunk', () => Buffer.from('02', 'hex')],
-    ['records other than writes', () => chunkWith(toEncodedRecord(progressReportRecord('a1', 'b1')).bytes)],
+    [
+      'records other than writes',
+      () => chunkWith(toEncodedRecord(testReplicaProgressRecord('a1', 'b1')).bytes),
+    ],
     ['an empty chunk', () => Buffer.alloc(0)],
   ])('refuses %s', (_, chunk) => {
     expect(() => stageSnapshotChunk(emptyStagedSnapshot(), chunk())).toThrow(MalformedBytes);

@@ -1,10 +1,10 @@
 import { ByteReader, ByteWriter, MalformedBytes } from '../../../foundation/std/index.ts';
 import { type BufferLimits, limits } from '../limits.ts';
-import { decodeRecord, encodeRecord } from '../wire.ts';
+import { decodeCausalRecord, encodeCausalRecord } from '../wire.ts';
 import { readSnapshotTrailer, type SnapshotTrailer, writeSnapshotTrailer } from './header.ts';
 import type { EncodedRecord, Write } from './record.ts';
 import type { State } from './state.ts';
-import { includesRecord, type VersionVector } from './vector.ts';
+import { type VersionVector, versionVectorIncludesRecord } from './vector.ts';
 
 const chunkKinds = { entries: 1, end: 2, endPiece: 3 } as const;
 
@@ -103,9 +103,13 @@ export class IncrementalSnapshotScan {
   }
 
   #put(write: Write | undefined, to = this.#writer): void {
-    if (write === undefined || (this.#beyond !== undefined && includesRecord(this.#beyond, write))) return;
-    const isStable = includesRecord(this.#state.claims.stable, write);
-    const bytes = encodeRecord(isStable ? { ...write, dependencies: [] } : write, scratch);
+    if (
+      write === undefined ||
+      (this.#beyond !== undefined && versionVectorIncludesRecord(this.#beyond, write))
+    )
+      return;
+    const isStable = versionVectorIncludesRecord(this.#state.claims.stable, write);
+    const bytes = encodeCausalRecord(isStable ? { ...write, dependencies: [] } : write, scratch);
     to.varint(bytes.byteLength);
     to.bytes(bytes);
   }
@@ -180,7 +184,7 @@ function stageWrites(
   while (!reader.done) {
     const length = reader.varint();
     if (length === 0) return true;
-    const { record } = decodeRecord(reader.view(length));
+    const { record } = decodeCausalRecord(reader.view(length));
     if (record.kind !== 'write') throw new MalformedBytes('A snapshot holds writes only.');
     if (bounds !== undefined) {
       if (record.stamp > bounds.stampMax) throw new MalformedBytes('A stamp lies too far ahead.');
@@ -215,5 +219,5 @@ function stageEnd(
   if (bounds !== undefined && staged.header.highestStamp > bounds.stampMax) {
     throw new MalformedBytes('A stamp lies too far ahead.');
   }
-  while (!reader.done) staged.tail.push(decodeRecord(reader.view(reader.varint())));
+  while (!reader.done) staged.tail.push(decodeCausalRecord(reader.view(reader.varint())));
 }

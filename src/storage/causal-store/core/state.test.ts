@@ -3,16 +3,16 @@ import { forEachSeed, pickRandomElement } from '../../../foundation/std/testing/
 import {
   incarnationStartRecord,
   memberChangeRecord,
-  parseRecordId,
-  parseRecordIds,
-  progressReportRecord,
-  testId,
+  parseRecordIdListShorthand,
+  parseRecordIdShorthand,
+  testNodeIdFromHexDigit,
+  testReplicaProgressRecord,
   testWriteRecord,
 } from '../testing/records.ts';
 import type { CausalRecordId, StoreRecord } from './record.ts';
 import { emptyStagedSnapshot, IncrementalSnapshotScan, stageSnapshotChunk } from './scan.ts';
 import { State } from './state.ts';
-import { includesAllRecords, versionVectorEntryOf } from './vector.ts';
+import { versionVectorEntryOf, versionVectorIncludesAll } from './vector.ts';
 
 const records: readonly StoreRecord[] = [
   incarnationStartRecord('a1', { address: 'x:1', stamp: 1 }),
@@ -20,8 +20,8 @@ const records: readonly StoreRecord[] = [
   testWriteRecord('a3', { key: 'l', stamp: 6, value: undefined }),
   incarnationStartRecord('b1', { address: 'y:1', stamp: 2 }),
   testWriteRecord('b2', { key: 'k', stamp: 5, after: 'a1' }),
-  progressReportRecord('b3', 'a2'),
-  memberChangeRecord('b4', { address: 'z:1', present: true, who: testId('c'), stamp: 8 }),
+  testReplicaProgressRecord('b3', 'a2'),
+  memberChangeRecord('b4', { address: 'z:1', present: true, who: testNodeIdFromHexDigit('c'), stamp: 8 }),
   incarnationStartRecord('c1', { address: 'z:1', stamp: 9, after: 'b4' }),
   testWriteRecord('c2', { key: 'l', stamp: 7, after: 'a3' }),
 ];
@@ -31,8 +31,10 @@ function described(state: State): unknown {
     applied: [...state.applied].sort(),
     values: ['k', 'l'].map((key) => state.table.get(key)),
     members: state.members.present(),
-    current: ['a', 'b', 'c'].map((letter) => state.nodes.current(testId(letter))),
-    covered: ['a', 'b', 'c'].map((letter) => state.claims.covered(testId('b'), 99, testId(letter))),
+    current: ['a', 'b', 'c'].map((letter) => state.nodes.current(testNodeIdFromHexDigit(letter))),
+    covered: ['a', 'b', 'c'].map((letter) =>
+      state.claims.covered(testNodeIdFromHexDigit('b'), 99, testNodeIdFromHexDigit(letter)),
+    ),
     stampMax: state.stampMax,
   };
 }
@@ -44,7 +46,7 @@ function applyAll(state: State, choose: (open: readonly StoreRecord[]) => StoreR
     const open = left.filter(
       ({ origin, sequence, dependencies }) =>
         versionVectorEntryOf(state.applied, origin) === sequence - 1 &&
-        includesAllRecords(state.applied, dependencies),
+        versionVectorIncludesAll(state.applied, dependencies),
     );
     const next = choose(open);
     state.apply(next);
@@ -66,8 +68,8 @@ describe('a state', () => {
   it('covers the dots of the records that it has applied', () => {
     const state = new State();
     state.apply(testWriteRecord('a1'));
-    expect(state.covers(parseRecordId('a1'))).toBe(true);
-    expect(state.coversAll(parseRecordIds('a1 b1'))).toBe(false);
+    expect(state.covers(parseRecordIdShorthand('a1'))).toBe(true);
+    expect(state.coversAll(parseRecordIdListShorthand('a1 b1'))).toBe(false);
     expect(state.coversAll([])).toBe(true);
   });
 
@@ -75,31 +77,39 @@ describe('a state', () => {
     const state = new State();
     state.members.found(['x:1', 'y:1']);
     state.apply(incarnationStartRecord('a1', { address: 'x:1' }));
-    state.apply(progressReportRecord('a2', ''));
+    state.apply(testReplicaProgressRecord('a2', ''));
     expect(state.settle()).toBe(false);
     state.apply(incarnationStartRecord('b1', { address: 'y:1', after: 'a2' }));
-    state.apply(progressReportRecord('a3', 'b1'));
-    state.apply(progressReportRecord('b2', 'a3'));
+    state.apply(testReplicaProgressRecord('a3', 'b1'));
+    state.apply(testReplicaProgressRecord('b2', 'a3'));
     expect(state.settle()).toBe(true);
-    expect(versionVectorEntryOf(state.claims.stable, testId('a'))).toBeGreaterThanOrEqual(2);
+    expect(versionVectorEntryOf(state.claims.stable, testNodeIdFromHexDigit('a'))).toBeGreaterThanOrEqual(
+      2,
+    );
   });
 
   it('drops the claims of a removed replica, whether the claim or the removal arrives first', () => {
-    const removal = memberChangeRecord('b1', { address: 'x:1', present: false, who: testId('a') });
+    const removal = memberChangeRecord('b1', {
+      address: 'x:1',
+      present: false,
+      who: testNodeIdFromHexDigit('a'),
+    });
     for (const isLate of [false, true]) {
       const state = new State();
-      state.apply(incarnationStartRecord('a1', { address: 'x:1', node: testId('1'), after: 'c1' }));
+      state.apply(
+        incarnationStartRecord('a1', { address: 'x:1', node: testNodeIdFromHexDigit('1'), after: 'c1' }),
+      );
       if (isLate) state.apply(removal);
-      state.apply(progressReportRecord('a2', 'c2'));
+      state.apply(testReplicaProgressRecord('a2', 'c2'));
       if (!isLate) state.apply(removal);
       expect([...state.claims.entries()]).toEqual([]);
-      expect(state.claims.latest(testId('a'))).toBe(2);
+      expect(state.claims.latest(testNodeIdFromHexDigit('a'))).toBe(2);
     }
   });
 
   it('drops the claims of ended incarnations in any order but keeps their latest sequence', () => {
-    const node = testId('1');
-    const first = [incarnationStartRecord('a1', { node, start: 1 }), progressReportRecord('a2', 'b1')];
+    const node = testNodeIdFromHexDigit('1');
+    const first = [incarnationStartRecord('a1', { node, start: 1 }), testReplicaProgressRecord('a2', 'b1')];
     const second = incarnationStartRecord('c1', { node, start: 2 });
     const orders = [
       [...first, second],
@@ -108,13 +118,15 @@ describe('a state', () => {
     for (const order of orders) {
       const state = new State();
       for (const record of order) state.apply(record);
-      expect([...state.claims.entries()].map(({ claimer }) => claimer)).not.toContain(testId('a'));
-      expect(state.claims.latest(testId('a'))).toBe(2);
+      expect([...state.claims.entries()].map(({ claimer }) => claimer)).not.toContain(
+        testNodeIdFromHexDigit('a'),
+      );
+      expect(state.claims.latest(testNodeIdFromHexDigit('a'))).toBe(2);
       const staged = emptyStagedSnapshot();
       stageSnapshotChunk(staged, new IncrementalSnapshotScan(state).next() ?? Buffer.alloc(0));
       const copy = new State();
       staged.header?.mergeInto(copy);
-      expect(copy.claims.latest(testId('a'))).toBe(2);
+      expect(copy.claims.latest(testNodeIdFromHexDigit('a'))).toBe(2);
     }
   });
 

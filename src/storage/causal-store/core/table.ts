@@ -1,4 +1,4 @@
-import { compareVersions, type VersionId, versionOf, type Write } from './record.ts';
+import { compareVersions, versionOf, type Write, type WriteVersion } from './record.ts';
 import type { Page } from './sorted-keys.ts';
 import { SortedKeys } from './sorted-keys.ts';
 import { TombstoneIndex } from './tombstone-index.ts';
@@ -102,7 +102,7 @@ export function resolveStaleWrite(
   theirs: Write | undefined,
   horizon: number,
 ): 'wins' | 'loses' | 'undecidable' {
-  const version: VersionId = versionOf(mine);
+  const version: WriteVersion = versionOf(mine);
   if (theirs !== undefined) return compareVersions(version, versionOf(theirs)) > 0 ? 'wins' : 'loses';
   // A delete always wins: a client that has seen the deletion must not see the old value if that arrives
   // later.

@@ -1,72 +1,83 @@
 import { describe, expect, it } from 'vitest';
 import type { Prng } from '../../../foundation/std/index.ts';
 import { forEachSeed, pickRandomElement } from '../../../foundation/std/testing/index.ts';
-import { parseRecordId, parseRecordIds, testId } from '../testing/records.ts';
+import {
+  parseRecordIdListShorthand,
+  parseRecordIdShorthand,
+  testNodeIdFromHexDigit,
+} from '../testing/records.ts';
 import { ReplicaProgressTracker } from './claims.ts';
 import type { CausalRecordId } from './record.ts';
 import { advanceCausalToken, compactCausalToken } from './tokens.ts';
 import {
   advanceVersionVector,
-  includesAllRecords,
-  recordIdsOf,
   type VersionVector,
   versionVectorEntryOf,
+  versionVectorIncludesAll,
+  versionVectorToRecordIds,
 } from './vector.ts';
 
 describe('advancing a token by a record', () => {
   it('advancing a token keeps the entries that the record does not dominate', () => {
     expect(
-      advanceCausalToken(new ReplicaProgressTracker(), parseRecordIds('a3 b2'), parseRecordId('c1'), []),
-    ).toEqual(parseRecordIds('c1 a3 b2'));
+      advanceCausalToken(
+        new ReplicaProgressTracker(),
+        parseRecordIdListShorthand('a3 b2'),
+        parseRecordIdShorthand('c1'),
+        [],
+      ),
+    ).toEqual(parseRecordIdListShorthand('c1 a3 b2'));
   });
 
   it('advancing a token drops the entries that the record depends on', () => {
     expect(
       advanceCausalToken(
         new ReplicaProgressTracker(),
-        parseRecordIds('a3 b2'),
-        parseRecordId('c1'),
-        parseRecordIds('a3'),
+        parseRecordIdListShorthand('a3 b2'),
+        parseRecordIdShorthand('c1'),
+        parseRecordIdListShorthand('a3'),
       ),
-    ).toEqual(parseRecordIds('c1 b2'));
+    ).toEqual(parseRecordIdListShorthand('c1 b2'));
     expect(
       advanceCausalToken(
         new ReplicaProgressTracker(),
-        parseRecordIds('a3'),
-        parseRecordId('c1'),
-        parseRecordIds('a2'),
+        parseRecordIdListShorthand('a3'),
+        parseRecordIdShorthand('c1'),
+        parseRecordIdListShorthand('a2'),
       ),
-    ).toEqual(parseRecordIds('c1 a3'));
+    ).toEqual(parseRecordIdListShorthand('c1 a3'));
   });
 
   it("a token drops entries that a record's origin claimed before the record, not after it", () => {
     const claims = new ReplicaProgressTracker();
-    claims.add(parseRecordId('c2'), parseRecordIds('a3'));
-    claims.add(parseRecordId('c9'), parseRecordIds('b2'));
-    expect(advanceCausalToken(claims, parseRecordIds('a3 b2'), parseRecordId('c5'), [])).toEqual(
-      parseRecordIds('c5 b2'),
-    );
-    expect(advanceCausalToken(claims, parseRecordIds('a4'), parseRecordId('c5'), [])).toEqual(
-      parseRecordIds('c5 a4'),
-    );
+    claims.add(parseRecordIdShorthand('c2'), parseRecordIdListShorthand('a3'));
+    claims.add(parseRecordIdShorthand('c9'), parseRecordIdListShorthand('b2'));
+    expect(
+      advanceCausalToken(claims, parseRecordIdListShorthand('a3 b2'), parseRecordIdShorthand('c5'), []),
+    ).toEqual(parseRecordIdListShorthand('c5 b2'));
+    expect(
+      advanceCausalToken(claims, parseRecordIdListShorthand('a4'), parseRecordIdShorthand('c5'), []),
+    ).toEqual(parseRecordIdListShorthand('c5 a4'));
   });
 
   it('a token replaces an older entry of the same origin and ignores a covered record', () => {
     const claims = new ReplicaProgressTracker();
-    claims.add(parseRecordId('a7'), parseRecordIds('c5'));
-    expect(advanceCausalToken(claims, parseRecordIds('c3'), parseRecordId('c5'), [])).toEqual(
-      parseRecordIds('c5'),
+    claims.add(parseRecordIdShorthand('a7'), parseRecordIdListShorthand('c5'));
+    expect(
+      advanceCausalToken(claims, parseRecordIdListShorthand('c3'), parseRecordIdShorthand('c5'), []),
+    ).toEqual(parseRecordIdListShorthand('c5'));
+    expect(
+      advanceCausalToken(claims, parseRecordIdListShorthand('a8'), parseRecordIdShorthand('c5'), []),
+    ).toEqual(parseRecordIdListShorthand('a8'));
+    expect(
+      advanceCausalToken(claims, parseRecordIdListShorthand('a6'), parseRecordIdShorthand('c5'), []),
+    ).toEqual(parseRecordIdListShorthand('c5 a6'));
+    expect(
+      advanceCausalToken(claims, parseRecordIdListShorthand('c5'), parseRecordIdShorthand('c5'), []),
+    ).toEqual(parseRecordIdListShorthand('c5'));
+    expect(advanceCausalToken(claims, [], parseRecordIdShorthand('c5'), [])).toEqual(
+      parseRecordIdListShorthand('c5'),
     );
-    expect(advanceCausalToken(claims, parseRecordIds('a8'), parseRecordId('c5'), [])).toEqual(
-      parseRecordIds('a8'),
-    );
-    expect(advanceCausalToken(claims, parseRecordIds('a6'), parseRecordId('c5'), [])).toEqual(
-      parseRecordIds('c5 a6'),
-    );
-    expect(advanceCausalToken(claims, parseRecordIds('c5'), parseRecordId('c5'), [])).toEqual(
-      parseRecordIds('c5'),
-    );
-    expect(advanceCausalToken(claims, [], parseRecordId('c5'), [])).toEqual(parseRecordIds('c5'));
   });
 });
 
@@ -76,7 +87,7 @@ class History {
   /** The causal closure of each record, by origin. */
   readonly #closures = new Map<string, Map<string, number>[]>();
   readonly #applied = new Map<string, Map<string, number>>();
-  readonly origins = ['a', 'b', 'c', 'd'].map(testId);
+  readonly origins = ['a', 'b', 'c', 'd'].map(testNodeIdFromHexDigit);
 
   constructor() {
     for (const origin of this.origins) {
@@ -115,7 +126,7 @@ class History {
   }
 
   claim(origin: string): void {
-    const all = recordIdsOf(this.appliedAt(origin)).filter((each) => each.origin !== origin);
+    const all = versionVectorToRecordIds(this.appliedAt(origin)).filter((each) => each.origin !== origin);
     this.claims.add(this.write(origin, all), all);
   }
 
@@ -134,7 +145,7 @@ it('an advanced token covers the old token and the record in every causally clos
     let token: readonly CausalRecordId[] = [];
     for (let step = 0; step < 150; step++) {
       const at = pickRandomElement(prng, history.origins);
-      const isServed = includesAllRecords(history.appliedAt(at), token);
+      const isServed = versionVectorIncludesAll(history.appliedAt(at), token);
       const die = prng.below(10);
       if (die < 2) history.claim(at);
       else if (die < 6 || !isServed) history.deliver(prng);
@@ -149,8 +160,8 @@ it('an advanced token covers the old token and the record in every causally clos
           : { origin, sequence: 1 + prng.below(most) };
         const next = advanceCausalToken(history.claims, token, seen, isOwnWrite ? dependencies : []);
         const covered = history.closureOf(next);
-        expect(includesAllRecords(covered, token)).toBe(true);
-        expect(includesAllRecords(covered, [seen])).toBe(true);
+        expect(versionVectorIncludesAll(covered, token)).toBe(true);
+        expect(versionVectorIncludesAll(covered, [seen])).toBe(true);
         expect(next.length).toBeLessThanOrEqual(history.origins.length);
         token = next;
       }
@@ -173,13 +184,13 @@ describe('compacting a token with gather', () => {
         const seen = [...history.appliedAt(at)].filter(([, sequence]) => sequence > 0);
         const token = seen.map(([origin, most]) => ({ origin, sequence: 1 + prng.below(most) }));
         const gathered = compactCausalToken(history.claims, at, token);
-        expect(includesAllRecords(history.closureOf(gathered), token)).toBe(true);
+        expect(versionVectorIncludesAll(history.closureOf(gathered), token)).toBe(true);
         if (gathered === token) continue;
         gathers++;
         expect(gathered.length).toBeLessThan(token.length);
         const named = gathered.filter((each) => !token.includes(each));
         for (const origin of history.origins) {
-          expect(includesAllRecords(history.appliedAt(origin), named)).toBe(true);
+          expect(versionVectorIncludesAll(history.appliedAt(origin), named)).toBe(true);
         }
       }
     });
@@ -192,39 +203,39 @@ describe('compacting a token with gather', () => {
    */
   function settled(): ReplicaProgressTracker {
     const claims = new ReplicaProgressTracker();
-    claims.add(parseRecordId('a5'), parseRecordIds('c3 d4'));
-    claims.add(parseRecordId('a8'), parseRecordIds('c6 b1'));
-    claims.add(parseRecordId('b2'), parseRecordIds('a5 c3 d4'));
-    claims.add(parseRecordId('a9'), parseRecordIds('b2'));
-    claims.add(parseRecordId('b3'), parseRecordIds('a9 c6 d4'));
-    claims.add(parseRecordId('a10'), parseRecordIds('b3'));
-    claims.settle([testId('a'), testId('b')]);
+    claims.add(parseRecordIdShorthand('a5'), parseRecordIdListShorthand('c3 d4'));
+    claims.add(parseRecordIdShorthand('a8'), parseRecordIdListShorthand('c6 b1'));
+    claims.add(parseRecordIdShorthand('b2'), parseRecordIdListShorthand('a5 c3 d4'));
+    claims.add(parseRecordIdShorthand('a9'), parseRecordIdListShorthand('b2'));
+    claims.add(parseRecordIdShorthand('b3'), parseRecordIdListShorthand('a9 c6 d4'));
+    claims.add(parseRecordIdShorthand('a10'), parseRecordIdListShorthand('b3'));
+    claims.settle([testNodeIdFromHexDigit('a'), testNodeIdFromHexDigit('b')]);
     return claims;
   }
 
   it('gather replaces entries with the earliest claim that dominates them', () => {
-    expect(compactCausalToken(settled(), testId('a'), parseRecordIds('c2 d4'))).toEqual(
-      parseRecordIds('a5'),
-    );
-    expect(compactCausalToken(settled(), testId('a'), parseRecordIds('c2 d4 b9'))).toEqual(
-      parseRecordIds('a5 b9'),
-    );
-    expect(compactCausalToken(settled(), testId('a'), parseRecordIds('a7 c2 d4'))).toEqual(
-      parseRecordIds('a7'),
-    );
-    expect(compactCausalToken(settled(), testId('a'), parseRecordIds('a2 c2'))).toEqual(
-      parseRecordIds('a5'),
-    );
+    expect(
+      compactCausalToken(settled(), testNodeIdFromHexDigit('a'), parseRecordIdListShorthand('c2 d4')),
+    ).toEqual(parseRecordIdListShorthand('a5'));
+    expect(
+      compactCausalToken(settled(), testNodeIdFromHexDigit('a'), parseRecordIdListShorthand('c2 d4 b9')),
+    ).toEqual(parseRecordIdListShorthand('a5 b9'));
+    expect(
+      compactCausalToken(settled(), testNodeIdFromHexDigit('a'), parseRecordIdListShorthand('a7 c2 d4')),
+    ).toEqual(parseRecordIdListShorthand('a7'));
+    expect(
+      compactCausalToken(settled(), testNodeIdFromHexDigit('a'), parseRecordIdListShorthand('a2 c2')),
+    ).toEqual(parseRecordIdListShorthand('a5'));
   });
 
   it('gather returns the token unchanged when the result would be no shorter or not yet stable', () => {
-    for (const token of ['c2', 'c2 b9', 'c2 e1', 'c9 d9'].map(parseRecordIds)) {
-      expect(compactCausalToken(settled(), testId('a'), token)).toBe(token);
+    for (const token of ['c2', 'c2 b9', 'c2 e1', 'c9 d9'].map(parseRecordIdListShorthand)) {
+      expect(compactCausalToken(settled(), testNodeIdFromHexDigit('a'), token)).toBe(token);
     }
     const unsettled = new ReplicaProgressTracker();
-    unsettled.add(parseRecordId('a5'), parseRecordIds('c3 d4'));
-    expect(compactCausalToken(unsettled, testId('a'), parseRecordIds('c2 d4'))).toEqual(
-      parseRecordIds('c2 d4'),
-    );
+    unsettled.add(parseRecordIdShorthand('a5'), parseRecordIdListShorthand('c3 d4'));
+    expect(
+      compactCausalToken(unsettled, testNodeIdFromHexDigit('a'), parseRecordIdListShorthand('c2 d4')),
+    ).toEqual(parseRecordIdListShorthand('c2 d4'));
   });
 });

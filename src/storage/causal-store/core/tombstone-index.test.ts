@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { forEachSeed, shuffled } from '../../../foundation/std/testing/index.ts';
 import { limits } from '../limits.ts';
-import { parseVersionVector, testId, testWriteRecord } from '../testing/records.ts';
+import { parseVersionVector, testNodeIdFromHexDigit, testWriteRecord } from '../testing/records.ts';
 import type { Write } from './record.ts';
 import { TombstoneIndex } from './tombstone-index.ts';
 
@@ -43,5 +43,5 @@ it('handles 100,000 tombstones inserted in descending order', () => {
   const count = 100_000;
   // A linear search for each insertion point would take five billion steps.
   for (let sequence = count; sequence > 0; sequence--) tombstoneIndex.add(tombstone(`a${sequence}`));
-  expect(tombstoneIndex.take(new Map([[testId('a'), count]])).length).toBe(count);
+  expect(tombstoneIndex.take(new Map([[testNodeIdFromHexDigit('a'), count]])).length).toBe(count);
 });

@@ -1,23 +1,27 @@
 import { expect, it } from 'vitest';
-import { parseRecordId, parseRecordIds, parseVersionVector } from '../testing/records.ts';
+import {
+  parseRecordIdListShorthand,
+  parseRecordIdShorthand,
+  parseVersionVector,
+} from '../testing/records.ts';
 import {
   advanceVersionVector,
   dominatesVector,
-  includesAllRecords,
-  includesRecord,
-  recordIdsOf,
   versionVectorEntryOf,
+  versionVectorIncludesAll,
+  versionVectorIncludesRecord,
+  versionVectorToRecordIds,
 } from './vector.ts';
 
 it('a vector covers the dots at or below its entries', () => {
   const applied = parseVersionVector('a3 b1');
   expect(versionVectorEntryOf(applied, 'nobody')).toBe(0);
-  expect(includesRecord(applied, parseRecordId('a3'))).toBe(true);
-  expect(includesRecord(applied, parseRecordId('a4'))).toBe(false);
-  expect(includesRecord(applied, parseRecordId('c1'))).toBe(false);
-  expect(includesAllRecords(applied, parseRecordIds('a1 b1'))).toBe(true);
-  expect(includesAllRecords(applied, parseRecordIds('a1 b2'))).toBe(false);
-  expect(includesAllRecords(applied, [])).toBe(true);
+  expect(versionVectorIncludesRecord(applied, parseRecordIdShorthand('a3'))).toBe(true);
+  expect(versionVectorIncludesRecord(applied, parseRecordIdShorthand('a4'))).toBe(false);
+  expect(versionVectorIncludesRecord(applied, parseRecordIdShorthand('c1'))).toBe(false);
+  expect(versionVectorIncludesAll(applied, parseRecordIdListShorthand('a1 b1'))).toBe(true);
+  expect(versionVectorIncludesAll(applied, parseRecordIdListShorthand('a1 b2'))).toBe(false);
+  expect(versionVectorIncludesAll(applied, [])).toBe(true);
 });
 
 it('a vector includes another that is not ahead for any origin', () => {
@@ -28,8 +32,8 @@ it('a vector includes another that is not ahead for any origin', () => {
 
 it('raise never lowers an entry of a vector', () => {
   const applied = parseVersionVector('a3');
-  advanceVersionVector(applied, parseRecordId('a1').origin, 1);
-  advanceVersionVector(applied, parseRecordId('b2').origin, 2);
+  advanceVersionVector(applied, parseRecordIdShorthand('a1').origin, 1);
+  advanceVersionVector(applied, parseRecordIdShorthand('b2').origin, 2);
   expect(applied).toEqual(parseVersionVector('a3 b2'));
-  expect(recordIdsOf(applied)).toEqual(parseRecordIds('a3 b2'));
+  expect(versionVectorToRecordIds(applied)).toEqual(parseRecordIdListShorthand('a3 b2'));
 });

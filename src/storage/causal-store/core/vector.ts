@@ -7,12 +7,15 @@ export function versionVectorEntryOf(vector: VersionVector, origin: string): num
   return vector.get(origin) ?? 0;
 }
 
-export function includesRecord(vector: VersionVector, { origin, sequence }: CausalRecordId): boolean {
+export function versionVectorIncludesRecord(
+  vector: VersionVector,
+  { origin, sequence }: CausalRecordId,
+): boolean {
   return versionVectorEntryOf(vector, origin) >= sequence;
 }
 
-export function includesAllRecords(vector: VersionVector, dots: Iterable<CausalRecordId>): boolean {
-  for (const dot of dots) if (!includesRecord(vector, dot)) return false;
+export function versionVectorIncludesAll(vector: VersionVector, dots: Iterable<CausalRecordId>): boolean {
+  for (const dot of dots) if (!versionVectorIncludesRecord(vector, dot)) return false;
   return true;
 }
 
@@ -26,6 +29,6 @@ export function advanceVersionVector(vector: Map<string, number>, origin: string
   if (sequence > versionVectorEntryOf(vector, origin)) vector.set(origin, sequence);
 }
 
-export function recordIdsOf(vector: VersionVector): CausalRecordId[] {
+export function versionVectorToRecordIds(vector: VersionVector): CausalRecordId[] {
   return Array.from(vector, ([origin, sequence]) => ({ origin, sequence }));
 }

@@ -1,13 +1,13 @@
 import type { Clock } from '../../../foundation/host/index.ts';
 import type { Journal } from '../../journal/index.ts';
-import type { JournaledState } from '../core/ledger.ts';
+import type { JournaledReplicaState } from '../core/ledger.ts';
 import { IncrementalSnapshotScan } from '../core/scan.ts';
 import { limits } from '../limits.ts';
 
 export interface CompactorOptions {
   readonly clock: Clock;
   readonly journal: Journal;
-  readonly ledger: JournaledState;
+  readonly ledger: JournaledReplicaState;
   /** Size of the snapshot that the journal started from, or 0 if there was none. */
   readonly snapshotBytes: number;
   readonly failed: (message: string) => void;

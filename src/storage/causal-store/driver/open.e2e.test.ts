@@ -3,7 +3,7 @@ import { createSimulation, type Simulation } from '../../../verification/simulat
 import { openJournal } from '../../journal/index.ts';
 import { limits } from '../limits.ts';
 import { incarnationStartRecord } from '../testing/records.ts';
-import { encodeRecord } from '../wire.ts';
+import { encodeCausalRecord } from '../wire.ts';
 import { type OpenedStore, openCausalStore } from './open.ts';
 import type { StoreEvent } from './store.ts';
 
@@ -26,7 +26,7 @@ function diskWith(simulation: Simulation, starts: number): void {
       for (let start = from; start < to; start++) {
         const origin = start.toString(16).padStart(16, '0');
         const record = { ...incarnationStartRecord('a1', { start: start + 1, stamp: start + 1 }), origin };
-        journal.append(encodeRecord(record), () => {
+        journal.append(encodeCausalRecord(record), () => {
           if (++durable === starts) journal.close(() => (isClosed = true));
           else if (durable === to) append(to);
         });

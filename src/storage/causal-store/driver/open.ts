@@ -9,7 +9,7 @@ import {
   openJournal,
   type Replay,
 } from '../../journal/index.ts';
-import type { JournaledStateHooks } from '../core/ledger.ts';
+import type { JournaledReplicaStateHooks } from '../core/ledger.ts';
 import { CausalReplicaCore } from '../core/replica.ts';
 import { type BufferLimits, limits } from '../limits.ts';
 import { CausalStore, type StoreEvent } from './store.ts';
@@ -37,7 +37,7 @@ export interface CausalStoreOptions {
   /** Adds a span to a write's trace when the write is replicated to this replica. */
   readonly handleTraced?: HandleTraced | undefined;
   /** Hooks for tests. */
-  readonly watch?: JournaledStateHooks | undefined;
+  readonly watch?: JournaledReplicaStateHooks | undefined;
 }
 
 export type OpenedStore =

@@ -14,10 +14,10 @@ import type { IncomingSnapshot } from '../core/events.ts';
 import type { IncrementalSnapshotScan } from '../core/scan.ts';
 import { limits } from '../limits.ts';
 import {
-  decodeSnapshotHead,
-  encodeSnapshotHead,
+  decodeSnapshotStreamHeader,
+  encodeSnapshotStreamHeader,
   messageKinds,
-  type SnapshotHead,
+  type SnapshotStreamHeader,
   snapshotStreamKind,
 } from '../messages.ts';
 
@@ -126,7 +126,7 @@ export class PeerLinks {
    * Streams a snapshot to a peer. A peer that stops reading is abandoned, because no tombstone can be
    * collected during the scan.
    */
-  sendSnapshot(to: string, head: SnapshotHead, scan: IncrementalSnapshotScan): void {
+  sendSnapshot(to: string, head: SnapshotStreamHeader, scan: IncrementalSnapshotScan): void {
     const { host, listener } = this.#options;
     const sender = new ChunkSender({
       clock: host.clock,
@@ -134,7 +134,7 @@ export class PeerLinks {
       stallMs: limits.snapshotStallMs,
       done: () => listener.snapshotSent(to, scan),
     });
-    sender.start(this.#up.get(to), snapshotStreamKind, encodeSnapshotHead(head));
+    sender.start(this.#up.get(to), snapshotStreamKind, encodeSnapshotStreamHeader(head));
   }
 
   /** Closes the link. It is dialled again the next time that links are maintained. */
@@ -212,7 +212,7 @@ export class PeerLinks {
 
 function incomingOf(from: string, head: Uint8Array): IncomingSnapshot | undefined {
   try {
-    return { from, ...decodeSnapshotHead(head) };
+    return { from, ...decodeSnapshotStreamHeader(head) };
   } catch (error) {
     if (error instanceof MalformedBytes) return undefined;
     throw error;

@@ -21,7 +21,7 @@ interface Message {
  * Replica cores without drivers. The test controls time, the disks and the network: nothing becomes durable
  * or arrives until it says so.
  */
-export class ManualReplicaNetwork {
+export class ManuallySteppedReplicaNetwork {
   nowMs = 0;
   /** Messages in flight, oldest first. */
   readonly messages: Message[] = [];

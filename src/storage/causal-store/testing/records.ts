@@ -10,33 +10,33 @@ import type {
   EncodedRecord,
   IncarnationStartRecord,
   MemberChange,
-  ProgressReportRecord,
+  ReplicaProgressReportRecord,
   StoreRecord,
-  VersionId,
   Write,
+  WriteVersion,
 } from '../core/record.ts';
-import { encodeRecord } from '../wire.ts';
+import { encodeCausalRecord } from '../wire.ts';
 
 /** Returns the incarnation id or node id that a single hexadecimal digit abbreviates in tests. */
-export function testId(letter: string): string {
+export function testNodeIdFromHexDigit(letter: string): string {
   return letter.repeat(16);
 }
 
 /** Parses text such as `a1 b2` into record ids. */
-export function parseRecordIds(text: string): CausalRecordId[] {
+export function parseRecordIdListShorthand(text: string): CausalRecordId[] {
   return text
     .split(' ')
     .filter((word) => word !== '')
-    .map(parseRecordId);
+    .map(parseRecordIdShorthand);
 }
 
-export function parseRecordId(word: string): CausalRecordId {
-  return { origin: testId(word.slice(0, 1)), sequence: Number(word.slice(1)) };
+export function parseRecordIdShorthand(word: string): CausalRecordId {
+  return { origin: testNodeIdFromHexDigit(word.slice(0, 1)), sequence: Number(word.slice(1)) };
 }
 
 /** Parses text such as `a1 b2` into a vector. */
 export function parseVersionVector(text: string): Map<string, number> {
-  return new Map(parseRecordIds(text).map(({ origin, sequence }) => [origin, sequence]));
+  return new Map(parseRecordIdListShorthand(text).map(({ origin, sequence }) => [origin, sequence]));
 }
 
 type Rest<R extends StoreRecord> = Partial<Omit<R, 'kind' | 'origin' | 'sequence' | 'dependencies'>> & {
@@ -58,7 +58,11 @@ export function testWriteRecord(word: string, { after = '', ...rest }: Rest<Writ
   };
 }
 
-export function progressReportRecord(word: string, after: string, isEcho = false): ProgressReportRecord {
+export function testReplicaProgressRecord(
+  word: string,
+  after: string,
+  isEcho = false,
+): ReplicaProgressReportRecord {
   return { ...head(word, after), kind: 'claim', isEcho };
 }
 
@@ -66,7 +70,7 @@ export function incarnationStartRecord(
   word: string,
   { after = '', ...rest }: Rest<IncarnationStartRecord> = {},
 ): IncarnationStartRecord {
-  const { origin } = parseRecordId(word);
+  const { origin } = parseRecordIdShorthand(word);
   return {
     ...head(word, after),
     kind: 'opening',
@@ -90,16 +94,16 @@ export function memberChangeRecord(
 }
 
 export function toEncodedRecord(record: StoreRecord): EncodedRecord {
-  return { record, bytes: encodeRecord(record) };
+  return { record, bytes: encodeCausalRecord(record) };
 }
 
 function head(word: string, after: string) {
-  const { origin, sequence } = parseRecordId(word);
-  return { group: 0, origin, sequence, stamp: sequence, dependencies: parseRecordIds(after) };
+  const { origin, sequence } = parseRecordIdShorthand(word);
+  return { group: 0, origin, sequence, stamp: sequence, dependencies: parseRecordIdListShorthand(after) };
 }
 
 /** Returns a random valid record. */
-export function randomRecord(prng: Prng): StoreRecord {
+export function randomCausalRecord(prng: Prng): StoreRecord {
   const { origin, sequence } = randomRecordId(prng);
   const base = {
     group: pickRandomElement(prng, [0, 1, 300]),
@@ -148,7 +152,7 @@ export function randomRecordId(prng: Prng): CausalRecordId {
   return { origin: randomId(prng), sequence: 1 + randomNumber(prng, 2 ** 40) };
 }
 
-function randomVersion(prng: Prng, stampMax: number): VersionId {
+function randomVersion(prng: Prng, stampMax: number): WriteVersion {
   return { stamp: prng.below(2) * Math.floor(stampMax / 2), ...randomRecordId(prng) };
 }
 

@@ -31,8 +31,8 @@ export class CausalStoreWalkthrough {
     this.#lines.push(`${(this.cluster.nowMs / 1000).toFixed(1).padStart(6)} s  ${line}`);
   }
 
-  client(name: string): WalkthroughClient {
-    return new WalkthroughClient(this, name);
+  client(name: string): CausalStoreWalkthroughClient {
+    return new CausalStoreWalkthroughClient(this, name);
   }
 
   /** Advances the simulated time. */
@@ -106,7 +106,7 @@ export class CausalStoreWalkthrough {
 }
 
 /** A client that carries its token from each response to the next request. */
-export class WalkthroughClient {
+export class CausalStoreWalkthroughClient {
   readonly #story: CausalStoreWalkthrough;
   readonly #name: string;
   token = '';
@@ -131,7 +131,7 @@ export class WalkthroughClient {
   }
 
   /** Takes over the token of another client. */
-  hears(from: WalkthroughClient): void {
+  hears(from: CausalStoreWalkthroughClient): void {
     this.token = from.token;
     this.#story.tell(`${this.#name} hears of it from ${from.#name}, and has the token ${this.#shown}`);
   }

@@ -6,7 +6,7 @@ export type { DatabaseEngine, TransactionSession } from '../engine.ts';
 export { DatabaseUnavailable, OutcomeUnknownError } from '../errors.ts';
 export { migrationStepsOf } from '../migrations/list.ts';
 export { splitSqlStatements } from '../migrations/script.ts';
-export { engineFactory, openDatabaseOnEngine } from '../open.ts';
+export { databaseEngineFactory, openDatabaseOnEngine } from '../open.ts';
 export {
   mapSqlSegments,
   quoteIdentifier,

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { createFolderWith } from '../../../foundation/typescript/testing/index.ts';
 import { newSqlite } from '../testing/index.ts';
-import { openWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
+import { openTestDatabaseWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
 import { migrationsIn } from './folder.ts';
 
 const read = (files) => migrationsIn(createFolderWith(files));
@@ -68,7 +68,7 @@ test('reads what editors on Windows save, and refuses what it would misread', ()
 
 test('continues where Prisma has stopped, and names a file that fails or was edited', async () => {
   const { place } = await removeAfterTest(newSqlite());
-  const before = await openWithMigrations(place, []);
+  const before = await openTestDatabaseWithMigrations(place, []);
   await selectRows(before, 'CREATE TABLE a (n INTEGER)');
   await selectRows(before, 'CREATE TABLE _prisma_migrations (migration_name, finished_at, rolled_back_at)');
   await selectRows(before, "INSERT INTO _prisma_migrations VALUES ('1_a', 1, NULL), ('2_b', NULL, NULL)");
@@ -77,14 +77,14 @@ test('continues where Prisma has stopped, and names a file that fails or was edi
     '1_a/migration.sql': 'CREATE TABLE a (n INTEGER);',
     '2_b/migration.sql': 'INSERT INTO a VALUES (1);',
   };
-  expect(await selectRows(await openWithMigrations(place, read(files)), 'SELECT n FROM a')).toEqual([
-    { n: 1 },
-  ]);
-  await expect(openWithMigrations(place, read({ ...files, '3_c.sql': 'NONSENSE' }))).rejects.toThrow(
-    '3 (3_c) of test failed',
-  );
+  expect(
+    await selectRows(await openTestDatabaseWithMigrations(place, read(files)), 'SELECT n FROM a'),
+  ).toEqual([{ n: 1 }]);
   await expect(
-    openWithMigrations(place, read({ ...files, '2_b/migration.sql': 'SELECT 1' })),
+    openTestDatabaseWithMigrations(place, read({ ...files, '3_c.sql': 'NONSENSE' })),
+  ).rejects.toThrow('3 (3_c) of test failed');
+  await expect(
+    openTestDatabaseWithMigrations(place, read({ ...files, '2_b/migration.sql': 'SELECT 1' })),
   ).rejects.toThrow(/2 \(2_b\) of test was edited.*-- holdfast: replaces=/);
 });
 

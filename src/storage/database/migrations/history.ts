@@ -1,7 +1,7 @@
 import { type Kysely, sql } from 'kysely';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { DatabaseEngine } from '../engine.ts';
-import { floatBindingMarkerTable } from '../values/catalog.ts';
+import { legacyFloatParametersTableName } from '../values/catalog.ts';
 import { type AnyTables, type MigrationStep, migrationTitleOf } from './list.ts';
 
 type Db = Kysely<AnyTables>;
@@ -23,7 +23,7 @@ export interface MigrationHistory {
 }
 
 /** The columns of the two tables of the history. */
-export const historyTableSql = {
+export const migrationHistoryTableSql = {
   holdfast_migrations: `(service TEXT NOT NULL, version INTEGER NOT NULL,
       checksum TEXT NOT NULL, breaking INTEGER NOT NULL, PRIMARY KEY (service, version))`,
   schema_versions: '(service TEXT PRIMARY KEY, version INTEGER)',
@@ -112,14 +112,16 @@ export async function recordMigrations(
   const tables = await historyTables(tx, system);
   if (!tables.includes('holdfast_migrations')) {
     if (system === 'sqlite' && tables.includes('schema_versions')) {
-      await sql`CREATE TABLE IF NOT EXISTS ${sql.table(floatBindingMarkerTable)} (unused INTEGER)`.execute(
+      await sql`CREATE TABLE IF NOT EXISTS ${sql.table(legacyFloatParametersTableName)} (unused INTEGER)`.execute(
         tx,
       );
     }
-    await sql.raw(`CREATE TABLE holdfast_migrations ${historyTableSql.holdfast_migrations}`).execute(tx);
+    await sql
+      .raw(`CREATE TABLE holdfast_migrations ${migrationHistoryTableSql.holdfast_migrations}`)
+      .execute(tx);
   }
   if (!tables.includes('schema_versions')) {
-    await sql.raw(`CREATE TABLE schema_versions ${historyTableSql.schema_versions}`).execute(tx);
+    await sql.raw(`CREATE TABLE schema_versions ${migrationHistoryTableSql.schema_versions}`).execute(tx);
   }
   const rows = steps.map(
     (step) => sql`(${owner}, ${step.version}, ${step.checksum}, ${step.breaking ? 1 : 0})`,

@@ -2,8 +2,8 @@ import { copyFileSync } from 'node:fs';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { sql } from '../index.ts';
 import { SqliteConnection } from '../sqlite/connection.ts';
-import { expectOldDatabaseAccepted, releasedMigrations } from '../testing/migrations-acceptance.ts';
-import { openWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
+import { expectOldDatabaseAccepted, previousReleaseMigrations } from '../testing/migrations-acceptance.ts';
+import { openTestDatabaseWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
 import { newSqlite } from '../testing/place.ts';
 
 const first = [
@@ -32,7 +32,7 @@ it.each([
     },
   ],
 ])('rebuilding a table %s keeps the rows that refer to it, and reuses no id', async (_, migration) => {
-  const db = await openWithMigrations({ file: ':memory:' }, [first, migration]);
+  const db = await openTestDatabaseWithMigrations({ file: ':memory:' }, [first, migration]);
   expect(await selectRows(db, 'SELECT * FROM orders')).toEqual([{ owner: 1 }, { owner: 2 }]);
   expect(await selectRows(db, 'INSERT INTO users (name) VALUES (NULL) RETURNING id')).toEqual([{ id: 4 }]);
   await expect(selectRows(db, 'INSERT INTO orders VALUES (9)')).rejects.toThrow('FOREIGN KEY');
@@ -41,7 +41,7 @@ it.each([
 it.each([[rebuild('id = 1')], [['DROP TABLE users']]])(
   'a migration that leaves orphans is rolled back: %j',
   async (up) => {
-    const db = await openWithMigrations({ file: ':memory:' }, [first]);
+    const db = await openTestDatabaseWithMigrations({ file: ':memory:' }, [first]);
     await expect(db.migrate('test', [first, up])).rejects.toThrow(
       'rows of orders that refer to missing rows',
     );
@@ -54,7 +54,7 @@ it.each([[rebuild('id = 1')], [['DROP TABLE users']]])(
 
 it('an instance keeps writing while another drops a column, rebuilds a table and adds a column', async () => {
   const { place } = await removeAfterTest(newSqlite());
-  const old = await openWithMigrations(place, [first]);
+  const old = await openTestDatabaseWithMigrations(place, [first]);
   const list = [first];
   for (const migration of [
     ['ALTER TABLE users DROP COLUMN name'],
@@ -65,7 +65,7 @@ it('an instance keeps writing while another drops a column, rebuilds a table and
     await selectRows(old, 'UPDATE users SET id = id');
     await selectRows(old, 'SELECT * FROM users');
     list.push(migration);
-    await openWithMigrations(place, list);
+    await openTestDatabaseWithMigrations(place, list);
   }
   await expect(selectRows(old, 'UPDATE users SET is_new = 2')).rejects.toThrow('takes a boolean');
   expect(await selectRows(old, 'SELECT * FROM users')).toContainEqual({ id: 1, name: null, is_new: true });
@@ -81,13 +81,16 @@ it('a SQLite file of release 0b06e541 binds numbers as floats, until its marker 
   const { place } = await removeAfterTest(newSqlite());
   copyFileSync(new URL('testdata/0b06e541.sqlite', import.meta.url), place.file);
   const select = sql`SELECT cents / ${2} AS half, CAST(${5} AS TEXT) AS text FROM prices`;
-  for (const list of [releasedMigrations, [...releasedMigrations, 'CREATE TABLE later (code TEXT)']]) {
-    const db = await openWithMigrations(place, list);
+  for (const list of [
+    previousReleaseMigrations,
+    [...previousReleaseMigrations, 'CREATE TABLE later (code TEXT)'],
+  ]) {
+    const db = await openTestDatabaseWithMigrations(place, list);
     expect((await select.execute(db)).rows).toEqual([{ half: 2.5, text: '5.0' }]);
     expect(db.warnings).toContainEqual(expect.stringContaining('divides parameters as floats'));
   }
-  const db = await openWithMigrations(place, [
-    ...releasedMigrations,
+  const db = await openTestDatabaseWithMigrations(place, [
+    ...previousReleaseMigrations,
     'CREATE TABLE later (code TEXT)',
     'DROP TABLE IF EXISTS holdfast_float_parameters',
   ]);
@@ -98,7 +101,7 @@ it('a start with nothing to migrate writes nothing, and reads the catalog once',
   const { place } = await removeAfterTest(newSqlite());
   const owners = ['a', 'b', 'c'];
   const start = async () => {
-    const db = await openWithMigrations(place, [first]);
+    const db = await openTestDatabaseWithMigrations(place, [first]);
     for (const owner of owners) await db.migrate(owner, [`CREATE TABLE ${owner} (n BIGINT)`]);
   };
   await start();
@@ -111,6 +114,10 @@ it('a start with nothing to migrate writes nothing, and reads the catalog once',
 });
 
 it('rebuilding an empty table reuses no id', async () => {
-  const db = await openWithMigrations({ file: ':memory:' }, [first, 'DELETE FROM users', rebuild()]);
+  const db = await openTestDatabaseWithMigrations({ file: ':memory:' }, [
+    first,
+    'DELETE FROM users',
+    rebuild(),
+  ]);
   expect(await selectRows(db, 'INSERT INTO users (name) VALUES (NULL) RETURNING id')).toEqual([{ id: 4 }]);
 });

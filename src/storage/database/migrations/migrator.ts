@@ -23,7 +23,11 @@ import {
   migrationStepsOf,
   migrationTitleOf,
 } from './list.ts';
-import { isAppliedByAnotherTool, isCurrentSchemaPublic, withoutPublicSchema } from './other-tools.ts';
+import {
+  isCurrentSchemaPublic,
+  isMigrationAppliedByOtherTool,
+  stripPublicSchemaQualifier,
+} from './other-tools.ts';
 
 type Tx = Transaction<AnyTables>;
 
@@ -133,7 +137,7 @@ export class Migrator {
     // snapshot, so the transaction that holds the lock must not take one.
     const db = isOutside ? this.#db('migration lock') : tx;
     if ((await this.check(db)).version >= step.version) return [];
-    if (step.origin !== undefined && (await isAppliedByAnotherTool(db, system, step.origin))) {
+    if (step.origin !== undefined && (await isMigrationAppliedByOtherTool(db, system, step.origin))) {
       await recordMigrations(bookkeeping(tx), system, this.#owner, [step], step.version);
       return [];
     }
@@ -144,7 +148,7 @@ export class Migrator {
       system === 'postgresql' && step.origin !== undefined && !(await isCurrentSchemaPublic(db));
     if (typeof step.up === 'function') await step.up(tx);
     for (const source of typeof step.up === 'function' ? [] : [step.up].flat()) {
-      let text = expandTypePlaceholders(isRelocated ? withoutPublicSchema(source) : source, system);
+      let text = expandTypePlaceholders(isRelocated ? stripPublicSchemaQualifier(source) : source, system);
       if (step.transaction !== false && / index concurrently /.test(stripSqlLiteralsAndComments(text))) {
         throw new Error('CONCURRENTLY cannot run in a transaction: write { up, transaction: false }.');
       }

@@ -3,7 +3,7 @@ import type { DatabaseEngine } from '../engine.ts';
 import type { AnyTables, MigrationFileIdentity } from './list.ts';
 
 /** Whether Prisma or Drizzle has recorded this file as applied, before the project moved to Holdfast. */
-export async function isAppliedByAnotherTool(
+export async function isMigrationAppliedByOtherTool(
   db: Kysely<AnyTables>,
   system: DatabaseEngine['system'],
   { name, sha256, createdAtMs }: MigrationFileIdentity,
@@ -41,4 +41,5 @@ export async function isCurrentSchemaPublic(db: Kysely<AnyTables>): Promise<bool
  * drizzle-kit and Prisma create `"users"`, and then refer to it as `"public"."users"`, also in a `DO`
  * block. Without the schema, such a name is found wherever the service keeps its tables.
  */
-export const withoutPublicSchema = (statement: string): string => statement.replaceAll('"public"."', '"');
+export const stripPublicSchemaQualifier = (statement: string): string =>
+  statement.replaceAll('"public"."', '"');

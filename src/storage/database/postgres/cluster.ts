@@ -4,7 +4,7 @@ import type { Logger } from '../../../foundation/telemetry/index.ts';
 import type { DatabaseServerState } from '../engine.ts';
 import { DatabaseUnavailable } from '../errors.ts';
 import { limits } from '../limits.ts';
-import { splitServerUrls } from '../place.ts';
+import { splitMultiHostPostgresUrl } from '../place.ts';
 import { WalPositionHistory } from './core/positions.ts';
 import type { PoolOptions } from './pool.ts';
 import { PostgresServerHandle } from './server.ts';
@@ -31,7 +31,9 @@ export class PostgresHostGroup {
   #isClosed = false;
 
   constructor(url: string, options: PostgresHostGroupOptions) {
-    this.servers = splitServerUrls(url).map((address) => new PostgresServerHandle(address, options));
+    this.servers = splitMultiHostPostgresUrl(url).map(
+      (address) => new PostgresServerHandle(address, options),
+    );
     this.#clock = options.clock;
     this.#log = options.log;
   }

@@ -1,6 +1,6 @@
 import pg from 'pg';
 import type { SqlStatement } from '../engine.ts';
-import { parseNumber } from '../values/results.ts';
+import { parseNumberWithoutRounding } from '../values/results.ts';
 
 type Parser = (text: string) => unknown;
 
@@ -10,7 +10,7 @@ const textArray = 1009;
 
 /** BIGINT and COUNT(*) are numbers, as on SQLite. A DATE stays text: a `Date` would have a time zone. */
 export function parserForTypeOid(oid: number): Parser {
-  if (oid === INT8) return parseNumber;
+  if (oid === INT8) return parseNumberWithoutRounding;
   if (oid === DATE) return String;
   return pg.types.getTypeParser(oid === dateArray ? textArray : oid);
 }

@@ -2,11 +2,11 @@ import type pg from 'pg';
 import type { Clock, Timer } from '../../../foundation/host/index.ts';
 import type { SqlStatement } from '../engine.ts';
 import { limits } from '../limits.ts';
-import { markStatementOutdated } from './errors.ts';
+import { markStalePreparedStatementError } from './errors.ts';
 import { PreparedStatements } from './prepared.ts';
-import { type QueryOptions, StatementQuery } from './query.ts';
+import { type QueryOptions, SingleStatementPgQuery } from './query.ts';
 import { defaultSessionSettings, type ServiceSessionSettings } from './scope.ts';
-import { initialSettingsSql, platformSettingsSql } from './settings.ts';
+import { applyPlatformSettingsSql, initialPostgresSettingsSql } from './settings.ts';
 
 /**
  * A connection's state for one service's session settings. It is kept per service, because the same SQL text
@@ -42,7 +42,7 @@ export class PostgresConnection {
   #mayPrepare = false;
   #onRelease: (() => void) | undefined;
   /** The queries that have no response yet, oldest first. */
-  readonly #inFlight: (string | StatementQuery)[] = [];
+  readonly #inFlight: (string | SingleStatementPgQuery)[] = [];
   #responseDueMs = 0;
   /** One timer for all statements, which is cheaper than `pg`'s timer for each. */
   #watchdog: Timer | undefined;
@@ -57,14 +57,14 @@ export class PostgresConnection {
     });
     this.#client.connection.on('parameterDescription', ({ dataTypeIDs }) => {
       const [query] = this.#inFlight;
-      if (query instanceof StatementQuery) query.handleParameterDescription(dataTypeIDs);
+      if (query instanceof SingleStatementPgQuery) query.handleParameterDescription(dataTypeIDs);
     });
     client.once('end', () => this.#watchdog?.cancel());
   }
 
   /** Applies the settings of a new connection. */
   async open(settings: string, mayPrepare: boolean): Promise<void> {
-    const sql = `${settings}; SELECT pg_backend_pid() AS pid, ${initialSettingsSql} AS initial`;
+    const sql = `${settings}; SELECT pg_backend_pid() AS pid, ${initialPostgresSettingsSql} AS initial`;
     const { pid, initial } = await this.command<{ pid: number; initial: string[] }>(
       sql,
       limits.connectTimeoutMs,
@@ -89,16 +89,20 @@ export class PostgresConnection {
   }
 
   /** Runs exactly one statement. */
-  query(statement: SqlStatement, options: QueryOptions = {}): Promise<StatementQuery> {
+  query(statement: SqlStatement, options: QueryOptions = {}): Promise<SingleStatementPgQuery> {
     const { timeoutMs = this.#timeoutMs, preamble, isRetried } = options;
     return new Promise((resolve, reject) => {
-      const query = new StatementQuery(statement, preamble, isRetried ? this.#state.statements : undefined);
+      const query = new SingleStatementPgQuery(
+        statement,
+        preamble,
+        isRetried ? this.#state.statements : undefined,
+      );
       this.#send(query, timeoutMs, (error) => {
         if (error === null) {
           query.succeeded();
           return query.rowError === undefined ? resolve(query) : reject(query.rowError);
         }
-        if (query.isReused) markStatementOutdated(error);
+        if (query.isReused) markStalePreparedStatementError(error);
         query.failed();
         reject(error);
       });
@@ -148,7 +152,7 @@ export class PostgresConnection {
 
     const prefix = this.#states.size === 0 ? 'holdfast' : `holdfast_${this.#states.size}`;
     const state = {
-      platformSettingsSql: platformSettingsSql(this.#initialSettings, scope.settings),
+      platformSettingsSql: applyPlatformSettingsSql(this.#initialSettings, scope.settings),
       statements: this.#mayPrepare ? new PreparedStatements(this.#clock, prefix) : undefined,
     };
     this.#states.set(scope, state);
@@ -165,7 +169,7 @@ export class PostgresConnection {
   }
 
   #send(
-    query: string | StatementQuery,
+    query: string | SingleStatementPgQuery,
     timeoutMs: number,
     done: (error: Error | null, result: pg.QueryResult) => void,
   ): void {

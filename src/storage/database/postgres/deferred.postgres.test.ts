@@ -1,30 +1,35 @@
 import { describe, expect, it } from 'vitest';
 import { bookkeeping, sql } from '../index.ts';
-import { insertNote, noteTextsOf, openNotesDatabase, removeAfterTest } from '../testing/open.ts';
+import {
+  insertTestNote,
+  openNotesTestDatabase,
+  removeAfterTest,
+  selectTestNoteTexts,
+} from '../testing/open.ts';
 import { askPostgres, newPostgres } from '../testing/postgres/index.ts';
 
 async function opened() {
   const { place } = await removeAfterTest(newPostgres());
-  return { url: place.url, db: await openNotesDatabase(place) };
+  return { url: place.url, db: await openNotesTestDatabase(place) };
 }
 
 // Each case has the same outcome whether or not the platform's statements are deferred.
 describe.each(['ordinary', 'deferred'] as const)('%s statements of the platform', (kind) => {
-  const note = (tx, text) => insertNote(bookkeeping(tx, kind), text);
+  const note = (tx, text) => insertTestNote(bookkeeping(tx, kind), text);
 
   it('run in their order, also as the first, the last and the only statement', async () => {
     const { db } = await opened();
     const seen = await db.transaction().execute(async (tx) => {
       await note(tx, 'first');
-      const texts = await noteTextsOf(tx);
-      await insertNote(tx, 'of the handler');
+      const texts = await selectTestNoteTexts(tx);
+      await insertTestNote(tx, 'of the handler');
       await note(tx, 'last');
       return texts;
     });
     await db.transaction().execute((tx) => note(tx, 'only'));
 
     expect(seen).toEqual(['first']);
-    expect(await noteTextsOf(db)).toEqual(['first', 'of the handler', 'last', 'only']);
+    expect(await selectTestNoteTexts(db)).toEqual(['first', 'of the handler', 'last', 'only']);
   });
 
   it('roll back with a savepoint, and with the transaction', async () => {
@@ -41,20 +46,20 @@ describe.each(['ordinary', 'deferred'] as const)('%s statements of the platform'
     });
 
     await expect(failing).rejects.toThrow('refused');
-    expect(await noteTextsOf(db)).toEqual(['kept']);
+    expect(await selectTestNoteTexts(db)).toEqual(['kept']);
   });
 
   it('fail the transaction if one of them fails, and leave its connection usable', async () => {
     const { db } = await opened();
-    await insertNote(db, 'taken');
+    await insertTestNote(db, 'taken');
     for (const isAlone of [false, true]) {
       const failing = db.transaction().execute(async (tx) => {
-        if (!isAlone) await insertNote(tx, 'of the handler');
+        if (!isAlone) await insertTestNote(tx, 'of the handler');
         await note(tx, 'taken');
       });
       await expect(failing).rejects.toMatchObject({ code: '23505' });
     }
-    expect(await noteTextsOf(db)).toEqual(['taken']);
+    expect(await selectTestNoteTexts(db)).toEqual(['taken']);
   });
 
   it("neither use the handler's settings nor change them", async () => {
@@ -66,7 +71,7 @@ describe.each(['ordinary', 'deferred'] as const)('%s statements of the platform'
     });
 
     expect(path).toEqual([{ search_path: 'nowhere' }]);
-    expect(await noteTextsOf(db)).toEqual(['stored']);
+    expect(await selectTestNoteTexts(db)).toEqual(['stored']);
   });
 
   it('take effect once when LOCK TABLE makes the transaction start over', async () => {
@@ -75,7 +80,7 @@ describe.each(['ordinary', 'deferred'] as const)('%s statements of the platform'
       await note(tx, 'once');
       await sql`LOCK TABLE notes`.execute(tx);
     });
-    expect(await noteTextsOf(db)).toEqual(['once']);
+    expect(await selectTestNoteTexts(db)).toEqual(['once']);
   });
 
   it('take a lock while the handler runs no statement', async () => {

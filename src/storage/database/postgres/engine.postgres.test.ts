@@ -7,10 +7,10 @@ import { openDatabaseEngine } from '../open.ts';
 import { databaseAcceptance, idleTransactionAcceptance } from '../testing/acceptance.ts';
 import {
   databaseTestHost,
-  insertNote,
-  noteTextsOf,
-  openNotesDatabase,
+  insertTestNote,
+  openNotesTestDatabase,
   removeAfterTest,
+  selectTestNoteTexts,
 } from '../testing/open.ts';
 import { FaultyProxy, newPostgres, startPgBouncer } from '../testing/postgres/index.ts';
 
@@ -20,7 +20,7 @@ idleTransactionAcceptance('PostgreSQL', newPostgres);
 async function behindProxy() {
   const proxy = await FaultyProxy.start((await removeAfterTest(newPostgres())).place.url);
   onTestFinished(() => proxy.close());
-  return { proxy, db: await openNotesDatabase({ url: proxy.url }) };
+  return { proxy, db: await openNotesTestDatabase({ url: proxy.url }) };
 }
 
 describe('a lost connection', () => {
@@ -28,7 +28,7 @@ describe('a lost connection', () => {
     'a connection lost at the %s of COMMIT stores the change once',
     async (what) => {
       const { proxy, db } = await behindProxy();
-      await insertNote(db, 'a');
+      await insertTestNote(db, 'a');
       const increment = (on: Pick<typeof db, 'updateTable'>) =>
         on.updateTable('notes').set({ count: sql`count + 1` }).returning('count').execute();
       const [alone] = await Promise.all([increment(db), proxy.loseNextCommit(what)]);
@@ -46,8 +46,8 @@ describe('a lost connection', () => {
       RETURN NULL; END $$`.execute(db);
     await sql`CREATE CONSTRAINT TRIGGER at_commit AFTER INSERT ON notes INITIALLY DEFERRED
       FOR EACH ROW EXECUTE FUNCTION die_once()`.execute(db);
-    await Promise.all([proxy.loseNextCommit('response'), insertNote(db, 'a')]);
-    expect(await noteTextsOf(db)).toEqual(['a']);
+    await Promise.all([proxy.loseNextCommit('response'), insertTestNote(db, 'a')]);
+    expect(await selectTestNoteTexts(db)).toEqual(['a']);
   });
 
   it('a read is repeated when its connection is lost', async () => {
@@ -84,22 +84,22 @@ describe('a lost connection', () => {
   it('a connection lost before or during a transaction causes a retry', async () => {
     const { proxy, db } = await behindProxy();
     proxy.cut();
-    expect(await noteTextsOf(db)).toEqual([]);
+    expect(await selectTestNoteTexts(db)).toEqual([]);
     let attempts = 0;
     await db.exclusively(async (tx) => {
-      await insertNote(tx, 'a');
+      await insertTestNote(tx, 'a');
       if (++attempts === 1) proxy.cut();
-      await insertNote(tx, 'b');
+      await insertTestNote(tx, 'b');
     });
-    expect([attempts, await noteTextsOf(db)]).toEqual([2, ['a', 'b']]);
+    expect([attempts, await selectTestNoteTexts(db)]).toEqual([2, ['a', 'b']]);
   });
 });
 
 it.each(['transaction', 'statement'])(
   'an exclusive transaction loses no update of a concurrent %s',
   async (how) => {
-    const db = await openNotesDatabase((await removeAfterTest(newPostgres())).place);
-    await insertNote(db, 'a');
+    const db = await openNotesTestDatabase((await removeAfterTest(newPostgres())).place);
+    await insertTestNote(db, 'a');
     const addTen = (on: Pick<typeof db, 'updateTable'>) =>
       on.updateTable('notes').set({ count: sql`count + 10` }).execute();
     let attempts = 0;
@@ -121,7 +121,7 @@ it.each(['transaction', 'statement'])(
 it('no pipelined statement runs after a failed BEGIN', async () => {
   const { place } = await removeAfterTest(newPostgres());
   const [db, engine] = [
-    await openNotesDatabase(place),
+    await openNotesTestDatabase(place),
     await openDatabaseEngine(place, { host: databaseTestHost }),
   ];
   onTestFinished(() => engine.close());
@@ -130,14 +130,14 @@ it('no pipelined statement runs after a failed BEGIN', async () => {
     session.query({ sql: 'INSERT INTO notes (text) VALUES ($1)', parameters: [text] });
   const outcomes = await Promise.allSettled([insert('a'), insert('b'), session.commit()]);
   expect(outcomes).toMatchObject(Array(3).fill({ reason: { code: '42601' } }));
-  expect(await noteTextsOf(db)).toEqual([]);
+  expect(await selectTestNoteTexts(db)).toEqual([]);
 });
 
 it('a single write takes two round trips, and an empty transaction none', async () => {
-  const db = await openNotesDatabase((await removeAfterTest(newPostgres())).place);
+  const db = await openNotesTestDatabase((await removeAfterTest(newPostgres())).place);
   const sent = vi.spyOn(pg.Client.prototype, 'query');
   onTestFinished(() => sent.mockRestore());
-  await insertNote(db, 'a');
+  await insertTestNote(db, 'a');
   await db.transaction().execute(async () => {});
   const texts = sent.mock.calls.map(([query]) => query.text ?? query);
   expect(texts.filter((text) => !text.includes('pg_is_in_recovery'))).toEqual([
@@ -147,29 +147,29 @@ it('a single write takes two round trips, and an empty transaction none', async 
 });
 
 it('a first statement whose parameter cannot be serialized leaves the connection usable', async () => {
-  const db = await openNotesDatabase((await removeAfterTest(newPostgres())).place, { poolSize: 1 });
-  await expect(insertNote(db, { big: 1n })).rejects.toThrow('BigInt');
-  await insertNote(db, 'a');
-  expect(await noteTextsOf(db)).toEqual(['a']);
+  const db = await openNotesTestDatabase((await removeAfterTest(newPostgres())).place, { poolSize: 1 });
+  await expect(insertTestNote(db, { big: 1n })).rejects.toThrow('BigInt');
+  await insertTestNote(db, 'a');
+  expect(await selectTestNoteTexts(db)).toEqual(['a']);
 });
 
 it('in session mode, PgBouncer needs one server connection more than poolSize', async () => {
   const { url } = (await removeAfterTest(newPostgres())).place;
   const { place } = await removeAfterTest(startPgBouncer(url, ['default_pool_size = 3']));
-  const db = await openNotesDatabase(place, { poolSize: 2 });
+  const db = await openNotesTestDatabase(place, { poolSize: 2 });
   const select = sql`SELECT pg_backend_pid() AS pid, pg_sleep(0.05)`;
   const results = await Promise.all(Array.from({ length: 6 }, () => select.execute(db)));
   expect(new Set(results.map(({ rows }) => rows[0].pid)).size).toBe(2);
-  await expect(openNotesDatabase(place)).rejects.toThrow('cannot be opened');
+  await expect(openNotesTestDatabase(place)).rejects.toThrow('cannot be opened');
 });
 
 it('a manual transaction is not retried, and a lone statement reads committed data', async () => {
-  const db = await openNotesDatabase((await removeAfterTest(newPostgres())).place);
+  const db = await openNotesTestDatabase((await removeAfterTest(newPostgres())).place);
   const level = sql<string>`current_setting('transaction_isolation')`;
   await db.insertInto('notes').values({ text: level }).execute();
   const tx = await db.startTransaction().execute();
   await tx.insertInto('notes').values({ text: level }).execute();
-  expect(await noteTextsOf(tx)).toEqual(['read committed', 'serializable']);
+  expect(await selectTestNoteTexts(tx)).toEqual(['read committed', 'serializable']);
   await db.updateTable('notes').set({ count: 1 }).execute();
   await expect(tx.updateTable('notes').set({ count: 2 }).execute()).rejects.toMatchObject({
     code: 'unavailable',
@@ -178,7 +178,7 @@ it('a manual transaction is not retried, and a lone statement reads committed da
 });
 
 it('an error quotes no parameter that PostgreSQL could not convert', async () => {
-  const db = await openNotesDatabase((await removeAfterTest(newPostgres())).place);
+  const db = await openNotesTestDatabase((await removeAfterTest(newPostgres())).place);
   const error = await sql`SELECT 1 FROM notes WHERE count = ${'secret'}`
     .execute(db)
     .catch((thrown) => thrown);
@@ -208,7 +208,7 @@ it.each([
 );
 
 it('transaction_timeout is reported as unavailable, and the connection is replaced', async () => {
-  const db = await openNotesDatabase((await removeAfterTest(newPostgres())).place, { poolSize: 1 });
+  const db = await openNotesTestDatabase((await removeAfterTest(newPostgres())).place, { poolSize: 1 });
   const { rows } = await sql`SELECT 1 FROM pg_settings WHERE name = 'transaction_timeout'`.execute(db);
   // Servers before version 17 lack `transaction_timeout`, so there the test raises the same error explicitly.
   const statements =
@@ -217,18 +217,18 @@ it('transaction_timeout is reported as unavailable, and the connection is replac
       : ["DO $$ BEGIN RAISE SQLSTATE '25P04'; END $$"];
 
   const slow = db.transaction().execute(async (tx) => {
-    await insertNote(tx, 'a');
+    await insertTestNote(tx, 'a');
     for (const text of statements) await sql.raw(text).execute(tx);
   });
 
   await expect(slow).rejects.toMatchObject({ code: 'unavailable', cause: { code: '25P04' } });
-  expect(await noteTextsOf(db)).toEqual([]);
+  expect(await selectTestNoteTexts(db)).toEqual([]);
 });
 
 it('a deadlock is retried', async () => {
   const meter = new Meter();
-  const db = await openNotesDatabase((await removeAfterTest(newPostgres())).place, { meter });
-  await Promise.all([insertNote(db, 'a'), insertNote(db, 'b')]);
+  const db = await openNotesTestDatabase((await removeAfterTest(newPostgres())).place, { meter });
+  await Promise.all([insertTestNote(db, 'a'), insertTestNote(db, 'b')]);
   const bothLocked = Promise.withResolvers<void>();
   let locked = 0;
   const lockInOrder = (...texts: string[]) =>
@@ -249,7 +249,7 @@ it('a deadlock is retried', async () => {
 });
 
 it('the statement timeout ends a slow query, but not a migration', async () => {
-  const db = await openNotesDatabase((await removeAfterTest(newPostgres())).place, {
+  const db = await openNotesTestDatabase((await removeAfterTest(newPostgres())).place, {
     statementTimeoutMs: 500,
   });
   const slow = sql`SELECT pg_sleep(0.7)`;
@@ -266,14 +266,14 @@ it.each([
 ])('the engine works behind PgBouncer %s', async (_, settings) => {
   const { url } = (await removeAfterTest(newPostgres())).place;
   const { place } = await removeAfterTest(startPgBouncer(url, settings));
-  const [first, second] = await Promise.all([openNotesDatabase(place), openNotesDatabase(place)]);
+  const [first, second] = await Promise.all([openNotesTestDatabase(place), openNotesTestDatabase(place)]);
   await Promise.all(
     [...'abcdefgh'].flatMap((text) => [
-      insertNote(first, text),
-      second.exclusively((tx) => insertNote(tx, `${text}2`)),
+      insertTestNote(first, text),
+      second.exclusively((tx) => insertTestNote(tx, `${text}2`)),
     ]),
   );
-  expect(await noteTextsOf(first)).toHaveLength(16);
+  expect(await selectTestNoteTexts(first)).toHaveLength(16);
   expect(first.status()).toMatchObject({ isReady: true, servers: [{ role: 'primary' }] });
   if (settings.length > 0) return;
   const { rows } = await sql`SELECT current_setting('statement_timeout') AS timeout`.execute(first);

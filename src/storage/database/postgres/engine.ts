@@ -10,9 +10,9 @@ import type {
 } from '../engine.ts';
 import { OutcomeUnknownError } from '../errors.ts';
 import { limits } from '../limits.ts';
-import type { ProcessConnectionsLease } from '../process-connections.ts';
+import type { RefCountedConnectionsHandle } from '../process-connections.ts';
 import { supersededAttemptError } from '../replaced-attempt.ts';
-import type { PermitHolder } from '../semaphore.ts';
+import type { SemaphorePermitHolder } from '../semaphore.ts';
 import { stripSqlLiteralsAndComments } from '../sql-text.ts';
 import type { PostgresHostGroup } from './cluster.ts';
 import type { PostgresConnection } from './connection.ts';
@@ -21,21 +21,21 @@ import type { ReadReplicaSelector } from './replicas.ts';
 import { ReservedConnection } from './reservation.ts';
 import {
   type SideEffectingSqlRoutine,
+  sideEffectingRoutinesQuery,
   usesSideEffectingRoutine,
-  writingRoutinesQuery,
 } from './routines.ts';
 import { defaultSessionSettings, type ServiceSessionSettings } from './scope.ts';
 import type { PostgresServerHandle } from './server.ts';
-import type { PostgresWakeSignals } from './signals.ts';
+import type { PostgresCrossInstanceNotifier } from './signals.ts';
 import { beginPostgresTransaction } from './transaction.ts';
 
 /** The connections to the hosts of one URL. Several services may share them. */
 export interface PostgresConnections {
   readonly cluster: PostgresHostGroup;
   readonly replicas: ReadReplicaSelector;
-  readonly signals: PostgresWakeSignals;
+  readonly signals: PostgresCrossInstanceNotifier;
   /** The `ServiceSessionSettings` of each `PostgresEngine` (one per service) that uses these connections. */
-  readonly holders: Set<PermitHolder>;
+  readonly holders: Set<SemaphorePermitHolder>;
   close(): Promise<void>;
 }
 
@@ -43,8 +43,8 @@ export interface PostgresConnections {
 export class PostgresEngine implements DatabaseEngine {
   readonly system = 'postgresql';
   readonly schema: string | undefined;
-  readonly signals: PostgresWakeSignals;
-  readonly #lease: ProcessConnectionsLease<PostgresConnections>;
+  readonly signals: PostgresCrossInstanceNotifier;
+  readonly #lease: RefCountedConnectionsHandle<PostgresConnections>;
   readonly #cluster: PostgresHostGroup;
   readonly #clock: Clock;
   readonly #replicas: ReadReplicaSelector;
@@ -52,7 +52,7 @@ export class PostgresEngine implements DatabaseEngine {
   #writingRoutines: readonly SideEffectingSqlRoutine[] = [];
 
   constructor(
-    lease: ProcessConnectionsLease<PostgresConnections>,
+    lease: RefCountedConnectionsHandle<PostgresConnections>,
     clock: Clock,
     scope = defaultSessionSettings,
   ) {
@@ -107,11 +107,11 @@ export class PostgresEngine implements DatabaseEngine {
   }
 
   async schemaChanged(): Promise<void> {
-    this.#writingRoutines = (await this.read(writingRoutinesQuery)).rows as SideEffectingSqlRoutine[];
+    this.#writingRoutines = (await this.read(sideEffectingRoutinesQuery)).rows as SideEffectingSqlRoutine[];
   }
 
   async #mayWrite(statement: SqlStatement): Promise<boolean> {
-    if (statement === writingRoutinesQuery || statement.bookkeeping !== undefined) return false;
+    if (statement === sideEffectingRoutinesQuery || statement.bookkeeping !== undefined) return false;
 
     // Another program may have added an SQL function, so the list of functions with side effects is reloaded.
     // While the server is down, the previous list is used.

@@ -13,7 +13,7 @@ export function classifyPostgresError(error: unknown): PostgresFailureKind {
   // A five-letter code does not prove that the error has a SQLSTATE: EPIPE has five letters too.
   if (!('severity' in error && 'code' in error)) return isNetworkError(error) ? 'connection' : 'statement';
   const code = String(error.code);
-  if (code === '40001' || code === '40P01' || isStatementOutdated(error)) return 'conflict';
+  if (code === '40001' || code === '40P01' || isStalePreparedStatementError(error)) return 'conflict';
   if (code === '25006') return 'read-only';
   // A wrong number of parameters is a protocol violation too, but does not end the session.
   if (code === '08P01' && error.severity === 'ERROR') return 'statement';
@@ -31,13 +31,13 @@ const outdated = new WeakSet<Error>();
  * the statement again may help if its result type has changed, its name is unknown, or its parameters no
  * longer fit the columns' types.
  */
-export function markStatementOutdated(error: Error): void {
+export function markStalePreparedStatementError(error: Error): void {
   const { code, routine } = error as { code?: unknown; routine?: unknown };
   if (routine === 'RevalidateCachedQuery' || /^(26000|42(804|883|725|846|P08))$/.test(String(code)))
     outdated.add(error);
 }
 
-export const isStatementOutdated = (error: unknown): boolean => outdated.has(error as Error);
+export const isStalePreparedStatementError = (error: unknown): boolean => outdated.has(error as Error);
 
 /** `pg` gives its own errors no codes. */
 const isNetworkError = (error: Error): boolean =>

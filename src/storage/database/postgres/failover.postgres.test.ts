@@ -1,12 +1,17 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { isOutcomeUnknown, sql } from '../index.ts';
-import { insertNote, noteTextsOf, openNotesDatabase, removeAfterTest } from '../testing/open.ts';
+import {
+  insertTestNote,
+  openNotesTestDatabase,
+  removeAfterTest,
+  selectTestNoteTexts,
+} from '../testing/open.ts';
 import { FaultyProxy, PostgresCluster } from '../testing/postgres/index.ts';
 
 it('writes follow a promoted replica: none is lost or doubled, and reads return to replicas', async () => {
   const cluster = await removeAfterTest(PostgresCluster.start({ replicas: 2 }));
   await cluster.primary.ask('CREATE USER app IN ROLE pg_read_all_stats; GRANT ALL ON SCHEMA public TO app');
-  const db = await openNotesDatabase({ url: cluster.place.url.replace('postgres@', 'app@') });
+  const db = await openNotesTestDatabase({ url: cluster.place.url.replace('postgres@', 'app@') });
   // Drop the unique constraint, which would hide a duplicated write.
   await sql`ALTER TABLE notes DROP CONSTRAINT notes_text_key`.execute(db);
   const outcomes = new Map<string, 'stored' | 'refused' | 'unknown'>();
@@ -20,7 +25,7 @@ it('writes follow a promoted replica: none is lost or doubled, and reads return 
         expect(error).toMatchObject({ code: 'unavailable' });
         return 'refused' as const;
       };
-      outcomes.set(text, await insertNote(db, text).then(() => 'stored' as const, onError));
+      outcomes.set(text, await insertTestNote(db, text).then(() => 'stored' as const, onError));
     }
   });
   const storesMore = () => expect.poll(() => stored().length).toBeGreaterThan(stored().length + 50);
@@ -41,7 +46,7 @@ it('writes follow a promoted replica: none is lost or doubled, and reads return 
     isRunning = false;
     await Promise.all(writers);
   }
-  const texts = await noteTextsOf(db);
+  const texts = await selectTestNoteTexts(db);
   expect(texts.filter((text) => outcomes.get(text) !== 'unknown').sort()).toEqual(stored().sort());
   expect(new Set(texts).size).toBe(texts.length);
   const select = db.replica().selectNoFrom(sql<number>`inet_server_port()`.as('port'));
@@ -55,9 +60,9 @@ it('a lost response to COMMIT is unknown after a crash or a failover, which reus
   onTestFinished(() => proxy.close());
   await primary.ask('CREATE USER app; GRANT ALL ON SCHEMA public TO app');
   const url = cluster.place.url.replace(primary.name, proxy.name).replace('postgres@', 'app@');
-  const db = await openNotesDatabase({ url });
+  const db = await openNotesTestDatabase({ url });
   // Without a crash, even an unprivileged user can determine the outcome of the commit.
-  await Promise.all([proxy.loseNextCommit('response'), insertNote(db, 'resolved')]);
+  await Promise.all([proxy.loseNextCommit('response'), insertTestNote(db, 'resolved')]);
   const crashBackend = async () => {
     const select = "SELECT pid FROM pg_stat_activity WHERE backend_type = 'walwriter'";
     const [row] = await primary.ask(select);
@@ -66,7 +71,7 @@ it('a lost response to COMMIT is unknown after a crash or a failover, which reus
     await expect.poll(() => primary.ask(restarted)).toHaveLength(1);
   };
   const crashed = proxy.loseNextCommit('response', crashBackend);
-  await expect(insertNote(db, 'a')).rejects.toSatisfy(isOutcomeUnknown);
+  await expect(insertTestNote(db, 'a')).rejects.toSatisfy(isOutcomeUnknown);
   await crashed;
 
   // The old primary goes silent, without closing a connection.
@@ -75,8 +80,8 @@ it('a lost response to COMMIT is unknown after a crash or a failover, which reus
     await primary.kill();
     await cluster.promote();
   });
-  await expect(insertNote(db, 'b')).rejects.toSatisfy(isOutcomeUnknown);
+  await expect(insertTestNote(db, 'b')).rejects.toSatisfy(isOutcomeUnknown);
   await promoted;
-  await insertNote(db, 'c');
-  expect(await noteTextsOf(db)).toEqual(['resolved', 'a', 'b', 'c']);
+  await insertTestNote(db, 'c');
+  expect(await selectTestNoteTexts(db)).toEqual(['resolved', 'a', 'b', 'c']);
 }, 40_000);

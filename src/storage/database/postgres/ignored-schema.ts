@@ -12,7 +12,7 @@ export interface ServiceTableOwner {
 }
 
 /** Whether migrations that are recorded under `owner` may have created tables of the service. */
-export function mayOwnServiceTables(
+export function mayMigrationsOwnServiceTables(
   { service, hasNoMigrations }: ServiceTableOwner,
   owner: string,
 ): boolean {
@@ -25,13 +25,13 @@ export function mayOwnServiceTables(
  * ignored `schema` in the URL. Such a release is recognized by its lack of migration checksums. This release
  * adds them next, which erases that evidence, so the result is stored.
  */
-export async function wasSchemaIgnored(
+export async function wasUrlSchemaParameterIgnored(
   engine: DatabaseEngine,
   schema: string,
   tenant: ServiceTableOwner,
 ): Promise<boolean> {
   const { service } = tenant;
-  const isOwn = (owner: string): boolean => mayOwnServiceTables(tenant, owner);
+  const isOwn = (owner: string): boolean => mayMigrationsOwnServiceTables(tenant, owner);
   const ownersIn = async (table: string, where = '', ...parameters: string[]): Promise<string[]> => {
     const select = { sql: `SELECT service FROM ${table} ${where}`, parameters };
     const { rows } = await engine.read(select).catch((error: { code?: string }) => {

@@ -24,7 +24,7 @@ const statusSql = `SELECT CASE WHEN ${transactionEpochSql} = $1 THEN pg_xact_sta
   pg_logical_emit_message(true, 'holdfast', '')`;
 
 /** Queries a transaction's outcome after the response to its COMMIT was lost. */
-export async function resolveLostCommit(commit: LostCommit): Promise<CommitOutcome> {
+export async function resolveUnknownCommitOutcome(commit: LostCommit): Promise<CommitOutcome> {
   const { clock } = commit;
   const endMs = retryDeadlineMs(clock);
 

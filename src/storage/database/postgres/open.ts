@@ -1,16 +1,16 @@
 import type { DatabaseEngine } from '../engine.ts';
 import { limits } from '../limits.ts';
-import type { ProcessConnections, ProcessConnectionsLease } from '../process-connections.ts';
-import type { PermitHolder } from '../semaphore.ts';
+import type { ProcessConnections, RefCountedConnectionsHandle } from '../process-connections.ts';
+import type { SemaphorePermitHolder } from '../semaphore.ts';
 import type { WarnOnce } from '../warnings.ts';
 import { PostgresHostGroup, type PostgresHostGroupOptions } from './cluster.ts';
 import { type PostgresConnections, PostgresEngine } from './engine.ts';
-import { type ServiceTableOwner, wasSchemaIgnored } from './ignored-schema.ts';
+import { type ServiceTableOwner, wasUrlSchemaParameterIgnored } from './ignored-schema.ts';
 import { ReadReplicaSelector } from './replicas.ts';
 import { ServiceSessionSettings } from './scope.ts';
 import type { PostgresServerHandle } from './server.ts';
 import { createServiceSchema, findServiceSchema } from './service-schema.ts';
-import { PostgresWakeSignals } from './signals.ts';
+import { PostgresCrossInstanceNotifier } from './signals.ts';
 import { schemaFromUrl } from './url.ts';
 
 export interface PostgresOptions extends PostgresHostGroupOptions, ServiceTableOwner {
@@ -34,7 +34,7 @@ export async function openPostgres(
   const engine = await openEngine(url, { ...options, ignoresSchema: true }, warn);
   let wasIgnored = false;
   try {
-    wasIgnored = await wasSchemaIgnored(engine, schema, options);
+    wasIgnored = await wasUrlSchemaParameterIgnored(engine, schema, options);
   } finally {
     if (!wasIgnored) await engine.close();
   }
@@ -72,7 +72,7 @@ async function leaseConnections(
   url: string,
   options: PostgresOptions,
   warn: WarnOnce,
-): Promise<ProcessConnectionsLease<PostgresConnections>> {
+): Promise<RefCountedConnectionsHandle<PostgresConnections>> {
   if (options.connections === undefined) {
     const value = await connect(url, options, warn);
     return { value, release: () => value.close() };
@@ -107,7 +107,7 @@ async function connect(
   options: PostgresHostGroupOptions,
   warn: WarnOnce,
 ): Promise<PostgresConnections> {
-  const holders = new Set<PermitHolder>();
+  const holders = new Set<SemaphorePermitHolder>();
   const cluster = new PostgresHostGroup(url, { ...options, holders });
   for (const name of cluster.servers[0]?.settings.ignored ?? []) {
     const effect = effects.get(name) ?? 'has no effect';
@@ -122,7 +122,7 @@ async function connect(
     throw error;
   }
 
-  const signals = new PostgresWakeSignals(cluster, options.clock);
+  const signals = new PostgresCrossInstanceNotifier(cluster, options.clock);
   const close = (): Promise<void> => {
     signals.close();
     return cluster.close();

@@ -2,7 +2,7 @@ import pg from 'pg';
 import type { Clock } from '../../../foundation/host/index.ts';
 import { limits } from '../limits.ts';
 import { retryDeadlineMs } from '../retry.ts';
-import { type PermitHolder, Semaphore } from '../semaphore.ts';
+import { Semaphore, type SemaphorePermitHolder } from '../semaphore.ts';
 import { quoteIdentifier } from '../sql-text.ts';
 import { parserForTypeOid } from './columns.ts';
 import { PostgresConnection } from './connection.ts';
@@ -20,12 +20,12 @@ export interface PoolOptions {
   readonly poolSize: number;
   readonly leaseConnectionsMax?: number | undefined;
   /** The services that share the pool. */
-  readonly holders?: ReadonlySet<PermitHolder> | undefined;
+  readonly holders?: ReadonlySet<SemaphorePermitHolder> | undefined;
   /** Uses the default schema, whatever the URL names. */
   readonly ignoresSchema?: boolean | undefined;
 }
 
-export interface AcquireOptions {
+export interface AcquireConnectionOptions {
   /**
    * Whether the caller skips the queue, and gets a connection beyond the pool's size if all connections are
    * in use.
@@ -82,7 +82,7 @@ export class ConnectionPool {
     isUrgent,
     waitMs,
     scope = defaultSessionSettings,
-  }: AcquireOptions = {}): Promise<PostgresConnection> {
+  }: AcquireConnectionOptions = {}): Promise<PostgresConnection> {
     const clock = this.#clock;
     const endMs = waitMs === undefined ? retryDeadlineMs(clock, limits.retryMsMax) : clock.nowMs() + waitMs;
     // An urgent statement is short and waits for no other service, so it does not count towards its service's

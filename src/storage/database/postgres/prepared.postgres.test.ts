@@ -3,19 +3,19 @@ import { openDatabase, sql } from '../index.ts';
 import { limits } from '../limits.ts';
 import {
   databaseTestHost,
-  insertNote,
-  noteTextsOf,
-  openNotesDatabase,
+  insertTestNote,
+  openNotesTestDatabase,
   removeAfterTest,
   selectRows,
+  selectTestNoteTexts,
 } from '../testing/open.ts';
 import { newPostgres, startPgBouncer } from '../testing/postgres/index.ts';
 
 /** A database with one connection, and another instance that changes its schema. */
 async function instances(options = {}) {
   const { place } = await removeAfterTest(newPostgres());
-  const db = await openNotesDatabase(place, { poolSize: 1, host: stoppedHost(), ...options });
-  const other = await openNotesDatabase(place);
+  const db = await openNotesTestDatabase(place, { poolSize: 1, host: stoppedHost(), ...options });
+  const other = await openNotesTestDatabase(place);
   return { place, db, change: (text) => selectRows(other, text) };
 }
 
@@ -43,14 +43,14 @@ it('a repeated statement is prepared once, and again when it has expired', async
       `SELECT generic_plans + custom_plans AS runs FROM pg_prepared_statements
         WHERE statement = '${textsSql}'`,
     );
-  await noteTextsOf(db);
+  await selectTestNoteTexts(db);
   const [{ name }] = await selectRows(
     db,
     `SELECT name FROM pg_prepared_statements WHERE statement = '${textsSql}'`,
   );
   time.ms += limits.preparedMs;
-  await noteTextsOf(db);
-  await noteTextsOf(db);
+  await selectTestNoteTexts(db);
+  await selectTestNoteTexts(db);
   expect(await selectRows(db, `SELECT 1 FROM pg_prepared_statements WHERE name = '${name}'`)).toEqual([]);
   const [only, ...others] = await runs();
   expect([only, others]).toEqual([{ runs: 2 }, []]);
@@ -81,7 +81,7 @@ it.each(Object.keys(ways))('a statement %s follows the migrations of another ins
     const { db, change } = await instances();
     const read = () =>
       ways[way](db, (on) => on.selectFrom('notes').selectAll().where('count', '=', 0).execute());
-    await insertNote(db, 'a');
+    await insertTestNote(db, 'a');
     expect([await read(), await read()]).toEqual(Array(2).fill([{ id: 1, text: 'a', count: 0 }]));
     await change(`ALTER TABLE notes ${migration}`);
     expect(await read()).toEqual([expected]);
@@ -96,7 +96,7 @@ it('a write is stored once after its prepared statement has become outdated', as
   expect(await insert('b')).toMatchObject({ text: 'b', title: null });
   await selectRows(db, 'DEALLOCATE ALL');
   await insert('c');
-  expect(await noteTextsOf(db)).toEqual(['a', 'b', 'c']);
+  expect(await selectTestNoteTexts(db)).toEqual(['a', 'b', 'c']);
 });
 
 it.each([
@@ -153,7 +153,7 @@ it('a transaction sees the code of an error that its input causes', async () => 
 
 it('a read that blocks does not hold up other executions of its statement', async () => {
   const { place, db } = await instances({ poolSize: 4 });
-  const locker = await openNotesDatabase(place);
+  const locker = await openNotesTestDatabase(place);
   const read = (lock) => sql`SELECT pg_advisory_xact_lock(${lock}::int), ${lock}::int AS lock`.execute(db);
   await read(0);
   const { blocked } = await locker.transaction().execute(async (tx) => {
@@ -164,19 +164,19 @@ it('a read that blocks does not hold up other executions of its statement', asyn
     return { blocked: first };
   });
   expect((await blocked).rows[0].lock).toBe(1);
-  expect(await noteTextsOf(db)).toEqual([]);
+  expect(await selectTestNoteTexts(db)).toEqual([]);
 });
 
 it('a prepared statement reports its own errors', async () => {
   const { db, change } = await instances();
   const find = (on, name) => sql`SELECT ${name}::text::regclass::text AS name`.execute(on);
-  await insertNote(db, 'a');
-  await expect(insertNote(db, 'a')).rejects.toMatchObject({ code: '23505' });
+  await insertTestNote(db, 'a');
+  await expect(insertTestNote(db, 'a')).rejects.toMatchObject({ code: '23505' });
   const both = db.transaction().execute((tx) => find(tx, 'notes').then(() => find(tx, 'missing')));
   await expect(both).rejects.toMatchObject({ code: '42P01' });
-  await noteTextsOf(db);
+  await selectTestNoteTexts(db);
   await change('DROP TABLE notes');
-  await expect(noteTextsOf(db)).rejects.toMatchObject({ code: '42P01' });
+  await expect(selectTestNoteTexts(db)).rejects.toMatchObject({ code: '42P01' });
 });
 
 it("the literal 'now' is evaluated each time", async () => {
@@ -189,8 +189,8 @@ it.each(['pgbouncer=true', 'statement_cache_size=0'])(
   '%s turns prepared statements off',
   async (parameter) => {
     const { place } = await removeAfterTest(newPostgres());
-    const db = await openNotesDatabase({ url: `${place.url}?${parameter}` }, { poolSize: 1 });
-    await noteTextsOf(db);
+    const db = await openNotesTestDatabase({ url: `${place.url}?${parameter}` }, { poolSize: 1 });
+    await selectTestNoteTexts(db);
     expect(await preparedIn(db)).toEqual([]);
   },
 );
@@ -200,10 +200,10 @@ it('behind PgBouncer no statement is prepared, and no signal is expected', async
   const pooler = await removeAfterTest(
     startPgBouncer(place.url, ['pool_mode = transaction', 'default_pool_size = 1']),
   );
-  const db = await openNotesDatabase(pooler.place);
+  const db = await openNotesTestDatabase(pooler.place);
   db.signals.listen('topic', () => {});
   await Promise.all(
-    Array.from({ length: 20 }, (_, n) => insertNote(db, `${n}`).then(() => noteTextsOf(db))),
+    Array.from({ length: 20 }, (_, n) => insertTestNote(db, `${n}`).then(() => selectTestNoteTexts(db))),
   );
   expect([await preparedIn(db), db.signals.isListening()]).toEqual([[], false]);
 });
@@ -223,7 +223,7 @@ it('a signal reaches the other instances, also after their connections were clos
   await expect.poll(send).toEqual(['listener']);
   await change(`SELECT pg_terminate_backend(pid) FROM pg_stat_activity
     WHERE datname = current_database() AND pid <> pg_backend_pid()`);
-  await noteTextsOf(listener);
+  await selectTestNoteTexts(listener);
   received.length = 0;
   await expect.poll(send).toEqual(['listener']);
 });

@@ -36,7 +36,7 @@ const valuesOf = (command: string | SqlStatement): string[] =>
  * after a failed BEGIN the server skips the statement, which would otherwise commit on its own
  * (PostgreSQL manual, "Message Flow", "Pipelining").
  */
-export class StatementQuery extends Query {
+export class SingleStatementPgQuery extends Query {
   readonly received: unknown[] = [];
   columns = RowConverter.none;
   /** The command tag, such as `INSERT 0 1`. */

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
 import { Meter } from '../../../foundation/telemetry/index.ts';
 import { type Database, sql } from '../index.ts';
-import { insertNote, type NotesTables, openNotesDatabase } from '../testing/open.ts';
+import { insertTestNote, type NotesTestTables, openNotesTestDatabase } from '../testing/open.ts';
 import { FaultyProxy, PostgresCluster, type PostgresServer } from '../testing/postgres/index.ts';
 import { PostgresServerHandle } from './server.ts';
 
@@ -15,7 +15,7 @@ beforeAll(async () => {
 });
 afterAll(() => cluster.remove());
 
-type Notes = Database<NotesTables>;
+type Notes = Database<NotesTestTables>;
 
 async function increment(db: Notes, text: string): Promise<number> {
   const update = db.updateTable('notes').set({ count: sql`count + 1` }).where('text', '=', text);
@@ -35,7 +35,7 @@ const read = (db: Notes, text: string, stalenessMsMax = 0) =>
 async function readAfterWrite(writer: Notes, reader: Notes, prefix: string): Promise<Set<number>> {
   const ports = new Set<number>();
   const client = async (text: string) => {
-    await insertNote(writer, text);
+    await insertTestNote(writer, text);
     for (let round = 0; round < 25; round++) {
       const written = await increment(writer, text);
       const { count, port } = await read(round % 2 === 0 ? reader : writer, text);
@@ -53,8 +53,8 @@ const stateOf = (db: Notes, { name }: { name: string }) =>
 it('a read never returns an older value while replay is paused on one replica, then on both', async () => {
   const meter = new Meter();
   const [writer, reader] = [
-    await openNotesDatabase(cluster.place),
-    await openNotesDatabase(cluster.place, { meter }),
+    await openNotesTestDatabase(cluster.place),
+    await openNotesTestDatabase(cluster.place, { meter }),
   ];
   onTestFinished(async () => void (await Promise.all([one.resumeReplay(), two.resumeReplay()])));
   await one.pauseReplay();
@@ -70,7 +70,7 @@ it('a read never returns an older value while replay is paused on one replica, t
       expect.objectContaining({ value: expect.toSatisfy((value) => value > 0) }),
     );
   }
-  expect(stateOf(await openNotesDatabase(cluster.place), one)?.lagBytes).toBeGreaterThan(1_000);
+  expect(stateOf(await openNotesTestDatabase(cluster.place), one)?.lagBytes).toBeGreaterThan(1_000);
 
   await Promise.all([one.resumeReplay(), two.resumeReplay()]);
   for (const { port } of [one, two])
@@ -79,9 +79,9 @@ it('a read never returns an older value while replay is paused on one replica, t
 });
 
 it('bounded staleness reads from a lagging replica, but only within its bound', async () => {
-  const writer = await openNotesDatabase(cluster.place);
-  await insertNote(writer, 'stale');
-  const db = await openNotesDatabase(cluster.place);
+  const writer = await openNotesTestDatabase(cluster.place);
+  await insertTestNote(writer, 'stale');
+  const db = await openNotesTestDatabase(cluster.place);
   const lsn = (await cluster.primary.ask('SELECT pg_current_wal_lsn() AS lsn'))[0]?.lsn;
   for (const replica of [one, two]) {
     await replica.until(`pg_last_wal_replay_lsn() >= '${lsn}'`);
@@ -95,8 +95,8 @@ it('bounded staleness reads from a lagging replica, but only within its bound', 
 });
 
 it('waiting reads share one request to the primary, and reads that may be stale need none', async () => {
-  await insertNote(await openNotesDatabase(cluster.place), 'shared');
-  const db = await openNotesDatabase(cluster.place);
+  await insertTestNote(await openNotesTestDatabase(cluster.place), 'shared');
+  const db = await openNotesTestDatabase(cluster.place);
   const requests = vi.spyOn(PostgresServerHandle.prototype, 'position');
   onTestFinished(() => requests.mockRestore());
   await read(db, 'shared', 60_000);
@@ -108,8 +108,8 @@ it('waiting reads share one request to the primary, and reads that may be stale 
 it('no read fails when a replica hangs or dies', async () => {
   const proxy = await FaultyProxy.start(one.url);
   onTestFinished(() => proxy.close());
-  const db = await openNotesDatabase({ url: cluster.place.url.replace(one.name, proxy.name) });
-  await insertNote(db, 'dead');
+  const db = await openNotesTestDatabase({ url: cluster.place.url.replace(one.name, proxy.name) });
+  await insertTestNote(db, 'dead');
   await expect.poll(() => read(db, 'dead')).toEqual({ count: 0, port: one.port });
   proxy.freeze();
   await Promise.all(Array.from({ length: 10 }, () => read(db, 'dead')));

@@ -4,7 +4,7 @@ import { limits } from '../limits.ts';
 import { retryDeadlineMs } from '../retry.ts';
 import { Semaphore } from '../semaphore.ts';
 import type { PostgresConnection } from './connection.ts';
-import type { AcquireOptions } from './pool.ts';
+import type { AcquireConnectionOptions } from './pool.ts';
 import type { ServiceSessionSettings } from './scope.ts';
 import type { PostgresServerHandle } from './server.ts';
 
@@ -56,7 +56,7 @@ export class ReservedConnection {
     };
   }
 
-  async acquire(_options?: AcquireOptions): Promise<PostgresConnection> {
+  async acquire(_options?: AcquireConnectionOptions): Promise<PostgresConnection> {
     const hasTurn = await this.#turn.acquire(retryDeadlineMs(this.#clock, limits.retryMsMax));
     const busy = 'The reserved connection is in use. Inside a transaction, query through its tx.';
     const problem = this.#endedBy ?? (hasTurn ? this.#connection.failure : new Error(busy));

@@ -5,7 +5,7 @@ import { stripSqlLiteralsAndComments } from '../sql-text.ts';
  * Selects the routines that may have side effects. Only a volatile function may write, and few of
  * PostgreSQL's built-in functions have an effect that must not be repeated.
  */
-export const writingRoutinesQuery: SqlStatement = {
+export const sideEffectingRoutinesQuery: SqlStatement = {
   sql: `WITH RECURSIVE writers (catalog, id, name) AS (
       SELECT 'pg_proc'::regclass, oid, proname FROM pg_proc
         WHERE provolatile = 'v' AND prorettype <> 'trigger'::regtype

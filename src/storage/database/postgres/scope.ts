@@ -1,7 +1,7 @@
 import pg from 'pg';
 import { hash32 } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import type { PermitHolder } from '../semaphore.ts';
+import type { SemaphorePermitHolder } from '../semaphore.ts';
 import { quoteIdentifier } from '../sql-text.ts';
 
 export interface ServiceSessionSettingsOptions {
@@ -19,7 +19,7 @@ export interface ServiceSessionSettingsOptions {
  * are applied again in each transaction, so they also work behind a pooler that switches sessions between
  * transactions.
  */
-export class ServiceSessionSettings implements PermitHolder {
+export class ServiceSessionSettings implements SemaphorePermitHolder {
   readonly permitsMax: number;
   readonly statementTimeoutMs: number | undefined;
   readonly settings: ReadonlyMap<string, string>;

@@ -5,13 +5,13 @@ import { limits } from '../limits.ts';
 import type { ServerAddress } from '../place.ts';
 import type { PostgresConnection } from './connection.ts';
 import type { WalPosition } from './core/positions.ts';
-import { classifyPostgresError, isStatementOutdated } from './errors.ts';
-import { type AcquireOptions, ConnectionPool, type PoolOptions } from './pool.ts';
+import { classifyPostgresError, isStalePreparedStatementError } from './errors.ts';
+import { type AcquireConnectionOptions, ConnectionPool, type PoolOptions } from './pool.ts';
 import type { QueryOptions } from './query.ts';
 import { type PostgresUrlSettings, parsePostgresUrlSettings } from './url.ts';
 
 /** The result of a health check. */
-export interface ServerHealth {
+export interface PostgresServerHealth {
   readonly mode: 'writable' | 'read-only' | 'standby';
   readonly systemId: string;
   readonly timelineId: number;
@@ -52,7 +52,7 @@ const healthSql = `SELECT
 
 const positionSql = `SELECT ${primaryLsnSql} AS lsn, ${primaryTimelineSql} AS timeline_id`;
 
-interface HealthRow extends Pick<ServerHealth, 'mode' | 'epoch'> {
+interface HealthRow extends Pick<PostgresServerHealth, 'mode' | 'epoch'> {
   readonly lsn: string;
   readonly timeline_id: number;
   readonly system_id: string;
@@ -63,7 +63,7 @@ export class PostgresServerHandle {
   readonly name: string;
   readonly settings: PostgresUrlSettings;
   /** Undefined while the server is down. */
-  health: ServerHealth | undefined;
+  health: PostgresServerHealth | undefined;
   /** Why the last health check failed. */
   error: unknown;
   readonly #clock: Clock;
@@ -124,7 +124,7 @@ export class PostgresServerHandle {
     return { timeline: `${systemId}/${row.timeline_id}`, lsn: BigInt(row.lsn), requestedAtMs };
   }
 
-  acquire(options?: AcquireOptions): Promise<PostgresConnection> {
+  acquire(options?: AcquireConnectionOptions): Promise<PostgresConnection> {
     return this.#pool.acquire(options).catch(throwTransient);
   }
 
@@ -162,7 +162,7 @@ export class PostgresServerHandle {
     const failure = classifyPostgresError(error);
     const isRefusedWriteInRead = failure === 'read-only' && !isWrite;
     if (failure === 'statement' || isRefusedWriteInRead) return error;
-    if (isStatementOutdated(error)) this.#pausePreparing();
+    if (isStalePreparedStatementError(error)) this.#pausePreparing();
     // Reconnect, so that the next health check sees the read-only setting that a new session gets.
     if (failure === 'read-only') this.#control.reset();
     return new DatabaseUnavailable(error, {

@@ -3,9 +3,9 @@
  * tells such a schema from any other of the same name, so that every command finds it without a setting.
  */
 import type { DatabaseEngine, TransactionSession } from '../engine.ts';
-import { historyTableSql } from '../migrations/history.ts';
+import { migrationHistoryTableSql } from '../migrations/history.ts';
 import { quoteIdentifier } from '../sql-text.ts';
-import { mayOwnServiceTables, type ServiceTableOwner } from './ignored-schema.ts';
+import { mayMigrationsOwnServiceTables, type ServiceTableOwner } from './ignored-schema.ts';
 import type { ServiceSessionSettingsOptions } from './scope.ts';
 
 type Schema = ServiceSessionSettingsOptions['schema'];
@@ -91,7 +91,7 @@ async function create(query: Query, service: string): Promise<Schema> {
   await query(`CREATE TABLE ${name}.${marker} ()`);
   // Create the migration history tables now. Otherwise the service's `search_path` would resolve to the
   // history tables in the default schema.
-  for (const [table, columns] of Object.entries(historyTableSql)) {
+  for (const [table, columns] of Object.entries(migrationHistoryTableSql)) {
     await query(`CREATE TABLE ${name}.${table} ${columns}`);
   }
   return find(query, service);
@@ -120,7 +120,7 @@ async function hasDataInDefaultSchema(
   for (const { name } of tables) {
     if (name === 'schema_versions') {
       const owners = await query('SELECT service FROM schema_versions');
-      if (owners.some(({ service }) => mayOwnServiceTables(tenant, String(service)))) return true;
+      if (owners.some(({ service }) => mayMigrationsOwnServiceTables(tenant, String(service)))) return true;
     } else {
       // Check the platform's tables too, because a service without earlier migrations may already have jobs,
       // events or keys there.

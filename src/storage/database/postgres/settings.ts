@@ -30,11 +30,11 @@ const assign = (name: string, value: string): string => `set_config('${name}', $
 const commandOf = (assignments: readonly string[]): string =>
   `SELECT WHERE ARRAY[${assignments.join(', ')}] IS NULL`;
 
-/** An expression for the values that `platformSettingsSql` takes. */
-export const initialSettingsSql: string = valuesOf(initialNames);
+/** An expression for the values that `applyPlatformSettingsSql` takes. */
+export const initialPostgresSettingsSql: string = valuesOf(initialNames);
 
 /** `overrides` replace the values that the connection began with. */
-export function platformSettingsSql(
+export function applyPlatformSettingsSql(
   initialValues: readonly string[],
   overrides: ReadonlyMap<string, string>,
 ): string {
@@ -45,6 +45,6 @@ export function platformSettingsSql(
   ]);
 }
 
-export const handlerSettingsSql: string = commandOf(
+export const restoreHandlerSettingsSql: string = commandOf(
   names.map((name, index) => assign(name, `(current_setting('${saved}')::text[])[${index + 1}]`)),
 );

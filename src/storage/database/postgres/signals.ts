@@ -1,6 +1,6 @@
 import { after, type Clock, type Timer } from '../../../foundation/host/index.ts';
 import { ignore } from '../../../foundation/std/index.ts';
-import type { InstanceWakeSignals } from '../engine.ts';
+import type { CrossInstanceNotifier } from '../engine.ts';
 import { limits } from '../limits.ts';
 import type { PostgresHostGroup } from './cluster.ts';
 import type { PostgresConnection } from './connection.ts';
@@ -12,7 +12,7 @@ const channel = 'holdfast';
  * NOTIFY is never part of a transaction that writes, because it holds a server-wide lock until the commit is
  * flushed.
  */
-export class PostgresWakeSignals implements InstanceWakeSignals {
+export class PostgresCrossInstanceNotifier implements CrossInstanceNotifier {
   readonly #cluster: PostgresHostGroup;
   readonly #clock: Clock;
   readonly #receivers = new Map<string, () => void>();

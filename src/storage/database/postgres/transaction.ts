@@ -13,13 +13,13 @@ import { stripSqlLiteralsAndComments } from '../sql-text.ts';
 import type { PostgresHostGroup } from './cluster.ts';
 import type { PostgresConnection } from './connection.ts';
 import { classifyPostgresError } from './errors.ts';
-import { resolveLostCommit } from './lost-commit.ts';
+import { resolveUnknownCommitOutcome } from './lost-commit.ts';
 import { TransactionSetupStatements } from './prologue.ts';
 import type { QueryPreamble } from './query.ts';
 import type { ReservedConnection } from './reservation.ts';
 import type { ServiceSessionSettings } from './scope.ts';
 import type { PostgresServerHandle } from './server.ts';
-import { handlerSettingsSql } from './settings.ts';
+import { restoreHandlerSettingsSql } from './settings.ts';
 
 /** The advisory lock of exclusive transactions. It must not change: earlier releases take it too. */
 const exclusiveLock = 4_023_985_117n;
@@ -286,7 +286,7 @@ class PostgresTransaction implements TransactionSession {
 
     // A rollback to the handler's savepoint restores the handler's session settings automatically.
     const hasPlatformSettings = needsPlatformSettings || this.#hasPlatformSettings;
-    if (!isPlatform && hasPlatformSettings && name !== 'ROLLBACK') commands.push(handlerSettingsSql);
+    if (!isPlatform && hasPlatformSettings && name !== 'ROLLBACK') commands.push(restoreHandlerSettingsSql);
     return commands;
   }
 
@@ -344,7 +344,7 @@ class PostgresTransaction implements TransactionSession {
     if (wasRolledBack && !isInternal) throw server.translate(error, { isWrite: true });
     if (this.#id === undefined) return;
 
-    const outcome = await resolveLostCommit({ ...this.#parts, id: this.#id });
+    const outcome = await resolveUnknownCommitOutcome({ ...this.#parts, id: this.#id });
     if (outcome === 'aborted') throw new DatabaseUnavailable(error, { isTransient: failure !== 'refused' });
     if (outcome === 'unknown') throw new OutcomeUnknownError(error);
   }

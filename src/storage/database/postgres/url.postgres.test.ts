@@ -2,14 +2,17 @@ import { execFileSync } from 'node:child_process';
 import { chownSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { openWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
+import { openTestDatabaseWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
 import { newPostgres, PostgresCluster, startPgBouncer } from '../testing/postgres/index.ts';
 
 it('the tables are in the schema that the URL names, which is created if necessary', async () => {
   const { url } = (await removeAfterTest(newPostgres())).place;
   const list = ['CREATE TABLE notes (body {json})'];
   for (const schema of ['public', 'Staging']) {
-    const db = await openWithMigrations({ url: `${url}?schema=${schema}&pool_timeout=1` }, list);
+    const db = await openTestDatabaseWithMigrations(
+      { url: `${url}?schema=${schema}&pool_timeout=1` },
+      list,
+    );
     await db.insertInto('notes').values({ body: schema }).execute();
     expect(await selectRows(db, `SELECT * FROM "${schema}".notes`)).toEqual([{ body: schema }]);
     expect(db.warnings).toEqual([expect.stringContaining('pool_timeout is not supported')]);
@@ -18,7 +21,7 @@ it('the tables are in the schema that the URL names, which is created if necessa
 
 it('a schema in the URL causes a warning behind a connection pooler', async () => {
   const { place } = await removeAfterTest(startPgBouncer((await removeAfterTest(newPostgres())).place.url));
-  const db = await openWithMigrations({ url: `${place.url}?schema=shop` }, []);
+  const db = await openTestDatabaseWithMigrations({ url: `${place.url}?schema=shop` }, []);
   expect(db.warnings).toEqual([expect.stringContaining('behind a pooler in transaction mode')]);
 });
 
@@ -28,7 +31,7 @@ it.each([
   ['?connection_limit=2', { poolSize: 3 }, 2],
 ])('the URL %j with the options %j pools %i connections', async (query, options, size) => {
   const { url } = (await removeAfterTest(newPostgres())).place;
-  const db = await openWithMigrations({ url: url + query }, [], options);
+  const db = await openTestDatabaseWithMigrations({ url: url + query }, [], options);
   await Promise.all(Array.from({ length: 12 }, () => selectRows(db, 'SELECT pg_sleep(0.02)')));
   const select = `SELECT count(*) FROM pg_stat_activity
     WHERE datname = current_database() AND backend_type = 'client backend'`;
@@ -37,7 +40,7 @@ it.each([
 
 it('TLS is used where it is demanded, and a failed verification says what to add', async () => {
   const { primary } = await removeAfterTest(PostgresCluster.start({ replicas: 0 }));
-  const open = (query) => openWithMigrations({ url: `${primary.url}?${query}` }, []);
+  const open = (query) => openTestDatabaseWithMigrations({ url: `${primary.url}?${query}` }, []);
   await expect(open('sslmode=require')).rejects.toThrow('set sslmode=disable');
   expect(await selectRows(await open('sslmode=prefer'), 'SHOW ssl')).toEqual([{ ssl: 'off' }]);
   const [key, certificate] = ['server.key', 'server.crt'].map((name) => join(primary.folder, name));

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { newSqlite } from '../testing/index.ts';
-import { openWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
+import { openTestDatabaseWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
 
 const tables = [
   'CREATE TABLE "my notes" (id {id}, text TEXT, UNIQUE (text))',
@@ -17,8 +17,8 @@ it.each([
   ["{json} NOT NULL DEFAULT '[]'", Array, /\[]/],
 ])('adds a column %s to a table with rows', async (column, type, fallback) => {
   const { place } = await removeAfterTest(newSqlite());
-  const older = await openWithMigrations(place, tables);
-  const newer = await openWithMigrations(place, [
+  const older = await openTestDatabaseWithMigrations(place, tables);
+  const newer = await openTestDatabaseWithMigrations(place, [
     ...tables,
     `ALTER TABLE "my notes" ADD COLUMN added ${column}`,
   ]);

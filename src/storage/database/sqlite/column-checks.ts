@@ -1,6 +1,6 @@
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { quoteIdentifier, quoteLiteral } from '../sql-text.ts';
-import { type CatalogColumn, sqliteColumnsSql } from '../values/catalog.ts';
+import { type DatabaseColumnMetadata, sqliteColumnsSql } from '../values/catalog.ts';
 import { columnTypePlaceholders } from '../values/types.ts';
 import type { WarnOnce } from '../warnings.ts';
 
@@ -31,7 +31,7 @@ const integerOf = (bits: number): Rule => [
  * Returns the rule that PostgreSQL would enforce for a column of an ordinary SQL type. Existing tables may
  * hold values that break it, so a violation only causes a warning.
  */
-function ordinaryRule({ type, isGenerated }: CatalogColumn): Rule | undefined {
+function ordinaryRule({ type, isGenerated }: DatabaseColumnMetadata): Rule | undefined {
   if (isGenerated) return undefined;
   if (/^(integer|int|int4)$/.test(type)) return integerOf(32);
   if (/^(smallint|int2)$/.test(type)) return integerOf(16);
@@ -83,7 +83,7 @@ export class SqliteColumnTypeChecks {
   install(): void {
     this.remove();
     const version = this.#schemaVersion.all()[0]?.schema_version;
-    const columns = this.#native.prepare(sqliteColumnsSql).all() as unknown as CatalogColumn[];
+    const columns = this.#native.prepare(sqliteColumnsSql).all() as unknown as DatabaseColumnMetadata[];
     for (const [table, own] of Map.groupBy(columns, (column) => column.table)) {
       if (table === 'schema_versions') continue;
       for (const event of ['INSERT', 'UPDATE']) {
@@ -117,7 +117,7 @@ export class SqliteColumnTypeChecks {
   }
 }
 
-function* checksFor(column: CatalogColumn, value: string, isChanged: string): Iterable<string> {
+function* checksFor(column: DatabaseColumnMetadata, value: string, isChanged: string): Iterable<string> {
   const name = `${column.table}.${column.name}`;
   const warning = (text: string): string => `holdfast_warn(${quoteLiteral(text)})`;
   if (column.isKey && !column.isGenerated) {
@@ -135,7 +135,7 @@ function* checksFor(column: CatalogColumn, value: string, isChanged: string): It
   yield `SELECT ${action} WHERE ${value} IS NOT NULL ${isChanged} AND NOT (${condition});`;
 }
 
-function checksOf(column: CatalogColumn, event: string): readonly string[] {
+function checksOf(column: DatabaseColumnMetadata, event: string): readonly string[] {
   const name = quoteIdentifier(column.name);
   return [
     ...checksFor(column, `NEW.${name}`, event === 'UPDATE' ? `AND NEW.${name} IS NOT OLD.${name}` : ''),

@@ -1,7 +1,7 @@
 import { DatabaseSync, type SQLInputValue, type StatementSync } from 'node:sqlite';
 import type { SqlStatement, StatementResult } from '../engine.ts';
 import { limits } from '../limits.ts';
-import { convertColumn } from '../values/results.ts';
+import { convertColumnValuesInPlace } from '../values/results.ts';
 import { sqliteDecoders } from '../values/types.ts';
 import { addColumnWithComputedDefault, isNonConstantDefaultError } from './add-column.ts';
 
@@ -79,7 +79,7 @@ function decode(rows: unknown[], statement: StatementSync): Omit<StatementResult
   // If several result columns have the same name, the row contains the value of the last such column.
   for (const [name, type] of new Map(statement.columns().map(({ name, type }) => [name, type]))) {
     const decoder = type === null ? undefined : sqliteDecoders.get(type);
-    if (decoder !== undefined) convertColumn(rows, name, decoder);
+    if (decoder !== undefined) convertColumnValuesInPlace(rows, name, decoder);
     else if (type === null) computed.push(name);
   }
   return { rows, computed };

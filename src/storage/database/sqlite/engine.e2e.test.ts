@@ -1,22 +1,27 @@
 import { execFileSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { idleTransactionAcceptance } from '../testing/acceptance.ts';
-import { insertNote, noteTextsOf, openNotesDatabase, removeAfterTest } from '../testing/open.ts';
+import {
+  insertTestNote,
+  openNotesTestDatabase,
+  removeAfterTest,
+  selectTestNoteTexts,
+} from '../testing/open.ts';
 import { newSqlite } from '../testing/place.ts';
 
 idleTransactionAcceptance('SQLite', newSqlite);
 
 it('a write gives up on a lock that stays held', async () => {
   const { place } = await removeAfterTest(newSqlite());
-  const [holder, other] = [await openNotesDatabase(place), await openNotesDatabase(place)];
+  const [holder, other] = [await openNotesTestDatabase(place), await openNotesTestDatabase(place)];
   await holder.exclusively(async (tx) => {
-    const busy = setInterval(() => noteTextsOf(tx), 100);
-    const writes = [insertNote(holder, 'a'), insertNote(other, 'b')];
+    const busy = setInterval(() => selectTestNoteTexts(tx), 100);
+    const writes = [insertTestNote(holder, 'a'), insertTestNote(other, 'b')];
     await Promise.all(writes.map((write) => expect(write).rejects.toMatchObject({ code: 'unavailable' })));
     clearInterval(busy);
   });
-  await insertNote(holder, 'c');
-  expect(await noteTextsOf(other)).toEqual(['c']);
+  await insertTestNote(holder, 'c');
+  expect(await selectTestNoteTexts(other)).toEqual(['c']);
 });
 
 it('a script survives the garbage collection of a database that it did not close', async () => {

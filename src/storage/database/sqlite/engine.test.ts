@@ -4,14 +4,19 @@ import { DatabaseSync, StatementSync } from 'node:sqlite';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { isOutcomeUnknown } from '../errors.ts';
 import { databaseAcceptance } from '../testing/acceptance.ts';
-import { insertNote, noteTextsOf, openNotesDatabase, removeAfterTest } from '../testing/open.ts';
+import {
+  insertTestNote,
+  openNotesTestDatabase,
+  removeAfterTest,
+  selectTestNoteTexts,
+} from '../testing/open.ts';
 import { newSqlite } from '../testing/place.ts';
 
 databaseAcceptance('SQLite', newSqlite);
 
 async function stage() {
   const { file } = (await removeAfterTest(newSqlite())).place as { file: string };
-  const [writer, reader] = [await openNotesDatabase({ file }), await openNotesDatabase({ file })];
+  const [writer, reader] = [await openNotesTestDatabase({ file }), await openNotesTestDatabase({ file })];
   onTestFinished(() => void vi.restoreAllMocks());
   return { file, writer, reader };
 }
@@ -29,20 +34,20 @@ it('only its owner may read the file; while it is locked, reads go on and writes
   for (const each of [file, `${file}-wal`]) expect(statSync(each).mode & 0o777).toBe(0o600);
   const other = new DatabaseSync(file);
   other.exec('BEGIN IMMEDIATE');
-  const write = insertNote(writer, 'a');
-  expect(await noteTextsOf(writer)).toEqual([]);
+  const write = insertTestNote(writer, 'a');
+  expect(await selectTestNoteTexts(writer)).toEqual([]);
   other.close();
   await write;
-  expect(await noteTextsOf(writer)).toEqual(['a']);
+  expect(await selectTestNoteTexts(writer)).toEqual(['a']);
 });
 
 it('a database in memory shows no uncommitted row', async () => {
-  const db = await openNotesDatabase({ file: ':memory:' });
+  const db = await openNotesTestDatabase({ file: ':memory:' });
   let read: Promise<string[]> | undefined;
   const failing = db.exclusively(async (tx) => {
-    await insertNote(tx, 'a');
-    read = noteTextsOf(db);
-    await insertNote(tx, 'a');
+    await insertTestNote(tx, 'a');
+    read = selectTestNoteTexts(db);
+    await insertTestNote(tx, 'a');
   });
   await expect(failing).rejects.toThrow(/unique/i);
   expect(await read).toEqual([]);
@@ -54,8 +59,8 @@ describe('a commit', () => {
     const disk = Promise.withResolvers<void>();
     const flushes = await flushesWith(() => disk.promise);
     let acknowledged = 0;
-    const writes = [...'abcdefgh'].map((text) => insertNote(writer, text).then(() => acknowledged++));
-    await expect.poll(() => noteTextsOf(reader)).toHaveLength(8);
+    const writes = [...'abcdefgh'].map((text) => insertTestNote(writer, text).then(() => acknowledged++));
+    await expect.poll(() => selectTestNoteTexts(reader)).toHaveLength(8);
     const settled = reader.settled().then(() => acknowledged++);
     await vi.waitFor(() => expect(flushes).toHaveBeenCalledTimes(2));
     expect(acknowledged).toBe(0);
@@ -74,7 +79,7 @@ describe('a commit', () => {
       });
     const [busyRecovery, cannotRead] = [261, 266];
     failsOnceWith(busyRecovery);
-    await insertNote(writer, 'a');
+    await insertTestNote(writer, 'a');
     failsOnceWith(cannotRead);
     await expect(reader.settled()).rejects.toMatchObject({ code: 'unavailable' });
   });
@@ -82,19 +87,23 @@ describe('a commit', () => {
   it('a commit whose flush fails has an unknown outcome, and is rewritten with the next', async () => {
     const { file, writer } = await stage();
     const flushes = await flushesWith(() => Promise.reject(new Error('EIO: i/o error, fdatasync')));
-    await expect(insertNote(writer, 'a')).rejects.toSatisfy(isOutcomeUnknown);
+    await expect(insertTestNote(writer, 'a')).rejects.toSatisfy(isOutcomeUnknown);
     expect(writer.status()).toMatchObject({ isReady: false, servers: [{ role: 'down' }] });
     flushes.mockResolvedValue();
     // An open read blocks the checkpoint.
     const other = new DatabaseSync(file);
     other.exec('BEGIN; SELECT * FROM notes');
-    await expect(insertNote(writer, 'b')).rejects.toSatisfy(isOutcomeUnknown);
+    await expect(insertTestNote(writer, 'b')).rejects.toSatisfy(isOutcomeUnknown);
     other.close();
-    await insertNote(writer, 'c');
+    await insertTestNote(writer, 'c');
     expect(writer.status().isReady).toBe(true);
     // The main file alone is what remains if the log never reached the disk.
     copyFileSync(file, `${file}-copy`);
     expect(flushes).toHaveBeenCalledTimes(1);
-    expect(await noteTextsOf(await openNotesDatabase({ file: `${file}-copy` }))).toEqual(['a', 'b', 'c']);
+    expect(await selectTestNoteTexts(await openNotesTestDatabase({ file: `${file}-copy` }))).toEqual([
+      'a',
+      'b',
+      'c',
+    ]);
   });
 });

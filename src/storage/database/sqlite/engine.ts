@@ -14,7 +14,7 @@ import type {
 import { DatabaseUnavailable, ForeignKeysEnforcedError, OutcomeUnknownError } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { classifyStatement } from '../operation.ts';
-import { inMemoryPath } from '../place.ts';
+import { sqliteInMemoryPath } from '../place.ts';
 import { Semaphore } from '../semaphore.ts';
 import { stripSqlLiteralsAndComments } from '../sql-text.ts';
 import type { WarnOnce } from '../warnings.ts';
@@ -25,7 +25,7 @@ import { WriteAheadLog } from './write-ahead-log.ts';
 
 /** Opens a file that all instances on this machine may share. */
 export async function openSqlite(file: string, clock: Clock, warn: WarnOnce): Promise<DatabaseEngine> {
-  if (file !== inMemoryPath) {
+  if (file !== sqliteInMemoryPath) {
     mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
     // The file may hold secrets, and SQLite gives its log the same mode. An existing file is not opened
     // here: closing a descriptor would drop the POSIX locks that this process holds on it.
@@ -78,7 +78,7 @@ class SqliteEngine implements DatabaseEngine {
     const pragmas = 'PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL; PRAGMA data_version;';
     await this.#whenFree(() => this.#writer.native.exec(pragmas));
     this.#checks = await this.#whenFree(() => new SqliteColumnTypeChecks(this.#writer.native, warn));
-    if (this.#file === inMemoryPath) return;
+    if (this.#file === sqliteInMemoryPath) return;
     const reader = new SqliteConnection(this.#file);
     this.#reader = reader;
     await this.#whenFree(() => reader.native.exec(pragmas));

@@ -33,7 +33,7 @@ const dialect = {
  * Whether a query that uses these `keys` can address the column. For example, `CamelCasePlugin` returns the
  * column `line_1` as `line1`, but does not convert `line1` back in queries.
  */
-export function isColumnReachableByKey(
+export function isColumnAddressableByRowKey(
   column: Names,
   keys: Names,
   plugins: readonly KyselyPlugin[],

@@ -49,7 +49,7 @@ const parsedTypes: readonly (readonly [RegExp, string | undefined])[] = [
 ];
 
 /** Runs the migrations in a temporary database on the server of `url`, and lists its columns. */
-export async function postgresColumns(
+export async function introspectPostgresColumns(
   owner: string,
   { migrations }: DatabaseDefinition,
   host: DatabaseClockAndRandom,

@@ -1,6 +1,6 @@
 import { sql } from 'kysely';
 import { type DatabaseDefinition, openDatabase } from '../open.ts';
-import { inMemoryPath } from '../place.ts';
+import { sqliteInMemoryPath } from '../place.ts';
 import type { DatabaseClockAndRandom } from '../retry.ts';
 import { columnTypePlaceholders } from '../values/types.ts';
 import { jsonColumnTypeScriptType, type TypedColumn } from './column.ts';
@@ -38,12 +38,15 @@ const ordinaryTypes: readonly (readonly [RegExp, string])[] = [
 ];
 
 /** Runs the migrations on an empty database in memory, and lists its columns. */
-export async function sqliteColumns(
+export async function introspectSqliteColumns(
   owner: string,
   { migrations }: DatabaseDefinition,
   host: DatabaseClockAndRandom,
 ): Promise<TypedColumn[]> {
-  const database = await openDatabase({ file: inMemoryPath }, { host, schema: { owner, migrations } });
+  const database = await openDatabase(
+    { file: sqliteInMemoryPath },
+    { host, schema: { owner, migrations } },
+  );
   try {
     const { rows } = await sql.raw<TypedColumn & { type: string }>(columnsSql).execute(database);
     return rows.map((column) => ({ ...column, type: typeOf(column.type) }));

@@ -1,5 +1,10 @@
 import { expect, test } from 'vitest';
-import { databaseTestHost, openWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
+import {
+  databaseTestHost,
+  openTestDatabaseWithMigrations,
+  removeAfterTest,
+  selectRows,
+} from '../testing/open.ts';
 import { askPostgres, newPostgres } from '../testing/postgres/index.ts';
 import { generateTableTypes } from './table-types.ts';
 
@@ -41,7 +46,7 @@ test('reads types from PostgreSQL where SQLite cannot run the migrations, and to
 }`);
   expect(await askPostgres("SELECT FROM pg_tables WHERE schemaname = 'public'", place.url)).toEqual([]);
 
-  const db = await openWithMigrations(place, migrations);
+  const db = await openTestDatabaseWithMigrations(place, migrations);
   const insert = `INSERT INTO notes (n, moods, tags, visits, big, price)
     VALUES ('1', '{calm}', '{a}', '{2020-01-01Z}', '{1}', 1.5) RETURNING moods, tags, visits, big, price`;
   expect(await selectRows(db, insert)).toEqual([

@@ -2,9 +2,9 @@ import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import type { DatabaseDefinition } from '../open.ts';
 import type { DatabaseClockAndRandom } from '../retry.ts';
 import type { TypedColumn } from './column.ts';
-import { isColumnReachableByKey, rowKeyForColumn } from './names.ts';
-import { postgresColumns } from './postgres-columns.ts';
-import { sqliteColumns } from './sqlite-columns.ts';
+import { isColumnAddressableByRowKey, rowKeyForColumn } from './names.ts';
+import { introspectPostgresColumns } from './postgres-columns.ts';
+import { introspectSqliteColumns } from './sqlite-columns.ts';
 
 export interface TableTypesOptions {
   readonly host: DatabaseClockAndRandom;
@@ -38,7 +38,7 @@ export async function generateTableTypes(
     lines.push(`  ${quoted(tableKey)}: {`);
     for (const column of columns) {
       const key = await rowKeyForColumn(column.name, plugins);
-      if (isColumnReachableByKey(column, { table: tableKey, name: key }, plugins)) {
+      if (isColumnAddressableByRowKey(column, { table: tableKey, name: key }, plugins)) {
         lines.push(`    ${quoted(key)}: ${typeOf(column)};`);
         continue;
       }
@@ -73,11 +73,11 @@ async function readColumns(
   definition: DatabaseDefinition,
   { host, postgres, fallback }: TableTypesOptions,
 ): Promise<TypedColumn[]> {
-  if (postgres !== undefined) return postgresColumns(owner, definition, host, postgres);
+  if (postgres !== undefined) return introspectPostgresColumns(owner, definition, host, postgres);
   try {
-    return await sqliteColumns(owner, definition, host);
+    return await introspectSqliteColumns(owner, definition, host);
   } catch (error) {
-    if (fallback !== undefined) return postgresColumns(owner, definition, host, fallback);
+    if (fallback !== undefined) return introspectPostgresColumns(owner, definition, host, fallback);
     const text =
       `The types come from running the migrations on SQLite: ${describeError(error)}\n` +
       'If they are written for PostgreSQL, add --postgres <url>.';

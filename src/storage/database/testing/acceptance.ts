@@ -4,19 +4,19 @@ import { describeError } from '../../../foundation/std/index.ts';
 import { type Migrations, sql, type Transaction } from '../index.ts';
 import { migrationsAcceptance } from './migrations-acceptance.ts';
 import {
-  insertNote,
-  type NotesTables,
-  notesMigrations,
-  noteTextsOf,
-  openNotesDatabase,
+  insertTestNote,
+  type NotesTestTables,
+  notesTestMigrations,
+  openNotesTestDatabase,
   removeAfterTest,
+  selectTestNoteTexts,
 } from './open.ts';
 import type { TestPlace } from './place.ts';
 
 /** Tests the behaviour that SQLite and PostgreSQL databases share. */
 export function databaseAcceptance(name: string, newPlace: () => Promise<TestPlace>): void {
   const place = async () => (await removeAfterTest(newPlace())).place;
-  const open = async () => openNotesDatabase(await place());
+  const open = async () => openNotesTestDatabase(await place());
 
   describe(`${name}: statements`, () => {
     it('statements keep any text and large numbers, and never reuse an id', async () => {
@@ -25,7 +25,7 @@ export function databaseAcceptance(name: string, newPlace: () => Promise<TestPla
       const count = Number.MAX_SAFE_INTEGER;
       for (const text of texts) await db.insertInto('notes').values({ text, count }).execute();
       const rows = await db.replica().selectFrom('notes').selectAll().orderBy('id').execute();
-      expect(await noteTextsOf(db.replica({ stalenessMsMax: 5_000 }) as never)).toEqual(texts);
+      expect(await selectTestNoteTexts(db.replica({ stalenessMsMax: 5_000 }) as never)).toEqual(texts);
       expect(rows).toEqual(texts.map((text, index) => ({ id: index + 1, text, count })));
       expect((await db.deleteFrom('notes').executeTakeFirst()).numDeletedRows).toBe(5n);
       const next = db.insertInto('notes').values({ text: 'a' }).returning('id');
@@ -37,12 +37,12 @@ export function databaseAcceptance(name: string, newPlace: () => Promise<TestPla
     it('lends a connection, on which each statement commits by itself', async () => {
       const db = await open();
       const failed = db.connection().execute(async (one) => {
-        await insertNote(one, 'a');
-        await one.transaction().execute((tx) => insertNote(tx, 'b'));
-        await insertNote(one, 'a');
+        await insertTestNote(one, 'a');
+        await one.transaction().execute((tx) => insertTestNote(tx, 'b'));
+        await insertTestNote(one, 'a');
       });
       await expect(failed).rejects.toThrow(/unique/i);
-      expect(await noteTextsOf(db)).toEqual(['a', 'b']);
+      expect(await selectTestNoteTexts(db)).toEqual(['a', 'b']);
     });
 
     it('rejects invalid SQL, multiple statements, raw BEGIN, replica writes and streaming', async () => {
@@ -50,27 +50,27 @@ export function databaseAcceptance(name: string, newPlace: () => Promise<TestPla
       await expect(sql`SELECT nothing FROM notes`.execute(db)).rejects.toThrow(/nothing/);
       await expect(sql`SELECT 1; DELETE FROM notes`.execute(db)).rejects.toThrow('multiple commands');
       await expect(sql`BEGIN`.execute(db)).rejects.toThrow('use transaction()');
-      await expect(insertNote(db.replica() as never, 'a')).rejects.toThrow('only reads');
+      await expect(insertTestNote(db.replica() as never, 'a')).rejects.toThrow('only reads');
       expect(() => db.replica({ stalenessMsMax: Number.NaN })).toThrow('0 or more');
       await expect(db.selectFrom('notes').selectAll().stream().next()).rejects.toThrow(
         'cannot be streamed',
       );
       await sql`VACUUM`.execute(db);
       await db.destroy();
-      await expect(noteTextsOf(db)).rejects.toThrow();
+      await expect(selectTestNoteTexts(db)).rejects.toThrow();
     });
 
     it('an error names the failed statement, without its parameters', async () => {
       const db = await open();
-      await insertNote(db, 'secret');
-      const error = await insertNote(db, 'secret').catch((thrown: unknown) => thrown);
+      await insertTestNote(db, 'secret');
+      const error = await insertTestNote(db, 'secret').catch((thrown: unknown) => thrown);
       expect(describeError(error)).toMatch(/unique.*in the statement insert into "notes"/i);
       expect(describeError(error)).not.toContain('secret');
       expect(error).toHaveProperty('code');
     });
 
     it('statements pass through plugins', async () => {
-      const db = await openNotesDatabase(await place(), { plugins: [new CamelCasePlugin()] });
+      const db = await openNotesTestDatabase(await place(), { plugins: [new CamelCasePlugin()] });
       const select = sql`SELECT 1 AS first_one`;
       expect((await db.exclusively((tx) => select.execute(tx))).rows).toEqual([{ firstOne: 1 }]);
     });
@@ -85,44 +85,44 @@ export function databaseAcceptance(name: string, newPlace: () => Promise<TestPla
 type NewPlace = () => Promise<TestPlace['place']>;
 
 function transactions(place: NewPlace): void {
-  const open = async () => openNotesDatabase(await place());
+  const open = async () => openNotesTestDatabase(await place());
 
   it('transactions take effect whole or not at all, even if the error is caught', async () => {
     const db = await open();
-    const run = (work: (tx: Transaction<NotesTables>) => Promise<unknown>) =>
-      db.transaction().execute((tx) => insertNote(tx, 'a').then(() => work(tx)));
+    const run = (work: (tx: Transaction<NotesTestTables>) => Promise<unknown>) =>
+      db.transaction().execute((tx) => insertTestNote(tx, 'a').then(() => work(tx)));
     await expect(run(() => Promise.reject(new Error('given up')))).rejects.toThrow('given up');
-    await expect(run((tx) => insertNote(tx, 'a'))).rejects.toThrow(/unique/i);
-    await expect(run((tx) => insertNote(tx, 'a').catch(() => {}))).rejects.toThrow(/unique/i);
+    await expect(run((tx) => insertTestNote(tx, 'a'))).rejects.toThrow(/unique/i);
+    await expect(run((tx) => insertTestNote(tx, 'a').catch(() => {}))).rejects.toThrow(/unique/i);
     const readOnly = db.transaction().setAccessMode('read only');
-    await expect(readOnly.execute((tx) => insertNote(tx, 'a'))).rejects.toThrow(/read-?only/);
-    expect(await noteTextsOf(db)).toEqual([]);
+    await expect(readOnly.execute((tx) => insertTestNote(tx, 'a'))).rejects.toThrow(/read-?only/);
+    expect(await selectTestNoteTexts(db)).toEqual([]);
     await run(async (tx) => {
-      expect([await noteTextsOf(tx), await noteTextsOf(db)]).toEqual([['a'], []]);
+      expect([await selectTestNoteTexts(tx), await selectTestNoteTexts(db)]).toEqual([['a'], []]);
     });
-    expect(await readOnly.execute(noteTextsOf)).toEqual(['a']);
+    expect(await readOnly.execute(selectTestNoteTexts)).toEqual(['a']);
   });
 
   it('transactions continue after a rollback to a savepoint', async () => {
     const db = await open();
     const tx = await db.startTransaction().execute();
-    await insertNote(tx, 'a');
+    await insertTestNote(tx, 'a');
     const saved = await tx.savepoint('before').execute();
-    await expect(insertNote(saved, 'a')).rejects.toThrow(/unique/i);
+    await expect(insertTestNote(saved, 'a')).rejects.toThrow(/unique/i);
     await saved.rollbackToSavepoint('before').execute();
-    await insertNote(tx, 'b');
+    await insertTestNote(tx, 'b');
     await tx.commit().execute();
-    expect(await noteTextsOf(db)).toEqual(['a', 'b']);
+    expect(await selectTestNoteTexts(db)).toEqual(['a', 'b']);
   });
 
   it.each(['transaction', 'exclusively'])(
     'transactions lose no update across instances: %s',
     async (how) => {
       const shared = await place();
-      const first = await openNotesDatabase(shared);
-      const second = await openNotesDatabase(shared);
-      await insertNote(first, 'a');
-      const increment = async (tx: Transaction<NotesTables>) => {
+      const first = await openNotesTestDatabase(shared);
+      const second = await openNotesTestDatabase(shared);
+      await insertTestNote(first, 'a');
+      const increment = async (tx: Transaction<NotesTestTables>) => {
         const { count } = await tx.selectFrom('notes').select('count').executeTakeFirstOrThrow();
         await tx
           .updateTable('notes')
@@ -144,22 +144,22 @@ function isolation(place: NewPlace): void {
   it.each(['snapshot', 'read uncommitted', 'repeatable read'] as const)(
     'a rejected transaction at the level %s leaves nothing behind',
     async (level) => {
-      const db = await openNotesDatabase(await place());
-      const work = (tx: Transaction<NotesTables>) =>
-        insertNote(tx, 'a').then(() => Promise.reject(new Error('given up')));
+      const db = await openNotesTestDatabase(await place());
+      const work = (tx: Transaction<NotesTestTables>) =>
+        insertTestNote(tx, 'a').then(() => Promise.reject(new Error('given up')));
       await expect(db.transaction().setIsolationLevel(level).execute(work)).rejects.toThrow('given up');
-      expect(await noteTextsOf(db)).toEqual([]);
+      expect(await selectTestNoteTexts(db)).toEqual([]);
     },
   );
 
   it('exclusive transactions see their predecessors, so they never overlap or repeat', async () => {
     const shared = await place();
-    const instances = [await openNotesDatabase(shared), await openNotesDatabase(shared)];
+    const instances = [await openNotesTestDatabase(shared), await openNotesTestDatabase(shared)];
     const seen: number[] = [];
-    const append = async (tx: Transaction<NotesTables>) => {
-      const { length } = await noteTextsOf(tx);
+    const append = async (tx: Transaction<NotesTestTables>) => {
+      const { length } = await selectTestNoteTexts(tx);
       seen.push(length);
-      await insertNote(tx, `${length}`);
+      await insertTestNote(tx, `${length}`);
     };
     await Promise.all([...instances, ...instances, ...instances].map((db) => db.exclusively(append)));
     expect(seen).toEqual([0, 1, 2, 3, 4, 5]);
@@ -167,30 +167,32 @@ function isolation(place: NewPlace): void {
 }
 
 function migrating(place: NewPlace): void {
-  const later: Migrations<NotesTables> = [
-    ...notesMigrations,
+  const later: Migrations<NotesTestTables> = [
+    ...notesTestMigrations,
     ["INSERT INTO notes (text) VALUES ('a')"],
-    (tx) => insertNote(tx, 'b'),
+    (tx) => insertTestNote(tx, 'b'),
   ];
 
   it('migrations run once when instances start together, and leave older instances working', async () => {
     const shared = await place();
-    const startAll = (list: Migrations<NotesTables>) =>
+    const startAll = (list: Migrations<NotesTestTables>) =>
       Promise.all(
-        [1, 2, 3, 4].map(() => openNotesDatabase(shared, { schema: { owner: 'test', migrations: list } })),
+        [1, 2, 3, 4].map(() =>
+          openNotesTestDatabase(shared, { schema: { owner: 'test', migrations: list } }),
+        ),
       );
-    const [older] = await startAll(notesMigrations);
+    const [older] = await startAll(notesTestMigrations);
     await startAll(later);
-    expect(await noteTextsOf(older as NonNullable<typeof older>)).toEqual(['a', 'b']);
-    expect(await noteTextsOf(await openNotesDatabase(shared))).toEqual(['a', 'b']);
+    expect(await selectTestNoteTexts(older as NonNullable<typeof older>)).toEqual(['a', 'b']);
+    expect(await selectTestNoteTexts(await openNotesTestDatabase(shared))).toEqual(['a', 'b']);
   });
 
   it('only the failed migration is rolled back, and each owner has its own version', async () => {
-    const db = await openNotesDatabase(await place());
+    const db = await openNotesTestDatabase(await place());
     const failing = db.migrate('test', [...later, ['DELETE FROM notes', 'CREATE TABEL x']]);
     await expect(failing).rejects.toThrow(/^Migration 4 of test failed.*syntax error/);
     await db.migrate('library', ['CREATE TABLE a (id {id})', 'CREATE TABLE b (id {id})']);
-    expect(await noteTextsOf(db)).toEqual(['a', 'b']);
+    expect(await selectTestNoteTexts(db)).toEqual(['a', 'b']);
     expect(await Promise.all(['test', 'library', 'none'].map((each) => db.schemaVersion(each)))).toEqual([
       3, 2, 0,
     ]);
@@ -200,18 +202,18 @@ function migrating(place: NewPlace): void {
 /** Tests the timeout of idle transactions. It is separate because it takes seconds. */
 export function idleTransactionAcceptance(name: string, newPlace: () => Promise<TestPlace>): void {
   it(`${name}: a transaction that hangs is rolled back, and the others go on`, async () => {
-    const db = await openNotesDatabase((await removeAfterTest(newPlace())).place);
+    const db = await openNotesTestDatabase((await removeAfterTest(newPlace())).place);
     const started = Promise.withResolvers<void>();
     const resumed = Promise.withResolvers<void>();
     const hanging = db.exclusively(async (tx) => {
-      await insertNote(tx, 'lost');
+      await insertTestNote(tx, 'lost');
       started.resolve();
       await resumed.promise;
     });
     await started.promise;
     const next = () =>
       db
-        .exclusively((tx) => insertNote(tx, 'kept'))
+        .exclusively((tx) => insertTestNote(tx, 'kept'))
         .then(
           () => true,
           () => false,
@@ -219,6 +221,6 @@ export function idleTransactionAcceptance(name: string, newPlace: () => Promise<
     await expect.poll(next).toBe(true);
     resumed.resolve();
     await expect(hanging).rejects.toMatchObject({ code: 'unavailable' });
-    expect(await noteTextsOf(db)).toEqual(['kept']);
+    expect(await selectTestNoteTexts(db)).toEqual(['kept']);
   });
 }

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import type { DatabasePlace, Migrations } from '../index.ts';
-import { openWithMigrations, selectRows } from './open.ts';
+import { openTestDatabaseWithMigrations, selectRows } from './open.ts';
 
 /** The migrations that release 0b06e541 applied to the databases in `migrations/testdata`. */
-export const releasedMigrations = [
+export const previousReleaseMigrations = [
   'CREATE TABLE prices (id {id}, cents INTEGER, is_sale BOOLEAN, note JSON)',
   `INSERT INTO prices (cents, is_sale, note) VALUES (5, TRUE, '{"a":1}')`,
 ] as const;
@@ -16,8 +16,8 @@ const [scale, extend] = [
 export function migrationsAcceptance(newPlace: () => Promise<DatabasePlace>): void {
   it('names a migration that was moved or edited, but ignores layout and comments', async () => {
     const place = await newPlace();
-    const db = await openWithMigrations(place, [...releasedMigrations, scale]);
-    const migrate = (...rest: Migrations) => db.migrate('test', [...releasedMigrations, ...rest]);
+    const db = await openTestDatabaseWithMigrations(place, [...previousReleaseMigrations, scale]);
+    const migrate = (...rest: Migrations) => db.migrate('test', [...previousReleaseMigrations, ...rest]);
     await expect(migrate(extend, scale)).rejects.toThrow(/reordered.* migration 3 what is now migration 4/);
     const edited = 'UPDATE prices SET cents = 100 * cents';
     const { message } = await migrate(edited, extend).catch((error) => error);
@@ -30,45 +30,53 @@ export function migrationsAcceptance(newPlace: () => Promise<DatabasePlace>): vo
 
   it('an older program starts on a newer schema, unless a migration is breaking', async () => {
     const place = await newPlace();
-    await openWithMigrations(place, [...releasedMigrations, extend, scale]);
-    expect(await (await openWithMigrations(place, releasedMigrations)).schemaVersion('test')).toBe(4);
-    await openWithMigrations(place, [...releasedMigrations, { up: extend, breaking: true }, scale]);
-    await expect(openWithMigrations(place, releasedMigrations)).rejects.toThrow('Migration 3 is breaking');
-    const older = await openWithMigrations(place, [...releasedMigrations, extend]);
+    await openTestDatabaseWithMigrations(place, [...previousReleaseMigrations, extend, scale]);
+    expect(
+      await (await openTestDatabaseWithMigrations(place, previousReleaseMigrations)).schemaVersion('test'),
+    ).toBe(4);
+    await openTestDatabaseWithMigrations(place, [
+      ...previousReleaseMigrations,
+      { up: extend, breaking: true },
+      scale,
+    ]);
+    await expect(openTestDatabaseWithMigrations(place, previousReleaseMigrations)).rejects.toThrow(
+      'Migration 3 is breaking',
+    );
+    const older = await openTestDatabaseWithMigrations(place, [...previousReleaseMigrations, extend]);
     await older.migrate('other', [{ up: [], breaking: true }]);
     await expect(older.checkMigrations('other', [])).rejects.toThrow('Migration 1 is breaking');
   });
 
   it('placeholders in strings are kept', async () => {
     const list = ['CREATE TABLE routes (path TEXT)', "INSERT INTO routes VALUES ('it''s /{id}/{date}')"];
-    const db = await openWithMigrations(await newPlace(), list);
+    const db = await openTestDatabaseWithMigrations(await newPlace(), list);
     expect(await selectRows(db, 'SELECT * FROM routes')).toEqual([{ path: "it's /{id}/{date}" }]);
   });
 
   it('a migration outside a transaction runs once when instances start together', async () => {
     const place = await newPlace();
     const up = ['CREATE INDEX CONCURRENTLY by_cents ON prices (cents)', scale, 'VACUUM'];
-    await expect(openWithMigrations(place, [...releasedMigrations, up])).rejects.toThrow(
+    await expect(openTestDatabaseWithMigrations(place, [...previousReleaseMigrations, up])).rejects.toThrow(
       'transaction: false',
     );
-    const list = [...releasedMigrations, { up, transaction: false }];
+    const list = [...previousReleaseMigrations, { up, transaction: false }];
     const [db] = await Promise.all([
-      openWithMigrations(place, list, { poolSize: 1 }),
-      openWithMigrations(place, list),
+      openTestDatabaseWithMigrations(place, list, { poolSize: 1 }),
+      openTestDatabaseWithMigrations(place, list),
     ]);
     expect(await selectRows(db, 'SELECT cents FROM prices')).toEqual([{ cents: 500 }]);
     await selectRows(db, 'DROP INDEX by_cents');
   });
 
   it('an entry that is not a migration is refused before any is applied', async () => {
-    const db = await openWithMigrations(await newPlace(), []);
+    const db = await openTestDatabaseWithMigrations(await newPlace(), []);
     for (const entry of [
       undefined,
       { up: scale, braking: true },
       { up: ['SET search_path = other', scale], transaction: false },
       { up: async () => {}, transaction: false },
     ]) {
-      await expect(db.migrate('test', [releasedMigrations[0], entry as never])).rejects.toThrow(
+      await expect(db.migrate('test', [previousReleaseMigrations[0], entry as never])).rejects.toThrow(
         /^Migration 2 of test/,
       );
     }
@@ -76,13 +84,13 @@ export function migrationsAcceptance(newPlace: () => Promise<DatabasePlace>): vo
   });
 }
 
-/** `place` holds the database that release 0b06e541 left after it applied `releasedMigrations`. */
+/** `place` holds the database that release 0b06e541 left after it applied `previousReleaseMigrations`. */
 export async function expectOldDatabaseAccepted(place: DatabasePlace, row: object): Promise<void> {
-  const db = await openWithMigrations(place, releasedMigrations);
+  const db = await openTestDatabaseWithMigrations(place, previousReleaseMigrations);
   expect(await selectRows(db, 'SELECT * FROM prices')).toEqual([{ id: 1, cents: 5, ...row }]);
-  await expect(openWithMigrations(place, [releasedMigrations[0], scale])).rejects.toThrow(
-    'Migration 2 of test was edited',
-  );
+  await expect(
+    openTestDatabaseWithMigrations(place, [previousReleaseMigrations[0], scale]),
+  ).rejects.toThrow('Migration 2 of test was edited');
   // Release 0b06e541 reads only this table, and rejects a version higher than its last migration.
   expect(await selectRows(db, 'SELECT * FROM schema_versions')).toEqual([{ service: 'test', version: 2 }]);
   expect(await selectRows(db, 'SELECT checksum FROM holdfast_migrations ORDER BY version')).toEqual([

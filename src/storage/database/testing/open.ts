@@ -14,22 +14,22 @@ import type { OpenOptions } from '../open.ts';
 
 export const databaseTestHost = nodeHost({ faultsAllowed: false });
 
-export interface NotesTables {
+export interface NotesTestTables {
   notes: { id: Generated<number>; text: string; count: Generated<number> };
 }
 
-export const notesMigrations: Migrations<NotesTables> = [
+export const notesTestMigrations: Migrations<NotesTestTables> = [
   'CREATE TABLE notes (id {id}, text TEXT NOT NULL UNIQUE, count BIGINT NOT NULL DEFAULT 0)',
 ];
 
 /** Opens a database with a table of notes, and closes it when the test ends. */
-export async function openNotesDatabase(
+export async function openNotesTestDatabase(
   place: DatabasePlace,
-  options: Partial<OpenOptions<NotesTables>> = {},
-): Promise<Database<NotesTables>> {
+  options: Partial<OpenOptions<NotesTestTables>> = {},
+): Promise<Database<NotesTestTables>> {
   const database = await openDatabase(place, {
     host: databaseTestHost,
-    schema: { owner: 'test', migrations: notesMigrations },
+    schema: { owner: 'test', migrations: notesTestMigrations },
     ...options,
   });
   onTestFinished(() => database.destroy());
@@ -37,7 +37,7 @@ export async function openNotesDatabase(
 }
 
 /** Opens a database with these migrations, and collects its warnings. */
-export async function openWithMigrations(
+export async function openTestDatabaseWithMigrations(
   place: DatabasePlace,
   list: Migrations,
   options: Partial<OpenOptions<AnyTables>> = {},
@@ -60,11 +60,13 @@ export async function removeAfterTest<T extends { remove(): Promise<void> }>(mad
   return resource;
 }
 
-type Writer = Pick<Database<NotesTables>, 'insertInto'>;
+type Writer = Pick<Database<NotesTestTables>, 'insertInto'>;
 
-export const insertNote = (db: Writer, text: string): Promise<unknown> =>
+export const insertTestNote = (db: Writer, text: string): Promise<unknown> =>
   db.insertInto('notes').values({ text }).execute();
 
-export async function noteTextsOf(db: Pick<Database<NotesTables>, 'selectFrom'>): Promise<string[]> {
+export async function selectTestNoteTexts(
+  db: Pick<Database<NotesTestTables>, 'selectFrom'>,
+): Promise<string[]> {
   return (await db.selectFrom('notes').select('text').orderBy('id').execute()).map(({ text }) => text);
 }

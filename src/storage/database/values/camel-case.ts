@@ -1,11 +1,11 @@
 import type { CamelCasePluginOptions, KyselyPlugin } from 'kysely';
 import type { WarnOnce } from '../warnings.ts';
-import type { ColumnCatalog } from './catalog.ts';
+import type { ColumnMetadataCache } from './catalog.ts';
 
 /** Warns if `CamelCasePlugin` would rename the keys inside stored JSON when it is read. */
 export function warnOfRenamedJsonKeys(
   plugins: readonly KyselyPlugin[],
-  catalog: ColumnCatalog,
+  catalog: ColumnMetadataCache,
   warn: WarnOnce,
 ): void {
   if (!plugins.some(renamesNestedKeys)) return;

@@ -1,6 +1,6 @@
 import type { DatabaseEngine, SqlStatement, StatementResult } from '../engine.ts';
 
-export interface CatalogColumn {
+export interface DatabaseColumnMetadata {
   readonly table: string;
   readonly name: string;
   /** The declared type, in lower case. */
@@ -24,11 +24,11 @@ export const sqliteColumnsSql = `SELECT t.name AS "table", c.name, lower(c.type)
  * file is first recognized by its missing migration checksums, but the first start of a newer release adds
  * those checksums.
  */
-export const floatBindingMarkerTable = 'holdfast_float_parameters';
+export const legacyFloatParametersTableName = 'holdfast_float_parameters';
 
 const sqliteCatalogSql = `${sqliteColumnsSql}
-  UNION ALL SELECT '${floatBindingMarkerTable}', '', '', NULL, 0, 0, 0 FROM sqlite_master
-  WHERE name = '${floatBindingMarkerTable}' OR name = 'schema_versions'
+  UNION ALL SELECT '${legacyFloatParametersTableName}', '', '', NULL, 0, 0, 0 FROM sqlite_master
+  WHERE name = '${legacyFloatParametersTableName}' OR name = 'schema_versions'
     AND NOT EXISTS (SELECT 1 FROM sqlite_master WHERE name = 'holdfast_migrations')`;
 
 /**
@@ -44,9 +44,9 @@ const postgresColumnsSql = `SELECT "table", attname AS name,
     AND relkind IN ('r', 'p', 'v', 'm', 'f') AND nspname <> 'pg_catalog' AND "table" IS NOT NULL`;
 
 /** The columns of a database, as of its opening, its last migration, or the last DDL of this instance. */
-export class ColumnCatalog {
+export class ColumnMetadataCache {
   /** By table name in lower case. The map is replaced, never changed. */
-  tables: ReadonlyMap<string, readonly CatalogColumn[]> = new Map();
+  tables: ReadonlyMap<string, readonly DatabaseColumnMetadata[]> = new Map();
   readonly #sql: string;
 
   constructor(system: DatabaseEngine['system']) {
@@ -58,15 +58,15 @@ export class ColumnCatalog {
    * for 5, and its program may rely on 5 / 2 being 2.5, so numbers are still bound that way.
    */
   get bindsFloats(): boolean {
-    return this.tables.has(floatBindingMarkerTable);
+    return this.tables.has(legacyFloatParametersTableName);
   }
 
   async load(query: (statement: SqlStatement) => Promise<StatementResult>): Promise<void> {
     const { rows } = await query({ sql: this.#sql, parameters: [] });
-    this.tables = Map.groupBy(rows as CatalogColumn[], ({ table }) => table.toLowerCase());
+    this.tables = Map.groupBy(rows as DatabaseColumnMetadata[], ({ table }) => table.toLowerCase());
   }
 
-  column(table: string, name: string): CatalogColumn | undefined {
+  column(table: string, name: string): DatabaseColumnMetadata | undefined {
     const wanted = name.toLowerCase();
     return this.tables.get(table.toLowerCase())?.find((column) => column.name.toLowerCase() === wanted);
   }
@@ -75,7 +75,7 @@ export class ColumnCatalog {
    * Returns the columns that a statement names together with their table. `outline` is the statement as
    * `stripSqlLiteralsAndComments` returns it.
    */
-  namedIn(outline: string): readonly CatalogColumn[] {
+  namedIn(outline: string): readonly DatabaseColumnMetadata[] {
     const words = new Set(outline.match(/\w+/g));
     return [...words, ...(outline.match(/\w+\.\w+/g) ?? [])]
       .flatMap((word) => this.tables.get(word) ?? [])

@@ -26,17 +26,17 @@ import {
 } from 'kysely';
 import type { DatabaseEngine } from '../engine.ts';
 import type { WarnOnce } from '../warnings.ts';
-import type { CatalogColumn, ColumnCatalog } from './catalog.ts';
+import type { ColumnMetadataCache, DatabaseColumnMetadata } from './catalog.ts';
 import { serializeJsonColumn } from './parameters.ts';
 import { columnTypePlaceholders } from './types.ts';
 
 /** Extends Kysely's compiler where the same query would mean different things on the two databases. */
 function portable(Base: new () => DefaultQueryCompiler, system: DatabaseEngine['system']) {
   return class extends Base {
-    readonly #catalog: ColumnCatalog;
+    readonly #catalog: ColumnMetadataCache;
     readonly #warn: WarnOnce;
 
-    constructor(catalog: ColumnCatalog, warn: WarnOnce) {
+    constructor(catalog: ColumnMetadataCache, warn: WarnOnce) {
       super();
       this.#catalog = catalog;
       this.#warn = warn;
@@ -76,7 +76,7 @@ function portable(Base: new () => DefaultQueryCompiler, system: DatabaseEngine['
       super.visitColumnUpdate({ ...node, value: this.#assigned(node.value, column) });
     }
 
-    #assigned(node: OperationNode, column: CatalogColumn | undefined): OperationNode {
+    #assigned(node: OperationNode, column: DatabaseColumnMetadata | undefined): OperationNode {
       if (column === undefined) return node;
       // For a column that only some rows of an INSERT have, Kysely sends NULL to SQLite, not the default.
       if (DefaultInsertValueNode.is(node) && column.fallback) return RawNode.createWithSql(column.fallback);
@@ -98,8 +98,8 @@ function portable(Base: new () => DefaultQueryCompiler, system: DatabaseEngine['
 
 function differenceOf(
   value: unknown,
-  { type, isGenerated }: CatalogColumn,
-  { bindsFloats }: ColumnCatalog,
+  { type, isGenerated }: DatabaseColumnMetadata,
+  { bindsFloats }: ColumnMetadataCache,
 ): string | undefined {
   if (isGenerated) return 'is an {id}, for which PostgreSQL refuses a value: leave it out.';
   const isBoundAsFloat = bindsFloats || !Number.isSafeInteger(value);
@@ -138,7 +138,7 @@ function targetOf(stack: readonly OperationNode[]): string {
 }
 
 export const queryCompilers: Readonly<
-  Record<DatabaseEngine['system'], new (catalog: ColumnCatalog, warn: WarnOnce) => QueryCompiler>
+  Record<DatabaseEngine['system'], new (catalog: ColumnMetadataCache, warn: WarnOnce) => QueryCompiler>
 > = {
   sqlite: portable(SqliteQueryCompiler, 'sqlite'),
   postgresql: portable(PostgresQueryCompiler, 'postgresql'),

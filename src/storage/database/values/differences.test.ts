@@ -1,9 +1,9 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { sql } from '../index.ts';
-import { openWithMigrations, selectRows } from '../testing/open.ts';
+import { openTestDatabaseWithMigrations, selectRows } from '../testing/open.ts';
 
 const open = (options = {}) =>
-  openWithMigrations(
+  openTestDatabaseWithMigrations(
     { file: ':memory:' },
     [
       `CREATE TABLE t (id {id}, text TEXT, n INTEGER, code VARCHAR(2),
@@ -42,7 +42,7 @@ it.each([
 it.each(['BOOLEAN', 'TIMESTAMP', 'JSONB', 'BLOB', 'NUMERIC(9,2)', 'REAL', 'SERIAL', 'CHAR(2)', 'UUID'])(
   'a column of type %s is warned about',
   async (type) => {
-    const db = await openWithMigrations({ file: ':memory:' }, [`CREATE TABLE t (c ${type})`]);
+    const db = await openTestDatabaseWithMigrations({ file: ':memory:' }, [`CREATE TABLE t (c ${type})`]);
     await selectRows(db, 'INSERT INTO t VALUES (NULL)');
     expect(db.warnings).toEqual([expect.stringContaining(`t.c is ${type}`)]);
   },

@@ -8,7 +8,7 @@ import {
   usesPlatformTables,
 } from '../sql-text.ts';
 import type { WarnOnce } from '../warnings.ts';
-import type { CatalogColumn, ColumnCatalog } from './catalog.ts';
+import type { ColumnMetadataCache, DatabaseColumnMetadata } from './catalog.ts';
 import { columnTypePlaceholders, isTimestampText } from './types.ts';
 
 const selectedCondition =
@@ -52,13 +52,13 @@ const integerBits: ReadonlyMap<string, number> = new Map(
 );
 
 /** Warns, on SQLite, about statements that would give another result on PostgreSQL. */
-export class PostgresDifferenceChecker {
-  readonly #catalog: ColumnCatalog;
+export class SqlPortabilityChecker {
+  readonly #catalog: ColumnMetadataCache;
   readonly #warn: WarnOnce;
   /** How often each statement has been checked. The checks are for development, and must stay cheap. */
   readonly #checks = new Map<string, { count: number }>();
 
-  constructor(catalog: ColumnCatalog, warn: WarnOnce) {
+  constructor(catalog: ColumnMetadataCache, warn: WarnOnce) {
     this.#catalog = catalog;
     this.#warn = warn;
   }
@@ -103,7 +103,7 @@ export class PostgresDifferenceChecker {
   /** PostgreSQL converts a parameter to the type of the column beside it. SQLite takes it as it is. */
   *#inOperands(
     outline: string,
-    columns: readonly CatalogColumn[],
+    columns: readonly DatabaseColumnMetadata[],
     parameters: readonly unknown[],
   ): Iterable<string> {
     for (const { 1: name, 2: operator, index } of outline.matchAll(/(\w+) ?([-+*/]|[<>!=]+|in \() ?\?/g)) {
@@ -120,7 +120,7 @@ export class PostgresDifferenceChecker {
 
   *#inOrder(
     outline: string,
-    columns: readonly CatalogColumn[],
+    columns: readonly DatabaseColumnMetadata[],
     rows: readonly Record<string, unknown>[],
   ): Iterable<string> {
     const terms = /\border by (.*?)(?: limit |\)|$)/.exec(outline)?.[1]?.split(',') ?? [];
@@ -142,7 +142,7 @@ export class PostgresDifferenceChecker {
 
   *#inComputed(
     outline: string,
-    columns: readonly CatalogColumn[],
+    columns: readonly DatabaseColumnMetadata[],
     names: readonly string[],
     rows: readonly Record<string, unknown>[],
   ) {

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { sql } from '../index.ts';
-import { openWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
+import { openTestDatabaseWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
 import { newPostgres } from '../testing/postgres/index.ts';
 
 const migrations = [
@@ -11,7 +11,10 @@ const migrations = [
 
 async function both(list = migrations) {
   const { place } = await removeAfterTest(newPostgres());
-  return [await openWithMigrations({ file: ':memory:' }, list), await openWithMigrations(place, list)];
+  return [
+    await openTestDatabaseWithMigrations({ file: ':memory:' }, list),
+    await openTestDatabaseWithMigrations(place, list),
+  ];
 }
 
 const text = fc.string({ unit: 'binary' }).map((each) => each.replaceAll('\0', ''));
@@ -164,7 +167,7 @@ it('any value in any column is stored alike, or SQLite refuses it or warns', asy
     ).catch(() => 'refused');
   for (const name of Object.keys(values)) {
     for (const value of odd) {
-      const sqlite = await openWithMigrations({ file: ':memory:' }, migrations);
+      const sqlite = await openTestDatabaseWithMigrations({ file: ':memory:' }, migrations);
       const stored = await store(sqlite, name, value);
       if (stored === 'refused' || sqlite.warnings.length > 0) continue;
       expect.soft(stored, `${name}: ${String(value)}`).toEqual(await store(postgres, name, value));

@@ -1,10 +1,10 @@
 import type { DatabaseEngine, StatementResult } from '../engine.ts';
 import { stripSqlLiteralsAndComments } from '../sql-text.ts';
-import type { CatalogColumn, ColumnCatalog } from './catalog.ts';
+import type { ColumnMetadataCache, DatabaseColumnMetadata } from './catalog.ts';
 import { SqlSelectListAnalyzer } from './select-list.ts';
 import { sqliteDecoders } from './types.ts';
 
-export function convertColumn(
+export function convertColumnValuesInPlace(
   rows: readonly unknown[],
   name: string,
   convert: (value: unknown) => unknown,
@@ -19,7 +19,7 @@ export function convertComputedColumns(
   { rows, computed = [] }: StatementResult,
   sql: string,
   system: DatabaseEngine['system'],
-  catalog: ColumnCatalog,
+  catalog: ColumnMetadataCache,
 ): void {
   if (computed.length === 0 || rows.length === 0) return;
   if (system === 'sqlite' && !/\b(min|max|coalesce)\s*\(/i.test(sql)) return;
@@ -29,7 +29,7 @@ export function convertComputedColumns(
   if (system === 'postgresql') {
     for (const name of computed) {
       if (isComputedFromIntegers(list.sourceOf(name), list, catalog))
-        convertColumn(rows, name, parseNumber);
+        convertColumnValuesInPlace(rows, name, parseNumberWithoutRounding);
     }
     return;
   }
@@ -38,7 +38,7 @@ export function convertComputedColumns(
     const name = computed.find((each) => each.toLowerCase() === alias);
     const types = new Set(columnsOf(source, list, catalog).map(({ type }) => type));
     const decode = types.size === 1 ? sqliteDecoders.get([...types].join()) : undefined;
-    if (name !== undefined && decode !== undefined) convertColumn(rows, name, decode);
+    if (name !== undefined && decode !== undefined) convertColumnValuesInPlace(rows, name, decode);
   }
 }
 
@@ -49,7 +49,7 @@ export function convertComputedColumns(
 function isComputedFromIntegers(
   source: string,
   list: SqlSelectListAnalyzer,
-  catalog: ColumnCatalog,
+  catalog: ColumnMetadataCache,
 ): boolean {
   // Only SUM, AVG, ROUND and decimal literals turn integers into NUMERIC. Any other NUMERIC, such as the
   // result of another function, is treated as a decimal.
@@ -66,13 +66,13 @@ function isComputedFromIntegers(
 function columnsOf(
   reference: string,
   list: SqlSelectListAnalyzer,
-  catalog: ColumnCatalog,
-): readonly CatalogColumn[] {
+  catalog: ColumnMetadataCache,
+): readonly DatabaseColumnMetadata[] {
   const [name = '', qualifier] = reference.split('.').reverse();
   const tables = qualifier ? list.tablesOf(qualifier) : [];
   const scope = tables.length > 0 ? tables.join(' ') : list.outline;
 
-  const isNamed = (column: CatalogColumn): boolean =>
+  const isNamed = (column: DatabaseColumnMetadata): boolean =>
     column.name.toLowerCase().replaceAll(/\W/g, '_') === name;
   return catalog.namedIn(`${scope} ${name}`).filter(isNamed);
 }
@@ -82,7 +82,7 @@ const selection =
   /(?:select|returning|,) ?(?:(?:min|max|coalesce) ?\( ?)+((?:\w+\.)?\w+)[\w ,.?')]*?\) as (\w+)/g;
 
 /** Refuses an integer that would be rounded, as `node:sqlite` does. */
-export function parseNumber(text: unknown): number {
+export function parseNumberWithoutRounding(text: unknown): number {
   const value = Number(text);
   if (!(Math.abs(value) > Number.MAX_SAFE_INTEGER)) return value;
   throw new RangeError(`${text} is too large to be represented as a JavaScript number: cast it to TEXT.`);

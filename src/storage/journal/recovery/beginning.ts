@@ -3,11 +3,11 @@ import { segmentFileName, snapshotFileName } from '../names.ts';
 import type { JournalLocation } from '../place.ts';
 import type { DiskCoroutine } from '../steps.ts';
 import { verifySnapshot } from './snapshot.ts';
-import type { InspectedSegment } from './survey.ts';
+import type { InspectedJournalSegment } from './survey.ts';
 import { replayRecords } from './walk.ts';
 
 /** Where a replay starts: at a snapshot, or at the empty state. */
-export type ReplayStart =
+export type JournalReplayStart =
   | {
       readonly kind: 'found';
       readonly position: number;
@@ -27,13 +27,13 @@ export type ReplayStart =
  * records from position 0 are. So if those records exist without it, no snapshot at position 0 was ever
  * written.
  */
-export function* chooseReplayStart(
+export function* chooseJournalReplayStart(
   place: JournalLocation,
-  segments: readonly InspectedSegment[],
+  segments: readonly InspectedJournalSegment[],
   snapshots: readonly number[],
-): DiskCoroutine<ReplayStart> {
+): DiskCoroutine<JournalReplayStart> {
   const damage: Damage[] = [];
-  let beginning: ReplayStart = { kind: 'found', position: 0, chunks: undefined, damage };
+  let beginning: JournalReplayStart = { kind: 'found', position: 0, chunks: undefined, damage };
   for (const position of [...snapshots].reverse()) {
     const verdict = yield* verifySnapshot(place, position);
     if (verdict.kind === 'newer') return { kind: 'newer', name: snapshotFileName(position) };
@@ -56,7 +56,7 @@ export function* chooseReplayStart(
 }
 
 /** Reports damage if the first records are gone and no snapshot replaces them. */
-function missingSnapshot([first]: readonly InspectedSegment[]): Damage | undefined {
+function missingSnapshot([first]: readonly InspectedJournalSegment[]): Damage | undefined {
   if (first?.kind !== 'begun' || first.first === 0) return undefined;
   const file = segmentFileName(first.number);
   const what = `records 0 to ${first.first - 1} are missing before it, and no snapshot covers them`;

@@ -3,15 +3,15 @@ import { limits } from '../limits.ts';
 import { awaitDiskOperation, type DiskCoroutine } from '../steps.ts';
 import {
   dataViewOf,
-  frameLength,
   headerBlockBytes,
   isAllZeroBytes,
-  isFirstFrameOfWrite,
+  isFirstFrameOfBatch,
   journalFrameHeaderBytes,
+  journalFramePayloadLength,
   validateJournalFrame,
 } from '../wire.ts';
 
-export interface ReadFramesResult {
+export interface ReadJournalFramesResult {
   /** Sequence number of the first frame that was not read. */
   readonly sequence: number;
   /** The offset of that frame, or where it would be. */
@@ -31,11 +31,11 @@ export type RecordVisitor = (payload: Uint8Array, sequence: number) => void;
  * Reads the frames of a file up to the one numbered `until`. Any bytes beyond it are ignored. The payloads
  * are views into the read buffer.
  */
-export function* readFrames(
+export function* readJournalFrames(
   file: DiskFile,
   range: { readonly first: number; readonly until: number },
   visit: RecordVisitor,
-): DiskCoroutine<ReadFramesResult> {
+): DiskCoroutine<ReadJournalFramesResult> {
   let offset = headerBlockBytes;
   let sequence = range.first;
   let lastWrite = 0;
@@ -90,14 +90,14 @@ function visitFrames(
   };
   while (sequence < range.until) {
     if (offset + journalFrameHeaderBytes > bytes.byteLength) return ended('cut', journalFrameHeaderBytes);
-    const length = frameLength(view, offset);
+    const length = journalFramePayloadLength(view, offset);
     if (length === 0) return ended(undefined);
     if (length === undefined) return ended('a record with an impossible length');
     const end = offset + journalFrameHeaderBytes + length;
     if (end > bytes.byteLength) return ended('cut', journalFrameHeaderBytes + length);
     const problem = validateJournalFrame(bytes, view, { offset, end, sequence });
     if (problem !== undefined) return ended(problem);
-    if (isFirstFrameOfWrite(view, offset)) lastWrite = offset;
+    if (isFirstFrameOfBatch(view, offset)) lastWrite = offset;
     visit(bytes.subarray(offset + journalFrameHeaderBytes, end), sequence);
     sequence++;
     offset = end;

@@ -1,7 +1,7 @@
 import type { Disk, DiskFile } from '../../../foundation/host/index.ts';
 import {
   type JournalFileListing,
-  planQuarantineRotation,
+  planQuarantineFileRotation,
   quarantineFileName,
   segmentFileName,
 } from '../names.ts';
@@ -16,7 +16,7 @@ export class JournalQuarantine {
 
   constructor(place: JournalLocation, asides: JournalFileListing['asides']) {
     this.#place = place;
-    const { turn, tooOld } = planQuarantineRotation(asides);
+    const { turn, tooOld } = planQuarantineFileRotation(asides);
     this.#turn = turn;
     this.#tooOld = tooOld;
   }

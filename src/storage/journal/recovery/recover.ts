@@ -1,16 +1,16 @@
 import { type Damage, describeDamage } from '../damage.ts';
 import { parseJournalFileNames, segmentFileName } from '../names.ts';
 import type { JournalLocation } from '../place.ts';
-import { SegmentIndex, type SegmentStart } from '../segment-index.ts';
+import { JournalSegmentIndex, type JournalSegmentStart } from '../segment-index.ts';
 import { awaitDiskOperation, type DiskCoroutine, tryDiskOperation } from '../steps.ts';
-import { chooseReplayStart, type ReplayStart } from './beginning.ts';
+import { chooseJournalReplayStart, type JournalReplayStart } from './beginning.ts';
 import { JournalQuarantine } from './quarantine.ts';
 import { makeLastWriteDurable } from './secure.ts';
 import { readSnapshot } from './snapshot.ts';
-import { type InspectedSegment, readSegmentHeader } from './survey.ts';
+import { type InspectedJournalSegment, readSegmentHeader } from './survey.ts';
 import { replayRecords } from './walk.ts';
 
-export type RecoveryResult =
+export type JournalRecoveryResult =
   | { readonly kind: 'damaged'; readonly message: string; readonly damage: Damage }
   | { readonly kind: 'newer'; readonly message: string }
   | ({ readonly kind: 'recovered' } & RecoveredJournalState);
@@ -27,7 +27,7 @@ export interface RecoveredJournalState {
   readonly bytes: number;
   /** Damage that was found and handled. The next recovery will not find it again. */
   readonly damage: readonly Damage[];
-  readonly segmentIndex: SegmentIndex;
+  readonly segmentIndex: JournalSegmentIndex;
   /** Number of the next segment. */
   readonly nextNumber: number;
 }
@@ -55,7 +55,7 @@ export interface JournalRecoveryOptions extends JournalLocation {
 export function* recoverJournal(
   options: JournalRecoveryOptions,
   replay: Replay,
-): DiskCoroutine<RecoveryResult> {
+): DiskCoroutine<JournalRecoveryResult> {
   const { disk, folder, onDamage, report } = options;
   const listing = parseJournalFileNames(
     yield* awaitDiskOperation<readonly string[]>((done) => disk.list(folder, done)),
@@ -66,7 +66,7 @@ export function* recoverJournal(
   const surveyed = yield* surveyAll(options, listing.segments);
   if (surveyed.kind === 'newer') return newer(options, surveyed.name);
   const { segments } = surveyed;
-  const beginning = yield* chooseReplayStart(options, segments, listing.snapshots);
+  const beginning = yield* chooseJournalReplayStart(options, segments, listing.snapshots);
   if (beginning.kind === 'newer') return newer(options, beginning.name);
   if (beginning.kind === 'lost') {
     report(beginning.damage);
@@ -91,9 +91,10 @@ export function* recoverJournal(
     records: replayed.records,
     bytes: replayed.bytes,
     damage: damage === undefined ? beginning.damage : [...beginning.damage, damage],
-    segmentIndex: new SegmentIndex(
+    segmentIndex: new JournalSegmentIndex(
       segments.filter(
-        (each): each is SegmentStart & InspectedSegment => each.kind === 'begun' && !gone.includes(each),
+        (each): each is JournalSegmentStart & InspectedJournalSegment =>
+          each.kind === 'begun' && !gone.includes(each),
       ),
       listing.snapshots.filter((each) => !unusable.includes(each)),
     ),
@@ -103,8 +104,8 @@ export function* recoverJournal(
 
 function* replayFrom(
   place: JournalLocation,
-  beginning: Extract<ReplayStart, { kind: 'found' }>,
-  segments: readonly InspectedSegment[],
+  beginning: Extract<JournalReplayStart, { kind: 'found' }>,
+  segments: readonly InspectedJournalSegment[],
   replay: Replay,
 ) {
   const { position, chunks } = beginning;
@@ -120,11 +121,11 @@ function* replayFrom(
 }
 
 type SurveyedAll =
-  | { readonly kind: 'surveyed'; readonly segments: readonly InspectedSegment[] }
+  | { readonly kind: 'surveyed'; readonly segments: readonly InspectedJournalSegment[] }
   | { readonly kind: 'newer'; readonly name: string };
 
 function* surveyAll(place: JournalLocation, numbers: readonly number[]): DiskCoroutine<SurveyedAll> {
-  const segments: InspectedSegment[] = [];
+  const segments: InspectedJournalSegment[] = [];
   const unused: string[] = [];
   for (const number of numbers) {
     const found = yield* readSegmentHeader(place, number);
@@ -148,11 +149,11 @@ const restoreOrTruncate =
   "Restore the folder from a backup or a replica, or open it with onDamage: 'truncate': that leaves out " +
   'this record and all later ones, and keeps their bytes beside them.';
 
-function damaged({ folder }: JournalLocation, damage: Damage, advice: string): RecoveryResult {
+function damaged({ folder }: JournalLocation, damage: Damage, advice: string): JournalRecoveryResult {
   return { kind: 'damaged', damage, message: `${describeDamage(damage, folder)} ${advice}` };
 }
 
-function newer({ folder }: JournalLocation, name: string): RecoveryResult {
+function newer({ folder }: JournalLocation, name: string): JournalRecoveryResult {
   const message = `${folder}/${name} was written by a newer version of Holdfast. Open it with that version.`;
   return { kind: 'newer', message };
 }

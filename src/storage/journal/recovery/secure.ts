@@ -2,7 +2,7 @@ import type { DiskFile } from '../../../foundation/host/index.ts';
 import { segmentFileName } from '../names.ts';
 import type { JournalLocation } from '../place.ts';
 import { awaitDiskOperation, type DiskCoroutine, DiskStepFailure, tryDiskOperation } from '../steps.ts';
-import type { SegmentWriteRange } from './walk.ts';
+import type { JournalWriteByteRange } from './walk.ts';
 
 /**
  * Makes the last write durable before recovery builds on it. It may be readable without being on the medium:
@@ -12,7 +12,7 @@ import type { SegmentWriteRange } from './walk.ts';
  */
 export function* makeLastWriteDurable(
   { disk, folder }: JournalLocation,
-  { number, from, to }: SegmentWriteRange,
+  { number, from, to }: JournalWriteByteRange,
 ): DiskCoroutine<void> {
   const path = `${folder}/${segmentFileName(number)}`;
   const file = yield* awaitDiskOperation<DiskFile>((done) =>

@@ -4,7 +4,7 @@ import { snapshotFileName } from '../names.ts';
 import { type JournalLocation, withFile } from '../place.ts';
 import { awaitDiskOperation, type DiskCoroutine, DiskStepFailure } from '../steps.ts';
 import { headerBlockBytes, readHeaderBlock } from '../wire.ts';
-import { type RecordVisitor, readFrames } from './frames.ts';
+import { type RecordVisitor, readJournalFrames } from './frames.ts';
 
 export type SnapshotVerificationResult =
   | { readonly kind: 'whole'; readonly chunks: number }
@@ -27,7 +27,7 @@ export function* readSnapshot(
   visit: RecordVisitor,
 ): DiskCoroutine<void> {
   const end = yield* withFile(place, snapshotFileName(position), (file) =>
-    readFrames(file, { first: 0, until: chunks }, visit),
+    readJournalFrames(file, { first: 0, until: chunks }, visit),
   );
   if (end.sequence === chunks) return;
   throw new DiskStepFailure({
@@ -62,7 +62,7 @@ function* verifyFile(
   );
   if (footer.kind !== 'block' || footer.other !== size) return damaged(footerAt, 'its end is not there');
   const chunks = footer.one;
-  const end = yield* readFrames(file, { first: 0, until: chunks }, () => {});
+  const end = yield* readJournalFrames(file, { first: 0, until: chunks }, () => {});
   if (end.problem !== undefined) return damaged(end.offset, end.problem.replace('record', 'chunk'));
   if (end.sequence < chunks || end.offset !== footerAt) return damaged(end.offset, 'chunks are missing');
   return { kind: 'whole', chunks };

@@ -6,12 +6,12 @@ import { awaitDiskOperation, type DiskCoroutine } from '../steps.ts';
 import { headerBlockBytes, isAllZeroBytes, readHeaderBlock } from '../wire.ts';
 
 /** A segment that has records, or is damaged where it should have some. */
-export type InspectedSegment =
+export type InspectedJournalSegment =
   | { readonly kind: 'begun'; readonly number: number; readonly first: number }
   | { readonly kind: 'damaged'; readonly number: number; readonly what: string };
 
 export type SegmentHeaderResult =
-  | InspectedSegment
+  | InspectedJournalSegment
   /** The segment has only zeros: it was preallocated but never written. */
   | { readonly kind: 'unused'; readonly number: number }
   | { readonly kind: 'newer'; readonly number: number; readonly version: number };

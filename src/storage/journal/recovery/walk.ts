@@ -3,22 +3,22 @@ import type { Damage } from '../damage.ts';
 import { segmentFileName } from '../names.ts';
 import { type JournalLocation, withFile } from '../place.ts';
 import { awaitDiskOperation, type DiskCoroutine } from '../steps.ts';
-import { containsLaterWriteFrame } from '../wire.ts';
-import { type ReadFramesResult, type RecordVisitor, readFrames } from './frames.ts';
-import { type InspectedSegment, isFileZeroFromOffset } from './survey.ts';
+import { containsFrameOfLaterBatch } from '../wire.ts';
+import { type ReadJournalFramesResult, type RecordVisitor, readJournalFrames } from './frames.ts';
+import { type InspectedJournalSegment, isFileZeroFromOffset } from './survey.ts';
 
-export interface ReplayResult {
+export interface JournalReplayResult {
   /** Position of the first missing record. */
   readonly position: number;
   /** The last write that was read; undefined when there was none. */
-  readonly lastWrite: SegmentWriteRange | undefined;
+  readonly lastWrite: JournalWriteByteRange | undefined;
   readonly damage: Damage | undefined;
   /** The segments from the damaged one on. */
-  readonly damaged: readonly InspectedSegment[];
+  readonly damaged: readonly InspectedJournalSegment[];
 }
 
 /** The byte range of a write in a segment. */
-export interface SegmentWriteRange {
+export interface JournalWriteByteRange {
   readonly number: number;
   readonly from: number;
   readonly to: number;
@@ -31,18 +31,19 @@ export interface SegmentWriteRange {
  */
 export function* replayRecords(
   place: JournalLocation,
-  segments: readonly InspectedSegment[],
+  segments: readonly InspectedJournalSegment[],
   position: number,
   visit: RecordVisitor,
-): DiskCoroutine<ReplayResult> {
-  const startsBy = (each: InspectedSegment): boolean => each.kind === 'begun' && each.first <= position;
+): DiskCoroutine<JournalReplayResult> {
+  const startsBy = (each: InspectedJournalSegment): boolean =>
+    each.kind === 'begun' && each.first <= position;
   const needed = segments.slice(Math.max(0, segments.findLastIndex(startsBy)));
   const [start] = needed;
   let expected = start?.kind === 'begun' && start.first <= position ? start.first : position;
   const visitNew: RecordVisitor = (payload, sequence) => {
     if (sequence >= position) visit(payload, sequence);
   };
-  let lastWrite: SegmentWriteRange | undefined;
+  let lastWrite: JournalWriteByteRange | undefined;
   for (const [index, segment] of needed.entries()) {
     const later = needed.slice(index + 1);
     const read = yield* readSegment(place, segment, { expected, next: later[0] }, visitNew);
@@ -60,12 +61,12 @@ export function* replayRecords(
 
 function* readSegment(
   place: JournalLocation,
-  segment: InspectedSegment,
-  at: { readonly expected: number; readonly next: InspectedSegment | undefined },
+  segment: InspectedJournalSegment,
+  at: { readonly expected: number; readonly next: InspectedJournalSegment | undefined },
   visit: RecordVisitor,
-): DiskCoroutine<ReadFramesResult> {
+): DiskCoroutine<ReadJournalFramesResult> {
   const { expected, next } = at;
-  const unread = (problem: string): ReadFramesResult => ({
+  const unread = (problem: string): ReadJournalFramesResult => ({
     sequence: expected,
     offset: 0,
     lastWrite: 0,
@@ -78,7 +79,7 @@ function* readSegment(
   return yield* withFile(place, segmentFileName(segment.number), function* (file) {
     // A segment ends where the next one begins. Only the last one is read to its end.
     const until = next?.kind === 'begun' ? next.first : Number.POSITIVE_INFINITY;
-    const end = yield* readFrames(file, { first, until }, visit);
+    const end = yield* readJournalFrames(file, { first, until }, visit);
     if (end.problem !== undefined) return end;
     if (until !== Number.POSITIVE_INFINITY) {
       const missing = `records ${end.sequence} to ${until - 1} are missing`;
@@ -91,9 +92,9 @@ function* readSegment(
 
 function* whereIs(
   place: JournalLocation,
-  segment: InspectedSegment,
+  segment: InspectedJournalSegment,
   from: { readonly offset: number; readonly sequence: number },
-  later: readonly InspectedSegment[],
+  later: readonly InspectedJournalSegment[],
 ): DiskCoroutine<Damage['where']> {
   if (later.some((each) => each.kind === 'begun')) return 'middle';
   return yield* withFile(place, segmentFileName(segment.number), function* (file: DiskFile) {
@@ -101,6 +102,6 @@ function* whereIs(
     const rest = yield* awaitDiskOperation<Uint8Array>((done) =>
       file.read(from.offset, size - from.offset, done),
     );
-    return containsLaterWriteFrame(rest, from.sequence) ? 'middle' : 'tail';
+    return containsFrameOfLaterBatch(rest, from.sequence) ? 'middle' : 'tail';
   });
 }

@@ -64,7 +64,7 @@ export function journalAcceptance(name: string, make: MakeJournalFixture): void 
         'recovery detects any corrupt byte or truncation in a snapshot',
         on(snapshots.testSnapshotCorruptionDetected),
       );
-      it('recovery fails when a needed snapshot is missing', on(snapshots.testMissingSnapshotFailsOpen));
+      it('recovery fails when a needed snapshot is missing', on(snapshots.testOpenFailsWithoutSnapshot));
       it(
         'recovery removes the temporary file of an unfinished snapshot',
         on(snapshots.testTemporaryFilesRemoved),

@@ -3,21 +3,21 @@ import { AssertionFailure, Prng } from '../../../foundation/std/index.ts';
 import { journalLimits } from '../index.ts';
 import {
   type JournalFixture,
+  journalRecordFromText,
+  journalRecordsToTexts,
   listJournalFiles,
   openTestJournal,
-  recordLabels,
-  recordTexts,
-  textRecord,
+  testRecordLabelsInRange,
 } from './stage.ts';
 
 export async function testAppendsAckedInOrder(stage: JournalFixture): Promise<void> {
   let opened = await openTestJournal(stage);
   const told: string[] = [];
   let inside = false;
-  for (const label of recordLabels(0, 50)) {
+  for (const label of testRecordLabelsInRange(0, 50)) {
     inside = true;
     expect(
-      opened.journal.append(textRecord(label), () => {
+      opened.journal.append(journalRecordFromText(label), () => {
         expect(inside, 'the completion comes after the call').toBe(false);
         told.push(label);
       }),
@@ -25,11 +25,11 @@ export async function testAppendsAckedInOrder(stage: JournalFixture): Promise<vo
     inside = false;
   }
   await stage.until(() => told.length === 50, 'all are durable');
-  expect(told).toEqual(recordLabels(0, 50));
+  expect(told).toEqual(testRecordLabelsInRange(0, 50));
   expect(opened.journal.position).toBe(50);
   await opened.close();
   opened = await openTestJournal(stage);
-  expect(recordTexts(opened.records)).toEqual(recordLabels(0, 50));
+  expect(journalRecordsToTexts(opened.records)).toEqual(testRecordLabelsInRange(0, 50));
   expect(opened.outcome.recovered).toEqual({
     position: 50,
     snapshotPosition: undefined,
@@ -41,7 +41,7 @@ export async function testAppendsAckedInOrder(stage: JournalFixture): Promise<vo
 
 export async function testAppendCopiesRecordBytes(stage: JournalFixture): Promise<void> {
   let opened = await openTestJournal(stage);
-  const bytes = textRecord('before');
+  const bytes = journalRecordFromText('before');
   let durable = false;
   opened.journal.append(bytes, () => {
     durable = true;
@@ -50,21 +50,21 @@ export async function testAppendCopiesRecordBytes(stage: JournalFixture): Promis
   await stage.until(() => durable, 'it is durable');
   await opened.close();
   opened = await openTestJournal(stage);
-  expect(recordTexts(opened.records)).toEqual(['before']);
+  expect(journalRecordsToTexts(opened.records)).toEqual(['before']);
   await opened.close();
 }
 
 export async function testSameTickAppendsBatched(stage: JournalFixture): Promise<void> {
   const opened = await openTestJournal(stage, { segmentBytes: 1024 * 1024 });
-  await opened.append(...recordLabels(0, 100).map((label) => textRecord(label)));
+  await opened.append(...testRecordLabelsInRange(0, 100).map((label) => journalRecordFromText(label)));
   const sizes = (): number[] =>
     opened.events.flatMap((event) => (event.type === 'committed' ? [event.records] : []));
   expect(sizes()).toEqual([100]);
   // Records appended from `durable` callbacks are batched as well.
   let told = 0;
   for (let index = 0; index < 10; index++) {
-    opened.journal.append(textRecord('a'), () => {
-      opened.journal.append(textRecord('b'), () => told++);
+    opened.journal.append(journalRecordFromText('a'), () => {
+      opened.journal.append(journalRecordFromText('b'), () => told++);
     });
   }
   await stage.until(() => told === 10, 'all are durable');
@@ -92,30 +92,31 @@ export async function testAllRecordSizesAccepted(stage: JournalFixture): Promise
 
 export async function testReplayAcrossSegments(stage: JournalFixture): Promise<void> {
   let opened = await openTestJournal(stage);
-  for (const label of recordLabels(0, 200)) await opened.append(textRecord(label, 300));
+  for (const label of testRecordLabelsInRange(0, 200))
+    await opened.append(journalRecordFromText(label, 300));
   expect(opened.counted('segment')).toBe(16);
   // At most one segment is preallocated.
   expect((await listJournalFiles(stage, '.segment')).length).toBeLessThanOrEqual(17);
   await opened.close();
   opened = await openTestJournal(stage);
-  expect(recordTexts(opened.records)).toEqual(recordLabels(0, 200));
+  expect(journalRecordsToTexts(opened.records)).toEqual(testRecordLabelsInRange(0, 200));
   await opened.close();
 }
 
 export async function testOversizedRecordStored(stage: JournalFixture): Promise<void> {
   let opened = await openTestJournal(stage);
-  await opened.append(textRecord('small'));
-  await opened.append(textRecord('large', 100_000));
-  await opened.append(textRecord('next'));
+  await opened.append(journalRecordFromText('small'));
+  await opened.append(journalRecordFromText('large', 100_000));
+  await opened.append(journalRecordFromText('next'));
   await opened.close();
   opened = await openTestJournal(stage);
-  expect(recordTexts(opened.records)).toEqual(['small', 'large', 'next']);
+  expect(journalRecordsToTexts(opened.records)).toEqual(['small', 'large', 'next']);
   await opened.close();
 }
 
 export async function testFullQueueRejectsAppends(stage: JournalFixture): Promise<void> {
   const opened = await openTestJournal(stage, { segmentBytes: 64 * 1024 * 1024 });
-  const megabyte = textRecord('x', 1024 * 1024);
+  const megabyte = journalRecordFromText('x', 1024 * 1024);
   let accepted = 0;
   let durable = 0;
   while (opened.journal.append(megabyte, () => durable++)) accepted++;
@@ -131,7 +132,7 @@ export async function testJournalResumesAfterRestart(stage: JournalFixture): Pro
   let written = 0;
   for (let life = 0; life < 5; life++) {
     const opened = await openTestJournal(stage);
-    expect(recordTexts(opened.records)).toEqual(recordLabels(0, written));
+    expect(journalRecordsToTexts(opened.records)).toEqual(testRecordLabelsInRange(0, written));
     expect(opened.journal.position).toBe(written);
     // Each opening of the journal that appends records starts its own segment.
     expect((await listJournalFiles(stage, '.segment')).length).toBe(
@@ -141,7 +142,7 @@ export async function testJournalResumesAfterRestart(stage: JournalFixture): Pro
       await opened.close();
       continue;
     }
-    await opened.append(textRecord(`r${written}`));
+    await opened.append(journalRecordFromText(`r${written}`));
     written++;
     await opened.close();
   }

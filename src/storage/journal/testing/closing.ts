@@ -1,29 +1,30 @@
 import { expect } from 'vitest';
 import {
   type JournalFixture,
+  journalRecordFromText,
+  journalRecordsToTexts,
   listJournalFiles,
   openTestJournal,
-  recordLabels,
-  recordTexts,
-  textRecord,
+  testRecordLabelsInRange,
   tryOpenJournal,
 } from './stage.ts';
 
 export async function testCloseFlushesQueuedRecords(stage: JournalFixture): Promise<void> {
   let opened = await openTestJournal(stage, { segmentBytes: 65_536 });
   const told: string[] = [];
-  for (const label of recordLabels(0, 20)) opened.journal.append(textRecord(label), () => told.push(label));
+  for (const label of testRecordLabelsInRange(0, 20))
+    opened.journal.append(journalRecordFromText(label), () => told.push(label));
   await opened.close();
-  expect(told).toEqual(recordLabels(0, 20));
+  expect(told).toEqual(testRecordLabelsInRange(0, 20));
   opened = await openTestJournal(stage);
-  expect(recordTexts(opened.records)).toEqual(recordLabels(0, 20));
+  expect(journalRecordsToTexts(opened.records)).toEqual(testRecordLabelsInRange(0, 20));
   await opened.close();
 }
 
 export async function testClosedJournalRejectsWrites(stage: JournalFixture): Promise<void> {
   const opened = await openTestJournal(stage);
   const closed = opened.close();
-  expect(opened.journal.append(textRecord('late'), () => {})).toBe(false);
+  expect(opened.journal.append(journalRecordFromText('late'), () => {})).toBe(false);
   expect(opened.journal.refusing).toBe('stopped');
   expect(
     opened.journal.snapshot(
@@ -37,9 +38,9 @@ export async function testClosedJournalRejectsWrites(stage: JournalFixture): Pro
 
 export async function testCloseAbortsSnapshot(stage: JournalFixture): Promise<void> {
   let opened = await openTestJournal(stage);
-  await opened.append(textRecord('kept'));
+  await opened.append(journalRecordFromText('kept'));
   const endless = opened.journal.snapshot(
-    () => () => textRecord('chunk', 100_000),
+    () => () => journalRecordFromText('chunk', 100_000),
     (outcome) => expect(outcome).toMatchObject({ ok: false, failure: { kind: 'closed' } }),
   );
   expect(endless).toBe(true);
@@ -47,18 +48,18 @@ export async function testCloseAbortsSnapshot(stage: JournalFixture): Promise<vo
   expect(opened.counted('snapshot-failed')).toBe(1);
   expect(await listJournalFiles(stage, 'snapshot')).toEqual([]);
   opened = await openTestJournal(stage);
-  expect(recordTexts(opened.records)).toEqual(['kept']);
+  expect(journalRecordsToTexts(opened.records)).toEqual(['kept']);
   await opened.close();
 }
 
 export async function testCloseReleasesFolderLock(stage: JournalFixture): Promise<void> {
   const opened = await openTestJournal(stage);
-  await opened.append(textRecord('mine'));
+  await opened.append(journalRecordFromText('mine'));
   const { outcome } = await tryOpenJournal(stage);
   expect(outcome).toMatchObject({ ok: false, failure: { kind: 'in-use' } });
-  await opened.append(textRecord('still mine'));
+  await opened.append(journalRecordFromText('still mine'));
   await opened.close();
   const next = await openTestJournal(stage);
-  expect(recordTexts(next.records)).toEqual(['mine', 'still mine']);
+  expect(journalRecordsToTexts(next.records)).toEqual(['mine', 'still mine']);
   await next.close();
 }

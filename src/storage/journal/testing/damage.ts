@@ -1,15 +1,15 @@
 import { expect } from 'vitest';
 import {
-  damageFile,
+  corruptJournalFile,
   detectJournalDamage,
   expectDiskSuccess,
   type JournalFixture,
+  journalRecordFromText,
+  journalRecordsToTexts,
   listJournalFiles,
   openTestJournal,
   readJournalFile,
-  recordLabels,
-  recordTexts,
-  textRecord,
+  testRecordLabelsInRange,
   tryOpenJournal,
 } from './stage.ts';
 
@@ -28,7 +28,7 @@ function offsetOf(index: number): number {
 /** Writes the records numbered `from` up to but excluding `to`, one per write unless `together` is set. */
 async function fill(stage: JournalFixture, from: number, to: number, together = false): Promise<void> {
   const opened = await openTestJournal(stage, { segmentBytes: 1024 });
-  const records = recordLabels(from, to).map((label) => textRecord(label, 100));
+  const records = testRecordLabelsInRange(from, to).map((label) => journalRecordFromText(label, 100));
   if (together) await opened.append(...records);
   else for (const each of records) await opened.append(each);
   await opened.close();
@@ -36,7 +36,7 @@ async function fill(stage: JournalFixture, from: number, to: number, together = 
 
 export async function testJournalDamageIsDescribed(stage: JournalFixture): Promise<void> {
   await fill(stage, 0, 5);
-  await damageFile(stage, segmentName(1), offsetOf(2) + 50);
+  await corruptJournalFile(stage, segmentName(1), offsetOf(2) + 50);
   const { outcome } = await tryOpenJournal(stage);
   const failure = outcome.ok ? undefined : outcome.failure;
   expect(failure).toMatchObject({
@@ -55,14 +55,14 @@ export async function testTailDamageIsDistinguished(stage: JournalFixture): Prom
   await fill(stage, 0, 4);
   // The first of these records gets its own write, and the remaining records share a second write.
   await fill(stage, 4, 8, true);
-  await damageFile(stage, segmentName(2), offsetOf(3) + 20);
+  await corruptJournalFile(stage, segmentName(2), offsetOf(3) + 20);
   expect(await detectJournalDamage(stage)).toMatchObject({ where: 'tail', position: 7 });
   // The following records were in the same write, so this looks like a torn write.
-  await damageFile(stage, segmentName(2), offsetOf(1) + 20);
+  await corruptJournalFile(stage, segmentName(2), offsetOf(1) + 20);
   expect(await detectJournalDamage(stage)).toMatchObject({ where: 'tail', position: 5 });
-  await damageFile(stage, segmentName(2), offsetOf(0) + 20);
+  await corruptJournalFile(stage, segmentName(2), offsetOf(0) + 20);
   expect(await detectJournalDamage(stage)).toMatchObject({ where: 'tail', position: 4 });
-  await damageFile(stage, segmentName(1), offsetOf(3) + 20);
+  await corruptJournalFile(stage, segmentName(1), offsetOf(3) + 20);
   expect(await detectJournalDamage(stage)).toMatchObject({
     where: 'middle',
     position: 3,
@@ -74,27 +74,27 @@ export async function testEveryCorruptByteDetected(stage: JournalFixture): Promi
   await fill(stage, 0, 3);
   const bytes = await readJournalFile(stage, segmentName(1));
   for (let offset = offsetOf(1); offset < offsetOf(2); offset += stage.byteStep) {
-    await damageFile(stage, segmentName(1), offset);
+    await corruptJournalFile(stage, segmentName(1), offset);
     const damage = await detectJournalDamage(stage);
     expect(damage, `byte ${offset}`).toMatchObject({ offset: offsetOf(1), position: 1, where: 'middle' });
-    await damageFile(stage, segmentName(1), 0, bytes);
+    await corruptJournalFile(stage, segmentName(1), 0, bytes);
   }
   // The record is replaced by zeros, like a sector that was never written.
-  await damageFile(stage, segmentName(1), offsetOf(1), new Uint8Array(stepBytes));
+  await corruptJournalFile(stage, segmentName(1), offsetOf(1), new Uint8Array(stepBytes));
   expect(await detectJournalDamage(stage)).toMatchObject({ position: 1, where: 'middle' });
-  await damageFile(stage, segmentName(1), offsetOf(1), bytes.subarray(offsetOf(1)));
+  await corruptJournalFile(stage, segmentName(1), offsetOf(1), bytes.subarray(offsetOf(1)));
   // The first record is duplicated into the place of the second.
   const first = bytes.subarray(offsetOf(0), offsetOf(1));
-  await damageFile(stage, segmentName(1), offsetOf(1), first);
+  await corruptJournalFile(stage, segmentName(1), offsetOf(1), first);
   expect((await detectJournalDamage(stage)).what).toBe('record 0 where 1 should be');
 }
 
 export async function testDamagedRecordsTruncated(stage: JournalFixture): Promise<void> {
   await fill(stage, 0, 5);
-  await damageFile(stage, segmentName(1), offsetOf(3) + 20);
+  await corruptJournalFile(stage, segmentName(1), offsetOf(3) + 20);
   const damaged = await readJournalFile(stage, segmentName(1));
   let opened = await openTestJournal(stage, { onDamage: 'truncate' });
-  expect(recordTexts(opened.records)).toEqual(recordLabels(0, 3));
+  expect(journalRecordsToTexts(opened.records)).toEqual(testRecordLabelsInRange(0, 3));
   const { damage, position } = opened.outcome.recovered;
   expect(position).toBe(3);
   expect(damage).toMatchObject([{ offset: offsetOf(3), position: 3, where: 'middle' }]);
@@ -102,23 +102,23 @@ export async function testDamagedRecordsTruncated(stage: JournalFixture): Promis
   expect(await listJournalFiles(stage, '.damaged')).toEqual([`${segmentName(1)}.damaged-1`]);
   const quarantine = await readJournalFile(stage, `${segmentName(1)}.damaged-1`);
   expect(quarantine).toEqual(damaged.slice(offsetOf(3), offsetOf(5)));
-  await opened.append(textRecord('new r3'));
+  await opened.append(journalRecordFromText('new r3'));
   await opened.close();
   opened = await openTestJournal(stage);
-  expect(recordTexts(opened.records)).toEqual([...recordLabels(0, 3), 'new r3']);
+  expect(journalRecordsToTexts(opened.records)).toEqual([...testRecordLabelsInRange(0, 3), 'new r3']);
   await opened.close();
 }
 
 export async function testLaterSegmentsQuarantined(stage: JournalFixture): Promise<void> {
   await fill(stage, 0, 30);
   expect((await listJournalFiles(stage, '.segment')).length).toBeGreaterThanOrEqual(4);
-  await damageFile(stage, segmentName(2), offsetOf(2) + 20);
+  await corruptJournalFile(stage, segmentName(2), offsetOf(2) + 20);
   let opened = await openTestJournal(stage, { onDamage: 'truncate', segmentBytes: 1024 });
-  const left = recordTexts(opened.records);
-  expect(left).toEqual(recordLabels(0, 10));
+  const left = journalRecordsToTexts(opened.records);
+  expect(left).toEqual(testRecordLabelsInRange(0, 10));
   const quarantine = await listJournalFiles(stage, '.damaged');
   expect(quarantine.slice(0, 3)).toEqual([2, 3, 4].map((number) => `${segmentName(number)}.damaged-1`));
-  await opened.append(textRecord('r10'));
+  await opened.append(journalRecordFromText('r10'));
   // The new segment has a fresh number, so that it cannot be confused with a quarantined one.
   const used = (await listJournalFiles(stage, '.segment')).filter((name) => name.endsWith('.segment'));
   expect(used.length).toBe(3);
@@ -127,7 +127,7 @@ export async function testLaterSegmentsQuarantined(stage: JournalFixture): Promi
   );
   await opened.close();
   opened = await openTestJournal(stage);
-  expect(recordTexts(opened.records)).toEqual(recordLabels(0, 11));
+  expect(journalRecordsToTexts(opened.records)).toEqual(testRecordLabelsInRange(0, 11));
   await opened.close();
 }
 
@@ -136,25 +136,25 @@ export async function testCorruptHeadersDetected(stage: JournalFixture): Promise
   await fill(stage, 3, 6);
   const bytes = await readJournalFile(stage, segmentName(2));
   for (let offset = 0; offset < headerBytes; offset += stage.byteStep) {
-    await damageFile(stage, segmentName(2), offset);
+    await corruptJournalFile(stage, segmentName(2), offset);
     expect(await detectJournalDamage(stage), `byte ${offset}`).toMatchObject({
       file: segmentName(2),
       offset: 0,
       position: 3,
       where: 'middle',
     });
-    await damageFile(stage, segmentName(2), offset);
+    await corruptJournalFile(stage, segmentName(2), offset);
   }
   // The header is replaced by that of another segment.
   const other = await readJournalFile(stage, segmentName(1));
-  await damageFile(stage, segmentName(2), 0, other.subarray(0, headerBytes));
+  await corruptJournalFile(stage, segmentName(2), 0, other.subarray(0, headerBytes));
   expect((await detectJournalDamage(stage)).what).toBe('the header of segment 1');
   // A write torn at the very beginning of a segment.
-  await damageFile(stage, segmentName(2), 0, new Uint8Array(headerBytes));
-  await damageFile(stage, segmentName(2), offsetOf(1), new Uint8Array(2 * stepBytes));
+  await corruptJournalFile(stage, segmentName(2), 0, new Uint8Array(headerBytes));
+  await corruptJournalFile(stage, segmentName(2), offsetOf(1), new Uint8Array(2 * stepBytes));
   expect(await detectJournalDamage(stage)).toMatchObject({ offset: 0, where: 'tail', position: 3 });
   const opened = await openTestJournal(stage, { onDamage: 'truncate' });
-  expect(recordTexts(opened.records)).toEqual(recordLabels(0, 3));
+  expect(journalRecordsToTexts(opened.records)).toEqual(testRecordLabelsInRange(0, 3));
   expect(await listJournalFiles(stage, '.damaged')).toEqual([`${segmentName(2)}.damaged-1`]);
   expect(bytes.byteLength).toBe(1024);
   await opened.close();
@@ -169,7 +169,7 @@ export async function testMissingSegmentReported(stage: JournalFixture): Promise
   expect(damage).toMatchObject({ file: segmentName(1), position: 8, where: 'middle' });
   expect(damage.what).toBe('records 8 to 15 are missing');
   const opened = await openTestJournal(stage, { onDamage: 'truncate' });
-  expect(recordTexts(opened.records)).toEqual(recordLabels(0, 8));
+  expect(journalRecordsToTexts(opened.records)).toEqual(testRecordLabelsInRange(0, 8));
   await opened.close();
   const next = await openTestJournal(stage);
   expect(next.outcome.recovered).toMatchObject({ position: 8, damage: [] });
@@ -180,12 +180,12 @@ export async function testTrailingGarbageIgnored(stage: JournalFixture): Promise
   await fill(stage, 0, 3);
   await fill(stage, 3, 6);
   // The damage is after the records of the first segment, in zeros that are never read.
-  await damageFile(stage, segmentName(1), offsetOf(3) + 200);
+  await corruptJournalFile(stage, segmentName(1), offsetOf(3) + 200);
   const opened = await openTestJournal(stage);
-  expect(recordTexts(opened.records)).toEqual(recordLabels(0, 6));
+  expect(journalRecordsToTexts(opened.records)).toEqual(testRecordLabelsInRange(0, 6));
   await opened.close();
   // In the last segment, non-zero bytes after the records may be the remains of a torn write.
-  await damageFile(stage, segmentName(2), offsetOf(3) + 200);
+  await corruptJournalFile(stage, segmentName(2), offsetOf(3) + 200);
   const damage = await detectJournalDamage(stage);
   expect(damage).toMatchObject({ offset: offsetOf(3), where: 'tail', position: 6 });
   expect(damage.what).toBe('zeros where record 6 should be');
@@ -198,7 +198,7 @@ export async function testRecentQuarantineFilesKept(stage: JournalFixture): Prom
       each.endsWith('.segment'),
     );
     const name = segments.at(-1) ?? '';
-    await damageFile(stage, name, 40);
+    await corruptJournalFile(stage, name, 40);
     const opened = await openTestJournal(stage, { onDamage: 'truncate' });
     expect(opened.records).toEqual([]);
     await opened.close();
@@ -214,7 +214,7 @@ export async function testNewerJournalFormatRejected(stage: JournalFixture): Pro
   view.setUint32(8, 2, true);
   const { crc32 } = await import('node:zlib');
   view.setUint32(28, crc32(header.subarray(0, 28)), true);
-  await damageFile(stage, segmentName(1), 0, header);
+  await corruptJournalFile(stage, segmentName(1), 0, header);
   for (const onDamage of ['stop', 'truncate'] as const) {
     const { outcome } = await tryOpenJournal(stage, { onDamage });
     expect(outcome).toMatchObject({ ok: false, failure: { kind: 'newer' } });
@@ -224,20 +224,26 @@ export async function testNewerJournalFormatRejected(stage: JournalFixture): Pro
 
 export async function testDamageBeforeSnapshotSurvived(stage: JournalFixture): Promise<void> {
   let opened = await openTestJournal(stage);
-  await opened.append(...recordLabels(0, 6).map((label) => textRecord(label, 100)));
-  await opened.snapshot(textRecord('six'));
-  await opened.append(textRecord('r6'));
+  await opened.append(...testRecordLabelsInRange(0, 6).map((label) => journalRecordFromText(label, 100)));
+  await opened.snapshot(journalRecordFromText('six'));
+  await opened.append(journalRecordFromText('r6'));
   await opened.close();
-  await damageFile(stage, segmentName(1), offsetOf(2) + 20);
+  await corruptJournalFile(stage, segmentName(1), offsetOf(2) + 20);
   opened = await openTestJournal(stage, { onDamage: 'truncate' });
-  expect([recordTexts(opened.chunks), recordTexts(opened.records)]).toEqual([['six'], []]);
+  expect([journalRecordsToTexts(opened.chunks), journalRecordsToTexts(opened.records)]).toEqual([
+    ['six'],
+    [],
+  ]);
   expect(opened.outcome.recovered).toMatchObject({ position: 6, damage: [{ position: 6 }] });
   await opened.close();
   opened = await openTestJournal(stage);
   expect(opened.outcome.recovered).toMatchObject({ position: 6, damage: [] });
-  await opened.append(textRecord('new r6'));
+  await opened.append(journalRecordFromText('new r6'));
   await opened.close();
   opened = await openTestJournal(stage);
-  expect([recordTexts(opened.chunks), recordTexts(opened.records)]).toEqual([['six'], ['new r6']]);
+  expect([journalRecordsToTexts(opened.chunks), journalRecordsToTexts(opened.records)]).toEqual([
+    ['six'],
+    ['new r6'],
+  ]);
   await opened.close();
 }

@@ -4,7 +4,7 @@ import type { Damage } from '../index.ts';
  * A record of a journal's appends that survives crashes. Recovery must replay every record that was reported
  * durable, and only appended records, in order, each once.
  */
-export class AppendHistory {
+export class JournalAppendHistory {
   /** The record appended at each position. The last ones may or may not have survived. */
   #appended: string[] = [];
   #durable = 0;

@@ -1,25 +1,26 @@
 import { expect } from 'vitest';
 import { Prng } from '../../../foundation/std/index.ts';
 import {
-  damageFile,
+  corruptJournalFile,
   detectJournalDamage,
   expectDiskSuccess,
   type JournalFixture,
+  journalRecordFromText,
+  journalRecordsToTexts,
   listJournalFiles,
   openTestJournal,
   readJournalFile,
-  recordLabels,
-  recordTexts,
-  textRecord,
+  testRecordLabelsInRange,
   tryOpenJournal,
   withFile,
 } from './stage.ts';
 
 export async function testSnapshotReplacesRecords(stage: JournalFixture): Promise<void> {
   let opened = await openTestJournal(stage);
-  for (const label of recordLabels(0, 100)) await opened.append(textRecord(label, 200));
+  for (const label of testRecordLabelsInRange(0, 100))
+    await opened.append(journalRecordFromText(label, 200));
   expect((await listJournalFiles(stage, '.segment')).length).toBeGreaterThan(5);
-  const outcome = await opened.snapshot(textRecord('one'), textRecord('two'));
+  const outcome = await opened.snapshot(journalRecordFromText('one'), journalRecordFromText('two'));
   const [name = ''] = await listJournalFiles(stage, '.snapshot');
   expect(outcome).toEqual({
     ok: true,
@@ -28,24 +29,27 @@ export async function testSnapshotReplacesRecords(stage: JournalFixture): Promis
   });
   // Only the current segment and the preallocated one remain.
   expect((await listJournalFiles(stage, '.segment')).length).toBeLessThanOrEqual(2);
-  await opened.append(textRecord('r100'));
+  await opened.append(journalRecordFromText('r100'));
   await opened.close();
   opened = await openTestJournal(stage);
-  expect(recordTexts(opened.chunks)).toEqual(['one', 'two']);
-  expect(recordTexts(opened.records)).toEqual(['r100']);
+  expect(journalRecordsToTexts(opened.chunks)).toEqual(['one', 'two']);
+  expect(journalRecordsToTexts(opened.records)).toEqual(['r100']);
   expect(opened.outcome.recovered).toMatchObject({ position: 101, snapshotPosition: 100, records: 1 });
-  await opened.snapshot(textRecord('three'));
+  await opened.snapshot(journalRecordFromText('three'));
   expect(await listJournalFiles(stage, '.snapshot')).toEqual(['0000000000000101.snapshot']);
   await opened.close();
   opened = await openTestJournal(stage);
-  expect([recordTexts(opened.chunks), recordTexts(opened.records)]).toEqual([['three'], []]);
+  expect([journalRecordsToTexts(opened.chunks), journalRecordsToTexts(opened.records)]).toEqual([
+    ['three'],
+    [],
+  ]);
   expect(opened.journal.position).toBe(101);
   await opened.close();
 }
 
 export async function testAppendsDuringSnapshot(stage: JournalFixture): Promise<void> {
   const opened = await openTestJournal(stage, { segmentBytes: 65_536 });
-  await opened.append(textRecord('r0'));
+  await opened.append(journalRecordFromText('r0'));
   let position = 1;
   let durable = 0;
   let ended = false;
@@ -56,8 +60,8 @@ export async function testAppendsDuringSnapshot(stage: JournalFixture): Promise<
       return () => {
         if (chunks === 40) return undefined;
         chunks++;
-        if (opened.journal.append(textRecord(`r${position}`), () => durable++)) position++;
-        return textRecord(`c${chunks}`, 50_000);
+        if (opened.journal.append(journalRecordFromText(`r${position}`), () => durable++)) position++;
+        return journalRecordFromText(`c${chunks}`, 50_000);
       };
     },
     (outcome) => {
@@ -71,8 +75,10 @@ export async function testAppendsDuringSnapshot(stage: JournalFixture): Promise<
   expect(position).toBeGreaterThan(20);
   await opened.close();
   const next = await openTestJournal(stage);
-  expect(recordTexts(next.chunks)).toEqual(Array.from({ length: 40 }, (_, index) => `c${index + 1}`));
-  expect(recordTexts(next.records)).toEqual(recordLabels(1, position));
+  expect(journalRecordsToTexts(next.chunks)).toEqual(
+    Array.from({ length: 40 }, (_, index) => `c${index + 1}`),
+  );
+  expect(journalRecordsToTexts(next.records)).toEqual(testRecordLabelsInRange(1, position));
   await next.close();
 }
 
@@ -84,8 +90,8 @@ export async function testAllSnapshotSizesAccepted(stage: JournalFixture): Promi
   expect(opened.outcome.recovered).toMatchObject({ position: 0, snapshotPosition: 0, records: 0 });
   const prng = new Prng(3);
   const chunks = [1, 100_000, 262_000, 300_000, 3, 2_500_000].map((length) => prng.bytes(length));
-  await opened.append(textRecord('r0'));
-  expect(await opened.snapshot(textRecord('other'))).toMatchObject({ ok: true });
+  await opened.append(journalRecordFromText('r0'));
+  expect(await opened.snapshot(journalRecordFromText('other'))).toMatchObject({ ok: true });
   expect(await opened.snapshot(...chunks)).toMatchObject({ ok: true, position: 1 });
   await opened.close();
   opened = await openTestJournal(stage);
@@ -114,14 +120,14 @@ export async function testOneSnapshotAtATime(stage: JournalFixture): Promise<voi
 export async function testBytesSinceSnapshotCounted(stage: JournalFixture): Promise<void> {
   let opened = await openTestJournal(stage);
   expect(opened.journal.bytesSinceSnapshot).toBe(0);
-  await opened.append(textRecord('x', 100), textRecord('x', 20));
+  await opened.append(journalRecordFromText('x', 100), journalRecordFromText('x', 20));
   expect(opened.journal.bytesSinceSnapshot).toBe(120);
   await opened.close();
   opened = await openTestJournal(stage);
   expect(opened.journal.bytesSinceSnapshot).toBe(120);
-  await opened.snapshot(textRecord('x', 1000));
+  await opened.snapshot(journalRecordFromText('x', 1000));
   expect(opened.journal.bytesSinceSnapshot).toBe(0);
-  await opened.append(textRecord('x', 7));
+  await opened.append(journalRecordFromText('x', 7));
   expect(opened.journal.bytesSinceSnapshot).toBe(7);
   await opened.close();
   opened = await openTestJournal(stage);
@@ -132,10 +138,10 @@ export async function testBytesSinceSnapshotCounted(stage: JournalFixture): Prom
 /** Writes 60 records, with snapshots at positions 20 and 40. */
 async function prepare(stage: JournalFixture, olderSnapshots: 0 | 1): Promise<void> {
   const opened = await openTestJournal(stage, { olderSnapshots });
-  for (const label of recordLabels(0, 60)) {
-    await opened.append(textRecord(label, 200));
+  for (const label of testRecordLabelsInRange(0, 60)) {
+    await opened.append(journalRecordFromText(label, 200));
     const { position } = opened.journal;
-    if (position === 20 || position === 40) await opened.snapshot(textRecord(`to ${position}`));
+    if (position === 20 || position === 40) await opened.snapshot(journalRecordFromText(`to ${position}`));
   }
   await opened.close();
 }
@@ -145,10 +151,10 @@ const newest = '0000000000000040.snapshot';
 export async function testFallbackToOlderSnapshot(stage: JournalFixture): Promise<void> {
   await prepare(stage, 1);
   expect((await listJournalFiles(stage, '.snapshot')).length).toBe(2);
-  await damageFile(stage, newest, 45);
+  await corruptJournalFile(stage, newest, 45);
   const opened = await openTestJournal(stage, { olderSnapshots: 1 });
-  expect(recordTexts(opened.chunks)).toEqual(['to 20']);
-  expect(recordTexts(opened.records)).toEqual(recordLabels(20, 60));
+  expect(journalRecordsToTexts(opened.chunks)).toEqual(['to 20']);
+  expect(journalRecordsToTexts(opened.records)).toEqual(testRecordLabelsInRange(20, 60));
   const { damage, snapshotPosition } = opened.outcome.recovered;
   expect(snapshotPosition).toBe(20);
   expect(damage).toMatchObject([{ file: newest, offset: 32, where: 'snapshot', position: 40 }]);
@@ -163,13 +169,17 @@ export async function testFallbackToOlderSnapshot(stage: JournalFixture): Promis
 
 export async function testFallbackToFullReplay(stage: JournalFixture): Promise<void> {
   const opened = await openTestJournal(stage, { olderSnapshots: 1 });
-  for (const label of recordLabels(0, 60)) await opened.append(textRecord(label, 200));
-  await opened.snapshot(textRecord('all'));
+  for (const label of testRecordLabelsInRange(0, 60))
+    await opened.append(journalRecordFromText(label, 200));
+  await opened.snapshot(journalRecordFromText('all'));
   await opened.close();
-  await damageFile(stage, '0000000000000060.snapshot', 3);
+  await corruptJournalFile(stage, '0000000000000060.snapshot', 3);
   const next = await openTestJournal(stage, { olderSnapshots: 1 });
   expect(next.outcome.recovered.snapshotPosition).toBe(undefined);
-  expect([recordTexts(next.chunks), recordTexts(next.records)]).toEqual([[], recordLabels(0, 60)]);
+  expect([journalRecordsToTexts(next.chunks), journalRecordsToTexts(next.records)]).toEqual([
+    [],
+    testRecordLabelsInRange(0, 60),
+  ]);
   await next.close();
 }
 
@@ -179,16 +189,19 @@ export async function testFallbackToFullReplay(stage: JournalFixture): Promise<v
  */
 export async function testSnapshotAtPositionZeroKept(stage: JournalFixture): Promise<void> {
   let opened = await openTestJournal(stage);
-  await opened.snapshot(textRecord('sent'));
-  for (const label of recordLabels(0, 5)) await opened.append(textRecord(label));
-  await opened.snapshot(textRecord('all'));
+  await opened.snapshot(journalRecordFromText('sent'));
+  for (const label of testRecordLabelsInRange(0, 5)) await opened.append(journalRecordFromText(label));
+  await opened.snapshot(journalRecordFromText('all'));
   await opened.close();
-  await damageFile(stage, '0000000000000005.snapshot', 45);
+  await corruptJournalFile(stage, '0000000000000005.snapshot', 45);
   // Recovery falls back to the snapshot at position 0 and all records after it.
   opened = await openTestJournal(stage);
-  expect([recordTexts(opened.chunks), recordTexts(opened.records)]).toEqual([['sent'], recordLabels(0, 5)]);
+  expect([journalRecordsToTexts(opened.chunks), journalRecordsToTexts(opened.records)]).toEqual([
+    ['sent'],
+    testRecordLabelsInRange(0, 5),
+  ]);
   await opened.close();
-  await damageFile(stage, '0000000000000000.snapshot', 45);
+  await corruptJournalFile(stage, '0000000000000000.snapshot', 45);
   for (const onDamage of ['stop', 'truncate'] as const) {
     const damage = await detectJournalDamage(stage, { onDamage });
     expect(damage).toMatchObject({ file: '0000000000000000.snapshot', where: 'snapshot', position: 0 });
@@ -197,7 +210,7 @@ export async function testSnapshotAtPositionZeroKept(stage: JournalFixture): Pro
 
 export async function testDamagedOnlySnapshotFails(stage: JournalFixture): Promise<void> {
   await prepare(stage, 0);
-  await damageFile(stage, newest, 45);
+  await corruptJournalFile(stage, newest, 45);
   // Truncating would discard all data, which the journal must not decide by itself.
   for (const onDamage of ['stop', 'truncate'] as const) {
     expect(await detectJournalDamage(stage, { onDamage })).toMatchObject({
@@ -214,17 +227,17 @@ export async function testDamagedOnlySnapshotFails(stage: JournalFixture): Promi
 
 export async function testSnapshotCorruptionDetected(stage: JournalFixture): Promise<void> {
   const opened = await openTestJournal(stage, { olderSnapshots: 1 });
-  await opened.append(textRecord('r0'));
-  await opened.snapshot(textRecord('chunk'), textRecord('other'));
+  await opened.append(journalRecordFromText('r0'));
+  await opened.snapshot(journalRecordFromText('chunk'), journalRecordFromText('other'));
   await opened.close();
   const [name = ''] = await listJournalFiles(stage, '.snapshot');
   const bytes = await readJournalFile(stage, name);
-  const whole = (): Promise<void> => damageFile(stage, name, 0, bytes);
+  const whole = (): Promise<void> => corruptJournalFile(stage, name, 0, bytes);
   for (let offset = 0; offset < bytes.byteLength; offset += stage.byteStep) {
-    await damageFile(stage, name, offset);
+    await corruptJournalFile(stage, name, offset);
     const next = await openTestJournal(stage, { olderSnapshots: 1 });
     expect(next.outcome.recovered.damage.length, `byte ${offset}`).toBe(1);
-    expect(recordTexts(next.records)).toEqual(['r0']);
+    expect(journalRecordsToTexts(next.records)).toEqual(['r0']);
     await next.close();
     await whole();
   }
@@ -238,11 +251,11 @@ export async function testSnapshotCorruptionDetected(stage: JournalFixture): Pro
     await whole();
   }
   const next = await openTestJournal(stage, { olderSnapshots: 1 });
-  expect(recordTexts(next.chunks)).toEqual(['chunk', 'other']);
+  expect(journalRecordsToTexts(next.chunks)).toEqual(['chunk', 'other']);
   await next.close();
 }
 
-export async function testMissingSnapshotFailsOpen(stage: JournalFixture): Promise<void> {
+export async function testOpenFailsWithoutSnapshot(stage: JournalFixture): Promise<void> {
   await prepare(stage, 0);
   const { disk } = stage.host;
   await expectDiskSuccess<void>(stage, (done) => disk.remove(`${stage.folder}/journal/${newest}`, done));
@@ -255,9 +268,9 @@ export async function testMissingSnapshotFailsOpen(stage: JournalFixture): Promi
 
 export async function testTemporaryFilesRemoved(stage: JournalFixture): Promise<void> {
   await prepare(stage, 0);
-  await damageFile(stage, '0000000000000060.snapshot.tmp', 0, textRecord('half of it'));
+  await corruptJournalFile(stage, '0000000000000060.snapshot.tmp', 0, journalRecordFromText('half of it'));
   const opened = await openTestJournal(stage);
   expect(await listJournalFiles(stage, '.tmp')).toEqual([]);
-  expect(recordTexts(opened.records)).toEqual(recordLabels(40, 60));
+  expect(journalRecordsToTexts(opened.records)).toEqual(testRecordLabelsInRange(40, 60));
   await opened.close();
 }

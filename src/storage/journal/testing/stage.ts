@@ -186,7 +186,7 @@ export async function readJournalFile(stage: JournalFixture, name: string): Prom
 }
 
 /** Overwrites bytes of a file, or flips the bits of one byte if none are given. */
-export async function damageFile(
+export async function corruptJournalFile(
   stage: JournalFixture,
   name: string,
   offset: number,
@@ -200,22 +200,22 @@ export async function damageFile(
   });
 }
 
-export function textRecord(text: string, bytes = text.length): Uint8Array {
+export function journalRecordFromText(text: string, bytes = text.length): Uint8Array {
   const record = new Uint8Array(bytes).fill(46);
   for (let index = 0; index < text.length; index++) record[index] = text.charCodeAt(index);
   return record;
 }
 
-/** Returns the text that `textRecord` encoded. */
-export function recordTextOf(bytes: Uint8Array): string {
+/** Returns the text that `journalRecordFromText` encoded. */
+export function journalRecordToText(bytes: Uint8Array): string {
   return new TextDecoder().decode(bytes).replace(/\.+$/, '');
 }
 
-export function recordTexts(records: readonly Uint8Array[]): string[] {
-  return records.map(recordTextOf);
+export function journalRecordsToTexts(records: readonly Uint8Array[]): string[] {
+  return records.map(journalRecordToText);
 }
 
 /** Returns the labels `r<from>` up to but excluding `r<to>`. */
-export function recordLabels(from: number, to: number): string[] {
+export function testRecordLabelsInRange(from: number, to: number): string[] {
   return Array.from({ length: to - from }, (_, index) => `r${from + index}`);
 }

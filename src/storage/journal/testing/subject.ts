@@ -2,7 +2,7 @@ import type { Disk, Host } from '../../../foundation/host/index.ts';
 import { Prng } from '../../../foundation/std/index.ts';
 import type { SimulatedHost, Simulation } from '../../../verification/simulator/index.ts';
 import { type Damage, type Journal, type JournalEvent, type OpenFailure, openJournal } from '../index.ts';
-import { AppendHistory } from './history.ts';
+import { JournalAppendHistory } from './history.ts';
 
 export interface JournalUnderTestOptions {
   readonly simulation: Simulation;
@@ -19,7 +19,7 @@ export interface JournalUnderTestOptions {
 /** A program with a journal on a simulated host that may crash. Its history survives the crashes. */
 export class JournalUnderTest {
   readonly host: SimulatedHost;
-  readonly history: AppendHistory;
+  readonly history: JournalAppendHistory;
   readonly #options: JournalUnderTestOptions;
   readonly #prng: Prng;
   /** The first problem found. */
@@ -38,7 +38,7 @@ export class JournalUnderTest {
   constructor(options: JournalUnderTestOptions) {
     this.#options = options;
     this.#prng = new Prng(options.simulation.seed);
-    this.history = new AppendHistory({ rots: options.rots });
+    this.history = new JournalAppendHistory({ rots: options.rots });
     this.host = options.simulation.host('journal');
     this.host.boot((host) => this.#start(host));
   }

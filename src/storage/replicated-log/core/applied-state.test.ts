@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import { collectChunks } from '../testing/core-disk.ts';
-import { parseEntry } from '../testing/entries.ts';
+import { parseRaftEntryShorthand } from '../testing/entries.ts';
 import { ListStateMachine } from '../testing/list-machine.ts';
-import { commandEntry } from '../wire.ts';
+import { commandRaftEntry } from '../wire.ts';
 import { AppliedStateMachine } from './applied-state.ts';
 import type { LogEntry } from './entry.ts';
 import { InMemoryLog } from './log.ts';
@@ -14,7 +14,7 @@ function logOf(...entries: readonly LogEntry[]): InMemoryLog {
   return log;
 }
 
-const request = (text: string, name: string): LogEntry => commandEntry(1, Buffer.from(text), name);
+const request = (text: string, name: string): LogEntry => commandRaftEntry(1, Buffer.from(text), name);
 
 /** Applies the log up to `commit` and returns the result that each proposer receives. */
 function advanced(applied: AppliedStateMachine, log: InMemoryLog, commit = log.lastIndex): string[] {
@@ -33,7 +33,12 @@ describe('AppliedState', () => {
       watched.push(`${term}/${index} ${command && Buffer.from(command)}`);
     };
     const applied = new AppliedStateMachine(list, 10, watch);
-    const log = logOf(parseEntry('1'), parseEntry('1a'), parseEntry('2b'), parseEntry('2c'));
+    const log = logOf(
+      parseRaftEntryShorthand('1'),
+      parseRaftEntryShorthand('1a'),
+      parseRaftEntryShorthand('2b'),
+      parseRaftEntryShorthand('2c'),
+    );
     expect(advanced(applied, log, 2)).toEqual(['1:', '2:0']);
     expect(advanced(applied, log, 2)).toEqual([]);
     expect(advanced(applied, log, 1)).toEqual([]);
@@ -52,7 +57,10 @@ describe('AppliedState', () => {
 
   it('does not deduplicate commands without a request id', () => {
     const list = new ListStateMachine();
-    advanced(new AppliedStateMachine(list, 10, undefined), logOf(parseEntry('1a'), parseEntry('1a')));
+    advanced(
+      new AppliedStateMachine(list, 10, undefined),
+      logOf(parseRaftEntryShorthand('1a'), parseRaftEntryShorthand('1a')),
+    );
     expect(list.texts).toEqual(['a', 'a']);
   });
 
@@ -73,6 +81,8 @@ describe('AppliedState', () => {
     const list = new ListStateMachine();
     list.apply = () => new Uint8Array(limits.resultBytesMax + 1);
     const applied = new AppliedStateMachine(list, 10, undefined);
-    expect(() => advanced(applied, logOf(parseEntry('1a')))).toThrow('a result is at most 64 KiB long');
+    expect(() => advanced(applied, logOf(parseRaftEntryShorthand('1a')))).toThrow(
+      'a result is at most 64 KiB long',
+    );
   });
 });

@@ -1,14 +1,20 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
 import type { RaftMessage } from '../messages.ts';
-import { decodeMessageInFlight, ManualRaftNetwork, type MessageInFlight } from '../testing/core-network.ts';
-import { formatLog } from '../testing/entries.ts';
+import {
+  decodeMessageInFlight,
+  ManuallySteppedRaftNetwork,
+  type MessageInFlight,
+} from '../testing/core-network.ts';
+import { formatRaftLogShorthand } from '../testing/entries.ts';
 
 const three = ['r1', 'r2', 'r3'];
 
 /** Returns a network in which every replica knows r3 as the leader. */
-function led(options?: ConstructorParameters<typeof ManualRaftNetwork>[1]): ManualRaftNetwork {
-  const network = ManualRaftNetwork.ready(three, options);
+function led(
+  options?: ConstructorParameters<typeof ManuallySteppedRaftNetwork>[1],
+): ManuallySteppedRaftNetwork {
+  const network = ManuallySteppedRaftNetwork.ready(three, options);
   network.elect('r3');
   network.settle();
   return network;
@@ -21,7 +27,7 @@ function kindsOf(parcels: readonly MessageInFlight[]): (RaftMessage['kind'] | un
 describe('a term', () => {
   it('a candidate that loses an election does not commit its uncommitted entries', () => {
     const five = [...three, 'r4', 'r5'];
-    const network = ManualRaftNetwork.ready(five, { buffers: { batchBytesMax: 1 } });
+    const network = ManuallySteppedRaftNetwork.ready(five, { buffers: { batchBytesMax: 1 } });
     network.elect('r5');
     network.settle();
     // Of the followers, only r1 has the entries x and y.
@@ -29,7 +35,7 @@ describe('a term', () => {
     network.propose('r5', 'x');
     network.propose('r5', 'y');
     network.settle();
-    expect(formatLog(network.replica('r1').state.log)).toBe('1 1x 1y');
+    expect(formatRaftLogShorthand(network.replica('r1').state.log)).toBe('1 1x 1y');
     network.crash('r5');
     // r1 wins the pre-vote and becomes a candidate in term 2, but its vote requests are lost.
     network.stand('r1');
@@ -68,7 +74,7 @@ describe('a term', () => {
 
 describe('a vote', () => {
   it('a vote is sent only once it is durable', () => {
-    const network = ManualRaftNetwork.ready(three);
+    const network = ManuallySteppedRaftNetwork.ready(three);
     network.stand('r3');
     while (kindsOf(network.parcels)[0] !== undefined) {
       const parcel = network.parcels.shift() as MessageInFlight;
@@ -134,7 +140,7 @@ describe('a leader', () => {
   });
 
   it('a leader commits alone in a single-replica cluster', () => {
-    const network = ManualRaftNetwork.ready(['r1']);
+    const network = ManuallySteppedRaftNetwork.ready(['r1']);
     network.elect('r1');
     network.propose('r1', 'x');
     expect(network.answers.get('x')).toBeUndefined();
@@ -147,7 +153,7 @@ describe('a leader', () => {
 
 describe('a snapshot from the leader', () => {
   /** Returns a network in which r1 lacks entries that r3 has already compacted. */
-  function lagging(): ManualRaftNetwork {
+  function lagging(): ManuallySteppedRaftNetwork {
     const network = led({ buffers: { trailingEntriesMax: 0 } });
     network.isolate('r1');
     for (const text of ['a', 'b', 'c']) network.propose('r3', text);
@@ -205,6 +211,6 @@ describe('a snapshot from the leader', () => {
     expect(network.answers.get('b')).toMatchObject({ kind: 'applied' });
     network.do('r1', { type: 'snapshot-received', from: 'r3', received });
     network.sync('r1');
-    expect(formatLog(network.replica('r1').state.log)).toMatch(/1b$/);
+    expect(formatRaftLogShorthand(network.replica('r1').state.log)).toMatch(/1b$/);
   });
 });

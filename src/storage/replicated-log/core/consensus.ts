@@ -1,15 +1,21 @@
 import { limits } from '../limits.ts';
 import type { RaftMessage } from '../messages.ts';
-import type { Election, RequestVote } from './election.ts';
+import type { RaftElection, RequestVote } from './election.ts';
 import type { LogPosition, Member } from './entry.ts';
-import type { Change, ElectionCause, Proposal, ReceivedSnapshot, RequestToken } from './events.ts';
-import { type AppendMessage, handleAppend } from './follower.ts';
+import type {
+  Change,
+  ElectionCause,
+  Proposal,
+  ReceivedSnapshot,
+  RequestCorrelationHandle,
+} from './events.ts';
+import { type AppendEntriesMessage, handleAppendEntries } from './follower.ts';
 import { RaftLeaderRole, type RaftLeaderRoleOptions } from './leader-term.ts';
 
 export type RaftRole = 'follower' | 'candidate' | 'leader';
 
 export interface ConsensusOptions extends RaftLeaderRoleOptions {
-  readonly election: Election;
+  readonly election: RaftElection;
   /** A replica whose log is behind this position must not lead; see `recovery.ts`. */
   readonly floor: () => LogPosition | undefined;
 }
@@ -80,12 +86,12 @@ export class RaftRoleMachine {
     this.#options.outbox.push({ type: 'answer', requester: proposal.requester, answer });
   }
 
-  read(requester: RequestToken): void {
+  read(requester: RequestCorrelationHandle): void {
     if (this.#lead !== undefined) this.#lead.read(requester);
     else this.#options.outbox.push({ type: 'read-answer', requester, answer: 'not-leader' });
   }
 
-  change(requester: RequestToken, change: Change): void {
+  change(requester: RequestCorrelationHandle, change: Change): void {
     if (this.#lead !== undefined) {
       this.#lead.change(requester, change);
       return;
@@ -225,11 +231,11 @@ export class RaftRoleMachine {
     this.#countVotes(false);
   }
 
-  #onAppend(from: Member, append: AppendMessage): void {
+  #onAppend(from: Member, append: AppendEntriesMessage): void {
     const { state, applied, outbox } = this.#options;
     this.#onLeaderContact(from);
     if (this.#isSaving) return;
-    const taken = handleAppend(state, applied.index, append);
+    const taken = handleAppendEntries(state, applied.index, append);
     const { term } = append;
     if ('hint' in taken) {
       const { index } = append.previous;

@@ -2,19 +2,19 @@ import { describe, expect, it } from 'vitest';
 import { Prng } from '../../../foundation/std/index.ts';
 import { forEachSeed } from '../../../foundation/std/testing/index.ts';
 import { limits } from '../limits.ts';
-import { parseEntries, votersWithIds } from '../testing/entries.ts';
-import { Election } from './election.ts';
-import { PersistentState } from './persistent-state.ts';
+import { parseRaftLogShorthand, votersWithIds } from '../testing/entries.ts';
+import { RaftElection } from './election.ts';
+import { RaftPersistentState } from './persistent-state.ts';
 
 function electionOf(id: number, { log = '', seed = 1 } = {}) {
-  const state = new PersistentState({
+  const state = new RaftPersistentState({
     id,
     seats: votersWithIds(1, 2, 3),
     append: () => {},
     batchBytesMax: 1_000,
   });
-  state.replayEntries(1, parseEntries(log));
-  return { state, election: new Election(state, new Prng(seed)) };
+  state.replayEntries(1, parseRaftLogShorthand(log));
+  return { state, election: new RaftElection(state, new Prng(seed)) };
 }
 
 const { candidaciesAtOnce, candidacyDoublingsMax, electionMs, electionStepMs, lostLeaderStepMs } = limits;

@@ -1,8 +1,8 @@
 import type { Prng } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { RaftMessage } from '../messages.ts';
-import { comparePositions, type LogPosition } from './entry.ts';
-import type { PersistentState } from './persistent-state.ts';
+import { compareLogPositions, type LogPosition } from './entry.ts';
+import type { RaftPersistentState } from './persistent-state.ts';
 
 export type RequestVote = Extract<RaftMessage, { kind: 'request-vote' }>;
 
@@ -12,15 +12,15 @@ export type RequestVote = Extract<RaftMessage, { kind: 'request-vote' }>;
  * first runs a pre-vote (thesis, 9.6), so that a partitioned replica cannot depose a healthy leader. A higher
  * id campaigns sooner, which makes it preferred but not required.
  */
-export class Election {
-  readonly #state: PersistentState;
+export class RaftElection {
+  readonly #state: RaftPersistentState;
   readonly #prng: Prng;
   readonly #votes = new Set<number>();
   #atMs = Number.POSITIVE_INFINITY;
   /** The number of elections that this replica has started since there last was a leader. */
   #candidacies = 0;
 
-  constructor(state: PersistentState, prng: Prng) {
+  constructor(state: RaftPersistentState, prng: Prng) {
     this.#state = state;
     this.#prng = prng;
   }
@@ -76,8 +76,8 @@ export class Election {
 
   /** Whether a candidate's log has every committed entry, as far as this replica knows. */
   isUpToDate(last: LogPosition, floor: LogPosition | undefined): boolean {
-    if (floor !== undefined && comparePositions(last, floor) < 0) return false;
-    return comparePositions(last, this.#state.log.last) >= 0;
+    if (floor !== undefined && compareLogPositions(last, floor) < 0) return false;
+    return compareLogPositions(last, this.#state.log.last) >= 0;
   }
 
   /** Whether this replica has not voted in the current term, or has voted for this candidate. */

@@ -44,6 +44,6 @@ export interface LogPosition {
 }
 
 /** Positive if the first position is more up to date, and 0 if they are equal. */
-export function comparePositions(one: LogPosition, other: LogPosition): number {
+export function compareLogPositions(one: LogPosition, other: LogPosition): number {
   return one.term - other.term || one.index - other.index;
 }

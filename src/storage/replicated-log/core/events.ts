@@ -1,13 +1,13 @@
-import type { SnapshotHead } from '../records.ts';
+import type { RaftSnapshotHeader } from '../records.ts';
 import type { SnapshotStateChunks } from './applied-state.ts';
 import type { Member } from './entry.ts';
 import type { DiskIntegrityState } from './recovery.ts';
 
 /** An opaque token for a request. The replica returns it with the response. */
-export type RequestToken = unknown;
+export type RequestCorrelationHandle = unknown;
 
 export type Proposal = {
-  readonly requester: RequestToken;
+  readonly requester: RequestCorrelationHandle;
   readonly command: Uint8Array;
   /** The idempotency key, or the empty string for a command that is never retried. */
   readonly request: string;
@@ -17,7 +17,7 @@ export type Proposal = {
 export interface ReceivedSnapshot {
   /** The leader's term. */
   readonly term: number;
-  readonly head: SnapshotHead;
+  readonly head: RaftSnapshotHeader;
   readonly chunks: SnapshotStateChunks;
 }
 
@@ -42,8 +42,8 @@ export type ReplicaEvent = { readonly nowMs: number } & (
   | { readonly type: 'durable'; readonly records: number }
   | { readonly type: 'disk'; readonly refusing: 'full' | 'busy' | undefined }
   | { readonly type: 'propose'; readonly proposal: Proposal }
-  | { readonly type: 'read'; readonly requester: RequestToken }
-  | { readonly type: 'change'; readonly requester: RequestToken; readonly change: Change }
+  | { readonly type: 'read'; readonly requester: RequestCorrelationHandle }
+  | { readonly type: 'change'; readonly requester: RequestCorrelationHandle; readonly change: Change }
   /** A snapshot to a follower has been sent, or broke off. */
   | { readonly type: 'snapshot-sent'; readonly to: string }
   | { readonly type: 'snapshot-received'; readonly from: string; readonly received: ReceivedSnapshot }
@@ -92,9 +92,21 @@ export type ReplicaEffect =
   | { readonly type: 'note-doubt' }
   /** Recovery is complete, so the recovery marker can be removed. */
   | { readonly type: 'clear-doubt' }
-  | { readonly type: 'answer'; readonly requester: RequestToken; readonly answer: ProposalResult }
-  | { readonly type: 'read-answer'; readonly requester: RequestToken; readonly answer: ReadResult }
-  | { readonly type: 'change-answer'; readonly requester: RequestToken; readonly answer: ChangeResult }
+  | {
+      readonly type: 'answer';
+      readonly requester: RequestCorrelationHandle;
+      readonly answer: ProposalResult;
+    }
+  | {
+      readonly type: 'read-answer';
+      readonly requester: RequestCorrelationHandle;
+      readonly answer: ReadResult;
+    }
+  | {
+      readonly type: 'change-answer';
+      readonly requester: RequestCorrelationHandle;
+      readonly answer: ChangeResult;
+    }
   /** The role, term, leader or membership has changed. */
   | { readonly type: 'status' }
   | { readonly type: 'report'; readonly report: Report };

@@ -1,18 +1,18 @@
 import { assert } from '../../../foundation/std/index.ts';
 import type { RaftMessage } from '../messages.ts';
-import type { PersistentState } from './persistent-state.ts';
+import type { RaftPersistentState } from './persistent-state.ts';
 
-export type AppendMessage = Extract<RaftMessage, { kind: 'append' }>;
+export type AppendEntriesMessage = Extract<RaftMessage, { kind: 'append' }>;
 
 /**
  * Makes the local log match the leader's (Raft, 5.3). Entries are accepted only after one that matches the
  * leader's, so equal terms at an index imply equal logs up to it (Log Matching). A conflicting suffix was
  * never committed, and is truncated. The response is sent once the entries are durable.
  */
-export function handleAppend(
-  state: PersistentState,
+export function handleAppendEntries(
+  state: RaftPersistentState,
   commit: number,
-  { previous, entries }: AppendMessage,
+  { previous, entries }: AppendEntriesMessage,
 ): { readonly match: number } | { readonly hint: { readonly term: number; readonly index: number } } {
   const { log } = state;
   // Entries covered by a snapshot were committed, so they are the same on all replicas.

@@ -2,15 +2,15 @@ import { type LogBuffers, limits } from '../limits.ts';
 import type { RaftMessage } from '../messages.ts';
 import type { AppliedStateMachine } from './applied-state.ts';
 import type { Member } from './entry.ts';
-import type { Change, Proposal, RequestToken } from './events.ts';
+import type { Change, Proposal, RequestCorrelationHandle } from './events.ts';
 import { LeaderReplication } from './leadership.ts';
 import { LeadershipTransfer } from './leadership-transfer.ts';
 import type { ReplicaEffectBuffer } from './outbox.ts';
-import type { PersistentState } from './persistent-state.ts';
+import type { RaftPersistentState } from './persistent-state.ts';
 import { MembershipChanger } from './reconfiguration.ts';
 
 export interface RaftLeaderRoleOptions {
-  readonly state: PersistentState;
+  readonly state: RaftPersistentState;
   readonly applied: AppliedStateMachine;
   readonly outbox: ReplicaEffectBuffer;
   readonly buffers: LogBuffers;
@@ -83,12 +83,12 @@ export class RaftLeaderRole {
     else this.#leadership.propose(proposal);
   }
 
-  read(requester: RequestToken): void {
+  read(requester: RequestCorrelationHandle): void {
     if (this.#leadership.mayRead) this.#leadership.read(requester);
     else this.#options.outbox.push({ type: 'read-answer', requester, answer: 'busy' });
   }
 
-  change(requester: RequestToken, change: Change): void {
+  change(requester: RequestCorrelationHandle, change: Change): void {
     this.#reconfiguration.begin(requester, change, this.#options.applied.index);
   }
 

@@ -1,21 +1,23 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { ManualRaftNetwork } from '../testing/core-network.ts';
+import { ManuallySteppedRaftNetwork } from '../testing/core-network.ts';
 
 /** Returns a network in which r1 leads, and all other replicas are up and have just connected. */
-function led(size = 3): ManualRaftNetwork {
-  const network = ManualRaftNetwork.ready(Array.from({ length: size }, (_, index) => `r${index + 1}`));
+function led(size = 3): ManuallySteppedRaftNetwork {
+  const network = ManuallySteppedRaftNetwork.ready(
+    Array.from({ length: size }, (_, index) => `r${index + 1}`),
+  );
   network.elect('r1');
   network.settle();
   return network;
 }
 
-function isInProgress(network: ManualRaftNetwork): boolean {
+function isInProgress(network: ManuallySteppedRaftNetwork): boolean {
   return network.reports.some(({ type }) => type === 'handover');
 }
 
 /** Runs until a leadership transfer has begun and its messages are in flight. */
-function untilBegun(network: ManualRaftNetwork): void {
+function untilBegun(network: ManuallySteppedRaftNetwork): void {
   for (let wakes = 0; wakes < 200 && !isInProgress(network); wakes++) {
     network.settle();
     network.wake('r1');
@@ -44,7 +46,7 @@ describe('leadership', () => {
   });
 
   it("leadership moves to a lower id when the leader's disk is full", () => {
-    const network = ManualRaftNetwork.ready(['r1', 'r2', 'r3']);
+    const network = ManuallySteppedRaftNetwork.ready(['r1', 'r2', 'r3']);
     network.elect('r3');
     network.pass(limits.steadyMs);
     network.do('r3', { type: 'disk', refusing: 'full' });

@@ -1,17 +1,23 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { decodeMessageInFlight, ManualRaftNetwork, type MessageInFlight } from '../testing/core-network.ts';
+import {
+  decodeMessageInFlight,
+  ManuallySteppedRaftNetwork,
+  type MessageInFlight,
+} from '../testing/core-network.ts';
 
 const three = ['r1', 'r2', 'r3'];
 
-function led(options?: ConstructorParameters<typeof ManualRaftNetwork>[1]): ManualRaftNetwork {
-  const network = ManualRaftNetwork.ready(three, options);
+function led(
+  options?: ConstructorParameters<typeof ManuallySteppedRaftNetwork>[1],
+): ManuallySteppedRaftNetwork {
+  const network = ManuallySteppedRaftNetwork.ready(three, options);
   network.elect('r3');
   network.settle();
   return network;
 }
 
-function deliverAll(network: ManualRaftNetwork, from: string, to: string): void {
+function deliverAll(network: ManuallySteppedRaftNetwork, from: string, to: string): void {
   for (const parcel of network.take(from, to)) network.deliver(parcel);
 }
 
@@ -75,7 +81,7 @@ describe('a leader', () => {
   ])(
     'refuses a proposal as busy while too many %s are in flight',
     (_, most, bytes) => {
-      const network = ManualRaftNetwork.ready(['r1']);
+      const network = ManuallySteppedRaftNetwork.ready(['r1']);
       network.elect('r1');
       network.settle();
       const propose = (requester: string): void => {

@@ -1,13 +1,13 @@
 import { type LogBuffers, limits } from '../limits.ts';
-import { commandEntry, emptyEntry, membershipLogEntry } from '../wire.ts';
+import { commandRaftEntry, membershipRaftEntry, noOpRaftEntry } from '../wire.ts';
 import type { Member, Seat } from './entry.ts';
-import type { Proposal, RequestToken } from './events.ts';
+import type { Proposal, RequestCorrelationHandle } from './events.ts';
 import type { ReplicaEffectBuffer } from './outbox.ts';
-import type { PersistentState } from './persistent-state.ts';
+import type { RaftPersistentState } from './persistent-state.ts';
 import { FollowerProgress } from './progress.ts';
 
 interface Read {
-  readonly requester: RequestToken;
+  readonly requester: RequestCorrelationHandle;
   /**
    * The read is confirmed once a majority has acknowledged this heartbeat, which proves that the leader had
    * not been replaced.
@@ -16,7 +16,7 @@ interface Read {
 }
 
 export interface LeaderReplicationOptions {
-  readonly state: PersistentState;
+  readonly state: RaftPersistentState;
   readonly outbox: ReplicaEffectBuffer;
   readonly buffers: LogBuffers;
 }
@@ -30,7 +30,7 @@ export class LeaderReplication {
   readonly term: number;
   readonly #options: LeaderReplicationOptions;
   readonly #progress = new Map<number, FollowerProgress>();
-  readonly #requesters = new Map<number, RequestToken>();
+  readonly #requesters = new Map<number, RequestCorrelationHandle>();
   readonly #reads: Read[] = [];
   #proposedBytes = 0;
   /** The first entry of this term. */
@@ -44,7 +44,7 @@ export class LeaderReplication {
     const { state } = options;
     this.#options = options;
     this.term = state.term;
-    state.add(emptyEntry(this.term));
+    state.add(noOpRaftEntry(this.term));
     this.#first = state.log.lastIndex;
     this.#trackMembers();
   }
@@ -68,13 +68,13 @@ export class LeaderReplication {
 
   propose({ requester, command, request }: Proposal): void {
     const { state } = this.#options;
-    state.add(commandEntry(this.term, command, request));
+    state.add(commandRaftEntry(this.term, command, request));
     this.#proposedBytes += command.byteLength;
     this.#requesters.set(state.log.lastIndex, requester);
   }
 
   /** Removes and returns the request that proposed the entry applied at `index`. */
-  requesterAt(index: number): RequestToken | undefined {
+  requesterAt(index: number): RequestCorrelationHandle | undefined {
     const requester = this.#requesters.get(index);
     if (requester === undefined) return undefined;
     this.#requesters.delete(index);
@@ -84,7 +84,10 @@ export class LeaderReplication {
   }
 
   /** Returns the proposals and reads that have not been answered yet. */
-  left(): { readonly proposals: readonly RequestToken[]; readonly reads: readonly RequestToken[] } {
+  left(): {
+    readonly proposals: readonly RequestCorrelationHandle[];
+    readonly reads: readonly RequestCorrelationHandle[];
+  } {
     return {
       proposals: [...this.#requesters.values()],
       reads: this.#reads.map(({ requester }) => requester),
@@ -92,7 +95,7 @@ export class LeaderReplication {
   }
 
   changeSeats(seats: readonly Seat[]): void {
-    this.#options.state.add(membershipLogEntry(this.term, seats));
+    this.#options.state.add(membershipRaftEntry(this.term, seats));
     this.#trackMembers();
   }
 
@@ -156,13 +159,13 @@ export class LeaderReplication {
   /**
    * A read waits for the next heartbeat round, which all reads of one event-loop turn share (thesis, 6.4).
    */
-  read(requester: RequestToken): void {
+  read(requester: RequestCorrelationHandle): void {
     this.#isRoundDue = true;
     this.#reads.push({ requester, round: this.#round + 1 });
   }
 
   /** Returns the reads that are now certain to see every write acknowledged before them. */
-  confirmed(commit: number): RequestToken[] {
+  confirmed(commit: number): RequestCorrelationHandle[] {
     if (this.#reads.length === 0 || commit < this.#first) return [];
     const { id, membership } = this.#options.state;
     const round = membership.reachedByMajority((voter) =>

@@ -1,11 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { forEachSeed } from '../../../foundation/std/testing/index.ts';
-import { formatEntry, formatLog, parseEntries, parseEntry } from '../testing/entries.ts';
+import {
+  formatRaftEntryShorthand,
+  formatRaftLogShorthand,
+  parseRaftEntryShorthand,
+  parseRaftLogShorthand,
+} from '../testing/entries.ts';
 import { InMemoryLog } from './log.ts';
 
 function logOf(text: string, base = { term: 0, index: 0 }): InMemoryLog {
   const log = new InMemoryLog(base);
-  for (const each of parseEntries(text)) log.append(each);
+  for (const each of parseRaftLogShorthand(text)) log.append(each);
   return log;
 }
 
@@ -37,9 +42,9 @@ describe('a log', () => {
           base = Math.max(base, index);
         } else {
           const term = (model.at(-1)?.term ?? 0) + (prng.chance(0.2) ? 1 : 0);
-          const each = parseEntry(`${term}c${step}`);
+          const each = parseRaftEntryShorthand(`${term}c${step}`);
           log.append(each);
-          model.push({ term, word: formatEntry(each), bytes: each.encoded.byteLength });
+          model.push({ term, word: formatRaftEntryShorthand(each), bytes: each.encoded.byteLength });
         }
         expect(log.lastIndex).toBe(model.length - 1);
         expect(log.last).toEqual({ term: model.at(-1)?.term, index: model.length - 1 });
@@ -47,13 +52,15 @@ describe('a log', () => {
         const index = prng.below(model.length + 2);
         expect(log.termAt(index)).toBe(index < base ? undefined : model[index]?.term);
         const here = log.entryAt(index);
-        expect(here && formatEntry(here)).toBe(index <= base ? undefined : model[index]?.word);
+        expect(here && formatRaftEntryShorthand(here)).toBe(index <= base ? undefined : model[index]?.word);
         const [entriesMax, bytesMax] = [prng.below(50), prng.below(500)];
         let beyond = base;
         while (last(model) - beyond > entriesMax || bytesBehind(model, beyond) > bytesMax) beyond++;
         expect(log.beyond(entriesMax, bytesMax)).toBe(beyond);
         const from = base + prng.below(model.length - base);
-        expect(log.tail(from).map(formatEntry)).toEqual(model.slice(from + 1).map(({ word }) => word));
+        expect(log.tail(from).map(formatRaftEntryShorthand)).toEqual(
+          model.slice(from + 1).map(({ word }) => word),
+        );
       }
     });
   });
@@ -80,9 +87,9 @@ describe('a log', () => {
 
   it('returns batches within the byte limit, but of at least one entry', () => {
     const log = logOf('1aaaa 1bbbb 1cccc');
-    const { byteLength } = parseEntry('1aaaa').encoded;
+    const { byteLength } = parseRaftEntryShorthand('1aaaa').encoded;
     const batch = (index: number, bytesMax: number): string =>
-      log.batch(index, bytesMax).map(formatEntry).join(' ');
+      log.batch(index, bytesMax).map(formatRaftEntryShorthand).join(' ');
     expect(batch(1, 2 * byteLength)).toBe('1aaaa 1bbbb');
     expect(batch(1, 2 * byteLength - 1)).toBe('1aaaa');
     expect(batch(2, 0)).toBe('1bbbb');
@@ -93,12 +100,12 @@ describe('a log', () => {
     const log = logOf('1 1 1');
     log.dropUntil(1);
     log.reset({ term: 4, index: 9 });
-    expect([log.base, log.last, formatLog(log)]).toEqual([
+    expect([log.base, log.last, formatRaftLogShorthand(log)]).toEqual([
       { term: 4, index: 9 },
       { term: 4, index: 9 },
       '',
     ]);
-    log.append(parseEntry('4x'));
+    log.append(parseRaftEntryShorthand('4x'));
     expect(log.entryAt(10)?.term).toBe(4);
   });
 

@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { decodeMessage } from '../messages.ts';
+import { decodeRaftMessage } from '../messages.ts';
 import { votersWithIds } from '../testing/entries.ts';
 import type { Seat } from './entry.ts';
 import { ReplicaEffectBuffer } from './outbox.ts';
-import { PersistentState } from './persistent-state.ts';
+import { RaftPersistentState } from './persistent-state.ts';
 
 const [r1] = votersWithIds(1) as [Seat];
 
 function fresh() {
   const outbox = new ReplicaEffectBuffer();
-  const state = new PersistentState({
+  const state = new RaftPersistentState({
     id: 2,
     seats: votersWithIds(1, 2),
     append: () => {},
@@ -21,7 +21,7 @@ function fresh() {
   outbox.linked.add('r1');
   const sent = () =>
     outbox.effects.flatMap((effect) =>
-      effect.type === 'send' ? [decodeMessage(effect.kind, effect.payload)] : [],
+      effect.type === 'send' ? [decodeRaftMessage(effect.kind, effect.payload)] : [],
     );
   return { outbox, state, sent };
 }

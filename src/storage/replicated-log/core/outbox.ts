@@ -1,9 +1,9 @@
 import { must } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import { encodeMessage, type RaftMessage, raftMessageKinds } from '../messages.ts';
+import { encodeRaftMessage, type RaftMessage, raftMessageKinds } from '../messages.ts';
 import type { Member } from './entry.ts';
 import type { ReplicaEffect, Report } from './events.ts';
-import type { PersistentState } from './persistent-state.ts';
+import type { RaftPersistentState } from './persistent-state.ts';
 
 /** Collects the effects of one step in order, and holds the time of that step. */
 export class ReplicaEffectBuffer {
@@ -11,13 +11,13 @@ export class ReplicaEffectBuffer {
   /** The addresses of the connected peers. */
   readonly linked = new Set<string>();
   #effects: ReplicaEffect[] = [];
-  #state: PersistentState | undefined;
+  #state: RaftPersistentState | undefined;
 
   /**
    * Connects the persistent state. It supplies the count of durable votes and entries that each message
    * carries, and reports when a record is durable.
    */
-  belongTo(state: PersistentState): void {
+  belongTo(state: RaftPersistentState): void {
     this.#state = state;
   }
 
@@ -40,7 +40,7 @@ export class ReplicaEffectBuffer {
 
   send(to: string, message: RaftMessage): void {
     if (!this.linked.has(to)) return;
-    const payload = encodeMessage(message, must(this.#state, 'whose outbox this is'));
+    const payload = encodeRaftMessage(message, must(this.#state, 'whose outbox this is'));
     this.#effects.push({ type: 'send', to, kind: raftMessageKinds[message.kind], payload });
   }
 

@@ -1,32 +1,38 @@
 import { describe, expect, it } from 'vitest';
 import { MalformedBytes } from '../../../foundation/std/index.ts';
 import { forEachSeed } from '../../../foundation/std/testing/index.ts';
-import { decodeRecord, type LogRecord } from '../records.ts';
-import { formatEntry, formatLog, parseEntries, parseEntry, votersWithIds } from '../testing/entries.ts';
-import { membershipLogEntry } from '../wire.ts';
-import { PersistentState } from './persistent-state.ts';
+import { decodeRaftJournalRecord, type RaftJournalRecord } from '../records.ts';
+import {
+  formatRaftEntryShorthand,
+  formatRaftLogShorthand,
+  parseRaftEntryShorthand,
+  parseRaftLogShorthand,
+  votersWithIds,
+} from '../testing/entries.ts';
+import { membershipRaftEntry } from '../wire.ts';
+import { RaftPersistentState } from './persistent-state.ts';
 
 /** Returns a new state and the records that it appends to its journal. */
-function fresh(batchBytesMax = 1_000): { state: PersistentState; records: LogRecord[] } {
-  const records: LogRecord[] = [];
-  const append = (record: Uint8Array): void => void records.push(decodeRecord(record));
-  const state = new PersistentState({ id: 1, seats: votersWithIds(1, 2, 3), append, batchBytesMax });
+function fresh(batchBytesMax = 1_000): { state: RaftPersistentState; records: RaftJournalRecord[] } {
+  const records: RaftJournalRecord[] = [];
+  const append = (record: Uint8Array): void => void records.push(decodeRaftJournalRecord(record));
+  const state = new RaftPersistentState({ id: 1, seats: votersWithIds(1, 2, 3), append, batchBytesMax });
   return { state, records };
 }
 
-function replayed(records: readonly LogRecord[]): PersistentState {
+function replayed(records: readonly RaftJournalRecord[]): RaftPersistentState {
   const { state } = fresh();
   for (const record of records) state.replay(record);
   return state;
 }
 
-function add(state: PersistentState, text: string): void {
-  for (const each of parseEntries(text)) state.add(each);
+function add(state: RaftPersistentState, text: string): void {
+  for (const each of parseRaftLogShorthand(text)) state.add(each);
 }
 
-function shown(record: LogRecord | undefined): string {
+function shown(record: RaftJournalRecord | undefined): string {
   if (record?.kind !== 'entries') return record?.kind ?? 'none';
-  return `${record.first}: ${record.entries.map(formatEntry).join(' ')}`;
+  return `${record.first}: ${record.entries.map(formatRaftEntryShorthand).join(' ')}`;
 }
 
 describe('PersistentState', () => {
@@ -41,8 +47,9 @@ describe('PersistentState', () => {
         else if (die === 1 && last.index > base.index) {
           state.truncate(base.index + 1 + prng.below(last.index - base.index));
           // Truncated entries leave the disk only when a leader's entries overwrite them.
-          state.add(parseEntry(`${last.term + 1}`));
-        } else if (die === 2) state.add(membershipLogEntry(last.term, votersWithIds(1, prng.below(9) + 2)));
+          state.add(parseRaftEntryShorthand(`${last.term + 1}`));
+        } else if (die === 2)
+          state.add(membershipRaftEntry(last.term, votersWithIds(1, prng.below(9) + 2)));
         else if (die === 3) state.marks.hear(2 + prng.below(2), prng.below(100));
         else add(state, `${last.term}c${step}`);
         if (prng.chance(0.5)) state.write();
@@ -51,7 +58,7 @@ describe('PersistentState', () => {
       state.writeMarks();
       state.durable(records.length);
       const again = replayed(records);
-      expect(formatLog(again.log)).toBe(formatLog(state.log));
+      expect(formatRaftLogShorthand(again.log)).toBe(formatRaftLogShorthand(state.log));
       expect([again.ballot, again.owner, again.mark]).toEqual([state.ballot, 1, state.mark]);
       expect(again.membership.seats).toEqual(state.membership.seats);
       expect(again.marks.all()).toEqual(state.marks.all());
@@ -60,7 +67,7 @@ describe('PersistentState', () => {
   });
 
   it('splits entries into records at the batch size limit', () => {
-    const { state, records } = fresh(2 * parseEntry('1a').encoded.byteLength);
+    const { state, records } = fresh(2 * parseRaftEntryShorthand('1a').encoded.byteLength);
     add(state, '1a 1b 1c');
     expect(records).toEqual([]);
     expect(state.hasUnwritten).toBe(true);
@@ -78,7 +85,7 @@ describe('PersistentState', () => {
     add(state, '2d');
     state.write();
     expect(shown(records.at(-1))).toBe('2: 2d');
-    expect(formatLog(replayed(records).log)).toBe('1a 2d');
+    expect(formatRaftLogShorthand(replayed(records).log)).toBe('1a 2d');
   });
 
   it('runs whenDurable callbacks in append order as records become durable', () => {
@@ -132,7 +139,7 @@ describe('a snapshot of the persistent state', () => {
   it('a snapshot describes the state at an index and counts promises that are not yet durable', () => {
     const { state } = fresh();
     add(state, '1 1x');
-    state.add(membershipLogEntry(1, votersWithIds(1, 2)));
+    state.add(membershipRaftEntry(1, votersWithIds(1, 2)));
     state.vote({ term: 2, vote: 3 });
     state.write();
     state.marks.hear(2, 5);
@@ -154,12 +161,12 @@ describe('a snapshot of the persistent state', () => {
     const again = replayed([]);
     again.replayHead(state.head(2));
     for (const record of records) again.replay(record);
-    expect([again.log.base, formatLog(again.log)]).toEqual([{ term: 1, index: 2 }, '1c']);
+    expect([again.log.base, formatRaftLogShorthand(again.log)]).toEqual([{ term: 1, index: 2 }, '1c']);
   });
 
   it('a snapshot rejects a gap before the replayed entries', () => {
     const state = replayed([]);
-    expect(() => state.replayEntries(2, parseEntries('1b'))).toThrow(MalformedBytes);
+    expect(() => state.replayEntries(2, parseRaftLogShorthand('1b'))).toThrow(MalformedBytes);
   });
 
   it('a snapshot from another replica replaces the log and the members but not the ballot', () => {
@@ -191,7 +198,9 @@ describe('a snapshot of the persistent state', () => {
     const again = replayed([]);
     again.replayHead(state.head(3));
     for (const record of records.slice(waiting)) again.replay(record);
-    expect(formatLog(again.log)).toBe(formatLog(state.log).split(' ').slice(3).join(' '));
+    expect(formatRaftLogShorthand(again.log)).toBe(
+      formatRaftLogShorthand(state.log).split(' ').slice(3).join(' '),
+    );
     expect(again.log.last).toEqual(state.log.last);
   });
 });

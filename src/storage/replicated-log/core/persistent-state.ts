@@ -1,12 +1,12 @@
 import { MalformedBytes, must } from '../../../foundation/std/index.ts';
-import { encodeRecord, type LogRecord, type SnapshotHead } from '../records.ts';
+import { encodeRaftJournalRecord, type RaftJournalRecord, type RaftSnapshotHeader } from '../records.ts';
 import type { TermAndVote } from './ballot.ts';
 import type { LogEntry, LogPosition, Seat } from './entry.ts';
 import { InMemoryLog } from './log.ts';
 import { PeerDurableWriteCounts } from './marks.ts';
 import { RaftMembership } from './membership.ts';
 
-export interface PersistentStateOptions {
+export interface RaftPersistentStateOptions {
   readonly id: number;
   /** The membership at the first start. */
   readonly seats: readonly Seat[];
@@ -19,12 +19,12 @@ export interface PersistentStateOptions {
  * Raft's persistent state (figure 2), and how much of it is durable. A change applies in memory at once. The
  * journal makes records durable in order, and code that depends on one waits with `whenDurable`.
  */
-export class PersistentState {
+export class RaftPersistentState {
   readonly id: number;
   readonly log = new InMemoryLog();
   readonly membership: RaftMembership;
   marks = new PeerDurableWriteCounts();
-  readonly #options: PersistentStateOptions;
+  readonly #options: RaftPersistentStateOptions;
   #ballot: TermAndVote = { term: 0, vote: undefined };
   #owner: number | undefined;
   /** The last entry passed to the journal. */
@@ -37,7 +37,7 @@ export class PersistentState {
   /** Records that have become durable since the start. */
   #durable = 0;
 
-  constructor(options: PersistentStateOptions) {
+  constructor(options: RaftPersistentStateOptions) {
     this.id = options.id;
     this.#options = options;
     this.membership = new RaftMembership(options.seats);
@@ -150,7 +150,7 @@ export class PersistentState {
   }
 
   /** Returns the header of a snapshot of all entries up to `index`. */
-  head(index: number): SnapshotHead {
+  head(index: number): RaftSnapshotHeader {
     const { id, ballot, log, membership, marks } = this;
     return {
       id,
@@ -163,7 +163,7 @@ export class PersistentState {
     };
   }
 
-  replayHead(head: SnapshotHead): void {
+  replayHead(head: RaftSnapshotHeader): void {
     this.#owner = head.id;
     this.#ballot = head.ballot;
     this.#mark = head.mark;
@@ -171,7 +171,7 @@ export class PersistentState {
     this.reset(head.base, head.seats);
   }
 
-  replay(record: LogRecord): void {
+  replay(record: RaftJournalRecord): void {
     switch (record.kind) {
       case 'owner':
         this.#owner = record.id;
@@ -209,8 +209,8 @@ export class PersistentState {
     this.#written = log.lastIndex;
   }
 
-  #append(record: LogRecord): void {
+  #append(record: RaftJournalRecord): void {
     this.#inFlight.push(record.kind === 'ballot' || record.kind === 'entries');
-    this.#options.append(encodeRecord(record));
+    this.#options.append(encodeRaftJournalRecord(record));
   }
 }

@@ -1,20 +1,22 @@
 import { describe, expect, it } from 'vitest';
-import { ManualRaftNetwork } from '../testing/core-network.ts';
-import { formatLog } from '../testing/entries.ts';
+import { ManuallySteppedRaftNetwork } from '../testing/core-network.ts';
+import { formatRaftLogShorthand } from '../testing/entries.ts';
 
-function led(size = 3): ManualRaftNetwork {
-  const network = ManualRaftNetwork.ready(Array.from({ length: size }, (_, index) => `r${index + 1}`));
+function led(size = 3): ManuallySteppedRaftNetwork {
+  const network = ManuallySteppedRaftNetwork.ready(
+    Array.from({ length: size }, (_, index) => `r${index + 1}`),
+  );
   network.elect(`r${size}`);
   network.settle();
   return network;
 }
 
-function idsAt(network: ManualRaftNetwork, address: string): string {
+function idsAt(network: ManuallySteppedRaftNetwork, address: string): string {
   const { seats } = network.replica(address).state.membership;
   return seats.map(({ id, isVoter }) => `${id}${isVoter ? '' : ' learns'}`).join(', ');
 }
 
-function add(network: ManualRaftNetwork, id: number): void {
+function add(network: ManuallySteppedRaftNetwork, id: number): void {
   network.start(`r${id}`);
   network.settle();
   network.change(`r${id - 1}`, { kind: 'add', id, address: `r${id}` });
@@ -124,7 +126,10 @@ describe('a membership change', () => {
     network.settle();
     for (const other of ['r1', 'r2']) network.link('r3', other);
     network.pass(200);
-    expect([idsAt(network, 'r3'), formatLog(network.replica('r3').state.log)]).toEqual(['1, 2, 3', '1 2']);
+    expect([idsAt(network, 'r3'), formatRaftLogShorthand(network.replica('r3').state.log)]).toEqual([
+      '1, 2, 3',
+      '1 2',
+    ]);
     expect(network.answers.get('remove r1')).toEqual({ kind: 'unknown' });
   });
 

@@ -1,9 +1,9 @@
 import { limits } from '../limits.ts';
 import { isMemberId, type Seat } from './entry.ts';
-import type { Change, ChangeResult, RequestToken } from './events.ts';
+import type { Change, ChangeResult, RequestCorrelationHandle } from './events.ts';
 import type { LeaderReplication } from './leadership.ts';
 import type { ReplicaEffectBuffer } from './outbox.ts';
-import type { PersistentState } from './persistent-state.ts';
+import type { RaftPersistentState } from './persistent-state.ts';
 
 /**
  * Changes the membership one server at a time (thesis, 4.1). A new member is a learner until it has caught up
@@ -11,18 +11,18 @@ import type { PersistentState } from './persistent-state.ts';
  * current term is committed (Ongaro, "bug in single-server membership changes", raft-dev, 2015).
  */
 export class MembershipChanger {
-  readonly #state: PersistentState;
+  readonly #state: RaftPersistentState;
   readonly #leadership: LeaderReplication;
   readonly #outbox: ReplicaEffectBuffer;
-  #pending: { readonly requester: RequestToken; readonly change: Change } | undefined;
+  #pending: { readonly requester: RequestCorrelationHandle; readonly change: Change } | undefined;
 
-  constructor(state: PersistentState, leadership: LeaderReplication, outbox: ReplicaEffectBuffer) {
+  constructor(state: RaftPersistentState, leadership: LeaderReplication, outbox: ReplicaEffectBuffer) {
     this.#state = state;
     this.#leadership = leadership;
     this.#outbox = outbox;
   }
 
-  begin(requester: RequestToken, change: Change, commit: number): void {
+  begin(requester: RequestCorrelationHandle, change: Change, commit: number): void {
     const seats = this.#mayBegin(change, commit) ? this.#seatsAfter(change) : inProgress;
     if (typeof seats === 'string') {
       this.#respond(requester, { kind: 'refused', why: seats });
@@ -89,7 +89,7 @@ export class MembershipChanger {
     if (pending !== undefined) this.#respond(pending.requester, result);
   }
 
-  #respond(requester: RequestToken, answer: ChangeResult): void {
+  #respond(requester: RequestCorrelationHandle, answer: ChangeResult): void {
     this.#outbox.push({ type: 'change-answer', requester, answer });
   }
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { ManualRaftNetwork } from '../testing/core-network.ts';
-import { formatLog } from '../testing/entries.ts';
+import { ManuallySteppedRaftNetwork } from '../testing/core-network.ts';
+import { formatRaftLogShorthand } from '../testing/entries.ts';
 
 const three = ['r1', 'r2', 'r3'];
 
@@ -9,21 +9,21 @@ const three = ['r1', 'r2', 'r3'];
  * Returns a network in which r3 leads, x is committed everywhere, and each replica has persisted its peers'
  * counts of durable votes and entries.
  */
-function begun(addresses: readonly string[] = three): ManualRaftNetwork {
-  const network = ManualRaftNetwork.ready(addresses);
+function begun(addresses: readonly string[] = three): ManuallySteppedRaftNetwork {
+  const network = ManuallySteppedRaftNetwork.ready(addresses);
   network.elect('r3');
   network.propose('r3', 'x');
   network.pass(300);
   return network;
 }
 
-function doubtsOf(network: ManualRaftNetwork, address: string): string[] {
+function doubtsOf(network: ManuallySteppedRaftNetwork, address: string): string[] {
   return network.reports.flatMap((report) =>
     report.type === 'doubt' && report.at === address ? [report.why] : [],
   );
 }
 
-function isBack(network: ManualRaftNetwork, address: string): boolean {
+function isBack(network: ManuallySteppedRaftNetwork, address: string): boolean {
   return network.reports.findLast(({ at }) => at === address)?.type !== 'doubt';
 }
 
@@ -112,7 +112,7 @@ describe('a replica that has lost its data', () => {
     network.link('r2', 'r3');
     network.crash('r3');
     // Only r3 reported y to r1 before the crash. r2 lacks it.
-    expect(formatLog(network.replica('r2').state.log)).not.toMatch('y');
+    expect(formatRaftLogShorthand(network.replica('r2').state.log)).not.toMatch('y');
     network.pass(5_000);
     expect(network.replica('r2').role).not.toBe('leader');
     network.start('r3');
@@ -164,13 +164,13 @@ it('a replica absent while its peers started a new log stays out until they adop
 
 describe('a new group', () => {
   it('a new group starts as soon as all replicas report empty disks', () => {
-    const network = ManualRaftNetwork.ready(three);
+    const network = ManuallySteppedRaftNetwork.ready(three);
     expect(network.reports.map(({ type }) => type)).toEqual(['recollected', 'recollected', 'recollected']);
     expect(network.nowMs).toBe(0);
   });
 
   it('a new group starts with only a majority after the first-start timeout', () => {
-    const network = ManualRaftNetwork.ready(three, {}, ['r1', 'r2']);
+    const network = ManuallySteppedRaftNetwork.ready(three, {}, ['r1', 'r2']);
     network.pass(limits.firstStartPatienceMs - 1);
     expect(network.reports).toEqual([]);
     network.pass(1_000);
@@ -178,7 +178,7 @@ describe('a new group', () => {
   });
 
   it('a new group does not start or busy-loop without a majority', () => {
-    const network = ManualRaftNetwork.ready(three, {}, ['r1']);
+    const network = ManuallySteppedRaftNetwork.ready(three, {}, ['r1']);
     // This fails if the replica keeps asking to be woken immediately.
     network.pass(2 * limits.firstStartPatienceMs);
     expect(network.reports).toEqual([]);
@@ -189,7 +189,7 @@ describe('a new group', () => {
 });
 
 it('a recovering replica does not busy-loop after a process pause', () => {
-  const network = ManualRaftNetwork.ready(three, {}, ['r1']);
+  const network = ManuallySteppedRaftNetwork.ready(three, {}, ['r1']);
   network.do('r1', { type: 'paused', pausedMs: 300 });
   network.pass(limits.firstStartPatienceMs - 1);
   expect(network.reports).toEqual([]);

@@ -1,7 +1,7 @@
 import { limits } from '../limits.ts';
 import type { RaftMessage } from '../messages.ts';
-import { comparePositions, type LogPosition, type Seat } from './entry.ts';
-import type { PersistentState } from './persistent-state.ts';
+import { compareLogPositions, type LogPosition, type Seat } from './entry.ts';
+import type { RaftPersistentState } from './persistent-state.ts';
 
 export type RecoveryResponse = Extract<RaftMessage, { kind: 'recalled' }>;
 
@@ -36,7 +36,7 @@ export type ReplicaRecoveryStatus =
  * A new group starts the same way: every replica finds that all disks are empty.
  */
 export class ReplicaRecovery {
-  readonly #state: PersistentState;
+  readonly #state: RaftPersistentState;
   readonly #timeoutMs: number;
   /**
    * Responses are keyed by address, because a responder may be missing from the membership stored on this
@@ -53,7 +53,7 @@ export class ReplicaRecovery {
   #isBeingNoted = false;
   #isOver = false;
 
-  constructor(state: PersistentState, condition: DiskIntegrityState, timeoutMs: number) {
+  constructor(state: RaftPersistentState, condition: DiskIntegrityState, timeoutMs: number) {
     this.#state = state;
     this.#condition = condition;
     this.#timeoutMs = timeoutMs;
@@ -133,7 +133,8 @@ export class ReplicaRecovery {
 
   /** Whether the local log has caught up with the most advanced one that was reported. */
   catchUp(): boolean {
-    if (this.#floor === undefined || comparePositions(this.#state.log.last, this.#floor) < 0) return false;
+    if (this.#floor === undefined || compareLogPositions(this.#state.log.last, this.#floor) < 0)
+      return false;
     this.#floor = undefined;
     return true;
   }
@@ -183,7 +184,7 @@ export class ReplicaRecovery {
     this.#state.countFrom(Math.max(...responses.map(({ mark }) => mark)));
     const lasts = responses.map(({ last }) => last);
     this.#floor = [this.#state.log.last, ...lasts].reduce((one, other) =>
-      comparePositions(one, other) < 0 ? other : one,
+      compareLogPositions(one, other) < 0 ? other : one,
     );
   }
 
@@ -196,7 +197,7 @@ export class ReplicaRecovery {
     let last = log.last;
     let seats = membership.seats;
     for (const response of this.#responses.values()) {
-      if (comparePositions(response.last, last) <= 0) continue;
+      if (compareLogPositions(response.last, last) <= 0) continue;
       last = response.last;
       seats = response.seats;
     }

@@ -1,14 +1,14 @@
 import { type Core, MalformedBytes, Prng } from '../../../foundation/std/index.ts';
 import { type LogBuffers, limits } from '../limits.ts';
 import type { StateMachine } from '../machine.ts';
-import { decodeMessage } from '../messages.ts';
+import { decodeRaftMessage } from '../messages.ts';
 import { AppliedStateMachine, type WatchApplied } from './applied-state.ts';
 import { type RaftRole, RaftRoleMachine } from './consensus.ts';
-import { Election } from './election.ts';
+import { RaftElection } from './election.ts';
 import type { Member, Seat } from './entry.ts';
 import type { ReplicaEffect, ReplicaEvent } from './events.ts';
 import { ReplicaEffectBuffer } from './outbox.ts';
-import { PersistentState } from './persistent-state.ts';
+import { RaftPersistentState } from './persistent-state.ts';
 import { type DiskIntegrityState, ReplicaRecovery } from './recovery.ts';
 
 export interface ReplicaOptions {
@@ -34,11 +34,11 @@ export interface ReplicaOptions {
  * @internal
  */
 export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
-  readonly state: PersistentState;
+  readonly state: RaftPersistentState;
   readonly applied: AppliedStateMachine;
   readonly #options: ReplicaOptions;
   readonly #outbox = new ReplicaEffectBuffer();
-  readonly #election: Election;
+  readonly #election: RaftElection;
   readonly #consensus: RaftRoleMachine;
   #recovery: ReplicaRecovery | undefined;
   #isStranger = false;
@@ -49,7 +49,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     const { id, seats, machine, buffers } = options;
     this.#options = options;
     const outbox = this.#outbox;
-    this.state = new PersistentState({
+    this.state = new RaftPersistentState({
       id,
       seats,
       batchBytesMax: buffers.batchBytesMax,
@@ -57,7 +57,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     });
     outbox.belongTo(this.state);
     this.applied = new AppliedStateMachine(machine, buffers.requestsMax, options.watch);
-    this.#election = new Election(this.state, new Prng(options.seed));
+    this.#election = new RaftElection(this.state, new Prng(options.seed));
     this.#consensus = new RaftRoleMachine({
       state: this.state,
       applied: this.applied,
@@ -215,9 +215,9 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
   }
 
   #receive(from: string, kind: number, payload: Uint8Array): void {
-    let decoded: ReturnType<typeof decodeMessage>;
+    let decoded: ReturnType<typeof decodeRaftMessage>;
     try {
-      decoded = decodeMessage(kind, payload);
+      decoded = decodeRaftMessage(kind, payload);
     } catch (error) {
       if (!(error instanceof MalformedBytes)) throw error;
       this.#outbox.report({ type: 'malformed', from, what: error.message });

@@ -15,9 +15,9 @@ import type { DiskIntegrityState } from '../core/recovery.ts';
 import { Replica } from '../core/replica.ts';
 import { type LogBuffers, limits } from '../limits.ts';
 import type { StateMachine } from '../machine.ts';
-import { decodeRecord } from '../records.ts';
+import { decodeRaftJournalRecord } from '../records.ts';
 import { SnapshotReader } from '../snapshot.ts';
-import { RecoveryMarker } from './recovery-marker.ts';
+import { PendingRecoveryMarkerFile } from './recovery-marker.ts';
 import { type LogEvent, type LogStatus, ReplicatedLog } from './replicated-log.ts';
 
 export interface ReplicatedLogOptions {
@@ -65,7 +65,7 @@ class Opening {
   readonly #options: ReplicatedLogOptions;
   readonly #done: (opened: OpenedLog) => void;
   readonly #buffers: LogBuffers;
-  readonly #marker: RecoveryMarker | undefined;
+  readonly #marker: PendingRecoveryMarkerFile | undefined;
   #replaying: Replaying;
   #needsRecovery = false;
   #log: ReplicatedLog | undefined;
@@ -75,7 +75,7 @@ class Opening {
     this.#options = options;
     this.#done = done;
     this.#buffers = { ...limits, ...options.buffers };
-    this.#marker = folder === undefined ? undefined : new RecoveryMarker(host.disk, folder);
+    this.#marker = folder === undefined ? undefined : new PendingRecoveryMarkerFile(host.disk, folder);
     this.#replaying = this.#newReplaying();
   }
 
@@ -218,7 +218,7 @@ class Replaying implements Replay {
 
   record(bytes: Uint8Array): void {
     this.#begin();
-    this.#read(() => this.replica.state.replay(decodeRecord(Buffer.copyBytesFrom(bytes))));
+    this.#read(() => this.replica.state.replay(decodeRaftJournalRecord(Buffer.copyBytesFrom(bytes))));
   }
 
   /** Returns the problem, if any, that prevents the replayed replica from starting. */

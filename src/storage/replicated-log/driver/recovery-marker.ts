@@ -10,7 +10,7 @@ type Outcome = (failure: string | undefined) => void;
  * them from its peers (`core/recovery.ts`). It is durable before the journal is repaired, so that no crash
  * can hide the damage.
  */
-export class RecoveryMarker {
+export class PendingRecoveryMarkerFile {
   readonly #disk: Disk;
   readonly #folder: string;
 

@@ -17,7 +17,7 @@ import type { Replica } from '../core/replica.ts';
 import { type LogBuffers, limits } from '../limits.ts';
 import { createSnapshotSource } from '../snapshot.ts';
 import { PeerLinks, type UntimestampedReplicaEvent } from './peers.ts';
-import type { RecoveryMarker } from './recovery-marker.ts';
+import type { PendingRecoveryMarkerFile } from './recovery-marker.ts';
 import { SnapshotScheduler } from './snapshots.ts';
 
 /** The events that the log reports to its observer. */
@@ -56,7 +56,7 @@ export interface ReplicatedLogDependencies {
   readonly replica: Replica;
   readonly condition: DiskIntegrityState;
   readonly journal: Journal | undefined;
-  readonly note: RecoveryMarker | undefined;
+  readonly note: PendingRecoveryMarkerFile | undefined;
   readonly snapshotBytes: number;
   readonly buffers: LogBuffers;
   readonly address: string;

@@ -1,7 +1,7 @@
 import type { DiskIntegrityState } from '../core/recovery.ts';
 import type { Replica } from '../core/replica.ts';
 import type { LogBuffers } from '../limits.ts';
-import { decodeRecord } from '../records.ts';
+import { decodeRaftJournalRecord } from '../records.ts';
 import { createSnapshotSource, SnapshotReader } from '../snapshot.ts';
 
 /** A replica's journal, kept in memory by the test: a snapshot, and the records after it. */
@@ -55,7 +55,7 @@ export class InMemoryReplicaJournal {
       applied.restore(head.base.index, reader.chunks);
       state.replayEntries(head.base.index + 1, reader.entries);
     }
-    for (const record of this.records) state.replay(decodeRecord(record));
+    for (const record of this.records) state.replay(decodeRaftJournalRecord(record));
     if (this.isDoubted) return 'doubted';
     return state.isBlank ? 'blank' : 'whole';
   }

@@ -8,12 +8,12 @@ import type {
   ReplicaEffect,
   ReplicaEvent,
   Report,
-  RequestToken,
+  RequestCorrelationHandle,
 } from '../core/events.ts';
 import { Replica } from '../core/replica.ts';
 import { type LogBuffers, limits } from '../limits.ts';
-import { decodeMessage, type RaftMessage } from '../messages.ts';
-import { encodeRecord, type LogRecord } from '../records.ts';
+import { decodeRaftMessage, type RaftMessage } from '../messages.ts';
+import { encodeRaftJournalRecord, type RaftJournalRecord } from '../records.ts';
 import { createSnapshotSource, SnapshotReader } from '../snapshot.ts';
 import { collectChunks, InMemoryReplicaJournal } from './core-disk.ts';
 import { ListStateMachine } from './list-machine.ts';
@@ -26,10 +26,10 @@ export type MessageInFlight = { readonly from: string; readonly to: string } & (
   | { readonly type: 'snapshot'; readonly received: ReceivedSnapshot }
 );
 
-export interface ManualRaftNetworkOptions {
+export interface ManuallySteppedRaftOptions {
   readonly buffers?: Partial<LogBuffers>;
   /** The initial contents of each replica's journal, by address. */
-  readonly journals?: Readonly<Record<string, readonly LogRecord[]>>;
+  readonly journals?: Readonly<Record<string, readonly RaftJournalRecord[]>>;
   readonly recallPatienceMs?: number;
 }
 
@@ -44,15 +44,15 @@ interface Incarnation {
  * Raft replicas without I/O. The test controls time, the disks and the network: nothing becomes durable or is
  * delivered until the test triggers it. Ids follow the order of the addresses, from 1.
  */
-export class ManualRaftNetwork {
+export class ManuallySteppedRaftNetwork {
   nowMs = 0;
   readonly addresses: string[];
   /** Messages in flight, oldest first. */
   parcels: MessageInFlight[] = [];
   readonly reports: (Report & { readonly at: string })[] = [];
-  readonly answers = new Map<RequestToken, ProposalResult | ReadResult | ChangeResult>();
+  readonly answers = new Map<RequestCorrelationHandle, ProposalResult | ReadResult | ChangeResult>();
   readonly buffers: LogBuffers;
-  readonly #options: ManualRaftNetworkOptions;
+  readonly #options: ManuallySteppedRaftOptions;
   readonly #disks = new Map<string, InMemoryReplicaJournal>();
   readonly #incarnations = new Map<string, Incarnation>();
   /** Pending disk operations of each replica, other than appends. */
@@ -60,13 +60,13 @@ export class ManualRaftNetwork {
   readonly #links = new Set<string>();
   readonly #initialSize: number;
 
-  constructor(addresses: readonly string[], options: ManualRaftNetworkOptions = {}) {
+  constructor(addresses: readonly string[], options: ManuallySteppedRaftOptions = {}) {
     this.addresses = [...addresses];
     this.#initialSize = addresses.length;
     this.#options = options;
     this.buffers = { ...limits, ...options.buffers };
     for (const address of addresses) {
-      const records = (options.journals?.[address] ?? []).map(encodeRecord);
+      const records = (options.journals?.[address] ?? []).map(encodeRaftJournalRecord);
       const disk = this.disk(address);
       disk.records = records;
       disk.durable = records.length;
@@ -76,10 +76,10 @@ export class ManualRaftNetwork {
   /** Returns a network whose replicas (all, or the given ones) are up, linked and recovered. */
   static ready(
     addresses: readonly string[],
-    options?: ManualRaftNetworkOptions,
+    options?: ManuallySteppedRaftOptions,
     up: readonly string[] = addresses,
-  ): ManualRaftNetwork {
-    const network = new ManualRaftNetwork(addresses, options);
+  ): ManuallySteppedRaftNetwork {
+    const network = new ManuallySteppedRaftNetwork(addresses, options);
     for (const address of up) network.start(address);
     network.settle();
     return network;
@@ -283,17 +283,21 @@ export class ManualRaftNetwork {
    * Proposes a text. The text also serves as the request's id, unless one is given; the response is stored
    * under that id.
    */
-  propose(address: string, text: string, request = '', requester: RequestToken = text): void {
+  propose(address: string, text: string, request = '', requester: RequestCorrelationHandle = text): void {
     this.do(address, { type: 'propose', proposal: { requester, command: Buffer.from(text), request } });
     this.do(address, { type: 'flush' });
   }
 
-  read(address: string, requester: RequestToken): void {
+  read(address: string, requester: RequestCorrelationHandle): void {
     this.do(address, { type: 'read', requester });
     this.do(address, { type: 'flush' });
   }
 
-  change(address: string, change: Change, requester: RequestToken = `${change.kind} r${change.id}`): void {
+  change(
+    address: string,
+    change: Change,
+    requester: RequestCorrelationHandle = `${change.kind} r${change.id}`,
+  ): void {
     this.do(address, { type: 'change', requester, change });
     this.do(address, { type: 'flush' });
   }
@@ -343,5 +347,5 @@ function nameOfLink(one: string, two: string): string {
 }
 
 export function decodeMessageInFlight(parcel: MessageInFlight): RaftMessage | undefined {
-  return parcel.type === 'message' ? decodeMessage(parcel.kind, parcel.payload).message : undefined;
+  return parcel.type === 'message' ? decodeRaftMessage(parcel.kind, parcel.payload).message : undefined;
 }

@@ -2,31 +2,31 @@ import type { Prng } from '../../../foundation/std/index.ts';
 import { pickRandomElement, randomNumber, randomText } from '../../../foundation/std/testing/index.ts';
 import type { LogEntry, Seat } from '../core/entry.ts';
 import type { InMemoryLog } from '../core/log.ts';
-import { commandEntry, emptyEntry, membershipLogEntry } from '../wire.ts';
+import { commandRaftEntry, membershipRaftEntry, noOpRaftEntry } from '../wire.ts';
 
 /** Parses entries. `1 2x` is an empty entry of term 1 and the command x of term 2. */
-export function parseEntries(text: string): LogEntry[] {
+export function parseRaftLogShorthand(text: string): LogEntry[] {
   return text
     .split(' ')
     .filter((word) => word !== '')
-    .map(parseEntry);
+    .map(parseRaftEntryShorthand);
 }
 
-export function parseEntry(word: string): LogEntry {
+export function parseRaftEntryShorthand(word: string): LogEntry {
   const term = Number.parseInt(word, 10);
   const command = word.slice(`${term}`.length);
-  return command === '' ? emptyEntry(term) : commandEntry(term, Buffer.from(command), '');
+  return command === '' ? noOpRaftEntry(term) : commandRaftEntry(term, Buffer.from(command), '');
 }
 
-/** Formats an entry as `parseEntry` parses it. A membership entry appears as M. */
-export function formatEntry(each: LogEntry): string {
+/** Formats an entry as `parseRaftEntryShorthand` parses it. A membership entry appears as M. */
+export function formatRaftEntryShorthand(each: LogEntry): string {
   if (each.kind === 'command')
     return `${each.term}${Buffer.from(each.encoded).subarray(each.encoded.byteLength - each.commandBytes)}`;
   return each.kind === 'members' ? `${each.term}M` : `${each.term}`;
 }
 
-export function formatLog(log: InMemoryLog): string {
-  return log.tail(log.base.index).map(formatEntry).join(' ');
+export function formatRaftLogShorthand(log: InMemoryLog): string {
+  return log.tail(log.base.index).map(formatRaftEntryShorthand).join(' ');
 }
 
 /** Voters r1, r2 and so on. */
@@ -35,18 +35,18 @@ export function votersWithIds(...ids: readonly number[]): Seat[] {
 }
 
 /** Returns a random valid entry. */
-export function randomEntry(prng: Prng, term = randomNumber(prng)): LogEntry {
+export function randomRaftEntry(prng: Prng, term = randomNumber(prng)): LogEntry {
   switch (prng.below(3)) {
     case 0:
-      return emptyEntry(term);
+      return noOpRaftEntry(term);
     case 1:
-      return commandEntry(term, Buffer.from(prng.bytes(prng.below(300))), randomText(prng));
+      return commandRaftEntry(term, Buffer.from(prng.bytes(prng.below(300))), randomText(prng));
     default:
-      return membershipLogEntry(term, randomMembership(prng));
+      return membershipRaftEntry(term, randomRaftMembership(prng));
   }
 }
 
-export function randomMembership(prng: Prng): Seat[] {
+export function randomRaftMembership(prng: Prng): Seat[] {
   return Array.from({ length: prng.below(5) }, () => ({
     id: randomNumber(prng),
     address: randomText(prng),

@@ -2,12 +2,12 @@ import type { Prng } from '../../../foundation/std/index.ts';
 import { pickRandomElement, randomNumber } from '../../../foundation/std/testing/index.ts';
 import type { LogPosition } from '../core/entry.ts';
 import { type RaftMessage, raftMessageKinds } from '../messages.ts';
-import { randomEntry, randomMembership } from './entries.ts';
+import { randomRaftEntry, randomRaftMembership } from './entries.ts';
 
 const kinds = Object.keys(raftMessageKinds) as RaftMessage['kind'][];
 
 /** Returns a random valid message. */
-export function randomMessage(prng: Prng, kind = pickRandomElement(prng, kinds)): RaftMessage {
+export function randomRaftMessage(prng: Prng, kind = pickRandomElement(prng, kinds)): RaftMessage {
   const term = randomNumber(prng);
   switch (kind) {
     case 'request-vote': {
@@ -17,7 +17,7 @@ export function randomMessage(prng: Prng, kind = pickRandomElement(prng, kinds))
     case 'vote':
       return { kind, term, isPreVote: prng.chance(0.5), isGranted: prng.chance(0.5) };
     case 'append': {
-      const entries = Array.from({ length: prng.below(4) }, () => randomEntry(prng));
+      const entries = Array.from({ length: prng.below(4) }, () => randomRaftEntry(prng));
       return { kind, term, previous: randomLogPosition(prng), commit: randomNumber(prng), entries };
     }
     case 'appended':
@@ -35,7 +35,7 @@ export function randomMessage(prng: Prng, kind = pickRandomElement(prng, kinds))
     case 'recalled': {
       const last = randomLogPosition(prng);
       const mark = randomNumber(prng);
-      return { kind, term, last, isBlank: prng.chance(0.5), mark, seats: randomMembership(prng) };
+      return { kind, term, last, isBlank: prng.chance(0.5), mark, seats: randomRaftMembership(prng) };
     }
   }
 }

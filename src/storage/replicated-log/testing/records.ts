@@ -1,12 +1,12 @@
 import type { Prng } from '../../../foundation/std/index.ts';
 import { pickRandomElement, randomNumber } from '../../../foundation/std/testing/index.ts';
 import type { TermAndVote } from '../core/ballot.ts';
-import type { LogRecord, SnapshotChunk } from '../records.ts';
-import { randomEntry, randomMembership } from './entries.ts';
+import type { RaftJournalRecord, SnapshotChunk } from '../records.ts';
+import { randomRaftEntry, randomRaftMembership } from './entries.ts';
 import { randomLogPosition } from './messages.ts';
 
 /** Returns a random valid record. */
-export function randomRecord(prng: Prng): LogRecord {
+export function randomRaftJournalRecord(prng: Prng): RaftJournalRecord {
   switch (prng.below(4)) {
     case 0:
       return { kind: 'owner', id: randomNumber(prng) };
@@ -15,14 +15,14 @@ export function randomRecord(prng: Prng): LogRecord {
     case 2:
       return { kind: 'marks', marks: randomMarks(prng) };
     default: {
-      const entries = Array.from({ length: prng.below(4) }, () => randomEntry(prng));
+      const entries = Array.from({ length: prng.below(4) }, () => randomRaftEntry(prng));
       return { kind: 'entries', first: randomNumber(prng), entries };
     }
   }
 }
 
 /** Returns a random valid snapshot chunk. */
-export function randomChunk(prng: Prng): SnapshotChunk {
+export function randomRaftSnapshotChunk(prng: Prng): SnapshotChunk {
   const bytes = Buffer.from(prng.bytes(prng.below(100)));
   switch (prng.below(4)) {
     case 0:
@@ -30,7 +30,7 @@ export function randomChunk(prng: Prng): SnapshotChunk {
     case 1:
       return { kind: 'requests', bytes };
     case 2:
-      return { kind: 'entries', entries: [randomEntry(prng), randomEntry(prng)] };
+      return { kind: 'entries', entries: [randomRaftEntry(prng), randomRaftEntry(prng)] };
     default:
       return {
         kind: 'head',
@@ -40,7 +40,7 @@ export function randomChunk(prng: Prng): SnapshotChunk {
           mark: randomNumber(prng),
           marks: randomMarks(prng),
           base: randomLogPosition(prng),
-          seats: randomMembership(prng),
+          seats: randomRaftMembership(prng),
         },
       };
   }

@@ -1,17 +1,21 @@
-import { clientRetryExample, linearizableReadExample } from './stories/clients.ts';
-import { tornWritesExample, wipedDiskExample } from './stories/disks.ts';
-import { leadershipTransferExample, learnerExample, preVoteExample } from './stories/leaders.ts';
-import { raftFigure7Example, raftFigure8Example } from './stories/paper.ts';
+import { raftClientRetryWalkthrough, raftLinearizableReadWalkthrough } from './stories/clients.ts';
+import { raftTornWritesWalkthrough, raftWipedDiskWalkthrough } from './stories/disks.ts';
+import {
+  raftLeaderTransferWalkthrough,
+  raftLearnerWalkthrough,
+  raftPreVoteWalkthrough,
+} from './stories/leaders.ts';
+import { raftFigure7Walkthrough, raftFigure8Walkthrough } from './stories/paper.ts';
 
 /** Annotated example runs for newcomers, generated from the events of real Raft replicas. */
 export const raftWalkthroughs: Readonly<Record<string, () => string>> = {
-  'figure-7': raftFigure7Example,
-  'figure-8': raftFigure8Example,
-  'pre-vote': preVoteExample,
-  handover: leadershipTransferExample,
-  learner: learnerExample,
-  read: linearizableReadExample,
-  retry: clientRetryExample,
-  'wiped-disk': wipedDiskExample,
-  'torn-tails': tornWritesExample,
+  'figure-7': raftFigure7Walkthrough,
+  'figure-8': raftFigure8Walkthrough,
+  'pre-vote': raftPreVoteWalkthrough,
+  handover: raftLeaderTransferWalkthrough,
+  learner: raftLearnerWalkthrough,
+  read: raftLinearizableReadWalkthrough,
+  retry: raftClientRetryWalkthrough,
+  'wiped-disk': raftWipedDiskWalkthrough,
+  'torn-tails': raftTornWritesWalkthrough,
 };

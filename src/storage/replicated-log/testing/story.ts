@@ -1,24 +1,32 @@
 import { must } from '../../../foundation/std/index.ts';
 import type { LogEntry, LogPosition } from '../core/entry.ts';
 import type { RaftMessage } from '../messages.ts';
-import { decodeMessageInFlight, type ManualRaftNetwork, type MessageInFlight } from './core-network.ts';
-import { formatEntry } from './entries.ts';
+import {
+  decodeMessageInFlight,
+  type ManuallySteppedRaftNetwork,
+  type MessageInFlight,
+} from './core-network.ts';
+import { formatRaftEntryShorthand } from './entries.ts';
 
 /** Records the messages that replicas exchange as readable text. */
 export class RaftWalkthrough {
-  readonly network: ManualRaftNetwork;
+  readonly network: ManuallySteppedRaftNetwork;
   readonly #lines: string[];
   /** Number of responses printed so far. */
   #printed = 0;
 
   /** `lines` is the text of earlier runs, which this one continues. */
-  constructor(network: ManualRaftNetwork, title: string, lines = [title, '='.repeat(title.length)]) {
+  constructor(
+    network: ManuallySteppedRaftNetwork,
+    title: string,
+    lines = [title, '='.repeat(title.length)],
+  ) {
     this.network = network;
     this.#lines = lines;
   }
 
   /** Continues the annotated run with other replicas. */
-  next(network: ManualRaftNetwork): RaftWalkthrough {
+  next(network: ManuallySteppedRaftNetwork): RaftWalkthrough {
     return new RaftWalkthrough(network, '', this.#lines);
   }
 
@@ -43,7 +51,7 @@ export class RaftWalkthrough {
         continue;
       }
       const { state, applied } = this.network.replica(address);
-      const words = state.log.tail(0).map(formatEntry);
+      const words = state.log.tail(0).map(formatRaftEntryShorthand);
       words.splice(applied.index, 0, '|');
       this.tell(`    ${address.padEnd(this.#width)}  ${words.join(' ')}`);
     }
@@ -131,7 +139,7 @@ export class RaftWalkthrough {
   }
 }
 
-type Answers = ManualRaftNetwork['answers'] extends Map<unknown, infer Answer> ? Answer : never;
+type Answers = ManuallySteppedRaftNetwork['answers'] extends Map<unknown, infer Answer> ? Answer : never;
 
 function shownAnswer(answer: Answers): string {
   if (typeof answer === 'string') return answer;
@@ -178,7 +186,7 @@ function tellers(message: RaftMessage): string {
 }
 
 function shownEntries(entries: readonly LogEntry[]): string {
-  return entries.length === 0 ? 'nothing' : entries.map(formatEntry).join(' ');
+  return entries.length === 0 ? 'nothing' : entries.map(formatRaftEntryShorthand).join(' ');
 }
 
 /** Formats a position as its term and index. */

@@ -6,10 +6,10 @@ import type { CausalHistory } from './history.ts';
 import { noOperationIndex } from './ints.ts';
 import { SessionOrderedHistory } from './layout.ts';
 import { computeReadsFrom } from './reads-from.ts';
-import { readFromUnreportedDelete } from './testing/decoded.ts';
+import { unreportedDeleteSourceIndex } from './testing/decoded.ts';
 import { CausalStoreModel } from './testing/model-store.ts';
 import { buildCausalHistory, type RecordedOperation } from './testing/recorded.ts';
-import { resolveReadSources } from './testing/reference.ts';
+import { resolveReadsFromRelation } from './testing/reference.ts';
 import { acknowledgedWrites } from './writes.ts';
 
 const seeds = 1_500;
@@ -27,9 +27,11 @@ it('infers the same deletes for absent reads as the reference definition', () =>
       new VectorClocks(layout),
       acknowledgedWrites(layout),
     );
-    const expected = resolveReadSources(history);
+    const expected = resolveReadsFromRelation(history);
     expect(settled.type === 'settled', `deletingHistory(${seed})`).toBe(expected !== undefined);
-    const saw = [...source].map((write) => (write === noOperationIndex ? readFromUnreportedDelete : write));
+    const saw = [...source].map((write) =>
+      write === noOperationIndex ? unreportedDeleteSourceIndex : write,
+    );
     if (expected === undefined) counts.wrong++;
     else expect(saw, `deletingHistory(${seed})`).toEqual(expected);
     if (source.some((write, read) => write !== before[read])) counts.changed++;

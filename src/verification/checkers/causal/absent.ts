@@ -4,8 +4,8 @@ import type { SessionOrderedHistory } from './layout.ts';
 import { limits } from './limits.ts';
 import { hasUnknownOutcome, operationCodes } from './operation.ts';
 import type { WriteVisibilityIndex } from './visible.ts';
-import { forEachKeySessionReadGroup } from './walk.ts';
-import { type DeleteIndex, indexDeletes, writesWithUnknownOutcome } from './writes.ts';
+import { forEachReadGroupByKeyAndSession } from './walk.ts';
+import { type DeleteOperationIndex, indexDeleteOperations, writesWithUnknownOutcome } from './writes.ts';
 
 export type NotFoundReadResolution =
   /** `unsettled` lists the reads that found nothing and that more than one delete could explain. */
@@ -49,7 +49,14 @@ export function resolveNotFoundReads(
 ): NotFoundReadResolution {
   const nothing = (): Int32Array => new Int32Array(layout.count).fill(noOperationIndex);
   const possible = [nothing(), nothing()] as const;
-  const setting = { layout, source, clocks, acknowledged, deletes: indexDeletes(layout), possible };
+  const setting = {
+    layout,
+    source,
+    clocks,
+    acknowledged,
+    deletes: indexDeleteOperations(layout),
+    possible,
+  };
   let open = layout.filter((read) => elementAt(layout.code, read) === operationCodes.absent);
 
   for (let roundsLeft = limits.absentRoundsMax; clocks.sweep(source); roundsLeft--) {
@@ -69,7 +76,7 @@ interface Setting {
   readonly source: Int32Array;
   readonly clocks: VectorClocks;
   readonly acknowledged: WriteVisibilityIndex;
-  readonly deletes: DeleteIndex;
+  readonly deletes: DeleteOperationIndex;
   /** For each read, two deletes that were candidates when it was last examined, or `noOperationIndex`. */
   readonly possible: readonly [Int32Array, Int32Array];
 }
@@ -108,7 +115,7 @@ class Round {
       if (this.#isAsBefore(read)) this.unsettled.push(read);
     }
 
-    forEachKeySessionReadGroup(this.#layout, others, (key, group) => {
+    forEachReadGroupByKeyAndSession(this.#layout, others, (key, group) => {
       for (const visible of [acknowledged, this.#unknown, deletes.acknowledged]) visible.enter(key);
       for (const read of group) {
         if (this.inexplicable.length < limits.cyclesMax) this.#examine(read, mayBeNew);

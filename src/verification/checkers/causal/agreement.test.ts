@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { checkCausal } from './check.ts';
-import { randomHistory } from './testing/random-history.ts';
+import { randomCausalHistory } from './testing/random-history.ts';
 import { isCausallyConsistent, passesReferenceChecker } from './testing/reference.ts';
 
 const seeds = 10_000;
@@ -10,11 +10,11 @@ describe('the causal checker and the reference definition', () => {
   it('the checker and the reference agree on small consistent and inconsistent histories', () => {
     const wrong = { found: 0, missed: 0 };
     for (let seed = 0; seed < seeds; seed++) {
-      const history = randomHistory(seed);
+      const history = randomCausalHistory(seed);
       const isOk = checkCausal(history).ok;
       const isRight = isCausallyConsistent(history);
       if (isOk !== passesReferenceChecker(history) || (isRight && !isOk)) {
-        expect.fail(`randomHistory(${seed}): the checker says ${isOk}, the definition ${isRight}.`);
+        expect.fail(`randomCausalHistory(${seed}): the checker says ${isOk}, the definition ${isRight}.`);
       }
       if (!isRight) wrong[isOk ? 'missed' : 'found']++;
     }
@@ -28,9 +28,9 @@ describe('the causal checker and the reference definition', () => {
   it('the checker and the reference agree on histories of up to 70 operations', () => {
     let wrong = 0;
     for (let seed = 0; seed < longerSeeds; seed++) {
-      const history = randomHistory(seed, 70);
+      const history = randomCausalHistory(seed, 70);
       const isOk = checkCausal(history).ok;
-      expect(isOk, `randomHistory(${seed}, 70) accepted`).toBe(passesReferenceChecker(history));
+      expect(isOk, `randomCausalHistory(${seed}, 70) accepted`).toBe(passesReferenceChecker(history));
       if (!isOk) wrong++;
     }
     expect(wrong).toBeGreaterThan(longerSeeds / 5);

@@ -4,7 +4,7 @@ import { CausalHistory } from './history.ts';
 import { limits } from './limits.ts';
 import { CausalStoreModel } from './testing/model-store.ts';
 import { buildCausalHistory, type RecordedOperation } from './testing/recorded.ts';
-import { parseHistory } from './testing/story.ts';
+import { parseCausalHistoryShorthand } from './testing/story.ts';
 
 const seed = 7;
 
@@ -43,7 +43,9 @@ describe('consistent histories', () => {
   };
 
   it.each(Object.entries(stories))('accepts %s', (_, story) => {
-    expect(checkCausal(story === '' ? new CausalHistory() : parseHistory(story))).toEqual({ ok: true });
+    expect(checkCausal(story === '' ? new CausalHistory() : parseCausalHistoryShorthand(story))).toEqual({
+      ok: true,
+    });
   });
 });
 

@@ -1,9 +1,9 @@
 import { must } from '../../../foundation/std/index.ts';
 import { resolveNotFoundReads } from './absent.ts';
 import { VectorClocks } from './clocks.ts';
-import { findWriteConflict } from './conflict.ts';
+import { findWriteOrderCycle } from './conflict.ts';
 import { findCycle } from './cycle.ts';
-import { lostValueEvidence, shortestCausalCycle, type ViolationEvidence } from './evidence.ts';
+import { lostWriteViolationEvidence, shortestCausalCycle, type ViolationEvidence } from './evidence.ts';
 import { ViolationExplainer } from './explanation.ts';
 import { findFinalStateDivergence } from './finals.ts';
 import { OperationOrderGraph } from './graph.ts';
@@ -48,7 +48,8 @@ export function checkCausal(history: CausalHistory): CausalVerdict {
   const settled = resolveNotFoundReads(layout, source, clocks, acknowledged);
   if (settled.type === 'cyclic')
     return violated(graph, shortestCausalCycle(graph, readsLeft(graph, clocks.next)));
-  if (settled.type === 'inexplicable') return violated(graph, lostValueEvidence(graph, settled.reads));
+  if (settled.type === 'inexplicable')
+    return violated(graph, lostWriteViolationEvidence(graph, settled.reads));
 
   const { unsettled } = settled;
   for (const [index, read] of unsettled.entries()) source[read] = layout.count + index;
@@ -58,7 +59,7 @@ export function checkCausal(history: CausalHistory): CausalVerdict {
   if (cycle === undefined) return { ok: true };
 
   const evidence =
-    findStaleRead(saturated, inferred, clocks) ?? findWriteConflict(saturated, inferred, cycle);
+    findStaleRead(saturated, inferred, clocks) ?? findWriteOrderCycle(saturated, inferred, cycle);
   return violated(saturated, must(evidence, 'the evidence of a cycle'));
 }
 

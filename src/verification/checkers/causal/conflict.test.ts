@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { explainHistoryText } from './testing/told.ts';
+import { explainCausalHistoryShorthand } from './testing/told.ts';
 
 describe('explanations of conflicting write orders', () => {
   it('shows two writes that readers saw in opposite orders', () => {
@@ -8,7 +8,7 @@ describe('explanations of conflicting write orders', () => {
       b: put x 2
       c: get x 1, get x 2
       d: get x 2, get x 1`;
-    expect(explainHistoryText(story)).toEqual([
+    expect(explainCausalHistoryShorthand(story)).toEqual([
       'conflicting-order: No single order of the writes explains all reads.',
       'a[0] put x = 1 comes before b[0] put x = 2: c[1] saw the latter and depends on the former.',
       '  a[0] put x = 1',
@@ -30,7 +30,7 @@ describe('explanations of conflicting write orders', () => {
       d: get x 1, get x 2
       e: get x 2, get x 3
       f: get x 3, get x 1`;
-    expect(explainHistoryText(story)).toEqual([
+    expect(explainCausalHistoryShorthand(story)).toEqual([
       'conflicting-order: No single order of the writes explains all reads.',
       'a[0] put x = 1 comes before b[0] put x = 2: d[1] saw the latter and depends on the former.',
       '  a[0] put x = 1',
@@ -54,7 +54,7 @@ describe('explanations of conflicting write orders', () => {
       b: put y 3, put x 4
       c: get x 4, get x 1
       d: get y 2, get y 3`;
-    expect(explainHistoryText(story)).toEqual([
+    expect(explainCausalHistoryShorthand(story)).toEqual([
       'conflicting-order: No single order of the writes explains all reads.',
       'b[1] put x = 4 comes before a[0] put x = 1: c[1] saw the latter and depends on the former.',
       '  b[1] put x = 4',
@@ -76,7 +76,7 @@ describe('explanations of conflicting write orders', () => {
       b: delete x
       c: delete x
       d: get x 1, absent x, get x 1`;
-    expect(explainHistoryText(story)).toEqual([
+    expect(explainCausalHistoryShorthand(story)).toEqual([
       'resurrected-value: A value came back after its delete was seen.',
       'the delete of x that d[1] saw comes before a[0] put x = 1: ' +
         'd[2] saw the latter and depends on the former.',
@@ -98,7 +98,7 @@ describe('explanations of conflicting write orders', () => {
       b: delete x d2
       end of r1: absent x d1
       end of r2: absent x d2`;
-    expect(explainHistoryText(story)).toEqual([
+    expect(explainCausalHistoryShorthand(story)).toEqual([
       'conflicting-order: No single order of the writes explains all reads.',
       'b[0] delete x ("d2") comes before a[0] delete x ("d1"): ' +
         'r1 in the end saw the latter and depends on the former.',

@@ -13,7 +13,7 @@ import { GraphSearch } from './search.ts';
  * the shortest cycle through each of up to `limits.cyclesMax` inferred edges, first those that lie on
  * `cycle`.
  */
-export function findWriteConflict(
+export function findWriteOrderCycle(
   graph: OperationOrderGraph,
   inferred: InferredWriteOrderEdges,
   cycle: readonly number[],

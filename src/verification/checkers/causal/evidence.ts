@@ -68,7 +68,7 @@ export function shortestCausalCycle(
 }
 
 /** Returns the shortest proof that a put of the key is in the causal past of a read that found nothing. */
-export function lostValueEvidence(
+export function lostWriteViolationEvidence(
   graph: OperationOrderGraph,
   reads: readonly UnexplainedNotFoundRead[],
 ): ViolationEvidence {

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
-import { explainHistoryText } from './testing/told.ts';
+import { explainCausalHistoryShorthand } from './testing/told.ts';
 
 describe('explanations of an invalid read', () => {
   it('reports a value that no client wrote', () => {
     const story = `
       a: put x 1
       b: get x 2`;
-    expect(explainHistoryText(story)).toEqual([
+    expect(explainCausalHistoryShorthand(story)).toEqual([
       'unwritten-value: A read returned what no client wrote.',
       '  b[0] get x -> 2',
       'No client wrote that.',
@@ -17,7 +17,7 @@ describe('explanations of an invalid read', () => {
     const story = `
       a: put y 1
       b: get x 1`;
-    expect(explainHistoryText(story)).toEqual([
+    expect(explainCausalHistoryShorthand(story)).toEqual([
       'wrong-key: A read returned what was written to another key.',
       '  a[0] put y = 1',
       '  b[0] get x -> 1',
@@ -29,7 +29,7 @@ describe('explanations of causal cycles', () => {
   it('reports a read of a later write in the same session', () => {
     const story = `
       a: get x 1, put y 2, put x 1`;
-    expect(explainHistoryText(story)).toEqual([
+    expect(explainCausalHistoryShorthand(story)).toEqual([
       'future-read: A read returned what its own session wrote only after it.',
       '  a[2] put x = 1',
       '  a[0] get x -> 1  saw that',
@@ -42,7 +42,7 @@ describe('explanations of causal cycles', () => {
     const story = `
       a: get x 1, put y 2
       b: get y 2, put x 1`;
-    expect(explainHistoryText(story)).toEqual([
+    expect(explainCausalHistoryShorthand(story)).toEqual([
       'causality-cycle: Operations of several sessions depend on each other.',
       '  b[1] put x = 1',
       '  a[0] get x -> 1  saw that',
@@ -59,7 +59,7 @@ describe('explanations of a read that wrongly found nothing', () => {
     const story = `
       a: put x 1, put y 2
       b: get y 2, absent x`;
-    expect(explainHistoryText(story)).toEqual([
+    expect(explainCausalHistoryShorthand(story)).toEqual([
       'monotonic-writes: A write was seen without an earlier write of the same session.',
       '  a[0] put x = 1',
       '  a[1] put y = 2         later in the same session',
@@ -73,7 +73,7 @@ describe('explanations of a read that wrongly found nothing', () => {
     const story = `
       a: put x 1, put x 2, put y 3
       b: get x 1, get y 3, absent x`;
-    expect(explainHistoryText(story)).toEqual([
+    expect(explainCausalHistoryShorthand(story)).toEqual([
       'monotonic-reads: A session read what is older than what it had read before.',
       '  a[0] put x = 1',
       '  b[0] get x -> 1        saw that',
@@ -87,7 +87,7 @@ describe('explanations of a read that wrongly found nothing', () => {
       a: put x 1, delete x d
       b: absent x d, put x 2
       c: get x 2, absent x`;
-    expect(explainHistoryText(story)).toEqual([
+    expect(explainCausalHistoryShorthand(story)).toEqual([
       'monotonic-reads: A session read what is older than what it had read before.',
       '  b[1] put x = 2',
       '  c[0] get x -> 2        saw that',
@@ -101,7 +101,7 @@ describe('explanations of a read that wrongly found nothing', () => {
     const story = `
       a: put x 1, delete x, put x 2
       b: get x 2, absent x`;
-    expect(explainHistoryText(story)).toEqual([
+    expect(explainCausalHistoryShorthand(story)).toEqual([
       'monotonic-reads: A session read what is older than what it had read before.',
       '  a[2] put x = 2',
       '  b[0] get x -> 2        saw that',
@@ -119,7 +119,7 @@ describe('explanations of wrong final states', () => {
       b: put x 2
       end of r1: get x 1
       end of r2: get x 2`;
-    expect(explainHistoryText(story)).toEqual([
+    expect(explainCausalHistoryShorthand(story)).toEqual([
       'diverged: Replicas differ in the end.',
       '  r1 in the end: x -> 1',
       '  r2 in the end: x -> 2',
@@ -130,7 +130,7 @@ describe('explanations of wrong final states', () => {
     const story = `
       a: put x 1, put x 2
       end of r1: get x 1`;
-    expect(explainHistoryText(story)).toEqual([
+    expect(explainCausalHistoryShorthand(story)).toEqual([
       'stale-final: A replica holds in the end what had been overwritten.',
       '  a[0] put x = 1',
       '  a[1] put x = 2         later in the same session',
@@ -143,7 +143,7 @@ describe('explanations of wrong final states', () => {
     const story = `
       a: put x 1
       end of r1: absent x`;
-    expect(explainHistoryText(story)).toEqual([
+    expect(explainCausalHistoryShorthand(story)).toEqual([
       'stale-final: A replica holds in the end what had been overwritten.',
       '  a[0] put x = 1',
       '  r1 in the end: x -> nothing  after everything',

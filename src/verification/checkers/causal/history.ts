@@ -1,7 +1,7 @@
 import { HoldfastError, unreachable } from '../../../foundation/std/index.ts';
 import { noOperationIndex } from './ints.ts';
 import { limits } from './limits.ts';
-import { type HistoryColumns, HistoryRecorder, type Mark } from './recorder.ts';
+import { type ColumnarOperationHistory, type Mark, OperationHistoryRecorder } from './recorder.ts';
 import { CausalSession, type FinalState, type Outcome } from './session.ts';
 
 export type CausalOperation =
@@ -19,7 +19,7 @@ export type CausalOperation =
  * bounds in limits.ts.
  */
 export class CausalHistory {
-  readonly #recorder = new HistoryRecorder();
+  readonly #recorder = new OperationHistoryRecorder();
   readonly #sessions = new Map<string, CausalSession>();
   readonly #finals = new Map<string, CausalSession>();
 
@@ -78,7 +78,7 @@ export class CausalHistory {
   }
 
   /** For the checkers: all operations in the order they were added, and the names of sessions. */
-  columns(): HistoryColumns & {
+  columns(): ColumnarOperationHistory & {
     readonly sessionNames: readonly string[];
     readonly finalNames: readonly string[];
   } {

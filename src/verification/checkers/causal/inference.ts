@@ -3,7 +3,7 @@ import { elementAt, IntList, noOperationIndex } from './ints.ts';
 import type { SessionOrderedHistory } from './layout.ts';
 import { isDelete } from './operation.ts';
 import { WriteVisibilityIndex } from './visible.ts';
-import { forEachKeySessionReadGroup } from './walk.ts';
+import { forEachReadGroupByKeyAndSession } from './walk.ts';
 import { writesWithUnknownOutcome } from './writes.ts';
 
 /** Ordering edges between writes: `from[i]` comes before `to[i]`, because of what `read[i]` returned. */
@@ -76,7 +76,7 @@ export function inferWriteOrderEdges(
   const settled = layout.filter(
     (read) => elementAt(source, read) !== noOperationIndex && elementAt(source, read) < count,
   );
-  forEachKeySessionReadGroup(layout, settled, (key, reads) => {
+  forEachReadGroupByKeyAndSession(layout, settled, (key, reads) => {
     orderBefore(acknowledged, key, reads);
     orderBefore(unknown, key, reads);
     orderBefore(seenDeletes, key, reads.filter(hasSeenValue));
@@ -90,7 +90,7 @@ export function inferWriteOrderEdges(
   }
 
   const bound = unsettled.filter((_, standIn) => precedesWrite[standIn] === 1);
-  forEachKeySessionReadGroup(layout, bound, (key, reads) => {
+  forEachReadGroupByKeyAndSession(layout, bound, (key, reads) => {
     orderBefore(acknowledged, key, reads);
     orderBefore(unknown, key, reads);
   });

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { explainHistoryText } from './testing/told.ts';
+import { explainCausalHistoryShorthand } from './testing/told.ts';
 
 describe('explanations of a stale read', () => {
   it('reports read-your-writes when the session overwrote the value itself', () => {
     const story = `
       a: put x 1, put y 2, put x 3, get x 1`;
-    expect(explainHistoryText(story)).toEqual([
+    expect(explainCausalHistoryShorthand(story)).toEqual([
       'read-your-writes: A session did not see its own write.',
       '  a[0] put x = 1',
       '  a[2] put x = 3   later in the same session',
@@ -18,7 +18,7 @@ describe('explanations of a stale read', () => {
     const story = `
       a: put x 1, put x 2
       b: get x 1, get x 2, get x 1`;
-    expect(explainHistoryText(story)).toEqual([
+    expect(explainCausalHistoryShorthand(story)).toEqual([
       'monotonic-reads: A session read what is older than what it had read before.',
       '  a[0] put x = 1',
       '  a[1] put x = 2   later in the same session',
@@ -32,7 +32,7 @@ describe('explanations of a stale read', () => {
     const story = `
       a: put x 1, put x 2, put y 3
       b: get y 3, get x 1`;
-    expect(explainHistoryText(story)).toEqual([
+    expect(explainCausalHistoryShorthand(story)).toEqual([
       'monotonic-writes: A write was seen without an earlier write of the same session.',
       '  a[0] put x = 1',
       '  a[1] put x = 2   later in the same session',
@@ -48,7 +48,7 @@ describe('explanations of a stale read', () => {
       a: put x 1, put x 2
       b: get x 2, put y 3
       c: get y 3, get x 1`;
-    expect(explainHistoryText(story)).toEqual([
+    expect(explainCausalHistoryShorthand(story)).toEqual([
       'writes-follow-reads: A write was seen without what its session had read before.',
       '  a[0] put x = 1',
       '  a[1] put x = 2   later in the same session',
@@ -65,7 +65,7 @@ describe('explanations of a stale read', () => {
       a: put x 1, put x 2, put y 3
       b: get y 3, put z 4
       c: get z 4, get x 1`;
-    expect(explainHistoryText(story)).toEqual([
+    expect(explainCausalHistoryShorthand(story)).toEqual([
       'causal-order: A read missed a write in its causal past.',
       '  a[0] put x = 1',
       '  a[1] put x = 2   later in the same session',
@@ -82,7 +82,7 @@ describe('explanations of a stale read', () => {
     const story = `
       a: put x 1, lose x 2
       b: get x 2, get x 1`;
-    expect(explainHistoryText(story)).toEqual([
+    expect(explainCausalHistoryShorthand(story)).toEqual([
       'monotonic-reads: A session read what is older than what it had read before.',
       '  a[0] put x = 1',
       '  a[1] put x = 2, response lost  later in the same session',
@@ -96,7 +96,7 @@ describe('explanations of a stale read', () => {
     const story = `
       a: put x 1, put x 2, put x 3, put y 4
       b: get x 2, get y 4, get x 1`;
-    expect(explainHistoryText(story)).toEqual([
+    expect(explainCausalHistoryShorthand(story)).toEqual([
       'monotonic-reads: A session read what is older than what it had read before.',
       '  a[0] put x = 1',
       '  a[1] put x = 2   later in the same session',
@@ -112,7 +112,7 @@ describe('explanations of a resurrected value', () => {
     const story = `
       a: put x 1, delete x d
       b: absent x d, get x 1`;
-    expect(explainHistoryText(story)).toEqual([
+    expect(explainCausalHistoryShorthand(story)).toEqual([
       'resurrected-value: A value came back after its delete was seen.',
       '  a[0] put x = 1',
       '  a[1] delete x ("d")                     later in the same session',
@@ -126,7 +126,7 @@ describe('explanations of a resurrected value', () => {
     const story = `
       a: put x 1, delete x
       b: get x 1, absent x, get x 1`;
-    expect(explainHistoryText(story)).toEqual([
+    expect(explainCausalHistoryShorthand(story)).toEqual([
       'resurrected-value: A value came back after its delete was seen.',
       '  a[0] put x = 1',
       '  a[1] delete x          later in the same session',

@@ -7,7 +7,7 @@ import { isRead, type OperationCode } from './operation.ts';
 export type Mark = string | number;
 
 /** The operations in the order they were added, stored as one integer array for each field. */
-export interface HistoryColumns {
+export interface ColumnarOperationHistory {
   /** Sessions are numbered upwards from 0, and final states downwards from -1. */
   readonly session: Int32Array;
   readonly code: Int32Array;
@@ -19,7 +19,7 @@ export interface HistoryColumns {
   readonly marks: NameInterner<Mark>;
 }
 
-export class HistoryRecorder {
+export class OperationHistoryRecorder {
   readonly #keys = new NameInterner<string>();
   readonly #marks = new NameInterner<Mark>();
   readonly #writer = new IntList();
@@ -52,7 +52,7 @@ export class HistoryRecorder {
     this.#mark.push(number);
   }
 
-  columns(): HistoryColumns {
+  columns(): ColumnarOperationHistory {
     return {
       session: this.#session.view(),
       code: this.#code.view(),

@@ -1,15 +1,15 @@
 import { operationCodes } from './operation.ts';
-import type { HistoryRecorder, Mark } from './recorder.ts';
+import type { Mark, OperationHistoryRecorder } from './recorder.ts';
 
 /** A write whose response was lost is `unknown`: it may take effect at any time, or never. */
 export type Outcome = 'acknowledged' | 'unknown';
 
 /** One client's operations in order: each begins after the previous one has completed or timed out. */
 export class CausalSession implements FinalState {
-  readonly #recorder: HistoryRecorder;
+  readonly #recorder: OperationHistoryRecorder;
   readonly #number: number;
 
-  constructor(recorder: HistoryRecorder, number: number) {
+  constructor(recorder: OperationHistoryRecorder, number: number) {
     this.#recorder = recorder;
     this.#number = number;
   }

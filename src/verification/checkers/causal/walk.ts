@@ -7,7 +7,7 @@ import type { SessionOrderedHistory } from './layout.ts';
  * only grow, so the cursor that finds the last write in a clock's past only moves forward (AWDIT, section 4:
  * this makes it O(n k)). Grouping by key comes first, because one key's data and clocks fit in the CPU cache.
  */
-export function forEachKeySessionReadGroup(
+export function forEachReadGroupByKeyAndSession(
   layout: SessionOrderedHistory,
   reads: Int32Array,
   visit: (key: number, group: Int32Array) => void,

@@ -29,10 +29,10 @@ export function writesWithUnknownOutcome(
   return new WriteVisibilityIndex(layout, readAt, source);
 }
 
-export type DeleteIndex = ReturnType<typeof indexDeletes>;
+export type DeleteOperationIndex = ReturnType<typeof indexDeleteOperations>;
 
 /** Returns the acknowledged deletes and, grouped by key, the deletes with an unknown outcome. */
-export function indexDeletes(layout: SessionOrderedHistory) {
+export function indexDeleteOperations(layout: SessionOrderedHistory) {
   const ofKind = (kind: number) => layout.filter((operation) => elementAt(layout.code, operation) === kind);
   return {
     acknowledged: new WriteVisibilityIndex(layout, ofKind(operationCodes.delete)),

@@ -6,9 +6,9 @@ import type { AtomicObject } from './testing/atomic-object.ts';
 import {
   linearizabilityModels,
   randomAtomicKeyValueStore,
+  randomAtomicObjectHistory,
   randomAtomicRegister,
   randomAtomicTicketCounter,
-  randomHistory,
 } from './testing/random-history.ts';
 import { isLinearizable } from './testing/reference.ts';
 import { unpartitionedKeyValueModel } from './testing/whole-store.ts';
@@ -54,11 +54,13 @@ function agree<State, Whole, Input, Output>(
 ): void {
   let wrong = 0;
   for (let seed = 0; seed < seeds; seed++) {
-    const history = randomHistory(seed, objectOf);
+    const history = randomAtomicObjectHistory(seed, objectOf);
     const expected = isLinearizable(whole, history) ? 'linearizable' : 'not-linearizable';
     const { type } = checkLinearizable(model, history);
     if (type !== expected) {
-      expect.fail(`randomHistory(${seed}, ${name}): the checker says ${type}, the definition ${expected}.`);
+      expect.fail(
+        `randomAtomicObjectHistory(${seed}, ${name}): the checker says ${type}, the definition ${expected}.`,
+      );
     }
     if (type === 'not-linearizable') wrong++;
   }

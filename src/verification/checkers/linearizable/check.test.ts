@@ -5,7 +5,7 @@ import { type RegisterInput, type RegisterOutput, registerModel } from './models
 import { ticketModel } from './models/tickets.ts';
 import type { TimedOperation } from './operation.ts';
 import { simulateAtomicHistory } from './testing/atomic-object.ts';
-import { parseAsciiHistoryDiagram, parseRegisterCall } from './testing/drawn.ts';
+import { parseAsciiHistoryDiagram, parseAtomicRegisterOperation } from './testing/drawn.ts';
 import { AtomicKeyValueStore, AtomicRegister, AtomicTicketCounter } from './testing/objects.ts';
 
 const large = { seed: 7, clients: 10, operations: 100_000, lostShare: 0.01, takesMsMax: 100 };
@@ -41,10 +41,13 @@ describe('the step budget', () => {
   // Concurrent compare-and-swaps, followed by a read of a value that they have overwritten.
   const row = (client: string, text: string): string => `${client}: |${text.padEnd(20)}|`;
   const swaps = Array.from({ length: 9 }, (_, index) => row(`c${index}`, `cas ${index} ${index + 1} done`));
-  const right = parseAsciiHistoryDiagram([row('a', 'write 0'), ...swaps].join('\n'), parseRegisterCall);
+  const right = parseAsciiHistoryDiagram(
+    [row('a', 'write 0'), ...swaps].join('\n'),
+    parseAtomicRegisterOperation,
+  );
   const wrong = [
     ...right,
-    ...parseAsciiHistoryDiagram('b:                         |read 5|', parseRegisterCall),
+    ...parseAsciiHistoryDiagram('b:                         |read 5|', parseAtomicRegisterOperation),
   ];
 
   it('the step budget makes the verdict undecided when it is exhausted', () => {
@@ -67,7 +70,7 @@ describe('the step budget', () => {
 
   it('the step budget is shared between partitions, so an undecided one does not hide a violation', () => {
     const undecided = ofKey('x', right);
-    const stale = ofKey('y', parseAsciiHistoryDiagram('z: |read 4|', parseRegisterCall));
+    const stale = ofKey('y', parseAsciiHistoryDiagram('z: |read 4|', parseAtomicRegisterOperation));
     expect(checkLinearizable(keyValueModel, undecided, { stepsMax: 6 }).type).toBe('undecided');
     const verdict = checkLinearizable(keyValueModel, [...undecided, ...stale], { stepsMax: 6 });
     expect(verdict.type).toBe('not-linearizable');

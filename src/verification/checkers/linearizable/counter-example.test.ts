@@ -4,8 +4,12 @@ import { type RegisterInput, type RegisterOutput, registerModel } from './models
 import { ticketModel } from './models/tickets.ts';
 import type { TimedOperation } from './operation.ts';
 import { LinearizationSearch } from './search.ts';
-import { parseAsciiHistoryDiagram, parseRegisterCall } from './testing/drawn.ts';
-import { linearizabilityModels, randomAtomicRegister, randomHistory } from './testing/random-history.ts';
+import { parseAsciiHistoryDiagram, parseAtomicRegisterOperation } from './testing/drawn.ts';
+import {
+  linearizabilityModels,
+  randomAtomicObjectHistory,
+  randomAtomicRegister,
+} from './testing/random-history.ts';
 import { isLinearizable } from './testing/reference.ts';
 
 const seeds = 2_000;
@@ -106,16 +110,16 @@ it('prints an operation of the longest linearization without a response that con
 
 it('every counter-example is non-linearizable on its own', () => {
   for (let seed = 0; seed < seeds; seed++) {
-    const history = randomHistory(seed, randomAtomicRegister);
+    const history = randomAtomicObjectHistory(seed, randomAtomicRegister);
     if (isLinearizable(linearizabilityModels.register, history)) continue;
     const { operations, lines } = toldOf(history);
-    const text = `randomHistory(${seed}, registerOf):\n${lines.join('\n')}`;
+    const text = `randomAtomicObjectHistory(${seed}, registerOf):\n${lines.join('\n')}`;
     expect(isLinearizable(linearizabilityModels.register, operations), text).toBe(false);
   }
 });
 
 function told(picture: string): readonly string[] {
-  return toldOf(parseAsciiHistoryDiagram(picture, parseRegisterCall)).lines;
+  return toldOf(parseAsciiHistoryDiagram(picture, parseAtomicRegisterOperation)).lines;
 }
 
 function toldOf(

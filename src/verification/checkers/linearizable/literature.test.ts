@@ -4,9 +4,9 @@ import { registerModel } from './models/register.ts';
 import { ticketModel } from './models/tickets.ts';
 import {
   parseAsciiHistoryDiagram,
-  parseQueueCall,
-  parseRegisterCall,
-  parseTicketCounterCall,
+  parseAtomicRegisterOperation,
+  parseQueueOperation,
+  parseTicketCounterOperation,
 } from './testing/drawn.ts';
 import { queueModel } from './testing/queue.ts';
 
@@ -44,7 +44,7 @@ describe("a queue, after Herlihy and Wing's first examples (1990)", () => {
       b:     |enqueue y|   |dequeue y|`,
     ],
   ])('%s', (_, type, picture) => {
-    expect(checkLinearizable(queueModel, parseAsciiHistoryDiagram(picture, parseQueueCall)).type).toBe(
+    expect(checkLinearizable(queueModel, parseAsciiHistoryDiagram(picture, parseQueueOperation)).type).toBe(
       type,
     );
   });
@@ -118,7 +118,8 @@ describe('a register', () => {
     ],
   ])('gets the right verdict: %s', (_, type, picture) => {
     expect(
-      checkLinearizable(registerModel(), parseAsciiHistoryDiagram(picture, parseRegisterCall)).type,
+      checkLinearizable(registerModel(), parseAsciiHistoryDiagram(picture, parseAtomicRegisterOperation))
+        .type,
     ).toBe(type);
   });
 });
@@ -169,7 +170,8 @@ describe('an operation without a response', () => {
     ],
   ])('%s', (_, type, picture) => {
     expect(
-      checkLinearizable(registerModel(), parseAsciiHistoryDiagram(picture, parseRegisterCall)).type,
+      checkLinearizable(registerModel(), parseAsciiHistoryDiagram(picture, parseAtomicRegisterOperation))
+        .type,
     ).toBe(type);
   });
 });
@@ -189,7 +191,7 @@ describe('numbered tickets', () => {
     ['may have refusals in between', right, 'a: |order 0|  |order refused|  |order 1|'],
   ])('%s', (_, type, picture) => {
     expect(
-      checkLinearizable(ticketModel(), parseAsciiHistoryDiagram(picture, parseTicketCounterCall)).type,
+      checkLinearizable(ticketModel(), parseAsciiHistoryDiagram(picture, parseTicketCounterOperation)).type,
     ).toBe(type);
   });
 });

@@ -5,10 +5,10 @@ import type { Model } from './model.ts';
 import type { TimedOperation } from './operation.ts';
 import type { AtomicObject } from './testing/atomic-object.ts';
 import {
+  atomicRegisterHistoryMutations,
   type HistoryMutation,
   keyValueHistoryMutations,
-  registerHistoryMutations,
-  ticketHistoryMutations,
+  ticketCounterHistoryMutations,
 } from './testing/mutations.ts';
 import {
   linearizabilityModels,
@@ -24,7 +24,7 @@ const seedsMax = 10_000;
 /** The number of non-linearizable histories to test for each mutation. */
 const wanted = 200;
 
-describe.each(registerHistoryMutations)('a register: $name', (mutation) => {
+describe.each(atomicRegisterHistoryMutations)('a register: $name', (mutation) => {
   it('the mutation is detected', () =>
     isFound(
       mutation,
@@ -39,7 +39,7 @@ describe.each(keyValueHistoryMutations)('a store: $name', (mutation) => {
     isFound(mutation, linearizabilityModels.store, unpartitionedKeyValueModel, randomAtomicKeyValueStore));
 });
 
-describe.each(ticketHistoryMutations)('tickets: $name', (mutation) => {
+describe.each(ticketCounterHistoryMutations)('tickets: $name', (mutation) => {
   it('the mutation is detected', () =>
     isFound(
       mutation,

@@ -8,9 +8,9 @@ import type { AtomicObject } from './testing/atomic-object.ts';
 import {
   linearizabilityModels,
   randomAtomicKeyValueStore,
+  randomAtomicObjectHistory,
   randomAtomicRegister,
   randomAtomicTicketCounter,
-  randomHistory,
 } from './testing/random-history.ts';
 import { isLinearizable, longestLinearizablePrefixLength } from './testing/reference.ts';
 
@@ -30,11 +30,11 @@ function holds<State, Input, Output>(
 ): void {
   let wrong = 0;
   for (let seed = 0; seed < seeds; seed++) {
-    for (const part of model.partition(randomHistory(seed, objectOf))) {
+    for (const part of model.partition(randomAtomicObjectHistory(seed, objectOf))) {
       const search = new LinearizationSearch(model, part);
       if (search.run(Number.POSITIVE_INFINITY) !== 'not-linearizable') continue;
       wrong++;
-      check(model, part, search.best, `randomHistory(${seed}, ${name})`);
+      check(model, part, search.best, `randomAtomicObjectHistory(${seed}, ${name})`);
     }
   }
   expect(wrong).toBeGreaterThan(seeds / 8);

@@ -1,8 +1,8 @@
 import { findDuplicateEntryNumber, findEntryContentMismatch } from './contents.ts';
-import { reconcileReplicaLogs } from './finals.ts';
-import { type LogHistory, validateHistory } from './history.ts';
+import { longestAgreedReplicaLog } from './finals.ts';
+import { type LogHistory, validateLogHistory } from './history.ts';
 import { logEntryObservationsOf } from './observations.ts';
-import { findRealTimeViolation } from './real-time.ts';
+import { findRealTimeOrderViolation } from './real-time.ts';
 import { findPhantomLogEntry } from './unexplained.ts';
 import type { LogViolation } from './violation.ts';
 
@@ -25,16 +25,16 @@ export interface LogCheckOptions {
  */
 export function checkLog(history: LogHistory, options: LogCheckOptions = {}): LogVerdict {
   const { firstNumber = 0, isForeign = () => false } = options;
-  validateHistory(history);
+  validateLogHistory(history);
 
-  const log = reconcileReplicaLogs(history.finals);
+  const log = longestAgreedReplicaLog(history.finals);
   if (log !== undefined && 'kind' in log) return { ok: false, violation: log };
 
   const observations = logEntryObservationsOf(history);
   const violation =
     findDuplicateEntryNumber(observations) ??
     findEntryContentMismatch(observations, log) ??
-    findRealTimeViolation(observations, firstNumber) ??
+    findRealTimeOrderViolation(observations, firstNumber) ??
     (log === undefined
       ? undefined
       : findPhantomLogEntry(history.appends, observations, log, { firstNumber, isForeign }));

@@ -1,5 +1,5 @@
 import type { LogEntry } from './history.ts';
-import { isAppend, type LogEntryObservation } from './observations.ts';
+import { isAppendObservation, type LogEntryObservation } from './observations.ts';
 import { type LogViolation, logViolation, quoteEntryContent } from './violation.ts';
 
 /** Checks that no entry number was assigned twice. `observations` must be sorted by entry number. */
@@ -8,7 +8,7 @@ export function findDuplicateEntryNumber(
 ): LogViolation | undefined {
   let last: LogEntryObservation | undefined;
   for (const observation of observations) {
-    if (!isAppend(observation)) continue;
+    if (!isAppendObservation(observation)) continue;
     if (last?.number === observation.number) {
       const both = [last.operation, observation.operation];
       return logViolation('doubled', `Number ${observation.number} was given twice.`, both);

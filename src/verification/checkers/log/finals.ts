@@ -2,7 +2,7 @@ import type { FinalLog, LogEntry } from './history.ts';
 import { type LogViolation, logViolation, quoteEntryContent } from './violation.ts';
 
 /** Returns the longest of the replicas' logs if they agree, or else the violation. */
-export function reconcileReplicaLogs(
+export function longestAgreedReplicaLog(
   finals: readonly FinalLog[],
 ): readonly LogEntry[] | undefined | LogViolation {
   let longest: FinalLog | undefined;

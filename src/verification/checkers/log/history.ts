@@ -34,7 +34,7 @@ export interface LogHistory {
 }
 
 /** Throws `invalid_argument` for impossible times, and `resource_exhausted` for too many operations. */
-export function validateHistory({ appends, reads }: LogHistory): void {
+export function validateLogHistory({ appends, reads }: LogHistory): void {
   if (appends.length + reads.length > limits.operationsMax) {
     const sentence = `A history of a log has at most ${limits.operationsMax} operations.`;
     throw new HoldfastError('resource_exhausted', sentence);

@@ -36,6 +36,6 @@ export function logEntryObservationsOf({ appends, reads }: LogHistory): readonly
   return observations.sort((one, other) => one.number - other.number);
 }
 
-export function isAppend({ operation }: LogEntryObservation): boolean {
+export function isAppendObservation({ operation }: LogEntryObservation): boolean {
   return typeof operation.input === 'string';
 }

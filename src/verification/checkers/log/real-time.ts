@@ -1,4 +1,4 @@
-import { isAppend, type LogEntryObservation } from './observations.ts';
+import { isAppendObservation, type LogEntryObservation } from './observations.ts';
 import { type LogViolation, logViolation } from './violation.ts';
 
 /**
@@ -6,7 +6,7 @@ import { type LogViolation, logViolation } from './violation.ts';
  * higher-numbered entry existed. It takes one pass, tracking the latest entry so far. `observations` are
  * sorted by number, and entries below `firstNumber` existed before the first operation.
  */
-export function findRealTimeViolation(
+export function findRealTimeOrderViolation(
   observations: readonly LogEntryObservation[],
   firstNumber: number,
 ): LogViolation | undefined {
@@ -32,19 +32,19 @@ export function findRealTimeViolation(
 
 function late(observation: LogEntryObservation, known: LogEntryObservation): LogViolation {
   const when = `by a call that began after ${known.number} was there`;
-  const sentence = isAppend(observation)
+  const sentence = isAppendObservation(observation)
     ? `Number ${observation.number} was got ${when}.`
     : `Nothing was found at ${observation.number} ${when}.`;
   return logViolation(kindOf(observation), sentence, [known.operation, observation.operation]);
 }
 
 function early(observation: LogEntryObservation, firstNumber: number): LogViolation {
-  const what = isAppend(observation) ? 'was given again' : 'was not found';
+  const what = isAppendObservation(observation) ? 'was given again' : 'was not found';
   const { number } = observation;
   const sentence = `Number ${number} ${what}: the log had ${firstNumber} entries at the beginning.`;
   return logViolation(kindOf(observation), sentence, [observation.operation]);
 }
 
 function kindOf(observation: LogEntryObservation): 'reordered' | 'stale-read' {
-  return isAppend(observation) ? 'reordered' : 'stale-read';
+  return isAppendObservation(observation) ? 'reordered' : 'stale-read';
 }

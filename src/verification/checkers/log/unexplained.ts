@@ -1,6 +1,6 @@
 import type { Append, LogEntry } from './history.ts';
 import { limits } from './limits.ts';
-import { isAppend, type LogEntryObservation } from './observations.ts';
+import { isAppendObservation, type LogEntryObservation } from './observations.ts';
 import { type LogViolation, logViolation, quoteEntryContent } from './violation.ts';
 
 /**
@@ -56,7 +56,7 @@ function openEntries(
       observation = observations[--next]
     ) {
       notAfterMs = Math.min(notAfterMs, observation.notAfterMs);
-      if (observation.number === number && isAppend(observation)) isGiven = true;
+      if (observation.number === number && isAppendObservation(observation)) isGiven = true;
     }
     if (!isGiven) open.push({ number, content: log[number]?.content ?? '', notAfterMs });
   }

@@ -1,5 +1,5 @@
 import type { SimulatedCall } from './call.ts';
-import { jsonLeavesOf, mapLeaves } from './values.ts';
+import { jsonLeavesOf, mapJsonLeaves } from './values.ts';
 
 const textLengthMin = 4;
 const numberMin = 1_000;
@@ -52,7 +52,7 @@ export class ReplayIdTranslator {
 function translate<T>(value: T, aliases: ReadonlyMap<unknown, unknown>): T {
   if (aliases.size === 0) return value;
 
-  return mapLeaves(value, (leaf) => {
+  return mapJsonLeaves(value, (leaf) => {
     if (aliases.has(leaf)) return aliases.get(leaf);
     if (typeof leaf !== 'string' || leaf.length <= embeddedLengthMin) return leaf;
     let text = leaf;

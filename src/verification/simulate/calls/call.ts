@@ -61,7 +61,7 @@ export interface CallableOperation {
 }
 
 /** An HTTP operation for which calls can be generated. */
-export interface DescribedOperation extends CallableOperation {
+export interface HttpOperationWithSchema extends CallableOperation {
   /** The route, such as `/carts/:id/items`. Its segments hint at which kind of entity each id refers to. */
   readonly path: string;
   /** The schema of `SimulatedCall.input`, in any nesting. References point into its `$defs`. */

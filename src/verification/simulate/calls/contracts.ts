@@ -11,20 +11,20 @@ import { type JsonSchema, jsonSchemaOf } from '../../../application/api/schemas/
 import { validateJson } from '../../../foundation/schema/index.ts';
 import { describeError, errorCodes, HoldfastError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import type { CallDestination, Caller, CallReply, DescribedOperation, SimulatedCall } from './call.ts';
+import type { CallDestination, Caller, CallReply, HttpOperationWithSchema, SimulatedCall } from './call.ts';
 import { formFilePlaceholderConverter } from './files.ts';
 import { parseCookieHeaders } from './http.ts';
 import { stringifyLeniently } from './values.ts';
 
 /** What a typed client's `response` method resolves to. */
-export interface TypedResponse {
+export interface TypedClientResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, unknown>>;
   readonly value: unknown;
 }
 
 type Method = ((input: unknown, options: CallOptions) => AsyncIterable<unknown>) & {
-  response(input: unknown, options: CallOptions): Promise<TypedResponse>;
+  response(input: unknown, options: CallOptions): Promise<TypedClientResponse>;
 };
 
 const keyHeader = 'idempotency-key';
@@ -34,7 +34,7 @@ export function describeContractOperation(
   api: Api,
   binding: Binding,
   extra: CallOptions = {},
-): DescribedOperation {
+): HttpOperationWithSchema {
   const { name, method, path, auth, operation } = binding;
   const { input } = operation;
   const withFiles = formFilePlaceholderConverter(operation);
@@ -60,8 +60,8 @@ export function describeContractOperation(
 
       const sending = operation.stream
         ? openStream(send, withFiles(call.input), options)
-        : send.response(withFiles(call.input), options).then(replyOfResponse);
-      return sending.catch(replyOfError);
+        : send.response(withFiles(call.input), options).then(callReplyFromTypedResponse);
+      return sending.catch(callReplyFromError);
     },
   };
 }
@@ -165,13 +165,13 @@ async function openStream(open: Method, input: unknown, options: CallOptions): P
   return { status: 200 };
 }
 
-export function replyOfResponse({ status, headers, value }: TypedResponse): CallReply {
+export function callReplyFromTypedResponse({ status, headers, value }: TypedClientResponse): CallReply {
   const cookies = parseCookieHeaders([headers['set-cookie'] ?? []].flat() as string[]);
   const hasJson = value !== undefined && !(value instanceof Response);
   return { status, cookies, body: hasJson ? JSON.parse(stringifyLeniently(value)) : undefined };
 }
 
-export function replyOfError(error: unknown): CallReply {
+export function callReplyFromError(error: unknown): CallReply {
   if (!(error instanceof HoldfastError)) return { status: 0, body: describeError(error) };
   const reason = error instanceof ApiError ? error.reason : error.code;
   return { status: errorCodes[error.code].httpStatus, reason, body: error.message };

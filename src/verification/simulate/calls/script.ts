@@ -11,7 +11,7 @@ export interface RecordedCall {
 }
 
 /** Other sources of the ids in recorded calls, besides earlier responses. */
-export interface RecordedIdSources {
+export interface RecordedCallIdSources {
   readonly given?: unknown;
   readonly tables?: RowsByTable | undefined;
 }
@@ -19,7 +19,7 @@ export interface RecordedIdSources {
 /** Repeats recorded calls in order, with the ids and tokens of the new responses. */
 export function scriptedCallSource(
   recorded: readonly RecordedCall[],
-  context: RecordedIdSources = {},
+  context: RecordedCallIdSources = {},
 ): SimulatedCallSource {
   const operations = new Map(recorded.map(({ call: { operation } }) => [operation.name, operation]));
 

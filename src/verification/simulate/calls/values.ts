@@ -30,14 +30,14 @@ export function jsonLeavesOf(given: unknown, path: JsonLeaf['path'] = []): JsonL
 }
 
 /** The path without the indexes of arrays. */
-export const fieldNamesInPath = ({ path }: JsonLeaf): string[] =>
+export const fieldNamesInJsonPath = ({ path }: JsonLeaf): string[] =>
   path.filter((key) => typeof key === 'string');
 
-export function mapLeaves<T>(value: T, change: (leaf: unknown) => unknown): T {
-  if (Array.isArray(value)) return value.map((item) => mapLeaves(item, change)) as T;
+export function mapJsonLeaves<T>(value: T, change: (leaf: unknown) => unknown): T {
+  if (Array.isArray(value)) return value.map((item) => mapJsonLeaves(item, change)) as T;
   if (!isRecord(value)) return change(value) as T;
   return Object.fromEntries(
-    Object.entries(value).map(([key, item]) => [key, mapLeaves(item, change)]),
+    Object.entries(value).map(([key, item]) => [key, mapJsonLeaves(item, change)]),
   ) as T;
 }
 

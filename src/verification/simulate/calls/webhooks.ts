@@ -1,4 +1,4 @@
-import type { CallableOperation, DescribedOperation } from './call.ts';
+import type { CallableOperation, HttpOperationWithSchema } from './call.ts';
 import { splitIntoSingularWords } from './values.ts';
 
 const webhookWord = /^(webhook|hook|callback|ipn)$/;
@@ -11,7 +11,7 @@ export const webhookEventIdPattern = /^((event|delivery|notification)_?)?id$/i;
 
 /** Whether the operation's name suggests that it is a webhook, called by an external provider. */
 export function isWebhook(operation: CallableOperation): boolean {
-  const { name, method, path = '' } = operation as Partial<DescribedOperation>;
+  const { name, method, path = '' } = operation as Partial<HttpOperationWithSchema>;
   return (
     method === 'POST' && splitIntoSingularWords(`${name} ${path}`).some((word) => webhookWord.test(word))
   );

@@ -1,14 +1,14 @@
 import { CompiledQuery, type KyselyPlugin } from 'kysely';
 import type { Api, Binding, CallOptions } from '../../../application/api/index.ts';
-import { operationName } from '../outcomes.ts';
+import { httpOperationNameOf } from '../outcomes.ts';
 import type { SimulationRun } from '../run.ts';
 import type { Simulated } from '../scenario.ts';
 import type { CallableOperation, CallReply, SimulatedCall } from './call.ts';
 import {
+  callReplyFromError,
+  callReplyFromTypedResponse,
   describeContractOperation,
-  replyOfError,
-  replyOfResponse,
-  type TypedResponse,
+  type TypedClientResponse,
 } from './contracts.ts';
 import { parseCookieHeaders, replyFromFetchResponse } from './http.ts';
 import type { RecordedCall } from './script.ts';
@@ -56,7 +56,7 @@ export class WorkloadRecorder {
   }
 
   #note(call: SimulatedCall | Promise<SimulatedCall>, replying: Promise<CallReply>): void {
-    const both = Promise.all([call, replying.catch(replyOfError)]);
+    const both = Promise.all([call, replying.catch(callReplyFromError)]);
     this.#calls.push(both.then(([made, reply]) => ({ call: made, reply })));
   }
 
@@ -81,7 +81,7 @@ export class WorkloadRecorder {
   }
 
   #methods(api: Api, binding: Binding, original: Methods): Methods {
-    const response = (input: unknown, options: CallOptions = {}): Promise<TypedResponse> => {
+    const response = (input: unknown, options: CallOptions = {}): Promise<TypedClientResponse> => {
       const { user, cookies, file, idempotencyKey = crypto.randomUUID() } = options;
       const key = binding.operation.idempotencyKey === 'header' && { 'idempotency-key': idempotencyKey };
       const call = {
@@ -90,8 +90,8 @@ export class WorkloadRecorder {
         headers: { ...key, ...options.headers } as SimulatedCall['headers'],
         caller: user || cookies ? { name: String(user?.id ?? 'a user'), user, cookies } : undefined,
       };
-      const responding = original.response(input, options) as Promise<TypedResponse>;
-      this.#note(call, responding.then(replyOfResponse));
+      const responding = original.response(input, options) as Promise<TypedClientResponse>;
+      this.#note(call, responding.then(callReplyFromTypedResponse));
       return responding;
     };
 
@@ -168,7 +168,7 @@ export class WorkloadRecorder {
 
 function httpOperation(service: string, method: string, place: string): CallableOperation {
   return {
-    name: operationName(method, place),
+    name: httpOperationNameOf(method, place),
     service,
     method,
     async send({ input, headers = {} }, { address }) {

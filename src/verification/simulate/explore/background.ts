@@ -1,16 +1,16 @@
 import { type ExecutedCall, isSuccessReply, type SimulatedCall } from '../calls/call.ts';
 import type { ExplorationBudget } from './budget.ts';
-import { type CandidateCall, describeSharedCallInputs, interleavingPointsOf } from './candidate.ts';
+import { type CandidateCall, describeCallInputOverlap, interleavingPointsOf } from './candidate.ts';
 import type { ExplorationCheck } from './checks/check.ts';
 import { timerDuplicationCheck } from './checks/instances.ts';
-import { PendingJobCallPair } from './checks/pending-jobs.ts';
+import { JobEnqueueAndFollowUpCalls } from './checks/pending-jobs.ts';
 import { serializabilityCheck } from './checks/race.ts';
-import { sharedIdentifierFieldsOf } from './conflicts.ts';
+import { overlappingIdFieldsOf } from './conflicts.ts';
 import type { ExplorationCoverage } from './coverage.ts';
 import type { FindingCollector } from './findings.ts';
 import { limits } from './limits.ts';
 import type { ExploredSystemState } from './state.ts';
-import { secondInstanceTimerPseudoCall } from './timers.ts';
+import { pseudoCallToFireTimerOnPeer } from './timers.ts';
 
 interface Parts {
   readonly coverage: ExplorationCoverage;
@@ -20,7 +20,7 @@ interface Parts {
 }
 
 /** Chooses, for one system state, the checks for races that involve jobs or the application's timers. */
-export class BackgroundRaceCheckSelector {
+export class JobAndTimerRaceCheckSelector {
   readonly #parts: Parts;
   readonly #stateFor: (...calls: SimulatedCall[]) => ExploredSystemState;
 
@@ -35,7 +35,7 @@ export class BackgroundRaceCheckSelector {
    */
   async raceInstances({ call: held, alone }: CandidateCall): Promise<void> {
     const { coverage, findings, isOver } = this.#parts;
-    const other = secondInstanceTimerPseudoCall(held);
+    const other = pseudoCallToFireTimerOnPeer(held);
     const run = async (check: ExplorationCheck): Promise<boolean> =>
       isOver() || findings.run(check, this.#stateFor(held));
     if (await run(timerDuplicationCheck(held, other))) return;
@@ -64,14 +64,14 @@ export class BackgroundRaceCheckSelector {
       const sharesTables = [...coverage.jobTablesOf(name)].some((table) => used.has(table));
       if (operation.isTimer || operation.method === 'GET' || !sharesTables) continue;
 
-      const shared = sharedIdentifierFieldsOf(describeSharedCallInputs(call, known));
+      const shared = overlappingIdFieldsOf(describeCallInputOverlap(call, known));
       const key = `follow-up ${name} ${Object.keys(previous.written)} ${behaviour} ${shared}`;
       if (shared.length === 0 || this.#parts.isOver() || !coverage.isDue(key, limits.followUpSamples))
         continue;
 
       const after = this.#stateFor(previous.call, call);
       const state = after.with(after.mode, after.history.slice(0, -1));
-      const followUp = new PendingJobCallPair(previous, call);
+      const followUp = new JobEnqueueAndFollowUpCalls(previous, call);
       await budget.spendOn(operation.name, async () => {
         const [, reply] = (await state.observeOnce(followUp.whileQueued)).replies;
         if (reply === undefined) return;

@@ -1,13 +1,13 @@
 import { replyOutcomeOf, type SimulatedCall } from '../calls/call.ts';
-import { fieldNamesInPath, jsonLeavesOf } from '../calls/values.ts';
+import { fieldNamesInJsonPath, jsonLeavesOf } from '../calls/values.ts';
 import { isBackgroundWorkCommit, isPlatformTable, touchesOnlyPlatformTables } from '../points.ts';
 import type { CallInterruptionFault } from './checks/faults.ts';
-import { type HandlerBranchInputs, handlerBranchInputsOf } from './circumstances.ts';
+import { type RequestHandlerBranchingData, requestHandlerBranchingDataOf } from './circumstances.ts';
 import { limits } from './limits.ts';
 import { hasTrialSideEffects, type TrialObservation, type VisitedFaultPoint } from './observation.ts';
 
 /** A call that has been run on its own, without faults, in the current state. */
-export interface CandidateCall extends HandlerBranchInputs {
+export interface CandidateCall extends RequestHandlerBranchingData {
   readonly call: SimulatedCall;
   readonly alone: TrialObservation;
   /** A signature that is equal for calls that take the same path through the same operation. */
@@ -31,7 +31,7 @@ export function candidateCallOf(call: SimulatedCall, alone: TrialObservation): C
     alone,
     behaviour,
     isWriter: hasTrialSideEffects(alone) || startsWork,
-    ...handlerBranchInputsOf(alone),
+    ...requestHandlerBranchingDataOf(alone),
   };
 }
 
@@ -49,10 +49,10 @@ export const writesAnyTable = ({ alone }: CandidateCall, tables: ReadonlySet<str
   alone.points.some((point) => point.kind !== 'read' && point.tables.some((table) => tables.has(table)));
 
 /** Describes what two calls share: the fields with equal values, and whether one user makes both. */
-export function describeSharedCallInputs(one: SimulatedCall, other: SimulatedCall): string {
+export function describeCallInputOverlap(one: SimulatedCall, other: SimulatedCall): string {
   const values = new Set(jsonLeavesOf([other.input, other.headers]).map(({ value }) => value));
   const shared = jsonLeavesOf([one.input, one.headers]).filter(({ value }) => values.has(value));
-  const fields = new Set(shared.map((leaf) => fieldNamesInPath(leaf).join('.') || 'input'));
+  const fields = new Set(shared.map((leaf) => fieldNamesInJsonPath(leaf).join('.') || 'input'));
   return `${[...fields]}${one.caller && one.caller.name === other.caller?.name ? ' caller' : ''}`;
 }
 

@@ -7,7 +7,7 @@ import type { TrialObservation } from './observation.ts';
  * data: for example, a call for a free plan and a call for a paid plan, or a call far below a quota and a
  * call just below it.
  */
-export interface HandlerBranchInputs {
+export interface RequestHandlerBranchingData {
   /** The states, roles and kinds in the rows that the call read or wrote, such as `status=paid`. */
   readonly labels: readonly string[];
   /** How many rows each read returned, and the small numbers in those rows. */
@@ -27,7 +27,11 @@ const isLabel = ({ value }: JsonLeaf): boolean =>
 const isAmount = (leaf: JsonLeaf): boolean =>
   /^\d{1,3}$/.test(String(leaf.value)) && !idField.test(fieldOf(leaf));
 
-export function handlerBranchInputsOf({ points, added, removed }: TrialObservation): HandlerBranchInputs {
+export function requestHandlerBranchingDataOf({
+  points,
+  added,
+  removed,
+}: TrialObservation): RequestHandlerBranchingData {
   const reads = points.flatMap(({ rows, isRelease }) => (rows === undefined || isRelease ? [] : [rows]));
   const read = jsonLeavesOf(reads.map((rows) => rows.slice(0, limits.rowsPerReadMax)));
   const labelsOf = (leaves: readonly JsonLeaf[], sign: string): string[] =>

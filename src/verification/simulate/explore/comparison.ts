@@ -1,8 +1,8 @@
 import { virtualEpochMs } from '../../virtual-node/index.ts';
 import { type CallReply, isSuccessReply, replyOutcomeOf, type SimulatedCall } from '../calls/call.ts';
-import { fieldNamesInPath, type JsonLeaf, jsonLeavesOf, stringifyLeniently } from '../calls/values.ts';
+import { fieldNamesInJsonPath, type JsonLeaf, jsonLeavesOf, stringifyLeniently } from '../calls/values.ts';
 import type { RowsByTable } from '../tables/store.ts';
-import { multisetDifference, preexistingValueKey, type TrialObservation } from './observation.ts';
+import { columnValueLookupKey, multisetDifference, type TrialObservation } from './observation.ts';
 
 export interface TrialComparisonOptions {
   /** Ignores attempt counters and version columns, which an interrupted or refused attempt may increment. */
@@ -13,13 +13,13 @@ export interface TrialComparisonOptions {
  * A row that was added (`+`) or removed (`-`), or a request to an external API (`>`), without the values that
  * vary between runs.
  */
-export interface ObservedChange {
+export interface ObservedSideEffect {
   readonly sign: '+' | '-' | '>';
   readonly table: string;
   readonly cells: readonly string[];
 }
 
-export const formatChangeLine = ({ sign, table, cells }: ObservedChange): string =>
+export const formatSideEffectLine = ({ sign, table, cells }: ObservedSideEffect): string =>
   `${sign} ${table}  ${cells.join(' ')}`;
 
 const hourMs = 3_600_000;
@@ -52,8 +52,8 @@ export class TrialComparator {
     this.#ignored.push(...known.ignored);
   }
 
-  rows(observation: TrialObservation, leniency: TrialComparisonOptions = {}): ObservedChange[] {
-    const changes = (sign: ObservedChange['sign'], tables: RowsByTable): ObservedChange[] =>
+  rows(observation: TrialObservation, leniency: TrialComparisonOptions = {}): ObservedSideEffect[] {
+    const changes = (sign: ObservedSideEffect['sign'], tables: RowsByTable): ObservedSideEffect[] =>
       Object.entries(tables)
         .filter(([table]) => !this.#isIgnored(table, table.replace(/^[^.]*\./, '')))
         .filter(([table]) => !(leniency.ignoresCounters && attemptsTable.test(table)))
@@ -63,11 +63,11 @@ export class TrialComparator {
     const added = changes('+', observation.added);
     const removed = changes('-', observation.removed);
 
-    const keyOf = ({ table, cells }: ObservedChange): string => `${table} ${cells}`;
+    const keyOf = ({ table, cells }: ObservedSideEffect): string => `${table} ${cells}`;
     return [...multisetDifference(removed, added, keyOf), ...multisetDifference(added, removed, keyOf)];
   }
 
-  requests(observation: TrialObservation): ObservedChange[] {
+  requests(observation: TrialObservation): ObservedSideEffect[] {
     return observation.outside
       .filter(({ host }) => !this.#isIgnored(host, `https://${host}`, `http://${host}`))
       .map(({ host, request, body }) => ({
@@ -77,7 +77,7 @@ export class TrialComparator {
       }));
   }
 
-  changes(observation: TrialObservation, leniency?: TrialComparisonOptions): ObservedChange[] {
+  changes(observation: TrialObservation, leniency?: TrialComparisonOptions): ObservedSideEffect[] {
     return [...this.rows(observation, leniency), ...this.requests(observation)];
   }
 
@@ -102,7 +102,7 @@ export class TrialComparator {
     other: TrialObservation,
     isEligible = (_: string) => true,
   ): boolean {
-    if (observationSummaryOf(one) !== observationSummaryOf(other)) return false;
+    if (summarizeTrialObservation(one) !== summarizeTrialObservation(other)) return false;
 
     for (const arbitrary of [this.#generated, this.#random]) {
       const others = this.#columns(calls, other);
@@ -124,7 +124,7 @@ export class TrialComparator {
         jsonLeavesOf(bodyOf(observation.replies[index]), [operation.name]),
       ),
     ];
-    const columns = Map.groupBy(leaves, (leaf) => fieldNamesInPath(leaf).join('.'));
+    const columns = Map.groupBy(leaves, (leaf) => fieldNamesInJsonPath(leaf).join('.'));
     return new Map(
       [...columns].map(([column, all]) => [column, all.map((leaf) => this.#mask(leaf, observation))]),
     );
@@ -137,7 +137,7 @@ export class TrialComparator {
     { ignoresCounters }: TrialComparisonOptions,
   ): string[] {
     return jsonLeavesOf(row, [table]).flatMap((leaf) => {
-      const [, ...fields] = fieldNamesInPath(leaf);
+      const [, ...fields] = fieldNamesInJsonPath(leaf);
       const column = `${table}.${fields[0]}`;
       if (this.#isIgnored(column, column.replace(/^[^.]*\./, ''))) return [];
       const isMasked = ignoresCounters && counter.test(fields.at(-1) ?? '');
@@ -148,10 +148,10 @@ export class TrialComparator {
 
   #mask(leaf: JsonLeaf, { oldValues, epochMs, hasSkippedTime }: TrialObservation): string {
     const { value } = leaf;
-    const column = fieldNamesInPath(leaf).join('.');
+    const column = fieldNamesInJsonPath(leaf).join('.');
     if (this.#random.has(column)) return wildcardValue;
 
-    const isNew = value !== null && !oldValues.has(preexistingValueKey(column, value));
+    const isNew = value !== null && !oldValues.has(columnValueLookupKey(column, value));
     if (isNew && this.#generated.has(column)) return wildcardValue;
     const timeMs = parseTimestamp(value);
     if (timeMs !== undefined) return hasSkippedTime ? '<now>' : describeTime(timeMs - epochMs);
@@ -169,15 +169,15 @@ export class TrialComparator {
 
 /** The changes that only one of the two lists has. */
 export const symmetricDifferenceOf = (
-  one: readonly ObservedChange[],
-  other: readonly ObservedChange[],
-): ObservedChange[] => [
-  ...multisetDifference(one, other, formatChangeLine),
-  ...multisetDifference(other, one, formatChangeLine),
+  one: readonly ObservedSideEffect[],
+  other: readonly ObservedSideEffect[],
+): ObservedSideEffect[] => [
+  ...multisetDifference(one, other, formatSideEffectLine),
+  ...multisetDifference(other, one, formatSideEffectLine),
 ];
 
 /** Summarizes a trial as the outcomes of its calls and the number of rows by which each table grew. */
-export function observationSummaryOf({ replies, added, removed, outside }: TrialObservation): string {
+export function summarizeTrialObservation({ replies, added, removed, outside }: TrialObservation): string {
   const growth = Object.keys({ ...added, ...removed })
     .map((table) => [table, (added[table]?.length ?? 0) - (removed[table]?.length ?? 0)])
     .filter(([, count]) => count !== 0);

@@ -1,22 +1,22 @@
 import {
   type CandidateCall,
-  describeSharedCallInputs,
+  describeCallInputOverlap,
   tablesAtFaultPoints,
   writesAnyTable,
 } from './candidate.ts';
-import { isApplicationTimer, isDeadlineExpiryCall } from './timers.ts';
+import { isApplicationTimerCall, isDeadlineExpiryCall } from './timers.ts';
 
 /** Returns those fields shared by two calls that identify a row or a user. */
-export const sharedIdentifierFieldsOf = (overlap: string): string[] =>
+export const overlappingIdFieldsOf = (overlap: string): string[] =>
   overlap.split(/,| /).filter((field) => /(id|code|slug|key|sku|caller)$/i.test(field));
 
 /** Whether one of the calls writes a table that the other uses. */
-export function mayConflict(first: CandidateCall, second: CandidateCall): boolean {
+export function mayCallsConflictOnTables(first: CandidateCall, second: CandidateCall): boolean {
   const { isTimer, method } = second.call.operation;
   if ((first.call.operation.isTimer && isTimer) || isDeadlineExpiryCall(second.call)) return false;
   // Firing an application timer skips time, and no call lasts long enough to overlap that skip.
-  if (isApplicationTimer(second.call)) return false;
-  if (!second.isWriter && (method === 'GET' || describeSharedCallInputs(first.call, second.call) === ''))
+  if (isApplicationTimerCall(second.call)) return false;
+  if (!second.isWriter && (method === 'GET' || describeCallInputOverlap(first.call, second.call) === ''))
     return false;
 
   return (

@@ -1,7 +1,7 @@
 import { describeCall, describeReply, shortenIds } from '../report/describe.ts';
 import { type FindingEvidence, findingId, type ReportDiffLine } from '../report/finding.ts';
 import type { CheckViolation } from './checks/check.ts';
-import { formatChangeLine } from './comparison.ts';
+import { formatSideEffectLine } from './comparison.ts';
 import type { TrialObservation } from './observation.ts';
 import type { ExploredSystemState } from './state.ts';
 
@@ -18,7 +18,7 @@ export function violationEvidenceOf(
   const { check, subject, title, calls, found, allowed } = violation;
   const { aliases } = found;
   const changesOf = (observation: TrialObservation): string[] => [
-    ...comparison.changes(observation).map(formatChangeLine),
+    ...comparison.changes(observation).map(formatSideEffectLine),
     ...(check === 'crash' ? observation.timers.map((timer) => `due later: ${timer}`) : []),
   ];
 

@@ -1,13 +1,13 @@
 import { isReplyOutcomeUnknown, isSuccessReply, type SimulatedCall } from '../calls/call.ts';
 import type { FaultKind } from '../world.ts';
-import { BackgroundRaceCheckSelector } from './background.ts';
+import { JobAndTimerRaceCheckSelector } from './background.ts';
 import type { ExplorationBudget } from './budget.ts';
 import {
   type CandidateCall,
   canCallsInterfere,
   candidateCallOf,
   consumerStartFaultPoints,
-  describeSharedCallInputs,
+  describeCallInputOverlap,
   executionSignatureOf,
   injectableFaultsOf,
   interleavingPointsOf,
@@ -15,7 +15,7 @@ import {
   tablesAtFaultPoints,
   writesAnyTable,
 } from './candidate.ts';
-import { batchRaceChecks } from './checks/batches.ts';
+import { raceChecksAgainstBatchCall } from './checks/batches.ts';
 import type { ExplorationCheck } from './checks/check.ts';
 import { faultRecoveryCheck, stalledCallCheck } from './checks/faults.ts';
 import {
@@ -24,7 +24,7 @@ import {
   cacheRaceCheck,
   crossInstanceConsistencyCheck,
 } from './checks/instances.ts';
-import { isSecondCallRefusedWith500, serializabilityCheck } from './checks/race.ts';
+import { didOnlySecondCallReturn500, serializabilityCheck } from './checks/race.ts';
 import {
   clockSkewCheck,
   idempotencyCheck,
@@ -33,13 +33,13 @@ import {
   rowOwnershipCheck,
 } from './checks/undisturbed.ts';
 import { isWebhookDeliveryCall, webhookDuplicateCheck, webhookOrderCheck } from './checks/webhooks.ts';
-import { mayConflict, sharedIdentifierFieldsOf } from './conflicts.ts';
+import { mayCallsConflictOnTables, overlappingIdFieldsOf } from './conflicts.ts';
 import type { ExplorationCoverage } from './coverage.ts';
 import type { FindingCollector } from './findings.ts';
 import { limits } from './limits.ts';
 import type { VisitedFaultPoint } from './observation.ts';
 import type { ExploredSystemState } from './state.ts';
-import { isApplicationTimer, isDeadlineExpiryCall } from './timers.ts';
+import { isApplicationTimerCall, isDeadlineExpiryCall } from './timers.ts';
 
 const kindOf = {
   crash: 'crash',
@@ -102,7 +102,9 @@ export class ExplorationCheckSelector {
   /** Tests each call that writes: with injected faults, and in a race with each of the other calls. */
   async examine(candidates: readonly CandidateCall[], scheduleCount: number): Promise<void> {
     const coverage = this.#coverage;
-    const background = new BackgroundRaceCheckSelector(this.#parts, (...calls) => this.#stateFor(...calls));
+    const background = new JobAndTimerRaceCheckSelector(this.#parts, (...calls) =>
+      this.#stateFor(...calls),
+    );
     const isUsable = ({ behaviour }: CandidateCall): boolean => !coverage.unrepeatable.has(behaviour);
     const writers = candidates.filter((each) => each.isWriter && isUsable(each));
     const unseen = writers.filter(({ behaviour }) => coverage.isNew(`faults ${behaviour}`));
@@ -111,7 +113,7 @@ export class ExplorationCheckSelector {
       this.#parts.budget.spendOn(call.operation.name, checks);
 
     for (const candidate of unseen) await spendOn(candidate, () => this.#stall(candidate));
-    for (const timer of unseen.filter(({ call }) => isApplicationTimer(call)))
+    for (const timer of unseen.filter(({ call }) => isApplicationTimerCall(call)))
       await background.raceInstances(timer);
     await this.#compareCachedReads(candidates.filter(isUsable));
 
@@ -127,7 +129,7 @@ export class ExplorationCheckSelector {
     // Faults are injected only once for each distinct execution path, so they are exempt from the operation's
     // budget. No fault is injected into an application timer, because recovery may happen at any later firing
     // of the timer, which a trial does not observe.
-    for (const candidate of unseen.filter(({ call }) => !isApplicationTimer(call)))
+    for (const candidate of unseen.filter(({ call }) => !isApplicationTimerCall(call)))
       await this.#interrupt(candidate);
 
     const previous = this.#restored.history.at(-1);
@@ -210,7 +212,7 @@ export class ExplorationCheckSelector {
       return;
     if (this.#parts.findings.has('instances', name) || coverage.expiringReads.has(name)) return;
 
-    const shared = sharedIdentifierFieldsOf(describeSharedCallInputs(call, writer.call));
+    const shared = overlappingIdFieldsOf(describeCallInputOverlap(call, writer.call));
     if (!coverage.isDue(`instances ${writer.behaviour} ${behaviour} ${shared} ${call === writer.call}`, 2))
       return;
 
@@ -263,7 +265,7 @@ export class ExplorationCheckSelector {
         if (this.#parts.isOver() || findings.has('cache-key', name)) break;
         if (
           coverage.isDue(
-            `cache-key ${name} ${describeSharedCallInputs(earlier, call)}`,
+            `cache-key ${name} ${describeCallInputOverlap(earlier, call)}`,
             limits.cacheKeySamples,
           )
         )
@@ -276,9 +278,10 @@ export class ExplorationCheckSelector {
     const coverage = this.#coverage;
     const held = first.call;
     const other = second.call;
-    if (!mayConflict(first, second) || this.#parts.findings.has('stall', held.operation.name)) return;
+    if (!mayCallsConflictOnTables(first, second) || this.#parts.findings.has('stall', held.operation.name))
+      return;
 
-    const overlap = describeSharedCallInputs(held, other);
+    const overlap = describeCallInputOverlap(held, other);
     const isMirrored = held.operation === other.operation && held.isMirror !== other.isMirror;
     const kind = `${first.behaviour} | ${second.behaviour} | ${overlap} ${isMirrored}`;
     if (second.isWriter && first !== second && coverage.isAnyDue(`order ${kind}`, ['', ...second.labels]))
@@ -321,7 +324,7 @@ export class ExplorationCheckSelector {
     const hasNewLabel = isPromising && coverage.isAnyDue(outcome, labels);
     if (!coverage.isDue(outcome, samples) && !hasNewLabel) return undefined;
     const hasFailed = await this.#run(noServerErrorCheck(other, held), held, other);
-    const isRefusal = this.#parts.toleratesServerErrors && isSecondCallRefusedWith500(forward);
+    const isRefusal = this.#parts.toleratesServerErrors && didOnlySecondCallReturn500(forward);
     if (hasFailed && !isRefusal) return undefined;
     if (!second.isWriter && state.comparison.isSame(forward, first.alone)) return undefined;
 
@@ -332,8 +335,8 @@ export class ExplorationCheckSelector {
     coverage.isNew(`${paths} ${commutes}`);
 
     // If the calls commute, pairs are distinguished only by whether they touch the same row.
-    const overlap = describeSharedCallInputs(held, other);
-    const variant = commutes ? `${first === second} ${sharedIdentifierFieldsOf(overlap)}` : overlap;
+    const overlap = describeCallInputOverlap(held, other);
+    const variant = commutes ? `${first === second} ${overlappingIdFieldsOf(overlap)}` : overlap;
     const key = `${paths} ${commutes} ${variant}`;
     const rowCount = Math.min(3, Object.values(forward.removed).flat().length);
     const isDue = coverage.isDue(`${key} ${rowCount}`, isPromising && !isCostly ? 2 : 1);
@@ -352,7 +355,7 @@ export class ExplorationCheckSelector {
 
   /** Races a call with the batch job that later processes the rows that such calls write. */
   async #overlapBatch(writer: CandidateCall, batch: CandidateCall, scheduleCount: number): Promise<void> {
-    for (const { key, point, check } of batchRaceChecks(writer, batch, scheduleCount)) {
+    for (const { key, point, check } of raceChecksAgainstBatchCall(writer, batch, scheduleCount)) {
       if (!this.#coverage.isDue(`batch ${writer.behaviour} ${key}`, 1)) continue;
       this.#coverage.notePoint(writer.call, point);
       if (await this.#run(check, writer.call, batch.call)) return;

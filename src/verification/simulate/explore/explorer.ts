@@ -5,7 +5,7 @@ import {
   type ExplorationStopReason,
   type FindingEvidence,
   findingId,
-  type UnclassifiedExplorationResult,
+  type RawExplorationResult,
 } from '../report/finding.ts';
 import { isFatalSimulationError, type SimulationRun } from '../run.ts';
 import type { FaultKind } from '../world.ts';
@@ -20,7 +20,7 @@ import { ExplorationFrontier, type UnexploredBranch } from './frontier.ts';
 import { limits } from './limits.ts';
 import { ExplorationSessionProvider } from './sessions.ts';
 import { ExploredSystemState } from './state.ts';
-import { fireTimerPseudoCall, isDeadlineExpiryCall } from './timers.ts';
+import { isDeadlineExpiryCall, pseudoCallToFireTimer } from './timers.ts';
 import { RandomWalk } from './walk.ts';
 
 export interface StateExplorerOptions {
@@ -64,7 +64,7 @@ export class StateExplorer {
     this.#random = new Prng(options.seed);
   }
 
-  async explore(): Promise<UnclassifiedExplorationResult> {
+  async explore(): Promise<RawExplorationResult> {
     try {
       if (await this.#watchIdle()) await this.#walkRepeatedly();
     } finally {
@@ -247,7 +247,7 @@ export class StateExplorer {
         new ExploredSystemState(this.#sessions, this.#comparison, [...history]),
         parts,
       );
-      const calls = [...proposed, ...timers.map(fireTimerPseudoCall)].filter(
+      const calls = [...proposed, ...timers.map(pseudoCallToFireTimer)].filter(
         (call) => wants(call.operation) && !this.#isNeedless(call, walk, history),
       );
       const candidates = await this.#tryEach(examiner, calls, history);

@@ -1,4 +1,9 @@
-import { type CheckName, type FindingEvidence, findingId, isWarning } from '../report/finding.ts';
+import {
+  type ExplorationCheckName,
+  type FindingEvidence,
+  findingId,
+  isWarningLevelCheck,
+} from '../report/finding.ts';
 import type { CheckViolation, ExplorationCheck } from './checks/check.ts';
 import { violationEvidenceOf } from './evidence.ts';
 import { limits } from './limits.ts';
@@ -18,7 +23,7 @@ export class FindingCollector {
     return [...this.#doubts].filter((id) => !this.confirmed.has(id));
   }
 
-  has(check: CheckName, subject: string): boolean {
+  has(check: ExplorationCheckName, subject: string): boolean {
     return this.confirmed.has(findingId(check, subject));
   }
 
@@ -36,7 +41,7 @@ export class FindingCollector {
       await this.#investigate(check, suspected, state);
     }
 
-    return this.confirmed.has(id) && !isWarning(suspected.check);
+    return this.confirmed.has(id) && !isWarningLevelCheck(suspected.check);
   }
 
   async #investigate(

@@ -1,6 +1,6 @@
 import type { ReplayIdTranslator } from '../calls/aliases.ts';
 import type { CallReply } from '../calls/call.ts';
-import { fieldNamesInPath, jsonLeavesOf, parseIfJson, stringifyLeniently } from '../calls/values.ts';
+import { fieldNamesInJsonPath, jsonLeavesOf, parseIfJson, stringifyLeniently } from '../calls/values.ts';
 import type { SimulatedExternalApi } from '../externals.ts';
 import type { FaultPoint } from '../points.ts';
 import type { RowsByTable, TableRow } from '../tables/store.ts';
@@ -92,15 +92,17 @@ export function subtractTableRows(tables: RowsByTable, others: RowsByTable): Row
  * Returns the key of a value in `oldValues`. A foreign key such as `orders.user_id` is keyed by the entity
  * that it refers to.
  */
-export function preexistingValueKey(column: string, value: unknown): string {
+export function columnValueLookupKey(column: string, value: unknown): string {
   if (typeof value === 'string') return value;
   const entity = /([a-z]+?)(?:s?\.id|_id|Id)$/.exec(column)?.[1];
   return `${entity ? `${column.split('.', 1)} ${entity}` : column}=${value}`;
 }
 
-export const preexistingValueKeysOf = (tables: RowsByTable): Set<string> =>
+export const columnValueLookupKeysOf = (tables: RowsByTable): Set<string> =>
   new Set(
-    jsonLeavesOf(tables).map((leaf) => preexistingValueKey(fieldNamesInPath(leaf).join('.'), leaf.value)),
+    jsonLeavesOf(tables).map((leaf) =>
+      columnValueLookupKey(fieldNamesInJsonPath(leaf).join('.'), leaf.value),
+    ),
   );
 
 const keyName = /idempot|dedup|(^|[-_])(reference|key)$|request[-_]?id/i;
@@ -123,7 +125,7 @@ export function externalEffectsOf(
 
     const inHeader = Object.entries(headers).find(([name]) => /idempot|dedup/.test(name))?.[1];
     const hasKeyField = jsonLeavesOf(body).some((leaf) =>
-      keyName.test(fieldNamesInPath(leaf).at(-1) ?? ''),
+      keyName.test(fieldNamesInJsonPath(leaf).at(-1) ?? ''),
     );
     const key = inHeader ?? (hasKeyField ? stringifyLeniently(body) : undefined);
     // The last PUT or DELETE of a resource decides its state.

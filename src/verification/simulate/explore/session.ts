@@ -5,8 +5,8 @@ import type { SimulationRun } from '../run.ts';
 import type { RowsByTable } from '../tables/store.ts';
 import { limits } from './limits.ts';
 import {
+  columnValueLookupKeysOf,
   externalEffectsOf,
-  preexistingValueKeysOf,
   subtractTableRows,
   type TrialObservation,
 } from './observation.ts';
@@ -133,7 +133,7 @@ export class ExplorationSession {
     if (this.#restorers !== undefined) return;
     this.#restorers = [];
     for (const store of this.run.stores) this.#restorers.push(await store.checkpoint());
-    this.#oldValues = preexistingValueKeysOf(this.tables);
+    this.#oldValues = columnValueLookupKeysOf(this.tables);
   }
 
   async #play(

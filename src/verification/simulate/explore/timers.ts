@@ -38,7 +38,7 @@ function pseudoCall(
  * Returns a pseudo-call that makes the delayed work of this name due, or moves the clocks past the deadlines
  * of this name.
  */
-export function fireTimerPseudoCall(name: string): SimulatedCall {
+export function pseudoCallToFireTimer(name: string): SimulatedCall {
   if (isApplicationTimerName(name)) return applicationTimerCall(name);
   const isDeadline = name.startsWith(deadlinePrefix);
 
@@ -69,7 +69,7 @@ function applicationTimerCall(name: string): SimulatedCall {
 }
 
 /** Returns a pseudo-call that fires the same timer in the second instance, without advancing the clocks. */
-export function secondInstanceTimerPseudoCall({ operation: { name } }: SimulatedCall): SimulatedCall {
+export function pseudoCallToFireTimerOnPeer({ operation: { name } }: SimulatedCall): SimulatedCall {
   return pseudoCall(`${name} in a second instance`, true, (run) => expireTimer(run, name, 1));
 }
 
@@ -83,7 +83,7 @@ async function expireTimer(run: SimulationRun, name: string, instance: number): 
   await run.client.sleep(limits.stallMs);
 }
 
-export const isApplicationTimer = ({ operation }: SimulatedCall): boolean =>
+export const isApplicationTimerCall = ({ operation }: SimulatedCall): boolean =>
   operation.isTimer === true && isApplicationTimerName(operation.name);
 
 export const isDeadlineExpiryCall = ({ operation }: SimulatedCall): boolean =>
@@ -91,7 +91,7 @@ export const isDeadlineExpiryCall = ({ operation }: SimulatedCall): boolean =>
 
 /**
  * Returns the latest time in each column of deadlines, such as `expires_at`, if it is still ahead. The keys
- * are names for `fireTimerPseudoCall`. Runs in a simulated process.
+ * are names for `pseudoCallToFireTimer`. Runs in a simulated process.
  */
 export function deadlinesByColumn(run: SimulationRun, tables: RowsByTable): Map<string, number> {
   const deadlines = new Map<string, number>();
@@ -124,7 +124,7 @@ function skipTo(run: SimulationRun, timeMs: number): void {
 }
 
 /** Moves the clocks to `leadMs` before the schedule of this index is due. */
-export function advanceToSchedulePseudoCall(index: number, leadMs: number): SimulatedCall {
+export function pseudoCallToAdvanceToSchedule(index: number, leadMs: number): SimulatedCall {
   return pseudoCall(`the moment before schedule ${index + 1}`, true, async (run) => {
     const dueMs = (await run.scheduleTimes())[index] ?? 0;
     skipTo(run, dueMs - leadMs - limits.stallMs);
@@ -134,10 +134,10 @@ export function advanceToSchedulePseudoCall(index: number, leadMs: number): Simu
 }
 
 /**
- * Returns a pseudo-call that runs the scheduled job, after `advanceToSchedulePseudoCall` has advanced the
+ * Returns a pseudo-call that runs the scheduled job, after `pseudoCallToAdvanceToSchedule` has advanced the
  * clocks to just before its due time.
  */
-export function runSchedulePseudoCall(index: number): SimulatedCall {
+export function pseudoCallToRunSchedule(index: number): SimulatedCall {
   return pseudoCall('a schedule', true, async (run) => {
     const dueMs = (await run.scheduleTimes())[index] ?? 0;
     const isStillAhead = dueMs - Date.now() <= limits.serialLeadMs;

@@ -3,7 +3,7 @@ import { type CallableOperation, isSuccessReply, type SimulatedCall } from '../c
 import { stringifyLeniently } from '../calls/values.ts';
 import {
   type CandidateCall,
-  describeSharedCallInputs,
+  describeCallInputOverlap,
   isClockAdvancingCall,
   tablesAtFaultPoints,
   writesAnyTable,
@@ -183,7 +183,7 @@ export class RandomWalk {
       candidate.call.operation === last.operation &&
       !burst.amounts.has(candidate.amounts);
     const similarity = (candidate: CandidateCall): number =>
-      describeSharedCallInputs(candidate.call, last).length -
+      describeCallInputOverlap(candidate.call, last).length -
       (`${candidate.labels}` === `${labels}` ? 0 : 100);
     const [next] = candidates.filter(goesOn).sort((a, b) => similarity(b) - similarity(a));
 

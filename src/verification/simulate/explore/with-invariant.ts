@@ -1,6 +1,6 @@
 import { describeError } from '../../../foundation/std/index.ts';
 import { describeFaultPoint } from '../points.ts';
-import { type FindingEvidence, findingId, type UnclassifiedExplorationResult } from '../report/finding.ts';
+import { type FindingEvidence, findingId, type RawExplorationResult } from '../report/finding.ts';
 import type { ScenarioRunResult } from '../seeds/play.ts';
 import type { SimulationRunContext } from '../world.ts';
 import type { StateExplorerOptions } from './explorer.ts';
@@ -12,10 +12,10 @@ type Fault = 'crash' | 'pause';
 type PlayScenario = (prepare: (world: SimulationRunContext) => void) => Promise<ScenarioRunResult>;
 
 /** Runs a scenario twice for each of its fault points: once with a crash there, and once with a stall. */
-export async function exploreWithInvariant(
+export async function runScenarioAtEachFaultPoint(
   play: PlayScenario,
   { faults, until = '', isOutOfTime }: Pick<StateExplorerOptions, 'faults' | 'until' | 'isOutOfTime'>,
-): Promise<UnclassifiedExplorationResult> {
+): Promise<RawExplorationResult> {
   const evidence = new Map<string, FindingEvidence>();
   const note = ({ run, failure }: ScenarioRunResult, cause: string): void => {
     if (failure === undefined) return;

@@ -4,7 +4,7 @@ import {
   type ExecutedCall,
   isSuccessReply,
 } from '../calls/call.ts';
-import { fieldNamesInPath, jsonLeavesOf } from '../calls/values.ts';
+import { fieldNamesInJsonPath, jsonLeavesOf } from '../calls/values.ts';
 import type { ScenarioSettings } from '../scenario.ts';
 
 const sessionField =
@@ -20,7 +20,7 @@ const tokenLengthMin = 8;
 const strangers: readonly Caller[] = [{ name: 'ada' }, { name: 'bob' }, { name: 'cleo' }];
 
 /** Returns the user identities that are available for making calls, the newest last. */
-export function availableCallersOf(
+export function availableCallerIdentitiesOf(
   { history, given }: Pick<CallGenerationContext, 'history' | 'given'>,
   users: ScenarioSettings['users'] = [],
 ): readonly Caller[] {
@@ -43,15 +43,15 @@ function sessionOf({ call, reply }: ExecutedCall, index: number): Caller | undef
   const texts = jsonLeavesOf(reply.body).filter(
     ({ value }) => typeof value === 'string' && value.length >= tokenLengthMin,
   );
-  const named = texts.find((leaf) => sessionField.test(fieldNamesInPath(leaf).at(-1) ?? ''));
-  const bare = texts.find((leaf) => /^(key|secret|)$/.test(fieldNamesInPath(leaf).join()));
+  const named = texts.find((leaf) => sessionField.test(fieldNamesInJsonPath(leaf).at(-1) ?? ''));
+  const bare = texts.find((leaf) => /^(key|secret|)$/.test(fieldNamesInJsonPath(leaf).join()));
   const found = named ?? (issuing.test(operation) ? bare : undefined);
   const isForSession = call.caller === undefined || !otherPurpose.test(operation.split('.').at(-1) ?? '');
   const token = isForSession ? (found?.value as string | undefined) : undefined;
   if (token === undefined && reply.cookies === undefined) return undefined;
 
   const login = jsonLeavesOf(call.input).find((leaf) =>
-    /^(email|user_?name|login|name)$/i.test(fieldNamesInPath(leaf).at(-1) ?? ''),
+    /^(email|user_?name|login|name)$/i.test(fieldNamesInJsonPath(leaf).at(-1) ?? ''),
   );
   const { caller } = call;
   return {

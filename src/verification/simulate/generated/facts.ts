@@ -1,9 +1,9 @@
 import type { Prng } from '../../../foundation/std/index.ts';
-import { type CallGenerationContext, type DescribedOperation, isSuccessReply } from '../calls/call.ts';
-import { fieldNamesInPath, jsonLeavesOf, splitIntoSingularWords } from '../calls/values.ts';
+import { type CallGenerationContext, type HttpOperationWithSchema, isSuccessReply } from '../calls/call.ts';
+import { fieldNamesInJsonPath, jsonLeavesOf, splitIntoSingularWords } from '../calls/values.ts';
 import { isWebhook, webhookEventIdPattern } from '../calls/webhooks.ts';
 import { matchesPattern, numericRangeOf } from './scalars.ts';
-import type { GeneratedField } from './schema-values.ts';
+import type { SchemaFieldToGenerate } from './schema-values.ts';
 
 const rowsPerTableMax = 8;
 const factsPerValueMax = 60;
@@ -35,7 +35,7 @@ const isParameter = (segment: string): boolean => /^[:{]/.test(segment);
 const wasIssued = ({ origin }: ReusableInputValue): boolean =>
   origin === 'response' || origin === 'outside';
 
-export const isSignInOperation = ({ name, path }: DescribedOperation): boolean =>
+export const isSignInOperation = ({ name, path }: HttpOperationWithSchema): boolean =>
   /(sign|log).?in|session|authenticate|token/i.test(`${name.split('.').at(-1)} ${path}`);
 
 export function collectReusableInputValues({
@@ -53,7 +53,8 @@ export function collectReusableInputValues({
     for (const leaf of jsonLeavesOf(data).slice(0, factsPerValueMax)) {
       const { value } = leaf;
       if (typeof value !== 'string' && typeof value !== 'number') continue;
-      const [name = rest.origin === 'response' ? 'id' : '', parent = ''] = fieldNamesInPath(leaf).reverse();
+      const [name = rest.origin === 'response' ? 'id' : '', parent = ''] =
+        fieldNamesInJsonPath(leaf).reverse();
       together.add(value);
       facts.push({
         ...rest,
@@ -75,7 +76,7 @@ export function collectReusableInputValues({
   const succeeded = history.filter(({ reply }) => isSuccessReply(reply));
   for (const steps of Map.groupBy(succeeded, ({ call }) => call.operation).values()) {
     for (const [age, { call, reply, written }] of steps.reverse().entries()) {
-      const { name, path } = call.operation as Partial<DescribedOperation>;
+      const { name, path } = call.operation as Partial<HttpOperationWithSchema>;
       const collection = path?.split('/').findLast((segment) => !isParameter(segment));
       const about = `${/\.(\w+)$/.exec(name ?? '')?.[1] ?? ''} ${collection}`;
       const together = new Set();
@@ -94,18 +95,18 @@ export function collectReusableInputValues({
 /** Chooses known values for the fields of one input, so that they are consistent with each other. */
 export class ReusableInputValueChooser {
   readonly #facts: readonly ReusableInputValue[];
-  readonly #operation: DescribedOperation;
+  readonly #operation: HttpOperationWithSchema;
   readonly #random: Prng;
   readonly #chosen: ReusableInputValue[] = [];
 
-  constructor(facts: readonly ReusableInputValue[], operation: DescribedOperation, random: Prng) {
+  constructor(facts: readonly ReusableInputValue[], operation: HttpOperationWithSchema, random: Prng) {
     this.#facts = facts;
     this.#operation = operation;
     this.#random = random;
   }
 
   /** Returns undefined if the field should get a new value. */
-  choose(field: GeneratedField): unknown {
+  choose(field: SchemaFieldToGenerate): unknown {
     const key = field.path.at(-1) ?? '';
     const name = splitIntoSingularWords(key);
     const segments = this.#operation.path.split('/');
@@ -215,7 +216,11 @@ function relevance(
   return name.length === 0 || (party.test(name.join()) && loginField.test(last)) ? 1.5 : 0;
 }
 
-function fits(value: string | number, { type, schema }: GeneratedField, isReference: boolean): boolean {
+function fits(
+  value: string | number,
+  { type, schema }: SchemaFieldToGenerate,
+  isReference: boolean,
+): boolean {
   if (type !== 'string') {
     const { min, max } = numericRangeOf(schema);
     const isNumeric = typeof value === 'number' || (isReference && /^\d{1,15}$/.test(value));

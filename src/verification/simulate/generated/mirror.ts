@@ -1,5 +1,5 @@
 import { type Caller, type ExecutedCall, isSuccessReply, type SimulatedCall } from '../calls/call.ts';
-import { fieldNamesInPath, jsonLeavesOf, mapLeaves } from '../calls/values.ts';
+import { fieldNamesInJsonPath, jsonLeavesOf, mapJsonLeaves } from '../calls/values.ts';
 
 const referenceField = /(^id|Id|_id|^from|^to|^source|^target)$/;
 
@@ -7,7 +7,7 @@ const referenceField = /(^id|Id|_id|^from|^to|^source|^target)$/;
  * Returns a call with the roles in it exchanged: Bob invites Ada where Ada invited Bob, or B moves into A
  * where A moved into B. Two such calls write different rows, and each may pass a check that the other breaks.
  */
-export function swapCallParticipants(
+export function swapRolesInCall(
   call: SimulatedCall,
   callers: readonly Caller[],
   history: readonly ExecutedCall[],
@@ -48,7 +48,7 @@ function identifiersOf({ name, user }: Caller, history: readonly ExecutedCall[])
 
 function withReferencesExchanged(call: SimulatedCall): SimulatedCall | undefined {
   const references = jsonLeavesOf(call.input).filter((leaf) =>
-    referenceField.test(fieldNamesInPath(leaf).at(-1) ?? ''),
+    referenceField.test(fieldNamesInJsonPath(leaf).at(-1) ?? ''),
   );
   const [one, other] = references.slice(-2).map(({ value }) => value);
   if (one === other || typeof one !== typeof other) return undefined;
@@ -56,4 +56,4 @@ function withReferencesExchanged(call: SimulatedCall): SimulatedCall | undefined
 }
 
 const exchange = (input: unknown, one: unknown, other: unknown): unknown =>
-  mapLeaves(input, (leaf) => (leaf === one ? other : leaf === other ? one : leaf));
+  mapJsonLeaves(input, (leaf) => (leaf === one ? other : leaf === other ? one : leaf));

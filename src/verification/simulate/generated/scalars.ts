@@ -92,7 +92,12 @@ function patternOf(source: unknown): RegExp | undefined {
 }
 
 /** A text for the field `name`. Where the schema has no format, the name suggests one. */
-export function generateText(schema: JsonSchema, name: string, random: Prng, isAwkward: boolean): string {
+export function generateStringFromSchema(
+  schema: JsonSchema,
+  name: string,
+  random: Prng,
+  isAwkward: boolean,
+): string {
   const { minLength = 0, maxLength } = schema as Record<string, number>;
   const words = splitIntoSingularWords(name);
   const formatted = ordinaryText(schema.format, words, random) ?? ordinaryText(words.at(-1), words, random);
@@ -134,7 +139,12 @@ export function numericRangeOf(schema: JsonSchema): { readonly min: number; read
 }
 
 /** Generates a number from a few small values, so that stocks, balances and quotas run out. */
-export function generateNumber(schema: JsonSchema, name: string, random: Prng, isAwkward: boolean): number {
+export function generateNumberFromSchema(
+  schema: JsonSchema,
+  name: string,
+  random: Prng,
+  isAwkward: boolean,
+): number {
   const { min, max } = numericRangeOf(schema);
   if (isAwkward)
     return pickRandomChoice(random, [min, max, Math.min(max, Math.max(min, 0))].filter(Number.isFinite));

@@ -1,7 +1,7 @@
 import {
   type CallReply,
-  type DescribedOperation,
   type ExecutedCall,
+  type HttpOperationWithSchema,
   isSuccessReply,
   replyOutcomeOf,
   type SimulatedCall,
@@ -18,7 +18,7 @@ const callsPerClient = 5;
 const unauthenticated = 401;
 
 /** Whether the scenario accepts a problem as intended behaviour, so that no seed should fail for it. */
-export type AcceptedProblemPredicate = (check: 'error' | 'background', subject: string) => boolean;
+export type KnownIssuePredicate = (check: 'error' | 'background', subject: string) => boolean;
 
 /**
  * The default workload of the randomized runs, for a simulation without a scenario. It fails on a server
@@ -26,7 +26,7 @@ export type AcceptedProblemPredicate = (check: 'error' | 'background', subject: 
  */
 export function generatedWorkload(
   source: SimulatedCallSource,
-  isKnown: AcceptedProblemPredicate,
+  isKnown: KnownIssuePredicate,
 ): Scenario['workload'] {
   return async ({ random, sleep, given }) => {
     const run = currentSimulationRun();
@@ -53,7 +53,7 @@ export function generatedWorkload(
     }
 
     // Operations that would be refused without a sign-in are skipped, since they test little.
-    const usableOperations = (): readonly DescribedOperation[] => {
+    const usableOperations = (): readonly HttpOperationWithSchema[] => {
       const all = source.operationsOf(walk);
       const open = all.filter(({ auth }) => auth !== 'required');
       const wasTurnedAway = history.some(({ reply }) => reply.status === unauthenticated);
@@ -103,7 +103,7 @@ export function ignoreErrorsAfterFaults(workload: Scenario['workload']): Scenari
 }
 
 /** The default invariant: all jobs, events and transactions finish. */
-export function backgroundWorkInvariant(isKnown: AcceptedProblemPredicate): () => Promise<void> {
+export function backgroundWorkInvariant(isKnown: KnownIssuePredicate): () => Promise<void> {
   return async () => {
     const problem = (await currentSimulationRun().unfinished()).find(
       (text) => !isKnown('background', text),

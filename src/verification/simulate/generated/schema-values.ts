@@ -1,12 +1,12 @@
 import { type JsonSchema, schemaAlternativesOf } from '../../../application/api/schemas/index.ts';
 import type { Prng } from '../../../foundation/std/index.ts';
 import { isRecord } from '../calls/values.ts';
-import { generateNumber, generateText, pickRandomChoice } from './scalars.ts';
+import { generateNumberFromSchema, generateStringFromSchema, pickRandomChoice } from './scalars.ts';
 
 const depthMax = 5;
 
 /** A scalar that is about to be generated. */
-export interface GeneratedField {
+export interface SchemaFieldToGenerate {
   /** The names of the properties that lead to it. */
   readonly path: readonly string[];
   readonly type: string;
@@ -18,11 +18,11 @@ export interface GenerateValueOptions {
   /** Prefers the schema's boundary values and edge-case strings to ordinary values. */
   readonly isAwkward?: boolean | undefined;
   /** Returns a value to use for a field, such as a known id, or undefined to have one generated. */
-  known?(field: GeneratedField): unknown;
+  known?(field: SchemaFieldToGenerate): unknown;
 }
 
 /** Generates a value that a JSON Schema is likely to accept. */
-export function generateValue(root: JsonSchema, options: GenerateValueOptions): unknown {
+export function generateValueFromSchema(root: JsonSchema, options: GenerateValueOptions): unknown {
   const { random, isAwkward = false } = options;
 
   const generate = (given: JsonSchema, path: readonly string[], depth: number): unknown => {
@@ -40,8 +40,8 @@ export function generateValue(root: JsonSchema, options: GenerateValueOptions): 
 
     const examples = [...examplesOf(given), ...examplesOf(schema)];
     if (examples.length > 0 && !isAwkward && random.chance(0.6)) return pickRandomChoice(random, examples);
-    if (isText) return generateText(schema, path.at(-1) ?? '', random, isAwkward);
-    if (isNumber) return generateNumber(schema, path.at(-1) ?? '', random, isAwkward);
+    if (isText) return generateStringFromSchema(schema, path.at(-1) ?? '', random, isAwkward);
+    if (isNumber) return generateNumberFromSchema(schema, path.at(-1) ?? '', random, isAwkward);
     if (type === 'boolean') return random.chance(0.5);
     if (depth > 2 * depthMax) return null;
     if (type === 'object') return object(schema, path, depth);
@@ -75,7 +75,11 @@ export function generateValue(root: JsonSchema, options: GenerateValueOptions): 
 }
 
 /** Returns variants of a value, each of which differs from it in one enum or boolean field. */
-export function enumVariantsOf(root: JsonSchema, value: unknown, given: JsonSchema = root): unknown[] {
+export function copiesWithOtherEnumValues(
+  root: JsonSchema,
+  value: unknown,
+  given: JsonSchema = root,
+): unknown[] {
   return schemaAlternativesOf(given, root).flatMap((schema) => {
     if (!isRecord(value)) {
       const choices: readonly unknown[] = schema.enum ?? (schema.type === 'boolean' ? [true, false] : []);
@@ -84,7 +88,7 @@ export function enumVariantsOf(root: JsonSchema, value: unknown, given: JsonSche
 
     const present = Object.entries(schema.properties ?? {}).filter(([name]) => name in value);
     return present.flatMap(([name, field]) =>
-      enumVariantsOf(root, value[name], field).map((choice) => ({ ...value, [name]: choice })),
+      copiesWithOtherEnumValues(root, value[name], field).map((choice) => ({ ...value, [name]: choice })),
     );
   });
 }

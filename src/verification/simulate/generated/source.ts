@@ -1,22 +1,26 @@
 import type {
   Caller,
   CallGenerationContext,
-  DescribedOperation,
+  HttpOperationWithSchema,
   SimulatedCall,
   SimulatedCallSource,
 } from '../calls/call.ts';
-import { isRecord, jsonLeavesOf, mapLeaves, stringifyLeniently } from '../calls/values.ts';
+import { isRecord, jsonLeavesOf, mapJsonLeaves, stringifyLeniently } from '../calls/values.ts';
 import type { ScenarioSettings } from '../scenario.ts';
-import { availableCallersOf } from './callers.ts';
+import { availableCallerIdentitiesOf } from './callers.ts';
 import {
   collectReusableInputValues,
   isSignInOperation,
   type ReusableInputValue,
   ReusableInputValueChooser,
 } from './facts.ts';
-import { swapCallParticipants } from './mirror.ts';
+import { swapRolesInCall } from './mirror.ts';
 import { pickRandomChoice } from './scalars.ts';
-import { enumVariantsOf, type GeneratedField, generateValue } from './schema-values.ts';
+import {
+  copiesWithOtherEnumValues,
+  generateValueFromSchema,
+  type SchemaFieldToGenerate,
+} from './schema-values.ts';
 
 const attemptsMax = 20;
 /** Once an operation has succeeded, it gets this many edge-case inputs per step, and this many in total. */
@@ -37,13 +41,13 @@ type Knowledge = Pick<CallGenerationContext, 'history' | 'tables' | 'given' | 'r
 /** Generates calls from JSON Schemas, with the ids and the credentials that earlier calls returned. */
 export class GeneratedCallSource implements SimulatedCallSource {
   readonly isScript = false;
-  readonly operations: readonly DescribedOperation[];
+  readonly operations: readonly HttpOperationWithSchema[];
   readonly toleratesServerErrors: boolean;
   readonly #probeCounts = new Map<string, number>();
   readonly #users: ScenarioSettings['users'];
 
   constructor(
-    operations: readonly DescribedOperation[],
+    operations: readonly HttpOperationWithSchema[],
     {
       users,
       toleratesServerErrors = false,
@@ -80,7 +84,7 @@ export class GeneratedCallSource implements SimulatedCallSource {
    * gateway.
    */
   hasCredentials(knowledge: Knowledge): boolean {
-    const callers = availableCallersOf(knowledge, this.#users);
+    const callers = availableCallerIdentitiesOf(knowledge, this.#users);
     return callers.some(({ token, cookies, headers, user }) => token || cookies || headers || user);
   }
 
@@ -95,7 +99,7 @@ export class GeneratedCallSource implements SimulatedCallSource {
    */
   async #furtherCalls(
     first: SimulatedCall | undefined,
-    operation: DescribedOperation,
+    operation: HttpOperationWithSchema,
     situation: CallGenerationContext,
     facts: readonly ReusableInputValue[],
   ): Promise<(SimulatedCall | undefined)[]> {
@@ -106,7 +110,7 @@ export class GeneratedCallSource implements SimulatedCallSource {
     if (isVaried) calls.push(await this.#vary(first, operation, situation, facts));
 
     if (first !== undefined && operation.method !== 'GET') {
-      const mirror = swapCallParticipants(first, availableCallersOf(situation, this.#users), history);
+      const mirror = swapRolesInCall(first, availableCallerIdentitiesOf(situation, this.#users), history);
       if (mirror !== undefined && (await operation.accepts?.(mirror.input)) !== false) calls.push(mirror);
       calls.push(...(await withOtherChoices(first, operation, random)));
     }
@@ -135,7 +139,7 @@ export class GeneratedCallSource implements SimulatedCallSource {
   #asRivals(call: SimulatedCall | undefined, knowledge: Knowledge): SimulatedCall[] {
     if (call?.caller === undefined) return [];
     const latest = new Map(
-      availableCallersOf(knowledge, this.#users).map((caller) => [caller.name, caller]),
+      availableCallerIdentitiesOf(knowledge, this.#users).map((caller) => [caller.name, caller]),
     );
     latest.delete(call.caller.name);
 
@@ -158,7 +162,7 @@ export class GeneratedCallSource implements SimulatedCallSource {
    * direct call of an internal operation can break what its usual caller relies on. A service that is
    * simulated alone has no such caller.
    */
-  operationsOf(walk: number): readonly DescribedOperation[] {
+  operationsOf(walk: number): readonly HttpOperationWithSchema[] {
     const isLone = new Set(this.operations.map(({ service }) => service)).size === 1;
     const wantsInternal = walk % internalWalkPeriod === internalWalkPeriod - 1;
     const chosen = this.operations.filter(({ isInternal = false }) => isInternal === wantsInternal);
@@ -167,7 +171,7 @@ export class GeneratedCallSource implements SimulatedCallSource {
 
   /** Resolves to undefined if no valid input was found. */
   async generate(
-    operation: DescribedOperation,
+    operation: HttpOperationWithSchema,
     knowledge: Knowledge,
     isAwkward: boolean,
     facts: readonly ReusableInputValue[] = collectReusableInputValues(knowledge),
@@ -179,15 +183,17 @@ export class GeneratedCallSource implements SimulatedCallSource {
         operation,
         random,
       );
-      const known = (field: GeneratedField): unknown => chooser.choose(field);
-      const input = operation.input && generateValue(operation.input, { random, isAwkward, known });
+      const known = (field: SchemaFieldToGenerate): unknown => chooser.choose(field);
+      const input =
+        operation.input && generateValueFromSchema(operation.input, { random, isAwkward, known });
       confirmPassword(input);
       if ((await operation.accepts?.(input)) === false) continue;
 
-      const knownHeader = (field: GeneratedField): unknown =>
+      const knownHeader = (field: SchemaFieldToGenerate): unknown =>
         /idempot/i.test(field.path.join()) ? undefined : known(field);
-      const values = operation.headers && generateValue(operation.headers, { random, known: knownHeader });
-      const headers = values ? (mapLeaves(values, String) as SimulatedCall['headers']) : undefined;
+      const values =
+        operation.headers && generateValueFromSchema(operation.headers, { random, known: knownHeader });
+      const headers = values ? (mapJsonLeaves(values, String) as SimulatedCall['headers']) : undefined;
       return { operation, input, headers, caller: this.#callerFor(operation, input, knowledge) };
     }
     return undefined;
@@ -196,7 +202,7 @@ export class GeneratedCallSource implements SimulatedCallSource {
   /** Returns copies of a call that each have an edge-case value in one field. */
   async #probes(
     call: SimulatedCall,
-    operation: DescribedOperation,
+    operation: HttpOperationWithSchema,
     knowledge: Knowledge,
   ): Promise<SimulatedCall[]> {
     const count = this.#probeCounts.get(operation.name) ?? 0;
@@ -208,7 +214,7 @@ export class GeneratedCallSource implements SimulatedCallSource {
     for (let index = 0; index < probesPerStep; index++) {
       const input = mix(
         call.input,
-        generateValue(operation.input, { random, isAwkward: true }),
+        generateValueFromSchema(operation.input, { random, isAwkward: true }),
         operation,
         random,
       );
@@ -220,7 +226,7 @@ export class GeneratedCallSource implements SimulatedCallSource {
   /** Returns a call that differs in one field, and so competes for the same rows. */
   async #vary(
     call: SimulatedCall | undefined,
-    operation: DescribedOperation,
+    operation: HttpOperationWithSchema,
     knowledge: Knowledge,
     facts: readonly ReusableInputValue[],
   ): Promise<SimulatedCall | undefined> {
@@ -237,9 +243,9 @@ export class GeneratedCallSource implements SimulatedCallSource {
   /**
    * Chooses a caller: usually the user who created the entity in the input, or else the one who acted last.
    */
-  #callerFor(operation: DescribedOperation, input: unknown, knowledge: Knowledge): Caller | undefined {
+  #callerFor(operation: HttpOperationWithSchema, input: unknown, knowledge: Knowledge): Caller | undefined {
     const { history, random } = knowledge;
-    const callers = availableCallersOf(knowledge, this.#users);
+    const callers = availableCallerIdentitiesOf(knowledge, this.#users);
     if (operation.auth === 'none') {
       // A browser sends its cookies whether or not an operation declares that it needs them.
       const visitor = callers.findLast(
@@ -267,11 +273,11 @@ export class GeneratedCallSource implements SimulatedCallSource {
  */
 async function withOtherChoices(
   call: SimulatedCall,
-  operation: DescribedOperation,
+  operation: HttpOperationWithSchema,
   random: CallGenerationContext['random'],
 ): Promise<SimulatedCall[]> {
   if (operation.input === undefined) return [];
-  const inputs = enumVariantsOf(operation.input, call.input);
+  const inputs = copiesWithOtherEnumValues(operation.input, call.input);
   const calls: SimulatedCall[] = [];
 
   while (inputs.length > 0 && calls.length < choicesPerStep) {
@@ -296,7 +302,7 @@ function confirmPassword(input: unknown): void {
 function mix(
   own: unknown,
   theirs: unknown,
-  operation: DescribedOperation,
+  operation: HttpOperationWithSchema,
   random: CallGenerationContext['random'],
 ): unknown {
   if (!isRecord(own) || !isRecord(theirs)) return theirs;

@@ -9,4 +9,4 @@ export const simulatedDatabaseUrl = (name: string): string =>
  * The `application_name` of connections from Holdfast's own database engine. That engine reports its reads
  * and commits to the simulation itself, so they are not taken from the protocol messages too.
  */
-export const engineApplicationName = 'holdfast-engine';
+export const enginePostgresApplicationName = 'holdfast-engine';

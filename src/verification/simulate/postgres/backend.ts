@@ -3,12 +3,12 @@ import { SimulationEscapeError } from '../../virtual-node/index.ts';
 import { limits } from '../limits.ts';
 import {
   encodeQueryMessage,
-  messageHeaderLength,
-  messageTypeOf,
   type PostgresMessage,
   PostgresMessageReader,
   postgresErrorField,
-  serverMessageTypes,
+  postgresMessageHeaderBytes,
+  postgresMessageTypeOf,
+  postgresServerMessageTypes,
   type TransactionStatus,
   transactionStatus,
 } from './wire.ts';
@@ -113,17 +113,17 @@ export class PostgresBackendConnection {
 
   #read(bytes: Buffer): void {
     for (const message of this.#reader.read(bytes)) {
-      if (messageTypeOf(message) === serverMessageTypes.notification) {
+      if (postgresMessageTypeOf(message) === postgresServerMessageTypes.notification) {
         // The sender's process id is zeroed, because it differs from run to run.
-        message.fill(0, messageHeaderLength, messageHeaderLength + 4);
+        message.fill(0, postgresMessageHeaderBytes, postgresMessageHeaderBytes + 4);
         this.#notifications.push(message);
         continue;
       }
 
       this.#received.push(message);
-      if (messageTypeOf(message) !== serverMessageTypes.ready) continue;
+      if (postgresMessageTypeOf(message) !== postgresServerMessageTypes.ready) continue;
 
-      this.status = message.toString('latin1', messageHeaderLength) as TransactionStatus;
+      this.status = message.toString('latin1', postgresMessageHeaderBytes) as TransactionStatus;
       this.#waiting.shift()?.resolve(this.#received);
       this.#received = [];
     }

@@ -2,7 +2,7 @@ import {
   stripSqlLiteralsAndComments,
   usesPlatformTables,
 } from '../../../storage/database/engines/index.ts';
-import { type SessionTimeoutChange, timeoutMsOf } from './timeouts.ts';
+import { type PostgresTimeoutChange, parsePostgresTimeoutMs } from './timeouts.ts';
 import { virtualizeSql } from './virtual-sql.ts';
 
 /** What the simulation needs to know about the SQL text of a Query or Parse message. */
@@ -12,7 +12,7 @@ export interface SqlCommand {
   readonly rewritten: string;
   /** The time that its `pg_sleep` calls take. */
   readonly sleepMs: number;
-  readonly timeouts: readonly SessionTimeoutChange[];
+  readonly timeouts: readonly PostgresTimeoutChange[];
   /** Whether it is transaction control, such as BEGIN or SAVEPOINT, which must not run in a savepoint. */
   readonly isControl: boolean;
   readonly begins: boolean;
@@ -49,11 +49,15 @@ export function analyzeSql(sql: string): SqlCommand {
 }
 
 function readCommand(sql: string): SqlCommand {
-  const timeouts: SessionTimeoutChange[] = [];
+  const timeouts: PostgresTimeoutChange[] = [];
   let sleepMs = 0;
   const rewritten = virtualizeSql(sql)
     .replace(timeoutSetting, (_, local, name, value) => {
-      timeouts.push({ name: name.toLowerCase(), ms: timeoutMsOf(value), isLocal: local !== undefined });
+      timeouts.push({
+        name: name.toLowerCase(),
+        ms: parsePostgresTimeoutMs(value),
+        isLocal: local !== undefined,
+      });
       return 'SET lock_timeout = 1';
     })
     .replace(sleep, (_, seconds) => {

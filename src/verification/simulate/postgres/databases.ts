@@ -2,8 +2,8 @@ import { randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
 import pg from 'pg';
 import { PostgresBackendConnection } from './backend.ts';
-import { ServerUnusableError } from './errors.ts';
-import { virtualFunctionsSql } from './virtual-sql.ts';
+import { PostgresServerUnusableError } from './errors.ts';
+import { createVirtualTimeFunctionsSql } from './virtual-sql.ts';
 
 const tables = `SELECT c.oid, c.oid::regclass::text AS name, pg_relation_size(c.oid) > 0 AS is_used,
   (SELECT string_agg(quote_ident(attname), ', ') FROM pg_attribute
@@ -158,7 +158,7 @@ export class RealPostgresDatabases {
     this.#databases.set(database, real);
 
     await admin.query('SET synchronous_commit = off');
-    await admin.query(virtualFunctionsSql);
+    await admin.query(createVirtualTimeFunctionsSql);
     // This setting keeps triggers from firing during a restore, and needs a superuser.
     await admin.query('SET session_replication_role = replica').catch(() => {});
     return real;
@@ -182,5 +182,5 @@ export class RealPostgresDatabases {
 }
 
 function refuse(cause: unknown): never {
-  throw new ServerUnusableError(cause);
+  throw new PostgresServerUnusableError(cause);
 }

@@ -6,7 +6,7 @@ const tooManyConnections = '53300';
  * The real server has rejected a connection or command of the simulation. This does not indicate a bug in the
  * services.
  */
-export class ServerUnusableError extends HoldfastError {
+export class PostgresServerUnusableError extends HoldfastError {
   /** Whether the server refused because it has no free connection. */
   readonly isFull: boolean;
 

@@ -4,7 +4,7 @@ import type { SimulationRunContext } from '../world.ts';
 import { RealPostgresDatabases } from './databases.ts';
 import { IdlePollResponseCache } from './polls.ts';
 import { PostgresSession } from './session.ts';
-import { readStartupPacket, startupResponse } from './startup.ts';
+import { encodePostgresStartupResponse, readStartupPacket } from './startup.ts';
 
 /** The server's response to an SSLRequest that it accepts. */
 const tlsAccepted = 'S';
@@ -49,7 +49,7 @@ export class LockstepPostgres {
       } else {
         const startup = { ...opening, database: database ?? opening.database };
         this.sessions.add(new PostgresSession(this, world, endpoint, startup));
-        endpoint.write(startupResponse(this.databases.parameters));
+        endpoint.write(encodePostgresStartupResponse(this.databases.parameters));
       }
       return true;
     };

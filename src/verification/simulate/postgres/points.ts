@@ -1,14 +1,14 @@
 import type { VirtualEndpoint } from '../../virtual-node/index.ts';
-import { describeStatement, type FaultPoint } from '../points.ts';
+import { describeSqlStatement, type FaultPoint } from '../points.ts';
 import type { SimulationRunContext } from '../world.ts';
 import type { PostgresWireStatement, SqlCommandExecution } from './statement.ts';
 import {
   bindParametersOf,
-  commandTags,
-  messageTypeOf,
   type PostgresMessage,
+  postgresCommandTagsOf,
   postgresErrorField,
-  serverMessageTypes,
+  postgresMessageTypeOf,
+  postgresServerMessageTypes,
 } from './wire.ts';
 
 /** Continues the statement, or breaks its connection if `isConnectionLost`. */
@@ -23,7 +23,7 @@ const writtenBy = (executions: readonly SqlCommandExecution[]): string[] =>
 
 function describe({ command, bind }: SqlCommandExecution): string {
   const parameters = bind === undefined ? [] : bindParametersOf(bind);
-  return describeStatement({ sql: command.sql, parameters });
+  return describeSqlStatement({ sql: command.sql, parameters });
 }
 
 /**
@@ -71,7 +71,7 @@ export class FaultPointReporter {
     isIdle: boolean,
     proceed: Proceed,
   ): void {
-    const tags = commandTags(response);
+    const tags = postgresCommandTagsOf(response);
     const hasFailed = postgresErrorField(response, 'code') !== undefined;
     const writes = executions.filter(({ command }) => command.writtenTables.length > 0);
     const hasWritten = writes.length > 0 && tags.some((tag) => affectedRows.test(tag));
@@ -120,7 +120,7 @@ export class FaultPointReporter {
   #trace(executions: readonly SqlCommandExecution[], response: readonly PostgresMessage[]): void {
     if (executions.some(({ command }) => /\bpg_|information_schema/.test(command.sql))) return;
     for (const row of response) {
-      if (messageTypeOf(row) === serverMessageTypes.dataRow) this.#world.trace(row);
+      if (postgresMessageTypeOf(row) === postgresServerMessageTypes.dataRow) this.#world.trace(row);
     }
   }
 }

@@ -2,9 +2,9 @@ import type { PostgresBackendConnection } from './backend.ts';
 import type { PostgresWireStatement } from './statement.ts';
 import { setVirtualClockSql } from './virtual-sql.ts';
 import {
-  clientMessageTypes,
   encodePostgresMessage,
   type PostgresMessage,
+  postgresClientMessageTypes,
   postgresErrorField,
   transactionStatus,
 } from './wire.ts';
@@ -22,7 +22,7 @@ const isLockTimeout = (response: readonly PostgresMessage[]): boolean =>
   postgresErrorField(response, 'routine') === 'ProcessInterrupts';
 
 /** Runs statements on a real connection. A statement that would wait for a lock is rolled back instead. */
-export class StatementRunner {
+export class PostgresStatementRunner {
   readonly backend: PostgresBackendConnection;
   #hasSavepoint = false;
 
@@ -84,7 +84,10 @@ export class StatementRunner {
     if (this.#hasSavepoint) await backend.command(`ROLLBACK TO ${savepoint}`);
     else if (backend.status !== transactionStatus.idle) await backend.command('ROLLBACK');
 
-    const closes = names.map((name) => encodePostgresMessage(clientMessageTypes.close, `S${name}\0`));
-    if (closes.length > 0) await backend.send([...closes, encodePostgresMessage(clientMessageTypes.sync)]);
+    const closes = names.map((name) =>
+      encodePostgresMessage(postgresClientMessageTypes.close, `S${name}\0`),
+    );
+    if (closes.length > 0)
+      await backend.send([...closes, encodePostgresMessage(postgresClientMessageTypes.sync)]);
   }
 }

@@ -2,20 +2,25 @@ import { must } from '../../../foundation/std/index.ts';
 import type { VirtualEndpoint, VirtualProcess } from '../../virtual-node/index.ts';
 import { limits } from '../limits.ts';
 import type { SimulationRunContext } from '../world.ts';
-import { engineApplicationName } from './address.ts';
+import { enginePostgresApplicationName } from './address.ts';
 import { sandboxSqlStatement } from './confinement.ts';
 import type { LockstepPostgres } from './lockstep.ts';
 import { FaultPointReporter } from './points.ts';
-import { type FindBlockingBackends, StatementRunner } from './runner.ts';
+import { type FindBlockingBackends, PostgresStatementRunner } from './runner.ts';
 import { type StartupMessage, sessionSetupSql } from './startup.ts';
-import { type PostgresWireStatement, StatementReader } from './statement.ts';
-import { isTimeoutName, SessionTimeouts, type TimeoutName, timeoutMsOf } from './timeouts.ts';
+import { PostgresStatementReader, type PostgresWireStatement } from './statement.ts';
+import {
+  isPostgresTimeoutName,
+  PostgresSessionTimeouts,
+  type PostgresTimeoutName,
+  parsePostgresTimeoutMs,
+} from './timeouts.ts';
 import { undoSqlVirtualization } from './virtual-sql.ts';
 import {
-  encodeFatalError,
+  encodePostgresFatalError,
   encodeQueryMessage,
-  messageTypeOf,
   type PostgresMessage,
+  postgresMessageTypeOf,
   transactionStatus,
 } from './wire.ts';
 
@@ -27,7 +32,10 @@ const waitErrors = {
   blockedCommit: ['40001', 'could not serialize access due to a deferred constraint'],
 } as const;
 
-const idleTooLong = encodeFatalError('25P03', 'terminating connection due to idle-in-transaction timeout');
+const idleTooLong = encodePostgresFatalError(
+  '25P03',
+  'terminating connection due to idle-in-transaction timeout',
+);
 
 /**
  * One simulated connection. A statement that would wait for a lock is issued again when another transaction
@@ -40,13 +48,13 @@ export class PostgresSession {
   readonly #world: SimulationRunContext;
   readonly #endpoint: VirtualEndpoint;
   readonly #client: VirtualProcess;
-  readonly #reader: StatementReader;
+  readonly #reader: PostgresStatementReader;
   readonly #points: FaultPointReporter | undefined;
-  readonly #timeouts = new SessionTimeouts();
+  readonly #timeouts = new PostgresSessionTimeouts();
   readonly #settings = new Map<string, string>();
   /** The client's unanswered statements. The first is running, or is paused by a fault in its client. */
   readonly #statements: PostgresWireStatement[] = [];
-  #runner: StatementRunner | undefined;
+  #runner: PostgresStatementRunner | undefined;
   #isRunning = false;
   #isListening = false;
   #isClosed = false;
@@ -68,17 +76,18 @@ export class PostgresSession {
     this.#endpoint = endpoint;
     this.#client = endpoint.peer.process;
 
-    const isHoldfastEngine = settings.get('application_name') === engineApplicationName;
+    const isHoldfastEngine = settings.get('application_name') === enginePostgresApplicationName;
     const hasPoints = world.fallible.has(this.#client) && !isHoldfastEngine;
     this.#points = hasPoints ? new FaultPointReporter(world, endpoint.peer) : undefined;
 
     const isProgram = this.#client.options.machine !== undefined;
-    this.#reader = new StatementReader((sql) =>
+    this.#reader = new PostgresStatementReader((sql) =>
       isProgram ? sandboxSqlStatement(sql, lockstep.isPrivate) : sql,
     );
 
     for (const [name, value] of settings) {
-      if (isTimeoutName(name)) this.#timeouts.set({ name, ms: timeoutMsOf(value), isLocal: false });
+      if (isPostgresTimeoutName(name))
+        this.#timeouts.set({ name, ms: parsePostgresTimeoutMs(value), isLocal: false });
       else this.#settings.set(name, value);
     }
 
@@ -150,7 +159,7 @@ export class PostgresSession {
     });
   }
 
-  #onTimeout(name: TimeoutName, work: () => Promise<void>): void {
+  #onTimeout(name: PostgresTimeoutName, work: () => Promise<void>): void {
     const timeoutMs = this.#timeouts.get(name);
     if (timeoutMs > 0) this.#later(timeoutMs, work);
   }
@@ -183,11 +192,11 @@ export class PostgresSession {
     this.#later(sleepMs, () => this.#attempt());
   }
 
-  async #connect(): Promise<StatementRunner> {
+  async #connect(): Promise<PostgresStatementRunner> {
     if (this.#runner !== undefined) return this.#runner;
 
     const backend = await this.#lockstep.databases.acquire(this.database);
-    this.#runner = new StatementRunner(backend);
+    this.#runner = new PostgresStatementRunner(backend);
 
     const seed = this.#client.random('postgres').fraction();
     await backend.command(sessionSetupSql(this.#settings, seed));
@@ -266,7 +275,7 @@ export class PostgresSession {
     if (this.#isClosed) return;
 
     const { hiddenResponseType } = this.#statement;
-    const hiddenIndex = response.findIndex((each) => messageTypeOf(each) === hiddenResponseType);
+    const hiddenIndex = response.findIndex((each) => postgresMessageTypeOf(each) === hiddenResponseType);
     const visible = response.filter((_, index) => index !== hiddenIndex);
     this.#endpoint.write(Buffer.concat(visible.map(undoSqlVirtualization)));
 

@@ -1,5 +1,10 @@
 import { quoteLiteral } from '../../../storage/database/engines/index.ts';
-import { encodePostgresMessage, messageStringsOf, serverMessageTypes, transactionStatus } from './wire.ts';
+import {
+  encodePostgresMessage,
+  postgresMessageStringsOf,
+  postgresServerMessageTypes,
+  transactionStatus,
+} from './wire.ts';
 
 /** The first packet of a connection. */
 export type StartupPacket = { readonly type: 'tls' | 'gss' | 'cancel' } | StartupMessage;
@@ -30,7 +35,7 @@ export function readStartupPacket(bytes: Buffer): StartupPacket | undefined {
   if (bytes.readUInt16BE(4) !== protocolMajor) return undefined;
 
   const given = new Map<string, string>();
-  const strings = messageStringsOf(bytes, 8);
+  const strings = postgresMessageStringsOf(bytes, 8);
   for (let index = 0; strings[index]; index += 2) {
     const name = strings[index] ?? '';
     const value = strings[index + 1] ?? '';
@@ -47,14 +52,14 @@ export function readStartupPacket(bytes: Buffer): StartupPacket | undefined {
 }
 
 /** The server's response to a startup packet. It accepts any user without a password. */
-export function startupResponse(parameters: ReadonlyMap<string, string>): Buffer {
+export function encodePostgresStartupResponse(parameters: ReadonlyMap<string, string>): Buffer {
   return Buffer.concat([
-    encodePostgresMessage(serverMessageTypes.authentication, Buffer.alloc(4)),
+    encodePostgresMessage(postgresServerMessageTypes.authentication, Buffer.alloc(4)),
     ...[...parameters].map(([name, value]) =>
-      encodePostgresMessage(serverMessageTypes.parameterStatus, `${name}\0${value}\0`),
+      encodePostgresMessage(postgresServerMessageTypes.parameterStatus, `${name}\0${value}\0`),
     ),
-    encodePostgresMessage(serverMessageTypes.backendKey, Buffer.alloc(8)),
-    encodePostgresMessage(serverMessageTypes.ready, transactionStatus.idle),
+    encodePostgresMessage(postgresServerMessageTypes.backendKey, Buffer.alloc(8)),
+    encodePostgresMessage(postgresServerMessageTypes.ready, transactionStatus.idle),
   ]);
 }
 

@@ -1,14 +1,14 @@
 import { SimulationEscapeError } from '../../virtual-node/index.ts';
 import { analyzeSql, type SqlCommand } from './command.ts';
 import {
-  clientMessageTypes,
   encodePostgresMessage,
   mapSqlText,
-  messageStringsOf,
-  messageTypeOf,
   type PostgresMessage,
   PostgresMessageReader,
-  serverMessageTypes,
+  postgresClientMessageTypes,
+  postgresMessageStringsOf,
+  postgresMessageTypeOf,
+  postgresServerMessageTypes,
 } from './wire.ts';
 
 /** A command that a statement runs, and the message with its parameters. */
@@ -33,7 +33,7 @@ export interface PostgresWireStatement {
 }
 
 /** Groups the messages of one connection into statements. */
-export class StatementReader {
+export class PostgresStatementReader {
   hasTerminated = false;
   readonly #confine: (sql: string) => string;
   readonly #reader = new PostgresMessageReader();
@@ -54,24 +54,26 @@ export class StatementReader {
     const messages = this.#reader.read(bytes);
 
     for (const each of messages) {
-      const type = messageTypeOf(each);
-      if (type === clientMessageTypes.terminate) this.hasTerminated = true;
-      else if (type !== clientMessageTypes.flush) this.#add(each);
+      const type = postgresMessageTypeOf(each);
+      if (type === postgresClientMessageTypes.terminate) this.hasTerminated = true;
+      else if (type !== postgresClientMessageTypes.flush) this.#add(each);
 
       const waitsAtFlush =
-        type === clientMessageTypes.flush && each === messages.at(-1) && this.#messages.length > 0;
+        type === postgresClientMessageTypes.flush && each === messages.at(-1) && this.#messages.length > 0;
       if (waitsAtFlush) this.#endDescription();
 
       const awaitsResponse =
-        waitsAtFlush || type === clientMessageTypes.sync || type === clientMessageTypes.query;
+        waitsAtFlush ||
+        type === postgresClientMessageTypes.sync ||
+        type === postgresClientMessageTypes.query;
       if (awaitsResponse) statements.push(this.#take());
     }
     return statements;
   }
 
   #add(given: PostgresMessage): void {
-    const type = messageTypeOf(given);
-    const name = type === clientMessageTypes.parse ? messageStringsOf(given)[0] : undefined;
+    const type = postgresMessageTypeOf(given);
+    const name = type === postgresClientMessageTypes.parse ? postgresMessageStringsOf(given)[0] : undefined;
     const rewritten = mapSqlText(given, (sql) => {
       const command = analyzeSql(this.#confine(sql));
       if (command.copiesFromClient) throw new SimulationEscapeError('used COPY FROM STDIN', 'use INSERT');
@@ -83,12 +85,12 @@ export class StatementReader {
 
     if (name === '') this.#unnamedParse = rewritten;
     else if (name !== undefined) this.#names.push(name);
-    if (type === clientMessageTypes.bind) this.#bind(given);
+    if (type === postgresClientMessageTypes.bind) this.#bind(given);
     this.#messages.push(rewritten);
   }
 
   #bind(bind: PostgresMessage): void {
-    const [, name = ''] = messageStringsOf(bind);
+    const [, name = ''] = postgresMessageStringsOf(bind);
     const command = this.#prepared.get(name);
     if (command !== undefined) this.#executions.push({ command, bind });
 
@@ -98,7 +100,7 @@ export class StatementReader {
     if (name !== '' || parse === undefined || this.#messages.includes(parse)) return;
 
     this.#messages.unshift(parse);
-    this.#hiddenResponseType = serverMessageTypes.parseComplete;
+    this.#hiddenResponseType = postgresServerMessageTypes.parseComplete;
   }
 
   /** A client may ask for the types of a statement's parameters before it runs it, as postgres.js does. */
@@ -111,8 +113,8 @@ export class StatementReader {
       );
     }
 
-    this.#messages.push(encodePostgresMessage(clientMessageTypes.sync));
-    this.#hiddenResponseType = serverMessageTypes.ready;
+    this.#messages.push(encodePostgresMessage(postgresClientMessageTypes.sync));
+    this.#hiddenResponseType = postgresServerMessageTypes.ready;
   }
 
   #take(): PostgresWireStatement {

@@ -2,11 +2,11 @@ import { mapSqlSegments } from '../../../storage/database/engines/index.ts';
 import { virtualEpochMs } from '../../virtual-node/index.ts';
 import {
   encodeDataRowMessage,
-  messageHeaderLength,
-  messageTypeOf,
   type PostgresMessage,
+  postgresMessageHeaderBytes,
+  postgresMessageTypeOf,
+  postgresServerMessageTypes,
   readColumnValues,
-  serverMessageTypes,
 } from './wire.ts';
 
 // Calls for the time and for UUIDs are redirected to functions of the same name in this schema. Every
@@ -57,7 +57,7 @@ const define = (signature: string, type: string, value: string): string =>
     LANGUAGE sql AS $$ SELECT (${value})::${type} $$`;
 
 /** Creates the functions in a new database. */
-export const virtualFunctionsSql = [
+export const createVirtualTimeFunctionsSql = [
   `CREATE SCHEMA ${schema}`,
   `GRANT USAGE ON SCHEMA ${schema} TO PUBLIC`,
   define('now_text()', 'text', transactionTime),
@@ -116,7 +116,10 @@ const virtualFunction = new RegExp(String.raw`${schema}\.(?=\w+\(\))`, 'g');
  * definitions with its models.
  */
 export function undoSqlVirtualization(response: PostgresMessage): PostgresMessage {
-  if (messageTypeOf(response) !== serverMessageTypes.dataRow || !response.includes(`${schema}.`))
+  if (
+    postgresMessageTypeOf(response) !== postgresServerMessageTypes.dataRow ||
+    !response.includes(`${schema}.`)
+  )
     return response;
 
   const restore = (value: Buffer): Buffer => {
@@ -128,6 +131,6 @@ export function undoSqlVirtualization(response: PostgresMessage): PostgresMessag
     return Buffer.from(text, 'latin1');
   };
   return encodeDataRowMessage(
-    readColumnValues(response, messageHeaderLength).map((value) => value && restore(value)),
+    readColumnValues(response, postgresMessageHeaderBytes).map((value) => value && restore(value)),
   );
 }

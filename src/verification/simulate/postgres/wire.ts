@@ -3,7 +3,7 @@
 /** A whole message: its type, its length and its content. */
 export type PostgresMessage = Buffer;
 
-export const clientMessageTypes = {
+export const postgresClientMessageTypes = {
   bind: 'B',
   close: 'C',
   execute: 'E',
@@ -14,7 +14,7 @@ export const clientMessageTypes = {
   terminate: 'X',
 } as const;
 
-export const serverMessageTypes = {
+export const postgresServerMessageTypes = {
   authentication: 'R',
   backendKey: 'K',
   commandComplete: 'C',
@@ -30,9 +30,10 @@ export const transactionStatus = { idle: 'I', open: 'T', failed: 'E' } as const;
 export type TransactionStatus = (typeof transactionStatus)[keyof typeof transactionStatus];
 
 /** The bytes before a message's content: one for its type and four for its length. */
-export const messageHeaderLength = 5;
+export const postgresMessageHeaderBytes = 5;
 
-export const messageTypeOf = (message: PostgresMessage): string => String.fromCharCode(message[0] ?? 0);
+export const postgresMessageTypeOf = (message: PostgresMessage): string =>
+  String.fromCharCode(message[0] ?? 0);
 
 export function encodePostgresMessage(type: string, content: string | Buffer = ''): PostgresMessage {
   const bytes = Buffer.concat([Buffer.from(`${type}\0\0\0\0`), Buffer.from(content)]);
@@ -41,14 +42,16 @@ export function encodePostgresMessage(type: string, content: string | Buffer = '
 }
 
 export const encodeQueryMessage = (sql: string): PostgresMessage =>
-  encodePostgresMessage(clientMessageTypes.query, `${sql}\0`);
+  encodePostgresMessage(postgresClientMessageTypes.query, `${sql}\0`);
 
-export const encodeFatalError = (code: string, text: string): PostgresMessage =>
-  encodePostgresMessage(serverMessageTypes.error, `SFATAL\0VFATAL\0C${code}\0M${text}\0\0`);
+export const encodePostgresFatalError = (code: string, text: string): PostgresMessage =>
+  encodePostgresMessage(postgresServerMessageTypes.error, `SFATAL\0VFATAL\0C${code}\0M${text}\0\0`);
 
 /** Splits a message's content into its NUL-terminated strings. */
-export const messageStringsOf = (bytes: PostgresMessage, offset = messageHeaderLength): string[] =>
-  bytes.toString('utf8', offset).split('\0');
+export const postgresMessageStringsOf = (
+  bytes: PostgresMessage,
+  offset = postgresMessageHeaderBytes,
+): string[] => bytes.toString('utf8', offset).split('\0');
 
 const errorFields = { code: 'C', routine: 'R', text: 'M' } as const;
 
@@ -57,31 +60,39 @@ export function postgresErrorField(
   messages: readonly PostgresMessage[],
   name: keyof typeof errorFields,
 ): string | undefined {
-  const error = messages.find((each) => messageTypeOf(each) === serverMessageTypes.error);
-  const field = error && messageStringsOf(error).find((text) => text.startsWith(errorFields[name]));
+  const error = messages.find((each) => postgresMessageTypeOf(each) === postgresServerMessageTypes.error);
+  const field = error && postgresMessageStringsOf(error).find((text) => text.startsWith(errorFields[name]));
   return field?.slice(1);
 }
 
 /** The tags of the commands that completed, such as `UPDATE 2`. */
-export function commandTags(response: readonly PostgresMessage[]): string[] {
-  const completions = response.filter((each) => messageTypeOf(each) === serverMessageTypes.commandComplete);
-  return completions.map((each) => messageStringsOf(each)[0] ?? '');
+export function postgresCommandTagsOf(response: readonly PostgresMessage[]): string[] {
+  const completions = response.filter(
+    (each) => postgresMessageTypeOf(each) === postgresServerMessageTypes.commandComplete,
+  );
+  return completions.map((each) => postgresMessageStringsOf(each)[0] ?? '');
 }
 
 /** Changes the text of a Query or a Parse. Other messages are returned as they are. */
 export function mapSqlText(given: PostgresMessage, change: (sql: string) => string): PostgresMessage {
-  const type = messageTypeOf(given);
-  if (type !== clientMessageTypes.query && type !== clientMessageTypes.parse) return given;
+  const type = postgresMessageTypeOf(given);
+  if (type !== postgresClientMessageTypes.query && type !== postgresClientMessageTypes.parse) return given;
 
   // A Parse has the statement's name before its text.
   const start =
-    type === clientMessageTypes.parse ? given.indexOf(0, messageHeaderLength) + 1 : messageHeaderLength;
+    type === postgresClientMessageTypes.parse
+      ? given.indexOf(0, postgresMessageHeaderBytes) + 1
+      : postgresMessageHeaderBytes;
   const end = given.indexOf(0, start);
   const sql = given.toString('utf8', start, end);
   const changed = change(sql);
   if (changed === sql) return given;
 
-  const parts = [given.subarray(messageHeaderLength, start), Buffer.from(changed), given.subarray(end)];
+  const parts = [
+    given.subarray(postgresMessageHeaderBytes, start),
+    Buffer.from(changed),
+    given.subarray(end),
+  ];
   return encodePostgresMessage(type, Buffer.concat(parts));
 }
 
@@ -96,7 +107,7 @@ export function readColumnValues(bytes: PostgresMessage, start: number): (Buffer
 }
 
 export function bindParametersOf(bind: PostgresMessage): (Buffer | null)[] {
-  const nameStart = bind.indexOf(0, messageHeaderLength) + 1;
+  const nameStart = bind.indexOf(0, postgresMessageHeaderBytes) + 1;
   const formatsStart = bind.indexOf(0, nameStart) + 1;
   return readColumnValues(bind, formatsStart + 2 + 2 * bind.readUInt16BE(formatsStart));
 }
@@ -110,7 +121,7 @@ export function encodeDataRowMessage(values: readonly (Buffer | null)[]): Postgr
     length.writeInt32BE(value?.length ?? -1);
     return value === null ? [length] : [length, value];
   });
-  return encodePostgresMessage(serverMessageTypes.dataRow, Buffer.concat([count, ...parts]));
+  return encodePostgresMessage(postgresServerMessageTypes.dataRow, Buffer.concat([count, ...parts]));
 }
 
 /** Cuts a stream of bytes into messages. */
@@ -121,7 +132,7 @@ export class PostgresMessageReader {
     const messages: PostgresMessage[] = [];
     let rest = this.#rest.length === 0 ? bytes : Buffer.concat([this.#rest, bytes]);
 
-    while (rest.length >= messageHeaderLength) {
+    while (rest.length >= postgresMessageHeaderBytes) {
       // The length field counts itself, but not the type byte.
       const length = rest.readUInt32BE(1) + 1;
       if (rest.length < length) break;

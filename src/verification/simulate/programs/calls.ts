@@ -2,14 +2,14 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { SimulationPlan } from '../programs.ts';
 
 /** A file that describes the requests to send to a program: a recording or an OpenAPI document. */
-export interface RequestSourceFile {
+export interface OpenApiOrHarFile {
   readonly kind: 'openapi' | 'requests';
   readonly file: string;
   readonly service: string;
 }
 
-export async function readRequestSourceFiles(
-  files: readonly RequestSourceFile[],
+export async function readOpenApiOrHarFiles(
+  files: readonly OpenApiOrHarFile[],
 ): Promise<SimulationPlan['calls']> {
   const [first] = files;
   if (first === undefined) return undefined;

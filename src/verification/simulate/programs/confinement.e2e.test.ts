@@ -4,7 +4,11 @@ import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { sandboxSqlStatement } from '../postgres/confinement.ts';
-import { httpServerSourceFromBody, simulateResponses, temporaryProject } from './testing/project.ts';
+import {
+  httpServerSourceFromBody,
+  simulateAndCollectResponses,
+  temporaryProject,
+} from './testing/project.ts';
 
 /** A project whose `.env` points to decoy servers, which represent a team's real servers. */
 async function withDecoys(files) {
@@ -64,7 +68,7 @@ it('keeps a program, its migration and native child processes from the servers t
     '! psql -h 127.0.0.1 -p "$DB_PORT" -c ""',
     '! psql -h "$PWD" -c ""',
   ].join(' && ');
-  expect((await simulateResponses(folder, { program: { migrate } }))[0]).toEqual([
+  expect((await simulateAndCollectResponses(folder, { program: { migrate } }))[0]).toEqual([
     4,
     4,
     4,
@@ -77,7 +81,7 @@ it('keeps a program, its migration and native child processes from the servers t
 it('intercepts a migration in Node where there are no namespaces', async () => {
   const { folder, connections } = await withDecoys(files);
   const program = { migrate: 'npm run migrate', env: withoutNamespaces(folder) };
-  expect((await simulateResponses(folder, { program }))[0]).toEqual([3, 3, 3, '+PONG', '220 s']);
+  expect((await simulateAndCollectResponses(folder, { program }))[0]).toEqual([3, 3, 3, '+PONG', '220 s']);
   expect(connections).toEqual([]);
 }, 120_000);
 
@@ -90,7 +94,7 @@ it.each(['sh native.sh', 'node parent.js'])(
       'parent.js': "try { require('child_process').execSync('sh native.sh'); } catch {}",
     });
     const program = { migrate, env: withoutNamespaces(folder) };
-    await expect(simulateResponses(folder, { program })).rejects.toThrow(
+    await expect(simulateAndCollectResponses(folder, { program })).rejects.toThrow(
       /cannot be kept from .* SQL file with --schema/,
     );
     expect(connections).toEqual([]);

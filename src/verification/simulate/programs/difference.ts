@@ -13,7 +13,7 @@ const eventsOf = ({ story }: SimulationRunContext): RunLogEvent[] =>
   story.filter(({ type }) => type !== 'note');
 
 /** Describes the first difference between two runs of one seed. Returns undefined if they are the same. */
-export function describeFirstRunDifference(
+export function describeFirstDivergenceOfRuns(
   one: SimulationRunContext,
   other: SimulationRunContext,
   redact = (text: string): string => text,

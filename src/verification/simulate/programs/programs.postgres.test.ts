@@ -4,7 +4,11 @@ import { expect, it } from 'vitest';
 import { simulate } from '../../../operations/scenario/index.ts';
 import { postgresUrl as postgres } from '../../../storage/database/testing/postgres/index.ts';
 import { harDocumentOf, harEntry } from './testing/har.ts';
-import { httpServerSourceFromBody, simulateResponses, temporaryProject } from './testing/project.ts';
+import {
+  httpServerSourceFromBody,
+  simulateAndCollectResponses,
+  temporaryProject,
+} from './testing/project.ts';
 
 it('gives each instance behind the address its own packages, globals and handlers', async () => {
   const folder = temporaryProject({
@@ -22,7 +26,7 @@ it('gives each instance behind the address its own packages, globals and handler
       const handled = await new Promise((resolve) => process.once('unhandledRejection', resolve));
       return [require('counter')(), visits, Reflect.visits, require('fs').visits, hidden.count, handled];`),
   });
-  const seen = await simulateResponses(folder, { postgres, count: 3, env: { NODE_PATH: 'lib' } });
+  const seen = await simulateAndCollectResponses(folder, { postgres, count: 3, env: { NODE_PATH: 'lib' } });
   expect(seen.slice(0, 3).map((each) => each.join(''))).toEqual(['111111', '111111', '222222']);
   expect([globalThis.visits, Reflect.visits]).toEqual([undefined, undefined]);
 });
@@ -42,7 +46,7 @@ it('sends what a program writes to a scratch folder, which each seed finds empty
       const handle = await fs.promises.open('data/a/b/moved');
       return [await handle.readFile('utf8'), fs.readdirSync('data')];`),
   });
-  const seen = await simulateResponses(folder, { postgres, seeds: 2 });
+  const seen = await simulateAndCollectResponses(folder, { postgres, seeds: 2 });
   expect(seen.slice(-2)).toEqual(Array(2).fill(['real and more', ['a', 'kept']]));
   expect(['kept', 'removed'].map((name) => readFileSync(join(folder, 'data', name), 'utf8'))).toEqual([
     'real',
@@ -75,7 +79,7 @@ it('virtualizes time and UUIDs in the defaults and triggers of a dump, and notif
         ...await first("SELECT column_default FROM information_schema.columns WHERE column_name = 'at'") };`),
   });
   const options = { postgres, program: { schema: 'dump.sql' } };
-  const [first, second] = (await simulateResponses(folder, { ...options, seeds: 2 })).slice(-2);
+  const [first, second] = (await simulateAndCollectResponses(folder, { ...options, seeds: 2 })).slice(-2);
   expect(first).toMatchObject({
     ageS: 0,
     year: '2030',
@@ -83,7 +87,7 @@ it('virtualizes time and UUIDs in the defaults and triggers of a dump, and notif
     column_default: 'CURRENT_TIMESTAMP',
   });
   expect(second.id).not.toBe(first.id);
-  expect((await simulateResponses(folder, { ...options, seed: 2 }))[0]).toEqual(second);
+  expect((await simulateAndCollectResponses(folder, { ...options, seed: 2 }))[0]).toEqual(second);
 });
 
 it("simulates a config's command that starts Node, which others find in the registry", async () => {
@@ -147,7 +151,7 @@ it('lists folders, and reports a network and an idle event loop, as libraries ex
       };`),
   });
 
-  expect((await simulateResponses(folder, { postgres }))[0]).toEqual({
+  expect((await simulateAndCollectResponses(folder, { postgres }))[0]).toEqual({
     interfaces: ['lo', 'eth0'],
     globbed: ['routes/a.js'],
     opened: ['a.js'],
@@ -174,7 +178,7 @@ it('applies the up sections of an SQL file, and a function with semicolons in it
       return (await pool.query('SELECT f()')).rows;`),
   });
 
-  const [rows] = await simulateResponses(folder, { postgres, program: { schema: 'schema.sql' } });
+  const [rows] = await simulateAndCollectResponses(folder, { postgres, program: { schema: 'schema.sql' } });
   expect(rows).toEqual([{ f: 7 }]);
 });
 
@@ -208,7 +212,7 @@ it('runs none of a program after the simulation has ended', async () => {
       require('net').connect(25, 'mail.invalid').on('close', spin);
       return 1;`),
   });
-  await simulateResponses(folder, { postgres });
+  await simulateAndCollectResponses(folder, { postgres });
   expect(Math.spins).toBeGreaterThan(0);
 
   delete Math.spins;
@@ -227,5 +231,5 @@ it.each([
   ["require('./driver.node');", /main.js:1:\d+: it loaded driver.node, an addon that opens connections/],
 ])('says why %j cannot be simulated', async (code, message) => {
   const folder = temporaryProject({ 'main.js': code, 'driver.node': '\0connect\0' });
-  await expect(simulateResponses(folder, { postgres })).rejects.toThrow(message);
+  await expect(simulateAndCollectResponses(folder, { postgres })).rejects.toThrow(message);
 });

@@ -49,7 +49,7 @@ export class SimulatedServers {
     }
 
     const { LockstepPostgres } = await import('../postgres/lockstep.ts');
-    const { createSchema } = await import('./migration/schema.ts');
+    const { createDatabaseSchema: createSchema } = await import('./migration/schema.ts');
 
     this.#postgres = await LockstepPostgres.open(url, needsPrivate);
     for (const schema of schemas) await createSchema(this.#postgres, schema);

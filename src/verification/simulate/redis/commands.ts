@@ -1,6 +1,6 @@
 import { createHash } from 'node:crypto';
 import { SimulationEscapeError } from '../../virtual-node/index.ts';
-import { okReply, type RedisCommand } from './wire.ts';
+import { type RedisCommand, redisOkReply } from './wire.ts';
 
 /**
  * Commands that are rejected because they would reach other servers or files, or make the server act in an
@@ -17,14 +17,17 @@ const keyless = /^(HELLO|INFO|CLIENT|CONFIG|COMMAND|SELECT|PING|ECHO|SCRIPT|WATC
 export type LoadedLuaScripts = Map<string, string>;
 
 /** Returns the command to send to the real server, or a reply if the simulation answers it without one. */
-export function interpretCommand(command: RedisCommand, scripts: LoadedLuaScripts): RedisCommand | string {
+export function interceptRedisCommand(
+  command: RedisCommand,
+  scripts: LoadedLuaScripts,
+): RedisCommand | string {
   const [name = '', first = '', ...rest] = command;
   const forbidden = refused.exec(command.slice(0, 5).join(' '))?.[0];
   if (forbidden !== undefined)
     throw new SimulationEscapeError(`sent ${forbidden.trim()} to Redis`, 'avoid that command');
 
   // Any password is accepted, and there are no replicas to wait for.
-  if (name === 'AUTH' || name === 'QUIT') return okReply;
+  if (name === 'AUTH' || name === 'QUIT') return redisOkReply;
   if (name === 'WAIT') return ':0\r\n';
   if (name === 'HELLO') return command.slice(0, 2);
 
@@ -48,7 +51,7 @@ function scriptSourceOf([name = '', first = '', second]: RedisCommand): string |
 }
 
 /** Returns how long the command may block, or undefined if it never does. */
-export function commandBlockTimeoutMs(command: RedisCommand): number | undefined {
+export function redisBlockingTimeoutMs(command: RedisCommand): number | undefined {
   const [name = ''] = command;
   const orForever = (ms: number): number => ms || Number.POSITIVE_INFINITY;
 
@@ -59,7 +62,7 @@ export function commandBlockTimeoutMs(command: RedisCommand): number | undefined
   return option < 0 ? undefined : orForever(Number(command[option + 1]));
 }
 
-export function firstKeyOf(command: RedisCommand): string | undefined {
+export function firstKeyOfRedisCommand(command: RedisCommand): string | undefined {
   const [name = '', first] = command;
 
   if (name.startsWith('EVAL')) {
@@ -79,7 +82,7 @@ export function firstKeyOf(command: RedisCommand): string | undefined {
 export const redisKeyPrefixOf = (key: string): string => /^[a-z_]+(?![a-z\d])/i.exec(key)?.[0] ?? 'keys';
 
 /** The command as text for a report, without the source of a script. */
-export function describeCommand(command: RedisCommand): string {
+export function describeRedisCommand(command: RedisCommand): string {
   const shown = command[0]?.startsWith('EVAL') ? command.toSpliced(1, 1) : command;
   return Buffer.from(shown.join(' '), 'latin1').toString();
 }

@@ -2,8 +2,8 @@ import { connect, type Socket } from 'node:net';
 import { SimulationEscapeError } from '../../virtual-node/index.ts';
 import { limits } from '../limits.ts';
 import {
-  encodeCommand,
-  isErrorFrame,
+  encodeRedisCommand,
+  isRedisErrorFrame,
   type RedisCommand,
   type RedisFrame,
   RedisFrameReader,
@@ -42,7 +42,7 @@ export class RedisConnection {
   /** Runs a command of the simulation itself, which must succeed. */
   async ask(...command: string[]): Promise<RedisValue> {
     const reply = await this.send(command);
-    if (!isErrorFrame(reply)) return reply.value;
+    if (!isRedisErrorFrame(reply)) return reply.value;
     throw new SimulationEscapeError(
       `made Redis refuse ${command[0]} (${reply.value})`,
       'use Redis 7 or newer',
@@ -72,7 +72,7 @@ export class RedisConnection {
     commands: RedisCommand[],
     isLast: (frame: RedisFrame, index: number) => boolean,
   ): Promise<RedisFrame[]> {
-    this.#socket.write(commands.map(encodeCommand).join(''), 'latin1');
+    this.#socket.write(commands.map(encodeRedisCommand).join(''), 'latin1');
 
     while (!this.#frames.some(isLast)) {
       if (this.#socket.destroyed) {

@@ -1,10 +1,10 @@
 import type { VirtualEndpoint } from '../../virtual-node/index.ts';
 import type { SimulationRunContext } from '../world.ts';
 import {
-  commandBlockTimeoutMs,
-  describeCommand,
-  firstKeyOf,
-  interpretCommand,
+  describeRedisCommand,
+  firstKeyOfRedisCommand,
+  interceptRedisCommand,
+  redisBlockingTimeoutMs,
   redisKeyPrefixOf,
 } from './commands.ts';
 import type { RedisConnection } from './connection.ts';
@@ -97,7 +97,7 @@ export class RedisSession {
     if (reply === undefined) return;
     this.#parkedUntilMs = undefined;
 
-    const executed = this.#track(command).filter((each) => firstKeyOf(each) !== undefined);
+    const executed = this.#track(command).filter((each) => firstKeyOfRedisCommand(each) !== undefined);
     const mayHaveEffects = executed.length > 0 || command[0]?.startsWith('FLUSH') === true;
     const hasChanged = mayHaveEffects && (await this.#redis.propagate());
     const held = this.#reach(executed, reply, hasChanged);
@@ -114,13 +114,13 @@ export class RedisSession {
 
   /** Runs a command. Resolves to undefined if it is a blocking command that has to wait for data. */
   async #run(connection: RedisConnection, given: string[]): Promise<string | undefined> {
-    const interpreted = interpretCommand(given, this.#redis.scripts);
+    const interpreted = interceptRedisCommand(given, this.#redis.scripts);
     if (typeof interpreted === 'string') return interpreted;
     const command = rewriteCommandForVirtualTime(interpreted, this.#redis.wallMs);
 
     const isQueued = this.#queued !== undefined || command[0] === 'MULTI';
 
-    const timeoutMs = isQueued ? undefined : commandBlockTimeoutMs(command);
+    const timeoutMs = isQueued ? undefined : redisBlockingTimeoutMs(command);
     if (timeoutMs !== undefined) return this.#runBlocking(connection, given, timeoutMs);
 
     this.#hasSubscribed ||= /SUBSCRIBE$/.test(command[0] ?? '');
@@ -173,14 +173,14 @@ export class RedisSession {
 
     // Polls get no faults, because an idle queue worker sends these commands constantly.
     const isPoll =
-      !hasChanged && (first[0]?.startsWith('EVAL') || commandBlockTimeoutMs(first) !== undefined);
-    const isStalledCheck = firstKeyOf(first)?.endsWith(':stalled');
+      !hasChanged && (first[0]?.startsWith('EVAL') || redisBlockingTimeoutMs(first) !== undefined);
+    const isStalledCheck = firstKeyOfRedisCommand(first)?.endsWith(':stalled');
     if (isPoll || isStalledCheck) return undefined;
 
     const tables = [
-      ...new Set(executed.map((each) => `redis.${redisKeyPrefixOf(firstKeyOf(each) ?? '')}`)),
+      ...new Set(executed.map((each) => `redis.${redisKeyPrefixOf(firstKeyOfRedisCommand(each) ?? '')}`)),
     ];
-    const detail = executed.map(describeCommand).join('\n');
+    const detail = executed.map(describeRedisCommand).join('\n');
     const kind = hasChanged ? 'commit' : 'read';
     return this.#world.reach(peer.process, { kind, phase: 'after', tables, detail, site });
   }

@@ -9,18 +9,18 @@ export interface RedisFrame {
   readonly value: RedisValue;
 }
 
-export const okReply = '+OK\r\n';
+export const redisOkReply = '+OK\r\n';
 
 const sizedTypes = '$=!';
 const listTypes = '*~>';
 const mapType = '%';
 const nullType = '_';
 
-export const isErrorFrame = ({ text }: RedisFrame): boolean => text.startsWith('-');
+export const isRedisErrorFrame = ({ text }: RedisFrame): boolean => text.startsWith('-');
 
 export const encodeBulkString = (text: string): string => `$${text.length}\r\n${text}\r\n`;
 
-export const encodeCommand = (command: RedisCommand): string =>
+export const encodeRedisCommand = (command: RedisCommand): string =>
   `*${command.length}\r\n${command.map(encodeBulkString).join('')}`;
 
 export const looksLikeRedis = (bytes: Buffer): boolean =>

@@ -1,4 +1,4 @@
-import { mapLeaves } from '../calls/values.ts';
+import { mapJsonLeaves } from '../calls/values.ts';
 import type { OutcomeCounts } from '../outcomes.ts';
 import {
   type Exploration,
@@ -6,10 +6,10 @@ import {
   type Finding,
   type FindingEvidence,
   findingId,
-  isWarning,
+  fixAdviceByCheckName,
+  isWarningLevelCheck,
+  type RawExplorationResult,
   type ReportDiffLine,
-  remediesByCheck,
-  type UnclassifiedExplorationResult,
 } from './finding.ts';
 import { renderFindingHtml, writeHtmlReport } from './page.ts';
 
@@ -36,12 +36,12 @@ export function findingSeverityOf(
 ): Finding['severity'] {
   if (Object.hasOwn(judging.accept, id)) return 'accepted';
   const isTolerated = judging.toleratesServerErrors && check === 'error' && allowed.length === 0;
-  return isWarning(check) || isTolerated ? 'warning' : 'failure';
+  return isWarningLevelCheck(check) || isTolerated ? 'warning' : 'failure';
 }
 
 /** Classifies each piece of evidence as a finding, and writes a report page for each. */
 export function writeExplorationReports(
-  { evidence, ...explored }: UnclassifiedExplorationResult,
+  { evidence, ...explored }: RawExplorationResult,
   publishing: Publishing,
 ): Exploration {
   const { only, accept, folder, redact = String } = publishing;
@@ -52,7 +52,7 @@ export function writeExplorationReports(
   const findings = all
     .filter(({ id }) => id === (only ?? id))
     .map((each): Finding => {
-      const { story, ...shown } = mapLeaves(each, (leaf) =>
+      const { story, ...shown } = mapJsonLeaves(each, (leaf) =>
         typeof leaf === 'string' ? redact(leaf) : leaf,
       );
       const logged = story.filter(
@@ -88,15 +88,13 @@ function remedyFor({ check, found, allowed }: FindingEvidence): string {
       allowed.every(({ lines }) => growthOf(lines, table) < growthOf(found, table)),
   );
 
-  const remedy = remediesByCheck[check];
+  const remedy = fixAdviceByCheckName[check];
   return check === 'race' && hasSecondInsert
     ? `${remedy} A unique constraint also stops a second insert.`
     : remedy;
 }
 
-function nothingReached({
-  isComplete,
-}: Pick<UnclassifiedExplorationResult, 'isComplete'>): FindingEvidence {
+function nothingReached({ isComplete }: Pick<RawExplorationResult, 'isComplete'>): FindingEvidence {
   const why = isComplete ? 'no call succeeded' : 'its budget ended before any call succeeded';
   const title = `The exploration tested nothing, because ${why}`;
   const empty = { history: [], calls: [], found: [], allowed: [], story: [] };
@@ -133,7 +131,7 @@ const counted = (count: number, noun: string): string =>
   `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
 
 /** States what was tried. */
-export function describeCoverage({
+export function describeExplorationCoverage({
   reached,
   unreached,
   pairs,
@@ -184,10 +182,10 @@ export function explorationWarningsOf(
 }
 
 /** The message of an exploration that has failures. */
-export function describeFailures(exploration: Exploration): string {
+export function describeExplorationFailures(exploration: Exploration): string {
   const failures = failingFindingsOf(exploration);
   const summary = [
-    ...describeCoverage(exploration),
+    ...describeExplorationCoverage(exploration),
     ...explorationWarningsOf(exploration).map((warning) => `Warning: ${warning}`),
     `${counted(failures.length, 'finding')}: ${failures.map(({ id }) => id).join(', ')}`,
   ];

@@ -43,7 +43,7 @@ interface Reporting {
   readonly redact: ((text: string) => string) | undefined;
 }
 
-export function reportFailure(
+export function reportSeedFailure(
   seed: number,
   { run, failure, rollout }: ScenarioRunResult,
   { folder, advice, redact = String }: Reporting,

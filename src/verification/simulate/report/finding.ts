@@ -48,13 +48,13 @@ const warnings = {
   residue: 'The application has cleaned up. Check that what remains is intended.',
 } as const;
 
-export const remediesByCheck = { ...failures, ...warnings };
-export type CheckName = keyof typeof remediesByCheck;
+export const fixAdviceByCheckName = { ...failures, ...warnings };
+export type ExplorationCheckName = keyof typeof fixAdviceByCheckName;
 
-export const isWarning = (check: CheckName): boolean => check in warnings;
+export const isWarningLevelCheck = (check: ExplorationCheckName): boolean => check in warnings;
 
 /** Builds a finding's id, using only characters that need no quoting in a shell. */
-export const findingId = (check: CheckName, subject: string): string =>
+export const findingId = (check: ExplorationCheckName, subject: string): string =>
   `${check}:${subject.replace(/[^\w./]+/g, '-').replace(/^-|[-.]+$/g, '')}`;
 
 /** One line of a result in a report: a changed row, a request to an external API, or a response. */
@@ -68,7 +68,7 @@ export interface ReportDiffLine {
 export interface FindingEvidence {
   /** Names the check and the operation, such as `crash:orders.place`. */
   readonly id: string;
-  readonly check: CheckName;
+  readonly check: ExplorationCheckName;
   readonly title: string;
   /** The shortest known sequence of calls that leads to the state. */
   readonly history: readonly string[];
@@ -123,6 +123,6 @@ export interface Exploration {
   readonly notes: readonly string[];
 }
 
-export type UnclassifiedExplorationResult = Omit<Exploration, 'findings'> & {
+export type RawExplorationResult = Omit<Exploration, 'findings'> & {
   readonly evidence: readonly FindingEvidence[];
 };

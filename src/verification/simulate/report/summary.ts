@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
 import { addOutcomeCounts, type OutcomeCounts } from '../outcomes.ts';
-import type { SeedResult } from '../simulation.ts';
+import type { PassingSeedResult } from '../simulation.ts';
 import type { FaultKind } from '../world.ts';
 import { explorationWarningsOf } from './exploration.ts';
 import type { Exploration } from './finding.ts';
@@ -42,7 +42,7 @@ export class SeedResultTally {
   #traceHash = 0;
   #unrepeated: string | undefined;
 
-  add({ seed, virtualMs, faults, outcomes, traceHash, difference, rollout }: SeedResult): void {
+  add({ seed, virtualMs, faults, outcomes, traceHash, difference, rollout }: PassingSeedResult): void {
     this.#unrepeated ??= difference && `Seed ${seed} did not repeat, so a replay may differ. ${difference}`;
     this.seeds += 1;
     this.#virtualMs += Math.round(virtualMs);

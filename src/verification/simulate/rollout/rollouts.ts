@@ -8,7 +8,7 @@ import { limits } from './limits.ts';
 import { CrossReleaseReadCheck } from './reads.ts';
 import { SimulatedRollout } from './rollout.ts';
 import { randomRolloutSchedule } from './schedule.ts';
-import { resumeStrandedWork } from './stranded.ts';
+import { resumeWorkStrandedByRollback } from './stranded.ts';
 
 /** What happened in the rollout of one seed. */
 export interface RolloutRecord {
@@ -21,7 +21,7 @@ export interface RolloutRecord {
 }
 
 /** The old release fails the scenario even without a rollout, so the scenario cannot be used to test one. */
-export class OldReleaseFailsError extends HoldfastError {
+export class BaselineReleaseFailedError extends HoldfastError {
   constructor(cause: unknown) {
     super(
       'failed_precondition',
@@ -44,7 +44,7 @@ export class RolloutRunner {
     this.#isGenerated = isGenerated;
   }
 
-  /** Counts the workload's calls in a run without faults. Rejects with `OldReleaseFailsError`. */
+  /** Counts the workload's calls in a run without faults. Rejects with `BaselineReleaseFailedError`. */
   async calibrate(run: SimulationRun, options: ScenarioRunOptions): Promise<void> {
     const rollout = new SimulatedRollout(run, new RolloutFleet(run, this.#successors), [], undefined);
     const workload: Scenario['workload'] = (simulated) =>
@@ -54,7 +54,7 @@ export class RolloutRunner {
 
     // Generated calls differ in each seed, so a failure here is left for the individual seeds to report.
     const isLeftToSeeds = this.#isGenerated && this.#callCount > 0;
-    if (failure !== undefined && !isLeftToSeeds) throw new OldReleaseFailsError(failure.error);
+    if (failure !== undefined && !isLeftToSeeds) throw new BaselineReleaseFailedError(failure.error);
   }
 
   /** Runs one seed. Even seeds inject faults during the rollout, and odd seeds test the rollout alone. */
@@ -86,7 +86,7 @@ export class RolloutRunner {
       const result = await rollout.during(() => this.#scenario.workload(simulated));
 
       if (fleet.isRolledBack)
-        resumeStrandedWork(run, fleet, onStranded).catch((error) => world.scheduler.fail(error));
+        resumeWorkStrandedByRollback(run, fleet, onStranded).catch((error) => world.scheduler.fail(error));
       if (this.#isGenerated) await fireTimers(run);
       return result;
     };

@@ -13,7 +13,7 @@ const unattended = /is still (ready|delayed)\.$|has not handled all events|This 
  * not a bug, provided that it completes when the new release returns. So if any work is stranded, this rolls
  * the new release out again. It runs concurrently with the scenario's invariant check, until the run ends.
  */
-export async function resumeStrandedWork(
+export async function resumeWorkStrandedByRollback(
   run: SimulationRun,
   fleet: RolloutFleet,
   onFound: (work: string[]) => void,

@@ -4,7 +4,7 @@ import type { ScenarioRunResult } from './play.ts';
 const keysOf = ({ run }: ScenarioRunResult): string[] => run.world.faults.map(({ key }) => key);
 
 /** Takes faults out of a run, in ever smaller groups, for as long as it still fails (Zeller's ddmin). */
-export async function minimizeFailingFaults(
+export async function minimizeFaultsOfFailingRun(
   full: ScenarioRunResult,
   replay: (keys: readonly string[]) => Promise<ScenarioRunResult>,
 ): Promise<ScenarioRunResult> {

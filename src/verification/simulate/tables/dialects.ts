@@ -9,7 +9,7 @@ export interface TableColumn {
   readonly is_serial: boolean | number;
 }
 
-export interface TableLayout {
+export interface SqlTableSchema {
   readonly name: string;
   readonly quoted: string;
   readonly columns: readonly TableColumn[];
@@ -22,18 +22,18 @@ export interface TableSnapshotDialect {
   /** Selects the statement that restores the counters of generated ids. */
   readonly saveCounters: string;
   /** Selects the rows as a JSON array. */
-  json(table: TableLayout): string;
+  json(table: SqlTableSchema): string;
   /** Selects the rows as a text from which `refill` restores them exactly. */
-  dump(table: TableLayout): string;
-  refill(tables: readonly { readonly table: TableLayout; readonly dump: string }[]): string[];
-  skipIds(tables: readonly TableLayout[], count: number): string[];
+  dump(table: SqlTableSchema): string;
+  refill(tables: readonly { readonly table: SqlTableSchema; readonly dump: string }[]): string[];
+  skipIds(tables: readonly SqlTableSchema[], count: number): string[];
 }
 
 const identifier = ({ name }: TableColumn): string => quoteIdentifier(name);
-const columnList = ({ columns }: TableLayout): string => columns.map(identifier).join();
+const columnList = ({ columns }: SqlTableSchema): string => columns.map(identifier).join();
 
 const sqliteCounters = 'sqlite_sequence';
-const sqliteRows = ({ name, quoted }: TableLayout): string =>
+const sqliteRows = ({ name, quoted }: SqlTableSchema): string =>
   name === sqliteCounters ? `${quoted} WHERE substr(name, 1, 9) <> 'holdfast_'` : quoted;
 
 const sqlite: TableSnapshotDialect = {
@@ -82,7 +82,7 @@ const sqlite: TableSnapshotDialect = {
 
 const sequences = "pg_sequences WHERE sequencename !~ '^holdfast_' AND schemaname !~ '^holdfast_'";
 const sequenceName = "format('%I.%I', schemaname, sequencename)";
-const postgresJson = ({ quoted }: TableLayout): string =>
+const postgresJson = ({ quoted }: SqlTableSchema): string =>
   `SELECT json_agg(whole_row)::text FROM ONLY ${quoted} whole_row`;
 
 /** Combines the statements into one, so that foreign keys are checked only after all have run. */

@@ -52,7 +52,7 @@ const isTimer = (entry: Entry): boolean =>
 const timerOf = ({ name, service }: Entry): string => `the job ${name} of ${service}`;
 
 /** Holdfast's jobs, events and transactions, as the services' tables show them. */
-export class PlatformBackgroundWork implements BackgroundWorkInspector {
+export class PlatformBackgroundWorkInspector implements BackgroundWorkInspector {
   readonly #databases: ReadonlyMap<string, Database<AnyTables>>;
   readonly #skip: (byMs: number) => void;
   readonly #queries = new Map<string, string>();

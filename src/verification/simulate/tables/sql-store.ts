@@ -2,8 +2,8 @@ import { CompiledQuery, sql } from 'kysely';
 import type { AnyTables, Database } from '../../../storage/database/index.ts';
 import { isPlatformTable } from '../points.ts';
 import {
+  type SqlTableSchema,
   type TableColumn,
-  type TableLayout,
   type TableSnapshotDialect,
   tableSnapshotDialects,
 } from './dialects.ts';
@@ -25,7 +25,7 @@ export class SnapshottableSqlStore implements SnapshottableStore {
   readonly #service: string;
   readonly #database: Database<AnyTables>;
   readonly #dialect: TableSnapshotDialect;
-  readonly #tables: readonly TableLayout[];
+  readonly #tables: readonly SqlTableSchema[];
 
   static async open(service: string, database: Database<AnyTables>): Promise<SnapshottableSqlStore> {
     const dialect = tableSnapshotDialects[database.status().system];
@@ -36,7 +36,7 @@ export class SnapshottableSqlStore implements SnapshottableStore {
     return new SnapshottableSqlStore(service, database, tables);
   }
 
-  private constructor(service: string, database: Database<AnyTables>, tables: readonly TableLayout[]) {
+  private constructor(service: string, database: Database<AnyTables>, tables: readonly SqlTableSchema[]) {
     this.#service = service;
     this.#database = database;
     this.#dialect = tableSnapshotDialects[database.status().system];

@@ -8,7 +8,7 @@ import type {
 } from '../../../foundation/host/index.ts';
 import type { DiskOperationSimulator } from './actions.ts';
 import { SimulatedDiskFile } from './file.ts';
-import type { FileNode } from './inode.ts';
+import type { FileInode } from './inode.ts';
 import type { SimulatedFileSystem } from './medium.ts';
 
 /** Implements `Disk` for one process on a simulated machine. */
@@ -77,7 +77,7 @@ export class SimulatedDisk implements Disk {
     });
   }
 
-  #lockOf(path: string, file: FileNode): DiskLock {
+  #lockOf(path: string, file: FileInode): DiskLock {
     const unlock = (): void => file.unlock();
     const release = (): DiskOutcome<void> => {
       unlock();

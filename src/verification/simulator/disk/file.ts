@@ -1,19 +1,19 @@
 import type { DiskFailure, DiskFile, DiskOutcome, Done } from '../../../foundation/host/index.ts';
 import { assert } from '../../../foundation/std/index.ts';
 import type { DiskOperationKind, DiskOperationSimulator } from './actions.ts';
-import type { FileNode } from './inode.ts';
+import type { FileInode } from './inode.ts';
 
 /** An open file. As on the real host, it closes after its last pending operation. */
 export class SimulatedDiskFile implements DiskFile {
   readonly #path: string;
-  readonly #node: FileNode;
+  readonly #node: FileInode;
   readonly #writeThrough: boolean;
   readonly #actions: DiskOperationSimulator;
   #inFlight = 0;
   #closed = false;
   #closing: (() => void) | undefined;
 
-  constructor(path: string, node: FileNode, writeThrough: boolean, actions: DiskOperationSimulator) {
+  constructor(path: string, node: FileInode, writeThrough: boolean, actions: DiskOperationSimulator) {
     this.#path = path;
     this.#node = node;
     this.#writeThrough = writeThrough;

@@ -29,7 +29,7 @@ export interface LockHolder {
  * write-through write drops some of them, as Linux does (Rebello et al., "Can Applications Recover from fsync
  * Failures?", 2020).
  */
-export class FileNode {
+export class FileInode {
   readonly kind = 'file';
   cached: FileContent;
   #durable: FileContent;
@@ -116,10 +116,10 @@ export class FileNode {
   }
 
   /** Returns a copy of the file that has only its durable contents. */
-  durableCopy(): FileNode {
+  durableCopy(): FileInode {
     const content = this.#durable.copy();
     for (const { edit, settled } of this.#pending) if (settled) apply(content, edit);
-    return new FileNode(content);
+    return new FileInode(content);
   }
 
   /** Takes the lock if it is free; otherwise returns the state of its holder. */
@@ -149,7 +149,7 @@ export class FileNode {
 }
 
 /** A directory: its entries as programs see them, and the entries that are durable. */
-export class DirectoryNode {
+export class DirectoryInode {
   readonly kind = 'directory';
   entries = new Map<string, Inode>();
   durable = new Map<string, Inode>();
@@ -159,15 +159,15 @@ export class DirectoryNode {
     for (const node of this.entries.values()) node.powerCut(prng);
   }
 
-  durableCopy(): DirectoryNode {
-    const copy = new DirectoryNode();
+  durableCopy(): DirectoryInode {
+    const copy = new DirectoryInode();
     for (const [name, node] of this.durable) copy.durable.set(name, node.durableCopy());
     copy.entries = new Map(copy.durable);
     return copy;
   }
 }
 
-export type Inode = FileNode | DirectoryNode;
+export type Inode = FileInode | DirectoryInode;
 
 function apply(content: FileContent, edit: Edit): void {
   if (edit.kind === 'write') content.write(edit.position, edit.bytes);

@@ -1,6 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import type { DiskLock, DiskOutcome } from '../../../foundation/host/index.ts';
-import { letters, open, outcomes, read, runs, write } from './testing/files.ts';
+import {
+  countOutcomesAcrossSeeds,
+  openTestDiskFile,
+  readTestDiskFile,
+  repeatedLetterBytes,
+  summarizeByteRuns,
+  writeTestDiskFile,
+} from './testing/files.ts';
 import { diskFixture } from './testing/stage.ts';
 
 describe('a lock', () => {
@@ -32,15 +39,15 @@ describe('a lock', () => {
   });
 
   it('a lock is held until the pending operations of a crashed holder complete', () => {
-    const seen = outcomes((at) => {
-      write(at, '/file', letters('-', 1), 'both');
-      const file = open(at, '/file');
+    const seen = countOutcomesAcrossSeeds((at) => {
+      writeTestDiskFile(at, '/file', repeatedLetterBytes('-', 1), 'both');
+      const file = openTestDiskFile(at, '/file');
       at.ok<DiskLock>((done) => at.host.disk.lock('/lock', done));
-      file.write(0, letters('a', 1), () => expect.unreachable());
+      file.write(0, repeatedLetterBytes('a', 1), () => expect.unreachable());
       at.host.crash('process');
       at.host.restart();
       at.ok<DiskLock>((done) => at.host.disk.lock('/lock', done));
-      return runs(read(at, '/file'));
+      return summarizeByteRuns(readTestDiskFile(at, '/file'));
     });
     expect([...seen.keys()]).toEqual(['a']);
   });

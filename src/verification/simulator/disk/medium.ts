@@ -1,7 +1,7 @@
 import type { DiskFailure, DiskOutcome } from '../../../foundation/host/index.ts';
 import type { Prng } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import { DirectoryNode, FileNode, type Inode } from './inode.ts';
+import { DirectoryInode, FileInode, type Inode } from './inode.ts';
 import { DirectoryChangeLog } from './names.ts';
 import { baseName, pathParts } from './path.ts';
 
@@ -9,26 +9,26 @@ import { baseName, pathParts } from './path.ts';
 export class DiskImage {
   /** The virtual time at which the copy was made. */
   readonly takenMs: number;
-  readonly #root: DirectoryNode;
+  readonly #root: DirectoryInode;
 
-  constructor(root: DirectoryNode, takenMs: number) {
+  constructor(root: DirectoryInode, takenMs: number) {
     this.#root = root.durableCopy();
     this.takenMs = takenMs;
   }
 
-  root(): DirectoryNode {
+  root(): DirectoryInode {
     return this.#root.durableCopy();
   }
 }
 
 /** The disk of one machine: a tree of files and folders. Its methods take effect at once and atomically. */
 export class SimulatedFileSystem {
-  #root = new DirectoryNode();
+  #root = new DirectoryInode();
   #names = new DirectoryChangeLog();
   /** When true, files cannot grow, holes cannot be filled and new entries cannot be created. */
   full = false;
   /** Unlinked files that may still be open. They keep their space until they are closed. */
-  readonly #nameless = new Set<FileNode>();
+  readonly #nameless = new Set<FileInode>();
   /** The virtual time at which a disk operation last failed because of a randomly injected fault. */
   failedUs = Number.NEGATIVE_INFINITY;
   /** Operations that have begun but not taken effect. A power cut applies some of them. */
@@ -41,7 +41,7 @@ export class SimulatedFileSystem {
       const node = directory.entries.get(name);
       if (node === undefined) {
         if (this.full) return failure('full', 'The disk is full.');
-        const made = new DirectoryNode();
+        const made = new DirectoryInode();
         this.#names.link(directory, name, made);
         directory = made;
       } else if (node.kind === 'directory') {
@@ -60,7 +60,7 @@ export class SimulatedFileSystem {
     return found.ok ? success([...found.value.entries.keys()]) : found;
   }
 
-  open(path: string, create: boolean): DiskOutcome<FileNode> {
+  open(path: string, create: boolean): DiskOutcome<FileInode> {
     const found = this.#parent(path);
     if (!found.ok) return found;
 
@@ -72,7 +72,7 @@ export class SimulatedFileSystem {
     if (!create || name === undefined) return failure('not-found', `There is no ${path}.`);
     if (this.full) return failure('full', 'The disk is full.');
 
-    const made = new FileNode();
+    const made = new FileInode();
     this.#names.link(found.value, name, made);
     return success(made);
   }
@@ -123,7 +123,7 @@ export class SimulatedFileSystem {
     return files.reduce((sum, file) => sum + file.cached.blocks, 0);
   }
 
-  directory(path: string): DiskOutcome<DirectoryNode> {
+  directory(path: string): DiskOutcome<DirectoryInode> {
     return this.#walk(pathParts(path), path);
   }
 
@@ -132,7 +132,7 @@ export class SimulatedFileSystem {
     return this.#names.mark;
   }
 
-  syncNames(directory: DirectoryNode, mark: number): void {
+  syncNames(directory: DirectoryInode, mark: number): void {
     this.#names.sync(directory, mark);
   }
 
@@ -171,7 +171,7 @@ export class SimulatedFileSystem {
 
   /** Replaces the disk's contents with an earlier copy or, without one, with nothing. */
   replace(image: DiskImage | undefined): void {
-    this.#root = image === undefined ? new DirectoryNode() : image.root();
+    this.#root = image === undefined ? new DirectoryInode() : image.root();
     this.#names = new DirectoryChangeLog();
     this.#nameless.clear();
     this.inFlight.clear();
@@ -186,11 +186,11 @@ export class SimulatedFileSystem {
     for (const file of this.#nameless) if (!file.isOpen) this.#nameless.delete(file);
   }
 
-  #parent(path: string): DiskOutcome<DirectoryNode> {
+  #parent(path: string): DiskOutcome<DirectoryInode> {
     return this.#walk(pathParts(path).slice(0, -1), path);
   }
 
-  #walk(parts: readonly string[], path: string): DiskOutcome<DirectoryNode> {
+  #walk(parts: readonly string[], path: string): DiskOutcome<DirectoryInode> {
     let directory = this.#root;
     for (const name of parts) {
       const node = directory.entries.get(name);
@@ -211,14 +211,14 @@ function inTheWay(node: Inode, old: Inode | undefined, to: string): DiskFailure 
   return old.entries.size === 0 ? undefined : { kind: 'exists', message: `${to} is not empty.` };
 }
 
-function isInside(directory: DirectoryNode, node: Inode): boolean {
+function isInside(directory: DirectoryInode, node: Inode): boolean {
   if (node.kind === 'file') return false;
   if (directory === node) return true;
   return [...node.entries.values()].some((child) => isInside(directory, child));
 }
 
-function filesUnder(directory: DirectoryNode, path: string): [string, FileNode][] {
-  return [...directory.entries].flatMap(([name, node]): [string, FileNode][] =>
+function filesUnder(directory: DirectoryInode, path: string): [string, FileInode][] {
+  return [...directory.entries].flatMap(([name, node]): [string, FileInode][] =>
     node.kind === 'file' ? [[`${path}/${name}`, node]] : filesUnder(node, `${path}/${name}`),
   );
 }

@@ -1,10 +1,10 @@
 import type { Prng } from '../../../foundation/std/index.ts';
-import type { DirectoryNode, Inode } from './inode.ts';
+import type { DirectoryInode, Inode } from './inode.ts';
 
 interface Rename {
-  readonly from: DirectoryNode;
+  readonly from: DirectoryInode;
   readonly fromName: string;
-  readonly to: DirectoryNode;
+  readonly to: DirectoryInode;
   readonly toName: string;
   readonly node: Inode;
 }
@@ -12,7 +12,7 @@ interface Rename {
 type NameChange =
   | {
       readonly kind: 'link' | 'unlink';
-      readonly directory: DirectoryNode;
+      readonly directory: DirectoryInode;
       readonly name: string;
       readonly node: Inode;
     }
@@ -32,12 +32,12 @@ export class DirectoryChangeLog {
     return this.#lastOrder;
   }
 
-  link(directory: DirectoryNode, name: string, node: Inode): void {
+  link(directory: DirectoryInode, name: string, node: Inode): void {
     directory.entries.set(name, node);
     this.#add({ kind: 'link', directory, name, node });
   }
 
-  unlink(directory: DirectoryNode, name: string, node: Inode): void {
+  unlink(directory: DirectoryInode, name: string, node: Inode): void {
     directory.entries.delete(name);
     this.#add({ kind: 'unlink', directory, name, node });
   }
@@ -48,7 +48,7 @@ export class DirectoryChangeLog {
     this.#add({ kind: 'rename', ...rename });
   }
 
-  sync(directory: DirectoryNode, mark: number): void {
+  sync(directory: DirectoryInode, mark: number): void {
     const kept: Numbered[] = [];
     for (const change of this.#pending) {
       if (change.order > mark || !touches(change, directory)) {
@@ -80,7 +80,7 @@ export class DirectoryChangeLog {
   }
 }
 
-function touches(change: NameChange, directory: DirectoryNode): boolean {
+function touches(change: NameChange, directory: DirectoryInode): boolean {
   return change.kind === 'rename'
     ? change.from === directory || change.to === directory
     : change.directory === directory;
@@ -101,6 +101,6 @@ function apply(change: NameChange): void {
  * Removes the name only if it still refers to that file, in memory or on the medium, so that a later file of
  * that name survives.
  */
-function forget(directory: DirectoryNode, name: string, node: Inode): void {
+function forget(directory: DirectoryInode, name: string, node: Inode): void {
   if (directory.durable.get(name) === node) directory.durable.delete(name);
 }

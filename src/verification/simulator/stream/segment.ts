@@ -27,7 +27,7 @@ export interface TcpSegment {
 
 export const emptyBytes = new Uint8Array(0);
 
-export function describeSegment(segment: TcpSegment): string {
+export function describeTcpSegment(segment: TcpSegment): string {
   const { kind, connection, position, bytes, acknowledged } = segment;
   if (kind === 'data') {
     const end = segment.end ? ' end' : '';

@@ -9,7 +9,7 @@ import { limits } from '../limits.ts';
 import type { PacketEndpoint, PacketNetwork } from '../packets.ts';
 import type { ScheduledEventOwner, VirtualTimeline } from '../timeline.ts';
 import { TcpEndpoint } from './endpoint.ts';
-import { describeSegment, emptyBytes, type TcpSegment } from './segment.ts';
+import { describeTcpSegment, emptyBytes, type TcpSegment } from './segment.ts';
 import type { ScheduleProcessCallback, TcpEndpointDependencies } from './wire.ts';
 
 /** A machine on the simulated network, as other machines see it. */
@@ -190,7 +190,7 @@ export class TcpStack {
   }
 
   #transmit(to: NetworkNode, segment: TcpSegment): void {
-    this.#internet.packets.send(this.#node, to, describeSegment(segment), () => {
+    this.#internet.packets.send(this.#node, to, describeTcpSegment(segment), () => {
       if (to.powered) to.stack.receive(segment, this.#node);
     });
   }

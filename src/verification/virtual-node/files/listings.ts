@@ -2,11 +2,11 @@ import fs from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { callbackify } from 'node:util';
-import type { AnyFunction, PatchSet } from '../patch.ts';
-import { runInThread, type VirtualProcess } from '../process.ts';
+import type { AnyFunction, MonkeyPatchSet } from '../patch.ts';
+import { runInVirtualThread, type VirtualProcess } from '../process.ts';
 
 /** Lets a program use `glob` and `opendir`, as loaders of routes and entities do. */
-export function patchDirectoryListings(patches: PatchSet): void {
+export function patchDirectoryListings(patches: MonkeyPatchSet): void {
   const replace = (target: object, name: string, make: (process: VirtualProcess) => AnyFunction): void =>
     patches.replace(target, name, (process, original) =>
       process.options.machine ? make(process) : original,
@@ -38,7 +38,7 @@ export function patchDirectoryListings(patches: PatchSet): void {
 function glob(pattern: string, options: { readonly cwd?: string | URL } = {}): unknown[] {
   const { cwd: given = '.' } = options;
   const cwd = resolve(process.cwd(), given instanceof URL ? fileURLToPath(given) : given);
-  return runInThread(undefined, () => fs.globSync(pattern, { ...options, cwd }));
+  return runInVirtualThread(undefined, () => fs.globSync(pattern, { ...options, cwd }));
 }
 
 /** What `opendir` returns, built on `readdir`. */

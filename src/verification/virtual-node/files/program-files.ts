@@ -3,8 +3,8 @@ import fs from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { throwSimulationEscape } from '../escapes.ts';
-import type { AnyFunction, PatchSet } from '../patch.ts';
-import { type ProgramSandbox, runInThread, type VirtualProcess } from '../process.ts';
+import type { AnyFunction, MonkeyPatchSet } from '../patch.ts';
+import { type ProgramSandbox, runInVirtualThread, type VirtualProcess } from '../process.ts';
 import { createFileHandle } from './file-handle.ts';
 import { FileSystemOverlay } from './overlay.ts';
 
@@ -35,7 +35,7 @@ const openFiles = new WeakMap<VirtualProcess, Set<number>>();
  * Lets a program read the real files, and sends what it writes to its scratch folder. An asynchronous call
  * is carried out at once, and its result is delivered as a scheduled event.
  */
-export function patchProgramFiles(patches: PatchSet): void {
+export function patchFsWithOverlay(patches: MonkeyPatchSet): void {
   const replace = (target: object, name: string, make: (process: VirtualProcess) => AnyFunction): void =>
     patches.replace(target, name, (process, original) =>
       process.options.machine ? make(process) : original,
@@ -44,7 +44,7 @@ export function patchProgramFiles(patches: PatchSet): void {
   for (const [uses, names] of functions) {
     for (const name of names.split(' ')) {
       const now = (process: VirtualProcess, args: unknown[]): unknown =>
-        runInThread(undefined, () => carryOut(process, name, uses, args));
+        runInVirtualThread(undefined, () => carryOut(process, name, uses, args));
       const later = (process: VirtualProcess, args: unknown[]): Promise<unknown> =>
         process.deliver(new Promise((done) => done(now(process, args))));
 

@@ -4,7 +4,7 @@ import { basename } from 'node:path';
 import { SimulationEscapeError, throwSimulationEscape } from '../escapes.ts';
 import { limits } from '../limits.ts';
 import type { AnyFunction } from '../patch.ts';
-import { currentProcess, runInThread, type VirtualProcess } from '../process.ts';
+import { currentVirtualProcess, runInVirtualThread, type VirtualProcess } from '../process.ts';
 import { getOrCompute } from './compile.ts';
 import { shallowCopy } from './scope.ts';
 
@@ -54,14 +54,14 @@ export function loadAddon(process: VirtualProcess, file: string): unknown {
 function scheduled(native: AnyFunction, file: string): AnyFunction {
   const results = new Map<string, unknown>();
   const compute = (args: unknown[], work: () => unknown): unknown => {
-    if (!passwordHashes.test(file)) return runInThread(undefined, work);
+    if (!passwordHashes.test(file)) return runInVirtualThread(undefined, work);
     if (results.size >= limits.passwordHashesMax) results.clear();
     return getOrCompute(results, JSON.stringify(args), work);
   };
 
   return new Proxy(native, {
     apply(_, self, args) {
-      const process = currentProcess();
+      const process = currentVirtualProcess();
       if (process === undefined) return native.apply(self, args);
 
       const callback = args.at(-1);

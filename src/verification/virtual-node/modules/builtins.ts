@@ -3,7 +3,7 @@ import { EventEmitter } from 'node:events';
 import { Writable } from 'node:stream';
 import { types } from 'node:util';
 import { throwSimulationEscape } from '../escapes.ts';
-import { runInThread, type VirtualThread } from '../process.ts';
+import { runInVirtualThread, type VirtualThread } from '../process.ts';
 import { shallowCopy } from './scope.ts';
 
 function SlowBuffer(size: number): Buffer {
@@ -62,7 +62,7 @@ export class BuiltinModules {
   }
 
   #copy(name: string): unknown {
-    const real = runInThread(undefined, () => globalThis.process.getBuiltinModule(`node:${name}`));
+    const real = runInVirtualThread(undefined, () => globalThis.process.getBuiltinModule(`node:${name}`));
     const { process } = this.#thread;
     if (typeof real !== 'object' || name === 'cluster') return real;
     if (process.options.machine === undefined) return shallowCopy(real);

@@ -1,13 +1,13 @@
 import { dirname } from 'node:path';
 import { compileFunction } from 'node:vm';
 import type { AnyFunction } from '../patch.ts';
-import { runInThread } from '../process.ts';
+import { runInVirtualThread } from '../process.ts';
 import { perThreadGlobalNames } from './scope.ts';
 import {
-  type ModuleRequest,
+  type ModuleImportRequest,
   moduleSyntaxReplacements,
-  readModuleSource,
-  readScriptSource,
+  rewriteCjsSource,
+  rewriteEsModuleSource,
 } from './source.ts';
 import { type ModuleId, readJavaScript, resolveImport } from './toolchain.ts';
 
@@ -22,7 +22,7 @@ export interface CompiledScript {
 
 export interface CompiledModule {
   readonly format: 'module';
-  readonly requests: readonly (ModuleRequest & { readonly id: ModuleId })[];
+  readonly requests: readonly (ModuleImportRequest & { readonly id: ModuleId })[];
   readonly hasTopLevelAwait: boolean;
   /**
    * Takes the per-thread globals, the module loaders, the imports and `import.meta`. Returns a generator,
@@ -44,7 +44,7 @@ const resolvedImports = new Map<string, ModuleId>();
 
 /** Computes a value once, outside the simulation. */
 export function getOrCompute<T>(cache: Map<string, T>, key: string, compute: () => T): T {
-  if (!cache.has(key)) cache.set(key, runInThread(undefined, compute));
+  if (!cache.has(key)) cache.set(key, runInVirtualThread(undefined, compute));
   return cache.get(key) as T;
 }
 
@@ -71,13 +71,13 @@ function compileFile(file: string): Compiled {
 
 export function compileScript(filename: string, code: string): CompiledScript {
   const head = 'return (function (exports, require, module, __filename, __dirname) {';
-  const text = `${head}\n${readScriptSource(filename, code)}\n})`;
+  const text = `${head}\n${rewriteCjsSource(filename, code)}\n})`;
   const instantiate = compileFunction(text, parameters, { filename, lineOffset: -1 }) as AnyFunction;
   return { format: 'commonjs', instantiate };
 }
 
 function compileModule(filename: string, code: string): CompiledModule {
-  const { body, exports, hasTopLevelAwait, ...source } = readModuleSource(filename, code);
+  const { body, exports, hasTopLevelAwait, ...source } = rewriteEsModuleSource(filename, code);
   const requests = source.requests.map((each) => ({
     ...each,
     id: resolveImportCached(each.specifier, filename),

@@ -48,7 +48,7 @@ export function createModuleNamespace(getters: Iterable<readonly [string, Getter
  * The ES modules of one thread. A module's functions are hoisted before its body runs, as import cycles
  * require.
  */
-export class EsModules {
+export class EsModuleLoader {
   mainFile: string | undefined;
   readonly #host: EsModuleHost;
   readonly #instances = new Map<ModuleId, Instance>();

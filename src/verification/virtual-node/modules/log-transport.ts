@@ -1,12 +1,12 @@
 import { EventEmitter } from 'node:events';
-import { currentProcess } from '../process.ts';
+import { currentVirtualProcess } from '../process.ts';
 
 /**
  * Replaces thread-stream, through which pino feeds its transports. thread-stream needs a real thread, and a
  * transport may ship logs to an external system. The log lines go to the output of the simulated process
  * instead.
  */
-export class LogTransport extends EventEmitter {
+export class PinoTransportStub extends EventEmitter {
   readonly ready = true;
   readonly writable = true;
   closed = false;
@@ -17,7 +17,7 @@ export class LogTransport extends EventEmitter {
   }
 
   write(text: string): boolean {
-    currentProcess()?.options.onOutput?.(text);
+    currentVirtualProcess()?.options.onOutput?.(text);
     return true;
   }
 

@@ -5,16 +5,16 @@ import { fileURLToPath } from 'node:url';
 import { must } from '../../../foundation/std/index.ts';
 import { holdfastSourceFolderUrl } from '../escapes.ts';
 import { withPerProcessUndiciDispatcher } from '../http-clients.ts';
-import { currentThread, runInThread } from '../process.ts';
+import { currentVirtualThread, runInVirtualThread } from '../process.ts';
 import { loadAddon } from './addons.ts';
 import { BuiltinModules } from './builtins.ts';
 import { CjsModuleLoader } from './commonjs.ts';
 import { type CompiledModule, compileModuleFile, resolveImportCached } from './compile.ts';
-import { createModuleNamespace, EsModules, type ModuleNamespace, moduleUrlOf } from './es-modules.ts';
-import { LogTransport } from './log-transport.ts';
+import { createModuleNamespace, EsModuleLoader, type ModuleNamespace, moduleUrlOf } from './es-modules.ts';
+import { PinoTransportStub } from './log-transport.ts';
 import { createModuleScope } from './scope.ts';
 import { moduleSyntaxReplacements } from './source.ts';
-import { useSourceMaps } from './source-maps.ts';
+import { installSourceMapStackFormatter } from './source-maps.ts';
 import type { ModuleId } from './toolchain.ts';
 
 const platformFolder = fileURLToPath(holdfastSourceFolderUrl);
@@ -36,10 +36,10 @@ const singletons = new Map<ModuleId, ModuleNamespace>();
  * threads.
  */
 export class ThreadModuleLoader {
-  readonly #thread = must(currentThread(), 'a simulated thread');
+  readonly #thread = must(currentVirtualThread(), 'a simulated thread');
   readonly #builtins: BuiltinModules;
   readonly #scripts: CjsModuleLoader;
-  readonly #modules: EsModules;
+  readonly #modules: EsModuleLoader;
   readonly #scope: unknown[];
   readonly #foreign = new Map<ModuleId, ModuleNamespace>();
   readonly #entries = new Set<ModuleId>();
@@ -55,7 +55,7 @@ export class ThreadModuleLoader {
       builtin: (id) => this.#builtins.get(id),
       foreignExports: (file) => this.#foreignExports(file),
     });
-    this.#modules = new EsModules({
+    this.#modules = new EsModuleLoader({
       argumentsFor,
       compiled: (id) => this.#ownModule(id),
       foreignNamespace: (id) => this.#foreignNamespace(id),
@@ -80,7 +80,7 @@ export class ThreadModuleLoader {
    */
   async load(url: string, { isMain = false } = {}): Promise<ModuleNamespace> {
     const file = realpathSync(fileURLToPath(url));
-    useSourceMaps();
+    installSourceMapStackFormatter();
     this.#entries.add(file);
     if (isMain) this.#modules.mainFile = file;
     return this.#import(file);
@@ -106,7 +106,7 @@ export class ThreadModuleLoader {
 
       // Import the module outside any simulated process, so that its top-level work is not attributed to the
       // first process that imports it.
-      const loading = runInThread(undefined, () => import(moduleUrlOf(id)));
+      const loading = runInVirtualThread(undefined, () => import(moduleUrlOf(id)));
       this.#thread.process.universe.scheduler.hold(loading.catch(() => {}));
       const namespace = withPerProcessUndiciDispatcher(await loading);
       singletons.set(id, id.startsWith(platformFolder) ? withAdaptedServices(namespace) : namespace);
@@ -146,10 +146,12 @@ export class ThreadModuleLoader {
 
   #foreignExports(file: string): { readonly exports: unknown } | undefined {
     if (file.endsWith('.node')) return { exports: loadAddon(this.#thread.process, file) };
-    if (threadStream.test(file)) return { exports: LogTransport };
+    if (threadStream.test(file)) return { exports: PinoTransportStub };
     if (this.#isSingleton(file)) {
       return {
-        exports: withPerProcessUndiciDispatcher(runInThread(undefined, () => createRequire(file)(file))),
+        exports: withPerProcessUndiciDispatcher(
+          runInVirtualThread(undefined, () => createRequire(file)(file)),
+        ),
       };
     }
     if (this.#ownModule(file) === undefined) return undefined;
@@ -189,7 +191,7 @@ function withAdaptedServices(namespace: ModuleNamespace): ModuleNamespace {
   if (typeof runService !== 'function') return namespace;
 
   const adapted = (definition: unknown, ...rest: unknown[]): unknown =>
-    runService(currentThread()?.process.universe.adaptService(definition) ?? definition, ...rest);
+    runService(currentVirtualThread()?.process.universe.adaptService(definition) ?? definition, ...rest);
   return createModuleNamespace(
     Object.keys(namespace).map((name) => [name, () => (name === 'runService' ? adapted : namespace[name])]),
   );

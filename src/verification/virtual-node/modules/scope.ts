@@ -1,4 +1,4 @@
-import { currentThread, type VirtualThread } from '../process.ts';
+import { currentVirtualThread, type VirtualThread } from '../process.ts';
 
 /** The global names that each thread has its own value for. */
 export const perThreadGlobalNames = ['globalThis', 'global', 'Reflect', 'process', 'console'] as const;
@@ -60,7 +60,7 @@ function redirect(key: PropertyKey): void {
   redirected.add(key);
 
   let real: unknown = Reflect.get(globalThis, key);
-  const ownGlobals = (): object | undefined => assigned.get(currentThread() as VirtualThread);
+  const ownGlobals = (): object | undefined => assigned.get(currentVirtualThread() as VirtualThread);
   Reflect.defineProperty(globalThis, key, {
     configurable: true,
     get() {

@@ -10,12 +10,12 @@ const maps = new Map<string, SourceMap>();
 /**
  * If `code` contains an inline source map, makes later stack traces report the file's original source lines.
  */
-export function mapStackFrames(file: string, code: string): void {
+export function registerInlineSourceMap(file: string, code: string): void {
   const encoded = inlineMap.exec(code)?.[1];
   if (encoded === undefined) return;
 
   maps.set(file, new SourceMap(JSON.parse(Buffer.from(encoded, 'base64').toString())));
-  useSourceMaps();
+  installSourceMapStackFormatter();
 }
 
 const formatStack = Error.prepareStackTrace;
@@ -24,7 +24,7 @@ const formatStack = Error.prepareStackTrace;
  * Call this for each seed's run, because the end of a run restores the stack trace formatter that was
  * installed at its start.
  */
-export function useSourceMaps(): void {
+export function installSourceMapStackFormatter(): void {
   if (maps.size > 0 && Error.prepareStackTrace === formatStack) Error.prepareStackTrace = formatMappedStack;
 }
 

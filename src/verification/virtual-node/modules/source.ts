@@ -5,12 +5,12 @@ import { namesDeclaredBy } from '../../../foundation/typescript/index.ts';
 interface ModuleSource {
   readonly body: string;
   readonly hasTopLevelAwait: boolean;
-  readonly requests: ModuleRequest[];
+  readonly requests: ModuleImportRequest[];
   /** Maps each exported name to its local name. */
   readonly exports: [exported: string, local: string][];
 }
 
-export interface ModuleRequest {
+export interface ModuleImportRequest {
   readonly specifier: string;
   /** Pairs of local and imported names. An imported name of `*` means a namespace import. */
   readonly imports: [local: string, imported: string][];
@@ -40,13 +40,13 @@ const nameOf = (node: Identifier | Literal): string => ('name' in node ? node.na
 const mayImport = /^(?![ \t]*(?:\*|\/\/|\/\*\*)).*\bimport\s*\(/m;
 
 /** Returns a CommonJS file with its `import()` calls redirected. */
-export function readScriptSource(file: string, code: string): string {
+export function rewriteCjsSource(file: string, code: string): string {
   return applyEdits(code, mayImport.test(code) ? scan(file, code, 'commonjs').edits : []);
 }
 
-export function readModuleSource(file: string, code: string): ModuleSource {
+export function rewriteEsModuleSource(file: string, code: string): ModuleSource {
   const { program, edits, hasTopLevelAwait } = scan(file, code, 'module');
-  const requests: ModuleRequest[] = [];
+  const requests: ModuleImportRequest[] = [];
   const exports: [string, string][] = [];
 
   for (const node of program.body) {
@@ -137,7 +137,7 @@ function applyEdits(code: string, edits: readonly Edit[]): string {
   return (result + code.slice(offset)).replace(/^#!/, '//');
 }
 
-function requestOf(node: AnyNode): ModuleRequest {
+function requestOf(node: AnyNode): ModuleImportRequest {
   const { source } = node as Extract<AnyNode, { type: 'ImportDeclaration' }>;
   const request = {
     specifier: String(source.value),

@@ -4,12 +4,12 @@ import { dirname, extname, join } from 'node:path';
 import {
   enableTypeScript,
   isSourceFile,
-  loadThroughHooks,
+  loadThroughModuleHooks,
   resolveSourceFile,
-  resolveThroughHooks,
+  resolveThroughModuleHooks,
   stripTypes,
 } from '../../../foundation/typescript/index.ts';
-import { mapStackFrames } from './source-maps.ts';
+import { registerInlineSourceMap } from './source-maps.ts';
 
 // The one place that decides which file a specifier means, and which JavaScript a file holds. It does both
 // as a real process does, with Holdfast's loader and the user's own. Its callers cache the results.
@@ -25,7 +25,7 @@ export interface RequireParentModule {
 
 export function resolveImport(specifier: string, parentFile: string): ModuleId {
   enableTypeScript();
-  return resolveThroughHooks(specifier, parentFile);
+  return resolveThroughModuleHooks(specifier, parentFile);
 }
 
 export function resolveRequire(
@@ -56,11 +56,11 @@ export function readJavaScript(file: string): JavaScriptSource {
   if (!isSourceFile(file)) return { code: readText(file), format: declaredFormat(file) };
 
   enableTypeScript();
-  const { code, format } = loadThroughHooks(file);
+  const { code, format } = loadThroughModuleHooks(file);
   const isLeftToNode = format.endsWith('-typescript');
   if (isLeftToNode) return { code: stripTypes(code), format: declaredFormat(file) };
 
-  mapStackFrames(file, code);
+  registerInlineSourceMap(file, code);
   return { code, format };
 }
 

@@ -2,7 +2,7 @@ import { defineService } from '../../../application/service/index.ts';
 import { simulate } from '../../../operations/scenario/index.ts';
 
 /** Runs `handler` in a route of a simulated service for each seed, and returns what it responded. */
-export async function runInSimulatedRoute(handler, options = {}) {
+export async function runHandlerInSimulatedService(handler, options = {}) {
   const seen = [];
   const http = (app, context) => void app.get('/', async () => ({ value: await handler(context) }));
   await simulate({

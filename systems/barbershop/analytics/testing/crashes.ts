@@ -8,7 +8,7 @@ import { DemoClient, type DemoUser } from '../../demo/guest.ts';
 import type { BarbershopUnderTest } from '../../testing/barbershop.ts';
 import { type AnalyticsTestWorkload, confidentialStrings } from './workload.ts';
 
-export async function newAdmin(shop: BarbershopUnderTest, username: string): Promise<DemoClient> {
+export async function signUpTestAdmin(shop: BarbershopUnderTest, username: string): Promise<DemoClient> {
   const person: DemoUser = {
     username,
     password: 'secret',

@@ -1,5 +1,5 @@
 import type { BarberMetrics } from '../../contracts/analytics.ts';
-import type { RowBatch } from '../wire.ts';
+import type { EtlRowBatch } from '../wire.ts';
 
 type Range = { readonly from?: string; readonly to?: string };
 
@@ -7,7 +7,7 @@ const dayOf = (atMs: number): string => new Date(atMs).toISOString().slice(0, 10
 
 /** Computes a barber's statistics from a test's own record of facts, without SQL. Rows must be unique. */
 export function expectedBarberMetrics(
-  facts: Omit<RowBatch, 'barbers'>,
+  facts: Omit<EtlRowBatch, 'barbers'>,
   barberId: number,
   range: Range = {},
 ): BarberMetrics {

@@ -5,7 +5,7 @@ import type { ExportedRows } from '../wire.ts';
 export const messagesPerChat = 40;
 const dayMs = 86_400_000;
 
-export interface SeededChat {
+export interface SampleChatWithMessages {
   readonly chat: ExportedRows['chats'];
   readonly messages: readonly ExportedRows['messages'][];
 }
@@ -17,7 +17,7 @@ export function* generateSampleChats(
   firstId: number,
   count: number,
   barberIds: readonly number[],
-): Generator<SeededChat> {
+): Generator<SampleChatWithMessages> {
   for (let id = firstId; id < firstId + count; id++) {
     const prng = new Prng(id);
     const customerId = 1_000_000 + prng.below(100_000);
@@ -33,7 +33,7 @@ export function* generateSampleChats(
 }
 
 /** Writes chats into chat's SQLite file without events, as the release before events did. */
-export function seedChats(file: string, chats: Iterable<SeededChat>): void {
+export function seedChats(file: string, chats: Iterable<SampleChatWithMessages>): void {
   using database = new DatabaseSync(file, { timeout: 10_000 });
   const addChat = database.prepare(
     `INSERT INTO chats (id, customer_id, employee_id, last_at_ms, identifier, last_seq)

@@ -2,8 +2,8 @@ import { HoldfastError, must, Prng } from 'holdfast/std';
 import type { AppointmentState } from '../../booking/states.ts';
 import { DemoClient } from '../../demo/guest.ts';
 import { retryTransient } from '../../demo/persist.ts';
-import { allDayHours, bookingDate } from '../../testing/booking.ts';
-import { type ExportedRows, emptyBatch } from '../wire.ts';
+import { allDayWorkingHours, bookingDate } from '../../testing/booking.ts';
+import { type ExportedRows, emptyEtlRowBatch } from '../wire.ts';
 import { expectedBarberMetrics } from './ledger.ts';
 
 /** Neither string may appear in the warehouse. */
@@ -20,7 +20,7 @@ type Stored = { seq: number; user_id: number; at: string; text: string };
 
 /** A random workload that records what it does. Each step tolerates lost responses. */
 export class AnalyticsTestWorkload {
-  readonly facts = emptyBatch();
+  readonly facts = emptyEtlRowBatch();
   readonly barbers: DemoClient[] = [];
   readonly #customers: DemoClient[] = [];
   readonly #ratings = new Map<number, string>();
@@ -44,7 +44,7 @@ export class AnalyticsTestWorkload {
   async hire(): Promise<void> {
     const barber = await this.#signUp('employee', 'Bar');
     await barber.send('PUT', '/booking/hours', {
-      ...allDayHours,
+      ...allDayWorkingHours,
       slot_minutes: 1,
       price: 10.1 + this.barbers.length,
     });

@@ -1,6 +1,6 @@
 export type UserType = 'customer' | 'employee' | 'admin';
 
-export interface Registration {
+export interface SignUpDetails {
   readonly username: string;
   readonly password: string;
   readonly firstName: string;
@@ -18,7 +18,7 @@ export function normalizeUnicode(text: string): string {
  * compatibility forms (such as full-width letters) do not count. Keys are stored, so a change needs a
  * migration that clears them.
  */
-export function usernameKey(username: string): string {
+export function canonicalUsername(username: string): string {
   const visible = username.replace(/\p{Default_Ignorable_Code_Point}/gu, '').normalize('NFKC');
   // The round trip through upper case folds ß and final sigma. Turkish İ leaves a combining dot behind.
   const folded = visible.toLowerCase().toUpperCase().toLowerCase().replaceAll('i\u0307', 'i');

@@ -2,7 +2,7 @@ import type { TestPlace } from 'holdfast/database/testing';
 import { nodeHost } from 'holdfast/host/node';
 import { type RunningService, startService } from 'holdfast/service';
 import { createLogger } from 'holdfast/telemetry';
-import { readEnvironment } from '../environment.ts';
+import { readAuthenEnvironment } from '../environment.ts';
 import { authenService } from '../service.ts';
 
 export const clusterKey = 'test-key-test-key-test-key-test-key';
@@ -34,7 +34,7 @@ export class AuthenInstances {
     const logged: string[] = [];
     const variables = { HOLDFAST_REGISTRY: 'none', CLUSTER_KEY: clusterKey, ...place.env, ...env };
     const start = () =>
-      startService(authenService(readEnvironment(variables)), {
+      startService(authenService(readAuthenEnvironment(variables)), {
         host: nodeHost({ faultsAllowed: false }),
         env: variables,
         log: createLogger({

@@ -13,7 +13,7 @@ const taken = { username: ['A user with this username already exists.'] };
 const oldSpellings = ['Olga', 'olga', 'olga '];
 
 /** Checks that the spellings of a username are one account, on a database that began at schema version 3. */
-export function usernameAcceptance(name: string, newPlace: () => Promise<TestPlace>): void {
+export function usernameNormalizationAcceptance(name: string, newPlace: () => Promise<TestPlace>): void {
   const host = nodeHost({ faultsAllowed: false });
   const { random } = host;
   let authen: AuthenInstances;

@@ -4,7 +4,7 @@ import { limits } from '../limits.ts';
  * The rate limit of one connection. Frames over the limit are refused but still counted, so a client that
  * keeps flooding is disconnected.
  */
-export class FrameRateLimiter {
+export class WebSocketMessageRateLimiter {
   /** The number of frames that the rate limit still allows. Frames are refused while it is negative. */
   #left: number = limits.framesBurst;
   #atMs: number;

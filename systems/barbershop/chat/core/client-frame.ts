@@ -2,7 +2,7 @@ import { jsonOrUndefined } from 'holdfast/std';
 import { limits } from '../limits.ts';
 
 /** A frame from a client, such as `{"type":"chat_message","message":"Hello","id":"any"}`. */
-export type ClientFrame =
+export type ChatClientFrame =
   | { readonly type: 'message'; readonly text: string; readonly id: string | undefined }
   /**
    * Only clients that have asked for live events (presence, typing and read marks) send `{"type":"typing"}`
@@ -13,7 +13,11 @@ export type ClientFrame =
   /** An invalid frame. `id` identifies the refused message. */
   | { readonly type: 'wrong'; readonly why: string; readonly id?: string | undefined };
 
-export function readClientFrame(bytes: Uint8Array, isBinary: boolean, isLive: boolean): ClientFrame {
+export function parseChatClientFrame(
+  bytes: Uint8Array,
+  isBinary: boolean,
+  isLive: boolean,
+): ChatClientFrame {
   if (isBinary) return wrong('Frames must be text.');
   const frame = jsonOrUndefined(decoder.decode(bytes));
   if (bytes.length > limits.frameBytesMax) {
@@ -34,7 +38,7 @@ type Fields = Readonly<Record<string, unknown>>;
 
 const decoder = new TextDecoder();
 
-function messageIn(fields: Fields): ClientFrame {
+function messageIn(fields: Fields): ChatClientFrame {
   const { message } = fields;
   const id = idIn(fields);
   if (typeof message !== 'string' || !isStorable(message)) return wrong('The message must be a text.', id);
@@ -52,7 +56,7 @@ function idIn(frame: unknown): string | undefined {
   return isId && isStorable(id) ? id : undefined;
 }
 
-function readIn({ seq }: Fields): ClientFrame {
+function readIn({ seq }: Fields): ChatClientFrame {
   const isSeq = Number.isInteger(seq) && Number(seq) >= 0 && Number(seq) <= limits.seqMax;
   return isSeq ? { type: 'read', seq: Number(seq) } : wrong('The seq must be that of a message.');
 }
@@ -60,4 +64,4 @@ function readIn({ seq }: Fields): ClientFrame {
 /** Databases cannot store a lone surrogate or NUL as text. */
 const isStorable = (text: string): boolean => text.isWellFormed() && !text.includes('\0');
 
-const wrong = (why: string, id?: string): ClientFrame => ({ type: 'wrong', why, id });
+const wrong = (why: string, id?: string): ChatClientFrame => ({ type: 'wrong', why, id });

@@ -6,7 +6,7 @@ import { freePort } from 'holdfast/service/testing';
 import { createLogger } from 'holdfast/telemetry';
 import { AuthenInstances, clusterKey, type SignedInTestUser } from '../../authen/testing/instances.ts';
 import { RecordingChatClient } from '../../load/chatter.ts';
-import { readEnvironment } from '../environment.ts';
+import { readChatEnvironment } from '../environment.ts';
 import { chatService } from '../service.ts';
 
 export interface ChatResponse {
@@ -59,7 +59,7 @@ export class ChatInstances {
         ...env,
       };
       const host = nodeHost({ faultsAllowed: false });
-      return startService(chatService(readEnvironment(variables)), {
+      return startService(chatService(readChatEnvironment(variables)), {
         host,
         env: variables,
         log,

@@ -17,7 +17,7 @@ const days = {
   sun: 'Sunday',
 };
 
-export function WorkingHours({ barberId }: { readonly barberId: number }) {
+export function WorkingHoursForm({ barberId }: { readonly barberId: number }) {
   const loaded = useAsyncValue(
     useCallback(() => bookingApi.hours({ employee_id: `${barberId}` }), [barberId]),
   );

@@ -1,8 +1,8 @@
 import type { ReactNode } from 'react';
 import type { Barber } from '../../contracts/authen.ts';
-import { EmptyStateNotice, LoadFailure } from '../notice.tsx';
+import { EmptyStateNotice, LoadFailureNotice } from '../notice.tsx';
 import { anonymousAuthenApi } from '../session/clients.ts';
-import { type LoadState, useAsyncValue } from '../use-loaded.ts';
+import { type AsyncValueState, useAsyncValue } from '../use-loaded.ts';
 import { StarRating } from './stars.tsx';
 
 /** Lists the barbers, best rated first. It needs no sign-in. */
@@ -22,7 +22,7 @@ export function BarberRatings() {
 }
 
 interface BarberListProps {
-  readonly barbers: LoadState<readonly Barber[]>;
+  readonly barbers: AsyncValueState<readonly Barber[]>;
   /** Renders the actions for a barber. */
   readonly actions?: (barber: Barber) => ReactNode;
 }
@@ -30,7 +30,9 @@ interface BarberListProps {
 export function BarberList({ barbers: { value, hasFailed, reload }, actions }: BarberListProps) {
   if (value === undefined) {
     if (!hasFailed) return <EmptyStateNotice waits>Looking who is in …</EmptyStateNotice>;
-    return <LoadFailure retry={reload}>The list of barbers cannot be loaded right now.</LoadFailure>;
+    return (
+      <LoadFailureNotice retry={reload}>The list of barbers cannot be loaded right now.</LoadFailureNotice>
+    );
   }
   if (value.length === 0) return <EmptyStateNotice>No barber has signed up yet.</EmptyStateNotice>;
   return (

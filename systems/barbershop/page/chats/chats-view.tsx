@@ -1,5 +1,5 @@
 import { Link } from '../link.tsx';
-import { EmptyStateNotice, LoadFailure } from '../notice.tsx';
+import { EmptyStateNotice, LoadFailureNotice } from '../notice.tsx';
 import type { Session } from '../session/session.ts';
 import { useStore } from '../store.ts';
 import { PageHeading } from '../title.tsx';
@@ -27,11 +27,11 @@ export function ChatsView({ session, identifier }: ChatsViewProps) {
           <EmptyStateNotice waits>Looking for your chats …</EmptyStateNotice>
         )}
         {hasFailed && (
-          <LoadFailure retry={refreshChats}>
+          <LoadFailureNotice retry={refreshChats}>
             {known === undefined
               ? 'Your chats cannot be loaded right now.'
               : 'This list may be out of date: the barbershop does not respond.'}
-          </LoadFailure>
+          </LoadFailureNotice>
         )}
       </section>
       {open !== undefined && <ConversationView key={open.id} chat={open} session={session} />}

@@ -10,7 +10,13 @@ import {
   type UnsentMessage,
   unsentMessagesOf,
 } from './outbox.ts';
-import { type Chat, type ChatServerFrame, type Message, parseMessageFrame, shortName } from './wire.ts';
+import {
+  type Chat,
+  type ChatServerFrame,
+  firstNameWithLastInitial,
+  type Message,
+  parseMessageFrame,
+} from './wire.ts';
 
 export interface ConversationState {
   /** The loaded messages in order, without gaps. */
@@ -53,8 +59,9 @@ export class Conversation {
   constructor(chat: Chat) {
     this.#chat = chat;
     const { firstName = '', lastName = '' } = sessionStore.value ?? {};
-    this.#names = [shortName(firstName, lastName)];
-    if (chat.with !== null) this.#names.push(shortName(chat.with.first_name, chat.with.last_name));
+    this.#names = [firstNameWithLastInitial(firstName, lastName)];
+    if (chat.with !== null)
+      this.#names.push(firstNameWithLastInitial(chat.with.first_name, chat.with.last_name));
     void this.load();
   }
 

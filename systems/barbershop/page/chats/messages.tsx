@@ -1,6 +1,6 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'react';
 import { limits } from '../limits.ts';
-import { EmptyStateNotice, LoadFailure } from '../notice.tsx';
+import { EmptyStateNotice, LoadFailureNotice } from '../notice.tsx';
 import type { Session } from '../session/session.ts';
 import { useStore } from '../store.ts';
 import { formatDay, formatTime } from '../times.ts';
@@ -35,9 +35,9 @@ export function ChatMessageList({ chat, session, conversation }: ChatMessageList
     >
       {talk.state === 'loading' && <EmptyStateNotice waits>Fetching what was said …</EmptyStateNotice>}
       {talk.state === 'failed' && (
-        <LoadFailure retry={() => conversation.load()}>
+        <LoadFailureNotice retry={() => conversation.load()}>
           The messages cannot be loaded right now.
-        </LoadFailure>
+        </LoadFailureNotice>
       )}
       {isEmpty && waiting.length === 0 && <EmptyStateNotice>Nothing said yet. Say hello.</EmptyStateNotice>}
       {groupMessages(talk.messages).map((group) => (

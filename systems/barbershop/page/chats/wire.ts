@@ -30,7 +30,7 @@ export function parseMessageFrame(
 }
 
 /** Formats a name as other users see it: `Anna D.` */
-export const shortName = (firstName: string, lastName: string): string =>
+export const firstNameWithLastInitial = (firstName: string, lastName: string): string =>
   `${firstName} ${[...lastName][0] ?? ''}.`;
 
 export const closeCodes = { deleted: 4003 } as const;

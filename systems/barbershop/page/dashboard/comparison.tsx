@@ -1,14 +1,15 @@
 import { useState } from 'react';
-import type { BarberMetrics, BarberRow } from '../../contracts/analytics.ts';
+import type { BarberMetrics, BarberMetricsRow } from '../../contracts/analytics.ts';
 import { formatMetric, metricLabels, metricNames } from './columns.ts';
 
 type Column = keyof BarberMetrics | 'name' | 'rating';
 const titles: Readonly<Record<Column, string>> = { name: 'Barber', rating: 'Rating', ...metricLabels };
 
-export const barberNameOf = (barber: BarberRow): string => `${barber.first_name} ${barber.last_name}`;
+export const barberNameOf = (barber: BarberMetricsRow): string =>
+  `${barber.first_name} ${barber.last_name}`;
 
 interface ComparisonProps {
-  readonly barbers: readonly BarberRow[];
+  readonly barbers: readonly BarberMetricsRow[];
   /** The ids of the barbers in the charts, by series index. An unused index holds undefined. */
   readonly charted: readonly (number | undefined)[];
   readonly toggle: (id: number) => void;

@@ -8,7 +8,7 @@ import type { Session } from '../session/session.ts';
 import { formatDay, formatTime } from '../times.ts';
 import { PageHeading } from '../title.tsx';
 import { useAsyncAction } from '../use-attempt.ts';
-import { type LoadState, useAsyncValue } from '../use-loaded.ts';
+import { type AsyncValueState, useAsyncValue } from '../use-loaded.ts';
 import { type BarberChartSeries, BarberMetricCharts } from './chart.tsx';
 import { formatMetric, metricLabels, metricNames } from './columns.ts';
 import { BarberComparison, barberNameOf } from './comparison.tsx';
@@ -130,7 +130,7 @@ function OneBarber({ id, range }: { readonly id: number; readonly range: Range }
   );
 }
 
-function AsOf({ loaded }: { readonly loaded: LoadState<Pick<BarbersReport, 'as_of'>> }) {
+function AsOf({ loaded }: { readonly loaded: AsyncValueState<Pick<BarbersReport, 'as_of'>> }) {
   const at = loaded.value?.as_of == null ? undefined : new Date(loaded.value.as_of);
   const updated = at
     ? `Updated: ${formatDay(at)}, ${formatTime(at)}.`

@@ -3,7 +3,7 @@ import { BarberRatings } from '../barbers/board.tsx';
 import { Form, FormField, SubmitButton } from '../form.tsx';
 import { Link } from '../link.tsx';
 import { BarberPoleSpinner } from '../pole.tsx';
-import { type Registration, signIn, signUp } from '../session/account.ts';
+import { type SignUpFormValues, signIn, signUp } from '../session/account.ts';
 import { signOutReason } from '../session/session.ts';
 import { useStore } from '../store.ts';
 import { PageHeading } from '../title.tsx';
@@ -45,7 +45,7 @@ function SignIn() {
 
 function SignUp() {
   return (
-    <Form send={(fields) => signUp(fields as unknown as Registration)}>
+    <Form send={(fields) => signUp(fields as unknown as SignUpFormValues)}>
       <PageHeading>Take a seat</PageHeading>
       <p className="lead">An account takes less than a minute.</p>
       <fieldset className="choice">

@@ -12,9 +12,9 @@ export async function signIn(username: string, password: string): Promise<void> 
   storeSession({ userId, token, username, firstName, lastName, userType });
 }
 
-export type Registration = Parameters<typeof anonymousAuthenApi.signUp>[0];
+export type SignUpFormValues = Parameters<typeof anonymousAuthenApi.signUp>[0];
 
-export async function signUp(registration: Registration): Promise<void> {
+export async function signUp(registration: SignUpFormValues): Promise<void> {
   const { error } = await anonymousAuthenApi.signUp.result(registration);
   if (error) throw new InvalidInput(error.message, [{ field: 'username', message: error.message }]);
   await signIn(registration.username, registration.password);

@@ -4,11 +4,11 @@ import type { RoguePeer } from './rogue-peer.ts';
 import {
   concatBytes,
   encodeId,
-  encodeRecord,
-  encodeRecords,
+  encodeTestCausalRecord,
+  encodeTestReplicationBatch,
+  encodeTestVersionVector,
   encodeText,
   encodeUint8,
-  encodeVector,
   recordKinds,
   varint,
 } from './wire.ts';
@@ -29,7 +29,7 @@ export async function sendMutatedMessages(rogue: RoguePeer, prng: Prng): Promise
   const { ups } = rogue;
   const epoch = await rogue.enter();
   for (let count = 0; count < liesOfARound && rogue.ups === ups; count++) {
-    const said = encodeRecords(epoch, [put(rogue), put(rogue)]);
+    const said = encodeTestReplicationBatch(epoch, [put(rogue), put(rogue)]);
     const heard = rogue.heard.get(1 + prng.below(6)) ?? said;
     const lie = mutateBytes(prng.chance(0.5) ? heard : said, prng);
     rogue.say(1 + prng.below(7), lie);
@@ -40,7 +40,7 @@ export async function sendMutatedMessages(rogue: RoguePeer, prng: Prng): Promise
   await rogue.again();
 }
 
-export interface SnapshotHead {
+export interface SnapshotStreamHeaderOverrides {
   /** Defaults to the epoch under which the replica currently accepts records. */
   readonly epoch?: number;
   /** Whether the snapshot is complete, as for a joining replica. */
@@ -54,7 +54,7 @@ export interface SnapshotHead {
 export function sendSnapshot(
   rogue: RoguePeer,
   pieces: Iterable<Uint8Array>,
-  head: SnapshotHead & { readonly staysOpen?: boolean } = {},
+  head: SnapshotStreamHeaderOverrides & { readonly staysOpen?: boolean } = {},
 ): Promise<string> {
   const { epoch = rogue.epoch, isWhole = false, staysOpen = false } = head;
   const left = pieces[Symbol.iterator]();
@@ -109,20 +109,20 @@ export function encodeFinalSnapshotChunk(end: Uint8Array, isLast = true): Buffer
 /** Encodes a whole snapshot as one chunk. */
 export function singleChunkSnapshot(
   writes: readonly Uint8Array[],
-  parts: SnapshotHeaderFields = {},
+  parts: SnapshotTrailerFields = {},
 ): Buffer {
   return concatBytes(
     encodeSnapshotWritesChunk(writes),
     varint(0),
     encodeUint8(chunkKinds.end),
     varint(0),
-    snapshotHeader(parts),
+    encodeTestSnapshotTrailer(parts),
   );
 }
 
 type Vector = Iterable<readonly [string, number]>;
 
-export interface SnapshotHeaderFields {
+export interface SnapshotTrailerFields {
   readonly applied?: Vector;
   readonly stable?: Vector;
   readonly claims?: Vector;
@@ -136,11 +136,11 @@ export interface SnapshotHeaderFields {
 }
 
 /** Encodes the parts of a snapshot other than its writes. */
-export function snapshotHeader(parts: SnapshotHeaderFields = {}): Buffer {
+export function encodeTestSnapshotTrailer(parts: SnapshotTrailerFields = {}): Buffer {
   const { applied = [], stable = [], claims = [], horizon = 0, stampMax = 0 } = parts;
   const lists = [parts.members, parts.lives, parts.abandoned, parts.vouched, parts.steps];
   return concatBytes(
-    ...[applied, stable, claims].map(encodeVector),
+    ...[applied, stable, claims].map(encodeTestVersionVector),
     varint(horizon),
     varint(stampMax),
     ...lists.map((list = []) => concatBytes(varint(list.length), ...list)),
@@ -155,7 +155,11 @@ export interface MembershipWriteVersion {
   readonly sequence?: number;
 }
 
-export function encodeMemberEntry(address: string, isPresent: boolean, by: MembershipWriteVersion): Buffer {
+export function encodeSnapshotMemberEntry(
+  address: string,
+  isPresent: boolean,
+  by: MembershipWriteVersion,
+): Buffer {
   const { rank = 2, stamp, origin, sequence = 1 } = by;
   const set = concatBytes(
     encodeUint8(1),
@@ -174,7 +178,12 @@ export function encodeMemberEntry(address: string, isPresent: boolean, by: Membe
   );
 }
 
-export function encodeIncarnationEntry(origin: string, node: string, start: number, stamp: number): Buffer {
+export function encodeSnapshotIncarnationEntry(
+  origin: string,
+  node: string,
+  start: number,
+  stamp: number,
+): Buffer {
   return concatBytes(encodeId(origin), encodeId(node), varint(start), varint(stamp));
 }
 
@@ -182,7 +191,7 @@ export function encodeIncarnationEntry(origin: string, node: string, start: numb
  * Encodes a progress report (a claim): at its own sequence number `at`, `claimer` had applied the records of
  * `origin` up to `covers`.
  */
-export function encodeProgressReportEntry(
+export function encodeSnapshotProgressEntry(
   claimer: string,
   origin: string,
   at: number,
@@ -194,5 +203,9 @@ export function encodeProgressReportEntry(
 function put(rogue: RoguePeer): Uint8Array {
   const sequence = rogue.sequence++;
   const head = { origin: rogue.origin, sequence, stamp: Date.now() * 1024 + sequence };
-  return encodeRecord(recordKinds.put, head, concatBytes(encodeText('rogue'), encodeText('"rogue"')));
+  return encodeTestCausalRecord(
+    recordKinds.put,
+    head,
+    concatBytes(encodeText('rogue'), encodeText('"rogue"')),
+  );
 }

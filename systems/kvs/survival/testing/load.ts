@@ -5,7 +5,7 @@ import type { KvsInstanceProcess } from '../../testing/instance.ts';
 import { limits } from './limits.ts';
 
 /** The drill's clients without pauses between requests, plus methods that tests wait on. */
-export class ContinuousLoad extends KvsLoadClients {
+export class ContinuousKvsLoadClients extends KvsLoadClients {
   constructor(replicas: readonly KvsInstanceProcess[], sessions: number) {
     super({ addresses: replicas.map(({ address }) => address), sessions });
   }

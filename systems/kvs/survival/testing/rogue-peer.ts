@@ -7,10 +7,10 @@ import { limits } from './limits.ts';
 import {
   concatBytes,
   encodeId,
-  encodeRecords,
+  encodeTestReplicationBatch,
+  encodeTestVersionVector,
   encodeText,
   encodeUint8,
-  encodeVector,
   handshakeVerdicts,
   messageKinds,
   varint,
@@ -95,7 +95,7 @@ export class RoguePeer {
         encodeId(this.node),
         varint(1),
         encodeId(this.origin),
-        encodeVector(applied),
+        encodeTestVersionVector(applied),
       ),
     );
   }
@@ -140,7 +140,7 @@ export class RoguePeer {
   }
 
   send(...list: readonly Uint8Array[]): void {
-    this.say(messageKinds.records, encodeRecords(this.epoch, list));
+    this.say(messageKinds.records, encodeTestReplicationBatch(this.epoch, list));
   }
 
   close(): Promise<void> {

@@ -48,14 +48,14 @@ export function encodeId(hex: string): Buffer {
   return Buffer.from(hex, 'hex');
 }
 
-export function encodeVector(entries: Iterable<readonly [string, number]>): Buffer {
+export function encodeTestVersionVector(entries: Iterable<readonly [string, number]>): Buffer {
   const parts = Array.from(entries, ([origin, sequence]) =>
     concatBytes(encodeId(origin), varint(sequence)),
   );
   return concatBytes(varint(parts.length), Buffer.concat(parts));
 }
 
-export interface TestRecordHead {
+export interface TestCausalRecordHeader {
   readonly group?: number;
   readonly origin: string;
   readonly sequence: number;
@@ -63,7 +63,11 @@ export interface TestRecordHead {
   readonly dependencies?: Iterable<readonly [string, number]>;
 }
 
-export function encodeRecord(kind: number, head: TestRecordHead, ...body: readonly Uint8Array[]): Buffer {
+export function encodeTestCausalRecord(
+  kind: number,
+  head: TestCausalRecordHeader,
+  ...body: readonly Uint8Array[]
+): Buffer {
   const { group = 0, origin, sequence, stamp, dependencies = [] } = head;
   return concatBytes(
     encodeUint8(kind),
@@ -71,7 +75,7 @@ export function encodeRecord(kind: number, head: TestRecordHead, ...body: readon
     encodeId(origin),
     varint(sequence),
     varint(stamp),
-    encodeVector(dependencies),
+    encodeTestVersionVector(dependencies),
     ...body,
   );
 }
@@ -85,11 +89,11 @@ export interface IncarnationStartBody {
   readonly handsIn?: number;
 }
 
-export function encodeIncarnationStart(head: TestRecordHead, body: IncarnationStartBody): Buffer {
+export function encodeIncarnationStart(head: TestCausalRecordHeader, body: IncarnationStartBody): Buffer {
   const { node, start = 1, address, abandons = [], vouches = [], handsIn = 0 } = body;
-  const lists = [varint(abandons.length), ...abandons.map(encodeId), encodeVector(vouches)];
+  const lists = [varint(abandons.length), ...abandons.map(encodeId), encodeTestVersionVector(vouches)];
   const rest = [encodeUint8(0), ...lists, varint(handsIn)];
-  return encodeRecord(
+  return encodeTestCausalRecord(
     recordKinds.opening,
     head,
     encodeId(node),
@@ -99,11 +103,20 @@ export function encodeIncarnationStart(head: TestRecordHead, body: IncarnationSt
   );
 }
 
-export function encodeMemberChange(head: TestRecordHead, address: string, present: boolean): Buffer {
-  return encodeRecord(recordKinds.member, head, encodeText(address), encodeUint8(present ? 1 : 0));
+export function encodeMemberChange(
+  head: TestCausalRecordHeader,
+  address: string,
+  present: boolean,
+): Buffer {
+  return encodeTestCausalRecord(
+    recordKinds.member,
+    head,
+    encodeText(address),
+    encodeUint8(present ? 1 : 0),
+  );
 }
 
-export function encodeRecords(epoch: number, list: readonly Uint8Array[]): Buffer {
+export function encodeTestReplicationBatch(epoch: number, list: readonly Uint8Array[]): Buffer {
   const framed = list.flatMap((each) => [varint(each.byteLength), each]);
   return concatBytes(varint(epoch), encodeUint8(0), ...framed);
 }

@@ -30,7 +30,7 @@ export type ReservationOutcome =
   | { readonly kind: 'released'; readonly isBack: boolean };
 
 /** A change to the ledger, in journal order. The same entries always produce the same ledger. */
-export type LedgerEntry =
+export type StockLedgerEntry =
   /** The first entry, which occurs exactly once. */
   | { readonly kind: 'opened'; readonly products: readonly Product[] }
   | {

@@ -1,8 +1,13 @@
 import { Prng } from 'holdfast/std';
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { describeDecision, LedgerModel, randomOrder } from '../testing/model.ts';
-import { createSnapshotSource, decodeEntry, encodeEntry, readSnapshotPart } from '../wire.ts';
+import { describeReservationDecision, randomOrder, StockLedgerModel } from '../testing/model.ts';
+import {
+  applyStockLedgerSnapshotChunk,
+  createSnapshotSource,
+  decodeStockLedgerEntry,
+  encodeStockLedgerEntry,
+} from '../wire.ts';
 import type { Product, RequestId } from './entries.ts';
 import { type ReservationDecision, StockLedger } from './ledger.ts';
 import { quantityLeft } from './stock.ts';
@@ -31,7 +36,7 @@ function bytesOf(ledger: StockLedger): string[] {
 
 function restored(ledger: StockLedger): StockLedger {
   return bytesOf(ledger).reduce(
-    (read, part) => readSnapshotPart(read, Buffer.from(part, 'hex')),
+    (read, part) => applyStockLedgerSnapshotChunk(read, Buffer.from(part, 'hex')),
     new StockLedger(),
   );
 }
@@ -43,12 +48,12 @@ function runHistory(seed: number): void {
   const prng = new Prng(seed);
   const ledger = opened();
   let replayed = opened();
-  const model = new LedgerModel({ Tux: 20, Uno: 15, Clue: 0 });
+  const model = new StockLedgerModel({ Tux: 20, Uno: 15, Clue: 0 });
   const names = products.map(({ name }) => name);
   const enter = ({ entry }: Pick<ReservationDecision, 'entry'>): void => {
     if (entry === undefined) return;
     ledger.enter(entry);
-    replayed.enter(decodeEntry(encodeEntry(entry)));
+    replayed.enter(decodeStockLedgerEntry(encodeStockLedgerEntry(entry)));
   };
   for (let step = 0; step < 300; step++) {
     const order = randomOrder(prng, step, names);
@@ -61,7 +66,7 @@ function runHistory(seed: number): void {
     } else {
       const decision = what < 10 ? ledger.release(order.id) : ledger.take(order);
       const expected = what < 10 ? model.release(order.id) : model.take(order);
-      expect(describeDecision(decision), `seed ${seed}, step ${step}`).toBe(expected);
+      expect(describeReservationDecision(decision), `seed ${seed}, step ${step}`).toBe(expected);
       enter(decision);
     }
     expect(left(ledger), `seed ${seed}, step ${step}`).toEqual([...model.left.values()]);
@@ -80,7 +85,7 @@ describe('a request', () => {
   const take = (ledger: StockLedger, id: RequestId, quantity: number, settledBelow = 0): string => {
     const decision = ledger.take({ id, name: 'Tux', quantity, settledBelow });
     if (decision.entry !== undefined) ledger.enter(decision.entry);
-    return describeDecision(decision);
+    return describeReservationDecision(decision);
   };
   const release = (ledger: StockLedger, id: RequestId): ReservationDecision => {
     const decision = ledger.release(id);

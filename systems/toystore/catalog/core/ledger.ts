@@ -1,4 +1,4 @@
-import type { LedgerEntry, RequestId, ReservationOutcome } from './entries.ts';
+import type { RequestId, ReservationOutcome, StockLedgerEntry } from './entries.ts';
 import { quantityLeft, Stock } from './stock.ts';
 import { ReservationOutcomes } from './verdicts.ts';
 
@@ -16,7 +16,7 @@ export interface ReservationDecision {
   /** `settled` means that the request finished long ago and its stored outcome was discarded. */
   readonly verdict: ReservationOutcome | { readonly kind: 'settled' };
   /** The ledger entry that must be committed before the outcome is returned. Undefined if nothing changes. */
-  readonly entry?: LedgerEntry;
+  readonly entry?: StockLedgerEntry;
 }
 
 const settled: ReservationDecision = { verdict: { kind: 'settled' } };
@@ -60,7 +60,7 @@ export class StockLedger {
   }
 
   /** Returns ledger entries that restock to `full` every product with `few` or fewer units in stock. */
-  restock(few: number, full: number): LedgerEntry[] {
+  restock(few: number, full: number): StockLedgerEntry[] {
     return this.stock.holdings.flatMap((holding) => {
       const left = quantityLeft(holding);
       if (left > few) return [];
@@ -68,7 +68,7 @@ export class StockLedger {
     });
   }
 
-  enter(entry: LedgerEntry): void {
+  enter(entry: StockLedgerEntry): void {
     this.stock.enter(entry);
     switch (entry.kind) {
       case 'taken':

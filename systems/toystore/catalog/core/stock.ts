@@ -1,5 +1,5 @@
 import { assert, must } from 'holdfast/std';
-import type { LedgerEntry, Product, ProductQuantity } from './entries.ts';
+import type { Product, ProductQuantity, StockLedgerEntry } from './entries.ts';
 
 /** A product with its stock counters. */
 export interface StockedProduct extends Product {
@@ -29,7 +29,7 @@ export class Stock {
     return this.#holdings.get(name);
   }
 
-  enter(entry: LedgerEntry): void {
+  enter(entry: StockLedgerEntry): void {
     switch (entry.kind) {
       case 'opened':
         assert(this.#holdings.size === 0, 'a ledger is opened once');

@@ -3,7 +3,7 @@ import type { RequestId } from '../core/entries.ts';
 import type { Order, ReservationDecision } from '../core/ledger.ts';
 
 /** A reference model of the ledger, which remembers every request's first result forever. */
-export class LedgerModel {
+export class StockLedgerModel {
   readonly left: Map<string, number>;
   readonly #answers = new Map<RequestId, string>();
   readonly #taken = new Map<RequestId, { readonly name: string; readonly quantity: number }>();
@@ -47,7 +47,7 @@ export class LedgerModel {
 }
 
 /** Formats a decision as the model would. */
-export function describeDecision({ verdict }: ReservationDecision): string {
+export function describeReservationDecision({ verdict }: ReservationDecision): string {
   if (verdict.kind === 'taken') return `${verdict.pieces.quantity} ${verdict.pieces.name}`;
   return verdict.kind === 'refused' ? verdict.why : verdict.kind;
 }

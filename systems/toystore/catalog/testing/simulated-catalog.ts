@@ -6,7 +6,7 @@ import { quantityLeft } from '../core/stock.ts';
 import { openCatalog } from '../open.ts';
 import { initialStock, type Purchase } from './books.ts';
 
-export const catalogName = 'catalog';
+export const simulatedCatalogHostName = 'catalog';
 export const catalogPort = 7000;
 const restartMs = 500;
 
@@ -33,17 +33,17 @@ export class SimulatedCatalog {
 
   constructor(simulation: Simulation) {
     this.#simulation = simulation;
-    simulation.host(catalogName).boot((host) => this.#live(host));
+    simulation.host(simulatedCatalogHostName).boot((host) => this.#live(host));
   }
 
   #live(host: Host): void {
     this.catalog = undefined;
     const source = new InvalidationSource({
       host,
-      address: `${catalogName}:${catalogPort}`,
+      address: `${simulatedCatalogHostName}:${catalogPort}`,
       session: `catalog-${host.random.u32()}`,
     });
-    const listener = { host: catalogName, port: catalogPort };
+    const listener = { host: simulatedCatalogHostName, port: catalogPort };
     host.network.listen(
       listener,
       (connection) => source.accept(connection),
@@ -60,15 +60,15 @@ export class SimulatedCatalog {
     };
     openCatalog(options, (opened) => {
       if (!opened.ok) {
-        this.#simulation.note(catalogName, 'not opened', opened.message);
+        this.#simulation.note(simulatedCatalogHostName, 'not opened', opened.message);
         this.#end();
         return;
       }
       this.catalog = opened.catalog;
       this.damaged += opened.damage.length;
-      this.#simulation.onMessage(catalogName, (message, from) => {
+      this.#simulation.onMessage(simulatedCatalogHostName, (message, from) => {
         this.#answer(opened.catalog, message as CatalogRequest, (reply) => {
-          this.#simulation.send(catalogName, from, reply);
+          this.#simulation.send(simulatedCatalogHostName, from, reply);
         });
       });
     });
@@ -94,7 +94,7 @@ export class SimulatedCatalog {
    * otherwise still run after it.
    */
   #end(): void {
-    const machine = this.#simulation.host(catalogName);
+    const machine = this.#simulation.host(simulatedCatalogHostName);
     this.#simulation.after(0, () => machine.crash('process'));
     this.#simulation.after(restartMs, () => {
       if (!machine.up) machine.restart();

@@ -3,7 +3,12 @@ import type { Host } from 'holdfast/host';
 import type { Simulation } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
 import { initialStock, type Purchase, type StockConsistencyChecker } from './books.ts';
-import { type CatalogReply, type CatalogRequest, catalogName, catalogPort } from './simulated-catalog.ts';
+import {
+  type CatalogReply,
+  type CatalogRequest,
+  catalogPort,
+  simulatedCatalogHostName,
+} from './simulated-catalog.ts';
 
 const lookEveryMs = 20;
 const askEveryMs = 30;
@@ -28,7 +33,7 @@ export class SimulatedFrontEnd {
     this.feed = new InvalidationFeed({
       host,
       address: `${name}:${catalogPort}`,
-      source: `${catalogName}:${catalogPort}`,
+      source: `${simulatedCatalogHostName}:${catalogPort}`,
       session: `${name}-${host.random.u32()}`,
       cache: this.cache,
     });
@@ -78,7 +83,7 @@ export class SimulatedFrontEnd {
     };
     const timer = this.#host.clock.setTimer(loadMsMax, () => end(undefined));
     this.#asked.set(id, end);
-    this.#simulation.send(this.#name, catalogName, { id, ...question });
+    this.#simulation.send(this.#name, simulatedCatalogHostName, { id, ...question });
   }
 
   #repeat(everyMs: number, act: () => void): void {

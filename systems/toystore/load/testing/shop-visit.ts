@@ -2,10 +2,10 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import type { LoadContext } from 'holdfast/topology';
-import { loadToystore } from '../command.ts';
+import { runToystoreLoadTestCommand } from '../command.ts';
 import type { FakeToystore } from './store.ts';
 
-export interface LoadCommandResult {
+export interface LoadTestCommandResult {
   readonly code: number;
   /** Standard output, and standard error. */
   readonly out: string;
@@ -15,22 +15,22 @@ export interface LoadCommandResult {
   readonly files: Readonly<Record<'latency-by-p.svg' | 'latency-over-time.svg' | 'results.json', string>>;
 }
 
-export interface LoadCommandOptions {
+export interface LoadTestCommandOptions {
   readonly interrupted?: AbortSignal;
   /** Whether `holdfast up` runs. */
   readonly running?: boolean;
 }
 
 /** Runs the load generator as `holdfast load toystore` does, against a fake of the running system. */
-export async function runLoadCommand(
+export async function runLoadTestCommand(
   store: FakeToystore,
   options: LoadContext['options'],
-  { interrupted = new AbortController().signal, running = true }: LoadCommandOptions = {},
-): Promise<LoadCommandResult> {
+  { interrupted = new AbortController().signal, running = true }: LoadTestCommandOptions = {},
+): Promise<LoadTestCommandResult> {
   const [out, err, progress, killed]: [string[], string[], number[], string[]] = [[], [], [], []];
   const dataFolder = mkdtempSync(path.join(tmpdir(), 'holdfast-toystore-load-'));
   try {
-    const code = await loadToystore({
+    const code = await runToystoreLoadTestCommand({
       args: [],
       // The fake store has no catalog that an uncached front end could query.
       options: running ? { cache: 'on', ...options } : options,

@@ -3,8 +3,8 @@ import { idempotencyDigestOf } from '../digest.ts';
 import { limits } from '../limits.ts';
 import { OrderBook } from './book.ts';
 import {
-  decodeRequestState,
-  encodeCommand,
+  decodePurchaseRequestState,
+  encodeOrderBookCommand,
   type OrderBookCommand,
   type PurchaseRequestState,
 } from './commands.ts';
@@ -18,7 +18,7 @@ class Reader {
 
   do(command: OrderBookCommand): PurchaseRequestState {
     this.index += 1;
-    return decodeRequestState(this.book.apply(encodeCommand(command), this.index));
+    return decodePurchaseRequestState(this.book.apply(encodeOrderBookCommand(command), this.index));
   }
 
   intent(key: number, name = 'Tux', quantity = 1, offset = 0): number {

@@ -1,14 +1,18 @@
 import type { StateMachine } from 'holdfast/replicated-log';
 import {
-  decodeCommand,
-  encodeRequestState,
+  decodeOrderBookCommand,
+  encodePurchaseRequestState,
   type IdempotencyDigest,
   type OrderBookCommand,
   type PurchaseRequestState,
 } from './commands.ts';
-import { OrderKeyIndex } from './order-keys.ts';
+import { OrderIdempotencyKeyIndex } from './order-keys.ts';
 import { type OrderList, OrderTable } from './orders.ts';
-import { encodeSnapshotParts, readSnapshot, type UnresolvedPurchase } from './snapshot.ts';
+import {
+  encodeOrderBookSnapshotChunks,
+  readOrderBookSnapshot,
+  type UnresolvedPurchase,
+} from './snapshot.ts';
 
 /**
  * The order book: the state machine of every order replica. A purchase first commits an intent, whose log
@@ -22,7 +26,7 @@ import { encodeSnapshotParts, readSnapshot, type UnresolvedPurchase } from './sn
  */
 export class OrderBook implements StateMachine {
   #orders = new OrderTable();
-  #keys = new OrderKeyIndex();
+  #keys = new OrderIdempotencyKeyIndex();
   /**
    * The unresolved purchases by request id, oldest first: pending purchases, and abandoned purchases until
    * their stock is released.
@@ -55,11 +59,11 @@ export class OrderBook implements StateMachine {
   }
 
   apply(bytes: Uint8Array, index: number): Uint8Array {
-    return encodeRequestState(this.#take(decodeCommand(bytes), index));
+    return encodePurchaseRequestState(this.#take(decodeOrderBookCommand(bytes), index));
   }
 
   snapshot(): () => Uint8Array | undefined {
-    return encodeSnapshotParts({
+    return encodeOrderBookSnapshotChunks({
       offset: this.#offset,
       lastRequest: this.#lastRequest,
       open: [...this.#open.values()],
@@ -71,12 +75,12 @@ export class OrderBook implements StateMachine {
 
   restore(parts: readonly Uint8Array[]): void {
     this.#orders = new OrderTable();
-    this.#keys = new OrderKeyIndex();
+    this.#keys = new OrderIdempotencyKeyIndex();
     this.#open = new Map();
     this.#pending = new Map();
     this.#offset = 0;
     this.#lastRequest = 0;
-    readSnapshot(parts, {
+    readOrderBookSnapshot(parts, {
       began: (offset, lastRequest) => {
         this.#offset = offset;
         this.#lastRequest = lastRequest;

@@ -1,10 +1,10 @@
 import { MalformedBytes } from 'holdfast/std';
 import { describe, expect, it } from 'vitest';
 import {
-  decodeCommand,
-  decodeRequestState,
-  encodeCommand,
-  encodeRequestState,
+  decodeOrderBookCommand,
+  decodePurchaseRequestState,
+  encodeOrderBookCommand,
+  encodePurchaseRequestState,
   type OrderBookCommand,
   type PurchaseRequestState,
 } from './commands.ts';
@@ -37,19 +37,19 @@ const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
 describe('the wire format', () => {
   it.each(commands)('matches the golden encoding of the command %j', (command, bytes) => {
-    expect(hex(encodeCommand(command))).toBe(bytes);
-    expect(decodeCommand(Buffer.from(bytes, 'hex'))).toEqual(command);
+    expect(hex(encodeOrderBookCommand(command))).toBe(bytes);
+    expect(decodeOrderBookCommand(Buffer.from(bytes, 'hex'))).toEqual(command);
   });
 
   it.each(standings)('matches the golden encoding of the result %j', (standing, bytes) => {
-    expect(hex(encodeRequestState(standing))).toBe(bytes);
-    expect(decodeRequestState(Buffer.from(bytes, 'hex'))).toEqual(standing);
+    expect(hex(encodePurchaseRequestState(standing))).toBe(bytes);
+    expect(decodePurchaseRequestState(Buffer.from(bytes, 'hex'))).toEqual(standing);
   });
 
   it.each(['', '06', '0607', '01', '010700', '028001', '02800102', '0011'])(
     'rejects the malformed command %j',
     (bytes) => {
-      expect(() => decodeCommand(Buffer.from(bytes, 'hex'))).toThrow(MalformedBytes);
+      expect(() => decodeOrderBookCommand(Buffer.from(bytes, 'hex'))).toThrow(MalformedBytes);
     },
   );
 });

@@ -45,7 +45,7 @@ const refusals = ['unknown-product', 'not-enough-stock'] as const;
 
 const writer = new ByteWriter();
 
-export function encodeCommand(command: OrderBookCommand): Uint8Array {
+export function encodeOrderBookCommand(command: OrderBookCommand): Uint8Array {
   writer.u8(commandKinds.indexOf(command.kind));
   if ('key' in command) {
     writer.bytes(Buffer.from(command.key, 'hex'));
@@ -59,8 +59,8 @@ export function encodeCommand(command: OrderBookCommand): Uint8Array {
   return writer.take();
 }
 
-/** Throws `MalformedBytes` on what `encodeCommand` does not write. */
-export function decodeCommand(bytes: Uint8Array): OrderBookCommand {
+/** Throws `MalformedBytes` on what `encodeOrderBookCommand` does not write. */
+export function decodeOrderBookCommand(bytes: Uint8Array): OrderBookCommand {
   const reader = new ByteReader(bytes);
   const command = readCommand(reader);
   reader.end();
@@ -77,7 +77,7 @@ function readCommand(reader: ByteReader): OrderBookCommand {
   return kind === 'refused' ? { kind, request, why: oneOf(refusals, reader.u8()) } : { kind, request };
 }
 
-export function encodeRequestState(standing: PurchaseRequestState): Uint8Array {
+export function encodePurchaseRequestState(standing: PurchaseRequestState): Uint8Array {
   writer.u8(standingKinds.indexOf(standing.kind));
   if (standing.kind === 'pending') writer.varint(standing.request);
   if (standing.kind === 'accepted') writer.varint(standing.number);
@@ -85,7 +85,7 @@ export function encodeRequestState(standing: PurchaseRequestState): Uint8Array {
   return writer.take();
 }
 
-export function decodeRequestState(bytes: Uint8Array): PurchaseRequestState {
+export function decodePurchaseRequestState(bytes: Uint8Array): PurchaseRequestState {
   const reader = new ByteReader(bytes);
   const kind = oneOf(standingKinds, reader.u8());
   if (kind === 'pending') return { kind, request: reader.varint() };

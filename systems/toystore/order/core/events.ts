@@ -6,9 +6,9 @@ import type {
 } from './commands.ts';
 
 /** The inputs of the purchase coordinator. Times are monotonic milliseconds of its host. */
-export type CoordinatorEvent = CoordinatorInput & { readonly nowMs: number };
+export type PurchaseCoordinatorEvent = PurchaseCoordinatorInput & { readonly nowMs: number };
 
-export type CoordinatorInput =
+export type PurchaseCoordinatorInput =
   /** This replica is the leader, and its `OrderBook` has every command that was ever committed. */
   | { readonly type: 'leading' }
   /** This replica is no longer the leader. */
@@ -49,7 +49,7 @@ export type CatalogReservationResult =
   | { readonly kind: 'unanswered' };
 
 /** `ticket` identifies the earliest client that waits for the effect, and is undefined if no client does. */
-export type CoordinatorEffect =
+export type PurchaseCoordinatorEffect =
   | {
       readonly type: 'propose';
       readonly id: number;

@@ -1,13 +1,13 @@
 import { expect, it } from 'vitest';
 import { idempotencyDigestOf } from '../digest.ts';
 import { limits } from '../limits.ts';
-import { OrderKeyIndex } from './order-keys.ts';
+import { OrderIdempotencyKeyIndex } from './order-keys.ts';
 
 const { pageOrders } = limits;
 
 it('finds the latest orders by their keys, and forgets older ones a page at a time', () => {
   const kept = pageOrders + 1;
-  const keys = new OrderKeyIndex(kept);
+  const keys = new OrderIdempotencyKeyIndex(kept);
   const count = 6 * pageOrders + 100;
   for (let number = 0; number < count; number++) keys.add(idempotencyDigestOf(`${number}`), number);
   const found = Array.from({ length: count }, (_, number) => keys.find(idempotencyDigestOf(`${number}`)));

@@ -10,7 +10,7 @@ const { pageOrders } = limits;
  * already a digest, so its first digits serve as its hash. The table doubles when it is half full. This takes
  * 24 to 32 bytes per order, a quarter of what a Map of strings takes.
  */
-export class OrderKeyIndex {
+export class OrderIdempotencyKeyIndex {
   readonly #keysKept: number;
   /** Keys by page number, undefined once evicted. Pages are append-only, so a snapshot can keep reading. */
   readonly #pages: (Uint8Array | undefined)[] = [];

@@ -2,12 +2,12 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { idempotencyDigestOf } from '../digest.ts';
 import { limits } from '../limits.ts';
 import { PurchaseCoordinator } from './purchase-coordinator.ts';
-import { CoordinatorUnderTest } from './testing/scene.ts';
+import { PurchaseCoordinatorUnderTest } from './testing/scene.ts';
 
-let scene: CoordinatorUnderTest;
+let scene: PurchaseCoordinatorUnderTest;
 
 beforeEach(() => {
-  scene = new CoordinatorUnderTest();
+  scene = new PurchaseCoordinatorUnderTest();
 });
 
 describe('a purchase', () => {

@@ -6,14 +6,14 @@ import type { IdempotencyDigest, OrderBookCommand, PurchaseRequestState } from '
 import type {
   CatalogRequest,
   CatalogReservationResult,
-  CoordinatorEffect,
-  CoordinatorEvent,
   OrderResult,
   ProposalOutcome,
+  PurchaseCoordinatorEffect,
+  PurchaseCoordinatorEvent,
 } from './events.ts';
 import { Purchase, type PurchaseStage } from './purchase.ts';
 
-type OrderRequested = Extract<CoordinatorEvent, { type: 'ordered' }>;
+type OrderRequested = Extract<PurchaseCoordinatorEvent, { type: 'ordered' }>;
 
 /**
  * Runs on the leader. It takes each purchase from intent to outcome, through the log and the catalog, and
@@ -22,7 +22,7 @@ type OrderRequested = Extract<CoordinatorEvent, { type: 'ordered' }>;
  * - A failure is reported only after `abandoned` has committed, so a failed order never appears.
  * - The catalog reserves stock only for a committed intent, and releases it only after `abandoned` commits.
  */
-export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEffect> {
+export class PurchaseCoordinator implements Core<PurchaseCoordinatorEvent, PurchaseCoordinatorEffect> {
   readonly #book: OrderBook;
   readonly #purchases = new Set<Purchase>();
   /** The purchases that have no outcome yet. */
@@ -34,7 +34,7 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
   #queue = new CatalogRequestQueue();
   #isLeading = false;
   #lastId = 0;
-  #effects: CoordinatorEffect[] = [];
+  #effects: PurchaseCoordinatorEffect[] = [];
 
   constructor(book: OrderBook) {
     this.#book = book;
@@ -45,14 +45,14 @@ export class PurchaseCoordinator implements Core<CoordinatorEvent, CoordinatorEf
     return this.#purchases.size === 0;
   }
 
-  step(event: CoordinatorEvent): readonly CoordinatorEffect[] {
+  step(event: PurchaseCoordinatorEvent): readonly PurchaseCoordinatorEffect[] {
     this.#effects = [];
     this.#take(event);
     this.#callCatalog(event.nowMs);
     return this.#effects;
   }
 
-  #take(event: CoordinatorEvent): void {
+  #take(event: PurchaseCoordinatorEvent): void {
     const { nowMs } = event;
     switch (event.type) {
       case 'leading':

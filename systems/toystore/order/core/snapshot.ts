@@ -28,7 +28,7 @@ export interface OrderBookSnapshot {
 }
 
 /** Receives the contents of a snapshot, in this order. */
-export interface SnapshotReader {
+export interface OrderBookSnapshotVisitor {
   began(offset: number, lastRequest: number): void;
   opened(request: UnresolvedPurchase): void;
   ordered(name: string, quantity: number, key: IdempotencyDigest | undefined): void;
@@ -42,7 +42,7 @@ const { pageOrders, partRecords } = limits;
  * each page of orders. The contents cannot change meanwhile, because requests are replaced rather than
  * mutated, and orders are only appended.
  */
-export function encodeSnapshotParts(contents: OrderBookSnapshot): () => Uint8Array | undefined {
+export function encodeOrderBookSnapshotChunks(contents: OrderBookSnapshot): () => Uint8Array | undefined {
   const parts = partsOf(contents);
   return () => parts.next().value ?? undefined;
 }
@@ -74,8 +74,8 @@ function* partsOf({
   }
 }
 
-/** Throws `MalformedBytes` on what `encodeSnapshotParts` does not write. */
-export function readSnapshot(parts: readonly Uint8Array[], to: SnapshotReader): void {
+/** Throws `MalformedBytes` on what `encodeOrderBookSnapshotChunks` does not write. */
+export function readOrderBookSnapshot(parts: readonly Uint8Array[], to: OrderBookSnapshotVisitor): void {
   const [head, ...rest] = parts;
   if (head === undefined) return;
   const reader = new ByteReader(head);
@@ -111,7 +111,7 @@ function writeRequest(
   writer.u8(isAbandoned ? 1 : 0);
 }
 
-function readRequests(reader: ByteReader, to: SnapshotReader): void {
+function readRequests(reader: ByteReader, to: OrderBookSnapshotVisitor): void {
   while (!reader.done) {
     to.opened({
       request: reader.varint(),
@@ -139,7 +139,7 @@ function writeOrders(
   }
 }
 
-function readOrders(reader: ByteReader, names: readonly string[], to: SnapshotReader): void {
+function readOrders(reader: ByteReader, names: readonly string[], to: OrderBookSnapshotVisitor): void {
   const hasKeys = reader.u8() === 1;
   while (!reader.done) {
     const name = names[reader.varint()];

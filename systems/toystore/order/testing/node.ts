@@ -3,7 +3,7 @@ import { OrderBook } from '../core/book.ts';
 import type { OrderResult } from '../core/events.ts';
 import { OrderReplica, type PurchaseRequest } from '../order-replica.ts';
 import { InMemoryLogReplica } from './log-cluster.ts';
-import { ReplicaChecker } from './replica-watch.ts';
+import { OrderReplicaChecker } from './replica-watch.ts';
 import type { OrderSimulation } from './schedule.ts';
 
 /** One incarnation of an order replica in a simulated run. */
@@ -12,7 +12,7 @@ export class SimulatedReplica {
   readonly book = new OrderBook();
   readonly log: InMemoryLogReplica;
   readonly replica: OrderReplica;
-  readonly #watch: ReplicaChecker;
+  readonly #watch: OrderReplicaChecker;
   /** Callbacks of the waiting clients, called if this incarnation ends before it responds. */
   readonly #waiting = new Set<() => void>();
   #isAlive = true;
@@ -31,7 +31,7 @@ export class SimulatedReplica {
     const onBroken = (problem: string): void => {
       if (this.#isAlive) schedule.broken.push(problem);
     };
-    this.#watch = new ReplicaChecker({ clock, book, log: this.log, onBroken });
+    this.#watch = new OrderReplicaChecker({ clock, book, log: this.log, onBroken });
     this.replica = new OrderReplica({
       clock,
       book,

@@ -1,6 +1,6 @@
 import type { Clock } from 'holdfast/host';
 import type { OrderBook } from '../core/book.ts';
-import { decodeCommand, type IdempotencyDigest, type OrderBookCommand } from '../core/commands.ts';
+import { decodeOrderBookCommand, type IdempotencyDigest, type OrderBookCommand } from '../core/commands.ts';
 import type { OrderResult } from '../core/events.ts';
 import { idempotencyDigestOf } from '../digest.ts';
 import type { OrderLog, PurchaseRequest } from '../order-replica.ts';
@@ -11,7 +11,7 @@ interface Waiting {
   readonly untilMs: number;
 }
 
-export interface ReplicaCheckerOptions {
+export interface OrderReplicaCheckerOptions {
   readonly clock: Clock;
   readonly book: OrderBook;
   readonly log: OrderLog;
@@ -19,20 +19,20 @@ export interface ReplicaCheckerOptions {
 }
 
 /** Checks the proposals and responses of one incarnation of an order replica. */
-export class ReplicaChecker {
+export class OrderReplicaChecker {
   /** The wrapped log that the replica must use. */
   readonly log: OrderLog;
-  readonly #options: ReplicaCheckerOptions;
+  readonly #options: OrderReplicaCheckerOptions;
   readonly #waiting = new Set<Waiting>();
 
-  constructor(options: ReplicaCheckerOptions) {
+  constructor(options: OrderReplicaCheckerOptions) {
     this.#options = options;
     const { log } = options;
     this.log = {
       status: () => log.status(),
       read: (done) => log.read(done),
       propose: (bytes, done) => {
-        this.#checkCommand(decodeCommand(bytes));
+        this.#checkCommand(decodeOrderBookCommand(bytes));
         log.propose(bytes, done);
       },
     };

@@ -5,7 +5,7 @@ import type { SimulatedBuyer } from './buyer.ts';
 import { initialStock, type OrderSimulation } from './schedule.ts';
 
 /** Returns the violations found at the end of a simulated run. */
-export function orderViolationsOf(schedule: OrderSimulation): string[] {
+export function orderSimulationViolationsOf(schedule: OrderSimulation): string[] {
   const book = must(schedule.nodes[0], 'a replica').book;
   return [
     ...schedule.broken,

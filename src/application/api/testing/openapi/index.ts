@@ -8,7 +8,7 @@ interface Field {
   readonly schema: JsonSchema;
 }
 
-export interface DocumentedOperation {
+export interface OpenApiDocumentOperation {
   readonly operationId: string;
   readonly parameters?: readonly (Field & { readonly name: string; readonly in: string })[];
   readonly requestBody?: { readonly content: Content };
@@ -21,7 +21,7 @@ export interface DocumentedOperation {
  * Validates responses against an OpenAPI document alone, with a validator that knows nothing of the contract.
  */
 export class OpenApiValidator {
-  readonly operations: readonly (DocumentedOperation & {
+  readonly operations: readonly (OpenApiDocumentOperation & {
     readonly method: string;
     readonly path: string;
   })[];
@@ -31,14 +31,19 @@ export class OpenApiValidator {
 
   constructor({ paths, components }: Record<string, unknown>) {
     this.#components = components;
-    this.operations = Object.entries(paths as Record<string, Record<string, DocumentedOperation>>).flatMap(
-      ([path, methods]) =>
-        Object.entries(methods).map(([method, each]) => ({ ...each, path, method: method.toUpperCase() })),
+    this.operations = Object.entries(
+      paths as Record<string, Record<string, OpenApiDocumentOperation>>,
+    ).flatMap(([path, methods]) =>
+      Object.entries(methods).map(([method, each]) => ({ ...each, path, method: method.toUpperCase() })),
     );
   }
 
   /** Returns the ways in which a response differs from the document. `text` is its body. */
-  problemsOf({ responses }: DocumentedOperation, { status, headers }: Response, text: string): string[] {
+  problemsOf(
+    { responses }: OpenApiDocumentOperation,
+    { status, headers }: Response,
+    text: string,
+  ): string[] {
     const documented = responses[status] ?? (status >= 400 ? responses.default : undefined);
     if (documented === undefined) return [`the status ${status} is not documented`];
     const problems = Object.entries(documented.headers ?? {}).flatMap(([name, { required, schema }]) => {

@@ -32,7 +32,7 @@ export const tableSnapshotSql = `SELECT (SELECT json_agg(notes ORDER BY notes::t
   (SELECT count(*) FROM switches) AS switches, (SELECT total FROM totals)`;
 
 /** A step is SQL, `publish`, `throw`, `{ caught }` or `{ savepoint, isKept }`. */
-export function generateSqlProgram(prng, id, role) {
+export function generateRandomSqlSteps(prng, id, role) {
   const setting = () =>
     pickRandomElement(prng, [
       `SET LOCAL ROLE ${role}`,
@@ -79,18 +79,18 @@ export function generateSqlProgram(prng, id, role) {
 }
 
 /** `send` runs one statement, or publishes an event. */
-export async function runSqlProgram(steps, send) {
+export async function runSqlSteps(steps, send) {
   for (const step of steps) {
     if (step === 'throw') throw new Error('The handler gave up.');
     if (typeof step === 'string') await send(step);
-    else if (step.caught) await runSqlProgram([step.caught], send).catch(() => {});
+    else if (step.caught) await runSqlSteps([step.caught], send).catch(() => {});
     else await runInSavepoint(step, send);
   }
 }
 
 async function runInSavepoint({ savepoint, isKept }, send) {
   await send('SAVEPOINT part');
-  const [{ status }] = await Promise.allSettled([runSqlProgram(savepoint, send)]);
+  const [{ status }] = await Promise.allSettled([runSqlSteps(savepoint, send)]);
   if (status === 'rejected' || !isKept) await send('ROLLBACK TO part');
   await send('RELEASE part');
 }

@@ -1,6 +1,12 @@
 import { fixedResponseBehaviour } from './behaviour.ts';
-import { describeFailedCall, failedSamplesOf, printResults, quantileMs, waitUnderLoad } from './figures.ts';
-import { InstanceFleet } from './fleet.ts';
+import {
+  callLatencyQuantileMs,
+  describeFailedCall,
+  failedCallSamplesOf,
+  printScenarioResults,
+  sleepWhileLoadRuns,
+} from './figures.ts';
+import { TestInstanceFleet } from './fleet.ts';
 import { epochMs } from './ledger.ts';
 import { type CallSample, LoadGenerator } from './load.ts';
 
@@ -8,7 +14,7 @@ import { type CallSample, LoadGenerator } from './load.ts';
 const settledMs = 3_000;
 const warmUpMs = 1_000;
 
-export interface BlackHoleOptions {
+export interface BlackHoleScenarioOptions {
   /** Whether the instance hangs before the first call (`cold`) or under load (`warm`). */
   readonly begins: 'cold' | 'warm';
   readonly lastsMs: number;
@@ -19,8 +25,8 @@ export interface BlackHoleOptions {
  * One of three instances accepts connections but never responds, because its process is stopped. GETs and
  * POSTs use separate clients, so that neither client learns from the other's failures.
  */
-export async function blackHoleScenario({ begins, lastsMs, perS }: BlackHoleOptions) {
-  const fleet = await InstanceFleet.start(3);
+export async function blackHoleScenario({ begins, lastsMs, perS }: BlackHoleScenarioOptions) {
+  const fleet = await TestInstanceFleet.start(3);
   try {
     const { service, first } = fleet;
     if (begins === 'cold') first.stop();
@@ -28,11 +34,11 @@ export async function blackHoleScenario({ begins, lastsMs, perS }: BlackHoleOpti
     const gets = new LoadGenerator({ calls: fleet.openCalls(), service, perS });
     const posts = new LoadGenerator({ calls: fleet.openCalls(), service, perS, methodOf: () => 'POST' });
     if (begins === 'warm') {
-      await waitUnderLoad(warmUpMs);
+      await sleepWhileLoadRuns(warmUpMs);
       stoppedAtMs = epochMs();
       first.stop();
     }
-    await waitUnderLoad(lastsMs);
+    await sleepWhileLoadRuns(lastsMs);
     const [got, posted] = await Promise.all([gets.stop(), posts.stop()]);
     // The instance now executes the requests that it had received, which must not duplicate any POST.
     first.goOn();
@@ -45,7 +51,7 @@ export async function blackHoleScenario({ begins, lastsMs, perS }: BlackHoleOpti
 }
 
 function verdict(
-  fleet: InstanceFleet,
+  fleet: TestInstanceFleet,
   circumstances: { readonly begins: string; readonly stoppedAtMs: number; readonly lateMs: number },
   got: readonly CallSample[],
   posted: readonly CallSample[],
@@ -58,22 +64,22 @@ function verdict(
     const isHere = instance === fleet.first.id && result === 'timed-out';
     return isHere && atMs - latencyMs >= stoppedAtMs + settledMs;
   });
-  const postFailures = failedSamplesOf(posted);
+  const postFailures = failedCallSamplesOf(posted);
   const lastFailureMs = Math.max(0, ...postFailures.map(({ startedAtMs }) => startedAtMs - stoppedAtMs));
   const figures = {
-    getFailures: failedSamplesOf(got).map(describeFailedCall),
+    getFailures: failedCallSamplesOf(got).map(describeFailedCall),
     getsSettled: settled.length,
     /** The attempts, both GETs and POSTs, that began after the settling time and timed out. */
     timeoutsSettled: timeouts.length,
-    settledP99Ms: quantileMs(settled, 0.99),
+    settledP99Ms: callLatencyQuantileMs(settled, 0.99),
     posts: posted.length,
     postFailures: postFailures.map(describeFailedCall),
     postsRepeated: fleet.ledger.repeated('POST'),
   };
-  printResults(`an instance that never answers, ${begins}`, {
+  printScenarioResults(`an instance that never answers, ${begins}`, {
     GETs: got.length,
     'failed GETs': figures.getFailures.length,
-    'p99 of GETs': `${quantileMs(since, 0.99)} ms`,
+    'p99 of GETs': `${callLatencyQuantileMs(since, 0.99)} ms`,
     'p99 after 3 s': `${figures.settledP99Ms} ms`,
     POSTs: posted.length,
     'failed POSTs': postFailures.length,

@@ -4,7 +4,7 @@ import { must } from '../../../../foundation/std/index.ts';
 import { type Calls, createCalls, fixedDiscovery, instanceAt } from '../../../../network/calls/index.ts';
 import { epochMs, RequestLedger, type RequestLedgerEntry } from './ledger.ts';
 import { IpcChildProcess } from './program.ts';
-import type { CallTransport, LastServiceBehaviour, TestHttpMethod } from './work-service.ts';
+import type { LastServiceInChainBehaviour, ServiceChainProtocol, TestHttpMethod } from './work-service.ts';
 
 const hopFile = path.join(import.meta.dirname, 'hop.ts');
 const registryFile = path.resolve(import.meta.dirname, '../../../../servers/registry/main.ts');
@@ -13,10 +13,10 @@ const registryFile = path.resolve(import.meta.dirname, '../../../../servers/regi
 const names = ['a', 'b', 'c', 'd'] as const;
 const countOf = (name: string | undefined): string => (name === 'a' ? '1' : '3');
 
-export interface ChainRequest {
+export interface ServiceChainTestRequest {
   readonly method: TestHttpMethod;
-  readonly via: CallTransport;
-  readonly how: LastServiceBehaviour;
+  readonly via: ServiceChainProtocol;
+  readonly how: LastServiceInChainBehaviour;
   readonly timeoutMs: number;
 }
 
@@ -24,14 +24,14 @@ export interface ChainRequest {
  * A call chain A -> B -> C -> D, with each service in its own process and discovered through a registry, plus
  * a client of A.
  */
-export class ServiceChain {
+export class ServiceChainFixture {
   readonly ledger = new RequestLedger();
   readonly #programs: IpcChildProcess[] = [];
   #calls: Calls | undefined;
   #requests = 0;
 
-  static async start(): Promise<ServiceChain> {
-    const chain = new ServiceChain();
+  static async start(): Promise<ServiceChainFixture> {
+    const chain = new ServiceChainFixture();
     await chain.#start().catch(async (error) => {
       await chain.close();
       throw error;
@@ -68,7 +68,7 @@ export class ServiceChain {
   }
 
   /** Sends one client request, and returns how and when it ended. */
-  async ask({ method, via, how, timeoutMs }: ChainRequest) {
+  async ask({ method, via, how, timeoutMs }: ServiceChainTestRequest) {
     const id = String(++this.#requests);
     const startedAtMs = epochMs();
     const calls = must(this.#calls, 'client');

@@ -1,13 +1,13 @@
-import { fixedResponseBehaviour, type InstanceBehaviour } from './behaviour.ts';
+import { fixedResponseBehaviour, type TestInstanceBehaviour } from './behaviour.ts';
 import {
+  callLatencyQuantileMs,
   describeFailedCall,
-  failedSamplesOf,
-  printResults,
-  quantileMs,
-  waitUnderLoad,
+  failedCallSamplesOf,
+  printScenarioResults,
+  sleepWhileLoadRuns,
   waitUntil,
 } from './figures.ts';
-import { InstanceFleet, type TimestampedCallsEvent } from './fleet.ts';
+import { TestInstanceFleet, type TimestampedCallsEvent } from './fleet.ts';
 import { epochMs } from './ledger.ts';
 import { type CallSample, LoadGenerator } from './load.ts';
 
@@ -15,7 +15,7 @@ import { type CallSample, LoadGenerator } from './load.ts';
 const warmUpMs = 1_000;
 const settledMs = 2_000;
 
-const sick: InstanceBehaviour = fixedResponseBehaviour(500, 1);
+const sick: TestInstanceBehaviour = fixedResponseBehaviour(500, 1);
 
 export interface FastFailureScenarioOptions {
   /** The latency of the service's successful responses. */
@@ -26,22 +26,22 @@ export interface FastFailureScenarioOptions {
 
 /** One of three instances responds with 500 within a millisecond, which makes it the fastest instance. */
 export async function fastFailureScenario({ delayMs, lastsMs, perS }: FastFailureScenarioOptions) {
-  const fleet = await InstanceFleet.start(3, fixedResponseBehaviour(200, delayMs));
+  const fleet = await TestInstanceFleet.start(3, fixedResponseBehaviour(200, delayMs));
   try {
     const load = new LoadGenerator({ calls: fleet.openCalls(), service: fleet.service, perS });
-    await waitUnderLoad(warmUpMs);
+    await sleepWhileLoadRuns(warmUpMs);
     await fleet.first.behave(sick);
-    await waitUnderLoad(settledMs);
+    await sleepWhileLoadRuns(settledMs);
     const fromMs = epochMs();
-    await waitUnderLoad(lastsMs);
+    await sleepWhileLoadRuns(lastsMs);
     const share = shareOf(fleet, fromMs, epochMs());
     const samples = await load.stop();
-    printResults(`one of three answers 500 in 1 ms, the others in ${delayMs} ms`, {
+    printScenarioResults(`one of three answers 500 in 1 ms, the others in ${delayMs} ms`, {
       ...told(samples),
       'its share of the attempts': `${(100 * share).toFixed(1)} %`,
       story: storyOf(fleet).join(' ') || 'none',
     });
-    return { failures: failedSamplesOf(samples).map(describeFailedCall), calls: samples.length, share };
+    return { failures: failedCallSamplesOf(samples).map(describeFailedCall), calls: samples.length, share };
   } finally {
     await fleet.close();
   }
@@ -55,11 +55,11 @@ export async function ejectionAndRecoveryScenario({
   delayMs,
   perS,
 }: Omit<FastFailureScenarioOptions, 'lastsMs'>) {
-  const fleet = await InstanceFleet.start(3, fixedResponseBehaviour(200, delayMs));
+  const fleet = await TestInstanceFleet.start(3, fixedResponseBehaviour(200, delayMs));
   try {
     const { first } = fleet;
     const load = new LoadGenerator({ calls: fleet.openCalls(), service: fleet.service, perS });
-    await waitUnderLoad(warmUpMs);
+    await sleepWhileLoadRuns(warmUpMs);
     await first.behave(sick);
     const sickAtMs = epochMs();
     await waitUntil(() => own(fleet).some(isOf('ejected')), 'the failing instance is ejected');
@@ -70,8 +70,8 @@ export async function ejectionAndRecoveryScenario({
     const isBack = () => attemptsAt(fleet, backAtMs).length > 0;
     await waitUntil(isBack, 'the healed instance gets calls again');
     const samples = await load.stop();
-    const figures = { failures: failedSamplesOf(samples).map(describeFailedCall), ...probation(fleet) };
-    printResults('an instance that fails is ejected and healed', {
+    const figures = { failures: failedCallSamplesOf(samples).map(describeFailedCall), ...probation(fleet) };
+    printScenarioResults('an instance that fails is ejected and healed', {
       ...told(samples),
       'ejected after': `${Math.round(ejectedAtMs - sickAtMs)} ms`,
       'back after': `${Math.round(backAtMs - ejectedAtMs)} ms`,
@@ -91,31 +91,31 @@ const isOf =
 function told(samples: readonly CallSample[]) {
   return {
     GETs: samples.length,
-    failed: failedSamplesOf(samples).length,
-    p99: `${quantileMs(samples, 0.99)} ms`,
+    failed: failedCallSamplesOf(samples).length,
+    p99: `${callLatencyQuantileMs(samples, 0.99)} ms`,
   };
 }
 
-function attemptsAt(fleet: InstanceFleet, fromMs: number) {
+function attemptsAt(fleet: TestInstanceFleet, fromMs: number) {
   return fleet.attempts().filter(({ instance, atMs }) => instance === fleet.first.id && atMs >= fromMs);
 }
 
-function shareOf(fleet: InstanceFleet, fromMs: number, toMs: number): number {
+function shareOf(fleet: TestInstanceFleet, fromMs: number, toMs: number): number {
   const all = fleet.attempts().filter(({ atMs }) => atMs >= fromMs && atMs < toMs);
   return all.filter(({ instance }) => instance === fleet.first.id).length / all.length;
 }
 
 /** Returns the ejection events of the first instance, in order. */
-function storyOf(fleet: InstanceFleet): string[] {
+function storyOf(fleet: TestInstanceFleet): string[] {
   return own(fleet).flatMap(({ type }) => (type === 'attempt-ended' ? [] : [type]));
 }
 
-function own(fleet: InstanceFleet): TimestampedCallsEvent[] {
+function own(fleet: TestInstanceFleet): TimestampedCallsEvent[] {
   return fleet.events.filter((event) => 'instance' in event && event.instance === fleet.first.id);
 }
 
 /** Returns the attempts that began between the ejection of the first instance and its restoration. */
-function probation(fleet: InstanceFleet) {
+function probation(fleet: TestInstanceFleet) {
   const events = own(fleet);
   const ejected = events.find(isOf('ejected'));
   const restored = events.findIndex(isOf('restored'));

@@ -1,11 +1,11 @@
 import { limits } from './limits.ts';
 import type { CallSample } from './load.ts';
 
-export function failedSamplesOf(samples: readonly CallSample[]): CallSample[] {
+export function failedCallSamplesOf(samples: readonly CallSample[]): CallSample[] {
   return samples.filter(({ status }) => status !== 200);
 }
 
-export function samplesWithMethod(samples: readonly CallSample[], method: string): CallSample[] {
+export function callSamplesWithHttpMethod(samples: readonly CallSample[], method: string): CallSample[] {
   return samples.filter((sample) => sample.method === method);
 }
 
@@ -23,19 +23,22 @@ export function describeFailedCall({
 }
 
 /** Returns a latency quantile in whole milliseconds, or 0 without samples. */
-export function quantileMs(samples: readonly CallSample[], share: number): number {
+export function callLatencyQuantileMs(samples: readonly CallSample[], share: number): number {
   const sorted = samples.map((each) => each.endedAtMs - each.startedAtMs).sort((a, b) => a - b);
   return Math.round(sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? 0);
 }
 
 /** Prints the results of one scenario as one line. */
-export function printResults(scenario: string, figures: Readonly<Record<string, string | number>>): void {
+export function printScenarioResults(
+  scenario: string,
+  figures: Readonly<Record<string, string | number>>,
+): void {
   const parts = Object.entries(figures).map(([name, value]) => `${name} ${value}`);
   console.log(`survival, ${scenario}: ${parts.join(', ')}`);
 }
 
 /** Waits while the load keeps running. */
-export async function waitUnderLoad(ms: number): Promise<void> {
+export async function sleepWhileLoadRuns(ms: number): Promise<void> {
   await new Promise((resolve) => setTimeout(resolve, ms));
 }
 
@@ -44,6 +47,6 @@ export async function waitUntil(isSo: () => boolean, what: string): Promise<void
   const endsAtMs = performance.now() + limits.pollMsMax;
   while (!isSo()) {
     if (performance.now() > endsAtMs) throw new Error(`In vain, for ${limits.pollMsMax} ms: ${what}.`);
-    await waitUnderLoad(limits.pollMs);
+    await sleepWhileLoadRuns(limits.pollMs);
   }
 }

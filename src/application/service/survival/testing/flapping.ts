@@ -1,13 +1,13 @@
 import { fixedResponseBehaviour } from './behaviour.ts';
 import {
+  callLatencyQuantileMs,
+  callSamplesWithHttpMethod,
   describeFailedCall,
-  failedSamplesOf,
-  printResults,
-  quantileMs,
-  samplesWithMethod,
-  waitUnderLoad,
+  failedCallSamplesOf,
+  printScenarioResults,
+  sleepWhileLoadRuns,
 } from './figures.ts';
-import { InstanceFleet } from './fleet.ts';
+import { TestInstanceFleet } from './fleet.ts';
 import { epochMs } from './ledger.ts';
 import { type CallSample, LoadGenerator } from './load.ts';
 
@@ -21,7 +21,7 @@ interface Kill {
   readonly goneAtMs: number;
 }
 
-export interface FlappingOptions {
+export interface FlappingScenarioOptions {
   readonly kills: number;
   readonly perS: number;
   /** The response time. With the rate, it sets how many requests are in flight at a kill. */
@@ -34,20 +34,20 @@ export interface FlappingOptions {
 }
 
 /** One of three instances is killed with -9 and comes back, again and again. */
-export async function flappingScenario(options: FlappingOptions) {
+export async function flappingScenario(options: FlappingScenarioOptions) {
   const { perS, delayMs, balance } = options;
-  const fleet = await InstanceFleet.start(3, fixedResponseBehaviour(200, delayMs));
+  const fleet = await TestInstanceFleet.start(3, fixedResponseBehaviour(200, delayMs));
   try {
     const { service, first } = fleet;
     const methodOf = (number: number) => (number % 3 === 2 ? 'POST' : 'GET');
     const load = new LoadGenerator({ calls: fleet.openCalls({ balance }), service, perS, methodOf });
     const kills: Kill[] = [];
     while (kills.length < options.kills) {
-      await waitUnderLoad(pauseMs);
+      await sleepWhileLoadRuns(pauseMs);
       const atMs = epochMs();
       await first.kill();
       kills.push({ atMs, goneAtMs: epochMs() });
-      await waitUnderLoad(pauseMs);
+      await sleepWhileLoadRuns(pauseMs);
       await first.start();
     }
     return verdict(fleet, balance, await load.stop(), kills);
@@ -57,25 +57,25 @@ export async function flappingScenario(options: FlappingOptions) {
 }
 
 function verdict(
-  fleet: InstanceFleet,
+  fleet: TestInstanceFleet,
   balance: string,
   samples: readonly CallSample[],
   kills: readonly Kill[],
 ) {
-  const gets = samplesWithMethod(samples, 'GET');
-  const posts = samplesWithMethod(samples, 'POST');
+  const gets = callSamplesWithHttpMethod(samples, 'GET');
+  const posts = callSamplesWithHttpMethod(samples, 'POST');
   const cutOff = fleet.attempts().filter(({ result }) => result === 'error');
   const isFelt = (kill: Kill) =>
     cutOff.some(({ atMs, error }) => {
       return error?.mayHaveExecuted === true && atMs >= kill.atMs && atMs <= kill.goneAtMs + newsMs;
     });
-  const failedPosts = failedSamplesOf(posts);
+  const failedPosts = failedCallSamplesOf(posts);
   const isOwed = (sample: CallSample) => kills.some((kill) => wasInFlight(sample, kill, fleet.first.id));
   const figures = {
     kills: kills.length,
     gets: gets.length,
     posts: posts.length,
-    getFailures: failedSamplesOf(gets).map(describeFailedCall),
+    getFailures: failedCallSamplesOf(gets).map(describeFailedCall),
     postFailures: failedPosts.length,
     /** POSTs that failed although they were not in flight at the instance when it was killed. */
     postFailuresUnowed: failedPosts.filter((sample) => !isOwed(sample)).map(describeFailedCall),
@@ -83,11 +83,11 @@ function verdict(
     /** The number of kills that interrupted requests. */
     killsFelt: kills.filter(isFelt).length,
   };
-  printResults(`an instance that flaps, ${balance}`, {
+  printScenarioResults(`an instance that flaps, ${balance}`, {
     kills: `${kills.length} (${figures.killsFelt} cut requests off)`,
     GETs: gets.length,
     'failed GETs': figures.getFailures.length,
-    'p99 of GETs': `${quantileMs(gets, 0.99)} ms`,
+    'p99 of GETs': `${callLatencyQuantileMs(gets, 0.99)} ms`,
     POSTs: posts.length,
     'failed POSTs': `${failedPosts.length} (${figures.postFailuresUnowed.length} of them not cut off)`,
     'executed twice': figures.postsRepeated.length,

@@ -9,7 +9,7 @@ import {
   type Instance,
   type UpstreamPolicy,
 } from '../../../../network/calls/index.ts';
-import { fixedResponseBehaviour, type InstanceBehaviour } from './behaviour.ts';
+import { fixedResponseBehaviour, type TestInstanceBehaviour } from './behaviour.ts';
 import { epochMs, RequestLedger } from './ledger.ts';
 import { IpcChildProcess } from './program.ts';
 
@@ -18,15 +18,15 @@ const file = path.join(import.meta.dirname, 'instance.ts');
 export type TimestampedCallsEvent = CallsEvent & { readonly atMs: number };
 
 /** One instance, as a process that can be killed, stopped, and restarted on the same port. */
-export class InstanceProcess {
+export class TestInstanceProcess {
   readonly id: string;
   port = 0;
   readonly #ledger: RequestLedger;
-  #behaviour: InstanceBehaviour;
+  #behaviour: TestInstanceBehaviour;
   #program: IpcChildProcess | undefined;
   #turn = 0;
 
-  constructor(id: string, ledger: RequestLedger, behaviour: InstanceBehaviour) {
+  constructor(id: string, ledger: RequestLedger, behaviour: TestInstanceBehaviour) {
     this.id = id;
     this.#ledger = ledger;
     this.#behaviour = behaviour;
@@ -44,7 +44,7 @@ export class InstanceProcess {
     this.port = (await this.#program.heard(({ type }) => type === 'listening')).port as number;
   }
 
-  async behave(behaviour: InstanceBehaviour): Promise<void> {
+  async behave(behaviour: TestInstanceBehaviour): Promise<void> {
     this.#behaviour = behaviour;
     const turn = ++this.#turn;
     this.#running.tell({ turn, behaviour });
@@ -70,30 +70,30 @@ export class InstanceProcess {
 }
 
 /** The instances of one service at fixed addresses, with a client for calling them. */
-export class InstanceFleet {
+export class TestInstanceFleet {
   readonly service = 'subject';
   readonly ledger = new RequestLedger();
-  readonly instances: readonly InstanceProcess[];
+  readonly instances: readonly TestInstanceProcess[];
   /** What `calls` reported, in order. */
   readonly events: TimestampedCallsEvent[] = [];
   readonly #opened: Calls[] = [];
 
   static async start(
     count: number,
-    behaviour: InstanceBehaviour = fixedResponseBehaviour(200, 5),
-  ): Promise<InstanceFleet> {
-    const fleet = new InstanceFleet(count, behaviour);
+    behaviour: TestInstanceBehaviour = fixedResponseBehaviour(200, 5),
+  ): Promise<TestInstanceFleet> {
+    const fleet = new TestInstanceFleet(count, behaviour);
     await Promise.all(fleet.instances.map((each) => each.start()));
     return fleet;
   }
 
-  private constructor(count: number, behaviour: InstanceBehaviour) {
+  private constructor(count: number, behaviour: TestInstanceBehaviour) {
     this.instances = Array.from({ length: count }, (_, index) => {
-      return new InstanceProcess(`subject-${index + 1}`, this.ledger, behaviour);
+      return new TestInstanceProcess(`subject-${index + 1}`, this.ledger, behaviour);
     });
   }
 
-  get first(): InstanceProcess {
+  get first(): TestInstanceProcess {
     return must(this.instances[0], 'first instance');
   }
 

@@ -7,26 +7,26 @@ import { HoldfastError, must } from '../../../../foundation/std/index.ts';
 import { CallContext, currentContext } from '../../../../network/calls/index.ts';
 import { defineService, type ServiceContext, startService } from '../../index.ts';
 import { waitUntil } from './figures.ts';
-import { openLedgerWriter } from './ledger.ts';
+import { openRequestLedgerWriter } from './ledger.ts';
 import {
-  type CallTransport,
   grpcTestClient,
   grpcTestService,
-  type LastServiceBehaviour,
+  type LastServiceInChainBehaviour,
+  type ServiceChainProtocol,
   type TestHttpMethod,
 } from './work-service.ts';
 
 const { NAME = '', COUNT = '', NEXT = '', NEXT_COUNT = '', LEDGER = '' } = process.env;
 const { HOLDFAST_REGISTRY } = process.env;
-const note = openLedgerWriter(LEDGER);
+const note = openRequestLedgerWriter(LEDGER);
 const host = nodeHost({ faultsAllowed: false });
 const contexts: ServiceContext[] = [];
 
 /** One request, independent of its protocol. */
 interface Work {
   readonly method: TestHttpMethod;
-  readonly via: CallTransport;
-  readonly how: LastServiceBehaviour;
+  readonly via: ServiceChainProtocol;
+  readonly how: LastServiceInChainBehaviour;
   readonly id: string;
   /** Calls back when the caller disconnects. */
   onLeft(left: () => void): void;
@@ -87,7 +87,11 @@ const service = defineService({
   http(app, context) {
     contexts.push(context);
     app.route<{
-      Params: { readonly via: CallTransport; readonly how: LastServiceBehaviour; readonly id: string };
+      Params: {
+        readonly via: ServiceChainProtocol;
+        readonly how: LastServiceInChainBehaviour;
+        readonly id: string;
+      };
     }>({
       method: ['GET', 'POST'],
       url: '/task/:via/:how/:id',
@@ -99,7 +103,11 @@ const service = defineService({
   },
   grpc: (context) => [
     grpcTestService((method, value, { signal }) => {
-      const [via, how, id] = value.split('/') as [CallTransport, LastServiceBehaviour, string];
+      const [via, how, id] = value.split('/') as [
+        ServiceChainProtocol,
+        LastServiceInChainBehaviour,
+        string,
+      ];
       const onLeft = (left: () => void): void => signal.addEventListener('abort', left, { once: true });
       return handle({ method, via, how, id, onLeft }, context);
     }),

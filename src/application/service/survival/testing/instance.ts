@@ -3,12 +3,12 @@
 
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import type { InstanceBehaviour } from './behaviour.ts';
-import { openLedgerWriter } from './ledger.ts';
+import type { TestInstanceBehaviour } from './behaviour.ts';
+import { openRequestLedgerWriter } from './ledger.ts';
 
 const { ID = '', LEDGER = '', PORT = '0', BEHAVIOUR = '' } = process.env;
-const note = openLedgerWriter(LEDGER);
-let behaviour: InstanceBehaviour = JSON.parse(BEHAVIOUR);
+const note = openRequestLedgerWriter(LEDGER);
+let behaviour: TestInstanceBehaviour = JSON.parse(BEHAVIOUR);
 
 const server = createServer((request, response) => {
   const { headers, method = '', url = '' } = request;
@@ -18,7 +18,7 @@ const server = createServer((request, response) => {
   request.once('end', () => obey(behaviour, request, response));
 });
 
-function obey(how: InstanceBehaviour, request: IncomingMessage, response: ServerResponse): void {
+function obey(how: TestInstanceBehaviour, request: IncomingMessage, response: ServerResponse): void {
   if (how.does === 'reset') {
     request.socket.resetAndDestroy();
     return;
@@ -26,7 +26,7 @@ function obey(how: InstanceBehaviour, request: IncomingMessage, response: Server
   setTimeout(() => response.writeHead(how.status).end(ID), how.delayMs);
 }
 
-process.on('message', (message: { readonly turn: number; readonly behaviour: InstanceBehaviour }) => {
+process.on('message', (message: { readonly turn: number; readonly behaviour: TestInstanceBehaviour }) => {
   behaviour = message.behaviour;
   process.send?.({ type: 'changed', turn: message.turn });
 });

@@ -24,7 +24,7 @@ export function epochMs(): number {
 }
 
 /** Returns a function that writes entries synchronously, so that they survive kill -9. */
-export function openLedgerWriter(file: string): (entry: Omit<RequestLedgerEntry, 'atMs'>) => void {
+export function openRequestLedgerWriter(file: string): (entry: Omit<RequestLedgerEntry, 'atMs'>) => void {
   const descriptor = openSync(file, 'a');
   return (entry) => writeSync(descriptor, `${JSON.stringify({ ...entry, atMs: epochMs() })}\n`);
 }

@@ -14,7 +14,7 @@ export interface CallSample {
   readonly error: HoldfastError | undefined;
 }
 
-export interface LoadOptions {
+export interface LoadGeneratorOptions {
   readonly calls: Calls;
   readonly service: string;
   readonly perS: number;
@@ -36,14 +36,14 @@ export class LoadGenerator {
   sent = 0;
   /** The longest scheduling delay. It measures this process's stalls, which also affect its calls. */
   lateMsMax = 0;
-  readonly #options: LoadOptions;
+  readonly #options: LoadGeneratorOptions;
   readonly #pending = new Set<Promise<void>>();
   readonly #number = ++loads;
   #dueAtMs = Number.POSITIVE_INFINITY;
   #timer: NodeJS.Timeout | undefined;
   #stoppedAtMs: number | undefined;
 
-  constructor(options: LoadOptions) {
+  constructor(options: LoadGeneratorOptions) {
     this.#options = options;
     this.#tick();
   }

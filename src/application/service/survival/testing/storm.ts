@@ -1,12 +1,12 @@
-import { fixedResponseBehaviour, type InstanceBehaviour } from './behaviour.ts';
-import { printResults, quantileMs, waitUnderLoad } from './figures.ts';
-import { InstanceFleet } from './fleet.ts';
+import { fixedResponseBehaviour, type TestInstanceBehaviour } from './behaviour.ts';
+import { callLatencyQuantileMs, printScenarioResults, sleepWhileLoadRuns } from './figures.ts';
+import { TestInstanceFleet } from './fleet.ts';
 import { epochMs } from './ledger.ts';
 import { LoadGenerator } from './load.ts';
 
 export type FailureStormMode = 'answers 503' | 'resets after reading' | 'is not listening';
 
-const behaviours: Readonly<Record<FailureStormMode, InstanceBehaviour | undefined>> = {
+const behaviours: Readonly<Record<FailureStormMode, TestInstanceBehaviour | undefined>> = {
   'answers 503': fixedResponseBehaviour(503, 0),
   'resets after reading': { does: 'reset' },
   'is not listening': undefined,
@@ -28,7 +28,7 @@ export interface FailureStormOptions {
 /** All instances of a service fail in the same way under constant load. */
 export async function failureStormScenario({ trouble, lastsMs, perS }: FailureStormOptions) {
   const behaviour = behaviours[trouble];
-  const fleet = await InstanceFleet.start(3, behaviour);
+  const fleet = await TestInstanceFleet.start(3, behaviour);
   try {
     if (behaviour === undefined) await Promise.all(fleet.instances.map((each) => each.kill()));
     const load = new LoadGenerator({
@@ -37,7 +37,7 @@ export async function failureStormScenario({ trouble, lastsMs, perS }: FailureSt
       perS,
       inFlightMax: 128,
     });
-    await waitUnderLoad(lastsMs);
+    await sleepWhileLoadRuns(lastsMs);
     const samples = await load.stop();
     // This includes the time until the last retry.
     const lastedMs = epochMs() - load.startedAtMs;
@@ -58,14 +58,14 @@ export async function failureStormScenario({ trouble, lastsMs, perS }: FailureSt
        */
       freeMax: fleet.instances.length * Math.ceil(1 + shorterPauses + lastedMs / pauseMaxMs),
     };
-    printResults(`a service that ${trouble}`, {
+    printScenarioResults(`a service that ${trouble}`, {
       calls: samples.length,
       'per second': Math.round((1_000 * samples.length) / lastedMs),
       attempts,
       'seen by it': seen,
       'times the load': (attempts / samples.length).toFixed(3),
       allowed,
-      'p99 of failing': `${quantileMs(samples, 0.99)} ms`,
+      'p99 of failing': `${callLatencyQuantileMs(samples, 0.99)} ms`,
     });
     return figures;
   } finally {

@@ -15,9 +15,9 @@ interface Text {
 
 export type TestHttpMethod = 'GET' | 'POST';
 /** The protocol between services. `forgetful` is HTTP without propagation of the attempt number. */
-export type CallTransport = 'http' | 'grpc' | 'forgetful';
+export type ServiceChainProtocol = 'http' | 'grpc' | 'forgetful';
 /** How the last service handles the request. */
-export type LastServiceBehaviour = 'ok' | 'fail' | 'dawdle';
+export type LastServiceInChainBehaviour = 'ok' | 'fail' | 'dawdle';
 
 export function grpcTestService(
   handle: (method: TestHttpMethod, value: string, call: GrpcCall) => Promise<string>,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../../limits.ts';
-import { countPicks, testEndpoints } from '../../testing/endpoints.ts';
+import { countBalancerPicks, testUpstreamEndpoints } from '../../testing/endpoints.ts';
 import {
   connectionRefusedOutcome,
   failedOutcome,
@@ -20,7 +20,7 @@ const five = { a1: 1, a2: 1, a3: 1, a4: 1, a5: 1 };
 
 function known(shares: Readonly<Record<string, number>>): [RingHash, UpstreamEndpoint[]] {
   const ring = fresh();
-  const candidates = testEndpoints(shares);
+  const candidates = testUpstreamEndpoints(shares);
   ring.know(candidates);
   return [ring, candidates];
 }
@@ -34,7 +34,7 @@ describe('ring-hash', () => {
 
   it('distributes keys in proportion to weight', () => {
     const even = placesOf(...known(five));
-    const count = countPicks(keys.length, (index) => even[index] as string);
+    const count = countBalancerPicks(keys.length, (index) => even[index] as string);
     for (const id of Object.keys(five)) expect(Math.abs(count(id) - 800), id).toBeLessThan(240);
     const weighted = placesOf(...known({ a1: 1, a2: 0.25 }));
     const heavy = weighted.filter((id) => id === 'a1').length;
@@ -57,7 +57,7 @@ describe('ring-hash', () => {
   it('moves few keys when a weight changes', () => {
     const [ring, candidates] = known(five);
     const before = placesOf(ring, candidates);
-    const lighter = testEndpoints({ ...five, a3: 0.5 });
+    const lighter = testUpstreamEndpoints({ ...five, a3: 0.5 });
     ring.know(lighter);
     const after = placesOf(ring, lighter);
     const moved = after.filter((id, index) => id !== before[index]);
@@ -69,7 +69,7 @@ describe('ring-hash', () => {
   it('moves keys only to a new, heavier instance, although all relative shares change', () => {
     const [ring, candidates] = known(five);
     const before = placesOf(ring, candidates);
-    const more = [...candidates, ...testEndpoints({ heavy: 3 })];
+    const more = [...candidates, ...testUpstreamEndpoints({ heavy: 3 })];
     for (const endpoint of more) endpoint.share = endpoint.instance.weight / 3;
     ring.know(more);
     const after = placesOf(ring, more);
@@ -118,7 +118,7 @@ describe('ring-hash', () => {
 
   it('uses round robin for calls without a key', () => {
     const [ring, candidates] = known(five);
-    const picks = countPicks(500, () => ring.pick(candidates, 0, undefined).instance.id);
+    const picks = countBalancerPicks(500, () => ring.pick(candidates, 0, undefined).instance.id);
     for (const id of Object.keys(five)) expect(picks(id), id).toBe(100);
   });
 });

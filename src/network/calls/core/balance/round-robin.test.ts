@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { countPicks, testEndpoints } from '../../testing/endpoints.ts';
-import { TestUpstream, targetInstanceOfEffectLine, testInstance } from '../../testing/upstream.ts';
+import { countBalancerPicks, testUpstreamEndpoints } from '../../testing/endpoints.ts';
+import { instanceIdInEffectText, TestUpstream, testInstance } from '../../testing/upstream.ts';
 import type { UpstreamEndpoint } from '../endpoint.ts';
 import { RoundRobin } from './round-robin.ts';
 
@@ -15,7 +15,7 @@ function picksOf(
 
 function among(shares: Readonly<Record<string, number>>, start = 0): [RoundRobin, UpstreamEndpoint[]] {
   const balancer = new RoundRobin(start);
-  const candidates = testEndpoints(shares);
+  const candidates = testUpstreamEndpoints(shares);
   balancer.know(candidates);
   return [balancer, candidates];
 }
@@ -24,7 +24,7 @@ describe('round-robin', () => {
   it('cycles through the instances in a fixed order', () => {
     const upstream = new TestUpstream(['a1', 'a2', 'a3'].map((id) => testInstance(id)));
     for (let index = 0; index < 9; index++) upstream.call(`x${index}`);
-    const targets = upstream.take().map(targetInstanceOfEffectLine);
+    const targets = upstream.take().map(instanceIdInEffectText);
     for (const id of ['a1', 'a2', 'a3']) expect(targets.filter((each) => each === id)).toHaveLength(3);
     expect(targets.slice(0, 3)).toEqual(targets.slice(3, 6));
   });
@@ -40,7 +40,7 @@ describe('round-robin', () => {
   it('gives turns in proportion to weight, spread out evenly', () => {
     const [balancer, candidates] = among({ a1: 1, a2: 0.5, a3: 0.25 });
     const turns = picksOf(balancer, candidates, 70).split(' ');
-    const counts = countPicks(turns.length, (index) => turns[index] as string);
+    const counts = countBalancerPicks(turns.length, (index) => turns[index] as string);
     expect([counts('a1'), counts('a2'), counts('a3')]).toEqual([40, 20, 10]);
     const gaps = turns.flatMap((id, index) => (id === 'a3' ? [index] : []));
     for (const [index, at] of gaps.slice(1).entries()) {
@@ -58,7 +58,7 @@ describe('round-robin', () => {
   it('gives a new instance its normal share, without a catch-up burst', () => {
     const [balancer, candidates] = among({ a1: 1, a2: 1 });
     picksOf(balancer, candidates, 1_000);
-    const all = [...candidates, ...testEndpoints({ a3: 1 })];
+    const all = [...candidates, ...testUpstreamEndpoints({ a3: 1 })];
     balancer.know(all);
     const turns = picksOf(balancer, all, 9).split(' ');
     expect(turns.filter((id) => id === 'a3')).toHaveLength(3);

@@ -6,7 +6,7 @@ import { RedisFailure, redisFailure } from './failures.ts';
 
 type Client = RedisClientType<Record<string, never>, Record<string, never>, Record<string, never>, 2>;
 
-export interface ConnectionOptions {
+export interface RedisConnectionOptions {
   readonly address: RedisAddress;
   readonly clock: Clock;
 }
@@ -16,20 +16,20 @@ export interface ConnectionOptions {
  * later commands would queue behind the missing one.
  */
 export class RedisConnection {
-  readonly #options: ConnectionOptions;
+  readonly #options: RedisConnectionOptions;
   readonly #client: Client;
   readonly #waiting = new Set<(failure: RedisFailure) => void>();
   #failure: RedisFailure | undefined;
   #onLost: ((failure: RedisFailure) => void) | undefined;
 
-  private constructor(client: Client, options: ConnectionOptions) {
+  private constructor(client: Client, options: RedisConnectionOptions) {
     this.#client = client;
     this.#options = options;
     client.on('error', (error) => this.#end(redisFailure(error, options.address.shown)));
   }
 
   /** Rejects with a RedisFailure within `limits.storeConnectMs`. */
-  static async open(options: ConnectionOptions): Promise<RedisConnection> {
+  static async open(options: RedisConnectionOptions): Promise<RedisConnection> {
     // Loaded here, so that a registry without Redis starts without it.
     const { createClient } = await import('redis');
     const { protocol, hostname } = new URL(options.address.url);

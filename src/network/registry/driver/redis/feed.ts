@@ -1,26 +1,26 @@
 import { after, type Host } from '../../../../foundation/host/index.ts';
-import type { StoredChange } from '../../core/mirror-events.ts';
+import type { StoredRegistryChange } from '../../core/mirror-events.ts';
 import { limits } from '../../limits.ts';
 import type { RedisAddress } from './address.ts';
 import { RedisConnection } from './connection.ts';
-import type { RedisLeases } from './leases.ts';
+import type { RedisLeaseScriptRunner } from './leases.ts';
 import { ReconnectingRedisClient } from './link.ts';
 
-export interface ChangeFeedOptions {
+export interface RedisChangeFeedOptions {
   readonly host: Host;
   readonly address: RedisAddress;
-  readonly leases: RedisLeases;
+  readonly leases: RedisLeaseScriptRunner;
   /** The revision after which to read, or undefined while no list is loaded. */
   readonly revision: () => number | undefined;
-  readonly onChanges: (changes: readonly StoredChange[]) => void;
+  readonly onChanges: (changes: readonly StoredRegistryChange[]) => void;
 }
 
 /** Follows the store's changes on a separate connection, because its reads block in Redis. */
-export class ChangeFeed {
-  readonly #options: ChangeFeedOptions;
+export class RedisChangeFeed {
+  readonly #options: RedisChangeFeedOptions;
   readonly #link: ReconnectingRedisClient;
 
-  constructor(options: ChangeFeedOptions) {
+  constructor(options: RedisChangeFeedOptions) {
     const { host, address } = options;
     this.#options = options;
     this.#link = new ReconnectingRedisClient({

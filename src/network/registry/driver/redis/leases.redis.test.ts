@@ -7,10 +7,15 @@ import type { LeasesEffect, LeasesEvent } from '../../core/leases-events.ts';
 import type { Registered } from '../../instance.ts';
 import { limits } from '../../limits.ts';
 import { testInstance } from '../../testing/lines.ts';
-import { connectToRedis, isolatedRedisAddress, removeKeys, testHost } from '../../testing/redis.ts';
+import {
+  connectToRedis,
+  isolatedRedisAddress,
+  removeRedisKeysWithPrefix,
+  testHost,
+} from '../../testing/redis.ts';
 import type { Change } from '../../watch-frame.ts';
 import { RedisConnection } from './connection.ts';
-import { RedisLeases } from './leases.ts';
+import { RedisLeaseScriptRunner } from './leases.ts';
 
 // Uses the Redis at 127.0.0.1:6379, with a unique key prefix.
 const address = isolatedRedisAddress();
@@ -27,13 +32,13 @@ afterAll(async () => {
   connection?.close();
   await tests?.del(clockKey);
   tests?.destroy();
-  await removeKeys(address);
+  await removeRedisKeysWithPrefix(address);
 });
 
 /** Applies each operation to both the in-memory core and Redis, whose clock the test sets through a key. */
 class Both {
   readonly #core: LeasesCore;
-  readonly #leases: RedisLeases;
+  readonly #leases: RedisLeaseScriptRunner;
   readonly #steps: Change[][] = [];
   #nowMs = 1_000_000;
 
@@ -47,7 +52,12 @@ class Both {
     };
     this.#core = new LeasesCore({ epoch: 'e', nowMs: this.#nowMs, warmingMs: settings.warmingMs });
     const { prefix } = address;
-    this.#leases = new RedisLeases({ prefix, settings, newEpoch: () => 'e', nowMs: () => this.#nowMs });
+    this.#leases = new RedisLeaseScriptRunner({
+      prefix,
+      settings,
+      newEpoch: () => 'e',
+      nowMs: () => this.#nowMs,
+    });
   }
 
   async pass(ms: number): Promise<void> {
@@ -128,7 +138,7 @@ const incarnations = [
 ];
 
 async function playHistory(seed: number): Promise<void> {
-  await removeKeys(address);
+  await removeRedisKeysWithPrefix(address);
   const prng = new Prng(seed);
   const both = new Both();
   await both.pass(0);
@@ -170,12 +180,12 @@ describe('leases in Redis', { timeout: 60_000 }, () => {
   });
 
   it('Redis leases ignore backward and large forward jumps of the Redis clock', async () => {
-    await removeKeys(address);
+    await removeRedisKeysWithPrefix(address);
     const both = new Both();
     await both.pass(0);
     await both.tick();
     await both.put('a', testInstance('a-1', 'i1'), 1000, undefined);
-    const leases = new RedisLeases({
+    const leases = new RedisLeaseScriptRunner({
       prefix: address.prefix,
       settings: {
         warmingMs: 0,
@@ -199,10 +209,10 @@ describe('leases in Redis', { timeout: 60_000 }, () => {
   });
 
   it('Redis leases start a new epoch when Redis restarts (keeping instances) or loses keys', async () => {
-    await removeKeys(address);
+    await removeRedisKeysWithPrefix(address);
     const lives = ['e1', 'e2', 'e3'];
     const { prefix } = address;
-    const leases = new RedisLeases({
+    const leases = new RedisLeaseScriptRunner({
       prefix,
       settings: {
         warmingMs: 1000,

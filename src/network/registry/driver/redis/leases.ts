@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import type { Instance } from '../../../calls/index.ts';
 import type { Held, LeasesReport, PutDecision } from '../../core/leases-events.ts';
-import type { StoredChange, StoreStatus } from '../../core/mirror-events.ts';
+import type { RegistryStoreStatus, StoredRegistryChange } from '../../core/mirror-events.ts';
 import { instanceSnapshotSizeBytes, type Registered } from '../../instance.ts';
 import { limits } from '../../limits.ts';
 import type { PutRequest, RemoveRequest, StoreEvent } from '../../store.ts';
@@ -9,13 +9,13 @@ import type { Change } from '../../watch-frame.ts';
 import type { RedisConnection } from './connection.ts';
 import { type LeaseScriptSettings, redisKeyNames } from './prologue.lua.ts';
 import { type RedisScript, redisScript, runRedisScript } from './script.ts';
-import { leaseScriptsFor, type ScriptName } from './scripts.lua.ts';
+import { type LeaseScriptName, leaseScriptsFor } from './scripts.lua.ts';
 
 type Report = Extract<StoreEvent, { type: 'began' }> | LeasesReport;
 
 /** A script's reply: the store's status, and the outcome of the request. */
-export interface ScriptReply<Outcome> {
-  readonly word: StoreStatus;
+export interface LeaseScriptReply<Outcome> {
+  readonly word: RegistryStoreStatus;
   readonly held: Held | undefined;
   /**
    * The events that occurred in the store since the last script call. Whichever registry calls next receives
@@ -35,7 +35,7 @@ export interface LoadedInstanceList {
   readonly changes: readonly Change[];
 }
 
-export interface RedisLeasesOptions {
+export interface RedisLeaseScriptRunnerOptions {
   readonly prefix: string;
   readonly settings: LeaseScriptSettings;
   /** Returns the name of the store's next epoch, in case this call begins one. */
@@ -50,12 +50,12 @@ const head = z.tuple(
 const text = z.string();
 
 /** Runs the store's scripts. Every method rejects with a RedisFailure, unless there is a bug. */
-export class RedisLeases {
-  readonly #options: RedisLeasesOptions;
+export class RedisLeaseScriptRunner {
+  readonly #options: RedisLeaseScriptRunnerOptions;
   readonly #keys: readonly string[];
-  readonly #scripts: Readonly<Record<ScriptName, RedisScript>>;
+  readonly #scripts: Readonly<Record<LeaseScriptName, RedisScript>>;
 
-  constructor(options: RedisLeasesOptions) {
+  constructor(options: RedisLeaseScriptRunnerOptions) {
     this.#options = options;
     this.#keys = redisKeyNames.map((name) => options.prefix + name);
     const sources = Object.entries(leaseScriptsFor(options.settings)).map(([name, source]) => [
@@ -75,7 +75,7 @@ export class RedisLeases {
     connection: RedisConnection,
     run: string,
     request: PutRequest,
-  ): Promise<ScriptReply<LeasePutResult>> {
+  ): Promise<LeaseScriptReply<LeasePutResult>> {
     const { service, leaseMs, sequence } = request;
     const instance = canonical(request.instance);
     const { id, incarnation } = instance;
@@ -90,12 +90,12 @@ export class RedisLeases {
     connection: RedisConnection,
     run: string,
     { service, id, incarnation }: RemoveRequest,
-  ): Promise<ScriptReply<boolean>> {
+  ): Promise<LeaseScriptReply<boolean>> {
     const reply = await this.#run(connection, run, 'remove', [service, id, incarnation]);
     return { ...reply, outcome: reply.outcome[0] === 1 };
   }
 
-  async tick(connection: RedisConnection, run: string): Promise<ScriptReply<undefined>> {
+  async tick(connection: RedisConnection, run: string): Promise<LeaseScriptReply<undefined>> {
     const reply = await this.#run(connection, run, 'tick', []);
     const [holdChange, silent, total] = z
       .tuple([z.enum(['', 'held', 'released']), z.int(), z.int()])
@@ -107,11 +107,11 @@ export class RedisLeases {
     return { ...reply, reports, outcome: undefined };
   }
 
-  async status(connection: RedisConnection, run: string): Promise<ScriptReply<undefined>> {
+  async status(connection: RedisConnection, run: string): Promise<LeaseScriptReply<undefined>> {
     return { ...(await this.#run(connection, run, 'status', [])), outcome: undefined };
   }
 
-  async load(connection: RedisConnection, run: string): Promise<ScriptReply<LoadedInstanceList>> {
+  async load(connection: RedisConnection, run: string): Promise<LeaseScriptReply<LoadedInstanceList>> {
     const reply = await this.#run(connection, run, 'load', []);
     const [records, entries] = z.tuple([z.array(z.string()), z.array(streamEntry)]).parse(reply.outcome);
     const instances: Registered[] = [];
@@ -126,7 +126,7 @@ export class RedisLeases {
   }
 
   /** Waits in Redis for changes after `revision`, for `limits.storeFollowMs`. */
-  async follow(connection: RedisConnection, revision: number): Promise<readonly StoredChange[]> {
+  async follow(connection: RedisConnection, revision: number): Promise<readonly StoredRegistryChange[]> {
     const key = `${this.#options.prefix}changes`;
     const bounds = ['COUNT', String(limits.storeFollowMax), 'BLOCK', String(limits.storeFollowMs)];
     const parts = ['XREAD', ...bounds, 'STREAMS', key, `${revision}-0`];
@@ -137,9 +137,9 @@ export class RedisLeases {
   async #run(
     connection: RedisConnection,
     run: string,
-    name: ScriptName,
+    name: LeaseScriptName,
     args: readonly string[],
-  ): Promise<ScriptReply<readonly unknown[]>> {
+  ): Promise<LeaseScriptReply<readonly unknown[]>> {
     const { newEpoch, nowMs } = this.#options;
     const requestedMs = nowMs();
     const response = await runRedisScript(connection, this.#scripts[name], this.#keys, [
@@ -151,7 +151,7 @@ export class RedisLeases {
   }
 }
 
-function replyOf(response: z.infer<typeof head>, askedMs: number): ScriptReply<readonly unknown[]> {
+function replyOf(response: z.infer<typeof head>, askedMs: number): LeaseScriptReply<readonly unknown[]> {
   const [epoch, revision, warming, stalledMs, began, silent, total, remainingMs, ...outcome] = response;
   const reports: Report[] = [];
   if (began === 1) reports.push({ type: 'began', epoch });
@@ -164,7 +164,7 @@ function replyOf(response: z.infer<typeof head>, askedMs: number): ScriptReply<r
   };
 }
 
-function decision({ word, outcome }: ScriptReply<readonly unknown[]>, leaseMs: number): PutDecision {
+function decision({ word, outcome }: LeaseScriptReply<readonly unknown[]>, leaseMs: number): PutDecision {
   const result = z.enum(['listed', 'fenced', 'full']).parse(outcome[0]);
   if (result === 'listed') return { result, revision: word.position.revision, leaseMs };
   const more = text.parse(outcome[1]);
@@ -185,7 +185,7 @@ function canonical(instance: Instance): Instance {
 const streamEntry = z.tuple([z.string(), z.array(z.string())]);
 const streamsReply = z.array(z.tuple([z.string(), z.array(streamEntry)])).nullable();
 
-function readEntry([, fields]: z.infer<typeof streamEntry>): StoredChange {
+function readEntry([, fields]: z.infer<typeof streamEntry>): StoredRegistryChange {
   const [, epoch = '', , change = 'null'] = fields;
   return { epoch, change: JSON.parse(change) };
 }

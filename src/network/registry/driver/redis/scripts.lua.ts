@@ -126,10 +126,10 @@ return word(redis.call('HGETALL', instances),
   redis.call('XREVRANGE', changes, '+', '-', 'COUNT', ${historyMax}))
 `;
 
-export type ScriptName = 'put' | 'remove' | 'tick' | 'status' | 'load';
+export type LeaseScriptName = 'put' | 'remove' | 'tick' | 'status' | 'load';
 
 /** The store's scripts, each self-contained. */
-export function leaseScriptsFor(settings: LeaseScriptSettings): Readonly<Record<ScriptName, string>> {
+export function leaseScriptsFor(settings: LeaseScriptSettings): Readonly<Record<LeaseScriptName, string>> {
   const opening = leaseScriptPrologueLua(settings);
   return {
     put: opening + put(settings),

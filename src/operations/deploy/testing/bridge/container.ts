@@ -5,7 +5,7 @@ import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { FakeDockerImage, Mount } from './images.ts';
 import type { BridgeNetwork } from './network.ts';
-import { exitCodeOf, Sandbox, type SandboxProcess } from './sandbox.ts';
+import { ContainerSandbox, exitCodeOf, type SandboxProcess } from './sandbox.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: the bodies of Docker's API, of which few fields are read
 export type DockerApiBody = any;
@@ -22,7 +22,7 @@ function frame(stream: number, data: Buffer): Buffer {
 }
 
 /** Connects a process to a client's hijacked connection, which the caller ends. */
-export function attachToSocket(child: SandboxProcess, socket: Duplex): void {
+export function attachProcessToSocket(child: SandboxProcess, socket: Duplex): void {
   socket.pipe(child.stdin.on('error', () => {}));
   for (const [index, output] of [child.stdout, child.stderr].entries()) {
     output.on('data', (data) => socket.destroyed || socket.write(frame(index + 1, data)) || output.pause());
@@ -30,7 +30,7 @@ export function attachToSocket(child: SandboxProcess, socket: Duplex): void {
   }
 }
 
-export interface ContainerEnvironment {
+export interface FakeContainerDependencies {
   readonly folder: string;
   readonly network: BridgeNetwork;
   readonly image: FakeDockerImage;
@@ -43,7 +43,7 @@ export class FakeDockerContainer extends EventEmitter {
   readonly created = new Date();
   readonly config: DockerApiBody;
   readonly log: Buffer[] = [];
-  readonly #around: ContainerEnvironment;
+  readonly #around: FakeContainerDependencies;
   name: string;
   state: 'created' | 'running' | 'paused' | 'restarting' | 'exited' = 'created';
   health: 'starting' | 'healthy' | 'unhealthy' | undefined;
@@ -52,12 +52,12 @@ export class FakeDockerContainer extends EventEmitter {
   address = '';
   /** A client that waits for the container to start. */
   attached: Duplex | undefined;
-  #sandbox: Sandbox | undefined;
+  #sandbox: ContainerSandbox | undefined;
   #isStoppedByUser = false;
   #backoffMs = 0;
   #restart: NodeJS.Timeout | undefined;
 
-  constructor(name: string, config: DockerApiBody, around: ContainerEnvironment) {
+  constructor(name: string, config: DockerApiBody, around: FakeContainerDependencies) {
     super();
     this.name = name;
     this.config = config;
@@ -114,7 +114,7 @@ export class FakeDockerContainer extends EventEmitter {
     return this.#running().exec(command, env);
   }
 
-  #running(): Sandbox {
+  #running(): ContainerSandbox {
     if (this.state === 'running' && this.#sandbox !== undefined) return this.#sandbox;
     throw dockerApiError(409, `Container ${this.id} is ${this.state}`);
   }
@@ -126,7 +126,7 @@ export class FakeDockerContainer extends EventEmitter {
     const link =
       host.NetworkMode === 'none' ? undefined : network.join([this.name, ...(endpoint?.Aliases ?? [])]);
     const uid = Number.parseInt((User || image.user).replace('root', '0'), 10);
-    const sandbox = new Sandbox(
+    const sandbox = new ContainerSandbox(
       {
         ...{
           hostname: this.id.slice(0, 12),
@@ -148,7 +148,7 @@ export class FakeDockerContainer extends EventEmitter {
       network.publish(join(folder, `${HostPort}.sock`), this.address, Number.parseInt(port, 10)),
     );
     const { child } = sandbox;
-    if (this.attached !== undefined) attachToSocket(child, this.attached);
+    if (this.attached !== undefined) attachProcessToSocket(child, this.attached);
     else {
       child.stdin.end();
       child.stdout.on('data', (data) => this.log.push(frame(1, data)));
@@ -181,7 +181,7 @@ export class FakeDockerContainer extends EventEmitter {
     this.emit('exit');
   }
 
-  async #watchHealth(sandbox: Sandbox): Promise<void> {
+  async #watchHealth(sandbox: ContainerSandbox): Promise<void> {
     const {
       Test: [kind, ...test] = [],
       Interval,

@@ -3,8 +3,13 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
-import { attachToSocket, type DockerApiBody, dockerApiError, FakeDockerContainer } from './container.ts';
-import { type FakeDockerImage, findFakeImage, type Mount } from './images.ts';
+import {
+  attachProcessToSocket,
+  type DockerApiBody,
+  dockerApiError,
+  FakeDockerContainer,
+} from './container.ts';
+import { type FakeDockerImage, findFakeDockerImage, type Mount } from './images.ts';
 import { BridgeNetwork } from './network.ts';
 import { exitCodeOf } from './sandbox.ts';
 
@@ -38,7 +43,7 @@ function found<Value>(value: Value | undefined, what: string): Value {
 const named = (id: string) => [...containers.values()].find((each) => each.id === id || each.name === id);
 const container = (id: string): FakeDockerContainer => found(named(id), `container: ${id}`);
 const image = (name: string): FakeDockerImage =>
-  found(findFakeImage(name, join(folder, 'holdfast')), `image: ${name}`);
+  found(findFakeDockerImage(name, join(folder, 'holdfast')), `image: ${name}`);
 
 function filtered(
   all: Iterable<DockerApiBody>,
@@ -183,7 +188,7 @@ export const dockerApiRoutes: Routes = {
   'POST /exec/*/start': async ({ id, socket }) => {
     const exec = found(execs.get(id), `exec instance: ${id}`);
     const child = exec.start();
-    attachToSocket(child, socket);
+    attachProcessToSocket(child, socket);
     exec.ExitCode = await exitCodeOf(child);
     socket.end();
   },

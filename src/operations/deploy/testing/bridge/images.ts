@@ -24,7 +24,7 @@ export interface Mount {
 
 const systemPath = '/usr/sbin:/usr/bin:/sbin:/bin';
 
-export function findFakeImage(name: string, project: string): FakeDockerImage | undefined {
+export function findFakeDockerImage(name: string, project: string): FakeDockerImage | undefined {
   if (name.startsWith('postgres:')) return engineImage('postgres', '/var/lib/postgresql/data');
   if (name.startsWith('redis:')) return engineImage('redis-server', '/data');
   return name.startsWith('localhost/') ? projectImage(project) : undefined;

@@ -6,7 +6,7 @@ import type { Readable } from 'node:stream';
 import type { FakeDockerImage, Mount } from './images.ts';
 import { bridgeGatewayAddress } from './network.ts';
 
-export interface SandboxSpec {
+export interface ContainerSandboxSpec {
   readonly hostname: string;
   /** An empty folder to mount the root on. */
   readonly root: string;
@@ -32,13 +32,13 @@ export async function exitCodeOf(child: SandboxProcess): Promise<number> {
 }
 
 /** One run of a container: a command in its own namespaces, on a read-only root. */
-export class Sandbox {
-  readonly #spec: SandboxSpec;
+export class ContainerSandbox {
+  readonly #spec: ContainerSandboxSpec;
   readonly child: SandboxProcess;
   /** Resolves when the namespaces are set up, or have failed to be. */
   readonly started: Promise<unknown>;
 
-  constructor(spec: SandboxSpec, command: readonly string[]) {
+  constructor(spec: ContainerSandboxSpec, command: readonly string[]) {
     this.#spec = spec;
     const outer = `ip link set lo up ${spec.networkScript}
       exec unshare --mount --pid --uts --ipc --fork --kill-child sh -ec "$0" - "$@"`;
@@ -112,7 +112,7 @@ export class Sandbox {
   }
 }
 
-function rootScript({ root, hostname, account, mounts, tmpfs }: SandboxSpec): string {
+function rootScript({ root, hostname, account, mounts, tmpfs }: ContainerSandboxSpec): string {
   const bind = ({ source, target, isWritable }: Mount): string => {
     const to = quote(`.${target}`);
     const make = fs.statSync(source).isDirectory() ? `mkdir -p ${to}` : `install -D /dev/null ${to}`;

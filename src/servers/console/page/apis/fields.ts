@@ -13,7 +13,7 @@ export interface InputFormField {
   readonly hint: string | undefined;
 }
 
-export function formFieldsOf(input: JsonSchema | undefined): InputFormField[] {
+export function formFieldsFromSchema(input: JsonSchema | undefined): InputFormField[] {
   if (input === undefined) return [];
   const resolve = (schema: JsonSchema): JsonSchema => input.$defs?.[schema.$ref?.slice(8) ?? ''] ?? schema;
   const fieldOf = (name: string | undefined, schema: JsonSchema, isRequired: boolean): InputFormField => {

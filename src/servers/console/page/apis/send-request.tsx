@@ -3,7 +3,7 @@ import type { OperationSummary } from '../../../../application/api/index.ts';
 import type { ApiFormRequest, ApiFormResponse } from '../../sending.ts';
 import { fetchConsoleApi } from '../live/request.ts';
 import { Link } from '../parts/link.tsx';
-import { formFieldsOf, type InputFormField, inputFromForm, parseHeaderLines } from './fields.ts';
+import { formFieldsFromSchema, type InputFormField, inputFromForm, parseHeaderLines } from './fields.ts';
 
 interface SendRequestProps {
   readonly service: string;
@@ -36,7 +36,7 @@ export function SendRequestForm({ service, operations }: SendRequestProps) {
 
 function Form({ service, operation }: { readonly service: string; readonly operation: OperationSummary }) {
   const [outcome, setOutcome] = useState<ApiFormResponse | Error | 'sending'>();
-  const fields = formFieldsOf(operation.request?.input);
+  const fields = formFieldsFromSchema(operation.request?.input);
   const send = async (data: FormData): Promise<ApiFormResponse> => {
     const body: ApiFormRequest = {
       input: inputFromForm(fields, data.getAll('field').map(String)),

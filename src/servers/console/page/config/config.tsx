@@ -1,17 +1,17 @@
 import { serviceNamesOf } from '../../core/services.ts';
 import type { EffectiveServiceConfig } from '../../effective.ts';
 import { useObservable } from '../live/cell.ts';
-import { displayedTimeMs, useShownInstances } from '../live/past.ts';
+import { displayedTimeMs, useDisplayedInstances } from '../live/past.ts';
 import { usePolledConsoleFetch } from '../live/use-response.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
 import { useUrlSearchParams, withQueryParameter } from '../place.ts';
 import { GatewayRoutes } from './gateway-routes.tsx';
-import { SettingTables } from './setting-tables.tsx';
+import { ServiceSettingsTables } from './setting-tables.tsx';
 
 /** Shows a service's effective settings, which of them differ from the defaults, and rejected changes. */
 export function ConfigScreen() {
-  const services = serviceNamesOf(useShownInstances());
+  const services = serviceNamesOf(useDisplayedInstances());
   const given = useUrlSearchParams().get('service');
   const chosen = given ?? (services.includes('gateway') ? 'gateway' : services[0]);
   const isPast = useObservable(displayedTimeMs) !== undefined;
@@ -54,7 +54,7 @@ function ServiceConfig({ service }: { readonly service: string }) {
   return (
     <div className="config">
       {data.gateway !== null && <GatewayRoutes state={data.gateway} />}
-      <SettingTables instances={data.instances} />
+      <ServiceSettingsTables instances={data.instances} />
     </div>
   );
 }

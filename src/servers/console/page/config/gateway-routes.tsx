@@ -1,4 +1,4 @@
-import type { GatewayState, RouteState } from '../../../gateway/state.ts';
+import type { EffectiveRouteSettings, GatewayState } from '../../../gateway/state.ts';
 import { formatDuration, formatTimeOfDay } from '../parts/format.ts';
 import { ScrollableTable } from '../parts/table.tsx';
 import { type DiffLine, lineDiff } from './line-diff.ts';
@@ -49,7 +49,7 @@ export function GatewayRoutes({ state: { routes, file } }: { readonly state: Gat
   );
 }
 
-function rateText(rate: RouteState['rateLimit']): string {
+function rateText(rate: EffectiveRouteSettings['rateLimit']): string {
   if (rate === null) return 'none';
   const who = typeof rate.by === 'object' ? rate.by.header : rate.by;
   return `${rate.perS}/s per ${who}`;

@@ -16,7 +16,7 @@ interface Row {
   readonly byDefault: string | undefined;
 }
 
-export function SettingTables({ instances }: Pick<EffectiveServiceConfig, 'instances'>) {
+export function ServiceSettingsTables({ instances }: Pick<EffectiveServiceConfig, 'instances'>) {
   const reported = Object.entries(instances).flatMap(([instance, settings]) =>
     typeof settings === 'string' ? [] : [[instance, settings] as const],
   );

@@ -1,4 +1,4 @@
-import { useDisplayedSnapshot, useShownInstances } from '../live/past.ts';
+import { useDisplayedInstances, useDisplayedSnapshot } from '../live/past.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { instanceHealthOf } from '../parts/health.tsx';
 import { Link } from '../parts/link.tsx';
@@ -11,7 +11,7 @@ export function InstancesScreen() {
   const query = useUrlSearchParams();
   const service = query.get('service');
   const only = query.get('only');
-  const all = useShownInstances();
+  const all = useDisplayedInstances();
   const rows = all.filter(
     (row) =>
       (service === null || row.service === service) &&

@@ -1,5 +1,5 @@
-import { applyDelta, hasInstanceStateChanged } from '../../core/difference.ts';
-import type { ConsoleTables, InstanceRow, RecentConsoleHistory, ServiceRow } from '../../wire.ts';
+import { applyConsoleTablesDelta, hasInstanceStateChanged } from '../../core/difference.ts';
+import type { ConsoleTables, InstanceRow, RecentConsoleHistory, ServiceMetricsRow } from '../../wire.ts';
 import { limits } from '../limits.ts';
 import { observableValue, useObservable } from './cell.ts';
 import { fetchConsoleApi } from './request.ts';
@@ -12,7 +12,7 @@ export interface ConsoleSnapshot {
 /** The metrics of one service at one time. */
 export interface ServiceMetricsPoint {
   readonly atMs: number;
-  readonly row: ServiceRow | undefined;
+  readonly row: ServiceMetricsRow | undefined;
 }
 
 /** The live snapshot. Undefined until the first event arrives. */
@@ -26,7 +26,7 @@ let metrics: { readonly atMs: number; readonly services: ConsoleTables['services
 /** The selected time, or undefined for the live view. */
 export const displayedTimeMs = observableValue<number | undefined>(undefined);
 
-export function recordSnapshot({ atMs, tables }: ConsoleSnapshot): void {
+export function recordConsoleSnapshot({ atMs, tables }: ConsoleSnapshot): void {
   metrics.push({ atMs, services: tables.services });
   const last = moments.at(-1);
   if (
@@ -47,12 +47,18 @@ export function freezeLiveSnapshot(live: ConsoleSnapshot): void {
 }
 
 /** Loads the history from before the page was opened, or from while it was hidden. */
-export async function loadHistory(): Promise<void> {
-  backfillHistory(await fetchConsoleApi<Partial<RecentConsoleHistory>>('/api/past').catch(() => ({})));
+export async function fetchConsoleHistory(): Promise<void> {
+  backfillConsoleHistory(
+    await fetchConsoleApi<Partial<RecentConsoleHistory>>('/api/past').catch(() => ({})),
+  );
 }
 
 /** Replaces the browser's history with the console server's, for the period that the server's covers. */
-export function backfillHistory({ atMs: firstMs, tables, deltas }: Partial<RecentConsoleHistory>): void {
+export function backfillConsoleHistory({
+  atMs: firstMs,
+  tables,
+  deltas,
+}: Partial<RecentConsoleHistory>): void {
   if (firstMs === undefined || tables === undefined || deltas === undefined) return;
   const since = moments;
   const sinceMetrics = metrics;
@@ -61,10 +67,10 @@ export function backfillHistory({ atMs: firstMs, tables, deltas }: Partial<Recen
   moments = moments.filter(({ atMs }) => atMs < firstMs);
   metrics = metrics.filter(({ atMs }) => atMs < firstMs);
   let moment: ConsoleSnapshot = { atMs: firstMs, tables };
-  recordSnapshot(moment);
+  recordConsoleSnapshot(moment);
   for (const delta of deltas) {
-    moment = { atMs: delta.atMs, tables: applyDelta(moment.tables, delta) };
-    recordSnapshot(moment);
+    moment = { atMs: delta.atMs, tables: applyConsoleTablesDelta(moment.tables, delta) };
+    recordConsoleSnapshot(moment);
   }
   const lastMs = moment.atMs;
   moments = [...moments, ...since.filter(({ atMs }) => atMs > lastMs)];
@@ -79,17 +85,17 @@ export function useDisplayedSnapshot(): ConsoleSnapshot | undefined {
   return moments.findLast((each) => each.atMs <= atMs) ?? moments[0] ?? live;
 }
 
-export const useShownInstances = (): InstanceRow[] =>
+export const useDisplayedInstances = (): InstanceRow[] =>
   Object.values(useDisplayedSnapshot()?.tables.instances ?? {});
 
 /** Returns the start of a chart: `longestMs` ago, or the first data point if the system is younger. */
-export function historyStartMs(toMs: number, longestMs: number): number {
+export function chartStartTimeMs(toMs: number, longestMs: number): number {
   const knownMs = metrics[0]?.atMs ?? toMs;
   return Math.max(toMs - longestMs, Math.min(knownMs, toMs - limits.chartMinMs));
 }
 
 /** Returns the full snapshots of a time range. Call it when `useDisplayedSnapshot` changes. */
-export function snapshotsBetween(fromMs: number, toMs: number): readonly ConsoleSnapshot[] {
+export function consoleSnapshotsBetween(fromMs: number, toMs: number): readonly ConsoleSnapshot[] {
   return moments.filter(({ atMs }) => atMs >= fromMs && atMs <= toMs);
 }
 

@@ -1,17 +1,17 @@
 import type { DrillEvent } from '../../../../operations/control/index.ts';
-import { applyDelta, emptyConsoleTables } from '../../core/difference.ts';
+import { applyConsoleTablesDelta, emptyConsoleTables } from '../../core/difference.ts';
 import type { ConsoleStreamEvents } from '../../wire.ts';
 import { observableValue } from './cell.ts';
-import { type ConsoleSnapshot, liveSnapshot, loadHistory, recordSnapshot } from './past.ts';
+import { type ConsoleSnapshot, fetchConsoleHistory, liveSnapshot, recordConsoleSnapshot } from './past.ts';
 import { isPageVisible } from './seen.ts';
 
 /**
  * `refused`: the access token has changed. `full`: too many browser clients are connected. `alone`: the
  * console responds, but `holdfast up` does not.
  */
-export type ConnectionStatus = 'connecting' | 'live' | 'lost' | 'refused' | 'full' | 'alone';
+export type ConsoleConnectionStatus = 'connecting' | 'live' | 'lost' | 'refused' | 'full' | 'alone';
 
-export const connectionStatus = observableValue<ConnectionStatus>('connecting');
+export const consoleConnectionStatus = observableValue<ConsoleConnectionStatus>('connecting');
 export const drillEvents = observableValue<readonly DrillEvent[]>([]);
 
 /** Subscribes to the console's event stream while the page is visible. */
@@ -37,13 +37,16 @@ function open(): EventSource {
   on('tables', ({ atMs, tables }) => {
     // Before the first poll there is nothing to show.
     if (atMs > 0) take({ atMs, tables });
-    void loadHistory();
+    void fetchConsoleHistory();
   });
   on('delta', (delta) => {
-    take({ atMs: delta.atMs, tables: applyDelta(liveSnapshot.get()?.tables ?? emptyConsoleTables, delta) });
+    take({
+      atMs: delta.atMs,
+      tables: applyConsoleTablesDelta(liveSnapshot.get()?.tables ?? emptyConsoleTables, delta),
+    });
   });
   on('drill', ({ isAll, events }) => drillEvents.set(isAll ? events : [...drillEvents.get(), ...events]));
-  on('platform', ({ isThere }) => connectionStatus.set(isThere ? 'live' : 'alone'));
+  on('platform', ({ isThere }) => consoleConnectionStatus.set(isThere ? 'live' : 'alone'));
   // Set when the server reports that it has too many clients, so that the connection error that follows does
   // not overwrite that status.
   let isFull = false;
@@ -52,7 +55,7 @@ function open(): EventSource {
   });
   source.addEventListener('error', () => {
     const isRefused = source.readyState === EventSource.CLOSED;
-    connectionStatus.set(isRefused ? 'refused' : isFull ? 'full' : 'lost');
+    consoleConnectionStatus.set(isRefused ? 'refused' : isFull ? 'full' : 'lost');
     isFull = false;
   });
   return source;
@@ -60,5 +63,5 @@ function open(): EventSource {
 
 function take(moment: ConsoleSnapshot): void {
   liveSnapshot.set(moment);
-  recordSnapshot(moment);
+  recordConsoleSnapshot(moment);
 }

@@ -3,7 +3,7 @@ import { formatTimeOfDay } from '../parts/format.ts';
 import { Link } from '../parts/link.tsx';
 
 /** Lists actions, injected faults and crashes, latest first. */
-export function EventList({
+export function ChartAnnotationList({
   marks,
   atMs,
 }: {

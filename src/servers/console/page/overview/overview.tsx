@@ -1,12 +1,12 @@
 import { limits } from '../limits.ts';
-import { historyStartMs, serviceMetricsBetween, useDisplayedSnapshot } from '../live/past.ts';
+import { chartStartTimeMs, serviceMetricsBetween, useDisplayedSnapshot } from '../live/past.ts';
 import { Chart } from '../parts/chart.tsx';
 import { formatDuration, formatErrorRate, formatRate } from '../parts/format.ts';
 import { Gauge } from '../parts/gauge.tsx';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { Link } from '../parts/link.tsx';
 import { useUrlSearchParams, withQueryParameter } from '../place.ts';
-import { EventList } from './events.tsx';
+import { ChartAnnotationList } from './events.tsx';
 import { ServiceTable } from './service-table.tsx';
 
 /** Shows rate, errors and latency, for all services or for one. */
@@ -22,7 +22,7 @@ export function OverviewScreen() {
     );
   }
   const { atMs: toMs, tables } = shown;
-  const fromMs = historyStartMs(toMs, limits.chartMs);
+  const fromMs = chartStartTimeMs(toMs, limits.chartMs);
   const points = serviceMetricsBetween(chosen, fromMs, toMs);
   const valuesOf = (name: 'perS' | 'errorsPerS' | 'p50Ms' | 'p99Ms') =>
     points.map(({ row }) => row?.[name] ?? null);
@@ -77,7 +77,7 @@ export function OverviewScreen() {
             ]}
           />
         </div>
-        <EventList marks={marks} atMs={toMs} />
+        <ChartAnnotationList marks={marks} atMs={toMs} />
       </div>
       <ServiceTable shown={shown} chosen={chosen} />
     </>

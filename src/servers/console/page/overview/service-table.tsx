@@ -1,7 +1,7 @@
-import { userServicesOf } from '../../core/services.ts';
+import { servicesWithUserTraffic } from '../../core/services.ts';
 import { limits } from '../limits.ts';
 import type { ConsoleSnapshot } from '../live/past.ts';
-import { historyStartMs, serviceMetricsBetween } from '../live/past.ts';
+import { chartStartTimeMs, serviceMetricsBetween } from '../live/past.ts';
 import { formatDuration, formatErrorRate, formatRate } from '../parts/format.ts';
 import { HealthDot, healthLabel, instanceHealthOf } from '../parts/health.tsx';
 import { Link } from '../parts/link.tsx';
@@ -23,7 +23,7 @@ export function ServiceTable({
   const instances = Object.values(tables.instances);
   return (
     <ScrollableTable className="services" columns={columns}>
-      {userServicesOf(instances).map((service) => {
+      {servicesWithUserTraffic(instances).map((service) => {
         const row = tables.services[service];
         return (
           <tr key={service} data-chosen={service === chosen || undefined}>
@@ -63,7 +63,7 @@ const width = 160;
 const height = 22;
 
 function Trend({ service, toMs }: { readonly service: string; readonly toMs: number }) {
-  const fromMs = historyStartMs(toMs, limits.chartMs);
+  const fromMs = chartStartTimeMs(toMs, limits.chartMs);
   const points = serviceMetricsBetween(service, fromMs, toMs);
   const top = Math.max(1, ...points.map(({ row }) => row?.perS ?? 0));
   const x = (ms: number): number => ((ms - fromMs) / (toMs - fromMs)) * width;

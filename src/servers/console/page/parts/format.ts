@@ -1,4 +1,4 @@
-import type { ServiceRow } from '../../wire.ts';
+import type { ServiceMetricsRow } from '../../wire.ts';
 
 /** Formats numbers for display: short, and always with a unit. */
 
@@ -25,7 +25,7 @@ export function formatPercent(share: number): string {
   return share < 0.1 ? `${(share * 100).toFixed(1)} %` : `${Math.round(share * 100)} %`;
 }
 
-export const formatErrorRate = (row: Pick<ServiceRow, 'perS' | 'errorsPerS'> | undefined): string =>
+export const formatErrorRate = (row: Pick<ServiceMetricsRow, 'perS' | 'errorsPerS'> | undefined): string =>
   formatPercent(row ? row.errorsPerS / (row.perS || 1) : 0);
 
 export function formatBytes(count: number | null): string {

@@ -1,8 +1,8 @@
 import type { TracePage } from '../../../collector/query/traces.ts';
-import { userServicesOf } from '../../core/services.ts';
+import { servicesWithUserTraffic } from '../../core/services.ts';
 import { limits } from '../limits.ts';
 import { useObservable } from '../live/cell.ts';
-import { displayedTimeMs, useDisplayedSnapshot, useShownInstances } from '../live/past.ts';
+import { displayedTimeMs, useDisplayedInstances, useDisplayedSnapshot } from '../live/past.ts';
 import { usePolledConsoleFetch } from '../live/use-response.ts';
 import { withTimeRange } from '../logs/filter.ts';
 import { formatDuration, formatTimeOfDay } from '../parts/format.ts';
@@ -13,7 +13,7 @@ import { usePath, useUrlSearchParams, withQueryParameter } from '../place.ts';
 import { TraceView } from './trace.tsx';
 
 /** Lists the latest, failed or slow traces, or shows one. */
-export function RequestsScreen() {
+export function RequestTracesScreen() {
   const path = usePath();
   const traceId = /^\/requests\/([0-9a-f]{32})/.exec(path)?.[1];
   const isKnown = useDisplayedSnapshot() !== undefined;
@@ -36,7 +36,7 @@ function Latest() {
   );
   const filter = new URLSearchParams({ limit: String(limits.traces) });
   // The platform's own servers are excluded, because their lease renewals alone would fill the list.
-  const services = userServicesOf(useShownInstances());
+  const services = servicesWithUserTraffic(useDisplayedInstances());
   const showsAll = !!given.get('platform');
   if (service) filter.set('service', service);
   else if (!showsAll) filter.set('service', services.join());

@@ -1,5 +1,5 @@
 import { limits } from '../limits.ts';
-import { snapshotsBetween } from '../live/past.ts';
+import { consoleSnapshotsBetween } from '../live/past.ts';
 import { formatCount, formatDuration, formatPercent, formatRate } from '../parts/format.ts';
 import { ScrollableTable } from '../parts/table.tsx';
 import { databaseServersOf } from './databases.ts';
@@ -7,8 +7,8 @@ import type { ReplicaGroupProps } from './replicas.ts';
 import { SlowestStatements } from './slowest-statements.tsx';
 
 /** The servers of a service's database. */
-export function DatabaseTable({ service, replicas, shown }: ReplicaGroupProps) {
-  const [earlier = shown] = snapshotsBetween(shown.atMs - limits.databaseReadsMs, shown.atMs);
+export function DatabaseServersTable({ service, replicas, shown }: ReplicaGroupProps) {
+  const [earlier = shown] = consoleSnapshotsBetween(shown.atMs - limits.databaseReadsMs, shown.atMs);
   const servers = databaseServersOf(replicas, earlier.tables.instances);
   const total = servers.reduce((sum, { reads }) => sum + reads, 0);
   const seconds = (shown.atMs - earlier.atMs) / 1_000;

@@ -1,5 +1,5 @@
 import type { InstanceRow } from '../../wire.ts';
-import { metricByPeer } from './replicas.ts';
+import { replicaMetricByPeer } from './replicas.ts';
 
 /** A database server, as the instances of one service see it. */
 export interface DatabaseServer {
@@ -17,7 +17,7 @@ export function databaseServersOf(
   instances: readonly InstanceRow[],
   earlier: Readonly<Record<string, InstanceRow>>,
 ): DatabaseServer[] {
-  const roles = instances.flatMap((each) => metricByPeer(each, 'db.role').map(([key]) => key));
+  const roles = instances.flatMap((each) => replicaMetricByPeer(each, 'db.role').map(([key]) => key));
   const nameIn = (key: string): string => key.slice(0, key.lastIndexOf(' '));
   return [...Map.groupBy(roles, nameIn)].map(([name, keys]) => {
     const highest = (metric: string): number | undefined => {

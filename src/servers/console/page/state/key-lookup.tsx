@@ -1,5 +1,5 @@
 import type { KeyVersion } from '../../../../storage/causal-store/index.ts';
-import type { KeyVersions } from '../../versions.ts';
+import type { KeyVersionsByReplica } from '../../versions.ts';
 import { usePolledConsoleFetch } from '../live/use-response.ts';
 import { formatTimeOfDay } from '../parts/format.ts';
 import { SearchBox } from '../parts/search-box.tsx';
@@ -7,7 +7,7 @@ import { ScrollableTable } from '../parts/table.tsx';
 import { useUrlSearchParams } from '../place.ts';
 
 /** Shows each replica's current value for a key. */
-export function KeyLookup({ service }: { readonly service: string }) {
+export function ReplicaKeyLookup({ service }: { readonly service: string }) {
   const key = useUrlSearchParams().get('key') ?? '';
   return (
     <div className="lookup">
@@ -26,7 +26,7 @@ export function KeyLookup({ service }: { readonly service: string }) {
 
 function Versions({ service, name }: { readonly service: string; readonly name: string }) {
   const path = `/api/versions/${encodeURIComponent(service)}?key=${encodeURIComponent(name)}`;
-  const { data, trouble } = usePolledConsoleFetch<KeyVersions>(path);
+  const { data, trouble } = usePolledConsoleFetch<KeyVersionsByReplica>(path);
   if (data === undefined) return <p className="scope">{trouble ?? 'Querying the replicas.'}</p>;
   const replicas = Object.entries(data.replicas);
   const versions = replicas.flatMap(([, replica]) =>

@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import type { InstanceRow } from '../../wire.ts';
 import {
   knownReplicaIncarnations,
-  missingWriteCount,
   replicaGroupsOf,
+  replicaMissingWriteCount,
   versionVectorOf,
 } from './replicas.ts';
 
@@ -15,12 +15,13 @@ it('counts a write as missing only if another replica already had it earlier', (
     versionVectorOf(replica('kvs-1', { 'store.applied a:1 i1': 90, 'store.applied a:2 i2': 5 })),
   ];
   const now = versionVectorOf(replica('kvs-2', { 'store.applied a:1 i1': 88, 'store.applied a:2 i2': 7 }));
-  expect([missingWriteCount(now, earlier, 'a:1 i1'), missingWriteCount(now, earlier, 'a:2 i2')]).toEqual([
-    2, 0,
-  ]);
+  expect([
+    replicaMissingWriteCount(now, earlier, 'a:1 i1'),
+    replicaMissingWriteCount(now, earlier, 'a:2 i2'),
+  ]).toEqual([2, 0]);
   // An unresponsive replica's lag is unknown, and a new incarnation starts at zero.
-  expect(missingWriteCount(versionVectorOf(undefined), earlier, 'a:1 i1')).toBe(0);
-  expect(missingWriteCount(now, earlier, 'a:1 i3')).toBe(0);
+  expect(replicaMissingWriteCount(versionVectorOf(undefined), earlier, 'a:1 i1')).toBe(0);
+  expect(replicaMissingWriteCount(now, earlier, 'a:1 i3')).toBe(0);
 });
 
 it('keeps an unresponsive replica in its group', () => {

@@ -27,7 +27,7 @@ export interface ReplicaGroupProps extends ReplicaGroup {
 }
 
 /** Names a peer by its instance if known, and otherwise by the port that distinguishes it on a machine. */
-export function peerNameOf(peer: string, all: readonly InstanceRow[]): string {
+export function peerDisplayNameOf(peer: string, all: readonly InstanceRow[]): string {
   const meant = all.find(
     ({ instance, port }) => peer.endsWith(`:${port}`) || instance.endsWith(`-${peer}`),
   );
@@ -35,7 +35,7 @@ export function peerNameOf(peer: string, all: readonly InstanceRow[]): string {
 }
 
 /** Returns a replica's metric for each peer: `log.lag 2`. */
-export function metricByPeer(
+export function replicaMetricByPeer(
   { protocol }: InstanceRow,
   name: string,
 ): (readonly [peer: string, value: number])[] {
@@ -48,13 +48,13 @@ export function metricByPeer(
 export type VersionVector = ReadonlyMap<string, number>;
 
 export const versionVectorOf = (replica: InstanceRow | undefined): VersionVector =>
-  new Map(replica === undefined ? [] : metricByPeer(replica, 'store.applied'));
+  new Map(replica === undefined ? [] : replicaMetricByPeer(replica, 'store.applied'));
 
 /**
  * Counts the writes of an incarnation that some replica had at an earlier time and that the given replica
  * still lacks.
  */
-export function missingWriteCount(
+export function replicaMissingWriteCount(
   vector: VersionVector,
   earlier: readonly VersionVector[],
   incarnation: string,
@@ -68,7 +68,7 @@ export function missingWriteCount(
 
 /** Names the replica of an incarnation such as `127.0.0.1:8090 4f1c`. */
 export const replicaNameOf = (incarnation: string, all: readonly InstanceRow[]): string =>
-  peerNameOf(incarnation.split(' ')[0] ?? '', all);
+  peerDisplayNameOf(incarnation.split(' ')[0] ?? '', all);
 
 /** Returns all incarnations that any replica knows, ordered by the replica that they belong to. */
 export function knownReplicaIncarnations(

@@ -3,20 +3,25 @@ import { limits } from '../limits.ts';
 import { useObservable } from '../live/cell.ts';
 import type { ConsoleSnapshot } from '../live/past.ts';
 import {
+  chartStartTimeMs,
+  consoleSnapshotsBetween,
   displayedTimeMs,
-  historyStartMs,
-  snapshotsBetween,
+  useDisplayedInstances,
   useDisplayedSnapshot,
-  useShownInstances,
 } from '../live/past.ts';
 import { Chart } from '../parts/chart.tsx';
 import { formatCount } from '../parts/format.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { HealthDot, instanceHealthOf } from '../parts/health.tsx';
 import { ScrollableTable } from '../parts/table.tsx';
-import { DatabaseTable } from './database-table.tsx';
-import { KeyLookup } from './key-lookup.tsx';
-import { metricByPeer, peerNameOf, type ReplicaGroupProps, replicaGroupsOf } from './replicas.ts';
+import { DatabaseServersTable } from './database-table.tsx';
+import { ReplicaKeyLookup } from './key-lookup.tsx';
+import {
+  peerDisplayNameOf,
+  type ReplicaGroupProps,
+  replicaGroupsOf,
+  replicaMetricByPeer,
+} from './replicas.ts';
 import { VersionVectorTable } from './vectors.tsx';
 
 type Column = readonly [title: string, read: (replica: InstanceRow) => string];
@@ -37,15 +42,15 @@ const roleOf = ({ protocol }: InstanceRow): string => {
 const lags =
   (name: string, all: readonly InstanceRow[]) =>
   (replica: InstanceRow): string => {
-    const behind = metricByPeer(replica, name).filter(([, value]) => value > 0);
+    const behind = replicaMetricByPeer(replica, name).filter(([, value]) => value > 0);
     if (behind.length === 0) return replica.isSilent ? '–' : 'none';
-    return behind.map(([peer, by]) => `${peerNameOf(peer, all)} by ${formatCount(by)}`).join(', ');
+    return behind.map(([peer, by]) => `${peerDisplayNameOf(peer, all)} by ${formatCount(by)}`).join(', ');
   };
 
 /** Shows the replicated state of services, and each replica's progress. */
 export function ReplicatedStateScreen() {
   const shown = useDisplayedSnapshot();
-  const instances = useShownInstances();
+  const instances = useDisplayedInstances();
   const logs = replicaGroupsOf(instances, 'log');
   const stores = replicaGroupsOf(instances, 'store');
   const databases = replicaGroupsOf(instances, 'db');
@@ -55,7 +60,8 @@ export function ReplicatedStateScreen() {
       {logs.length + stores.length + databases.length === 0 && (
         <EmptyState title="No service has a database, a causal store or a replicated log." />
       )}
-      {shown && databases.map((group) => <DatabaseTable key={group.service} {...group} shown={shown} />)}
+      {shown &&
+        databases.map((group) => <DatabaseServersTable key={group.service} {...group} shown={shown} />)}
       {shown && logs.map((group) => <ReplicatedLog key={group.service} {...group} shown={shown} />)}
       {shown && stores.map((group) => <CausalStore key={group.service} {...group} shown={shown} />)}
     </>
@@ -82,15 +88,15 @@ function CausalStore({ service, replicas, shown }: ReplicaGroupProps) {
         ]}
       />
       <VersionVectorTable service={service} replicas={replicas} shown={shown} />
-      {isLive && <KeyLookup service={service} />}
+      {isLive && <ReplicaKeyLookup service={service} />}
     </section>
   );
 }
 
 function ReplicatedLog({ service, replicas, shown }: ReplicaGroupProps) {
   const { atMs: toMs, tables } = shown;
-  const fromMs = historyStartMs(toMs, limits.pastMs);
-  const moments = [...snapshotsBetween(fromMs, toMs), shown];
+  const fromMs = chartStartTimeMs(toMs, limits.pastMs);
+  const moments = [...consoleSnapshotsBetween(fromMs, toMs), shown];
   const termAt = ({ tables: { instances } }: ConsoleSnapshot): number | null => {
     const terms = replicas.flatMap(({ instance }) => instances[instance]?.protocol['log.term'] ?? []);
     return terms.length === 0 ? null : Math.max(...terms);

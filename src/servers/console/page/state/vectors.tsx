@@ -1,9 +1,9 @@
-import { snapshotsBetween } from '../live/past.ts';
+import { consoleSnapshotsBetween } from '../live/past.ts';
 import { formatCount } from '../parts/format.ts';
 import {
   knownReplicaIncarnations,
-  missingWriteCount,
   type ReplicaGroupProps,
+  replicaMissingWriteCount,
   replicaNameOf,
   type VersionVector,
   versionVectorOf,
@@ -22,7 +22,7 @@ const lookBackMs = 20_000;
  * scraped one after another, so very recent writes do not count as missing.
  */
 export function VersionVectorTable({ replicas, shown }: ReplicaGroupProps) {
-  const before = snapshotsBetween(shown.atMs - lookBackMs, shown.atMs - inFlightMs).at(-1);
+  const before = consoleSnapshotsBetween(shown.atMs - lookBackMs, shown.atMs - inFlightMs).at(-1);
   const all = replicas.map(versionVectorOf);
   const incarnations = knownReplicaIncarnations(all, replicas);
   const earlier = replicas.map(({ instance }) => versionVectorOf(before?.tables.instances[instance]));
@@ -45,7 +45,7 @@ export function VersionVectorTable({ replicas, shown }: ReplicaGroupProps) {
           {replicas.map(({ instance }, index) => {
             const vector: VersionVector = all[index] ?? new Map();
             const missing = incarnations.reduce(
-              (sum, incarnation) => sum + missingWriteCount(vector, earlier, incarnation),
+              (sum, incarnation) => sum + replicaMissingWriteCount(vector, earlier, incarnation),
               0,
             );
             return (
@@ -54,7 +54,7 @@ export function VersionVectorTable({ replicas, shown }: ReplicaGroupProps) {
                 {incarnations.map((incarnation) => (
                   <td
                     key={incarnation}
-                    data-bad={missingWriteCount(vector, earlier, incarnation) > 0 || undefined}
+                    data-bad={replicaMissingWriteCount(vector, earlier, incarnation) > 0 || undefined}
                   >
                     {vector.has(incarnation) ? formatCount(vector.get(incarnation) ?? 0) : '–'}
                   </td>

@@ -1,5 +1,5 @@
 import { Handle, type Node, type NodeProps, Position } from '@xyflow/react';
-import type { ServiceCallTrafficRow, ServiceRow } from '../../wire.ts';
+import type { ServiceCallTrafficRow, ServiceMetricsRow } from '../../wire.ts';
 import { formatDuration, formatErrorRate, formatRate } from '../parts/format.ts';
 import { HealthDot, healthLabel, type InstanceHealth } from '../parts/health.tsx';
 import { Link } from '../parts/link.tsx';
@@ -8,7 +8,7 @@ import { withQueryParameter } from '../place.ts';
 /** A node of the map, whose id is the service name. */
 export type ServiceMapNode = Node<{
   readonly healths: readonly { readonly name: string; readonly health: InstanceHealth }[];
-  readonly row: ServiceRow | undefined;
+  readonly row: ServiceMetricsRow | undefined;
   readonly isChosen: boolean;
   readonly calls: readonly ServiceCallTrafficRow[];
 }>;

@@ -1,6 +1,6 @@
 import { isPlatformServer } from '../../core/services.ts';
 import { InstanceTable } from '../instances/instance-table.tsx';
-import { useDisplayedSnapshot, useShownInstances } from '../live/past.ts';
+import { useDisplayedInstances, useDisplayedSnapshot } from '../live/past.ts';
 import { EmptyState, Heading } from '../parts/heading.tsx';
 import { HealthDot, healthLabel, healthStates, instanceHealthOf } from '../parts/health.tsx';
 import { Link } from '../parts/link.tsx';
@@ -12,7 +12,7 @@ export function TopologyScreen() {
   const shown = useDisplayedSnapshot();
   const chosen = useUrlSearchParams().get('service') ?? undefined;
   const atMs = shown?.atMs ?? 0;
-  const instances = useShownInstances();
+  const instances = useDisplayedInstances();
   const platform = instances.filter(isPlatformServer);
   return (
     <>

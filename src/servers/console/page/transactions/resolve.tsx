@@ -1,7 +1,7 @@
 import { useState } from 'react';
 import { postConsoleAction } from '../live/act.ts';
 
-export interface OperatorAction {
+export interface TransactionResolutionChoice {
   readonly label: string;
   readonly path: string;
   readonly body: object;
@@ -11,9 +11,13 @@ export interface OperatorAction {
  * The form in which an operator resolves a transaction manually. The decision cannot be undone, so a reason
  * is required.
  */
-export function ResolveTransactionForm({ choices }: { readonly choices: readonly OperatorAction[] }) {
+export function ResolveTransactionForm({
+  choices,
+}: {
+  readonly choices: readonly TransactionResolutionChoice[];
+}) {
   const [reason, setReason] = useState('');
-  const act = async ({ path, body }: OperatorAction): Promise<void> => {
+  const act = async ({ path, body }: TransactionResolutionChoice): Promise<void> => {
     const response = await postConsoleAction(path, { ...body, reason }, 'The decision is recorded.');
     if (response !== undefined) setReason('');
   };

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import type { ConformanceCase, ExpectedHttpOutcome } from './case.ts';
-import { conformanceCases } from './cases/index.ts';
-import { knownDeviations, type ServerUnderTestKind } from './otherwise.ts';
+import type { ExpectedHttpOutcome, HttpConformanceCase } from './case.ts';
+import { httpConformanceCases } from './cases/index.ts';
+import { knownHttpConformanceDeviations, type ServerUnderTestKind } from './otherwise.ts';
 import { type ObservedHttpOutcome, type ServerUnderTest, sendConformanceProbe } from './probe.ts';
 
 /** Sends the request of every conformance case to the server under test, and checks the outcome. */
@@ -16,10 +16,10 @@ export function httpConformanceAcceptance(
     });
     afterAll(() => subject.stop());
 
-    it.each(conformanceCases.map((row) => [row.rule, row.name, row] as const))(
+    it.each(httpConformanceCases.map((row) => [row.rule, row.name, row] as const))(
       'RFC %s: %s',
       async (_, _name, row) => {
-        const expected = knownDeviations[kind].get(row.name)?.expected ?? row.expected;
+        const expected = knownHttpConformanceDeviations[kind].get(row.name)?.expected ?? row.expected;
         const observed = await sendConformanceProbe(subject, row.sent);
         expect(conformanceViolationsOf(row, expected, observed), JSON.stringify(observed)).toEqual([]);
       },
@@ -29,7 +29,7 @@ export function httpConformanceAcceptance(
 
 /** Describes each way in which the observed outcome differs from the expected one. */
 export function conformanceViolationsOf(
-  row: ConformanceCase,
+  row: HttpConformanceCase,
   expected: ExpectedHttpOutcome,
   observed: ObservedHttpOutcome,
 ): string[] {
@@ -49,6 +49,6 @@ export function conformanceViolationsOf(
 }
 
 /** Only an HTTP/1.1 client that asked for it gets 100 Continue. */
-function mayBeInformed({ sent }: ConformanceCase): boolean {
+function mayBeInformed({ sent }: HttpConformanceCase): boolean {
   return /^\S+ \S+ HTTP\/1\.1\r\n(?:.+\r\n)*Expect: 100-continue\r\n/.test(String(sent));
 }

@@ -8,7 +8,7 @@ export interface ExpectedHttpOutcome {
   readonly next: 'answered' | 'closed' | undefined;
 }
 
-export interface ConformanceCase {
+export interface HttpConformanceCase {
   readonly name: string;
   /** The RFC and section that state the rule. */
   readonly rule: string;
@@ -19,14 +19,21 @@ export interface ConformanceCase {
   readonly heard?: string;
 }
 
-export const forwardedOutcome: ExpectedHttpOutcome = { status: [200], reaches: true, next: 'answered' };
-export const forwardedThenClosedOutcome: ExpectedHttpOutcome = { ...forwardedOutcome, next: 'closed' };
-export const rejectedOutcomeWithStatus = (...status: number[]): ExpectedHttpOutcome => ({
+export const expectedForwardedOutcome: ExpectedHttpOutcome = {
+  status: [200],
+  reaches: true,
+  next: 'answered',
+};
+export const expectedForwardThenCloseOutcome: ExpectedHttpOutcome = {
+  ...expectedForwardedOutcome,
+  next: 'closed',
+};
+export const expectedRejectionWithStatus = (...status: number[]): ExpectedHttpOutcome => ({
   status,
   reaches: false,
   next: 'closed',
 });
-export const badRequestOutcome: ExpectedHttpOutcome = rejectedOutcomeWithStatus(400);
+export const expectedBadRequestOutcome: ExpectedHttpOutcome = expectedRejectionWithStatus(400);
 
 export const testHostHeaderLine = 'Host: probe';
 
@@ -47,6 +54,6 @@ export function conformanceCasesForRfcRule(
   rule: string,
   expected: ExpectedHttpOutcome,
   sent: Readonly<Record<string, string | readonly string[]>>,
-): ConformanceCase[] {
+): HttpConformanceCase[] {
   return Object.entries(sent).map(([name, sent]) => ({ name, rule, sent, expected }));
 }

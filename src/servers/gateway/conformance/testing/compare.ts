@@ -1,5 +1,5 @@
-import { conformanceCases } from './cases/index.ts';
-import { startGateway, startUpstream } from './gateway-subject.ts';
+import { httpConformanceCases } from './cases/index.ts';
+import { startGatewayUnderTest, startRecordingUpstream } from './gateway-subject.ts';
 import { startHaproxy, startNginx } from './peers.ts';
 import { type ObservedHttpOutcome, sendConformanceProbe } from './probe.ts';
 
@@ -7,14 +7,14 @@ import { type ObservedHttpOutcome, sendConformanceProbe } from './probe.ts';
  * Sends every conformance case to the gateway, nginx and HAProxy, and prints the cases in which their
  * responses differ: `node src/servers/gateway/conformance/testing/compare.ts`. It needs both programs.
  */
-const upstream = await startUpstream();
-const subjects = [await startGateway(), await startNginx(upstream), await startHaproxy(upstream)];
+const upstream = await startRecordingUpstream();
+const subjects = [await startGatewayUnderTest(), await startNginx(upstream), await startHaproxy(upstream)];
 const groups: Readonly<Record<string, string[]>> = {
   'All three differ': [],
   'Only the gateway differs': [],
   'Only a peer differs': [],
 };
-for (const { rule, name, sent } of conformanceCases) {
+for (const { rule, name, sent } of httpConformanceCases) {
   const told: string[] = [];
   for (const subject of subjects) told.push(inShort(await sendConformanceProbe(subject, sent)));
   const [gateway, nginx, haproxy] = told;
@@ -25,7 +25,7 @@ for (const { rule, name, sent } of conformanceCases) {
 }
 for (const [title, rows] of Object.entries(groups)) {
   const table = ['| RFC | request | gateway | nginx | HAProxy |', '|---|---|---|---|---|', ...rows];
-  console.log(`\n${title}: ${rows.length} of ${conformanceCases.length}\n\n${table.join('\n')}`);
+  console.log(`\n${title}: ${rows.length} of ${httpConformanceCases.length}\n\n${table.join('\n')}`);
 }
 for (const subject of subjects) await subject.stop();
 await upstream.stop();

@@ -8,7 +8,7 @@ import { gatewayService } from '../../service.ts';
 import type { ReceivedRequest, ServerUnderTest } from './probe.ts';
 
 /** Starts an upstream that records and echoes each complete request. */
-export async function startUpstream(): Promise<ServerUnderTest> {
+export async function startRecordingUpstream(): Promise<ServerUnderTest> {
   const heard: ReceivedRequest[] = [];
   const server = createServer((request, response) => {
     const parts: Buffer[] = [];
@@ -32,8 +32,8 @@ export async function startUpstream(): Promise<ServerUnderTest> {
 }
 
 /** Starts the gateway in front of a recording upstream. */
-export async function startGateway(): Promise<ServerUnderTest> {
-  const upstream = await startUpstream();
+export async function startGatewayUnderTest(): Promise<ServerUnderTest> {
+  const upstream = await startRecordingUpstream();
   const definition = {
     ...gatewayService(
       fixedConfigSource({ routes: [{ prefix: '/probe', service: 'echo', rateLimit: false }] }),

@@ -1,7 +1,7 @@
 import type { Socket } from 'node:net';
 import type { Prng } from '../../../../foundation/std/index.ts';
 import { RawHttpTestConnection } from '../../conformance/testing/connection.ts';
-import { gatewayProcess } from '../../testing/gateway-process.ts';
+import { spawnTestGatewayProcess } from '../../testing/gateway-process.ts';
 
 /** A fuzzer that sends different traffic through the gateway for each seed. */
 export interface FuzzTarget {
@@ -25,11 +25,11 @@ export interface FuzzOptions {
 }
 
 /** Runs cases in sequence against a new gateway. Resolves to the number of cases. */
-export async function runFuzz(fuzz: FuzzTarget, { seed, goesOn }: FuzzOptions): Promise<number> {
+export async function runGatewayFuzzer(fuzz: FuzzTarget, { seed, goesOn }: FuzzOptions): Promise<number> {
   const routes = ['/up', '/probe'].map((prefix) => ({ prefix, service: 'up' }));
   // The client detects hangs. The gateway's timeout is longer, so that a busy machine causes no failure.
   const defaults = { rateLimit: false, timeoutMs: 30_000 } as const;
-  const gateway = gatewayProcess(fuzz.upstream, { routes, defaults });
+  const gateway = spawnTestGatewayProcess(fuzz.upstream, { routes, defaults });
   await gateway.start();
   try {
     const { pid } = gateway;
@@ -70,7 +70,7 @@ export function desyncCheckResponse(target: string): string {
 }
 
 /** Some clients send a request in many parts. */
-export async function writeInPieces(prng: Prng, socket: Socket, text: string): Promise<void> {
+export async function writeToSocketInRandomChunks(prng: Prng, socket: Socket, text: string): Promise<void> {
   const bytes = Buffer.from(text, 'latin1');
   const lengthMax = prng.chance(0.7) ? bytes.length : 1 + prng.below(60);
   for (let at = 0; at < bytes.length && !socket.destroyed; ) {

@@ -9,10 +9,15 @@ import {
   mutateText,
   type ParsedHttpMessage,
 } from '../../../../network/http1/testing/index.ts';
-import { conformanceCases } from '../../conformance/testing/cases/index.ts';
+import { httpConformanceCases } from '../../conformance/testing/cases/index.ts';
 import { RawHttpTestConnection } from '../../conformance/testing/connection.ts';
 import { normalisePath } from '../../core/path.ts';
-import { expectNoResponseDesync, FuzzFailure, type FuzzTarget, writeInPieces } from './fuzz.ts';
+import {
+  expectNoResponseDesync,
+  FuzzFailure,
+  type FuzzTarget,
+  writeToSocketInRandomChunks,
+} from './fuzz.ts';
 
 interface ReceivedRequest {
   readonly method: string;
@@ -80,7 +85,7 @@ export class RequestFuzzer implements FuzzTarget {
       gatewayPort,
       sent.messages.map(({ about }) => String(about.method)),
     );
-    await writeInPieces(prng, client.socket, text);
+    await writeToSocketInRandomChunks(prng, client.socket, text);
     // Some clients disconnect before they get their responses.
     const stays = prng.chance(0.9);
     const due = whole.length + (sent.problem === undefined ? 0 : 1);
@@ -115,7 +120,7 @@ export class RequestFuzzer implements FuzzTarget {
 
 function mutatedRequests(prng: Prng): string {
   if (prng.chance(0.5)) return fuzzedHttpMessages(prng, 'requests', ['/up/1', '/up/2', '/up/3']);
-  const { sent } = pickRandomElement(prng, conformanceCases);
+  const { sent } = pickRandomElement(prng, httpConformanceCases);
   return mutateText(prng, typeof sent === 'string' ? sent : sent.join(''));
 }
 

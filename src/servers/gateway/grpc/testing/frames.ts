@@ -1,14 +1,14 @@
 /** Raw HTTP/2 frames (RFC 9113), for input that no client library sends. The default stream is 1. */
-export const connectionPreface = Buffer.concat([
+export const http2ConnectionPreface = Buffer.concat([
   Buffer.from('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n'),
   frame(4, 0, 0),
 ]);
 
 /** The SETTINGS acknowledgement. Until it arrives, the peer accepts only 65,535 bytes per stream. */
-export const settingsAckFrame = frame(4, 1, 0);
+export const http2SettingsAckFrame = frame(4, 1, 0);
 
 /** Builds the HEADERS frame of a call, and leaves the stream open. */
-export function headersFrame(path: string, stream = 1): Buffer {
+export function http2HeadersFrame(path: string, stream = 1): Buffer {
   const fields = {
     ...{ ':method': 'POST', ':scheme': 'http', ':path': path, ':authority': 'test' },
     ...{ 'content-type': 'application/grpc', te: 'trailers' },
@@ -23,9 +23,9 @@ export function headersFrame(path: string, stream = 1): Buffer {
   return frame(1, 4, stream, Buffer.concat(literals));
 }
 
-export const dataFrame = (bytes: number): Buffer => frame(0, 0, 1, Buffer.alloc(bytes));
+export const http2DataFrame = (bytes: number): Buffer => frame(0, 0, 1, Buffer.alloc(bytes));
 
-export const resetFrame = (code: number): Buffer => frame(3, 0, 1, Buffer.from([0, 0, 0, code]));
+export const http2ResetStreamFrame = (code: number): Buffer => frame(3, 0, 1, Buffer.from([0, 0, 0, code]));
 
 function frame(type: number, flags: number, stream: number, payload: Buffer = Buffer.alloc(0)): Buffer {
   const head = Buffer.alloc(9);

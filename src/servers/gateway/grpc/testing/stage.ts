@@ -5,13 +5,13 @@ import { createCalls, fixedDiscovery, instanceAt } from '../../../../network/cal
 import { KeySet } from '../../../../network/identity/index.ts';
 import type { GatewayConfig, RouteTerms } from '../../../../operations/topology/index.ts';
 import { ActiveGatewayConfig } from '../../active-config.ts';
-import { gatewayDefaults, resolveGatewayRules } from '../../config/index.ts';
+import { gatewayDefaultsFromEnv, resolveGatewayRules } from '../../config/index.ts';
 import { ConnectionPool } from '../../forward/pool.ts';
 import { createCrossWorkerState } from '../../workers/sharing.ts';
 import { forwardGrpc } from '../forward.ts';
 import {
-  type echoHandlers,
   GrpcTestInstance,
+  type grpcEchoHandlers,
   grpcTestHost,
   type TestServiceClient,
   testGrpcService,
@@ -29,7 +29,7 @@ export class GrpcGatewayFixture {
     for (const cleanup of this.#cleanups.splice(0).reverse()) await cleanup();
   }
 
-  async instance(handlers: Partial<typeof echoHandlers> = {}): Promise<GrpcTestInstance> {
+  async instance(handlers: Partial<typeof grpcEchoHandlers> = {}): Promise<GrpcTestInstance> {
     const instance = new GrpcTestInstance(handlers);
     await instance.start();
     this.later(() => instance.kill());
@@ -57,7 +57,7 @@ export class GrpcGatewayFixture {
     const pool = new ConnectionPool(grpcTestHost.clock);
     const gateway = await startUnderTest({
       forwardGrpc({ log }) {
-        const rules = resolveGatewayRules({ routes, ...config }, gatewayDefaults({}));
+        const rules = resolveGatewayRules({ routes, ...config }, gatewayDefaultsFromEnv({}));
         const activeConfig = new ActiveGatewayConfig(
           { host: grpcTestHost, calls, log, pool, keys, isLab: false, sharing },
           rules,
@@ -91,7 +91,7 @@ export class GrpcGatewayFixture {
   }
 }
 
-export interface RawResponse {
+export interface RawGrpcResponse {
   readonly headers: http2.IncomingHttpHeaders;
   /** Undefined for a response that has none. */
   readonly trailers: http2.IncomingHttpHeaders | undefined;
@@ -102,7 +102,7 @@ export function postGrpcRequest(
   session: http2.ClientHttp2Session,
   headers: http2.OutgoingHttpHeaders,
   body: Buffer,
-): Promise<RawResponse> {
+): Promise<RawGrpcResponse> {
   return new Promise((resolve, reject) => {
     const stream = session.request({
       ':method': 'POST',

@@ -7,11 +7,11 @@ import { stringGrpcServiceDescriptor } from '../../../../network/grpc/testing/in
 
 export const grpcTestHost = nodeHost({ faultsAllowed: false });
 
-export interface TextMessage {
+export interface GrpcTestTextMessage {
   readonly value: string;
 }
 
-type Texts = AsyncIterable<TextMessage>;
+type Texts = AsyncIterable<GrpcTestTextMessage>;
 
 export const testGrpcService = stringGrpcServiceDescriptor('test.Subject', [
   { name: 'Say' },
@@ -22,9 +22,9 @@ export const testGrpcService = stringGrpcServiceDescriptor('test.Subject', [
 
 /** The methods of the test service, as its typed client exposes them. */
 export interface TestServiceClient {
-  say(request: TextMessage, options?: TestGrpcCallOptions): Promise<TextMessage>;
-  gather(requests: Texts, options?: TestGrpcCallOptions): Promise<TextMessage>;
-  list(request: TextMessage, options?: TestGrpcCallOptions): Texts;
+  say(request: GrpcTestTextMessage, options?: TestGrpcCallOptions): Promise<GrpcTestTextMessage>;
+  gather(requests: Texts, options?: TestGrpcCallOptions): Promise<GrpcTestTextMessage>;
+  list(request: GrpcTestTextMessage, options?: TestGrpcCallOptions): Texts;
   chat(requests: Texts, options?: TestGrpcCallOptions): Texts;
 }
 
@@ -35,19 +35,19 @@ export interface TestGrpcCallOptions {
 }
 
 /** Echoes its input in every kind of call. A test may override that. */
-export const echoHandlers = {
-  async say({ value }: TextMessage, _call: GrpcCall): Promise<TextMessage> {
+export const grpcEchoHandlers = {
+  async say({ value }: GrpcTestTextMessage, _call: GrpcCall): Promise<GrpcTestTextMessage> {
     return { value };
   },
-  async gather(requests: Texts, _call: GrpcCall): Promise<TextMessage> {
+  async gather(requests: Texts, _call: GrpcCall): Promise<GrpcTestTextMessage> {
     const values: string[] = [];
     for await (const { value } of requests) values.push(value);
     return { value: values.join(' ') };
   },
-  async *list({ value }: TextMessage, _call: GrpcCall): AsyncGenerator<TextMessage> {
+  async *list({ value }: GrpcTestTextMessage, _call: GrpcCall): AsyncGenerator<GrpcTestTextMessage> {
     for (const word of value.split(' ')) yield { value: word };
   },
-  async *chat(requests: Texts, _call: GrpcCall): AsyncGenerator<TextMessage> {
+  async *chat(requests: Texts, _call: GrpcCall): AsyncGenerator<GrpcTestTextMessage> {
     for await (const { value } of requests) yield { value };
   },
 };
@@ -60,8 +60,8 @@ export class GrpcTestInstance {
   readonly sessions = new Set<http2.ServerHttp2Session>();
   port = 0;
 
-  constructor(handlers: Partial<typeof echoHandlers>) {
-    const services = [grpcService(testGrpcService, { ...echoHandlers, ...handlers } as never)];
+  constructor(handlers: Partial<typeof grpcEchoHandlers>) {
+    const services = [grpcService(testGrpcService, { ...grpcEchoHandlers, ...handlers } as never)];
     this.grpc = new GrpcServer({ clock: grpcTestHost.clock, services });
     this.grpc.attach(this.server);
     this.server.on('session', (session) => {

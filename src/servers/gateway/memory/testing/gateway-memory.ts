@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import type { ServiceProcess } from '../../../../application/service/testing/index.ts';
-import { gatewayProcess } from '../../testing/gateway-process.ts';
+import { spawnTestGatewayProcess } from '../../testing/gateway-process.ts';
 
 /** The memory of the gateway process in MiB: `before` the load, and the peak `during` it. */
 export interface MemoryUsage {
@@ -32,7 +32,7 @@ export class GatewayMemoryFixture {
     await once(server, 'listening');
     const { port } = server.address() as AddressInfo;
     const routes = [{ prefix: '/up', service: 'up', bodyBytesMax: 4 * 1024 ** 3 }];
-    const gateway = gatewayProcess(`http://127.0.0.1:${port}`, {
+    const gateway = spawnTestGatewayProcess(`http://127.0.0.1:${port}`, {
       routes,
       // The timeout is long, because the upstream shares its process with all the clients.
       defaults: { rateLimit: false, attemptTimeoutMs: 30_000 },

@@ -12,7 +12,7 @@ const accept = 'HTTP/1.1 101 Switching Protocols\r\nConnection: upgrade\r\nUpgra
 const frame = Buffer.from([0x81, 2, 0x68, 0x69]);
 
 /** Holds idle WebSockets open, and checks at the end that each still works. */
-export async function measureIdleWebSockets(count: number): Promise<MemoryUsage> {
+export async function measureIdleWebSocketMemory(count: number): Promise<MemoryUsage> {
   const memory = await GatewayMemoryFixture.start((socket) => {
     socket.once('data', () => {
       socket.write(accept);

@@ -8,7 +8,7 @@ const begin = `GET /up HTTP/1.1\r\nHost: a\r\nX-Long: ${'x'.repeat(16 * 1024)}`;
  * Runs clients whose headers never end: each sends half the size limit, then trickles more. Each must get an
  * error response and be disconnected.
  */
-export async function measureSlowHeaders(count: number): Promise<MemoryUsage> {
+export async function measureSlowHeaderMemory(count: number): Promise<MemoryUsage> {
   const memory = await GatewayMemoryFixture.start((socket) => socket.destroy());
   try {
     await memory.warmUp();

@@ -5,7 +5,7 @@ import { GatewayMemoryFixture, type MemoryUsage } from './gateway-memory.ts';
 const part = Buffer.alloc(64 * 1024, 'x');
 
 /** Runs clients that read a large response in small parts. At the end, one client reads all of it. */
-export async function measureSlowReaders(options: {
+export async function measureSlowReaderMemory(options: {
   readonly clients: number;
   readonly answerBytes: number;
   /** The number of parts that each client reads. */

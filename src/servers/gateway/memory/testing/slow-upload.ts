@@ -5,7 +5,7 @@ import { GatewayMemoryFixture, type MemoryUsage } from './gateway-memory.ts';
 const part = Buffer.alloc(256 * 1024, 'x');
 
 /** Uploads at full speed to an upstream that reads at a limited rate. */
-export async function measureSlowUpload(options: {
+export async function measureSlowUploadMemory(options: {
   readonly bodyBytes: number;
   readonly bytesPerS: number;
 }): Promise<MemoryUsage> {

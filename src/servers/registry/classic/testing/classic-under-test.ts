@@ -22,7 +22,7 @@ export async function listedInstances(registry: RegistryUnderTest, service: stri
   return (await registry.ask('GET', `/v1/services/${service}`)).body.instances;
 }
 
-export function postRegistration(
+export function postInstanceRegistration(
   registry: RegistryUnderTest,
   body: unknown,
   headers: Record<string, string> = {},
@@ -31,14 +31,14 @@ export function postRegistration(
 }
 
 /** A minimal probe target. Its current `answer` handles each request. */
-export class ProbedServer {
+export class FakeHealthProbeTarget {
   readonly requests: http.IncomingMessage[] = [];
   answer: (response: http.ServerResponse) => void = (response) => response.writeHead(202).end('{}');
   #server: http.Server | undefined;
   port = 0;
 
-  static async start(): Promise<ProbedServer> {
-    const probed = new ProbedServer();
+  static async start(): Promise<FakeHealthProbeTarget> {
+    const probed = new FakeHealthProbeTarget();
     await probed.listen();
     return probed;
   }

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from 'vitest';
-import { ProbedServer } from './classic-under-test.ts';
+import { FakeHealthProbeTarget } from './classic-under-test.ts';
 import { createFixtureTestWrapper } from './on-stage.ts';
 import { SpawnedRegistry } from './spawned-registry.ts';
 
@@ -10,7 +10,7 @@ import { SpawnedRegistry } from './spawned-registry.ts';
 export class ProcessFixture {
   readonly folder = mkdtempSync(join(tmpdir(), 'holdfast-classic-'));
   readonly #registries: SpawnedRegistry[] = [];
-  readonly #servers: ProbedServer[] = [];
+  readonly #servers: FakeHealthProbeTarget[] = [];
 
   spawn(env: Record<string, string>): SpawnedRegistry {
     const registry = new SpawnedRegistry(env);
@@ -19,8 +19,8 @@ export class ProcessFixture {
   }
 
   /** Starts a server and registers it at the registry. */
-  async registered(registry: SpawnedRegistry, type: string): Promise<ProbedServer> {
-    const server = await ProbedServer.start();
+  async registered(registry: SpawnedRegistry, type: string): Promise<FakeHealthProbeTarget> {
+    const server = await FakeHealthProbeTarget.start();
     this.#servers.push(server);
     expect(await registry.ask('POST', '/register', { host: server.host, type })).toEqual({
       status: 200,

@@ -1,10 +1,10 @@
-import { ManualRaftNetwork } from '../core-network.ts';
+import { ManuallySteppedRaftNetwork } from '../core-network.ts';
 import { RaftWalkthrough } from '../story.ts';
 
 const three = ['r1', 'r2', 'r3'];
 
-export function linearizableReadExample(): string {
-  const network = ManualRaftNetwork.ready(three);
+export function raftLinearizableReadWalkthrough(): string {
+  const network = ManuallySteppedRaftNetwork.ready(three);
   const story = new RaftWalkthrough(network, 'A read is confirmed by a heartbeat');
   story.elect('r3');
   network.propose('r3', 'x');
@@ -33,8 +33,8 @@ export function linearizableReadExample(): string {
   return story.text;
 }
 
-export function clientRetryExample(): string {
-  const network = ManualRaftNetwork.ready(three);
+export function raftClientRetryWalkthrough(): string {
+  const network = ManuallySteppedRaftNetwork.ready(three);
   const story = new RaftWalkthrough(network, 'A command that is proposed again takes effect once');
   story.elect('r3');
   network.settle();

@@ -1,10 +1,10 @@
-import { ManualRaftNetwork } from '../core-network.ts';
+import { ManuallySteppedRaftNetwork } from '../core-network.ts';
 import { RaftWalkthrough } from '../story.ts';
 
 const three = ['r1', 'r2', 'r3'];
 
-export function wipedDiskExample(): string {
-  const network = ManualRaftNetwork.ready(three);
+export function raftWipedDiskWalkthrough(): string {
+  const network = ManuallySteppedRaftNetwork.ready(three);
   const story = new RaftWalkthrough(network, 'A replica with a new disk asks before it votes');
   story.elect('r3');
   network.cut('r1', 'r3');
@@ -43,8 +43,8 @@ export function wipedDiskExample(): string {
   return story.text;
 }
 
-export function tornWritesExample(): string {
-  const network = ManualRaftNetwork.ready(three);
+export function raftTornWritesWalkthrough(): string {
+  const network = ManuallySteppedRaftNetwork.ready(three);
   const story = new RaftWalkthrough(network, 'The power fails, and two of three journals have a torn end');
   story.elect('r3');
   network.propose('r3', 'x');

@@ -1,10 +1,10 @@
-import { ManualRaftNetwork } from '../core-network.ts';
+import { ManuallySteppedRaftNetwork } from '../core-network.ts';
 import { RaftWalkthrough } from '../story.ts';
 
 const three = ['r1', 'r2', 'r3'];
 
-export function preVoteExample(): string {
-  const network = ManualRaftNetwork.ready(three);
+export function raftPreVoteWalkthrough(): string {
+  const network = ManuallySteppedRaftNetwork.ready(three);
   const story = new RaftWalkthrough(network, 'Who is cut off does not unseat a leader that others hear');
   story.elect('r3', true);
   story.settle();
@@ -28,10 +28,10 @@ export function preVoteExample(): string {
   return story.text;
 }
 
-export function leadershipTransferExample(): string {
+export function raftLeaderTransferWalkthrough(): string {
   const begun = [{ kind: 'ballot', ballot: { term: 1, vote: undefined } }] as const;
   const options = { recallPatienceMs: 0, journals: { r1: begun, r2: begun, r3: begun } };
-  const network = ManualRaftNetwork.ready(three, options, ['r1', 'r2']);
+  const network = ManuallySteppedRaftNetwork.ready(three, options, ['r1', 'r2']);
   const story = new RaftWalkthrough(
     network,
     'The lead goes to the highest id, when it has kept up for a while',
@@ -61,8 +61,8 @@ export function leadershipTransferExample(): string {
   return story.text;
 }
 
-export function learnerExample(): string {
-  const network = ManualRaftNetwork.ready(three);
+export function raftLearnerWalkthrough(): string {
+  const network = ManuallySteppedRaftNetwork.ready(three);
   const story = new RaftWalkthrough(network, 'A new member learns first, then votes');
   story.elect('r3');
   network.propose('r3', 'x');

@@ -1,13 +1,13 @@
-import type { LogRecord } from '../../records.ts';
-import { ManualRaftNetwork } from '../core-network.ts';
-import { parseEntries } from '../entries.ts';
+import type { RaftJournalRecord } from '../../records.ts';
+import { ManuallySteppedRaftNetwork } from '../core-network.ts';
+import { parseRaftLogShorthand } from '../entries.ts';
 import { RaftWalkthrough } from '../story.ts';
 
 /** Returns a journal with this current term and log. */
-function journal(term: number, log: string): readonly LogRecord[] {
+function journal(term: number, log: string): readonly RaftJournalRecord[] {
   return [
     { kind: 'ballot', ballot: { term, vote: undefined } },
-    { kind: 'entries', first: 1, entries: parseEntries(log) },
+    { kind: 'entries', first: 1, entries: parseRaftLogShorthand(log) },
   ];
 }
 
@@ -21,7 +21,7 @@ const lessons: Readonly<Record<string, string>> = {
   f: 'f has led twice, and nobody has heard of it. A whole term is passed over at a time, not an entry.',
 };
 
-export function raftFigure7Example(): string {
+export function raftFigure7Walkthrough(): string {
   const journals = {
     a: journal(6, '1 1 1 4 4 5 5 6 6'),
     b: journal(4, '1 1 1 4'),
@@ -31,7 +31,7 @@ export function raftFigure7Example(): string {
     f: journal(3, '1 1 1 2 2 2 3 3 3 3 3'),
     leader: journal(7, '1 1 1 4 4 5 5 6 6 6'),
   };
-  const network = ManualRaftNetwork.ready(Object.keys(journals), { journals });
+  const network = ManuallySteppedRaftNetwork.ready(Object.keys(journals), { journals });
   const story = new RaftWalkthrough(network, 'A leader brings every log in line (Raft, figure 7)');
   story.say(
     'The logs of figure 7 in the Raft paper, as they would stand in journals. Each number is an entry:',
@@ -63,7 +63,7 @@ export function raftFigure7Example(): string {
  * Runs figure 8 of the Raft paper until S1 leads again, in term 4, and has sent its entry of term 2 to the
  * others.
  */
-function untilCounted(): ManualRaftNetwork {
+function untilCounted(): ManuallySteppedRaftNetwork {
   const journals = {
     S1: journal(3, '1 2x'),
     S2: journal(2, '1 2x'),
@@ -72,10 +72,10 @@ function untilCounted(): ManualRaftNetwork {
     S5: journal(3, '1 3y'),
   };
   const options = { journals, recallPatienceMs: 0, buffers: { batchBytesMax: 1 } };
-  return ManualRaftNetwork.ready(Object.keys(journals), options, ['S1', 'S2', 'S3', 'S4']);
+  return ManuallySteppedRaftNetwork.ready(Object.keys(journals), options, ['S1', 'S2', 'S3', 'S4']);
 }
 
-export function raftFigure8Example(): string {
+export function raftFigure8Walkthrough(): string {
   const story = new RaftWalkthrough(
     untilCounted(),
     'An entry of an old term is not committed by counting (Raft, figure 8)',

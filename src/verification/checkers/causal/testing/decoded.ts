@@ -1,9 +1,9 @@
 import type { CausalHistory } from '../history.ts';
 import { elementAt } from '../ints.ts';
 import { operationCodes } from '../operation.ts';
-import type { HistoryColumns } from '../recorder.ts';
+import type { ColumnarOperationHistory } from '../recorder.ts';
 
-export interface DecodedOperation {
+export interface ReferenceCheckerOperation {
   /** A `stand-in` is a placeholder for the unknown delete that a not-found read saw. */
   readonly type: 'put' | 'delete' | 'read' | 'stand-in';
   readonly isAcknowledged: boolean;
@@ -16,11 +16,11 @@ export interface DecodedOperation {
 }
 
 /** The values of `source` for a read that saw no write. */
-export const readFromInitialState = -1;
-export const readFromUnreportedDelete = -2;
+export const initialStateSourceIndex = -1;
+export const unreportedDeleteSourceIndex = -2;
 
-export interface DecodedHistory {
-  readonly operations: readonly DecodedOperation[];
+export interface ReferenceCheckerHistory {
+  readonly operations: readonly ReferenceCheckerOperation[];
   /** For each read, the write that it saw, or one of the negative constants above. */
   readonly source: readonly number[];
   /** Whether every value that was read was written to the same key, and all final states are equal. */
@@ -28,15 +28,15 @@ export interface DecodedHistory {
 }
 
 /** Converts a history to the form that the reference definition uses. */
-export function decodeHistory(history: CausalHistory): DecodedHistory {
+export function toReferenceCheckerHistory(history: CausalHistory): ReferenceCheckerHistory {
   const columns = history.columns();
   const operations = [...columns.code.keys()].map((index) => operationOf(columns, index));
   const source = operations.map(({ type }, index) => {
     const mark = elementAt(columns.mark, index);
-    return type !== 'read' || mark < 0 ? readFromUnreportedDelete : elementAt(columns.writer, mark);
+    return type !== 'read' || mark < 0 ? unreportedDeleteSourceIndex : elementAt(columns.writer, mark);
   });
   const isWellFormed = operations.every((operation, index) => {
-    if (operation.type !== 'read' || source[index] === readFromUnreportedDelete) return true;
+    if (operation.type !== 'read' || source[index] === unreportedDeleteSourceIndex) return true;
     const write = operations[source[index] as number];
     const wanted = elementAt(columns.code, index) === operationCodes.get ? 'put' : 'delete';
     return write?.type === wanted && write.key === operation.key;
@@ -44,7 +44,7 @@ export function decodeHistory(history: CausalHistory): DecodedHistory {
   return { operations, source, isWellFormed: isWellFormed && hasEqualFinals(columns) };
 }
 
-function operationOf(columns: HistoryColumns, index: number): DecodedOperation {
+function operationOf(columns: ColumnarOperationHistory, index: number): ReferenceCheckerOperation {
   const kind = elementAt(columns.code, index);
   const session = elementAt(columns.session, index);
   const isRead = kind === operationCodes.get || kind === operationCodes.absent;
@@ -65,19 +65,19 @@ function operationOf(columns: HistoryColumns, index: number): DecodedOperation {
   };
 }
 
-function isAcknowledged(columns: HistoryColumns, index: number): boolean {
+function isAcknowledged(columns: ColumnarOperationHistory, index: number): boolean {
   return (
     elementAt(columns.code, index) !== operationCodes.unknownPut &&
     elementAt(columns.code, index) !== operationCodes.unknownDelete
   );
 }
 
-function hasEqualFinals({ session, key, code: kinds, mark }: HistoryColumns): boolean {
+function hasEqualFinals({ session, key, code: kinds, mark }: ColumnarOperationHistory): boolean {
   const held = new Map<number, number>();
   return [...session.keys()].every((index) => {
     if (elementAt(session, index) >= 0) return true;
     const value =
-      elementAt(kinds, index) === operationCodes.get ? elementAt(mark, index) : readFromInitialState;
+      elementAt(kinds, index) === operationCodes.get ? elementAt(mark, index) : initialStateSourceIndex;
     const other = held.get(elementAt(key, index)) ?? value;
     held.set(elementAt(key, index), other);
     return other === value;

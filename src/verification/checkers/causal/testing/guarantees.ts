@@ -1,6 +1,10 @@
 import { must } from '../../../../foundation/std/index.ts';
 import type { ViolationKind } from '../kind.ts';
-import { type DecodedHistory, decodeHistory, readFromUnreportedDelete } from './decoded.ts';
+import {
+  type ReferenceCheckerHistory,
+  toReferenceCheckerHistory,
+  unreportedDeleteSourceIndex,
+} from './decoded.ts';
 import { buildCausalHistory, type RecordedOperation } from './recorded.ts';
 import { happensBefore } from './reference.ts';
 import type { BinaryRelation } from './relation.ts';
@@ -10,14 +14,14 @@ import type { BinaryRelation } from './relation.ts';
  * violated by reads of a value overwritten in their causal past, and shares only the history with the
  * checker.
  */
-export class SessionGuarantees {
+export class SessionGuaranteeChecker {
   readonly #recorded: readonly RecordedOperation[];
-  readonly #decoded: DecodedHistory;
+  readonly #decoded: ReferenceCheckerHistory;
   readonly #past: BinaryRelation;
 
   constructor(recorded: readonly RecordedOperation[]) {
     this.#recorded = recorded;
-    this.#decoded = decodeHistory(buildCausalHistory(recorded));
+    this.#decoded = toReferenceCheckerHistory(buildCausalHistory(recorded));
     this.#past = happensBefore(this.#decoded);
   }
 
@@ -34,7 +38,7 @@ export class SessionGuarantees {
     if (!this.isAcyclic()) return undefined;
     const found = new Set<ViolationKind>();
     for (const [read, broken] of this.brokenReads()) {
-      if (this.#decoded.source[read] === readFromUnreportedDelete && this.#isEverDeleted(read))
+      if (this.#decoded.source[read] === unreportedDeleteSourceIndex && this.#isEverDeleted(read))
         return undefined;
       for (const kind of broken) found.add(kind);
     }
@@ -51,13 +55,13 @@ export class SessionGuarantees {
     }
   }
 
-  /** The guarantees that a read would violate had it seen this write, or `readFromUnreportedDelete`. */
+  /** The guarantees that a read would violate had it seen this write, or `unreportedDeleteSourceIndex`. */
   brokenBy(read: number, seen: number): ReadonlySet<ViolationKind> {
     const found = new Set<ViolationKind>();
     for (const [write, { type, key }] of this.#decoded.operations.entries()) {
       if (type === 'read' || key !== this.#decoded.operations[read]?.key || !this.#isBefore(write, read))
         continue;
-      if (seen === readFromUnreportedDelete || this.#past.has(seen, write))
+      if (seen === unreportedDeleteSourceIndex || this.#past.has(seen, write))
         found.add(this.#guarantee(read, seen, write));
     }
     return found;
@@ -80,7 +84,7 @@ export class SessionGuarantees {
       return 'resurrected-value';
     if (this.#recorded[read]?.isFinal === true) return 'stale-final';
     if (this.#before(read).includes(write)) return 'read-your-writes';
-    const seenBefore = this.#before(read).map((each) => source[each] ?? readFromUnreportedDelete);
+    const seenBefore = this.#before(read).map((each) => source[each] ?? unreportedDeleteSourceIndex);
     if (seenBefore.includes(write)) return 'monotonic-reads';
     if (seenBefore.some((other) => this.#before(other).includes(write))) return 'monotonic-writes';
     const isFollowed = seenBefore.some((other) =>

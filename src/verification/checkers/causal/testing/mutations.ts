@@ -1,7 +1,7 @@
 import type { CausalOperation } from '../history.ts';
 import type { ViolationKind } from '../kind.ts';
-import { readFromUnreportedDelete } from './decoded.ts';
-import { SessionGuarantees } from './guarantees.ts';
+import { unreportedDeleteSourceIndex } from './decoded.ts';
+import { SessionGuaranteeChecker } from './guarantees.ts';
 import type { RecordedOperation } from './recorded.ts';
 
 /** A kind of store bug, modelled as a change to a correct history. */
@@ -25,7 +25,7 @@ function stale(name: string, kind: ViolationKind): CausalHistoryMutation {
     name,
     kind,
     *changed(operations) {
-      const guarantees = new SessionGuarantees(operations);
+      const guarantees = new SessionGuaranteeChecker(operations);
       for (const read of readsOf(operations)) {
         for (const [write, { operation }] of operations.entries()) {
           if (operation.type !== 'put' || operation.key !== operations[read]?.operation.key) continue;
@@ -49,12 +49,12 @@ function lost(name: string, kind: ViolationKind): CausalHistoryMutation {
     name,
     kind,
     *changed(operations) {
-      const guarantees = new SessionGuarantees(operations);
+      const guarantees = new SessionGuaranteeChecker(operations);
       const isDeleted = (key: string): boolean =>
         operations.some(({ operation }) => operation.type === 'delete' && operation.key === key);
       for (const read of readsOf(operations)) {
         const key = operations[read]?.operation.key ?? '';
-        if (!isDeleted(key) && isOnly(guarantees.brokenBy(read, readFromUnreportedDelete), kind)) {
+        if (!isDeleted(key) && isOnly(guarantees.brokenBy(read, unreportedDeleteSourceIndex), kind)) {
           yield replaced(operations, read, { type: 'absent', key });
         }
       }
@@ -93,7 +93,7 @@ export const causalHistoryMutations: readonly CausalHistoryMutation[] = [
     changed: (operations) => exchanges(operations, isGet),
     isFit: (operations) => {
       const isDeleted = operations.some(({ operation }) => operation.type === 'delete');
-      return !isDeleted && new SessionGuarantees(operations).broken()?.size === 0;
+      return !isDeleted && new SessionGuaranteeChecker(operations).broken()?.size === 0;
     },
   },
   {
@@ -177,7 +177,7 @@ export const causalHistoryMutations: readonly CausalHistoryMutation[] = [
 ];
 
 function breaksOnly(operations: readonly RecordedOperation[], kind: ViolationKind): boolean {
-  const broken = new SessionGuarantees(operations).broken();
+  const broken = new SessionGuaranteeChecker(operations).broken();
   return broken !== undefined && isOnly(broken, kind);
 }
 

@@ -4,7 +4,7 @@ import { CausalStoreModel } from './model-store.ts';
 import { buildCausalHistory, type RecordedOperation } from './recorded.ts';
 
 /** A history of the model store, short by default and usually mutated. */
-export function randomHistory(seed: number, operationsMax = 14): CausalHistory {
+export function randomCausalHistory(seed: number, operationsMax = 14): CausalHistory {
   const prng = new Prng(seed);
   const keys = 1 + prng.below(3);
   const replicas = 1 + prng.below(3);

@@ -1,10 +1,10 @@
 import type { CausalHistory } from '../history.ts';
 import {
-  type DecodedHistory,
-  type DecodedOperation,
-  decodeHistory,
-  readFromInitialState,
-  readFromUnreportedDelete,
+  initialStateSourceIndex,
+  type ReferenceCheckerHistory,
+  type ReferenceCheckerOperation,
+  toReferenceCheckerHistory,
+  unreportedDeleteSourceIndex,
 } from './decoded.ts';
 import { BinaryRelation } from './relation.ts';
 
@@ -16,7 +16,7 @@ import { BinaryRelation } from './relation.ts';
 
 /** Whether the history is causally consistent for some choice of the deletes that its not-found reads saw. */
 export function isCausallyConsistent(history: CausalHistory): boolean {
-  const { operations, source, isWellFormed } = decodeHistory(history);
+  const { operations, source, isWellFormed } = toReferenceCheckerHistory(history);
   const tryFrom = (first: number, chosen: readonly number[]): boolean => {
     // Prune the search: if the history is already inconsistent, no choice for the remaining reads can repair
     // it.
@@ -25,7 +25,7 @@ export function isCausallyConsistent(history: CausalHistory): boolean {
       (each) => each >= first && isUntold({ operations, source: chosen }, each),
     );
     if (read === undefined) return true;
-    const choices = [readFromInitialState, ...deletesOf(operations, read)];
+    const choices = [initialStateSourceIndex, ...deletesOf(operations, read)];
     return choices.some((choice) => tryFrom(read + 1, chosen.with(read, choice)));
   };
   return isWellFormed && tryFrom(0, source);
@@ -36,8 +36,8 @@ export function isCausallyConsistent(history: CausalHistory): boolean {
  * a single candidate; see absent.ts.
  */
 export function passesReferenceChecker(history: CausalHistory): boolean {
-  const { operations, isWellFormed } = decodeHistory(history);
-  const source = isWellFormed ? resolveReadSources(history) : undefined;
+  const { operations, isWellFormed } = toReferenceCheckerHistory(history);
+  const source = isWellFormed ? resolveReadsFromRelation(history) : undefined;
   return source !== undefined && isConsistent(withStandIns({ operations, source }));
 }
 
@@ -45,8 +45,8 @@ export function passesReferenceChecker(history: CausalHistory): boolean {
  * Returns the write that each read of a well-formed history saw, including the deletes that not-found reads
  * must have seen. Returns undefined if no write can explain such a read, or the causal order has a cycle.
  */
-export function resolveReadSources(history: CausalHistory): readonly number[] | undefined {
-  const { operations, source } = decodeHistory(history);
+export function resolveReadsFromRelation(history: CausalHistory): readonly number[] | undefined {
+  const { operations, source } = toReferenceCheckerHistory(history);
   const settled = [...source];
   for (let isNew = true; isNew; ) {
     isNew = false;
@@ -65,17 +65,17 @@ export function resolveReadSources(history: CausalHistory): readonly number[] | 
   return settled;
 }
 
-export type HistoryWithReadsFrom = Pick<DecodedHistory, 'operations' | 'source'>;
+export type HistoryWithReadsFrom = Pick<ReferenceCheckerHistory, 'operations' | 'source'>;
 
 function isConsistent({ operations, source }: HistoryWithReadsFrom): boolean {
   const past = happensBefore({ operations, source });
   if (!past.isIrreflexive()) return false;
   const order = past.closure();
   for (const [read, saw] of source.entries()) {
-    if (saw === readFromUnreportedDelete) continue;
+    if (saw === unreportedDeleteSourceIndex) continue;
     for (const write of writesBefore(operations, past, read)) {
       if (write === saw) continue;
-      if (saw === readFromInitialState) return false;
+      if (saw === initialStateSourceIndex) return false;
       // A placeholder for an unknown delete is not ordered before a delete that a read saw, because it may
       // represent that same delete.
       if (operations[write]?.type === 'stand-in' && operations[saw]?.type !== 'put') continue;
@@ -89,8 +89,8 @@ function isConsistent({ operations, source }: HistoryWithReadsFrom): boolean {
 function withStandIns({ operations, source }: HistoryWithReadsFrom): HistoryWithReadsFrom {
   const open = unsettled({ operations, source }, happensBefore({ operations, source }));
   const standIns = open.map(
-    (read): DecodedOperation => ({
-      ...(operations[read] as DecodedOperation),
+    (read): ReferenceCheckerOperation => ({
+      ...(operations[read] as ReferenceCheckerOperation),
       type: 'stand-in',
       before: [],
     }),
@@ -102,7 +102,7 @@ function withStandIns({ operations, source }: HistoryWithReadsFrom): HistoryWith
 }
 
 function isUntold({ operations, source }: HistoryWithReadsFrom, read: number): boolean {
-  return operations[read]?.type === 'read' && source[read] === readFromUnreportedDelete;
+  return operations[read]?.type === 'read' && source[read] === unreportedDeleteSourceIndex;
 }
 
 /** Returns the reads that saw one of several possible deletes. */
@@ -113,7 +113,7 @@ function unsettled({ operations, source }: HistoryWithReadsFrom, past: BinaryRel
 }
 
 function isPossible(
-  operations: readonly DecodedOperation[],
+  operations: readonly ReferenceCheckerOperation[],
   past: BinaryRelation,
   write: number,
   read: number,
@@ -127,7 +127,7 @@ function isPossible(
 
 /** The writes of a read's key that happened before it. */
 function writesBefore(
-  operations: readonly DecodedOperation[],
+  operations: readonly ReferenceCheckerOperation[],
   past: BinaryRelation,
   read: number,
 ): readonly number[] {
@@ -137,7 +137,7 @@ function writesBefore(
   });
 }
 
-function deletesOf(operations: readonly DecodedOperation[], read: number): readonly number[] {
+function deletesOf(operations: readonly ReferenceCheckerOperation[], read: number): readonly number[] {
   return [...operations.keys()].filter(
     (other) => operations[other]?.type === 'delete' && operations[other].key === operations[read]?.key,
   );

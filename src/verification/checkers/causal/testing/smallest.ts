@@ -1,7 +1,7 @@
 import { must } from '../../../../foundation/std/index.ts';
 import type { CausalOperation } from '../history.ts';
 import type { Mark } from '../recorder.ts';
-import { SessionGuarantees } from './guarantees.ts';
+import { SessionGuaranteeChecker } from './guarantees.ts';
 import { buildCausalHistory, type RecordedOperation } from './recorded.ts';
 import { isCausallyConsistent } from './reference.ts';
 
@@ -48,7 +48,7 @@ export function hasViolationOfCategory(
 
 function isWrongIn(operations: readonly RecordedOperation[], way: ViolationCategory): boolean {
   if (way === 'conflict') return !isCausallyConsistent(buildCausalHistory(operations));
-  const guarantees = new SessionGuarantees(operations);
+  const guarantees = new SessionGuaranteeChecker(operations);
   if (way === 'circular') return !guarantees.isAcyclic();
   return [...guarantees.brokenReads()].some(([read]) => {
     const hasSeen = seenBy(must(operations[read], 'a read').operation) !== undefined;

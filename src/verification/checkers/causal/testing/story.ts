@@ -10,7 +10,7 @@ import { buildCausalHistory, type RecordedOperation } from './recorded.ts';
  *     b: get x 1, absent x d1
  *     end of r1: get x 2
  */
-export function parseHistory(story: string): CausalHistory {
+export function parseCausalHistoryShorthand(story: string): CausalHistory {
   const recorded = story
     .trim()
     .split('\n')

@@ -1,8 +1,8 @@
 import { checkCausal } from '../check.ts';
-import { parseHistory } from './story.ts';
+import { parseCausalHistoryShorthand } from './story.ts';
 
-/** Returns the checker's explanation of a history, given in the text form that `parseHistory` reads. */
-export function explainHistoryText(story: string): readonly string[] {
-  const verdict = checkCausal(parseHistory(story));
+/** Returns the checker's explanation of a history, given in the text form that `parseCausalHistoryShorthand` reads. */
+export function explainCausalHistoryShorthand(story: string): readonly string[] {
+  const verdict = checkCausal(parseCausalHistoryShorthand(story));
   return verdict.ok ? ['consistent'] : verdict.violation.lines;
 }

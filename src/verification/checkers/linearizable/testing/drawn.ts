@@ -35,7 +35,7 @@ export function parseAsciiHistoryDiagram<Input, Output>(
 }
 
 /** Parses a register operation: `write 1`, `read 1`, `read nothing`, `cas 1 2 done` or `cas 1 2 refused`. */
-export function parseRegisterCall(text: string): Call<RegisterInput, RegisterOutput> {
+export function parseAtomicRegisterOperation(text: string): Call<RegisterInput, RegisterOutput> {
   const [type, one, other, end] = text.split(' ');
   const value = (word: string | undefined): RegisterValue => (word === 'nothing' ? null : Number(word));
   if (type === 'read') return { input: { type }, output: value(one) };
@@ -44,14 +44,14 @@ export function parseRegisterCall(text: string): Call<RegisterInput, RegisterOut
 }
 
 /** Parses a queue operation: `enqueue x` or `dequeue x`. */
-export function parseQueueCall(text: string): Call<QueueInput, string | undefined> {
+export function parseQueueOperation(text: string): Call<QueueInput, string | undefined> {
   const [type, item] = text.split(' ') as [string, string];
   if (type === 'dequeue') return { input: { type }, output: item };
   return { input: { type: 'enqueue', item }, output: undefined };
 }
 
 /** Parses an operation of the ticket counter: `order 7` or `order refused`. */
-export function parseTicketCounterCall(text: string): Call<string, number | 'refused'> {
+export function parseTicketCounterOperation(text: string): Call<string, number | 'refused'> {
   const [input, output] = text.split(' ') as [string, string];
   return { input, output: output === 'refused' ? output : Number(output) };
 }

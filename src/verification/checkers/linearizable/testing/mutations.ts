@@ -96,7 +96,7 @@ function early<Input, Output>(
   });
 }
 
-export const registerHistoryMutations: readonly HistoryMutation<RegisterInput, RegisterOutput>[] = [
+export const atomicRegisterHistoryMutations: readonly HistoryMutation<RegisterInput, RegisterOutput>[] = [
   pairs('a read of another value that was written', (read, write) => {
     if (read.input.type !== 'read' || write.input.type !== 'write') return undefined;
     const changed = answering(read, write.input.value);
@@ -141,7 +141,7 @@ export const keyValueHistoryMutations: readonly HistoryMutation<KeyValueInput, R
   missing('a delete that no client sent', ({ input }) => input.type === 'delete'),
 ];
 
-export const ticketHistoryMutations: readonly HistoryMutation<string, TicketOutput>[] = [
+export const ticketCounterHistoryMutations: readonly HistoryMutation<string, TicketOutput>[] = [
   pairs('a number given twice', (one, other) => {
     if (typeof one.answer?.output !== 'number' || typeof other.answer?.output !== 'number')
       return undefined;

@@ -7,7 +7,7 @@ import { type AtomicObject, simulateAtomicHistory } from './atomic-object.ts';
 import { AtomicKeyValueStore, AtomicRegister, AtomicTicketCounter } from './objects.ts';
 
 /** Generates a short history of an atomic object, usually with a mutation. */
-export function randomHistory<Input, Output>(
+export function randomAtomicObjectHistory<Input, Output>(
   seed: number,
   objectOf: (prng: Prng) => AtomicObject<Input, Output>,
 ): readonly TimedOperation<Input, Output>[] {

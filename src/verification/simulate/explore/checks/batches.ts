@@ -10,10 +10,10 @@ import {
 import { limits } from '../limits.ts';
 import type { TrialObservation, VisitedFaultPoint } from '../observation.ts';
 import {
-  advanceToSchedulePseudoCall,
-  isApplicationTimer,
+  isApplicationTimerCall,
   isDeadlineExpiryCall,
-  runSchedulePseudoCall,
+  pseudoCallToAdvanceToSchedule,
+  pseudoCallToRunSchedule,
 } from '../timers.ts';
 import {
   type AllowedTrialResults,
@@ -35,7 +35,7 @@ interface BatchRace {
   readonly nextBatch: SimulatedCall;
 }
 
-export interface BatchRaceCheck {
+export interface BatchCallRaceCheck {
   /** A deduplication key, equal for identical checks on calls with the same behaviour. */
   readonly key: string;
   readonly point: VisitedFaultPoint;
@@ -59,16 +59,16 @@ function mayExport({ call, alone }: CandidateCall, writer: CandidateCall): boole
  * Returns the checks that race the writer with the other call, if that call is a batch that processes the
  * writer's rows.
  */
-export function batchRaceChecks(
+export function raceChecksAgainstBatchCall(
   writer: CandidateCall,
   other: CandidateCall,
   scheduleCount: number,
-): BatchRaceCheck[] {
+): BatchCallRaceCheck[] {
   const { call: held, alone } = writer;
   const isSchedule =
     isClockAdvancingCall(other.call) &&
     !isDeadlineExpiryCall(other.call) &&
-    !isApplicationTimer(other.call);
+    !isApplicationTimerCall(other.call);
   if (held.operation.isTimer || !(isSchedule || mayExport(other, writer))) return [];
 
   const commits = alone.points.filter(isApplicationCommit);
@@ -101,9 +101,9 @@ const catchesUp =
   (race: BatchRace): ExplorationCheck =>
   async (state) => {
     const { held, point, schedule, nextBatch } = race;
-    const batch = schedule === undefined ? nextBatch : runSchedulePseudoCall(schedule);
+    const batch = schedule === undefined ? nextBatch : pseudoCallToRunSchedule(schedule);
     const approach = (leadMs: number): SimulatedCall[] =>
-      schedule === undefined ? [] : [advanceToSchedulePseudoCall(schedule, leadMs)];
+      schedule === undefined ? [] : [pseudoCallToAdvanceToSchedule(schedule, leadMs)];
     const overtaking = point.phase === 'before' ? [held] : [];
     const calls = [held, ...overtaking];
 

@@ -1,5 +1,5 @@
 import type { SimulatedCall } from '../../calls/call.ts';
-import type { CheckName } from '../../report/finding.ts';
+import type { ExplorationCheckName } from '../../report/finding.ts';
 import { symmetricDifferenceOf, type TrialComparator, type TrialComparisonOptions } from '../comparison.ts';
 import type { TrialObservation } from '../observation.ts';
 import type { ExploredSystemState } from '../state.ts';
@@ -8,7 +8,7 @@ import type { ExploredSystemState } from '../state.ts';
 export type AllowedTrialResults = readonly (readonly [label: string, observation: TrialObservation])[];
 
 export interface CheckViolation {
-  readonly check: CheckName;
+  readonly check: ExplorationCheckName;
   /**
    * Distinguishes the findings of one check from each other. It contains the name of an operation, and
    * sometimes table names.

@@ -3,8 +3,8 @@ import { jsonLeavesOf, stringifyLeniently } from '../../calls/values.ts';
 import { describeFaultPoint, isApplicationCommit, isBackgroundWorkCommit } from '../../points.ts';
 import { clockAdvanceTimerName } from '../../tables/platform-work.ts';
 import {
-  formatChangeLine,
-  type ObservedChange,
+  formatSideEffectLine,
+  type ObservedSideEffect,
   symmetricDifferenceOf,
   type TrialComparator,
   wildcardValue,
@@ -130,7 +130,7 @@ function wasSwept(comparison: TrialComparator, early: CheckViolation, late: Chec
   const lateRows = comparison.rows(late.found, lenient);
   const once = late.allowed[0]?.[1];
   const missing = once
-    ? multisetDifference(comparison.rows(once, lenient), lateRows, formatChangeLine)
+    ? multisetDifference(comparison.rows(once, lenient), lateRows, formatSideEffectLine)
     : [];
 
   const hasWrittenMore = writeCountOf(late) > writeCountOf(early);
@@ -240,18 +240,18 @@ function isComplete(
   once: TrialObservation,
 ): boolean {
   const requests = comparison.requests(found);
-  const lines = new Set(requests.map(formatChangeLine));
-  const isExcused = (request: ObservedChange): boolean => {
+  const lines = new Set(requests.map(formatSideEffectLine));
+  const isExcused = (request: ObservedSideEffect): boolean => {
     const target = `${request.table} ${request.cells[0]}`;
     const isBestEffort = sendsMessage.test(target) || tracks.test(target);
     const namesNewRow = request.cells.some((cell) => cell.endsWith(`=${wildcardValue}`));
     return (
-      lines.has(formatChangeLine(request)) && !sendsInBackground(once) && (isBestEffort || !namesNewRow)
+      lines.has(formatSideEffectLine(request)) && !sendsInBackground(once) && (isBestEffort || !namesNewRow)
     );
   };
 
   return (
-    multisetDifference(comparison.requests(other), requests, formatChangeLine).every(isExcused) &&
+    multisetDifference(comparison.requests(other), requests, formatSideEffectLine).every(isExcused) &&
     multisetDifference(other.timers, found.timers).every((timer) => timer === clockAdvanceTimerName)
   );
 }
@@ -271,7 +271,7 @@ function isTakenForSuccess(
   const saysDone = /"(paid|sent|succe|complete|done|refunded|captured|confirmed|settled)/i.test(
     rows
       .filter(({ sign }) => sign === '+')
-      .map(formatChangeLine)
+      .map(formatSideEffectLine)
       .join(),
   );
 

@@ -1,6 +1,6 @@
 import { isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
 import { stringifyLeniently } from '../../calls/values.ts';
-import { formatChangeLine } from '../comparison.ts';
+import { formatSideEffectLine } from '../comparison.ts';
 import { limits } from '../limits.ts';
 import { multisetDifference, type TrialObservation, type VisitedFaultPoint } from '../observation.ts';
 import type { SequentialTrialStep } from '../state.ts';
@@ -166,7 +166,7 @@ export const timerDuplicationCheck =
     const sentBy = (observation: TrialObservation): string[] =>
       state.comparison
         .requests({ ...observation, outside: observation.outside.filter(isPaymentOrNotification) })
-        .map(formatChangeLine);
+        .map(formatSideEffectLine);
     const once = await state.serial(timer);
     if (sentBy(once).length === 0) return undefined;
 

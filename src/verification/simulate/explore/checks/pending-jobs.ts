@@ -3,7 +3,7 @@ import { ReplayIdTranslator } from '../../calls/aliases.ts';
 import { type CallReply, type ExecutedCall, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
 import { touchesOnlyPlatformTables } from '../../points.ts';
 import type { RowsByTable } from '../../tables/store.ts';
-import type { ObservedChange, TrialComparator } from '../comparison.ts';
+import type { ObservedSideEffect, TrialComparator } from '../comparison.ts';
 import { limits } from '../limits.ts';
 import {
   multisetDifference,
@@ -53,7 +53,7 @@ const ordersOf = ({ jobsFirst, jobsLast }: SerialResults): AllowedTrialResults =
 const isAccepted = ({ replies: [, reply] }: TrialObservation): boolean =>
   reply !== undefined && isSuccessReply(reply);
 
-const cellsOf = (changes: readonly ObservedChange[], wanted: ObservedChange['sign']): string[] =>
+const cellsOf = (changes: readonly ObservedSideEffect[], wanted: ObservedSideEffect['sign']): string[] =>
   changes
     .filter(({ sign }) => sign === wanted)
     .flatMap(({ table, cells }) => cells.map((cell) => `${table} ${cell}`));
@@ -61,7 +61,7 @@ const cellsOf = (changes: readonly ObservedChange[], wanted: ObservedChange['sig
 const columnOf = (cell: string): string => cell.slice(0, cell.indexOf('='));
 
 /** A call that enqueues jobs, and a second call that may use its response. Trials begin before the first. */
-export class PendingJobCallPair {
+export class JobEnqueueAndFollowUpCalls {
   readonly #first: ExecutedCall;
   readonly #second: SimulatedCall;
 

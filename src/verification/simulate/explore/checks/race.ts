@@ -4,14 +4,14 @@ import {
   isSuccessReply,
   type SimulatedCall,
 } from '../../calls/call.ts';
-import { fieldNamesInPath, jsonLeavesOf } from '../../calls/values.ts';
+import { fieldNamesInJsonPath, jsonLeavesOf } from '../../calls/values.ts';
 import {
   isApplicationCommit,
   isBackgroundWorkCommit,
   isPlatformTable,
   touchesOnlyPlatformTables,
 } from '../../points.ts';
-import type { ObservedChange, TrialComparator } from '../comparison.ts';
+import type { ObservedSideEffect, TrialComparator } from '../comparison.ts';
 import { limits } from '../limits.ts';
 import {
   multisetDifference,
@@ -20,7 +20,7 @@ import {
   type VisitedFaultPoint,
 } from '../observation.ts';
 import type { ExploredSystemState } from '../state.ts';
-import { isApplicationTimer } from '../timers.ts';
+import { isApplicationTimerCall } from '../timers.ts';
 import {
   type AllowedTrialResults,
   type CheckViolation,
@@ -61,11 +61,11 @@ const redisPoints = ({ points }: TrialObservation): number =>
   points.filter(({ tables }) => tables.some((table) => table.startsWith('redis.'))).length;
 
 /** Some programs respond with 500 when they refuse a call, such as one for a name that is taken. */
-export const isSecondCallRefusedWith500 = ({ replies: [first, second] }: TrialObservation): boolean =>
+export const didOnlySecondCallReturn500 = ({ replies: [first, second] }: TrialObservation): boolean =>
   first !== undefined && isSuccessReply(first) && second?.status === 500;
 
 function isBroken(order: TrialObservation): boolean {
-  const hasFailed = order.replies.some(isReplyOutcomeUnknown) && !isSecondCallRefusedWith500(order);
+  const hasFailed = order.replies.some(isReplyOutcomeUnknown) && !didOnlySecondCallReturn500(order);
   return hasFailed || order.unfinished.length > 0;
 }
 
@@ -173,7 +173,7 @@ async function judge(
     return { ...violation, check: 'race', subject: subjectOf(race) };
   }
 
-  const isUsualRefusal = [serial.heldFirst, serial.otherFirst].some(isSecondCallRefusedWith500);
+  const isUsualRefusal = [serial.heldFirst, serial.otherFirst].some(didOnlySecondCallReturn500);
   if (failed !== undefined && !isUsualRefusal) {
     const text = `${callDisplayName(failed)} responded with 500 when ${title}`;
     return { ...violation, check: 'error', subject: failed.operation.name, title: text };
@@ -238,7 +238,7 @@ function haveBothWon(
 function handsOut({ operation }: SimulatedCall, reply: CallReply | undefined): boolean {
   const texts = jsonLeavesOf(reply?.body).filter(({ value }) => typeof value === 'string');
   const usesUp = singleUse.test(operation.name.split('.').at(-1) ?? '');
-  return texts.some((leaf) => usesUp || secretField.test(fieldNamesInPath(leaf).at(-1) ?? ''));
+  return texts.some((leaf) => usesUp || secretField.test(fieldNamesInJsonPath(leaf).at(-1) ?? ''));
 }
 
 /**
@@ -290,7 +290,7 @@ function hasAdapted(
     ({ label, visit }) => label === race.point.label && visit === race.point.visit,
   );
   const isInBackground =
-    isApplicationTimer(race.held) || points.slice(0, index + 1).some(isBackgroundWorkCommit);
+    isApplicationTimerCall(race.held) || points.slice(0, index + 1).some(isBackgroundWorkCommit);
   if (!isInBackground) return false;
 
   const later = points
@@ -299,7 +299,7 @@ function hasAdapted(
   const tables = new Set(
     later.flatMap(({ service, tables }) => tables.flatMap((name) => [name, `${service}.${name}`])),
   );
-  const cellsOf = (changes: readonly ObservedChange[], isRemoved: boolean): string[] =>
+  const cellsOf = (changes: readonly ObservedSideEffect[], isRemoved: boolean): string[] =>
     changes
       .filter(({ sign, table }) => tables.has(table) && isRemoved === (sign === '-'))
       .flatMap(({ table, cells }) => cells.map((cell) => `${table} ${cell}`));

@@ -1,5 +1,5 @@
 import { isReplyOutcomeUnknown, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
-import { fieldNamesInPath, jsonLeavesOf } from '../../calls/values.ts';
+import { fieldNamesInJsonPath, jsonLeavesOf } from '../../calls/values.ts';
 import { describeCall } from '../../report/describe.ts';
 import { limits } from '../limits.ts';
 import { hasTrialSideEffects } from '../observation.ts';
@@ -108,7 +108,7 @@ export const rowOwnershipCheck =
     const found = await state.serial(call);
     if (call.caller === undefined || !hasTrialSideEffects(found)) return undefined;
     const named = jsonLeavesOf(call.input).filter((leaf) =>
-      /(id|slug|code|^)$/i.test(fieldNamesInPath(leaf).at(-1) ?? ''),
+      /(id|slug|code|^)$/i.test(fieldNamesInJsonPath(leaf).at(-1) ?? ''),
     );
     const given = new Set(jsonLeavesOf(call.input).map(({ value }) => value));
 

@@ -1,7 +1,7 @@
-import { type DescribedOperation, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
+import { type HttpOperationWithSchema, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
 import { stringifyLeniently } from '../../calls/values.ts';
 import { isWebhook, webhookEventIdPattern } from '../../calls/webhooks.ts';
-import { formatChangeLine, type ObservedChange } from '../comparison.ts';
+import { formatSideEffectLine, type ObservedSideEffect } from '../comparison.ts';
 import { multisetDifference } from '../observation.ts';
 import { callDisplayName, differingTables, type ExplorationCheck } from './check.ts';
 import { idempotencyCheck } from './undisturbed.ts';
@@ -29,7 +29,7 @@ function withBody(call: SimulatedCall, fields: Record<string, unknown>): Simulat
 }
 
 function idFieldOf(call: SimulatedCall, pattern: RegExp): string | undefined {
-  const { path = '' } = call.operation as Partial<DescribedOperation>;
+  const { path = '' } = call.operation as Partial<HttpOperationWithSchema>;
   return Object.keys(bodyOf(call)).find((field) => pattern.test(field) && !path.includes(`:${field}`));
 }
 
@@ -101,19 +101,20 @@ export const webhookOrderCheck =
 
     // Returns the rows that the calls updated. Order matters only where the older event overwrites everything
     // that the newer event wrote to a row.
-    const overwrittenOf = async (...calls: SimulatedCall[]): Promise<ObservedChange[]> => {
+    const overwrittenOf = async (...calls: SimulatedCall[]): Promise<ObservedSideEffect[]> => {
       const observation = await state.serial(...calls);
       const rows = comparison.rows(observation, { ignoresCounters: true });
       return rows.filter(({ sign, table }) => sign === '+' && table in observation.removed);
     };
-    const isSame = (one: ObservedChange[], two: ObservedChange[]): boolean =>
-      stringifyLeniently(one.map(formatChangeLine)) === stringifyLeniently(two.map(formatChangeLine));
+    const isSame = (one: ObservedSideEffect[], two: ObservedSideEffect[]): boolean =>
+      stringifyLeniently(one.map(formatSideEffectLine)) ===
+      stringifyLeniently(two.map(formatSideEffectLine));
     const late = await overwrittenOf(newer, older);
     const expected = await overwrittenOf(older, newer);
     const isSetBack =
       isSame(late, await overwrittenOf(older)) &&
       isSame(expected, await overwrittenOf(newer)) &&
-      multisetDifference(late, expected, formatChangeLine).length > 0 &&
+      multisetDifference(late, expected, formatSideEffectLine).length > 0 &&
       expected.length > 0;
     if (!isSetBack) return undefined;
 

@@ -4,13 +4,13 @@ import { describeError, HoldfastError } from '../../../../foundation/std/index.t
 import { sandboxSqlStatement } from '../../postgres/confinement.ts';
 import type { LockstepPostgres } from '../../postgres/lockstep.ts';
 import {
+  encodePostgresStartupResponse,
   readStartupPacket,
   type StartupMessage,
   sessionSetupSql,
-  startupResponse,
 } from '../../postgres/startup.ts';
 import { undoSqlVirtualization, virtualizeSql } from '../../postgres/virtual-sql.ts';
-import { encodeFatalError, mapSqlText, PostgresMessageReader } from '../../postgres/wire.ts';
+import { encodePostgresFatalError, mapSqlText, PostgresMessageReader } from '../../postgres/wire.ts';
 
 const insufficientPrivilege = '42501';
 /** The server's response to a request for TLS or GSS encryption that it declines. */
@@ -20,7 +20,7 @@ const encryptionDeclined = 'N';
  * A proxy to PostgreSQL for a migration command. Every client gets the same database, whichever database it
  * requests.
  */
-export class MigrationProxy {
+export class MigrationPostgresProxy {
   readonly #postgres: LockstepPostgres;
   readonly #database: string;
   readonly #server = createServer((client) => void this.#serve(client));
@@ -71,7 +71,7 @@ export class MigrationProxy {
       }
     } catch (error) {
       if (error instanceof HoldfastError) this.#refusal ??= error;
-      client.write(encodeFatalError(insufficientPrivilege, describeError(error)));
+      client.write(encodePostgresFatalError(insufficientPrivilege, describeError(error)));
     }
 
     client.end();
@@ -96,7 +96,7 @@ export class MigrationProxy {
     });
     server.on('close', () => client.end());
 
-    client.write(startupResponse(databases.parameters));
+    client.write(encodePostgresStartupResponse(databases.parameters));
     return server;
   }
 }

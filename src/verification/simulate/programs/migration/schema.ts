@@ -10,10 +10,10 @@ import { virtualizeSql } from '../../postgres/virtual-sql.ts';
 import { encodePostgresMessage, encodeQueryMessage, postgresErrorField } from '../../postgres/wire.ts';
 import { readInputFile, throwInvalidInputFile } from '../input-file.ts';
 import { runSandboxedCommand } from './confined-command.ts';
-import { MigrationProxy } from './proxy.ts';
+import { MigrationPostgresProxy } from './proxy.ts';
 
 /** Where the tables of a program come from. The file is applied before the command runs. */
-export interface SchemaSource {
+export interface DatabaseSchemaSource {
   readonly database: string;
   readonly sqlFile: string | undefined;
   readonly command: string | undefined;
@@ -32,7 +32,10 @@ const downSection =
 const copyData = 'd';
 const copyDone = 'c';
 
-export async function createSchema(postgres: LockstepPostgres, source: SchemaSource): Promise<void> {
+export async function createDatabaseSchema(
+  postgres: LockstepPostgres,
+  source: DatabaseSchemaSource,
+): Promise<void> {
   const { database, sqlFile, command, workingFolder, env } = source;
   if (sqlFile !== undefined) await applyFile(postgres, database, sqlFile);
   if (command === undefined) return;
@@ -42,7 +45,7 @@ export async function createSchema(postgres: LockstepPostgres, source: SchemaSou
   const folder = mkdtempSync(join(parent, 'holdfast-migration-'));
   const socketPath = join(process.platform === 'win32' ? '\\\\?\\pipe' : '', folder, 'socket');
 
-  const proxy = new MigrationProxy(postgres, database);
+  const proxy = new MigrationPostgresProxy(postgres, database);
   try {
     await proxy.listen(socketPath);
     await runSandboxedCommand(command, { workingFolder, env, scratchFolder: folder, socketPath });

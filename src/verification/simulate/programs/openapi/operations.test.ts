@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
 import { Prng } from '../../../../foundation/std/index.ts';
-import { generateValue } from '../../generated/schema-values.ts';
+import { generateValueFromSchema } from '../../generated/schema-values.ts';
 import { temporaryProject } from '../testing/project.ts';
 import { readOpenApi } from './operations.ts';
 
@@ -36,7 +36,7 @@ it('describes an input through references, allOf and the bounds of OpenAPI 3.0',
   const [operation] = read(document, { 'parts/item.yaml': item });
   expect(operation).toMatchObject({ name: 'PUT /v1/carts/:id', auth: 'required' });
   for (let seed = 0; seed < 20; seed++) {
-    const { next: _, ...body } = generateValue(operation.input, { random: new Prng(seed) }).body;
+    const { next: _, ...body } = generateValueFromSchema(operation.input, { random: new Prng(seed) }).body;
     expect(body).toEqual({ kind: 'tea', count: 5 });
   }
 });

@@ -1,20 +1,20 @@
 import type { JsonSchema } from '../../../../application/api/schemas/index.ts';
-import type { DescribedOperation } from '../../calls/call.ts';
+import type { HttpOperationWithSchema } from '../../calls/call.ts';
 import { isRecord } from '../../calls/values.ts';
 import { throwInvalidInputFile } from '../input-file.ts';
 import { sendRequest } from '../request.ts';
 import { OpenApiDocument, type OpenApiObject } from './document.ts';
-import { pathParameterPattern, requestForRoute } from './route.ts';
-import { RequestSchemas } from './schemas.ts';
+import { buildOpenApiHttpRequest, pathParameterPattern } from './route.ts';
+import { OpenApiRequestSchemaConverter } from './schemas.ts';
 
 const methods = ['get', 'put', 'post', 'delete', 'patch'];
 const parameterLocations = ['path', 'query', 'header', 'cookie'];
 const preferredTypes = [/json/, /urlencoded/, /^multipart/, /./];
 
 /** Reads an OpenAPI document. Each operation's input has a field for each parameter, and one named `body`. */
-export function readOpenApi(file: string, service: string): DescribedOperation[] {
+export function readOpenApi(file: string, service: string): HttpOperationWithSchema[] {
   const document = new OpenApiDocument(file);
-  const schemas = new RequestSchemas(document);
+  const schemas = new OpenApiRequestSchemaConverter(document);
   const { root } = document;
 
   const operations = Object.entries(document.part(root.paths)).flatMap(([path, given]) => {
@@ -68,10 +68,10 @@ function basePathOf({ url = '', variables }: OpenApiObject = {}): string {
 
 function describe(
   document: OpenApiDocument,
-  schemas: RequestSchemas,
+  schemas: OpenApiRequestSchemaConverter,
   operation: OpenApiObject,
-  { service, method, path }: Pick<DescribedOperation, 'service' | 'method' | 'path'>,
-): DescribedOperation {
+  { service, method, path }: Pick<HttpOperationWithSchema, 'service' | 'method' | 'path'>,
+): HttpOperationWithSchema {
   // NestJS omits a path parameter that its handler does not read, so these are taken from the path too.
   const implied = [...path.matchAll(pathParameterPattern)].map(
     ([, name]): OpenApiObject => ({ name, in: 'path' }),
@@ -117,7 +117,7 @@ function describe(
     input: objectOf(inputFields),
     headers: headers.length > 0 ? objectOf(headers) : undefined,
     auth: authOf(name, requirements),
-    send: (call, { address }) => sendRequest(address(service), requestForRoute(route, call)),
+    send: (call, { address }) => sendRequest(address(service), buildOpenApiHttpRequest(route, call)),
   };
 }
 
@@ -134,7 +134,7 @@ function isGeneratedHeader({ in: place, name, required }: OpenApiObject): boolea
  * Many OpenAPI documents do not say which operations need a token, so a token is sent wherever it may be
  * needed.
  */
-function authOf(name: string, requirements: readonly string[][]): DescribedOperation['auth'] {
+function authOf(name: string, requirements: readonly string[][]): HttpOperationWithSchema['auth'] {
   const isSignIn = /^POST .*((sign|log).?(in|up)|register)$/i.test(name);
   if (isSignIn) return 'none';
 
@@ -142,7 +142,11 @@ function authOf(name: string, requirements: readonly string[][]): DescribedOpera
   return isRequired ? 'required' : 'optional';
 }
 
-function fieldSchema(document: OpenApiDocument, schemas: RequestSchemas, field: OpenApiObject): JsonSchema {
+function fieldSchema(
+  document: OpenApiDocument,
+  schemas: OpenApiRequestSchemaConverter,
+  field: OpenApiObject,
+): JsonSchema {
   const named = document.parts(Object.values(Object(field.examples))).map(({ value }) => value);
   const examples = [field.example, ...named].filter((each) => each !== undefined);
   return { ...schemas.convert(field.schema), examples };

@@ -17,7 +17,7 @@ interface Route {
 }
 
 /** Puts the input and the credentials of a call where the OpenAPI operation expects them. */
-export function requestForRoute(route: Route, call: SimulatedCall): HttpRequestData {
+export function buildOpenApiHttpRequest(route: Route, call: SimulatedCall): HttpRequestData {
   const { method, path, parameters, contentType, scheme } = route;
   const { token, headers: callerHeaders, cookies: callerCookies } = call.caller ?? {};
   const input = Object(call.input);

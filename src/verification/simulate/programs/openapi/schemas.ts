@@ -5,7 +5,7 @@ import type { OpenApiDocument, OpenApiObject } from './document.ts';
 const bounds = { exclusiveMinimum: 'minimum', exclusiveMaximum: 'maximum' } as const;
 
 /** Turns the schemas of a document into plain JSON Schemas for requests. */
-export class RequestSchemas {
+export class OpenApiRequestSchemaConverter {
   /** The definitions that the references returned by `convert` point to. */
   readonly $defs: Record<string, JsonSchema> = {};
   readonly #document: OpenApiDocument;

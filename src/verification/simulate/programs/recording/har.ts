@@ -12,7 +12,7 @@ import { limits } from '../limits.ts';
 import { type HttpRequestData, reusableHeadersOf, sampleFilePlaceholder } from '../request.ts';
 
 /** A recorded request, and the response that it had. */
-export interface RecordedExchange {
+export interface RecordedHttpExchange {
   readonly request: HttpRequestData;
   readonly reply: CallReply;
 }
@@ -45,7 +45,7 @@ const browserHeader = /^(sec-|proxy-|if-none-match|if-modified-since|cookie$)/;
 const localHost = /^(localhost|127\.|\[::1\])|\.(localhost|local|test)$/;
 
 /** Returns the requests to the application, without assets and other origins. */
-export function readHar(file: string): RecordedExchange[] {
+export function readHar(file: string): RecordedHttpExchange[] {
   const entries = parseEntries(file);
   checkMethods(file, entries);
 
@@ -172,7 +172,7 @@ function cookieLines(message: Entry['request' | 'response'], header: string): st
   return lines.length > 0 ? lines : (message.cookies ?? []).map(({ name, value }) => `${name}=${value}`);
 }
 
-function exchangeOf({ request, response }: Entry, folder: string): RecordedExchange {
+function exchangeOf({ request, response }: Entry, folder: string): RecordedHttpExchange {
   const url = new URL(request.url);
   const headers = recordOf(
     headersOf(request).filter(([name]) => !transportHeader.test(name) && !browserHeader.test(name)),

@@ -1,11 +1,11 @@
 import type { CallReply } from '../../calls/call.ts';
 import {
-  fieldNamesInPath,
+  fieldNamesInJsonPath,
   type JsonLeaf,
   jsonLeavesOf,
   splitIntoSingularWords,
 } from '../../calls/values.ts';
-import type { RecordedExchange } from './har.ts';
+import type { RecordedHttpExchange } from './har.ts';
 
 // A recording was made on another database, where order 57 may be order 1 here. So each id or token in a
 // request is traced to the response that it came from, and is replaced by what that response holds now.
@@ -48,10 +48,10 @@ export function extractResponseValues({ body, cookies, headers = {} }: CallReply
 
 /** Finds the responses that the values of recorded requests came from. */
 export class RecordedResponseValueIndex {
-  readonly #exchanges: readonly RecordedExchange[];
+  readonly #exchanges: readonly RecordedHttpExchange[];
   readonly #byValue: ReadonlyMap<string, RecordedResponseValue[]>;
 
-  constructor(exchanges: readonly RecordedExchange[]) {
+  constructor(exchanges: readonly RecordedHttpExchange[]) {
     this.#exchanges = exchanges;
     const all = exchanges.flatMap(({ reply }, index) =>
       extractResponseValues(reply).map((leaf) => ({ ...leaf, index })),
@@ -77,8 +77,8 @@ export class RecordedResponseValueIndex {
    * names decide. A score of zero rules it out.
    */
   #score(source: RecordedResponseValue, wanted: readonly string[]): number {
-    const { method, path } = (this.#exchanges[source.index] as RecordedExchange).request;
-    const [field = '', parent = ''] = fieldNamesInPath(source).reverse();
+    const { method, path } = (this.#exchanges[source.index] as RecordedHttpExchange).request;
+    const [field = '', parent = ''] = fieldNamesInJsonPath(source).reverse();
     const words = splitIntoSingularWords(field);
 
     // The subject is what the value belongs to: `order` for `orderId`, for `order.id`, or for `id` of /order.
@@ -111,7 +111,7 @@ export class RecordedResponseValueIndex {
 /** Returns the value that the new response has in place of a recorded one. */
 export function replayedValueFor(source: RecordedResponseValue, reply: CallReply): unknown {
   const alike = extractResponseValues(reply).filter(
-    (leaf) => fieldNamesInPath(leaf).join() === fieldNamesInPath(source).join(),
+    (leaf) => fieldNamesInJsonPath(leaf).join() === fieldNamesInJsonPath(source).join(),
   );
   const sameValue = alike.find(({ value }) => value === source.value);
   const samePosition = alike.find(({ path }) => path.join() === source.path.join());

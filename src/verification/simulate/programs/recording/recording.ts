@@ -6,17 +6,17 @@ import type {
   SimulatedCall,
   SimulatedCallSource,
 } from '../../calls/call.ts';
-import { fieldNamesInPath, isRecord, jsonLeavesOf } from '../../calls/values.ts';
+import { fieldNamesInJsonPath, isRecord, jsonLeavesOf } from '../../calls/values.ts';
 import { limits } from '../limits.ts';
 import { sendRequest } from '../request.ts';
-import { type RecordedExchange, readHar } from './har.ts';
+import { type RecordedHttpExchange, readHar } from './har.ts';
 import { looksRandom, RecordedResponseValueIndex, replayedValueFor } from './links.ts';
 import { createRedactor } from './secrets.ts';
 
 const tokenField = /^((access|auth)_?)?token$|^jwt$/i;
 
 /** A recorded request whose path has been split into a route pattern and the ids in it. */
-interface RecordedRequest extends RecordedExchange {
+interface RecordedRequest extends RecordedHttpExchange {
   readonly operation: CallableOperation;
   /** For each path parameter: its recorded value, and the segment before it, such as `orders`. */
   readonly ids: ReadonlyMap<string, { readonly value: string; readonly collection: string }>;
@@ -63,7 +63,7 @@ export class RecordedCallSource implements SimulatedCallSource {
     return [next, ...later, ...earlier].flatMap((index) => this.#callAt(index, replies) ?? []);
   }
 
-  #read(exchange: RecordedExchange, index: number, service: string): RecordedRequest {
+  #read(exchange: RecordedHttpExchange, index: number, service: string): RecordedRequest {
     const { method, path } = exchange.request;
     const ids = new Map<string, { value: string; collection: string }>();
 
@@ -145,7 +145,7 @@ function mapValues<From, To>(
 
 function latestToken(replies: readonly CallReply[]): string | undefined {
   const found = jsonLeavesOf(replies.map(({ body }) => body)).findLast((leaf) =>
-    tokenField.test(fieldNamesInPath(leaf).at(-1) ?? ''),
+    tokenField.test(fieldNamesInJsonPath(leaf).at(-1) ?? ''),
   );
   return typeof found?.value === 'string' ? found.value.replace(/^Bearer /, '') : undefined;
 }

@@ -1,5 +1,5 @@
-import { fieldNamesInPath, jsonLeavesOf } from '../../calls/values.ts';
-import type { RecordedExchange } from './har.ts';
+import { fieldNamesInJsonPath, jsonLeavesOf } from '../../calls/values.ts';
+import type { RecordedHttpExchange } from './har.ts';
 
 const typedSecret = /pass(w|phrase|code|$)|pwd|^(otp|pin|cv[cv])$|card.?num/;
 const issuedSecret = /secret|token|auth(?!or(?!iz))|jwt|session|credential|signature|[cx]srf|key$/;
@@ -12,11 +12,12 @@ const literally = (text: string): string =>
   text.replaceAll(/[^\w]/g, (each) => `\\u${each.charCodeAt(0).toString(16).padStart(4, '0')}`);
 
 /** Returns the function that hides a recording's credentials in a text. */
-export function createRedactor(exchanges: readonly RecordedExchange[]): (text: string) => string {
+export function createRedactor(exchanges: readonly RecordedHttpExchange[]): (text: string) => string {
   const secrets = jsonLeavesOf(exchanges)
     .filter(
       (leaf) =>
-        fieldNamesInPath(leaf).includes('cookies') || secretName.test(fieldNamesInPath(leaf).at(-1) ?? ''),
+        fieldNamesInJsonPath(leaf).includes('cookies') ||
+        secretName.test(fieldNamesInJsonPath(leaf).at(-1) ?? ''),
     )
     .filter(({ value }) => typeof value === 'string' || typeof value === 'number')
     .map(({ value }) => String(value).replace(/^(Bearer|Basic|Token) /i, ''))

@@ -27,7 +27,7 @@ export const httpServerSourceFromBody = (body) => `const handle = async () => { 
     .listen(8080);`;
 
 /** Simulates the project's `main.js`, and returns its responses to some requests in each seed. */
-export async function simulateResponses(cwd, { program, count = 1, ...options } = {}) {
+export async function simulateAndCollectResponses(cwd, { program, count = 1, ...options } = {}) {
   const seen = [];
   await simulate({
     programs: { app: { main: 'main.js', cwd, ...program } },

@@ -1,23 +1,23 @@
 import type { DiskFile } from '../../../../foundation/host/index.ts';
 import { type DiskFixture, diskFixture } from './stage.ts';
 
-export const open = ({ host, ok }: DiskFixture, path: string): DiskFile =>
+export const openTestDiskFile = ({ host, ok }: DiskFixture, path: string): DiskFile =>
   ok<DiskFile>((done) => host.disk.open(path, { create: true }, done));
 
-export function write(
+export function writeTestDiskFile(
   at: DiskFixture,
   path: string,
   bytes: Uint8Array,
   sync: 'nothing' | 'file' | 'both',
 ): void {
-  const file = open(at, path);
+  const file = openTestDiskFile(at, path);
   at.ok<void>((done) => file.write(0, bytes, done));
   if (sync !== 'nothing') at.ok<void>((done) => file.sync(done));
   if (sync === 'both') at.ok<void>((done) => at.host.disk.syncDirectory('/', done));
 }
 
 /** Returns the contents of a file, or undefined if it does not exist. */
-export function read(at: DiskFixture, path: string): Uint8Array | undefined {
+export function readTestDiskFile(at: DiskFixture, path: string): Uint8Array | undefined {
   const opened = at.do<DiskFile>((done) => at.host.disk.open(path, { create: false }, done));
   return opened.ok ? at.ok<Uint8Array>((done) => opened.value.read(0, 1e6, done)) : undefined;
 }
@@ -28,7 +28,7 @@ export function powerCycle({ host }: DiskFixture): void {
 }
 
 /** Runs the scenario with many seeds, and counts each distinct outcome. */
-export function outcomes(play: (at: DiskFixture) => string): Map<string, number> {
+export function countOutcomesAcrossSeeds(play: (at: DiskFixture) => string): Map<string, number> {
   const seen = new Map<string, number>();
   for (let seed = 1; seed <= 200; seed++) {
     const outcome = play(diskFixture(seed));
@@ -37,11 +37,11 @@ export function outcomes(play: (at: DiskFixture) => string): Map<string, number>
   return seen;
 }
 
-export const letters = (letter: string, count: number): Uint8Array =>
+export const repeatedLetterBytes = (letter: string, count: number): Uint8Array =>
   new Uint8Array(count).fill(letter.charCodeAt(0));
 
 /** Summarises the bytes with one character per run of equal bytes, such as `a0b`. */
-export function runs(bytes: Uint8Array | undefined): string {
+export function summarizeByteRuns(bytes: Uint8Array | undefined): string {
   if (bytes === undefined) return 'missing';
   let text = '';
   for (const byte of bytes) {

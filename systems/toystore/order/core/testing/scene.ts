@@ -1,29 +1,29 @@
 import { idempotencyDigestOf } from '../../digest.ts';
 import { OrderBook } from '../book.ts';
-import { decodeRequestState, encodeCommand } from '../commands.ts';
+import { decodePurchaseRequestState, encodeOrderBookCommand } from '../commands.ts';
 import type {
   CatalogReservationResult,
-  CoordinatorEffect,
-  CoordinatorInput,
   OrderResult,
+  PurchaseCoordinatorEffect,
+  PurchaseCoordinatorInput,
 } from '../events.ts';
 import { PurchaseCoordinator } from '../purchase-coordinator.ts';
 
 /** A leader's purchase coordinator, for which the test simulates the log, the catalog and the clock. */
-export class CoordinatorUnderTest {
+export class PurchaseCoordinatorUnderTest {
   readonly book = new OrderBook();
   coordinator = new PurchaseCoordinator(this.book);
   #nowMs = 0;
   #index = 0;
-  #proposed: Extract<CoordinatorEffect, { type: 'propose' }>[] = [];
-  #asked: Extract<CoordinatorEffect, { type: 'call-catalog' }>[] = [];
+  #proposed: Extract<PurchaseCoordinatorEffect, { type: 'propose' }>[] = [];
+  #asked: Extract<PurchaseCoordinatorEffect, { type: 'call-catalog' }>[] = [];
   #news: string[] = [];
 
   constructor() {
     this.step({ type: 'leading' });
   }
 
-  step(event: CoordinatorInput): void {
+  step(event: PurchaseCoordinatorInput): void {
     for (const effect of this.coordinator.step({ ...event, nowMs: this.#nowMs })) {
       this.#news.push(wordsFor(effect));
       if (effect.type === 'propose') this.#proposed.push(effect);
@@ -44,7 +44,9 @@ export class CoordinatorUnderTest {
   /** Commits and applies all pending proposals. */
   commit(): void {
     for (const { id, command } of this.#proposed.splice(0)) {
-      const standing = decodeRequestState(this.book.apply(encodeCommand(command), ++this.#index));
+      const standing = decodePurchaseRequestState(
+        this.book.apply(encodeOrderBookCommand(command), ++this.#index),
+      );
       this.step({ type: 'proposed', id, outcome: { kind: 'applied', standing } });
     }
   }
@@ -70,7 +72,7 @@ export class CoordinatorUnderTest {
   }
 }
 
-function wordsFor(effect: CoordinatorEffect): string {
+function wordsFor(effect: PurchaseCoordinatorEffect): string {
   switch (effect.type) {
     case 'propose':
       return `propose ${effect.command.kind}`;

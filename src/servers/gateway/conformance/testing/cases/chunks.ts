@@ -1,29 +1,29 @@
 import {
-  badRequestOutcome,
-  type ConformanceCase,
   conformanceCasesForRfcRule,
   type ExpectedHttpOutcome,
-  forwardedOutcome,
+  expectedBadRequestOutcome,
+  expectedForwardedOutcome,
+  type HttpConformanceCase,
   rawChunkedRequest,
 } from '../case.ts';
 
 /** Builds cases from chunked bodies and the content that the upstream must receive. */
 const heard = (
   bodies: Readonly<Record<string, readonly [string | readonly string[], string]>>,
-): ConformanceCase[] =>
+): HttpConformanceCase[] =>
   Object.entries(bodies).map(([name, [body, heard]]) => ({
     name,
     rule: '9112 7.1',
     sent: typeof body === 'string' ? rawChunkedRequest(body) : [rawChunkedRequest(''), ...body],
-    expected: forwardedOutcome,
+    expected: expectedForwardedOutcome,
     heard,
   }));
 
 const size = (line: string): string => rawChunkedRequest(`${line}\r\nhello\r\n0\r\n\r\n`);
 const trailer = (line: string): string => rawChunkedRequest(`5\r\nhello\r\n0\r\n${line}\r\n\r\n`);
-const bad: ExpectedHttpOutcome = badRequestOutcome;
+const bad: ExpectedHttpOutcome = expectedBadRequestOutcome;
 
-export const chunkedEncodingCases: readonly ConformanceCase[] = [
+export const chunkedEncodingCases: readonly HttpConformanceCase[] = [
   ...heard({
     'one chunk': ['5\r\nhello\r\n0\r\n\r\n', 'hello'],
     'two chunks': ['5\r\nhello\r\n6\r\n world\r\n0\r\n\r\n', 'hello world'],

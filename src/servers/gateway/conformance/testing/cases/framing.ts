@@ -1,13 +1,13 @@
 import {
-  badRequestOutcome,
-  type ConformanceCase,
   conformanceCasesForRfcRule,
-  forwardedOutcome,
-  forwardedThenClosedOutcome,
+  expectedBadRequestOutcome,
+  expectedForwardedOutcome,
+  expectedForwardThenCloseOutcome,
+  expectedRejectionWithStatus,
+  type HttpConformanceCase,
   rawGetRequest,
   rawHttpHead,
   rawPostRequest,
-  rejectedOutcomeWithStatus,
   testHostHeaderLine,
 } from '../case.ts';
 
@@ -29,8 +29,8 @@ function hidden(...fields: readonly string[]): string {
   return `${rawHttpHead('POST /probe HTTP/1.1', testHostHeaderLine, ...sized)}0\r\n\r\n${inner}`;
 }
 
-export const bodyFramingCases: readonly ConformanceCase[] = [
-  ...conformanceCasesForRfcRule('9112 6.2', forwardedOutcome, {
+export const bodyFramingCases: readonly HttpConformanceCase[] = [
+  ...conformanceCasesForRfcRule('9112 6.2', expectedForwardedOutcome, {
     'a length of 0': rawHttpHead('POST /probe HTTP/1.1', testHostHeaderLine, 'Content-Length: 0'),
     'no length': rawHttpHead('POST /probe HTTP/1.1', testHostHeaderLine),
     'tab before the length': length('\t5'),
@@ -42,13 +42,13 @@ export const bodyFramingCases: readonly ConformanceCase[] = [
     name: `${method} with a body`,
     rule: '9110 9.3.1',
     sent: `${rawHttpHead(`${method} /probe HTTP/1.1`, testHostHeaderLine, 'Content-Length: 5')}hello`,
-    expected: forwardedOutcome,
+    expected: expectedForwardedOutcome,
   })),
   {
     name: 'a body that comes late',
     rule: '9112 6.3',
     sent: [rawHttpHead('POST /probe HTTP/1.1', testHostHeaderLine, 'Content-Length: 10'), 'hello', 'hello'],
-    expected: forwardedOutcome,
+    expected: expectedForwardedOutcome,
     heard: 'hellohello',
   },
   {
@@ -56,10 +56,10 @@ export const bodyFramingCases: readonly ConformanceCase[] = [
     rule: '9112 6.3',
     sent:
       rawHttpHead('POST /probe HTTP/1.1', testHostHeaderLine, `Content-Length: ${inner.length}`) + inner,
-    expected: forwardedOutcome,
+    expected: expectedForwardedOutcome,
     heard: inner,
   },
-  ...conformanceCasesForRfcRule('9110 8.6', badRequestOutcome, {
+  ...conformanceCasesForRfcRule('9110 8.6', expectedBadRequestOutcome, {
     'length +5': length('+5'),
     'length -1': length('-1'),
     'length -0': length('-0'),
@@ -82,7 +82,7 @@ export const bodyFramingCases: readonly ConformanceCase[] = [
     'space behind the name of a second length': rawPostRequest('Content-Length: 5', 'Content-Length : 3'),
     'tab in the name of a second length': rawPostRequest('Content-Length: 5', 'Content\tLength: 3'),
   }),
-  ...conformanceCasesForRfcRule('9112 6.3', badRequestOutcome, {
+  ...conformanceCasesForRfcRule('9112 6.3', expectedBadRequestOutcome, {
     'length and chunks': both('chunked'),
     'length and chunks in other letters': rawPostRequest('content-LengtH: 5', 'TransFer-Encoding: Chunked'),
     'length and chunks behind white space': both(' \tchunked '),
@@ -109,7 +109,7 @@ export const bodyFramingCases: readonly ConformanceCase[] = [
     ),
     'request hidden by two lengths': hidden('Content-Length: 5', 'Content-Length: N'),
   }),
-  ...conformanceCasesForRfcRule('9112 6.1', badRequestOutcome, {
+  ...conformanceCasesForRfcRule('9112 6.1', expectedBadRequestOutcome, {
     'unknown coding': coding('gzip'),
     'chunked, then another coding': coding('chunked, gzip'),
     'another coding, then chunked': coding('gzip, chunked'),
@@ -125,17 +125,17 @@ export const bodyFramingCases: readonly ConformanceCase[] = [
     name: 'names with _ for -, which are dropped',
     rule: '3875 4.1.18',
     sent: rawPostRequest('Content-Length: 5', 'Content_Length: 3', 'Transfer_Encoding: chunked'),
-    expected: forwardedOutcome,
+    expected: expectedForwardedOutcome,
     heard: 'hello',
   },
-  ...conformanceCasesForRfcRule('9110 15.5.14', rejectedOutcomeWithStatus(413), {
+  ...conformanceCasesForRfcRule('9110 15.5.14', expectedRejectionWithStatus(413), {
     'a length of a gigabyte': rawHttpHead(
       'POST /probe HTTP/1.1',
       testHostHeaderLine,
       'Content-Length: 999999999',
     ),
   }),
-  ...conformanceCasesForRfcRule('9112 9.3.2', forwardedThenClosedOutcome, {
+  ...conformanceCasesForRfcRule('9112 9.3.2', expectedForwardThenCloseOutcome, {
     'a byte behind a request': `${emptyPost}X ${rawGetRequest()}`,
   }),
 ];
