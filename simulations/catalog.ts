@@ -7,7 +7,7 @@ import { raftCheckFailureTexts, replicatedLogMutants } from './scenarios/log/mut
 import { replicatedLogScenario } from './scenarios/log/scenario.ts';
 import { type PlantedRegistryBug, plantedRegistryBugs } from './scenarios/registry/bugs.ts';
 import { registryScenario } from './scenarios/registry/scenario.ts';
-import { toystoreCheckFailureTexts, mutants as toystoreMutants } from './scenarios/toystore/mutants.ts';
+import { toystoreCheckFailureTexts, toystoreMutants } from './scenarios/toystore/mutants.ts';
 import { toystoreScenario } from './scenarios/toystore/scenario.ts';
 
 /** A scenario with a deliberate bug. Some seed must make it fail, or the scenario proves nothing. */

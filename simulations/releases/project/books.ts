@@ -1,11 +1,11 @@
 import { implement } from 'holdfast';
-import { BookkeepingApi, OrderSoldEvent } from './contracts.ts';
+import { Books, Sold } from './contracts.ts';
 
-export default implement(BookkeepingApi, {
+export default implement(Books, {
   database: { migrations: ['CREATE TABLE ledger (id TEXT NOT NULL, cents INTEGER NOT NULL)'] },
   consumers: {
     tally: {
-      on: OrderSoldEvent,
+      on: Sold,
       handle: ({ payload: { id, cents } }, { tx }) =>
         tx.insertInto('ledger').values({ id, cents }).execute(),
     },

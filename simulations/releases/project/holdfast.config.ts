@@ -1,10 +1,10 @@
 import { defineConfig } from 'holdfast';
-import { BookkeepingApi, ReleaseTestShopApi } from './contracts.ts';
+import { Books, Shop } from './contracts.ts';
 
 export default defineConfig({
   services: {
-    shop: { module: './shop.ts', api: ReleaseTestShopApi, instances: 2 },
-    books: { module: './books.ts', api: BookkeepingApi },
+    shop: { module: './shop.ts', api: Shop, instances: 2 },
+    books: { module: './books.ts', api: Books },
   },
   scenario: () => import('./scenario.ts'),
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { defineScenario } from 'holdfast/testing';
-import { ReleaseTestShopApi } from './contracts.ts';
+import { Shop } from './contracts.ts';
 
 export default defineScenario({
   settleMs: 40_000,
@@ -10,7 +10,7 @@ export default defineScenario({
     for (const cents of [100, 200, 300, 400, 500]) {
       const id = crypto.randomUUID();
       prices.set(id, cents);
-      await client(ReleaseTestShopApi)
+      await client(Shop)
         .buy.result({ id, cents })
         .catch(() => {});
       await sleep(1_500);
@@ -20,7 +20,7 @@ export default defineScenario({
 
   // Each stored order has the requested price, and has exactly one booking and one receipt.
   async invariant({ client, database, result: prices }) {
-    const orders = await client(ReleaseTestShopApi).list();
+    const orders = await client(Shop).list();
     for (const { id, cents } of orders) assert.equal(cents, prices.get(id), 'An order has another price.');
 
     for (const [service, table] of Object.entries({ books: 'ledger', shop: 'receipts' })) {

@@ -1,6 +1,6 @@
 import { defineJob, defineSaga, implement } from 'holdfast';
 import { z } from 'zod';
-import { Order, OrderSoldEvent, ReleaseTestShopApi } from './contracts.ts';
+import { Order, Shop, Sold } from './contracts.ts';
 
 const migrations = [
   'CREATE TABLE orders (id TEXT PRIMARY KEY, price INTEGER NOT NULL)',
@@ -18,14 +18,14 @@ const purchase = defineSaga('purchase', Order)
   .sleep('cooling-off', 3_000)
   .local('confirm', {
     async run({ tx, input: { id, cents } }) {
-      await tx.publish(OrderSoldEvent, { id, cents });
+      await tx.publish(Sold, { id, cents });
       await tx.enqueue(SendReceipt, { id, amount: cents }, { delayMs: 3_000 });
     },
   });
 
-export default implement(ReleaseTestShopApi, {
+export default implement(Shop, {
   database: { migrations },
-  publishes: [OrderSoldEvent],
+  publishes: [Sold],
   sagas: { purchase },
   jobs: {
     receipt: {

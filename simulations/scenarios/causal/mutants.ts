@@ -86,9 +86,9 @@ export const causalStoreMutants: readonly CausalStoreMutant[] = [
     bug: 'a start does not claim the incarnation that ended',
     foundBy: 'convergence',
     file: 'core/replica.ts',
-    from: "kind: 'opening',\n      dependencies: recordIdsOf(applied),",
+    from: "kind: 'opening',\n      dependencies: versionVectorToRecordIds(applied),",
     to: `kind: 'opening',
-      dependencies: recordIdsOf(applied).filter(({ origin }) => origin !== was?.origin),`,
+      dependencies: versionVectorToRecordIds(applied).filter(({ origin }) => origin !== was?.origin),`,
   },
   {
     name: 'dependencies-ignored',

@@ -61,7 +61,7 @@ export const replicatedLogMutants: readonly ReplicatedLogMutant[] = [
     bug: 'votes are given whatever log the candidate has',
     foundBy: 'any',
     file: 'core/election.ts',
-    from: 'return comparePositions(last, this.#state.log.last) >= 0;',
+    from: 'return compareLogPositions(last, this.#state.log.last) >= 0;',
     to: 'return last.index >= 0;',
   },
   {
@@ -109,7 +109,7 @@ export const replicatedLogMutants: readonly ReplicatedLogMutant[] = [
     bug: 'a replica that has forgotten entries helps to elect one that never had them',
     foundBy: 'any',
     file: 'core/election.ts',
-    from: 'if (floor !== undefined && comparePositions(last, floor) < 0) return false;',
+    from: 'if (floor !== undefined && compareLogPositions(last, floor) < 0) return false;',
     to: '',
   },
 ];

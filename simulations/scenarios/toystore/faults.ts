@@ -3,7 +3,8 @@ import type { Prng } from 'holdfast/std';
 
 /**
  * Disks are not corrupted, wiped or restored here, because the catalog's disk is the only record of sales and
- * the toy store's guarantees depend on it. `ToystoreFaultInjector` injects those faults into the order replicas.
+ * the toy store's guarantees depend on it. `ToystoreFaultInjector` injects those faults into the order
+ * replicas.
  */
 const kinds = faultKinds.filter((kind) => !['corruption', 'wipe', 'restore'].includes(kind));
 

@@ -66,8 +66,8 @@ const catalogMutants: readonly ToystoreMutant[] = [
     service: 'catalog',
     foundBy: 'stock',
     file: 'catalog.ts',
-    from: 'if (journal?.append(encodeEntry(entry), durable) === false) return false;',
-    to: 'if (journal?.append(encodeEntry(entry), () => {}) === false) return false;',
+    from: 'if (journal?.append(encodeStockLedgerEntry(entry), durable) === false) return false;',
+    to: 'if (journal?.append(encodeStockLedgerEntry(entry), () => {}) === false) return false;',
     besides: [{ file: 'catalog.ts', from: 'if (journal === undefined) durable();', to: 'durable();' }],
   },
   {
@@ -131,4 +131,4 @@ const orderMutants: readonly ToystoreMutant[] = [
   },
 ];
 
-export const mutants: readonly ToystoreMutant[] = [...catalogMutants, ...orderMutants];
+export const toystoreMutants: readonly ToystoreMutant[] = [...catalogMutants, ...orderMutants];

@@ -45,7 +45,7 @@ const fixes = [
   {
     bug: 'a cancellation keeps the last local step',
     file: 'coordinator/run.ts',
-    from: 'if (isCancelling(draft)) throw new Cancelled();',
+    from: 'if (isSagaCancellationPending(draft)) throw new Cancelled();',
     to: '',
     // The last step would otherwise end the saga as committed.
     besides: [

@@ -37,7 +37,7 @@ export const transactionsMutants: readonly TransactionsMutant[] = [
     name: 'no-fencing',
     bug: 'a coordinator that has lost its lease still writes',
     file: 'coordinator/run.ts',
-    from: 'if (draft.epoch !== epoch) throw new FencedError();',
+    from: 'if (draft.epoch !== epoch) throw new TransactionLeaseLostError();',
     to: '',
     // Disable the state machine's assertions, which would otherwise find this bug before the scenario's
     // checks.

@@ -4,11 +4,11 @@ const fileOf = (name: string): string => new URL(`./${name}.ts`, import.meta.url
 
 /** A config of three services on free ports. `rest` is TypeScript: further members of the config. */
 export const testAppConfigText = (rest = ''): string => `
-  import { DeskFixtureApi, StoreApi } from '${fileOf('contracts')}';
+  import { DeskFixtureApi, NoteStoreFixtureApi } from '${fileOf('contracts')}';
   export default {
     services: {
       desk: { module: new URL('${fileOf('desk')}'), api: DeskFixtureApi },
-      store: { module: new URL('${fileOf('store')}'), api: StoreApi },
+      store: { module: new URL('${fileOf('store')}'), api: NoteStoreFixtureApi },
       accounts: { module: new URL('${fileOf('accounts')}') },
     },
     gateway: { port: 0, auth: { service: 'accounts' } },
