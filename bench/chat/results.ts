@@ -100,18 +100,9 @@ const loadLine = (before: number): string =>
   `On ${availableParallelism()} processors the load average was ${before.toFixed(1)} before the bench.`;
 
 function method(folder: string): readonly string[] {
-  const {
-    chatBenchRoundCount: chatRoundCount,
-    latencyTestRoundCount: latencyRounds,
-    latencyTestCpuUtilization: latencyCpuUtilization,
-  } = settings;
-  const {
-    authLoadTestSeconds: accountLoadSeconds,
-    signInClientCount: signInClients,
-    tokenCheckClientCount,
-  } = settings;
-  const { storageBenchBacklogLength: pendingMessageCount, storageBenchRoundCount: storageRoundCount } =
-    settings;
+  const { chatBenchRoundCount, latencyTestRoundCount, latencyTestCpuUtilization } = settings;
+  const { authLoadTestSeconds, signInClientCount, tokenCheckClientCount } = settings;
+  const { storageBenchBacklogLength, storageBenchRoundCount } = settings;
   const [warmupS, measuredS, storingS] = [
     settings.warmupMs,
     settings.chatMeasurementMs,
@@ -126,19 +117,19 @@ function method(folder: string): readonly string[] {
     'memory, its SQLite has no file, so that nothing outlasts the process; else a message is on the disk',
     'before any member gets it.',
     'CPU is user and system time of the server over the delivered messages:',
-    `${warmupS} s to warm up, then ${chatRoundCount} rounds of ${measuredS} s, ` +
+    `${warmupS} s to warm up, then ${chatBenchRoundCount} rounds of ${measuredS} s, ` +
       'each beginning with the next server;',
     'medians, and ratios within a round.',
-    `At half load each gets as many messages as take ${latencyCpuUtilization * 100} % ` +
+    `At half load each gets as many messages as take ${latencyTestCpuUtilization * 100} % ` +
       'of a processor by that. Time',
     'runs from when a message was due until a member had it: medians of',
-    `${latencyRounds} rounds of ${measuredS} s.`,
-    `Accounts: load from wrk for ${accountLoadSeconds} s, ${signInClients} clients who sign in,`,
+    `${latencyTestRoundCount} rounds of ${measuredS} s.`,
+    `Accounts: load from wrk for ${authLoadTestSeconds} s, ${signInClientCount} clients who sign in,`,
     `${tokenCheckClientCount} clients that have authen verify a token.`,
-    `Storage: ${pendingMessageCount} messages wait at any time, of 100 chats.`,
+    `Storage: ${storageBenchBacklogLength} messages wait at any time, of 100 chats.`,
     'Those that come while the database',
     'writes share the next transaction, as in the service. Medians of',
-    `${storageRoundCount} rounds of ${storingS} s.`,
+    `${storageBenchRoundCount} rounds of ${storingS} s.`,
     `Data is on ${fileSystemOf(folder)}; PostgreSQL is the one that tests use, with its own settings.`,
   ];
 }

@@ -84,7 +84,8 @@ function write(
         `${rounds} rounds of ${warmupMs / 1_000} s warm-up`,
         `and ${measuredMs / 1_000} s measurement each start`,
         'with a different candidate; the table shows medians of the rounds and the overall maximum. A write',
-        `is late if ${visibilityProbesInFlightMax} writes were in flight when it was due, unwatched if as many were being`,
+        `is late if ${visibilityProbesInFlightMax} writes were in flight when it was due, ` +
+          'unwatched if as many were being',
         'watched, and lost if it was not served within 5 s.',
         ...setting,
       ],

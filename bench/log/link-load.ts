@@ -14,7 +14,7 @@ import {
 } from './settings.ts';
 
 // This program sends writes over the binary link protocol in a closed loop. Its last line of output is a
-// LoadResult in JSON.
+// `LoadGeneratorResult` in JSON.
 const requestTimeoutMs = 10_000;
 /** Commands are encoded in advance, so that only the path to the log is measured. */
 const preparedCount = 4_096;

@@ -137,13 +137,13 @@ function targetLines(
 
 function method(folder: string): readonly string[] {
   const {
-    orderBenchRoundCount: orderRounds,
-    orderBenchRunSeconds: orderRunSeconds,
-    profilingClientCount: profiledClients,
-    profilingRunSeconds: profiledSeconds,
+    orderBenchRoundCount,
+    orderBenchRunSeconds,
+    profilingClientCount,
+    profilingRunSeconds,
     productReadConnections,
-    productReadRoundCount: readRounds,
-    productReadBenchSeconds: productReadSeconds,
+    productReadRoundCount,
+    productReadBenchSeconds,
   } = settings;
   return [
     '`npm run bench -- toystore`. The whole store, each part a process of its own with its defaults: front',
@@ -151,12 +151,13 @@ function method(folder: string): readonly string[] {
     `of this machine. Data is on ${fileSystemOf(folder)}; an order is on the disks of two replicas and of`,
     'the catalog before it is acknowledged.',
     'Orders: one piece of a random toy, each client waiting for its order before the next;',
-    `${orderRounds} rounds of ${orderRunSeconds} s after one to warm up; medians. Processor time is user and`,
+    `${orderBenchRoundCount} rounds of ${orderBenchRunSeconds} s after one to warm up; ` +
+      'medians. Processor time is user and',
     'system time of each process.',
-    `The profile is from a run of its own with ${profiledClients} clients, the second half of`,
-    `${profiledSeconds} s: shares of the time in which the main thread was busy.`,
+    `The profile is from a run of its own with ${profilingClientCount} clients, the second half of`,
+    `${profilingRunSeconds} s: shares of the time in which the main thread was busy.`,
     `Products: ${productReadConnections} connections, ` +
-      `${readRounds} rounds of ${productReadSeconds} s after one to warm up, each`,
+      `${productReadRoundCount} rounds of ${productReadBenchSeconds} s after one to warm up, each`,
     'beginning with the next server; medians, and ratios within a round. Fastify returns the same JSON from',
     'an object that it has at hand, logging off.',
     'Failover: no other client orders. Before the next leader is killed, the last one is back and has',

@@ -139,13 +139,19 @@ function addLoads(program: Command, { topology }: LoadedSystems, surroundings: S
     for (const option of options) command.addOption(option);
     addPlaces(command);
     command.action(async () => {
-      const { runSystemLoadTest: runLoad } = await import('./commands/load.ts');
+      const { runSystemLoadTest } = await import('./commands/load.ts');
       const given = options.flatMap((option) => {
         const value = command.getOptionValue(option.attributeName()) as string | true | undefined;
         return value === undefined ? [] : [[option.name(), value] as const];
       });
       const invocation = invocationOf(command, surroundings);
-      process.exitCode = await runLoad(name, load, Object.fromEntries(given), topology, invocation);
+      process.exitCode = await runSystemLoadTest(
+        name,
+        load,
+        Object.fromEntries(given),
+        topology,
+        invocation,
+      );
     });
   }
 }

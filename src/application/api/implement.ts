@@ -201,8 +201,8 @@ export function implement<
     async http(app, context) {
       // The server is loaded lazily, because configs and clients import this module too.
       const { addEndpoints } = await import('../service/index.ts');
-      const { openTypedService: openService } = await import('./server/open.ts');
-      const { endpoints, scope, close } = await openService(api, options, context);
+      const { openTypedService } = await import('./server/open.ts');
+      const { endpoints, scope, close } = await openTypedService(api, options, context);
       app.addHook('onClose', close);
 
       refuseOtherRoutes(app, api);

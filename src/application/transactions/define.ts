@@ -309,7 +309,8 @@ export function defineTwoPhaseCommit<Input = unknown, IsDated = unknown>(
   options: {
     readonly input?: StandardSchemaV1<unknown, Input> & { readonly keepsDates?: IsDated };
     /**
-     * Each entry is a `ParticipantCallOptions`, or the name of a service whose action has the transaction's name.
+     * Each entry is a `ParticipantCallOptions`, or the name of a service whose action has the transaction's
+     * name.
      */
     readonly participants: readonly (
       | string

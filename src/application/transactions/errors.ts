@@ -97,3 +97,6 @@ export function stepOutcomeFromError(
   const reach = delivery === 'unsent' && !isIrreversible ? undefined : delivery;
   return { type: 'failed', error: truncatedErrorText(error), attemptsMax: step.attemptsMax, reach };
 }
+
+export const stepTimeoutError = (timeoutMs: number): HoldfastError =>
+  new HoldfastError('deadline_exceeded', `The step did not finish within ${timeoutMs} ms.`);

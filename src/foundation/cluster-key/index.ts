@@ -43,7 +43,8 @@ export function readClusterKeyFile(path: string): Keys {
 
 /**
  * Makes the process read its cluster keys from a file and reload them when it changes. Returns the key to
- * send. `inherited` is a key that the file had when a parent process read it. Throws as `readClusterKeyFile` does.
+ * send. `inherited` is a key that the file had when a parent process read it. Throws as `readClusterKeyFile`
+ * does.
  */
 export function useClusterKeyFile(path: string, inherited?: string): string {
   const keys = readClusterKeyFile(path);

@@ -5,7 +5,8 @@
  * Where the receiver validates (the input of a call, an event), it gets `OutputOf<S>`, dates included:
  *
  * ```ts
- * const { problems, value, json } = await encodeInput(schema, given); // the sender stores or sends `json`
+ * // The sender stores or sends `json`.
+ * const { problems, value, json } = await validateAndEncodeInput(schema, given);
  * const { problems, value } = await validateJson(schema, json); // the receiver gets the same `value`
  * ```
  *

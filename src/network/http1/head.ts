@@ -180,15 +180,16 @@ export class HttpHeadParser {
     return at;
   }
 
-  /** Scans the bytes up to `stop`. Offsets are relative to the head's first byte. */
+  /**
+   * Scans the bytes up to `stop`. Offsets are relative to the head's first byte. The parser's phases are
+   * tested in wire order, so a complete head runs through them in sequence, without a `switch`.
+   */
   #scan(bytes: Buffer, from: number, stop: number): number {
     const places = this.#offsets;
     const shift = this.#size - from;
     let next = this.#phase;
     let place = this.fieldCount * stride;
     let at = from;
-    // The parser's phases are tested in wire order, so a complete head runs through them in sequence, without
-    // a `switch`.
     while (at < stop) {
       if (next === phase.line) {
         at = skip(bytes, at, stop, this.#lineClass);

@@ -11,9 +11,9 @@ export async function databaseNodesInRole(
   const layout = readDatabaseClusterLayout(dataFolder);
   const roleAt = async (index: number): Promise<string | undefined> => {
     if (engine === 'redis') return (await import('./redis.ts')).redisReplicationRoleOf(layout, index);
-    const { postgresReplicationRoleOf: postgresRoleOf } = await import('./postgres.ts');
+    const { postgresReplicationRoleOf } = await import('./postgres.ts');
     return withPostgres(dataFolder, databaseNodeName(engine, index), (pool) =>
-      postgresRoleOf(pool, layout, index),
+      postgresReplicationRoleOf(pool, layout, index),
     );
   };
   const roles = await Promise.all(layout[engine].map((_, index) => roleAt(index).catch(() => undefined)));

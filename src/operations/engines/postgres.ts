@@ -93,6 +93,28 @@ export async function postgresReplicationRoleOf(
   return members.some(({ role }) => role === 'sync_standby') ? 'primary' : undefined;
 }
 
+/** The settings that Patroni stores in etcd, which apply to every node of the cluster. */
+const patroniClusterSettings = {
+  ttl: 20,
+  loop_wait: 1,
+  retry_timeout: 8,
+  // A primary that crashes is replaced, not restarted. Patroni 2 calls this setting
+  // `master_start_timeout`.
+  primary_start_timeout: 0,
+  master_start_timeout: 0,
+  // A commit is never acknowledged before a replica has it, and only that replica can be promoted.
+  synchronous_mode: true,
+  synchronous_mode_strict: true,
+  // The primary stays writable while etcd is down, as long as it reaches both replicas.
+  failsafe_mode: true,
+  postgresql: {
+    use_pg_rewind: true,
+    // No replication slots: a new primary gets them seconds late, and commits would wait for that.
+    use_slots: false,
+    parameters: { max_connections: 300, wal_keep_size: '512MB' },
+  },
+};
+
 function patroniConfig(
   { index, programs }: DatabaseNodeRunnerConfig,
   { postgres, etcd, password }: DatabaseClusterLayout,
@@ -109,26 +131,7 @@ function patroniConfig(
     etcd3: { hosts: etcd.map(({ port }) => at(port)), username: 'root', password },
     watchdog: { mode: 'off' },
     bootstrap: {
-      dcs: {
-        ttl: 20,
-        loop_wait: 1,
-        retry_timeout: 8,
-        // A primary that crashes is replaced, not restarted. Patroni 2 calls this setting
-        // `master_start_timeout`.
-        primary_start_timeout: 0,
-        master_start_timeout: 0,
-        // A commit is never acknowledged before a replica has it, and only that replica can be promoted.
-        synchronous_mode: true,
-        synchronous_mode_strict: true,
-        // The primary stays writable while etcd is down, as long as it reaches both replicas.
-        failsafe_mode: true,
-        postgresql: {
-          use_pg_rewind: true,
-          // No replication slots: a new primary gets them seconds late, and commits would wait for that.
-          use_slots: false,
-          parameters: { max_connections: 300, wal_keep_size: '512MB' },
-        },
-      },
+      dcs: patroniClusterSettings,
       initdb: [
         { auth: 'scram-sha-256' },
         { encoding: 'UTF8' },

@@ -70,9 +70,9 @@ async function describeProblems(
   from: string,
 ): Promise<string[]> {
   // The parser is loaded only on errors, because it costs start-up time.
-  const { locateConfigPathInSource: locateInSource } = await import('./locate.ts');
+  const { locateConfigPathInSource } = await import('./locate.ts');
   return problems.map(({ path, atKey, message }) => {
-    const place = locateInSource(file, path, atKey);
+    const place = locateConfigPathInSource(file, path, atKey);
     const at = place.position === undefined ? '' : `:${place.position.line}:${place.position.column}`;
     const what = pathText(place.path);
     return `${shown(place.file, from)}${at} ${what === '' ? '' : `${what}: `}${message}`;

@@ -85,8 +85,7 @@ export function gatewayService(
       const sharing = options.sharing ?? (await createCrossWorkerState(1, host.random));
       const keys = options.keys ?? new KeySet([sharing.signingKey]);
       const isLab = isLabMode(env);
-      if (isLab) log.warn('AUTH=lab: any client may use every route, and say who they are.');
-      for (const warning of rules.warnings) log.warn(warning);
+      warnAtStart(rules, isLab, log);
 
       const pool = new ConnectionPool(host.clock);
       const parts = { host, calls, log, keys, isLab, sharing, coordinator, pool };
@@ -104,8 +103,7 @@ export function gatewayService(
         clock: host.clock,
         changed(next) {
           now = next;
-          warnOfChangedUrls(rules, next, log);
-          for (const warning of next.warnings) log.warn(warning);
+          warnAfterChange(rules, next, log);
           activeConfig.adopt(next);
           coordinator.adopt(next.transactions).catch((error) => log.error({ status: 'error', error }));
           log.info('rules changed', { routes: next.routes.length });
@@ -162,9 +160,16 @@ const status = ({ host }: FastifyRequest) => ({
   message: `API Gateway running at http://${host} is alive!`,
 });
 
-function warnOfChangedUrls(atStart: GatewayRules, next: GatewayRules, log: Logger): void {
-  if (JSON.stringify(next.addresses) === JSON.stringify(atStart.addresses)) return;
-  log.warn({ error: "A change to a service's url takes effect when the gateway restarts." });
+function warnAtStart(rules: GatewayRules, isLab: boolean, log: Logger): void {
+  if (isLab) log.warn('AUTH=lab: any client may use every route, and say who they are.');
+  for (const warning of rules.warnings) log.warn(warning);
+}
+
+function warnAfterChange(atStart: GatewayRules, next: GatewayRules, log: Logger): void {
+  const hasUrlChanged = JSON.stringify(next.addresses) !== JSON.stringify(atStart.addresses);
+  if (hasUrlChanged)
+    log.warn({ error: "A change to a service's url takes effect when the gateway restarts." });
+  for (const warning of next.warnings) log.warn(warning);
 }
 
 /**

@@ -52,8 +52,8 @@ export const migrations: Migrations<AuthenTables> = [
     'UPDATE changes SET until_ms = at_ms',
   ],
   [
-    // The column holds `canonicalUsername(username)`. It is not unique, because accounts created before this column
-    // existed may share a key. In a row that an older release inserted, it is null until
+    // The column holds `canonicalUsername(username)`. It is not unique, because accounts created before this
+    // column existed may share a key. In a row that an older release inserted, it is null until
     // `UserRepository.fillKeys` backfills it.
     'ALTER TABLE users ADD COLUMN username_key TEXT',
     'CREATE INDEX users_by_username_key ON users (username_key)',

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { rawJsonPropertyText } from './member-text.ts';
 
-describe('rawJsonMember', () => {
+describe('rawJsonPropertyText', () => {
   it.each([
     ['{"value":1}', '1'],
     ['{"value":12345678901234567890.500e+10}', '12345678901234567890.500e+10'],

@@ -52,6 +52,6 @@ export async function validatedOutput(
   const result = await encodeOutput(schema, value);
   if (result.problems === undefined) return result.value;
 
-  const text = `${what} does not match its schema, or cannot be sent: ${describeFieldProblems(result.problems)}`;
-  throw new Error(text);
+  const problems = describeFieldProblems(result.problems);
+  throw new Error(`${what} does not match its schema, or cannot be sent: ${problems}`);
 }

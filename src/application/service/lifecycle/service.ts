@@ -37,6 +37,7 @@ import { reportAssertionFailure } from './bugs.ts';
 import type { ColocatedService, Colocation } from './colocation.ts';
 import { type DrainDependencies, drainService } from './drain.ts';
 import { setInstanceEjected } from './ejection.ts';
+import { openGrpcTransport } from './grpc-transport.ts';
 import { addPlatformRoutes } from './platform-routes.ts';
 import { announcedHost, RegistryConnection } from './registration.ts';
 import type { StartOptions } from './running.ts';
@@ -307,10 +308,8 @@ export class ServiceRuntime implements ColocatedService {
 
   async #serveDirectly(routes: readonly DirectRoute[]): Promise<void> {
     if (this.#env.broken !== undefined) return;
-    const direct = new (await import('../http/direct-routes.ts')).FastPathRouteServer(
-      routes,
-      this.#serving,
-    );
+    const { FastPathRouteServer } = await import('../http/direct-routes.ts');
+    const direct = new FastPathRouteServer(routes, this.#serving);
     must(this.#listener, 'routes are set up by `http`').serveDirectly(direct.accept.bind(direct));
   }
 
@@ -322,12 +321,7 @@ export class ServiceRuntime implements ColocatedService {
 
   async #createListener(context: ServiceContext): Promise<PortListener> {
     const { host } = this.#options;
-    const services = await this.#definition.grpc?.(context);
-    const forward = await this.#definition.forwardGrpc?.(context);
-    if (services !== undefined || forward !== undefined) {
-      const { GrpcServerTransport: GrpcTransport } = await import('../grpc/grpc.ts');
-      this.#grpc = await GrpcTransport.create({ ...this.#serving, services: services ?? [], forward });
-    }
+    this.#grpc = await openGrpcTransport(this.#definition, context, this.#serving);
     this.#listener = new PortListener({
       clock: host.clock,
       limits: this.#limits,

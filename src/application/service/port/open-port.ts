@@ -28,8 +28,8 @@ export async function listenOnPort(
 }
 
 /**
- * Throws as `listenOnPort` would if the port is in use. It does not listen on the port even briefly, because a
- * caller could connect and mistake that listener for the service.
+ * Throws as `listenOnPort` would if the port is in use. It does not listen on the port even briefly, because
+ * a caller could connect and mistake that listener for the service.
  */
 export async function checkPortIsFree(host: string, port: number, withinMs: number): Promise<void> {
   const isTaken = await new Promise<boolean>((resolve) => {

@@ -6,7 +6,7 @@ import { decodeOutput, withSchemaDefaults } from '../../../foundation/schema/ind
 import type { ServiceContext } from '../../service/index.ts';
 import type { TransactionRecord } from '../core/record.ts';
 import { applySagaStepOutcome, currentSagaStep, resumeSagaRecord as resumeSaga } from '../core/saga.ts';
-import { resumeTwoPhaseCommit as resumeTwoPhase } from '../core/two-phase.ts';
+import { resumeTwoPhaseCommit } from '../core/two-phase.ts';
 import type { StepDefinition, TransactionDefinition } from '../define.ts';
 import { cloneJson, stepResultsOf, storedStepResults, transactionHasDateFields } from './results.ts';
 
@@ -89,7 +89,7 @@ export function claimTransaction(
 
   const attemptsMax = findStepDefinition(plan.definition, currentSagaStep(draft)?.name)?.attemptsMax;
   if (draft.kind === 'saga') resumeSaga(draft, nowMs, attemptsMax);
-  else resumeTwoPhase(draft, nowMs);
+  else resumeTwoPhaseCommit(draft, nowMs);
   skipExcludedSteps(draft, nowMs, plan);
 }
 

@@ -30,6 +30,7 @@ import type { StepDefinition, TransactionDefinition } from '../define.ts';
 import {
   deliveryStatusFromError,
   stepOutcomeFromError,
+  stepTimeoutError,
   transactionApiMisuseError,
   truncatedErrorText,
 } from '../errors.ts';
@@ -76,9 +77,6 @@ const resumeAfterChange: TransactionRecordMutator = (draft, nowMs) => {
   if (isSagaCancellationPending(draft)) advanceSaga(draft, nowMs);
   else leaseTransaction(draft, nowMs);
 };
-
-const timeoutError = (timeoutMs: number): HoldfastError =>
-  new HoldfastError('deadline_exceeded', `The step did not finish within ${timeoutMs} ms.`);
 
 /**
  * Executes one transaction for as long as this coordinator holds its lease. If a write to the log fails the
@@ -167,7 +165,7 @@ export class TransactionRun {
     };
     if (kind === 'local') return this.#commitLocally((tx) => invoke({ ...given, tx }), failed);
 
-    const timeout = { ms: timeoutMs, value: () => failed(timeoutError(timeoutMs)) };
+    const timeout = { ms: timeoutMs, value: () => failed(stepTimeoutError(timeoutMs)) };
     return this.#renewing(invoke(given).catch(failed), timeout);
   }
 
@@ -180,7 +178,7 @@ export class TransactionRun {
     const evaluate = async <T>(work: () => Promise<T>): Promise<T | SagaStepOutcome> => {
       const result = work().catch(failed);
       const isInTime = await settlesWithin(context.host.clock, result, limits.stepTimeoutMs);
-      return isInTime ? result : failed(timeoutError(limits.stepTimeoutMs));
+      return isInTime ? result : failed(stepTimeoutError(limits.stepTimeoutMs));
     };
 
     const step = new ChildSagaStepRunner({ context, log, parent: this.#record, plan, given, evaluate });

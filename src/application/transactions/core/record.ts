@@ -112,7 +112,10 @@ export interface TransactionStepRecord {
   isPivot?: boolean | undefined;
   /** Set once the step's children are stored. */
   familyId?: string;
-  /** The step is one of those at the end of the saga that have no compensation: see `markTrailingIrreversibleSteps`. */
+  /**
+   * The step is one of those at the end of the saga that have no compensation: see
+   * `markTrailingIrreversibleSteps`.
+   */
   isFinal?: boolean;
   state: StepState;
   attempts: number;

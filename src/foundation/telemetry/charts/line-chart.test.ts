@@ -135,7 +135,7 @@ describe('point labels', () => {
   });
 });
 
-it('tickStep picks 1, 2 or 5 times a power of ten', () => {
+it('axisTickInterval picks 1, 2 or 5 times a power of ten', () => {
   expect([0, 0.5, 7, 46, 100, 299, 6_939, 99_214].map(axisTickInterval)).toEqual([
     1, 0.1, 2, 10, 20, 100, 2_000, 20_000,
   ]);

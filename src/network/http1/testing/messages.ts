@@ -35,7 +35,10 @@ export class HttpMessageCollector {
   readonly reader: HttpRequestHeadReader | HttpResponseHeadReader;
   readonly #methods: readonly string[];
   readonly #chunks: ChunkedBodyDecoder;
-  /** The remaining body bytes, `chunkedBodyLengthSentinel` or `untilCloseBodyLengthSentinel`; undefined between messages. */
+  /**
+   * The remaining body bytes, `chunkedBodyLengthSentinel` or `untilCloseBodyLengthSentinel`; undefined
+   * between messages.
+   */
   #left: number | undefined;
 
   /** With `answersTo`, reads the responses to requests with these methods. The last method repeats. */

@@ -51,7 +51,10 @@ export class RecordIdAllocator {
     this.#latestBetween = latestBetween;
   }
 
-  /** `ms` counts from the telemetry file's epoch (`telemetryRecordIdEpochMs`), and must not decrease between calls. */
+  /**
+   * `ms` counts from the telemetry file's epoch (`telemetryRecordIdEpochMs`), and must not decrease between
+   * calls.
+   */
   next(ms: number, origin: number): number {
     if (ms > this.#ms) this.#enter(ms);
     while (this.#place === placesPerMs) this.#enter(this.#ms + 1);

@@ -24,7 +24,7 @@ class Service {
   }
 }
 
-describe('ConcurrencyLimit', () => {
+describe('AdaptiveConcurrencyLimit', () => {
   it('converges on the capacity of a service, and follows it when it changes', () => {
     const service = new Service();
     const found = service.serve(60, 100);

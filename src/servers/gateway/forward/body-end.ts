@@ -14,7 +14,10 @@ import { gatewayHeaderNameTable } from './headers.ts';
  * Finds where a body ends in the bytes of its connection; the bytes themselves are passed on as they came.
  */
 export class HttpBodyEndDetector {
-  /** The remaining bytes, `chunkedBodyLengthSentinel` or `untilCloseBodyLengthSentinel`. It is 0 once the body has ended. */
+  /**
+   * The remaining bytes, `chunkedBodyLengthSentinel` or `untilCloseBodyLengthSentinel`. It is 0 once the body
+   * has ended.
+   */
   #left = 0;
   #chunks: ChunkedBodyDecoder | undefined;
 

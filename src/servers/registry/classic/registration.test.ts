@@ -4,7 +4,7 @@ import { parseInstanceRegistration } from './registration.ts';
 
 const parse = (host: unknown, type: unknown = 'authen') => parseInstanceRegistration({ host, type });
 
-describe('parseRegistration', () => {
+describe('parseInstanceRegistration', () => {
   it.each([
     ['127.0.0.1:8200', '127.0.0.1', 8200],
     ['127.0.0.1', '127.0.0.1', 80],

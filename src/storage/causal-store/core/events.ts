@@ -151,3 +151,9 @@ export type Report =
   | { readonly type: 'collection-held'; readonly by: string; readonly tombstones: number }
   | { readonly type: 'stamp-refused'; readonly peer: string; readonly stamp: number }
   | { readonly type: 'peer-garbage'; readonly peer: string; readonly what: string };
+
+/** The events that report a change in this replica's contact with its peers. */
+export type PeerContactEvent = Extract<
+  ReplicaEvent,
+  { type: 'peer-up' | 'peer-down' | 'peer-silent' | 'peer-heard' | 'peer-behind' | 'paused' }
+>;

@@ -8,6 +8,7 @@ import type {
   CausalStoreRequest,
   IncomingSnapshot,
   MembershipChangeRequest,
+  PeerContactEvent,
   QuarantinedWrites,
   ReplicaEffect,
   ReplicaEvent,
@@ -38,7 +39,8 @@ export interface ReplicaOptions {
 /**
  * One replica of the causal store. It dispatches client requests, journal events and peer messages to
  * `JournaledReplicaState` (durable state), `PeerReplication` (with peers), `ReplicaRejoiner` (joining),
- * `ClientRequestTracker`, `ReplicaProgressReportSchedule` (reports of the applied vector) and `ReplicaGarbageCollector`.
+ * `ClientRequestTracker`, `ReplicaProgressReportSchedule` (reports of the applied vector) and
+ * `ReplicaGarbageCollector`.
  */
 export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
   readonly #options: ReplicaOptions;
@@ -194,7 +196,7 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
   }
 
   /** Handles a change in a link's state, as opposed to a message. */
-  #onContact(event: ContactEvent): void {
+  #onContact(event: PeerContactEvent): void {
     const { nowMs } = event;
     switch (event.type) {
       case 'peer-up':
@@ -394,8 +396,3 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
     return { group, origin: own.origin, sequence: ownSequence + 1, stamp };
   }
 }
-
-type ContactEvent = Extract<
-  ReplicaEvent,
-  { type: 'peer-up' | 'peer-down' | 'peer-silent' | 'peer-heard' | 'peer-behind' | 'paused' }
->;

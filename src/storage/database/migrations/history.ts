@@ -112,9 +112,8 @@ export async function recordMigrations(
   const tables = await historyTables(tx, system);
   if (!tables.includes('holdfast_migrations')) {
     if (system === 'sqlite' && tables.includes('schema_versions')) {
-      await sql`CREATE TABLE IF NOT EXISTS ${sql.table(legacyFloatParametersTableName)} (unused INTEGER)`.execute(
-        tx,
-      );
+      const marker = sql.table(legacyFloatParametersTableName);
+      await sql`CREATE TABLE IF NOT EXISTS ${marker} (unused INTEGER)`.execute(tx);
     }
     await sql
       .raw(`CREATE TABLE holdfast_migrations ${migrationHistoryTableSql.holdfast_migrations}`)

@@ -35,7 +35,7 @@ function shown(record: RaftJournalRecord | undefined): string {
   return `${record.first}: ${record.entries.map(formatRaftEntryShorthand).join(' ')}`;
 }
 
-describe('PersistentState', () => {
+describe('RaftPersistentState', () => {
   it('the state is restored exactly by replaying its journal', () => {
     forEachSeed(100, (prng) => {
       const { state, records } = fresh(1 + prng.below(50));

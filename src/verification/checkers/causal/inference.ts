@@ -82,17 +82,27 @@ export function inferWriteOrderEdges(
     orderBefore(seenDeletes, key, reads.filter(hasSeenValue));
   });
 
-  // A placeholder delete represents the unknown delete that a not-found read saw. Most placeholders precede
-  // no write and so cannot be on a cycle, so their predecessors are omitted.
-  const precedesWrite = new Uint8Array(unsettled.length);
-  for (const from of inferred.from.view()) {
-    if (from >= count) precedesWrite[from - count] = 1;
-  }
-
-  const bound = unsettled.filter((_, standIn) => precedesWrite[standIn] === 1);
+  const bound = readsWhoseStandInPrecedesWrite(unsettled, inferred, count);
   forEachReadGroupByKeyAndSession(layout, bound, (key, reads) => {
     orderBefore(acknowledged, key, reads);
     orderBefore(unknown, key, reads);
   });
   return inferred;
+}
+
+/**
+ * Selects the unsettled reads whose stand-in delete precedes a write. Most stand-ins precede none and so
+ * cannot be on a cycle, so their predecessors are omitted.
+ */
+function readsWhoseStandInPrecedesWrite(
+  unsettled: Int32Array,
+  inferred: InferredWriteOrderEdges,
+  operationCount: number,
+): Int32Array {
+  const precedesWrite = new Uint8Array(unsettled.length);
+  for (const from of inferred.from.view()) {
+    if (from >= operationCount) precedesWrite[from - operationCount] = 1;
+  }
+
+  return unsettled.filter((_, standIn) => precedesWrite[standIn] === 1);
 }

@@ -137,3 +137,12 @@ export function injectableFaultsOf({ call, alone }: CandidateCall): CallInterrup
     return faults.map((fault) => ({ call, point, fault }));
   });
 }
+
+/** The kind of fault that a scenario must allow before each interruption is injected. */
+export const faultKindOfInterruption = {
+  crash: 'crash',
+  caller: 'crash',
+  rollback: 'commit',
+  lost: 'external',
+  500: 'external',
+} as const;

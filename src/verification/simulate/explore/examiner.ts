@@ -9,6 +9,7 @@ import {
   consumerStartFaultPoints,
   describeCallInputOverlap,
   executionSignatureOf,
+  faultKindOfInterruption,
   injectableFaultsOf,
   interleavingPointsOf,
   isClockAdvancingCall,
@@ -40,14 +41,6 @@ import { limits } from './limits.ts';
 import type { VisitedFaultPoint } from './observation.ts';
 import type { ExploredSystemState } from './state.ts';
 import { isApplicationTimerCall, isDeadlineExpiryCall } from './timers.ts';
-
-const kindOf = {
-  crash: 'crash',
-  caller: 'crash',
-  rollback: 'commit',
-  lost: 'external',
-  500: 'external',
-} as const;
 
 const selfReport = /health|metrics|stats|uptime|version|ping/i;
 
@@ -196,7 +189,7 @@ export class ExplorationCheckSelector {
       await this.#run(webhookDuplicateCheck(call), call);
 
     for (const interruption of injectableFaultsOf(candidate)) {
-      const kind = kindOf[interruption.fault];
+      const kind = faultKindOfInterruption[interruption.fault];
       const isKnown = kind !== 'external' && this.#parts.findings.has('crash', name);
       if (isKnown || !this.#allows(kind) || this.#parts.isOver()) continue;
       this.#coverage.notePoint(call, interruption.point);

@@ -49,10 +49,10 @@ export class SimulatedServers {
     }
 
     const { LockstepPostgres } = await import('../postgres/lockstep.ts');
-    const { createDatabaseSchema: createSchema } = await import('./migration/schema.ts');
+    const { createDatabaseSchema } = await import('./migration/schema.ts');
 
     this.#postgres = await LockstepPostgres.open(url, needsPrivate);
-    for (const schema of schemas) await createSchema(this.#postgres, schema);
+    for (const schema of schemas) await createDatabaseSchema(this.#postgres, schema);
   }
 
   /** Resets the servers, and lets the processes of `world` reach them. */

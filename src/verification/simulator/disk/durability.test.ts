@@ -16,7 +16,8 @@ describe('a power cut', () => {
     const seen = countOutcomesAcrossSeeds((at) => {
       writeTestDiskFile(at, '/file', repeatedLetterBytes('a', 5000), 'both');
       powerCycle(at);
-      return `${summarizeByteRuns(readTestDiskFile(at, '/file'))} ${readTestDiskFile(at, '/file')?.byteLength}`;
+      const bytes = readTestDiskFile(at, '/file');
+      return `${summarizeByteRuns(bytes)} ${bytes?.byteLength}`;
     });
     expect([...seen.keys()]).toEqual(['a 5000']);
   });
@@ -118,7 +119,8 @@ describe('a write-through write', () => {
       const file = openThrough(at, '/file');
       at.ok<void>((done) => file.write(4000, repeatedLetterBytes('b', 5000), done));
       powerCycle(at);
-      return `${summarizeByteRuns(readTestDiskFile(at, '/file'))} ${readTestDiskFile(at, '/file')?.byteLength}`;
+      const bytes = readTestDiskFile(at, '/file');
+      return `${summarizeByteRuns(bytes)} ${bytes?.byteLength}`;
     });
     expect([...seen.keys()]).toEqual(['ab 9000']);
   });
@@ -193,7 +195,7 @@ describe('a rename', () => {
       writeTestDiskFile(at, '/new', repeatedLetterBytes('b', 2000), 'both');
       at.ok<void>((done) => at.host.disk.rename('/new', '/current', done));
       powerCycle(at);
-      return `${summarizeByteRuns(readTestDiskFile(at, '/current'))} ${summarizeByteRuns(readTestDiskFile(at, '/new'))}`;
+      return ['/current', '/new'].map((path) => summarizeByteRuns(readTestDiskFile(at, path))).join(' ');
     });
     expect([...seen.keys()].sort()).toEqual(['a b', 'b missing']);
   });
@@ -205,7 +207,7 @@ describe('a rename', () => {
       at.ok<void>((done) => at.host.disk.rename('/new', '/current', done));
       at.ok<void>((done) => at.host.disk.syncDirectory('/', done));
       powerCycle(at);
-      return `${summarizeByteRuns(readTestDiskFile(at, '/current'))} ${summarizeByteRuns(readTestDiskFile(at, '/new'))}`;
+      return ['/current', '/new'].map((path) => summarizeByteRuns(readTestDiskFile(at, path))).join(' ');
     });
     expect([...seen.keys()]).toEqual(['b missing']);
   });
@@ -232,7 +234,9 @@ describe('a rename', () => {
       at.ok<void>((done) => disk.rename('/left/file', '/right/file', done));
       at.ok<void>((done) => disk.syncDirectory('/right', done));
       powerCycle(at);
-      return `${summarizeByteRuns(readTestDiskFile(at, '/left/file'))} ${summarizeByteRuns(readTestDiskFile(at, '/right/file'))}`;
+      return ['/left/file', '/right/file']
+        .map((path) => summarizeByteRuns(readTestDiskFile(at, path)))
+        .join(' ');
     });
     expect([...seen.keys()].sort()).toEqual(['a a', 'missing a']);
   });

@@ -1,5 +1,5 @@
 import { isReplyOutcomeUnknown, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
-import { jsonLeavesOf, stringifyLeniently } from '../../calls/values.ts';
+import { jsonLeavesOf } from '../../calls/values.ts';
 import { describeFaultPoint, isApplicationCommit, isBackgroundWorkCommit } from '../../points.ts';
 import { clockAdvanceTimerName } from '../../tables/platform-work.ts';
 import {
@@ -10,12 +10,7 @@ import {
   wildcardValue,
 } from '../comparison.ts';
 import { limits } from '../limits.ts';
-import {
-  type ExternalApiEffect,
-  multisetDifference,
-  type TrialObservation,
-  type VisitedFaultPoint,
-} from '../observation.ts';
+import { multisetDifference, type TrialObservation, type VisitedFaultPoint } from '../observation.ts';
 import type { ExploredSystemState } from '../state.ts';
 import type { ExplorationTrial, FaultInjector } from '../trial.ts';
 import {
@@ -27,18 +22,14 @@ import {
   type ExplorationCheck,
   unfinishedWorkViolation,
 } from './check.ts';
+import {
+  messageSendingTargetPattern,
+  moneyMovingRequestPattern,
+  repeatedRequestViolation,
+  trackingTargetPattern,
+} from './external-requests.ts';
 
 const lenient = { ignoresCounters: true };
-const moneyResource = 'charge|pay|payment|payout|transfer|refund|capture|debit|withdrawal|disbursement';
-const movesMoney = new RegExp(`^POST \\S*/(${moneyResource})s?(\\?|$)`, 'i');
-const buys = /^POST \S*\/(purchase|order|shipment|label|booking|subscription)s?(\?|$)/i;
-/**
- * Matches the kinds of resource at an external API that are harmless to abandon or normal to create
- * repeatedly, such as tokens and sessions.
- */
-const disposable = /token|session|intent|completion|embedding|upload/i;
-const sendsMessage = /mail|sms|message|notif|push|slack|send/i;
-const tracks = /analytic|track|metric|\blogs?\b|event|hook/i;
 
 /** Checks that a briefly stalled call has its usual effect, unless it reports a failure to its caller. */
 export const stalledCallCheck =
@@ -216,7 +207,7 @@ async function interrupt(
   const earlier = found.points.slice(0, found.points.indexOf(found.struck));
   const isInTransaction =
     fault === 'rollback' && !isRetried && !earlier.some(({ kind }) => kind === 'commit');
-  return repeatedRequest(comparison, violation, matches, isInTransaction);
+  return repeatedRequestViolation(comparison, violation, matches, isInTransaction);
 }
 
 /**
@@ -243,7 +234,7 @@ function isComplete(
   const lines = new Set(requests.map(formatSideEffectLine));
   const isExcused = (request: ObservedSideEffect): boolean => {
     const target = `${request.table} ${request.cells[0]}`;
-    const isBestEffort = sendsMessage.test(target) || tracks.test(target);
+    const isBestEffort = messageSendingTargetPattern.test(target) || trackingTargetPattern.test(target);
     const namesNewRow = request.cells.some((cell) => cell.endsWith(`=${wildcardValue}`));
     return (
       lines.has(formatSideEffectLine(request)) && !sendsInBackground(once) && (isBestEffort || !namesNewRow)
@@ -264,7 +255,7 @@ function isTakenForSuccess(
   once: TrialObservation,
 ): boolean {
   const pays = ({ outside }: TrialObservation): boolean =>
-    outside.some(({ request }) => movesMoney.test(request));
+    outside.some(({ request }) => moneyMovingRequestPattern.test(request));
   const rows = comparison.rows(once);
   // Report this only if the rows claim success. An application may leave both outcomes pending, for a webhook
   // or a later job to resolve.
@@ -297,7 +288,7 @@ async function isTakenForRefusal(
   const looksLike = (other: TrialObservation): boolean =>
     comparison.response(call, found) === comparison.response(call, other) &&
     symmetricDifferenceOf(comparison.rows(found, lenient), comparison.rows(other, lenient)).length === 0;
-  const payments = found.outside.filter(({ request }) => movesMoney.test(request));
+  const payments = found.outside.filter(({ request }) => moneyMovingRequestPattern.test(request));
   const isLastWord = payments.length === 1 && payments[0] === found.outside.at(-1);
   if (!isLastWord || found.replies.length > 1 || looksLike(once)) return false;
 
@@ -325,79 +316,4 @@ function isAbandoned(comparison: TrialComparator, found: TrialObservation): bool
   const isRefused = replies.length === 1 && !replies.some(isSuccessReply);
   const laterWrites = writesOf(points.slice(points.indexOf(struck as VisitedFaultPoint)));
   return isRefused && laterWrites.length === 0 && comparison.rows(found, lenient).length > 0;
-}
-
-/**
- * Whether repeats of a POST have created two resources at an external API, and the application has stored the
- * id of only one. Since the application does track such resources, the second resource is an orphaned
- * duplicate.
- */
-function hasOrphanedResource({ added }: TrialObservation, group: readonly ExternalApiEffect[]): boolean {
-  const isResource = ({ host, request }: ExternalApiEffect): boolean =>
-    request.startsWith('POST') &&
-    ![sendsMessage, tracks, disposable].some((pattern) => pattern.test(`${host} ${request}`));
-  // A small number counts as a stored id only if its column holds references, because it may equal an
-  // unrelated value by chance.
-  const references = jsonLeavesOf(added).filter(
-    ({ path, value }) => String(value).length > 2 || /.id$|ref/i.test(String(path.at(-1))),
-  );
-  const stored = new Set(references.map(({ value }) => String(value)));
-  const ids = group.flatMap(({ response }) => Object(response).id ?? []).map(String);
-  const isSameRequest = new Set(group.map(({ body }) => stringifyLeniently(body))).size < group.length;
-
-  return (
-    group.every(isResource) &&
-    isSameRequest &&
-    ids.some((id) => stored.has(id)) &&
-    ids.some((id) => !stored.has(id))
-  );
-}
-
-/** Whether a request makes a payment or sends a message to a person. */
-export function isPaymentOrNotification({ host, request }: ExternalApiEffect): boolean {
-  const target = `${host} ${request}`;
-  return movesMoney.test(request) || (sendsMessage.test(target) && !tracks.test(target));
-}
-
-/**
- * Checks a request to an external API that was repeated. That is a failure only if the request costs money,
- * if it leaves a duplicate resource, if its idempotency key does not prevent the duplicate, or if it sends a
- * message from within a transaction.
- */
-function repeatedRequest(
-  comparison: TrialComparator,
-  violation: Omit<CheckViolation, 'check'>,
-  matches: AllowedTrialResults,
-  isInTransaction: boolean,
-): CheckViolation | undefined {
-  const { found, allowed } = violation;
-  const count = comparison.requests(found).length;
-  if (matches.some(([, other]) => comparison.requests(other).length >= count)) return undefined;
-
-  const groups = [...Map.groupBy(found.outside, ({ request }) => request).values()];
-  const exceeds = (group: TrialObservation['outside'], others: AllowedTrialResults): boolean =>
-    others.every(
-      ([, { outside }]) =>
-        outside.filter(({ request }) => request === group[0]?.request).length < group.length,
-    );
-  const repeated = groups.filter((group) => group.length > 1 && exceeds(group, matches));
-  const doesHarm = (group: readonly ExternalApiEffect[]): boolean => {
-    // Identical responses mean that the provider deduplicated the order by its content. Different responses
-    // mean that it created two orders.
-    const hasCreatedTwo = new Set(group.map(({ response }) => stringifyLeniently(response))).size > 1;
-    return group.every(
-      ({ host, request, key }) =>
-        key !== undefined ||
-        movesMoney.test(request) ||
-        (hasCreatedTwo && buys.test(request)) ||
-        hasOrphanedResource(found, group) ||
-        (isInTransaction && sendsMessage.test(`${host} ${request}`)),
-    );
-  };
-  const harmful = repeated.find((group) => exceeds(group, allowed) && doesHarm(group));
-  const [effect] = harmful ?? repeated[0] ?? [];
-  if (effect === undefined) return undefined;
-
-  const title = `${effect.host} carried out \`${effect.request}\` twice when ${violation.title}`;
-  return { ...violation, title, check: harmful ? 'duplicate-effect' : 'repeated-request' };
 }

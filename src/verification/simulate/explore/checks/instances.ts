@@ -10,7 +10,7 @@ import {
   describeFaultLocation,
   type ExplorationCheck,
 } from './check.ts';
-import { isPaymentOrNotification } from './faults.ts';
+import { isPaymentOrNotification } from './external-requests.ts';
 
 const tooManyRequests = 429;
 
