@@ -170,6 +170,11 @@ export class VirtualEndpoint {
     process.onCrash.add(this.#onCrash);
   }
 
+  /** Whether this side has written bytes that the peer has not read, including delayed and lost ones. */
+  get hasUndeliveredBytes(): boolean {
+    return this.#unreadBytes > 0;
+  }
+
   attach(receiver: EndpointReceiver): void {
     this.#receiver = receiver;
   }

@@ -1,8 +1,9 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { simulate } from '../../../operations/scenario/index.ts';
 import { postgresUrl as postgres } from '../../../storage/database/testing/postgres/index.ts';
+import { currentVirtualProcess } from '../../virtual-node/index.ts';
 import { harDocumentOf, harEntry } from './testing/har.ts';
 import {
   httpServerSourceFromBody,
@@ -232,4 +233,25 @@ it.each([
 ])('says why %j cannot be simulated', async (code, message) => {
   const folder = temporaryProject({ 'main.js': code, 'driver.node': '\0connect\0' });
   await expect(simulateAndCollectResponses(folder, { postgres })).rejects.toThrow(message);
+});
+
+it('recognizes Redis on an unusual port when a pause holds back the first bytes', async () => {
+  // A program shares `Math` with the test.
+  Math.pauseCaller = () => {
+    const process = currentVirtualProcess();
+    process.pausedUntilMs = process.universe.scheduler.nowMs + 1_000;
+  };
+  onTestFinished(() => void delete Math.pauseCaller);
+  const folder = temporaryProject({
+    'main.js': httpServerSourceFromBody(`
+      const { once } = require('events');
+      const socket = require('net').connect(7000, 'cache.invalid');
+      await once(socket, 'connect');
+      await require('timers/promises').setTimeout(15);
+      socket.write('*1\\r\\n$4\\r\\nPING\\r\\n');
+      Math.pauseCaller();
+      return String(await once(socket, 'data'));`),
+  });
+
+  expect(await simulateAndCollectResponses(folder, { postgres })).toContain('+PONG\r\n');
 });

@@ -92,10 +92,10 @@ function detect(endpoint: VirtualEndpoint, done: (protocol: Protocol | undefined
       ([name, value]) => /SMTP|MAIL/i.test(name) && value?.includes(`${endpoint.port}`),
     );
   const onSilence = (): void => {
-    if (!hasSpoken) done(isMailPort() ? 'smtp' : undefined);
+    if (hasSpoken || endpoint.peer.hasUndeliveredBytes) return;
+    done(isMailPort() ? 'smtp' : undefined);
   };
 
-  // Wait twice: if a fault pauses the client during the first wait, the second gives its bytes time to
-  // arrive.
+  // Wait twice: if a fault pauses the client during the first wait, the second gives it time to write.
   client.after(limits.firstBytesMs, () => client.after(limits.firstBytesMs, onSilence));
 }
