@@ -50,7 +50,7 @@ export const faultCommands: readonly BuiltinCommand[] = [
       ['npx holdfast simulate refunds.ts --seeds 1000', 'the scenario in this file'],
       ['npx holdfast simulate --seed 17', 'replay a failure'],
     ],
-    load: async () => (await import('../commands/simulate.ts')).run,
+    load: async () => (await import('../commands/simulate.ts')).runSimulateCommand,
   },
   {
     name: 'diff',
@@ -67,7 +67,7 @@ export const faultCommands: readonly BuiltinCommand[] = [
       ['npx holdfast diff ../shop-1.4', 'against a folder with the older project'],
       ['npx holdfast diff v1.4 --accept column:orders.orders.note', 'the old release no longer uses it'],
     ],
-    load: async () => (await import('../commands/diff.ts')).run,
+    load: async () => (await import('../commands/diff.ts')).runDiffCommand,
   },
   {
     name: 'drill',
@@ -86,7 +86,7 @@ export const faultCommands: readonly BuiltinCommand[] = [
       ['npx holdfast drill all', 'all of them, on every system that runs'],
       ['npx holdfast drill stop', 'ends the one that runs, from any terminal, and heals everything'],
     ],
-    load: async () => (await import('../commands/drill.ts')).run,
+    load: async () => (await import('../commands/drill.ts')).runDrillCommand,
   },
   action('stop', 'drain and stop (SIGTERM)', [['npx holdfast stop echo-a-1', 'one instance']]),
   action('start', 'start what was stopped', [
@@ -117,6 +117,6 @@ export const faultCommands: readonly BuiltinCommand[] = [
       ['--yes', 'a backup: replace existing data without asking'],
       ['--name <project>', 'a backup: accept one of this other project'],
     ],
-    load: async () => (await import('../commands/restore.ts')).run,
+    load: async () => (await import('../commands/restore.ts')).runRestoreCommand,
   },
 ];

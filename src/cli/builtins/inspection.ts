@@ -13,7 +13,7 @@ export const inspectionCommands: readonly BuiltinCommand[] = [
       ['npx holdfast ps', 'a table'],
       ['npx holdfast ps --json', 'the same as a JSON list'],
     ],
-    load: async () => (await import('../commands/ps.ts')).run,
+    load: async () => (await import('../commands/ps.ts')).runPsCommand,
   },
   {
     name: 'logs',
@@ -29,14 +29,14 @@ export const inspectionCommands: readonly BuiltinCommand[] = [
       ['npx holdfast logs echo-a -n 20', 'the last 20 lines of all instances of echo-a'],
       ['npx holdfast logs holdfast', 'the log of up itself: crashes, restarts, stops'],
     ],
-    load: async () => (await import('../commands/logs.ts')).run,
+    load: async () => (await import('../commands/logs.ts')).runLogsCommand,
   },
   {
     name: 'console',
     summary: 'print the URL of the web console',
     group: looking,
     examples: [['npx holdfast console', 'open it in a browser']],
-    load: async () => (await import('../commands/console.ts')).run,
+    load: async () => (await import('../commands/console.ts')).runConsoleCommand,
   },
   {
     name: 'calls',
@@ -50,7 +50,7 @@ export const inspectionCommands: readonly BuiltinCommand[] = [
         'every process that calls echo-a, with its view of each instance',
       ],
     ],
-    load: async () => (await import('../commands/calls.ts')).run,
+    load: async () => (await import('../commands/calls.ts')).runCallsCommand,
   },
   {
     name: 'gateway',
@@ -70,7 +70,7 @@ export const inspectionCommands: readonly BuiltinCommand[] = [
       ],
       ['npx holdfast gateway schema', 'JSON Schema of such a file, for editors'],
     ],
-    load: async () => (await import('../commands/gateway.ts')).run,
+    load: async () => (await import('../commands/gateway.ts')).runGatewayCommand,
   },
   {
     name: 'db',
@@ -88,7 +88,7 @@ export const inspectionCommands: readonly BuiltinCommand[] = [
       ['npx holdfast db migrate authen', 'apply its migrations now, instead of at its next start'],
       ['npx holdfast db types', 'write the table types beside each service, from its migrations'],
     ],
-    load: async () => (await import('../commands/db.ts')).run,
+    load: async () => (await import('../commands/db.ts')).runDbCommand,
   },
   {
     name: 'events',
@@ -103,7 +103,7 @@ export const inspectionCommands: readonly BuiltinCommand[] = [
       ['npx holdfast events skip mail 7', 'discard it, and go on with the later events of its key'],
       ['npx holdfast events forget orders mail/receipts', 'stop keeping events for a removed consumer'],
     ],
-    load: async () => (await import('../commands/events.ts')).run,
+    load: async () => (await import('../commands/events.ts')).runEventsCommand,
   },
   {
     name: 'jobs',
@@ -125,7 +125,7 @@ export const inspectionCommands: readonly BuiltinCommand[] = [
       ['npx holdfast jobs cancel mail <id>', 'discard a job; "all" takes dead letters'],
       ['npx holdfast jobs run mail nightly', 'run a schedule now, or a job with a payload in JSON'],
     ],
-    load: async () => (await import('../commands/jobs.ts')).run,
+    load: async () => (await import('../commands/jobs.ts')).runJobsCommand,
   },
   {
     name: 'transactions',
@@ -157,6 +157,6 @@ export const inspectionCommands: readonly BuiltinCommand[] = [
         'end orphaned locks, with abort or commit',
       ],
     ],
-    load: async () => (await import('../commands/transactions.ts')).run,
+    load: async () => (await import('../commands/transactions.ts')).runTransactionsCommand,
   },
 ];

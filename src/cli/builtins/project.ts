@@ -18,7 +18,7 @@ export const projectCommands: readonly BuiltinCommand[] = [
       ['npx holdfast init', 'a shop of three services, a config, a test and a drill, in this folder'],
       ['npx holdfast init shop --example toystore', 'the toy store as source, in the folder shop'],
     ],
-    load: async () => (await import('../commands/init.ts')).run,
+    load: async () => (await import('../commands/init.ts')).runInitCommand,
   },
   {
     name: 'node',
@@ -28,7 +28,7 @@ export const projectCommands: readonly BuiltinCommand[] = [
     yieldsToSystem: true,
     passThrough: true,
     examples: [['npx holdfast node --test', "the project's tests, also on a machine with Node 20"]],
-    load: async () => (await import('../commands/node.ts')).run,
+    load: async () => (await import('../commands/node.ts')).runNodeCommand,
   },
   {
     name: 'openapi',
@@ -38,7 +38,7 @@ export const projectCommands: readonly BuiltinCommand[] = [
     yieldsToSystem: true,
     options: [['--internal', 'also the operations that need the cluster key']],
     examples: [['npx holdfast openapi > openapi.json', 'every public operation, as the gateway serves it']],
-    load: async () => (await import('../commands/openapi.ts')).run,
+    load: async () => (await import('../commands/openapi.ts')).runOpenApiCommand,
   },
   {
     name: 'certs',
@@ -56,7 +56,7 @@ export const projectCommands: readonly BuiltinCommand[] = [
       ['npx holdfast certs orders operator', 'for service identity: a service, and the CLI and console'],
       ['npx holdfast certs gateway --hosts shop.test', 'one for the gateway to terminate TLS with'],
     ],
-    load: async () => (await import('../commands/certs.ts')).run,
+    load: async () => (await import('../commands/certs.ts')).runCertsCommand,
   },
   {
     name: 'up',
@@ -79,14 +79,14 @@ export const projectCommands: readonly BuiltinCommand[] = [
       ['npx holdfast up echo', 'the system echo alone, with the registry and the gateway'],
       ['npx holdfast up --data /tmp/second', 'with its own data, beside another one on other ports'],
     ],
-    load: async () => (await import('../commands/up.ts')).run,
+    load: async () => (await import('../commands/up.ts')).runUpCommand,
   },
   {
     name: 'down',
     summary: 'stop all of it, from any terminal',
     group: running,
     examples: [['npx holdfast down', 'drains the gateway first and the registry last']],
-    load: async () => (await import('../commands/down.ts')).run,
+    load: async () => (await import('../commands/down.ts')).runDownCommand,
   },
   {
     name: 'backup',
@@ -102,7 +102,7 @@ export const projectCommands: readonly BuiltinCommand[] = [
       ['npx holdfast backup ../shop.tgz', 'the data of up, whether it runs or not'],
       ['npx holdfast restore ../shop.tgz', 'verify the archive, then replace all data with it'],
     ],
-    load: async () => (await import('../commands/backup.ts')).run,
+    load: async () => (await import('../commands/backup.ts')).runBackupCommand,
   },
   {
     name: 'serve',
@@ -114,7 +114,7 @@ export const projectCommands: readonly BuiltinCommand[] = [
       ['npx holdfast serve', 'on SQLite, or on the PostgreSQL at DATABASE_URL'],
       ['npx holdfast serve payments', 'a service that the config lists under serve.separate'],
     ],
-    load: async () => (await import('../commands/serve.ts')).run,
+    load: async () => (await import('../commands/serve.ts')).runServeCommand,
   },
   {
     name: 'render',
@@ -141,7 +141,7 @@ export const projectCommands: readonly BuiltinCommand[] = [
       ['npx holdfast render compose', 'then: docker compose up --build'],
       ['npx holdfast render kubernetes --image example.com/shop:1', 'then: kubectl apply -k kubernetes'],
     ],
-    load: async () => (await import('../commands/render.ts')).run,
+    load: async () => (await import('../commands/render.ts')).runRenderCommand,
   },
   {
     name: 'run',
@@ -151,7 +151,7 @@ export const projectCommands: readonly BuiltinCommand[] = [
     yieldsToSystem: true,
     options: [['--warm', 'in an image build: start each service once, to fill the compile cache']],
     examples: [['npx holdfast run gateway', 'in the foreground, with the routes of the config']],
-    load: async () => (await import('../commands/run.ts')).run,
+    load: async () => (await import('../commands/run.ts')).runServiceCommand,
   },
   {
     name: 'secrets',
@@ -160,6 +160,6 @@ export const projectCommands: readonly BuiltinCommand[] = [
     group: deploying,
     yieldsToSystem: true,
     examples: [['docker compose run --rm secrets holdfast secrets rotate', 'with no restart']],
-    load: async () => (await import('../commands/secrets.ts')).run,
+    load: async () => (await import('../commands/secrets.ts')).runSecretsCommand,
   },
 ];

@@ -12,7 +12,7 @@ import { backedUpFolders } from '../backup/up-site.ts';
 import { type CliCommandHandler, type CommandInvocation, commandError, exitCodes } from '../invocation.ts';
 
 /** The command `holdfast backup <file>`, which writes the project's data to an archive. */
-export const run: CliCommandHandler = async (invocation) => {
+export const runBackupCommand: CliCommandHandler = async (invocation) => {
   const { args, folder, out, err } = invocation;
   const [name = ''] = args;
   const file = resolve(folder, name);

@@ -6,7 +6,7 @@ import { findRunningCluster } from './cluster.ts';
 import { fetchCallerUpstreamsView, listRegisteredInstances } from './explained.ts';
 
 /** `holdfast calls explain <service>`: queries every running process for its view of the service. */
-export const run: CliCommandHandler = async (invocation) => {
+export const runCallsCommand: CliCommandHandler = async (invocation) => {
   const { args, options, out, err } = invocation;
   const [what, name, ...rest] = args;
   if (what !== 'explain' || name === undefined || rest.length > 0)

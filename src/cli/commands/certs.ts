@@ -19,7 +19,7 @@ const defaultDays = 90;
 const sharedName = 'cluster';
 
 /** `holdfast certs [name...]`: creates the CA if there is none, and issues or renews each certificate. */
-export const run: CliCommandHandler = async ({ args, options, folder, dataFolder, out }) => {
+export const runCertsCommand: CliCommandHandler = async ({ args, options, folder, dataFolder, out }) => {
   const names = args.length > 0 ? args : [sharedName];
   const days = Number(options.days ?? defaultDays);
   const hosts = options.hosts?.split(',').map((host) => host.trim());

@@ -5,7 +5,7 @@ import { clusterAddressesFromEnv } from './cluster.ts';
 import { supervisorNotRunningText } from './not-running.ts';
 
 /** `holdfast console`: prints only the URL, so that `xdg-open $(npx holdfast console)` works. */
-export const run: CliCommandHandler = async ({ dataFolder, environment, out }) => {
+export const runConsoleCommand: CliCommandHandler = async ({ dataFolder, environment, out }) => {
   const found = await findRunningSupervisor(dataFolder);
   if (found.kind === 'running') {
     const url = found.list.console;

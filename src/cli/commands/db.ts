@@ -17,7 +17,7 @@ import { checkServiceNames } from './services.ts';
 type Found = DatabaseReport & { readonly kind: 'found'; readonly service: string };
 
 /** `holdfast db status|migrate|types [service...]`, which works whether or not the topology is running. */
-export const run: CliCommandHandler = async (invocation) => {
+export const runDbCommand: CliCommandHandler = async (invocation) => {
   const { args, options, environment } = invocation;
   const [command, ...names] = args;
   const help = 'See: npx holdfast db --help';

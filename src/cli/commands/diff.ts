@@ -10,7 +10,7 @@ import { runInterruptibly } from '../up/driver/signals.ts';
 import { requireProject } from './project.ts';
 
 /** `holdfast diff <old>`, which needs only the config. */
-export const run: CliCommandHandler = async (invocation) => {
+export const runDiffCommand: CliCommandHandler = async (invocation) => {
   const { options, out, err, environment } = invocation;
   const { configFile } = await requireProject(invocation);
   const all = await runInterruptibly(environment, () => findChanges(invocation, configFile));

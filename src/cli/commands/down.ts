@@ -6,7 +6,7 @@ import { findRunningSupervisor } from '../up/driver/control-client.ts';
 import { isSupervisorAlive } from '../up/driver/run-file.ts';
 import { supervisorNotRunningText } from './not-running.ts';
 
-export const run: CliCommandHandler = async ({ dataFolder, out }) => {
+export const runDownCommand: CliCommandHandler = async ({ dataFolder, out }) => {
   const found = await findRunningSupervisor(dataFolder);
   // Nothing is running, so there is nothing to stop.
   if (found.kind === 'nothing' || found.kind === 'dead') return out.line('Nothing runs here.');

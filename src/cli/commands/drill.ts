@@ -14,7 +14,7 @@ import {
 } from '../drill/plan.ts';
 import { writeDrillReport } from '../drill/report.ts';
 import { type DrillOutcome, runDrill } from '../drill/run.ts';
-import type { DrillControl, DrilledProcess } from '../drill/target.ts';
+import type { DrilledProcess, FaultInjectionBackend } from '../drill/target.ts';
 import { formatDrillVerdict } from '../drill/verdict.ts';
 import {
   type CliCommandHandler,
@@ -32,13 +32,13 @@ import { requireProject } from './project.ts';
 
 /** Where drills run: under `up`, or on a Compose stack. */
 interface Site {
-  readonly client: DrillControl;
+  readonly client: FaultInjectionBackend;
   readonly rows: readonly DrilledProcess[];
   readonly planned: readonly PlannedDrill[];
 }
 
 /** `holdfast drill`, `holdfast drill <name>|all [system]`, `holdfast drill stop`. */
-export const run: CliCommandHandler = async (invocation) => {
+export const runDrillCommand: CliCommandHandler = async (invocation) => {
   const { args, options, environment, dataFolder } = invocation;
   const [name, systemName] = args;
   if (name === 'stop') return stop(invocation);

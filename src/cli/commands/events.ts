@@ -15,7 +15,7 @@ const pastTense: Readonly<Record<string, string>> = {
 type Status = EventsStatus & { readonly service: string };
 
 /** `holdfast events ls|retry|skip|forget`. Any instance of a service can respond for all of them. */
-export const run: CliCommandHandler = async (invocation) => {
+export const runEventsCommand: CliCommandHandler = async (invocation) => {
   const { args, out } = invocation;
   const [action = '', ...rest] = args;
   const [service = '', target = ''] = rest;

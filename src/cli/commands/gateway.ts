@@ -19,7 +19,7 @@ import { fetchCallerUpstreamsView } from './explained.ts';
 import { requireProject } from './project.ts';
 
 /** `holdfast gateway validate [file]`, `explain <url>` and `schema`. */
-export const run: CliCommandHandler = async (invocation) => {
+export const runGatewayCommand: CliCommandHandler = async (invocation) => {
   const [what, subject, ...rest] = invocation.args;
   if (what === 'schema' && subject === undefined) return invocation.out.json(gatewayJsonSchema());
   if (what === 'validate' && rest.length === 0) return validate(subject, invocation);

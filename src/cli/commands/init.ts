@@ -11,7 +11,7 @@ import { configFileNames } from '../workspace.ts';
 /** Existing files with these names are kept. Any other existing file stops `init`. */
 const keepable = ['package.json', 'tsconfig.json', '.gitignore', 'Dockerfile', '.dockerignore'];
 
-export const run: CliCommandHandler = async ({
+export const runInitCommand: CliCommandHandler = async ({
   args: [name = '.'],
   options: { example },
   folder,

@@ -29,7 +29,7 @@ const arities = new Map(
 );
 
 /** The command `holdfast jobs ls|show|retry|cancel|run`. */
-export const run: CliCommandHandler = async (invocation) => {
+export const runJobsCommand: CliCommandHandler = async (invocation) => {
   const { args, out, options } = invocation;
   const [action = '', ...rest] = args;
   const [least = 1, most = 0] = arities.get(action) ?? [];

@@ -10,7 +10,7 @@ import { logPrefixesOf } from '../up/driver/log.ts';
 import { supervisorLogName } from '../up/driver/own-logs.ts';
 import { type LogLine, LogReader, sortLogLinesByTime } from './log-reader.ts';
 
-export const run: CliCommandHandler = async (invocation) => {
+export const runLogsCommand: CliCommandHandler = async (invocation) => {
   const { args, options, dataFolder, environment, out } = invocation;
   const logs = join(dataFolder, 'logs');
   const count = Number(options.lines ?? limits.logLinesDefault);

@@ -4,7 +4,7 @@ import { constants } from 'node:os';
 import type { CliCommandHandler } from '../invocation.ts';
 import { typeScriptLoaderNodeArguments } from '../up/driver/launch.ts';
 
-export const run: CliCommandHandler = async ({ args, environment }) => {
+export const runNodeCommand: CliCommandHandler = async ({ args, environment }) => {
   const child = spawn(process.execPath, [...typeScriptLoaderNodeArguments, ...args], {
     stdio: 'inherit',
     env: environment,

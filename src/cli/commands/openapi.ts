@@ -4,7 +4,7 @@ import { type CliCommandHandler, UsageError } from '../invocation.ts';
 import { requireProject } from './project.ts';
 
 /** `holdfast openapi [service...]`, which needs only the config. */
-export const run: CliCommandHandler = async (invocation) => {
+export const runOpenApiCommand: CliCommandHandler = async (invocation) => {
   const { args, options, out } = invocation;
   const project = await requireProject(invocation);
   const all = project.topology.systems.flatMap(({ apis = [] }) => apis);

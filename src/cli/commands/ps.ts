@@ -2,7 +2,7 @@ import type { CliCommandHandler } from '../invocation.ts';
 import { formatProcessTable } from '../terminal/process-table.ts';
 import { findRunningCluster } from './cluster.ts';
 
-export const run: CliCommandHandler = async (invocation) => {
+export const runPsCommand: CliCommandHandler = async (invocation) => {
   const { options, out } = invocation;
   const { processes } = await findRunningCluster(invocation).catch((error: unknown) => {
     if (options.json) out.json([]);

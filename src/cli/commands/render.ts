@@ -53,7 +53,7 @@ const forKubernetes = [
 ] as const;
 
 /** The command `holdfast render compose|kubernetes [system...]`. */
-export const run: CliCommandHandler = async (invocation) => {
+export const runRenderCommand: CliCommandHandler = async (invocation) => {
   const { args, options, folder, out, err } = invocation;
   const [target, ...systems] = args;
   const problem = usageProblem(invocation);

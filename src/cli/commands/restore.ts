@@ -19,7 +19,7 @@ import { runProcessAction } from './act.ts';
  * `holdfast restore <file>` restores a backup. Given instance or service names, which have no dot or slash,
  * it undoes `eject` instead.
  */
-export const run: CliCommandHandler = async (invocation) => {
+export const runRestoreCommand: CliCommandHandler = async (invocation) => {
   const { args, options, folder, out, err } = invocation;
   const isBackup = options.compose || options.yes || options.name || args.some((arg) => /[./\\]/.test(arg));
   if (!isBackup) return runProcessAction('restore', invocation);

@@ -11,7 +11,7 @@ import { nodeArguments } from '../up/driver/launch.ts';
 import { requireProject } from './project.ts';
 
 /** `holdfast run <service>`: one process of the topology in the foreground, as a container runs it. */
-export const run: CliCommandHandler = async (invocation) => {
+export const runServiceCommand: CliCommandHandler = async (invocation) => {
   const { args, options, environment } = invocation;
   const systems = environment.HOLDFAST_SYSTEMS?.split(',').filter(Boolean);
   const { topology, configFile } = await requireProject(invocation, systems);

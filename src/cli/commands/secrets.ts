@@ -19,7 +19,7 @@ const newSecret = (): string => randomBytes(32).toString('hex');
  * `holdfast secrets [rotate]`. All secrets are stored in `DATA_DIR`. Each line of `HOLDFAST_SHARES` names a
  * folder and a secret to copy into it; `identity:orders` stands for that service's certificate.
  */
-export const run: CliCommandHandler = async ({ args: [action], environment, out }) => {
+export const runSecretsCommand: CliCommandHandler = async ({ args: [action], environment, out }) => {
   const { DATA_DIR: home, HOLDFAST_SHARES: shares } = environment;
   if (!home || !shares || (action !== undefined && action !== 'rotate')) {
     const command = 'docker compose run --rm secrets holdfast secrets [rotate]';

@@ -10,7 +10,7 @@ import { requireProject } from './project.ts';
 import { checkServiceNames } from './services.ts';
 
 /** `holdfast serve [service...]`: the config's services and routes in this process, until a signal. */
-export const run: CliCommandHandler = async (invocation) => {
+export const runServeCommand: CliCommandHandler = async (invocation) => {
   const { args: only, environment } = invocation;
   const systems = environment.HOLDFAST_SYSTEMS?.split(',').filter(Boolean);
   const { topology, configFile, dataFolder } = await requireProject(invocation, systems);

@@ -27,7 +27,7 @@ import { runInterruptibly } from '../up/driver/signals.ts';
 import { type LoadedProject, requireProject } from './project.ts';
 
 /** `holdfast simulate [scenario]`, which needs only the config, or `--program`. */
-export const run: CliCommandHandler = async (invocation) => {
+export const runSimulateCommand: CliCommandHandler = async (invocation) => {
   const schedule = scheduleOf(invocation);
   const ofProgram = programSimulationTaskOf(invocation);
   const planned = ofProgram ? [ofProgram] : tasksOf(invocation, await requireProject(invocation));

@@ -63,7 +63,7 @@ function requestOf({ args, options }: CommandInvocation): { path: string; body?:
  * The command `holdfast transactions`. Every service and the gateway may have a transaction log, and a
  * service may also hold two-phase commit locks.
  */
-export const run: CliCommandHandler = async (invocation) => {
+export const runTransactionsCommand: CliCommandHandler = async (invocation) => {
   const { args, options, out, err } = invocation;
   const [action = '', target = ''] = args;
   const request = requestOf(invocation);

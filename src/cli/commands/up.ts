@@ -4,7 +4,7 @@ import { type CliCommandHandler, commandError, UsageError } from '../invocation.
 import { runTopology } from '../up/up.ts';
 import { requireProject } from './project.ts';
 
-export const run: CliCommandHandler = async (invocation) => {
+export const runUpCommand: CliCommandHandler = async (invocation) => {
   const { args: systems, options, config, environment, out } = invocation;
   const project = await requireProject(invocation, systems).catch((error: unknown) => {
     throw error instanceof HoldfastError && error.code === 'not_found'

@@ -13,7 +13,7 @@ import { loopback } from '../up/options.ts';
 import { limits } from './limits.ts';
 
 /** What carries out a drill's actions: `up`, or Compose. */
-export interface DrillControl {
+export interface FaultInjectionBackend {
   list(): Promise<Pick<ProcessList, 'draining' | 'processes' | 'events'>>;
   readonly drills: SupervisorDrillClient;
 }
@@ -21,7 +21,7 @@ export interface DrillControl {
 export type DrilledProcess = Pick<ProcessStatusRow, 'service' | 'instance' | 'port'>;
 
 export interface DrillTargetOptions {
-  readonly client: DrillControl;
+  readonly client: FaultInjectionBackend;
   readonly context: CommandContext;
   readonly system: ResolvedSystem;
   /** All processes of the topology that run. */

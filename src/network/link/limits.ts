@@ -6,7 +6,10 @@ export const limits = {
   silenceMs: 750,
   /** A peer counts as dead after this long without input, and its connection is dropped. */
   deadMs: 2_000,
-  /** A timeout that fires late because this process was paused first reads pending input for this long. */
+  /**
+   * If a timeout fires late because this process was paused, the link reads pending input for this long
+   * before it acts on the timeout.
+   */
   graceMs: 50,
 
   /** The timeout for establishing a connection. */

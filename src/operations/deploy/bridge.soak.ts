@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
 import { keyHeader, Prng } from '../../foundation/std/index.ts';
 import { FakeDockerHost } from './testing/bridge/bridge.ts';
-import { ExampleSystemsClient, longWaitOptions } from './testing/visit.ts';
+import { ExampleSystemsClient, longPollOptions } from './testing/visit.ts';
 import { BackgroundWriteLoad } from './testing/writers.ts';
 
 const seed = Number(process.env.SEED ?? randomInt(2 ** 31));
@@ -76,7 +76,7 @@ describe('the four example systems', () => {
   it('runs the console, ps, logs, events and transactions without holdfast up', async () => {
     const inConsole = (command: string) => exec('console', `holdfast ${command}`);
     expect(await inConsole('ps')).toMatch(/chat-3 +172\.18\.0\.\d+ +8210 +ready/);
-    await expect.poll(() => inConsole('logs kvs -n 500'), longWaitOptions).toMatch(/kvs-2.*listening/);
+    await expect.poll(() => inConsole('logs kvs -n 500'), longPollOptions).toMatch(/kvs-2.*listening/);
     expect(await inConsole('transactions ls')).toContain('committed');
     expect(await inConsole('events ls')).toContain('booking');
     const { search } = new URL(await inConsole('console'));
@@ -99,7 +99,7 @@ describe('the four example systems', () => {
     const moved = Object.entries(await statuses()).filter(([name, status]) => before[name] !== status);
     expect(moved.length).toBeGreaterThan(Object.keys(before).length / 2);
     const nodes = () => redis('cluster nodes');
-    await expect.poll(nodes, longWaitOptions).not.toMatch(/disconnected|fail|noaddr/);
+    await expect.poll(nodes, longPollOptions).not.toMatch(/disconnected|fail|noaddr/);
     await writers.verify();
   });
 
@@ -114,7 +114,7 @@ describe('the four example systems', () => {
     await oneOff('postgres-1', 'rm -rf "$PGDATA"');
     await up();
     await expect
-      .poll(() => sql(node, 'SELECT count(*) FROM pg_stat_replication'), longWaitOptions)
+      .poll(() => sql(node, 'SELECT count(*) FROM pg_stat_replication'), longPollOptions)
       .toBe('2\n');
     await writers.verify();
   });
@@ -185,12 +185,12 @@ describe('a new project with service identity', () => {
     const visit = new ExampleSystemsClient(await bridge.published(8000));
     await visit.must('POST', '/orders', order);
     const inbox = () => visit.must('GET', `/mail/${order.email}`);
-    await expect.poll(inbox, longWaitOptions).toHaveLength(1);
+    await expect.poll(inbox, longPollOptions).toHaveLength(1);
     const old = await password();
     await compose('down');
     await oneOff('secrets', 'rm /data/database-password.* /data/*redis-password');
     await up();
     expect(await password()).not.toBe(old);
-    await expect.poll(inbox, longWaitOptions).toHaveLength(1);
+    await expect.poll(inbox, longPollOptions).toHaveLength(1);
   });
 });

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { freePort } from '../../application/service/testing/index.ts';
 import { holdfastBin, Podman, repositoryRoot, runProgram } from './testing/podman.ts';
-import { longWaitOptions } from './testing/visit.ts';
+import { longPollOptions } from './testing/visit.ts';
 
 const podman = new Podman();
 const confined = ['--network=host', '--read-only', '--cap-drop=ALL'];
@@ -41,7 +41,7 @@ it('runs a service of a new project, and stops it on SIGTERM', async () => {
   const flags = ['-v=/data', ...variables.map((each) => `-e=${each}`)];
   const id = await start(...flags, 'localhost/shop:dev', 'holdfast', 'run', 'payments');
   await expect
-    .poll(() => get(`http://127.0.0.1:${port}/ready`), longWaitOptions)
+    .poll(() => get(`http://127.0.0.1:${port}/ready`), longPollOptions)
     .toEqual({ status: 'ready' });
   const facts = await podman.run('exec', id, 'bash', '-c', 'set -- /compiled/*/*; echo $UID $#');
   const [user, compiledFiles] = facts.split(' ').map(Number);
@@ -54,7 +54,7 @@ it('runs a service of a new project, and stops it on SIGTERM', async () => {
 it("runs a kvs replica on port 8090 by default, in the repository's image", async () => {
   await podman.build(repositoryRoot, 'localhost/holdfast:dev');
   const id = await start('-e=HOST=127.26.8.1', 'localhost/holdfast:dev');
-  await expect.poll(() => podman.run('healthcheck', 'run', id), longWaitOptions).toBe('');
+  await expect.poll(() => podman.run('healthcheck', 'run', id), longPollOptions).toBe('');
   await fetch('http://127.26.8.1:8090/kvs/greeting', { method: 'PUT', body: '{"value":"hello"}' });
   expect(await get('http://127.26.8.1:8090/kvs/greeting')).toMatchObject({ value: 'hello' });
 });

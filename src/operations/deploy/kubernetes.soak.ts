@@ -8,7 +8,7 @@ import { RedisServer } from '../../network/registry/testing/index.ts';
 import { PostgresCluster } from '../../storage/database/testing/postgres/index.ts';
 import { KubernetesControlPlane } from './testing/control-plane.ts';
 import { holdfastBin, Podman, repositoryRoot, runProgram } from './testing/podman.ts';
-import { ExampleSystemsClient, longWaitOptions } from './testing/visit.ts';
+import { ExampleSystemsClient, longPollOptions } from './testing/visit.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: Kubernetes objects
 type Item = any;
@@ -57,7 +57,7 @@ it('passes server-side validation and the restricted profile, with and without m
     '--server-side',
     '--validate=strict',
   );
-  await expect.poll(() => get('serviceaccounts'), longWaitOptions).toHaveLength(1);
+  await expect.poll(() => get('serviceaccounts'), longPollOptions).toHaveLength(1);
   await expect(kubectl('run', 'plain', '--image=plain')).rejects.toThrow(
     'violates PodSecurity "restricted',
   );
@@ -109,10 +109,10 @@ it('reconciles: replicas, spread, volumes, endpoints and disruption budgets', as
   const replicas = (await get('pods')).filter(({ metadata }) => metadata.name.startsWith('kvs-'));
   expect(new Set(replicas.map(({ spec }) => spec.nodeName)).size).toBe(3);
   const names = async () => (await get('endpointslices')).flatMap(({ endpoints }) => endpoints ?? []);
-  await expect.poll(names, longWaitOptions).toContainEqual(expect.objectContaining({ hostname: 'kvs-2' }));
+  await expect.poll(names, longPollOptions).toContainEqual(expect.objectContaining({ hostname: 'kvs-2' }));
   const allowed = async () => byName(await get('pdb'), ({ status }) => status.disruptionsAllowed);
   await expect
-    .poll(allowed, longWaitOptions)
+    .poll(allowed, longPollOptions)
     .toMatchObject({ kvs: 1, 'toystore-order': 1, chat: 1, gateway: 1 });
 });
 
@@ -166,7 +166,7 @@ it('runs those pods under podman kube play, with mutual TLS, and follows a repli
   await visit.leaveTraces();
   await visit.findTraces();
   await expect
-    .poll(() => inConsole('logs', 'kvs', '-n', '500'), longWaitOptions)
+    .poll(() => inConsole('logs', 'kvs', '-n', '500'), longPollOptions)
     .toMatch(/kvs-2.*listening/);
 
   await podman.run('pod', 'rm', '-f', 'kvs-2');
@@ -177,7 +177,7 @@ it('runs those pods under podman kube play, with mutual TLS, and follows a repli
   const write = async (n: number) =>
     (await visit.ask('PUT', `/kvs-service/kvs/moved-${n}`, { value: n, copies: 3 })).status;
   await expect
-    .poll(() => Promise.all(range(9).map(write)), longWaitOptions)
+    .poll(() => Promise.all(range(9).map(write)), longPollOptions)
     .toEqual(range(9).map(() => expect.toBeOneOf([200, 201])));
 });
 

@@ -5,7 +5,7 @@ import { resolveTopology } from '../topology/index.ts';
 import { podTemplate } from './kubernetes/pod.ts';
 import { planDeployment } from './plan.ts';
 import { KubernetesControlPlane } from './testing/control-plane.ts';
-import { longWaitOptions } from './testing/visit.ts';
+import { longPollOptions } from './testing/visit.ts';
 
 const plane = new KubernetesControlPlane();
 const create = (items) => plane.kubectl(['create', '-f-'], { apiVersion: 'v1', kind: 'List', items });
@@ -30,7 +30,7 @@ it.each([
     };
   });
   await create(nodes);
-  await expect.poll(() => list('serviceaccounts'), longWaitOptions).toHaveLength(1);
+  await expect.poll(() => list('serviceaccounts'), longPollOptions).toHaveLength(1);
   const { workloads } = planDeployment(
     resolveTopology({ services: { kvs: { module: './kvs.ts' } } }),
     'shop',
@@ -48,6 +48,6 @@ it.each([
     })),
   );
   const placed = async () => (await list('pods')).flatMap((pod) => pod.spec.nodeName ?? []);
-  await expect.poll(placed, longWaitOptions).toHaveLength(3);
+  await expect.poll(placed, longPollOptions).toHaveLength(3);
   expect(new Set((await placed()).map((name) => zones[name.at(-1)] ?? name)).size).toBe(3);
 });

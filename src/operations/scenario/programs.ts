@@ -10,7 +10,7 @@ import {
   type OpenApiOrHarFile,
   type SimulatedProgram,
 } from '../../verification/simulate/index.ts';
-import { type Environment, ThreadModuleLoader } from '../../verification/virtual-node/index.ts';
+import { type ProcessEnvironment, ThreadModuleLoader } from '../../verification/virtual-node/index.ts';
 
 /** A Node program that knows nothing of Holdfast. Paths are relative to `cwd`. */
 export interface ProgramOptions {
@@ -22,7 +22,7 @@ export interface ProgramOptions {
   readonly args?: readonly string[] | undefined;
   /** The working folder, whose `.env` is read; the current one by default. */
   readonly cwd?: string | URL | undefined;
-  readonly env?: Readonly<Environment> | undefined;
+  readonly env?: Readonly<ProcessEnvironment> | undefined;
   /** A shell command that creates the tables. It can reach only the simulation's database. */
   readonly migrate?: string | undefined;
   /** An SQL file that creates the tables. */
@@ -70,7 +70,7 @@ export function checkSimulatedProgramOptions(programs: Readonly<Record<string, P
   }
 }
 
-function readEnvFile(file: string): Environment {
+function readEnvFile(file: string): ProcessEnvironment {
   const isFile = statSync(file, { throwIfNoEntry: false })?.isFile();
   return isFile ? parseEnv(readFileSync(file, 'utf8').replace(/^\uFEFF/, '')) : {};
 }
@@ -82,7 +82,7 @@ export function parseNodeCommand(command: string, cwd: string): NodeCommand | un
 
   const words = [...only.args];
   const preloads: ['require' | 'import', string][] = [];
-  const fromFiles: Environment = {};
+  const fromFiles: ProcessEnvironment = {};
   while (words[0]?.startsWith('-')) {
     const [flag = '', inline] = (words.shift() as string).split('=');
     if (/^(-e|-p|--eval|--print|--run)$/.test(flag)) return undefined;
@@ -111,7 +111,7 @@ function mainFileOf(name: string, start: NodeCommand): string {
  * Builds a program's environment. It may contain real addresses, because the simulation never connects to
  * them.
  */
-function environmentFor(name: string, start: NodeCommand, given: Environment): Environment {
+function environmentFor(name: string, start: NodeCommand, given: ProcessEnvironment): ProcessEnvironment {
   const inherited = Object.entries({ ...readEnvFile(pathIn(start, '.env')), ...process.env });
   const env = {
     PORT: '3000',

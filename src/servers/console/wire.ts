@@ -67,7 +67,7 @@ export interface InstanceRow extends ProcessStatusRow {
   /** The highest latency estimate among its callers. */
   readonly latencyMs: number | null;
   /** Callers that have ejected or skipped the instance. */
-  readonly doubts: readonly CallerHealthWarning[];
+  readonly doubts: readonly UpstreamInstanceWarning[];
   /** CPU as a share of a core, memory in bytes, and event loop delay. */
   readonly cpu: number | null;
   readonly memoryBytes: number | null;
@@ -76,7 +76,7 @@ export interface InstanceRow extends ProcessStatusRow {
   readonly protocol: Readonly<Record<string, number>>;
 }
 
-export interface CallerHealthWarning {
+export interface UpstreamInstanceWarning {
   /** The instance that calls. */
   readonly caller: string;
   readonly use: 'ejected' | 'avoided' | 'full' | 'not-ready';

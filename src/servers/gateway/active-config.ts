@@ -7,7 +7,7 @@ import {
   type GatewayRules,
   gatewayCoordinatorServiceName,
   type RateLimitRules,
-  type RouteRules,
+  type ResolvedRouteConfig,
   type StaticPageRules,
   trustedPeerPredicate,
 } from './config/index.ts';
@@ -45,7 +45,7 @@ export interface ActiveConfigOptions {
  */
 export class ActiveGatewayConfig {
   readonly options: ActiveConfigOptions;
-  table: RouteTable<RouteRules | StaticPageRules> = new RouteTable([]);
+  table: RouteTable<ResolvedRouteConfig | StaticPageRules> = new RouteTable([]);
   /** Logs the requests that are shed because a service is overloaded. */
   readonly shedLog: RateLimitedLog;
   readonly pages: StaticPageServer;
@@ -104,12 +104,12 @@ export class ActiveGatewayConfig {
     this.#revocations.close();
   }
 
-  loadOf({ service }: RouteRules): ServiceLoadTracker {
+  loadOf({ service }: ResolvedRouteConfig): ServiceLoadTracker {
     return must(this.#loads.get(service), 'load of a service with a route');
   }
 
   /** Counts a request to an instance, and logs an alert if its load is too high. */
-  countSent(route: RouteRules, instance: Instance): void {
+  countSent(route: ResolvedRouteConfig, instance: Instance): void {
     const { host, log } = this.options;
     const exceeded = this.loadOf(route).exceeded(instance, host.clock.nowMs());
     if (exceeded === undefined) return;
@@ -130,8 +130,8 @@ export class ActiveGatewayConfig {
 
 /** Whether the route leads to a service rather than to static pages. */
 export function isServiceRouteMatch(
-  found: RouteMatch<RouteRules | StaticPageRules>,
-): found is FoundRoute<RouteRules> {
+  found: RouteMatch<ResolvedRouteConfig | StaticPageRules>,
+): found is FoundRoute<ResolvedRouteConfig> {
   return found.kind === 'route' && 'service' in found.route;
 }
 

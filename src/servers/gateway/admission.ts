@@ -1,5 +1,5 @@
 import type { ActiveGatewayConfig } from './active-config.ts';
-import type { RouteRules } from './config/index.ts';
+import type { ResolvedRouteConfig } from './config/index.ts';
 import type { ClientIdentity, RequestHeaderLookup } from './core/client.ts';
 import { rateLimitHeaderValue, rateLimitPolicyHeaderValue } from './core/rate-headers.ts';
 import { type GatewayRefusal, serviceAtCapacityRefusal, tooManyRequestsRefusal } from './refusals.ts';
@@ -10,7 +10,7 @@ import { type GatewayRefusal, serviceAtCapacityRefusal, tooManyRequestsRefusal }
  */
 export function admitGatewayRequest(
   activeConfig: ActiveGatewayConfig,
-  route: RouteRules,
+  route: ResolvedRouteConfig,
   client: ClientIdentity,
   fields: RequestHeaderLookup,
 ): string | GatewayRefusal {
@@ -22,7 +22,7 @@ export function admitGatewayRequest(
 
 function limit(
   activeConfig: ActiveGatewayConfig,
-  { rateLimit }: RouteRules,
+  { rateLimit }: ResolvedRouteConfig,
   client: ClientIdentity,
   fields: RequestHeaderLookup,
 ): string | GatewayRefusal {

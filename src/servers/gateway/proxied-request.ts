@@ -12,7 +12,7 @@ import { CallContext, type Instance, type Repeatability, runInContext } from '..
 import { identityHeader } from '../../network/identity/index.ts';
 import type { ActiveGatewayConfig } from './active-config.ts';
 import { admitGatewayRequest } from './admission.ts';
-import type { RouteRules } from './config/index.ts';
+import type { ResolvedRouteConfig } from './config/index.ts';
 import { type ClientIdentity, loadBalancerHashKeyOf } from './core/client.ts';
 import { corsResponseHeaders } from './core/cors.ts';
 import type { FoundRoute } from './core/route-table.ts';
@@ -40,7 +40,7 @@ import { type AuthenticatedUser, bearerToken, shouldDropBearerToken } from './us
 export class ProxiedRequest implements ForwardingObserver {
   readonly #activeConfig: ActiveGatewayConfig;
   readonly #client: ClientConnection;
-  readonly #found: FoundRoute<RouteRules>;
+  readonly #found: FoundRoute<ResolvedRouteConfig>;
   readonly #requests: RequestTelemetry | undefined;
   readonly #load: ServiceLoadTracker;
   /** The trace starts here. The gateway's responses, log lines and services identify the request by it. */
@@ -54,7 +54,7 @@ export class ProxiedRequest implements ForwardingObserver {
   constructor(
     activeConfig: ActiveGatewayConfig,
     client: ClientConnection,
-    found: FoundRoute<RouteRules>,
+    found: FoundRoute<ResolvedRouteConfig>,
     requests: RequestTelemetry | undefined,
   ) {
     this.#activeConfig = activeConfig;
@@ -68,7 +68,7 @@ export class ProxiedRequest implements ForwardingObserver {
     this.#beganAtMs = this.#nowMs;
   }
 
-  get #route(): RouteRules {
+  get #route(): ResolvedRouteConfig {
     return this.#found.route;
   }
 

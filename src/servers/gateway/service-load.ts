@@ -1,18 +1,18 @@
 import type { Instance, Upstream } from '../../network/calls/index.ts';
-import type { ServiceRules } from './config/index.ts';
+import type { ResolvedUpstreamConfig } from './config/index.ts';
 import { AdaptiveConcurrencyLimit, isBelowConcurrencyLimit } from './core/concurrency-limit.ts';
 import { RequestRateMeter } from './core/load-meter.ts';
 
 /** Tracks the gateway's load on one service, and its remaining capacity. */
 export class ServiceLoadTracker {
   readonly upstream: Upstream;
-  #rules: ServiceRules;
+  #rules: ResolvedUpstreamConfig;
   #limit: AdaptiveConcurrencyLimit | undefined;
   #inFlight = 0;
   /** One meter per instance address. Those of departed instances are kept, since they are few and small. */
   #meters = new Map<string, RequestRateMeter>();
 
-  constructor(upstream: Upstream, rules: ServiceRules) {
+  constructor(upstream: Upstream, rules: ResolvedUpstreamConfig) {
     this.upstream = upstream;
     this.#rules = rules;
     this.#limit = limitOf(rules);
@@ -22,7 +22,7 @@ export class ServiceLoadTracker {
     return this.#rules.label;
   }
 
-  adopt(rules: ServiceRules): void {
+  adopt(rules: ResolvedUpstreamConfig): void {
     if (rules.loadAlertPerS !== this.#rules.loadAlertPerS) this.#meters = new Map();
     const isSame = rules.adaptiveLimit === this.#rules.adaptiveLimit;
     this.#rules = rules;
@@ -66,5 +66,8 @@ export class ServiceLoadTracker {
   }
 }
 
-const limitOf = ({ adaptiveLimit, inFlightMax }: ServiceRules): AdaptiveConcurrencyLimit | undefined =>
+const limitOf = ({
+  adaptiveLimit,
+  inFlightMax,
+}: ResolvedUpstreamConfig): AdaptiveConcurrencyLimit | undefined =>
   adaptiveLimit ? new AdaptiveConcurrencyLimit(inFlightMax * 100) : undefined;

@@ -1,4 +1,4 @@
-import type { ConfigFileState, GatewayRules, RateLimitRules, RouteRules } from './config/index.ts';
+import type { ConfigFileState, GatewayRules, RateLimitRules, ResolvedRouteConfig } from './config/index.ts';
 
 /** The response of GET `/_holdfast/gateway`: the active config and its source. */
 export interface GatewayState {
@@ -11,7 +11,7 @@ export interface GatewayState {
 /** A route with its effective settings, including defaults. */
 export interface EffectiveRouteSettings
   extends Pick<
-    RouteRules,
+    ResolvedRouteConfig,
     'name' | 'service' | 'auth' | 'timeoutMs' | 'attemptTimeoutMs' | 'attemptsMax' | 'priority'
   > {
   /** Null if the route has no rate limit. */

@@ -13,7 +13,7 @@ import {
   TokenIssuer,
   TokenVerifier,
 } from '../../network/identity/index.ts';
-import type { AuthRules, RouteRules } from './config/index.ts';
+import type { AuthRules, ResolvedRouteConfig } from './config/index.ts';
 import { gatewayHeaderCodes } from './forward/headers.ts';
 import { limits } from './limits.ts';
 import { RateLimitedLog } from './rate-limited-log.ts';
@@ -103,7 +103,7 @@ export function parseBearerToken(credentials: string): string {
 
 /** Whether the service gets only the signed identity, which has all the claims of the token. */
 export function shouldDropBearerToken(
-  { forwardToken }: RouteRules,
+  { forwardToken }: ResolvedRouteConfig,
   user: AuthenticatedUser | undefined,
 ): boolean {
   if (user === undefined) return false;

@@ -81,7 +81,14 @@ const golden = [
 
 describe('messages between replicas', () => {
   it('messages keep their numeric kinds', () => {
-    expect(messages.messageKinds).toEqual({ greet: 1, verdict: 2, pull: 3, records: 4, ack: 5, join: 6 });
+    expect(messages.replicaMessageKinds).toEqual({
+      greet: 1,
+      verdict: 2,
+      pull: 3,
+      records: 4,
+      ack: 5,
+      join: 6,
+    });
     expect(messages.snapshotStreamKind).toBe(1);
   });
 

@@ -5,7 +5,7 @@ import { limits } from './limits.ts';
 import { readRecordId, readVersionVector, wireVersion, writeRecordId, writeVersionVector } from './wire.ts';
 
 /** The messages that replicas exchange over a link. The numbers are part of the wire format. */
-export const messageKinds = { greet: 1, verdict: 2, pull: 3, records: 4, ack: 5, join: 6 } as const;
+export const replicaMessageKinds = { greet: 1, verdict: 2, pull: 3, records: 4, ack: 5, join: 6 } as const;
 
 /** The only kind of stream, which carries a snapshot. */
 export const snapshotStreamKind = 1;

@@ -1,6 +1,6 @@
 import type { Api } from '../../application/api/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
-import type { Environment, VirtualProcess } from '../virtual-node/index.ts';
+import type { ProcessEnvironment, VirtualProcess } from '../virtual-node/index.ts';
 import type { HttpOperationWithSchema, SimulatedCallSource } from './calls/call.ts';
 import type { SimulatedDiscovery } from './directory.ts';
 import type { DatabaseSchemaSource } from './programs/migration/schema.ts';
@@ -13,7 +13,7 @@ export interface SimulatedProgram {
   readonly service: string;
   readonly instance: string;
   readonly port: number;
-  readonly env: Environment;
+  readonly env: ProcessEnvironment;
   readonly args?: readonly string[] | undefined;
   readonly workingFolder?: string | undefined;
   /** Set for a program that does not use Holdfast, and so does not report its state. */

@@ -10,13 +10,18 @@ export { virtualEpochMs } from './limits.ts';
 export { evaluateModuleExportsInSandbox } from './modules/exports.ts';
 export { ThreadModuleLoader } from './modules/modules.ts';
 export type {
-  Address,
   PacketDeliveryDecision,
   PacketDeliveryPolicy,
   VirtualEndpoint,
   VirtualListener,
+  VirtualSocketAddress,
 } from './network.ts';
 export type { MonkeyPatchSet } from './patch.ts';
-export { currentVirtualProcess, type Environment, runInVirtualThread, VirtualProcess } from './process.ts';
+export {
+  currentVirtualProcess,
+  type ProcessEnvironment,
+  runInVirtualThread,
+  VirtualProcess,
+} from './process.ts';
 export type { VirtualTimeScheduler } from './scheduler.ts';
 export { VirtualCluster, type VirtualTimeout } from './universe.ts';

@@ -28,14 +28,15 @@ export interface VirtualListener {
   accept(endpoint: VirtualEndpoint): void;
 }
 
-export interface Address {
+export interface VirtualSocketAddress {
   readonly host: string;
   readonly port: number;
 }
 
 const isLoopback = (host: string): boolean =>
   /^(localhost|127\..*|::1?|0\.0\.0\.0|::ffff:127\..*)$/.test(host);
-const keyOf = ({ host, port }: Address): string => `${isLoopback(host) ? '' : host.toLowerCase()}:${port}`;
+const keyOf = ({ host, port }: VirtualSocketAddress): string =>
+  `${isLoopback(host) ? '' : host.toLowerCase()}:${port}`;
 
 /**
  * TCP between simulated processes. The processes share one loopback interface, as they do when `holdfast up`
@@ -49,9 +50,10 @@ export class VirtualNetwork {
    * outside the simulation.
    */
   readonly #listeners = new Map<string, VirtualListener | undefined>();
-  readonly #aliases = new Map<string, () => Address | undefined>();
+  readonly #aliases = new Map<string, () => VirtualSocketAddress | undefined>();
   /** May supply a listener for an address that is not known. */
-  intercept: (process: VirtualProcess, address: Address) => VirtualListener | undefined = () => undefined;
+  intercept: (process: VirtualProcess, address: VirtualSocketAddress) => VirtualListener | undefined = () =>
+    undefined;
   /**
    * If this callback is set, a program's connection to an address outside the simulation is refused and
    * reported to it, and the run continues.
@@ -68,16 +70,16 @@ export class VirtualNetwork {
     return this.#freePort++;
   }
 
-  reserve(address: Address): void {
+  reserve(address: VirtualSocketAddress): void {
     if (!this.knows(address)) this.#listeners.set(keyOf(address), undefined);
   }
 
-  knows(address: Address): boolean {
+  knows(address: VirtualSocketAddress): boolean {
     return this.#listeners.has(keyOf(address));
   }
 
   /** Redirects each connection to `address` to the address that `choose` returns. */
-  alias(address: Address, choose: () => Address | undefined): void {
+  alias(address: VirtualSocketAddress, choose: () => VirtualSocketAddress | undefined): void {
     this.reserve(address);
     this.#aliases.set(keyOf(address), choose);
   }
@@ -86,7 +88,7 @@ export class VirtualNetwork {
    * Resolves an address for a process. On loopback, a program's own ports take precedence over the ports of
    * other processes.
    */
-  seenFrom(process: VirtualProcess, address: Address): Address {
+  seenFrom(process: VirtualProcess, address: VirtualSocketAddress): VirtualSocketAddress {
     const own = { host: process.name, port: address.port };
     return process.options.machine !== undefined && isLoopback(address.host) && this.knows(own)
       ? own
@@ -94,7 +96,7 @@ export class VirtualNetwork {
   }
 
   /** Returns the function that stops listening, or undefined if the address is in use. */
-  listen(address: Address, listener: VirtualListener): (() => void) | undefined {
+  listen(address: VirtualSocketAddress, listener: VirtualListener): (() => void) | undefined {
     const key = keyOf(address);
     if (this.#listeners.get(key) !== undefined) return undefined;
     const close = (): void => {
@@ -109,7 +111,7 @@ export class VirtualNetwork {
   /** Calls `done` in `process`, with no endpoint if the connection is refused. */
   connect(
     process: VirtualProcess,
-    address: Address,
+    address: VirtualSocketAddress,
     interceptor: VirtualListener | undefined,
     done: (endpoint: VirtualEndpoint | undefined) => void,
   ): void {

@@ -5,7 +5,7 @@ import { Prng } from '../../foundation/std/index.ts';
 import { limits } from './limits.ts';
 import type { VirtualCluster } from './universe.ts';
 
-export type Environment = Record<string, string | undefined>;
+export type ProcessEnvironment = Record<string, string | undefined>;
 
 /** The private files and ports of a program that does not use Holdfast, as a container would give it. */
 export interface ProgramSandbox {
@@ -22,7 +22,7 @@ export interface ProcessOptions {
   /** What `process.cwd()` returns if the process has no `ProgramSandbox`. The default is the real folder. */
   readonly workingFolder?: string | undefined;
   readonly name: string;
-  readonly env: Environment;
+  readonly env: ProcessEnvironment;
   readonly args?: readonly string[] | undefined;
   /** Receives what the process writes to its standard output and error through `node:fs`. */
   onOutput?(text: string): void;
@@ -39,7 +39,7 @@ export interface ProcessOptions {
 /** The main thread of a process, or one of its workers. */
 export interface VirtualThread {
   readonly process: VirtualProcess;
-  readonly env: Environment;
+  readonly env: ProcessEnvironment;
   isAlive: boolean;
   /** Holds the listeners that a program has added with `process.on`. */
   events?: EventEmitter | undefined;
@@ -71,7 +71,7 @@ export class VirtualProcess implements VirtualThread {
   readonly universe: VirtualCluster;
   readonly options: ProcessOptions;
   readonly name: string;
-  readonly env: Environment;
+  readonly env: ProcessEnvironment;
   readonly onCrash = new Set<() => void>();
   /** Holdfast's listeners for SIGTERM. */
   readonly onTerminate = new Set<() => void>();

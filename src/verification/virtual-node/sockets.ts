@@ -2,7 +2,7 @@ import net from 'node:net';
 import tls from 'node:tls';
 import { virtualizeDns } from './dns.ts';
 import { SimulationEscapeError, throwSimulationEscape } from './escapes.ts';
-import type { Address, VirtualEndpoint } from './network.ts';
+import type { VirtualEndpoint, VirtualSocketAddress } from './network.ts';
 import type { AnyFunction, MonkeyPatchSet } from './patch.ts';
 import {
   captureAsyncContext,
@@ -109,7 +109,7 @@ function normalize(args: unknown[]): [Target, AnyFunction | undefined] {
 }
 
 /** Ends the run unless the address belongs to a simulated process or a mock. */
-export function assertSimulatedAddress(process: VirtualProcess, address: Address): void {
+export function assertSimulatedAddress(process: VirtualProcess, address: VirtualSocketAddress): void {
   const { network } = process.universe;
   if (network.knows(network.seenFrom(process, address))) return;
 
@@ -157,7 +157,7 @@ function connect(process: VirtualProcess, socket: NodeSocket, { host, port, path
   return socket;
 }
 
-function listen(process: VirtualProcess, server: NodeServer, wanted: Address): NodeServer {
+function listen(process: VirtualProcess, server: NodeServer, wanted: VirtualSocketAddress): NodeServer {
   const { network, cleanUps } = process.universe;
   const { machine } = process.options;
   const address = {
@@ -290,7 +290,7 @@ function readerOf(socket: NodeSocket): (bytes: Buffer) => boolean {
   };
 }
 
-function systemError(syscall: string, code: string, at?: Address): Error {
+function systemError(syscall: string, code: string, at?: VirtualSocketAddress): Error {
   const where = at === undefined ? '' : ` ${at.host}:${at.port}`;
   return Object.assign(
     new Error(`${syscall} ${code}${where}`),

@@ -5,7 +5,7 @@ import workerThreads, { type WorkerOptions } from 'node:worker_threads';
 import { throwSimulationEscape } from './escapes.ts';
 import { ThreadModuleLoader } from './modules/modules.ts';
 import type { MonkeyPatchSet } from './patch.ts';
-import { currentVirtualThread, type Environment, type VirtualThread } from './process.ts';
+import { currentVirtualThread, type ProcessEnvironment, type VirtualThread } from './process.ts';
 
 /**
  * Virtualizes worker threads. A worker runs its own copy of a module, in the simulated event loop of the
@@ -46,7 +46,7 @@ class VirtualWorker extends EventEmitter {
       );
     const thread: VirtualThread = {
       process,
-      env: { ...(typeof options.env === 'object' ? (options.env as Environment) : parent.env) },
+      env: { ...(typeof options.env === 'object' ? (options.env as ProcessEnvironment) : parent.env) },
       isAlive: true,
       exit: (code) => {
         if (thread.isAlive) post(parent, this, 'exit', code);

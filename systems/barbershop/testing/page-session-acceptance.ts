@@ -2,7 +2,7 @@ import type { Browser } from 'playwright-core';
 import { expect, it } from 'vitest';
 import { DemoClient } from '../demo/guest.ts';
 import { sendJsonRequest } from '../demo/request.ts';
-import { password, testCustomer } from './page-users.ts';
+import { testCustomer, testUserPassword } from './page-users.ts';
 import { BrowserUser } from './visitor.ts';
 
 /**
@@ -74,7 +74,7 @@ export function pageSessionAcceptance(running: () => { gateway: string; browser:
       await route.fulfill({ response });
       ended.resolve();
     });
-    await page.getByLabel('Current password').fill(password);
+    await page.getByLabel('Current password').fill(testUserPassword);
     await page.getByLabel('New password').fill('another secret');
     await page.keyboard.press('Enter');
     await ended.promise;

@@ -9,7 +9,7 @@ import {
   putKeyValue,
   responseCausalMetadataOf,
 } from '../testing/cluster.ts';
-import type { Environment, KvsInstanceProcess } from '../testing/instance.ts';
+import type { InstanceEnvironment, KvsInstanceProcess } from '../testing/instance.ts';
 import { ExpectedValueTrackingClient } from './testing/expected.ts';
 import { limits } from './testing/limits.ts';
 
@@ -22,7 +22,7 @@ let second: KvsInstanceProcess;
 let third: KvsInstanceProcess;
 let expected: ExpectedValueTrackingClient;
 
-async function start(environment: Environment = {}): Promise<void> {
+async function start(environment: InstanceEnvironment = {}): Promise<void> {
   cluster = await KvsTestCluster.start(3, environment);
   all = cluster.replicas;
   [first, second, third] = all as [KvsInstanceProcess, KvsInstanceProcess, KvsInstanceProcess];

@@ -23,8 +23,8 @@ import {
   encodeTestVersionVector,
   encodeText,
   encodeUint8,
-  messageKinds,
   recordKinds,
+  replicaMessageKinds,
   type TestCausalRecordHeader,
   varint,
   wireNumberMax,
@@ -68,18 +68,18 @@ describe('a peer that was not admitted', () => {
     ['greets with sequences out of range', (rogue) => rogue.greet([[newId(), wireNumberMax]])],
     [
       'sends unrequested records',
-      (rogue) => rogue.say(messageKinds.records, encodeTestReplicationBatch(1, [Buffer.alloc(9)])),
+      (rogue) => rogue.say(replicaMessageKinds.records, encodeTestReplicationBatch(1, [Buffer.alloc(9)])),
     ],
     ['says the replica was restored', (rogue) => strange(rogue, 'restored')],
     ['says the replica was removed', (rogue) => strange(rogue, 'fenced')],
     ['says the replica must rejoin', (rogue) => strange(rogue, 'rejoin')],
     [
       'acknowledges records that it never received',
-      (rogue) => rogue.say(messageKinds.ack, concatBytes(encodeId(newId()), varint(wireNumberMax))),
+      (rogue) => rogue.say(replicaMessageKinds.ack, concatBytes(encodeId(newId()), varint(wireNumberMax))),
     ],
     [
       'pulls all records',
-      (rogue) => rogue.say(messageKinds.pull, concatBytes(varint(1), encodeTestVersionVector([]))),
+      (rogue) => rogue.say(replicaMessageKinds.pull, concatBytes(varint(1), encodeTestVersionVector([]))),
     ],
     [
       'begins a snapshot',
@@ -96,7 +96,10 @@ describe('a peer that was not admitted', () => {
         // Link messages are ordered, so a response to this handshake message proves that the earlier messages
         // were handled.
         rogue.greet();
-        await until(async () => rogue.heard.has(messageKinds.verdict) || rogue.downs > 0, 'it was heard');
+        await until(
+          async () => rogue.heard.has(replicaMessageKinds.verdict) || rogue.downs > 0,
+          'it was heard',
+        );
       });
       expect((await getKeyValue(target, 'own', responseCausalMetadataOf(kept))).status).toBe(404);
       expect((await getKeyValue(target, key, responseCausalMetadataOf(kept))).body.value).toBe(1);

@@ -5,7 +5,7 @@ import { KvsTestCluster } from '../testing/cluster.ts';
 import { sendMutatedMessages } from './testing/lies.ts';
 import { newId, RoguePeer } from './testing/rogue-peer.ts';
 import { expectHealthyReplicas } from './testing/well.ts';
-import { messageKinds } from './testing/wire.ts';
+import { replicaMessageKinds } from './testing/wire.ts';
 
 let cluster: KvsTestCluster;
 
@@ -37,7 +37,10 @@ it('large greetings from 60 unknown peers are not retained in memory', async () 
   for (let count = 0; count < 60; count++) {
     const rogue = await RoguePeer.connect({ target: cluster.at(0).address });
     rogue.greet(Array.from({ length: 60_000 }, () => [newId(), 1] as const));
-    await until(async () => rogue.heard.has(messageKinds.verdict) || rogue.downs > 0, 'it was heard');
+    await until(
+      async () => rogue.heard.has(replicaMessageKinds.verdict) || rogue.downs > 0,
+      'it was heard',
+    );
     await rogue.close();
   }
   await expectHealthyReplicas(cluster);

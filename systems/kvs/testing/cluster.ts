@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { freePort, type ServiceResponse, until } from 'holdfast/service/testing';
-import { type Environment, KvsInstanceProcess } from './instance.ts';
+import { type InstanceEnvironment, KvsInstanceProcess } from './instance.ts';
 
 /** The causal metadata that a client copies from each response into its next request. */
 export type CausalMetadata = unknown;
@@ -11,11 +11,11 @@ export type CausalMetadata = unknown;
 export class KvsTestCluster {
   readonly replicas: readonly KvsInstanceProcess[];
   readonly #folder: string;
-  readonly #environment: Environment;
+  readonly #environment: InstanceEnvironment;
   readonly #joiners: KvsInstanceProcess[] = [];
 
   /** Resolves when every replica is connected to every other. */
-  static async start(size = 3, environment: Environment = {}): Promise<KvsTestCluster> {
+  static async start(size = 3, environment: InstanceEnvironment = {}): Promise<KvsTestCluster> {
     const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-kvs-'));
     const ports: number[] = [];
     while (ports.length < size) ports.push(await freePort());
@@ -30,7 +30,7 @@ export class KvsTestCluster {
     return cluster;
   }
 
-  private constructor(folder: string, ports: readonly number[], environment: Environment) {
+  private constructor(folder: string, ports: readonly number[], environment: InstanceEnvironment) {
     this.#folder = folder;
     this.#environment = environment;
     const view = ports.map((port) => `127.0.0.1:${port}`).join(',');

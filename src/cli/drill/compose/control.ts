@@ -3,7 +3,7 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { ControlActionRequest, ProcessAction } from '../../../operations/control/index.ts';
 import type { DockerCompose } from '../../compose/docker.ts';
 import { limits } from '../limits.ts';
-import type { DrillControl, DrilledProcess } from '../target.ts';
+import type { DrilledProcess, FaultInjectionBackend } from '../target.ts';
 
 /** `docker compose start` would also run the one-shot containers that a service depends on. */
 const restart = ['restart', '--no-deps'];
@@ -23,7 +23,7 @@ const commands: Partial<Record<ProcessAction, readonly string[]>> = {
 export function createComposeDrillControl(
   compose: DockerCompose,
   rows: readonly DrilledProcess[],
-): DrillControl {
+): FaultInjectionBackend {
   /** The instances that were acted on since all were last healthy. */
   const touched = new Set<string>();
   // Actions are chained, so that recovery cannot run before an action that is still in flight when the drill

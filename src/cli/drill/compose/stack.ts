@@ -3,13 +3,13 @@ import { planDeployment } from '../../../operations/deploy/index.ts';
 import type { Topology } from '../../../operations/topology/index.ts';
 import type { DockerCompose } from '../../compose/docker.ts';
 import type { PlannedDrill } from '../plan.ts';
-import type { DrillControl, DrilledProcess } from '../target.ts';
+import type { DrilledProcess, FaultInjectionBackend } from '../target.ts';
 import { createComposeDrillControl, findUnhealthyServices } from './control.ts';
 import { RemoteDrillClients } from './remote-clients.ts';
 
 /** A Compose stack that is ready for drills. */
 export interface ComposeDrillStack {
-  readonly client: DrillControl;
+  readonly client: FaultInjectionBackend;
   readonly rows: readonly DrilledProcess[];
   /** The drills that it can run, with their clients in a container. */
   readonly planned: readonly PlannedDrill[];

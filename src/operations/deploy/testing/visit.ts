@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { expect } from 'vitest';
 import { WebSocket } from 'ws';
 
-export const longWaitOptions = { timeout: 60_000, interval: 500 };
+export const longPollOptions = { timeout: 60_000, interval: 500 };
 
 // biome-ignore lint/suspicious/noExplicitAny: tests compare whole bodies
 type Body = any;
@@ -71,7 +71,7 @@ export class ExampleSystemsClient {
     await this.#untilServing();
     const ben = await this.signIn('ben');
     const get = (path: string) => this.must('GET', path, undefined, ben);
-    await expect.poll(() => get('/chat/chats/list/my'), longWaitOptions).toHaveLength(1);
+    await expect.poll(() => get('/chat/chats/list/my'), longPollOptions).toHaveLength(1);
     const [chat] = await get('/chat/chats/list/my');
     expect(await get(`/chat/chats/messages?id=${chat.id}`)).toContainEqual(
       expect.objectContaining({ text: 'A trim, please' }),
@@ -81,10 +81,10 @@ export class ExampleSystemsClient {
       400, 401, 404,
     ]);
     await expect
-      .poll(() => get('/kvs-service/kvs/greeting'), longWaitOptions)
+      .poll(() => get('/kvs-service/kvs/greeting'), longPollOptions)
       .toMatchObject({ value: 'hello' });
     await expect
-      .poll(async () => JSON.stringify(await get('/toystore/orders/0')), longWaitOptions)
+      .poll(async () => JSON.stringify(await get('/toystore/orders/0')), longPollOptions)
       .toContain('Tux');
   }
 
@@ -97,15 +97,15 @@ export class ExampleSystemsClient {
     });
     await Promise.all(sockets.map((socket) => once(socket, 'open')));
     sockets[0]?.send(JSON.stringify({ type: 'chat_message', message: 'A trim, please' }));
-    await expect.poll(() => heard, longWaitOptions).toContain('A trim, please');
+    await expect.poll(() => heard, longPollOptions).toContain('A trim, please');
     for (const socket of sockets) socket.close();
   }
 
   async #untilServing(): Promise<void> {
     for (const service of ['authen', 'chat', 'kvs-service', 'toystore', 'echo-a', 'echo-b']) {
-      await expect.poll(() => this.must('GET', `/${service}/health`), longWaitOptions).toBeDefined();
+      await expect.poll(() => this.must('GET', `/${service}/health`), longPollOptions).toBeDefined();
     }
-    await expect.poll(() => this.must('GET', '/booking/utilities/status'), longWaitOptions).toBeDefined();
+    await expect.poll(() => this.must('GET', '/booking/utilities/status'), longPollOptions).toBeDefined();
   }
 
   async signIn(username: string): Promise<User> {

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { type Distribution, HistogramAccumulator, subtractDistribution } from './distribution.ts';
+import { type BucketedHistogram, HistogramAccumulator, subtractDistribution } from './distribution.ts';
 
 const { NEGATIVE_INFINITY: none, POSITIVE_INFINITY: endless } = Number;
 
-function of(...buckets: readonly (readonly [number, number, number])[]): Distribution {
+function of(...buckets: readonly (readonly [number, number, number])[]): BucketedHistogram {
   const count = buckets.reduce((sum, [, , inside]) => sum + inside, 0);
   return {
     count,
@@ -12,7 +12,7 @@ function of(...buckets: readonly (readonly [number, number, number])[]): Distrib
   };
 }
 
-function quantiles(some: Distribution, ...shares: number[]): (number | undefined)[] {
+function quantiles(some: BucketedHistogram, ...shares: number[]): (number | undefined)[] {
   const mixture = new HistogramAccumulator();
   mixture.add(some, 0.5);
   mixture.add(some, 0.5);

@@ -6,7 +6,7 @@ export interface HistogramBucket {
 }
 
 /** A histogram. Its buckets are sorted and do not overlap. */
-export interface Distribution {
+export interface BucketedHistogram {
   readonly count: number;
   readonly sum: number;
   readonly buckets: readonly HistogramBucket[];
@@ -17,7 +17,10 @@ export interface Distribution {
  * buckets of an exponential histogram may have widened, so a narrow bucket is subtracted from the one that
  * contains its midpoint.
  */
-export function subtractDistribution(later: Distribution, earlier: Distribution): Distribution | undefined {
+export function subtractDistribution(
+  later: BucketedHistogram,
+  earlier: BucketedHistogram,
+): BucketedHistogram | undefined {
   if (later.count < earlier.count) return undefined;
   let at = 0;
   const buckets = later.buckets.map(({ lower, upper, count }): HistogramBucket => {
@@ -46,7 +49,7 @@ export class HistogramAccumulator {
   /** The buckets, keyed by upper bound. */
   readonly #buckets = new Map<number, { lower: number; count: number }>();
 
-  add({ count, sum, buckets }: Distribution, share: number): void {
+  add({ count, sum, buckets }: BucketedHistogram, share: number): void {
     this.count += count * share;
     this.sum += sum * share;
     for (const { lower, upper, count: inside } of buckets) {

@@ -15,7 +15,7 @@ import {
   msToNanoseconds,
   otlpAttributes,
 } from '../testing/messages.ts';
-import { logQuery, TelemetryStoreUnderTest } from '../testing/store.ts';
+import { createTestLogQuery, TelemetryStoreUnderTest } from '../testing/store.ts';
 import { decodeOtlpRequest, type OtlpSignal } from './decode.ts';
 
 const nowMs = Date.UTC(2026, 1, 3, 12);
@@ -90,8 +90,8 @@ it('can query everything that was stored from corrupted requests', () => {
   const { archive } = store;
   const who = { services: [], instances: [], fields: [] };
   const range = { fromMs: nowMs - 86_400_000, toMs: nowMs + 3_600_000 };
-  const { records } = findLogs(archive, logQuery({ limit: 1_000 }));
-  expect(countLogs(archive, logQuery(range)).total).toBeGreaterThanOrEqual(records.length);
+  const { records } = findLogs(archive, createTestLogQuery({ limit: 1_000 }));
+  expect(countLogs(archive, createTestLogQuery(range)).total).toBeGreaterThanOrEqual(records.length);
   const ofTraces = {
     ...{ ...who, ...range, name: '', durationMinMs: 0, durationMaxMs: 1e12 },
     ...{ onlyErrors: false, onlyServed: false, onlyFailed: false },

@@ -1,4 +1,4 @@
-import { type Distribution, HistogramAccumulator } from '../core/distribution.ts';
+import { type BucketedHistogram, HistogramAccumulator } from '../core/distribution.ts';
 import type { CounterIncrease, CumulativeMetricPoint } from '../core/growth.ts';
 import type { ChartTimeSteps } from '../core/steps.ts';
 import { limits } from '../limits.ts';
@@ -35,7 +35,7 @@ export class MetricSeriesGroup {
 
   /** Adds the increases of a cumulative series. */
   addGrowth(
-    growth: Iterable<CounterIncrease<Distribution>>,
+    growth: Iterable<CounterIncrease<BucketedHistogram>>,
     readings: readonly CumulativeMetricPoint<unknown>[],
   ): void {
     this.#note(readings);
@@ -50,7 +50,7 @@ export class MetricSeriesGroup {
   }
 
   /** Adds a gauge series. Each point holds until the next one is due, plus half a period. */
-  addValues(readings: readonly CumulativeMetricPoint<Distribution>[]): void {
+  addValues(readings: readonly CumulativeMetricPoint<BucketedHistogram>[]): void {
     const { startMs, stepMs, count } = this.#steps;
     const gapMs = this.#note(readings);
     let at = 0;

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { afterEach, beforeEach, expect, it } from 'vitest';
 import { logLevels } from '../records.ts';
 import { encodeOtlpLogsRequest, type TestLogLine, testResourceAttributes } from '../testing/messages.ts';
-import { logQuery, TelemetryStoreUnderTest } from '../testing/store.ts';
+import { createTestLogQuery, TelemetryStoreUnderTest } from '../testing/store.ts';
 import { countLogs } from './log-counts.ts';
 import { logPredicateOf } from './log-filter.ts';
 import { findLogs, type LogQuery } from './logs.ts';
@@ -18,7 +18,7 @@ beforeEach(() => {
 afterEach(() => store.remove());
 
 function found(query: Partial<LogQuery>): string[] {
-  return findLogs(store.archive, logQuery(query)).records.map(({ body }) => body);
+  return findLogs(store.archive, createTestLogQuery(query)).records.map(({ body }) => body);
 }
 
 it('filters log records by each criterion, latest first', () => {
@@ -44,7 +44,7 @@ it('filters log records by each criterion, latest first', () => {
   expect(found({ fields: [['http.route', '/order']] })).toEqual([]);
   expect(found({ fields: [['code', '503']] })).toEqual(['order refused']);
   expect(found({ fromMs: nowMs, toMs: nowMs + 1 })).toEqual(['order refused']);
-  expect(findLogs(store.archive, logQuery({ trace: traceId })).records).toEqual([
+  expect(findLogs(store.archive, createTestLogQuery({ trace: traceId })).records).toEqual([
     {
       timeMs: nowMs,
       level: 'error',
@@ -67,7 +67,7 @@ it('counts logs by time, level and source, without filtering a facet by itself',
   store.take('logs', encodeOtlpLogsRequest([line(nowMs, 17)], till), nowMs);
   const range = { fromMs: nowMs, toMs: nowMs + 20_000 };
   for (const text of ['', 'word']) {
-    expect(countLogs(store.archive, logQuery({ ...range, text, levels: ['error'] }))).toEqual({
+    expect(countLogs(store.archive, createTestLogQuery({ ...range, text, levels: ['error'] }))).toEqual({
       total: 2,
       stepMs: 10_000,
       timesMs: [nowMs, nowMs + 10_000],
@@ -108,7 +108,7 @@ it('pages through each matching record once, in order, and agrees with the count
       fc.constantFrom('', 'a', '-b a'),
       fc.integer({ min: 1, max: 7 }),
       (batches, chosen, services, text, limit) => {
-        const filter = logQuery({ levels: chosen, services, text, limit });
+        const filter = createTestLogQuery({ levels: chosen, services, text, limit });
         const fits = logPredicateOf(filter);
         const expected: string[] = [];
         const own = new TelemetryStoreUnderTest();

@@ -1,5 +1,5 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { type Distribution, subtractDistribution } from '../core/distribution.ts';
+import { type BucketedHistogram, subtractDistribution } from '../core/distribution.ts';
 import { type CounterIncrease, type CumulativeMetricPoint, counterIncreasesOf } from '../core/growth.ts';
 import { ChartTimeSteps } from '../core/steps.ts';
 import { limits } from '../limits.ts';
@@ -28,7 +28,7 @@ type SeriesRow = Pick<MetricSeries, 'kind' | 'unit' | 'fields'> &
 
 interface Line extends Pick<MetricSeries, 'kind' | 'unit' | 'isDelta'> {
   readonly values: readonly string[];
-  readonly readings: CumulativeMetricPoint<Distribution>[];
+  readonly readings: CumulativeMetricPoint<BucketedHistogram>[];
 }
 
 /** A metric over time: one line for each group of its series. */
@@ -90,7 +90,7 @@ export function findMetricSeries(
 function growthIn(
   { isDelta, readings }: Line,
   steps: ChartTimeSteps,
-): Iterable<CounterIncrease<Distribution>> {
+): Iterable<CounterIncrease<BucketedHistogram>> {
   if (!isDelta)
     return counterIncreasesOf(readings, steps.startMs - limits.pointGapMs, subtractDistribution);
   return readings.map(({ startMs, timeMs, value }) => ({ fromMs: startMs || timeMs, toMs: timeMs, value }));
@@ -147,7 +147,7 @@ function readingsOf(
   series: number,
   isDelta: boolean,
   { startMs, endMs, stepMs }: ChartTimeSteps,
-): CumulativeMetricPoint<Distribution>[] {
+): CumulativeMetricPoint<BucketedHistogram>[] {
   const gapMs = limits.pointGapMs;
   const range = [series, series, startMs - gapMs, startMs, startMs, series, endMs, endMs + gapMs, endMs];
   // Downsample only if a time bucket divides exactly into quarters, so that the point before the range is
@@ -175,7 +175,7 @@ const within = `WHERE series = ?
   AND time >= ifnull((SELECT max(time) FROM points WHERE series = ? AND time >= ? AND time < ?), ?)
   AND time <= ifnull((SELECT min(time) FROM points WHERE series = ? AND time >= ? AND time < ?), ?)`;
 
-function bucketsOf(json: string): Distribution['buckets'] {
+function bucketsOf(json: string): BucketedHistogram['buckets'] {
   return (JSON.parse(json) as StoredHistogramBucket<number | null>[]).map(([lower, upper, count]) => ({
     lower: lower ?? Number.NEGATIVE_INFINITY,
     upper: upper ?? Number.POSITIVE_INFINITY,

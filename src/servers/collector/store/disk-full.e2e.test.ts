@@ -4,7 +4,7 @@ import { mayMount, SmallDisk } from '../../../application/service/testing/index.
 import { countLogs } from '../query/log-counts.ts';
 import { findLogs } from '../query/logs.ts';
 import { encodeOtlpLogsRequest } from '../testing/messages.ts';
-import { logQuery, TelemetryStoreUnderTest } from '../testing/store.ts';
+import { createTestLogQuery, TelemetryStoreUnderTest } from '../testing/store.ts';
 
 const startMs = Date.UTC(2026, 1, 3, 12);
 const hourMs = 3_600_000;
@@ -19,7 +19,7 @@ it.runIf(mayMount)('drops the oldest slices on a full disk, and fails if that is
     store.take('logs', encodeOtlpLogsRequest(lines), timeMs);
   };
   const latest = (): string | undefined =>
-    findLogs(store.archive, logQuery({ limit: 1 })).records[0]?.body.split(' ')[0];
+    findLogs(store.archive, createTestLogQuery({ limit: 1 })).records[0]?.body.split(' ')[0];
   try {
     for (let hour = 0; hour < 12; hour++) take(hour);
     expect(latest()).toBe('11');
@@ -51,10 +51,10 @@ it.runIf(mayMount)('drops the oldest data when a single hour exceeds the disk', 
     }
     const why = store.events.map((event) => event.type === 'dropped' && event.why);
     expect(new Set(why)).toEqual(new Set(['full-disk']));
-    expect(findLogs(store.archive, logQuery({ limit: 1 })).records[0]?.body).toMatch(/^39 /);
+    expect(findLogs(store.archive, createTestLogQuery({ limit: 1 })).records[0]?.body).toMatch(/^39 /);
     // At least half of the disk is in use.
     expect(
-      countLogs(store.archive, logQuery({ fromMs: startMs, toMs: startMs + hourMs })).total,
+      countLogs(store.archive, createTestLogQuery({ fromMs: startMs, toMs: startMs + hourMs })).total,
     ).toBeGreaterThan(5_000);
   } finally {
     store.remove();

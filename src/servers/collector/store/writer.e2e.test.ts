@@ -9,7 +9,7 @@ import { findLogs } from '../query/logs.ts';
 import type { TelemetryBatch } from '../records.ts';
 import { TelemetryRejectionCounts } from '../refusals.ts';
 import { encodeOtlpLogsRequest, encodeOtlpMetricsRequest, msToNanoseconds } from '../testing/messages.ts';
-import { logQuery, TelemetryStoreUnderTest } from '../testing/store.ts';
+import { createTestLogQuery, TelemetryStoreUnderTest } from '../testing/store.ts';
 import { listTelemetryFileStartTimes, telemetryFilePathOf, telemetryFileSizeBytes } from './folder.ts';
 
 const nowMs = Date.UTC(2026, 1, 3, 12);
@@ -26,7 +26,7 @@ function begin(
 afterEach(() => store.remove());
 
 function bodies(limit = 100): string[] {
-  return findLogs(store.archive, logQuery({ limit })).records.map(({ body }) => body);
+  return findLogs(store.archive, createTestLogQuery({ limit })).records.map(({ body }) => body);
 }
 
 it('writes one file per hour, and drops files beyond the retention period', () => {
@@ -113,7 +113,9 @@ it('keeps the order of more records than one millisecond has ids for', () => {
   store.take('logs', encodeOtlpLogsRequest(lines), nowMs);
   store.take('logs', encodeOtlpLogsRequest([{ timeMs: nowMs, body: 'the last' }]), nowMs);
   expect(bodies(1_000).slice(0, 3)).toEqual(['the last', 'number 2499', 'number 2498']);
-  expect(countLogs(store.archive, logQuery({ fromMs: nowMs, toMs: nowMs + 1 })).total).toBe(2_501);
+  expect(countLogs(store.archive, createTestLogQuery({ fromMs: nowMs, toMs: nowMs + 1 })).total).toBe(
+    2_501,
+  );
 });
 
 it('rejects an oversized metric name or resource, and truncates a service name', () => {
@@ -127,7 +129,7 @@ it('rejects an oversized metric name or resource, and truncates a service name',
   const line = { timeMs: nowMs, body: 'a line' };
   expect(store.take('logs', encodeOtlpLogsRequest([line], { 'host.name': long }), nowMs)).toBe(refusal);
   expect(store.take('logs', encodeOtlpLogsRequest([line], { 'service.name': long }), nowMs)).toBe('');
-  const [found] = findLogs(store.archive, logQuery()).records;
+  const [found] = findLogs(store.archive, createTestLogQuery()).records;
   expect(found?.service).toHaveLength(limits.nameCharsMax);
 });
 

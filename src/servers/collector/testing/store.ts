@@ -57,7 +57,7 @@ export class TelemetryStoreUnderTest {
 }
 
 /** Builds a query that matches all logs, with these overrides. */
-export function logQuery(query: Partial<LogQuery> = {}): LogQuery {
+export function createTestLogQuery(query: Partial<LogQuery> = {}): LogQuery {
   return {
     text: '',
     trace: '',

@@ -1,5 +1,5 @@
 import {
-  type Distribution,
+  type BucketedHistogram,
   type HistogramBucket,
   subtractDistribution,
 } from '../../collector/core/distribution.ts';
@@ -7,7 +7,7 @@ import { type PrometheusSample, parsePrometheusSamples } from './samples.ts';
 
 /** Request counts and their latency distribution, in seconds. */
 export interface RequestStats {
-  readonly durations: Distribution;
+  readonly durations: BucketedHistogram;
   readonly errors: number;
 }
 
@@ -143,7 +143,7 @@ export function diffMetricsSnapshots(
   };
 }
 
-function distributionOf(cumulative: ReadonlyMap<number, number>): Distribution {
+function distributionOf(cumulative: ReadonlyMap<number, number>): BucketedHistogram {
   let lower = 0;
   let below = 0;
   const buckets = [...cumulative]

@@ -4,12 +4,12 @@ import type { ProcessStatusRow } from '../../../operations/control/index.ts';
 import { HistogramAccumulator } from '../../collector/core/distribution.ts';
 import { limits } from '../limits.ts';
 import type {
-  CallerHealthWarning,
   ConsoleTables,
   InstanceRow,
   ServiceCallTrafficRow,
   ServiceMetricsRow,
   TrafficStats,
+  UpstreamInstanceWarning,
 } from '../wire.ts';
 import type { InstanceMetricsDelta, MetricsSnapshot } from './metrics-snapshot.ts';
 import { isPlatformServer, serviceNamesOf } from './services.ts';
@@ -118,7 +118,7 @@ function instanceRow(
   };
 }
 
-function concernIn({ caller, atMs, endpoint }: CallerView): CallerHealthWarning | undefined {
+function concernIn({ caller, atMs, endpoint }: CallerView): UpstreamInstanceWarning | undefined {
   const { use, breaker, why, nextProbeInMs } = endpoint;
   if (use === 'preferred' || use === 'reserve') return undefined;
   // The time is rounded to half a second, so that the row does not change at every poll.

@@ -8,7 +8,7 @@ import { type ConsoleConnectionStatus, consoleConnectionStatus, drillEvents } fr
 import { instanceHealthOf } from './parts/health.tsx';
 import { Link } from './parts/link.tsx';
 import { usePath } from './place.ts';
-import { Timeline } from './timeline.tsx';
+import { TrafficTimeline } from './timeline.tsx';
 
 interface FrameProps {
   readonly screens: readonly { readonly path: string; readonly name: string }[];
@@ -41,9 +41,9 @@ export function PageLayout({ screens, children }: FrameProps) {
         </nav>
         <HealthSummary />
       </header>
-      <Timeline>
+      <TrafficTimeline>
         <Outcome />
-      </Timeline>
+      </TrafficTimeline>
       {trouble !== undefined && (
         <p className="trouble" role="alert">
           {trouble}

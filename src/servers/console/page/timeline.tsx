@@ -21,7 +21,7 @@ const stepMs = 1_000;
  * The timeline on every screen: 15 minutes of requests, errors and events. Dragging it selects the time that
  * the whole page shows.
  */
-export function Timeline({ children }: { readonly children: ReactNode }) {
+export function TrafficTimeline({ children }: { readonly children: ReactNode }) {
   const live = useObservable(liveSnapshot);
   const atMs = useObservable(displayedTimeMs);
   const [box, { width }] = useElementSize<HTMLDivElement>();

@@ -1,11 +1,11 @@
 import { didYouMean } from '../../../operations/topology/index.ts';
 import { RouteTable } from '../core/route-table.ts';
-import type { GatewayRules, RouteRules, StaticPageRules } from './rules.ts';
+import type { GatewayRules, ResolvedRouteConfig, StaticPageRules } from './rules.ts';
 
 /** Explains the routing of a request, by querying the real route table for each route. */
 export interface RouteExplanation {
   /** The matching route, or undefined if there is none. */
-  readonly route: RouteRules | undefined;
+  readonly route: ResolvedRouteConfig | undefined;
   /** Human-readable lines: the target, the reason, the skipped routes and the settings that apply. */
   readonly lines: readonly string[];
 }
@@ -61,7 +61,7 @@ export function explainRoute(rules: GatewayRules, method: string, url: string): 
   }
 }
 
-const goalOf = (route: RouteRules | StaticPageRules): string =>
+const goalOf = (route: ResolvedRouteConfig | StaticPageRules): string =>
   'files' in route ? `the files in ${route.files}` : route.service;
 
 function targetOf(url: string): string {
@@ -81,7 +81,7 @@ function guess({ routes, pages }: GatewayRules, path: string): string {
 }
 
 /** Returns one line for each setting that applies to the request. Unset settings are omitted. */
-function termsOf(route: RouteRules, { services, upstreams }: GatewayRules): string[] {
+function termsOf(route: ResolvedRouteConfig, { services, upstreams }: GatewayRules): string[] {
   const { timeoutMs, attemptTimeoutMs, attemptsMax, rateLimit, hashBy, cors } = route;
   const attempts = attemptsMax === 1 ? 'one attempt' : `at most ${attemptsMax} attempts`;
   const terms = [`${timeoutMs} ms in all, ${attempts} of ${attemptTimeoutMs} ms`];

@@ -7,9 +7,9 @@ export {
   type GatewayRules,
   gatewayCoordinatorServiceName,
   type RateLimitRules,
-  type RouteRules,
+  type ResolvedRouteConfig,
+  type ResolvedUpstreamConfig,
   resolveGatewayRules,
-  type ServiceRules,
   type StaticPageRules,
 } from './rules.ts';
 export {

@@ -22,10 +22,10 @@ export const gatewayCoordinatorServiceName = 'gateway-coordinator';
 
 /** A resolved config: every route and service with all its effective settings. */
 export interface GatewayRules {
-  readonly routes: readonly RouteRules[];
+  readonly routes: readonly ResolvedRouteConfig[];
   readonly pages: readonly StaticPageRules[];
   /** Every service that a route leads to, by its name. */
-  readonly services: ReadonlyMap<string, ServiceRules>;
+  readonly services: ReadonlyMap<string, ResolvedUpstreamConfig>;
   /** The call policy of each service: the `upstreams` of the gateway's service definition. */
   readonly upstreams: Readonly<Record<string, UpstreamPolicy>>;
   /** The base addresses of services that are not looked up in the registry. */
@@ -46,7 +46,7 @@ export interface AuthRules {
   readonly authorizedParties?: readonly string[] | undefined;
 }
 
-export interface RouteRules extends RoutePattern {
+export interface ResolvedRouteConfig extends RoutePattern {
   /** The name in logs, metrics and output, such as `GET,POST /chat/*`. */
   readonly name: string;
   /** The route's name without its HTTP methods. Requests are counted under this name. */
@@ -110,7 +110,7 @@ export interface RateLimitRules {
   readonly by: NonNullable<RateLimit['by']>;
 }
 
-export interface ServiceRules {
+export interface ResolvedUpstreamConfig {
   /** The service's name in errors and log lines. */
   readonly label: string;
   /** Undefined disables load alerts. */
@@ -126,7 +126,7 @@ export interface ServiceRules {
 export function resolveGatewayRules(written: GatewayConfig, given: GatewayDefaults): GatewayRules {
   const config = { ...written, routes: [...written.routes.map(withService), ...controlRoutes(written)] };
   const names = new Set(config.routes.map(({ service }) => service));
-  const services = new Map<string, ServiceRules>();
+  const services = new Map<string, ResolvedUpstreamConfig>();
   const upstreams: Record<string, UpstreamPolicy> = {};
   const addresses: Record<string, string> = {};
   for (const name of names) {
@@ -200,7 +200,7 @@ function controlRoutes({ routes, auth }: GatewayConfig): ServedRoute[] {
  * Adds the route's `admission` key. Two routes have the same key if they accept the same requests and forward
  * them to the same service.
  */
-function withAdmission(route: RouteRules): RouteRules {
+function withAdmission(route: ResolvedRouteConfig): ResolvedRouteConfig {
   const { service, transaction, prefix, keepPrefix, hashBy, forwardToken } = route;
   const { auth, rateLimit, bodyBytesMax, priority, cors } = route;
   const target = [service, transaction, prefix, keepPrefix, hashBy, forwardToken];
@@ -212,7 +212,7 @@ function routeRules(
   config: Omit<GatewayConfig, 'routes'>,
   given: GatewayDefaults,
   isBesideCritical: boolean,
-): RouteRules {
+): ResolvedRouteConfig {
   const { prefix, path, keepPrefix, methods, service, transaction, idempotent, hashBy } = route;
   const general = config.defaults ?? {};
   const name = routeName(route);
@@ -290,7 +290,7 @@ function timesOf(
   general: RouteTerms,
   given: GatewayDefaults,
 ): Pick<
-  RouteRules,
+  ResolvedRouteConfig,
   'timeoutMs' | 'attemptTimeoutMs' | 'isAttemptTimeoutSoft' | 'ownTimeoutMs' | 'attemptsMax'
 > {
   const ownMs = route.attemptTimeoutMs ?? given.attemptTimeoutMs ?? policy.attemptTimeoutMs;

@@ -6,7 +6,7 @@ import type { ServerCall } from '../../../network/grpc/index.ts';
 import { identityHeader } from '../../../network/identity/index.ts';
 import { type ActiveGatewayConfig, isServiceRouteMatch } from '../active-config.ts';
 import { admitGatewayRequest } from '../admission.ts';
-import type { RouteRules } from '../config/index.ts';
+import type { ResolvedRouteConfig } from '../config/index.ts';
 import { loadBalancerHashKeyOf } from '../core/client.ts';
 import { droppedRequestHeaders, requestHeadersDroppedWithToken } from '../forward/headers.ts';
 import { clientAddressFromProxyHeaders } from '../forwarded.ts';
@@ -46,7 +46,7 @@ export async function forwardGrpc(
 /** Returns undefined if the route needs no authentication. Throws `unauthenticated`. */
 async function userOf(
   { headers }: ServerCall,
-  { auth, service }: RouteRules,
+  { auth, service }: ResolvedRouteConfig,
   { users, options }: ActiveGatewayConfig,
 ): Promise<AuthenticatedUser | undefined> {
   if (auth === 'none' || options.isLab) return undefined;
@@ -62,7 +62,7 @@ async function userOf(
 
 function passOn(
   client: ServerCall,
-  route: RouteRules,
+  route: ResolvedRouteConfig,
   user: AuthenticatedUser | undefined,
   activeConfig: ActiveGatewayConfig,
   connections: GrpcConnections,

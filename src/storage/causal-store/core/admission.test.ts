@@ -4,7 +4,7 @@ import {
   encodeHandshakeMessage,
   encodeHandshakeVerdict,
   encodeReplicaJoinRequest,
-  messageKinds,
+  replicaMessageKinds,
 } from '../messages.ts';
 import { ManuallySteppedReplicaNetwork } from '../testing/core-network.ts';
 import { testNodeIdFromHexDigit } from '../testing/records.ts';
@@ -27,8 +27,8 @@ function joining(): ManuallySteppedReplicaNetwork {
     forgotten: undefined,
   } as const;
   const payload = encodeHandshakeVerdict(verdict);
-  network.do(here, { type: 'message', from: there, kind: messageKinds.verdict, payload });
-  expect(network.messages.map(({ kind }) => kind)).toContain(messageKinds.join);
+  network.do(here, { type: 'message', from: there, kind: replicaMessageKinds.verdict, payload });
+  expect(network.messages.map(({ kind }) => kind)).toContain(replicaMessageKinds.join);
   return network;
 }
 
@@ -79,9 +79,11 @@ it('a joining replica tries the next peer when its join request times out', () =
   const verdict = { ...restored, listed: true, presenceBy: undefined, bindingBy: undefined };
   const payload = encodeHandshakeVerdict(verdict);
   for (const from of others)
-    network.do(here, { type: 'message', from, kind: messageKinds.verdict, payload });
+    network.do(here, { type: 'message', from, kind: replicaMessageKinds.verdict, payload });
   for (let times = 0; times < 3; times++) network.wait(limits.joinMs + 1);
-  const asked = network.messages.filter(({ from, kind }) => from === here && kind === messageKinds.join);
+  const asked = network.messages.filter(
+    ({ from, kind }) => from === here && kind === replicaMessageKinds.join,
+  );
   expect(asked.map(({ to }) => to)).toEqual([...others, 'b:1']);
 });
 
@@ -96,7 +98,7 @@ it('a replica admits no joiner while a connected peer reports it as removed', ()
     bindingBy: undefined,
   } as const;
   const payload = encodeHandshakeVerdict({ ...fenced, forgotten: undefined });
-  network.do(here, { type: 'message', from: there, kind: messageKinds.verdict, payload });
+  network.do(here, { type: 'message', from: there, kind: replicaMessageKinds.verdict, payload });
   expect(joinedBy(network, 'c:1')).toBe(false);
   network.do(here, { type: 'peer-down', address: there });
   expect(joinedBy(network, 'c:1')).toBe(true);
@@ -115,10 +117,10 @@ it('a replica that was never admitted does not admit a member that does not know
     bindingBy: undefined,
   } as const;
   const said = encodeHandshakeVerdict({ ...verdict, forgotten: undefined });
-  network.do(here, { type: 'message', from: there, kind: messageKinds.verdict, payload: said });
+  network.do(here, { type: 'message', from: there, kind: replicaMessageKinds.verdict, payload: said });
   const before = ledger.ownSequence;
   const payload = encodeReplicaJoinRequest({ epoch: 1, node: testNodeIdFromHexDigit('c') });
-  network.do(here, { type: 'message', from: there, kind: messageKinds.join, payload });
+  network.do(here, { type: 'message', from: there, kind: replicaMessageKinds.join, payload });
   expect(ledger.ownSequence).toBe(before);
 });
 
@@ -137,7 +139,7 @@ function joinedBy(network: ManuallySteppedReplicaNetwork, stranger: string): boo
   const before = ledger.ownSequence;
   const node = testNodeIdFromHexDigit(stranger.slice(0, 1));
   const greeting = { group: 0, address: stranger, node, start: 1, origin: node, applied: new Map() };
-  const { greet, join } = messageKinds;
+  const { greet, join } = replicaMessageKinds;
   network.do(here, { type: 'peer-up', address: stranger });
   network.do(here, {
     type: 'message',
@@ -193,7 +195,7 @@ it('a join in progress does not undo a concurrent removal by an operator', () =>
   // The operator's removal is not yet durable when the join request arrives.
   network.do(here, { ...removes, change: { id: 3, address: there, present: false } });
   const payload = encodeReplicaJoinRequest({ epoch: 1, node: testNodeIdFromHexDigit('c') });
-  network.do(here, { type: 'message', from: there, kind: messageKinds.join, payload });
+  network.do(here, { type: 'message', from: there, kind: replicaMessageKinds.join, payload });
   network.sync(here);
   expect(network.replica(here).view(network.nowMs)).toEqual([here]);
   const origin = peer()?.lastOrigin as string;
@@ -205,6 +207,6 @@ it('a join in progress does not undo a concurrent removal by an operator', () =>
     origin,
     applied: new Map(),
   });
-  network.do(here, { type: 'message', from: there, kind: messageKinds.greet, payload: greeting });
+  network.do(here, { type: 'message', from: there, kind: replicaMessageKinds.greet, payload: greeting });
   expect(peer()?.judgement).toBe('fenced');
 });

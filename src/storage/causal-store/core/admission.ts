@@ -3,8 +3,8 @@ import { limits } from '../limits.ts';
 import {
   encodeReplicaJoinRequest,
   type HandshakeVerdictMessage,
-  messageKinds,
   type ReplicaJoinRequest,
+  replicaMessageKinds,
 } from '../messages.ts';
 import type { IncomingSnapshot, ReplicaEffect } from './events.ts';
 import type { PeerReplication } from './exchange.ts';
@@ -100,7 +100,7 @@ export class ReplicaRejoiner {
       emit({
         type: 'send',
         to: from,
-        kind: messageKinds.join,
+        kind: replicaMessageKinds.join,
         payload: encodeReplicaJoinRequest({ epoch, node }),
       });
       return;

@@ -9,7 +9,7 @@ import {
   decodeReplicationBatch,
   encodeAck,
   encodePullRecordsRequest,
-  messageKinds,
+  replicaMessageKinds,
 } from '../messages.ts';
 import { decodeCausalRecord } from '../wire.ts';
 import type { ReplicaEvent } from './events.ts';
@@ -251,25 +251,25 @@ export class PeerReplication {
 
   #receive(peer: PeerState, kind: number, payload: Uint8Array, nowMs: number, wallMs: number): void {
     switch (kind) {
-      case messageKinds.greet:
+      case replicaMessageKinds.greet:
         this.#onGreeting(peer, payload, nowMs);
         break;
-      case messageKinds.verdict:
+      case replicaMessageKinds.verdict:
         peer.verdict = decodeHandshakeVerdict(payload);
         this.#options.onVerdict(peer, peer.verdict, nowMs);
         break;
-      case messageKinds.pull:
+      case replicaMessageKinds.pull:
         this.#onPull(peer, payload);
         break;
-      case messageKinds.records:
+      case replicaMessageKinds.records:
         this.#onRecords(peer, payload, nowMs, wallMs);
         break;
-      case messageKinds.ack: {
+      case replicaMessageKinds.ack: {
         const { origin, sequence } = decodeAck(payload);
         if (origin === this.#options.ledger.own.origin) peer.acked = Math.max(peer.acked, sequence);
         break;
       }
-      case messageKinds.join: {
+      case replicaMessageKinds.join: {
         const join = decodeReplicaJoinRequest(payload);
         if (peer.mayJoin) this.#options.onJoin(peer, join);
         break;
@@ -355,7 +355,7 @@ export class PeerReplication {
     peer.isHealing = false;
     this.#send(
       peer,
-      messageKinds.pull,
+      replicaMessageKinds.pull,
       encodePullRecordsRequest({ epoch: peer.epoch, accepted: ledger.intake.accepted }),
     );
   }
@@ -383,7 +383,7 @@ export class PeerReplication {
     if (ledger.intake.undurable === 0 && ledger.intake.held === 0) peer.wantsAck = false;
     if (sequence === peer.acknowledged) return;
     peer.acknowledged = sequence;
-    this.#send(peer, messageKinds.ack, encodeAck({ origin, sequence }));
+    this.#send(peer, replicaMessageKinds.ack, encodeAck({ origin, sequence }));
   }
 
   #send(peer: PeerState, kind: number, payload: Uint8Array): void {

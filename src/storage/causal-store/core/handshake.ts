@@ -1,8 +1,8 @@
 import {
   encodeHandshakeMessage,
   encodeHandshakeVerdict,
-  messageKinds,
   type PeerHandshakeMessage,
+  replicaMessageKinds,
 } from '../messages.ts';
 import type { ReplicaEffect } from './events.ts';
 import type { JournaledReplicaState } from './ledger.ts';
@@ -32,7 +32,7 @@ export class PeerHandshake {
     const { group, own, state } = this.#ledger;
     const { address, node, start, origin } = own;
     const greeting = { group, address, node, start, origin, applied: state.applied };
-    this.#send(peer, messageKinds.greet, encodeHandshakeMessage(greeting));
+    this.#send(peer, replicaMessageKinds.greet, encodeHandshakeMessage(greeting));
   }
 
   /**
@@ -72,7 +72,7 @@ export class PeerHandshake {
 
   #announce(peer: PeerState): void {
     const verdict = buildHandshakeVerdict(this.#ledger.state, peer);
-    this.#send(peer, messageKinds.verdict, encodeHandshakeVerdict(verdict));
+    this.#send(peer, replicaMessageKinds.verdict, encodeHandshakeVerdict(verdict));
   }
 
   #send(peer: PeerState, kind: number, payload: Uint8Array): void {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from '../limits.ts';
-import { encodePullRecordsRequest, encodeReplicationBatch, messageKinds } from '../messages.ts';
+import { encodePullRecordsRequest, encodeReplicationBatch, replicaMessageKinds } from '../messages.ts';
 import { ManuallySteppedReplicaNetwork } from '../testing/core-network.ts';
 import {
   parseRecordIdListShorthand,
@@ -46,7 +46,7 @@ function say(
   const { epoch } = network.replica(to).exchange.known(from);
   const bytes = records.map((record) => toEncodedRecord(record).bytes);
   const payload = encodeReplicationBatch({ epoch, wantsAck: false, records: bytes });
-  network.deliver({ from, to, kind: messageKinds.records, payload });
+  network.deliver({ from, to, kind: replicaMessageKinds.records, payload });
 }
 
 describe('a write', () => {
@@ -68,7 +68,7 @@ describe('a write', () => {
     const message = network.pump(a, b);
     if (message !== undefined) network.deliver(message);
     // The write is only in b's memory, so it is neither confirmed nor visible there.
-    expect(network.messages.filter(({ kind }) => kind === messageKinds.ack)).toEqual([]);
+    expect(network.messages.filter(({ kind }) => kind === replicaMessageKinds.ack)).toEqual([]);
     expect(valueAt(network, b)).toBeUndefined();
     network.sync(a);
     expect(network.answers.has('1')).toBe(false);
@@ -256,7 +256,7 @@ describe('a message from a peer', () => {
       [epoch, true],
     ] as const) {
       const payload = encodeReplicationBatch({ epoch: other, wantsAck: false, records: [record] });
-      network.deliver({ from: a, to: b, kind: messageKinds.records, payload });
+      network.deliver({ from: a, to: b, kind: replicaMessageKinds.records, payload });
       network.sync(b);
       expect(valueAt(network, b) !== undefined).toBe(isTaken);
     }
@@ -319,7 +319,7 @@ describe('a message from a peer', () => {
     say(network, b, a, [testWriteRecord('c1'), testWriteRecord('d1', { after: 'c1' })]);
     network.sync(a);
     const payload = encodePullRecordsRequest({ epoch: 77, accepted: parseVersionVector('') });
-    network.deliver({ from: b, to: a, kind: messageKinds.pull, payload });
+    network.deliver({ from: b, to: a, kind: replicaMessageKinds.pull, payload });
     const message = network.pump(a, b);
     expect(message).toBeDefined();
     expect(

@@ -1,6 +1,6 @@
 import { assert, type Core, Prng, unreachable } from '../../../foundation/std/index.ts';
 import { type BufferLimits, limits } from '../limits.ts';
-import { messageKinds } from '../messages.ts';
+import { replicaMessageKinds } from '../messages.ts';
 import { ReplicaRejoiner } from './admission.ts';
 import { ReplicaProgressReportSchedule } from './claim-schedule.ts';
 import { ClientRequestTracker } from './clients.ts';
@@ -169,7 +169,7 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
         break;
       case 'message':
         this.#exchange.onMessage(event);
-        if (event.kind === messageKinds.ack) this.#clients.confirm();
+        if (event.kind === replicaMessageKinds.ack) this.#clients.confirm();
         break;
       case 'snapshot-begins':
         this.#admission.begins(event.incoming);

@@ -16,7 +16,7 @@ import { limits } from '../limits.ts';
 import {
   decodeSnapshotStreamHeader,
   encodeSnapshotStreamHeader,
-  messageKinds,
+  replicaMessageKinds,
   type SnapshotStreamHeader,
   snapshotStreamKind,
 } from '../messages.ts';
@@ -119,7 +119,7 @@ export class PeerLinks {
     // Record batches leave room in the queue for control messages, so a link that cannot queue one is
     // unusable and is closed.
     if (link !== undefined && !link.send(kind, payload)) this.cutOff(to);
-    if (kind === messageKinds.ack) this.#options.traces.answered(to);
+    if (kind === replicaMessageKinds.ack) this.#options.traces.answered(to);
   }
 
   /**
@@ -201,7 +201,7 @@ export class PeerLinks {
         this.#options.listener.behind(address);
         return;
       }
-      if (!link.send(messageKinds.records, payload, this.#options.traces.send())) {
+      if (!link.send(replicaMessageKinds.records, payload, this.#options.traces.send())) {
         this.#unsent.set(address, payload);
         return;
       }

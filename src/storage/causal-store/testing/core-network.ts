@@ -2,7 +2,7 @@ import { drive } from '../../../foundation/std/index.ts';
 import type { CausalStoreResult, ReplicaEffect, ReplicaEvent, Report } from '../core/events.ts';
 import { CausalReplicaCore } from '../core/replica.ts';
 import { limits } from '../limits.ts';
-import { messageKinds } from '../messages.ts';
+import { replicaMessageKinds } from '../messages.ts';
 
 type EventWithoutTime = ReplicaEvent extends infer E
   ? E extends ReplicaEvent
@@ -78,7 +78,7 @@ export class ManuallySteppedReplicaNetwork {
   pump(from: string, to: string): Message | undefined {
     const payload = this.replica(from).exchange.nextRecords(to);
     if (payload === undefined || payload === 'too-far-behind') return undefined;
-    return { from, to, kind: messageKinds.records, payload };
+    return { from, to, kind: replicaMessageKinds.records, payload };
   }
 
   deliver({ from, to, kind, payload }: Message): void {

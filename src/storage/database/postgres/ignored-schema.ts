@@ -2,7 +2,7 @@ import type { DatabaseEngine } from '../engine.ts';
 import { quoteIdentifier } from '../sql-text.ts';
 
 /** The service whose tables are looked for. Without a name, the tables of any service count. */
-export interface ServiceTableOwner {
+export interface ServiceTableFilter {
   readonly service?: string | undefined;
   /**
    * A service without migrations has only the platform's tables, and some of their migrations are not
@@ -13,7 +13,7 @@ export interface ServiceTableOwner {
 
 /** Whether migrations that are recorded under `owner` may have created tables of the service. */
 export function mayMigrationsOwnServiceTables(
-  { service, hasNoMigrations }: ServiceTableOwner,
+  { service, hasNoMigrations }: ServiceTableFilter,
   owner: string,
 ): boolean {
   if (service === undefined || `${owner}/`.startsWith(`${service}/`)) return true;
@@ -28,7 +28,7 @@ export function mayMigrationsOwnServiceTables(
 export async function wasUrlSchemaParameterIgnored(
   engine: DatabaseEngine,
   schema: string,
-  tenant: ServiceTableOwner,
+  tenant: ServiceTableFilter,
 ): Promise<boolean> {
   const { service } = tenant;
   const isOwn = (owner: string): boolean => mayMigrationsOwnServiceTables(tenant, owner);

@@ -5,7 +5,7 @@ import type { SemaphorePermitHolder } from '../semaphore.ts';
 import type { WarnOnce } from '../warnings.ts';
 import { PostgresHostGroup, type PostgresHostGroupOptions } from './cluster.ts';
 import { type PostgresConnections, PostgresEngine } from './engine.ts';
-import { type ServiceTableOwner, wasUrlSchemaParameterIgnored } from './ignored-schema.ts';
+import { type ServiceTableFilter, wasUrlSchemaParameterIgnored } from './ignored-schema.ts';
 import { ReadReplicaSelector } from './replicas.ts';
 import { ServiceSessionSettings } from './scope.ts';
 import type { PostgresServerHandle } from './server.ts';
@@ -13,7 +13,7 @@ import { createServiceSchema, findServiceSchema } from './service-schema.ts';
 import { PostgresCrossInstanceNotifier } from './signals.ts';
 import { schemaFromUrl } from './url.ts';
 
-export interface PostgresOptions extends PostgresHostGroupOptions, ServiceTableOwner {
+export interface PostgresOptions extends PostgresHostGroupOptions, ServiceTableFilter {
   readonly connections?: ProcessConnections | undefined;
 }
 

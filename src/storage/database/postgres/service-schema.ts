@@ -5,7 +5,7 @@
 import type { DatabaseEngine, TransactionSession } from '../engine.ts';
 import { migrationHistoryTableSql } from '../migrations/history.ts';
 import { quoteIdentifier } from '../sql-text.ts';
-import { mayMigrationsOwnServiceTables, type ServiceTableOwner } from './ignored-schema.ts';
+import { mayMigrationsOwnServiceTables, type ServiceTableFilter } from './ignored-schema.ts';
 import type { ServiceSessionSettingsOptions } from './scope.ts';
 
 type Schema = ServiceSessionSettingsOptions['schema'];
@@ -51,7 +51,7 @@ async function find(query: Query, service: string): Promise<Schema> {
  */
 export async function createServiceSchema(
   engine: DatabaseEngine,
-  tenant: ServiceTableOwner & { readonly service: string },
+  tenant: ServiceTableFilter & { readonly service: string },
   warn: (text: string) => void,
 ): Promise<Schema> {
   const read = queryOn((statement) => engine.read(statement));
@@ -109,7 +109,7 @@ async function grantUsageAsOnDefaultSchema(query: Query, quotedName: string): Pr
 
 async function hasDataInDefaultSchema(
   query: Query,
-  tenant: ServiceTableOwner & { readonly service: string },
+  tenant: ServiceTableFilter & { readonly service: string },
 ): Promise<boolean> {
   const tables = await query(`SELECT attrelid::regclass::text AS name
     FROM pg_attribute JOIN pg_class ON pg_class.oid = attrelid

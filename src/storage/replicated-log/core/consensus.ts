@@ -5,7 +5,7 @@ import type { LogPosition, Member } from './entry.ts';
 import type {
   Change,
   ElectionCause,
-  Proposal,
+  RaftProposal,
   ReceivedSnapshot,
   RequestCorrelationHandle,
 } from './events.ts';
@@ -77,7 +77,7 @@ export class RaftRoleMachine {
     if (this.#lead?.settle() === false) this.follow(this.#options.state.term, 'it is no longer a voter');
   }
 
-  propose(proposal: Proposal): void {
+  propose(proposal: RaftProposal): void {
     if (this.#lead !== undefined) {
       this.#lead.propose(proposal);
       return;

@@ -6,7 +6,7 @@ import type { DiskIntegrityState } from './recovery.ts';
 /** An opaque token for a request. The replica returns it with the response. */
 export type RequestCorrelationHandle = unknown;
 
-export type Proposal = {
+export type RaftProposal = {
   readonly requester: RequestCorrelationHandle;
   readonly command: Uint8Array;
   /** The idempotency key, or the empty string for a command that is never retried. */
@@ -41,7 +41,7 @@ export type ReplicaEvent = { readonly nowMs: number } & (
   /** The next `records` appended records have become durable. */
   | { readonly type: 'durable'; readonly records: number }
   | { readonly type: 'disk'; readonly refusing: 'full' | 'busy' | undefined }
-  | { readonly type: 'propose'; readonly proposal: Proposal }
+  | { readonly type: 'propose'; readonly proposal: RaftProposal }
   | { readonly type: 'read'; readonly requester: RequestCorrelationHandle }
   | { readonly type: 'change'; readonly requester: RequestCorrelationHandle; readonly change: Change }
   /** A snapshot to a follower has been sent, or broke off. */

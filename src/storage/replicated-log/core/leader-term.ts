@@ -2,7 +2,7 @@ import { type LogBuffers, limits } from '../limits.ts';
 import type { RaftMessage } from '../messages.ts';
 import type { AppliedStateMachine } from './applied-state.ts';
 import type { Member } from './entry.ts';
-import type { Change, Proposal, RequestCorrelationHandle } from './events.ts';
+import type { Change, RaftProposal, RequestCorrelationHandle } from './events.ts';
 import { LeaderReplication } from './leadership.ts';
 import { LeadershipTransfer } from './leadership-transfer.ts';
 import type { ReplicaEffectBuffer } from './outbox.ts';
@@ -72,7 +72,7 @@ export class RaftLeaderRole {
     return true;
   }
 
-  propose(proposal: Proposal): void {
+  propose(proposal: RaftProposal): void {
     const { requester, command } = proposal;
     const { held, heldBytes } = this.#handover;
     const hasRoom = this.#leadership.hasRoom(held.length + 1, heldBytes + command.byteLength);

@@ -1,6 +1,6 @@
 import { limits } from '../limits.ts';
 import type { Seat } from './entry.ts';
-import type { Proposal } from './events.ts';
+import type { RaftProposal } from './events.ts';
 import type { LeaderReplication } from './leadership.ts';
 import type { ReplicaEffectBuffer } from './outbox.ts';
 
@@ -17,7 +17,7 @@ export class LeadershipTransfer {
   #isRequested = false;
   #endsAtMs = Number.POSITIVE_INFINITY;
   #checkAtMs: number;
-  #held: Proposal[] = [];
+  #held: RaftProposal[] = [];
   #heldBytes = 0;
   /** Replicas to which a leadership transfer has failed. Other replicas are tried first. */
   readonly #failedTargets = new Set<number>();
@@ -38,7 +38,7 @@ export class LeadershipTransfer {
   }
 
   /** The proposals held back during the transfer, which are not in the log yet. */
-  get held(): readonly Proposal[] {
+  get held(): readonly RaftProposal[] {
     return this.#held;
   }
 
@@ -46,7 +46,7 @@ export class LeadershipTransfer {
     return this.#heldBytes;
   }
 
-  hold(proposal: Proposal): void {
+  hold(proposal: RaftProposal): void {
     this.#held.push(proposal);
     this.#heldBytes += proposal.command.byteLength;
   }

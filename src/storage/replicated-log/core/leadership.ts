@@ -1,7 +1,7 @@
 import { type LogBuffers, limits } from '../limits.ts';
 import { commandRaftEntry, membershipRaftEntry, noOpRaftEntry } from '../wire.ts';
 import type { Member, Seat } from './entry.ts';
-import type { Proposal, RequestCorrelationHandle } from './events.ts';
+import type { RaftProposal, RequestCorrelationHandle } from './events.ts';
 import type { ReplicaEffectBuffer } from './outbox.ts';
 import type { RaftPersistentState } from './persistent-state.ts';
 import { FollowerProgress } from './progress.ts';
@@ -66,7 +66,7 @@ export class LeaderReplication {
     return this.#reads.length < limits.readsMax;
   }
 
-  propose({ requester, command, request }: Proposal): void {
+  propose({ requester, command, request }: RaftProposal): void {
     const { state } = this.#options;
     state.add(commandRaftEntry(this.term, command, request));
     this.#proposedBytes += command.byteLength;

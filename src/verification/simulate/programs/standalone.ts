@@ -5,7 +5,11 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import { instanceAt } from '../../../network/calls/index.ts';
 import { createRegistryClient } from '../../../network/registry/client/index.ts';
 import { newIncarnation } from '../../../network/registry/incarnation/index.ts';
-import { type Address, SimulationEscapeError, type VirtualProcess } from '../../virtual-node/index.ts';
+import {
+  SimulationEscapeError,
+  type VirtualProcess,
+  type VirtualSocketAddress,
+} from '../../virtual-node/index.ts';
 import type { SimulatedDiscovery } from '../directory.ts';
 import { applicationCallSite } from '../points.ts';
 import type { SimulatedProgram } from '../programs.ts';
@@ -64,7 +68,7 @@ class StandaloneInstance {
   }
 
   /** The address for a new connection: `PORT` if the program listens there, or else its first port. */
-  route(): Address | undefined {
+  route(): VirtualSocketAddress | undefined {
     if (this.#isReady && !this.#hasListened) {
       const what = `was called, but ${this.#program.instance} listens on no port`;
       const error = new SimulationEscapeError(

@@ -1,9 +1,9 @@
 import {
-  type Address,
   SimulationEscapeError,
   type VirtualEndpoint,
   type VirtualListener,
   type VirtualProcess,
+  type VirtualSocketAddress,
 } from '../../virtual-node/index.ts';
 import { readStartupPacket } from '../postgres/startup.ts';
 import { looksLikeRedis } from '../redis/wire.ts';
@@ -41,7 +41,7 @@ export function interceptConnections(
 
   world.universe.network.intercept = (
     client: VirtualProcess,
-    { host, port }: Address,
+    { host, port }: VirtualSocketAddress,
   ): VirtualListener | undefined => {
     const isHttp = port === 80 || port === 443;
     if (isHttp) return undefined;

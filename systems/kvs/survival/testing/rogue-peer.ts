@@ -12,7 +12,7 @@ import {
   encodeText,
   encodeUint8,
   handshakeVerdicts,
-  messageKinds,
+  replicaMessageKinds,
   varint,
 } from './wire.ts';
 
@@ -64,7 +64,7 @@ export class RoguePeer {
         },
         message: (_link, kind, payload) => {
           this.heard.set(kind, payload.slice());
-          if (kind === messageKinds.pull) this.pulls++;
+          if (kind === replicaMessageKinds.pull) this.pulls++;
         },
         stream: (_link, _kind, _payload, stream) => ({
           data: (bytes) => stream.consumed(bytes.byteLength),
@@ -87,7 +87,7 @@ export class RoguePeer {
 
   greet(applied: Iterable<readonly [string, number]> = [], as: { group?: number } = {}): void {
     this.say(
-      messageKinds.greet,
+      replicaMessageKinds.greet,
       concatBytes(
         varint(1),
         varint(as.group ?? 0),
@@ -102,7 +102,7 @@ export class RoguePeer {
 
   judge(judgement: (typeof handshakeVerdicts)[number]): void {
     this.say(
-      messageKinds.verdict,
+      replicaMessageKinds.verdict,
       concatBytes(
         encodeUint8(handshakeVerdicts.indexOf(judgement)),
         encodeUint8(1),
@@ -117,12 +117,12 @@ export class RoguePeer {
   async enter(): Promise<number> {
     this.greet();
     this.judge('open');
-    await until(async () => this.heard.has(messageKinds.verdict), 'the rogue is judged');
-    const isOpen = async (): Promise<boolean> => this.heard.get(messageKinds.verdict)?.[0] === 0;
-    if (!(await isOpen())) this.say(messageKinds.join, concatBytes(varint(1), encodeId(this.node)));
+    await until(async () => this.heard.has(replicaMessageKinds.verdict), 'the rogue is judged');
+    const isOpen = async (): Promise<boolean> => this.heard.get(replicaMessageKinds.verdict)?.[0] === 0;
+    if (!(await isOpen())) this.say(replicaMessageKinds.join, concatBytes(varint(1), encodeId(this.node)));
     await until(isOpen, 'the rogue is let in');
     this.greet();
-    await until(async () => this.heard.has(messageKinds.pull), 'the rogue is asked for what it has');
+    await until(async () => this.heard.has(replicaMessageKinds.pull), 'the rogue is asked for what it has');
     return this.epoch;
   }
 
@@ -135,12 +135,12 @@ export class RoguePeer {
 
   /** The epoch under which the target currently accepts records. */
   get epoch(): number {
-    const [first = 0] = must(this.heard.get(messageKinds.pull), 'a pull');
+    const [first = 0] = must(this.heard.get(replicaMessageKinds.pull), 'a pull');
     return first;
   }
 
   send(...list: readonly Uint8Array[]): void {
-    this.say(messageKinds.records, encodeTestReplicationBatch(this.epoch, list));
+    this.say(replicaMessageKinds.records, encodeTestReplicationBatch(this.epoch, list));
   }
 
   close(): Promise<void> {

@@ -5,7 +5,7 @@
  */
 
 /** The numeric kinds of the messages between replicas. */
-export const messageKinds = { greet: 1, verdict: 2, pull: 3, records: 4, ack: 5, join: 6 } as const;
+export const replicaMessageKinds = { greet: 1, verdict: 2, pull: 3, records: 4, ack: 5, join: 6 } as const;
 
 export const recordKinds = {
   put: 1,

@@ -3,7 +3,7 @@ import { EventEmitter, once } from 'node:events';
 import { join } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { FakeDockerImage, Mount } from './images.ts';
+import type { BindMount, FakeDockerImage } from './images.ts';
 import type { BridgeNetwork } from './network.ts';
 import { ContainerSandbox, exitCodeOf, type SandboxProcess } from './sandbox.ts';
 
@@ -34,7 +34,7 @@ export interface FakeContainerDependencies {
   readonly folder: string;
   readonly network: BridgeNetwork;
   readonly image: FakeDockerImage;
-  readonly mounts: readonly Mount[];
+  readonly mounts: readonly BindMount[];
 }
 
 /** The life cycle of a container as Docker Engine has it: states, health checks and the restart policy. */

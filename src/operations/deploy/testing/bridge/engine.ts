@@ -9,7 +9,7 @@ import {
   dockerApiError,
   FakeDockerContainer,
 } from './container.ts';
-import { type FakeDockerImage, findFakeDockerImage, type Mount } from './images.ts';
+import { type BindMount, type FakeDockerImage, findFakeDockerImage } from './images.ts';
 import { BridgeNetwork } from './network.ts';
 import { exitCodeOf } from './sandbox.ts';
 
@@ -67,7 +67,7 @@ function create({ query: { name = '' }, body }: DockerApiRequest): object {
   const all: DockerApiBody[] = [...binds, ...(body.HostConfig.Mounts ?? [])];
   if (!all.some(({ Target }) => Target === from.volume))
     all.push({ Source: randomUUID(), Target: from.volume });
-  const mounts = all.map(({ Source, Target, ReadOnly, VolumeOptions }): Mount => {
+  const mounts = all.map(({ Source, Target, ReadOnly, VolumeOptions }): BindMount => {
     const source = Source.startsWith('/') ? Source : pathOf(Source);
     if (source !== Source) {
       fs.mkdirSync(source, { recursive: true });

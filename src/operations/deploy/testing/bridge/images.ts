@@ -13,10 +13,10 @@ export interface FakeDockerImage {
   readonly volume: string;
   /** Folders that exist in the image. An empty volume that is mounted on one takes its owner. */
   readonly owned: readonly string[];
-  readonly mounts: readonly Mount[];
+  readonly mounts: readonly BindMount[];
 }
 
-export interface Mount {
+export interface BindMount {
   readonly source: string;
   readonly target: string;
   readonly isWritable?: boolean;

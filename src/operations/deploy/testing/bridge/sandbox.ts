@@ -3,14 +3,14 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import { constants } from 'node:os';
 import type { Readable } from 'node:stream';
-import type { FakeDockerImage, Mount } from './images.ts';
+import type { BindMount, FakeDockerImage } from './images.ts';
 import { bridgeGatewayAddress } from './network.ts';
 
 export interface ContainerSandboxSpec {
   readonly hostname: string;
   /** An empty folder to mount the root on. */
   readonly root: string;
-  readonly mounts: readonly Mount[];
+  readonly mounts: readonly BindMount[];
   readonly tmpfs: readonly string[];
   readonly account: FakeDockerImage['account'];
   readonly uid: number;
@@ -113,7 +113,7 @@ export class ContainerSandbox {
 }
 
 function rootScript({ root, hostname, account, mounts, tmpfs }: ContainerSandboxSpec): string {
-  const bind = ({ source, target, isWritable }: Mount): string => {
+  const bind = ({ source, target, isWritable }: BindMount): string => {
     const to = quote(`.${target}`);
     const make = fs.statSync(source).isDirectory() ? `mkdir -p ${to}` : `install -D /dev/null ${to}`;
     return `[ -e ${to} ] || ${make}; mount --bind -o ${isWritable ? 'rw' : 'ro'} ${quote(source)} ${to}`;

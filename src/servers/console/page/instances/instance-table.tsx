@@ -1,6 +1,6 @@
 import { memo, useState } from 'react';
 import type { ProcessAction } from '../../../../operations/control/index.ts';
-import type { CallerHealthWarning, InstanceRow } from '../../wire.ts';
+import type { InstanceRow, UpstreamInstanceWarning } from '../../wire.ts';
 import { runProcessAction } from '../live/act.ts';
 import { useObservable } from '../live/cell.ts';
 import { displayedTimeMs } from '../live/past.ts';
@@ -106,12 +106,12 @@ const Row = memo(function Row({ row, isLive, atMs }: RowProps) {
  * Returns one line per distinct warning from callers:
  * `gateway ejected it: 5 failures in a row; probe in 4 s`.
  */
-function concernTexts(doubts: readonly CallerHealthWarning[], atMs: number): string[] {
+function concernTexts(doubts: readonly UpstreamInstanceWarning[], atMs: number): string[] {
   const alike = Map.groupBy(doubts, (doubt) => describeConcern(doubt, atMs));
   return [...alike].map(([text, by]) => `${by.map(({ caller }) => caller).join(', ')} ${text}`);
 }
 
-function describeConcern({ use, why, probeAtMs }: CallerHealthWarning, atMs: number): string {
+function describeConcern({ use, why, probeAtMs }: UpstreamInstanceWarning, atMs: number): string {
   const next =
     probeAtMs === null
       ? ''

@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { HoldfastError } from '../../../../foundation/std/index.ts';
-import type { Environment } from '../../../virtual-node/index.ts';
+import type { ProcessEnvironment } from '../../../virtual-node/index.ts';
 import { limits } from '../limits.ts';
 import { nodeCommandsOf } from '../node-command.ts';
 import {
@@ -15,7 +15,7 @@ import {
 
 export interface CommandSandboxOptions {
   readonly workingFolder: string;
-  readonly env: Environment;
+  readonly env: ProcessEnvironment;
   readonly scratchFolder: string;
   /** The only server that the command can reach. */
   readonly socketPath: string;
@@ -23,7 +23,7 @@ export interface CommandSandboxOptions {
 
 interface Launch {
   readonly argv: readonly string[];
-  readonly env?: Environment;
+  readonly env?: ProcessEnvironment;
 }
 
 const refusedExitCode = 86;
@@ -79,7 +79,7 @@ function refuse(command: string, why: string): never {
   throw new HoldfastError('failed_precondition', text);
 }
 
-function environmentOf({ env, workingFolder }: CommandSandboxOptions, host: string): Environment {
+function environmentOf({ env, workingFolder }: CommandSandboxOptions, host: string): ProcessEnvironment {
   const databaseUrl = `postgres://postgres:postgres@${host}:5432/app`;
   const isPostgresUrl = (value: string | undefined): boolean => /^postgres(ql)?:\/\//.test(value ?? '');
   const redirected = Object.entries(env)
@@ -171,7 +171,7 @@ function intercepted(command: string, confinement: CommandSandboxOptions): Launc
 async function run(
   [program = '', ...args]: readonly string[],
   cwd: string,
-  env: Environment,
+  env: ProcessEnvironment,
 ): Promise<{ code: number | null; output: string }> {
   const timeout = limits.migrationRealMsMax;
   const child = spawn(program, args, {

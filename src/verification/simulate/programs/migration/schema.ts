@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { splitSqlStatements } from '../../../../storage/database/engines/index.ts';
-import type { Environment } from '../../../virtual-node/index.ts';
+import type { ProcessEnvironment } from '../../../virtual-node/index.ts';
 import { sandboxSqlStatement } from '../../postgres/confinement.ts';
 import type { LockstepPostgres } from '../../postgres/lockstep.ts';
 import { sessionSetupSql } from '../../postgres/startup.ts';
@@ -18,7 +18,7 @@ export interface DatabaseSchemaSource {
   readonly sqlFile: string | undefined;
   readonly command: string | undefined;
   readonly workingFolder: string;
-  readonly env: Environment;
+  readonly env: ProcessEnvironment;
 }
 
 /** Lines of a pg_dump file that are skipped: psql commands, and roles or settings this server may lack. */
