@@ -4,7 +4,7 @@ import {
   hasEtcd,
   type RegistryCandidate,
   startEtcd,
-  startHoldfastRegistryCandidate,
+  startHoldfastRegistryUnderTest,
 } from './candidates.ts';
 import { measureRegistryRecovery } from './outage.ts';
 import { measureRegistryCandidate, type RegistryMeasurements, registryBenchRoundCount } from './phases.ts';
@@ -13,7 +13,7 @@ import { writeRegistryReport } from './results.ts';
 /** Measures the registry against etcd with 1,000 instances and 50 watchers, and its recovery from a kill. */
 export async function benchRegistry(): Promise<void> {
   const candidates: Record<string, () => Promise<RegistryCandidate>> = {
-    holdfast: startHoldfastRegistryCandidate,
+    holdfast: startHoldfastRegistryUnderTest,
   };
   if (hasEtcd()) candidates.etcd = startEtcd;
   else console.log('etcd is not installed: measured without a peer. (apt-get install etcd-server)');

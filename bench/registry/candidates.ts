@@ -16,7 +16,7 @@ export interface RegistryCandidate {
   stop(): Promise<void>;
 }
 
-export async function startHoldfastRegistryCandidate(): Promise<RegistryCandidate> {
+export async function startHoldfastRegistryUnderTest(): Promise<RegistryCandidate> {
   const server = await startRegistry(0);
   const load = new RegistryLoadGenerator({
     address: `http://127.0.0.1:${server.port}`,

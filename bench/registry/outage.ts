@@ -1,6 +1,6 @@
 import { setTimeout as pass } from 'node:timers/promises';
 import { limits } from 'holdfast/registry';
-import { type RegistryCandidate, startHoldfastRegistryCandidate, startRegistry } from './candidates.ts';
+import { type RegistryCandidate, startHoldfastRegistryUnderTest, startRegistry } from './candidates.ts';
 import type { RegistryLoadGenerator } from './load.ts';
 import { nowUs, type WatcherObservationsResponse, type WatchRevisionCounts } from './messages.ts';
 import { generateInstanceChanges, registryInstanceCounts, registryWatcherCount } from './phases.ts';
@@ -36,7 +36,7 @@ export interface RegistryRecoveryResults {
  * the recovery.
  */
 export async function measureRegistryRecovery(): Promise<RegistryRecoveryResults> {
-  const candidate = await startHoldfastRegistryCandidate();
+  const candidate = await startHoldfastRegistryUnderTest();
   const { load } = candidate;
   let { server } = candidate;
   try {

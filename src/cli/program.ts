@@ -108,8 +108,8 @@ function addSystems(program: Command, topology: Topology, surroundings: Surround
         .passThroughOptions();
       contributedUsage.set(command, contributed.usage ?? '');
       command.action(async () => {
-        const { runSystemCommand } = await import('./commands/system.ts');
-        process.exitCode = await runSystemCommand(
+        const { runCustomSubcommand } = await import('./commands/system.ts');
+        process.exitCode = await runCustomSubcommand(
           contributed,
           topology,
           invocationOf(command, surroundings),

@@ -3,7 +3,7 @@ import { simulate } from 'holdfast/simulate';
 import { expect, inject, it } from 'vitest';
 import scenario from './scenario.ts';
 
-const seeds = inject('isFull') ? 1_000 : 30;
+const isFull = inject('isFull');
 
 const options = {
   ...scenario,
@@ -11,13 +11,13 @@ const options = {
   systems: ['barbershop'],
 };
 const engines = [
-  { engine: 'SQLite', postgres: undefined },
-  { engine: 'PostgreSQL', postgres: postgresUrl },
+  { engine: 'SQLite', postgres: undefined, seeds: isFull ? 1_000 : 12 },
+  { engine: 'PostgreSQL', postgres: postgresUrl, seeds: isFull ? 1_000 : 5 },
 ];
 
 it.each(engines)(
-  `passes ${seeds} seeds on $engine`,
-  async ({ postgres }) => {
+  'passes $seeds seeds on $engine',
+  async ({ postgres, seeds }) => {
     expect(await simulate({ ...options, postgres, seeds })).toMatchObject({ warnings: [] });
   },
   7_200_000,

@@ -7,7 +7,7 @@ import { clusterAddressesFromEnv } from './cluster.ts';
 import { commandContext } from './context.ts';
 
 /** Runs a command that a system contributes. */
-export async function runSystemCommand(
+export async function runCustomSubcommand(
   command: SystemCommand,
   topology: Topology,
   invocation: CommandInvocation,

@@ -88,9 +88,9 @@ export const limits = {
    */
   askingMs: 3_000,
   /**
-   * After a reconnect, instances that the registry does not list yet are kept for this many of its
-   * keep-alives. That spans three renewal intervals on the registry's own clock, however late its stream
-   * arrives.
+   * After a reconnect, a watcher keeps the instances that the registry does not list yet until this many
+   * keep-alives have arrived. Counting keep-alives instead of local time gives those instances three renewal
+   * intervals to register again, even if the stream is delayed.
    */
   confirmBeats: 5,
   /** A timer that fires this late means that the process was paused. */

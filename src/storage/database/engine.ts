@@ -1,9 +1,9 @@
 import type { QueryResult, TransactionSettings } from 'kysely';
 
 /**
- * - A statement that keeps a `lease` does not wait behind the application's statements.
- * - A `deferred` one has no result that is needed. In a transaction it may travel with the next statement or
- *   with the commit, which saves a round trip. If it fails, that one fails, and so does the transaction.
+ * - `lease`: the statement takes or renews a lease, so it does not queue behind the application's statements.
+ * - `deferred`: its result is unused, so a transaction may pipeline it with the next statement or COMMIT. If
+ *   it fails, that statement or COMMIT fails, and so does the transaction.
  */
 export type PlatformStatementKind = 'ordinary' | 'lease' | 'deferred';
 

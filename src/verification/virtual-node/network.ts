@@ -16,7 +16,7 @@ export type PacketDeliveryPolicy = (
   bytes: Buffer | undefined,
 ) => PacketDeliveryDecision;
 
-export interface EndpointReceiver {
+export interface VirtualSocketCallbacks {
   /** Returns false to stop reading until `resume` is called. */
   data(bytes: Buffer): boolean;
   end(): void;
@@ -143,7 +143,7 @@ export class VirtualEndpoint {
   /** The application's call site that caused the last write, if it is known. */
   site: string | undefined;
   readonly #network: VirtualNetwork;
-  #receiver: EndpointReceiver | undefined;
+  #receiver: VirtualSocketCallbacks | undefined;
   #isReading = false;
   #isClosed = false;
   #hasEnded = false;
@@ -177,7 +177,7 @@ export class VirtualEndpoint {
     return this.#unreadBytes > 0;
   }
 
-  attach(receiver: EndpointReceiver): void {
+  attach(receiver: VirtualSocketCallbacks): void {
     this.#receiver = receiver;
   }
 

@@ -17,7 +17,7 @@ import type { GatewayDefaults } from './environment.ts';
 import { gatewayConfigDefaults, limits } from './limits.ts';
 import { gatewayConfigWarnings } from './warnings.ts';
 
-/** The service that transaction routes lead to, in a thread of the gateway. */
+/** The coordinator service, which handles transaction routes and runs in a worker thread of the gateway. */
 export const gatewayCoordinatorServiceName = 'gateway-coordinator';
 
 /** A resolved config: every route and service with all its effective settings. */

@@ -6,7 +6,7 @@ it('accepts a response that arrived while the event loop was blocked', async () 
   const { port1, port2 } = new MessageChannel();
   onTestFinished(() => port1.close());
   const guard = new UnresponsiveNodeGuard('node', nodeHost({ faultsAllowed: false }).clock, 20);
-  // After this phase of the event loop, timers come before input.
+  // After the event loop's check phase (`setImmediate`), timers fire before I/O callbacks.
   await new Promise(setImmediate);
   const response = guard.run(() => new Promise((resolve) => port2.once('message', resolve)));
   port1.postMessage('hit');

@@ -110,7 +110,10 @@ class PostgresTransaction implements TransactionSession {
   /** BEGIN is sent in the same round trip as the first statement. */
   #hasBegun = false;
   #inFlight: Promise<unknown> | undefined;
-  /** Set if a command of the platform has failed. A later statement could run outside the transaction. */
+  /**
+   * Set if a command that Holdfast itself sent, such as BEGIN, has failed. Later statements are then refused,
+   * because they could run outside the transaction.
+   */
   #fatalError: unknown;
   /**
    * The transaction id, used to query the outcome if the response to COMMIT is lost. A read-only transaction
