@@ -8,7 +8,8 @@ const Receipt = z.object({ payment: z.int() });
 const errors = { declined: z.object({ limit: z.int() }) };
 
 export const Orders = defineApi('orders', {
-  place: { http: 'POST /orders', input: Order, output: Receipt, errors, idempotent: true },
+  // The order's id is the key of its saga, so a repeated request gets the same response.
+  place: { http: 'POST /orders', input: Order, output: Receipt, errors, idempotent: 'keyed' },
 });
 export const Payments = defineApi('payments', {
   charge: { input: Charge, output: Receipt, errors, idempotencyKey: (order) => order.id },

@@ -88,8 +88,11 @@ export interface Operation {
   /**
    * Declares that the handler is safe to repeat, even while it is still running. By default this holds for
    * GET, while PUT and DELETE are retried only after a lost connection or a failure response.
+   *
+   * `'keyed'` also declares that every repetition gets the same response, as when the handler runs a saga
+   * with a key from its input. A retry's refusal is then final, and not reported as an unknown outcome.
    */
-  readonly idempotent?: boolean | undefined;
+  readonly idempotent?: boolean | 'keyed' | undefined;
   /** How long clients and the gateway wait for the response. They send no second request meanwhile. */
   readonly timeoutMs?: number | undefined;
   /** One line for OpenAPI and the console. */
@@ -191,7 +194,7 @@ export function bindApi<Inputs, const Ops, Items = unknown>(
       hasBody: methodHasBody && !isInputInUrl,
       isPublic: http !== undefined,
       auth,
-      isRetryable: idempotent ?? (idempotencyKey !== undefined || isIdempotentMethod),
+      isRetryable: !!(idempotent ?? (idempotencyKey || isIdempotentMethod)),
       operation,
     };
   });

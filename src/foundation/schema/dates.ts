@@ -1,6 +1,6 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import { isObject, type ObjectFields } from './json.ts';
-import { limits } from './limits.ts';
+import { validationLimits } from './limits.ts';
 import {
   type FieldPath,
   fieldProblemsOf,
@@ -50,7 +50,7 @@ async function validateWithDates<T>(
   for (let round = 1; ; round++) {
     const result = await (round === 1 ? first : schema['~standard'].validate(input));
     const paths = result.issues?.flatMap((issue) => datePathsOf(issue, input)) ?? [];
-    if (paths.length === 0 || round === limits.dateRoundsMax) return { input, result };
+    if (paths.length === 0 || round === validationLimits.dateRoundsMax) return { input, result };
     input = withDatesAt(input, paths, 0);
   }
 }

@@ -1,7 +1,7 @@
 import { validateJson } from './dates.ts';
 import { firstDifferingField } from './difference.ts';
 import { isObject, toJson } from './json.ts';
-import { limits } from './limits.ts';
+import { validationLimits } from './limits.ts';
 import { toJsonQuickly } from './plain-json.ts';
 import { type FieldPath, type FieldProblem, fieldProblemAt, type Schema } from './schema.ts';
 
@@ -43,9 +43,11 @@ export async function validateAndEncodeInput<T>(
     if (problems !== undefined) continue;
 
     const unused = new Map(extraFields(json, output.json, []).map((path) => [JSON.stringify(path), path]));
-    if (unused.size > limits.fieldTrialsMax) {
+    if (unused.size > validationLimits.fieldTrialsMax) {
       return {
-        problems: [fieldProblemAt([], `has over ${limits.fieldTrialsMax} fields that the schema drops`)],
+        problems: [
+          fieldProblemAt([], `has over ${validationLimits.fieldTrialsMax} fields that the schema drops`),
+        ],
       };
     }
     for (const path of unused.values()) {

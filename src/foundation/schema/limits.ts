@@ -10,6 +10,10 @@ export const limits = {
   depthMax: 1_000,
   /** The nesting depth up to which values are copied without a check for circular references. */
   plainDepthMax: 12,
+} as const;
+
+/** Bounds of repeated validation. They stand apart so that browser bundles leave them out. */
+export const validationLimits = {
   /**
    * The maximum number of times that one value is validated in order to find its dates. Each stage of a pipe
    * needs one more.

@@ -33,6 +33,12 @@ it("adds routes for a contract's public operations and the service's health", ()
   expect(resolveTopology({ systems, gateway }).gateway.routes).toEqual([place, list]);
 });
 
+it('marks the route of an operation that is declared keyed', () => {
+  const keyed = defineApi('orders', { place: { http: 'POST /orders', idempotent: 'keyed' } });
+  const { gateway } = resolveTopology({ services: { orders: { module: './orders.ts', api: keyed } } });
+  expect(gateway.routes.at(-1)).toMatchObject({ path: '/orders', idempotent: 'keyed' });
+});
+
 it('merges an explicit route with its operation, and keeps the health route', () => {
   const routes = [{ path: '/orders', methods: ['POST'], service: 'orders', rateLimit: { perS: 5 } }];
   const merged = { ...place, rateLimit: { perS: 5 } };

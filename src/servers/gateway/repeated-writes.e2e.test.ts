@@ -165,6 +165,19 @@ it('a fetch client reports an unknown outcome when its repeated write is refused
   await expect(client.remove()).rejects.toMatchObject({ code: 'unavailable', mayHaveExecuted: true });
 });
 
+it.each([
+  ['a typed call', (ports) => typedCalls(ports, { idempotent: 'keyed' })],
+  [
+    'a fetch client',
+    ([port]) => createFetchClient(registerApi('keyed'), { baseUrl: `http://127.0.0.1:${port}` }),
+  ],
+])('%s reports the refusal of a repeated write that is declared keyed', async (_, connect) => {
+  const { ports, seen } = await firstThen((response) => response.destroy(), 404);
+
+  await expect((await connect(ports)).remove()).rejects.toMatchObject({ code: 'not_found' });
+  expect(seen).toEqual(['DELETE', 'DELETE']);
+});
+
 it('a plain call waits for the original when the copy is refused first', async () => {
   const copyEnded = Promise.withResolvers();
   const observe = ({ type, attempt }) => {

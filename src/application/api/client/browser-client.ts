@@ -44,7 +44,8 @@ export function createFetchClient<A extends Api>(api: A, given: FetchClientOptio
     }
 
     const redirect = [operation.status ?? 0].flat().find(isRedirect);
-    const isUnkeyedWrite = method !== 'GET' && !operation.idempotencyKey;
+    const isKeyed = operation.idempotencyKey || operation.idempotent === 'keyed';
+    const isUnkeyedWrite = method !== 'GET' && !isKeyed;
 
     const deadline = new AbortController();
     const timer = timeoutMs && setTimeout(() => deadline.abort(), timeoutMs);

@@ -70,8 +70,12 @@ export function createClient<A extends Api>(
       timeoutMs,
       attemptTimeoutMs: options.attemptTimeoutMs ?? timeoutMs,
     };
-    const declaredIdempotent = options.idempotent ?? operation.idempotent;
-    const isKeyed = operation.idempotencyKey !== undefined && declaredIdempotent !== false;
+
+    const { idempotent } = operation;
+    const isKeyedByHandler = idempotent === 'keyed';
+    const declaredIdempotent = options.idempotent ?? (isKeyedByHandler || idempotent);
+    const hasKey = operation.idempotencyKey !== undefined || isKeyedByHandler;
+    const isKeyed = hasKey && declaredIdempotent !== false;
     const settings = {
       isKeyed,
       defaultTimeoutMs: limits.callTimeoutMs,
