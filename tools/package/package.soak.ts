@@ -1,7 +1,7 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, inject, it } from 'vitest';
 import {
   copyGitCheckout,
   createTestUserShell,
@@ -17,6 +17,10 @@ const tools = path.join(work, 'tools');
 const tarball = path.join(work, `holdfast-${readJson(repositoryRoot, 'package.json').version}.tgz`);
 const gitUrl = `git+file://${clone}`;
 const timeout = 600_000;
+const isFull = inject('isFull');
+
+/** Each case installs a project from scratch, so the default size takes only the first of a list. */
+const casesOf = (cases) => (isFull ? cases : cases.slice(0, 1));
 
 function readJson(...parts) {
   return JSON.parse(fs.readFileSync(path.join(...parts), 'utf8'));
@@ -72,14 +76,14 @@ describe('the package', { timeout }, () => {
     await expectAppToWork(user);
   });
 
-  it.each([10, 12])('creates and installs a project with npm %i', async (version) => {
+  it.each(casesOf([12, 10]))('creates and installs a project with npm %i', async (version) => {
     const npm = `node ${tools}/node_modules/npm${version}/bin/npm-cli.js`;
     await terminal('.', 24).run(`${npm} exec --yes --package ${tarball} -- holdfast init npm${version}`);
     const { run } = terminal(`npm${version}`, 24);
     expect(await run(`${npm} install && ${npm} test`)).toMatch(/pass 2/);
   });
 
-  it.each(['npm', 'pnpm'])(
+  it.each(casesOf(['npm', 'pnpm']))(
     "runs the Dockerfile's installation of a project that uses %s",
     async (manager) => {
       await terminal('.', 24).run(`npx --yes --package ${tarball} holdfast init by-${manager}`);
@@ -90,7 +94,7 @@ describe('the package', { timeout }, () => {
     },
   );
 
-  it('works from a git URL with npm on Node 24', async () => {
+  it.runIf(isFull)('works from a git URL with npm on Node 24', async () => {
     const user = terminal('second', 24);
     await user.run(`npm init -y && npm install ${gitUrl} zod && npx holdfast init`);
     await user.run(`${repositoryRoot}/node_modules/.bin/tsc`);
@@ -105,21 +109,26 @@ describe('the package', { timeout }, () => {
     expect(await user.run('pnpm exec holdfast node --test')).toMatch(/pass 2/);
   });
 
-  // pnpm lets a project import only what it declares.
-  it.each([
+  const examples = [
     ['echo', '/echo-b/call-echo?msg=hi', /"echo":"hi"/],
     ['kvs', '/kvs-service/view', /"view":\[/],
     ['toystore', '/toystore/products/Tux', /"name":"Tux"/],
     ['barbershop', '/authen/users/list/employee', /"first_name"/],
-  ])('runs the example %s, installed with pnpm on Node 22.19', async (name, target, expected) => {
-    await terminal('.', 22).run(`first/node_modules/.bin/holdfast init ${name} --example ${name}`);
-    const user = terminal(name, 22);
-    await user.run('pnpm install && pnpm run --if-present build && pnpm run check');
-    // The barbershop's password hashing needs a newer Node version.
-    if (name === 'barbershop') user.env.HOLDFAST_NODE = 'pinned';
-    const example = await startProjectTopology(user);
-    await expect.poll(() => example.get(target), { timeout: 60_000 }).toMatch(expected);
-    if (name === 'barbershop') expect(await example.get('/barbershop/')).toContain('/barbershop/assets/');
-    await example.stop();
-  });
+  ];
+
+  // pnpm lets a project import only what it declares.
+  it.each(casesOf(examples))(
+    'runs the example %s, installed with pnpm on Node 22.19',
+    async (name, target, expected) => {
+      await terminal('.', 22).run(`first/node_modules/.bin/holdfast init ${name} --example ${name}`);
+      const user = terminal(name, 22);
+      await user.run('pnpm install && pnpm run --if-present build && pnpm run check');
+      // The barbershop's password hashing needs a newer Node version.
+      if (name === 'barbershop') user.env.HOLDFAST_NODE = 'pinned';
+      const example = await startProjectTopology(user);
+      await expect.poll(() => example.get(target), { timeout: 60_000 }).toMatch(expected);
+      if (name === 'barbershop') expect(await example.get('/barbershop/')).toContain('/barbershop/assets/');
+      await example.stop();
+    },
+  );
 });
