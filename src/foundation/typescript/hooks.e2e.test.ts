@@ -70,6 +70,17 @@ describe('imports', () => {
     expect(run()).toBe("1 [ 'count' ]");
   });
 
+  it('does not take a file of types for CommonJS because of a word in a comment', () => {
+    const { run } = createTestProject({
+      'a.ts': '/** This module exports types. */ export interface A {}',
+      'b.ts': 'export interface B {}',
+      'all.ts': "export * from './a'; export * from './b';",
+      'index.ts': "export { B } from './all'; export const count = 1;",
+      'main.ts': "console.log(Object.keys(await import('./index')));",
+    });
+    expect(run()).toBe("[ 'count' ]");
+  });
+
   it('still runs a module that is imported as Node requires, and no other that gives only types', () => {
     const { run } = createTestProject({
       'kept.ts': "console.log('kept'); export class A {}",

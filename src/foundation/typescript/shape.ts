@@ -4,6 +4,8 @@ import type * as Acorn from 'acorn';
 /** What a module imports and exports, with their positions in its JavaScript. */
 export interface ModuleImportsAndExports {
   readonly hasModuleSyntax: boolean;
+  /** Whether the code refers to `module` or `exports`, through which a CommonJS file exports values. */
+  readonly usesCommonJsExports: boolean;
   readonly requests: readonly ModuleRequest[];
   /** The exported names that the module itself defines. */
   readonly exports: readonly string[];
@@ -86,6 +88,7 @@ export function parseImportsAndExports(code: string, source: string): ModuleImpo
   const hasStatement = body.some(({ type }) => /^(Import|Export)/.test(type));
   return {
     hasModuleSyntax: hasStatement || (sourceType === 'module' && !isScript(code)),
+    usesCommonJsExports: uses.values.has('module') || uses.values.has('exports'),
     requests,
     exports: body.flatMap(exportedBy).filter((name) => !forwarded.includes(name)),
     exportsAllOf: body.flatMap((node) =>

@@ -88,8 +88,8 @@ function kindOf(name: string, specifier: string, parent: string, visited: Set<st
 
   // Missing module syntax does not prove that a file is CommonJS, because a file that has only types has no
   // such syntax either once they are stripped.
-  const { code, shape } = compileSource(file, source);
-  const isCommonJs = !shape.hasModuleSyntax && /\b(module|exports)\b/.test(code);
+  const { shape } = compileSource(file, source);
+  const isCommonJs = !shape.hasModuleSyntax && shape.usesCommonJsExports;
   if (isCommonJs && !declaresType) return 'value';
   if (shape.exports.includes(name)) return 'value';
 
