@@ -64,7 +64,9 @@ function compareTerms(id: string, old: DeclaredOperation, current: DeclaredOpera
   )
     report(`Its status changes from ${old.statuses.join(' or ')} to ${current.statuses.join(' or ')}.`);
 
-  const losesKey = old.hasIdempotencyKey && !current.hasIdempotencyKey;
+  const losesStoredKey = old.hasIdempotencyKey && !current.hasIdempotencyKey;
+  const losesHandlerKey = old.isKeyedByHandler && !current.isKeyedByHandler && !current.hasIdempotencyKey;
+  const losesKey = losesStoredKey || losesHandlerKey;
   if (losesKey || (old.isRetryable && !current.isRetryable)) {
     const loss = losesKey ? 'loses its idempotency key' : 'is no longer idempotent';
     report(`It ${loss}, and old callers repeat their requests.`, 'Keep it safe to repeat.');

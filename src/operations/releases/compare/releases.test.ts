@@ -108,6 +108,8 @@ describe('an operation', () => {
         /^breaking .* from 9 to 8/,
       ],
       ['loses its key', { idempotencyKey: 'header' }, {}, /loses its idempotency key/],
+      ['is no longer keyed', { idempotent: 'keyed' }, { idempotent: true }, /loses its idempotency key/],
+      ['becomes keyed', { idempotent: true }, { idempotent: 'keyed' }],
       ['becomes a stream', { http: 'GET /a', output: text }, { http: 'GET /a', stream: text }, /a stream/],
       [
         'changes a failure',

@@ -78,6 +78,7 @@ function describeOperation({ prefix = '' }: Api, binding: Binding): DeclaredOper
     acceptsForm: Boolean(form),
     bodyBytesMax: typeof form === 'object' ? form.bytesMax : upload?.bytesMax,
     hasIdempotencyKey: operation.idempotencyKey !== undefined,
+    isKeyedByHandler: operation.idempotent === 'keyed',
     isRetryable,
     accepts: {
       input: describeSchema(operation.input, 'input'),

@@ -20,6 +20,8 @@ export interface DeclaredOperation {
   /** The operation's own bound on a form or an upload. */
   readonly bodyBytesMax: number | undefined;
   readonly hasIdempotencyKey: boolean;
+  /** Whether it declares `idempotent: 'keyed'`. */
+  readonly isKeyedByHandler: boolean;
   readonly isRetryable: boolean;
   /** The input, the headers and the cookies. */
   readonly accepts: RecordByName<DeclaredSchema>;
