@@ -67,6 +67,8 @@ export const limits = {
    */
   closeTurnMs: 0.02,
   closeTurnsMax: 200,
+  /** For this long, a turn that accepts a connection does not count towards `closeTurnsMax`. */
+  closeBacklogMs: 2_000,
   /** How long requests in flight may take to finish. */
   drainTimeoutMs: 10_000,
   /** How long the service's `onClose` hooks, its calls and its deregistration may take. */

@@ -209,12 +209,18 @@ export class PortListener {
    */
   async #acceptsCaughtUp(): Promise<void> {
     const { clock, limits } = this.#options;
-    for (let turn = 0; turn < limits.closeTurnsMax; turn++) {
+    const backlogDeadlineMs = clock.nowMs() + limits.closeBacklogMs;
+    let turns = 0;
+    while (turns < limits.closeTurnsMax) {
       const { accepted } = this.#connections;
       const startedAtMs = clock.nowMs();
       await new Promise((resolve) => setImmediate(resolve));
       const wasIdle = clock.nowMs() - startedAtMs < limits.closeTurnMs;
-      if (wasIdle && accepted === this.#connections.accepted) return;
+      const hasAccepted = accepted !== this.#connections.accepted;
+      if (wasIdle && !hasAccepted) return;
+
+      // Node accepts one connection in each turn, so a long backlog needs more than `closeTurnsMax` turns.
+      if (!hasAccepted || clock.nowMs() > backlogDeadlineMs) turns += 1;
     }
   }
 
