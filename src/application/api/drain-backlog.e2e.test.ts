@@ -20,7 +20,7 @@ const requestAll = `
   });`;
 
 // Other kernels have a lower bound on the backlog by default.
-it.runIf(process.platform === 'linux')('a drain answers the connections that are still queued', async () => {
+it.runIf(process.platform === 'linux')('a drain serves the queued connections', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-backlog-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const api = defineApi('busy', { ping: { http: 'GET /ping' } });
