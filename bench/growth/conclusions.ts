@@ -45,7 +45,8 @@ function ofReplicas(figures: readonly StoreScalingSummary[]): string {
 }
 
 function ofClients(figures: readonly StoreScalingSummary[]): string {
-  const [first, last] = [figures[0], figures.at(-1)] as readonly [StoreScalingSummary, StoreScalingSummary];
+  const first = figures[0] as StoreScalingSummary;
+  const last = figures.at(-1) as StoreScalingSummary;
   const clients = [first, last].map(({ setting }) => count(setting.clients));
   const [before, after] = [first.tokens.mean, last.tokens.mean];
   return `

@@ -102,7 +102,8 @@ export const machineCpuBusyMs = (): number =>
   cpus().reduce((sum, { times }) => sum + times.user + times.sys + times.irq, 0);
 
 async function measure(subject: WorkflowEngineCandidate): Promise<ThroughputSample> {
-  const [startMs, busyBeforeMs] = [performance.now(), machineCpuBusyMs()];
+  const startMs = performance.now();
+  const busyBeforeMs = machineCpuBusyMs();
   let done = 0;
   const client = async (): Promise<void> => {
     for (; performance.now() < startMs + roundMs; done++) await subject.run();

@@ -3,7 +3,8 @@ import { afterEach, expect, it } from 'vitest';
 import { BackupTestProject } from './testing/backup-project.ts';
 import { waitForPostgresPrimary } from './testing/patroni.ts';
 
-const [first, second] = [new BackupTestProject(), new BackupTestProject()];
+const first = new BackupTestProject();
+const second = new BackupTestProject();
 afterEach(() => Promise.all([first.close(), second.close()]), 60_000);
 
 it('backs up the running engines, and restores them in another folder', async () => {

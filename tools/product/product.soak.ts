@@ -51,7 +51,8 @@ async function start({ cwd, env: inherited }, command, database) {
   const port = String(await freePort());
   const url = `http://127.0.0.1:${port}`;
   const secret = randomBytes(24).toString('hex');
-  const [stripe, smtp] = [await startFakeStripeServer(url, secret), await startFakeSmtpServer()];
+  const stripe = await startFakeStripeServer(url, secret);
+  const smtp = await startFakeSmtpServer();
   const env = {
     ...inherited,
     ...database,

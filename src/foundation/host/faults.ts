@@ -2,9 +2,9 @@ import { HoldfastError } from '../std/index.ts';
 import { limits } from './limits.ts';
 
 /**
- * A fault that a drill can inject into a process. Calls, persistent connections between services, and the
- * Node host check for faults before they act, which costs one boolean check when there is no fault. A
- * production topology refuses all faults.
+ * A fault that a drill can inject into a process. Outgoing calls, persistent connections between services,
+ * and the Node host look for an active fault before each operation. Without one, that costs a single boolean
+ * test. A production topology refuses all faults.
  */
 export type Fault =
   /**

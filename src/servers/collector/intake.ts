@@ -62,8 +62,8 @@ export class TelemetryIntake {
 
   /**
    * Resolves once the request's records are stored, and throws if none are. A request with the same `key`,
-   * signal and body as an earlier request, stored or in progress, shares that request's result. Without a key
-   * there is no deduplication.
+   * signal and body as an earlier request, stored or in progress, shares that request's result. Requests
+   * without a key are not deduplicated.
    */
   async take(
     head: Omit<UndecodedOtlpRequest, 'body'>,

@@ -20,7 +20,9 @@ async function open() {
 it.each(['in order', 'shuffled'])(
   'batches loaded %s, with duplicates, yield the expected statistics',
   async (order) => {
-    const [warehouse, prng, chats] = [await open(), new Prng(7), [...generateSampleChats(1, 150, [1, 2])]];
+    const warehouse = await open();
+    const prng = new Prng(7);
+    const chats = [...generateSampleChats(1, 150, [1, 2])];
     const facts: EtlRowBatch = {
       barbers: [1, 2].map((id) => [id, 'A', 'B', 45, false]),
       chats: chats.map(({ chat }) => chat),

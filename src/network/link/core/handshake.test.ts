@@ -94,8 +94,8 @@ class Player {
 
 /** Runs a handshake in which `a` dials `b`, and returns the log of each side. */
 function shake(a: Side, b: Side, expected = 'b:1'): { a: string[]; b: string[] } {
-  const [toB, toA]: Extract<LinkHandshakeEffect, { type: 'send' }>[][] = [[], []];
-  if (toA === undefined || toB === undefined) throw new Error('There are two.');
+  const toB: Extract<LinkHandshakeEffect, { type: 'send' }>[] = [];
+  const toA: typeof toB = [];
   const own = (name: string, side: Side): HelloMessage =>
     helloOf(name, { keyed: side.key !== undefined, ...side.hello });
   const dialler = new Player({ role: 'dialler', own: own('a', a), expected }, a, toB);

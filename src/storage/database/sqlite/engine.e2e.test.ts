@@ -13,7 +13,8 @@ idleTransactionAcceptance('SQLite', newSqlite);
 
 it('a write gives up on a lock that stays held', async () => {
   const { place } = await removeAfterTest(newSqlite());
-  const [holder, other] = [await openNotesTestDatabase(place), await openNotesTestDatabase(place)];
+  const holder = await openNotesTestDatabase(place);
+  const other = await openNotesTestDatabase(place);
   await holder.exclusively(async (tx) => {
     const busy = setInterval(() => selectTestNoteTexts(tx), 100);
     const writes = [insertTestNote(holder, 'a'), insertTestNote(other, 'b')];

@@ -16,7 +16,8 @@ databaseAcceptance('SQLite', newSqlite);
 
 async function stage() {
   const { file } = (await removeAfterTest(newSqlite())).place as { file: string };
-  const [writer, reader] = [await openNotesTestDatabase({ file }), await openNotesTestDatabase({ file })];
+  const writer = await openNotesTestDatabase({ file });
+  const reader = await openNotesTestDatabase({ file });
   onTestFinished(() => void vi.restoreAllMocks());
   return { file, writer, reader };
 }
