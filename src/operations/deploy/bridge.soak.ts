@@ -6,7 +6,7 @@ import { randomInt } from 'node:crypto';
 import { cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, inject, it, vi } from 'vitest';
 import { keyHeader, Prng } from '../../foundation/std/index.ts';
 import { FakeDockerHost } from './testing/bridge/bridge.ts';
 import { ExampleSystemsClient, longPollOptions } from './testing/visit.ts';
@@ -14,6 +14,7 @@ import { BackgroundWriteLoad } from './testing/writers.ts';
 
 const seed = Number(process.env.SEED ?? randomInt(2 ** 31));
 const startMs = 300_000;
+const drills = inject('isFull') ? ['kill-all toystore', 'pause barbershop'] : ['pause barbershop'];
 let bridge: FakeDockerHost;
 
 const compose = (...args: string[]) => bridge.compose(args);
@@ -155,7 +156,7 @@ describe('the four example systems', () => {
     );
   });
 
-  it.each(['kill-all toystore', 'pause barbershop'])('passes the drill %s', async (drill) => {
+  it.each(drills)('passes the drill %s', async (drill) => {
     expect(await holdfast(`drill ${drill} --compose`)).toMatch(/healed: all are ready\n +passed/);
     const [name, system] = drill.split(' ');
     expect(existsSync(join(bridge.project, `.holdfast/drills/${system}-${name}.html`))).toBe(true);

@@ -34,6 +34,8 @@ export async function exitCodeOf(child: SandboxProcess): Promise<number> {
 /** One run of a container: a command in its own namespaces, on a read-only root. */
 export class ContainerSandbox {
   readonly #spec: ContainerSandboxSpec;
+  /** The `nsenter` processes of the commands that `exec` has started and that still run. */
+  readonly #execs = new Set<SandboxProcess>();
   readonly child: SandboxProcess;
   /** Resolves when the namespaces are set up, or have failed to be. */
   readonly started: Promise<unknown>;
@@ -63,7 +65,9 @@ export class ContainerSandbox {
   exec(command: readonly string[], env: readonly string[] = []): SandboxProcess {
     const namespaces = ['--mount', '--net', '--pid', '--uts', '--ipc', '--root', '--wd'];
     const args = [`--target=${this.#first()}`, ...namespaces, ...this.#asUser(command, env)];
-    return spawn('nsenter', args, { detached: true });
+    const child = spawn('nsenter', args, { detached: true });
+    this.#execs.add(child);
+    return child.once('close', () => this.#execs.delete(child));
   }
 
   /** Signals the first process, or all of them, which stands in for the cgroup freezer. */
@@ -72,6 +76,8 @@ export class ContainerSandbox {
     // `unshare` itself is killed too, because it would report the SIGKILL of its child as exit code 1.
     if (signal === 'SIGKILL') this.child.kill(signal);
     for (const pid of pids) unlessGone(() => process.kill(pid, signal));
+    // `nsenter` runs outside the container, and stops itself when its command is stopped.
+    if (signal === 'SIGCONT') for (const child of this.#execs) child.kill(signal);
   }
 
   #first(): number[] {
