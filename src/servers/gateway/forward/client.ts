@@ -96,6 +96,7 @@ export class ClientConnection {
 
   /** Sends the gateway's own response to the current request. */
   respond(response: GatewayGeneratedResponse): void {
+    this.#discardReceivedBody();
     // If the body is left unread, no later request on this connection can be parsed.
     const isLast = this.#decidesToClose() || !this.#bodyEnd.hasCome;
     this.#isLast = isLast;
@@ -280,6 +281,16 @@ export class ClientConnection {
       return;
     }
     if (!this.#forwarding.takeBody(part)) this.socket.pause();
+  }
+
+  /** Keeps the connection of a refused request usable, so that an overload causes no storm of reconnections. */
+  #discardReceivedBody(): void {
+    const rest = this.#rest;
+    if (this.#bodyEnd.hasCome || rest === undefined) return;
+
+    const end = this.#bodyEnd.take(rest, 0);
+    const isFollowedByRequest = this.#bodyEnd.hasCome && end < rest.length;
+    this.#rest = isFollowedByRequest ? rest.subarray(end) : undefined;
   }
 
   /** Handles a malformed body in a request that is already being forwarded. */
