@@ -2,6 +2,12 @@
 export const limits = {
   /** The maximum number of connections from all callers together. Any further one is closed at once. */
   connectionsMax: 10_000,
+  /**
+   * How many connections may wait to be accepted, if the kernel allows as many. Node accepts one in each turn
+   * of the event loop, so a busy process soon exceeds the default of 511. The kernel then drops handshakes,
+   * and clients wait for seconds instead of getting a refusal.
+   */
+  acceptBacklog: 4_096,
   /** The maximum number of requests and gRPC calls in flight. Any further one gets a 503 with Retry-After. */
   requestsInFlightMax: 4_096,
   /**

@@ -340,13 +340,11 @@ export class ServiceRuntime implements ColocatedService {
 
     const listener = must(this.#listener, 'a listener');
     const reusePort = this.#options.sharesPort !== undefined;
-    this.#port = await listenOnPort(listener.server, {
-      host: this.host,
-      port: this.#requestedPort,
-      reusePort,
-    });
+    const backlog = this.#limits.acceptBacklog;
+    const place = { host: this.host, port: this.#requestedPort, reusePort, backlog };
+    this.#port = await listenOnPort(listener.server, place);
     if (this.#env.variables.HOLDFAST_ALSO_LOOPBACK === 'true') {
-      await listenOnPort(listener.secondServer(), { host: '127.0.0.1', port: this.#port, reusePort });
+      await listenOnPort(listener.secondServer(), { ...place, host: '127.0.0.1', port: this.#port });
     }
     // A failed accept (too many open files) concerns one connection; the service goes on.
     listener.server.on('error', (error) => this.log.error({ status: 'error', error }));

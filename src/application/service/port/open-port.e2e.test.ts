@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { createServer } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
+import { limits } from '../limits.ts';
 import { listenOnPort } from './open-port.ts';
 
 const connectAll = `
@@ -16,7 +17,7 @@ const connectAll = `
 it.runIf(process.platform === 'linux')('queues 900 connections while the process is busy', async () => {
   const server = createServer((socket) => socket.destroy());
   onTestFinished(() => void server.close());
-  const port = await listenOnPort(server, { host: '127.0.0.1', port: 0 });
+  const port = await listenOnPort(server, { host: '127.0.0.1', port: 0, backlog: limits.acceptBacklog });
 
   // The synchronous call keeps this process from accepting any connection.
   const output = execFileSync(process.execPath, ['-e', connectAll, String(port)], { timeout: 15_000 });

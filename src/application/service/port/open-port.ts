@@ -3,23 +3,21 @@ import { type AddressInfo, connect, type Server } from 'node:net';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 
 /**
- * How many connections may wait to be accepted, if the kernel allows as many. Node accepts one in each turn
- * of the event loop, so a busy process soon exceeds the default of 511. The kernel then drops handshakes, and
- * clients wait for seconds instead of getting a refusal.
- */
-const acceptBacklog = 4_096;
-
-/**
  * Listens and returns the port number. Port 0 picks a free port. Throws `failed_precondition` with a message
  * that says how to fix the problem.
  */
 export async function listenOnPort(
   server: Server,
-  place: { readonly host: string; readonly port: number; readonly reusePort?: boolean | undefined },
+  place: {
+    readonly host: string;
+    readonly port: number;
+    readonly reusePort?: boolean | undefined;
+    readonly backlog: number;
+  },
 ): Promise<number> {
-  const { host, port, reusePort = false } = place;
+  const { host, port, reusePort = false, backlog } = place;
   try {
-    server.listen({ host, port, reusePort, backlog: acceptBacklog });
+    server.listen({ host, port, reusePort, backlog });
     await once(server, 'listening');
   } catch (cause) {
     throw new HoldfastError('failed_precondition', whyNot(cause, host, port), { cause });
