@@ -1,5 +1,11 @@
-import { type DatabaseConnection, Kysely, type QueryExecutor } from 'kysely';
-import type { PlatformStatementKind } from './engine.ts';
+import {
+  CompiledQuery,
+  type DatabaseConnection,
+  Kysely,
+  type QueryExecutor,
+  type QueryResult,
+} from 'kysely';
+import type { DatabaseEngine, PlatformStatementKind } from './engine.ts';
 import type { AnyTables } from './migrations/list.ts';
 
 /** A database, or a transaction on one. */
@@ -30,4 +36,30 @@ export function bookkeeping<Tables = AnyTables>(
 
   // Kysely needs the other members only to open, close or inspect a database.
   return new Kysely<Tables>({ executor, config: {}, driver: {}, dialect: {} } as never);
+}
+
+/** @internal Turns each `?` into the database's placeholder for the next parameter. */
+export function withPlaceholdersOf(system: DatabaseEngine['system'], text: string): string {
+  let count = 0;
+  return system === 'sqlite' ? text : text.replaceAll('?', () => `$${++count}`);
+}
+
+/**
+ * @internal A statement of the platform that runs for every request, and so is compiled only once. It runs as
+ * if through `bookkeeping`. Its text has a `?` for each parameter.
+ */
+export class PlatformStatement<Row = never> {
+  readonly #compiled: CompiledQuery;
+  readonly #kind: PlatformStatementKind;
+
+  constructor(system: DatabaseEngine['system'], text: string, kind: PlatformStatementKind = 'ordinary') {
+    this.#compiled = CompiledQuery.raw(withPlaceholdersOf(system, text));
+    this.#kind = kind;
+  }
+
+  run(from: Queryable, parameters: readonly unknown[]): Promise<QueryResult<Row>> {
+    const { sql, query, queryId } = this.#compiled;
+    const statement = { sql, query, queryId, parameters, bookkeeping: this.#kind };
+    return (from as Kysely<unknown>).getExecutor().withoutPlugins().executeQuery(statement);
+  }
 }

@@ -22,7 +22,7 @@ export {
   type Selectable,
   sql,
 } from 'kysely';
-export { bookkeeping, type Queryable } from './bookkeeping.ts';
+export { bookkeeping, PlatformStatement, type Queryable, withPlaceholdersOf } from './bookkeeping.ts';
 export type { Database } from './database.ts';
 export { drizzleDriver } from './drizzle.ts';
 export type { EnqueueOptions, JobTable } from './enqueuer.ts';

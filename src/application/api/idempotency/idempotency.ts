@@ -1,4 +1,4 @@
-import { type RawBuilder, sql } from 'kysely';
+import { sql } from 'kysely';
 import type { Timer } from '../../../foundation/host/index.ts';
 import { HoldfastError, must } from '../../../foundation/std/index.ts';
 import {
@@ -6,6 +6,7 @@ import {
   bookkeeping,
   type Database,
   type Migrations,
+  PlatformStatement,
   type Queryable,
   type Transaction,
 } from '../../../storage/database/index.ts';
@@ -30,6 +31,12 @@ const migrations: Migrations = [
   ],
 ];
 
+const insertSql = `INSERT INTO holdfast_idempotency (service, id, fingerprint, created, response)
+  VALUES (?, ?, ?, ?, ?) ON CONFLICT (service, id)`;
+const claimSql = `${insertSql} DO NOTHING`;
+/** Unlike an UPDATE, an upsert takes no predicate lock that requests with other keys could conflict with. */
+const storeSql = `${insertSql} DO UPDATE SET response = excluded.response`;
+
 type Tx = Transaction<AnyTables>;
 
 /** The extra context that a handler gets if its operation has an idempotency key. */
@@ -50,6 +57,8 @@ export class IdempotencyStore {
   readonly #context: ServiceContext;
   readonly #database: Database<AnyTables>;
   readonly #retentionMs: number;
+  readonly #claimStatement: PlatformStatement;
+  readonly #storeStatement: PlatformStatement;
   #timer: Timer | undefined;
 
   static async open(
@@ -66,6 +75,10 @@ export class IdempotencyStore {
     this.#context = context;
     this.#database = context.database;
     this.#retentionMs = retentionMs;
+
+    const { system } = context.database.status();
+    this.#claimStatement = new PlatformStatement(system, claimSql);
+    this.#storeStatement = new PlatformStatement(system, storeSql, 'deferred');
     this.#sweepLater();
   }
 
@@ -149,23 +162,19 @@ export class IdempotencyStore {
 
   /** Returns the key's response if it has one. Inserting first makes a concurrent duplicate wait here. */
   async #claim(tx: Queryable, entry: IdempotencyEntry): Promise<EndpointResponse | undefined> {
-    const inserted = await sql`${this.#insert(entry, null)} DO NOTHING`.execute(bookkeeping(tx));
+    const inserted = await this.#claimStatement.run(tx, this.#columnsOf(entry, null));
     if (inserted.numAffectedRows === 1n) return undefined;
     return must(await this.#stored(tx, entry), 'the row that conflicted');
   }
 
   async #store(tx: Tx, entry: IdempotencyEntry, response: EndpointResponse): Promise<EndpointResponse> {
-    // Unlike an UPDATE, an upsert takes no predicate lock that requests with other keys could conflict with.
-    const insert = this.#insert(entry, encodeResponseForStorage(entry, response));
-    await sql`${insert} DO UPDATE SET response = excluded.response`.execute(bookkeeping(tx, 'deferred'));
+    await this.#storeStatement.run(tx, this.#columnsOf(entry, encodeResponseForStorage(entry, response)));
     return response;
   }
 
-  #insert({ id, fingerprint }: IdempotencyEntry, response: string | null): RawBuilder<unknown> {
+  #columnsOf({ id, fingerprint }: IdempotencyEntry, response: string | null): unknown[] {
     const created = Math.floor(this.#context.host.clock.wallMs());
-    return sql`
-      INSERT INTO holdfast_idempotency (service, id, fingerprint, created, response)
-      VALUES (${this.#service}, ${id}, ${fingerprint}, ${created}, ${response}) ON CONFLICT (service, id)`;
+    return [this.#service, id, fingerprint, created, response];
   }
 
   async #stored(from: Queryable, entry: IdempotencyEntry): Promise<EndpointResponse | undefined> {

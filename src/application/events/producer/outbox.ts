@@ -1,9 +1,8 @@
-import { sql } from 'kysely';
 import type { Host } from '../../../foundation/host/index.ts';
 import { describeFieldProblems, validateAndEncodeInput } from '../../../foundation/schema/index.ts';
 import { HoldfastError, hash32 } from '../../../foundation/std/index.ts';
 import { currentTraceparent } from '../../../network/calls/serving/index.ts';
-import { bookkeeping, type Outbox } from '../../../storage/database/index.ts';
+import { type Outbox, PlatformStatement } from '../../../storage/database/index.ts';
 import type { EventType } from '../event.ts';
 import { limits } from '../limits.ts';
 
@@ -12,8 +11,8 @@ import { limits } from '../limits.ts';
  * element's index.
  */
 const elementsOf = {
-  sqlite: (json: string) => sql`json_each(${json})`,
-  postgresql: (json: string) => sql`jsonb_array_elements(${json}) WITH ORDINALITY AS elements (value, key)`,
+  sqlite: 'json_each(?)',
+  postgresql: 'jsonb_array_elements(?) WITH ORDINALITY AS elements (value, key)',
 };
 
 /** Returns the function behind `tx.publish`, which inserts events that have no position yet. */
@@ -23,6 +22,11 @@ export function outboxWriter(
   { clock, random }: Pick<Host, 'clock' | 'random'>,
 ): Outbox['add'] {
   const types = new Map(publishes.map((type) => [type.name, type]));
+  const insertSql = `INSERT INTO holdfast_events (service, name, trace, created, key, hash, payload, uid)
+    SELECT ?, ?, ?, CAST(? AS BIGINT), value ->> 0, CAST(value ->> 1 AS INTEGER), value ->> 2, value ->> 3
+    FROM ${elementsOf[system]} ORDER BY key`;
+  const insert = new PlatformStatement(system, insertSql, 'deferred');
+
   return async (tx, { name }, payloads) => {
     const type = types.get(name);
     if (type === undefined) throw misuse(`The service cannot publish ${name}: list it in its "publishes".`);
@@ -41,10 +45,7 @@ export function outboxWriter(
         rows.push([key.toWellFormed(), hash, payload, `${prefix}-${rows.length}`]);
       }
 
-      await sql`INSERT INTO holdfast_events (service, name, trace, created, key, hash, payload, uid)
-        SELECT ${type.source}, ${name}, ${trace}, CAST(${created} AS BIGINT),
-          value ->> 0, CAST(value ->> 1 AS INTEGER), value ->> 2, value ->> 3
-        FROM ${elementsOf[system](JSON.stringify(rows))} ORDER BY key`.execute(bookkeeping(tx, 'deferred'));
+      await insert.run(tx, [type.source, name, trace, created, JSON.stringify(rows)]);
     }
   };
 }

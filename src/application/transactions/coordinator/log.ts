@@ -5,6 +5,7 @@ import {
   type AnyTables,
   bookkeeping,
   type Database,
+  PlatformStatement,
   type Queryable,
   sql,
 } from '../../../storage/database/index.ts';
@@ -30,6 +31,12 @@ export const randomHexId = ({ random }: Pick<Host, 'random'>): string =>
 
 export const transactionNotFoundError = (id: string): HoldfastError =>
   new HoldfastError('not_found', `There is no transaction ${String(id).slice(0, 64)}.`);
+
+const takeStepLock = new PlatformStatement(
+  'postgresql',
+  'SELECT WHERE pg_advisory_xact_lock_shared(?) IS NULL',
+  'deferred',
+);
 
 /** The transactions of one service. All its instances share the log, and write by compare-and-set. */
 export class TransactionLog {
@@ -128,7 +135,7 @@ export class TransactionLog {
     if (this.isSqlite) return this.change(known, change, tx);
 
     const draft = this.#changed(known, change);
-    await this.tableOf(known).updateOrFail(bookkeeping(tx, 'deferred'), draft);
+    await this.tableOf(known).updateOrFail(tx, draft);
     return draft;
   }
 
@@ -175,9 +182,7 @@ export class TransactionLog {
    * advisory lock instead. On SQLite its write lock is enough.
    */
   async holdDuring(tx: Queryable, id: string): Promise<void> {
-    if (this.isSqlite) return;
-    const text = 'SELECT WHERE pg_advisory_xact_lock_shared(?) IS NULL';
-    await this.roots.query(bookkeeping(tx, 'deferred'), text, [lockOf(id)]);
+    if (!this.isSqlite) await takeStepLock.run(tx, [lockOf(id)]);
   }
 
   /** Whether the database transaction of a local step is still open. */

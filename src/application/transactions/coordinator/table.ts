@@ -1,7 +1,15 @@
 import { CompiledQuery, type Kysely } from 'kysely';
 import type { Clock } from '../../../foundation/host/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { type AnyTables, bookkeeping, type Database } from '../../../storage/database/index.ts';
+import {
+  type AnyTables,
+  bookkeeping,
+  type Database,
+  type DatabaseStatus,
+  PlatformStatement,
+  type Queryable,
+  withPlaceholdersOf,
+} from '../../../storage/database/index.ts';
 import { RowBatcher } from '../../background/index.ts';
 import { type TransactionRecord, transactionStateOf } from '../core/record.ts';
 
@@ -24,11 +32,19 @@ export class TransactionRecordTable {
   /** Batchers for writes outside a database transaction. The writes of one batch share a commit. */
   readonly inserts: RowBatcher<NewTransactionRow>;
   readonly updates: RowBatcher<TransactionRecord>;
-  readonly #isSqlite: boolean;
+  readonly #system: DatabaseStatus['system'];
+  readonly #updateOrFail: PlatformStatement;
 
   constructor(database: Database<AnyTables>, clock: Clock, name: string) {
     this.name = name;
-    this.#isSqlite = database.status().system === 'sqlite';
+    this.#system = database.status().system;
+
+    const upsert = this.#upsertSql(`CASE WHEN ${isNextVersion} THEN excluded.version END`);
+    this.#updateOrFail = new PlatformStatement(
+      this.#system,
+      `${upsert} RETURNING 1 / (created + 1)`,
+      'deferred',
+    );
 
     // Record writes get the priority of lease writes, because each may begin or renew a lease.
     const urgent = bookkeeping(database, 'lease');
@@ -62,7 +78,7 @@ export class TransactionRecordTable {
     executor: TransactionLogQueryExecutor,
     records: readonly TransactionRecord[],
   ): Promise<Set<string>> {
-    const number = this.#isSqlite ? '?' : '?::bigint';
+    const number = this.#system === 'sqlite' ? '?' : '?::bigint';
     const row = `(?,${number},?,${number},${number},?)`;
     const text = `WITH new (i, v, s, d, f, j) AS (VALUES ${records.map(() => row).join(',')})
       UPDATE ${this.name} SET version = v, state = s, due = d, finished = f, data = j
@@ -85,13 +101,12 @@ export class TransactionRecordTable {
   }
 
   /**
-   * Like `updateWithin`, but the statement itself fails if it cannot store the record, so no result is
-   * needed. On a version mismatch it writes NULL, an error that `isVersionConflict` recognizes. If the row is
+   * Like `updateWithin`, but the statement itself fails if it cannot store the record, so it can be deferred.
+   * On a version mismatch it writes NULL, an error that `isVersionConflict` recognizes. If the row is
    * missing, it divides by zero.
    */
-  async updateOrFail(tx: TransactionLogQueryExecutor, record: TransactionRecord): Promise<void> {
-    const version = `CASE WHEN ${isNextVersion} THEN excluded.version END`;
-    await this.query(tx, `${this.#upsertSql(version)} RETURNING 1 / (created + 1)`, columnsOf(record));
+  async updateOrFail(tx: Queryable, record: TransactionRecord): Promise<void> {
+    await this.#updateOrFail.run(tx, columnsOf(record));
   }
 
   isVersionConflict(error: unknown): boolean {
@@ -105,9 +120,8 @@ export class TransactionRecordTable {
     text: string,
     values: readonly unknown[],
   ): Promise<Row[]> {
-    let count = 0;
-    const numbered = this.#isSqlite ? text : text.replaceAll('?', () => `$${++count}`);
-    const { rows } = await executor.executeQuery<Row>(CompiledQuery.raw(numbered, values as unknown[]));
+    const statement = CompiledQuery.raw(withPlaceholdersOf(this.#system, text), values as unknown[]);
+    const { rows } = await executor.executeQuery<Row>(statement);
     return rows;
   }
 
