@@ -109,8 +109,6 @@ export const limits = {
   /** The minimum interval between two NOTIFY signals of one instance. It doubles while they keep coming. */
   signalMs: 5,
   signalMsMax: 20,
-  /** How often a connection checks whether a response is overdue. */
-  watchdogMs: 100,
   /** The interval between health checks of a server, with and without a writable primary. */
   probeMs: 500,
   probeWithoutPrimaryMs: 100,

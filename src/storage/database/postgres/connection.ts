@@ -45,7 +45,7 @@ export class PostgresConnection {
   readonly #inFlight: (string | SingleStatementPgQuery)[] = [];
   #responseDueMs = 0;
   /** One timer for all statements, which is cheaper than `pg`'s timer for each. */
-  #watchdog: Timer | undefined;
+  #watchdog: { readonly timer: Timer; readonly dueMs: number } | undefined;
 
   constructor(client: pg.ClientBase, clock: Clock, timeoutMs: number) {
     this.#client = client as pg.PoolClient & pg.Client;
@@ -59,7 +59,7 @@ export class PostgresConnection {
       const [query] = this.#inFlight;
       if (query instanceof SingleStatementPgQuery) query.handleParameterDescription(dataTypeIDs);
     });
-    client.once('end', () => this.#watchdog?.cancel());
+    client.once('end', () => this.#watchdog?.timer.cancel());
   }
 
   /** Applies the settings of a new connection. */
@@ -175,22 +175,30 @@ export class PostgresConnection {
   ): void {
     if (this.failure !== undefined) throw this.failure;
     this.#inFlight.push(query);
-    this.#responseDueMs = this.#clock.nowMs() + timeoutMs;
-    if (this.#watchdog === undefined) this.#watch();
+    this.#expectResponseWithin(timeoutMs);
     this.#client.query(query as string, (error, result) => {
       this.#inFlight.splice(this.#inFlight.indexOf(query), 1);
       // Restart the response timeout, because the server only now begins the next pipelined statement.
-      if (this.#inFlight.length > 0) this.#responseDueMs = this.#clock.nowMs() + timeoutMs;
+      if (this.#inFlight.length > 0) this.#expectResponseWithin(timeoutMs);
       done(error, result);
     });
   }
 
+  #expectResponseWithin(timeoutMs: number): void {
+    this.#responseDueMs = this.#clock.nowMs() + timeoutMs;
+    if (this.#watchdog === undefined || this.#responseDueMs < this.#watchdog.dueMs) this.#watch();
+  }
+
   #watch(): void {
-    this.#watchdog = this.#clock.setTimer(limits.watchdogMs, () => {
+    const dueMs = this.#responseDueMs;
+    this.#watchdog?.timer.cancel();
+
+    const timer = this.#clock.setTimer(dueMs - this.#clock.nowMs(), () => {
       this.#watchdog = undefined;
       if (this.#inFlight.length === 0) return;
       if (this.#clock.nowMs() < this.#responseDueMs) this.#watch();
       else this.abort(new Error('Connection terminated: the server did not respond in time'));
     });
+    this.#watchdog = { timer, dueMs };
   }
 }
