@@ -103,10 +103,13 @@ export class TransactionCoordinator {
     this.log = log;
     this.#context = context;
     this.#definitions = definitions;
-    this.#outcomes = new TransactionOutcomeWaiters(context.host.clock, async (id) => {
-      const record = await log.get(id);
-      await this.#scheduler.hasten(record);
-      return record;
+    this.#outcomes = new TransactionOutcomeWaiters(context.host.clock, {
+      read: async (id) => {
+        const record = await log.get(id);
+        await this.#scheduler.hasten(record);
+        return record;
+      },
+      isOwnedHere: (record) => this.#scheduler.owns(record),
     });
     const stored = (record: TransactionRecord): void => this.#outcomes.stored(record);
     const isAwaited = (id: string): boolean => this.#outcomes.isAwaited(id);

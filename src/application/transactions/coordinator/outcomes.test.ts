@@ -5,7 +5,7 @@ const running = (version) => ({ id: 'a', kind: 'saga', version, steps: [] });
 const committed = { ...running(9), decision: 'commit', finishedMs: 1 };
 
 /** A caller waits for a saga that another instance has committed. `poll` fires its timer. */
-function waitingCaller() {
+function waitingCaller(isOwnedHere) {
   let fire = () => {};
   const setTimer = (_delayMs, callback) => {
     fire = callback;
@@ -13,28 +13,29 @@ function waitingCaller() {
   };
 
   const reads = [];
-  const waiters = new TransactionOutcomeWaiters({ nowMs: () => 0, setTimer }, async (id) => {
+  const read = async (id) => {
     reads.push(id);
     return committed;
-  });
+  };
+  const waiters = new TransactionOutcomeWaiters({ nowMs: () => 0, setTimer }, { read, isOwnedHere });
   return { waiters, reads, outcome: waiters.wait(running(1), {}), poll: () => fire() };
 }
 
-it('reads the log at the first poll if this instance has stored nothing meanwhile', async () => {
-  const { outcome, poll } = waitingCaller();
+it('reads the log at the first poll if another instance owns the saga', async () => {
+  const { outcome, poll } = waitingCaller(() => false);
   await poll();
 
   expect(await outcome).toBe(committed);
 });
 
-it('does not read the log while this instance advances the saga, but as soon as that stops', async () => {
-  const { waiters, reads, outcome, poll } = waitingCaller();
-  for (const version of [2, 3]) {
-    waiters.stored(running(version));
-    await poll();
-  }
+it('does not read the log while this instance owns the saga, but as soon as that ends', async () => {
+  const { waiters, reads, outcome, poll } = waitingCaller(({ version }) => version < 3);
+  await poll();
+  waiters.stored(running(2));
+  await poll();
   expect(reads).toEqual([]);
 
+  waiters.stored(running(3));
   await poll();
   expect(await outcome).toBe(committed);
 });

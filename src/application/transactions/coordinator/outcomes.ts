@@ -12,17 +12,21 @@ export interface WaitOptions<Results> {
   readonly timeoutMs?: number | undefined;
 }
 
-type ReadRecord = (id: string) => Promise<TransactionRecord>;
+export interface TransactionRecordSource {
+  read(id: string): Promise<TransactionRecord>;
+  /** Whether this instance executes the transaction under a lease that nobody else may take over yet. */
+  isOwnedHere(record: TransactionRecord): boolean;
+}
 
 /** Lets callers wait for transactions, whichever coordinator executes them. */
 export class TransactionOutcomeWaiters {
   readonly #clock: Clock;
-  readonly #read: ReadRecord;
+  readonly #source: TransactionRecordSource;
   readonly #listeners = new Map<string, Set<(record: TransactionRecord) => void>>();
 
-  constructor(clock: Clock, read: ReadRecord) {
+  constructor(clock: Clock, source: TransactionRecordSource) {
     this.#clock = clock;
-    this.#read = read;
+    this.#source = source;
   }
 
   isAwaited(id: string): boolean {
@@ -84,11 +88,10 @@ export class TransactionOutcomeWaiters {
     return new Promise((resolve) => {
       let newest = known;
       let isReading = false;
-      let hasAdvancedHere = false;
 
       const end = (): void => {
         timer.cancel();
-        if (listeners.delete(listener) && listeners.size === 0) this.#listeners.delete(id);
+        if (listeners.delete(consider) && listeners.size === 0) this.#listeners.delete(id);
         resolve(newest);
       };
 
@@ -97,30 +100,22 @@ export class TransactionOutcomeWaiters {
         if (isReady(newest)) end();
       };
 
-      const listener = (record: TransactionRecord): void => {
-        hasAdvancedHere = true;
-        consider(record);
-      };
-
       const poll = async (): Promise<void> => {
         if (clock.nowMs() >= endMs) return end();
         timer = later();
 
-        // The read is skipped while this instance keeps storing new versions of the record, because the log
-        // cannot have a newer version.
-        const skipsRead = isReading || hasAdvancedHere;
-        hasAdvancedHere = false;
-        if (skipsRead) return;
+        // The owner reports the outcome itself, and needless reads would make an overload worse.
+        if (isReading || this.#source.isOwnedHere(newest)) return;
 
         isReading = true;
         // While the log cannot be read the outcome is unknown, which is reported at the deadline.
-        await this.#read(id).then(consider, () => {});
+        await this.#source.read(id).then(consider, () => {});
         isReading = false;
       };
 
       const later = () => clock.setTimer(Math.min(limits.outcomePollMs, endMs - clock.nowMs()), poll);
       let timer = later();
-      listeners.add(listener);
+      listeners.add(consider);
     });
   }
 }

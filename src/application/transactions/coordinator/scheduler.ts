@@ -23,14 +23,12 @@ export interface TransactionSchedulerOptions extends Pick<TransactionRunDependen
 
 const isDue = ({ dueMs }: TransactionRecord, nowMs: number): boolean => dueMs !== null && dueMs <= nowMs;
 
-/**
- * Whether a saga's owner has missed its lease renewals. This is always false for a two-phase commit, because
- * taking one over aborts it.
- */
-const isOwnerSilent: typeof isDue = (record, nowMs) =>
-  record.kind === 'saga' &&
-  record.isLeased &&
+const hasMissedRenewals: typeof isDue = (record, nowMs) =>
   isDue(record, nowMs + limits.leaseMs - limits.awaitedLeaseMs);
+
+/** Always false for a two-phase commit, because taking one over aborts it. */
+const isOwnerSilent: typeof isDue = (record, nowMs) =>
+  record.kind === 'saga' && record.isLeased && hasMissedRenewals(record, nowMs);
 
 /** Claims the transactions that are due, runs them, and removes old ones. */
 export class TransactionScheduler {
@@ -130,6 +128,12 @@ export class TransactionScheduler {
       }),
     ).finally(() => this.#runs.get(id) === running && this.#runs.delete(id));
     this.#runs.set(id, running);
+  }
+
+  /** Whether this coordinator executes the transaction under a lease that nobody else may take over yet. */
+  owns(record: TransactionRecord): boolean {
+    const nowMs = this.#options.context.host.clock.wallMs();
+    return record.isLeased && this.#runs.has(record.id) && !hasMissedRenewals(record, nowMs);
   }
 
   /**

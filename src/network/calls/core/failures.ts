@@ -30,10 +30,20 @@ export function tooBusyError(service: string, endpoints: readonly UpstreamEndpoi
     endpoints.length === 1 && only !== undefined
       ? `${service} at ${authorityOf(only.instance)} is too busy`
       : `All ${endpoints.length} instances of ${service} are too busy`;
-  return new HoldfastError('unavailable', `${where}: too many calls are in flight. Try again later.`, {
-    mayHaveExecuted: false,
-    retryAfterMs: limits.tooBusyRetryAfterMs,
-  });
+
+  // An overload creates thousands of these a second, and a stack trace would be their largest cost.
+  const { stackTraceLimit } = Error;
+  Reflect.set(Error, 'stackTraceLimit', 0);
+  const error = new HoldfastError(
+    'unavailable',
+    `${where}: too many calls are in flight. Try again later.`,
+    {
+      mayHaveExecuted: false,
+      retryAfterMs: limits.tooBusyRetryAfterMs,
+    },
+  );
+  Reflect.set(Error, 'stackTraceLimit', stackTraceLimit);
+  return error;
 }
 
 export function cancelledError<Token>(call: Call<Token>, why: string): HoldfastError {

@@ -46,6 +46,7 @@ export class WaitingCalls<Token> {
 
   /** Drops the calls that are no longer waiting. */
   #dropGone(): void {
-    this.#calls = this.#calls.filter(({ state }) => state === this.#state);
+    const isWaiting = ({ state }: Call<Token>): boolean => state === this.#state;
+    if (!this.#calls.every(isWaiting)) this.#calls = this.#calls.filter(isWaiting);
   }
 }

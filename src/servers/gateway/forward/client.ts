@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { writeBatched } from '../../../application/service/index.ts';
 import { ignore } from '../../../foundation/std/index.ts';
 import {
   type HttpParseProblem,
@@ -100,7 +101,7 @@ export class ClientConnection {
     // If the body is left unread, no later request on this connection can be parsed.
     const isLast = this.#decidesToClose() || !this.#bodyEnd.hasCome;
     this.#isLast = isLast;
-    this.socket.write(serializeResponse(response, this.reader.method, isLast));
+    writeBatched(this.socket, serializeResponse(response, this.reader.method, isLast), 'utf8');
     if (Buffer.isBuffer(response.body) && this.reader.method !== 'HEAD') this.socket.write(response.body);
     this.responded();
   }
