@@ -7,6 +7,7 @@ import {
   exportsFixture,
   issuesFixture,
   remindersFixture,
+  talliesFixture,
 } from '../testing/fixtures/background.ts';
 
 vi.setConfig({ testTimeout: 180_000 });
@@ -29,6 +30,7 @@ it.each([
   ['a cancellation that overwrites a job', exportsFixture('call'), 'race:exports.cancel-exports'],
   ['the same with a transactional job', exportsFixture('call', 'handle'), 'race:exports.cancel-exports'],
   ['two jobs of one call that race', batchesFixture(false), 'race:the-job-work-of-batches-batches'],
+  ['two consumers that race', talliesFixture(false), 'race:the-consumer-second-of-tallies-tallies'],
   ['timers of two instances that race', remindersFixture('late'), 'race:the-timer-of-loans-loans'],
   ['a mail that each instance sends', remindersFixture('never'), 'duplicate-effect:the-timer-of-loans'],
 ])('finds %s', async (_, service, replay) => {
@@ -50,6 +52,12 @@ it('reaches a call that only a pending job allows, and names the unused stand-in
     expect.stringContaining('never used the stand-in for https://mail.example.com'),
     expect.stringContaining('never used the stand-in for https://forge.example.com'),
   ]);
+});
+
+it('passes consumers that exclude each other, and names a job that no call enqueues', async () => {
+  const { exploration, warnings } = await explore(talliesFixture(true), { externals: {} });
+  expect(exploration.findings).toEqual([]);
+  expect(warnings).toEqual([expect.stringContaining('never used the job work of tallies')]);
 });
 
 it('fails a retry that leaves a duplicate at a provider, and names its job', async () => {
