@@ -67,6 +67,15 @@ async function ask(url: string, connect: tls.ConnectionOptions = { ca: web.ca.ce
   return { status: statusCode, text: await body.text() };
 }
 
+it('sends its own response to a client that ends its side right after the request', async () => {
+  const { port } = await startBoth();
+  const socket = tls.connect({ port, host: 'localhost', ca: web.ca.cert });
+  await once(socket, 'secureConnect');
+  socket.end('GET /unknown HTTP/1.1\r\nhost: shop\r\n\r\n');
+
+  expect(Buffer.concat(await socket.toArray()).toString()).toMatch(/^HTTP\/1.1 404 /);
+});
+
 it('terminates TLS for HTTP/1.1, WebSocket and gRPC, and forwards with mutual TLS', async () => {
   const { origin } = await startBoth();
   const large = 'x'.repeat(500_000);

@@ -318,7 +318,10 @@ export class ClientConnection {
 
   /** A client that closes while it awaits a response is treated as gone. */
   readonly #onEnd = (): void => {
-    if (!this.#isClosing) this.socket.destroy();
+    if (this.#isClosing) return;
+    // A response of this turn is still corked. With TLS, a request and the end can arrive in one turn.
+    while (this.socket.writableCorked > 0) this.socket.uncork();
+    this.socket.destroy();
   };
 
   readonly #onClose = (): void => {
