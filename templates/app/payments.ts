@@ -14,8 +14,9 @@ export default implement(Payments, {
     async charge({ id, cents }, { tx, fail }) {
       if (cents > limit) throw fail('declined', { limit });
 
+      // An id that was refunded or charged before is declined.
       const insert = tx.insertInto('charges').values({ id, cents }).returning('payment');
-      const receipt = await insert.onConflict((refunded) => refunded.doNothing()).executeTakeFirst();
+      const receipt = await insert.onConflict((known) => known.doNothing()).executeTakeFirst();
       if (!receipt) throw fail('declined', { limit });
       return receipt;
     },
