@@ -1,6 +1,7 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { sql } from '../../storage/database/index.ts';
 import { newPostgres, PostgresCluster } from '../../storage/database/testing/postgres/index.ts';
+import { TransactionLog } from './coordinator/log.ts';
 import { defineSaga } from './index.ts';
 import {
   participantStepRequest,
@@ -51,6 +52,33 @@ it('rolls back a local step whose saga is cancelled while it runs', async () => 
   step.isReleased = true;
   await expect(shop.saga.wait(id)).rejects.toThrow('cancelled');
   expect(await readTextRows(shop, 't')).toEqual(['pay', 'refund']);
+});
+
+it('tells a caller about a step that ended while the caller was reading the log', async () => {
+  const start = await openTransactionFixture(newPostgres, ['shop']);
+  const [first, second, secondBegun] = Array.from({ length: 3 }, () => Promise.withResolvers());
+  const saga = defineSaga('pair')
+    .local('first', { run: () => first.promise })
+    .local('second', {
+      run() {
+        secondBegun.resolve();
+        return second.promise;
+      },
+    });
+  const shop = await start('shop', { transactions: { saga } });
+  const id = await shop.saga.start();
+
+  const read = vi.spyOn(TransactionLog.prototype, 'get');
+  onTestFinished(() => read.mockRestore());
+  read.mockImplementationOnce(async function () {
+    const [outdated] = await this.find([id]);
+    first.resolve('done');
+    await secondBegun.promise;
+    return outdated;
+  });
+
+  const waited = shop.saga.wait(id, { until: 'first', timeoutMs: 900 });
+  expect(await waited.finally(second.resolve)).toMatchObject({ first: 'done' });
 });
 
 it('blocks a guarded read while a commit is visible on a replica but not yet on the primary', async () => {

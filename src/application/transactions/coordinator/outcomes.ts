@@ -14,7 +14,7 @@ export interface WaitOptions<Results> {
 
 export interface TransactionRecordSource {
   read(id: string): Promise<TransactionRecord>;
-  /** Whether this instance executes the transaction under a lease that nobody else may take over yet. */
+  /** Whether this instance is executing this version, under a lease that nobody else may take over yet. */
   isOwnedHere(record: TransactionRecord): boolean;
 }
 

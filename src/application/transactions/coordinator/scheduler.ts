@@ -21,6 +21,12 @@ export interface TransactionSchedulerOptions extends Pick<TransactionRunDependen
   isAwaited(id: string): boolean;
 }
 
+interface ActiveRun {
+  readonly ended: Promise<void>;
+  /** The newest version that this coordinator has stored. */
+  version: number;
+}
+
 const isDue = ({ dueMs }: TransactionRecord, nowMs: number): boolean => dueMs !== null && dueMs <= nowMs;
 
 const hasMissedRenewals: typeof isDue = (record, nowMs) =>
@@ -34,7 +40,7 @@ const isOwnerSilent: typeof isDue = (record, nowMs) =>
 export class TransactionScheduler {
   readonly #options: TransactionSchedulerOptions;
   readonly #parts: TransactionRunDependencies;
-  readonly #runs = new Map<string, Promise<void>>();
+  readonly #runs = new Map<string, ActiveRun>();
   readonly #poller: BackgroundPoller;
   readonly #maintenance: BackgroundPoller;
   readonly #countFinished: (name: string, outcome: string) => void;
@@ -120,20 +126,21 @@ export class TransactionScheduler {
     const run = new TransactionRun(this.#parts, definitions.get(name), record);
 
     // The run keeps the trace of the request that started it, but not the request's deadline.
-    const running = runInContext(new CallContext({ random: context.host.random, traceparent }), () =>
+    const ended = runInContext(new CallContext({ random: context.host.random, traceparent }), () =>
       run.execute().catch((error: unknown) => {
         if (error instanceof AssertionFailure) throw error;
         if (error instanceof TransactionLeaseLostError || this.#state === 'closed') return;
         context.log.warn({ status: 'transaction interrupted', transaction: id, error });
       }),
-    ).finally(() => this.#runs.get(id) === running && this.#runs.delete(id));
-    this.#runs.set(id, running);
+    ).finally(() => this.#runs.get(id)?.ended === ended && this.#runs.delete(id));
+    this.#runs.set(id, { ended, version: record.version });
   }
 
-  /** Whether this coordinator executes the transaction under a lease that nobody else may take over yet. */
+  /** Whether this coordinator is executing this version, under a lease that nobody else may take over yet. */
   owns(record: TransactionRecord): boolean {
     const nowMs = this.#options.context.host.clock.wallMs();
-    return record.isLeased && this.#runs.has(record.id) && !hasMissedRenewals(record, nowMs);
+    const isCurrent = this.#runs.get(record.id)?.version === record.version;
+    return isCurrent && record.isLeased && !hasMissedRenewals(record, nowMs);
   }
 
   /**
@@ -159,7 +166,7 @@ export class TransactionScheduler {
     this.#poller.close();
     this.#maintenance.close();
 
-    while (this.#runs.size > 0) await Promise.all(this.#runs.values());
+    while (this.#runs.size > 0) await Promise.all(this.#runs.values().map(({ ended }) => ended));
   }
 
   async #poll(): Promise<void> {
@@ -210,6 +217,9 @@ export class TransactionScheduler {
   #stored(record: TransactionRecord, before: TransactionRecord, thrown?: unknown): void {
     const { context, stored } = this.#options;
     const { name, dueMs, isLeased, finishedMs } = record;
+    const run = this.#runs.get(record.id);
+    if (run !== undefined) run.version = record.version;
+
     if (finishedMs !== undefined && record.parent === undefined)
       this.#countFinished(name, transactionStateOf(record));
     else if (!isLeased && dueMs !== null) this.#poller.within(dueMs - record.updatedMs);
