@@ -95,7 +95,7 @@ it('peers reject a replica whose clock is eleven years ahead until its disk is w
   await third.inject({ kind: 'clock', offsetMs: 11 * 365 * 24 * 60 * 60_000 });
   const absurd = await putKeyValue(third, 'absurd', 1);
   expect(absurd.status).toBe(201);
-  for (const replica of [first, second]) await replica.line(/sends stamps years ahead/);
+  for (const replica of [first, second]) await replica.line(/sends timestamps years ahead/);
   await expected.write('k', 30, [first, second]);
   for (const replica of [first, second]) {
     expect((await getKeyValue(replica, 'absurd', responseCausalMetadataOf(absurd))).status).toBe(503);
@@ -104,7 +104,7 @@ it('peers reject a replica whose clock is eleven years ahead until its disk is w
   // The third replica keeps receiving the other replicas' writes.
   await until(
     async () => (await getKeyValue(third, 'k29')).status === 200,
-    'it has what the others wrote',
+    "it has the other replicas' writes",
     limits.waitMs,
   );
   // Correcting the clock is not enough, because the replica's existing writes keep their wrong timestamps.
@@ -124,11 +124,11 @@ it('deletes missed by a dead replica stay deleted and are collected once it retu
   await expected.delete('k', 300, [first, second]);
   await expected.write('other', 50, [first, second]);
   for (const replica of [first, second]) {
-    expect(replica.lines.some((line) => /deletes forgotten/.test(line))).toBe(false);
+    expect(replica.lines.some((line) => /tombstones collected/.test(line))).toBe(false);
   }
   await third.start();
   await expected.check();
-  for (const replica of all) await replica.line(/deletes forgotten/);
+  for (const replica of all) await replica.line(/tombstones collected/);
   await expected.check();
 });
 
@@ -144,11 +144,11 @@ it('a removed replica quarantines writes that may be deleted and resubmits the r
   await first.ask('DELETE', '/view', { 'socket-address': third.address });
   await until(
     async () => !(await fetchClusterView(second)).includes(third.address),
-    'it is out',
+    'it has left the view',
     limits.waitMs,
   );
   await expected.delete('k', 25, [first, second]);
-  for (const replica of [first, second]) await replica.line(/deletes forgotten/);
+  for (const replica of [first, second]) await replica.line(/tombstones collected/);
   const late = responseCausalMetadataOf(await putKeyValue(third, 'late', 'of the third'));
   expect((await putKeyValue(third, 'k40', 'of the third', late)).status).toBe(200);
 
@@ -157,11 +157,11 @@ it('a removed replica quarantines writes that may be deleted and resubmits the r
   await third.start();
   await third.line(/status=quarantined/);
   await cluster.whole();
-  expect(await setAside(cluster.folderOf(third))).toEqual(['early']);
+  expect(await quarantinedKeys(cluster.folderOf(third))).toEqual(['early']);
   for (const replica of all) {
     const has = async (): Promise<boolean> =>
       (await getKeyValue(replica, 'late')).body.value === 'of the third';
-    await until(has, 'what came later is handed in', limits.waitMs);
+    await until(has, 'the later write is resubmitted', limits.waitMs);
     expect((await getKeyValue(replica, 'k40')).body.value).toBe('of the third');
     expect((await getKeyValue(replica, 'early')).status).toBe(404);
     expect((await getKeyValue(replica, 'k10')).status).toBe(404);
@@ -169,7 +169,7 @@ it('a removed replica quarantines writes that may be deleted and resubmits the r
 });
 
 /** Keys in the quarantine files of a data folder. */
-async function setAside(folder: string): Promise<string[]> {
+async function quarantinedKeys(folder: string): Promise<string[]> {
   const files = (await readdir(folder)).filter((name) => /^quarantine-.*\.jsonl$/.test(name));
   const texts = await Promise.all(files.map((name) => readFile(path.join(folder, name), 'utf8')));
   const lines = texts.flatMap((text) => text.split('\n').filter((line) => line !== ''));
