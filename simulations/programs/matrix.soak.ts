@@ -1,7 +1,9 @@
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
-import { beforeAll, expect, it } from 'vitest';
+import { beforeAll, expect, inject, it } from 'vitest';
 import { installThirdPartyLibraries, thirdPartyLibraryTestPrograms } from './matrix.ts';
+
+const seeds = inject('isFull') ? '50' : '15';
 
 beforeAll(() => installThirdPartyLibraries('all'), 300_000);
 
@@ -13,14 +15,17 @@ const run = (...args) =>
   });
 
 it.each(Object.keys(thirdPartyLibraryTestPrograms))(
-  'finds the bug of %s, and passes 50 seeds of its correction alike in two processes',
+  `finds the bug of %s, and passes ${seeds} seeds of its correction alike in two processes`,
   async (main) => {
     const isFaultless = thirdPartyLibraryTestPrograms[main].needs.length === 0;
     expect(await run(main, 'bug', '300')).toMatch(
       isFaultless ? 'without any fault: Money was' : 'fails: Money was',
     );
 
-    const [first, second] = await Promise.all([run(main, 'corrected', '50'), run(main, 'corrected', '50')]);
+    const [first, second] = await Promise.all([
+      run(main, 'corrected', seeds),
+      run(main, 'corrected', seeds),
+    ]);
     expect(first).toContain('"traceHash"');
     expect(second).toBe(first);
   },

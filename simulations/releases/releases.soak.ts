@@ -1,9 +1,11 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { postgresUrl } from 'holdfast/database/testing/postgres';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, inject, it } from 'vitest';
 import { additiveReleaseEdits, releaseTestCases } from './releases.ts';
 import { createReleaseTestProject } from './testing/project.ts';
+
+const safeSeeds = inject('isFull') ? 12 : 4;
 
 const simulate = (seeds) => ['simulate', '--from', 'HEAD', '--workers', '1', '--seeds', String(seeds)];
 
@@ -31,9 +33,9 @@ describe.each(releaseTestCases)('$name', ({ change, failure, unsafe, safe }) => 
       code: 0,
       output: 'No breaking change since HEAD.\n',
     });
-    expect(await project.holdfast(...simulate(12))).toMatchObject({
+    expect(await project.holdfast(...simulate(safeSeeds))).toMatchObject({
       code: 0,
-      output: expect.stringContaining('12 seeds passed'),
+      output: expect.stringContaining(`${safeSeeds} seeds passed`),
     });
   });
 });
