@@ -6,18 +6,14 @@ const migrations: Migrations<Tables> = [
   'CREATE TABLE charges (payment {id}, id TEXT NOT NULL UNIQUE, cents BIGINT NOT NULL)',
 ];
 
-const limit = 10_000;
-
 export default implement(Payments, {
   database: { migrations },
   handlers: {
     async charge({ id, cents }, { tx, fail }) {
-      if (cents > limit) throw fail('declined', { limit });
-
-      // An id that was refunded or charged before is declined.
+      // An id that was refunded or charged before gets no receipt. A failure rolls the insert back.
       const insert = tx.insertInto('charges').values({ id, cents }).returning('payment');
       const receipt = await insert.onConflict((known) => known.doNothing()).executeTakeFirst();
-      if (!receipt) throw fail('declined', { limit });
+      if (!receipt || cents > 10_000) throw fail('declined', { limit: 10_000 });
       return receipt;
     },
     // A refund leaves a row with 0 cents, because a delayed charge can arrive after it.

@@ -166,7 +166,7 @@ export class TransactionScheduler {
     this.#poller.close();
     this.#maintenance.close();
 
-    while (this.#runs.size > 0) await Promise.all(this.#runs.values().map(({ ended }) => ended));
+    while (this.#runs.size > 0) await Promise.all(Array.from(this.#runs.values(), ({ ended }) => ended));
   }
 
   async #poll(): Promise<void> {

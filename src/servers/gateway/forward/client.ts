@@ -284,7 +284,7 @@ export class ClientConnection {
     if (!this.#forwarding.takeBody(part)) this.socket.pause();
   }
 
-  /** Keeps the connection of a refused request usable, so that an overload causes no storm of reconnections. */
+  /** Keeps the connection of a refused request usable, so that an overload causes no reconnections. */
   #discardReceivedBody(): void {
     const rest = this.#rest;
     if (this.#bodyEnd.hasCome || rest === undefined) return;
