@@ -35,13 +35,19 @@ it('stops forwarding pipelined requests while the client does not read the respo
   await expect.poll(() => asked, { timeout: 10_000 }).toBe(count);
 });
 
+/** Sends a POST that has no route and ends with `body`, and pipelines a GET of `/up/next` behind it. */
+async function sendRefusedPostThenGet(body) {
+  const { port } = await startHttpUpstream((request, response) => response.end(request.url));
+  const connection = await connectRawClient(await startGatewayForUpstreamPort(port));
+  connection.write(`POST /x HTTP/1.1\r\nhost:a\r\n${body}GET /up/next HTTP/1.1\r\nhost:a\r\n\r\n`);
+  return connection;
+}
+
 it.each([
   ['a length', 'content-length: 26\r\n\r\nGET /up/inner HTTP/1.0\r\n\r\n'],
   ['chunks', 'transfer-encoding: chunked\r\n\r\n1a\r\nGET /up/inner HTTP/1.0\r\n\r\n\r\n0\r\n\r\n'],
 ])('keeps the connection of a refused request whose body has arrived with %s', async (_, body) => {
-  const { port } = await startHttpUpstream((request, response) => response.end(request.url));
-  const connection = await connectRawClient(await startGatewayForUpstreamPort(port));
-  connection.write(`POST /x HTTP/1.1\r\nhost:a\r\n${body}GET /up/next HTTP/1.1\r\nhost:a\r\n\r\n`);
+  const connection = await sendRefusedPostThenGet(body);
 
   expect((await connection.answer()).status).toBe(404);
   expect((await connection.answer()).body).toBe('/next');
@@ -51,9 +57,7 @@ it.each([
   ['incomplete', 'content-length: 100\r\n\r\n'],
   ['malformed', 'transfer-encoding: chunked\r\n\r\nzz\r\n'],
 ])('closes the connection of a refused request whose body is %s', async (_, body) => {
-  const { port } = await startHttpUpstream((request, response) => response.end(request.url));
-  const connection = await connectRawClient(await startGatewayForUpstreamPort(port));
-  connection.write(`POST /x HTTP/1.1\r\nhost:a\r\n${body}GET /up/next HTTP/1.1\r\nhost:a\r\n\r\n`);
+  const connection = await sendRefusedPostThenGet(body);
 
   expect((await connection.answer()).status).toBe(404);
   await expect.poll(() => connection.isEnded).toBe(true);
