@@ -10,11 +10,21 @@ export interface Clock {
    * fires. On the real host, `fire` runs outside the caller's async context.
    */
   setTimer(delayMs: number, fire: () => void): Timer;
+  /** Implements `alignedPeriodMs`. A simulated clock has none, and keeps periods exact. */
+  readonly alignPeriod?: ((periodMs: number) => number) | undefined;
 }
 
 export interface Timer {
   /** After this, `fire` is not called. Cancelling twice, or after it fired, does nothing. */
   cancel(): void;
+}
+
+/**
+ * Returns the delay until the next round of periodic work: `periodMs`, or up to a fifth less, so that the
+ * heartbeats and polls of one machine run together. Waking up costs an idle process more than such work does.
+ */
+export function alignedPeriodMs(clock: Clock, periodMs: number): number {
+  return clock.alignPeriod?.(periodMs) ?? periodMs;
 }
 
 /** Resolves after `delayMs` on this clock. It cannot be cancelled: for that, set a timer. */

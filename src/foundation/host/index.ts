@@ -1,5 +1,5 @@
 export { type Breakage, breakages, builtInBugs, canonicalBreakage } from './breakage.ts';
-export { after, type Clock, type Timer } from './clock.ts';
+export { after, alignedPeriodMs, type Clock, type Timer } from './clock.ts';
 export type { Disk, DiskFailure, DiskFile, DiskLock, DiskOutcome, Done, OpenOptions } from './disk.ts';
 export { type Disturbance, type Fault, Faults } from './faults.ts';
 export type { Host } from './host.ts';

@@ -7,7 +7,7 @@
  * ```ts
  * // The sender stores or sends `json`.
  * const { problems, value, json } = await validateAndEncodeInput(schema, given);
- * const { problems, value } = await validateJson(schema, json); // the receiver gets the same `value`
+ * const { problems, value } = await validateEncodedInput(schema, json); // the same `value`
  * ```
  *
  * Where only the sender validates (an output, the data of an error, a saga's input, a signal), the receiver
@@ -24,11 +24,12 @@
 export { validateJson } from './dates.ts';
 export { withSchemaDefaults } from './defaults.ts';
 export { firstDifferingField } from './difference.ts';
-export { validateAndEncodeInput } from './input.ts';
+export { validateAndEncodeInput, validateEncodedInput } from './input.ts';
 export { type Json, toJson } from './json.ts';
 export { nonJsonFields } from './non-json.ts';
 export { type DecodedOutput, decodeOutput, encodeOutput, type WithDates, withDates } from './output.ts';
 export { toJsonQuickly } from './plain-json.ts';
+export { outputsOfPart } from './producers.ts';
 export {
   describeFieldProblems,
   type FieldProblem,
@@ -38,3 +39,13 @@ export {
   type Schema,
   type ValidationResult,
 } from './schema.ts';
+export { appliedTransformsOf, markAsTransformed, transformOfCopiedValues } from './transformed-values.ts';
+export {
+  encodeTransformedOutput,
+  receivedErrorSchemas,
+  repeatedTransformsOf,
+  type SchemaTransform,
+  storableTransformsOf,
+  transformsByObject,
+  transformsOf,
+} from './transforms.ts';

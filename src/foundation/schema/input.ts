@@ -3,7 +3,13 @@ import { firstDifferingField } from './difference.ts';
 import { isObject, toJson } from './json.ts';
 import { validationLimits } from './limits.ts';
 import { toJsonQuickly } from './plain-json.ts';
-import { type FieldPath, type FieldProblem, fieldProblemAt, type Schema } from './schema.ts';
+import {
+  type FieldPath,
+  type FieldProblem,
+  fieldProblemAt,
+  type Schema,
+  type ValidationResult,
+} from './schema.ts';
 
 export type EncodedInput<T> =
   | { readonly value: T; readonly json: unknown; readonly problems?: undefined }
@@ -11,8 +17,8 @@ export type EncodedInput<T> =
 
 /**
  * Validates a value for a receiver that validates it again. Returns the schema's output, and JSON data from
- * which `validateJson` produces the same output, so that a transform takes effect once. Fields that the
- * schema ignores are left out, and generated defaults are fixed.
+ * which `validateEncodedInput` produces the same output, so that a transform takes effect once. Fields that
+ * the schema ignores are left out, and generated defaults are fixed.
  */
 export async function validateAndEncodeInput<T>(
   schema: Schema<unknown, T>,
@@ -24,7 +30,7 @@ export async function validateAndEncodeInput<T>(
 
   const problemsWith = async (json: unknown): Promise<readonly FieldProblem[] | undefined> => {
     // The round trip may throw, because a transform can fail on its own output.
-    const back = await validateJson(schema, json).catch(() => ({
+    const back = await validateEncodedInput(schema, json).catch(() => ({
       problems: [fieldProblemAt([], changed)],
     }));
     if (back.problems !== undefined) return back.problems;
@@ -58,6 +64,18 @@ export async function validateAndEncodeInput<T>(
   }
 
   return { problems: [input.problems, output.problems].find(({ length }) => length > 0) ?? problems ?? [] };
+}
+
+/** Validates what `validateAndEncodeInput` has encoded. JSON has no `undefined`, so `null` may mean that. */
+export async function validateEncodedInput<T>(
+  schema: Schema<unknown, T>,
+  json: unknown,
+): Promise<ValidationResult<T>> {
+  const checked = await validateJson(schema, json);
+  if (json !== null || checked.problems === undefined) return checked;
+
+  const absent = await validateJson(schema, undefined);
+  return absent.problems === undefined ? absent : checked;
 }
 
 const changed = 'would not arrive as it was sent: its schema yields another value each time';

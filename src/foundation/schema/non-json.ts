@@ -1,20 +1,12 @@
 import type { Schema } from './schema.ts';
-import { type SchemaNode, schemaDefinitionOf } from './schema-node.ts';
+import { isInspectable, type SchemaNode, schemaDefinitionOf, walkedNodesMax } from './schema-node.ts';
 
 export interface NonJsonField {
   readonly field: string;
   readonly type: string;
-  /** Every valid value has the field. */
-  readonly isRequired: boolean;
 }
 
 const nonJsonTypes = new Set(['bigint', 'set', 'map', 'symbol', 'nan', 'file', 'blob']);
-
-/**
- * Bounds the walk of a schema, because a getter in a recursive schema may create a new schema on every
- * access.
- */
-const nodesMax = 2_000;
 
 /**
  * Finds the fields of a zod or valibot schema that accept (`input`) or produce (`output`) a type that JSON
@@ -28,8 +20,8 @@ export function nonJsonFields(
   const found: NonJsonField[] = [];
   const visited = new Set<SchemaNode>();
 
-  const visit = (given: SchemaNode | undefined, field: string, isRequired: boolean): void => {
-    if (!given || visited.has(given) || visited.size >= nodesMax) return;
+  const visit = (given: SchemaNode | undefined, field: string): void => {
+    if (!given || visited.has(given) || visited.size >= walkedNodesMax) return;
     visited.add(given);
 
     const node = schemaDefinitionOf(given);
@@ -39,19 +31,17 @@ export function nonJsonFields(
     if (side === 'input' ? node.coerce : isTransformed) return;
 
     if (nonJsonTypes.has(type)) {
-      found.push({ field, type, isRequired });
+      found.push({ field, type });
     } else if (type === 'pipe') {
-      visit(side === 'input' ? node.in : node.out, field, isRequired);
+      visit(side === 'input' ? node.in : node.out, field);
     } else if (type.endsWith('object')) {
-      for (const [key, child] of fieldsOf(node)) visit(child, `${field}.${key}`, isRequired);
+      for (const [key, child] of fieldsOf(node)) visit(child, `${field}.${key}`);
     } else {
-      const isTransparent = node.keepsDates === true || type === 'readonly';
-      for (const child of childrenOf(node)) visit(child, field, isRequired && isTransparent);
+      for (const child of childrenOf(node)) visit(child, field);
     }
   };
 
-  const isKnownLibrary = ['zod', 'valibot'].includes(schema?.['~standard'].vendor ?? '');
-  if (isKnownLibrary) visit(schema, name, true);
+  if (schema !== undefined && isInspectable(schema)) visit(schema, name);
   return found;
 }
 

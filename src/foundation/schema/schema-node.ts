@@ -1,5 +1,7 @@
 import type { Schema } from './schema.ts';
 
+export type TransformFunction = (value: unknown) => unknown;
+
 /** The parts of a valibot schema, or of a zod schema's `def`. Standard Schema itself cannot be inspected. */
 export interface SchemaNode extends Schema {
   readonly type?: string;
@@ -22,8 +24,20 @@ export interface SchemaNode extends Schema {
   readonly options?: readonly SchemaNode[];
   readonly discriminator?: string;
   readonly key?: unknown;
-  readonly pipe?: readonly { readonly kind: string; readonly type: string }[];
+  readonly pipe?: readonly {
+    readonly kind: string;
+    readonly type: string;
+    readonly operation?: TransformFunction;
+  }[];
+  readonly transform?: TransformFunction;
+  readonly getter?: (value: unknown) => SchemaNode;
   readonly default?: unknown;
 }
 
 export const schemaDefinitionOf = (schema: SchemaNode): SchemaNode => schema.def ?? schema;
+
+export const isInspectable = (schema: Schema): boolean =>
+  ['zod', 'valibot'].includes(schema['~standard'].vendor);
+
+/** Bounds a walk, because a getter in a recursive schema may create a new schema on every access. */
+export const walkedNodesMax = 2_000;

@@ -22,3 +22,6 @@ export const cookiesAllowedHeader = 'x-holdfast-allowed-cookies';
  * format.
  */
 export const envelopeType = 'application/vnd.holdfast+json';
+
+/** @internal The header in which a gateway behind trusted proxies tells a service the client's address. */
+export const clientAddressHeader = 'x-holdfast-client-address';

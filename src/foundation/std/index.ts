@@ -21,12 +21,14 @@ export { hash32 } from './hash.ts';
 export { HashRing } from './hash-ring.ts';
 export {
   allowedOriginHeader,
+  clientAddressHeader,
   cookiesAllowedHeader,
   envelopeType,
   keyHeader,
   userHeader,
 } from './headers.ts';
 export { Heap } from './heap.ts';
+export { repeatedInterruptMs } from './interrupts.ts';
 export { jsonOrUndefined } from './json.ts';
 export { didYouMean, nearest } from './nearest.ts';
 export { ignore, type Observe, toAll } from './observe.ts';
@@ -39,4 +41,5 @@ export {
   transactionsPath,
 } from './paths.ts';
 export { Prng } from './prng.ts';
+export { markAsFailure, throwIfFailure } from './returned-failure.ts';
 export { type DecodedText, decodeTextFile } from './text.ts';

@@ -28,7 +28,7 @@ export function markNeedsLoader(file: string): void {
  * syntax.
  */
 export function resolvesWithoutLoader(file: string, shape: ModuleImportsAndExports): boolean {
-  const specifiers = [...shape.requests.map(({ specifier }) => specifier), ...shape.exportsAllOf];
+  const { specifiers } = shape;
   const verdict =
     verdicts.get(shape) ?? (!searchedFiles.has(file) && specifiers.every((each) => nodeFinds(each, file)));
 

@@ -1,9 +1,12 @@
 import { readFileSync } from 'node:fs';
 import module, { type LoadHookSync, type ResolveHookSync } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { compileToCommonJs } from './commonjs-compiler.ts';
+import { esModuleFacadeSource, runsAsCommonJs } from './commonjs-project.ts';
 import { compileSource, previouslyCompiledSource, runsWithoutLoader } from './compile.ts';
 import { isHoldfastModule, resolveToRunningHoldfast } from './copies.ts';
 import { isNativeResolutionActive, markNeedsLoader } from './for-node.ts';
+import { resolveThroughModuleHooks } from './hook-chain.ts';
 import {
   commonJsFacadeSource,
   commonJsFacadeUrl,
@@ -12,6 +15,7 @@ import {
   jsonFileToModuleSource,
 } from './interop.ts';
 import { isSourceFile, resolveFileOrIndex, resolvePathAlias, resolveSourceFile } from './resolve.ts';
+import { isModulePackage } from './tsconfig.ts';
 import { withoutTypeImports } from './type-imports.ts';
 
 /** Two copies of Holdfast in a process must not both add hooks. */
@@ -30,14 +34,28 @@ export function enableTypeScript(): void {
   module.registerHooks({ resolve, load });
 }
 
+const esModuleFacadeSuffix = '#holdfast-exports';
+
 const resolve: ResolveHookSync = (specifier, context, next) => {
+  const resolved = resolveModule(specifier, context, next);
+  const { parentURL } = context;
+  const { url } = resolved;
+
+  const isImported =
+    parentURL !== undefined && parentURL !== url + esModuleFacadeSuffix && isImport(context);
+  const isOfProject = url.startsWith('file:') && !isHoldfastModule(url) && !isNativeResolutionActive();
+  const needsFacade = isImported && isOfProject && runsAsCommonJs(fileURLToPath(url));
+  return needsFacade ? { url: url + esModuleFacadeSuffix, shortCircuit: true } : resolved;
+};
+
+const resolveModule: ResolveHookSync = (specifier, context, next) => {
   const { parentURL = '' } = context;
   const isLeftToNode =
     isNativeResolutionActive() || !parentURL.startsWith('file:') || isHoldfastModule(parentURL);
   if (isLeftToNode) return next(specifier, context);
 
   const parent = fileURLToPath(parentURL);
-  const resolved = resolveFrom(parent, specifier, () => next(specifier, context));
+  const resolved = resolveFrom(parent, specifier, !isImport(context), () => next(specifier, context));
 
   const requests = isImport(context) ? previouslyCompiledSource(parent)?.shape.requests : undefined;
   const wanted = requests?.filter((each) => each.specifier === specifier);
@@ -56,7 +74,12 @@ const isImport = ({ conditions }: { conditions: Iterable<string> }): boolean =>
  * In a file written for `tsc`, the tsconfig's `paths` take precedence. In other files, the loader searches
  * only for what Node cannot resolve.
  */
-function resolveFrom(parent: string, specifier: string, askNode: () => Resolved): Resolved {
+function resolveFrom(
+  parent: string,
+  specifier: string,
+  isRequired: boolean,
+  askNode: () => Resolved,
+): Resolved {
   const resolvedTo = (file: string): Resolved => {
     markNeedsLoader(file);
     return { url: pathToFileURL(file).href, shortCircuit: true };
@@ -73,6 +96,11 @@ function resolveFrom(parent: string, specifier: string, askNode: () => Resolved)
     // If the error has a `url`, that is the missing file which a package's `exports` or `imports` resolved
     // to.
     const { code = '', url } = error as { code?: string; url?: string };
+    // A package that is only an ES module can still be required.
+    if (code === 'ERR_PACKAGE_PATH_NOT_EXPORTED' && isRequired && runsAsCommonJs(parent)) {
+      return { url: pathToFileURL(resolveThroughModuleHooks(specifier, parent)).href, shortCircuit: true };
+    }
+
     const isInstalledScript = !isSourceFile(parent) && /[\\/]node_modules[\\/]/.test(parent);
     if (isInstalledScript || !notFoundCodes.includes(code)) throw error;
 
@@ -101,6 +129,10 @@ const loadModule: LoadHookSync = (url, context, next) => {
     return { format: 'module', source: commonJsFacadeSource(url), shortCircuit: true };
 
   const file = fileURLToPath(url);
+  if (url.endsWith(esModuleFacadeSuffix)) {
+    const source = esModuleFacadeSource(file, url.slice(0, -esModuleFacadeSuffix.length));
+    return { format: 'module', source, shortCircuit: true };
+  }
   if (file.endsWith('.json') && isImport(context) && context.importAttributes?.type === undefined) {
     return {
       format: 'module',
@@ -116,10 +148,13 @@ const loadModule: LoadHookSync = (url, context, next) => {
   const isCompiledByAnotherLoader = loaded.format !== format;
   if (isCompiledByAnotherLoader) return loaded;
 
-  const compiled = compileSource(file, textOf(loaded.source) ?? readFileSync(file, 'utf8'));
-  if (compiled.options !== undefined && !module.getSourceMapsSupport().enabled) {
+  const text = textOf(loaded.source) ?? readFileSync(file, 'utf8');
+  const compiled = compileSource(file, text);
+  const hasSourceMap = compiled.options !== undefined || runsAsCommonJs(file);
+  if (hasSourceMap && !module.getSourceMapsSupport().enabled) {
     module.setSourceMapsSupport(true, { nodeModules: false });
   }
+  if (runsAsCommonJs(file)) return { format: 'commonjs', source: compileToCommonJs(file, text) };
 
   const isInModulePackage = isModulePackage(file);
   const isScript = !compiled.shape.hasModuleSyntax && (file.endsWith('.cts') || !isInModulePackage);
@@ -135,14 +170,4 @@ const loadModule: LoadHookSync = (url, context, next) => {
 function textOf(source: ReturnType<LoadHookSync>['source']): string | undefined {
   if (source === undefined || source === null) return undefined;
   return typeof source === 'string' ? source : new TextDecoder().decode(source);
-}
-
-function isModulePackage(file: string): boolean {
-  if (file.endsWith('.mts')) return true;
-
-  const manifest = module.findPackageJSON(pathToFileURL(file));
-  return (
-    manifest?.endsWith('package.json') === true &&
-    /"type"\s*:\s*"module"/.test(readFileSync(manifest, 'utf8'))
-  );
 }

@@ -1,3 +1,4 @@
+export { runsAsCommonJs } from './commonjs-project.ts';
 export { stripTypes } from './compile.ts';
 export { loadThroughModuleHooks, resolveThroughModuleHooks } from './hook-chain.ts';
 export { enableTypeScript } from './hooks.ts';

@@ -6,6 +6,10 @@ export interface ModuleImportsAndExports {
   readonly hasModuleSyntax: boolean;
   /** Whether the code refers to `module` or `exports`, through which a CommonJS file exports values. */
   readonly usesCommonJsExports: boolean;
+  /** Whether it has `import.meta` or a top-level `await`. */
+  readonly needsEsModule: boolean;
+  /** The specifiers of all its `import` and `export ... from` statements. */
+  readonly specifiers: readonly string[];
   readonly requests: readonly ModuleRequest[];
   /** The exported names that the module itself defines. */
   readonly exports: readonly string[];
@@ -89,6 +93,8 @@ export function parseImportsAndExports(code: string, source: string): ModuleImpo
   return {
     hasModuleSyntax: hasStatement || (sourceType === 'module' && !isScript(code)),
     usesCommonJsExports: uses.values.has('module') || uses.values.has('exports'),
+    needsEsModule: body.some((node) => hasEsModuleExpression(node, true)),
+    specifiers: body.flatMap((node) => ('source' in node && node.source ? String(node.source.value) : [])),
     requests,
     exports: body.flatMap(exportedBy).filter((name) => !forwarded.includes(name)),
     exportsAllOf: body.flatMap((node) =>
@@ -153,6 +159,22 @@ function collectNames(node: Acorn.AnyNode, names: Set<string>, uses: Uses): void
       if (typeof child?.type === 'string') collectNames(child, isMetadata ? uses.metadata : names, uses);
     }
   }
+}
+
+function hasEsModuleExpression(node: Acorn.AnyNode, isTopLevel: boolean): boolean {
+  if (node.type === 'MetaProperty') return node.meta.name === 'import';
+
+  const awaits =
+    node.type === 'AwaitExpression' ||
+    (node.type === 'ForOfStatement' && node.await) ||
+    (node.type === 'VariableDeclaration' && node.kind === 'await using');
+  if (isTopLevel && awaits) return true;
+
+  const staysTopLevel = isTopLevel && !node.type.includes('Function');
+  const children = Object.values(node).flat();
+  return children.some(
+    (child) => typeof child?.type === 'string' && hasEsModuleExpression(child, staysTopLevel),
+  );
 }
 
 function requestOf(node: Acorn.AnyNode, code: string, uses: Uses): ModuleRequest | undefined {

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
-import { createRequire } from 'node:module';
+import { createRequire, findPackageJSON } from 'node:module';
 import { basename, dirname, join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import type * as GetTsconfig from 'get-tsconfig';
 
 export type CompilerOptions = GetTsconfig.TsConfigJson.CompilerOptions;
@@ -37,6 +38,13 @@ export function usesLegacyClassFields(file: string): boolean {
 
   const { useDefineForClassFields, target = '' } = compilerOptionsOf(file);
   return !(useDefineForClassFields ?? !oldTarget.test(target));
+}
+
+export function emitsCommonJs(file: string): boolean {
+  const setting = /"module"\s*:\s*"(commonjs|node)/i;
+  const tsconfig = nearestTsconfig(dirname(file));
+  if (tsconfig === undefined || !maySet(tsconfig, setting) || isModulePackage(file)) return false;
+  return /^(commonjs|node)/i.test(compilerOptionsOf(file).module ?? '');
 }
 
 function nearestTsconfig(folder: string): string | undefined {
@@ -99,4 +107,14 @@ function parse(library: typeof GetTsconfig, path: string): GetTsconfig.TsConfigJ
     process.emitWarning(`${problem} If it extends a package, list that under "dependencies".`);
     return {};
   }
+}
+
+export function isModulePackage(file: string): boolean {
+  if (file.endsWith('.mts')) return true;
+
+  const manifest = findPackageJSON(pathToFileURL(file));
+  return (
+    manifest?.endsWith('package.json') === true &&
+    /"type"\s*:\s*"module"/.test(readFileSync(manifest, 'utf8'))
+  );
 }

@@ -59,6 +59,10 @@ export class KyselyConnection implements DatabaseConnection {
     this.#options = options;
   }
 
+  get hasFailed(): boolean {
+    return this.#failure !== undefined;
+  }
+
   executeQuery<R>(statement: SqlStatement): Promise<QueryResult<R>> {
     const { host, telemetry } = this.#options;
     const operation = classifyStatement(statement.sql);
@@ -168,7 +172,12 @@ export class KyselyConnection implements DatabaseConnection {
     // The write runs in an explicit transaction, whose id allows the outcome to be looked up if the response
     // to COMMIT is lost.
     const isUrgent = statement.bookkeeping === 'lease';
-    const session = await engine.begin({ isolationLevel: 'read committed', isRetried: true, isUrgent });
+    const session = await engine.begin({
+      isolationLevel: 'read committed',
+      isRetried: true,
+      isUrgent,
+      isStatement: true,
+    });
     const result = await this.#send(statement, (bound) => session.query(bound)).catch(
       async (error: unknown) => {
         await session.rollback();

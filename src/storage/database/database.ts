@@ -146,6 +146,12 @@ export class Database<Tables> extends Kysely<Tables> {
     await new Migrator(this.#options, owner, migrations).check();
   }
 
+  /** @internal Returns the version that the last migration has here. Rejects as `checkMigrations` does. */
+  async latestSchemaVersion(owner: string, migrations: Migrations): Promise<number> {
+    const { plan } = await new Migrator(this.#options, owner, migrations).check();
+    return plan.steps.length;
+  }
+
   /** Returns how many migrations of `owner` have been applied. */
   async schemaVersion(owner: string): Promise<number> {
     return (await readMigrationHistory(this.withoutPlugins(), this.#options.engine.system, owner)).version;

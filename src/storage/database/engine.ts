@@ -38,6 +38,8 @@ export interface BeginTransactionOptions extends TransactionSettings {
   readonly isRetried?: boolean | undefined;
   /** Whether this transaction goes ahead of the other transactions that wait for a connection. */
   readonly isUrgent?: boolean | undefined;
+  /** Whether the transaction only wraps a single write. */
+  readonly isStatement?: boolean;
 }
 
 /** An open transaction. It ends with one call of `commit` or `rollback`, even if that call rejects. */
@@ -67,6 +69,8 @@ export interface DatabaseEngine {
    * has no sessions.
    */
   reserve?: (() => Promise<DatabaseEngine>) | undefined;
+  /** Lets DROP reach the default schema, because the service continues another tool's history there. */
+  adoptDefaultSchema?(): void;
   /** Reloads the cached information about the database schema. */
   schemaChanged?(): Promise<void>;
   settled(): Promise<void>;

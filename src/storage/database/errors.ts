@@ -2,6 +2,19 @@ import { HoldfastError, recognizeAcrossCopies } from '../../foundation/std/index
 import type { SqlStatement } from './engine.ts';
 import { limits } from './limits.ts';
 
+/** PostgreSQL's code for a transaction that it ended as idle. The SQLite engine uses it too. */
+export const idleTransactionCode = '25P03';
+
+function describeUnavailability(cause: unknown): string {
+  const wasIdle = cause instanceof Error && 'code' in cause && cause.code === idleTransactionCode;
+  if (!wasIdle) return 'The database cannot be used right now: try again in a moment.';
+
+  return (
+    'A transaction waited too long between two statements. If `database` was used inside a transaction, ' +
+    'use its `tx` instead. Make slow calls before or after it.'
+  );
+}
+
 /** The operation had no effect because of the database, not because of the statement. */
 export class DatabaseUnavailable extends HoldfastError {
   /** Whether another attempt may succeed at once: after a conflict, a lost connection or a failover. */
@@ -10,8 +23,7 @@ export class DatabaseUnavailable extends HoldfastError {
   readonly isConflict: boolean;
 
   constructor(cause: unknown, kind: { readonly isTransient: boolean; readonly isConflict?: boolean }) {
-    const text = 'The database cannot be used right now: try again in a moment.';
-    super('unavailable', text, { cause, retryAfterMs: 1_000 });
+    super('unavailable', describeUnavailability(cause), { cause, retryAfterMs: 1_000 });
     this.isTransient = kind.isTransient;
     this.isConflict = kind.isConflict ?? false;
   }
@@ -75,3 +87,20 @@ export function addStatementToError(failure: unknown, { sql, parameters }: SqlSt
 /** Whether a transaction failed because it conflicted with another one. */
 export const isTransactionConflict = (error: unknown): boolean =>
   isTransientFailure(error) && error.isConflict === true;
+
+/** A statement waited in vain for a lock or a connection that open transactions hold. */
+export class HeldByTransaction extends Error {
+  constructor(problem: string) {
+    super(`${problem} Inside a transaction, query through its tx.`);
+  }
+}
+
+/**
+ * Rewords an error that the callback of an open transaction threw. The transaction already has its lock and
+ * its connection, so a statement that waited for one was not sent through `tx`.
+ */
+export function explainQueryOutsideTransaction(error: unknown): void {
+  if (!(error instanceof DatabaseUnavailable && error.cause instanceof HeldByTransaction)) return;
+
+  error.message = '`database` was used inside a transaction, and had to wait for it. Use its `tx` instead.';
+}

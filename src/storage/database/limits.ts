@@ -8,32 +8,8 @@ export const limits = {
   deadlineMarginMs: 50,
   /** The pause between attempts starts at 1 ms and doubles up to this. */
   backoffMsMax: 64,
-  /**
-   * The highest concurrency limit for a kind of transaction that is throttled because of conflicts. The first
-   * conflict sets the limit to half of this value. When the limit grows beyond this value, the throttle is
-   * removed.
-   */
-  throttledConcurrencyMax: 8,
-  /**
-   * One conflict cancels out this many successes, so the throttle tolerates conflicts in about 6 % of
-   * transactions.
-   */
-  throttleConflictCost: 15,
-  /**
-   * The throttle's limit grows by one after this many successes. The number doubles each time that a raised
-   * limit fails.
-   */
-  throttleSuccessesPerStep: 100,
-  throttleSuccessesPerStepMax: 400,
-  /** The throttle's limit also grows after this many slow transactions. */
-  throttleSlowTurnsPerStep: 4,
-  /**
-   * A transaction that takes longer no longer counts towards the throttle's limit. Repeated conflicts
-   * lengthen this time.
-   */
-  throttledTurnMs: 50,
-  throttledTurnMsMax: 200,
-  throttledKindsMax: 1_000,
+  /** How long a transaction that runs again after a conflict keeps the other retries of its kind waiting. */
+  throttledTurnMs: 200,
   /**
    * A deferred statement is sent on its own after this long, if no other statement has come to share its
    * round trip.

@@ -36,6 +36,8 @@ export interface OpenOptions<Tables> extends Omit<DatabaseDefinition, 'migration
   readonly service?: string | undefined;
   /** @internal Set if the service shares its process, and so its connections, with others. */
   readonly connections?: ProcessConnections | undefined;
+  /** @internal Set by a service, and by `holdfast db migrate`: these decide where its tables are placed. */
+  readonly serviceMigrations?: Migrations | undefined;
   /** The migrations to apply, and the name under which their version is recorded. */
   readonly schema?: { readonly owner: string; readonly migrations: Migrations<Tables> } | undefined;
 }
@@ -107,8 +109,9 @@ export async function openDatabaseEngine(
   const warn = createWarnOnce(log);
   if ('file' in place) return (await import('./sqlite/engine.ts')).openSqlite(place.file, host.clock, warn);
   const { openPostgres } = await import('./postgres/open.ts');
-  const { schema, service = schema?.owner, connections } = options;
-  const tenant = { service, hasNoMigrations: schema?.migrations.length === 0 };
+  const { schema, service = schema?.owner, connections, serviceMigrations } = options;
+  const hasNoMigrations = (serviceMigrations ?? schema?.migrations)?.length === 0;
+  const tenant = { service, hasNoMigrations, serviceMigrations };
   const pooling = { statementTimeoutMs, poolSize, connections };
   return openPostgres(place.url, { clock: host.clock, log, ...pooling, ...tenant }, warn);
 }

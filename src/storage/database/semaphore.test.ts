@@ -48,3 +48,18 @@ it('keeps a permit for each service that has none', async () => {
   semaphore.release(caller);
   expect(await third).toBe(true);
 });
+
+it.each([
+  ['statements', true, [4, 2, 1, 0]],
+  ['transactions, which may wait for a chain of calls', false, [4, 1, 1, 1]],
+])("shares what is left beside one service's %s", async (_, isStatement, expected) => {
+  const holders = Array.from({ length: 5 }, () => ({ permitsMax: 10 }));
+  const semaphore = new Semaphore(clock, { size: 7, reserve: 0, holders: new Set(holders) });
+
+  const counts = [0, 0, 0, 0];
+  for (const index of counts.keys()) {
+    while (await semaphore.acquire(clock.nowMs(), false, holders[index], isStatement && index === 0))
+      counts[index]++;
+  }
+  expect(counts).toEqual(expected);
+});

@@ -14,7 +14,15 @@ export interface SemaphorePermitHolder {
   readonly permitsMax: number;
 }
 
+/** The permits of one service. */
+interface Held {
+  count: number;
+  /** How many of them run a single statement, and so come back without the help of another service. */
+  statementCount: number;
+}
+
 interface Waiter {
+  readonly isStatement: boolean;
   readonly timer: Timer;
   readonly holder: SemaphorePermitHolder | undefined;
   resolve(isGranted: boolean): void;
@@ -24,15 +32,16 @@ interface Waiter {
  * Hands out permits in the order of arrival, except that urgent callers go first.
  *
  * A service may hold a permit while it waits for another service, which needs one too. So a service that has
- * a permit gets a further one only if that leaves one for each service that has none.
+ * a permit gets a further one only if that leaves one for each service that has none. Permits that
+ * other services use for single statements count as left, as long as one is really free.
  */
 export class Semaphore {
   readonly #clock: Clock;
   readonly #options: SemaphoreOptions;
   readonly #waiting = new Set<Waiter>();
   readonly #urgent = new Set<Waiter>();
-  /** The number of permits that each service holds. Services that hold no permit have no entry. */
-  readonly #heldCountBy = new Map<SemaphorePermitHolder, number>();
+  /** Services that hold no permit have no entry. */
+  readonly #heldBy = new Map<SemaphorePermitHolder, Held>();
   #heldCount = 0;
 
   constructor(clock: Clock, options: SemaphoreOptions) {
@@ -41,21 +50,26 @@ export class Semaphore {
   }
 
   /** Resolves to whether the caller got a permit before `endMs`. */
-  acquire(endMs: number, isUrgent = false, holder?: SemaphorePermitHolder): Promise<boolean> {
+  acquire(
+    endMs: number,
+    isUrgent = false,
+    holder?: SemaphorePermitHolder,
+    isStatement = false,
+  ): Promise<boolean> {
     if (isUrgent ? this.#hasReserve : this.#mayTake(holder)) {
-      this.#count(holder, 1);
+      this.#count(holder, isStatement, 1);
       return Promise.resolve(true);
     }
 
     return new Promise((resolve) => {
       const timer = this.#clock.setTimer(endMs - this.#clock.nowMs(), () => this.#wake(waiter, false));
-      const waiter: Waiter = { timer, holder, resolve };
+      const waiter: Waiter = { timer, holder, isStatement, resolve };
       (isUrgent ? this.#urgent : this.#waiting).add(waiter);
     });
   }
 
-  release(holder?: SemaphorePermitHolder): void {
-    this.#count(holder, -1);
+  release(holder?: SemaphorePermitHolder, isStatement = false): void {
+    this.#count(holder, isStatement, -1);
 
     for (const waiter of this.#urgent) {
       if (!this.#hasReserve) return;
@@ -79,21 +93,31 @@ export class Semaphore {
   #mayTake(holder: SemaphorePermitHolder | undefined): boolean {
     const { size, holders } = this.#options;
     const freeCount = size - this.#heldCount;
-    const ownCount = holder && this.#heldCountBy.get(holder);
-    if (holder === undefined || ownCount === undefined) return freeCount > 0;
+    const own = holder && this.#heldBy.get(holder);
+    if (holder === undefined || own === undefined) return freeCount > 0;
+    if (own.count >= holder.permitsMax) return false;
 
-    const emptyHandedCount = (holders?.size ?? 0) - this.#heldCountBy.size;
-    const keptCount = Math.min(Math.max(0, emptyHandedCount), limits.connectionsKeptFreeMax);
-    return freeCount > keptCount && ownCount < holder.permitsMax;
+    // A service's first permit is not counted as returning, because it would then be kept for that service.
+    let returningCount = 0;
+    for (const other of this.#heldBy.values()) {
+      if (other !== own) returningCount += Math.min(other.statementCount, other.count - 1);
+    }
+
+    const emptyHandedCount = Math.max(0, (holders?.size ?? 0) - this.#heldBy.size);
+    const keptCount = Math.min(emptyHandedCount, limits.connectionsKeptFreeMax);
+    return freeCount + returningCount > keptCount && freeCount > Math.min(keptCount, 1);
   }
 
-  #count(holder: SemaphorePermitHolder | undefined, change: 1 | -1): void {
+  #count(holder: SemaphorePermitHolder | undefined, isStatement: boolean, change: 1 | -1): void {
     this.#heldCount += change;
     if (holder === undefined) return;
 
-    const ownCount = (this.#heldCountBy.get(holder) ?? 0) + change;
-    if (ownCount === 0) this.#heldCountBy.delete(holder);
-    else this.#heldCountBy.set(holder, ownCount);
+    const own = this.#heldBy.get(holder) ?? { count: 0, statementCount: 0 };
+    own.count += change;
+    if (isStatement) own.statementCount += change;
+
+    if (own.count === 0) this.#heldBy.delete(holder);
+    else this.#heldBy.set(holder, own);
   }
 
   #wake(waiter: Waiter, isGranted: boolean): void {
@@ -101,7 +125,7 @@ export class Semaphore {
     this.#waiting.delete(waiter);
     waiter.timer.cancel();
 
-    if (isGranted) this.#count(waiter.holder, 1);
+    if (isGranted) this.#count(waiter.holder, waiter.isStatement, 1);
     waiter.resolve(isGranted);
   }
 }

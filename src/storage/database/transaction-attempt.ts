@@ -6,10 +6,10 @@ import {
 import { ignore } from '../../foundation/std/index.ts';
 import type { Queryable } from './bookkeeping.ts';
 import type { KyselyConnection } from './connection.ts';
-import type { ReleaseThrottleSlot, TransactionConflictThrottle } from './contention.ts';
+import type { EndThrottleTurn } from './contention.ts';
 import type { KyselyInstanceProps } from './dialect.ts';
 import { withoutDrizzleWrapper } from './drizzle.ts';
-import { isTransactionConflict } from './errors.ts';
+import { explainQueryOutsideTransaction } from './errors.ts';
 import { SqlStatementQueue } from './statement-queue.ts';
 
 /** How the platform prepares a transaction that it hands to a handler. */
@@ -28,17 +28,15 @@ export interface TransactionHooks {
    * and the connection is available.
    */
   whileWaiting?(connected: Promise<void>): Promise<void>;
+  /** Reports that a statement, an event or a job of the transaction has failed, even if that was caught. */
+  onFailedWrite?(): void;
 }
 
 interface AttemptOptions extends TransactionHooks {
   readonly props: KyselyInstanceProps;
   readonly settings: TransactionSettings;
-  /**
-   * Throttles transactions that conflict with each other. Undefined for a transaction that cannot be aborted
-   * by a conflict with a later transaction.
-   */
-  readonly contention: TransactionConflictThrottle | undefined;
-  kindOf(): string;
+  /** Waits in the conflict throttle. It is set only after an earlier attempt has lost a conflict. */
+  readonly takeTurn: (() => Promise<EndThrottleTurn> | undefined) | undefined;
   retry<T>(attempt: () => Promise<T>): Promise<T>;
 }
 
@@ -46,7 +44,7 @@ interface AttemptOptions extends TransactionHooks {
 export class TransactionAttempt<Tables> {
   readonly #options: AttemptOptions;
   #begun: Promise<KyselyConnection> | undefined;
-  #endTurn: ReleaseThrottleSlot | undefined;
+  #endTurn: EndThrottleTurn | undefined;
 
   constructor(options: AttemptOptions) {
     this.#options = options;
@@ -54,12 +52,9 @@ export class TransactionAttempt<Tables> {
 
   async run<T>(work: (tx: KyselyTransaction<Tables>) => Promise<T>): Promise<T> {
     try {
-      const value = await this.#run(work);
-      this.#endTurn?.('other');
-      return value;
-    } catch (error) {
-      this.#endTurn?.(isTransactionConflict(error) ? 'conflict' : 'other');
-      throw error;
+      return await this.#run(work);
+    } finally {
+      this.#endTurn?.();
     }
   }
 
@@ -79,6 +74,8 @@ export class TransactionAttempt<Tables> {
     } catch (error) {
       await queue.close('rollback');
       const connection = await this.#begun;
+      if (connection !== undefined) explainQueryOutsideTransaction(error);
+      if (connection?.hasFailed) this.#options.onFailedWrite?.();
       await connection?.rollback();
 
       // Prefer the transient failure, because the callback may have wrapped a transaction conflict in another
@@ -105,21 +102,9 @@ export class TransactionAttempt<Tables> {
   }
 
   async #connect(connection: KyselyConnection): Promise<void> {
-    const { settings, contention, kindOf } = this.#options;
-    const begin = (): Promise<void> => connection.begin({ ...settings, isRetried: true });
-    if (contention === undefined || this.#endTurn !== undefined) return begin();
-
-    const wasThrottled = contention.isThrottled(kindOf);
-    this.#endTurn = await contention.takeTurn(kindOf);
-    await begin();
-    if (wasThrottled || !contention.isThrottled(kindOf)) return;
-
-    // Conflict throttling started while this transaction was waiting for its connection, so it rolls back and
-    // joins the throttle's queue like later transactions.
-    await connection.rollback();
-    this.#endTurn('other');
-    this.#endTurn = await contention.takeTurn(kindOf);
-    await begin();
+    const { settings, takeTurn } = this.#options;
+    if (takeTurn !== undefined) this.#endTurn ??= await takeTurn();
+    await connection.begin({ ...settings, isRetried: true });
   }
 
   #transactionOn(provider: ConnectionProvider): KyselyTransaction<Tables> {

@@ -9,11 +9,12 @@ import {
   validateTransactionSettings,
 } from 'kysely';
 import type { Schema } from '../../foundation/schema/index.ts';
-import { HoldfastError } from '../../foundation/std/index.ts';
+import { HoldfastError, throwIfFailure } from '../../foundation/std/index.ts';
 import type { Queryable } from './bookkeeping.ts';
 import type { TransactionConflictThrottle } from './contention.ts';
 import type { KyselyInstanceProps } from './dialect.ts';
 import type { JobTable, TransactionalJobEnqueuer } from './enqueuer.ts';
+import { isTransactionConflict } from './errors.ts';
 import { throwIfAttemptSuperseded } from './replaced-attempt.ts';
 import { TransactionAttempt, type TransactionHooks } from './transaction-attempt.ts';
 
@@ -65,6 +66,7 @@ export interface TransactionDependencies {
 interface Writes {
   last?: Promise<unknown>;
   readonly onCommit: (() => void)[];
+  readonly onFailure?: (() => void) | undefined;
 }
 
 function extend<Tx extends Queryable>(
@@ -78,7 +80,7 @@ function extend<Tx extends Queryable>(
       throwIfAttemptSuperseded();
       return write();
     });
-    written.catch(() => {});
+    written.catch(() => writes.onFailure?.());
     writes.last = written;
     return written;
   };
@@ -127,25 +129,35 @@ export class RetryingTransactionBuilder<Tables> extends TransactionBuilder<Table
 
   /** @internal */
   executeWith<T>(hooks: TransactionHooks, work: (tx: Transaction<Tables>) => Promise<T>): Promise<T> {
-    return this.#parts.retry(() => this.#attempt(hooks, work));
+    let conflictCount = 0;
+    return this.#parts.retry(() =>
+      this.#attempt(hooks, work, conflictCount).catch((error: unknown) => {
+        conflictCount = isTransactionConflict(error) ? conflictCount + 1 : 0;
+        throw error;
+      }),
+    );
   }
 
-  async #attempt<T>(hooks: TransactionHooks, work: (tx: Transaction<Tables>) => Promise<T>): Promise<T> {
+  async #attempt<T>(
+    hooks: TransactionHooks,
+    work: (tx: Transaction<Tables>) => Promise<T>,
+    conflictCount: number,
+  ): Promise<T> {
     validateTransactionSettings(this.#settings);
-    const { isolationLevel = 'serializable', accessMode } = this.#settings;
-    const mayConflict = isolationLevel !== 'read committed' && accessMode !== 'read only';
     const options = {
       props: this.#props,
       settings: this.#settings,
       retry: this.#parts.retry,
-      contention: mayConflict ? this.#parts.contention : undefined,
-      kindOf: () => hooks.kind ?? String(work),
+      takeTurn:
+        conflictCount > 0
+          ? () => this.#parts.contention?.takeTurn(hooks.kind ?? String(work), conflictCount)
+          : undefined,
       ...hooks,
     };
-    const writes: Writes = { onCommit: [] };
+    const writes: Writes = { onCommit: [], onFailure: hooks.onFailedWrite };
 
     const value = await new TransactionAttempt<Tables>(options).run(async (tx) => {
-      const result = await work(extend(tx, this.#parts, writes));
+      const result = throwIfFailure(await work(extend(tx, this.#parts, writes)));
       await writes.last;
       if (writes.last !== undefined) throwIfAttemptSuperseded();
       return result;

@@ -4,6 +4,7 @@ import { performance } from 'node:perf_hooks';
 import { Heap } from '../../std/index.ts';
 import type { Clock, Timer } from '../clock.ts';
 import type { Faults } from '../faults.ts';
+import { alignToGrid } from './alignment.ts';
 
 /** The longest delay Node takes; it fires anything longer at once. */
 const nodeDelayMsMax = 2 ** 31 - 1;
@@ -27,6 +28,7 @@ const stagedMax = 512;
  * delays over 2^31 ms work. It also makes setting and cancelling, which calls do most, cheaper.
  */
 export class NodeClock implements Clock {
+  readonly alignPeriod: Clock['alignPeriod'];
   readonly #faults: Faults;
   #queue = new Heap<NodeTimer>(isBefore);
   /** Timers that enter the queue only if they are still live later, and the earliest of their due times. */
@@ -41,7 +43,8 @@ export class NodeClock implements Clock {
   readonly #outside = AsyncLocalStorage.snapshot();
   readonly #onWake = (): void => this.#fireDue();
 
-  constructor(faults: Faults) {
+  constructor(faults: Faults, alignsPeriods: boolean) {
+    this.alignPeriod = alignsPeriods ? alignOnMachine : undefined;
     this.#faults = faults;
   }
 
@@ -151,6 +154,11 @@ class NodeTimer implements Timer {
     this.#fire = undefined;
     this.#onCancel();
   }
+}
+
+/** All processes of a machine share `hrtime`. The time of day would also make a whole fleet act at once. */
+function alignOnMachine(periodMs: number): number {
+  return alignToGrid(periodMs, Number(process.hrtime.bigint()) / 1e6);
 }
 
 function isBefore(left: NodeTimer, right: NodeTimer): boolean {

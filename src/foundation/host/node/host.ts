@@ -8,12 +8,14 @@ import { NodeRandom } from './random.ts';
 export interface NodeHostOptions {
   /** Whether drills may inject faults into this process; false in production. */
   readonly faultsAllowed: boolean;
+  /** Whether periodic work runs together with that of the machine's other processes. The default is true. */
+  readonly alignsPeriods?: boolean | undefined;
 }
 
 /** Returns the real host, for composition roots: this machine's clock, randomness, network and disk. */
 export function nodeHost(options: NodeHostOptions): Host {
   const faults = new Faults({ allowed: options.faultsAllowed });
-  const clock = new NodeClock(faults);
+  const clock = new NodeClock(faults, options.alignsPeriods ?? true);
   const random = new NodeRandom();
   const network = new NodeNetwork(clock, faults);
   const disk = new NodeDisk(clock, faults);

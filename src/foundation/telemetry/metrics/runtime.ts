@@ -51,12 +51,24 @@ function watchHeap(meter: Meter): void {
   );
 }
 
-const resolutionMs = 20;
+/** Each sample wakes the process, which would be most of the work of an idle one. */
+const resolutionsMs = { busy: 20, idle: 250 } as const;
+const idleUtilizationMax = 0.03;
 
 /** All values cover the time since the last collection by any reader. */
-function watchEventLoop(meter: Meter): ReturnType<typeof monitorEventLoopDelay> {
-  const delay = monitorEventLoopDelay({ resolution: resolutionMs });
+function watchEventLoop(meter: Meter): { disable(): void } {
+  let resolutionMs: number = resolutionsMs.busy;
+  let delay = monitorEventLoopDelay({ resolution: resolutionMs });
+  let isStopped = false;
   delay.enable();
+
+  const sampleEvery = (wantedMs: number): void => {
+    if (isStopped || wantedMs === resolutionMs) return;
+    delay.disable();
+    resolutionMs = wantedMs;
+    delay = monitorEventLoopDelay({ resolution: resolutionMs });
+    delay.enable();
+  };
   const watch = (part: string, description: string, readNs: () => number): void => {
     const info = { name: `nodejs.eventloop.delay.${part}`, unit: 's', description };
     // The monitor measures the time between ticks, so its own interval is subtracted to get the delay.
@@ -79,11 +91,18 @@ function watchEventLoop(meter: Meter): ReturnType<typeof monitorEventLoopDelay> 
     [],
     (report) => {
       const now = performance.eventLoopUtilization();
-      report(performance.eventLoopUtilization(now, before).utilization);
+      const { utilization } = performance.eventLoopUtilization(now, before);
+      report(utilization);
       before = now;
+      sampleEvery(utilization < idleUtilizationMax ? resolutionsMs.idle : resolutionsMs.busy);
     },
   );
-  return delay;
+  return {
+    disable() {
+      isStopped = true;
+      delay.disable();
+    },
+  };
 }
 
 const kinds: Readonly<Record<number, string>> = {

@@ -1,4 +1,4 @@
-import type { Host, Timer } from '../../host/index.ts';
+import { alignedPeriodMs, type Host, type Timer } from '../../host/index.ts';
 import type { ExportSettings } from '../environment.ts';
 import { limits } from '../limits.ts';
 import type { Meter } from '../metrics/meter.ts';
@@ -100,7 +100,7 @@ export class Exporter {
 
   #sendMetricsLater(): void {
     const { host, settings } = this.#options;
-    this.#timer = host.clock.setTimer(settings.metricsEveryMs, async () => {
+    this.#timer = host.clock.setTimer(alignedPeriodMs(host.clock, settings.metricsEveryMs), async () => {
       await this.#sendMetrics();
       if (!this.#isClosed) this.#sendMetricsLater();
     });

@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../../foundation/host/index.ts';
+import { alignedPeriodMs, type Clock, type Timer } from '../../../foundation/host/index.ts';
 import { drive, ignore, MalformedBytes, type Observe, unreachable } from '../../../foundation/std/index.ts';
 import { type Link, type LinkHost, Links } from '../../../network/link/index.ts';
 import type { Cache } from '../cache.ts';
@@ -91,7 +91,8 @@ export class InvalidationFeed {
    */
   #requestLease(): void {
     this.#link.send(cacheMessageKinds.ask, encodeVarintPayload(Math.floor(this.#clock.nowMs())));
-    this.#renewal = this.#clock.setTimer(limits.renewMs, () => this.#requestLease());
+    const delayMs = alignedPeriodMs(this.#clock, limits.renewMs);
+    this.#renewal = this.#clock.setTimer(delayMs, () => this.#requestLease());
   }
 
   #message(kind: number, payload: Uint8Array): void {

@@ -6,6 +6,7 @@ export type { DatabaseEngine, TransactionSession } from '../engine.ts';
 export { DatabaseUnavailable, OutcomeUnknownError } from '../errors.ts';
 export { migrationStepsOf } from '../migrations/list.ts';
 export { splitSqlStatements } from '../migrations/script.ts';
+export { upSectionsOf } from '../migrations/sections.ts';
 export { databaseEngineFactory, openDatabaseOnEngine } from '../open.ts';
 export {
   mapSqlSegments,
@@ -16,3 +17,4 @@ export {
   usesPlatformTables,
 } from '../sql-text.ts';
 export { generateTableTypes } from '../table-types/table-types.ts';
+export { expandTypePlaceholders } from '../values/types.ts';

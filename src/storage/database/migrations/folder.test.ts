@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
@@ -16,7 +17,7 @@ test('orders files and folders by their numbers, and leaves out what undoes them
     '2_b.down.sql': 'DROP TABLE notes',
     '01_a/migration.sql': 'SELECT 1;',
     '11_empty/migration.sql': '-- This is an empty migration.',
-    'migration_lock.toml': '',
+    'README.md': '',
     '._2_b.up.sql': 'not SQL',
   });
   expect(migrations.map(({ up }) => up)).toEqual([['SELECT 1'], ['SELECT 2'], ['SELECT 3'], []]);
@@ -96,4 +97,94 @@ test('ends settings with the migration, and refuses them in a file without a tra
   expect(() => statementsIn('SET search_path = a; VACUUM')).toThrow(
     /"SET search_path = a" would have no effect/,
   );
+});
+
+test.each([
+  ['goose', '-- +goose Up\nA;\nB;\n-- +goose Down\nDROP x;'],
+  ['goose, beside a heading', '-- +goose Up\nA;\n-- Down migration\nB;\n--  +goose  down\nDROP x;'],
+  ['sql-migrate, down first', '-- +migrate Down\nDROP x;\n-- +migrate Up\nA; B;'],
+  [
+    'dbmate, twice',
+    '-- migrate:up\nA\n-- migrate:down\nDROP x;\n-- migrate:up\nB\n-- migrate:down\nDROP y',
+  ],
+  ['node-pg-migrate', '-- Up Migration\nA; B;\n  ---- Down Migration ----\nDROP x;'],
+  ['the sqlite package', '-----\n-- Up\n-----\nA;\n-- down votes\nB;\n-----\n-- Down\n-----\nDROP x;'],
+  [
+    'prose below a heading',
+    '-- Up Migration\nA; B;\n-- Down migration of x\n-- up migration made it\nDROP x',
+  ],
+  ['tern', 'A; B;\n---- create above / drop below ----\nDROP x;'],
+  ['tern, after a statement', 'A; B; ---- create above / drop below ----\nDROP x;'],
+  ['prose', 'A;\n-- Down migration is not possible.\nB;'],
+  ['a block comment', 'A;\n/*\n-- +goose Down\nDROP x;\n-- holdfast: what\n*/\nB;'],
+])('runs only the up sections of a file: %s', (_, text) => {
+  const [{ up, origin }] = read({ '1.sql': text });
+  expect([up, origin.refusal]).toEqual([['A', 'B'], undefined]);
+});
+
+test.each([
+  "SELECT '\n-- migrate:down\n'",
+  'DO $$\n-- Down\n$$',
+  'CREATE TABLE t (\n-- up\na,\n-- down\nb)',
+])('finds no section within %j', (statement) => expect(statementsIn(statement)).toEqual([statement]));
+
+test.each([
+  ['1.do.a.sql 2.do.count_down.sql', '1.undo.b.sql 2.undo.sql'],
+  ['1_thumbs_up.sql 2_thumbs_down.sql 3_undo.sql', ''],
+  ['1-a-up.sql 2_b.sql 3_up_c.sql 4_d.sql', '1-a-down.sql 2_b.rollback.sql 3_down_c.sql 4_d_down.sql'],
+  ['V1__a.sql V1.2__scale_down.sql V1.10__c.sql', 'U1__a.sql'],
+  ['1.2.sql 1.10.sql', ''],
+  ['V1_1__a.sql V1_2.sql V1_10.sql', ''],
+  ['20140924113530_a/up.sql 2017-08-31-230457_b/up.sql 20180101_c/up.sql', '20180101_c/down.sql'],
+  ['9_a/up.sql 10_b/up.sql', ''],
+  ['10_a/migration.sql 9_b.sql/migration.sql init/migration.sql', 'migration_lock.toml seed.sql'],
+  ['20260105093000_a/migration.sql 20260320_b/migration.sql', ''],
+])('applies %s in that order, and not "%s"', (applied, ignored) => {
+  const names = `${applied} ${ignored}`.trim().split(' ');
+  const migrations = read(Object.fromEntries(names.map((name) => [name, name])));
+  expect(migrations.map(({ up, origin }) => origin.refusal ?? up[0]).join(' ')).toBe(applied);
+});
+
+test.each([
+  [{ '1_a.sql': '', '1_b_down.sql': '' }, '1_b_down.sql may be a migration or may undo one'],
+  [{ '1.sql': 'CREATE TABLE a (n INT);\n-- Rollback\nDROP TABLE a;' }, 'may undo itself'],
+  [{ '1.sql': 'CREATE TABLE ups (n INT);\n-- down\nCREATE TABLE downs (n INT);' }, 'may undo itself'],
+  [{ 'migration_lock.toml': '', '1_a/migration.sql': '', '2_fix.sql': '' }, 'ignored by Prisma'],
+])('refuses to apply %j', async (files, message) => {
+  const { place } = await removeAfterTest(newSqlite());
+  await expect(openTestDatabaseWithMigrations(place, read(files))).rejects.toThrow(message);
+});
+
+test.each([
+  ['-- no-transaction\nA; B;', false],
+  ['---- tern: disable-tx ----\nA; B;', false],
+  ['A;\n-- no-transaction\nB;', undefined],
+  ['A;\n---- create above / drop below ----\n---- tern: disable-tx ----\nB;', undefined],
+])('reads %j with transaction: %s', (text, transaction) => {
+  expect(read({ '1_a.sql': text })[0].transaction).toBe(transaction);
+});
+
+test.each([
+  ['V1__a.sql', `SELECT '\${owner}'`, 1],
+  ['1_a.sql', "SELECT '{{.owner}}';\n---- create above / drop below ----", 1],
+  ['1_a.sql', `SELECT '\${owner} {{.owner}}'`, 0],
+])('warns only of a placeholder that the tool would fill in: %s, %j', (name, text, count) => {
+  expect(read({ [name]: text })[0].origin.folder.warnings).toHaveLength(count);
+});
+
+test("adopts Prisma's migration of the same name only with the same SQL, or on request", async () => {
+  const { place } = await removeAfterTest(newSqlite());
+  const db = await openTestDatabaseWithMigrations(place, []);
+  const checksum = hash('sha256', 'THEIRS;\r\n');
+  await selectRows(
+    db,
+    'CREATE TABLE _prisma_migrations (migration_name, checksum, finished_at, rolled_back_at)',
+  );
+  await selectRows(db, `INSERT INTO _prisma_migrations VALUES ('0_init', '${checksum}', 1, NULL)`);
+  const migrate = (owner, text) => db.migrate(owner, read({ '0_init/migration.sql': text }));
+
+  await expect(migrate('other', 'OURS;')).rejects.toThrow(`replaces=${checksum}`);
+  await migrate('other', `-- holdfast: replaces=${checksum}\nOURS;`);
+  await migrate('same', 'THEIRS;\n');
+  expect([await db.schemaVersion('other'), await db.schemaVersion('same')]).toEqual([1, 1]);
 });

@@ -1,18 +1,20 @@
-import { createHash } from 'node:crypto';
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { hash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { HoldfastError } from '../../../foundation/std/index.ts';
-import type { AnyTables, MigrationOptions, Migrations } from './list.ts';
+import { decodeFileText } from './file-text.ts';
+import { formerReadingOf, wasFormerlySkipped } from './former-reading.ts';
+import { migrationFolderLayoutOf } from './layout.ts';
+import type {
+  AnyTables,
+  FormerMigration,
+  MigrationFileIdentity,
+  MigrationFolder,
+  MigrationOptions,
+  Migrations,
+} from './list.ts';
 import { parseMigrationScript } from './script.ts';
-
-interface Entry {
-  readonly name: string;
-  readonly file: string;
-  readonly createdAtMs?: number;
-}
-
-const leadingVersion = /^V?(\d+(?:[._]\d+(?=[._]))*)/;
+import { ternSeparator, upSectionsOf } from './sections.ts';
 
 /**
  * Reads migrations from a folder of SQL files, as drizzle-kit, Prisma and most other tools write them. A
@@ -23,84 +25,47 @@ const leadingVersion = /^V?(\d+(?:[._]\d+(?=[._]))*)/;
  */
 export function migrationsIn<Tables = AnyTables>(folder: string | URL): Migrations<Tables> {
   const path = typeof folder === 'string' ? resolve(folder) : fileURLToPath(folder);
-  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) {
-    throw refusal(`There is no folder of migrations at ${path}.`);
-  }
+  const layout = migrationFolderLayoutOf(path);
 
-  const journal = join(path, 'meta', '_journal.json');
-  const entries = existsSync(journal) ? listedIn(journal, path) : numberedIn(path);
-  return entries.map(({ name, file, createdAtMs }): MigrationOptions => {
-    const bytes = readFileSync(file);
-    const sha256 = createHash('sha256').update(bytes).digest('hex');
-    return { ...parseMigrationScript(decode(bytes, file), file), origin: { name, sha256, createdAtMs } };
-  });
-}
-
-const refusal = (text: string): HoldfastError => new HoldfastError('invalid_argument', text);
-
-/** drizzle-kit before 1.0 keeps the order in a journal. */
-function listedIn(journal: string, folder: string): Entry[] {
-  const entries = journalEntries(journal).map(({ tag, when }) => ({
-    name: tag,
-    file: join(folder, `${tag}.sql`),
-    createdAtMs: when,
-  }));
-
-  const missing = entries.find(({ file }) => !existsSync(file));
-  if (missing !== undefined) throw refusal(`${journal} lists ${missing.name}.sql, which does not exist.`);
-
-  const isListed = (name: string): boolean => entries.some((entry) => `${entry.name}.sql` === name);
-  const unlisted = readdirSync(folder).find((name) => /^\d.*\.sql$/.test(name) && !isListed(name));
-  if (unlisted === undefined) return entries;
-  throw refusal(`${journal} does not list ${unlisted}: create it with drizzle-kit generate --custom.`);
-}
-
-function journalEntries(journal: string): { tag: string; when: number }[] {
-  const text = decode(readFileSync(journal), journal);
-  try {
-    return [...JSON.parse(text).entries];
-  } catch (error) {
-    throw refusal(`${journal} is not a journal of drizzle-kit: ${(error as Error).message}`);
-  }
-}
-
-/** `0001_users.sql`, `0001_users.up.sql`, `V1__users.sql`, or `20260101120000_users/migration.sql`. */
-function numberedIn(folder: string): Entry[] {
-  const entries = readdirSync(folder).flatMap((name): Entry[] => {
-    if (name.startsWith('.') || /[._]down\.sql$/i.test(name)) return [];
-    if (/\.sql$/i.test(name))
-      return [{ name: name.replace(/(\.up)?\.sql$/i, ''), file: join(folder, name) }];
-
-    const file = ['migration.sql', 'up.sql'].map((each) => join(folder, name, each)).find(existsSync);
-    if (file !== undefined) return [{ name, file }];
-    if (!leadingVersion.test(name)) return [];
-    throw refusal(`${join(folder, name)} is neither an SQL file nor a folder with migration.sql.`);
-  });
-
-  const unnumbered = entries.find(({ name }) => !leadingVersion.test(name));
-  if (unnumbered !== undefined) {
-    throw refusal(`${unnumbered.file} has no place among the migrations: begin its name with a number.`);
-  }
-  return entries.sort(byVersion);
-}
-
-/** The order must not depend on the machine's locale. */
-function byVersion(a: Entry, b: Entry): number {
-  const keyOf = ({ name }: Entry): string => {
-    const numbers = (leadingVersion.exec(name)?.[1] ?? '').split(/[._]/);
-    return `${numbers.map((each) => each.padStart(24, '0')).join('.')} ${name}`;
+  const warnings = [...layout.warnings];
+  let former: FormerMigration[] | undefined;
+  const shared: MigrationFolder = {
+    warnings,
+    formerReading: () => (former ??= formerReadingOf(path, layout)),
   };
-  return keyOf(a) < keyOf(b) ? -1 : 1;
+
+  return layout.files.map(({ name, file, isWhole, createdAtMs, refusal }): MigrationOptions => {
+    const bytes = readFileSync(file);
+    const text = decodeFileText(bytes, file);
+    const sections = upSectionsOf(text, isWhole);
+
+    const placeholder = placeholderPatternOf(name, text)?.exec(sections.script)?.[0];
+    if (placeholder !== undefined) {
+      warnings.push(`${file} has the placeholder ${placeholder}, which Holdfast does not fill in.`);
+    }
+
+    const origin = {
+      name,
+      file,
+      ...fileHashesOf(bytes),
+      createdAtMs,
+      folder: shared,
+      wasFormerlySkipped: !layout.hasJournal && wasFormerlySkipped(file),
+      refusal: refusal ?? sections.refusal,
+    };
+    return { ...parseMigrationScript(sections, file), origin };
+  });
 }
 
-/** PowerShell's `>` writes UTF-16, with a byte order mark. */
-function decode(bytes: Buffer, file: string): string {
-  const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.toString('hex', 0, 2)] ?? 'utf-8';
-  try {
-    const text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
-    if (!text.includes('\0')) return text.replaceAll(/\r\n?/g, '\n');
-  } catch {
-    // The decoding error is ignored, because a clearer one is thrown below.
-  }
-  throw refusal(`${file} is not UTF-8 text: save it in that encoding.`);
+/** Flyway and tern fill in placeholders from their own settings, also inside strings. */
+function placeholderPatternOf(name: string, text: string): RegExp | undefined {
+  if (/^V\d/.test(name)) return /\$\{[\w.:-]+\}/;
+  return text.includes(ternSeparator) ? /\{\{.+?\}\}/ : undefined;
+}
+
+/** Other tools record the hash of a file, which changes with the line ends of a checkout. */
+function fileHashesOf(bytes: Buffer): Pick<MigrationFileIdentity, 'sha256' | 'lineEndSha256s'> {
+  const lines = bytes.toString().split(/\r?\n/);
+  const lineEndSha256s = ['\n', '\r\n'].map((end) => hash('sha256', lines.join(end)));
+  return { sha256: hash('sha256', bytes), lineEndSha256s };
 }

@@ -2,7 +2,7 @@ import { type Kysely, sql } from 'kysely';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { DatabaseEngine } from '../engine.ts';
 import { legacyFloatParametersTableName } from '../values/catalog.ts';
-import { type AnyTables, type MigrationStep, migrationTitleOf } from './list.ts';
+import { type AnyTables, type MigrationStep, matchesChecksum, migrationTitleOf } from './list.ts';
 
 type Db = Kysely<AnyTables>;
 
@@ -20,7 +20,15 @@ export interface MigrationHistory {
   readonly applied: readonly Applied[];
   /** The sum of the versions of all owners. It changes whenever a migration is applied. */
   readonly total: number;
+  /** The files that Holdfast 0.4.0 has skipped. Undefined until a later release has read the folder. */
+  readonly skipped?: readonly string[] | undefined;
 }
+
+/**
+ * The row of `holdfast_migrations` at this position, which earlier releases ignore, has the names of the
+ * skipped files as JSON in place of a checksum.
+ */
+const skippedFilesPosition = 0;
 
 /** The columns of the two tables of the history. */
 export const migrationHistoryTableSql = {
@@ -31,11 +39,13 @@ export const migrationHistoryTableSql = {
 
 /** Returns which of the two tables of the history exist. */
 async function historyTables(db: Db, system: DatabaseEngine['system']): Promise<readonly string[]> {
+  // `to_regclass` alone answers from the session's cache, which may predate the migration whose lock this
+  // session has waited for. PostgreSQL refreshes that cache when a table such as `pg_class` is locked.
   const select =
     system === 'sqlite'
       ? sql`SELECT name FROM sqlite_master WHERE name IN ('schema_versions', 'holdfast_migrations')`
       : sql`SELECT name FROM unnest(ARRAY['schema_versions', 'holdfast_migrations']) name
-          WHERE to_regclass(name) IS NOT NULL`;
+          WHERE EXISTS (SELECT FROM pg_class WHERE oid = to_regclass(name))`;
   return ((await select.execute(db)).rows as { name: string }[]).map(({ name }) => name);
 }
 
@@ -52,8 +62,11 @@ export async function readMigrationHistory(
   const total = versions.reduce((sum, row) => sum + row.version, 0);
   if (version === 0 || !tables.includes('holdfast_migrations')) return { version, applied: [], total };
   const select = db.selectFrom('holdfast_migrations').selectAll().where('service', '=', owner);
-  const applied = (await select.execute()) as Applied[];
-  return { version, applied: applied.filter((each) => each.version <= version).sort(byVersion), total };
+  const rows = (await select.execute()) as Applied[];
+
+  const applied = rows.filter((each) => each.version > 0 && each.version <= version).sort(byVersion);
+  const skipped = rows.find((each) => each.version === skippedFilesPosition);
+  return { version, applied, total, skipped: skipped && JSON.parse(skipped.checksum) };
 }
 
 const byVersion = (a: Applied, b: Applied): number => a.version - b.version;
@@ -72,7 +85,7 @@ export function checkMigrationHistory(
           `Migration ${number} is breaking: run the newer program, or restore the database from a backup.`,
       );
     }
-    if (step === undefined || step.checksum === checksum || step.replaces?.includes(checksum)) continue;
+    if (step === undefined || matchesChecksum(step, checksum)) continue;
     const moved = steps.find((each) => each.checksum === checksum && checksum !== 'function');
     const option = step.origin
       ? `add the line: -- holdfast: replaces=${checksum}`
@@ -80,7 +93,8 @@ export function checkMigrationHistory(
     throw refusal(
       moved === undefined
         ? `${migrationTitleOf(step, owner)} was edited after it was applied: restore it and append a ` +
-            `new one. If both texts have the same effect, ${option}`
+            `new one. In development on SQLite, holdfast db reset ${owner} starts an empty database. ` +
+            `If both texts have the same effect, ${option}`
         : `The migrations of ${owner} were reordered: the database applied as migration ${number} what is ` +
             `now migration ${moved.version}. Move it back, and append the others after it.`,
     );
@@ -107,7 +121,7 @@ export async function recordMigrations(
   system: DatabaseEngine['system'],
   owner: string,
   steps: readonly MigrationStep[],
-  version: number,
+  { version, skipped }: Pick<MigrationHistory, 'version' | 'skipped'>,
 ): Promise<void> {
   const tables = await historyTables(tx, system);
   if (!tables.includes('holdfast_migrations')) {
@@ -125,6 +139,8 @@ export async function recordMigrations(
   const rows = steps.map(
     (step) => sql`(${owner}, ${step.version}, ${step.checksum}, ${step.breaking ? 1 : 0})`,
   );
+  if (skipped !== undefined)
+    rows.push(sql`(${owner}, ${skippedFilesPosition}, ${JSON.stringify(skipped)}, 0)`);
   await sql`INSERT INTO holdfast_migrations VALUES ${sql.join(rows)} ON CONFLICT (service, version)
     DO UPDATE SET checksum = excluded.checksum, breaking = excluded.breaking`.execute(tx);
   await sql`INSERT INTO schema_versions (service, version) VALUES (${owner}, ${version})

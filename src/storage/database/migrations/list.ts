@@ -28,6 +28,26 @@ export interface MigrationFileIdentity {
   readonly sha256: string;
   /** From the journal of drizzle-kit. */
   readonly createdAtMs?: number | undefined;
+  /** The hashes that the file has with Unix and with Windows line ends. */
+  readonly lineEndSha256s?: readonly string[];
+  readonly file?: string;
+  readonly folder?: MigrationFolder;
+  /** Whether Holdfast 0.4.0 took the file for an undo script. */
+  readonly wasFormerlySkipped?: boolean;
+  /** Why the file must not be applied. A database that has applied it already still opens. */
+  readonly refusal?: string | undefined;
+}
+
+/** What the migrations of one folder share. */
+export interface MigrationFolder {
+  readonly warnings: readonly string[];
+  /** Returns what Holdfast 0.4.0 applied from the folder, in its order. */
+  formerReading(): readonly FormerMigration[];
+}
+
+export interface FormerMigration {
+  readonly file: string;
+  readonly checksum: string;
 }
 
 /**
@@ -70,9 +90,12 @@ export function migrationStepsOf(owner: string, migrations: Migrations): readonl
         `${migrationTitleOf({ ...options, version: index + 1 }, owner)} ${problem}.`,
       );
     }
-    return { ...options, version: index + 1, checksum: checksumOf(options.up) };
+    return { ...options, version: index + 1, checksum: migrationChecksumOf(options.up) };
   });
 }
+
+export const matchesChecksum = (step: MigrationStep, checksum: string): boolean =>
+  step.checksum === checksum || step.replaces?.includes(checksum) === true;
 
 /** Names a migration in a message. */
 export const migrationTitleOf = (
@@ -109,7 +132,7 @@ function problemOf({
  * Computes a migration's checksum. A function's source text is not included, because it depends on the
  * compiler.
  */
-function checksumOf(up: Change): string {
+export function migrationChecksumOf(up: Change): string {
   if (typeof up === 'function') return 'function';
   const tokens = JSON.stringify([up].flat().map(tokenizeSql));
   return createHash('sha256').update(tokens).digest('hex').slice(0, 16);

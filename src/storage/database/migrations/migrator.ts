@@ -28,8 +28,25 @@ import {
   isMigrationAppliedByOtherTool,
   stripPublicSchemaQualifier,
 } from './other-tools.ts';
+import { type MigrationPlan, migrationPlanOf } from './plan.ts';
+import { choosesTransactionMode } from './script.ts';
 
 type Tx = Transaction<AnyTables>;
+
+interface CheckedHistory {
+  readonly history: MigrationHistory;
+  readonly plan: MigrationPlan;
+}
+
+/** The skipped files are recorded once, so that a file with such a name that is added later does run. */
+const unrecordedSkipped = ({ history, plan }: CheckedHistory): MigrationPlan['skipped'] =>
+  history.skipped === undefined ? plan.skipped : undefined;
+
+function lacksRecords(checked: CheckedHistory): boolean {
+  const { history, plan } = checked;
+  if (history.version === 0) return false;
+  return unrecordedSkipped(checked) !== undefined || unrecordedMigrations(history, plan.steps).length > 0;
+}
 
 /** Whether the error is PostgreSQL's `lock_not_available`, which it raises when `lock_timeout` expires. */
 const isLockTimeout = (error: unknown): boolean =>
@@ -56,18 +73,25 @@ export class Migrator {
   }
 
   /** Returns the history, or throws if this program must not use the database. It changes nothing. */
-  async check(db: Kysely<AnyTables> = this.#db()): Promise<MigrationHistory> {
+  async check(db: Kysely<AnyTables> = this.#db()): Promise<CheckedHistory> {
     const history = await readMigrationHistory(db, this.#options.engine.system, this.#owner);
-    checkMigrationHistory(this.#owner, history, this.#steps);
-    return history;
+    const plan = migrationPlanOf(history, this.#steps);
+    checkMigrationHistory(this.#owner, history, plan.steps);
+
+    const ofFolders = new Set(this.#steps.flatMap(({ origin }) => origin?.folder?.warnings ?? []));
+    for (const warning of [...ofFolders, ...plan.warnings]) this.#options.warn(warning);
+    return { history, plan };
   }
 
   /** Applies the pending migrations. If there were none, returns the sum of all owners' schema versions. */
   async migrate(): Promise<number | undefined> {
     // Most starts have no migration to apply, and take no lock.
-    const history = await this.check();
-    if (unrecordedMigrations(history, this.#steps).length > 0) await this.#adopt();
-    for (const step of this.#steps.slice(history.version)) {
+    const checked = await this.check();
+    if (lacksRecords(checked)) await this.#adopt();
+
+    const { history, plan } = checked;
+    if (history.version < plan.steps.length) await this.#followOtherTool(plan.steps);
+    for (const step of plan.steps.slice(history.version)) {
       await this.#whenFree(step, () => this.#applyOnce(step)).catch((error: unknown) => {
         if (error instanceof HoldfastError && !isLockTimeout(error)) throw error;
         const effect = step.transaction === false ? 'may be partly applied' : 'was rolled back';
@@ -77,16 +101,37 @@ export class Migrator {
         });
       });
     }
-    return history.version < this.#steps.length ? undefined : history.total;
+    return history.version < plan.steps.length ? undefined : history.total;
+  }
+
+  /** The tables that Prisma or Drizzle has created are in the default schema, and later files change them. */
+  async #followOtherTool(steps: readonly MigrationStep[]): Promise<void> {
+    const { engine } = this.#options;
+    const { origin, replaces } = steps.find((step) => step.origin !== undefined) ?? {};
+    if (origin === undefined || engine.adoptDefaultSchema === undefined) return;
+
+    // A conflict with that history is reported if the file is still to be applied.
+    const isAdopted = await isMigrationAppliedByOtherTool(
+      this.#db(),
+      engine.system,
+      origin,
+      replaces,
+    ).catch((error: unknown) => {
+      if (error instanceof HoldfastError && error.code === 'failed_precondition') return false;
+      throw error;
+    });
+    if (isAdopted) engine.adoptDefaultSchema();
   }
 
   /** A program still starts if it cannot record checksums: the database or its user may be read-only. */
   async #adopt(): Promise<void> {
     const adopt = async (tx: Tx): Promise<void> => {
-      const history = await this.check(tx);
-      const steps = unrecordedMigrations(history, this.#steps);
-      if (steps.length > 0)
-        await recordMigrations(tx, this.#options.engine.system, this.#owner, steps, history.version);
+      const checked = await this.check(tx);
+      if (!lacksRecords(checked)) return;
+
+      const steps = unrecordedMigrations(checked.history, checked.plan.steps);
+      const state = { version: checked.history.version, skipped: unrecordedSkipped(checked) };
+      await recordMigrations(tx, this.#options.engine.system, this.#owner, steps, state);
     };
     await this.#db('migration')
       .transaction()
@@ -136,10 +181,17 @@ export class Migrator {
     // Outside a transaction, read on another connection. CREATE INDEX CONCURRENTLY waits for every older
     // snapshot, so the transaction that holds the lock must not take one.
     const db = isOutside ? this.#db('migration lock') : tx;
-    if ((await this.check(db)).version >= step.version) return [];
-    if (step.origin !== undefined && (await isMigrationAppliedByOtherTool(db, system, step.origin))) {
-      await recordMigrations(bookkeeping(tx), system, this.#owner, [step], step.version);
+    const checked = await this.check(db);
+    if (checked.history.version >= step.version) return [];
+
+    const { origin } = step;
+    const state = { version: step.version, skipped: unrecordedSkipped(checked) };
+    if (origin !== undefined && (await isMigrationAppliedByOtherTool(db, system, origin, step.replaces))) {
+      await recordMigrations(bookkeeping(tx), system, this.#owner, [step], state);
       return [];
+    }
+    if (origin?.refusal !== undefined) {
+      throw new HoldfastError('failed_precondition', `${origin.file} ${origin.refusal}.`);
     }
 
     const remaining: string[] = [];
@@ -148,6 +200,13 @@ export class Migrator {
       system === 'postgresql' && step.origin !== undefined && !(await isCurrentSchemaPublic(db));
     if (typeof step.up === 'function') await step.up(tx);
     for (const source of typeof step.up === 'function' ? [] : [step.up].flat()) {
+      if (origin !== undefined && choosesTransactionMode(source)) {
+        this.#options.warn(
+          `${origin.file} runs in the transaction of a migration, without its "${source}".`,
+        );
+        continue;
+      }
+
       let text = expandTypePlaceholders(isRelocated ? stripPublicSchemaQualifier(source) : source, system);
       if (step.transaction !== false && / index concurrently /.test(stripSqlLiteralsAndComments(text))) {
         throw new Error('CONCURRENTLY cannot run in a transaction: write { up, transaction: false }.');
@@ -164,7 +223,7 @@ export class Migrator {
         remaining.push(text);
       else await execute();
     }
-    await recordMigrations(bookkeeping(tx), system, this.#owner, [step], step.version);
+    await recordMigrations(bookkeeping(tx), system, this.#owner, [step], state);
     return remaining;
   }
 

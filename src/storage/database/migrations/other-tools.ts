@@ -1,13 +1,23 @@
 import { type Kysely, sql } from 'kysely';
+import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { DatabaseEngine } from '../engine.ts';
 import type { AnyTables, MigrationFileIdentity } from './list.ts';
 
-/** Whether Prisma or Drizzle has recorded this file as applied, before the project moved to Holdfast. */
+/** Early releases of Prisma wrote each byte of a hash without its leading zero. */
+const withoutPadding = (hex: string): string =>
+  Array.from(Buffer.from(hex, 'hex'), (byte) => byte.toString(16)).join('');
+
+/**
+ * Whether Prisma or Drizzle has recorded this file as applied, before the project moved to Holdfast. Throws
+ * `failed_precondition` if Prisma has applied other SQL under its name, unless `replaces` accepts that.
+ */
 export async function isMigrationAppliedByOtherTool(
   db: Kysely<AnyTables>,
   system: DatabaseEngine['system'],
-  { name, sha256, createdAtMs }: MigrationFileIdentity,
+  { name, sha256, lineEndSha256s = [], createdAtMs }: MigrationFileIdentity,
+  replaces: readonly string[] = [],
 ): Promise<boolean> {
+  const hashes = [sha256, ...lineEndSha256s];
   const hasRow = async (query: ReturnType<typeof sql>): Promise<boolean> =>
     (await query.execute(db)).rows.length > 0;
   const exists = (table: string): Promise<boolean> =>
@@ -20,15 +30,27 @@ export async function isMigrationAppliedByOtherTool(
     );
 
   if (await exists('_prisma_migrations')) {
-    const finished = sql`SELECT 1 FROM _prisma_migrations
+    const finished = sql<{ checksum?: string }>`SELECT * FROM _prisma_migrations
       WHERE migration_name = ${name} AND finished_at IS NOT NULL AND rolled_back_at IS NULL`;
-    if (await hasRow(finished)) return true;
+    const { rows } = await finished.execute(db);
+
+    const accepted = [...hashes, ...hashes.map(withoutPadding), ...replaces];
+    if (rows.some(({ checksum }) => !checksum || accepted.includes(checksum))) return true;
+    if (rows.length > 0) {
+      throw new HoldfastError(
+        'failed_precondition',
+        `Prisma has applied a migration named ${name} to this database, with other SQL than this file has. ` +
+          "If that is another application's, rename this one or give the service its own database. To " +
+          `adopt Prisma's tables instead, add the line: -- holdfast: replaces=${rows[0]?.checksum}`,
+      );
+    }
   }
 
   const drizzle = system === 'sqlite' ? '__drizzle_migrations' : 'drizzle.__drizzle_migrations';
   if (!(await exists(drizzle))) return false;
-  // Drizzle tells migrations apart by their time. The hash changes with the line endings of a checkout.
-  const isSame = createdAtMs === undefined ? sql`hash = ${sha256}` : sql`created_at = ${createdAtMs}`;
+  // Drizzle tells migrations apart by their time.
+  const isSame =
+    createdAtMs === undefined ? sql`hash IN (${sql.join(hashes)})` : sql`created_at = ${createdAtMs}`;
   return hasRow(sql`SELECT 1 FROM ${sql.table(drizzle)} WHERE ${isSame}`);
 }
 

@@ -1,9 +1,8 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { mapSqlSegments, stripSqlLiteralsAndComments } from '../sql-text.ts';
 import type { MigrationOptions } from './list.ts';
+import type { UpSections } from './sections.ts';
 
-/** Where dbmate, goose, sql-migrate and node-pg-migrate begin the statements that undo a migration. */
-const downMarker = /^--\s*(migrate:down|\+goose down|\+migrate down|down migration)\b/im;
 const optionLine = /^--\s*holdfast:(.*)$/gm;
 const breakpoint = /^-->\s*statement-breakpoint/;
 
@@ -15,22 +14,45 @@ const sessionSetConfig = /^(select\s+(?:pg_catalog\.)?set_config\s*\(.*,\s*)fals
 
 const transactionControl = /^(begin|start|commit|end)( transaction| work)?$/;
 const needsNoTransaction = /^(vacuum\b|(create (unique )?index|drop index|reindex \w+) concurrently )/;
+const needsSession = /^(set|begin|start|lock|create temp(orary)?)\b|\bset_config\b/;
 /** Statements whose body has semicolons between BEGIN and END. */
 const hasBlock = /^\s*create\s+(temp(orary)?\s+|or\s+replace\s+)?(trigger|function|procedure)\b/i;
 
-/** Reads an SQL file as one migration. */
-export function parseMigrationScript(text: string, file: string): MigrationOptions {
-  const script = text.slice(0, downMarker.exec(text)?.index).replaceAll(psqlGuard, '');
-  // The script's own transaction control is removed, because the migration already runs in a transaction.
-  const up = splitSqlStatements(script).filter(
-    (each) => !transactionControl.test(stripSqlLiteralsAndComments(each)),
-  );
-  const isOutside = up.some((each) => needsNoTransaction.test(stripSqlLiteralsAndComments(each)));
+/** Reads the up sections of an SQL file as one migration. */
+export function parseMigrationScript(
+  { script, avoidsTransaction }: UpSections,
+  file: string,
+): MigrationOptions {
+  const written = statementsAsWritten(script);
+  const outlines = written.map(stripSqlLiteralsAndComments);
+
+  // Outside a transaction each statement has its own connection, unlike in the tool that the file asks.
+  const mayLeave = avoidsTransaction && !outlines.some((each) => needsSession.test(each));
+  const isOutside = mayLeave || outlines.some((each) => needsNoTransaction.test(each));
   const options = { ...(isOutside && { transaction: false }), ...optionsIn(script, file) };
 
-  if (options.transaction === false) refuseSettings(up, file);
-  return { up: up.map(withLocalSetting), ...options };
+  if (options.transaction === false) refuseSettings(written, file);
+  return { up: asMigrationStatements(written), ...options };
 }
+
+/** The statements that a script runs. Checksums depend on them. */
+export const migrationStatementsOf = (script: string): string[] =>
+  asMigrationStatements(statementsAsWritten(script));
+
+const statementsAsWritten = (script: string): string[] =>
+  splitSqlStatements(script.replaceAll(psqlGuard, ''));
+
+/** The script's own transaction control is removed, because the migration already runs in a transaction. */
+const asMigrationStatements = (written: readonly string[]): string[] =>
+  written
+    .filter((each) => !transactionControl.test(stripSqlLiteralsAndComments(each)))
+    .map(withLocalSetting);
+
+/** Whether a statement chooses how a transaction begins, which is too late within that of a migration. */
+export const choosesTransactionMode = (statement: string): boolean =>
+  /^(begin|start transaction|set (local )?transaction isolation) /.test(
+    stripSqlLiteralsAndComments(statement),
+  );
 
 /**
  * Turns SET into SET LOCAL. Other tools close their connection after a migration, but here it is reused to
@@ -82,8 +104,13 @@ export function splitSqlStatements(script: string): string[] {
 
 /** Reads lines such as `-- holdfast: breaking`. */
 function optionsIn(script: string, file: string): Partial<MigrationOptions> {
-  const words = [...script.matchAll(optionLine)].flatMap(([, line = '']) => line.match(/[^\s,]+/g) ?? []);
-  const unknown = words.find((word) => !/^(breaking|no-transaction|replaces=\w+)$/.test(word));
+  const code = mapSqlSegments(
+    script,
+    (part) => part,
+    (part) => (part.startsWith('--') ? part : ' '),
+  );
+  const words = [...code.matchAll(optionLine)].flatMap(([, line = '']) => line.match(/[^\s,]+/g) ?? []);
+  const unknown = words.find((word) => !/^(breaking|no-transaction|replaces=\S+)$/.test(word));
   if (unknown !== undefined) {
     const known = 'breaking, no-transaction or replaces=<checksum>';
     throw new HoldfastError('invalid_argument', `${file} has the unknown option ${unknown}: use ${known}.`);
@@ -92,6 +119,6 @@ function optionsIn(script: string, file: string): Partial<MigrationOptions> {
   return {
     ...(words.includes('breaking') && { breaking: true }),
     ...(words.includes('no-transaction') && { transaction: false }),
-    replaces: words.flatMap((word) => /^replaces=(\w+)$/.exec(word)?.[1] ?? []),
+    replaces: words.flatMap((word) => /^replaces=(\S+)$/.exec(word)?.[1] ?? []),
   };
 }

@@ -81,7 +81,8 @@ export class PostgresEngine implements DatabaseEngine {
     const server = (replica ?? reserved)?.server ?? this.#cluster.primary('read');
     const scope = reserved?.scope ?? this.#scope;
     const isUrgent = bookkeeping === 'lease';
-    const connection = replica?.connection ?? (await (reserved ?? server).acquire({ isUrgent, scope }));
+    const connection =
+      replica?.connection ?? (await (reserved ?? server).acquire({ isUrgent, scope, isStatement: true }));
     connection.scope = scope;
 
     const commands = bookkeeping ? [connection.platformSettingsSql] : scope.inStatement;
@@ -119,10 +120,11 @@ export class PostgresEngine implements DatabaseEngine {
     return usesSideEffectingRoutine(statement.sql, this.#writingRoutines);
   }
 
-  async run(statement: SqlStatement, kind?: 'migration'): Promise<StatementResult> {
+  async run(statement: SqlStatement, kind?: 'migration', settings = this.#scope): Promise<StatementResult> {
     const server = this.#cluster.primary('write');
     const scope = this.#scope;
-    if (kind === undefined) return this.#runOn(server, await server.acquire({ scope }), statement);
+    if (kind === undefined)
+      return this.#runOn(server, await server.acquire({ scope, isStatement: true }), statement, settings);
 
     return server.withMigrationConnection((connection) => {
       // A concurrent index build gets no lock timeout, because it has to wait for older transactions and
@@ -131,7 +133,7 @@ export class PostgresEngine implements DatabaseEngine {
         // The error is ignored here, because a connection failure also fails the statement that follows.
         connection.command(`SET lock_timeout = ${limits.migrationLockMs}`).catch(() => {});
       }
-      return this.#runOn(server, connection, statement, scope.withoutTimeout);
+      return this.#runOn(server, connection, statement, settings.withoutTimeout);
     });
   }
 

@@ -16,8 +16,10 @@ export function mayMigrationsOwnServiceTables(
   { service, hasNoMigrations }: ServiceTableFilter,
   owner: string,
 ): boolean {
-  if (service === undefined || `${owner}/`.startsWith(`${service}/`)) return true;
-  return hasNoMigrations === true && owner.startsWith('holdfast/');
+  if (service === undefined) return true;
+  // The shared tables of `holdfast serve` are recorded under "holdfast", which does not own "holdfast/jobs".
+  if (owner.startsWith('holdfast/')) return hasNoMigrations === true;
+  return `${owner}/`.startsWith(`${service}/`);
 }
 
 /**

@@ -1,20 +1,24 @@
 import type { DatabaseEngine } from '../engine.ts';
 import { limits } from '../limits.ts';
+import type { Migrations } from '../migrations/list.ts';
 import type { ProcessConnections, RefCountedConnectionsHandle } from '../process-connections.ts';
 import type { SemaphorePermitHolder } from '../semaphore.ts';
 import type { WarnOnce } from '../warnings.ts';
 import { PostgresHostGroup, type PostgresHostGroupOptions } from './cluster.ts';
 import { type PostgresConnections, PostgresEngine } from './engine.ts';
 import { type ServiceTableFilter, wasUrlSchemaParameterIgnored } from './ignored-schema.ts';
+import { type PlacementOptions, placeService } from './placement/place.ts';
+import { PlacedPostgresEngine } from './placement/placed-engine.ts';
+import { TableOwnershipGuard } from './placement/table-owners.ts';
 import { ReadReplicaSelector } from './replicas.ts';
 import { ServiceSessionSettings } from './scope.ts';
 import type { PostgresServerHandle } from './server.ts';
-import { createServiceSchema, findServiceSchema } from './service-schema.ts';
 import { PostgresCrossInstanceNotifier } from './signals.ts';
-import { schemaFromUrl } from './url.ts';
+import { schemaFromUrl, schemaParameterOf } from './url.ts';
 
 export interface PostgresOptions extends PostgresHostGroupOptions, ServiceTableFilter {
   readonly connections?: ProcessConnections | undefined;
+  readonly serviceMigrations?: Migrations | undefined;
 }
 
 const effects: ReadonlyMap<string, string> = new Map([
@@ -52,7 +56,13 @@ async function openEngine(url: string, options: PostgresOptions, warn: WarnOnce)
   const lease = await leaseConnections(url, options, warn);
 
   try {
-    const schema = await schemaOf(url, new PostgresEngine(lease, clock), options, warn);
+    // The probe of an ignored `schema` parameter must neither find nor record a place.
+    const placement = options.ignoresSchema ? undefined : placementOptionsOf(url, options, warn);
+    const place = placement && (await placeService(new PostgresEngine(lease, clock), placement));
+    const schema = place?.isOwn ? place : undefined;
+    const isGuarded = placement?.migrations !== undefined && place?.isRecorded && !place.isOwn;
+    const guard = isGuarded ? new TableOwnershipGuard(place.name, placement) : undefined;
+
     const hasOwnTimeout = connections !== undefined && statementTimeoutMs !== limits.statementTimeoutMs;
     const scope = new ServiceSessionSettings({
       schema,
@@ -61,7 +71,7 @@ async function openEngine(url: string, options: PostgresOptions, warn: WarnOnce)
       // total size.
       permitsMax: connections !== undefined && poolSize < limits.connectionsMax ? poolSize : undefined,
     });
-    return new PostgresEngine(lease, clock, scope);
+    return new PlacedPostgresEngine(lease, clock, scope, { ownSchema: schema?.name, guard });
   } catch (error) {
     await lease.release();
     throw error;
@@ -88,18 +98,22 @@ async function leaseConnections(
   return options.connections.lease(key, () => connect(url, forAll, warn));
 }
 
-/**
- * Returns the service's own schema, and creates it if each new service in this database gets one. Returns
- * undefined if the URL names a schema or the service has none.
- */
-async function schemaOf(url: string, engine: DatabaseEngine, options: PostgresOptions, warn: WarnOnce) {
-  const { service, connections } = options;
-  const namesSchema = /[?&]schema=[^&#]/.test(url);
-  if (service === undefined || namesSchema) return undefined;
+function placementOptionsOf(
+  url: string,
+  options: PostgresOptions,
+  warn: WarnOnce,
+): PlacementOptions | undefined {
+  const { service, hasNoMigrations, connections, serviceMigrations } = options;
+  if (service === undefined) return undefined;
 
-  const found = await findServiceSchema(engine, service);
-  if (found !== undefined || connections?.urlWithSchemas !== url) return found;
-  return createServiceSchema(engine, { ...options, service }, warn);
+  return {
+    service,
+    hasNoMigrations,
+    migrations: serviceMigrations,
+    namesSchema: schemaParameterOf(url) !== undefined,
+    prefersOwnSchema: connections?.urlWithSchemas === url,
+    warn,
+  };
 }
 
 async function connect(

@@ -1,5 +1,6 @@
 import pg from 'pg';
 import type { Clock } from '../../../foundation/host/index.ts';
+import { HeldByTransaction } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { retryDeadlineMs } from '../retry.ts';
 import { Semaphore, type SemaphorePermitHolder } from '../semaphore.ts';
@@ -31,6 +32,8 @@ export interface AcquireConnectionOptions {
    * in use.
    */
   readonly isUrgent?: boolean | undefined;
+  /** Whether the connection runs one statement, so that no handler can keep it. */
+  readonly isStatement?: boolean | undefined;
   /** How long to wait for a connection. By default, the wait lasts until the request's deadline. */
   readonly waitMs?: number | undefined;
   /** The session settings of the service that requests the connection. */
@@ -80,6 +83,7 @@ export class ConnectionPool {
 
   async acquire({
     isUrgent,
+    isStatement,
     waitMs,
     scope = defaultSessionSettings,
   }: AcquireConnectionOptions = {}): Promise<PostgresConnection> {
@@ -88,11 +92,11 @@ export class ConnectionPool {
     // An urgent statement is short and waits for no other service, so it does not count towards its service's
     // share of the connection pool.
     const holder = isUrgent || scope === defaultSessionSettings ? undefined : scope;
-    if (!(await this.#permits.acquire(endMs, isUrgent, holder))) {
-      throw new Error('No pooled connection became free. Inside a transaction, query through its tx.');
+    if (!(await this.#permits.acquire(endMs, isUrgent, holder, isStatement))) {
+      throw new HeldByTransaction('No pooled connection became free.');
     }
 
-    const release = (): void => this.#permits.release(holder);
+    const release = (): void => this.#permits.release(holder, isStatement);
     const client = await this.#connect().catch((error: unknown) => {
       release();
       throw error;

@@ -1,5 +1,5 @@
 import type { Clock } from '../../../foundation/host/index.ts';
-import { DatabaseUnavailable } from '../errors.ts';
+import { DatabaseUnavailable, HeldByTransaction } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { retryDeadlineMs } from '../retry.ts';
 import { Semaphore } from '../semaphore.ts';
@@ -58,8 +58,8 @@ export class ReservedConnection {
 
   async acquire(_options?: AcquireConnectionOptions): Promise<PostgresConnection> {
     const hasTurn = await this.#turn.acquire(retryDeadlineMs(this.#clock, limits.retryMsMax));
-    const busy = 'The reserved connection is in use. Inside a transaction, query through its tx.';
-    const problem = this.#endedBy ?? (hasTurn ? this.#connection.failure : new Error(busy));
+    const busy = 'The reserved connection is in use.';
+    const problem = this.#endedBy ?? (hasTurn ? this.#connection.failure : new HeldByTransaction(busy));
     if (problem === undefined) return this.#connection;
 
     if (hasTurn) this.#turn.release();

@@ -70,6 +70,15 @@ export class ServiceSessionSettings implements SemaphorePermitHolder {
     return new ServiceSessionSettings({ schema: this.#options.schema });
   }
 
+  /** The same settings with no other schema on the search path. */
+  get confined(): ServiceSessionSettings {
+    const { schema } = this.#options;
+    return new ServiceSessionSettings({
+      ...this.#options,
+      schema: schema && { ...schema, defaultPath: 'pg_catalog' },
+    });
+  }
+
   get setInSession(): ServiceSessionSettings {
     return new ServiceSessionSettings({ ...this.#options, isSetInSession: true });
   }

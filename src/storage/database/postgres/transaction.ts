@@ -34,7 +34,8 @@ export async function beginPostgresTransaction(
   const { cluster, scope } = given;
   const server = reserved?.server ?? cluster.primary(options.accessMode === 'read only' ? 'read' : 'write');
   const epoch = server.health?.epoch;
-  const connection = await (reserved ?? server).acquire({ isUrgent: options.isUrgent, scope });
+  const { isUrgent, isStatement } = options;
+  const connection = await (reserved ?? server).acquire({ isUrgent, isStatement, scope });
 
   const transaction = new PostgresTransaction({ ...given, server, connection, epoch }, options);
   if (options.kind !== undefined) await transaction.lock(lockSql(options.kind, scope));

@@ -15,7 +15,11 @@ it('the tables are in the schema that the URL names, which is created if necessa
     );
     await db.insertInto('notes').values({ body: schema }).execute();
     expect(await selectRows(db, `SELECT * FROM "${schema}".notes`)).toEqual([{ body: schema }]);
-    expect(db.warnings).toEqual([expect.stringContaining('pool_timeout is not supported')]);
+    const warnings = [
+      'pool_timeout is not supported',
+      schema === 'public' ? [] : 'a second, empty set',
+    ].flat();
+    expect(db.warnings).toEqual(warnings.map((text) => expect.stringContaining(text)));
   }
 });
 

@@ -78,10 +78,15 @@ export function parsePostgresUrlSettings(text: string, ignoresSchema = false): P
   };
 }
 
-/** Returns the schema that a URL with any number of hosts names, unless it is `public`. */
+/** Returns the schema that a URL with any number of hosts names. */
+export function schemaParameterOf(url: string): string | undefined {
+  return new URLSearchParams(/\?[^#]*/.exec(url)?.[0]).get('schema') || undefined;
+}
+
+/** Returns the schema that replaces the connection's search path, which `public` does not. */
 export function schemaFromUrl(url: string): string | undefined {
-  const schema = new URLSearchParams(/\?[^#]*/.exec(url)?.[0]).get('schema');
-  return schema === 'public' ? undefined : schema || undefined;
+  const schema = schemaParameterOf(url);
+  return schema === 'public' ? undefined : schema;
 }
 
 /**

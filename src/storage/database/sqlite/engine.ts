@@ -11,7 +11,13 @@ import type {
   StatementResult,
   TransactionSession,
 } from '../engine.ts';
-import { DatabaseUnavailable, ForeignKeysEnforcedError, OutcomeUnknownError } from '../errors.ts';
+import {
+  DatabaseUnavailable,
+  ForeignKeysEnforcedError,
+  HeldByTransaction,
+  idleTransactionCode,
+  OutcomeUnknownError,
+} from '../errors.ts';
 import { limits } from '../limits.ts';
 import { classifyStatement } from '../operation.ts';
 import { sqliteInMemoryPath } from '../place.ts';
@@ -138,8 +144,8 @@ class SqliteEngine implements DatabaseEngine {
   async #takeLock(endMs: number, isUrgent?: boolean): Promise<void> {
     if (await this.#lock.acquire(endMs, isUrgent)) return;
 
-    const why = 'Another transaction holds the write lock. Inside a transaction, write through its tx.';
-    throw new DatabaseUnavailable(new Error(why), { isTransient: false });
+    const cause = new HeldByTransaction('Another transaction holds the write lock.');
+    throw new DatabaseUnavailable(cause, { isTransient: false });
   }
 
   /**
@@ -206,7 +212,8 @@ class SqliteEngine implements DatabaseEngine {
         idleUntilMs = clock.nowMs() + limits.idleInTransactionMsMax;
       }
       const why = `The transaction was idle for ${limits.idleInTransactionMsMax} ms and was rolled back.`;
-      throw new DatabaseUnavailable(new Error(why), { isTransient: false });
+      const cause = Object.assign(new Error(why), { code: idleTransactionCode });
+      throw new DatabaseUnavailable(cause, { isTransient: false });
     };
     return {
       query,

@@ -221,6 +221,7 @@ export function idleTransactionAcceptance(name: string, newPlace: () => Promise<
     await expect.poll(next).toBe(true);
     resumed.resolve();
     await expect(hanging).rejects.toMatchObject({ code: 'unavailable' });
+    await expect(hanging).rejects.toThrow('use its `tx` instead');
     expect(await selectTestNoteTexts(db)).toEqual(['kept']);
   });
 }

@@ -1,6 +1,6 @@
 import type { DatabaseEngine, StatementResult } from '../engine.ts';
-import { stripSqlLiteralsAndComments } from '../sql-text.ts';
 import type { ColumnMetadataCache, DatabaseColumnMetadata } from './catalog.ts';
+import { nameOfOutlineWord, outlineOf, outlineWordOf } from './outline.ts';
 import { SqlSelectListAnalyzer } from './select-list.ts';
 import { sqliteDecoders } from './types.ts';
 
@@ -24,19 +24,20 @@ export function convertComputedColumns(
   if (computed.length === 0 || rows.length === 0) return;
   if (system === 'sqlite' && !/\b(min|max|coalesce)\s*\(/i.test(sql)) return;
 
-  const outline = stripSqlLiteralsAndComments(sql);
+  const outline = outlineOf(sql, system);
   const list = new SqlSelectListAnalyzer(outline);
   if (system === 'postgresql') {
     for (const name of computed) {
-      if (isComputedFromIntegers(list.sourceOf(name), list, catalog))
+      const word = name === '?column?' ? '' : outlineWordOf(name, system);
+      if (isComputedFromIntegers(list.sourceOf(word), list, catalog))
         convertColumnValuesInPlace(rows, name, parseNumberWithoutRounding);
     }
     return;
   }
 
   for (const [, source = '', alias] of outline.matchAll(selection)) {
-    const name = computed.find((each) => each.toLowerCase() === alias);
-    const types = new Set(columnsOf(source, list, catalog).map(({ type }) => type));
+    const name = computed.find((each) => outlineWordOf(each, system) === alias);
+    const types = new Set(columnsOf(source, list, catalog, system).map(({ type }) => type));
     const decode = types.size === 1 ? sqliteDecoders.get([...types].join()) : undefined;
     if (name !== undefined && decode !== undefined) convertColumnValuesInPlace(rows, name, decode);
   }
@@ -54,11 +55,11 @@ function isComputedFromIntegers(
   // Only SUM, AVG, ROUND and decimal literals turn integers into NUMERIC. Any other NUMERIC, such as the
   // result of another function, is treated as a decimal.
   const widensIntegers = /\b(sum|avg|round) \(|\.\d/.test(source);
-  const hasCast = /\b(numeric|decimal)\b/.test(source);
+  const hasCast = /(: |\bas |pg_catalog\.)(numeric|decimal)\b|\b(numeric|decimal) ['(]/.test(source);
   if (!widensIntegers || hasCast) return false;
 
-  const references = new Set(source.match(/[\w.]+/g));
-  const columns = [...references].flatMap((reference) => columnsOf(reference, list, catalog));
+  const references = new Set(source.match(/[\w.]+\b(?! \()/g));
+  const columns = [...references].flatMap((reference) => columnsOf(reference, list, catalog, 'postgresql'));
   return !columns.some(({ type }) => type === 'numeric');
 }
 
@@ -67,14 +68,17 @@ function columnsOf(
   reference: string,
   list: SqlSelectListAnalyzer,
   catalog: ColumnMetadataCache,
+  system: DatabaseEngine['system'],
 ): readonly DatabaseColumnMetadata[] {
   const [name = '', qualifier] = reference.split('.').reverse();
   const tables = qualifier ? list.tablesOf(qualifier) : [];
   const scope = tables.length > 0 ? tables.join(' ') : list.outline;
 
-  const isNamed = (column: DatabaseColumnMetadata): boolean =>
-    column.name.toLowerCase().replaceAll(/\W/g, '_') === name;
-  return catalog.namedIn(`${scope} ${name}`).filter(isNamed);
+  const words = new Set([...(scope.match(/\w+/g) ?? []), ...(scope.match(/\w+\.\w+/g) ?? [])]);
+  return [...words]
+    .map((word) => word.split('.').map(nameOfOutlineWord).join('.'))
+    .flatMap((table) => catalog.tables.get(table.toLowerCase()) ?? [])
+    .filter((column) => outlineWordOf(column.name, system) === name);
 }
 
 /** A selected function whose result has the type of its first argument: captures the column and the alias. */

@@ -1,13 +1,12 @@
-/**
- * A word or symbol of a statement's normalized text (`stripSqlLiteralsAndComments`), or the contents of a
- * pair of parentheses.
- */
+/** A word or symbol of a statement's outline (`outlineOf`), or the contents of a pair of parentheses. */
 type Token = string | Token[];
 
 /** One expression of a SELECT or RETURNING list. */
 interface Item {
   readonly name: string;
   readonly expression: readonly Token[];
+  /** The query whose list has the item. A function in FROM has none. */
+  readonly query?: readonly Token[];
 }
 
 const wordSet = (words: string): ReadonlySet<Token | undefined> => new Set(words.split(' '));
@@ -18,6 +17,7 @@ const rowClauses = wordSet('where having group order limit offset window');
 const withoutValueArguments = wordSet('filter over count exists on');
 
 const tableStarts = wordSet('from join lateral ,');
+const joinKeywords = wordSet('join inner left right full cross natural on using');
 const commonTableModifiers = wordSet('not materialized');
 const keywordsBeforeGroups = wordSet('from using values select join and or in else then');
 
@@ -29,19 +29,18 @@ const untracedBranch = /(select|,|\.) \*|\b(union|intersect|except)( all)? (\(|v
  * ordering and other result columns have no part in a column's type, so they are left out.
  */
 export class SqlSelectListAnalyzer {
-  /**
-   * The statement's normalized text (`stripSqlLiteralsAndComments`), without the clauses that only filter or
-   * order rows.
-   */
+  /** The statement's outline, without the clauses that only filter or order rows. */
   readonly outline: string;
   readonly #items: Item[] = [];
   /** The columns that are named by position, as in `t (a, b)`, which is not traced. */
   readonly #positionalNames = new Set<string>();
   readonly #hasUntracedUnion: boolean;
+  readonly #outermost: readonly Token[];
 
   constructor(outline: string) {
     const tokens = withoutConditions(parse(outline));
     this.outline = textOf(tokens);
+    this.#outermost = tokens;
     this.#collect(tokens);
 
     const hasUnion = /\b(union|intersect|except)\b/.test(this.outline);
@@ -52,20 +51,21 @@ export class SqlSelectListAnalyzer {
    * Returns the expressions that a result column is computed from, following subqueries. If the column cannot
    * be traced, it returns the text of the whole statement.
    */
-  sourceOf(column: string): string {
-    const name = column === '?column?' ? '' : column.toLowerCase().replaceAll(/\W/g, '_');
-    const sources = new Set(this.#named(name));
+  sourceOf(name: string): string {
+    const named = this.#named(name);
+    const outermost = named.filter(({ query }) => query === this.#outermost);
+    const sources = new Set(outermost.length > 0 ? outermost : named);
     const everything = `${this.outline} ${name}`;
     if (sources.size === 0 || this.#hasUntracedUnion || this.#positionalNames.has(name)) return everything;
 
     // The loop also visits the items that it adds.
-    for (const { expression } of sources) {
+    for (const { expression, query } of sources) {
       for (const [word] of textOf(expression).matchAll(/\w+\b(?! \()/g)) {
         if (this.#positionalNames.has(word)) return everything;
-        for (const item of this.#named(word)) sources.add(item);
+        for (const item of this.#named(word)) if (this.#isVisibleIn(query, item)) sources.add(item);
       }
     }
-    return [...sources].map(({ expression }) => textOf(expression)).join(' , ');
+    return [...sources].map((item) => this.#withoutSubqueryColumns(item)).join(' , ');
   }
 
   /** Returns the tables that a qualifier stands for, or nothing if it may stand for a subquery. */
@@ -79,6 +79,28 @@ export class SqlSelectListAnalyzer {
       new RegExp(`\\b${table} (\\(|as (\\(|not |materialized ))`).test(this.outline);
     const isSubquery = new RegExp(`\\) (as )?${qualifier}\\b`).test(this.outline);
     return isSubquery || tables.some(isCommonTable) ? [] : tables;
+  }
+
+  /** Leaves out the names that a subquery supplies, so that they are not taken for columns of its tables. */
+  #withoutSubqueryColumns({ expression, query = [] }: Item): string {
+    const text = textOf(expression);
+    if (/\bselect\b/.test(text)) return text;
+
+    // An unqualified name that two tables supply is an error, unless the join merges the two columns.
+    const mergesColumns = query.includes('using') || query.includes('natural');
+    const supplied = subqueriesOf(query).flatMap(({ alias, query: source }) =>
+      this.#items
+        .filter((item) => item.query === source)
+        .flatMap(({ name }) => (mergesColumns ? [`${alias}.${name}`] : [name, `${alias}.${name}`])),
+    );
+    const references = /(?<![\w.]|: |\bas )[\w.]+(?![\w.]| [('])/g;
+    return text.replaceAll(references, (word) => (supplied.includes(word) ? '?' : word));
+  }
+
+  /** An alias means nothing within its own list, unless that is of a recursive query. */
+  #isVisibleIn(reader: Item['query'], { query }: Item): boolean {
+    if (query === this.#outermost) return false;
+    return query === undefined || query !== reader || this.outline.includes('with recursive ');
   }
 
   #named(name: string): Item[] {
@@ -98,7 +120,7 @@ export class SqlSelectListAnalyzer {
       const first = token === 'select' ? previous : [];
       previous = expressionsOf(tokens.slice(index + 1))
         .map(itemOf)
-        .map((item, position) => ({ ...item, name: first[position]?.name ?? item.name }));
+        .map((item, position) => ({ ...item, query: tokens, name: first[position]?.name ?? item.name }));
       this.#items.push(...previous);
     }
   }
@@ -162,6 +184,27 @@ function expressionsOf(tokens: readonly Token[]): Token[][] {
 const isName = (token: Token | undefined): token is string =>
   typeof token === 'string' && /^[a-z_]/.test(token);
 
+/** Returns the subqueries, and the query's own common tables, in its FROM clause. */
+function subqueriesOf(tokens: readonly Token[]): { query: Token[]; alias: string }[] {
+  const start = tokens.indexOf('from');
+  if (start < 0 || tokens.some((token) => setOperators.has(token))) return [];
+
+  const clause = tokens.slice(start).filter((token) => token !== 'as');
+  return clause.flatMap((table, index) => {
+    if (!tableStarts.has(clause[index - 1])) return [];
+
+    const [next, afterNext] = clause.slice(index + 1, index + 3);
+    const hasAlias = isName(next) && !joinKeywords.has(next);
+    const alias = hasAlias ? next : table;
+    const renamesColumns = hasAlias && Array.isArray(afterNext);
+
+    const isDefinition = (_: Token, at: number): boolean =>
+      at < start && tokens[at - 2] === table && tokens[at - 1] === 'as';
+    const query = Array.isArray(table) ? table : tokens.find(isDefinition);
+    return Array.isArray(query) && isName(alias) && !renamesColumns ? [{ query, alias }] : [];
+  });
+}
+
 /** Returns the names in the column lists of `t (a) AS (...)`, `AS t (a)` and `(...) t (a)`. */
 function positionalNamesOf(tokens: readonly Token[]): string[] {
   return tokens.flatMap((token, index) => {
@@ -210,6 +253,7 @@ function itemOf(tokens: readonly Token[]): Item {
   const last = tokens.at(-1);
   const beforeLast = tokens.at(-2);
 
+  if (first === 'distinct' && second === 'on') return itemOf(tokens.slice(3));
   if (beforeLast === 'as') return { name: String(last), expression: tokens.slice(0, -2) };
   if (isName(last) && Array.isArray(beforeLast)) return { name: last, expression: tokens.slice(0, -1) };
   if (isName(last) && beforeLast !== ':') return { name: last.replace(/.*\./, ''), expression: tokens };

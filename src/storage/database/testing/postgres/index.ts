@@ -3,3 +3,5 @@ export { PostgresCluster, type PostgresClusterOptions, type PostgresServer } fro
 export { askPostgres, newPostgres, serverUrl as postgresUrl } from './local.ts';
 export { startPgBouncer } from './pgbouncer.ts';
 export { FaultyProxy } from './proxy.ts';
+/** @internal */
+export { restoreDump } from './restore-dump.ts';

@@ -1,0 +1,60 @@
+import { expect, it } from 'vitest';
+import { createTestProject } from './testing/index.ts';
+
+function commonJsProject(files, options = {}) {
+  const decorators = { experimentalDecorators: true, emitDecoratorMetadata: true };
+  return createTestProject({
+    'package.json': {},
+    'tsconfig.json': {
+      compilerOptions: { module: 'CommonJS', target: 'ES2021', ...decorators, ...options },
+    },
+    'node_modules/plain/index.js': "module.exports = () => 'called';",
+    'node_modules/compiled/index.js': "exports.__esModule = true; exports.default = 'default';",
+    'empty.ts': '',
+    ...files,
+  });
+}
+
+it('runs imports in place, with cycles, callable namespaces and the globals of CommonJS', () => {
+  const half = (own, other) => `import { ${other} } from './${other}'; const mark = () => {};
+    @mark export class ${own} { constructor(other: ${other}) {} }`;
+  const { run } = commonJsProject({
+    'A.ts': half('A', 'B'),
+    'B.ts': half('B', 'A'),
+    'mode.ts': 'export const mode = process.env.MODE;',
+    'whole.ts': "import './empty'; export = 'whole';",
+    'main.ts': `process.env.MODE = 'set'; import { mode } from './mode'; import { A } from './A';
+      import * as plain from 'plain'; import compiled from 'compiled'; import whole = require('./whole');
+      console.log(mode, A.name, plain(), compiled, whole, require.main === module, !!require.cache);
+      interface Unused {}
+      throw new Error('here');`,
+  });
+  expect(run()).toMatch(/^set A called default whole true true\n.*Error: here\n +at [^\n]*main\.ts:5:13/s);
+}, 60_000);
+
+it.each([
+  [{}, 'String'],
+  [{ strict: true }, 'Object'],
+])(
+  'with %j, the metadata of a nullable string is %s',
+  (options, name) => {
+    const main = `Reflect.metadata = (_key, type) => () => console.log(type.name);
+    const column = () => {}; class Row { @column note: string | null; }`;
+    expect(commonJsProject({ 'main.ts': main }, options).run()).toBe(name);
+  },
+  60_000,
+);
+
+it('keeps running what only an ES module could, and lets one import the rest', () => {
+  const { run } = commonJsProject({
+    'node_modules/modern/package.json': { type: 'module', exports: { import: './index.js' } },
+    'node_modules/modern/index.js': "export const modern = 'modern';",
+    'parts.ts': "export { modern } from 'modern'; export interface Part {}",
+    'service.ts': "import plain from 'plain'; export * from './parts'; export default plain();",
+    'late.ts': "export const late = await 'late';",
+    'middle.ts': "export { late } from './late';",
+    'main.ts': `import service, { modern, Part } from './service'; import { late } from './middle';
+      import('./service').then((again) => console.log(service, modern, late, again.default));`,
+  });
+  expect(run()).toBe('called modern late called');
+}, 60_000);

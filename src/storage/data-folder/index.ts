@@ -1,0 +1,12 @@
+export {
+  claimData,
+  claimsFolderName,
+  type DataClaim,
+  dataDirOf,
+  describeClaim,
+  listDataClaims,
+  restoreMarkerPathOf,
+} from './claims.ts';
+export { makeFolder } from './make-folder.ts';
+export { type RecordedPlace, readRecordedPlace, recordPlace } from './places.ts';
+export { isSqliteFileInUse } from './sqlite-locks.ts';

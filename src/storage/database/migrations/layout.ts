@@ -1,0 +1,149 @@
+/** Recognizes which tool has written a folder, and lists its migrations in that tool's order. */
+import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import { declaredDirectionOf, directionOf, sortedByKey, versionKeyOf } from './file-names.ts';
+import { decodeFileText } from './file-text.ts';
+
+export interface MigrationFile {
+  readonly name: string;
+  readonly file: string;
+  /** Whether its tool runs the whole file, so that a heading such as `-- Down` is only a comment. */
+  readonly isWhole: boolean;
+  readonly createdAtMs?: number;
+  /** Why the file must not be applied. */
+  readonly refusal?: string | undefined;
+}
+
+export interface MigrationFolderLayout {
+  readonly files: readonly MigrationFile[];
+  readonly warnings: readonly string[];
+  readonly hasJournal: boolean;
+}
+
+const refusal = (text: string): HoldfastError => new HoldfastError('invalid_argument', text);
+const isFolder = (path: string): boolean =>
+  statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
+const isSql = (name: string): boolean => name.toLowerCase().endsWith('.sql');
+const isNumbered = (name: string): boolean => versionKeyOf(name) !== undefined;
+
+/** Throws `invalid_argument` for a file that has no place in the order. */
+export function migrationFolderLayoutOf(folder: string): MigrationFolderLayout {
+  if (!isFolder(folder)) throw refusal(`There is no folder of migrations at ${folder}.`);
+
+  const names = readdirSync(folder).filter((name) => !name.startsWith('.'));
+  const journal = join(folder, 'meta', '_journal.json');
+  if (existsSync(journal)) return drizzleLayout(folder, names, journal);
+
+  const subfolders = names.filter((name) => isFolder(join(folder, name)));
+  const scripts = names.filter((name) => isSql(name) && !subfolders.includes(name));
+  const nested = subfolders.flatMap((name) => subfolderMigration(folder, name) ?? []);
+  const loose = scripts.flatMap((name) => scriptMigration(folder, name, scripts) ?? []);
+
+  const others = names.filter(
+    (name) => !scripts.includes(name) && !nested.some((each) => each.name === name),
+  );
+  const unreadable = others.find(isNumbered);
+  if (unreadable !== undefined) {
+    throw refusal(`${join(folder, unreadable)} is neither an SQL file nor a folder with migration.sql.`);
+  }
+
+  const isPrisma = names.includes('migration_lock.toml') && nested.length > 0;
+  if (isPrisma) return prismaLayout(nested, loose);
+
+  const warnings = others
+    .map((name) => join(folder, name))
+    .filter((path) => isFolder(path) && readdirSync(path).some((name) => isSql(name) && isNumbered(name)))
+    .map((path) => `The files in ${path} are not applied, because it is a subfolder.`);
+  return { files: inNumberedOrder([...nested, ...loose]), warnings, hasJournal: false };
+}
+
+function subfolderMigration(folder: string, name: string): MigrationFile | undefined {
+  const file = ['migration.sql', 'up.sql'].map((each) => join(folder, name, each)).find(existsSync);
+  return file === undefined ? undefined : { name, file, isWhole: true };
+}
+
+function scriptMigration(
+  folder: string,
+  name: string,
+  scripts: readonly string[],
+): MigrationFile | undefined {
+  const direction = directionOf(name, scripts);
+  if (direction === 'undo') return undefined;
+
+  const remedy = 'name a pair 1_name.up.sql and 1_name.down.sql, or end the name of a migration in .up.sql';
+  return {
+    name: name.replace(/(\.up)?\.sql$/i, ''),
+    file: join(folder, name),
+    isWhole: declaredDirectionOf(name) === 'up',
+    refusal: direction === 'unclear' ? `may be a migration or may undo one: ${remedy}` : undefined,
+  };
+}
+
+/** Prisma applies its subfolders in the order of their names as text, and no file beside them. */
+function prismaLayout(nested: MigrationFile[], loose: MigrationFile[]): MigrationFolderLayout {
+  const numbered = loose.filter(({ name }) => isNumbered(name));
+  const warnings = loose.map(({ file }) => `Prisma does not apply ${file}, which is in no subfolder.`);
+  const unplaced = numbered.map((each) => ({
+    ...each,
+    refusal: `is ignored by Prisma: move it to ${each.name}/migration.sql, or out of the folder`,
+  }));
+
+  return { files: sortedByKey([...nested, ...unplaced], ({ name }) => name), warnings, hasJournal: false };
+}
+
+function inNumberedOrder(files: readonly MigrationFile[]): MigrationFile[] {
+  const unnumbered = files.find(({ name }) => !isNumbered(name));
+  if (unnumbered !== undefined) {
+    throw refusal(`${unnumbered.file} has no place among the migrations: begin its name with a number.`);
+  }
+
+  // Diesel has written its timestamps with and without dashes, and compares them as text without.
+  const withoutDashes = ({ name }: MigrationFile): string => name.replaceAll('-', '').replace('_', ' ');
+  const isOfDiesel = ({ name, file }: MigrationFile): boolean =>
+    basename(file) === 'up.sql' && /^\d{4}-?\d\d-?\d\d/.test(name);
+  if (files.every(isOfDiesel)) return sortedByKey(files, withoutDashes);
+
+  // Prisma, drizzle-kit 1 and dbmate write timestamps and compare names as text, which places a name that
+  // has only a date among them. The other tools compare numbers.
+  const isOfTextTool = ({ file }: MigrationFile): boolean =>
+    basename(file) === 'migration.sql' ||
+    /^--\s*migrate:up\b/m.test(decodeFileText(readFileSync(file), file));
+  const isTextOrder = files.some(({ name }) => /^\d{14}_/.test(name)) && files.every(isOfTextTool);
+  return sortedByKey(files, ({ name }) => (isTextOrder ? name : `${versionKeyOf(name)} ${name}`));
+}
+
+/** drizzle-kit before 1.0 applies what its journal lists. */
+function drizzleLayout(folder: string, names: readonly string[], journal: string): MigrationFolderLayout {
+  const files = journalEntries(journal).map(({ tag, when }) => ({
+    name: tag,
+    file: join(folder, `${tag}.sql`),
+    isWhole: true,
+    createdAtMs: when,
+  }));
+
+  const missing = files.find(({ file }) => !existsSync(file));
+  if (missing !== undefined) throw refusal(`${journal} lists ${missing.name}.sql, which does not exist.`);
+
+  const listed = files.map(({ name }) => `${name}.sql`);
+  const unlisted = names.filter((name) => /^\d.*\.sql$/.test(name) && !listed.includes(name));
+
+  // A merge leaves files among the listed ones. A file after all of them was added in order to run.
+  const numberOf = (name: string): number => Number.parseInt(name, 10);
+  const appended = unlisted.find((name) => listed.every((other) => numberOf(other) < numberOf(name)));
+  if (appended !== undefined) {
+    throw refusal(`${journal} does not list ${appended}: create it with drizzle-kit generate --custom.`);
+  }
+
+  const warnings = unlisted.map((name) => `${name} is not applied, because ${journal} does not list it.`);
+  return { files, warnings, hasJournal: true };
+}
+
+function journalEntries(journal: string): { tag: string; when: number }[] {
+  const text = decodeFileText(readFileSync(journal), journal);
+  try {
+    return [...JSON.parse(text).entries];
+  } catch (error) {
+    throw refusal(`${journal} is not a journal of drizzle-kit: ${(error as Error).message}`);
+  }
+}

@@ -1,0 +1,50 @@
+import { expect, test } from 'vitest';
+import { createFolderWith } from '../../../foundation/typescript/testing/index.ts';
+import { foldersAppliedByRelease, traceSql } from '../testing/folder-histories.ts';
+import { newSqlite } from '../testing/index.ts';
+import { openTestDatabaseWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
+import { newPostgres, restoreDump } from '../testing/postgres/index.ts';
+import { migrationsIn } from './folder.ts';
+
+const misreadFiles = {
+  plain: [],
+  postgrator: ['1.undo.sql', '2.undo.sql'],
+  sections: ['1-a.sql'],
+  comment: ['1_a.sql'],
+  middle: ['2_thumbs_down.sql'],
+  last: ['2_thumbs_down.sql'],
+  unclear: ['1_b_rollback.sql'],
+  prisma: ['20260320_b'],
+};
+
+test.each([
+  ['SQLite', newSqlite],
+  ['PostgreSQL', newPostgres],
+])('continues the folders that release fe5d7865 applied to %s', async (_, newPlace) => {
+  const made = await removeAfterTest(newPlace());
+  await restoreDump(made, new URL('testdata/fe5d7865', import.meta.url));
+  const db = await openTestDatabaseWithMigrations(made.place, []);
+
+  for (const [owner, files] of Object.entries(foldersAppliedByRelease)) {
+    const runWith = async (more, ...inline) => {
+      await selectRows(db, 'DELETE FROM ran');
+      db.warnings.length = 0;
+      await db.migrate(owner, [...migrationsIn(createFolderWith({ ...files, ...more })), ...inline]);
+      return (await selectRows(db, 'SELECT what FROM ran ORDER BY id')).map(({ what }) => what);
+    };
+
+    expect(await runWith({}), owner).toEqual([]);
+    expect(db.warnings).toEqual(misreadFiles[owner].map((file) => expect.stringContaining(file)));
+
+    const appended =
+      owner === 'prisma'
+        ? { '20260401_x/migration.sql': traceSql('x'), '20260402000000_y/migration.sql': traceSql('y') }
+        : { '7_drill_down.sql': traceSql('x'), '8.do.sql': traceSql('y'), '8.undo.sql': traceSql('undo') };
+    expect(await runWith(appended), owner).toEqual(['x', 'y']);
+    expect(await runWith(appended, traceSql('inline')), owner).toEqual(['inline']);
+    expect(await runWith({}), owner).toEqual([]);
+
+    const inserted = { '0_early/migration.sql': traceSql('early') };
+    await expect(runWith({ ...appended, ...inserted }), owner).rejects.toThrow(/reordered|edited/);
+  }
+});

@@ -1,0 +1,207 @@
+import { HoldfastError, must } from '../../../../foundation/std/index.ts';
+import type { DatabaseEngine } from '../../engine.ts';
+import { DatabaseUnavailable } from '../../errors.ts';
+import type { Migrations } from '../../migrations/list.ts';
+import { tablesNamedBy } from '../../named-tables.ts';
+import { quoteIdentifier } from '../../sql-text.ts';
+import { type FoundPlace, locateService, type PlacementRequest } from './locate.ts';
+import { createOwnSchema } from './own-schema.ts';
+import {
+  existingTables,
+  type Query,
+  queryOn,
+  recordColumns,
+  recordsIn,
+  recordTable,
+  type SurveyedSchema,
+  surveySchemas,
+  versionsIn,
+} from './survey.ts';
+
+export interface PlacementOptions extends Omit<PlacementRequest, 'defaultSchema'> {
+  /** Undefined for a script or a status command, which finds the service's place and decides nothing. */
+  readonly migrations: Migrations | undefined;
+  /** Whether a new service gets a schema of its own even if the default schema has room for it. */
+  readonly prefersOwnSchema: boolean;
+}
+
+export interface ServicePlace {
+  readonly name: string;
+  readonly isOwn: boolean;
+  /** False if the record could not be read or written. */
+  readonly isRecorded: boolean;
+  /** The `search_path` that a session begins with. */
+  readonly defaultPath: string;
+}
+
+type Request = PlacementOptions & PlacementRequest & { readonly mayCreateSchema: boolean };
+type Place = Omit<ServicePlace, 'defaultPath'>;
+
+interface SessionFacts {
+  readonly current: string | null;
+  readonly defaultPath: string;
+  readonly mayCreateSchema: boolean;
+}
+
+/** The advisory lock under which services are placed. It must not change: earlier releases take it too. */
+const placementLock = 4_023_985_119;
+/** PostgreSQL's `insufficient_privilege` and `read_only_sql_transaction`. */
+const writeRefusals: readonly unknown[] = ['42501', '25006'];
+
+/** Returns the schema of a service's tables. The first call for a service decides it, and records it. */
+export async function placeService(
+  engine: DatabaseEngine,
+  options: PlacementOptions,
+): Promise<ServicePlace> {
+  const read = queryOn((statement) => engine.read(statement));
+  const [facts] = await read<SessionFacts>(`SELECT current_schema() AS current,
+    current_setting('search_path') AS "defaultPath",
+    has_database_privilege(current_database(), 'CREATE') AS "mayCreateSchema"`);
+  const { current, defaultPath, mayCreateSchema } = must(facts, 'a row');
+  const request = { ...options, mayCreateSchema, defaultSchema: current ?? engine.schema ?? 'public' };
+
+  const place = placeOf(await locateService(read, await surveySchemas(read), request), request);
+  if (place.isRecorded || options.migrations === undefined || !engine.isReady())
+    return { ...place, defaultPath };
+
+  const session = await engine.begin({ isolationLevel: 'read committed' });
+  let recorded: Place;
+  try {
+    recorded = await decideAndRecord(
+      queryOn((statement) => session.query(statement)),
+      request,
+    );
+  } catch (error) {
+    await session.rollback();
+    // A user that may not write the record cannot create the service's tables either.
+    const cause = error instanceof DatabaseUnavailable ? error.cause : error;
+    if (writeRefusals.includes((cause as { code?: unknown } | undefined)?.code))
+      return { ...place, defaultPath };
+    throw error;
+  }
+  await session.commit();
+  return { ...recorded, defaultPath };
+}
+
+const placeOf = (found: FoundPlace | undefined, { defaultSchema }: Request): Place => ({
+  name: found?.schema.name ?? defaultSchema,
+  isOwn: found?.isOwn ?? false,
+  isRecorded: found?.record !== undefined,
+});
+
+async function decideAndRecord(query: Query, request: Request): Promise<Place> {
+  const { service, defaultSchema, migrations = [] } = request;
+  await query('SET LOCAL statement_timeout = 0');
+  await query(`SELECT pg_advisory_xact_lock(${placementLock})`);
+
+  const schemas = await surveySchemas(query);
+  const found = await locateService(query, schemas, request);
+  let place = placeOf(found, request);
+  if (place.isRecorded) return place;
+  if (found === undefined && (await getsOwnSchema(query, schemas, request))) {
+    place = { ...place, name: await createOwnSchema(query, service), isOwn: true };
+  }
+
+  // A new service reserves all of its names, so that one that starts beside it finds them taken.
+  const known =
+    found === undefined ? migrations.length : (await versionsIn(query, found.schema)).get(service);
+  const named = place.isOwn ? [] : tablesNamedBy(migrations.slice(0, known ?? 0));
+  const tables = named.map(({ name }) => name);
+  await warnOfSharedTables(
+    query,
+    schemas.find(({ name }) => name === place.name),
+    tables,
+    request,
+  );
+
+  const schema = quoteIdentifier(place.name);
+  const isMissing = (await query('SELECT FROM pg_namespace WHERE nspname = $1', place.name)).length === 0;
+  if (isMissing) await query(`CREATE SCHEMA ${schema}`);
+  await query(`CREATE TABLE IF NOT EXISTS ${schema}.${recordTable} ${recordColumns}`);
+  await query(`INSERT INTO ${schema}.${recordTable} VALUES ($1, $2, $3)`, service, defaultSchema, tables);
+  return { ...place, isRecorded: true };
+}
+
+async function warnOfSharedTables(
+  query: Query,
+  schema: SurveyedSchema | undefined,
+  tables: readonly string[],
+  { service, warn }: Request,
+): Promise<void> {
+  for (const other of await recordsIn(query, schema)) {
+    const shared = tables.filter((name) => other.tables.includes(name)).join(', ');
+    if (shared !== '')
+      warn(`${service} and ${other.service} both create ${shared} in one schema, and share the rows.`);
+  }
+}
+
+/** A new service stays in the default schema, where other programs expect its tables, if that is safe. */
+async function getsOwnSchema(
+  query: Query,
+  schemas: readonly SurveyedSchema[],
+  request: Request,
+): Promise<boolean> {
+  const { service, defaultSchema, namesSchema, prefersOwnSchema, mayCreateSchema, warn } = request;
+  if (namesSchema) return false;
+
+  const othersHaveSchemas = defaultSchema === 'public' && schemas.some(({ isOwn }) => isOwn);
+  const isUsual = prefersOwnSchema || othersHaveSchemas;
+  if (isUsual && mayCreateSchema) return true;
+
+  const taken = await takenNames(
+    query,
+    schemas.find(({ name }) => name === defaultSchema),
+    request,
+  );
+  if (taken.length === 0) {
+    if (isUsual) warn(`The database user may not create a schema, so ${service} uses the default one.`);
+    return false;
+  }
+
+  const problem = `In the schema ${defaultSchema}, another service or program has ${taken.join(', ')}`;
+  const sharing = `add schema=${defaultSchema} to DATABASE_URL`;
+  if (!mayCreateSchema) {
+    const remedy = `Let the database user create a schema for ${service}, or to share them, ${sharing}.`;
+    throw new HoldfastError('failed_precondition', `${problem}. ${remedy}`);
+  }
+  warn(`${problem}, so ${service} gets a schema of its own. To share them, drop that, and ${sharing}.`);
+  return true;
+}
+
+/** Returns the tables of the service's migrations that belong to another service or program. */
+async function takenNames(
+  query: Query,
+  shared: SurveyedSchema | undefined,
+  request: Request,
+): Promise<string[]> {
+  const { service, defaultSchema, migrations = [], warn } = request;
+  const named = tablesNamedBy(migrations);
+  const existing = await existingTables(
+    query,
+    defaultSchema,
+    named.map(({ name }) => name),
+  );
+  const records = await recordsIn(query, shared);
+
+  // The tables of a service without a record cannot be told from those of another program.
+  const owners = [...(await versionsIn(query, shared)).keys()].filter((owner) => !owner.includes('/'));
+  const areAllRecorded = owners.every((owner) => records.some((record) => record.service === owner));
+  const mayContinueHistory = await hasHistoryOfOtherTool(query, migrations);
+
+  return named.flatMap(({ name, action, isConditional }) => {
+    if (records.some(({ tables }) => tables.includes(name))) return name;
+    if (!existing.includes(name) || (mayContinueHistory && action === 'create')) return [];
+
+    const expectsTable = action === 'create' ? isConditional : !isConditional;
+    if (!expectsTable || !areAllRecorded) return name;
+    warn(`${service} adopts the existing table ${defaultSchema}.${name}, which it did not create.`);
+    return [];
+  });
+}
+
+/** The migrator then checks whether that history is of the same files. */
+async function hasHistoryOfOtherTool(query: Query, migrations: Migrations): Promise<boolean> {
+  if (!migrations.some((migration) => migration instanceof Object && 'origin' in migration)) return false;
+  const select = "SELECT FROM pg_class WHERE relname IN ('_prisma_migrations', '__drizzle_migrations')";
+  return (await query(select)).length > 0;
+}

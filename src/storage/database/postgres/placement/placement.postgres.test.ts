@@ -1,0 +1,199 @@
+import { hash } from 'node:crypto';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { createFolderWith } from '../../../../foundation/typescript/testing/index.ts';
+import { migrationsIn, ProcessConnections, sql } from '../../index.ts';
+import { openTestDatabaseWithMigrations, removeAfterTest, selectRows } from '../../testing/open.ts';
+import { askPostgres, newPostgres } from '../../testing/postgres/index.ts';
+
+const users = 'CREATE TABLE IF NOT EXISTS users (name TEXT)';
+
+async function newDatabase(statements = 'SELECT') {
+  const { url } = (await removeAfterTest(newPostgres())).place;
+  await askPostgres(statements, url);
+  return url;
+}
+
+/** Opens the database as a service does under `up` or `run`. */
+const alone = (owner, url, migrations = [users], options = {}) =>
+  openTestDatabaseWithMigrations({ url }, [], {
+    schema: { owner, migrations },
+    serviceMigrations: migrations,
+    ...options,
+  });
+
+const served = (owner, url, migrations) =>
+  alone(owner, url, migrations, { connections: new ProcessConnections(url) });
+
+const schemaOf = async (db) => (await selectRows(db, 'SELECT current_schema() AS name'))[0].name;
+
+describe('services in processes of their own', () => {
+  it("share the default schema while their names differ, and read each other's tables", async () => {
+    const url = await newDatabase();
+    await alone('staff', url);
+    const forum = await alone('forum', url, ['CREATE VIEW authors AS TABLE users']);
+    expect([await schemaOf(forum), forum.warnings]).toEqual(['public', []]);
+  });
+
+  it.each([
+    'CREATE TABLE users (name TEXT)',
+    'create /* again */ unlogged table if not exists "users" (name TEXT)',
+    'DO $$ BEGIN CREATE TABLE IF NOT EXISTS USERS (name TEXT); END $$',
+    'DROP TABLE IF EXISTS public.other, users',
+  ])('are separated if both start at once and one runs: %s', async (statement) => {
+    const url = await newDatabase();
+    const both = await Promise.all([
+      alone('staff', url),
+      alone('forum', `${url}?application_name=x`, [statement]),
+    ]);
+    expect(new Set(await Promise.all(both.map(schemaOf))).size).toBe(2);
+  });
+
+  it("refuse to take or drop another's table later, unless the URL names the schema", async () => {
+    const url = await newDatabase();
+    const build = (tx) => tx.schema.createTable('users').ifNotExists().addColumn('name', 'text').execute();
+    await alone('staff', url, [build]);
+    await alone('forum', url, []);
+
+    for (const migration of [
+      users,
+      build,
+      'DROP TABLE IF EXISTS users',
+      { up: users, transaction: false },
+    ]) {
+      await expect(alone('forum', url, [migration])).rejects.toThrow('public.users belongs to staff');
+    }
+    const sharing = await alone('forum', `${url}?schema=public`);
+    expect(sharing.warnings).toEqual([expect.stringContaining('adopts the existing table public.users')]);
+  });
+
+  it("adopt another program's table with a warning, but do not clear it", async () => {
+    const url = await newDatabase(`${users}; CREATE TABLE sessions (id TEXT)`);
+    const staff = await alone('staff', url);
+    expect(await schemaOf(staff)).toBe('public');
+    expect(staff.warnings).toEqual([expect.stringContaining('adopts')]);
+
+    await alone('agenda', url, ['DROP TABLE IF EXISTS sessions', 'CREATE TABLE sessions (talk TEXT)']);
+    expect(await askPostgres('SELECT id FROM public.sessions', url)).toEqual([]);
+  });
+});
+
+describe('a change of the URL', () => {
+  it('does not lead a service away from its own schema', async () => {
+    const url = await newDatabase('CREATE SCHEMA tenant');
+    await served('staff', url);
+
+    const withPublic = await served('staff', `${url}?schema=public`);
+    expect(await schemaOf(withPublic)).toBe('staff');
+    expect(withPublic.warnings).toEqual([expect.stringContaining('schema=public in DATABASE_URL has no')]);
+    expect(await schemaOf(await alone('staff', `${url}?schema=staff`))).toBe('staff');
+    await expect(served('staff', `${url}?options=-csearch_path%3Dtenant`)).rejects.toThrow(
+      'add schema=staff',
+    );
+  });
+
+  it('is refused if it drops the schema, and starts a second tenant with a warning', async () => {
+    const url = await newDatabase();
+    await alone('staff', `${url}?schema=first`);
+    await expect(served('staff', url)).rejects.toThrow('add schema=first to use them');
+
+    const second = await alone('staff', `${url}?schema=second`);
+    expect(await schemaOf(second)).toBe('second');
+    expect(second.warnings).toEqual([expect.stringContaining('a second, empty set')]);
+    expect((await alone('staff', `${url}?schema=second`)).warnings).toEqual([]);
+  });
+
+  it('takes effect after a first start that failed', async () => {
+    const url = await newDatabase();
+    await expect(served('staff', url, ['CREATE TABEL'])).rejects.toThrow('syntax');
+    expect(await schemaOf(await served('staff', `${url}?schema=public`))).toBe('public');
+    expect(await schemaOf(await served('staff', url))).toBe('public');
+  });
+
+  it('to a user with few rights finds the tables, or is refused', async () => {
+    const role = `holdfast_test_${process.pid}`;
+    onTestFinished(() => askPostgres(`DROP ROLE IF EXISTS ${role}`));
+    const url = await newDatabase(`CREATE ROLE ${role}`);
+    await served('staff', url);
+    await askPostgres(`GRANT SELECT ON staff.schema_versions, staff.holdfast_migrations TO ${role}`, url);
+
+    const limited = `${url}?options=-crole%3D${role}`;
+    expect(await schemaOf(await served('staff', limited))).toBe('staff');
+    await askPostgres('REVOKE USAGE ON SCHEMA staff FROM PUBLIC', url);
+    await expect(served('staff', limited)).rejects.toThrow('Grant it USAGE');
+  });
+});
+
+describe("DROP in a service's own schema", () => {
+  const ofHost = `CREATE TYPE mood AS ENUM ('ok'); CREATE SEQUENCE tickets;
+    CREATE TABLE sessions (id TEXT CONSTRAINT known CHECK (id <> ''), note TEXT);
+    CREATE INDEX by_note ON sessions (note); CREATE VIEW recent AS SELECT id FROM sessions;
+    CREATE POLICY own ON sessions USING (true); CREATE FUNCTION rate(mood) RETURNS int RETURN 1`;
+  const usesAll = `SELECT note, public.rate('ok'), 'public.by_note'::regclass, 'public.tickets'::regclass
+    FROM public.sessions, public.recent;
+    COMMENT ON CONSTRAINT known ON sessions IS ''; ALTER POLICY own ON sessions`;
+  const drops = [
+    '/* first */ DROP TABLE IF EXISTS "sessions" CASCADE',
+    'DROP VIEW IF EXISTS recent',
+    'DROP INDEX IF EXISTS by_note',
+    'DROP SEQUENCE IF EXISTS tickets',
+    'DROP TYPE IF EXISTS mood CASCADE',
+    'DROP FUNCTION IF EXISTS rate(mood)',
+    'DROP POLICY IF EXISTS own ON sessions',
+    'ALTER TABLE IF EXISTS sessions DROP COLUMN note',
+    'ALTER TABLE IF EXISTS ONLY sessions DROP CONSTRAINT known',
+    'ALTER TABLE IF EXISTS sessions RENAME TO old_sessions',
+    'DO $$ BEGIN DROP TABLE IF EXISTS sessions; END $$',
+    "DO $$ BEGIN EXECUTE 'DROP VIEW IF EXISTS ' || 'recent'; END $$",
+  ];
+
+  it("leaves the host's objects, in a migration and in a handler", async () => {
+    const url = await newDatabase(ofHost);
+    const concurrently = 'DROP INDEX CONCURRENTLY IF EXISTS by_note';
+    const built = (tx) => tx.schema.dropTable('sessions').ifExists().cascade().execute();
+    const db = await served('agenda', url, [
+      drops,
+      built,
+      { up: [...drops, concurrently], transaction: false },
+    ]);
+
+    await selectRows(db, concurrently);
+    for (const drop of drops) {
+      await selectRows(db, drop);
+      await db.transaction().execute((tx) => selectRows(tx, drop));
+      await db.connection().execute((connection) => selectRows(connection, drop));
+    }
+    await expect(selectRows(db, 'DROP VIEW recent')).rejects.toThrow('looks only in the schema agenda');
+    expect(await askPostgres(usesAll, url)).toEqual([]);
+    expect(await selectRows(db, 'TABLE sessions')).toEqual([]);
+  });
+
+  it('reaches the tables of a Prisma history that the service continues', async () => {
+    const first = 'CREATE TABLE "Old" ();';
+    const url = await newDatabase(`${first} CREATE TABLE _prisma_migrations AS SELECT now() AS finished_at,
+      NULL AS rolled_back_at, '0_init' AS migration_name, '${hash('sha256', first)}' AS checksum`);
+    const folder = createFolderWith({
+      '0_init/migration.sql': first,
+      '1_drop/migration.sql': 'DROP TABLE "public"."Old";',
+    });
+
+    const db = await served('agenda', url, migrationsIn(folder));
+    expect(await selectRows(db, "SELECT 1 FROM pg_tables WHERE tablename = 'Old'")).toEqual([]);
+  });
+
+  it("drops the service's own objects, and those that it names with their schema", async () => {
+    const db = await served('agenda', await newDatabase(ofHost), [
+      [
+        'CREATE TABLE talks (title TEXT)',
+        'CREATE FUNCTION score(mood) RETURNS int RETURN 2',
+        'DROP FUNCTION IF EXISTS score(mood)',
+        'ALTER TABLE talks DROP COLUMN title, ADD COLUMN felt mood',
+        'DO $$ BEGIN PERFORM FROM sessions; DROP TABLE talks; END $$',
+        'DROP VIEW public.recent',
+        'ALTER TABLE sessions ADD COLUMN talk TEXT',
+      ],
+    ]);
+    const select = sql`SELECT to_regproc('score') AS a, to_regclass('talks') AS b,
+      to_regclass('recent') AS c`;
+    expect((await select.execute(db)).rows).toEqual([{ a: null, b: null, c: null }]);
+  });
+});
