@@ -1,8 +1,8 @@
 import { defineApi, defineEvent } from 'holdfast';
 import { z } from 'zod';
 
-const Email = z.email().max(254);
-const Charge = z.object({ id: z.string().min(1).max(64), email: Email, cents: z.int().positive() });
+const Id = z.string().refine((text) => !/[\p{Cc}\p{Cs}]/u.test(text), 'must be printable');
+const Charge = z.object({ id: Id.min(1).max(64), email: z.email().max(254), cents: z.int().positive() });
 export const Order = Charge.extend({ item: z.string().max(64).optional() });
 const Receipt = z.object({ payment: z.int() });
 const errors = { declined: z.object({ limit: z.int() }) };

@@ -73,6 +73,11 @@ export interface Operation {
   readonly abortable?: boolean | undefined;
   /** Gives the handler the body's bytes as `request.rawBody`, to check a signature. */
   readonly rawBody?: boolean | undefined;
+  /**
+   * Accepts a browser's request from a page of any origin, such as the return from a payment page. The
+   * request carries the user's cookies, so the handler must not act on those alone.
+   */
+  readonly crossSite?: boolean | undefined;
   /** The input is in the URL, and a body is ignored even if it is not JSON. */
   readonly ignoresBody?: boolean | undefined;
   /**

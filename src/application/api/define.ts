@@ -56,8 +56,8 @@ export const defineApi: typeof bindApi = (name, operations, options = {}) => {
 };
 
 /**
- * Looks for fields that JSON cannot represent. It throws for a required field in a result, because every call
- * would fail after its handler had run. Any other such field only causes a warning.
+ * Warns of fields that JSON cannot represent. Even if every call of this operation fails for that reason, the
+ * service's other operations work.
  */
 function checkJsonTypes(subject: string, operation: Operation): void {
   const { input, output, stream, errors = {} } = operation;
@@ -75,7 +75,6 @@ function checkJsonTypes(subject: string, operation: Operation): void {
     const text =
       `${subject} declares ${found.field} as a ${found.type}, which JSON cannot carry: ` +
       'declare a string, number, array or object, or convert it with a transform.';
-    if (found.isRequired && results.includes(found)) throw new HoldfastError('invalid_argument', text);
     globalThis.process?.emitWarning(text, 'ContractWarning');
   }
 }
@@ -117,7 +116,16 @@ function optionsProblem(options: ApiOptions): string | undefined {
 const operationOptions = [
   ...['http', 'auth', 'input', 'output', 'status', 'errors', 'invalidStatus', 'headers', 'cookies'],
   ...['idempotencyMatch', 'form'],
-  ...['responseHeaders', 'stream', 'cursor', 'upload', 'download', 'rawBody', 'idempotencyKey'],
+  ...[
+    'responseHeaders',
+    'stream',
+    'cursor',
+    'upload',
+    'download',
+    'rawBody',
+    'crossSite',
+    'idempotencyKey',
+  ],
   ...['ignoresBody', 'inputIn', 'abortable', 'idempotent', 'timeoutMs', 'summary', 'callers'],
 ];
 

@@ -1,4 +1,4 @@
-import { decodeOutput, type FieldProblem, type Schema } from '../../foundation/schema/index.ts';
+import { decodeOutput, type FieldProblem, receivedErrorSchemas } from '../../foundation/schema/index.ts';
 import { type ErrorCode, errorCodes, HoldfastError } from '../../foundation/std/index.ts';
 import type { ApiClientResponse } from './client/call.ts';
 import { type Api, type Binding, failureDataSchemaOf, type Operation } from './contract.ts';
@@ -30,9 +30,6 @@ export class ApiError<Reason extends string = string, Data = unknown> extends Ho
     this.data = data;
   }
 }
-
-/** For each `ApiError` that a client has received, the schema with which its data was already parsed. */
-export const receivedErrorSchemas = new WeakMap<Error, Schema | undefined>();
 
 /**
  * The service has rejected the input of a call, or the client could not send it.

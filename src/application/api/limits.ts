@@ -22,6 +22,9 @@ export const limits = {
   streamEndMs: 1_000,
   /** The most fields and files in one form. */
   formPartsMax: 1_000,
+  /** The characters and the keys of a nested name in a form, such as `rows[0][photo]`. */
+  formNameLengthMax: 2_000,
+  formDepthMax: 16,
   /** How many bytes of one form's files are kept in memory. The rest is written to disk. */
   formMemoryBytesMax: 1_048_576,
   topicLengthMax: 200,

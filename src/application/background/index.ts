@@ -3,6 +3,7 @@
 export { type BackoffPolicy, retryAfterMsOf, retryDelayMs } from './backoff.ts';
 export { RowBatcher } from './batcher.ts';
 export { type Drainable, drainWorkOnServiceDrain } from './drain.ts';
+export { explainMissingTransaction, withTransactionHint } from './missing-transaction.ts';
 export {
   checkHandlerOptions,
   checkWholeNumber,

@@ -1,4 +1,4 @@
-import type { Timer } from '../../foundation/host/index.ts';
+import { alignedPeriodMs, type Timer } from '../../foundation/host/index.ts';
 import type { ServiceContext } from '../service/index.ts';
 
 /**
@@ -47,7 +47,7 @@ export class BackgroundPoller {
   async #run(): Promise<void> {
     const { host, log } = this.#context;
     this.#isBusy = true;
-    this.#nextMs = host.clock.nowMs() + this.#intervalMs;
+    this.#nextMs = host.clock.nowMs() + alignedPeriodMs(host.clock, this.#intervalMs);
 
     try {
       await this.#work();

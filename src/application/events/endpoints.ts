@@ -14,6 +14,12 @@ import { limits } from './limits.ts';
 import type { EventProducer } from './producer/producer.ts';
 import { type EventFeedRequest, type EventsStatus, eventFeedPath, eventsPath } from './wire.ts';
 
+/** It is returned and not thrown, because a pull that meets an ordinary stop is no error for the log. */
+const stoppingResponse = {
+  status: 503,
+  body: { error: { code: 'unavailable', message: 'The instance is stopping.' } },
+};
+
 interface Parts {
   readonly service: string;
   readonly producer: EventProducer | undefined;
@@ -49,9 +55,10 @@ export function eventEndpoints({ service, producer, status }: Parts, context: Se
     checkClaim(request, pull.consumer.split('/')[0] ?? '');
     return publishing().pull(pull);
   };
+  const feed = internalEndpoint('POST', eventFeedPath, pullFor, readers);
   return [
     internalEndpoint('GET', eventsPath, statusFor, readers),
-    internalEndpoint('POST', eventFeedPath, pullFor, readers),
+    { ...feed, handle: async (request) => (producer?.isClosed ? stoppingResponse : feed.handle(request)) },
     resolve('retry'),
     resolve('skip'),
     internal('POST', `${eventsPath}/forget`, async ({ id }) => {

@@ -5,6 +5,7 @@ import {
   checkWholeNumber,
   throwInvalidDefinition,
   unknownOptionMessages,
+  withTransactionHint,
 } from '../background/index.ts';
 import type { EventType, Received } from './event.ts';
 import { limits } from './limits.ts';
@@ -148,7 +149,7 @@ function planConsumer(
     types: new Map(types.map((type) => [type.name, type])),
     isTransactional: handle !== undefined,
     shareTransaction,
-    run: (handle ?? effect) as ResolvedConsumerConfig['run'],
+    run: (handle ?? withTransactionHint(effect)) as ResolvedConsumerConfig['run'],
     partitions: checkWholeNumber(`partitions of ${name}`, partitions, limits.partitionsMax),
     attemptsMax: checkWholeNumber(`attemptsMax of ${name}`, attemptsMax, 1_000_000),
     backoff: {

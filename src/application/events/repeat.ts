@@ -1,4 +1,4 @@
-import type { Clock } from '../../foundation/host/index.ts';
+import { alignedPeriodMs, type Clock } from '../../foundation/host/index.ts';
 
 /** Resolves after `delayMs`, or as soon as `signal` is aborted. */
 export function sleepUnlessAborted(clock: Clock, delayMs: number, signal: AbortSignal): Promise<void> {
@@ -30,7 +30,7 @@ export function startRepeatedTask(
   const running = (async () => {
     while (!signal.aborted) {
       await work(signal);
-      await sleepUnlessAborted(clock, pauseMs, signal);
+      await sleepUnlessAborted(clock, alignedPeriodMs(clock, pauseMs), signal);
     }
   })();
   return {

@@ -1,6 +1,11 @@
 import { isSchema } from '../../foundation/schema/index.ts';
 import type { AnyTables, Transaction } from '../../storage/database/index.ts';
-import { checkHandlerOptions, checkWholeNumber, unknownOptionMessages } from '../background/index.ts';
+import {
+  checkHandlerOptions,
+  checkWholeNumber,
+  unknownOptionMessages,
+  withTransactionHint,
+} from '../background/index.ts';
 import { refuse } from './errors.ts';
 import { checkJobName, type Job, type JobType, type ScheduledRun, storedJobNameOf } from './job.ts';
 import { limits } from './limits.ts';
@@ -219,6 +224,6 @@ function planWork(name: string, work: Work<never, never, AnyTables>, keys: reado
     timeoutMs,
     shareTransaction,
     isTransactional: handle !== undefined,
-    run: (handle ?? effect) as ResolvedQueueConfig['run'],
+    run: (handle ?? withTransactionHint(effect)) as ResolvedQueueConfig['run'],
   };
 }

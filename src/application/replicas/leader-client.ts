@@ -1,5 +1,5 @@
 import { keyHeaders } from '../../foundation/cluster-key/index.ts';
-import type { Timer } from '../../foundation/host/index.ts';
+import { alignedPeriodMs, type Timer } from '../../foundation/host/index.ts';
 import { drive, HoldfastError, unreachable } from '../../foundation/std/index.ts';
 import type { CallResponse, Calls, Instance } from '../../network/calls/index.ts';
 import { CallContext, currentContext } from '../../network/calls/serving/index.ts';
@@ -130,10 +130,7 @@ export class LeaderClient {
         void this.#check(effect.replica);
         return;
       case 'wake':
-        this.#timer?.cancel();
-        this.#timer = this.#options.host.clock.setTimer(effect.afterMs, () =>
-          this.#step({ type: 'woken' }),
-        );
+        this.#wake(effect.afterMs);
         return;
       case 'report':
         this.#report(effect.report);
@@ -141,6 +138,12 @@ export class LeaderClient {
       default:
         unreachable(effect);
     }
+  }
+
+  #wake(afterMs: number): void {
+    const { clock } = this.#options.host;
+    this.#timer?.cancel();
+    this.#timer = clock.setTimer(alignedPeriodMs(clock, afterMs), () => this.#step({ type: 'woken' }));
   }
 
   async #send(pending: PendingRequest, replica: string): Promise<void> {

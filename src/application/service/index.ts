@@ -4,7 +4,7 @@ export { currentTraceparent } from '../../network/calls/serving/index.ts';
 export { type Allowed, callerCheck, checkClaim, everyService } from './access/callers.ts';
 export { isCrossSiteWrite, refuseCrossSite } from './access/cross-site.ts';
 export { keyCheck } from './access/key.ts';
-export { plaintextWarning } from './access/plaintext.ts';
+export { plaintextWarning, shortKeyWarnings } from './access/plaintext.ts';
 export { defineService, type ServiceContext, type ServiceDefinition } from './define.ts';
 export type {
   /** @deprecated Use `ErrorResponse`. */

@@ -1,4 +1,4 @@
-import { toJson } from '../../foundation/schema/index.ts';
+import { receivedErrorSchemas, storableTransformsOf, toJson } from '../../foundation/schema/index.ts';
 import {
   describeError,
   type ErrorCode,
@@ -27,6 +27,8 @@ export class TransactionError extends HoldfastError {
   /** Set if the step was refused with a failure that an API declares. */
   readonly reason: string | undefined;
   readonly data: unknown;
+  /** @internal */
+  readonly dataTransforms?: Failure['dataTransforms'];
 
   constructor(transactionId: string, failure: Failure) {
     const { code, message, step, reason, data } = failure;
@@ -36,6 +38,7 @@ export class TransactionError extends HoldfastError {
     this.step = step;
     this.reason = reason;
     this.data = data;
+    this.dataTransforms = failure.dataTransforms;
   }
 }
 
@@ -55,7 +58,17 @@ const refusalCodes: readonly ErrorCode[] = [
 export function stepRefusalFromError(error: unknown): Failure | undefined {
   if (!(error instanceof HoldfastError) || !refusalCodes.includes(error.code)) return undefined;
   const { code, message, reason, data } = error as HoldfastError & Pick<Failure, 'reason' | 'data'>;
-  return { code, message: message.slice(0, limits.errorLengthMax), reason, data: toJson(data).json };
+  const dataTransforms =
+    error instanceof TransactionError
+      ? error.dataTransforms
+      : storableTransformsOf(receivedErrorSchemas.get(error));
+  return {
+    code,
+    message: message.slice(0, limits.errorLengthMax),
+    reason,
+    data: toJson(data).json,
+    ...(dataTransforms && { dataTransforms }),
+  };
 }
 
 export function deliveryStatusFromError(error: unknown): AttemptDeliveryStatus | undefined {

@@ -75,6 +75,8 @@ export const limits = {
   childrenMax: 100_000,
   childConcurrency: 10,
   childConcurrencyMax: 1_000,
+  /** No further child of a step starts while this many wait for a retry. */
+  retryingChildrenMax: 1_000,
   /** The maximum total length of the results of all child sagas of an `each` step, in characters of JSON. */
   childResultsLengthMax: 4 * 1024 * 1024,
   /** The maximum nesting depth of sagas, including the outermost saga. */

@@ -3,7 +3,7 @@ import { keyHeaders } from '../../foundation/cluster-key/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { ServiceContext } from '../service/index.ts';
 import type { CoordinatorOptions, TransactionCoordinator } from './coordinator/coordinator.ts';
-import { hashTransactionKey, transactionNotFoundError } from './coordinator/log.ts';
+import { hashTransactionKey, routeKeyOf, transactionNotFoundError } from './coordinator/log.ts';
 import { prepareCoordinator, serveTransactionCoordinator } from './coordinator/open.ts';
 import { type TransactionStatus, transactionDetailsOf, transactionStatusOf } from './coordinator/status.ts';
 import type { TransactionDefinition } from './define.ts';
@@ -144,7 +144,7 @@ async function repeat(
  */
 function keyOf(user: string | undefined, headers: FastifyRequest['headers']): string | undefined {
   const given = headers['idempotency-key'];
-  return given ? JSON.stringify([user, given]) : undefined;
+  return given ? routeKeyOf(user, given) : undefined;
 }
 
 async function respond(

@@ -1,23 +1,24 @@
-import { expect, it, vi } from 'vitest';
-import { z } from 'zod';
+import { expect, it } from 'vitest';
 import { newPostgres } from '../../storage/database/testing/postgres/index.ts';
-import { defineApi, implement } from '../api/index.ts';
-import { startServices } from '../api/testing/index.ts';
 import { defineSaga } from './index.ts';
+import { openTransactionFixture } from './testing/stage.ts';
 
-it.each([{ id: 'a\0' }, { tags: ['\ud800'] }, { 'a\0': 1 }])(
-  'no saga starts with the input %j',
-  async (input) => {
-    const run = vi.fn();
-    const api = defineApi('shop', { place: { input: z.any() } });
-    const sagas = { checkout: defineSaga('checkout', z.any()).step('pay', { run }) };
-    const handlers = { place: (order, { sagas }) => sagas.checkout.run(order) };
-    await using app = await startServices(
-      [implement(api, { database: { migrations: [] }, sagas, handlers })],
-      { database: newPostgres },
-    );
+it('carries any text through a saga, and aborts only one whose step stores it', async () => {
+  const child = defineSaga('child').step('read', { run: ({ input }) => input, compensate() {} });
+  const scan = defineSaga('scan').child('inner', { saga: child }).waitFor('reply', { timeoutMs: 60_000 });
+  const store = defineSaga('store').local('write', {
+    run: ({ tx, input }) => tx.insertInto('notes').values({ text: input }).execute(),
+  });
+  const start = await openTransactionFixture(newPostgres, ['shop']);
+  const shop = await start('shop', {
+    migrations: ['CREATE TABLE notes (text TEXT)'],
+    transactions: { scan, store },
+  });
 
-    await expect(app.client(api).place(input)).rejects.toThrow('which the database cannot store');
-    expect(run).not.toHaveBeenCalled();
-  },
-);
+  for (const text of ['a\0', '\ud800']) {
+    const id = await shop.scan.start({ [text]: text }, { key: text });
+    await shop.scan.signal(id, 'reply', text);
+    expect(await shop.scan.wait(id)).toEqual({ inner: { read: { [text]: text } }, reply: text });
+    await expect(shop.store.run(text)).rejects.toMatchObject({ code: 'invalid_argument', step: 'write' });
+  }
+});

@@ -3,10 +3,14 @@
  * process restarted in between.
  */
 import {
+  appliedTransformsOf,
   describeFieldProblems,
-  encodeOutput,
+  encodeTransformedOutput,
   type FieldProblem,
+  firstDifferingField,
+  repeatedTransformsOf,
   type Schema,
+  type SchemaTransform,
   toJsonQuickly,
 } from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
@@ -16,14 +20,15 @@ import { limits } from './limits.ts';
 
 /**
  * Converts a value to JSON data. Rejects with `invalid_argument` if the value does not match the schema, or
- * would not survive serialisation unchanged.
+ * would not survive serialisation unchanged. `applied` are the transforms that it has been through.
  */
 export async function toStorableValue(
   schema: Schema | undefined,
   value: unknown,
   what: string,
+  applied: readonly SchemaTransform[] = appliedTransformsOf(value) ?? [],
 ): Promise<unknown> {
-  const result = await encodeOutput(schema, value);
+  const result = await encodeTransformedOutput(schema, value, applied);
   if (result.problems !== undefined) {
     throw new HoldfastError('invalid_argument', `Invalid input: ${describeFieldProblems(result.problems)}`);
   }
@@ -31,6 +36,31 @@ export async function toStorableValue(
   if (length <= limits.valueLengthMax) return result.value;
   throw transactionApiMisuseError(
     `${what} has ${length} characters as JSON, and may have ${limits.valueLengthMax}.`,
+  );
+}
+
+/**
+ * Like `toStorableValue`, for the input that a participant gets from its saga. Transforms of another process
+ * are known only by their source, which is not enough to leave one out. So a second change is refused.
+ */
+export async function toStorableActionInput(
+  schema: Schema | undefined,
+  value: unknown,
+  applied: readonly SchemaTransform[] = [],
+): Promise<unknown> {
+  const input = await toStorableValue(schema, value, 'The input');
+  if (repeatedTransformsOf(schema, applied).length === 0) return input;
+
+  const path = firstDifferingField(
+    await toStorableValue(schema, value, 'The input', applied),
+    input,
+    false,
+  );
+  if (path === undefined) return input;
+  throw new HoldfastError(
+    'invalid_argument',
+    `${['input', ...path].join('.')} would pass through the same transform twice: remove it from the ` +
+      "action's schema, or give the step an input.",
   );
 }
 

@@ -35,6 +35,10 @@ export const ParticipantStepRequest = z.object({
   action: name,
   phase: z.enum(['run', 'compensate', 'prepare', 'commit', 'abort']),
   input: z.unknown().optional(),
+  /** The transforms of the saga's schema, if `input` is its output. */
+  inputTransforms: z
+    .array(z.object({ path: z.array(z.string()).readonly(), fingerprint: z.int() }))
+    .optional(),
   /**
    * False after the saga's pivot (its irreversible step). A refusal is then not recorded, because the step
    * will be retried.

@@ -1,3 +1,4 @@
+import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import * as z from 'zod';
 import { defineApi, implement } from '../../application/api/index.ts';
@@ -6,7 +7,7 @@ import { defineJob } from '../../application/jobs/index.ts';
 import { createFolderWith } from '../../foundation/typescript/testing/index.ts';
 import { migrationsIn, sql } from '../../storage/database/index.ts';
 import { askPostgres, newPostgres, startPgBouncer } from '../../storage/database/testing/postgres/index.ts';
-import { serve } from './index.ts';
+import { serveForTest } from './testing/embedded.ts';
 
 async function newDatabase() {
   const { place, remove } = await newPostgres();
@@ -14,11 +15,7 @@ async function newDatabase() {
   return place.url;
 }
 
-async function served(services, url) {
-  const holdfast = await serve(services, { env: { LOG_LEVEL: 'silent', DATABASE_URL: url } });
-  onTestFinished(() => holdfast.stop());
-  return holdfast;
-}
+const served = (services, url) => serveForTest(services, { env: { DATABASE_URL: url } });
 
 /** Runs a service as `holdfast up` and `holdfast run` do: on its own, with the database URL unchanged. */
 async function alone(service, url) {
@@ -230,4 +227,17 @@ CREATE TABLE public.users (id integer);
     });
     expect(rows).toEqual([{ text: 'mine' }]);
   });
+});
+
+it("keeps a service's own DATABASE_URL, whatever the process has", async () => {
+  const shared = await newDatabase();
+  const own = await newDatabase();
+  const folder = createFolderWith({
+    'keeper.mjs': "export default { name: 'keeper', database: { migrations: ['CREATE TABLE items ()'] } };",
+  });
+  const module = join(folder, 'keeper.mjs');
+  await served({ services: { apart: { module, env: { DATABASE_URL: own } }, common: { module } } }, shared);
+
+  expect(await tablesNamed('items', own)).toEqual(['public']);
+  expect(await tablesNamed('items', shared)).toEqual(['common']);
 });

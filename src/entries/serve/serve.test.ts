@@ -1,8 +1,3 @@
-import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { createServer } from 'node:http';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { createClient } from '@connectrpc/connect';
 import express from 'express';
 import { fastify } from 'fastify';
@@ -12,22 +7,7 @@ import { defineApi, implement } from '../../application/api/index.ts';
 import { defineJob } from '../../application/jobs/index.ts';
 import { defineService } from '../../application/service/index.ts';
 import { Health } from '../../network/grpc/index.ts';
-import { serve } from './index.ts';
-
-async function started(source) {
-  const dataFolder = mkdtempSync(join(tmpdir(), 'holdfast-serve-'));
-  onTestFinished(() => rmSync(dataFolder, { recursive: true, force: true }));
-  const served = await serve(source, { dataFolder, env: { LOG_LEVEL: 'silent', DATABASE_URL: undefined } });
-  onTestFinished(() => served.stop());
-  return served;
-}
-
-async function listening(listener) {
-  const server = createServer(listener).listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  onTestFinished(() => server.close().closeAllConnections());
-  return `http://127.0.0.1:${server.address().port}`;
-}
+import { listening, serveForTest } from './testing/embedded.ts';
 
 const Name = z.object({ name: z.string() });
 const Greeter = defineApi('greeter', {
@@ -46,7 +26,7 @@ const greeter = implement(Greeter, {
 });
 
 it('serves its routes inside Express, also behind a body parser, and leaves the rest', async () => {
-  const holdfast = await started([greeter]);
+  const holdfast = await serveForTest([greeter]);
   const app = express().use(express.json()).use(holdfast.listener);
   const url = await listening(app.get('/health', (_, response) => response.send('of Express')));
 
@@ -68,7 +48,7 @@ it("keeps the other server's middleware from compressing a stream", async () => 
       },
     },
   });
-  const holdfast = await started([counter]);
+  const holdfast = await serveForTest([counter]);
   const response = await fetch(`${await listening(express().use(holdfast.listener))}/count`);
 
   expect(response.headers.get('cache-control')).toMatch(/\w, no-transform$/);
@@ -91,7 +71,7 @@ it('carries gRPC calls and streams between its services', async () => {
       },
     },
   });
-  const client = (await started([patient, doctor])).client(Doctor);
+  const client = (await serveForTest([patient, doctor])).client(Doctor);
 
   const serving = 1;
   expect(await client.check()).toBe(serving);
@@ -99,7 +79,7 @@ it('carries gRPC calls and streams between its services', async () => {
 });
 
 it('serves its routes inside Fastify', async () => {
-  const holdfast = await started([greeter]);
+  const holdfast = await serveForTest([greeter]);
   const app = fastify().get('/own', () => 'of Fastify');
   app.addHook('onRequest', (request, reply, done) => holdfast.listener(request.raw, reply.raw, done));
   const url = await app.listen({ host: '127.0.0.1', port: 0 });
@@ -111,7 +91,7 @@ it('serves its routes inside Fastify', async () => {
 });
 
 it('is a whole server by itself, and responds 503 once it has stopped', async () => {
-  const holdfast = await started([greeter]);
+  const holdfast = await serveForTest([greeter]);
   const url = await listening(holdfast.listener);
   expect((await fetch(`${url}/ready`)).status).toBe(200);
   expect((await fetch(`${url}/greeter/secret`, { method: 'POST' })).status).toBe(404);
@@ -127,7 +107,7 @@ it('runs a job that the other server enqueues, and gives it typed clients', asyn
     jobs: { welcome: { on: Welcome, effect: ({ payload }) => resolve(payload) } },
     handlers: { ping() {} },
   });
-  const holdfast = await started([greeter, mailer]);
+  const holdfast = await serveForTest([greeter, mailer]);
 
   await holdfast.database('mailer').enqueue(Welcome, { name: 'Ada' });
   expect(await welcomed).toEqual({ name: 'Ada' });
@@ -141,7 +121,7 @@ it('holds a list of callers, over HTTP and over a link', async () => {
     return { Api, service: implement(Api, { uses: { greeter: Greeter }, handlers }) };
   };
   const [friend, stranger] = [callerNamed('friend'), callerNamed('stranger')];
-  const holdfast = await started([greeter, friend.service, stranger.service]);
+  const holdfast = await serveForTest([greeter, friend.service, stranger.service]);
 
   // The first calls use HTTP, while the persistent connection between the services is being opened.
   for (let round = 0; round < 20; round++) {
@@ -156,7 +136,7 @@ it('lets a service call another while both start', async () => {
     start: ({ greeter }) => greeter.greet({ name: 'Ada' }),
     handlers: { state: (_, { state }) => state },
   });
-  const holdfast = await started([early, greeter]);
+  const holdfast = await serveForTest([early, greeter]);
   expect(await holdfast.client(early.api).state()).toMatch(/^Hello, Ada/);
 });
 
@@ -171,6 +151,6 @@ it('refuses a service whose instances must reach each other, and stops the other
     http: (_app, { acceptConnections }) => acceptConnections(Buffer.from('own'), () => {}),
   });
 
-  await expect(started([plain, replica])).rejects.toThrow(/replica cannot start: .*acceptConnections/);
+  await expect(serveForTest([plain, replica])).rejects.toThrow(/replica cannot start: .*acceptConnections/);
   expect(hasStopped).toBe(true);
 });

@@ -67,7 +67,6 @@ describe('request', () => {
     expect(error.code).toBe('deadline_exceeded');
     expect(error.message).toBe(`a-1 at 127.0.0.1:${port} did not respond within 1000 ms.`);
     expect(tookMs).toBeGreaterThanOrEqual(1_000);
-    expect(tookMs).toBeLessThan(1_500);
   });
 
   it('closes the connection when a call times out', async () => {

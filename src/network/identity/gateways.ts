@@ -4,7 +4,13 @@ import type { JWTVerifyGetKey } from 'jose';
 import { keyHeaders } from '../../foundation/cluster-key/index.ts';
 import { after, type Clock } from '../../foundation/host/index.ts';
 import { inProcessPeerOf } from '../../foundation/local-sockets/index.ts';
-import { addressKey, authorityOf, HoldfastError, readAddress } from '../../foundation/std/index.ts';
+import {
+  addressKey,
+  authorityOf,
+  clientAddressHeader,
+  HoldfastError,
+  readAddress,
+} from '../../foundation/std/index.ts';
 import { fetchInCluster } from '../../foundation/tls/index.ts';
 import { KeySource } from './key-source.ts';
 import type { PublicKeys } from './keys.ts';
@@ -117,10 +123,15 @@ export class Gateways {
   clientOf({ socket, headers }: Request): string {
     const peer = socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, '') ?? '';
     const isGateway = this.#hosts.has(peer) || inProcessPeerOf(socket)?.caller === 'gateway';
-    const forwarded = isGateway ? [headers['x-forwarded-for']].flat().join() : '';
+    if (!isGateway) return addressKey(peer);
+
+    const behindProxies = headers[clientAddressHeader];
+    if (typeof behindProxies === 'string') return addressKey(behindProxies);
+
+    // The last address is the peer that connected to the gateway. Gateways up to 0.4.0 name the client of a
+    // trusted proxy only here, before that proxy.
+    const forwarded = [headers['x-forwarded-for']].flat().join();
     const hops = forwarded.split(',').map((address) => address.trim());
-    // The last address is the peer that connected to the gateway. If other addresses precede it, that peer is
-    // a trusted proxy, and the client is the address before it.
     return addressKey(hops.at(-2) || hops.at(-1) || peer);
   }
 

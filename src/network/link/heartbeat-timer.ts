@@ -1,4 +1,4 @@
-import type { Clock, Timer } from '../../foundation/host/index.ts';
+import { alignedPeriodMs, type Clock, type Timer } from '../../foundation/host/index.ts';
 import type { LinkLimits } from './limits.ts';
 import type { LinkSession } from './session.ts';
 
@@ -44,7 +44,8 @@ export class HeartbeatTimer {
     let dueMs = Number.POSITIVE_INFINITY;
     for (const { liveness } of this.#sessions) dueMs = Math.min(dueMs, liveness.dueMs);
     const nowMs = this.#clock.nowMs();
-    const delayMs = Math.min(Math.max(0, dueMs - nowMs), this.#limits.heartbeatMs);
+    const remainingMs = Math.min(Math.max(0, dueMs - nowMs), this.#limits.heartbeatMs);
+    const delayMs = alignedPeriodMs(this.#clock, remainingMs);
     this.#dueMs = nowMs + delayMs;
     this.#timer = this.#clock.setTimer(delayMs, () => this.#beat());
   }

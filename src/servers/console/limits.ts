@@ -4,6 +4,10 @@ export const limits = {
   processesPeriodMs: 250,
   /** How often the metrics of each instance are scraped. */
   metricsPeriodMs: 1_000,
+  /** The two periods once no request, drill event or change of a state has come for `attentionMs`. */
+  unwatchedProcessesPeriodMs: 1_000,
+  unwatchedMetricsPeriodMs: 15_000,
+  attentionMs: 10_000,
   /** Caps the scrape rate: with more instances, the period grows. */
   scrapesPerSMax: 50,
   scrapesAtOnceMax: 16,

@@ -3,6 +3,7 @@ import type { AddressInfo } from 'node:net';
 import { afterEach, expect, it } from 'vitest';
 import { nodeHost } from '../../foundation/host/node/index.ts';
 import type { ProcessList } from '../../operations/control/index.ts';
+import { limits } from './limits.ts';
 import { SupervisorBackend } from './platform.ts';
 import { InstancePoller } from './poller.ts';
 import type { ConsoleTables } from './wire.ts';
@@ -61,4 +62,39 @@ it.each([
   // The service has no metrics, so its request rate could only be estimated from its callers, and it has
   // none.
   expect(poller.tables.services.shop?.perS).toBeNull();
+});
+
+it('scrapes rarely while it is not watched, and at once when it is', async () => {
+  let scrapes = 0;
+  const port = await startAnswering(() => `requests_total ${++scrapes}`);
+  const row = {
+    role: 'service',
+    service: 'shop',
+    instance: 'shop-1',
+    pid: 1,
+    port,
+    state: 'ready',
+    since: '',
+  };
+  const timers = [];
+  let nowMs = 0;
+  const setTimer = (_ms, fire) => ({ id: timers.push(fire), cancel() {} });
+  const poller = new InstancePoller({
+    platform: { processes: async () => ({ processes: [row], events: [] }) },
+    clock: { nowMs: () => nowMs, wallMs: () => nowMs, setTimer },
+    changed() {},
+    platformThere() {},
+  });
+  poller.start();
+  await expect.poll(() => poller.tables.instances['shop-1']).toBeDefined();
+  const perRound = scrapes;
+
+  nowMs = limits.attentionMs + 1;
+  for (const fire of timers.splice(0)) fire();
+  await expect.poll(() => timers.length).toBe(2);
+  expect([scrapes, poller.polledAtMs]).toEqual([perRound, 0]);
+
+  await poller.attend();
+  poller.close();
+  expect([scrapes, poller.polledAtMs]).toEqual([2 * perRound, nowMs]);
 });

@@ -25,14 +25,15 @@ export interface InstancePollerOptions {
   readonly clock: Clock;
   /** The key for requests to the services, or undefined if they have none. */
   readonly clusterKey: string | undefined;
+  readonly hasViewers?: () => boolean;
   readonly changed: (delta: ConsoleTablesDelta) => void;
   readonly platformThere: (isThere: boolean) => void;
 }
 
 /**
  * Polls `holdfast up` and every instance on behalf of all browser clients: states four times a second, and
- * metrics once a second, or less often with many instances. It also polls while no browser is connected, so
- * that the history is available when a user opens the console.
+ * metrics once a second, or less often with many instances. While no browser is connected and no process
+ * changes its state, it polls slowly, so that the history is available when a user opens the console.
  */
 export class InstancePoller {
   readonly history = new ConsoleTablesHistory();
@@ -46,6 +47,7 @@ export class InstancePoller {
   #marks = new Map<string, ChartAnnotation>();
   #isThere = true;
   #polledAtMs = 0;
+  #wantedUntilMs = 0;
   #isClosed = false;
 
   constructor(options: InstancePollerOptions) {
@@ -53,8 +55,24 @@ export class InstancePoller {
   }
 
   start(): void {
-    void this.#repeat(() => this.#pollPlatform(), limits.processesPeriodMs);
-    void this.#repeat(() => this.#pollInstances());
+    void this.attend();
+    void this.#repeat(
+      () => this.#pollPlatform(),
+      limits.unwatchedProcessesPeriodMs,
+      limits.processesPeriodMs,
+    );
+    void this.#repeat(() => this.#pollInstances(), limits.unwatchedMetricsPeriodMs);
+  }
+
+  /** Polls at the full rate for a while. Resolves when the tables are current. */
+  async attend(): Promise<void> {
+    const wasWanted = this.#isWanted;
+    this.#wantedUntilMs = this.#options.clock.nowMs() + limits.attentionMs;
+    if (!wasWanted) await this.#pollInstances();
+  }
+
+  get #isWanted(): boolean {
+    return this.#options.hasViewers?.() === true || this.#options.clock.nowMs() < this.#wantedUntilMs;
   }
 
   close(): void {
@@ -87,6 +105,7 @@ export class InstancePoller {
 
   /** Records a drill's faults as annotations for all charts. */
   noteDrill(event: DrillEvent): void {
+    void this.attend();
     if (event.type === 'broken' || event.type === 'healed')
       this.#mark({ atMs: event.atMs, kind: event.type, text: event.text });
   }
@@ -95,12 +114,16 @@ export class InstancePoller {
     this.#marks.set(`${mark.atMs} ${mark.text}`, mark);
   }
 
-  /** Starts `work` once per `periodMs`, which defaults to the scrape interval. */
-  async #repeat(work: () => Promise<void>, periodMs?: number): Promise<void> {
+  /** Starts `work` once per `periodMs`, which defaults to the scrape interval, or per `slowPeriodMs`. */
+  async #repeat(work: () => Promise<void>, slowPeriodMs: number, periodMs?: number): Promise<void> {
     const { clock } = this.#options;
+    let workedMs = Number.NEGATIVE_INFINITY;
     while (!this.#isClosed) {
       const startedMs = clock.nowMs();
-      await work();
+      if (this.#isWanted || startedMs - workedMs >= slowPeriodMs) {
+        workedMs = startedMs;
+        await work();
+      }
       await this.#sleep(Math.max(0, startedMs + (periodMs ?? this.#periodMs) - clock.nowMs()));
     }
   }
@@ -129,7 +152,10 @@ export class InstancePoller {
     // Scrape once before the first update is sent to clients. Otherwise every instance would look
     // unresponsive.
     if (this.#scrapes.size === 0) await this.#pollInstances();
-    else if (hasChanged) this.#publish();
+    if (!hasChanged) return;
+
+    await this.attend();
+    this.#publish();
   }
 
   async #pollInstances(): Promise<void> {

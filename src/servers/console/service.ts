@@ -42,6 +42,7 @@ export function consoleService(): ServiceDefinition {
         platform,
         clock,
         clusterKey,
+        hasViewers: () => viewers.size > 0,
         changed: (delta) => viewers.broadcast('delta', delta),
         platformThere: (isThere) => viewers.broadcast('platform', { isThere }),
       });
@@ -58,6 +59,7 @@ export function consoleService(): ServiceDefinition {
       const isDerived = control === undefined && token === consoleTokenOf(env.variables.CLUSTER_KEY ?? '');
       const currentToken = (): string => (isDerived ? consoleTokenOf(env.clusterKey ?? '') : token);
       requireConsoleToken(app, { token: currentToken, host: env.host, port: env.port });
+      app.addHook('preHandler', () => poller.attend());
       addConsoleReadRoutes(app, { platform, poller, viewers, drills, reports });
       addConsoleActionRoutes(app, platform, audit);
       const endTails = addTelemetryProxyRoutes(app, {

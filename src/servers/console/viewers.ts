@@ -27,6 +27,10 @@ export class ConsoleEventStreams {
     response.end(retry + formatServerSentEvent('full', {}));
   }
 
+  get size(): number {
+    return this.#streams.size;
+  }
+
   broadcast<Name extends keyof ConsoleStreamEvents>(name: Name, data: ConsoleStreamEvents[Name]): void {
     if (this.#streams.size > 0) this.#streams.send(formatServerSentEvent(name, data));
   }

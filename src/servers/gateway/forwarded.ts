@@ -1,3 +1,5 @@
+import { isIP } from 'node:net';
+import { clientAddressHeader, readAddress } from '../../foundation/std/index.ts';
 import { isHttpsClient } from '../../foundation/tls/index.ts';
 import type { HttpHeadParser } from '../../network/http1/index.ts';
 import type { ClientConnection } from './forward/client.ts';
@@ -12,19 +14,26 @@ export interface ForwardedClientAddress {
 }
 
 /**
+ * The connections from a server that embeds the gateway, each with one request, for which that server's CORS
+ * middleware has allowed the origin with credentials.
+ */
+export const socketsAllowedByHostCors: WeakSet<object> = new WeakSet();
+
+/**
  * Forwarding headers count only from a trusted proxy, because any client can write them. `prefix` is what the
  * route stripped from the path.
  */
 export function forwardedClientAddressOf(
   { address, reader, socket }: ClientConnection,
-  isTrusted: boolean,
+  isTrusted: (address: string) => boolean,
   prefix: string,
 ): ForwardedClientAddress {
-  const forwardedValues = isTrusted ? (name: string) => valuesOf(reader.head, name) : undefined;
+  const forwardedValues = isTrusted(address) ? (name: string) => valuesOf(reader.head, name) : undefined;
   const origin = clientAddressFromProxyHeaders(
     address,
     reader.host,
     isHttpsClient(socket),
+    isTrusted,
     forwardedValues,
   );
   const whole = (forwardedValues?.('x-forwarded-prefix')[0]?.replace(/\/$/, '') ?? '') + prefix;
@@ -38,6 +47,7 @@ export function clientAddressFromProxyHeaders(
   address: string,
   ownHost: string | undefined,
   isSecure: boolean,
+  isTrusted: (address: string) => boolean,
   forwardedValues?: (name: string) => readonly string[],
 ): ForwardedClientAddress {
   const host = ownHost === undefined ? '' : `x-forwarded-host: ${ownHost}\r\n`;
@@ -46,16 +56,33 @@ export function clientAddressFromProxyHeaders(
     return { address, lines: `x-forwarded-for: ${address}\r\nx-forwarded-proto: ${scheme}\r\n${host}` };
   }
   const before = forwardedValues('x-forwarded-for').join(', ');
-  const client = before.split(',').at(-1)?.trim();
+  const client = clientAmongHops(before, isTrusted) ?? address;
   const way = before === '' ? address : `${before}, ${address}`;
   const [protocol = scheme] = forwardedValues('x-forwarded-proto');
   const [outerHost] = forwardedValues('x-forwarded-host');
   const hostLine = outerHost === undefined ? host : `x-forwarded-host: ${outerHost}\r\n`;
+  const clientLine = `${clientAddressHeader}: ${client}\r\n`;
   return {
-    address: client || address,
-    lines: `x-forwarded-for: ${way}\r\nx-forwarded-proto: ${protocol}\r\n${hostLine}`,
+    address: client,
+    lines: `x-forwarded-for: ${way}\r\nx-forwarded-proto: ${protocol}\r\n${hostLine}${clientLine}`,
   };
 }
+
+/**
+ * Each proxy appends its peer to `X-Forwarded-For`, so the client is the last address that is not a trusted
+ * proxy. The client may have written anything before it.
+ */
+function clientAmongHops(header: string, isTrusted: (address: string) => boolean): string | undefined {
+  const hops = header.split(',').flatMap((hop) => withoutPort(hop.trim()) || []);
+  // A range such as 0.0.0.0/0 includes the clients, so then only the last entry is known to be a proxy's
+  // work.
+  const trustsEveryone = isTrusted('0.0.0.0') || isTrusted('::');
+  const untrusted = trustsEveryone ? undefined : hops.findLast((hop) => !isTrusted(hop));
+  return untrusted ?? hops.at(-1);
+}
+
+/** Some load balancers add the client's port, which changes with every connection. */
+const withoutPort = (hop: string): string => (isIP(hop) === 0 ? (readAddress(hop)?.host ?? hop) : hop);
 
 function valuesOf(head: HttpHeadParser, name: string): string[] {
   const values: string[] = [];

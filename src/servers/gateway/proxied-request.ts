@@ -22,7 +22,7 @@ import { bodyTooLarge, type ClientConnection } from './forward/client.ts';
 import { type ForwardingObserver, RequestForwarder } from './forward/forwarding.ts';
 import { droppedRequestHeaders, requestHeadersDroppedWithToken } from './forward/headers.ts';
 import { formatHeaderLines } from './forward/own-response.ts';
-import { forwardedClientAddressOf } from './forwarded.ts';
+import { forwardedClientAddressOf, socketsAllowedByHostCors } from './forwarded.ts';
 import {
   failedCallRefusal,
   type GatewayRefusal,
@@ -129,11 +129,7 @@ export class ProxiedRequest implements ForwardingObserver {
 
   #admit(user: AuthenticatedUser | undefined): void {
     const client = this.#client;
-    const origin = forwardedClientAddressOf(
-      client,
-      this.#activeConfig.isTrusted(client.address),
-      this.#found.prefix,
-    );
+    const origin = forwardedClientAddressOf(client, this.#activeConfig.isTrusted, this.#found.prefix);
     const who = { address: addressKey(origin.address), user: user?.identity.user };
     const admitted = admitGatewayRequest(this.#activeConfig, this.#route, who, client.reader.head);
     if (typeof admitted !== 'string') {
@@ -170,11 +166,12 @@ export class ProxiedRequest implements ForwardingObserver {
     const switching = isUpgrade ? `connection: upgrade\r\nupgrade: ${upgrade}\r\n` : '';
     const claimed = this.#activeConfig.options.isLab ? claimedUser(head.valueOf('x-user')) : '';
     const corsLines = this.#corsLines();
-    const hasCors = corsLines.includes('access-control-allow-origin');
+    const isAllowedByHost = socketsAllowedByHostCors.has(client.socket);
+    const hasCors = isAllowedByHost || corsLines.includes('access-control-allow-origin');
     const grant = (name: string): string => `${name}: ${head.valueOf('origin')}\r\n`;
     // The config's defaults may combine `*` with credentials. As in a browser, that allows no cookies.
     const allowsCookies = route.cors?.credentials === true && !route.cors.origins.includes('*');
-    const withCookies = hasCors && allowsCookies ? grant(cookiesAllowedHeader) : '';
+    const withCookies = isAllowedByHost || allowsCookies ? grant(cookiesAllowedHeader) : '';
     const allowed = hasCors ? grant(allowedOriginHeader) + withCookies : '';
     const repeatability = this.#repeatability();
     const request = {

@@ -40,6 +40,8 @@ export interface GatewayOptions {
   /** The keys that sign identities. By default the gateway makes one of its own. */
   readonly keys?: KeySet | undefined;
   readonly revocations?: RevocationStore | undefined;
+  /** The secret of a transaction coordinator that runs in this process already. */
+  readonly coordinatorSecret?: string | undefined;
   /** How often connections are checked. Tests shorten it. */
   readonly checkEveryMs?: number | undefined;
   /** The shared state, if this gateway is one of several workers. */
@@ -78,7 +80,7 @@ export function gatewayService(
     },
     async http(app, context) {
       const { calls, host, log, env, meter, requireKey, serveWith } = context;
-      const coordinator = new TransactionCoordinatorThread(context);
+      const coordinator = new TransactionCoordinatorThread(context, options.coordinatorSecret);
       app.addHook('onClose', () => coordinator.close());
       coordinator.addRoutes(app);
       await coordinator.adopt(rules.transactions);

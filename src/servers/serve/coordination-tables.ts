@@ -53,12 +53,12 @@ export class CoordinationTables {
     const { place, ...options } = this.#options;
     const schema = { owner: coordinationMigrationOwner, migrations };
 
-    this.#opened ??= outsideRequestContext(() => openDatabase(place, { ...options, schema })).catch(
-      (error) => {
-        this.#opened = undefined;
-        throw error;
-      },
-    );
+    this.#opened ??= outsideRequestContext(() =>
+      openDatabase(place, { ...options, schema, serviceMigrations: migrations }),
+    ).catch((error) => {
+      this.#opened = undefined;
+      throw error;
+    });
     return this.#opened;
   }
 

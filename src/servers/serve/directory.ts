@@ -14,6 +14,7 @@ import {
 } from '../../network/calls/index.ts';
 import { outsideRequestContext } from '../../network/calls/serving/index.ts';
 import { openTunnel } from '../../operations/control/index.ts';
+import { gatewayCoordinatorServiceName } from '../gateway/config/index.ts';
 import type { ServicePlacementPlan } from './plan.ts';
 
 export interface ServiceDirectoryOptions {
@@ -35,9 +36,13 @@ export class ServiceDirectory {
   readonly #watchers = new Set<{ readonly service: string; notify(): void }>();
 
   constructor(options: ServiceDirectoryOptions) {
-    const { local, hasRoutes } = options.plan;
+    const { local, hasRoutes, transactions } = options.plan;
     this.#options = options;
-    this.#expected = new Set([...local.map(({ service }) => service), ...(hasRoutes ? ['gateway'] : [])]);
+    this.#expected = new Set([
+      ...local.map(({ service }) => service),
+      ...(hasRoutes ? ['gateway'] : []),
+      ...(transactions.length > 0 ? [gatewayCoordinatorServiceName] : []),
+    ]);
   }
 
   get services(): readonly ColocatedService[] {

@@ -1,7 +1,13 @@
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import type { Variables } from '../../application/service/index.ts';
-import { dataVariables, fillVariables, type ProcessSpec } from '../../operations/topology/index.ts';
+import { HoldfastError } from '../../foundation/std/index.ts';
+import {
+  dataVariables,
+  fillVariables,
+  type ProcessSpec,
+  type Topology,
+} from '../../operations/topology/index.ts';
 import { databasePlace } from '../../storage/database/index.ts';
 
 export interface ProcessSettings {
@@ -47,6 +53,7 @@ export function serviceEnvVariables(spec: ProcessSpec, settings: ProcessSettings
     ...(own.DATABASE_URL && { DATABASE_URL: own.DATABASE_URL }),
     HOLDFAST_VARIABLES: Object.keys(own).join(),
     HOLDFAST_INSTANCE: `${spec.service}-${hostname().slice(0, 40)}-${process.pid}`,
+    HOLDFAST_DATA_FOLDER: dataFolder,
     HOLDFAST_REGISTRY: 'none',
     HOLDFAST_FAULTS: 'off',
     HOLDFAST_BREAK: undefined,
@@ -57,7 +64,7 @@ export function serviceEnvVariables(spec: ProcessSpec, settings: ProcessSettings
 }
 
 /** Returns the SQLite file that a service has written, if it is about to use PostgreSQL instead. */
-export function findAbandonedSqliteFile(service: string, variables: Variables): string | undefined {
+function findAbandonedSqliteFile(service: string, variables: Variables): string | undefined {
   if (!variables.DATABASE_URL?.trim()) return undefined;
 
   const place = databasePlace(service, { ...variables, DATABASE_URL: undefined });
@@ -94,4 +101,22 @@ export function exportToProcessEnv(variables: ReadonlyMap<string, string>): () =
   return () => {
     for (const [name] of added) delete process.env[name];
   };
+}
+
+/** Throws if a system would start empty on PostgreSQL although it has data in SQLite. */
+export function refuseAbandonedSystemData(
+  { systems }: Topology,
+  local: readonly ProcessSpec[],
+  settings: ProcessSettings,
+): void {
+  for (const { name, services } of systems.filter(({ serve }) => serve !== undefined)) {
+    const files = local
+      .filter(({ service }) => services.includes(service))
+      .flatMap((spec) => findAbandonedSqliteFile(spec.service, serviceEnvVariables(spec, settings)) ?? []);
+    if (files.length === 0) continue;
+
+    const problem = `DATABASE_URL is set, but ${name} has its data in SQLite: ${files.join(', ')}.`;
+    const remedy = 'Remove DATABASE_URL to use that data, or choose another data folder for PostgreSQL.';
+    throw new HoldfastError('failed_precondition', `${problem} ${remedy}`);
+  }
 }

@@ -20,6 +20,8 @@ export interface EmbeddedGatewayOptions {
   readonly clusterKey: string;
   readonly directory: ServiceDirectory;
   readonly revocations: DatabaseRevocationStore;
+  /** The secret of the transaction coordinator that runs in this process. */
+  readonly coordinatorSecret: string;
   /** Called when the port closes. The drain waits for its result. */
   onDrain(): Promise<unknown>;
 }
@@ -53,7 +55,11 @@ export async function defineEmbeddedGateway(options: EmbeddedGatewayOptions): Pr
     ...(await Promise.all(otherKeys.map(deriveSigningKey))),
   ]);
   const revocations = config.auth === undefined ? undefined : options.revocations;
-  const definition = gatewayService(source, { keys, revocations });
+  const definition = gatewayService(source, {
+    keys,
+    revocations,
+    coordinatorSecret: options.coordinatorSecret,
+  });
 
   return {
     ...definition,

@@ -6,14 +6,21 @@ import { ignore } from '../../foundation/std/index.ts';
 import { isEncrypted } from '../../foundation/tls/index.ts';
 import type { GatewayConfig } from '../../operations/topology/index.ts';
 import { resolveGatewayRules } from '../gateway/config/rules.ts';
+import { normalisePath } from '../gateway/core/path.ts';
 import { RouteTable } from '../gateway/core/route-table.ts';
+import { socketsAllowedByHostCors } from '../gateway/forwarded.ts';
 import { acceptExternalConnection } from './directory.ts';
+import { type PathSpelling, pathSpellingOf } from './path-spelling.ts';
+import { refuseUpgrade } from './tunnel-endpoint.ts';
 
 const { request: sendRequest } = process.getBuiltinModule('node:http');
 
 /** The headers that the host server has already acted on, which are not passed to the gateway. */
 const hopByHop: ReadonlySet<string> = new Set(['connection', 'keep-alive', 'expect', 'upgrade']);
 const framing: ReadonlySet<string> = new Set(['content-length', 'content-encoding', 'transfer-encoding']);
+
+/** Express adds the path at which it has mounted the listener, and the target as the client wrote it. */
+type MountedRequest = IncomingMessage & { baseUrl?: string; originalUrl?: string };
 
 /** Passes the requests of another `node:http` server to the gateway of this process. */
 export class EmbeddedRequestListener {
@@ -27,13 +34,26 @@ export class EmbeddedRequestListener {
   }
 
   readonly listener = (request: IncomingMessage, response: ServerResponse, next?: () => void): void => {
-    if (next !== undefined && !this.#isRouted(request)) next();
+    if (next !== undefined && !this.#isRouted(request)) {
+      next();
+      return;
+    }
+
+    const spelling = this.#spellingOf(request);
+    if (spelling.kind === 'invalid') respond(response, 400, 'invalid_argument', spelling.message);
+    else if (spelling.kind === 'alias') redirect(request, response, spelling.path);
     else if (this.#front.state === 'draining')
       respond(response, 503, 'unavailable', 'The server is stopping.');
     else this.#forward(request, response);
   };
 
   readonly upgrade = (request: IncomingMessage, socket: Duplex, head: Buffer): void => {
+    if (this.#spellingOf(request).kind !== 'plain') {
+      socket.on('error', ignore);
+      refuseUpgrade(socket, '400 Bad Request');
+      return;
+    }
+
     const { method, url, rawHeaders } = request;
     const lines = pairsOf(rawHeaders).map(([name, value]) => `${name}: ${value}\r\n`);
     const connection = this.#connect(request);
@@ -46,6 +66,16 @@ export class EmbeddedRequestListener {
   #isRouted({ method = '', url = '', headers }: IncomingMessage): boolean {
     const wanted = method === 'OPTIONS' ? (headers['access-control-request-method'] ?? method) : method;
     return url.startsWith(internalPrefix) || this.#table.find(wanted, url).kind === 'route';
+  }
+
+  #spellingOf({ method = '', url = '', baseUrl = '', originalUrl = '' }: MountedRequest): PathSpelling {
+    const found = this.#table.find(method, url);
+    const path = pathOf(url);
+    const spelling = pathSpellingOf(path, found.kind === 'route' ? found.route : undefined);
+
+    // Express 4 takes a second slash off with the mount path, after `/api//admin` has missed `/api/admin`.
+    const hasLostSlash = baseUrl !== '' && pathOf(originalUrl).includes('//') && !path.includes('//');
+    return spelling.kind === 'plain' && hasLostSlash ? { kind: 'alias', path } : spelling;
   }
 
   #forward(request: IncomingMessage, response: ServerResponse): void {
@@ -62,7 +92,7 @@ export class EmbeddedRequestListener {
       headers: headersOf(request, body),
       setHost: false,
       maxHeaderSize: 64 * 1024,
-      createConnection: () => this.#connect(request).asSocket,
+      createConnection: () => this.#connect(request, isAllowedByHostCors(request, response)).asSocket,
     });
     forwarded.on('response', (received) => passOn(received, response));
     forwarded.on('error', () => {
@@ -75,12 +105,32 @@ export class EmbeddedRequestListener {
   }
 
   /** The gateway sees the client's address and scheme, as if the client had connected to it. */
-  #connect({ socket }: IncomingMessage): MemorySocket {
+  #connect({ socket }: IncomingMessage, isOriginAllowed = false): MemorySocket {
     const [outer, inner] = MemorySocket.pair();
     Object.assign(inner, { remoteAddress: socket.remoteAddress ?? '', encrypted: isEncrypted(socket) });
+    if (isOriginAllowed) socketsAllowedByHostCors.add(inner.asSocket);
     acceptExternalConnection(this.#front, inner);
     return outer;
   }
+}
+
+const pathOf = (target: string): string => target.split('?', 1)[0] ?? '';
+
+/**
+ * Sends the client to the plain spelling of its path, so that the request passes the host's middleware again.
+ */
+function redirect(request: MountedRequest, response: ServerResponse, path: string): void {
+  const { url = '', baseUrl = '' } = request;
+  // A mount path with a parameter comes from the client, and must not lead to another host.
+  const location = normalisePath(baseUrl + path);
+  if (typeof location !== 'string') respond(response, 400, 'invalid_argument', location.message);
+  else response.writeHead(308, { location: location + url.slice(pathOf(url).length) }).end();
+}
+
+function isAllowedByHostCors({ headers }: IncomingMessage, response: ServerResponse): boolean {
+  const allowsOrigin = response.getHeader('access-control-allow-origin') === headers.origin;
+  const allowsCookies = String(response.getHeader('access-control-allow-credentials')) === 'true';
+  return headers.origin !== undefined && allowsOrigin && allowsCookies;
 }
 
 function pairsOf(rawHeaders: readonly string[]): [string, string][] {

@@ -1,9 +1,10 @@
 import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { ServiceDefinition } from '../../application/service/index.ts';
-import { HoldfastError, must } from '../../foundation/std/index.ts';
+import { HoldfastError, ignore, must } from '../../foundation/std/index.ts';
 import { enableTypeScript } from '../../foundation/typescript/index.ts';
 import type { ProcessSpec } from '../../operations/topology/index.ts';
+import type { CoordinatorThreadConfig } from '../gateway/coordinator/wire.ts';
 
 /** Imports a service's module, relative to the config's folder. Routes and callers use the config's name. */
 export async function loadServiceDefinition(spec: ProcessSpec, folder: string): Promise<ServiceDefinition> {
@@ -18,4 +19,14 @@ export async function loadServiceDefinition(spec: ProcessSpec, folder: string): 
   }
   const text = `${file} exports no service. Write: export default defineService({ ... })`;
   throw new HoldfastError('failed_precondition', text);
+}
+
+/** Defines the gateway's transaction coordinator, whose modules are relative to the config's folder. */
+export async function loadCoordinatorDefinition(
+  config: CoordinatorThreadConfig,
+  folder: string,
+): Promise<ServiceDefinition> {
+  const { gatewayCoordinatorService } = await import('../gateway/coordinator/service.ts');
+  enableTypeScript();
+  return gatewayCoordinatorService({ ...config, folder }, ignore, (url) => import(url));
 }

@@ -2,6 +2,7 @@ import { isLoopback, type Variables } from '../../application/service/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { tlsEnvVariableNames } from '../../foundation/tls/index.ts';
 import type { ProcessSpec, Topology } from '../../operations/topology/index.ts';
+import { gatewayCoordinatorServiceName } from '../gateway/config/index.ts';
 
 /** Which services this process runs, and where it finds the others. */
 export interface ServicePlacementPlan {
@@ -12,6 +13,8 @@ export interface ServicePlacementPlan {
    * `serve.separate` does not.
    */
   readonly hasRoutes: boolean;
+  /** The modules of the transactions that the gateway of this process coordinates. */
+  readonly transactions: readonly string[];
   /** The base URLs of other `holdfast serve` processes, by the services that they run. */
   readonly remote: ReadonlyMap<string, readonly string[]>;
   /** Programs that the config reaches at a fixed URL. */
@@ -44,9 +47,18 @@ export function planServicePlacement(
     hasRoutes ? !Object.hasOwn(separate, name) : only.includes(name);
 
   const others = [...firsts.map(({ service }) => service).filter((name) => !isLocal(name))];
+  const routed = new Set(topology.gateway.routes.flatMap(({ transaction }) => transaction ?? []));
+  const transactions = hasRoutes ? [...routed] : [];
   if (!hasRoutes) others.push('gateway');
+  if (!hasRoutes && routed.size > 0) others.push(gatewayCoordinatorServiceName);
   const remote = new Map(others.map((name) => [name, [separate[name] ?? url].flat()]));
-  const plan = { local: firsts.filter(({ service }) => isLocal(service)), hasRoutes, remote, external };
+  const plan = {
+    local: firsts.filter(({ service }) => isLocal(service)),
+    hasRoutes,
+    transactions,
+    remote,
+    external,
+  };
 
   const problems = [
     ...only.filter((name) => !Object.hasOwn(separate, name)).map(notSeparate),
@@ -81,18 +93,10 @@ function serviceProblems({ service, program, args, env, deploy }: ProcessSpec): 
   return problems;
 }
 
-function gatewayProblems({ gateway, processes }: Topology): string[] {
-  const problems = gateway.routes
-    .filter(({ transaction }) => transaction !== undefined)
-    .map(({ prefix = '', path = '' }) => {
-      const remedy = `list it under the sagas of a service, ${useUp}`;
-      return `The route ${prefix}${path} runs a transaction in the gateway: ${remedy}.`;
-    });
-
+function gatewayProblems({ processes }: Topology): string[] {
   const main = processes.find(({ role }) => role === 'gateway')?.main;
   const isReplaced = main !== undefined && !/\/servers\/gateway\/main\.[jt]s$/.test(main.pathname);
-  if (isReplaced) problems.push(`The gateway is replaced by another program: remove its main, ${useUp}.`);
-  return problems;
+  return isReplaced ? [`The gateway is replaced by another program: remove its main, ${useUp}.`] : [];
 }
 
 function networkProblems(

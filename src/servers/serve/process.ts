@@ -5,6 +5,7 @@ import {
   type ServiceDefinition,
   type StartOptions,
   serviceLogger,
+  shortKeyWarnings,
   startColocated,
   type Variables,
   within,
@@ -13,22 +14,24 @@ import type { Host } from '../../foundation/host/index.ts';
 import { describeError, HoldfastError, must } from '../../foundation/std/index.ts';
 import type { Logger, Metric } from '../../foundation/telemetry/index.ts';
 import type { ProcessSpec, Topology } from '../../operations/topology/index.ts';
+import { claimData, dataDirOf } from '../../storage/data-folder/index.ts';
 import { databasePlace, ProcessConnections } from '../../storage/database/index.ts';
 import { CoordinationTables, coordinationMigrationOwner } from './coordination-tables.ts';
 import { ServiceDirectory } from './directory.ts';
 import {
   configuredEnvVariables,
   exportToProcessEnv,
-  findAbandonedSqliteFile,
   type ProcessSettings,
+  refuseAbandonedSystemData,
   serviceEnvVariables,
   splitEnvVariablesByConflict,
 } from './environment.ts';
 import { defineEmbeddedGateway } from './front.ts';
 import { limits } from './limits.ts';
 import { mergeMetricsWithServiceLabel } from './metrics.ts';
-import { loadServiceDefinition } from './modules.ts';
+import { loadCoordinatorDefinition, loadServiceDefinition } from './modules.ts';
 import { DatabaseNotificationBus } from './notifications.ts';
+import { OperatorEndpoint } from './operator-endpoint.ts';
 import { planServicePlacement, type ServicePlacementPlan } from './plan.ts';
 import { DatabaseRevocationStore } from './revocations.ts';
 
@@ -67,6 +70,8 @@ export class MultiServiceProcess {
   readonly #revocations: DatabaseRevocationStore;
   readonly #services: ColocatedService[] = [];
   #front: ColocatedService | undefined;
+  #operatorEndpoint: OperatorEndpoint | undefined;
+  #releaseData: (() => void) | undefined;
   #unexport: (() => void) | undefined;
   #drained: Promise<void> | undefined;
 
@@ -74,6 +79,7 @@ export class MultiServiceProcess {
   static async start(options: MultiServiceProcessOptions): Promise<MultiServiceProcess> {
     const served = new MultiServiceProcess(options);
     try {
+      await served.#claimData();
       await served.#startServices();
       await served.#startFront();
       return served;
@@ -126,9 +132,23 @@ export class MultiServiceProcess {
     return this.#drained;
   }
 
+  async #claimData(): Promise<void> {
+    const { dataFolder, host, databaseFor } = this.#options;
+    if (databaseFor !== undefined) return;
+
+    const { environment } = this.#settings;
+    this.#operatorEndpoint = new OperatorEndpoint({ host, environment, directory: this.directory });
+    this.#releaseData = claimData(dataFolder, {
+      command: 'serve',
+      dataDir: dataDirOf(environment, process.cwd()),
+      operatorAddress: await this.#operatorEndpoint.listen(),
+    });
+  }
+
   async #startServices(): Promise<void> {
     const { local } = this.#plan;
-    const { folder, definitions } = this.#options;
+    const { folder, definitions, topology, databaseFor } = this.#options;
+    if (databaseFor === undefined) refuseAbandonedSystemData(topology, local, this.#settings);
 
     // A module may read `process.env` as it loads.
     const { common, conflicting } = splitEnvVariablesByConflict(
@@ -162,12 +182,10 @@ export class MultiServiceProcess {
   async #startService(spec: ProcessSpec, definition: ServiceDefinition): Promise<void> {
     const { host, onBug, databaseFor } = this.#options;
     const { name } = definition;
-    const env = { ...serviceEnvVariables(spec, this.#settings), ...(await databaseFor?.(definition)) };
+    const ofTest = databaseFor && { ...(await databaseFor(definition)), HOLDFAST_DATA_FOLDER: undefined };
+    const env = { ...serviceEnvVariables(spec, this.#settings), ...ofTest };
 
-    const file = definition.database && findAbandonedSqliteFile(name, env);
-    if (file) this.#log.warn({ error: `${name} uses DATABASE_URL, and so not its data in ${file}.` });
-
-    const discovery = this.directory.discoveryFor(name);
+    const discovery = this.directory.discoveryFor(spec.service);
     const service = await startColocated(
       { ...definition, announce: false },
       { host, env, onBug, discovery, isAuxiliary: true },
@@ -181,6 +199,19 @@ export class MultiServiceProcess {
     this.directory.add(service);
   }
 
+  /** Starts the coordinator of the routes' transactions, if any. Returns the secret for its gateway. */
+  async #startCoordinator(): Promise<string> {
+    const { host, folder } = this.#options;
+    const secret = Buffer.from(host.random.bytes(16)).toString('hex');
+    const modules = this.#plan.transactions;
+    if (modules.length === 0) return secret;
+
+    // It has the gateway's data folder and identity, as under `holdfast up`.
+    const definition = await loadCoordinatorDefinition({ modules, secret }, folder);
+    await this.#startService({ ...this.#gatewaySpec, role: 'service' }, definition);
+    return secret;
+  }
+
   async #startFront(): Promise<void> {
     const { topology, folder, host, onBug, address } = this.#options;
     const { directory, clusterKey } = this;
@@ -188,7 +219,14 @@ export class MultiServiceProcess {
     const place = { PORT: String(address?.port ?? 0), HOST: address?.host };
     const variables = { ...serviceEnvVariables(this.#gatewaySpec, this.#settings), ...place };
 
+    const coordinatorSecret = await this.#startCoordinator();
+    // The address of an embedding server is unknown, so it counts as public.
+    for (const error of shortKeyWarnings({ host: address?.host ?? '0.0.0.0', variables })) {
+      this.#log.warn({ error });
+    }
+
     const definition = await defineEmbeddedGateway({
+      coordinatorSecret,
       ...{ topology, folder, hasPort, variables, clusterKey, directory },
       hasRoutes: this.#plan.hasRoutes,
       revocations: this.#revocations,
@@ -239,6 +277,7 @@ export class MultiServiceProcess {
    * The services keep serving each other until all of them have finished their requests and background work.
    */
   async #drain(timeoutMs: number | undefined): Promise<void> {
+    const detached = this.#operatorEndpoint?.close();
     if (this.#front === undefined) await this.#finishWork();
     else await this.#front.drain(timeoutMs);
     await Promise.all(this.#services.map((service) => service.drain(timeoutMs)));
@@ -247,6 +286,8 @@ export class MultiServiceProcess {
     await this.#notifications.close();
     await this.#tables.close();
     this.directory.close();
+    await detached;
+    this.#releaseData?.();
     this.#unexport?.();
   }
 }

@@ -15,11 +15,12 @@ type Project = Pick<MultiServiceProcessOptions, 'topology' | 'folder' | 'definit
 export async function openProject(source: ProjectConfigSource, folder = process.cwd()): Promise<Project> {
   if (typeof source === 'string' || source instanceof URL) {
     const file = resolve(folder, source instanceof URL ? fileURLToPath(source) : source);
-    const loaded = await loadTopology(file);
+    const loaded = await loadTopology(file, { isServed: true });
     if (loaded.ok) return { topology: loaded.topology, folder: dirname(file) };
     throw new HoldfastError('invalid_argument', loaded.lines.join('\n'));
   }
-  if (!Array.isArray(source)) return { topology: resolveTopology(source as AnyConfig), folder };
+  if (!Array.isArray(source))
+    return { topology: resolveTopology(source as AnyConfig, { isServed: true }), folder };
 
   const listed = source as readonly (ServiceDefinition & Partial<TypedService>)[];
   const services = Object.fromEntries(listed.map(({ name, api }) => [name, { module: name, api }]));

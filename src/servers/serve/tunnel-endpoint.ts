@@ -37,15 +37,15 @@ export function addTunnelEndpoint(
 
   const accept = async (request: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> => {
     const [, service, caller] = tunnelTarget.exec(request.url ?? '') ?? [];
-    if (!hasKey(request.headers)) return refuse(socket, '401 Unauthorized');
-    if (service === undefined || caller === undefined) return refuse(socket, '404 Not Found');
+    if (!hasKey(request.headers)) return refuseUpgrade(socket, '401 Unauthorized');
+    if (service === undefined || caller === undefined) return refuseUpgrade(socket, '404 Not Found');
 
     const ws = await import('ws');
     const [outer, inner] = MemorySocket.pair({ allowHalfOpen: true });
     try {
       directory.accept(caller, service, `${caller}:1`, inner);
     } catch {
-      return refuse(socket, '503 Service Unavailable');
+      return refuseUpgrade(socket, '503 Service Unavailable');
     }
 
     socket.once('close', () => outer.readableFlowing === null && outer.destroy());
@@ -63,7 +63,7 @@ export function addTunnelEndpoint(
   });
 }
 
-function refuse(socket: Duplex, status: string): void {
+export function refuseUpgrade(socket: Duplex, status: string): void {
   socket.end(`HTTP/1.1 ${status}\r\nconnection: close\r\ncontent-length: 0\r\n\r\n`, () =>
     socket.destroy(),
   );

@@ -1,4 +1,5 @@
 import { after } from '../../../foundation/host/index.ts';
+import { throwIfFailure } from '../../../foundation/std/index.ts';
 import type { AnyTables, Queryable, Transaction } from '../../../storage/database/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
@@ -49,7 +50,7 @@ function onceWith(results: Map<string, Promise<unknown>>): CallOnceAcrossRetries
       throw new TypeError(`once('${name}') was called twice: give each call its own name.`);
     used.add(name);
 
-    if (!results.has(name)) results.set(name, Promise.resolve().then(call));
+    if (!results.has(name)) results.set(name, Promise.resolve().then(call).then(throwIfFailure));
     return results.get(name) as Promise<T>;
   };
 }

@@ -1,8 +1,18 @@
-import { describeFieldProblems, encodeOutput, type Schema } from '../../../foundation/schema/index.ts';
+import {
+  appliedTransformsOf,
+  describeFieldProblems,
+  encodeOutput,
+  encodeTransformedOutput,
+  receivedErrorSchemas,
+  type Schema,
+  type SchemaTransform,
+  transformsOf,
+} from '../../../foundation/schema/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { EndpointResponse } from '../../service/index.ts';
+import type { TransactionError } from '../../transactions/index.ts';
 import { type Binding, failureDataSchemaOf } from '../contract.ts';
-import { type ApiError, failureStatusAndCodeOf, InvalidInput, receivedErrorSchemas } from '../errors.ts';
+import { type ApiError, failureStatusAndCodeOf, InvalidInput } from '../errors.ts';
 import type { ErrorEnvelope } from '../wire.ts';
 import { maskUpstreamError } from './foreign-errors.ts';
 
@@ -14,7 +24,7 @@ export const errorResponse = (status: number, error: ErrorEnvelope['error']): En
 /** Whether the error is an `ApiError`, or the error of a saga that an `ApiError` aborted. */
 export const isDeclaredApiFailure = (
   error: unknown,
-): error is HoldfastError & Pick<ApiError, 'reason' | 'data'> =>
+): error is HoldfastError & Pick<ApiError, 'reason' | 'data'> & Pick<TransactionError, 'dataTransforms'> =>
   error instanceof HoldfastError && typeof (error as ApiError).reason === 'string';
 
 /** Returns the response for a failure that the operation declares, and throws any other. */
@@ -25,9 +35,12 @@ export async function declaredFailureResponse(binding: Binding, error: unknown):
     const schema = failureDataSchemaOf(operation, reason);
 
     // The data of a failure from a downstream call is already parsed, and its transforms must not run twice.
-    const isParsed = receivedErrorSchemas.get(error) === schema;
+    const received = receivedErrorSchemas.get(error);
+    const isParsed = received === schema;
+    const applied = error.dataTransforms ?? (received && transformsOf(received));
     const what = `The data of ${name}'s error ${reason}`;
-    const data = schema && (await validatedOutput(isParsed ? undefined : schema, error.data, what));
+    const data =
+      schema && (await validatedOutput(isParsed ? undefined : schema, error.data, what, applied));
 
     const { status, code } = failureStatusAndCodeOf(operation, reason);
     return errorResponse(status, { code, message, reason, data });
@@ -48,10 +61,19 @@ export async function validatedOutput(
   schema: Schema | undefined,
   value: unknown,
   what: string,
+  applied: readonly SchemaTransform[] | undefined = appliedTransformsOf(value),
 ): Promise<unknown> {
-  const result = await encodeOutput(schema, value);
+  const result = await (applied
+    ? encodeTransformedOutput(schema, value, applied)
+    : encodeOutput(schema, value));
   if (result.problems === undefined) return result.value;
 
   const problems = describeFieldProblems(result.problems);
   throw new Error(`${what} does not match its schema, or cannot be sent: ${problems}`);
+}
+
+/** Passes on what a handler has returned or yielded. One of Holdfast's errors counts as thrown. */
+export function throwIfError<T>(returned: T): T {
+  if (returned instanceof HoldfastError) throw returned;
+  return returned;
 }

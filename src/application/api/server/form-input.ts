@@ -1,70 +1,88 @@
-import type { FieldProblem } from '../../../foundation/schema/index.ts';
-import type { EndpointRequest } from '../../service/index.ts';
+import { type FieldProblem, transformsOf } from '../../../foundation/schema/index.ts';
+import { jsonOrUndefined } from '../../../foundation/std/index.ts';
 import type { Binding } from '../contract.ts';
 import { arraySchemaOf, jsonSchemaOf, schemaFieldsOf } from '../openapi/json-schema.ts';
-import { createUrlParameterParser, jsonInputQueryParameterName } from '../url.ts';
+import { jsonInputQueryParameterName } from '../url.ts';
 import type { FormBody } from './form.ts';
-import { HtmlFormFieldReader } from './html-form-fields.ts';
-import { QueryFieldNotationParser } from './query-notations.ts';
+import { isBlankControl } from './form-controls.ts';
+import { type FormEntry, FormFieldReader, type FormReading, undeclaredKeyOf } from './form-fields.ts';
 import type { SpooledFile } from './spool.ts';
 
 /** Turns the fields and files of a form into the values that the input's schema describes. */
 export class FormInputConverter {
-  readonly #notations: QueryFieldNotationParser;
-  readonly #fields: HtmlFormFieldReader;
-  readonly #read: ReturnType<typeof createUrlParameterParser>;
-  readonly #lists: ReadonlySet<string>;
+  readonly #reader: FormFieldReader;
+  readonly #isListByField: ReadonlyMap<string, boolean>;
+  /** Whether the input is a body whose fields keep their names, as no transform replaces it as a whole. */
+  readonly #keepsNames: boolean;
 
-  constructor(binding: Binding, schema: NonNullable<Binding['operation']['input']>) {
-    const root = jsonSchemaOf(schema, 'input') ?? {};
-    const lists = [...schemaFieldsOf(root, root)].filter(([, field]) => arraySchemaOf(field.schema, root));
-    this.#notations = new QueryFieldNotationParser(binding);
-    this.#fields = new HtmlFormFieldReader(schema);
-    this.#read = createUrlParameterParser(schema, false);
-    this.#lists = new Set(lists.map(([name]) => name));
+  constructor({ operation, hasBody }: Binding) {
+    const root = (operation.input && jsonSchemaOf(operation.input, 'input')) ?? {};
+    const fields = [...schemaFieldsOf(root, root)];
+    this.#reader = new FormFieldReader(root, Boolean(operation.form));
+    this.#keepsNames = hasBody && transformsOf(operation.input).every(({ path }) => path.length > 0);
+    this.#isListByField = new Map(
+      fields.map(([name, { schema }]) => [name, arraySchemaOf(schema, root) !== undefined]),
+    );
   }
 
-  /** Returns the candidates for the body as it would be in JSON, one for each branch of a union schema. */
-  bodies({ json, texts }: FormBody): readonly unknown[] {
-    if (texts === undefined) return [json];
+  /** Returns the candidates for the input, one for each branch of a union schema. */
+  readings(form: FormBody): readonly FormReading[] {
+    if (form.texts === undefined) return [{ fields: form.json, problems: [] }];
 
-    const exact = exactFieldsOf(texts);
-    if (exact !== undefined) return [exact];
-
-    const rewritten = this.#notations.normalize(texts);
-    const normalized = this.#fields.normalize(rewritten);
-    return this.#read(this.#fields.withUnticked(normalized));
+    const text = form.texts[jsonInputQueryParameterName];
+    const exact = typeof text === 'string' ? jsonOrUndefined(text) : undefined;
+    return exact === undefined ? this.#reader.read(entriesOf(form)) : [this.#withFiles(exact, form)];
   }
 
-  /** Reports a field that was sent in an unsupported notation, such as `ids[0]`, and would be ignored. */
-  dropped({ texts = {} }: FormBody, input: unknown): FieldProblem[] {
-    const query = this.#notations.normalize(texts);
-    return this.#notations.dropped({ query, params: {}, body: undefined }, input);
+  /** Returns the names that lead into no declared field. */
+  undeclaredNames(form: FormBody): string[] {
+    return entriesOf(form)
+      .filter(({ name }) => !this.#reader.isDeclared(name))
+      .map(undeclaredKeyOf);
   }
 
-  /** Adds the uploaded files to an input, representing each by the value that `valueFor` returns for it. */
-  withFiles(
-    input: unknown,
-    files: readonly SpooledFile[],
-    valueFor: (file: SpooledFile) => unknown,
-  ): unknown {
-    if (files.length === 0) return input;
+  /** Returns the problems of fields that a union has left out of the validated input. */
+  droppedByUnion(form: FormBody, input: unknown): FieldProblem[] {
+    if (!this.#keepsNames || typeof input !== 'object' || input === null) return [];
 
-    const groups = Map.groupBy(files, ({ field }) => field.replace(/\[\]$/, ''));
-    const entries = [...groups].map(([name, group]) => {
-      const values = group.map(valueFor);
-      const isList = this.#lists.has(name) || values.length > 1;
-      return [name, isList ? values : values[0]];
+    const message = 'has no place in the branch of the input that the other fields match';
+    const dropped = this.#reader.droppedByUnion(entriesOf(form), input);
+    return dropped.map(({ name }) => ({ field: name, message }));
+  }
+
+  /** A typed client sends all fields as one JSON text, and beside it only the files of top-level fields. */
+  #withFiles(exact: unknown, form: FormBody): FormReading {
+    const entries = entriesOf(form).filter(({ value }) => !isBlankControl(value));
+    const isTopLevelFile = (entry: FormEntry): boolean =>
+      typeof entry.value !== 'string' && this.#isListByField.has(undeclaredKeyOf(entry));
+
+    const problems = entries
+      .filter((entry) => this.#reader.isDeclared(entry.name) && !isTopLevelFile(entry))
+      .map(({ name }): FieldProblem => ({ field: name, message: 'cannot be sent beside _json' }));
+
+    const files = entries.filter(({ value }) => typeof value !== 'string');
+    const fields = [...Map.groupBy(files, undeclaredKeyOf)].map(([name, group]) => {
+      const values = group.map(({ value }) => value);
+      return [name, this.#isListByField.get(name) || values.length > 1 ? values : values[0]];
     });
-    return { ...Object(input), ...Object.fromEntries(entries) };
+    return {
+      fields: files.length === 0 ? exact : { ...(exact as object), ...Object.fromEntries(fields) },
+      problems,
+    };
   }
 }
 
-/** A typed client sends all fields but the files as one JSON text. */
-function exactFieldsOf(texts: EndpointRequest['query']): unknown {
-  try {
-    return JSON.parse(String(texts[jsonInputQueryParameterName]));
-  } catch {
-    return undefined;
-  }
+const entriesOf = ({ texts = {}, files }: FormBody): FormEntry[] => [
+  ...Object.entries(texts).flatMap(([name, text]) => [text].flat().map((value) => ({ name, value }))),
+  ...files.map(({ field, file }) => ({ name: field, value: file })),
+];
+
+/** Replaces each file by what identifies it when requests with the same idempotency key are compared. */
+export function withFileHashes(input: unknown, files: readonly SpooledFile[]): unknown {
+  if (files.length === 0) return input;
+
+  const hashes = new Map(files.map(({ file, sha256 }) => [file, sha256]));
+  const replace = (_: string, value: unknown): unknown =>
+    value instanceof File ? [value.name, value.type, hashes.get(value)] : value;
+  return JSON.parse(JSON.stringify(input, replace));
 }

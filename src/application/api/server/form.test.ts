@@ -26,6 +26,12 @@ const api = defineApi('forms', {
   search: { http: 'GET /search', input: Fields.partial(), output: z.any() },
   remove: { http: 'DELETE /people', input: Fields.partial(), output: z.any() },
   apply: { http: 'POST /apply/:id', form: { bytesMax: 4_000_000 }, input: Files, output: z.any() },
+  post: {
+    http: 'POST /post',
+    form: true,
+    input: z.union([z.object({ title: z.string() }), z.object({ link: z.string(), photo: z.file() })]),
+    output: z.any(),
+  },
   once: {
     http: 'POST /once',
     form: true,
@@ -46,7 +52,7 @@ beforeAll(async () => {
     cv: await described(cv),
     photos: await Promise.all(photos.map(described)),
   });
-  const handlers = { join: echo, search: echo, remove: echo, apply, once: () => ++runs };
+  const handlers = { join: echo, search: echo, remove: echo, post: echo, apply, once: () => ++runs };
   app = await startServices([implement(api, { database: { migrations: [] }, handlers })]);
 });
 afterAll(() => app.stop());
@@ -79,6 +85,25 @@ it.each([
     input,
   );
 });
+
+it.each([
+  ['agrees=true&agrees=false', { agrees: true }],
+  ['agrees=0', { agrees: false }],
+  ['tags[1]=b&tags[0]=a&address.zip=07', { tags: ['a', 'b'], address: { zip: 7 } }],
+])('reads %s in a form and in a search', async (query, input) => {
+  expect((await send('/join', `name=a&${query}`, urlEncoded)).body).toMatchObject(input);
+  expect((await send(`/search?${query}&utm[name]=x`, undefined, {}, 'GET')).body).toEqual(input);
+});
+
+it.each(['photos[1]', 'photos[99999999999]', 'photos[][file]', 'photos[0', 'cv[0]', 'cv.file', 'user[cv]'])(
+  'refuses a file named %s, which has no place',
+  async (field) => {
+    for (const others of [[], [['_json', '{"photos":[]}']]]) {
+      const { body } = await send('/apply/1', formOf([field, text('a')], ...others));
+      expect(body.error.fields).toMatchObject([{ field }]);
+    }
+  },
+);
 
 it('takes a blank field of a search for absent, but not one of a DELETE or of a typed call', async () => {
   const query = '?name=&age=&email=&agrees=on';
@@ -160,7 +185,7 @@ it('refuses a form that is too large or malformed', async () => {
       send('/apply/1', formOf(...Array(1_001).fill(['a', 'b']))),
       send('/join', 'a&'.repeat(1_001), urlEncoded),
       send('/join', 'name=%E9', urlEncoded),
-      send('/join', 'name=a&tags[0]=b', urlEncoded),
+      send('/join', 'name=a&tags[1]=b', urlEncoded),
       send('/apply/1', cutOff, multipart),
       send('/apply/1', '', multipart),
       send('/apply/1', 'a', { 'content-type': 'multipart/form-data' }),
@@ -193,4 +218,10 @@ it('refuses a form without an input or a bound', () => {
 it("restores a quotation mark in a file's name", async () => {
   const { body } = await send('/apply/1', formOf(['cv', text('abc', 'my "best" 100%.txt')]));
   expect(body.cv).toBe('my "best" 100%.txt 3 abc');
+});
+
+it('refuses a form whose text or file the first valid branch of a union would drop', async () => {
+  const { body } = await send('/post', formOf(['title', 'a'], ['link', 'b'], ['photo', text('c')]));
+  expect(body.error.fields).toMatchObject([{ field: 'link' }, { field: 'photo' }]);
+  expect((await send('/post', formOf(['title', 'a'], ['link', '']))).body).toEqual({ title: 'a' });
 });

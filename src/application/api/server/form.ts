@@ -135,9 +135,7 @@ async function readParts(
 
   try {
     await parsed;
-    // A browser sends a file input that was left empty as a file without a name or content.
-    const chosen = (await Promise.all(files)).filter(({ file }) => file.name !== '' || file.size > 0);
-    return { texts: grouped(pairs), files: chosen };
+    return { texts: grouped(pairs), files: await Promise.all(files) };
   } finally {
     source.unpipe(parser).destroy();
     for (const part of parts) part.destroy();

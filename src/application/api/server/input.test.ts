@@ -65,8 +65,12 @@ it.each([
   [z.object({ a: z.object({ b: z.bigint() }) }), 'output.a.b'],
   [withDates(z.object({ a: z.set(z.date()) })), 'output.a'],
   [v.object({ a: v.map(v.string(), v.string()) }), 'output.a'],
-])('refuses an output that can never be sent (%#)', (output, field) => {
-  expect(() => defineApi('stats', { get: { output } })).toThrow(field);
+])('warns of an output that can never be sent (%#)', (output, field) => {
+  const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
+  onTestFinished(() => warn.mockRestore());
+
+  defineApi('stats', { get: { output } });
+  expect(warn).toHaveBeenCalledWith(expect.stringContaining(field), 'ContractWarning');
 });
 
 it('warns of a field that JSON cannot carry, unless the schema converts it', () => {

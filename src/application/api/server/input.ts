@@ -1,5 +1,6 @@
 import {
   type FieldProblem,
+  markAsTransformed,
   type Schema,
   type ValidationResult,
   validateJson,
@@ -16,8 +17,7 @@ import {
 import { createUrlParameterParser, jsonInputQueryParameterName, toUrlParameterText } from '../url.ts';
 import type { OperationRequest } from './exchange.ts';
 import type { FormBody } from './form.ts';
-import { FormInputConverter } from './form-input.ts';
-import { HtmlFormFieldReader } from './html-form-fields.ts';
+import { FormInputConverter, withFileHashes } from './form-input.ts';
 import { QueryFieldNotationParser } from './query-notations.ts';
 
 type Request = Pick<EndpointRequest, 'params' | 'query' | 'body'>;
@@ -66,6 +66,8 @@ export function createRequestValidator(
     }
 
     if (input.problems || problems.length > 0) return { problems };
+
+    markAsTransformed(operation.input, input.value);
     return { input: input.value, sent, sentCookies, request };
   };
 }
@@ -86,37 +88,46 @@ function validatingReader(
   const isJsonBody = hasBody && !operation.form;
   if (schema === undefined || isJsonBody) return (raw) => acceptedInput(schema, read(raw));
 
-  if (hasBody) {
-    const forms = new FormInputConverter(binding, schema);
-    return async ({ params, query }, _, given) => {
-      const form = must(given, 'the body of a form');
-      const fields = forms.bodies(form).flatMap((body) => read({ params, query, body }));
-      const readings = fields.map((each) => forms.withFiles(each, form.files, ({ file }) => file));
-
-      const { sent, input } = await acceptedInput(schema, readings);
-      return {
-        sent: forms.withFiles(sent, form.files, ({ file, sha256 }) => [file.name, file.type, sha256]),
-        input,
-        dropped: forms.dropped(form, input.problems ? undefined : input.value),
-      };
-    };
-  }
-
   const notations = new QueryFieldNotationParser(binding);
-  // Blank fields are dropped only for GET. For a DELETE, dropping a blank filter could delete everything.
-  const fields = method === 'GET' ? new HtmlFormFieldReader(schema) : undefined;
+  const readForm = formReader(binding, notations);
+  if (hasBody) return (raw, _, form) => readForm(raw, must(form, 'the body of a form'));
+
   return async ({ params, query: given, body }, { headers }) => {
-    let query = notations.normalize(given);
+    // Only a GET is read as a search form: for a DELETE, dropping a blank filter could delete everything. A
+    // typed client sends no blanks or checkboxes, so its query is taken literally.
+    const isLiteral = wantsEnvelope(headers) || given[jsonInputQueryParameterName] !== undefined;
+    const mayBeForm = method === 'GET' && (operation.form || Object.keys(given).length > 0);
+    if (mayBeForm && !isLiteral)
+      return readForm({ params, query: given, body }, { texts: given, files: [] });
 
-    // A typed client sends no blank or checkbox fields of an HTML form, so its query is taken literally.
-    if (fields !== undefined && !wantsEnvelope(headers)) {
-      query = fields.normalize(query);
-      if (operation.form) query = fields.withUnticked(query);
-    }
-
-    const raw = { params, query, body };
+    const raw = { params, query: notations.normalize(given), body };
     const { sent, input } = await acceptedInput(schema, read(raw));
     return { sent, input, dropped: input.problems ? undefined : notations.dropped(raw, input.value) };
+  };
+}
+
+function formReader(
+  binding: Binding,
+  notations: QueryFieldNotationParser,
+): (raw: Request, form: FormBody) => Promise<Accepted> {
+  const forms = new FormInputConverter(binding);
+  const withPathParameters = inputReader({ ...binding, hasBody: true });
+
+  return async ({ params, query }, form) => {
+    const readings = forms.readings(form);
+    const placed = readings.filter(({ problems }) => problems.length === 0);
+    const problems = readings.find((each) => !placed.includes(each))?.problems;
+    if (problems !== undefined && placed.length === 0) return { sent: undefined, input: { problems } };
+
+    const candidates = placed.flatMap(({ fields }) => withPathParameters({ params, query, body: fields }));
+    const { sent, input } = await acceptedInput(binding.operation.input, candidates);
+    if (input.problems !== undefined) return { sent, input: { problems: problems ?? input.problems } };
+
+    const dropped = [
+      ...notations.droppedNames(forms.undeclaredNames(form), input.value),
+      ...forms.droppedByUnion(form, input.value),
+    ];
+    return { sent: withFileHashes(sent, form.files), input, dropped };
   };
 }
 

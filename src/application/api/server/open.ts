@@ -15,6 +15,7 @@ import {
   operationEndpointOf,
   type UntypedOperationHandler,
 } from './operation.ts';
+import { repeatedTransformWarnings } from './repeated-transforms.ts';
 import { openRequestAuthenticator } from './users.ts';
 
 /** The options of `implement`, with their type parameters erased. */
@@ -84,6 +85,8 @@ export async function openTypedService(
     const needsTransfers = bindings.some(({ operation }) => needsHttpTransport(operation));
     const files = needsTransfers ? await import('./transfers.ts') : undefined;
     const transfers = files && owned(new files.StreamOrFileHandlerRunner(context));
+
+    for (const warning of repeatedTransformWarnings(api, options)) context.log.warn(warning);
 
     const parts = { ...options, api, context, scope, clients, users, store, notifier, transfers };
     const endpoints = bindings

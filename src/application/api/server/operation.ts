@@ -1,5 +1,6 @@
 import { describeFieldProblems } from '../../../foundation/schema/index.ts';
-import { HoldfastError, must } from '../../../foundation/std/index.ts';
+import { HoldfastError, markAsFailure, must } from '../../../foundation/std/index.ts';
+import { explainMissingTransaction } from '../../background/index.ts';
 import {
   type Endpoint,
   type EndpointRequest,
@@ -13,14 +14,15 @@ import { ApiError, failureStatusAndCodeOf } from '../errors.ts';
 import type { IdempotentRequest } from '../idempotency/entry.ts';
 import type { IdempotencyStore, IdempotentHandlerContext } from '../idempotency/idempotency.ts';
 import type { ApiErrorResponse, ErrorEnvelope, UserWithId } from '../wire.ts';
+import { refuseCrossSiteRequest } from './cross-site.ts';
 import { mergeHeaders, type OperationRequest, operationRequestOf, ResponseBuilder } from './exchange.ts';
-import { declaredFailureResponse, errorResponse, validatedOutput } from './failures.ts';
+import { declaredFailureResponse, errorResponse, throwIfError, validatedOutput } from './failures.ts';
 import type { FormBody } from './form.ts';
 import { createRequestValidator, type ValidatedRequest } from './input.ts';
 import type { InstanceNotifier } from './notifications.ts';
 import type { StreamOrFileHandlerResult, StreamOrFileHandlerRunner } from './transfers.ts';
 import { UnstorableValueErrorMapper } from './unstorable-values.ts';
-import { type RequestAuthenticator, refuseCrossSiteRequest, unauthenticatedResponse } from './users.ts';
+import { type RequestAuthenticator, unauthenticatedResponse } from './users.ts';
 
 export type UntypedOperationHandler = (input: unknown, context: object) => unknown;
 export type UntypedMiddleware = (context: object, next: (added?: object) => Promise<unknown>) => unknown;
@@ -190,7 +192,7 @@ class ServedOperation {
         return outcome;
       };
 
-      const returned = await wrap(this.#contextOf(admitted, added, own), next);
+      const returned = throwIfError(await wrap(this.#contextOf(admitted, added, own), next));
       if (outcome !== undefined && returned === outcome) return outcome;
       throw new TypeError('Middleware must return what next() returns, or throw.');
     };
@@ -212,6 +214,8 @@ class ServedOperation {
 
     const failed = async (error: unknown): Promise<EndpointResponse> => {
       this.#unstorable?.note(error);
+      if (operation.idempotencyKey === undefined)
+        explainMissingTransaction(error, this.#handler, 'operation');
       return { ...(await declaredFailureResponse(this.#binding, error)), headers: response?.headers };
     };
     if (operation.idempotencyKey === undefined) return run().catch(failed);
@@ -267,7 +271,7 @@ class ServedOperation {
 
     const result: StreamOrFileHandlerResult = needsHttpTransport(operation)
       ? await must(this.#parts.transfers, 'transfers').run(this.#binding, admitted.raw, response, invoke)
-      : { value: await invoke() };
+      : { value: throwIfError(await invoke()) };
 
     const { value, content, headers } = result;
     const isRangeUnsatisfiable = result.status === 416;
@@ -314,5 +318,7 @@ class ServedOperation {
   readonly #noDatabase = { get: (): unknown => this.#parts.context.database };
 
   readonly #fail = (reason: string, data: unknown, message?: string): ApiError =>
-    new ApiError(reason, data, message, failureStatusAndCodeOf(this.#binding.operation, reason).code);
+    markAsFailure(
+      new ApiError(reason, data, message, failureStatusAndCodeOf(this.#binding.operation, reason).code),
+    );
 }

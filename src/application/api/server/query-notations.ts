@@ -23,9 +23,12 @@ export class QueryFieldNotationParser {
   readonly #declared: ReadonlyMap<string, SchemaField> | undefined;
   readonly #root: JsonSchema;
   readonly #mayHaveUnusedBody: boolean;
+  readonly #binding: Binding;
+  #hasWarned = false;
 
-  constructor({ operation }: Binding) {
-    const { input, inputIn, ignoresBody } = operation;
+  constructor(binding: Binding) {
+    const { input, inputIn, ignoresBody } = binding.operation;
+    this.#binding = binding;
     const root = input && jsonSchemaOf(input, 'input');
     this.#declared = root && schemaFieldsOf(root, root);
     this.#root = root ?? {};
@@ -71,16 +74,32 @@ export class QueryFieldNotationParser {
     { query, params, body }: Pick<EndpointRequest, 'query' | 'params' | 'body'>,
     input: unknown,
   ): FieldProblem[] {
-    const parameter = Object.keys(query).find(
-      (name) => this.#isNested(name) && !Object.hasOwn(Object(input), name),
-    );
-    if (parameter !== undefined) return [{ field: parameter, message: unsupportedNotation }];
+    const problems = this.droppedNames(Object.keys(query), input);
+    if (problems.length > 0) return problems;
 
     if (this.#mayHaveUnusedBody || typeof body !== 'object' || body === null) return [];
 
     const isInUrl = (name: string): boolean => Object.hasOwn(query, name) || Object.hasOwn(params, name);
     const field = Object.keys(body).find((name) => this.#declared?.has(name) && !isInUrl(name));
     return field === undefined ? [] : [{ field, message: 'must be sent in the query, not in the body' }];
+  }
+
+  /** Reports a name that the schema has ignored, although it may have been meant for a declared field. */
+  droppedNames(names: readonly string[], input: unknown): FieldProblem[] {
+    const ignored = names.filter((name) => this.#isNested(name) && !Object.hasOwn(input ?? {}, name));
+
+    // `utm[name]` is probably not meant for the field `name`, and a read that ignores it destroys nothing.
+    const isHarmless = (name: string): boolean =>
+      this.#binding.method === 'GET' && this.#declared?.has(name.split(/[[.]/, 1).join()) === false;
+    const field = ignored.find((name) => !isHarmless(name));
+    if (field !== undefined) return [{ field, message: unsupportedNotation }];
+
+    if (ignored.length > 0 && !this.#hasWarned) {
+      this.#hasWarned = true;
+      const text = `${this.#binding.name} ignores the undeclared parameter ${JSON.stringify(ignored[0])}.`;
+      process.emitWarning(text, 'ContractWarning');
+    }
+    return [];
   }
 
   /** The schema of `field[key]`, if the field is an object with that key. */

@@ -2,7 +2,7 @@ import { AssertionFailure } from '../../../foundation/std/index.ts';
 import { defaultErrorBody, type ServiceContext, toErrorResponse } from '../../service/index.ts';
 import type { Binding } from '../contract.ts';
 import { streamLimits } from '../limits.ts';
-import { declaredFailureResponse, validatedOutput } from './failures.ts';
+import { declaredFailureResponse, throwIfError, validatedOutput } from './failures.ts';
 
 export const serverSentEventHeaders = {
   'content-type': 'text/event-stream; charset=utf-8',
@@ -38,7 +38,7 @@ export async function writeOperationStream(
   // heartbeat.
   const within = (waitMs: number): Promise<IteratorResult<unknown> | typeof silence> => {
     if (next === undefined) {
-      const pending = iterator.next();
+      const pending = nextOf(iterator);
       const ready = (): void => {
         isReady = true;
         settled?.(pending);
@@ -88,6 +88,12 @@ export async function writeOperationStream(
       stop();
     }
   })();
+}
+
+async function nextOf(iterator: AsyncIterator<unknown>): Promise<IteratorResult<unknown>> {
+  const result = await iterator.next();
+  throwIfError(result.value);
+  return result;
 }
 
 function itemEvent({ operation }: Binding, item: unknown): string {

@@ -7,6 +7,7 @@ import { limits } from '../limits.ts';
 import { bodyTooLargeError, httpError, withByteLimit } from './bodies.ts';
 import { type Download, downloadResponseOf } from './download.ts';
 import type { ResponseBuilder } from './exchange.ts';
+import { throwIfError } from './failures.ts';
 import { onStreamMarkedToEndOnDrain } from './feeds.ts';
 import { type FormBody, readForm } from './form.ts';
 import { requestedRange } from './range.ts';
@@ -88,7 +89,7 @@ export class StreamOrFileHandlerRunner {
     const own: Record<string, unknown> = { signal };
     if (file) own.file = file;
     if (stream) own.after = afterOf(raw);
-    const value = await invoke(own);
+    const value = throwIfError(await invoke(own));
 
     const isDownload = download && (!output || value instanceof Blob);
     if (isDownload) {

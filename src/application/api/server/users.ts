@@ -1,13 +1,12 @@
-import { cookiesAllowedHeader, HoldfastError } from '../../../foundation/std/index.ts';
+import { HoldfastError } from '../../../foundation/std/index.ts';
 import {
   callerCheck,
   type EndpointRequest,
   type EndpointResponse,
-  isCrossSiteWrite,
   keyCheck,
   type ServiceContext,
 } from '../../service/index.ts';
-import type { Api, Binding, Operation } from '../contract.ts';
+import type { Api, Binding } from '../contract.ts';
 import { type User, type UserWithId, userHeader } from '../wire.ts';
 import type { OperationRequest } from './exchange.ts';
 import { errorResponse } from './failures.ts';
@@ -99,10 +98,10 @@ function decodeUser(text: string, isOwn: boolean): UserWithId | User {
   throw new HoldfastError('invalid_argument', `${userHeader} must be {"id":"..."} in base64url.`);
 }
 
-const schemesOf = ({ credentials = [] }: Api): string[] =>
+export const authenticationSchemesOf = ({ credentials = [] }: Api): string[] =>
   [credentials].flat().flatMap((each) => ('scheme' in each && each.scheme) || []);
 
-const isBasic = (scheme: string | undefined): boolean => /^basic\b/i.test(scheme ?? '');
+export const isBasicScheme = (scheme: string | undefined): boolean => /^basic\b/i.test(scheme ?? '');
 
 /** The response to an anonymous request for an operation that needs a user. */
 export function unauthenticatedResponse(api: Api, { isOwn }: RequestAuthenticator): EndpointResponse {
@@ -111,40 +110,9 @@ export function unauthenticatedResponse(api: Api, { isOwn }: RequestAuthenticato
     : 'Sign in, and send the token through the gateway.';
 
   // RFC 7617 requires the realm.
-  const schemes = schemesOf(api).map((each) => (isBasic(each) ? `${each} realm="${api.name}"` : each));
+  const schemes = authenticationSchemesOf(api).map((each) =>
+    isBasicScheme(each) ? `${each} realm="${api.name}"` : each,
+  );
   const headers = schemes.length === 0 ? undefined : { 'www-authenticate': schemes.join(', ') };
   return { ...errorResponse(401, { code: 'unauthenticated', message }), headers };
-}
-
-/**
- * Guards against cross-site request forgery. Throws `permission_denied` for a cross-origin write to which the
- * browser has added credentials automatically. If the contract has a session cookie, a cross-origin write
- * without the cookie is refused too, because it could sign the user in. Every cross-origin form is also
- * refused, because a browser sends forms without a preflight.
- */
-export function refuseCrossSiteRequest(
-  api: Api,
-  operation: Operation,
-  { method, headers }: OperationRequest,
-  users: RequestAuthenticator | undefined,
-): void {
-  const isFromBrowser = headers.origin !== undefined || headers['sec-fetch-site'] !== undefined;
-  if (!isFromBrowser) return;
-
-  const { credentials } = api;
-  const hasSession = [credentials ?? []].flat().some((each) => 'cookie' in each);
-  // An `authenticate` function whose credentials are not declared may read any cookie.
-  const mayReadCookies = hasSession || operation.cookies !== undefined || (users?.isOwn && !credentials);
-  const hasCookieCredentials = headers.cookie !== undefined && mayReadCookies;
-  // A browser also adds a cached Basic password to the requests of any page.
-  const hasBasicCredentials = isBasic(headers.authorization) && schemesOf(api).some(isBasic);
-  const isAmbient = hasCookieCredentials || hasBasicCredentials;
-
-  const needsGuard = hasSession || isAmbient || operation.form;
-  if (!needsGuard) return;
-  if (!isCrossSiteWrite({ method, headers }, isAmbient ? cookiesAllowedHeader : undefined)) return;
-
-  const text =
-    "Requests from a page of another origin are refused: list it in the route's cors, with credentials.";
-  throw new HoldfastError('permission_denied', text);
 }

@@ -1,5 +1,5 @@
 import type { Kysely } from 'kysely';
-import { describeFieldProblems, validateJson } from '../../../foundation/schema/index.ts';
+import { describeFieldProblems, validateEncodedInput } from '../../../foundation/schema/index.ts';
 import { mayBatchInOneTransaction } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
@@ -61,7 +61,8 @@ export class EventBatchDeliverer {
   ): Promise<EventBatchDeliveryResult> {
     let last: EventBatchDeliveryResult | undefined;
     try {
-      return await this.#scope.database.transaction().execute(async (tx) => {
+      const hooks = { kind: `consumer ${this.#plan.name}` };
+      return await this.#scope.database.transaction().executeWith(hooks, async (tx) => {
         last = await this.#handleEach(
           events,
           Object.assign(Object.create(this.#scope), this.#scope, { tx }),
@@ -102,7 +103,7 @@ export class EventBatchDeliverer {
     const { types, run, timeoutMs } = this.#plan;
     const type = types.get(name);
     if (type === undefined) throw new Error(`The consumer no longer lists ${name}.`);
-    const checked = await validateJson(type.payload, JSON.parse(payload));
+    const checked = await validateEncodedInput(type.payload, JSON.parse(payload));
     if (checked.problems !== undefined) {
       throw new Error(`The payload does not match the schema: ${describeFieldProblems(checked.problems)}`);
     }

@@ -1,4 +1,3 @@
-import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { EventType } from '../event.ts';
 import { limits } from '../limits.ts';
@@ -67,8 +66,11 @@ export class EventProducer {
     });
   }
 
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
   async pull(pull: EventFeedRequest): Promise<EventFeedPage> {
-    if (this.#isClosed) throw new HoldfastError('unavailable', 'The instance is stopping.');
     const log = this.#log;
 
     for (let mayWait = true; ; mayWait = false) {

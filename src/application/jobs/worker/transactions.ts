@@ -80,32 +80,40 @@ export class JobTransactionRunner {
 
   async #run(batch: JobAttempt[], isRepeat: boolean): Promise<void> {
     const store = this.#store;
-    const { owner } = batch[0] as JobAttempt;
+    const { owner, plan } = batch[0] as JobAttempt;
     const startMs = this.#clock.nowMs();
     let current: JobAttempt | undefined;
 
+    // After a failed write, every later one throws that error, also in the next handler of the batch.
+    let hasFailedWrite = false;
+    const onFailedWrite = (): void => {
+      hasFailedWrite = true;
+    };
+
     try {
-      await store.database.transaction().execute(async (tx) => {
-        if (store.isSqlite) this.#writing = batch;
+      await store.database
+        .transaction()
+        .executeWith({ kind: `job ${plan.name}`, onFailedWrite }, async (tx) => {
+          if (store.isSqlite) this.#writing = batch;
 
-        const endMs = this.#clock.nowMs() + limits.batchMs;
-        for (current of batch) {
-          await current.run({ tx });
-          const hasRoom = !isRepeat && current === batch.at(-1) && this.#clock.nowMs() < endMs;
-          if (hasRoom && this.#nextMayJoin(current)) batch.push(this.#pending.shift() as JobAttempt);
-        }
-        current = undefined;
+          const endMs = this.#clock.nowMs() + limits.batchMs;
+          for (current of batch) {
+            await current.run({ tx });
+            const hasRoom = !isRepeat && current === batch.at(-1) && this.#clock.nowMs() < endMs;
+            if (hasRoom && this.#nextMayJoin(current)) batch.push(this.#pending.shift() as JobAttempt);
+          }
+          current = undefined;
 
-        const query = store.within(tx);
-        const ids = batch.map(({ job }) => job.id);
-        const completedCount = await completeJobs(store, query, owner, ids);
-        if (completedCount < ids.length) throw new LeaseLost();
+          const query = store.within(tx);
+          const ids = batch.map(({ job }) => job.id);
+          const completedCount = await completeJobs(store, query, owner, ids);
+          if (completedCount < ids.length) throw new LeaseLost();
 
-        const isRevoked = batch.some(({ revocation }) => revocation !== undefined);
-        if (isRevoked) throw new LeaseLost();
-      });
+          const isRevoked = batch.some(({ revocation }) => revocation !== undefined);
+          if (isRevoked) throw new LeaseLost();
+        });
     } catch (error) {
-      return this.#failed(batch, current, error);
+      return this.#failed(batch, hasFailedWrite ? undefined : current, error);
     } finally {
       this.#writing = [];
     }
@@ -139,7 +147,7 @@ export class JobTransactionRunner {
    * repeated together. Otherwise each attempt is repeated in a transaction of its own.
    */
   #failed(batch: readonly JobAttempt[], thrower: JobAttempt | undefined, error: unknown): void {
-    const suspect = isFromDatabase(error) ? undefined : thrower;
+    const suspect = isUnavailable(error) ? undefined : thrower;
     const blamed = batch.length === 1 ? batch[0] : suspect;
     if (blamed === undefined) {
       this.#repeats.push(...batch.map((attempt) => [attempt]));
@@ -152,8 +160,6 @@ export class JobTransactionRunner {
   }
 }
 
-/** A database error may be the fault of an earlier handler in the batch that swallowed a failed statement. */
-const isFromDatabase = (error: unknown): boolean =>
-  error instanceof HoldfastError
-    ? error.code === 'unavailable'
-    : 'severity' in Object(error) || 'errcode' in Object(error);
+/** A transaction that has timed out or lost its connection is not the fault of the handler that notices. */
+const isUnavailable = (error: unknown): boolean =>
+  error instanceof HoldfastError && error.code === 'unavailable';

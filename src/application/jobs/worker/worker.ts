@@ -1,4 +1,4 @@
-import { after } from '../../../foundation/host/index.ts';
+import { after, alignedPeriodMs } from '../../../foundation/host/index.ts';
 import { BackgroundPoller, type Drainable, settlesWithin } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
@@ -198,7 +198,8 @@ export class JobWorker implements Drainable {
     const { member } = this.#lease;
     const sentMs = clock.nowMs();
 
-    this.#surveyAtMs = sentMs + limits.pollMs;
+    this.#surveyAtMs = sentMs + alignedPeriodMs(clock, limits.pollMs);
+    const idleSurveyAtMs = sentMs + alignedPeriodMs(clock, limits.idlePollMs);
     const names = [...this.#queues.keys()];
     const survey = await readQueuePollSnapshot(store, names, member).catch((error: unknown) => {
       this.#takeover.excuse();
@@ -211,7 +212,7 @@ export class JobWorker implements Drainable {
 
     // While no instance holds a lease, no takeover can be needed, so the database can be polled less often.
     const isPollRequested = this.#surveyAtMs <= 0;
-    if (beats.size === 0 && !isPollRequested) this.#surveyAtMs = sentMs + limits.idlePollMs;
+    if (beats.size === 0 && !isPollRequested) this.#surveyAtMs = idleSurveyAtMs;
 
     schedules?.defend(contested);
     for (const { state, name, atMs } of waiting) {

@@ -75,8 +75,19 @@ describe('a failed leader', () => {
   });
 
   it('a failed leader is detected by polling when there are no requests', () => {
+    expect(step(woken)).toBe('?3 250ms');
+    expect(step(checked('3', 'gone'))).toBe('-3 ?3 ?2 ?1 50ms');
+  });
+
+  it('an idle client polls the followers only while the leader has not passed its check', () => {
+    expect(step(woken, woken)).toBe('?3 250ms ?2 ?1 250ms');
+    step(checked('3', 'silent'), checked('2', 'follows'), checked('1', 'follows'));
     expect(step(woken)).toBe('?3 ?2 ?1 250ms');
-    expect(step(checked('3', 'gone'))).toBe('-3 ?3 50ms');
+    expect(step(checked('2', 'leads'), checked('1', 'follows'), woken)).toBe('+2 ?2 250ms');
+  });
+
+  it('a client with a request in flight polls all replicas', () => {
+    expect(step(request('a'), woken)).toBe('a>3 ?3 ?2 ?1 250ms');
   });
 
   it('a failed leader is dropped while it hangs, as soon as another replica leads', () => {

@@ -13,7 +13,7 @@ export interface LeaderDiscoveryOptions {
  * Finds the leader of a replicated log, and routes requests to it.
  *
  * Raft elects the leader; this core only discovers it. A replica proves its leadership by serving a
- * linearizable read, which a deposed leader cannot do. All replicas are checked at an interval, so a leader
+ * linearizable read, which a deposed leader cannot do. The replicas are checked at an interval, so a leader
  * that hangs is abandoned as soon as another has proved itself. A leader that rejects a request or is
  * unreachable is abandoned at once.
  *
@@ -27,6 +27,8 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
   readonly #checkMs: number;
   #replicas: readonly string[] = [];
   #leader: string | undefined;
+  /** The replica that last proved its leadership, until it is checked again. */
+  #confirmed: string | undefined;
   /**
    * Maps each request, in arrival order, to the replica that it was sent to, or to undefined while it waits.
    */
@@ -61,7 +63,7 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
         return this.#queried.delete(event.replica) ? this.#checked(event.replica, event.result) : [];
       case 'woken':
         this.#immediateRetries = 0;
-        return [...this.#checkAll(), this.#wake()];
+        return [...this.#check(this.#dueForCheck()), this.#wake()];
       default:
         return unreachable(event);
     }
@@ -100,7 +102,10 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
 
   #checked(replica: string, result: CheckResult): Effects<Token> {
     const isLeader = replica === this.#leader;
-    if (result === 'leads') return isLeader ? [] : this.#follow(replica);
+    if (result === 'leads') {
+      this.#confirmed = replica;
+      return isLeader ? [] : this.#follow(replica);
+    }
     return isLeader && result !== 'silent' ? this.#lose() : [];
   }
 
@@ -155,8 +160,20 @@ export class LeaderCore<Token> implements Core<LeaderEvent<Token>, LeaderEffect<
     return [{ type: 'send', request, replica }];
   }
 
+  /** An idle client leaves the followers alone for as long as the leader passes each check in time. */
+  #dueForCheck(): readonly string[] {
+    const leader = this.#leader;
+    const isConfirmed = leader !== undefined && leader === this.#confirmed;
+    return isConfirmed && this.#requests.size === 0 ? [leader] : this.#replicas;
+  }
+
   #checkAll(): Effects<Token> {
-    const queried = this.#replicas.filter((replica) => !this.#queried.has(replica));
+    return this.#check(this.#replicas);
+  }
+
+  #check(replicas: readonly string[]): Effects<Token> {
+    this.#confirmed = undefined;
+    const queried = replicas.filter((replica) => !this.#queried.has(replica));
     for (const replica of queried) this.#queried.add(replica);
     return queried.map((replica) => ({ type: 'check', replica }));
   }

@@ -68,13 +68,12 @@ it('a drain aborts requests that outlast drainTimeoutMs', async () => {
   expect(logged.join('')).toMatch(/WARN service=S cut off under_way=1\n/);
 });
 
-it('a drain with an explicit timeout ends in time despite a stuck request', async () => {
-  const { service, connect, reached } = await startSlow();
+it('a drain with an explicit timeout does not wait for drainTimeoutMs', async () => {
+  const { service, connect, reached, logged } = await startSlow({ limits: { drainTimeoutMs: 3_600_000 } });
   (await connect()).send('GET', '/slow');
   await reached.promise;
-  const startedAtMs = performance.now();
   await service.drain(200);
-  expect(performance.now() - startedAtMs).toBeLessThan(700);
+  expect(logged.join('')).toMatch(/cut off under_way=1\n/);
 });
 
 it('concurrent calls to drain share one shutdown', async () => {

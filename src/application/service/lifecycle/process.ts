@@ -1,5 +1,5 @@
 import type { Host } from '../../../foundation/host/index.ts';
-import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
+import { describeError, HoldfastError, repeatedInterruptMs } from '../../../foundation/std/index.ts';
 import { createLogger, type Logger } from '../../../foundation/telemetry/index.ts';
 import type { ServiceDefinition } from '../define.ts';
 import { limits } from '../limits.ts';
@@ -25,7 +25,7 @@ class ProcessLifecycle {
   readonly #log: Logger;
   /** Whether the process has an IPC channel to its parent, as it does under `holdfast up`. */
   readonly #hasParent = process.connected === true;
-  readonly #signals = new Map<NodeJS.Signals, number>();
+  #signalledAtMs: number | undefined;
   #service: Pick<RunningService, 'drain'> | undefined;
   #isStopping = false;
 
@@ -71,15 +71,16 @@ class ProcessLifecycle {
   }
 
   /**
-   * Ctrl-C signals the whole process group, and the parent then sends this process a further signal. So under
-   * a parent, only a repeat of the same signal counts as a second stop request.
+   * Only a second Ctrl-C cuts the drain short. A terminal or a service manager signals the whole process
+   * group, and each launcher in it passes the signal on, so one request to stop can arrive several times.
    */
   #onSignal(signal: NodeJS.Signals): void {
-    const count = (this.#signals.get(signal) ?? 0) + 1;
-    this.#signals.set(signal, count);
-    const isSecond = this.#hasParent ? count > 1 : this.#isStopping;
-    if (isSecond) process.exit(1);
-    else void this.#stop(undefined);
+    const nowMs = this.#host.clock.nowMs();
+    this.#signalledAtMs ??= nowMs;
+
+    const isRepeat = nowMs - this.#signalledAtMs > repeatedInterruptMs(process.env);
+    if (signal === 'SIGINT' && isRepeat) process.exit(1);
+    void this.#stop(undefined);
   }
 
   async #stop(timeoutMs: number | undefined): Promise<void> {

@@ -2,7 +2,9 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { setTimeout } from 'node:timers/promises';
 import { afterEach, describe, expect, it } from 'vitest';
+import { repeatedInterruptMs } from '../../../foundation/std/index.ts';
 import { RawConnection } from '../testing/raw-connection.ts';
 
 const service = new URL('../index.ts', import.meta.url).href;
@@ -36,9 +38,9 @@ class Running {
   readonly #ended: Promise<unknown>;
 
   constructor(env: Record<string, string>, options: { readonly hasChannel?: boolean } = {}) {
-    const { PATH = '' } = process.env;
+    const { PATH = '', NODE_COMPILE_CACHE } = process.env;
     this.child = spawn(process.execPath, ['--input-type=module', '-e', main], {
-      env: { PATH, HOLDFAST_REGISTRY: 'none', CLUSTER_KEY: 'k', ...env },
+      env: { PATH, NODE_COMPILE_CACHE, HOLDFAST_REGISTRY: 'none', CLUSTER_KEY: 'k', ...env },
       stdio: options.hasChannel === true ? ['ignore', 'pipe', 'pipe', 'ipc'] : ['ignore', 'pipe', 'pipe'],
     });
     this.child.on('message', (message) => this.messages.push(message));
@@ -101,15 +103,15 @@ describe('signals', () => {
     },
   );
 
-  it('a second signal exits with 1 at once', async () => {
+  it('Ctrl-C during a drain exits with 1 at once', async () => {
     const subject = run({});
     await subject.ask('/stuck');
     subject.child.kill('SIGTERM');
     await expect.poll(() => subject.output).toMatch(/draining/);
-    const startedAtMs = performance.now();
+    await setTimeout(2 * repeatedInterruptMs({}));
     subject.child.kill('SIGINT');
     expect(await subject.exited()).toBe(1);
-    expect(performance.now() - startedAtMs).toBeLessThan(1_000);
+    expect(subject.output).not.toMatch(/cut off|stopped/);
   });
 });
 
@@ -217,6 +219,7 @@ describe('a service with an IPC channel to its parent', () => {
     await other.ask('/stuck');
     other.child.kill('SIGINT');
     await expect.poll(() => other.output).toMatch(/draining/);
+    await setTimeout(2 * repeatedInterruptMs({}));
     other.child.kill('SIGINT');
     expect(await other.exited()).toBe(1);
   });

@@ -8,7 +8,7 @@ export type RunOptions = Omit<StartOptions, 'env' | 'log' | 'onState' | 'onBug'>
 
 /**
  * Runs a service until the process exits. It is the last call of a `main.ts`.
- * - On SIGTERM, SIGINT or SIGHUP it drains and exits with 0. A second signal exits with 1 at once.
+ * - On SIGTERM, SIGINT or SIGHUP it drains and exits with 0. A second Ctrl-C exits with 1 at once.
  * - If its parent is gone (the IPC channel closes), it drains within a second and exits with 0.
  * - On a bug (an uncaught error, an unhandled rejection, a failed assertion) it logs FATAL and exits with 1.
  * - If it cannot start, it logs one clear line and exits with 1.

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { setImmediate } from 'node:timers/promises';
 import type { Host } from '../../../foundation/host/index.ts';
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import type { DatabaseStatus } from '../../../storage/database/index.ts';
@@ -18,6 +19,7 @@ export type DatabaseReport =
       readonly versionBefore: number;
       readonly version: number;
       readonly latest: number;
+      readonly warnings?: readonly string[];
     } & Pick<DatabaseStatus, 'system' | 'servers'>);
 
 /**
@@ -71,15 +73,32 @@ async function reportOn(
     return { kind: 'found', versionBefore: 0, version: 0, latest, system: 'sqlite', servers: [] };
   }
 
-  const database = await openDatabase(place, { host, service: name });
+  const warnings: string[] = [];
+  process.on('warning', (warning) => {
+    if (warning.name === 'DatabaseWarning') warnings.push(warning.message);
+  });
+  const { openServiceDatabase } = await import('./open.ts');
+  const options = { host, service: name };
+  const database =
+    command === 'status'
+      ? await openDatabase(place, options)
+      : await openServiceDatabase(
+          name,
+          process.env,
+          { ...options, serviceMigrations: declared.migrations },
+          (text) => warnings.push(text),
+        );
   try {
     const versionBefore = await database.schemaVersion(name);
+    // The history of a folder that an earlier release misread can be longer or shorter than the list.
+    const target = await database.latestSchemaVersion(name, declared.migrations);
     if (command === 'migrate') await database.migrate(name, declared.migrations);
-    else await database.checkMigrations(name, declared.migrations);
 
     const { system, servers } = database.status();
-    const version = command === 'migrate' ? Math.max(latest, versionBefore) : versionBefore;
-    return { kind: 'found', versionBefore, version, latest, system, servers };
+    const version = command === 'migrate' ? Math.max(target, versionBefore) : versionBefore;
+    // Node delivers a warning in the next tick.
+    await setImmediate();
+    return { kind: 'found', versionBefore, version, latest: target, system, servers, warnings };
   } finally {
     await database.destroy();
   }

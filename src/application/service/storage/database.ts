@@ -27,19 +27,22 @@ export class ServiceDatabase {
       // The `database` getter is not enumerable, so the context can still be spread.
       return Object.defineProperty(context, 'database', { get }) as ServiceContext;
     }
-    const { databasePlace, openDatabase } = await import('../../../storage/database/index.ts');
+    const { openServiceDatabase } = await import('./open.ts');
     const { host, log, meter, env } = context;
     const schema = { owner: name, migrations: declared.migrations };
     const options = {
       ...declared,
       schema,
+      serviceMigrations: declared.migrations,
       host,
       log,
       meter,
       onQuery,
       connections: colocation?.connections,
     };
-    this.#database = await openDatabase(databasePlace(name, env.variables), options);
+    this.#database = await openServiceDatabase(name, env.variables, options, (error) =>
+      log.warn({ error }),
+    );
     return { ...context, database: this.#database };
   }
 

@@ -47,6 +47,10 @@ async function settled() {
     ((await server.command('CLUSTER', 'SLOTS')) as unknown[][]).every(({ length }) => length === 4) &&
     !String(await server.command('INFO', 'replication')).includes('master_link_status:down');
   await expect.poll(() => Promise.all(servers.map(isSettled)), poll).not.toContain(false);
+
+  // A replica that is promoted before it hears of a migration takes over other slots than its primary has.
+  const slotMapOf = async (server: RedisServer) => JSON.stringify(await server.command('CLUSTER', 'SLOTS'));
+  await expect.poll(async () => new Set(await Promise.all(servers.map(slotMapOf))).size, poll).toBe(1);
 }
 
 beforeAll(async () => {

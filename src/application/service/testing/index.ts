@@ -16,7 +16,7 @@ export type {
   ExportedSpan as ToldSpan,
 } from './otlp-sink.ts';
 export { type ExportedLog, type ExportedPoint, type ExportedSpan, OtlpSink } from './otlp-sink.ts';
-export { ServiceProcess, type ServiceProcessOptions } from './process.ts';
+export { fastStartArguments, ServiceProcess, type ServiceProcessOptions } from './process.ts';
 export type {
   /** @deprecated Use `RawResponse`. */
   RawResponse as RawAnswer,

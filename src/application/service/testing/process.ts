@@ -2,12 +2,21 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { EventEmitter, once } from 'node:events';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
+import { pathToFileURL } from 'node:url';
 import { Agent } from 'undici';
 import { type ServiceResponse, sendTestRequest } from './ask.ts';
 import { limits } from './limits.ts';
 import type { Machine } from './netns.ts';
 
 const root = path.resolve(import.meta.dirname, '../../../..');
+
+/**
+ * @internal Node's arguments with which `holdfast up` saves a process a third of the CPU time of its start.
+ */
+export const fastStartArguments: readonly string[] = [
+  '--import',
+  pathToFileURL(path.join(root, 'src/cli/resolve.mjs')).href,
+];
 
 /** The only variables that a service inherits. None of them configures it. */
 const inherited = ['PATH', 'HOME', 'TMPDIR', 'TEMP', 'SystemRoot'];
@@ -93,7 +102,13 @@ export class ServiceProcess {
     // The IPC channel lets the process exit when the test is gone.
     const stdio = ['ignore', 'pipe', 'pipe', 'ipc'] as const;
     const { machine, args = [] } = this.#options;
-    const command = [...(machine?.prefix ?? []), process.execPath, this.#main, ...args];
+    const command = [
+      ...(machine?.prefix ?? []),
+      process.execPath,
+      ...fastStartArguments,
+      this.#main,
+      ...args,
+    ];
     const child = spawn(command[0] as string, command.slice(1), { env, stdio: [...stdio] });
     this.#child = child;
     for (const stream of [child.stdout, child.stderr]) {

@@ -21,6 +21,7 @@ import {
   recordChildSagaEnd,
   recordChildSagaFailure,
   takeChildSagasToCompensate,
+  takeChildSagasToRetry,
   takeChildSagasToStart,
 } from '../core/family.ts';
 import {
@@ -70,10 +71,8 @@ export async function suspendUntilChildSagasEnd(
   }
 }
 
-/**
- * Starts or compensates further children up to the concurrency limit, and wakes the parent when none is left.
- */
-export async function advanceChildSagas(tree: SagaTree, family: ChildSagaFamily): Promise<void> {
+/** Starts further children up to the concurrency limit. */
+export async function startChildSagas(tree: SagaTree, family: ChildSagaFamily): Promise<void> {
   const starting = tree.isCompensating ? [] : takeChildSagasToStart(family);
   for (const child of await tree.childrenAt(family, starting)) {
     // Permissions that are already certain to be granted are stored with the new child, so that it does not
@@ -82,6 +81,15 @@ export async function advanceChildSagas(tree: SagaTree, family: ChildSagaFamily)
     parentSagaLinkOf(child).mustSucceed = family.isIrreversible && !family.collectsFailures;
     wakeTransaction(child, tree.nowMs);
   }
+}
+
+/** Retries, starts or compensates children in the free slots, and wakes the parent when none is left. */
+export async function advanceChildSagas(tree: SagaTree, family: ChildSagaFamily): Promise<void> {
+  for (const child of await tree.load(takeChildSagasToRetry(family))) {
+    parentSagaLinkOf(child).yieldedSlot = undefined;
+    wakeTransaction(child, tree.nowMs);
+  }
+  await startChildSagas(tree, family);
 
   for (const child of await tree.childrenAt(family, takeChildSagasToCompensate(family)))
     cancelChildSaga(child, tree.nowMs);

@@ -1,3 +1,11 @@
+import {
+  outputsOfPart,
+  type Schema,
+  type SchemaTransform,
+  transformOfCopiedValues,
+  transformsByObject,
+  transformsOf,
+} from '../../../foundation/schema/index.ts';
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import { bookkeeping } from '../../../storage/database/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
@@ -9,7 +17,6 @@ import { type ChildSagaFamily, hasCompensatedAllChildSagas, hasRunAllChildSagas 
 import type { TransactionRecord } from '../core/record.ts';
 import { currentSagaStep, type SagaStepOutcome } from '../core/saga.ts';
 import { limits } from '../limits.ts';
-import { refuseUnstorableText } from '../unstorable-text.ts';
 import { toStorableValue } from '../values.ts';
 import type { ChildSagaStepConfig } from './define.ts';
 import { suspendUntilChildSagasEnd } from './protocol.ts';
@@ -27,6 +34,7 @@ interface ChildrenStepParts {
   readonly context: ServiceContext;
   readonly log: TransactionLog;
   readonly parent: TransactionRecord;
+  readonly parentSchema: Schema | undefined;
   readonly plan: ChildSagaStepConfig;
   /** The context of the step's functions. */
   readonly given: { readonly input: unknown };
@@ -34,9 +42,16 @@ interface ChildrenStepParts {
   evaluate<T>(work: () => Promise<T>): Promise<T | SagaStepOutcome>;
 }
 
+const warnedSteps = new WeakSet<ChildSagaStepConfig>();
+
+const inheritsInput = ({ items, input }: ChildSagaStepConfig): boolean =>
+  items === undefined && input === undefined;
+
 /** One evaluation of a parent's step that has children. The parent holds no lease between evaluations. */
 export class ChildSagaStepRunner {
   readonly #parts: ChildrenStepParts;
+  /** The transforms that each object in the parent's input has been through. */
+  #applied: Map<unknown, SchemaTransform[]> | undefined;
 
   constructor(parts: ChildrenStepParts) {
     this.#parts = parts;
@@ -118,6 +133,9 @@ export class ChildSagaStepRunner {
     family: ChildSagaFamily,
     last: TransactionRecord | undefined,
   ): Promise<TransactionRecord[]> {
+    const { parentSchema, plan, given } = this.#parts;
+    const parsed = outputsOfPart(parentSchema, plan.saga.schema, given.input);
+
     const inputs = await this.#nextInputs(family.total, last);
     if (!Array.isArray(inputs)) throw this.#refusal(`needs a list of items, not ${typeof inputs}.`);
 
@@ -128,9 +146,15 @@ export class ChildSagaStepRunner {
       );
     }
 
+    const isParsed = (input: unknown): boolean =>
+      parsed.lists.get(inputs)?.has(input) || parsed.objects.has(input);
+    await this.#checkBuiltInputs(inputs.filter((input) => !isParsed(input)));
+
     const children: TransactionRecord[] = [];
-    for (const input of inputs)
-      children.push(await this.#newChild(family.id, family.total + children.length, input));
+    for (const input of inputs) {
+      const schema = isParsed(input) ? undefined : plan.saga.schema;
+      children.push(await this.#newChild(family.id, family.total + children.length, input, schema));
+    }
     return children;
   }
 
@@ -144,12 +168,16 @@ export class ChildSagaStepRunner {
     return [plan.input === undefined ? given.input : await plan.input(context)];
   }
 
-  async #newChild(familyId: string, position: number, given: unknown): Promise<TransactionRecord> {
+  async #newChild(
+    familyId: string,
+    position: number,
+    given: unknown,
+    schema: Schema | undefined,
+  ): Promise<TransactionRecord> {
     const { context, parent, plan } = this.#parts;
     let input: unknown;
     try {
-      input = await toStorableValue(plan.saga.schema, given, 'Its input');
-      refuseUnstorableText(input, 'Its input', context.database);
+      input = await this.#storableInput(given, schema);
     } catch (error) {
       throw this.#refusal(`cannot start its child at position ${position}. ${describeError(error)}`);
     }
@@ -161,6 +189,57 @@ export class ChildSagaStepRunner {
       dueMs: null,
       parent: { id: parent.id, rootId: rootSagaIdOf(parent), familyId, position },
     };
+  }
+
+  /** The parent's input, and each object in it, does not pass through the parent's transforms again. */
+  #storableInput(value: unknown, schema: Schema | undefined): Promise<unknown> {
+    const { parentSchema, plan } = this.#parts;
+
+    if (inheritsInput(plan)) {
+      const isSameSchema = schema?.['~standard'] === parentSchema?.['~standard'];
+      return toStorableValue(
+        isSameSchema ? undefined : schema,
+        value,
+        'Its input',
+        transformsOf(parentSchema),
+      );
+    }
+
+    return toStorableValue(schema, value, 'Its input', this.#appliedTransformsOf(value));
+  }
+
+  #appliedTransformsOf(value: unknown): SchemaTransform[] | undefined {
+    this.#applied ??= transformsByObject(this.#parts.parentSchema, this.#parts.given.input);
+    return this.#applied.get(value);
+  }
+
+  /** A value that the step's function has built may or may not have been through the parent's transform. */
+  async #checkBuiltInputs(inputs: readonly unknown[]): Promise<void> {
+    const { context, parent, parentSchema, plan, given } = this.#parts;
+    const { name, schema } = plan.saga;
+    const ofParent = transformsOf(parentSchema).map(({ run }) => run);
+    const isShared = transformsOf(schema).some(({ run }) => ofParent.includes(run));
+    if (!isShared || inheritsInput(plan)) return;
+
+    const built = inputs.filter((input) => this.#appliedTransformsOf(input) === undefined);
+    const copied = await transformOfCopiedValues(
+      { schema: parentSchema, output: given.input },
+      schema,
+      built,
+    );
+    if (copied !== undefined) {
+      throw this.#refusal(
+        `would pass ${['input', ...copied.path].join('.')} through the same transform twice: give ${name} ` +
+          'a schema without it.',
+      );
+    }
+
+    if (built.length === 0 || warnedSteps.has(plan)) return;
+    warnedSteps.add(plan);
+    context.log.warn(
+      `${parent.name} and its child ${name} share a transform. It runs twice on a value that is ` +
+        `computed from the parent's input: give ${name} a schema without it.`,
+    );
   }
 
   #refusal(problem: string): HoldfastError {

@@ -17,6 +17,8 @@ interface TreeRequest {
   readonly id: string;
   readonly known: TransactionRecord;
   readonly change: SagaTreeChange;
+  /** What the saga's latest attempt threw, for the log. */
+  readonly thrown: unknown;
 }
 
 interface TreeWriterParts {
@@ -27,7 +29,7 @@ interface TreeWriterParts {
    * that it claimed.
    */
   claimAll(drafts: readonly TransactionRecord[], nowMs: number): readonly TransactionRecord[];
-  stored(record: TransactionRecord, before: TransactionRecord): void;
+  stored(record: TransactionRecord, before: TransactionRecord, thrown: unknown): void;
   run(record: TransactionRecord): void;
 }
 
@@ -48,7 +50,7 @@ export class SagaTreeWriter {
    * Applies `change` under the saga's current lease. The change is discarded if the lease has been lost by
    * the time it runs.
    */
-  async change(known: TransactionRecord, change: SagaTreeChange): Promise<void> {
+  async change(known: TransactionRecord, change: SagaTreeChange, thrown?: unknown): Promise<void> {
     const rootId = rootSagaIdOf(known);
     const queue = this.#queues.get(rootId) ?? {
       batcher: new RowBatcher<TreeRequest>(this.#parts.context.host.clock, (batch) =>
@@ -60,7 +62,7 @@ export class SagaTreeWriter {
 
     queue.length += 1;
     try {
-      await queue.batcher.add({ id: `${known.id} ${known.epoch}`, known, change });
+      await queue.batcher.add({ id: `${known.id} ${known.epoch}`, known, change, thrown });
     } finally {
       queue.length -= 1;
       if (queue.length === 0) this.#queues.delete(rootId);
@@ -84,7 +86,8 @@ export class SagaTreeWriter {
       return { changed, claimed };
     });
 
-    for (const { draft, before } of changed) stored(draft, before);
+    const thrownBy = new Map(requests.map(({ known, thrown }) => [known.id, thrown]));
+    for (const { draft, before } of changed) stored(draft, before, thrownBy.get(draft.id));
     for (const record of claimed) if (record.isLeased) run(record);
     return new Set(requests.map(({ id }) => id));
   }

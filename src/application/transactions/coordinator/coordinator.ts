@@ -16,7 +16,6 @@ import { mayAbortedSagaStillCommit, storeSagaSignal } from '../core/saga.ts';
 import type { TransactionDefinition } from '../define.ts';
 import { transactionApiMisuseError } from '../errors.ts';
 import { limits } from '../limits.ts';
-import { refuseUnstorableText } from '../unstorable-text.ts';
 import { toStorableValue } from '../values.ts';
 import {
   hashTransactionKey,
@@ -147,7 +146,6 @@ export class TransactionCoordinator {
         const storedName = storedStepNameOf(definition, name);
         const schema = definition.steps.find((step) => step.name === storedName)?.payload;
         const payload = (await toStorableValue(schema, given, `The signal ${name}`)) ?? null;
-        refuseUnstorableText(payload, `The signal ${name}`, this.#context.database);
         return this.#request(await get(id, tx), tx, (draft, nowMs) => {
           const step = draft.steps.find((each) => each.name === storedName && each.kind === 'signal');
           if (step !== undefined) return storeSagaSignal(draft, step, payload, nowMs);
@@ -205,7 +203,6 @@ export class TransactionCoordinator {
     const { host } = this.#context;
     const { name, schema } = definition;
     const input = await toStorableValue(schema, given, `The input of ${name}`);
-    refuseUnstorableText(input, `The input of ${name}`, this.#context.database);
 
     const nowMs = Math.floor(host.clock.wallMs());
     const fields = { id: randomHexId(host), input, startedBy, traceparent: currentTraceparent() };

@@ -150,6 +150,12 @@ export class TransactionLog {
     return ids.length === 0 ? [] : this.#select(this.#tables, idInListSql(ids), ids, tx);
   }
 
+  /** Returns some of the transactions whose ids begin with these hexadecimal digits. */
+  async findByIdPrefix(prefix: string): Promise<TransactionRecord[]> {
+    if (isTransactionId(prefix)) return this.find([prefix]);
+    return this.#select(this.#tables, 'id LIKE ? LIMIT ?', [`${prefix}%`, limits.listLengthMax]);
+  }
+
   async findByKey(key: string | null, tx?: Queryable): Promise<TransactionRecord | undefined> {
     const [record] = await this.#select([this.roots], 'key = ?', [key], tx);
     return record;
@@ -247,6 +253,10 @@ export class TransactionLog {
 }
 
 const lockOf = (id: string): string => BigInt(`0x${id.slice(0, 15)}`).toString();
+
+/** The idempotency key of a request to a transaction's route. Each user has keys of their own. */
+export const routeKeyOf = (user: string | undefined, header: string | string[]): string =>
+  JSON.stringify([user, header]);
 
 /** The stored form of an idempotency key. */
 export const hashTransactionKey = (name: string, key: string): string =>

@@ -22,6 +22,7 @@ import {
 } from '../wire.ts';
 import { type CoordinatorOptions, type TransactionClient, TransactionCoordinator } from './coordinator.ts';
 import { TransactionLog } from './log.ts';
+import { searchEndpoint } from './search.ts';
 import { transactionDetailsOf } from './status.ts';
 
 export type TransactionDefinitions = Readonly<Record<string, TransactionDefinition>>;
@@ -107,7 +108,7 @@ export async function prepareCoordinator<Definitions extends TransactionDefiniti
   return {
     coordinator,
     clients: Object.fromEntries(clients),
-    endpoints: endpointsOf(coordinator, context.name),
+    endpoints: [searchEndpoint(coordinator, [...byName.keys()]), ...endpointsOf(coordinator, context.name)],
     resume: () => coordinator.resume(),
     close: () => coordinator.close(),
   };

@@ -1,9 +1,11 @@
+import { storableTransformsOf } from '../../../foundation/schema/index.ts';
 import { HoldfastError, must } from '../../../foundation/std/index.ts';
 import { isOutcomeUnknown } from '../../../storage/database/index.ts';
-import { retryAfterMsOf, retryDelayMs, settlesWithin } from '../../background/index.ts';
+import { explainMissingTransaction, settlesWithin } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { ChildSagaStepConfig } from '../children/define.ts';
 import { handleChildSagaRequest } from '../children/protocol.ts';
+import { awaitSlotForRetry, makesChildWaitForRetry, yieldSlotUntilRetry } from '../children/slots.ts';
 import { ChildSagaStepRunner } from '../children/step.ts';
 import type { SagaTreeChange, SagaTreeWriter } from '../children/tree-writer.ts';
 import type { ParticipantPhase } from '../core/participation.ts';
@@ -31,7 +33,6 @@ import {
   deliveryStatusFromError,
   stepOutcomeFromError,
   stepTimeoutError,
-  transactionApiMisuseError,
   truncatedErrorText,
 } from '../errors.ts';
 import { limits } from '../limits.ts';
@@ -43,6 +44,7 @@ import {
   transactionEndpointPaths,
 } from '../wire.ts';
 import type { TransactionLog, TransactionRecordMutator } from './log.ts';
+import { stepRetryPauseMs, stepWaitEndMs } from './pauses.ts';
 import {
   findStepDefinition,
   type SagaInputAndResults,
@@ -104,11 +106,11 @@ export class TransactionRun {
   async execute(): Promise<void> {
     while (this.#record.isLeased && !this.#parts.isStopped()) {
       if (this.#record.kind === 'saga') {
-        const outcome =
-          this.#record.parent?.request === undefined ? await this.#attempt() : handleChildSagaRequest;
+        const outcome = await this.#nextOutcome();
         // A change to the tree of parent and child sagas ends this run, and starts a new one for each saga
         // that can continue.
-        if (typeof outcome === 'function') return this.#parts.trees.change(this.#record, outcome);
+        if (typeof outcome === 'function')
+          return this.#parts.trees.change(this.#record, outcome, this.#thrown);
         if (outcome !== undefined) await this.#store((draft, nowMs) => this.#settle(draft, outcome, nowMs));
       } else if (this.#record.decision === undefined) {
         const votes = await this.#renewing(this.#collectVotes());
@@ -118,6 +120,20 @@ export class TransactionRun {
         await this.#store((draft, nowMs) => recordDecisionAcknowledgements(draft, errors, nowMs));
       }
     }
+  }
+
+  async #nextOutcome(): Promise<SagaStepOutcome | SagaTreeChange | undefined> {
+    const { parent } = this.#record;
+    if (parent?.yieldedSlot !== undefined) return awaitSlotForRetry;
+    if (parent?.request !== undefined) return handleChildSagaRequest;
+
+    const outcome = await this.#attempt();
+    if (typeof outcome !== 'object' || !makesChildWaitForRetry(this.#record, outcome)) return outcome;
+
+    return (tree, draft) => {
+      this.#settle(draft, outcome, tree.nowMs);
+      return yieldSlotUntilRetry(tree, draft);
+    };
   }
 
   /** Runs or compensates the current step. Returns undefined if the outcome is stored already. */
@@ -142,7 +158,8 @@ export class TransactionRun {
       given = await this.#contextOf(name);
       const maySkip = decision === undefined && !hasStepBegun(current);
       if (maySkip && step.when !== undefined && !step.when(given)) return { type: 'skipped' };
-      if (step.waitMs !== undefined) return { type: 'wait', untilMs: this.#waitEndMs(step, given) };
+      if (step.waitMs !== undefined)
+        return { type: 'wait', untilMs: stepWaitEndMs(step, given, this.#parts.context.host) };
     } catch (error) {
       return { ...failed(error), reach: 'unsent' } as SagaStepOutcome;
     }
@@ -166,7 +183,11 @@ export class TransactionRun {
     if (kind === 'local') return this.#commitLocally((tx) => invoke({ ...given, tx }), failed);
 
     const timeout = { ms: timeoutMs, value: () => failed(stepTimeoutError(timeoutMs)) };
-    return this.#renewing(invoke(given).catch(failed), timeout);
+    const outcome = invoke(given).catch((error: unknown) => {
+      explainMissingTransaction(error, code, 'step');
+      return failed(error);
+    });
+    return this.#renewing(outcome, timeout);
   }
 
   #runChildren(
@@ -181,7 +202,9 @@ export class TransactionRun {
       return isInTime ? result : failed(stepTimeoutError(limits.stepTimeoutMs));
     };
 
-    const step = new ChildSagaStepRunner({ context, log, parent: this.#record, plan, given, evaluate });
+    const parent = this.#record;
+    const parentSchema = this.#definition?.schema;
+    const step = new ChildSagaStepRunner({ context, log, parent, parentSchema, plan, given, evaluate });
     return this.#renewing(step.attempt());
   }
 
@@ -245,35 +268,10 @@ export class TransactionRun {
     if (draft.isLeased && this.#parts.handsBack(draft)) withdrawSagaStepAttempt(draft, nowMs);
   }
 
-  /** The pause after a failure of the current step, or undefined for the default. */
   #pauseMs(record: TransactionRecord): number | undefined {
-    const { host } = this.#parts.context;
-    const { backoffMs, backoffMsMax } = this.#stepNamed(currentSagaStep(record)?.name) ?? {};
-    const error = this.#thrown;
-    const failure = { earlierCount: record.failures, error };
-
-    const hasOwnPolicy = backoffMs !== undefined || backoffMsMax !== undefined;
-    if (hasOwnPolicy) return retryDelayMs(failure, { backoffMs, backoffMsMax }, host);
-
-    const requestedMs = retryAfterMsOf(error, host.clock.wallMs());
-    const isGeneralHint = error instanceof HoldfastError && requestedMs <= limits.generalRetryAfterMs;
-    if (requestedMs === 0 || isGeneralHint) return undefined;
-    return retryDelayMs(
-      failure,
-      { backoffMs: limits.backoffMsMin, backoffMsMax: limits.backoffMsMax },
-      host,
-    );
-  }
-
-  #waitEndMs({ name, waitMs }: StepDefinition, given: object): number | null {
-    const delayMs = typeof waitMs === 'function' ? waitMs(given) : waitMs;
-    if (typeof delayMs !== 'number' || Number.isNaN(delayMs)) {
-      throw transactionApiMisuseError(
-        `The step ${name} must wait for a number of milliseconds, not ${delayMs}.`,
-      );
-    }
-    const untilMs = Math.floor(this.#parts.context.host.clock.wallMs() + Math.max(0, delayMs));
-    return Number.isSafeInteger(untilMs) ? untilMs : null;
+    const step = this.#stepNamed(currentSagaStep(record)?.name);
+    const failure = { earlierCount: record.failures, error: this.#thrown };
+    return stepRetryPauseMs(step, failure, this.#parts.context.host);
   }
 
   /**
@@ -326,6 +324,7 @@ export class TransactionRun {
         phase,
         action: step.action ?? name,
         input: await toStorableValue(undefined, input, `The input of ${name}`),
+        inputTransforms: step.input ? undefined : storableTransformsOf(this.#definition?.schema),
         ...(record.kind === 'saga' && mayAbortedSagaStillCommit(record) && { mayKeep: true }),
         mayRefuse: canStepRefusalAbortSaga(record),
       };

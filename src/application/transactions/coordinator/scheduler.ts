@@ -59,7 +59,7 @@ export class TransactionScheduler {
         context,
         log,
         claimAll: (drafts, nowMs) => this.#claimAll(drafts, nowMs),
-        stored: (record, before) => this.#stored(record, before),
+        stored: (record, before, thrown) => this.#stored(record, before, thrown),
         run: (record) => this.run(record),
       }),
       isStopped: () => this.#state === 'closed',

@@ -1,7 +1,9 @@
+import { limits } from '../limits.ts';
+
 /**
  * The shared record of the children that one step of a saga runs, each at a position. It is a row of its own,
  * so that their progress neither rewrites nor grows the parent's record. Invariants: at most `concurrency`
- * children are active. The parent is never aborted after a child has taken an irreversible step.
+ * children have a slot. The parent is never aborted after a child has taken an irreversible step.
  */
 export interface ChildSagaFamily {
   readonly id: string;
@@ -15,6 +17,10 @@ export interface ChildSagaFamily {
   failedCount: number;
   /** The children that are running or being compensated, and have not reported their end. */
   active: number[];
+  /** The active children that have given up their slot until a retry. */
+  yielded?: number[];
+  /** The yielded positions whose retry is due, in order, each with the saga to wake. */
+  dueRetries?: { readonly position: number; readonly sagaId: string }[];
   /** The positions of the active child sagas that have permission to take an irreversible step. */
   pivotHolders: number[];
   /** Set once a finished child, or the parent itself, has taken a step that cannot be undone. */
@@ -40,11 +46,47 @@ export const hasCompensatedAllChildSagas = (family: ChildSagaFamily): boolean =>
 
 const hasRoom = (family: ChildSagaFamily): boolean => family.active.length < family.concurrency;
 
+/** A release that knows no yielding may have ended a child without removing it from that list. */
+function yieldedOf({ yielded = [], active }: ChildSagaFamily): number[] {
+  if (yielded.length === 0) return yielded;
+
+  const positions = new Set(active);
+  return yielded.filter((position) => positions.has(position));
+}
+
+const freeSlotCountOf = (family: ChildSagaFamily): number =>
+  Math.max(0, family.concurrency - family.active.length + yieldedOf(family).length);
+
+export function yieldChildSagaSlot(family: ChildSagaFamily, position: number): void {
+  family.yielded = [...new Set([...yieldedOf(family), position])];
+}
+
+/** Queues a retry for the next free slot. Returns false if the position has a slot already. */
+export function requestSlotForRetry(family: ChildSagaFamily, position: number, sagaId: string): boolean {
+  if (!yieldedOf(family).includes(position)) return false;
+
+  family.dueRetries ??= [];
+  if (!family.dueRetries.some((each) => each.sagaId === sagaId))
+    family.dueRetries.push({ position, sagaId });
+  return true;
+}
+
+/** Gives the free slots to retries that are due, and returns the ids of their sagas. */
+export function takeChildSagasToRetry(family: ChildSagaFamily): string[] {
+  if (family.dueRetries === undefined) return [];
+
+  const taken = family.dueRetries.splice(0, freeSlotCountOf(family));
+  family.yielded = yieldedOf(family).filter((each) => !taken.some(({ position }) => position === each));
+  return taken.map(({ sagaId }) => sagaId);
+}
+
 /** Activates as many new child sagas as the concurrency limit allows, and returns their positions. */
 export function takeChildSagasToStart(family: ChildSagaFamily): number[] {
   const activeCount = family.active.length;
+  if (family.isStopped || yieldedOf(family).length >= limits.retryingChildrenMax) return [];
 
-  while (!family.isStopped && family.startedCount < family.total && hasRoom(family)) {
+  const end = Math.min(family.total, family.startedCount + freeSlotCountOf(family));
+  while (family.startedCount < end) {
     family.active.push(family.startedCount);
     family.startedCount += 1;
   }

@@ -1,4 +1,4 @@
-import type { FieldProblem } from '../../../foundation/schema/index.ts';
+import type { FieldProblem, SchemaTransform } from '../../../foundation/schema/index.ts';
 import type { ErrorCode } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 
@@ -68,6 +68,8 @@ export interface ParentSagaLink {
    * refused steps instead of aborting.
    */
   mustSucceed?: boolean;
+  /** The slot, its own or an ancestor's, that the child has given up and needs for its next attempt. */
+  yieldedSlot?: { readonly familyId: string; readonly position: number } | undefined;
 }
 
 /** What an operator has decided about a step, and why. */
@@ -141,6 +143,8 @@ export interface Failure {
   /** The name and data of a failure that an API declares. */
   readonly reason?: string | undefined;
   readonly data?: unknown;
+  /** @internal The transforms that `data` has been through in the service that failed. */
+  readonly dataTransforms?: readonly SchemaTransform[] | undefined;
 }
 
 export const transactionStates = [

@@ -11,7 +11,7 @@ import { type ParticipationState, participantActionFor } from '../core/participa
 import type { Failure, OperatorStepDecision } from '../core/record.ts';
 import { stepRefusalFromError, transactionApiMisuseError, truncatedErrorText } from '../errors.ts';
 import { limits } from '../limits.ts';
-import { type StoredStepResult, toStorableStepResult, toStorableValue } from '../values.ts';
+import { type StoredStepResult, toStorableActionInput, toStorableStepResult } from '../values.ts';
 import {
   type CommitDecisionQueryResponse,
   type HeldLocks,
@@ -302,7 +302,9 @@ export class TransactionParticipant {
       return known as Participation;
     }
 
-    const input = known ? known.input : await toStorableValue(action.input, request.input, 'The input');
+    const input = known
+      ? known.input
+      : await toStorableActionInput(action.input, request.input, request.inputTransforms);
     const keys = action.keys?.(input) ?? [];
     if (phase !== 'commit' && phase !== 'abort') await this.#locks.check(tx, keys);
     if (phase === 'prepare') await this.#locks.acquire(tx, keys, request);

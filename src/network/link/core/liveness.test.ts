@@ -38,7 +38,7 @@ describe('LivenessMonitor', () => {
     expect(liveness.silent).toBe(true);
     expect(liveness.heard(1600)).toBe(900);
     expect(liveness.silent).toBe(false);
-    expect(live(liveness, 2400).at(-1)).toBe('silent 2350');
+    expect(live(liveness, 2400).slice(-2)).toEqual(['silent 2350', 'heartbeat 2350']);
   });
 
   it('does not count a pause of this process as silence of the peer', () => {
@@ -56,9 +56,9 @@ describe('LivenessMonitor', () => {
     expect(heard.silent).toBe(false);
   });
 
-  it('sends a heartbeat slightly early, so that links can share a timer tick', () => {
+  it('sends a heartbeat up to half a period early, so that links can share a timer tick', () => {
     const liveness = new LivenessMonitor(limits, 0);
-    expect(liveness.beat(199)).toEqual([]);
-    expect(liveness.beat(200)).toEqual(['heartbeat']);
+    expect(liveness.beat(124)).toEqual([]);
+    expect(liveness.beat(125)).toEqual(['heartbeat']);
   });
 });

@@ -65,8 +65,8 @@ export class LivenessMonitor {
       pulses.push('dead');
       return pulses;
     }
-    // Sending slightly early lets the heartbeats of all links of a process share one timer tick.
-    if (nowMs - this.#sentMs >= heartbeatMs * 0.8) {
+    // Sending up to half a period early lets all links of a process come to share one timer tick.
+    if (nowMs - this.#sentMs >= heartbeatMs / 2) {
       this.#sentMs = nowMs;
       pulses.push('heartbeat');
     }

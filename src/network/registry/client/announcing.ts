@@ -1,4 +1,4 @@
-import type { Host, Timer } from '../../../foundation/host/index.ts';
+import { alignedPeriodMs, type Host, type Timer } from '../../../foundation/host/index.ts';
 import { drive, type Observe, unreachable } from '../../../foundation/std/index.ts';
 import type { Instance } from '../../calls/index.ts';
 import { AnnouncerCore } from '../core/announcer.ts';
@@ -21,6 +21,7 @@ export interface AnnouncerDriverOptions {
 /** Drives the `AnnouncerCore` that keeps one instance registered with one registry. */
 export class AnnouncerDriver {
   readonly #options: AnnouncerDriverOptions;
+  readonly #core: AnnouncerCore;
   readonly #step: (event: AnnouncerEvent) => void;
   #timer: Timer | undefined;
   #giveUp: (() => void) | undefined;
@@ -29,7 +30,8 @@ export class AnnouncerDriver {
   constructor(options: AnnouncerDriverOptions) {
     this.#options = options;
     const { registry, service, sequence } = options;
-    this.#step = drive(new AnnouncerCore({ registry, service, sequence }), (effect) => this.#run(effect));
+    this.#core = new AnnouncerCore({ registry, service, sequence });
+    this.#step = drive(this.#core, (effect) => this.#run(effect));
   }
 
   announce(instance: Instance): void {
@@ -90,7 +92,10 @@ export class AnnouncerDriver {
     this.#timer?.cancel();
     this.#timer = undefined;
     if (atMs === undefined) return;
-    this.#timer = clock.setTimer(Math.max(0, atMs - clock.nowMs()), () =>
+
+    const remainingMs = Math.max(0, atMs - clock.nowMs());
+    const delayMs = this.#core.awaitsRenewal ? alignedPeriodMs(clock, remainingMs) : remainingMs;
+    this.#timer = clock.setTimer(delayMs, () =>
       this.#step({ type: 'woken', nowMs: clock.nowMs(), random: random.fraction() }),
     );
   }

@@ -55,6 +55,11 @@ export class AnnouncerCore implements Core<AnnouncerEvent, AnnouncerEffect> {
     return this.#standing;
   }
 
+  /** Whether the next `woken` is for a regular renewal, which may come early. */
+  get awaitsRenewal(): boolean {
+    return this.#phase === 'announcing' && this.#standing === 'listed' && !this.#sending;
+  }
+
   step(event: AnnouncerEvent): readonly AnnouncerEffect[] {
     this.#effects = [];
     if (this.#phase === 'gone') return this.#effects;
@@ -159,7 +164,8 @@ export class AnnouncerCore implements Core<AnnouncerEvent, AnnouncerEffect> {
       this.#end(false);
       return;
     }
-    if (this.#dueMs === undefined || nowMs < this.#dueMs) return;
+    const isDue = this.#dueMs !== undefined && nowMs >= this.#dueMs;
+    if (!isDue && !this.awaitsRenewal) return;
     if (!this.#sending) {
       this.#send(nowMs);
       return;

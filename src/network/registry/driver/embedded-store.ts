@@ -1,4 +1,4 @@
-import type { Host, Timer } from '../../../foundation/host/index.ts';
+import { alignedPeriodMs, type Host, type Timer } from '../../../foundation/host/index.ts';
 import { drive, ignore, type Observe, unreachable } from '../../../foundation/std/index.ts';
 import { LeasesCore } from '../core/leases.ts';
 import type { LeasesEffect, LeasesEvent, PutDecision, RemoveDecision } from '../core/leases-events.ts';
@@ -75,7 +75,7 @@ export class EmbeddedStore implements RegistryStore {
 
   #tickLater(): void {
     const { clock } = this.#host;
-    this.#timer = clock.setTimer(limits.tickMs, () => {
+    this.#timer = clock.setTimer(alignedPeriodMs(clock, limits.tickMs), () => {
       this.#step({ type: 'tick', nowMs: clock.nowMs() });
       this.#tickLater();
     });

@@ -139,9 +139,11 @@ export function defineRegistryStoreTests(name: string, make: RegistryStoreFixtur
       'rejects new instances beyond instancesMax',
       on(longMs, settled, async (session) => {
         const { instancesMax } = limits;
-        for (let first = 0; first < instancesMax; first += 500) {
-          const some = Array.from({ length: 500 }, (_, n) => session.put(`a-${first + n}`, 'i'));
-          expect((await Promise.all(some)).at(-1)).toBe(`listed at ${first + 500}`);
+        // A batch is small because its last command must also be answered within `limits.storeCommandMs`.
+        const batchSize = 20;
+        for (let first = 0; first < instancesMax; first += batchSize) {
+          const batch = Array.from({ length: batchSize }, (_, n) => session.put(`a-${first + n}`, 'i'));
+          expect((await Promise.all(batch)).at(-1)).toBe(`listed at ${first + batchSize}`);
         }
         expect(await session.put('one-more', 'i')).toBe('full: instancesMax');
         expect(await session.put('a-1', 'i')).toBe(`listed at ${instancesMax}`);

@@ -1,7 +1,9 @@
+import { resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { FastifyRequest } from 'fastify';
 import {
   defineService,
+  internalPrefix,
   keyCheck,
   type ServiceDefinition,
   toErrorResponse,
@@ -17,7 +19,7 @@ type ImportModule = (url: string) => Promise<{ readonly default?: TransactionRou
 
 /** It registers like any service, so that a participant can query the coordinator of any gateway. */
 export function gatewayCoordinatorService(
-  { modules, secret }: CoordinatorThreadConfig,
+  { modules, secret, folder = '.' }: CoordinatorThreadConfig,
   onStuckCount: (count: number) => void,
   importModule: ImportModule,
 ): ServiceDefinition {
@@ -36,7 +38,7 @@ export function gatewayCoordinatorService(
     limits: { drainNoticeMs: 0, drainQuietMs: 0 },
     async http(app, context) {
       const routes = new Map<string, TransactionRoute>();
-      for (const file of modules) routes.set(file, await load(file, importModule));
+      for (const file of modules) routes.set(file, await load(resolve(folder, file), importModule));
       app.setErrorHandler((error, request, reply) => {
         const style = routingOf(request)?.errors;
         const { status, code, message, retryAfterS } = toErrorResponse(error);
@@ -50,6 +52,9 @@ export function gatewayCoordinatorService(
       const routedOf = (request: FastifyRequest): TransactionRouting => {
         const routing = routingOf(request);
         if (routing !== undefined) return routing;
+        // Operators' commands ask every service for its jobs and events, and skip one that has none.
+        if (request.url.startsWith(internalPrefix))
+          throw new HoldfastError('not_found', 'There is no such endpoint.');
         throw new HoldfastError('permission_denied', 'Transactions are started through the gateway.');
       };
       await serveTransactionRoutes(app, context, routes, { routedOf, onStuckCount });

@@ -13,7 +13,10 @@ import {
   transactionRoutingHeader,
 } from './wire.ts';
 
-type Context = Pick<ServiceContext, 'callsBy' | 'env' | 'host' | 'log' | 'meter' | 'requireKey'>;
+type Context = Pick<
+  ServiceContext,
+  'callsBy' | 'discovery' | 'env' | 'host' | 'log' | 'meter' | 'requireKey'
+>;
 
 /**
  * The gateway's transaction coordinator: a service in a worker thread, to which requests are proxied like any
@@ -22,6 +25,7 @@ type Context = Pick<ServiceContext, 'callsBy' | 'env' | 'host' | 'log' | 'meter'
 export class TransactionCoordinatorThread {
   readonly #context: Context;
   readonly #secret: string;
+  readonly #isColocated: boolean;
   #calls: Calls | undefined;
   #modules: readonly string[] = [];
   #stuckCount = 0;
@@ -29,14 +33,17 @@ export class TransactionCoordinatorThread {
   #view: DiscoveryView = { status: 'known', instances: [] };
   #listener: ((view: DiscoveryView) => void) | undefined;
 
-  constructor(context: Context) {
+  /** With `colocatedSecret`, no thread is started: `holdfast serve` runs the coordinator as a service. */
+  constructor(context: Context, colocatedSecret?: string) {
+    this.#isColocated = colocatedSecret !== undefined;
     this.#context = context;
-    this.#secret = Buffer.from(context.host.random.bytes(16)).toString('hex');
+    this.#secret = colocatedSecret ?? Buffer.from(context.host.random.bytes(16)).toString('hex');
   }
 
   get upstream(): Upstream {
     this.#calls ??= this.#context.callsBy({
-      watch: (_service, listener) => {
+      watch: (service, listener) => {
+        if (this.#isColocated) return this.#context.discovery.watch(service, listener);
         this.#listener = listener;
         listener(this.#view);
         return () => {};
@@ -52,6 +59,7 @@ export class TransactionCoordinatorThread {
     if (JSON.stringify(modules) === JSON.stringify(this.#modules)) return;
     const previous = this.#modules;
     this.#modules = modules;
+    if (this.#isColocated) return;
     if (modules.length === 0) return this.#replace(undefined, undefined);
     await this.#start(modules).catch((error: unknown) => {
       if (this.#modules === modules) this.#modules = previous;
@@ -70,7 +78,7 @@ export class TransactionCoordinatorThread {
       { name: 'holdfast.transactions.stuck', unit: '{transaction}', description },
       [],
       (report) => {
-        if (this.#modules.length > 0) report(this.#stuckCount);
+        if (this.#modules.length > 0 && !this.#isColocated) report(this.#stuckCount);
       },
     );
     const headers = keyHeaders(env.clusterKey);

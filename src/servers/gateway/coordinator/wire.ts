@@ -9,6 +9,8 @@ export interface TransactionRouting extends RoutedRequest {
 
 export interface CoordinatorThreadConfig {
   readonly modules: readonly string[];
+  /** The folder that the modules are relative to; by default the working folder. */
+  readonly folder?: string | undefined;
   /** A secret shared with the gateway, so that no other caller can claim a user's identity. */
   readonly secret: string;
 }

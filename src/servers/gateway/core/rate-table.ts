@@ -68,11 +68,13 @@ export class RateLimitTable {
   }
 
   /**
-   * The lock is held for a few instructions. A worker that dies holding it blocks the others only briefly.
+   * The lock is held for a few instructions, unless the kernel preempts its holder. Then the others sleep, so
+   * that the holder gets a core. The lock of a worker that has died is taken over after about a second.
    */
   #lock(bucket: number): void {
-    for (let spin = 0; spin < spinsMax; spin++) {
+    for (let attempt = 0; attempt < spinsMax + sleepsMax; attempt++) {
       if (Atomics.compareExchange(this.#locks, bucket, 0, 1) === 0) return;
+      if (attempt >= spinsMax) Atomics.wait(this.#locks, bucket, 1, sleepMs);
     }
   }
 }
@@ -82,3 +84,5 @@ const slotsPerBucket = 8;
 const slotBytes = 24;
 const bucketBytes = slotsPerBucket * slotBytes + 4;
 const spinsMax = 10_000;
+const sleepsMax = 1_000;
+const sleepMs = 1;

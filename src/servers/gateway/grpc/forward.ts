@@ -79,6 +79,7 @@ function passOn(
     address,
     headers[':authority'] ?? headers.host,
     isSecure,
+    activeConfig.isTrusted,
     forwardedValues,
   );
   const who = { address: addressKey(origin.address), user: user?.identity.user };

@@ -1,6 +1,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import path from 'node:path';
+import { fastStartArguments } from '../../../application/service/testing/index.ts';
 
 const main = path.resolve(import.meta.dirname, '../main.ts');
 
@@ -21,8 +22,9 @@ export class RegistryProcess {
 
   /** Restarts the registry on the same port, and resolves when it is ready. */
   async startAgain(): Promise<void> {
-    const child = spawn(process.execPath, [main], {
-      env: { PATH: process.env.PATH, PORT: String(this.#port), LOG_LEVEL: 'warn' },
+    const { PATH, NODE_COMPILE_CACHE } = process.env;
+    const child = spawn(process.execPath, [...fastStartArguments, main], {
+      env: { PATH, NODE_COMPILE_CACHE, PORT: String(this.#port), LOG_LEVEL: 'warn' },
       stdio: ['ignore', 'inherit', 'inherit', 'ipc'],
     });
     this.#child = child;

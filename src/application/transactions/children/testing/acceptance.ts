@@ -37,6 +37,7 @@ export function defineChildSagaTests(newPlace) {
   describe('results', () => resultTests(open));
   describe('aborts', () => abortTests(open));
   describe('pivots', () => pivotTests(open));
+  describe('retries with collectFailures', () => retryTests(open));
   describe('waiting', () => waitingTests(open));
 }
 
@@ -225,5 +226,44 @@ function waitingTests(open) {
 
     const results = await next.parent.run({ cents: 5 }, { key: 'k' });
     expect(results).toEqual({ price: 7, confirmed: true, charge: [{ cents: 500, seats: 1 }, 7] });
+  });
+}
+
+function retryTests(open) {
+  it.each(['child', 'grandchild'])('of a %s let others run, within the concurrency', async (level) => {
+    const sent = [];
+    const running = { now: 0, most: 0 };
+    const mail = defineSaga('mail').step('send', {
+      backoffMs: 1,
+      backoffMsMax: 2,
+      async run({ input }) {
+        running.most = Math.max(running.most, ++running.now);
+        await new Promise((resolve) => setTimeout(resolve, 10));
+        running.now--;
+        if (input < 3 && sent.length < 3) throw new Error('Not yet.');
+        sent.push(input);
+      },
+    });
+    const saga = level === 'child' ? mail : defineSaga('outer').child('mail', { saga: mail });
+    const shop = await open(parentOf(saga, { concurrency: 2, collectFailures: true }));
+
+    await shop.parent.run(6);
+    expect(sent.toSorted()).toEqual(range(6));
+    expect(running.most).toBeLessThanOrEqual(2);
+  });
+
+  it('end when the parent is cancelled', async () => {
+    const failing = childWith().local('check', {
+      backoffMs: 60_000,
+      run: () => Promise.reject(new Error('Not yet.')),
+      compensate() {},
+    });
+    const shop = await open(parentOf(failing, { collectFailures: true }));
+    const id = await shop.parent.start(3);
+    await expect.poll(shop.effects).toContain('write 2');
+
+    await shop.parent.cancel(id);
+    await expect(shop.parent.wait(id)).rejects.toThrow('cancelled');
+    expect((await shop.effects()).filter((what) => what.startsWith('undo'))).toHaveLength(4);
   });
 }

@@ -35,7 +35,7 @@ function Latest() {
     given.get(name),
   );
   const filter = new URLSearchParams({ limit: String(limits.traces) });
-  // The platform's own servers are excluded, because their lease renewals alone would fill the list.
+  // The platform's own servers are excluded, because their requests are not the application's.
   const services = servicesWithUserTraffic(useDisplayedInstances());
   const showsAll = !!given.get('platform');
   if (service) filter.set('service', service);

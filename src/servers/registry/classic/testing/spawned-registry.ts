@@ -2,6 +2,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { expect, vi } from 'vitest';
+import { fastStartArguments } from '../../../../application/service/testing/index.ts';
 
 const main = join(import.meta.dirname, '..', '..', 'main.ts');
 
@@ -12,9 +13,9 @@ export class SpawnedRegistry {
 
   /** Starts the registry on a free port, with exactly this environment. */
   constructor(env: Record<string, string>) {
-    const { PATH } = process.env;
-    this.child = spawn(process.execPath, [main], {
-      env: { PATH, PORT: '0', HOLDFAST_REGISTRY: 'none', ...env },
+    const { PATH, NODE_COMPILE_CACHE } = process.env;
+    this.child = spawn(process.execPath, [...fastStartArguments, main], {
+      env: { PATH, NODE_COMPILE_CACHE, PORT: '0', HOLDFAST_REGISTRY: 'none', ...env },
       stdio: ['ignore', 'pipe', 'pipe'],
     });
     for (const stream of [this.child.stdout, this.child.stderr]) {

@@ -1,0 +1,166 @@
+import * as v from 'valibot';
+import { expect, it, vi } from 'vitest';
+import { z } from 'zod';
+import { defineSaga } from '../transactions/index.ts';
+import { defineApi, implement } from './index.ts';
+import { repeatedTransformWarnings } from './server/repeated-transforms.ts';
+import { startServices } from './testing/index.ts';
+
+const Cents = z.number().transform((euros) => euros * 100);
+const Line = z.object({ price: Cents });
+const Order = z.object({ price: Cents, lines: z.array(Line) });
+const order = { price: 2, lines: [{ price: 3 }] };
+
+const errors = { declined: Line };
+const Bank = defineApi('bank', { charge: { errors } });
+const Shop = defineApi('shop', { buy: { output: z.any(), errors } });
+const echo = (name, schema) =>
+  defineSaga(name, schema).step('got', { run: ({ input }) => input, compensate() {} });
+
+async function run(saga, input = order) {
+  await using app = await startServices([
+    implement(Shop, {
+      uses: { bank: Bank },
+      sagas: { saga },
+      handlers: { buy: (_, { sagas }) => sagas.saga.run(input) },
+    }),
+    implement(Bank, {
+      actions: () => ({ take: { input: Line, run: ({ input }) => input } }),
+      handlers: { charge: (_, { fail }) => fail('declined', { price: 5 }) },
+    }),
+  ]);
+  return await app.client(Shop).buy();
+}
+
+it("applies a transform once to what a child gets of its parent's input", async () => {
+  const line = echo('line', Line);
+  const saga = defineSaga('order', Order)
+    .repeat('same', { saga: echo('same', Order), until: ({ round }) => round === 2 })
+    .child('derived', { saga: echo('derived', Line.partial().extend({ tip: Cents.prefault(1) })) })
+    .each('items', { saga: line, items: ({ input }) => [...input.lines, { price: 4 }] })
+    .child('own', { saga: echo('own', z.object({ price: z.number().transform(String) })) });
+
+  expect(await run(saga)).toEqual({
+    same: { got: { price: 200, lines: [{ price: 300 }] } },
+    derived: { got: { price: 200, tip: 100 } },
+    items: [{ got: { price: 300 } }, { got: { price: 400 } }],
+    own: { got: { price: '200' } },
+  });
+});
+
+it("warns once if a child gets values computed from its parent's transformed ones", async () => {
+  const warn = vi.fn();
+  const saga = defineSaga('order', Order).each('lines', {
+    saga: echo('line', Line),
+    items: ({ input }) => [{ price: input.price / 100 }, { price: 4 }],
+  });
+  const buy = async (_, { sagas, log }) => {
+    using _spy = vi.spyOn(log, 'warn').mockImplementation(warn);
+    return await sagas.saga.run(order);
+  };
+  await using app = await startServices([implement(Shop, { sagas: { saga }, handlers: { buy } })]);
+
+  await app.client(Shop).buy();
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('its child line share a transform')]]);
+});
+
+const Tree = z.object({ price: Cents, parts: z.lazy(() => z.array(Tree)).optional() });
+
+it.each([
+  ['a number', Cents, 2, 200],
+  [
+    'a recursive object',
+    Tree,
+    { price: 2, parts: [{ price: 3 }] },
+    { price: 200, parts: [{ price: 300 }] },
+  ],
+  ['a field that changes its type', z.object({ n: z.string().transform(Number) }), { n: '2' }, { n: 2 }],
+  ['an overwritten field', z.object({ n: z.int().overwrite((n) => n + 1) }), { n: 2 }, { n: 3 }],
+])("does not parse an item of the parent's input again: %s", async (_, Item, given, got) => {
+  const saga = defineSaga('order', z.object({ list: z.lazy(() => z.array(Item)) })).each('items', {
+    saga: echo('item', Item),
+    items({ input }) {
+      input.list.push(given);
+      return input.list;
+    },
+  });
+  expect(await run(saga, { list: [given] })).toEqual({ items: [{ got }, { got }] });
+});
+
+it("recognizes valibot's transforms", async () => {
+  const price = v.pipe(
+    v.number(),
+    v.transform((euros) => euros * 100),
+  );
+  const saga = defineSaga('order', v.object({ price })).child('pay', {
+    saga: echo('pay', v.object({ price })),
+  });
+  expect(await run(saga)).toEqual({ pay: { got: { price: 200 } } });
+});
+
+it.each([
+  [
+    'a child that transforms further',
+    (saga) =>
+      saga.child('pay', {
+        saga: echo(
+          'pay',
+          Line.transform(({ price }) => price),
+        ),
+      }),
+  ],
+  [
+    'a copy of the input',
+    (saga) => saga.child('pay', { saga: echo('pay', Line), input: ({ input }) => ({ ...input }) }),
+  ],
+  [
+    'a picked number',
+    (saga) => saga.child('pay', { saga: echo('pay', Cents), input: ({ input }) => input.price }),
+  ],
+  [
+    'rebuilt items',
+    (saga) =>
+      saga.each('pay', {
+        saga: echo('pay', Line),
+        items: ({ input }) => input.lines.map(({ price }) => ({ price })),
+      }),
+  ],
+  ['a remote action', (saga) => saga.remote('take', { service: 'bank' })],
+])('refuses a second transform in %s', async (_, extend) => {
+  await expect(run(extend(defineSaga('order', Order)))).rejects.toThrow('the same transform twice');
+});
+
+it('transforms the data of a failure once on its way through a saga', async () => {
+  const saga = defineSaga('order').step('pay', { run: ({ bank }) => bank.charge() });
+  await expect(run(saga)).rejects.toMatchObject({ reason: 'declined', data: { price: 500 } });
+});
+
+it('warns if an operation and a saga share a transform', () => {
+  const api = defineApi('shop', { buy: { input: Order }, ping: {} });
+  const warnings = repeatedTransformWarnings(api, {
+    sagas: { pay: echo('pay', Line), other: echo('other') },
+  });
+  expect(warnings).toEqual([expect.stringContaining('buy and pay share the transform of input.price')]);
+});
+
+it("does not transform a handler's input again in its saga, output or failure", async () => {
+  const api = defineApi('shop', {
+    buy: { input: Order, output: z.any() },
+    quote: { input: Order, output: Order },
+    discount: { input: Order, output: Order },
+    decline: { input: Order, errors },
+  });
+  const handlers = {
+    buy: (input, { sagas }) => sagas.pay.run(input.lines[0]),
+    quote: (input) => input,
+    discount: (input) => Object.assign(input, { price: 1 }),
+    decline: (input, { fail }) => fail('declined', input),
+  };
+  await using app = await startServices([implement(api, { sagas: { pay: echo('pay', Line) }, handlers })]);
+  const shop = app.client(api);
+
+  expect(await shop.buy(order)).toEqual({ got: { price: 300 } });
+  expect(await shop.quote(order)).toEqual({ price: 200, lines: [{ price: 300 }] });
+  expect(await shop.discount(order)).toEqual({ price: 100, lines: [{ price: 300 }] });
+  await expect(shop.decline(order)).rejects.toMatchObject({ data: { price: 200 } });
+});

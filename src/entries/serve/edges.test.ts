@@ -1,0 +1,169 @@
+import { once } from 'node:events';
+import { request } from 'node:http';
+import { text } from 'node:stream/consumers';
+import express from 'express';
+import { fastify } from 'fastify';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import * as z from 'zod';
+import { defineApi, implement } from '../../application/api/index.ts';
+import { defineService } from '../../application/service/index.ts';
+import { Gateways } from '../../network/identity/index.ts';
+import { listening, serveForTest } from './testing/embedded.ts';
+
+/** Sends the path as it is written, which `fetch` does not. */
+async function send(url, path, options = {}) {
+  const [response] = await once(request(url, { path, agent: false, ...options }).end(), 'response');
+  return { status: response.statusCode, headers: response.headers, body: await text(response) };
+}
+
+const Office = defineApi('office', {
+  salaries: { http: 'GET /admin/salaries', output: z.string() },
+  person: { http: 'GET /people/:name', input: z.object({ name: z.string() }), output: z.string() },
+  promote: { http: 'POST /promotions' },
+  paid: { http: 'POST /paid', crossSite: true },
+});
+const office = implement(Office, {
+  handlers: {
+    salaries: () => 'secret',
+    person: ({ name }) => name,
+    promote: (_, { response }) => void response.cookie('promoted', '1'),
+    paid() {},
+  },
+});
+const plain = defineService({
+  name: 'plain',
+  http(app, context) {
+    const gateways = new Gateways(context);
+    app.get('/admin/salaries', () => 'secret');
+    app.get('/people/:name', ({ params }) => params.name);
+    app.get('/client', ({ raw }) => gateways.clientOf(raw));
+  },
+});
+
+const guarded = ['/admin', '/plain/admin'];
+const hosts = {
+  Express: ({ listener }) =>
+    listening(
+      express()
+        .use(guarded, (_, response) => response.sendStatus(401))
+        .use(listener),
+    ),
+  Fastify({ listener }) {
+    const app = fastify();
+    app.addHook('onRequest', ({ url }, reply, done) => {
+      if (guarded.some((prefix) => url.startsWith(prefix))) reply.code(401).send();
+      else done();
+    });
+    app.addHook('onRequest', ({ raw }, reply, done) => listener(raw, reply.raw, done));
+    onTestFinished(() => app.close());
+    return app.listen({ host: '127.0.0.1', port: 0 });
+  },
+};
+
+it('redirects a path whose double slash was taken off with the mount path, as by Express 4', async () => {
+  const { listener } = await serveForTest([office]);
+  const url = await listening(express().use(/^\/api\/?(?=\/|$)/, listener));
+
+  const { status, headers } = await send(url, '/api//admin/salaries?next=//a');
+  expect([status, headers.location]).toEqual([308, '/api/admin/salaries?next=//a']);
+  expect((await send(url, headers.location)).status).toBe(200);
+});
+
+describe.each(Object.entries(hosts))('behind a guard of %s', (_name, host) => {
+  it('no spelling of a path avoids the guard', async () => {
+    const url = await host(await serveForTest([office, plain]));
+    const spellings = [
+      '%61dmin',
+      'admi%6E',
+      'x/../admin',
+      './admin',
+      '/admin',
+      'x/%2e%2e/admin',
+      'x#/../admin',
+      'admin;x',
+      'ADMIN',
+      '_holdfast/../admin',
+      'x\\..\\admin',
+    ];
+
+    for (const prefix of ['', '/plain', '/%70lain', '/office', url]) {
+      for (const spelling of ['admin', ...spellings]) {
+        const path = `${prefix}/${spelling}/salaries`;
+        const first = await send(url, path);
+        const last = first.status === 308 ? await send(url, first.headers.location) : first;
+        expect([400, 401, 404], path).toContain(last.status);
+      }
+    }
+  });
+
+  it('escaped values arrive', async () => {
+    const url = await host(await serveForTest([office, plain]));
+    expect((await send(url, '/people/%41da%2E%20L')).body).toBe('"Ada. L"');
+    expect((await send(url, '/plain/people/%7EO%27Brien')).body).toBe("~O'Brien");
+  });
+});
+
+it('redirects another spelling within its mount path, and refuses it for a WebSocket', async () => {
+  const { listener, upgrade } = await serveForTest([office]);
+  const url = await listening(express().use('/api', listener), upgrade);
+  expect((await send(url, '/api/%70eople/ada?a=%41')).headers.location).toBe('/api/people/ada?a=%41');
+
+  const headers = { connection: 'upgrade', upgrade: 'websocket' };
+  expect((await send(url, '/%61dmin/salaries', { headers })).status).toBe(400);
+});
+
+it("keeps the host's cookies beside its own", async () => {
+  const { listener } = await serveForTest([office]);
+  const withSession = (_, response, next) => {
+    response.cookie('session', 'host');
+    next();
+  };
+  const url = await listening(express().use(withSession, listener));
+
+  const { headers } = await send(url, '/promotions', { method: 'POST' });
+  expect(headers['set-cookie'].map((line) => line.split(';')[0])).toEqual(['session=host', 'promoted=1']);
+});
+
+it('takes the last untrusted address of X-Forwarded-For as the client', async () => {
+  const env = { HOLDFAST_TRUSTED_PEERS: '127.0.0.1,192.0.2.0/24' };
+  const url = await listening((await serveForTest([plain], { env })).listener);
+
+  for (const hops of [
+    '198.51.100.7',
+    '198.51.100.7, 192.0.2.1, 192.0.2.2',
+    '203.0.113.9, 198.51.100.7, 192.0.2.1',
+    '192.0.2.5, 198.51.100.7',
+    '198.51.100.7:51234, 192.0.2.1:443',
+    ['203.0.113.9', '198.51.100.7', '::ffff:192.0.2.1'],
+  ]) {
+    const headers = { 'x-forwarded-for': hops, 'x-holdfast-client-address': '203.0.113.9' };
+    expect((await send(url, '/plain/client', { headers })).body, String(hops)).toBe('198.51.100.7');
+  }
+});
+
+it('refuses a cross-site write with credentials, unless CORS or the contract allows it', async () => {
+  const cors = (_, response, next) => {
+    response.set('access-control-allow-origin', 'https://friend.example');
+    response.set('access-control-allow-credentials', 'true');
+    next();
+  };
+  const url = await listening(express().use(cors, (await serveForTest([office])).listener));
+  const statusOf = async (added, path = '/promotions') => {
+    const headers = { origin: 'https://other.example', 'sec-fetch-site': 'cross-site', ...added };
+    return (await send(url, path, { method: 'POST', headers })).status;
+  };
+  const cookie = 'session=1';
+  const fetched = { cookie, 'sec-fetch-mode': 'cors', 'sec-fetch-dest': 'empty' };
+
+  expect(await statusOf({ cookie })).toBe(403);
+  expect(await statusOf({ cookie, 'sec-fetch-site': 'same-site' })).toBe(403);
+  expect(await statusOf({ authorization: 'Basic YTpi' })).toBe(403);
+  expect(await statusOf(fetched)).toBe(403);
+  expect(await statusOf({ ...fetched, 'content-type': 'Text/Plain; application/json' })).toBe(403);
+
+  expect(await statusOf({})).toBe(204);
+  expect(await statusOf({ cookie, 'sec-fetch-site': 'same-origin' })).toBe(204);
+  expect(await statusOf({ cookie, origin: 'https://friend.example' })).toBe(204);
+  expect(await statusOf({ ...fetched, 'content-type': 'application/json' })).toBe(204);
+  expect(await statusOf({ cookie }, '/paid')).toBe(204);
+});
