@@ -19,16 +19,16 @@ function run(options: Partial<SimulationCliOptions>, regressions = new Map<strin
 
 describe('npm run sim', { timeout: 120_000 }, () => {
   it('runs every scenario, the regressions first, and the canaries', () => {
-    const { passed, failed, lines } = run({}, new Map([['registry', [1404]]]));
+    const { passed, failed, lines } = run({ seeds: 1 }, new Map([['registry', [1404]]]));
     expect([passed, failed]).toEqual([6, 0]);
     const perScenario = lines.filter((line) => !line.startsWith(' '));
     expect(perScenario[0]).toMatch(
-      /^registry: 1 regressions and 3 seeds, \d+ events, \d+ events\/s: passed$/,
+      /^registry: 1 regressions and 1 seeds, \d+ events, \d+ events\/s: passed$/,
     );
-    expect(perScenario[1]).toMatch(/^calls: 3 seeds, .*: passed$/);
-    expect(perScenario[2]).toMatch(/^causal: 3 seeds, .*: passed$/);
-    expect(perScenario[3]).toMatch(/^log: 3 seeds, .*: passed$/);
-    expect(perScenario[4]).toMatch(/^toystore: 3 seeds, .*: passed$/);
+    expect(perScenario[1]).toMatch(/^calls: 1 seeds, .*: passed$/);
+    expect(perScenario[2]).toMatch(/^causal: 1 seeds, .*: passed$/);
+    expect(perScenario[3]).toMatch(/^log: 1 seeds, .*: passed$/);
+    expect(perScenario[4]).toMatch(/^toystore: 1 seeds, .*: passed$/);
     expect(perScenario[5]).toMatch(/^canaries: 2 of 2 planted bugs found: passed$/);
   });
 

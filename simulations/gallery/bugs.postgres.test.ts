@@ -1,5 +1,6 @@
 import { postgresUrl } from 'holdfast/database/testing/postgres';
 import { expect, it } from 'vitest';
+import releasedIds from './finding-ids-0.4.0.json' with { type: 'json' };
 import { buggyExampleApps, fuzzBuggyExampleApp, simulateBuggyExampleApp } from './gallery.ts';
 
 it.each(buggyExampleApps)(
@@ -16,12 +17,14 @@ it.each(buggyExampleApps)(
 );
 
 it.each(buggyExampleApps)(
-  'finds the bug of $name without its scenario',
+  'finds the bug of $name without its scenario, by the id that 0.4.0 gave it',
   async ({ name, check, needsPostgres }) => {
     const postgres = needsPostgres && postgresUrl;
-    const { exploration } = await fuzzBuggyExampleApp(name, { isFixed: false, postgres }).catch(
-      (error) => error,
-    );
+    const { exploration } = await fuzzBuggyExampleApp(name, {
+      isFixed: false,
+      postgres,
+      replay: releasedIds[name][0],
+    }).catch((error) => error);
     expect(exploration.findings).toContainEqual(expect.objectContaining({ check, severity: 'failure' }));
   },
   120_000,

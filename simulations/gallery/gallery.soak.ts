@@ -1,5 +1,6 @@
 import { postgresUrl } from 'holdfast/database/testing/postgres';
 import { expect, inject, it } from 'vitest';
+import releasedIds from './finding-ids-0.4.0.json' with { type: 'json' };
 import { buggyExampleApps, fuzzBuggyExampleApp, simulateBuggyExampleApp } from './gallery.ts';
 
 const seeds = inject('isFull') ? 1_000 : 100;
@@ -18,7 +19,20 @@ it.each(buggyExampleApps)(
     const postgres = needsPostgres && postgresUrl;
     for (let seed = 1; seed <= (inject('isFull') ? 10 : 1); seed++) {
       const { exploration } = await fuzzBuggyExampleApp(name, { isFixed: true, seed, postgres });
-      expect(exploration).toMatchObject({ findings: [], unreached: [] });
+      expect(exploration.findings.filter(({ doubt }) => doubt === undefined)).toEqual([]);
+      expect(exploration.unreached).toEqual([]);
     }
   },
 );
+
+it.each(buggyExampleApps)('passes $name with the accept list of 0.4.0', async ({ name, needsPostgres }) => {
+  const accept = Object.fromEntries(releasedIds[name].map((id) => [id, 'It is known.']));
+  const { exploration } = await fuzzBuggyExampleApp(name, {
+    isFixed: false,
+    accept,
+    postgres: needsPostgres && postgresUrl,
+  });
+  expect(new Set(exploration.findings.flatMap(({ acceptedBy = [] }) => acceptedBy))).toEqual(
+    new Set(releasedIds[name]),
+  );
+});

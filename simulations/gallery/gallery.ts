@@ -42,7 +42,7 @@ export async function simulateBuggyExampleApp(
 /** Explores an application with generated calls, without its workload and its invariant. */
 export async function fuzzBuggyExampleApp(
   name: string,
-  { isFixed, ...options }: Omit<ExampleAppRunOptions, 'seeds'>,
+  { isFixed, ...options }: Omit<ExampleAppRunOptions, 'seeds'> & { readonly replay?: string },
 ): ReturnType<typeof simulate> {
   const url = new URL(`./${name}.ts`, import.meta.url);
   const { externals } = (await import(url.href)).scenario;

@@ -9,14 +9,14 @@ const safeSeeds = inject('isFull') ? 12 : 4;
 
 const simulate = (seeds) => ['simulate', '--from', 'HEAD', '--workers', '1', '--seeds', String(seeds)];
 
-describe.each(releaseTestCases)('$name', ({ change, failure, unsafe, safe }) => {
+describe.each(releaseTestCases)('$name', ({ change, warning, failure, unsafe, safe }) => {
   it(`is caught ${change ? 'by diff' : 'only by simulation'}`, async () => {
     const project = await createReleaseTestProject();
     project.edit(unsafe);
 
     const { code, out } = await project.holdfast('diff', 'HEAD', '--json');
     const { changes } = JSON.parse(out);
-    expect(changes.map(({ id }) => id)).toEqual(change ? [change] : []);
+    expect(changes.map(({ id }) => id)).toEqual([change, warning].filter(Boolean));
     expect(code).toBe(change ? 1 : 0);
     if (failure === undefined) return;
 

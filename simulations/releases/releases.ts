@@ -10,6 +10,8 @@ export interface ReleaseTestCase {
    * release.
    */
   readonly change?: string;
+  /** The id of a change that `holdfast diff` only warns about. */
+  readonly warning?: string;
   /** The failure that `holdfast simulate --from` reports, if the scenario triggers the problem. */
   readonly failure?: RegExp;
   readonly unsafe: readonly SourceTextEdit[];
@@ -96,6 +98,7 @@ export const releaseTestCases: readonly ReleaseTestCase[] = [
   },
   {
     name: 'a column whose unit changes',
+    warning: 'column:shop.orders.price',
     failure: /An order has another price/,
     unsafe: [
       migrate('UPDATE orders SET price = price * 10'),

@@ -22,7 +22,7 @@ export function createScenarioClient(
   { clusterKey, routed }: ScenarioClientSettings,
   outcomes: CallOutcomeCounter,
 ): Pick<Simulated, 'client' | 'request'> & { close(): Promise<unknown> } {
-  const host = nodeHost({ faultsAllowed: false });
+  const host = nodeHost({ faultsAllowed: false, alignsPeriods: false });
   const registry =
     'watch' in from
       ? { discovery: from, close() {} }

@@ -9,6 +9,7 @@ import type { AnyTables, Database } from '../../storage/database/index.ts';
 import { runInVirtualThread, type VirtualProcess } from '../virtual-node/index.ts';
 import { withDatabaseFaults } from './engine.ts';
 import { enginePostgresApplicationName, simulatedDatabaseUrl } from './postgres/address.ts';
+import { SqliteAccessInspector } from './tables/sqlite-access.ts';
 import type { SimulationRunContext } from './world.ts';
 
 type Open = typeof databaseEngineFactory.open;
@@ -20,6 +21,7 @@ export class SimulatedDatabases {
   /** Owns the timers of the SQLite engines. */
   readonly #sqlite: VirtualProcess;
   readonly #files = new Map<string, Promise<DatabaseEngine>>();
+  readonly #inspectors = new Map<string, SqliteAccessInspector>();
   readonly #firstOpened = new Map<string, Opened>();
   readonly #direct = new Map<string, Database<AnyTables>>();
   /** Maps each program's name to its database, which it may share with another program. */
@@ -39,10 +41,11 @@ export class SimulatedDatabases {
     if (file !== undefined && !this.#files.has(file)) {
       const shared = (): Promise<DatabaseEngine> =>
         open(place, { ...options, host: nodeHost({ faultsAllowed: false }) });
+      this.#inspectors.set(file, new SqliteAccessInspector(file));
       this.#files.set(file, runInVirtualThread(this.#sqlite, shared));
     }
     const engine = await (this.#files.get(file ?? '') ?? open(markedAsEngine(place), options));
-    return withDatabaseFaults(engine, this.#world, process, file !== undefined);
+    return withDatabaseFaults(engine, this.#world, process, this.#inspectors.get(file ?? ''));
   }
 
   /** Prepares the workload's own access to each service's database. Call it in the workload's process. */
@@ -80,6 +83,7 @@ export class SimulatedDatabases {
   }
 
   async close(): Promise<void> {
+    for (const inspector of this.#inspectors.values()) inspector.close();
     for (const opening of this.#files.values())
       await opening.then((engine) => engine.close()).catch(() => {});
   }

@@ -48,7 +48,7 @@ export class SimulatedDiscovery implements Discovery {
       incarnation = news.incarnation;
     };
     const options = {
-      host: nodeHost({ faultsAllowed: false }),
+      host: nodeHost({ faultsAllowed: false, alignsPeriods: false }),
       env: process.env,
       discovery: this,
       onState,

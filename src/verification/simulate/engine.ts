@@ -10,8 +10,11 @@ import {
   describeSqlStatement,
   type FaultPoint,
   isPlatformTable,
-  tableNamesInSql,
+  mergeTableAccess,
+  type TableAccess,
 } from './points.ts';
+import { labelsOfAccess, tableNamesInSql, writtenTableNamesInSql } from './sql-labels.ts';
+import type { SqliteAccessInspector } from './tables/sqlite-access.ts';
 import type { SimulationRunContext } from './world.ts';
 
 type Statement = Parameters<TransactionSession['query']>[0];
@@ -27,6 +30,7 @@ interface EngineUser {
   readonly world: SimulationRunContext;
   readonly process: VirtualProcess;
   readonly isShared: boolean;
+  readonly sqlite: SqliteAccessInspector | undefined;
 }
 
 /**
@@ -38,9 +42,10 @@ export function withDatabaseFaults(
   engine: DatabaseEngine,
   world: SimulationRunContext,
   process: VirtualProcess,
-  isShared: boolean,
+  sqlite: SqliteAccessInspector | undefined,
 ): DatabaseEngine {
-  const user = { world, process, isShared };
+  const isShared = sqlite !== undefined;
+  const user = { world, process, isShared, sqlite };
   const reserve = engine.reserve?.bind(engine);
   const slowly = async <T>(work: () => Promise<T>): Promise<T> => {
     if (!isShared) return work();
@@ -53,8 +58,9 @@ export function withDatabaseFaults(
     schema: engine.schema,
     async read(statement, stalenessMsMax) {
       const result = await slowly(() => engine.read(statement, stalenessMsMax));
-      const point = pointAfterRead(world, statement, result);
-      if (point !== undefined) await reach(user, point);
+      const point = pointAfterRead(user, statement, result);
+      const kind = hasWrittenIndirectly(user, statement) ? 'commit' : 'read';
+      if (point !== undefined) await reach(user, { ...point, kind });
       return result;
     },
     run: (statement, kind) => slowly(() => engine.run(statement, kind)),
@@ -62,7 +68,7 @@ export function withDatabaseFaults(
       const isMigration = options.kind !== undefined && options.kind !== 'exclusive';
       return slowly(async () => new FallibleSession(await engine.begin(options), user, isMigration));
     },
-    reserve: reserve && (async () => withDatabaseFaults(await reserve(), world, process, isShared)),
+    reserve: reserve && (async () => withDatabaseFaults(await reserve(), world, process, sqlite)),
     schemaChanged: async () => engine.schemaChanged?.(),
     settled: () => engine.settled(),
     isReady: () => engine.isReady(),
@@ -81,18 +87,29 @@ async function reach(user: EngineUser, point: FaultPoint): Promise<void> {
   await whileRunning(user);
 }
 
+/** What the database says about an application's statement that has just run in a trial. */
+function accessOf({ world, process, sqlite }: EngineUser, { sql }: Statement): TableAccess | undefined {
+  if (!world.isExplored || world.onPoint === undefined || sql.includes('holdfast_')) return undefined;
+  return sqlite?.accessOf(sql) ?? world.tableAccess.get(`${process.name} ${sql}`);
+}
+
+/** Whether a statement has changed rows without counting them, as one that calls a function does. */
+function hasWrittenIndirectly(user: EngineUser, statement: Statement): boolean {
+  if (!accessOf(user, statement)?.changed.length) return false;
+  return user.sqlite?.accessOf(statement.sql).writesView ?? true;
+}
+
 /** Returns the fault point after a read, or undefined for the platform's own polling. */
-function pointAfterRead(
-  world: SimulationRunContext,
-  statement: Statement,
-  { rows }: Result,
-): FaultPoint | undefined {
-  const tables = statement.sql.includes('holdfast_') ? [] : tableNamesInSql(statement.sql);
+function pointAfterRead(user: EngineUser, statement: Statement, { rows }: Result): FaultPoint | undefined {
+  const { world } = user;
+  const access = accessOf(user, statement);
+  const named = statement.sql.includes('holdfast_') ? [] : tableNamesInSql(statement.sql);
+  const tables = named.length > 0 ? named : labelsOfAccess(access);
   if (tables.length === 0) return undefined;
 
   const detail = `${describeSqlStatement(statement)}\n${rows.length} ${rows.length === 1 ? 'row' : 'rows'}`;
   const site = world.needsSites ? applicationCallSite() : undefined;
-  return { kind: 'read', phase: 'after', tables, detail, rows, site };
+  return { kind: 'read', phase: 'after', tables, access, detail, rows, hasRows: rows.length > 0, site };
 }
 
 class FallibleSession implements TransactionSession {
@@ -100,6 +117,7 @@ class FallibleSession implements TransactionSession {
   readonly #user: EngineUser;
   readonly #isMigration: boolean;
   readonly #writes: Statement[] = [];
+  readonly #accesses: (TableAccess | undefined)[] = [];
   #lastRead: FaultPoint | undefined;
   #site: string | undefined;
 
@@ -124,13 +142,18 @@ class FallibleSession implements TransactionSession {
     if (heartbeat.test(statement.sql)) return result;
 
     const hasRows = result.rows.length > 0 || (result.numAffectedRows ?? 0n) > 0n;
-    if (hasRows && write.test(statement.sql)) {
+    if ((hasRows && write.test(statement.sql)) || hasWrittenIndirectly(this.#user, statement)) {
+      this.#accesses.push(accessOf(this.#user, statement));
       this.#writes.push(statement);
       if (world.needsSites) this.#site ??= applicationCallSite();
+
+      // On SQLite no other write can run here.
+      const written = world.isExplored && !isShared && pointAfterRead(this.#user, statement, result);
+      if (written) await reach(this.#user, { ...written, isUncommitted: true });
       return result;
     }
 
-    const point = pointAfterRead(world, statement, result);
+    const point = pointAfterRead(this.#user, statement, result);
     if (point !== undefined) {
       this.#lastRead = point;
       await reach(this.#user, { ...point, isExclusive: isShared });
@@ -157,9 +180,10 @@ class FallibleSession implements TransactionSession {
   /** Resolves to the error of an injected fault. */
   async #commitWrites(): Promise<Error | undefined> {
     const { world, process, isShared } = this.#user;
-    const tables = [...new Set(this.#writes.flatMap(({ sql }) => writtenTablesOf(sql)))];
+    const access = mergeTableAccess(this.#accesses);
+    const tables = [...new Set(this.#writes.flatMap(({ sql }) => writtenTablesOf(sql, access)))];
     const detail = this.#writes.map(describeSqlStatement).join('\n');
-    const point = { kind: 'commit', tables, detail, site: this.#site } as const;
+    const point = { kind: 'commit', tables, access, detail, site: this.#site } as const;
     if (!this.#isMigration && !tables.every(isPlatformTable)) world.hasApplicationWrites = true;
 
     const held = world.reach(process, { ...point, phase: 'before', isExclusive: isShared });
@@ -187,7 +211,8 @@ class FallibleSession implements TransactionSession {
   }
 }
 
-function writtenTablesOf(sql: string): string[] {
-  const targets = sql.match(/\b(into|delete\s+from|(?<!do |for |key )update)\s+\S+/gi);
-  return targets === null ? ['schema'] : tableNamesInSql(targets.join(' '));
+function writtenTablesOf(sql: string, { changed }: TableAccess): readonly string[] {
+  const named = writtenTableNamesInSql(sql);
+  if (named.length > 0) return named;
+  return changed.length > 0 ? changed : ['schema'];
 }

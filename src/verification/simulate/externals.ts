@@ -69,7 +69,9 @@ export class SimulatedExternalApi {
     const what = `${method} ${path.split('?', 1)}`;
     const world = this.#world;
     const reach = async (phase: 'before' | 'after'): Promise<SimulationRunContext['forcedFailure']> => {
-      const held = sender && world.reach(sender, { kind: 'request', phase, tables: [this.#origin.host] });
+      const held =
+        sender &&
+        world.reach(sender, { kind: 'request', phase, tables: [this.#origin.host], detail: what });
       const failure = world.takeForcedFailure();
       await held;
       return failure;

@@ -5,6 +5,9 @@
 
 export type { Caller } from './calls/call.ts';
 export { createScenarioClient } from './client.ts';
+export { isConnectionMessage } from './confinement/connections.ts';
+export { forkConfined } from './confinement/namespaces.ts';
+export { type ExplorationShard, mergeExplorations } from './explore/shards.ts';
 export type { External, ReceivedRequest } from './externals.ts';
 export { pickRandomChoice } from './generated/scalars.ts';
 export { generateValueFromSchema } from './generated/schema-values.ts';
@@ -24,11 +27,16 @@ export {
 export { SimulationFailure } from './report/failure.ts';
 export type { Exploration, Finding } from './report/finding.ts';
 export { formatJunitXml, type SuiteResult } from './report/junit.ts';
-export { formatCounts, SeedResultTally, type SimulateSummary } from './report/summary.ts';
+export {
+  describeIncompleteRun,
+  formatCounts,
+  SeedResultTally,
+  type SimulateSummary,
+} from './report/summary.ts';
 export { BaselineReleaseFailedError } from './rollout/rollouts.ts';
 export { defineScenario, type Scenario, type Simulated } from './scenario.ts';
+export type { PassingSeedResult } from './seeds/result.ts';
 export {
-  type PassingSeedResult,
   type ReplayTarget,
   Simulation,
   virtualizeNodeAndPlatform,

@@ -1,6 +1,10 @@
 /** Bounds of `simulate`. Times are virtual. */
 export const limits = {
   seeds: 100,
+  /** The default for programs without an invariant, whose seeds can show little but a dying process. */
+  programSeeds: 5,
+  /** Instances that evaluate more modules than this, all together, are restarted as seldom as possible. */
+  quickStartModulesMax: 2_000,
   instances: 2,
   instancesMax: 8,
   /** Faults are injected for this long after the workload has started. */
@@ -61,6 +65,10 @@ export const limits = {
   bodyLengthMax: 256 * 1024,
   /** The maximum real (not virtual) time that a database statement may take. */
   statementRealMsMax: 60_000,
+  /** A larger table is neither compared nor restored until something changes it. */
+  largeTableBytes: 256 * 1024,
+  /** The rows of such a table from which calls can take their inputs. */
+  sampleRows: 100,
   /** PostgreSQL's default `deadlock_timeout`. */
   deadlockMs: 1_000,
 } as const;

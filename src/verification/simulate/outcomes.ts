@@ -127,6 +127,19 @@ export function addOutcomeCounts(total: OutcomeCounts, more: OutcomeCounts): voi
   }
 }
 
+/** Hides secrets in the outcomes, since a refusal may be named by its message. */
+export function redactOutcomeCounts(
+  counts: OutcomeCounts,
+  redact: (text: string) => string,
+): OutcomeCounts {
+  const redacted: OutcomeCounts = {};
+  for (const [operation, outcomes] of Object.entries(counts)) {
+    for (const [outcome, count] of Object.entries(outcomes))
+      addOutcomeCounts(redacted, { [operation]: { [redact(outcome)]: count } });
+  }
+  return redacted;
+}
+
 /** Records a call of `fetch`. */
 export function fetchAndRecordOutcome(
   outcomes: CallOutcomeCounter,

@@ -1,15 +1,39 @@
+/** The tables that statements used, also through views, functions, triggers and cascades. */
+export interface TableAccess {
+  readonly read: readonly string[];
+  readonly changed: readonly string[];
+  /** Set for `CALL` and `DO`. They may end their transaction, so its locks do not show what they read. */
+  readonly mayReadAnything?: boolean;
+}
+
+export const mergeTableAccess = (all: readonly (TableAccess | undefined)[]): TableAccess => ({
+  read: [...new Set(all.flatMap((access) => access?.read ?? []))],
+  changed: [...new Set(all.flatMap((access) => access?.changed ?? []))],
+  mayReadAnything: all.some((access) => access?.mayReadAnything),
+});
+
 /** A point in a process's execution at which the simulation can pause, stall or crash it. */
 export interface FaultPoint {
   /** A `request` goes to an external API. A write that changed no row is a `read`. */
   readonly kind: 'read' | 'commit' | 'request';
   /** Whether the point is before or after the action. A read has only an `after` point. */
   readonly phase: 'before' | 'after';
-  /** The tables that were read or written, or the host of the external API. */
+  /** The tables as the statement names them, or the host of the external API. They label the point. */
   readonly tables: readonly string[];
+  /** What the database says that the statements used. It is asked only in exploration. */
+  readonly access?: TableAccess | undefined;
+  /** Whether this `read` point follows a write whose transaction is still open, and holds its locks. */
+  readonly isUncommitted?: boolean | undefined;
+  /** The key of a Redis command, unless the command only sets its expiry. */
+  readonly key?: string | undefined;
+  /** Whether a Redis command found nothing. */
+  readonly isMiss?: boolean | undefined;
   /** The statements, for the report. */
   readonly detail?: string | undefined;
   /** The rows that a read returned, if they are known. */
   readonly rows?: readonly unknown[] | undefined;
+  /** Whether a read returned any row. */
+  readonly hasRows?: boolean | undefined;
   /** The process holds a lock on the whole database, so no other write can run here. */
   readonly isExclusive?: boolean | undefined;
   /**
@@ -22,9 +46,9 @@ export interface FaultPoint {
 }
 
 /** Describes a fault point, for example as `after reading vouchers`. */
-export function describeFaultPoint({ kind, phase, tables }: FaultPoint): string {
+export function describeFaultPoint({ kind, phase, tables, isUncommitted }: FaultPoint): string {
   const action = { read: 'reading', commit: 'a commit to', request: 'a request to' }[kind];
-  return `${phase} ${action} ${tables.join(', ')}`;
+  return `${phase} ${isUncommitted ? 'writing to' : action} ${tables.join(', ')}`;
 }
 
 /** Formats a statement for the `detail` of a fault point. */
@@ -40,14 +64,6 @@ export function describeSqlStatement(statement: {
 export const isPlatformTable = (table: string): boolean =>
   /^(holdfast_|sqlite_|pg_|pragma_|information_schema|schema_versions$)/.test(table);
 
-const tableName = /\b(?:from|join|into|(?<!do |for |key )update)\s+(?:only\s+)?((?:"?\w+"?\.)?"?\w+)/gi;
-
-/** The tables that a statement names, in order and without their schemas. */
-export function tableNamesInSql(sql: string): string[] {
-  const names = [...sql.matchAll(tableName)].map(([, name = '']) => name.replaceAll('"', ''));
-  return [...new Set(names.map((name) => (isPlatformTable(name) ? name : name.replace(/^\w+\./, ''))))];
-}
-
 const platformFolder = new URL('../../', import.meta.url).pathname;
 const framesMax = 60;
 const timerFramesMax = 14;
@@ -60,7 +76,7 @@ function stackFrames(countMax: number): string[] {
   return stack.split('\n');
 }
 
-function applicationSiteOf(frame: string): string | undefined {
+export function applicationSiteOf(frame: string): string | undefined {
   const isPlatform = frame.includes(platformFolder) && !frame.includes('/testing/fixtures/');
   if (isPlatform || /node_modules|node:/.test(frame)) return undefined;
   return /([^/\\]+:\d+):\d+\)?$/.exec(frame)?.[1];
@@ -76,11 +92,14 @@ export function timerCallSite(): string | undefined {
 /**
  * Returns the innermost file and line of the application on the current stack, including awaiting callers.
  */
-export function applicationCallSite(): string | undefined {
-  const [inner, ...outer] = stackFrames(framesMax).flatMap((frame) => applicationSiteOf(frame) ?? []);
-  // Also name the caller in another file, because the innermost line may be in a function that all queries
-  // share.
-  const caller = outer.find((site) => site.split(':')[0] !== inner?.split(':')[0]);
+export const applicationCallSite = (): string | undefined => callSiteAmong(applicationSiteOf);
+
+/** Returns the innermost of the frames for which `siteOf` gives a file and a line. */
+export function callSiteAmong(siteOf: (frame: string) => string | undefined): string | undefined {
+  const [inner, ...outer] = stackFrames(framesMax).flatMap((frame) => siteOf(frame) ?? []);
+  // Also name a caller, because the innermost line may be in a function that all queries share.
+  const inOtherFile = outer.find((site) => site.split(':')[0] !== inner?.split(':')[0]);
+  const caller = inOtherFile ?? outer.find((site) => site !== inner);
   return caller === undefined ? inner : `${inner} from ${caller}`;
 }
 
@@ -96,3 +115,17 @@ export const isBackgroundWorkCommit = ({ kind, tables }: FaultPoint): boolean =>
   tables.some(
     (table) => table === 'redis.bull' || (isPlatformTable(table) && table !== 'holdfast_idempotency'),
   );
+
+/** The tables or the host that a point may have changed. */
+export const tablesChangedAt = ({ kind, tables, access }: FaultPoint): string[] =>
+  kind === 'read' ? [] : [...tables, ...(access?.changed ?? [])];
+
+export const tablesUsedAt = ({ tables, access }: FaultPoint): string[] => [
+  ...tables,
+  ...(access?.read ?? []),
+  ...(access?.changed ?? []),
+];
+
+/** Turns `<service>.<table>` into the name that fault points use, which has no service and no schema. */
+export const bareTableName = (table: string): string =>
+  table.startsWith('redis.') ? table : table.slice(table.lastIndexOf('.') + 1);

@@ -4,7 +4,10 @@ import type { ProcessEnvironment, VirtualProcess } from '../virtual-node/index.t
 import type { HttpOperationWithSchema, SimulatedCallSource } from './calls/call.ts';
 import type { SimulatedDiscovery } from './directory.ts';
 import type { DatabaseSchemaSource } from './programs/migration/schema.ts';
+import type { NativeCodePolicy } from './programs/native-code.ts';
+import { programSiteFinder } from './programs/package-sites.ts';
 import { type StandaloneProgram, startStandaloneProgram } from './programs/standalone.ts';
+import type { UntestedPart } from './report/finding.ts';
 import { infrastructureProcesses } from './traffic.ts';
 import type { SimulationRunContext } from './world.ts';
 
@@ -42,6 +45,8 @@ export interface SimulationPlan {
   readonly schemas: readonly DatabaseSchemaSource[];
   /** The calls of a recording, or the operations of OpenAPI documents. */
   readonly calls?: SimulatedCallSource | HttpOperationWithSchema[] | undefined;
+  /** The operations of OpenAPI documents that cannot be called, because their description has a mistake. */
+  readonly unreadable?: readonly UntestedPart[];
   /**
    * Starts a PostgreSQL or Redis server for this simulation only. Resolves to undefined if the server is not
    * installed.
@@ -54,7 +59,13 @@ export async function startSimulatedPrograms(
   world: SimulationRunContext,
   programs: readonly SimulatedProgram[],
   directory: SimulatedDiscovery,
+  nativeCode: NativeCodePolicy,
 ): Promise<void> {
+  const mainFiles = programs.flatMap(({ standalone }) => standalone?.mainFile ?? []);
+  const findSite = programSiteFinder(mainFiles);
+  if (mainFiles.length > 0)
+    world.universe.siteOnStack = (known) => (world.needsSites ? findSite(known) : undefined);
+
   for (const { port } of programs) world.universe.network.reserve({ host: 'localhost', port });
   const startOne = (program: SimulatedProgram): Promise<void> =>
     new Promise((ready) => start(world, program, directory, ready));
@@ -68,7 +79,7 @@ export async function startSimulatedPrograms(
   );
   const starts = [...others.values()].flatMap((instances) =>
     instances[0]?.standalone
-      ? startStandaloneProgram(world, instances, directory)
+      ? startStandaloneProgram(world, instances, directory, nativeCode)
       : instances.map(startOne),
   );
   await Promise.all(starts);

@@ -64,6 +64,8 @@ export class SimulationRun {
   readonly applicationTimers = new ApplicationTimers((process) => this.serviceOf(process));
   /** The services that have an `authenticate` of their own. `findAuthenticators` fills it. */
   readonly selfAuthenticating = new Set<string>();
+  /** The groups of expiring Redis keys that snapshots include. */
+  expiringState: ReadonlySet<string> = new Set();
   lastCall: SimulatedCall | undefined;
   /** Sees each `fetch` of the client. */
   onFetch: ((request: Request, response: Promise<Response>) => void) | undefined;
@@ -71,6 +73,7 @@ export class SimulationRun {
   beforeCall: (() => Promise<void> | undefined) | undefined;
   readonly #servers: SimulatedServers;
   #simulated: Simulated | undefined;
+  #dormantCount = 0;
 
   constructor(world: SimulationRunContext, plan: SimulationPlan, servers: SimulatedServers) {
     this.world = world;
@@ -86,9 +89,15 @@ export class SimulationRun {
     return must(this.#simulated, 'a started run');
   }
 
+  /** Whether a table has changed that `stores` leave out. The next run's stores will have it. */
+  get hasOutgrownStores(): boolean {
+    return this.#servers.tableChanges.dormantTables.size < this.#dormantCount;
+  }
+
   /** Puts the jobs and the application's timers under the explorer's control. Call it before `start`. */
   controlBackgroundWork(): void {
     const { world } = this;
+    world.isExplored = true;
     world.universe.adaptService = <Definition>(definition: Definition) =>
       this.jobs.control(definition as ServiceDefinition) as Definition;
     world.universe.onTimeout = (timeout) => {
@@ -188,12 +197,22 @@ export class SimulationRun {
 
   /** Adds the services' databases to `stores`. */
   async openStores(): Promise<void> {
+    const { dormantTables, versions } = this.#servers.tableChanges;
+    const changes = { dormantTables: new Set(dormantTables), versions };
+    this.#dormantCount = dormantTables.size;
     for (const service of this.databases.services)
-      this.stores.push(await SnapshottableSqlStore.open(service, this.databases.get(service)));
+      this.stores.push(await SnapshottableSqlStore.open(service, this.databases.get(service), changes));
   }
 
   async snapshot(): Promise<RowsByTable> {
-    return Object.assign({}, ...(await Promise.all(this.stores.map((store) => store.snapshot()))));
+    return Object.assign(
+      {},
+      ...(await Promise.all(this.stores.map((store) => store.snapshot(this.expiringState)))),
+    );
+  }
+
+  get usesRedis(): boolean {
+    return this.#servers.hasStartedRedis;
   }
 
   async skipIds(count: number): Promise<void> {
@@ -203,6 +222,10 @@ export class SimulationRun {
 
   async unfinished(): Promise<string[]> {
     return (await Promise.all(this.background.map((work) => work.unfinished()))).flat();
+  }
+
+  async stuckRows(): Promise<RowsByTable> {
+    return Object.assign({}, ...(await Promise.all(this.background.map((work) => work.stuckRows?.()))));
   }
 
   async timers(): Promise<string[]> {
@@ -230,7 +253,7 @@ export class SimulationRun {
       world,
       programs.map(({ service }) => service),
     );
-    await startSimulatedPrograms(world, programs, directory);
+    await startSimulatedPrograms(world, programs, directory, this.#servers.nativeCode);
     await databases.openDirectly(served.databases);
 
     const skip = (byMs: number): void => {

@@ -20,7 +20,7 @@ export function patchPlatformForSimulation(patches: MonkeyPatchSet): void {
       : open;
   });
   const calls = createCalls({
-    host: nodeHost({ faultsAllowed: false }),
+    host: nodeHost({ faultsAllowed: false, alignsPeriods: false }),
     discovery: { watch: () => () => {} },
   });
   // Service calls are patched on the calling side, because only the caller knows whether a request is safe to

@@ -1,12 +1,15 @@
 import { setTimeout } from 'node:timers/promises';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { virtualizeNode } from '../virtual-node/index.ts';
+import { callSourceOf } from './call-source.ts';
 import type { SimulatedCallSource } from './calls/call.ts';
-import { describeContractOperation } from './calls/contracts.ts';
+import { renamedAcceptedIds } from './calls/former-ids.ts';
 import { scriptedCallSource } from './calls/script.ts';
+import { mapJsonLeaves } from './calls/values.ts';
 import { WorkloadRecorder } from './calls/workload.ts';
 import { unfinishedWorkName } from './explore/checks/check.ts';
 import { StateExplorer } from './explore/explorer.ts';
+import { type ExplorationShard, writingOperationsOf } from './explore/shards.ts';
 import { runScenarioAtEachFaultPoint } from './explore/with-invariant.ts';
 import {
   backgroundWorkInvariant,
@@ -14,35 +17,25 @@ import {
   ignoreErrorsAfterFaults,
   type KnownIssuePredicate,
 } from './generated/scenario.ts';
-import { GeneratedCallSource } from './generated/source.ts';
 import { limits } from './limits.ts';
-import type { OutcomeCounts } from './outcomes.ts';
+import { redactOutcomeCounts } from './outcomes.ts';
 import { describeFirstDivergenceOfRuns } from './programs/difference.ts';
+import { environmentRedactorOf } from './programs/environment-secrets.ts';
 import { SimulatedServers } from './programs/servers.ts';
 import type { SimulationPlan } from './programs.ts';
-import { findingSeverityOf, writeExplorationReports } from './report/exploration.ts';
-import { reportSeedFailure, type SimulationFailure } from './report/failure.ts';
+import { reportSeedFailure, SimulationFailure } from './report/failure.ts';
 import { type Exploration, findingId } from './report/finding.ts';
-import { type RolloutRecord, RolloutRunner } from './rollout/rollouts.ts';
+import { shortIdOf } from './report/identity.ts';
+import { findingSeverityOf, writeExplorationReports } from './report/publish.ts';
+import { RolloutRunner } from './rollout/rollouts.ts';
 import { isFatalSimulationError, SimulationRun } from './run.ts';
 import type { Scenario } from './scenario.ts';
 import { patchPlatformForSimulation } from './seams.ts';
 import { MigratedSqliteFileCache } from './seeds/migrated-files.ts';
 import { runScenarioOnce, type ScenarioRunResult } from './seeds/play.ts';
 import { minimizeFaultsOfFailingRun } from './seeds/reduce.ts';
-import { type FaultKind, faultKinds, SimulationRunContext } from './world.ts';
-
-/** What one passing seed adds to the summary. */
-export interface PassingSeedResult {
-  readonly seed: number;
-  readonly virtualMs: number;
-  readonly faults: readonly FaultKind[];
-  readonly outcomes: OutcomeCounts;
-  readonly traceHash: number;
-  /** Set if the seed was run twice and the two runs differed. */
-  readonly difference?: string | undefined;
-  readonly rollout?: RolloutRecord | undefined;
-}
+import type { PassingSeedResult } from './seeds/result.ts';
+import { faultKinds, SimulationRunContext } from './world.ts';
 
 /** What is to be replayed: a random seed, or a finding of the exploration with that seed. */
 export interface ReplayTarget {
@@ -67,7 +60,15 @@ export interface ExplorationRunOptions {
   readonly explore?: boolean | undefined;
   /** The id of the one finding to look for. */
   readonly replay?: string | undefined;
+  /** The one operation to disturb. */
+  readonly only?: string | undefined;
+  /** The part of the operations to disturb, if other workers take the rest. */
+  readonly shard?: ExplorationShard | undefined;
   isOutOfTime(): boolean;
+  /** Gets what the search is doing, before each trial. */
+  onActivity?(activity: string, trials: number): void;
+  /** Gets a line for each failure as soon as it is confirmed. */
+  onFailure?(line: string): void;
 }
 
 /** Virtualizes Node and patches the platform, until the result is disposed of. */
@@ -85,22 +86,30 @@ export class Simulation {
   readonly #migrated = new MigratedSqliteFileCache();
   readonly #servers: SimulatedServers;
   readonly #rollouts: RolloutRunner | undefined;
+  readonly #redactEnvironment: (text: string) => string;
+  readonly #redact = (text: string): string =>
+    this.#redactEnvironment((this.#source?.redact ?? String)(text));
   #hasTestedSomething: boolean;
   #hasCheckedRepetition = false;
+  #isSlowToStart = false;
 
   constructor(plan: SimulationPlan, given: Partial<Scenario>, settings: SimulationSettings) {
     this.#plan = plan;
-    this.#servers = new SimulatedServers(plan);
+    this.#servers = new SimulatedServers(plan, settings.reportFolder);
+    this.#redactEnvironment = environmentRedactorOf(plan.programs);
     this.#given = given;
     this.#settings = settings;
     this.#hasTestedSomething = given.allowOnlyErrors === true;
 
+    // A seed cannot tell what led to a problem, so there an accepted id covers its whole subject.
+    const acceptedIds = Object.keys(given.accept ?? {}).map(shortIdOf);
     const isKnown: KnownIssuePredicate = (check, subject) =>
-      findingId(check, check === 'background' ? unfinishedWorkName(subject) : subject) in
-      (given.accept ?? {});
+      acceptedIds.includes(
+        findingId(check, check === 'background' ? unfinishedWorkName(subject) : subject),
+      );
     let { workload } = given;
     if (workload === undefined) {
-      this.#source = sourceOf(plan, given);
+      this.#source = callSourceOf(plan, given);
       workload = generatedWorkload(this.#source, isKnown);
     } else if (given.invariant === undefined) workload = ignoreErrorsAfterFaults(workload);
     this.#scenario = { ...given, workload, invariant: given.invariant ?? backgroundWorkInvariant(isKnown) };
@@ -108,10 +117,31 @@ export class Simulation {
       plan.successors && new RolloutRunner(plan.successors, this.#scenario, this.#source !== undefined);
   }
 
-  /** Starts the services once. That loads their modules, and creates their tables. */
-  async open(): Promise<void> {
-    await this.#servers.open(this.#settings.postgres);
+  /** How many random seeds run unless the user says otherwise. */
+  get usualSeeds(): number {
+    const hasPrograms = this.#hasOnlyPrograms || this.#plan.calls !== undefined;
+    const hasJudge = this.#given.invariant !== undefined || this.#rollouts !== undefined;
+    return hasPrograms && !hasJudge ? limits.programSeeds : limits.seeds;
+  }
+
+  /** How many workers can share the exploration, once open. Only a large program repays their starts. */
+  get shardsMax(): number {
+    if (!this.#isSlowToStart || this.#source?.script === undefined) return 1;
+    return Math.max(1, writingOperationsOf(this.#source).length);
+  }
+
+  get #hasOnlyPrograms(): boolean {
+    return this.#plan.programs.every(({ standalone }) => standalone !== undefined);
+  }
+
+  /** Starts the services once. That loads their modules, and creates their tables. `signal` ends it early. */
+  async open(signal?: AbortSignal): Promise<void> {
+    await this.#servers.open(this.#settings.postgres, signal);
+    signal?.throwIfAborted();
+
     const world = new SimulationRunContext(0, []);
+    const abort = (): void => world.scheduler.fail(signal?.reason);
+    signal?.addEventListener('abort', abort);
     // The clock is set back, so that leases from this start have expired when a seed begins.
     world.universe.epochMs -= 60_000;
     let isStarted = false;
@@ -127,8 +157,11 @@ export class Simulation {
     try {
       await run.start({ externals: this.#given.externals });
       isStarted = true;
+      this.#isSlowToStart =
+        this.#hasOnlyPrograms && world.universe.moduleCount > limits.quickStartModulesMax;
       await run.inClient('The start of the services', () => run.client.sleep(limits.quietMs));
     } finally {
+      signal?.removeEventListener('abort', abort);
       // The migrated files are reused only if startup wrote no rows, because each later start would write
       // those rows again.
       const files = isStarted && !world.hasApplicationWrites ? run.databases.files : [];
@@ -149,15 +182,25 @@ export class Simulation {
     seed,
     explore,
     replay,
+    only,
+    shard,
     isOutOfTime,
+    onActivity = () => {},
+    onFailure,
   }: ExplorationRunOptions): Promise<Exploration | undefined> {
     const { invariant, faults = faultKinds, ignore = [], accept = {} } = this.#given;
+    this.#checkAim({ explore, replay, only });
     if (this.#rollouts !== undefined) return undefined;
     if (replay === undefined && !(explore ?? invariant === undefined)) return undefined;
 
     const source = invariant ? undefined : (this.#source ?? (await this.#record(seed)));
-    const judging = { accept, toleratesServerErrors: source?.toleratesServerErrors === true };
-    const options = { seed, faults, ignore, until: replay, isOutOfTime };
+    const renamedIds = renamedAcceptedIds(accept, source?.renames);
+    const renamed = Object.fromEntries([...renamedIds].map(([id, entry]) => [id, accept[entry] ?? '']));
+    const judging = {
+      accept: { ...accept, ...renamed },
+      toleratesServerErrors: source?.toleratesServerErrors === true,
+    };
+    const options = { seed, faults, ignore, only, until: replay, isOutOfTime };
     const playOnce = (prepare: (world: SimulationRunContext) => void): Promise<ScenarioRunResult> => {
       const run = this.#newRun(new SimulationRunContext(seed, []));
       return runScenarioOnce(run, this.#scenario, { isPatient: false, prepare: () => prepare(run.world) });
@@ -167,20 +210,48 @@ export class Simulation {
       new StateExplorer({
         ...options,
         source,
+        shard,
+        isSlowToStart: this.#isSlowToStart,
         start: (each) => this.#startForExploration(each),
-        isFailure: (evidence) => findingSeverityOf(evidence, judging) === 'failure',
+        ...judging,
+        onActivity,
+        onFinding: (evidence) => {
+          const { id, harm, title } = evidence;
+          const line = `Found ${id}: ${this.#redact(harm ?? title)}`;
+          if (findingSeverityOf(evidence, judging) === 'failure' && replay === undefined) onFailure?.(line);
+        },
       });
     const explored = await (explorer?.explore() ?? runScenarioAtEachFaultPoint(playOnce, options));
 
-    const noted = { ...explored, notes: [...explored.notes, ...this.#servers.refusals.values()] };
-    return writeExplorationReports(noted, {
-      ...judging,
-      only: replay,
-      allowOnlyErrors: this.#given.allowOnlyErrors === true || source === undefined,
-      folder: this.#settings.reportFolder,
-      redact: source?.redact,
-      replay: (finding) => this.#replay(seed, finding),
-    });
+    const leftOut = [...(this.#plan.unreadable ?? []), ...this.#servers.omissions];
+    const { untested, warnings } = this.#notices();
+    return writeExplorationReports(
+      {
+        ...explored,
+        untested: [...explored.untested, ...untested, ...leftOut],
+        notes: [...(source?.notes ?? []), ...warnings],
+      },
+      {
+        ...judging,
+        ...options,
+        renamedIds,
+        allowOnlyErrors: this.#given.allowOnlyErrors === true || source === undefined,
+        folder: this.#settings.reportFolder,
+        redact: this.#redact,
+        replay: (finding) => this.#replay(seed, finding),
+      },
+    );
+  }
+
+  #checkAim({ explore, replay, only }: Pick<ExplorationRunOptions, 'explore' | 'replay' | 'only'>): void {
+    if (only !== undefined && (this.#given.invariant || this.#rollouts || explore === false))
+      throw new HoldfastError(
+        'invalid_argument',
+        'Only an exploration without an invariant can be aimed at one operation. ' +
+          'Leave out --only, or add --generated.',
+      );
+    if (this.#rollouts !== undefined && replay !== undefined)
+      throw new HoldfastError('invalid_argument', 'A rollout has no findings to replay. Replay its seed.');
   }
 
   /**
@@ -202,10 +273,11 @@ export class Simulation {
       seed,
       virtualMs,
       faults,
-      outcomes: outcomes.counts,
+      outcomes: redactOutcomeCounts(outcomes.counts, this.#redact),
       traceHash,
       difference,
       rollout: played.rollout,
+      ...this.#notices(),
     };
   }
 
@@ -215,7 +287,21 @@ export class Simulation {
       return undefined;
     this.#hasCheckedRepetition = true;
     const { run } = await this.#play(world.universe.seed);
-    return describeFirstDivergenceOfRuns(world, run.world, this.#source?.redact);
+    return describeFirstDivergenceOfRuns(world, run.world, this.#redact);
+  }
+
+  /** Hides the secrets in an error that ends the simulation, and adds what may have caused it. */
+  annotate(error: unknown): void {
+    if (!(error instanceof HoldfastError) || error instanceof SimulationFailure) return;
+    error.message = this.#redact(error.message + this.#servers.notices.describe());
+    error.stack &&= this.#redact(error.stack);
+  }
+
+  #notices(): Pick<PassingSeedResult, 'untested' | 'warnings'> {
+    const { untested, warnings } = this.#servers.notices;
+    return mapJsonLeaves({ untested: [...untested.values()], warnings: [...warnings] }, (text) =>
+      this.#redact(String(text)),
+    );
   }
 
   #newRun(world: SimulationRunContext, migrates = false): SimulationRun {
@@ -280,8 +366,7 @@ export class Simulation {
   async #explain(seed: number, full: ScenarioRunResult): Promise<SimulationFailure> {
     const again = await this.#play(seed);
     if (again.failure === undefined) {
-      const difference =
-        describeFirstDivergenceOfRuns(full.run.world, again.run.world, this.#source?.redact) ?? '';
+      const difference = describeFirstDivergenceOfRuns(full.run.world, again.run.world, this.#redact) ?? '';
       const why =
         'It did not repeat. Some state probably outlives a run, such as a variable of a shared module.';
       return this.#report(seed, full, `${why} ${difference}`.trim());
@@ -293,7 +378,7 @@ export class Simulation {
     return reportSeedFailure(seed, played, {
       folder: this.#settings.reportFolder,
       advice,
-      redact: this.#source?.redact,
+      redact: this.#redact,
     });
   }
 
@@ -301,21 +386,4 @@ export class Simulation {
     const exploresByDefault = this.#given.invariant === undefined && this.#rollouts === undefined;
     return this.#settings.replay({ seed, finding, exploresByDefault });
   }
-}
-
-function sourceOf({ apis, calls = [] }: SimulationPlan, { users }: Partial<Scenario>): SimulatedCallSource {
-  if ('propose' in calls) return calls;
-
-  const operations = [
-    ...calls,
-    ...apis.flatMap((api) => api.bindings.map((binding) => describeContractOperation(api, binding))),
-  ];
-  if (operations.length === 0) {
-    const text =
-      'There is no scenario, and no contract to generate calls from. ' +
-      "Add one: orders: { module: './orders.ts', api: Orders }";
-    throw new HoldfastError('invalid_argument', text);
-  }
-  // A program that does not use Holdfast may respond with 500 to ordinary invalid requests.
-  return new GeneratedCallSource(operations, { users, toleratesServerErrors: calls.length > 0 });
 }

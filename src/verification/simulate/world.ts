@@ -2,7 +2,7 @@ import { crc32 } from 'node:zlib';
 import { Prng } from '../../foundation/std/index.ts';
 import { VirtualCluster, type VirtualProcess, type VirtualTimeScheduler } from '../virtual-node/index.ts';
 import { limits } from './limits.ts';
-import { describeFaultPoint, type FaultPoint, isPlatformTable } from './points.ts';
+import { describeFaultPoint, type FaultPoint, isPlatformTable, type TableAccess } from './points.ts';
 import type { SimulatedProgram } from './programs.ts';
 import { TrafficFaultInjector } from './traffic.ts';
 
@@ -58,6 +58,12 @@ export class SimulationRunContext {
   readonly lastSenders = new Map<string, VirtualProcess>();
   /** Whether to record each fault point's source line (`site`), which is too slow to do in every run. */
   needsSites = false;
+  /** Whether the databases are asked what each statement uses. Random seeds do without that cost. */
+  isExplored = false;
+  /** What PostgreSQL reported for the latest run of each statement, by `<process> <sql>`. */
+  readonly tableAccess = new Map<string, TableAccess>();
+  /** How many responses the services have begun to send to the client. */
+  responseCount = 0;
   /** Lets the explorer observe each fault point, and pause the work there until the promise resolves. */
   onPoint: ((process: VirtualProcess, point: FaultPoint) => Promise<void> | undefined) | undefined;
   /**
@@ -151,7 +157,8 @@ export class SimulationRunContext {
     if (!this.fallible.has(process)) return undefined;
 
     if (phase === 'after' && kind !== 'request' && !point.isRelease) {
-      const text = `${kind === 'read' ? 'reads' : 'commits to'} ${tables.join(', ')}`;
+      const verb = point.isUncommitted ? 'writes to' : 'reads';
+      const text = `${kind === 'read' ? verb : 'commits to'} ${tables.join(', ')}`;
       this.tell({ type: kind, from: process.name, text: site ? `${text} (${site})` : text, detail });
     }
     if (!process.isAlive) return undefined;
@@ -227,6 +234,7 @@ export class SimulationRunContext {
   tell(event: Omit<RunLogEvent, 'atMs'>): RunLogEvent {
     const stamped = { atMs: this.nowMs, ...event };
     this.story.push(stamped);
+    if (event.type === 'response' && event.to === 'client') this.responseCount += 1;
     if (event.type !== 'note') this.trace(`${event.from} ${event.text}`);
     return stamped;
   }

@@ -3,6 +3,7 @@
  * seeded `VirtualCluster`. Code outside one is not affected.
  */
 export { SimulationEscapeError, throwSimulationEscape } from './escapes.ts';
+export { checkpointScratchFiles } from './files/checkpoint.ts';
 export { hostAndPortOfUrl } from './http-clients.ts';
 export { http2Frames, startsWithHttp2Preface } from './http2.ts';
 export { virtualizeNode } from './install.ts';

@@ -20,7 +20,7 @@ export const limits = {
   importRealMsMax: 20_000,
   /** The maximum real time that a native addon may take to invoke its callback. */
   addonRealMsMax: 20_000,
-  /** The maximum number of cached bcrypt and argon2 results. */
+  /** The maximum number of results in a cache of password hashes. */
   passwordHashesMax: 1_000,
   /**
    * The number of simulated events after which the real event loop gets a turn, so that the rest of the
@@ -28,4 +28,9 @@ export const limits = {
    */
   eventsPerTurn: 20_000,
   closeRoundsMax: 10,
+  /** A program that does not listen this long after it started a child is taken to be waiting for it. */
+  awaitedChildMs: 2_000,
+  /** Bounds of the search for paths in an addon's arguments. */
+  addonArgumentDepthMax: 4,
+  pathLengthMax: 1_024,
 } as const;

@@ -15,6 +15,15 @@ export interface ProgramSandbox {
   readonly scratchFolder: string;
   /** Called when the program listens on a port. Other processes reach that port under this process's name. */
   onListen(port: number): void;
+  isListening(): boolean;
+  /** Called outside the simulation before an addon is loaded. To refuse it, returns what to do instead. */
+  admitAddon(file: string): string | undefined;
+  /** Called for an addon that was built for another Node. Returns whether a placeholder stands for it. */
+  replacesAddon(file: string): boolean;
+  /** Whether the child process with this command line is skipped, instead of ending the run. */
+  leavesOutChild(words: readonly string[]): boolean;
+  /** Whether a synchronous command fails as not installed, instead of ending the run. */
+  lacksCommand(words: readonly string[]): boolean;
 }
 
 export interface ProcessOptions {
@@ -178,9 +187,10 @@ export class VirtualProcess implements VirtualThread {
    */
   findSite(): string | undefined {
     const atMs = this.universe.scheduler.nowMs;
-    const text = this.universe.siteOnStack();
+    const known = this.#site?.atMs === atMs ? this.#site.text : undefined;
+    const text = this.universe.siteOnStack(known);
     if (text !== undefined) this.#site = { text, atMs };
-    return this.#site?.atMs === atMs ? this.#site.text : undefined;
+    return text ?? known;
   }
 
   /** `promise` is given for an unhandled rejection. */

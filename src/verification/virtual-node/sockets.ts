@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import net from 'node:net';
 import tls from 'node:tls';
 import { virtualizeDns } from './dns.ts';
@@ -127,15 +128,13 @@ function connect(process: VirtualProcess, socket: NodeSocket, { host, port, path
   const { network } = process.universe;
   const address = network.seenFrom(process, { host: path || host || 'localhost', port: Number(port ?? 0) });
   const interceptor = network.knows(address) ? undefined : network.intercept(process, address);
-  if (interceptor === undefined) {
-    if (path)
-      throwSimulationEscape(
-        process,
-        `connected to the Unix socket ${path}`,
-        'use TCP, with a stand-in in `externals`',
-      );
-    assertSimulatedAddress(process, address);
-  }
+  if (interceptor === undefined && !path) assertSimulatedAddress(process, address);
+  if (interceptor === undefined && path && existsSync(path))
+    throwSimulationEscape(
+      process,
+      `connected to the Unix socket ${path}`,
+      'use TCP, with a stand-in in `externals`',
+    );
 
   const inContext = captureAsyncContext();
   const bind = virtualize(process, socket);
@@ -145,7 +144,7 @@ function connect(process: VirtualProcess, socket: NodeSocket, { host, port, path
     inContext(() => {
       if (socket.destroyed) return endpoint?.close();
       if (endpoint === undefined)
-        return void socket.destroy(systemError('connect', 'ECONNREFUSED', address));
+        return void socket.destroy(systemError('connect', path ? 'ENOENT' : 'ECONNREFUSED', address));
       bind(endpoint);
       socket.connecting = false;
       socket._unrefTimer();
@@ -291,7 +290,7 @@ function readerOf(socket: NodeSocket): (bytes: Buffer) => boolean {
 }
 
 function systemError(syscall: string, code: string, at?: VirtualSocketAddress): Error {
-  const where = at === undefined ? '' : ` ${at.host}:${at.port}`;
+  const where = at === undefined ? '' : ` ${at.host}${at.port === 0 ? '' : `:${at.port}`}`;
   return Object.assign(
     new Error(`${syscall} ${code}${where}`),
     { code, syscall },

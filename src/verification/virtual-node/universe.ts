@@ -23,14 +23,16 @@ export class VirtualCluster {
   epochMs: number = virtualEpochMs;
   /** Callbacks that release real resources when the run has ended. */
   readonly cleanUps: (() => void)[] = [];
+  /** How many modules the processes have evaluated, which is a measure of the cost of their starts. */
+  moduleCount = 0;
   isOver = false;
   /** Whether the run has ended. Its sockets are closed, so none of its code may run again. */
   isClosed = false;
   /**
    * Returns the application's call site from the current stack trace, or undefined if call sites are not
-   * being recorded.
+   * being recorded. `known` is the site that was last found in the same event.
    */
-  siteOnStack: () => string | undefined = () => undefined;
+  siteOnStack: (known: string | undefined) => string | undefined = () => undefined;
   /** A hook that may replace a service definition before the current process starts the service. */
   adaptService: <Definition>(definition: Definition) => Definition = (definition) => definition;
   /** Called for each timeout and interval as it is created. */

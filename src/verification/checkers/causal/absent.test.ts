@@ -12,11 +12,11 @@ import { buildCausalHistory, type RecordedOperation } from './testing/recorded.t
 import { resolveReadsFromRelation } from './testing/reference.ts';
 import { acknowledgedWrites } from './writes.ts';
 
-const seeds = 1_500;
+const seeds = 500;
 
-it('infers the same deletes for absent reads as the reference definition', () => {
+it.each([0, seeds, 2 * seeds])('infers the same deletes as the reference, from seed %i', (first) => {
   const counts = { changed: 0, wrong: 0 };
-  for (let seed = 0; seed < seeds; seed++) {
+  for (let seed = first; seed < first + seeds; seed++) {
     const history = deletingHistory(seed);
     const layout = new SessionOrderedHistory(history);
     const { source } = computeReadsFrom(layout);

@@ -1,8 +1,10 @@
 import type { SimulatedCall } from './call.ts';
+import { differingTokensOf } from './text-places.ts';
 import { jsonLeavesOf, mapJsonLeaves } from './values.ts';
 
 const textLengthMin = 4;
 const numberMin = 1_000;
+const headerNumberMin = 100_000;
 /**
  * An id of at least this length is also replaced where it occurs inside a longer string, such as a path or a
  * header.
@@ -30,10 +32,20 @@ export class ReplayIdTranslator {
     for (const { path, value } of jsonLeavesOf(recorded)) {
       const other = byPath.get(path.join());
       const isPair = isDistinctive(value) && isDistinctive(other) && !present.has(value);
-      if (!isPair || this.#actual.has(value) || this.#recorded.has(other)) continue;
-      this.#actual.set(value, other);
-      this.#recorded.set(other, value);
+      // A counter in a header, such as that of a rate limit, may equal an amount by chance.
+      const isCounter = path.includes('headers') && Number(value) < headerNumberMin;
+      if (!isPair || isCounter) continue;
+
+      this.#pair(value, other);
+      if (typeof value === 'string' && typeof other === 'string' && /[\s/<]/.test(value))
+        for (const tokens of differingTokensOf(value, other)) this.#pair(...tokens);
     }
+  }
+
+  #pair(recorded: unknown, actual: unknown): void {
+    if (this.#actual.has(recorded) || this.#recorded.has(actual)) return;
+    this.#actual.set(recorded, actual);
+    this.#recorded.set(actual, recorded);
   }
 
   toActual<T>(value: T): T {

@@ -2,6 +2,7 @@ import type { JsonSchema } from '../../../application/api/schemas/index.ts';
 import type { Prng } from '../../../foundation/std/index.ts';
 import type { SimulationRun } from '../run.ts';
 import type { RowsByTable } from '../tables/store.ts';
+import { stringifyLeniently } from './values.ts';
 
 /** Who makes a call. Reports show only the name. */
 export interface Caller {
@@ -31,6 +32,8 @@ export interface CallReply {
   /** The name of a failure, such as `not_found`. The default is the status. */
   readonly reason?: string | undefined;
   readonly body?: unknown;
+  /** The page that came with the result of a server action. A later request may carry its values. */
+  readonly page?: string | undefined;
   /** The headers whose values a later request may carry, such as `location`. */
   readonly headers?: Readonly<Record<string, string>> | undefined;
   /** The cookies that the response set. */
@@ -41,6 +44,7 @@ export interface CallableOperation {
   /** Unique, such as `orders.place` or `POST /orders`. */
   readonly name: string;
   readonly service: string;
+  /** The HTTP method. It is `GET` for any call that is declared to only read, such as a GraphQL query. */
   readonly method: string;
   /** Whether the application declares that a repeated call has no further effect. */
   readonly isIdempotent?: boolean | undefined;
@@ -82,11 +86,8 @@ export interface SimulatedCall {
   readonly input: unknown;
   readonly headers?: Readonly<Record<string, string>> | undefined;
   readonly caller?: Caller | undefined;
-  /**
-   * Whether the call tests an unusual input, such as a boundary value. Such a call is never raced with
-   * another.
-   */
-  readonly isProbe?: boolean | undefined;
+  /** How the explorer has changed a recorded call, if it has. Such a call may be invalid. */
+  readonly variation?: string | undefined;
   /**
    * Whether the call is a copy of another call of the same step with the roles swapped, such as sender and
    * recipient.
@@ -119,16 +120,40 @@ export interface CallGenerationContext {
   wants?(operation: CallableOperation): boolean;
 }
 
+/** The replies that one user has got so far, each at the index of its step in the script. */
+export type ScriptReplies = readonly (CallReply | undefined)[];
+
+/** The calls of a recording or a workload, which can be replayed in other orders and by further users. */
+export interface CallScript {
+  /** Each step has the reply that it got when it was recorded. */
+  readonly steps: readonly { readonly operation: CallableOperation; readonly reply: CallReply }[];
+  /** A read that no route serves. Whatever it changes is the work of middleware, such as a request log. */
+  readonly unrouted?: SimulatedCall | undefined;
+  /** Returns a step's call with the ids and tokens of `replies`, or undefined if it needs a further reply. */
+  callAt(
+    index: number,
+    replies: ScriptReplies,
+    state: Pick<CallGenerationContext, 'tables' | 'given'>,
+  ): SimulatedCall | undefined;
+}
+
+export interface BoundaryProbe {
+  /** Names the field and its value. */
+  readonly key: string;
+  readonly probe: SimulatedCall;
+}
+
 /** Supplies the explorer's calls: from contracts, OpenAPI, a recording or a workload. */
 export interface SimulatedCallSource {
   readonly operations: readonly CallableOperation[];
-  /**
-   * Whether the calls are a fixed sequence. If so, the first proposed call is the next step, and the other
-   * proposed calls are raced against it.
-   */
-  readonly isScript: boolean;
+  /** Set if the calls are a fixed sequence. `propose` then returns only its next call. */
+  readonly script?: CallScript | undefined;
   /** Reports a server error as a warning if it also happens without faults. */
   readonly toleratesServerErrors?: boolean | undefined;
+  /** The operations that version 0.4.0 knew under another name. */
+  readonly renames?: readonly { readonly from: string; readonly to: string }[] | undefined;
+  /** Warnings about calls that may not have been sent as they were meant. */
+  readonly notes?: readonly string[] | undefined;
   /** Hides recorded credentials in a text of a report. */
   readonly redact?: ((text: string) => string) | undefined;
   /**
@@ -136,6 +161,8 @@ export interface SimulatedCallSource {
    * outside the simulation.
    */
   propose(situation: CallGenerationContext): Promise<SimulatedCall[]>;
+  /** Returns copies of a successful call, one for each boundary value of each field. */
+  boundariesOf?(call: SimulatedCall): Promise<BoundaryProbe[]>;
 }
 
 export const isSuccessReply = ({ status }: CallReply): boolean => status > 0 && status < 400;
@@ -145,3 +172,10 @@ export const isReplyOutcomeUnknown = ({ status }: CallReply): boolean => status 
 
 export const replyOutcomeOf = (reply: CallReply): string =>
   isSuccessReply(reply) ? 'ok' : (reply.reason ?? String(reply.status || 'no response'));
+
+/** Keeps the first of each group of equal calls. */
+export function distinctCalls(calls: readonly SimulatedCall[]): SimulatedCall[] {
+  const keyOf = (call: SimulatedCall): string =>
+    stringifyLeniently({ ...call, operation: call.operation.name, variation: undefined });
+  return [...Map.groupBy(calls, keyOf).values()].flatMap((group) => group.slice(0, 1));
+}

@@ -1,6 +1,7 @@
 import { parseSetCookie } from 'cookie';
 import type { CallReply } from './call.ts';
-import { parseIfJson } from './values.ts';
+import { withProtocolRefusal } from './refusals.ts';
+import { parseJsonExactly } from './values.ts';
 
 /** Returns the cookies to which the `Set-Cookie` headers assign a value. */
 export function parseCookieHeaders(headers: readonly string[]): CallReply['cookies'] {
@@ -19,6 +20,8 @@ export async function replyFromFetchResponse(response: Response): Promise<CallRe
   }
 
   const text = await response.text();
-  const body = /^"[^"\\]*"$/.test(text) ? text.slice(1, -1) : parseIfJson(text);
-  return { status, cookies, body: text === '' ? undefined : body };
+  return withProtocolRefusal({ status, cookies, body: text === '' ? undefined : parseResponseBody(text) });
 }
+
+export const parseResponseBody = (text: string): unknown =>
+  /^"[^"\\]*"$/.test(text) ? text.slice(1, -1) : parseJsonExactly(text);

@@ -1,9 +1,6 @@
 import type { RowsByTable } from '../tables/store.ts';
 import { ReplayIdTranslator } from './aliases.ts';
-import type { CallReply, SimulatedCall, SimulatedCallSource } from './call.ts';
-
-/** How many earlier and later calls of a recorded sequence are raced against its next call. */
-const neighbours = 3;
+import type { CallReply, CallScript, SimulatedCall, SimulatedCallSource } from './call.ts';
 
 export interface RecordedCall {
   readonly call: SimulatedCall;
@@ -23,21 +20,29 @@ export function scriptedCallSource(
 ): SimulatedCallSource {
   const operations = new Map(recorded.map(({ call: { operation } }) => [operation.name, operation]));
 
-  return {
-    operations: [...operations.values()],
-    isScript: true,
-    async propose({ history, tables, given }) {
-      const next = history.length;
-      if (next >= recorded.length) return [];
-
+  const script: CallScript = {
+    steps: recorded.map(({ call, reply }) => ({ operation: call.operation, reply })),
+    callAt(index, replies, { tables, given }) {
       const aliases = new ReplayIdTranslator();
       aliases.learn(context.given, given);
-      for (const [index, { reply }] of history.entries()) aliases.learn(recorded[index]?.reply, reply);
+      for (const [step, reply] of replies.entries()) aliases.learn(recorded[step]?.reply, reply);
       aliases.learn(generatedValues(context.tables ?? {}), tables);
 
-      const later = recorded.slice(next, next + 1 + neighbours);
-      const earlier = recorded.slice(Math.max(0, next - neighbours), next);
-      return [...later, ...earlier].map(({ call }) => aliases.actualCall(call));
+      const call = recorded[index]?.call;
+      return call && aliases.actualCall(call);
+    },
+  };
+
+  return {
+    operations: [...operations.values()],
+    script,
+    async propose({ history, ...state }) {
+      const call = script.callAt(
+        history.length,
+        history.map(({ reply }) => reply),
+        state,
+      );
+      return call ? [call] : [];
     },
   };
 }

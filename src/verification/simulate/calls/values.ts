@@ -20,6 +20,16 @@ export function parseIfJson(text: string): unknown {
   }
 }
 
+/** Like `parseIfJson`, but an integer that a number cannot hold becomes the string of its digits. */
+export function parseJsonExactly(text: string): unknown {
+  const parsed = parseIfJson(text);
+  if (typeof parsed === 'string' || !/\d{16}/.test(text)) return parsed;
+
+  return JSON.parse(text, (_, value, { source = '' }: { source?: string } = {}) =>
+    /^-?\d+$/.test(source) && !Number.isSafeInteger(value) ? source : value,
+  );
+}
+
 /** Returns all scalars in a value, including those in JSON texts, which columns often hold. */
 export function jsonLeavesOf(given: unknown, path: JsonLeaf['path'] = []): JsonLeaf[] {
   const value = typeof given === 'string' ? parseIfJson(given) : given;

@@ -1,8 +1,17 @@
-import { replyOutcomeOf, type SimulatedCall } from '../calls/call.ts';
+import { isSuccessReply, replyOutcomeOf, type SimulatedCall } from '../calls/call.ts';
 import { fieldNamesInJsonPath, jsonLeavesOf } from '../calls/values.ts';
-import { isBackgroundWorkCommit, isPlatformTable, touchesOnlyPlatformTables } from '../points.ts';
+import { nameEndsWith } from '../names.ts';
+import {
+  isBackgroundWorkCommit,
+  isPlatformTable,
+  tablesChangedAt,
+  tablesUsedAt,
+  touchesOnlyPlatformTables,
+} from '../points.ts';
+import type { RowsByTable } from '../tables/store.ts';
 import type { CallInterruptionFault } from './checks/faults.ts';
 import { type RequestHandlerBranchingData, requestHandlerBranchingDataOf } from './circumstances.ts';
+import type { TableUsage } from './judgement/table-usage.ts';
 import { limits } from './limits.ts';
 import { hasTrialSideEffects, type TrialObservation, type VisitedFaultPoint } from './observation.ts';
 
@@ -22,7 +31,48 @@ export function executionSignatureOf({ replies, points, added, removed }: TrialO
   return `${replies.map(replyOutcomeOf)} ${visits.sort()} +${Object.keys(added)} -${Object.keys(removed)}`;
 }
 
-export function candidateCallOf(call: SimulatedCall, alone: TrialObservation): CandidateCall {
+/** A request log would make every call a write that conflicts with every other. */
+function withoutRequestLogs(observation: TrialObservation, usage: TableUsage): TrialObservation {
+  const isLogging = (point: VisitedFaultPoint): boolean =>
+    point.kind === 'commit' &&
+    tablesChangedAt(point).every(
+      (table) => usage.isRequestLog(table) && !isPlatformTable(table) && !table.startsWith('redis.'),
+    );
+  const others = (rows: RowsByTable): RowsByTable =>
+    Object.fromEntries(Object.entries(rows).filter(([table]) => !usage.isRequestLog(table)));
+
+  const { added, removed, points } = observation;
+  return {
+    ...observation,
+    added: others(added),
+    removed: others(removed),
+    points: points.filter((point) => !isLogging(point)),
+  };
+}
+
+/** Reads after the response and the last write lead to nothing, and occur or not as their timer has it. */
+function withoutFruitlessPolls(observation: TrialObservation): TrialObservation {
+  const { points } = observation;
+  const last = points.findLastIndex(
+    ({ kind, isAfterResponse, job }) => kind !== 'read' || !isAfterResponse || job !== undefined,
+  );
+  return { ...observation, points: points.slice(0, last + 1) };
+}
+
+export function candidateCallOf(
+  call: SimulatedCall,
+  observed: TrialObservation,
+  usage: TableUsage,
+): CandidateCall {
+  const work = withoutRequestLogs(observed, usage);
+  // If a successful write changes nothing else, what looks like a log may be its work.
+  const onlyLogs =
+    call.operation.method !== 'GET' && observed.replies.every(isSuccessReply) && !hasTrialSideEffects(work);
+  const isOwnWork =
+    onlyLogs &&
+    Object.keys(observed.added).some((table) => !usage.has(table, 'holds the path of the request'));
+  const alone = withoutFruitlessPolls(isOwnWork ? observed : work);
+
   const startsWork =
     !call.operation.isTimer && call.operation.method !== 'GET' && alone.points.some(isBackgroundWorkCommit);
   const behaviour = `${call.operation.name} ${executionSignatureOf(alone)}`;
@@ -40,20 +90,31 @@ export const isClockAdvancingCall = ({ operation }: SimulatedCall): boolean =>
 
 /** Returns the application's tables and the external hosts that these fault points touch. */
 export const tablesAtFaultPoints = (points: readonly VisitedFaultPoint[]): Set<string> =>
-  new Set(points.flatMap(({ tables }) => tables.filter((table) => !isPlatformTable(table))));
+  new Set(points.flatMap(tablesUsedAt).filter((table) => !isPlatformTable(table)));
 
 export const writtenTablesOf = ({ points }: TrialObservation): Set<string> =>
-  tablesAtFaultPoints(points.filter(({ kind }) => kind === 'commit'));
+  new Set(
+    points
+      .filter(({ kind }) => kind === 'commit')
+      .flatMap(tablesChangedAt)
+      .filter((table) => !isPlatformTable(table)),
+  );
 
 export const writesAnyTable = ({ alone }: CandidateCall, tables: ReadonlySet<string>): boolean =>
-  alone.points.some((point) => point.kind !== 'read' && point.tables.some((table) => tables.has(table)));
+  alone.points.flatMap(tablesChangedAt).some((table) => tables.has(table));
 
-/** Describes what two calls share: the fields with equal values, and whether one user makes both. */
-export function describeCallInputOverlap(one: SimulatedCall, other: SimulatedCall): string {
+/** Whether a call may change what these points use. Where that is unknown, any write counts. */
+export const mayAffectPoints = (candidate: CandidateCall, points: readonly VisitedFaultPoint[]): boolean =>
+  writesAnyTable(candidate, tablesAtFaultPoints(points)) ||
+  (candidate.isWriter && points.some(({ access }) => access?.mayReadAnything));
+
+/** Returns what two calls share: the fields with equal values, and `caller` if one user makes both. */
+export function sharedFieldsOf(one: SimulatedCall, other: SimulatedCall): string[] {
   const values = new Set(jsonLeavesOf([other.input, other.headers]).map(({ value }) => value));
   const shared = jsonLeavesOf([one.input, one.headers]).filter(({ value }) => values.has(value));
   const fields = new Set(shared.map((leaf) => fieldNamesInJsonPath(leaf).join('.') || 'input'));
-  return `${[...fields]}${one.caller && one.caller.name === other.caller?.name ? ' caller' : ''}`;
+  if (one.caller && one.caller.name === other.caller?.name) fields.add('caller');
+  return [...fields];
 }
 
 /** Returns the fault points between two actions of a call, where a concurrent call can interleave. */
@@ -73,13 +134,9 @@ export function interleavingPointsOf({ points }: TrialObservation): VisitedFault
  * Interleaving at any other point is equivalent to running the second call first.
  */
 export function canCallsInterfere({ alone }: CandidateCall, second: CandidateCall): boolean {
-  const written = tablesAtFaultPoints(second.alone.points.filter(({ kind }) => kind !== 'read'));
-  const changed = Object.keys({ ...second.alone.added, ...second.alone.removed });
-
-  return interleavingPointsOf(alone).some(
-    ({ kind, service, tables }) =>
-      kind !== 'read' ||
-      tables.some((table) => written.has(table) || changed.includes(`${service}.${table}`)),
+  return (
+    alone.uncommitted.length > 1 ||
+    interleavingPointsOf(alone).some((point) => point.kind !== 'read' || mayAffectPoints(second, [point]))
   );
 }
 
@@ -99,8 +156,6 @@ export function consumerStartFaultPoints({ points }: TrialObservation): VisitedF
   return [...Map.groupBy(writes, ({ service }) => service).values()].flatMap((own) => own.slice(0, 1));
 }
 
-const exchangesToken = /\/(token|access_token|refresh)(\?|$)/i;
-
 /**
  * Whether a fault point lies between a provider's issuing of a new token and the commit that stores it. The
  * provider has revoked the old token by then, so no application could recover from a fault there.
@@ -113,7 +168,10 @@ function losesToken(
   const last = points.slice(0, index + 1).findLast(({ phase }) => phase === 'after');
   return (
     last?.kind === 'request' &&
-    outside.some(({ host, request }) => last.tables.includes(host) && exchangesToken.test(request))
+    outside.some(
+      ({ host, request }) =>
+        last.tables.includes(host) && nameEndsWith(request.split('?', 1).join(), 'tokenExchange'),
+    )
   );
 }
 
@@ -124,9 +182,8 @@ function losesToken(
 export function injectableFaultsOf({ call, alone }: CandidateCall): CallInterruptionFault[] {
   const { service } = call.operation;
   const writes = alone.points.filter(({ kind }) => kind !== 'read').slice(0, limits.pointsPerCallMax);
-  const points = writes.filter((_, index) => !losesToken(alone, writes, index));
 
-  return points.flatMap((point) => {
+  return writes.flatMap((point, index) => {
     const isAfter = point.phase === 'after';
     const isOwn = !touchesOnlyPlatformTables(point);
     const faults: CallInterruptionFault['fault'][] =
@@ -134,7 +191,12 @@ export function injectableFaultsOf({ call, alone }: CandidateCall): CallInterrup
     if (isAfter && isOwn && service !== '' && point.service !== service) faults.push('caller');
     if (point.kind === 'request') faults.push(isAfter ? 'lost' : '500');
     if (point.kind === 'commit' && !isAfter && isOwn) faults.push('rollback');
-    return faults.map((fault) => ({ call, point, fault }));
+    return faults.map((fault) => ({
+      call,
+      point,
+      fault,
+      mayBeUnavoidable: losesToken(alone, writes, index),
+    }));
   });
 }
 

@@ -1,4 +1,5 @@
 import { type JsonLeaf, jsonLeavesOf } from '../calls/values.ts';
+import { nameEndsWith } from '../names.ts';
 import { limits } from './limits.ts';
 import type { TrialObservation } from './observation.ts';
 
@@ -19,13 +20,12 @@ export interface RequestHandlerBranchingData {
  * boundary-length strings, which consist of `x`.
  */
 const label = /^(?!x+$)[a-z][a-z_.-]{1,23}$/i;
-const idField = /(^|_)id$|Id$/;
 
 const fieldOf = ({ path }: JsonLeaf): string => String(path.at(-1));
 const isLabel = ({ value }: JsonLeaf): boolean =>
   typeof value === 'boolean' || label.test(String(value ?? 0));
 const isAmount = (leaf: JsonLeaf): boolean =>
-  /^\d{1,3}$/.test(String(leaf.value)) && !idField.test(fieldOf(leaf));
+  /^\d{1,3}$/.test(String(leaf.value)) && !nameEndsWith(fieldOf(leaf), 'id');
 
 export function requestHandlerBranchingDataOf({
   points,

@@ -1,13 +1,17 @@
-import { virtualEpochMs } from '../../virtual-node/index.ts';
 import { type CallReply, isSuccessReply, replyOutcomeOf, type SimulatedCall } from '../calls/call.ts';
 import { fieldNamesInJsonPath, type JsonLeaf, jsonLeavesOf, stringifyLeniently } from '../calls/values.ts';
 import type { RowsByTable } from '../tables/store.ts';
+import { IdleDrift } from './judgement/idle-drift.ts';
+import { mayBeNoise } from './judgement/noise.ts';
+import { TableUsage } from './judgement/table-usage.ts';
 import { columnValueLookupKey, multisetDifference, type TrialObservation } from './observation.ts';
+import { describeTime, parseTimestamp } from './timestamps.ts';
 
-export interface TrialComparisonOptions {
-  /** Ignores attempt counters and version columns, which an interrupted or refused attempt may increment. */
-  readonly ignoresCounters?: boolean | undefined;
-}
+/**
+ * How much is compared. `work` leaves out request logs, and `core` also what may be noise or is accepted. A
+ * check that decides by `core` goes on to compare `all`, so that such differences neither mask nor hide any.
+ */
+export type ComparisonScope = 'all' | 'work' | 'core';
 
 /**
  * A row that was added (`+`) or removed (`-`), or a request to an external API (`>`), without the values that
@@ -17,21 +21,26 @@ export interface ObservedSideEffect {
   readonly sign: '+' | '-' | '>';
   readonly table: string;
   readonly cells: readonly string[];
+  /** The same values by column. Those of a JSON column are joined. */
+  readonly columns: ReadonlyMap<string, string>;
 }
 
 export const formatSideEffectLine = ({ sign, table, cells }: ObservedSideEffect): string =>
   `${sign} ${table}  ${cells.join(' ')}`;
 
-const hourMs = 3_600_000;
-const counter = /attempt|tries|retry|version|revision|fenc|epoch|generation|deliveries|error/i;
-const attemptsTable = /attempts$|rate_?limit|throttl/i;
 export const wildcardValue = '*';
+
+export const withoutService = (name: string): string => name.slice(name.indexOf('.') + 1);
 
 /**
  * Compares the results of trials. It ignores values that differ even without faults: ids, times and random
  * values.
  */
 export class TrialComparator {
+  readonly usage = new TableUsage();
+  readonly drift = new IdleDrift();
+  /** The tables and columns in which an accepted finding has shown a difference, without their service. */
+  readonly accepted = new Set<string>();
   /**
    * The columns whose new values are generated, and so not compared. Values from before the trial still
    * identify rows.
@@ -46,19 +55,20 @@ export class TrialComparator {
     this.#ignored = [...ignored];
   }
 
-  prepare(known: Readonly<Record<'idColumns' | 'instances' | 'ignored', readonly string[]>>): void {
+  prepare(known: Readonly<Record<'idColumns' | 'instances', readonly string[]>>): void {
     for (const column of known.idColumns) this.#generated.add(column);
     this.#instances = known.instances;
-    this.#ignored.push(...known.ignored);
   }
 
-  rows(observation: TrialObservation, leniency: TrialComparisonOptions = {}): ObservedSideEffect[] {
+  rows(observation: TrialObservation, scope: ComparisonScope = 'work'): ObservedSideEffect[] {
     const changes = (sign: ObservedSideEffect['sign'], tables: RowsByTable): ObservedSideEffect[] =>
       Object.entries(tables)
-        .filter(([table]) => !this.#isIgnored(table, table.replace(/^[^.]*\./, '')))
-        .filter(([table]) => !(leniency.ignoresCounters && attemptsTable.test(table)))
+        .filter(([table]) => !this.isIgnored(table, withoutService(table)))
+        .filter(([table]) => !this.#isSetAside(scope, table))
         .flatMap(([table, rows]) =>
-          rows.map((row) => ({ sign, table, cells: this.#cells(table, row, observation, leniency) })),
+          rows
+            .filter((row) => !this.drift.hasRow(table, row))
+            .map((row) => ({ sign, table, ...this.#cells(table, row, observation, scope) })),
         );
     const added = changes('+', observation.added);
     const removed = changes('-', observation.removed);
@@ -67,28 +77,30 @@ export class TrialComparator {
     return [...multisetDifference(removed, added, keyOf), ...multisetDifference(added, removed, keyOf)];
   }
 
-  requests(observation: TrialObservation): ObservedSideEffect[] {
+  requests(observation: TrialObservation, scope: ComparisonScope = 'core'): ObservedSideEffect[] {
     return observation.outside
-      .filter(({ host }) => !this.#isIgnored(host, `https://${host}`, `http://${host}`))
+      .filter(({ host }) => !this.isIgnored(host, `https://${host}`, `http://${host}`))
       .map(({ host, request, body }) => ({
         sign: '>',
         table: host,
-        cells: this.#cells(host, { request, body }, observation, { ignoresCounters: true }),
+        ...this.#cells(host, { request, body }, observation, scope),
       }));
   }
 
-  changes(observation: TrialObservation, leniency?: TrialComparisonOptions): ObservedSideEffect[] {
-    return [...this.rows(observation, leniency), ...this.requests(observation)];
+  changes(observation: TrialObservation, scope?: ComparisonScope): ObservedSideEffect[] {
+    return [...this.rows(observation, scope), ...this.requests(observation, scope ?? 'work')];
   }
 
-  isSame(one: TrialObservation, other: TrialObservation, leniency?: TrialComparisonOptions): boolean {
-    return symmetricDifferenceOf(this.changes(one, leniency), this.changes(other, leniency)).length === 0;
+  isSame(one: TrialObservation, other: TrialObservation, scope?: ComparisonScope): boolean {
+    return symmetricDifferenceOf(this.changes(one, scope), this.changes(other, scope)).length === 0;
   }
 
   /** Formats the response with this index for comparison. The order of lists is ignored. */
   response({ operation }: SimulatedCall, observation: TrialObservation, index = 0): string {
     const reply = observation.replies.at(index) ?? { status: 0 };
-    const cells = isSuccessReply(reply) ? this.#cells(operation.name, reply.body, observation, {}) : [];
+    const cells = isSuccessReply(reply)
+      ? this.#cells(operation.name, reply.body, observation, 'all').cells
+      : [];
     return [replyOutcomeOf(reply), ...cells.sort()].join(' ');
   }
 
@@ -102,7 +114,7 @@ export class TrialComparator {
     other: TrialObservation,
     isEligible = (_: string) => true,
   ): boolean {
-    if (summarizeTrialObservation(one) !== summarizeTrialObservation(other)) return false;
+    if (this.#summarize(one) !== this.#summarize(other)) return false;
 
     for (const arbitrary of [this.#generated, this.#random]) {
       const others = this.#columns(calls, other);
@@ -114,11 +126,27 @@ export class TrialComparator {
     return true;
   }
 
+  /** Summarizes a trial as the outcomes of its calls and the number of rows by which each table grew. */
+  #summarize(observation: TrialObservation): string {
+    const growth = [...Map.groupBy(this.changes(observation), ({ table }) => table)]
+      .map(([table, changes]) => [
+        table,
+        changes.reduce((sum, { sign }) => sum + (sign === '-' ? -1 : 1), 0),
+      ])
+      .filter(([, count]) => count !== 0);
+    return `${observation.replies.map(replyOutcomeOf)} ${growth.sort()}`;
+  }
+
   #columns(calls: readonly SimulatedCall[], observation: TrialObservation): Map<string, string[]> {
     const bodyOf = (reply?: CallReply): unknown =>
       reply && isSuccessReply(reply) ? reply.body : undefined;
     const leaves = [
-      ...jsonLeavesOf(observation.added),
+      ...Object.entries(observation.added).flatMap(([table, rows]) =>
+        jsonLeavesOf(
+          rows.filter((row) => !this.drift.hasRow(table, row)),
+          [table],
+        ),
+      ),
       ...observation.outside.flatMap(({ host, request, body }) => jsonLeavesOf({ request, body }, [host])),
       ...calls.flatMap(({ operation }, index) =>
         jsonLeavesOf(bodyOf(observation.replies[index]), [operation.name]),
@@ -134,16 +162,34 @@ export class TrialComparator {
     table: string,
     row: unknown,
     observation: TrialObservation,
-    { ignoresCounters }: TrialComparisonOptions,
-  ): string[] {
-    return jsonLeavesOf(row, [table]).flatMap((leaf) => {
+    scope: ComparisonScope,
+  ): { cells: string[]; columns: Map<string, string> } {
+    const cells: string[] = [];
+    const columns = new Map<string, string>();
+
+    for (const leaf of jsonLeavesOf(row, [table])) {
       const [, ...fields] = fieldNamesInJsonPath(leaf);
-      const column = `${table}.${fields[0]}`;
-      if (this.#isIgnored(column, column.replace(/^[^.]*\./, ''))) return [];
-      const isMasked = ignoresCounters && counter.test(fields.at(-1) ?? '');
+      const [name = '', ...nested] = fields;
+      const column = `${table}.${name}`;
+      if (this.isIgnored(column, withoutService(column))) continue;
+
+      const isMasked = this.drift.hasColumn(column) || this.#isSetAside(scope, table, fields.join('.'));
       const value = isMasked ? wildcardValue : this.#mask(leaf, observation);
-      return fields.length === 0 ? value : `${fields.join('.')}=${value}`;
-    });
+      cells.push(fields.length === 0 ? value : `${fields.join('.')}=${value}`);
+
+      const part = nested.length === 0 ? value : `${nested.join('.')}=${value}`;
+      columns.set(name, columns.has(name) ? `${columns.get(name)} ${part}` : part);
+    }
+    return { cells, columns };
+  }
+
+  #isSetAside(scope: ComparisonScope, table: string, column?: string): boolean {
+    if (scope === 'all') return false;
+    if (column === undefined && this.usage.isRequestLog(table)) return true;
+    if (scope === 'work') return false;
+
+    const place = withoutService(column === undefined ? table : `${table}.${column}`);
+    return this.accepted.has(place) || mayBeNoise(this.usage, table, column);
   }
 
   #mask(leaf: JsonLeaf, { oldValues, epochMs, hasSkippedTime }: TrialObservation): string {
@@ -162,7 +208,7 @@ export class TrialComparator {
     return stringifyLeniently(isFraction ? Number(value.toPrecision(12)) : value);
   }
 
-  #isIgnored(...names: string[]): boolean {
+  isIgnored(...names: string[]): boolean {
     return names.some((name) => this.#ignored.includes(name));
   }
 }
@@ -175,36 +221,3 @@ export const symmetricDifferenceOf = (
   ...multisetDifference(one, other, formatSideEffectLine),
   ...multisetDifference(other, one, formatSideEffectLine),
 ];
-
-/** Summarizes a trial as the outcomes of its calls and the number of rows by which each table grew. */
-export function summarizeTrialObservation({ replies, added, removed, outside }: TrialObservation): string {
-  const growth = Object.keys({ ...added, ...removed })
-    .map((table) => [table, (added[table]?.length ?? 0) - (removed[table]?.length ?? 0)])
-    .filter(([, count]) => count !== 0);
-  return `${replies.map(replyOutcomeOf)} ${growth.sort()} ${outside.length}`;
-}
-
-/**
- * Parses a timestamp. A number is read as Unix time in seconds or milliseconds, provided that it is within
- * some years of the simulated time.
- */
-export function parseTimestamp(value: unknown): number | undefined {
-  if (typeof value === 'string') {
-    const [, day, time] =
-      /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d:\d\d(?:\.\d+)?)(?:Z|[+-][\d:]+)?$/.exec(value) ?? [];
-    return day === undefined ? undefined : Date.parse(`${day}T${time}Z`) || undefined;
-  }
-  if (typeof value !== 'number') return undefined;
-  return [value, 1_000 * value].find((ms) => Math.abs(ms - virtualEpochMs) < 10 * 365 * 24 * hourMs);
-}
-
-/**
- * Describes a time only to the day, which is enough to tell a subscription extended once from one extended
- * twice.
- */
-function describeTime(aheadMs: number): string {
-  // The offset keeps day boundaries away from round durations, so that the time a trial takes rarely moves a
-  // timestamp into another day.
-  const days = Math.floor((aheadMs + 10.3 * hourMs) / (24 * hourMs));
-  return days <= 0 ? '<now>' : `<in ${days} d>`;
-}

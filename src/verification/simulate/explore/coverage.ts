@@ -5,8 +5,9 @@ import {
   type SimulatedCall,
 } from '../calls/call.ts';
 import { addOutcomeCounts, type OutcomeCounts } from '../outcomes.ts';
-import type { UnreachedOperation } from '../report/finding.ts';
-import { type CandidateCall, tablesAtFaultPoints } from './candidate.ts';
+import { touchesOnlyPlatformTables } from '../points.ts';
+import type { UnreachedOperation, UntestedPart } from '../report/finding.ts';
+import { type CandidateCall, interleavingPointsOf, tablesAtFaultPoints } from './candidate.ts';
 import { limits } from './limits.ts';
 import type { VisitedFaultPoint } from './observation.ts';
 
@@ -20,6 +21,17 @@ export class ExplorationCoverage {
    * restarted for each trial.
    */
   readonly usesMemory = new Set<string>();
+  /** The operations that succeed only for some seconds after the call before them. */
+  readonly perishable = new Set<string>();
+  /** The operations that write, and have a point at which another call can come between. */
+  readonly holdable = new Set<string>();
+  /** The operations that have crashed a process. They are not called again. */
+  readonly fatal = new Set<string>();
+  /** The operations, timers, jobs and services that have run. */
+  readonly subjects = new Set<string>();
+  readonly #untested = new Map<string, UntestedPart>();
+  /** The points that a trial was to disturb and did not, by their keys in `points`. */
+  readonly #misses = new Map<string, UntestedPart>();
   /** The operations that appear to use a cache, because they read less when they are called again. */
   readonly cachedReads = new Set<string>();
   /** The cached reads that some write was seen to invalidate. */
@@ -69,8 +81,26 @@ export class ExplorationCoverage {
     return this.#jobTables.get(operation) ?? new Set();
   }
 
-  noteCall({ call, alone }: CandidateCall): void {
+  /** Lets each call be studied again. */
+  forgetControlRuns(): void {
+    this.unrepeatable.clear();
+    this.usesMemory.clear();
+    this.#visits.clear();
+  }
+
+  noteCall({ call, alone, isWriter }: CandidateCall): void {
     const { name, isTimer } = call.operation;
+    for (const subject of [name, ...alone.points.flatMap(({ service, job }) => [service, job ?? service])])
+      this.subjects.add(subject);
+    if (isWriter && interleavingPointsOf(alone).length + alone.uncommitted.length > 0)
+      this.holdable.add(name);
+    if (alone.points.filter(({ phase }) => phase === 'after').length > limits.pointsPerCallMax && isWriter)
+      this.noteUntested(
+        name,
+        `Only the first ${limits.pointsPerCallMax} points of ${name} were disturbed.`,
+        'Check the rest with an invariant.',
+      );
+
     this.#tables.set(name, new Set([...this.tablesOf(name), ...tablesAtFaultPoints(alone.points)]));
     const inJobs = tablesAtFaultPoints(alone.points.filter(({ job }) => job !== undefined));
     this.#jobTables.set(name, new Set([...this.jobTablesOf(name), ...inJobs]));
@@ -78,7 +108,7 @@ export class ExplorationCoverage {
     const onlyWaited = !isTimer && alone.points.length === 0 && alone.durationMs > limits.slowCallMs;
     if (alone.unfinished.length > 0 || onlyWaited)
       this.slowCounts.set(name, (this.slowCounts.get(name) ?? 0) + 1);
-    for (const reply of isTimer ? [] : alone.replies) this.noteReply(call, reply);
+    for (const reply of isTimer || call.variation ? [] : alone.replies) this.noteReply(call, reply);
   }
 
   noteReply({ operation: { name } }: SimulatedCall, reply: CallReply): void {
@@ -86,12 +116,43 @@ export class ExplorationCoverage {
     this.#statuses.set(`${name} ${replyOutcomeOf(reply)}`, reply.status);
   }
 
-  notePair(held: SimulatedCall, other: SimulatedCall): void {
-    this.pairs.add(`${held.operation.name} ${other.operation.name}`);
+  /** Records that a call was disturbed at a point, and that `other` ran meanwhile. */
+  notePoint(call: SimulatedCall, point: VisitedFaultPoint, other: SimulatedCall | undefined): void {
+    this.points.add(pointKeyOf(call, point));
+    if (other !== undefined) this.pairs.add(`${call.operation.name} ${other.operation.name}`);
   }
 
-  notePoint({ operation }: SimulatedCall, { service, label, visit }: VisitedFaultPoint): void {
-    this.points.add(`${operation.name} ${service} ${label} ${visit}`);
+  /** Records a point that a trial failed to disturb. It is reported unless another trial succeeds. */
+  noteMiss(call: SimulatedCall, point: VisitedFaultPoint, obstacle: string): void {
+    // How often Holdfast's own workers commit depends on their timing.
+    if (call.variation !== undefined || touchesOnlyPlatformTables(point)) return;
+
+    const subject = call.operation.name;
+    this.#misses.set(pointKeyOf(call, point), {
+      subject,
+      cause: `${subject} was not disturbed ${point.label}, because ${obstacle}.`,
+      remedy:
+        'Make the call repeatable from a fresh start: fix its errors, and turn off limits and sampling.',
+    });
+  }
+
+  noteUntested(subject: string, cause: string, remedy: string): void {
+    this.#untested.set(cause, { subject, cause, remedy });
+  }
+
+  /** What was to be tested and was not. Each operation's missed points are represented by the first. */
+  get untested(): UntestedPart[] {
+    const missed = [...this.#misses].flatMap(([key, part]) => (this.points.has(key) ? [] : part));
+    const unrepeatable = [...new Set(this.unrepeatable.values())].map((subject) => ({
+      subject,
+      cause: `Some calls of ${subject} differ between undisturbed runs, so they were not disturbed.`,
+      remedy: "List the tables that vary in the scenario's ignore, or check it with an invariant.",
+    }));
+    return [
+      ...this.#untested.values(),
+      ...unrepeatable,
+      ...[...Map.groupBy(missed, ({ subject }) => subject).values()].flatMap((parts) => parts.slice(0, 1)),
+    ];
   }
 
   unreached(operations: readonly CallableOperation[], isComplete: boolean): UnreachedOperation[] {
@@ -118,7 +179,11 @@ export class ExplorationCoverage {
   }
 }
 
+const pointKeyOf = ({ operation }: SimulatedCall, { service, label, visit }: VisitedFaultPoint): string =>
+  `${operation.name} ${service} ${label} ${visit}`;
+
 function adviceFor(status: number): string {
+  if (status === 429) return "Raise the rate limit in the scenario's env.";
   if (status === 400)
     return "Add examples to its schema, or return valid values from the scenario's setup.";
   if (status === 401)

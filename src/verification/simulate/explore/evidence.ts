@@ -1,7 +1,10 @@
-import { describeCall, describeReply, shortenIds } from '../report/describe.ts';
-import { type FindingEvidence, findingId, type ReportDiffLine } from '../report/finding.ts';
+import { mapJsonLeaves, parseIfJson } from '../calls/values.ts';
+import { describeCall, describeReply, describeValue, shortenIds } from '../report/describe.ts';
+import type { FindingEvidence, ReportDiffLine } from '../report/finding.ts';
 import type { CheckViolation } from './checks/check.ts';
 import { formatSideEffectLine } from './comparison.ts';
+import { describeHarm } from './judgement/harm.ts';
+import { verdictOn } from './judgement/verdict.ts';
 import type { TrialObservation } from './observation.ts';
 import type { ExploredSystemState } from './state.ts';
 
@@ -15,23 +18,14 @@ export function violationEvidenceOf(
   violation: CheckViolation,
   { comparison, history }: ExploredSystemState,
 ): FindingEvidence {
-  const { check, subject, title, calls, found, allowed } = violation;
-  const { aliases } = found;
+  const { check, subject, title, found, allowed } = violation;
+  const { aliases, calls } = found;
+  const verdict = verdictOn(violation, comparison);
+  const harm = describeHarm(violation, verdict, comparison);
   const changesOf = (observation: TrialObservation): string[] => [
-    ...comparison.changes(observation).map(formatSideEffectLine),
+    ...comparison.changes(observation, verdict.isNoise ? 'all' : 'work').map(formatSideEffectLine),
     ...(check === 'crash' ? observation.timers.map((timer) => `due later: ${timer}`) : []),
   ];
-
-  // A path with a generated id is masked for the comparison, but the reader needs to see it.
-  const withRequests = (lines: readonly string[], { outside }: TrialObservation): string[] => {
-    const shown = new Set(lines.map((line) => /request="([^"]*)"/.exec(line)?.[1]));
-    const masked = outside.filter(({ request }) => !shown.has(request));
-    return lines.map((line) => {
-      const index = masked.findIndex(({ host }) => line.startsWith(`> ${host}  request=*`));
-      const [effect] = index < 0 ? [] : masked.splice(index, 1);
-      return effect ? line.replace('request=*', () => `request="${effect.request}"`) : line;
-    });
-  };
 
   const linesOf = (observation: TrialObservation, other: TrialObservation): ReportDiffLine[] => {
     const changes = changesOf(observation);
@@ -50,6 +44,7 @@ export function violationEvidenceOf(
           .slice(0, linesMax)
           .map((text) => ({ text, differs })),
       ),
+      ...describeStuckRows(observation).map((text) => ({ text, differs: true })),
       ...(changes.length === 0 ? [{ text: 'no row changed', differs: false }] : []),
     ];
     return lines.map((line) => ({
@@ -58,17 +53,53 @@ export function violationEvidenceOf(
     }));
   };
 
+  const textOf = (observation: TrialObservation): string =>
+    linesOf(observation, observation)
+      .map(({ text }) => text)
+      .sort()
+      .join();
+  const texts = [found, ...allowed.map(([, observation]) => observation)].map(textOf);
+  const others = allowed.filter(([, observation], index) => texts.indexOf(textOf(observation)) > index);
+  let requestCount = 0;
+
   return {
-    id: findingId(check, subject),
+    id: verdict.id,
+    shortId: verdict.shortId,
+    differsIn: verdict.differsIn,
+    doubt: verdict.doubt,
+    noise: verdict.noise,
+    isDisturbed: found.struck !== undefined,
+    harm: harm && shortenIds(aliases.toActual(harm)),
     check,
+    subject,
     title,
+    callNumbers: calls.map(({ operation }) => (operation.isTimer ? 0 : ++requestCount)),
     history: history.map(
       ({ call, reply }) =>
         `${describeCall(aliases.actualCall(call))} → ${describeReply(aliases.toActual(reply))}`,
     ),
     calls: calls.map((call) => describeCall(aliases.actualCall(call))),
     found: linesOf(found, allowed[0]?.[1] ?? found),
-    allowed: allowed.map(([label, observation]) => ({ label, lines: linesOf(observation, found) })),
+    allowed: others.map(([label, observation]) => ({ label, lines: linesOf(observation, found) })),
     story: found.story,
   };
+}
+
+function describeStuckRows({ stuckRows }: TrialObservation): string[] {
+  // A payload is parsed, so that its secret fields are recognized.
+  const parsed = mapJsonLeaves(stuckRows, (leaf) => (typeof leaf === 'string' ? parseIfJson(leaf) : leaf));
+  return Object.entries(parsed).flatMap(([table, rows]) =>
+    rows.map((row) => `stuck in ${table}: ${describeValue(row)}`),
+  );
+}
+
+/** A path with a generated id is masked for the comparison, but the reader needs to see it. */
+function withRequests(lines: readonly string[], { outside }: TrialObservation): string[] {
+  const shown = new Set(lines.map((line) => /request="([^"]*)"/.exec(line)?.[1]));
+  const masked = outside.filter(({ request }) => !shown.has(request));
+  return lines.map((line) => {
+    const index = masked.findIndex(({ host }) => line.startsWith(`> ${host}  request=*`));
+    const [effect] = index < 0 ? [] : masked.splice(index, 1);
+    return effect ? line.replace('request=*', () => `request="${effect.request}"`) : line;
+  });
 }

@@ -13,7 +13,6 @@ import {
   parcelsFixture,
   pricesFixture,
   seatsFixture,
-  switchesFixture,
   TicketsApi,
   ticketsFixture,
 } from '../testing/fixtures/applications.ts';
@@ -43,17 +42,14 @@ const explore = (service, options = {}) =>
   simulate({ services: [service], seeds: 0, reportFolder, ...options }).catch((error) =>
     error.exploration ? error : Promise.reject(error),
   );
-const idsOf = ({ exploration }) => exploration.findings.map(({ id }) => id).sort();
+const idsOf = ({ exploration }) => exploration.findings.map(({ shortId }) => shortId).sort();
 
 const closeOne = async ({ client }) => client(TicketsApi).close(await client(TicketsApi).open());
 
 it.each([
-  ['a race for a quota behind a cookie', boardsFixture, 'race:boards.create-boards'],
   ['a delayed job that races with a call', bookingsFixture, 'race:the-next-timer-bookings'],
   ['two winners of one row', seatsFixture, 'race:seats.claim-seat'],
   ['a cache in each instance', pricesFixture, 'instances:prices.get'],
-  ['a job that cannot run twice', parcelsFixture, 'background:job-pack-of-parcels'],
-  ['events that overtake each other', switchesFixture, 'race:switches.turn-replica'],
   ['a webhook that takes an event twice', creditsFixture, 'repeat:credits.paid'],
 ])('finds %s', async (_, application, id) => {
   expect(idsOf(await explore(application(false), { replay: id, faults: ['crash'] }))).toEqual([id]);
@@ -80,6 +76,13 @@ it.each([
   );
 });
 
+it('finds a job that cannot run twice, and shows its row', async () => {
+  const replay = 'background:job-pack-of-parcels';
+  const failure = await explore(parcelsFixture(false), { replay, faults: ['crash'] });
+  expect(idsOf(failure)).toEqual([replay]);
+  expect(failure.message).toMatch(/! stuck in parcels.holdfast_jobs: {"name":"pack".*"payload":/);
+});
+
 it('lets a token expire, and finds the race of two refreshes', async () => {
   const replay = 'race:links.use-oauth.example.com';
   expect(idsOf(await explore(linksFixture(false), { ...tokenProvider(), replay, faults: [] }))).toEqual([
@@ -102,7 +105,7 @@ it.each([
   ]);
 });
 
-it('lets two sign-outs with one token both finish', async () => {
+it('only warns when two sign-outs with one token both finish', async () => {
   const credentials = { header: 'authorization', scheme: 'Bearer' };
   const api = defineApi('accounts', { signOut: { auth: 'required' } }, { credentials });
   const service = implement(api, {
@@ -123,7 +126,12 @@ it('lets two sign-outs with one token both finish', async () => {
 
   const { exploration } = await explore(service, { faults: [] });
   expect(exploration.pairs).toBe(1);
-  expect(exploration.findings).toEqual([]);
+  expect(exploration.findings).toMatchObject([{ severity: 'warning' }]);
+});
+
+it('only warns of the row that a correct webhook adds for each delivery', async () => {
+  const { exploration } = await explore(creditsFixture(true), { faults: [] });
+  expect(exploration.findings).toMatchObject([{ differsIn: ['deliveries'], severity: 'warning' }]);
 });
 
 it('passes a cache that expires', async () => {

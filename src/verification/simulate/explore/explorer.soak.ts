@@ -58,7 +58,8 @@ it.each(applications)('finds nothing in the corrected %s', async (_, application
       seed,
       seeds: 0,
     });
-    expect(exploration).toMatchObject({ findings: [], unreached: [] });
+    expect(exploration.findings.filter(({ doubt }) => doubt === undefined)).toEqual([]);
+    expect(exploration.unreached).toEqual([]);
   }
 });
 
@@ -70,4 +71,12 @@ it('accepts that a crash loses a token that a provider has just exchanged', asyn
 it('finds nothing in a cache with a whole key, which every write invalidates', async () => {
   const { exploration } = await simulate({ services: [greetingsFixture()], instances: 1, seeds: 0 });
   expect(exploration).toMatchObject({ findings: [], unreached: [] });
+});
+
+it.each([
+  ['a race for a quota behind a cookie', boardsFixture, 'race:boards.create-boards'],
+  ['events that overtake each other', switchesFixture, 'race:switches.turn-replica'],
+])('finds %s', async (_, application, replay) => {
+  const finding = simulate({ services: [application(false)], replay, faults: ['crash'], seeds: 0 });
+  await expect(finding).rejects.toMatchObject({ exploration: { findings: [{ id: replay }] } });
 });

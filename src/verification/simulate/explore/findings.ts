@@ -1,30 +1,86 @@
-import {
-  type ExplorationCheckName,
-  type FindingEvidence,
-  findingId,
-  isWarningLevelCheck,
-} from '../report/finding.ts';
+import type { UntestedPart } from '../report/finding.ts';
+import { type ExplorationCheckName, type FindingEvidence, isWarningLevelCheck } from '../report/finding.ts';
+import { acceptingEntriesOf, isReplayOf, shortIdOf } from '../report/identity.ts';
+import { findingSeverityOf, type SeverityPolicy } from '../report/publish.ts';
 import type { CheckViolation, ExplorationCheck } from './checks/check.ts';
 import { violationEvidenceOf } from './evidence.ts';
+import { type Verdict, verdictOn } from './judgement/verdict.ts';
 import { limits } from './limits.ts';
+import type { TrialExecutionOptions } from './sessions.ts';
 import type { ExploredSystemState } from './state.ts';
 
-const idOf = ({ check, subject }: CheckViolation): string => findingId(check, subject);
+export interface FindingPolicy extends SeverityPolicy {
+  /** The id of a finding at which to stop. */
+  readonly until: string | undefined;
+  onFinding(evidence: FindingEvidence): void;
+}
 
 /** Runs checks, and keeps each distinct violation that can be reproduced after restarting the system. */
 export class FindingCollector {
   readonly confirmed = new Map<string, FindingEvidence>();
+  readonly #policy: FindingPolicy;
   /** How often each unconfirmed violation has been investigated. */
   readonly #investigations = new Map<string, number>();
-  /** The violations that were reproducible with restored tables, but not after a restart of the system. */
-  readonly #doubts = new Set<string>();
+  /** The suspected failures that were neither confirmed nor explained. */
+  readonly #doubts = new Map<string, Verdict>();
+  /** The checks that have shown only noise, by the ids of their warnings. */
+  readonly #noisy = new Map<
+    string,
+    { check: ExplorationCheck; state: ExploredSystemState; violation: CheckViolation }
+  >();
 
-  get unconfirmed(): string[] {
-    return [...this.#doubts].filter((id) => !this.confirmed.has(id));
+  constructor(policy: FindingPolicy) {
+    this.#policy = policy;
   }
 
+  get unconfirmed(): UntestedPart[] {
+    return [...this.#doubts.values()]
+      .filter(({ id }) => this.confirmed.get(id)?.noise === undefined)
+      .filter(
+        (verdict) => !this.has(verdict.check, verdict.subject) && this.#covering(verdict) === undefined,
+      )
+      .map(({ id, subject }) => ({
+        subject,
+        cause: `A suspected ${id} was not confirmed from a fresh start.`,
+        remedy: 'It may depend on chance or on memory: try another seed.',
+      }));
+  }
+
+  get hasReplayed(): boolean {
+    const { until, accept } = this.#policy;
+    if (until === undefined) return false;
+
+    // Behind noise, a tolerated error or an accepted difference, the same short id may have a failure.
+    const isFinal = (each: FindingEvidence): boolean =>
+      this.#isFailure(each) || isWarningLevelCheck(each.check) || Object.hasOwn(accept, until);
+    return [...this.confirmed.values()].some((each) => isReplayOf(until, each) && isFinal(each));
+  }
+
+  get hasFailureToReport(): boolean {
+    return (
+      this.#policy.until === undefined && [...this.confirmed.values()].some((each) => this.#isFailure(each))
+    );
+  }
+
+  /** Whether a check has nothing more to say about a subject. Noise and accepted findings settle nothing. */
   has(check: ExplorationCheckName, subject: string): boolean {
-    return this.confirmed.has(findingId(check, subject));
+    return [...this.confirmed.values()].some(
+      (each) =>
+        each.check === check &&
+        each.subject === subject &&
+        (this.#isFailure(each) || isWarningLevelCheck(check)),
+    );
+  }
+
+  /** Whether a finding with this short id is to be replayed, or is accepted. */
+  isExpected(shortId: string): boolean {
+    const { accept, until = '' } = this.#policy;
+    return [until, ...Object.keys(accept)].map(shortIdOf).includes(shortId);
+  }
+
+  add(evidence: FindingEvidence): void {
+    this.confirmed.set(evidence.id, evidence);
+    this.#policy.onFinding(evidence);
   }
 
   /** Resolves to whether the check shows a confirmed failure, new or not. */
@@ -32,44 +88,120 @@ export class FindingCollector {
     const suspected = await check(state);
     if (suspected === undefined) return false;
 
-    const id = idOf(suspected);
-    const count = this.#investigations.get(id) ?? 0;
-    if (count >= limits.investigationsMax) {
-      this.#doubts.add(id);
-    } else if (!this.confirmed.has(id)) {
-      this.#investigations.set(id, count + 1);
-      await this.#investigate(check, suspected, state);
-    }
+    const verdict = verdictOn(suspected, state.comparison);
+    const finding = this.#covering(verdict) ?? (await this.#examine(check, suspected, state));
+    if (finding === undefined) return false;
+    if (!this.#isAccepted(finding) || finding.check !== 'crash') return this.#isFailure(finding);
 
-    return this.confirmed.has(id) && !isWarningLevelCheck(suspected.check);
+    // The accepted rows may have kept the check from judging the outside requests of the same trial.
+    const { accepted } = state.comparison;
+    const places = finding.differsIn.filter((place) => !accepted.has(place));
+    for (const place of places) accepted.add(place);
+    return places.length > 0 && this.run(check, state);
   }
 
-  async #investigate(
+  /** Checks again what passed for noise, if later calls have shown that the application depends on it. */
+  async reviewNoise(): Promise<void> {
+    for (const [id, { check, state, violation }] of [...this.#noisy]) {
+      if (!verdictOn(violation, state.comparison).isNoise && this.confirmed.get(id)?.doubt)
+        await this.run(check, state);
+    }
+  }
+
+  #isFailure(evidence: FindingEvidence): boolean {
+    return findingSeverityOf(evidence, this.#policy) === 'failure';
+  }
+
+  #isAccepted(evidence: FindingEvidence): boolean {
+    return findingSeverityOf(evidence, this.#policy) === 'accepted';
+  }
+
+  /** Returns the confirmed finding that leaves nothing to report about a violation. */
+  #covering(verdict: Verdict): FindingEvidence | undefined {
+    const { accept, until } = this.#policy;
+    const isAskedFor = [verdict.id, verdict.shortId].some(
+      (id) => id === until || Object.hasOwn(accept, id),
+    );
+
+    return [...this.confirmed.values()].find((each) => {
+      if (each.check !== verdict.check || each.subject !== verdict.subject) return false;
+      if (each.doubt !== undefined && verdict.doubt === undefined) return false;
+      if (this.#isFailure(each)) return each.shortId === verdict.shortId && !verdict.isWarning;
+      if (each.shortId !== verdict.shortId && isAskedFor) return false;
+      if (isWarningLevelCheck(each.check)) return true;
+
+      // A server error that happens undisturbed may be tolerated. One that a race causes is not.
+      if (each.check === 'error' && !this.#isAccepted(each))
+        return each.isDisturbed || verdict.baseline === undefined;
+      return (
+        each.id === verdict.id ||
+        (verdict.differsIn.length > 0 && verdict.differsIn.every((place) => each.differsIn.includes(place)))
+      );
+    });
+  }
+
+  async #examine(
     check: ExplorationCheck,
     suspected: CheckViolation,
     state: ExploredSystemState,
-  ): Promise<void> {
-    const id = idOf(suspected);
+  ): Promise<FindingEvidence | undefined> {
+    const verdict = verdictOn(suspected, state.comparison);
+    const { id } = verdict;
+    const count = this.#investigations.get(id) ?? 0;
+    if (count >= limits.investigationsMax) return undefined;
+    this.#investigations.set(id, count + 1);
+
+    // A finding that cannot fail the run for lack of evidence is not worth the fresh starts.
+    const isDoubtful = verdict.doubt !== undefined;
+    const evidence = isDoubtful
+      ? violationEvidenceOf(suspected, state)
+      : await this.#confirm(check, suspected, state);
+    if (verdict.isNoise) this.#noisy.set(id, { check, state, violation: suspected });
+    if (evidence === undefined) return undefined;
+
+    const known = this.confirmed.get(evidence.id);
+    if (known === undefined || !this.#isFailure(known)) this.add(evidence);
+    return evidence;
+  }
+
+  async #confirm(
+    check: ExplorationCheck,
+    suspected: CheckViolation,
+    state: ExploredSystemState,
+  ): Promise<FindingEvidence | undefined> {
+    const { accept } = this.#policy;
+    const first = verdictOn(suspected, state.comparison);
+    const isAccepted = (verdict: Verdict): boolean => acceptingEntriesOf(accept, verdict).length > 0;
     const repeat = async (from: ExploredSystemState): Promise<CheckViolation | undefined> => {
       const violation = await check(from);
-      return violation && idOf(violation) === id ? violation : undefined;
+      const verdict = violation && verdictOn(violation, from.comparison);
+      const isSame =
+        verdict?.shortId === first.shortId &&
+        verdict.doubt === undefined &&
+        (isAccepted(first) || !isAccepted(verdict));
+      return isSame && this.#covering(verdict) === undefined ? violation : undefined;
     };
 
+    if (!first.isWarning && !isAccepted(first)) this.#doubts.set(first.id, first);
     const studied = await study(suspected, state, repeat);
-    if (studied === undefined) return;
-    this.#doubts.add(id);
+    if (studied === 'explained') this.#doubts.delete(first.id);
+    if (typeof studied === 'string') return undefined;
 
-    // Shrinking tries many call sequences, so one of them may fail by chance. Two more runs, each after a
-    // restart of the system, confirm that the failure is reproducible.
-    for (const history of new Set([await shrink(studied, repeat), state.history])) {
-      if (!(await repeat(state.with({ ...studied.mode, isFresh: true }, history)))) continue;
-      const careful = state.with({ isFresh: true, isCareful: true }, history);
-      const violation = await repeat(careful);
-      if (violation === undefined) continue;
+    for await (const history of historiesToConfirm(studied, repeat)) {
+      // Waiting for deferred writes also lets a short reservation expire, so a race for it looks serial.
+      for (const isCareful of suspected.check === 'race' ? [true, false] : [true]) {
+        const final = state.with(
+          { isFresh: true, restarts: restartsFor(suspected), hasSites: true, isCareful },
+          history,
+        );
+        const violation = await repeat(final);
+        if (violation === undefined) continue;
 
-      this.confirmed.set(id, violationEvidenceOf(violation, careful));
-      return;
+        this.#doubts.delete(first.id);
+        return violationEvidenceOf(violation, final);
+      }
     }
+    return undefined;
   }
 }
 
@@ -81,17 +213,36 @@ async function study(
   { check, allowed }: CheckViolation,
   state: ExploredSystemState,
   repeat: ExplorationCheck,
-): Promise<ExploredSystemState | undefined> {
+): Promise<ExploredSystemState | 'explained' | 'unrepeatable'> {
   if (allowed.length === 0) return state;
 
   // Restoring tables does not reset in-memory state, so some trials are reproducible only after a restart.
   const needsFresh = state.mode.isFresh || check === 'instances';
   for (const isFresh of needsFresh ? [true] : [false, true]) {
-    const studied = state.with({ isFresh, isHasty: check !== 'residue' });
-    if (!(await repeat(studied))) return undefined;
-    if (await studied.study()) return (await repeat(studied)) && studied;
+    const studied = state.with({ ...state.mode, isFresh, isHasty: check !== 'residue' });
+    if (!(await repeat(studied))) return 'explained';
+    if (await studied.study()) return (await repeat(studied)) ? studied : 'explained';
   }
-  return undefined;
+  return 'unrepeatable';
+}
+
+/** A failure is confirmed after a restart. Its baselines need one only if no fault is involved. */
+function restartsFor({ check, found }: CheckViolation): TrialExecutionOptions['restarts'] {
+  if (isWarningLevelCheck(check)) return undefined;
+  return found.struck === undefined || check === 'stale' ? 'all' : 'disturbed';
+}
+
+/** Yields the shortest history that shows a violation, if starts are cheap, and then the whole. */
+async function* historiesToConfirm(
+  state: ExploredSystemState,
+  repeat: ExplorationCheck,
+): AsyncGenerator<ExploredSystemState['history']> {
+  const shortest = state.isSlowToStart ? state.history : await shrink(state, repeat);
+
+  // Shrinking tries many call sequences, so one of them may fail by chance.
+  const isShorter = shortest !== state.history;
+  if (isShorter && (await repeat(state.with({ ...state.mode, isFresh: true }, shortest)))) yield shortest;
+  yield state.history;
 }
 
 /** Takes calls out of the history, in ever smaller groups, while the violation remains (Zeller's ddmin). */

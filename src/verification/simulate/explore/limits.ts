@@ -7,6 +7,8 @@ export const limits = {
   trialsBase: 1_500,
   trialsPerOperation: 450,
   trialsPerStart: 12,
+  /** An operation's share of one phase of a script. Its further checks wait until all phases have ended. */
+  trialsPerTurn: 100,
   /** The budget, in simulated events. It ends the exploration of a system whose trials are costly. */
   workBase: 500_000,
   workPerOperation: 40_000,
@@ -48,6 +50,8 @@ export const limits = {
   partitionDraws: 4,
   /** How many pairs of similar cached reads are checked for wrongly sharing a cache entry. */
   cacheKeySamples: 4,
+  /** How often a read is sent to see whether its writes are buffered. That may take two flushes. */
+  bufferedReads: 3,
   /** How often a walk may repeat one operation to reach a quota. */
   burstMax: 12,
   /**
@@ -72,6 +76,20 @@ export const limits = {
    */
   unaffectedCallPeriod: 4,
   pointsPerCallMax: 40,
+  /** At how many points a call of a large program is held before the other calls have had their turn. */
+  firstPointsMax: 5,
+  /** After how many of its uncommitted writes a call is held. */
+  uncommittedPointsMax: 6,
+  /** Each step of a script meets up to this many earlier writes, as many later ones, and as many reads. */
+  rivalsMax: 3,
+  /** A write also meets this many operations, however far away their steps are. */
+  rivalOperationsMax: 10,
+  /** How many steps of a script that behave alike are varied, and repeated up to a quota. */
+  rearrangedSamples: 2,
+  /** At how many of a script's writes a second play of it may begin. */
+  forksMax: 5,
+  /** On how many paths through an operation each boundary value is tried. */
+  boundaryPathsMax: 3,
   /** The maximum number of fault points at which a call's jobs are paused while the next call runs. */
   pointsPerJobMax: 10,
   /** How many calls of one kind are tried while the jobs of one operation are pending. */
@@ -92,7 +110,13 @@ export const limits = {
    * The age at which a running system is restarted, because its rows expire and finished timers accumulate.
    */
   sessionMsMax: 60_000,
-  /** Tables that change while the system idles for this long are not compared. */
+  /** The age at which even a system that is slow to start is restarted. */
+  warmMsMax: 3_600_000,
+  /** It is also restarted once crashes have multiplied the modules that it has evaluated by this. */
+  moduleGrowthMax: 3,
+  /** What expires within this time can expire while a call is held. */
+  shortLifeMs: 10_500,
+  /** The length of the control run without calls. */
   idleMs: 12_000,
   /** A trial ends when no work is pending and nothing has been written for this long. */
   quietMs: 30,
@@ -120,6 +144,8 @@ export const limits = {
   deadlineMsMax: 400 * 24 * 3_600_000,
   /** Where the application has timers, the clock is also moved to this long before a deadline. */
   deadlineLeadMs: 3_600_000,
+  /** How long a timer may take to reclaim the work of one that has crashed. */
+  reclaimMs: 25 * 3_600_000,
   clockErrorMs: 5_000,
   /** The successive waits that let leases and caches expire, and cleanup jobs run. */
   patienceMs: [0, 35_000, 50 * 60_000],

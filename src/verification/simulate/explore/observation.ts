@@ -1,7 +1,8 @@
 import type { ReplayIdTranslator } from '../calls/aliases.ts';
-import type { CallReply } from '../calls/call.ts';
+import type { CallReply, SimulatedCall } from '../calls/call.ts';
 import { fieldNamesInJsonPath, jsonLeavesOf, parseIfJson, stringifyLeniently } from '../calls/values.ts';
 import type { SimulatedExternalApi } from '../externals.ts';
+import { entityIdentifiedBy, nameEndsWith, nameHas } from '../names.ts';
 import type { FaultPoint } from '../points.ts';
 import type { RowsByTable, TableRow } from '../tables/store.ts';
 import type { RunLogEvent } from '../world.ts';
@@ -20,6 +21,8 @@ export interface VisitedFaultPoint extends FaultPoint {
   readonly callCount: number;
   /** Whether a call or job was paused by the explorer at the time. */
   readonly isDuringHold: boolean;
+  /** Whether every call so far had been answered. */
+  readonly isAfterResponse: boolean;
 }
 
 /** A request that an external API has carried out. */
@@ -30,13 +33,22 @@ export interface ExternalApiEffect {
   /** The idempotency key, by which the API recognizes a repeated request. */
   readonly key: string | undefined;
   readonly response: unknown;
+  /** Whether it was sent again, and only the name of a field suggests that the API notices the repeat. */
+  readonly mayBeRepeated?: boolean;
 }
 
 /** The observed results of a trial, which is one run of some calls from a known state. */
 export interface TrialObservation {
   /** In the order in which the calls were sent. */
+  readonly calls: readonly SimulatedCall[];
   readonly replies: readonly CallReply[];
   readonly points: readonly VisitedFaultPoint[];
+  /** The points after writes whose transaction was still open. */
+  readonly uncommitted: readonly VisitedFaultPoint[];
+  /** The points that looked like periodic work, but were passed while a call was in flight. */
+  readonly ambiguous: readonly FaultPoint[];
+  /** The fault point at which a fault was to be injected. */
+  readonly intended: VisitedFaultPoint | undefined;
   /** The fault point at which the fault was injected, if the trial reached it. */
   readonly struck: VisitedFaultPoint | undefined;
   /** The rows that the trial added and removed. An updated row appears in both. */
@@ -46,6 +58,7 @@ export interface TrialObservation {
   /** The values in the tables before the trial: texts as they are, and others as `<column>=<value>`. */
   readonly oldValues: ReadonlySet<string>;
   readonly unfinished: readonly string[];
+  readonly stuckRows: RowsByTable;
   /**
    * The names of the background work that is due much later. A job appears once for each time that it was
    * enqueued.
@@ -83,7 +96,7 @@ export function multisetDifference<T>(
 export function subtractTableRows(tables: RowsByTable, others: RowsByTable): RowsByTable {
   const entries = Object.entries(tables).map(([name, rows]): [string, TableRow[]] => [
     name,
-    multisetDifference(rows, others[name] ?? [], JSON.stringify),
+    rows === others[name] ? [] : multisetDifference(rows, others[name] ?? [], JSON.stringify),
   ]);
   return Object.fromEntries(entries.filter(([, rows]) => rows.length > 0));
 }
@@ -94,7 +107,7 @@ export function subtractTableRows(tables: RowsByTable, others: RowsByTable): Row
  */
 export function columnValueLookupKey(column: string, value: unknown): string {
   if (typeof value === 'string') return value;
-  const entity = /([a-z]+?)(?:s?\.id|_id|Id)$/.exec(column)?.[1];
+  const entity = entityIdentifiedBy(column);
   return `${entity ? `${column.split('.', 1)} ${entity}` : column}=${value}`;
 }
 
@@ -104,8 +117,6 @@ export const columnValueLookupKeysOf = (tables: RowsByTable): Set<string> =>
       columnValueLookupKey(fieldNamesInJsonPath(leaf).join('.'), leaf.value),
     ),
   );
-
-const keyName = /idempot|dedup|(^|[-_])(reference|key)$|request[-_]?id/i;
 
 /**
  * Returns the requests to external APIs that had an effect: no reads, and no repeats that the API would
@@ -123,16 +134,29 @@ export function externalEffectsOf(
     const body = isForm ? Object.fromEntries(new URLSearchParams(text)) : parseIfJson(text);
     const request = `${method} ${path}`;
 
-    const inHeader = Object.entries(headers).find(([name]) => /idempot|dedup/.test(name))?.[1];
-    const hasKeyField = jsonLeavesOf(body).some((leaf) =>
-      keyName.test(fieldNamesInJsonPath(leaf).at(-1) ?? ''),
-    );
+    const inHeader = Object.entries(headers).find(([name]) => nameHas(name, 'idempotencyKey'))?.[1];
+    const fields = jsonLeavesOf(body).map((leaf) => fieldNamesInJsonPath(leaf).at(-1) ?? '');
+    const isKeyed = inHeader !== undefined || fields.some((field) => nameHas(field, 'idempotencyKey'));
+    const hasKeyField = isKeyed || fields.some((field) => nameEndsWith(field, 'reference'));
     const key = inHeader ?? (hasKeyField ? stringifyLeniently(body) : undefined);
     // The last PUT or DELETE of a resource decides its state.
     const replaces = method === 'PUT' || method === 'DELETE';
     const identity = replaces ? path : key === undefined ? index : `${request} ${key}`;
     const response = responses.get(received);
-    if (replaces || !effects.has(identity)) effects.set(identity, { host, request, body, key, response });
+    const first = replaces ? undefined : effects.get(identity);
+    effects.set(
+      identity,
+      first ? { ...first, mayBeRepeated: !isKeyed } : { host, request, body, key, response },
+    );
   }
   return [...effects.values()];
+}
+
+/** Splits a trial's points into those before and those after the one at which its fault struck. */
+export function pointsAroundFault(
+  trial: TrialObservation,
+): Record<'earlier' | 'later', VisitedFaultPoint[]> {
+  const { points, struck } = trial;
+  const index = struck === undefined ? points.length : points.indexOf(struck);
+  return { earlier: points.slice(0, index), later: points.slice(index + 1) };
 }

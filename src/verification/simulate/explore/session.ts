@@ -1,11 +1,16 @@
+import { checkpointScratchFiles } from '../../virtual-node/index.ts';
 import { ReplayIdTranslator } from '../calls/aliases.ts';
-import type { ExecutedCall, SimulatedCall } from '../calls/call.ts';
+import { type ExecutedCall, replyOutcomeOf, type SimulatedCall } from '../calls/call.ts';
 import { extractTokensAndCodes } from '../calls/secrets.ts';
+import { bareTableName, type FaultPoint, tablesChangedAt } from '../points.ts';
 import type { SimulationRun } from '../run.ts';
 import type { RowsByTable } from '../tables/store.ts';
+import { ExpiringStateDetector } from './expiring-state.ts';
+import type { IncidentalKeys } from './incidental-keys.ts';
 import { limits } from './limits.ts';
 import {
   columnValueLookupKeysOf,
+  type ExternalApiEffect,
   externalEffectsOf,
   subtractTableRows,
   type TrialObservation,
@@ -22,17 +27,29 @@ export interface InitialSystemState {
   readonly tables: RowsByTable;
 }
 
+interface SessionOrigin {
+  readonly epochMs: number;
+  readonly moduleCount: number;
+  readonly restorers: readonly (() => Promise<boolean>)[];
+}
+
 /** A running system that has executed some calls. Its methods run in the client's simulated process. */
 export class ExplorationSession {
   readonly run: SimulationRun;
   readonly aliases = new ReplayIdTranslator();
+  readonly expiring = new ExpiringStateDetector();
   readonly history: ExecutedCall[] = [];
   /**
    * Whether no trial has run yet, so that the services' in-memory state is still the one that the history of
    * calls produced.
    */
   isPristine = true;
+  /** Whether the instances have served an earlier session, and may remember something of it. */
+  isWarm = false;
+  /** Says which replayed call of the history did not fare as it first did, if any. */
+  divergence: string | undefined;
   readonly #timing: TimerDrivenWriteTracker;
+  readonly #incidentalKeys: IncidentalKeys;
   #tables: RowsByTable = {};
   #oldValues: ReadonlySet<string> = new Set();
   #restorers: (() => Promise<boolean>)[] | undefined;
@@ -40,9 +57,13 @@ export class ExplorationSession {
   /** The time that trials have taken, by the wall clock. */
   #agedMs = 0;
 
-  constructor(run: SimulationRun, timing: TimerDrivenWriteTracker) {
+  /** The state before the first call, if the instances may serve a further session. */
+  #origin: SessionOrigin | undefined;
+
+  constructor(run: SimulationRun, timing: TimerDrivenWriteTracker, incidentalKeys: IncidentalKeys) {
     this.run = run;
     this.#timing = timing;
+    this.#incidentalKeys = incidentalKeys;
   }
 
   /** The rows after the session's calls so far, with generated ids translated back to the recorded ids. */
@@ -64,11 +85,36 @@ export class ExplorationSession {
     return recorded ?? actual;
   }
 
+  /** Makes the present state the one from which `renew` begins. */
+  async markOrigin(): Promise<void> {
+    await this.#checkpoint();
+    const { epochMs, moduleCount } = this.run.world.universe;
+    this.#origin = { epochMs, moduleCount, restorers: this.#restorers ?? [] };
+  }
+
+  /**
+   * Restores the initial tables, and returns a session without calls on the same instances. Its calls get new
+   * tokens, of which the instances remember nothing. Resolves to undefined if a restart is needed.
+   */
+  async renew(): Promise<ExplorationSession | undefined> {
+    const { run } = this;
+    const origin = this.#origin;
+    const isTooOld = run.world.nowMs > limits.warmMsMax || run.world.universe.epochMs !== origin?.epochMs;
+    if (origin === undefined || isTooOld || this.#isBloated || run.hasOutgrownStores) return undefined;
+    for (const restore of origin.restorers) if (!(await restore())) return undefined;
+
+    const session = new ExplorationSession(run, this.#timing, this.#incidentalKeys);
+    session.isWarm = true;
+    session.#origin = origin;
+    return session;
+  }
+
   /** Runs a call and appends it to the history. `recorded` is its result in an earlier session. */
   async advance(call: SimulatedCall, recorded?: ExecutedCall): Promise<ExecutedCall> {
     const { mails } = this.run.simulated;
     const mailCount = mails().length;
-    const { replies, outside } = await this.#play((trial) => trial.call(call), false);
+    const { replies, outside, trial } = await this.#play((each) => each.call(call), false);
+    this.expiring.learn(call, trial.points);
 
     const tables = await this.run.snapshot();
     const bodies = outside.map(({ body }) => ({ body }));
@@ -83,6 +129,10 @@ export class ExplorationSession {
     this.#restorers = undefined;
 
     if (recorded) this.aliases.learn({ reply: recorded.reply, written: recorded.written }, result);
+    const outcome = replyOutcomeOf(result.reply);
+    if (recorded && outcome !== replyOutcomeOf(recorded.reply))
+      this.divergence ??= `the earlier call ${call.operation.name} ended in ${outcome} when it was repeated`;
+
     const step = recorded ?? { call, ...this.aliases.toRecorded(result) };
     this.history.push(step);
     return step;
@@ -90,7 +140,7 @@ export class ExplorationSession {
 
   /** Restores the tables to their state after the history. Resolves to false if a new session is needed. */
   async rewind(): Promise<boolean> {
-    if (this.#agedMs > limits.sessionMsMax) return false;
+    if (this.#agedMs > limits.sessionMsMax || this.#isBloated) return false;
     for (const restore of this.#isDirty ? (this.#restorers ?? []) : [])
       if (!(await restore())) return false;
     this.#isDirty = false;
@@ -112,13 +162,20 @@ export class ExplorationSession {
     const hasSkippedTime = run.world.universe.epochMs !== epochMs;
     this.#agedMs += hasSkippedTime ? Infinity : Date.now() - startMs;
 
-    const added = subtractTableRows(tables, this.#tables);
-    const removed = subtractTableRows(this.#tables, tables);
+    const ownOf = (changes: RowsByTable): RowsByTable =>
+      this.#incidentalKeys.omitFrom(withoutPeriodicChanges(changes, trial));
+    const added = ownOf(subtractTableRows(tables, this.#tables));
+    const removed = ownOf(subtractTableRows(this.#tables, tables));
     return {
       ...aliases.toRecorded({ replies, added, removed, outside }),
+      calls: trial.calls,
       points: trial.points,
+      uncommitted: trial.uncommitted,
+      ambiguous: trial.ambiguous,
+      intended: trial.intended,
       struck: trial.struck,
       unfinished: trial.unfinished,
+      stuckRows: trial.unfinished.length > 0 ? await run.stuckRows() : {},
       oldValues: this.#oldValues,
       story: [...run.world.story],
       timers,
@@ -129,10 +186,25 @@ export class ExplorationSession {
     };
   }
 
+  /** Whether crashed instances take up much memory, which only the end of the run frees. */
+  get #isBloated(): boolean {
+    return (
+      this.run.world.universe.moduleCount > limits.moduleGrowthMax * (this.#origin?.moduleCount ?? Infinity)
+    );
+  }
+
   async #checkpoint(): Promise<void> {
     if (this.#restorers !== undefined) return;
     this.#restorers = [];
     for (const store of this.run.stores) this.#restorers.push(await store.checkpoint());
+
+    const folders = this.run.plan.programs.flatMap(({ standalone }) => standalone?.scratchFolder ?? []);
+    for (const restore of [...new Set(folders)].map(checkpointScratchFiles)) {
+      this.#restorers.push(async () => {
+        restore();
+        return true;
+      });
+    }
     this.#oldValues = columnValueLookupKeysOf(this.tables);
   }
 
@@ -146,15 +218,39 @@ export class ExplorationSession {
     for (const server of run.externals.values()) server.accepted.length = 0;
 
     const quietMs = timing.quietMs(isCareful);
-    const trial = new ExplorationTrial(run, { aliases, quietMs, isNoise: timing.isNoise });
+    const trial = new ExplorationTrial(run, {
+      aliases,
+      incidentalKeys: this.#incidentalKeys,
+      quietMs,
+      pollMs: timing.pollMs,
+      isPeriodic: timing.isPeriodic,
+    });
     await script(trial);
     const replies = await Promise.all(trial.replies);
     run.world.onPoint = undefined;
-    timing.noteDeferred(trial.deferredMs);
+    if (trial.calls.length > 0) timing.noteDeferred(trial.deferredMs);
 
     const outside = [...run.externals].flatMap(([origin, server]) =>
       externalEffectsOf(new URL(origin).host, server),
     );
-    return { trial, replies, outside };
+    return { trial, replies, outside: outside.filter((effect) => !isPeriodicRequest(effect, trial)) };
   }
+}
+
+/** Leaves out the changes to tables that, in this trial, nothing but periodic work has committed to. */
+function withoutPeriodicChanges(changes: RowsByTable, trial: ExplorationTrial): RowsByTable {
+  const changedAt = (points: readonly FaultPoint[]): Set<string> =>
+    new Set(points.filter(({ phase }) => phase === 'after').flatMap(tablesChangedAt));
+  const periodic = changedAt(trial.periodic);
+  for (const table of changedAt(trial.points)) periodic.delete(table);
+
+  return Object.fromEntries(
+    Object.entries(changes).filter(([table]) => !periodic.has(bareTableName(table))),
+  );
+}
+
+function isPeriodicRequest({ host, request }: ExternalApiEffect, trial: ExplorationTrial): boolean {
+  const sends = ({ tables, detail }: FaultPoint): boolean =>
+    tables.includes(host) && detail === request.split('?', 1)[0];
+  return trial.periodic.some(sends) && !trial.points.some(sends);
 }

@@ -28,7 +28,7 @@ export class ExploredSystemState {
     string,
     { actions: readonly SequentialTrialStep[]; observation: TrialObservation }
   >();
-  readonly #observed = new Map<TrialScript, TrialObservation>();
+  readonly #observed = new Map<TrialScript | string, TrialObservation>();
 
   constructor(
     sessions: ExplorationSessionProvider,
@@ -47,6 +47,10 @@ export class ExploredSystemState {
     return this.#sessions.longTrials;
   }
 
+  get isSlowToStart(): boolean {
+    return this.#sessions.isSlowToStart;
+  }
+
   /** Returns a copy of this state with the given mode and history, and no cached trial results. */
   with(mode: TrialExecutionOptions, history: readonly ExecutedCall[] = this.history): ExploredSystemState {
     return new ExploredSystemState(this.#sessions, this.comparison, history, mode);
@@ -61,10 +65,10 @@ export class ExploredSystemState {
     return this.#sessions.observe(this.history, script, this.mode);
   }
 
-  /** Like `observe`, but the result is remembered. */
-  async observeOnce(script: TrialScript): Promise<TrialObservation> {
-    const observation = this.#observed.get(script) ?? (await this.observe(script));
-    this.#observed.set(script, observation);
+  /** Like `observe`, but the result is remembered. Scripts that do the same may share a `key`. */
+  async observeOnce(script: TrialScript, key: TrialScript | string = script): Promise<TrialObservation> {
+    const observation = this.#observed.get(key) ?? (await this.observe(script));
+    this.#observed.set(key, observation);
     return observation;
   }
 
@@ -79,8 +83,14 @@ export class ExploredSystemState {
       }),
     );
 
+    const restarts = this.mode.restarts === 'all' ? 'all' : undefined;
     const observation =
-      this.#serial.get(key)?.observation ?? (await this.observe((trial) => perform(trial, actions)));
+      this.#serial.get(key)?.observation ??
+      (await this.#sessions.observe(this.history, (trial) => perform(trial, actions), {
+        ...this.mode,
+        restarts,
+      }));
+    if (!this.#serial.has(key)) this.comparison.usage.learn(observation, this.history);
     this.#serial.set(key, { actions, observation });
     return observation;
   }
@@ -92,7 +102,7 @@ export class ExploredSystemState {
   async repeat(actions: readonly SequentialTrialStep[], round = 0): Promise<boolean> {
     const first = await this.serial(...actions);
     const again = await this.observe(async (trial) => {
-      if (round === 0) await trial.sleep(limits.stallMs);
+      if (round === 0 && !this.mode.isPrompt) await trial.sleep(limits.stallMs);
       await trial.run.skipIds(100 + round);
       await perform(trial, actions);
     });
@@ -106,7 +116,7 @@ export class ExploredSystemState {
     for (const { actions, observation } of [...this.#serial.values()]) {
       const waits = actions.some((action) => typeof action === 'number');
       if (actions.length === 0 || waits) continue;
-      const isCostly = this.mode.isFresh || observation.hasSkippedTime;
+      const isCostly = this.mode.isFresh || this.isSlowToStart || observation.hasSkippedTime;
       for (let round = 0; round < (isCostly ? limits.studyRuns / 2 : limits.studyRuns); round++) {
         if (!(await this.repeat(actions, round))) return false;
       }

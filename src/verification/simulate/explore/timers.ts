@@ -1,22 +1,17 @@
 // Pseudo-calls that let time pass, so that timers and deadlines are explored like any call.
+
 import type { VirtualTimeout } from '../../virtual-node/index.ts';
 import { isApplicationTimerName } from '../application-timers.ts';
 import type { CallableOperation, SimulatedCall } from '../calls/call.ts';
-import { splitIntoSingularWords } from '../calls/values.ts';
 import { limits as runLimits } from '../limits.ts';
+import { nameHas, nameIs } from '../names.ts';
+import { bareTableName } from '../points.ts';
 import type { SimulationRun } from '../run.ts';
 import { clockAdvanceTimerName } from '../tables/platform-work.ts';
 import type { RowsByTable } from '../tables/store.ts';
-import { parseTimestamp } from './comparison.ts';
 import { limits } from './limits.ts';
+import { parseTimestamp } from './timestamps.ts';
 
-const deadlineWord =
-  /^(expir\w*|until|deadline|due|end|renew\w*|next|schedul\w*|remind\w*|send|publish|run)$/;
-/**
- * Matches session tables. Their deadlines are not explored, because an expired session only signs its user
- * out.
- */
-const sessionTable = /\.sessions?$/i;
 const deadlinePrefix = 'the deadline in ';
 
 function pseudoCall(
@@ -89,6 +84,12 @@ export const isApplicationTimerCall = ({ operation }: SimulatedCall): boolean =>
 export const isDeadlineExpiryCall = ({ operation }: SimulatedCall): boolean =>
   operation.name.startsWith(deadlinePrefix);
 
+/** The table whose deadline a pseudo-call passes. */
+export function deadlineTableOf(call: SimulatedCall): string | undefined {
+  const { name } = call.operation;
+  return isDeadlineExpiryCall(call) ? name.slice(deadlinePrefix.length, name.lastIndexOf('.')) : undefined;
+}
+
 /**
  * Returns the latest time in each column of deadlines, such as `expires_at`, if it is still ahead. The keys
  * are names for `pseudoCallToFireTimer`. Runs in a simulated process.
@@ -98,12 +99,11 @@ export function deadlinesByColumn(run: SimulationRun, tables: RowsByTable): Map<
   const soonMs = Date.now() + limits.stallMs;
 
   for (const [table, rows] of Object.entries(tables)) {
-    if (sessionTable.test(table)) continue;
+    // An expired session only signs its user out, which leads to no new state.
+    if (nameIs(bareTableName(table), 'session')) continue;
     const columns = Object.keys(rows[0] ?? {});
 
-    for (const column of columns.filter((name) =>
-      splitIntoSingularWords(name).some((word) => deadlineWord.test(word)),
-    )) {
+    for (const column of columns.filter((name) => nameHas(name, 'deadline'))) {
       const latestMs = rows.reduce((max, row) => Math.max(max, parseTimestamp(row[column]) ?? 0), 0);
       const isWithinReach = latestMs > soonMs && latestMs < soonMs + limits.deadlineMsMax;
       if (!isWithinReach) continue;

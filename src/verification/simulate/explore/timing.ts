@@ -1,50 +1,74 @@
-import { type FaultPoint, isPlatformTable } from '../points.ts';
+import { describeFaultPoint, type FaultPoint, touchesOnlyPlatformTables } from '../points.ts';
 import { limits } from './limits.ts';
-import type { VisitedFaultPoint } from './observation.ts';
+import type { TrialObservation } from './observation.ts';
 
-/** A read's statement, without its values and its result. */
-const statementOf = ({ tables, detail = '' }: FaultPoint): string =>
-  `${tables} ${detail.replace(/ -- .*|\n\d+ rows?$/s, '').replace(/\d+/g, '')}`;
+/** Identifies a point by its first statement, without the values and the result. */
+function statementOf(point: FaultPoint): string {
+  const { detail = '' } = point;
+  const text = detail.replace(/ -- .*|\n\d+ rows?$/s, '').replace(/[\w-]*\d[\w-]*/g, '');
+  return `${describeFaultPoint(point)} ${text}`;
+}
 
-/** Tracks the writes that the application makes on its own timers, without being called. */
+/** Tracks the work that the application does on its own timers, without being called. */
 export class TimerDrivenWriteTracker {
-  /** The tables and hosts that the application writes to without being called. */
-  readonly periodic = new Set<string>();
-  readonly #polls = new Set<string>();
+  /** Set if calls must follow each other at once, because the deferred work would undo them. */
+  isHurried = false;
+  /** The longest period of a poller. */
+  pollMs = 0;
+  /** The statements that the idle system runs, and those of them that calls run too. */
+  readonly #periodic = new Set<string>();
+  readonly #shared = new Set<string>();
+  /** The periodic reads that find rows even in the idle system. */
+  readonly #neverEmpty = new Set<string>();
   #quietMs: number = limits.quietMs;
   #carefulQuietMs: number = limits.carefulQuietMs;
 
   /** How long nothing must have been written for a trial to end. */
   quietMs(isCareful: boolean): number {
+    if (this.isHurried) return limits.quietMs;
     return isCareful ? this.#carefulQuietMs : this.#quietMs;
   }
 
-  /** Learns the periodic work from the fault points that the system passed while idle. */
-  noteIdle(points: readonly VisitedFaultPoint[]): void {
-    for (const { kind, visit, tables } of points) {
-      if (kind === 'read' || visit === 1) continue;
-      for (const table of tables) if (!isPlatformTable(table)) this.periodic.add(table);
-    }
+  /** Learns the periodic work from a trial without calls. */
+  noteIdle({ points, uncommitted }: TrialObservation): void {
+    const own = [...points, ...uncommitted].filter((point) => !touchesOnlyPlatformTables(point));
+    for (const point of own) this.#periodic.add(statementOf(point));
+    for (const point of own) if (point.hasRows) this.#neverEmpty.add(statementOf(point));
 
     const reads = points.filter(({ kind }) => kind === 'read');
-    for (const [statement, { length }] of Map.groupBy(reads, statementOf)) {
-      this.#polls.add(statement);
+    for (const { length } of Map.groupBy(reads, statementOf).values()) {
       // Wait at least one polling period, because a poller such as an outbox relay may act on what a call
       // wrote. The factor 2 accounts for the two instances that poll.
       const periodMs = Math.min(limits.idleMs, (2 * limits.idleMs) / length);
       this.#carefulQuietMs = Math.max(this.#carefulQuietMs, periodMs);
+      this.pollMs = Math.max(this.pollMs, periodMs);
     }
+  }
+
+  /** Learns that a periodic statement is also a call's own, if it ran during both runs of that call. */
+  noteShared(one: TrialObservation, other: TrialObservation): boolean {
+    const others = new Set(other.ambiguous.map(statementOf));
+    const shared = one.ambiguous.map(statementOf).filter((statement) => others.has(statement));
+    for (const statement of shared) this.#shared.add(statement);
+    return shared.length > 0;
   }
 
   /** Learns that the system went on writing after it had seemed idle for this long. */
   noteDeferred(delayMs: number): void {
-    this.#quietMs = Math.max(this.#quietMs, Math.min(2 * delayMs, this.#carefulQuietMs));
+    // If a poller did the work, the next call may just miss it, and then waits for a whole period.
+    const neededMs = delayMs > 0 ? Math.max(2 * delayMs, this.pollMs) : 0;
+    this.#quietMs = Math.max(this.#quietMs, Math.min(neededMs, this.#carefulQuietMs));
   }
 
   /** Whether a fault point belongs to the application's periodic work, as opposed to the calls under test. */
-  readonly isNoise = (point: FaultPoint): boolean => {
-    if (point.kind === 'read' && this.#polls.size > 0 && this.#polls.has(statementOf(point))) return true;
-    const own = point.tables.filter((table) => !isPlatformTable(table));
-    return own.length > 0 && own.every((table) => this.periodic.has(table));
+  readonly isPeriodic = (point: FaultPoint, isCallInFlight: boolean): boolean => {
+    if (this.#periodic.size === 0) return false;
+
+    const statement = statementOf(point);
+    if (!this.#periodic.has(statement)) return false;
+    if (isCallInFlight) return !this.#shared.has(statement);
+
+    // A poll that has found what a call wrote continues the work of that call.
+    return !point.hasRows || this.#neverEmpty.has(statement);
   };
 }

@@ -3,6 +3,7 @@ import type { ReplayIdTranslator } from '../calls/aliases.ts';
 import type { CallReply, SimulatedCall } from '../calls/call.ts';
 import { describeFaultPoint, type FaultPoint, touchesOnlyPlatformTables } from '../points.ts';
 import type { SimulationRun } from '../run.ts';
+import type { IncidentalKeys } from './incidental-keys.ts';
 import { limits } from './limits.ts';
 import type { VisitedFaultPoint } from './observation.ts';
 import { pendingTimeoutsOf } from './timers.ts';
@@ -15,9 +16,11 @@ export type FaultInjector = (
 
 export interface TrialSettings {
   readonly aliases: ReplayIdTranslator;
+  readonly incidentalKeys: IncidentalKeys;
   readonly quietMs: number;
+  readonly pollMs: number;
   /** Whether a fault point belongs to the application's periodic work, as opposed to the calls under test. */
-  isNoise(point: FaultPoint): boolean;
+  isPeriodic(point: FaultPoint, isCallInFlight: boolean): boolean;
 }
 
 /**
@@ -27,7 +30,13 @@ export interface TrialSettings {
 export class ExplorationTrial {
   readonly run: SimulationRun;
   readonly points: VisitedFaultPoint[] = [];
+  readonly uncommitted: VisitedFaultPoint[] = [];
+  /** The points of the application's periodic work, and those of them that coincided with a call. */
+  readonly periodic: FaultPoint[] = [];
+  readonly ambiguous: FaultPoint[] = [];
+  readonly calls: SimulatedCall[] = [];
   readonly replies: Promise<CallReply>[] = [];
+  intended: VisitedFaultPoint | undefined;
   struck: VisitedFaultPoint | undefined;
   unfinished: readonly string[] = [];
   /** The longest time that the system seemed idle before it went on writing. */
@@ -38,6 +47,9 @@ export class ExplorationTrial {
   #holding: Promise<void> | undefined;
   #activeMs = 0;
   #isIdle = false;
+  #inFlightCount = 0;
+  /** The run's count of responses when the last call was sent. */
+  #responseCount = 0;
 
   constructor(run: SimulationRun, settings: TrialSettings) {
     this.run = run;
@@ -45,9 +57,15 @@ export class ExplorationTrial {
     run.world.onPoint = (process, point) => this.#pass(process, point);
   }
 
+  /** How long a stall must last for the application's own pollers to run meanwhile. */
+  get stallMs(): number {
+    return Math.max(limits.stallMs, this.#settings.pollMs);
+  }
+
   /** Schedules a fault for the next call, at a point that the call passed when it ran alone. */
   plan(at: VisitedFaultPoint, disturb: FaultInjector): void {
     this.#visits.clear();
+    this.intended = at;
     this.#planned = { at, disturb };
   }
 
@@ -55,7 +73,14 @@ export class ExplorationTrial {
   send(call: SimulatedCall, instance: number): Promise<CallReply> {
     const sending = this.run.send(this.#settings.aliases.actualCall(call), instance);
     const reply = Promise.race([sending, this.sleep(limits.callMsMax).then(() => ({ status: 0 }))]);
+    this.calls.push(call);
     this.replies.push(reply);
+
+    this.#responseCount = this.run.world.responseCount;
+    this.#inFlightCount += 1;
+    void reply.then(() => {
+      this.#inFlightCount -= 1;
+    });
     return reply;
   }
 
@@ -80,6 +105,12 @@ export class ExplorationTrial {
       await this.#expireApplicationTimers();
     }
     await this.sleep(isLong ? limits.carefulQuietMs : delayMs);
+    await this.settle();
+  }
+
+  /** Restarts the first instance of a service while no call is in flight. */
+  async restart(service: string): Promise<void> {
+    this.run.instanceOf(service, 0)?.crash();
     await this.settle();
   }
 
@@ -118,10 +149,20 @@ export class ExplorationTrial {
   }
 
   #pass(process: VirtualProcess, point: FaultPoint): Promise<void> | undefined {
-    if (this.#settings.isNoise(point)) return undefined;
+    if (this.#settings.incidentalKeys.has(point.key)) return undefined;
+
     const { world, client } = this.run;
+    const isCallInFlight = this.#inFlightCount > 0 && !this.calls.at(-1)?.operation.isTimer;
+    if (this.#settings.isPeriodic(point, isCallInFlight)) {
+      this.periodic.push(point);
+      if (isCallInFlight) this.ambiguous.push(point);
+      return undefined;
+    }
+
     if (point.kind !== 'read') {
-      const beginsWrite = point.phase === 'before' && !touchesOnlyPlatformTables(point);
+      // A poller that claims a row shows itself only after its commit, since it tries that all the time.
+      const mayBeClaim = point.kind === 'commit' && this.periodic.length > 0;
+      const beginsWrite = (point.phase === 'before' || mayBeClaim) && !touchesOnlyPlatformTables(point);
       const isDeferred = beginsWrite && this.#isIdle && this.struck === undefined;
       if (isDeferred) this.deferredMs = Math.max(this.deferredMs, world.nowMs - this.#activeMs);
       this.#activeMs = world.nowMs;
@@ -132,9 +173,13 @@ export class ExplorationTrial {
     const visit = (this.#visits.get(`${service} ${label}`) ?? 0) + 1;
     this.#visits.set(`${service} ${label}`, visit);
     const job = this.run.jobs.jobAt(process, point);
-    const moment = { callCount: this.replies.length, isDuringHold: this.#holding !== undefined };
+    const moment = {
+      callCount: this.replies.length,
+      isDuringHold: this.#holding !== undefined,
+      isAfterResponse: world.responseCount - this.#responseCount >= this.#inFlightCount,
+    };
     const passed = { ...point, ...moment, service, label, visit, job };
-    this.points.push(passed);
+    (point.isUncommitted ? this.uncommitted : this.points).push(passed);
 
     const { at, disturb } = this.#planned ?? {};
     const isPlanned = at?.label === label && at.service === service && at.visit === visit;

@@ -1,6 +1,7 @@
 import { describeError } from '../../../foundation/std/index.ts';
 import { describeFaultPoint } from '../points.ts';
-import { type FindingEvidence, findingId, type RawExplorationResult } from '../report/finding.ts';
+import type { FindingEvidence, RawExplorationResult } from '../report/finding.ts';
+import { findingIdentityOf } from '../report/identity.ts';
 import type { ScenarioRunResult } from '../seeds/play.ts';
 import type { SimulationRunContext } from '../world.ts';
 import type { StateExplorerOptions } from './explorer.ts';
@@ -21,20 +22,18 @@ export async function runScenarioAtEachFaultPoint(
     if (failure === undefined) return;
     const reason = describeError(failure.error);
     // Strip ids, so that repeats of an assertion count as one finding.
-    const id = findingId(
-      'invariant',
-      reason
-        .split('\n', 1)
-        .join()
-        .replace(/\S*\d\S*/g, '')
-        .slice(0, 60),
-    );
+    const subject = reason
+      .split('\n', 1)
+      .join()
+      .replace(/\S*\d\S*/g, '')
+      .slice(0, 60);
+    const identity = findingIdentityOf({ check: 'invariant', subject }, []);
+    const { id } = identity;
     const { story } = run.world;
     const title = `${cause}: ${reason}`;
     if (!evidence.has(id))
       evidence.set(id, {
-        id,
-        check: 'invariant',
+        ...identity,
         title,
         history: [],
         calls: [],
@@ -75,6 +74,7 @@ export async function runScenarioAtEachFaultPoint(
     trials: 1 + points * kinds.length,
     isComplete,
     stopReason: isComplete ? undefined : stopReason,
+    untested: [],
     notes: [],
   };
 }

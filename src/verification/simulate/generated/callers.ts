@@ -5,12 +5,9 @@ import {
   isSuccessReply,
 } from '../calls/call.ts';
 import { fieldNamesInJsonPath, jsonLeavesOf } from '../calls/values.ts';
+import { nameHas, nameIs } from '../names.ts';
 import type { ScenarioSettings } from '../scenario.ts';
 
-const sessionField =
-  /^((access|auth|session|id|api|bearer)_?)?token$|^(jwt|bearer|session(_?id)?|sid|api_?key)$/i;
-const issuing = /(sign|log).?(in|up)|regist|session|auth|token|key|user|account/i;
-const otherPurpose = /invit|reset|forgot|verif|share/i;
 const tokenLengthMin = 8;
 
 /**
@@ -43,15 +40,17 @@ function sessionOf({ call, reply }: ExecutedCall, index: number): Caller | undef
   const texts = jsonLeavesOf(reply.body).filter(
     ({ value }) => typeof value === 'string' && value.length >= tokenLengthMin,
   );
-  const named = texts.find((leaf) => sessionField.test(fieldNamesInJsonPath(leaf).at(-1) ?? ''));
-  const bare = texts.find((leaf) => /^(key|secret|)$/.test(fieldNamesInJsonPath(leaf).join()));
-  const found = named ?? (issuing.test(operation) ? bare : undefined);
-  const isForSession = call.caller === undefined || !otherPurpose.test(operation.split('.').at(-1) ?? '');
+  const named = texts.find((leaf) => nameIs(fieldNamesInJsonPath(leaf).at(-1) ?? '', 'sessionToken'));
+  const bare = texts.find((leaf) => nameIs(fieldNamesInJsonPath(leaf).join() || 'key', 'bareToken'));
+  const found =
+    named ?? (nameHas(operation, 'accountEntry', 'account', 'signIn', 'issuer') ? bare : undefined);
+  const isForSession =
+    call.caller === undefined || !nameHas(operation.split('.').at(-1) ?? '', 'otherToken');
   const token = isForSession ? (found?.value as string | undefined) : undefined;
   if (token === undefined && reply.cookies === undefined) return undefined;
 
   const login = jsonLeavesOf(call.input).find((leaf) =>
-    /^(email|user_?name|login|name)$/i.test(fieldNamesInJsonPath(leaf).at(-1) ?? ''),
+    nameIs(fieldNamesInJsonPath(leaf).at(-1) ?? '', 'login'),
   );
   const { caller } = call;
   return {

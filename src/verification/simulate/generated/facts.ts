@@ -1,7 +1,8 @@
 import type { Prng } from '../../../foundation/std/index.ts';
 import { type CallGenerationContext, type HttpOperationWithSchema, isSuccessReply } from '../calls/call.ts';
 import { fieldNamesInJsonPath, jsonLeavesOf, splitIntoSingularWords } from '../calls/values.ts';
-import { isWebhook, webhookEventIdPattern } from '../calls/webhooks.ts';
+import { isWebhook } from '../calls/webhooks.ts';
+import { nameHas, nameIs } from '../names.ts';
 import { matchesPattern, numericRangeOf } from './scalars.ts';
 import type { SchemaFieldToGenerate } from './schema-values.ts';
 
@@ -27,16 +28,14 @@ export interface ReusableInputValue {
   readonly age: number;
 }
 
-const identifier = /^(id|uuid|code|slug|key|token|ref|reference|number|sku|handle)$/;
-const party = /^(from|to|source|target|sender|recipient|owner|assignee|parent|other|payer|payee)$/;
-const loginField = /^(email|username|login|password|name)$/;
+const isLoginField = (word: string): boolean => nameIs(word, 'login', 'password');
 const isParameter = (segment: string): boolean => /^[:{]/.test(segment);
 
 const wasIssued = ({ origin }: ReusableInputValue): boolean =>
   origin === 'response' || origin === 'outside';
 
 export const isSignInOperation = ({ name, path }: HttpOperationWithSchema): boolean =>
-  /(sign|log).?in|session|authenticate|token/i.test(`${name.split('.').at(-1)} ${path}`);
+  nameHas(`${name.split('.').at(-1)} ${path}`, 'signIn');
 
 export function collectReusableInputValues({
   history,
@@ -113,23 +112,23 @@ export class ReusableInputValueChooser {
     const position = segments.findIndex((segment) => segment === `:${key}` || segment === `{${key}}`);
     const isInPath = position > 0;
     const isReference =
-      isInPath || field.schema.format === 'uuid' || identifier.test(name.at(-1) ?? 'id') || party.test(key);
+      isInPath ||
+      field.schema.format === 'uuid' ||
+      nameIs(name.at(-1) ?? 'id', 'identifier') ||
+      nameIs(key, 'party');
 
     // A webhook event usually gets a new id. Its other fields may take any value that the provider has
     // issued, whatever the field's name.
     const isFromProvider = isWebhook(this.#operation) && !isInPath;
     const isTopLevel = field.path.filter((part) => part !== 'body').length === 1;
-    if (
-      isFromProvider &&
-      isTopLevel &&
-      webhookEventIdPattern.test(key) &&
-      this.#random.chance(newEventChance)
-    )
+    if (isFromProvider && isTopLevel && nameIs(key, 'eventId') && this.#random.chance(newEventChance))
       return undefined;
     const floorOf = ({ origin, name: words }: ReusableInputValue): number =>
-      isFromProvider && isReference && origin === 'outside' && identifier.test(words.at(-1) ?? '') ? 4 : 0;
+      isFromProvider && isReference && origin === 'outside' && nameIs(words.at(-1) ?? '', 'identifier')
+        ? 4
+        : 0;
 
-    const own = name.filter((word) => !identifier.test(word) && !party.test(word));
+    const own = name.filter((word) => !nameIs(word, 'identifier') && !nameIs(word, 'party'));
     const context = isInPath ? segments[position - 1] : own.length === 0 && this.#operation.path;
     const subject = [...own, ...splitIntoSingularWords(context || '')];
     const scored = this.#facts
@@ -184,7 +183,7 @@ export class ReusableInputValueChooser {
     isInPath: boolean,
   ): number {
     if (fact.origin === 'setup' || name.includes('version')) return 0.85;
-    if (loginField.test(name.at(-1) ?? '') && isSignInOperation(this.#operation)) return 0.9;
+    if (isLoginField(name.at(-1) ?? '') && isSignInOperation(this.#operation)) return 0.9;
     if (!isReference) return 0.5;
 
     // An id that the service did not issue may have been chosen by the caller, as for a new order, so it is
@@ -204,16 +203,16 @@ function relevance(
 ): number {
   const last = fact.name.at(-1) ?? '';
   const isSameName = fact.name.join() === name.join();
-  const isGeneric = fact.name.length === 1 && (identifier.test(last) || last === 'name');
+  const isGeneric = fact.name.length === 1 && (nameIs(last, 'identifier') || last === 'name');
   const isSameSubject = subject.some((word) => (isGeneric ? fact.subject : fact.name).includes(word));
   const hasSameEnding = last === name.at(-1);
 
   if (isSameName) return isGeneric && !isSameSubject ? 3 : 5;
   if (isSameSubject && hasSameEnding) return 5;
-  if (isSameSubject && (isGeneric || identifier.test(last))) return 4;
+  if (isSameSubject && (isGeneric || nameIs(last, 'identifier'))) return 4;
   if (hasSameEnding) return isGeneric ? 3 : 2;
-  if (isReference && (isGeneric || identifier.test(last))) return wasIssued(fact) ? 2.5 : 2;
-  return name.length === 0 || (party.test(name.join()) && loginField.test(last)) ? 1.5 : 0;
+  if (isReference && (isGeneric || nameIs(last, 'identifier'))) return wasIssued(fact) ? 2.5 : 2;
+  return name.length === 0 || (nameIs(name.join(), 'party') && isLoginField(last)) ? 1.5 : 0;
 }
 
 function fits(

@@ -1,7 +1,8 @@
 import { type Caller, type ExecutedCall, isSuccessReply, type SimulatedCall } from '../calls/call.ts';
 import { fieldNamesInJsonPath, jsonLeavesOf, mapJsonLeaves } from '../calls/values.ts';
+import { nameEndsWith, nameIs } from '../names.ts';
 
-const referenceField = /(^id|Id|_id|^from|^to|^source|^target)$/;
+const isReference = (field: string): boolean => nameEndsWith(field, 'id') || nameIs(field, 'direction');
 
 /**
  * Returns a call with the roles in it exchanged: Bob invites Ada where Ada invited Bob, or B moves into A
@@ -48,7 +49,7 @@ function identifiersOf({ name, user }: Caller, history: readonly ExecutedCall[])
 
 function withReferencesExchanged(call: SimulatedCall): SimulatedCall | undefined {
   const references = jsonLeavesOf(call.input).filter((leaf) =>
-    referenceField.test(fieldNamesInJsonPath(leaf).at(-1) ?? ''),
+    isReference(fieldNamesInJsonPath(leaf).at(-1) ?? ''),
   );
   const [one, other] = references.slice(-2).map(({ value }) => value);
   if (one === other || typeof one !== typeof other) return undefined;

@@ -2,6 +2,7 @@ import { sample, stringMatching } from 'fast-check';
 import type { JsonSchema } from '../../../application/api/schemas/index.ts';
 import type { Prng } from '../../../foundation/std/index.ts';
 import { splitIntoSingularWords } from '../calls/values.ts';
+import { nameIs } from '../names.ts';
 
 export const pickRandomChoice = <T>(random: Prng, choices: readonly T[]): T =>
   choices[Math.floor(random.fraction() * choices.length)] as T;
@@ -29,8 +30,7 @@ const awkwardTexts = [
 ];
 const awkwardEmails = ['Ada@Example.com', "o'brien@example.com", 'ada+news@example.com'];
 
-const isEnd = (words: readonly string[]): boolean =>
-  words.some((word) => /^(end|until|to|out|expire|deadline|due)$/.test(word));
+const isEnd = (words: readonly string[]): boolean => words.some((word) => nameIs(word, 'periodEnd'));
 
 /**
  * Returns a time such that an end field is always after a start field, and generated periods often overlap.
@@ -153,8 +153,28 @@ export function generateNumberFromSchema(
   const isInstant = max === Infinity && words.some((word) => word === 'at' || word === 'timestamp');
   if (isInstant && words.includes('ms')) return instantMs(words, random);
 
-  const isMoney = words.some((word) => /^(cent|amount|price|balance|total|credit|point|byte)$/.test(word));
+  const isMoney = words.some((word) => nameIs(word, 'quantity'));
   const wanted = pickRandomChoice(random, isMoney ? [1, 10, 100, 100, 250, 1_000] : [1, 1, 1, 2, 2, 3, 10]);
   const scaled = Number(schema.multipleOf ?? 1) * (wanted + (isEnd(words) ? 2 : 0));
   return Math.min(max, scaled < min ? min + scaled * random.below(2) : scaled);
+}
+
+/** Returns every boundary value and edge-case text that the schema of a scalar allows. */
+export function boundaryScalarsOf(schema: JsonSchema, type: string): unknown[] {
+  if (type === 'integer' || type === 'number') {
+    const { min, max } = numericRangeOf(schema);
+    const numbers = [min, max, 0, -1, ...(type === 'number' ? [0.5] : [])];
+    return numbers.filter((number) => Number.isFinite(number) && number >= min && number <= max);
+  }
+  if (type === 'boolean') return [true, false];
+  if (type === 'null') return [null];
+  if (type !== 'string') return [];
+  if (schema.format === 'email') return awkwardEmails;
+  if (schema.format !== undefined && schema.format !== 'regex') return [];
+
+  const { minLength = 0, maxLength } = schema as Record<string, number>;
+  const longest = 'x'.repeat(Math.min(maxLength ?? 40, textLengthMax));
+  return ['', longest, ...awkwardTexts]
+    .map((text) => text.padEnd(Math.min(minLength, textLengthMax), 'x').slice(0, maxLength).toWellFormed())
+    .filter((text) => matchesPattern(schema, text));
 }

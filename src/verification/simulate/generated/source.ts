@@ -1,12 +1,16 @@
 import type {
+  BoundaryProbe,
   Caller,
   CallGenerationContext,
   HttpOperationWithSchema,
   SimulatedCall,
   SimulatedCallSource,
 } from '../calls/call.ts';
+import { distinctCalls } from '../calls/call.ts';
 import { isRecord, jsonLeavesOf, mapJsonLeaves, stringifyLeniently } from '../calls/values.ts';
+import { nameHas, nameIs } from '../names.ts';
 import type { ScenarioSettings } from '../scenario.ts';
+import { copiesWithBoundaryValues } from './boundaries.ts';
 import { availableCallerIdentitiesOf } from './callers.ts';
 import {
   collectReusableInputValues,
@@ -23,9 +27,6 @@ import {
 } from './schema-values.ts';
 
 const attemptsMax = 20;
-/** Once an operation has succeeded, it gets this many edge-case inputs per step, and this many in total. */
-const probesPerStep = 4;
-const probesMax = 40;
 /** The chance of a second read with a different input, which exposes a cache whose key omits a field. */
 const variedReadChance = 0.3;
 /** How many variants of a call, with other enum and boolean values, are tried at one step. */
@@ -40,10 +41,8 @@ type Knowledge = Pick<CallGenerationContext, 'history' | 'tables' | 'given' | 'r
 
 /** Generates calls from JSON Schemas, with the ids and the credentials that earlier calls returned. */
 export class GeneratedCallSource implements SimulatedCallSource {
-  readonly isScript = false;
   readonly operations: readonly HttpOperationWithSchema[];
   readonly toleratesServerErrors: boolean;
-  readonly #probeCounts = new Map<string, number>();
   readonly #users: ScenarioSettings['users'];
 
   constructor(
@@ -73,10 +72,7 @@ export class GeneratedCallSource implements SimulatedCallSource {
         calls.push(...(await this.#furtherCalls(first, operation, situation, facts)));
     }
 
-    const made = calls.filter((call) => call !== undefined);
-    const keyOf = (call: SimulatedCall): string =>
-      stringifyLeniently({ ...call, operation: call.operation.name });
-    return [...new Map(made.map((call) => [keyOf(call), call])).values()];
+    return distinctCalls(calls.filter((call) => call !== undefined));
   }
 
   /**
@@ -117,7 +113,6 @@ export class GeneratedCallSource implements SimulatedCallSource {
 
     if (!situation.hasSucceeded(operation.name))
       calls.push(await this.generate(operation, situation, false, facts));
-    else if (first !== undefined) calls.push(...(await this.#probes(first, operation, situation)));
     if (random.chance(0.15)) calls.push(await this.generate(operation, situation, true, facts));
 
     // Repeating the last call can exhaust a quota, and repeating an earlier call shows what has changed
@@ -190,7 +185,7 @@ export class GeneratedCallSource implements SimulatedCallSource {
       if ((await operation.accepts?.(input)) === false) continue;
 
       const knownHeader = (field: SchemaFieldToGenerate): unknown =>
-        /idempot/i.test(field.path.join()) ? undefined : known(field);
+        nameHas(field.path.join(), 'idempotencyKey') ? undefined : known(field);
       const values =
         operation.headers && generateValueFromSchema(operation.headers, { random, known: knownHeader });
       const headers = values ? (mapJsonLeaves(values, String) as SimulatedCall['headers']) : undefined;
@@ -199,26 +194,13 @@ export class GeneratedCallSource implements SimulatedCallSource {
     return undefined;
   }
 
-  /** Returns copies of a call that each have an edge-case value in one field. */
-  async #probes(
-    call: SimulatedCall,
-    operation: HttpOperationWithSchema,
-    knowledge: Knowledge,
-  ): Promise<SimulatedCall[]> {
-    const count = this.#probeCounts.get(operation.name) ?? 0;
-    if (count >= probesMax || operation.input === undefined) return [];
-    this.#probeCounts.set(operation.name, count + probesPerStep);
+  async boundariesOf(call: SimulatedCall): Promise<BoundaryProbe[]> {
+    const operation = this.operations.find((each) => each === call.operation);
+    if (operation?.input === undefined) return [];
 
-    const { random } = knowledge;
-    const probes: SimulatedCall[] = [];
-    for (let index = 0; index < probesPerStep; index++) {
-      const input = mix(
-        call.input,
-        generateValueFromSchema(operation.input, { random, isAwkward: true }),
-        operation,
-        random,
-      );
-      if ((await operation.accepts?.(input)) !== false) probes.push({ ...call, input, isProbe: true });
+    const probes: BoundaryProbe[] = [];
+    for (const { key, value: input } of copiesWithBoundaryValues(operation.input, call.input)) {
+      if ((await operation.accepts?.(input)) !== false) probes.push({ key, probe: { ...call, input } });
     }
     return probes;
   }
@@ -251,7 +233,7 @@ export class GeneratedCallSource implements SimulatedCallSource {
       const visitor = callers.findLast(
         ({ cookies = {}, headers }) => headers || Object.keys(cookies).length > 0,
       );
-      const hasPassword = /password/i.test(stringifyLeniently(input));
+      const hasPassword = nameHas(stringifyLeniently(input), 'password');
       return isSignInOperation(operation) || hasPassword || random.chance(0.2) ? undefined : visitor;
     }
     if (operation.auth === 'optional' && random.chance(0.2)) return undefined;
@@ -292,7 +274,9 @@ function confirmPassword(input: unknown): void {
   if (!isRecord(input)) return;
   const password = input.newPassword ?? input.password;
   for (const [key, value] of Object.entries(input)) {
-    const repeatsIt = /confirm|repeat|password2/i.test(key) && typeof value === 'string';
+    const repeatsIt =
+      (nameHas(key, 'repetition') || (key !== 'password' && nameIs(key, 'password'))) &&
+      typeof value === 'string';
     if (password !== undefined && repeatsIt) input[key] = password;
     else confirmPassword(value);
   }

@@ -2,6 +2,7 @@ import {
   stripSqlLiteralsAndComments,
   usesPlatformTables,
 } from '../../../storage/database/engines/index.ts';
+import { labelsOfCommand } from '../sql-labels.ts';
 import { type PostgresTimeoutChange, parsePostgresTimeoutMs } from './timeouts.ts';
 import { virtualizeSql } from './virtual-sql.ts';
 
@@ -15,12 +16,19 @@ export interface SqlCommand {
   readonly timeouts: readonly PostgresTimeoutChange[];
   /** Whether it is transaction control, such as BEGIN or SAVEPOINT, which must not run in a savepoint. */
   readonly isControl: boolean;
+  /** Whether it reads or writes rows, and so may share its transaction with a further statement. */
+  readonly isQuery: boolean;
+  /** Whether it is a `CALL` or a `DO` block. */
+  readonly isProcedural: boolean;
+  /** The words that precede a parenthesis, among them the functions that it calls. */
+  readonly calledNames: readonly string[];
   readonly begins: boolean;
   readonly commits: boolean;
   readonly listens: boolean;
   readonly copiesFromClient: boolean;
   /** Whether it is a read issued by Holdfast itself whose result depends only on the tables' contents. */
   readonly isPoll: boolean;
+  /** The names in its text, which label its fault points. `TableAccess` has what it really used. */
   readonly readTables: readonly string[];
   readonly writtenTables: readonly string[];
 }
@@ -29,10 +37,6 @@ const timeoutSetting =
   /\bSET\s+(?:(LOCAL)\s+|SESSION\s+)?((?:statement|lock|idle_in\w+)_timeout)\s*(?:=|TO)\s*('[^']*'|\w+)/gi;
 const sleep = /\bpg_sleep\(([\d.]+)\)/gi;
 const control = /(^|; ?)(begin|start|commit|end|rollback|abort|savepoint|release|set transaction)\b/;
-const read = /\b(?<!(?:extract ?\(\w+|distinct) )(?:from|join) (?:only )?(?!lateral\b)([\w.]+)(?![\w.(])/g;
-const write =
-  /\b(?:(?:insert|merge) into|delete from|truncate(?: table)?|(?<!\b(?:for|do|key|on) )update) ([\w.]+)/g;
-const catalog = /^(pg_|information_schema\.)/;
 
 /** Matches the keywords and pure functions that may precede a parenthesis in a cacheable read. */
 const pure = /\b(select|from|join|on|where|and|or|not|in|exists|as|min|max|count|sum|coalesce|cast) ?\(/g;
@@ -66,10 +70,6 @@ function readCommand(sql: string): SqlCommand {
     });
 
   const outline = stripSqlLiteralsAndComments(sql);
-  // `stripSqlLiteralsAndComments` lowers the case and replaces unusual characters of quoted names by `_`.
-  // This undoes that.
-  const asWritten = (name: string): string =>
-    new RegExp(`"(${name.replaceAll('_', '.')})"`, 'i').exec(sql)?.[1] ?? name;
   const isPureRead = outline.startsWith('select') && !impure.test(outline.replace(pure, ' '));
 
   return {
@@ -78,18 +78,14 @@ function readCommand(sql: string): SqlCommand {
     sleepMs,
     timeouts,
     isControl: control.test(outline),
+    isQuery: /^[( ]*(select|with|insert|update|delete|merge|table|values|execute)\b/.test(outline),
+    isProcedural: /(^|; ?)(call|do)\b/.test(outline),
+    calledNames: outline.match(/\w+(?= ?\()/g) ?? [],
     begins: /^(begin|start)\b/.test(outline),
     commits: /(^|; ?)(commit|end)\b/.test(outline),
     listens: /(^|; ?)listen\b/.test(outline),
     copiesFromClient: /^copy\b.*\bfrom stdin\b/.test(outline),
     isPoll: isPureRead && usesPlatformTables(sql),
-    readTables: tablesIn(outline, read).map(asWritten),
-    writtenTables: tablesIn(outline, write).map(asWritten),
+    ...labelsOfCommand(sql, outline),
   };
-}
-
-function tablesIn(outline: string, pattern: RegExp): string[] {
-  const names = [...outline.matchAll(pattern)].map(([, name = '']) => name);
-  const isAboutCatalog = names.some((name) => catalog.test(name));
-  return isAboutCatalog ? [] : [...new Set(names.map((name) => name.replace(/^.*\./, '')))];
 }

@@ -1,11 +1,24 @@
 import { randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
 import pg from 'pg';
+import { connectThroughParent } from '../confinement/connections.ts';
+import { isInPrivateNamespaces } from '../confinement/namespaces.ts';
+import { limits } from '../limits.ts';
+import { isPlatformTable } from '../points.ts';
 import { PostgresBackendConnection } from './backend.ts';
 import { PostgresServerUnusableError } from './errors.ts';
+import {
+  createTableAccessFunctionsSql,
+  watchedTablesSql,
+  watchTablesSql,
+  writingFunctionsSql,
+} from './table-access.ts';
 import { createVirtualTimeFunctionsSql } from './virtual-sql.ts';
 
 const tables = `SELECT c.oid, c.oid::regclass::text AS name, pg_relation_size(c.oid) > 0 AS is_used,
+  relname::text AS bare_name, pg_relation_size(c.oid) > ${limits.largeTableBytes} AS is_large,
+  ARRAY(SELECT confrelid FROM pg_constraint WHERE conrelid = c.oid AND contype = 'f'
+    UNION SELECT inhparent FROM pg_inherits WHERE inhrelid = c.oid) AS parents,
   (SELECT string_agg(quote_ident(attname), ', ') FROM pg_attribute
     WHERE attrelid = c.oid AND attnum > 0 AND NOT attisdropped AND attgenerated = '') AS columns
   FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
@@ -21,14 +34,22 @@ interface Table {
   readonly name: string;
   readonly columns: string;
   readonly is_used: boolean;
+  readonly is_large: boolean;
+  readonly bare_name: string;
+  /** The tables whose truncation would empty this one too. */
+  readonly parents: readonly number[];
 }
 
 interface RealDatabase {
   readonly name: string;
   readonly admin: pg.Client;
   readonly idle: PostgresBackendConnection[];
-  /** The statements that bring back the rows and sequences of the snapshot. */
-  refill: string;
+  /** The statements that bring back the rows of the snapshot, by table. */
+  inserts?: ReadonlyMap<number, string>;
+  /** The tables that report their changes from the snapshot on. That is done only beside a large table. */
+  watched?: ReadonlySet<number>;
+  /** Whether the admin's statements skip triggers and foreign keys. */
+  skipsTriggers: boolean;
   isUsed: boolean;
 }
 
@@ -36,6 +57,12 @@ interface RealDatabase {
 export class RealPostgresDatabases {
   /** The ParameterStatus values that the server sends to a new connection, such as its version. */
   readonly parameters = new Map<string, string>();
+  /** The functions and procedures that may write, as of the snapshot. */
+  readonly writingFunctions = new Set<string>();
+  /** The large tables in which no run has changed a row. They need not be compared. */
+  readonly dormantTables = new Set<string>();
+  /** Counts the changes to each table. A table that no run has changed need not be restored. */
+  readonly versions = new Map<string, number>();
   readonly #url: string;
   #prefix = '';
   #hasSnapshot = false;
@@ -101,13 +128,16 @@ export class RealPostgresDatabases {
     for (const real of this.#databases.values()) {
       const { admin } = real;
       const { rows: all } = await admin.query<Table>(tables);
+      const { rows: functions } = await admin.query<{ name: string }>(writingFunctionsSql);
+      for (const { name } of functions) this.writingFunctions.add(name);
 
       // Autovacuum updates statistics at unpredictable times, which changes query plans and so row order.
       const statements = all.map(({ name }) => `ALTER TABLE ${name} SET (autovacuum_enabled = false)`);
-      const inserts: string[] = [];
+      const inserts = new Map<number, string>();
       for (const { oid, name, columns } of all.filter((table) => table.is_used)) {
         statements.push(`CREATE TABLE holdfast_snapshot.t${oid} AS SELECT ${columns} FROM ONLY ${name}`);
-        inserts.push(
+        inserts.set(
+          oid,
           `t${oid} AS (INSERT INTO ${name} (${columns}) OVERRIDING SYSTEM VALUE
             TABLE holdfast_snapshot.t${oid})`,
         );
@@ -117,10 +147,39 @@ export class RealPostgresDatabases {
         CREATE TABLE holdfast_snapshot.sequences AS SELECT format('%I.%I', schemaname, sequencename) AS name,
           coalesce(last_value, start_value) AS value, last_value IS NOT NULL AS is_called FROM pg_sequences`);
 
-      // All inserts are one statement, so foreign keys are checked only after every table is filled.
-      const rows = inserts.length === 0 ? '' : `WITH ${inserts.join(', ')}`;
-      real.refill = `${rows} SELECT setval(name, value, is_called) FROM holdfast_snapshot.sequences`;
+      real.inserts = inserts;
+
+      const large = all.filter((table) => table.is_large && !isPlatformTable(table.bare_name));
+      if (large.length === 0) continue;
+
+      await admin.query(watchTablesSql);
+      const { rows: watched } = await admin.query<{ oid: number }>(watchedTablesSql);
+      real.watched = new Set(watched.map(({ oid }) => oid));
+      for (const table of large) if (real.watched.has(table.oid)) this.dormantTables.add(table.bare_name);
     }
+  }
+
+  noteChanged(tables: Iterable<string>): void {
+    for (const table of tables) {
+      this.versions.set(table, (this.versions.get(table) ?? 0) + 1);
+      this.dormantTables.delete(table);
+    }
+  }
+
+  /** The tables that are as the snapshot found them, and that emptying the other tables leaves alone. */
+  #intactTablesOf({ watched, skipsTriggers }: RealDatabase, all: readonly Table[]): Set<number> {
+    const unchanged = all.filter(
+      ({ oid, bare_name }) => watched?.has(oid) && !this.versions.has(bare_name),
+    );
+    const intact = new Set(unchanged.map(({ oid }) => oid));
+    if (skipsTriggers) return intact;
+
+    for (let size = -1; size !== intact.size; ) {
+      size = intact.size;
+      for (const { oid, parents } of unchanged)
+        if (parents.some((parent) => !intact.has(parent))) intact.delete(oid);
+    }
+    return intact;
   }
 
   /** Brings back the snapshot, with the rows in the same physical order each time. */
@@ -129,10 +188,21 @@ export class RealPostgresDatabases {
 
     const restore = async (real: RealDatabase): Promise<void> => {
       const { rows: all } = await real.admin.query<Table>(tables);
-      const filled = all.filter((table) => table.is_used).map(({ name }) => name);
-      const truncate = filled.length === 0 ? '' : `TRUNCATE ${filled.join(', ')} CASCADE;`;
+      const intact = this.#intactTablesOf(real, all);
+      const filled = all.filter((table) => table.is_used && !intact.has(table.oid)).map(({ name }) => name);
+      const isReferenced = all.some(
+        ({ oid, parents }) => intact.has(oid) && parents.some((parent) => !intact.has(parent)),
+      );
+      if (filled.length > 0) await emptyTables(real.admin, filled, isReferenced);
 
-      await real.admin.query(`${truncate} ${real.refill}`);
+      // All inserts are one statement, so foreign keys are checked only after every table is filled.
+      const inserts = [...(real.inserts ?? [])].flatMap(([oid, insert]) => (intact.has(oid) ? [] : insert));
+      const rows = inserts.length === 0 ? '' : `WITH ${inserts.join(', ')}`;
+      const sequences = real.inserts
+        ? 'SELECT setval(name, value, is_called) FROM holdfast_snapshot.sequences'
+        : '';
+
+      await real.admin.query(`${rows} ${sequences}`);
       real.isUsed = false;
     };
 
@@ -154,13 +224,17 @@ export class RealPostgresDatabases {
     await this.#admin.query(`CREATE DATABASE ${name} TEMPLATE template0`).catch(refuse);
 
     const admin = await this.#connect(name);
-    const real = { name, admin, idle: [], refill: '', isUsed: false };
+    const real = { name, admin, idle: [], skipsTriggers: false, isUsed: false };
     this.#databases.set(database, real);
 
     await admin.query('SET synchronous_commit = off');
     await admin.query(createVirtualTimeFunctionsSql);
+    await admin.query(createTableAccessFunctionsSql);
     // This setting keeps triggers from firing during a restore, and needs a superuser.
-    await admin.query('SET session_replication_role = replica').catch(() => {});
+    real.skipsTriggers = await admin.query('SET session_replication_role = replica').then(
+      () => true,
+      () => false,
+    );
     return real;
   }
 
@@ -170,7 +244,7 @@ export class RealPostgresDatabases {
       refuse(new Error('It must be like postgres://user:password@host:5432/name.'));
     if (database !== undefined) url.pathname = database;
 
-    const client = new pg.Client({ connectionString: url.href, connectionTimeoutMillis: 10_000 });
+    const client = await createClient({ connectionString: url.href, connectionTimeoutMillis: 10_000 });
     client.on('error', () => {});
     client.connection.on('parameterStatus', ({ parameterName, parameterValue }) =>
       this.parameters.set(parameterName, parameterValue),
@@ -179,6 +253,31 @@ export class RealPostgresDatabases {
     await client.connect().catch(refuse);
     return client;
   }
+}
+
+/** Leaves no dead rows. TRUNCATE is quicker, but also empties the tables that refer to these. */
+async function emptyTables(
+  admin: pg.Client,
+  names: readonly string[],
+  isReferenced: boolean,
+): Promise<void> {
+  if (!isReferenced) {
+    await admin.query(`TRUNCATE ${names.join(', ')} CASCADE`);
+    return;
+  }
+
+  await admin.query(names.map((name) => `DELETE FROM ONLY ${name}`).join(';'));
+  await admin.query(`VACUUM FULL ${names.join(', ')}`);
+}
+
+async function createClient(config: pg.ClientConfig): Promise<pg.Client> {
+  const direct = new pg.Client(config);
+  if (!isInPrivateNamespaces) return direct;
+
+  const { host, port } = direct;
+  const address = host.startsWith('/') ? { path: `${host}/.s.PGSQL.${port}` } : { host, port };
+  const socket = await connectThroughParent(address).catch(refuse);
+  return new pg.Client({ ...config, stream: () => socket });
 }
 
 function refuse(cause: unknown): never {

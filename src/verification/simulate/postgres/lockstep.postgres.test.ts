@@ -125,7 +125,7 @@ it('finds that a repeated call adds to a NUMERIC column', async () => {
       env: { BUG: 'sum' },
       instances: 1,
       faults: [],
-      seeds: 10,
+      replay: 'repeat:blog.tag',
       postgres: postgresUrl,
       reportFolder,
     }),

@@ -86,7 +86,7 @@ export class LockstepPostgres {
   async isDeadlocked(start: PostgresSession): Promise<boolean> {
     const reached = new Set([start]);
     for (const session of reached) {
-      const blockers = await session.findBlockers((own, isOver) => this.#observe(own, isOver));
+      const blockers = await this.whileOthersWait(session, () => this.#blockersOf(session));
       for (const pid of blockers) {
         const holder = [...this.sessions].find((each) => each.pid === pid);
         if (holder === start) return true;
@@ -96,13 +96,46 @@ export class LockstepPostgres {
     return false;
   }
 
-  async #observe(pid: number, isOver: () => boolean): Promise<number[]> {
-    while (!isOver()) {
-      const blockers = await this.databases.blockersOf(pid);
-      if (blockers.length > 0) return this.databases.cancel(pid).then(() => blockers);
-      await setTimeout(1);
-    }
-    return [];
+  /**
+   * Runs `work` while the statements that `holder` blocks really wait in the server. A blocked statement is
+   * otherwise rolled back, which frees the rows that it locked first, such as the parent row of a cascade.
+   */
+  async whileOthersWait<T>(holder: PostgresSession, work: () => Promise<T>): Promise<T> {
+    const isWaiting = (each: PostgresSession): boolean =>
+      each !== holder &&
+      each.keepsLocks &&
+      each.database === holder.database &&
+      each.blockedSinceMs !== undefined;
+
+    const runBehind = async ([waiter, ...rest]: readonly PostgresSession[]): Promise<T> => {
+      if (waiter === undefined) return work();
+
+      let result: Promise<T> | undefined;
+      await this.#blockersOf(waiter, async (blockers) => {
+        if (blockers.some((pid) => pid === holder.pid)) result = runBehind(rest);
+        await result;
+      });
+      return result ?? runBehind(rest);
+    };
+    return runBehind([...this.sessions].filter(isWaiting));
+  }
+
+  #blockersOf(
+    session: PostgresSession,
+    whileBlocked?: (blockers: readonly number[]) => Promise<void>,
+  ): Promise<number[]> {
+    return session.findBlockers(async (pid, isOver) => {
+      while (!isOver()) {
+        const blockers = await this.databases.blockersOf(pid);
+        if (blockers.length > 0) {
+          await whileBlocked?.(blockers);
+          if (!isOver()) await this.databases.cancel(pid);
+          return blockers;
+        }
+        await setTimeout(1);
+      }
+      return [];
+    });
   }
 
   /** Closes all sessions at the end of a run, which returns their real connections to the pool. */

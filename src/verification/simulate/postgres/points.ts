@@ -1,5 +1,6 @@
 import type { VirtualEndpoint } from '../../virtual-node/index.ts';
-import { describeSqlStatement, type FaultPoint } from '../points.ts';
+import { describeSqlStatement, type FaultPoint, mergeTableAccess, type TableAccess } from '../points.ts';
+import { labelsOfAccess } from '../sql-labels.ts';
 import type { SimulationRunContext } from '../world.ts';
 import type { PostgresWireStatement, SqlCommandExecution } from './statement.ts';
 import {
@@ -35,9 +36,12 @@ export class FaultPointReporter {
   readonly #client: VirtualEndpoint;
   /** The commands that have changed rows in the open transaction. */
   #writes: SqlCommandExecution[] = [];
+  #accesses: TableAccess[] = [];
   #losesResponse = false;
+  readonly #writingFunctions: ReadonlySet<string>;
 
-  constructor(world: SimulationRunContext, client: VirtualEndpoint) {
+  constructor(world: SimulationRunContext, client: VirtualEndpoint, writingFunctions: ReadonlySet<string>) {
+    this.#writingFunctions = writingFunctions;
     this.#world = world;
     this.#client = client;
   }
@@ -46,7 +50,8 @@ export class FaultPointReporter {
   before({ executions }: PostgresWireStatement, isIdle: boolean, proceed: Proceed): void {
     const commitsItself = isIdle && !executions.some(({ command }) => command.begins);
     const commits = commitsItself || executions.some(({ command }) => command.commits);
-    const tables = commits ? writtenBy([...this.#writes, ...executions]) : [];
+    const pending = [...this.#writes, ...executions];
+    const tables = commits ? this.#targetsOf(pending) : [];
     if (tables.length === 0) {
       proceed(false);
       return;
@@ -56,7 +61,7 @@ export class FaultPointReporter {
     // does not count as activity until `after` has seen it change rows.
     const { busyUntilMs, faults } = this.#world;
     const faultCount = faults.length;
-    const held = this.#reach({ kind: 'commit', phase: 'before', tables });
+    const held = this.#reach({ kind: 'commit', phase: 'before', tables, detail: pending[0]?.command.sql });
     if (faults.length === faultCount) this.#world.busyUntilMs = busyUntilMs;
 
     const failure = this.#world.takeForcedFailure() ?? this.#drawFailure(tables);
@@ -68,16 +73,22 @@ export class FaultPointReporter {
   after(
     { executions }: PostgresWireStatement,
     response: readonly PostgresMessage[],
+    access: TableAccess,
     isIdle: boolean,
     proceed: Proceed,
   ): void {
     const tags = postgresCommandTagsOf(response);
     const hasFailed = postgresErrorField(response, 'code') !== undefined;
     const writes = executions.filter(({ command }) => command.writtenTables.length > 0);
-    const hasWritten = writes.length > 0 && tags.some((tag) => affectedRows.test(tag));
-    if (hasWritten) this.#writes.push(...writes);
+    const hasAffectedRows = writes.length > 0 && tags.some((tag) => affectedRows.test(tag));
+    const hasWritten = hasAffectedRows || (access.changed.length > 0 && !hasFailed);
+    if (hasWritten) {
+      this.#writes.push(...(hasAffectedRows ? writes : executions));
+      this.#accesses.push(access);
+    }
 
     const ended = isIdle ? this.#writes.splice(0) : [];
+    const endedAccess = mergeTableAccess(isIdle ? this.#accesses.splice(0) : []);
     const hasCommitted = ended.length > 0 && !hasFailed && tags.at(-1) !== 'ROLLBACK';
 
     const used = unique(
@@ -88,14 +99,36 @@ export class FaultPointReporter {
     let held: Promise<void> | undefined;
     if (hasCommitted) {
       const detail = ended.map(describe).join('\n');
-      held = this.#reach({ kind: 'commit', phase: 'after', tables: writtenBy(ended), detail });
-    } else if (!hasWritten && !hasFailed) {
+      const named = writtenBy(ended);
+      const tables = named.length > 0 ? named : endedAccess.changed;
+      held = this.#reach({ kind: 'commit', phase: 'after', tables, access: endedAccess, detail });
+    } else if (!hasFailed && (!hasWritten || this.#world.isExplored)) {
       const detail = executions.map(describe).join('\n');
-      held = this.#reach({ kind: 'read', phase: 'after', tables: used, detail });
+      const tables = used.length > 0 ? used : labelsOfAccess(access);
+      held = this.#reach({
+        kind: 'read',
+        phase: 'after',
+        tables,
+        access,
+        detail,
+        hasRows: tags.some((tag) => affectedRows.test(tag)),
+        isUncommitted: hasWritten,
+      });
     }
 
     if (used.length > 0) this.#client.site = undefined;
     this.#resume(held, () => proceed(this.#losesResponse));
+  }
+
+  /** Names what a commit is about to write: its tables, or else the functions that may write for it. */
+  #targetsOf(executions: readonly SqlCommandExecution[]): string[] {
+    const named = writtenBy(executions);
+    if (named.length > 0) return named;
+
+    const called = executions.flatMap(({ command }) =>
+      command.isQuery || command.isProcedural ? command.calledNames : [],
+    );
+    return unique(called.filter((name) => this.#writingFunctions.has(name)));
   }
 
   #reach(point: FaultPoint): Promise<void> | undefined {

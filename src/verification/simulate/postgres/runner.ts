@@ -64,9 +64,8 @@ export class PostgresStatementRunner {
    */
   async findBlockers(statement: PostgresWireStatement, observe: FindBlockingBackends): Promise<number[]> {
     const { backend } = this;
-    // Outside a transaction the session holds no lock, so it cannot be part of a deadlock and its blockers
-    // are not needed.
-    if (backend.status !== transactionStatus.open || statement.isControl) return [];
+    if (backend.status === transactionStatus.failed || statement.isControl) return [];
+    if (backend.status === transactionStatus.idle) await backend.command('BEGIN');
 
     let isOver = false;
     await backend.command('SET LOCAL lock_timeout = 0');

@@ -1,6 +1,7 @@
 import { must } from '../../../foundation/std/index.ts';
 import type { VirtualEndpoint, VirtualProcess } from '../../virtual-node/index.ts';
 import { limits } from '../limits.ts';
+import { mergeTableAccess } from '../points.ts';
 import type { SimulationRunContext } from '../world.ts';
 import { enginePostgresApplicationName } from './address.ts';
 import { sandboxSqlStatement } from './confinement.ts';
@@ -9,6 +10,7 @@ import { FaultPointReporter } from './points.ts';
 import { type FindBlockingBackends, PostgresStatementRunner } from './runner.ts';
 import { type StartupMessage, sessionSetupSql } from './startup.ts';
 import { PostgresStatementReader, type PostgresWireStatement } from './statement.ts';
+import { extractTableAccess, withReadProbe } from './table-access.ts';
 import {
   isPostgresTimeoutName,
   PostgresSessionTimeouts,
@@ -54,6 +56,7 @@ export class PostgresSession {
   readonly #settings = new Map<string, string>();
   /** The client's unanswered statements. The first is running, or is paused by a fault in its client. */
   readonly #statements: PostgresWireStatement[] = [];
+  readonly #changedTables = new Set<string>();
   #runner: PostgresStatementRunner | undefined;
   #isRunning = false;
   #isListening = false;
@@ -78,7 +81,9 @@ export class PostgresSession {
 
     const isHoldfastEngine = settings.get('application_name') === enginePostgresApplicationName;
     const hasPoints = world.fallible.has(this.#client) && !isHoldfastEngine;
-    this.#points = hasPoints ? new FaultPointReporter(world, endpoint.peer) : undefined;
+    this.#points = hasPoints
+      ? new FaultPointReporter(world, endpoint.peer, lockstep.databases.writingFunctions)
+      : undefined;
 
     const isProgram = this.#client.options.machine !== undefined;
     this.#reader = new PostgresStatementReader((sql) =>
@@ -93,6 +98,11 @@ export class PostgresSession {
 
     const close = (): void => world.scheduler.after(0, () => this.close());
     endpoint.attach({ data: (bytes) => this.#receive(bytes), end: close, reset: close });
+  }
+
+  /** Whether its blocked statements keep the locks that they have taken so far, as on a real server. */
+  get keepsLocks(): boolean {
+    return this.#world.isExplored;
   }
 
   /** The process id of its real connection. */
@@ -116,6 +126,7 @@ export class PostgresSession {
   }
 
   async findBlockers(observe: FindBlockingBackends): Promise<number[]> {
+    if (this.#isIdle && !this.keepsLocks) return [];
     return this.#runner?.findBlockers(this.#statement, observe) ?? [];
   }
 
@@ -213,7 +224,11 @@ export class PostgresSession {
 
     const runner = await this.#connect();
     const wallMs = this.#world.universe.epochMs + this.#world.nowMs;
-    const response = await runner.attempt(statement, wallMs);
+    const isObserved = this.#world.isExplored && this.#world.fallible.has(this.#client);
+    const attempt = () => runner.attempt(isObserved ? withReadProbe(statement) : statement, wallMs);
+    const mayUnlock = statement.sql.includes('advisory_unlock');
+    const mayCloseCycle = isObserved && !wasIdle && !statement.isControl && !mayUnlock;
+    const response = await (mayCloseCycle ? this.#lockstep.whileOthersWait(this, attempt) : attempt());
     if (response === 'commit blocked') return this.#raise('blockedCommit');
     if (response === 'blocked') return this.#block();
 
@@ -225,8 +240,7 @@ export class PostgresSession {
     // Locks are released by a commit, a rollback or an advisory unlock. A failed statement needs no special
     // handling, because a rollback has to follow it.
     const mayHaveEndedTransaction = statement.isControl && !wasIdle;
-    const mayHaveUnlocked = statement.sql.includes('advisory_unlock');
-    if (mayHaveEndedTransaction || mayHaveUnlocked) this.#lockstep.wake(this.database);
+    if (mayHaveEndedTransaction || mayUnlock) this.#lockstep.wake(this.database);
 
     return this.#end(response);
   }
@@ -249,10 +263,25 @@ export class PostgresSession {
     const { backend } = await this.#connect();
     const raise = encodeQueryMessage(`DO $$ BEGIN RAISE '${text}' USING ERRCODE = '${code}'; END $$`);
     const response = await backend.send([raise]);
+    // Others may have waited for the locks that this statement took before it was blocked.
+    if (this.#world.isExplored) this.#lockstep.wake(this.database);
     return this.#end(response);
   }
 
-  #end(response: readonly PostgresMessage[]): void {
+  #end(messages: readonly PostgresMessage[]): void {
+    const { response, access: reported } = extractTableAccess(messages);
+    const mayReadAnything = this.#statement.executions.some(({ command }) => command.isProcedural);
+    const access = { ...reported, mayReadAnything };
+
+    // Changes are noted again until their transaction has ended, because others see them only then.
+    for (const table of access.changed) this.#changedTables.add(table);
+    this.#lockstep.databases.noteChanged(this.#changedTables);
+    if (this.#isIdle) this.#changedTables.clear();
+
+    const { isExplored, tableAccess } = this.#world;
+    for (const { command } of isExplored ? this.#statement.executions : [])
+      tableAccess.set(`${this.#client.name} ${command.sql}`, access);
+
     this.#endedCount += 1;
     this.#isRunning = false;
     this.blockedSinceMs = undefined;
@@ -265,7 +294,9 @@ export class PostgresSession {
       return;
     }
 
-    this.#points.after(this.#statement, response, this.#isIdle, (isConnectionLost) => {
+    // A seed must run alike whether or not an earlier exploration has left its triggers on the tables.
+    const observed = isExplored ? access : mergeTableAccess([]);
+    this.#points.after(this.#statement, response, observed, this.#isIdle, (isConnectionLost) => {
       if (isConnectionLost) this.#disconnect();
       else this.#respond(response);
     });

@@ -87,6 +87,27 @@ const functionCall = new RegExp(
 const keywordUse = new RegExp(String.raw`${used}(${keywordNames})\b(?:\s*\(\s*(\d)\s*\))?`, 'gi');
 const beforeBody = /\b(as|do|do\s+language\s+\w+)\s*$/i;
 
+const quotedCall = new RegExp(
+  String.raw`(?:"(?:pg_catalog|public|extensions)"\.)?"?(?:${functionNames})"?\s*\(\s*\)`,
+  'y',
+);
+
+/** Turns `"now"()`, as `pg_dump --quote-all-identifiers` writes it, into `now()`. */
+function unquoteCalls(sql: string): string {
+  let position = 0;
+  const onCode = (code: string): string => {
+    position += code.length;
+    return code;
+  };
+  const onQuoted = (text: string): string => {
+    const separator = /\w/.test(sql.charAt(position - 1)) ? ' ' : '';
+    quotedCall.lastIndex = position;
+    position += text.length;
+    return quotedCall.test(sql) ? separator + text.slice(1, -1) : text;
+  };
+  return mapSqlSegments(sql, onCode, onQuoted);
+}
+
 /** Rewrites SQL to use virtual time and seeded UUIDs. Strings are left alone, except function bodies. */
 export function virtualizeSql(sql: string): string {
   if (!mentioned.test(sql)) return sql;
@@ -105,7 +126,8 @@ export function virtualizeSql(sql: string): string {
     return tag + virtualizeSql(text.slice(tag.length, -tag.length)) + tag;
   };
 
-  return mapSqlSegments(sql.replaceAll(nowText.real, nowText.virtual), onCode, onQuoted);
+  const unquoted = unquoteCalls(sql).replaceAll(`('now'::"text")`, nowText.real);
+  return mapSqlSegments(unquoted.replaceAll(nowText.real, nowText.virtual), onCode, onQuoted);
 }
 
 const virtualKeyword = new RegExp(String.raw`${schema}\."(\w+)"(?:\(\))?`, 'g');

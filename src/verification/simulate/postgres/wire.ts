@@ -17,9 +17,11 @@ export const postgresClientMessageTypes = {
 export const postgresServerMessageTypes = {
   authentication: 'R',
   backendKey: 'K',
+  bindComplete: '2',
   commandComplete: 'C',
   dataRow: 'D',
   error: 'E',
+  notice: 'N',
   notification: 'A',
   parameterStatus: 'S',
   parseComplete: '1',

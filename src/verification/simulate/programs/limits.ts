@@ -18,7 +18,11 @@ export const limits = {
   fileBytesMax: 64 * 1024 * 1024,
   /** The depth of a recorded body or an OpenAPI document, and the length of a chain of references. */
   nestingMax: 200,
+  /** How often a YAML anchor may be expanded, counting aliases within aliases. */
+  yamlAliasesMax: 100_000,
+  /** Characters of a schema file's statement that a message quotes. */
+  quotedStatementLength: 100,
   recordedRequestsMax: 500,
-  /** Each recorded request is raced against up to this many earlier writes, and as many later ones. */
-  rivalWrites: 3,
+  /** A shorter part of a path may equal a password by chance, which must not change the ids of findings. */
+  secretSegmentLengthMin: 12,
 } as const;

@@ -1,6 +1,6 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { simulate } from '../../../operations/scenario/index.ts';
 import { postgresUrl as postgres } from '../../../storage/database/testing/postgres/index.ts';
 import { currentVirtualProcess } from '../../virtual-node/index.ts';
@@ -202,8 +202,8 @@ it('finds a race in a recorded program that checks the origin, and refuses with 
   const env = { NODE_ENV: 'development' };
   const options = { programs, env, postgres, seeds: 0, faults: [], reportFolder: cwd };
   const { message } = await simulate(options).catch((error) => error);
-  expect(message).toMatch(/Warning: .* responded with 500.*\n +Logged: app-2: Error: The name is taken/);
-  expect(message).toMatch(/1 finding: race:POST-.names-names$/);
+  expect(message).toMatch(/Warning: .* responded with 500.*\n +Logged: app-\d: Error: The name is taken/);
+  expect(message).toMatch(/1 finding: race:POST-.names-names:names$/);
 }, 60_000);
 
 it('runs none of a program after the simulation has ended', async () => {
@@ -235,6 +235,37 @@ it.each([
   await expect(simulateAndCollectResponses(folder, { postgres })).rejects.toThrow(message);
 });
 
+it('fails the commands of a start as absent, but ends the run at those of a request', async () => {
+  const probes = `const { execSync, execFileSync, spawnSync } = require('child_process');
+    const codes = [spawnSync('uname').error.code];
+    try { execSync('git rev-parse HEAD'); } catch ({ code }) { codes.push(code); }
+    try { execFileSync('tput', ['cols']); } catch ({ code }) { codes.push(code); }`;
+  const run = (body) =>
+    simulateAndCollectResponses(temporaryProject({ 'main.js': probes + httpServerSourceFromBody(body) }), {
+      postgres,
+    });
+
+  expect((await run('return codes;'))[0]).toEqual(['ENOENT', 'ENOENT', 'ENOENT']);
+  await expect(run("execSync('true');")).rejects.toThrow('it started a process');
+});
+
+it('keeps the keys of .env out of the names of operations and outcomes', async () => {
+  const cwd = temporaryProject({
+    '.env': 'HOOK_SECRET=correct-horse-battery',
+    'use.har': harDocumentOf(harEntry('POST /hooks/correct-horse-battery')),
+    'main.js': httpServerSourceFromBody(
+      "return { errors: [{ message: 'Not ' + process.env.HOOK_SECRET }] };",
+    ),
+  });
+  const programs = { app: { main: 'main.js', requests: 'use.har', cwd } };
+  const summary = await simulate({ programs, postgres, seeds: 1, faults: [], allowOnlyErrors: true });
+
+  expect(summary.exploration.unreached).toMatchObject([
+    { operation: 'POST /hooks/:secret', refusal: 'Not [hidden]' },
+  ]);
+  expect(JSON.stringify(summary)).not.toContain('horse');
+});
+
 it('recognizes Redis on an unusual port when a pause holds back the first bytes', async () => {
   // A program shares `Math` with the test.
   Math.pauseCaller = () => {
@@ -254,4 +285,55 @@ it('recognizes Redis on an unusual port when a pause holds back the first bytes'
   });
 
   expect(await simulateAndCollectResponses(folder, { postgres })).toContain('+PONG\r\n');
+});
+
+it('starts a program that looks for a daemon, runs Node children and finds a REDIS_URL', async () => {
+  const cwd = temporaryProject({
+    'main.js': `const { exec, fork, spawn } = require('child_process');
+      const { once } = require('events');
+      const { connect } = require('net');
+      (async () => {
+        const [{ code }] = await once(connect(__dirname + '/daemon.sock'), 'error');
+        require('assert').equal(code, 'ENOENT');
+        await require('util').promisify(exec)('node build.js');
+        await once(spawn(process.execPath, ['prepare.js']), 'exit');
+        fork('worker.js').on('exit', process.exit).send('start');
+        connect(6379, new URL(process.env.REDIS_URL).hostname);
+        require('http').createServer().listen(3000);
+      })();`,
+  });
+  vi.stubEnv('REDIS_URL', undefined);
+  onTestFinished(() => void vi.unstubAllEnvs());
+
+  const scenario = { workload: ({ sleep }) => sleep(5_000), invariant() {} };
+  const summary = await simulate({
+    ...scenario,
+    programs: { app: { main: 'main.js', cwd } },
+    postgres,
+    seeds: 1,
+    faults: [],
+  });
+  expect(summary.result).toBe('incomplete');
+  expect(summary.untested.map(({ subject }) => subject)).toEqual([
+    'node build.js',
+    'node prepare.js',
+    'node worker.js',
+  ]);
+  expect(summary.warnings[0]).toContain('`redis: false`');
+});
+
+it.each([
+  [{}, true],
+  [{ REDIS_HOST: 'localhost' }, false],
+])('with the variables %o, warns of a connection to the default Redis host: %s', async (env, warns) => {
+  const cwd = temporaryProject({
+    'main.js': "require('net').connect(6379); require('http').createServer().listen(3000);",
+  });
+  for (const name of Object.keys(process.env)) if (name.includes('REDIS')) vi.stubEnv(name, undefined);
+  onTestFinished(() => void vi.unstubAllEnvs());
+
+  const scenario = { workload() {}, invariant() {}, seeds: 1, faults: [] };
+  const programs = { app: { main: 'main.js', cwd, env } };
+  const { warnings } = await simulate({ ...scenario, programs, postgres });
+  expect(warnings.join().includes('`redis: false`')).toBe(warns);
 });

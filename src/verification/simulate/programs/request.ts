@@ -7,8 +7,9 @@ import { isRecord } from '../calls/values.ts';
 export interface HttpRequestData {
   readonly method: string;
   readonly path: string;
-  readonly query: Readonly<Record<string, unknown>>;
-  /** The names are in lower case. `content-type` determines how a body that is not a string is encoded. */
+  /** A string is sent as it is. */
+  readonly query: string | Readonly<Record<string, unknown>>;
+  /** The names are in lower case. `content-type` determines how data in `body` is encoded. */
   readonly headers: Readonly<Record<string, string>>;
   readonly cookies: Readonly<Record<string, string>>;
   readonly body: unknown;
@@ -17,21 +18,26 @@ export interface HttpRequestData {
 /** In a multipart body, this value stands for a small image. */
 export const sampleFilePlaceholder = '<a file>';
 
-const onePixel =
-  'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAAAAAA6fptVAAAACklEQVR4nGNgAAAAAgABSK+kcQAAAABJRU5ErkJggg==';
+export const sampleImage = Buffer.from(
+  'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAAAAAA6fptVAAAACklEQVR4nGNgAAAAAgABSK+kcQAAAABJRU5ErkJggg==',
+  'base64',
+);
 /** A fixed multipart boundary, because `FormData` would choose a random one and make runs differ. */
 const boundary = 'holdfast-simulation-boundary';
-const carriedHeader = /^(location|etag|authorization)$|token|[cx]srf|session/;
+/** Headers about the connection, the format or the browser's policy. Cookies are kept apart. */
+const descriptiveHeader =
+  /^(:|access-control-|content-(?!location)|(date|connection|keep-alive|vary|set-cookie)$)|-encoding$/;
 
 /** The response headers whose values a client may send back. */
 export const reusableHeadersOf = (headers: Iterable<[string, string]>): Record<string, string> =>
-  Object.fromEntries([...headers].filter(([name]) => carriedHeader.test(name)));
+  Object.fromEntries([...headers].filter(([name]) => !descriptiveHeader.test(name)));
 
 /** Sends the request to `origin` and nowhere else, so a redirect is not followed. */
 export async function sendRequest(origin: string, parts: HttpRequestData): Promise<CallReply> {
   const url = new URL(origin);
   url.pathname = parts.path;
-  url.search = new URLSearchParams(pairsOf(parts.query)).toString();
+  url.search =
+    typeof parts.query === 'string' ? parts.query : new URLSearchParams(pairsOf(parts.query)).toString();
 
   const headers = new Headers(parts.headers);
   const cookies = Object.entries(parts.cookies).map(([name, value]) => `${name}=${cookieText(value)}`);
@@ -58,7 +64,8 @@ function dispatcherFor(url: URL, host = url.host): Pick<Dispatcher, 'dispatch'> 
 }
 
 /** Percent-encodes only the characters that a cookie cannot hold, because not every server decodes them. */
-const cookieText = (value: string): string => value.replaceAll(/[^!-~]+|[",;\\%]/g, encodeURIComponent);
+export const cookieText = (value: string): string =>
+  value.replaceAll(/[^!-~]+|[",;\\%]/g, encodeURIComponent);
 
 /** Flattens a value into form fields: a list repeats its name, and an object's fields become `name[key]`. */
 function pairsOf(value: unknown, name = ''): [string, string][] {
@@ -70,7 +77,7 @@ function pairsOf(value: unknown, name = ''): [string, string][] {
 
 function encodeBody(body: unknown, headers: Headers): string | Buffer {
   const type = headers.get('content-type') ?? '';
-  if (typeof body === 'string') return body;
+  if (typeof body === 'string' || Buffer.isBuffer(body)) return body;
   if (type.includes('urlencoded')) return new URLSearchParams(pairsOf(body)).toString();
   if (!type.startsWith('multipart/')) return JSON.stringify(body);
 
@@ -79,11 +86,7 @@ function encodeBody(body: unknown, headers: Headers): string | Buffer {
     const head = `--${boundary}\r\ncontent-disposition: form-data; name="${name}"`;
     if (value !== sampleFilePlaceholder) return [`${head}\r\n\r\n${value}\r\n`];
 
-    return [
-      `${head}; filename="a.png"\r\ncontent-type: image/png\r\n\r\n`,
-      Buffer.from(onePixel, 'base64'),
-      '\r\n',
-    ];
+    return [`${head}; filename="a.png"\r\ncontent-type: image/png\r\n\r\n`, sampleImage, '\r\n'];
   });
   return Buffer.concat([...parts, `--${boundary}--\r\n`].map((part) => Buffer.from(part)));
 }

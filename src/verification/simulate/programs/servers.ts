@@ -1,18 +1,35 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { SimulationEscapeError } from '../../virtual-node/index.ts';
+import { sealRealFiles } from '../confinement/files.ts';
 import type { LockstepPostgres } from '../postgres/lockstep.ts';
-import type { SimulationPlan, StartedServer } from '../programs.ts';
+import type { SimulatedProgram, SimulationPlan, StartedServer } from '../programs.ts';
 import { SimulatedRedis } from '../redis/server.ts';
 import { SnapshottableRedisStore } from '../redis/store.ts';
+import type { UntestedPart } from '../report/finding.ts';
 import type { ReceivedMail } from '../smtp/mail.ts';
 import { SmtpSession } from '../smtp/session.ts';
+import type { TableChangeLog } from '../tables/store.ts';
 import type { SimulationRunContext } from '../world.ts';
+import { NativeCodePolicy } from './native-code.ts';
+import { ProgramNotices } from './notices.ts';
 import { interceptConnections } from './switchboard.ts';
 
 const getPostgres =
   'install PostgreSQL (`sudo apt-get install postgresql` or `brew install postgresql`), ' +
   'or name a server with --postgres';
 const getRedis = 'install Redis 7 or newer (`sudo apt-get install redis-server` or `brew install redis`)';
+const addedRedisWarning =
+  'connected to Redis, perhaps only because the simulation added REDIS_URL. If it runs without Redis, ' +
+  'leave that out with `redis: false` in a scenario. `redis: true` keeps it without this warning.';
+
+/** Some programs turn Redis on if any variable is named after it, and then use their default host. */
+function mayUseAddedRedis({ standalone, env }: SimulatedProgram, host: string): boolean {
+  const addedHost = standalone?.addedRedisHost;
+  if (addedHost === undefined || env.REDIS_URL === undefined) return false;
+
+  const hasOwnSetting = Object.keys(env).some((name) => name !== 'REDIS_URL' && name.includes('REDIS'));
+  return host === addedHost || !hasOwnSetting;
+}
 
 /** The simulated servers' state in one run. */
 export interface SimulatedServersState {
@@ -24,20 +41,28 @@ export interface SimulatedServersState {
 
 /** PostgreSQL, Redis and SMTP, for all runs of one simulation. Redis starts when it is first used. */
 export class SimulatedServers {
-  /** A warning for each external host that a program could not reach, keyed by host. */
-  readonly refusals = new Map<string, string>();
+  readonly notices = new ProgramNotices();
+  readonly nativeCode: NativeCodePolicy;
+  /** What had to be left out of the schema files. */
+  readonly omissions: UntestedPart[] = [];
   readonly #plan: SimulationPlan;
   #privatePostgres: StartedServer | undefined;
   #privateRedis: StartedServer | undefined;
   #postgres: LockstepPostgres | undefined;
   #redis: SimulatedRedis | undefined;
 
-  constructor(plan: SimulationPlan) {
+  constructor(plan: SimulationPlan, reportFolder: string) {
+    const folders = plan.programs.flatMap(({ standalone }) => standalone?.workingFolder ?? []);
+    this.nativeCode = new NativeCodePolicy(this.notices, () => sealRealFiles(folders, reportFolder));
     this.#plan = plan;
   }
 
+  get tableChanges(): TableChangeLog {
+    return this.#postgres?.databases ?? { dormantTables: new Set(), versions: new Map() };
+  }
+
   /** Creates the programs' databases. Call `close` even if it fails. */
-  async open(postgresUrl: string | undefined): Promise<void> {
+  async open(postgresUrl: string | undefined, signal?: AbortSignal): Promise<void> {
     const { programs, schemas, startServer } = this.#plan;
     const needsPrivate = postgresUrl === undefined && programs.some(({ standalone }) => standalone);
     if (needsPrivate) this.#privatePostgres = await startServer('postgres');
@@ -52,7 +77,8 @@ export class SimulatedServers {
     const { createDatabaseSchema } = await import('./migration/schema.ts');
 
     this.#postgres = await LockstepPostgres.open(url, needsPrivate);
-    for (const schema of schemas) await createDatabaseSchema(this.#postgres, schema);
+    for (const schema of schemas)
+      this.omissions.push(...(await createDatabaseSchema(this.#postgres, schema, signal)));
   }
 
   /** Resets the servers, and lets the processes of `world` reach them. */
@@ -67,8 +93,12 @@ export class SimulatedServers {
     // With OpenAPI every operation is called. An operation that needs an unreachable external API only causes
     // a warning, so that the other operations still run.
     if (Array.isArray(this.#plan.calls)) {
-      world.universe.network.onRefusal = (host, text) =>
-        this.refusals.set(host, this.refusals.get(host) ?? text);
+      world.universe.network.onRefusal = (subject, cause) =>
+        this.notices.leaveOut({
+          subject,
+          cause,
+          remedy: 'What follows that request is tested once it has a stand-in.',
+        });
     }
 
     interceptConnections(world, {
@@ -79,7 +109,12 @@ export class SimulatedServers {
         if (postgres !== undefined) postgres.accept(world, endpoint, standalone?.database);
         else refuse(standalone ? getPostgres : 'name a server with --postgres');
       },
-      redis: (endpoint) => redis.accept(endpoint),
+      redis: (endpoint, _, host) => {
+        const program = programs.find(({ instance }) => instance === endpoint.peer.process.name);
+        if (program !== undefined && mayUseAddedRedis(program, host))
+          this.notices.warnings.add(`${program.service} ${addedRedisWarning}`);
+        redis.accept(endpoint);
+      },
       smtp: (endpoint) => new SmtpSession(world, endpoint, mails).start(),
     });
 
@@ -107,6 +142,10 @@ export class SimulatedServers {
     } finally {
       await Promise.all([this.#privatePostgres?.stop(), this.#privateRedis?.stop()]);
     }
+  }
+
+  get hasStartedRedis(): boolean {
+    return this.#privateRedis !== undefined;
   }
 
   async #redisSocket(): Promise<string> {

@@ -11,10 +11,10 @@ import {
   type VirtualSocketAddress,
 } from '../../virtual-node/index.ts';
 import type { SimulatedDiscovery } from '../directory.ts';
-import { applicationCallSite } from '../points.ts';
 import type { SimulatedProgram } from '../programs.ts';
 import type { SimulationRunContext } from '../world.ts';
 import { limits } from './limits.ts';
+import type { NativeCodePolicy } from './native-code.ts';
 
 /** Describes an ordinary Node program, which is simulated without using Holdfast itself. */
 export interface StandaloneProgram {
@@ -25,6 +25,10 @@ export interface StandaloneProgram {
   readonly database: string;
   /** The port that forwards connections to the program's instances, round-robin. */
   readonly servicePort: number;
+  /** The addons that may be loaded without confinement, although they can open connections. */
+  readonly allowAddons: readonly string[];
+  /** The host in `REDIS_URL`, if the program has that variable only because the simulation added it. */
+  readonly addedRedisHost: string | undefined;
 }
 
 /** Starts the instances of one program behind one address. Resolves when all are ready. */
@@ -32,10 +36,12 @@ export async function startStandaloneProgram(
   world: SimulationRunContext,
   programs: readonly SimulatedProgram[],
   directory: SimulatedDiscovery,
+  nativeCode: NativeCodePolicy,
 ): Promise<void> {
   const { universe } = world;
-  universe.siteOnStack = () => (world.needsSites ? applicationCallSite() : undefined);
-  const instances = programs.map((program) => new StandaloneInstance(world, program, directory));
+  const instances = programs.map(
+    (program) => new StandaloneInstance(world, program, directory, nativeCode),
+  );
 
   let turn = 0;
   universe.network.alias({ host: 'localhost', port: programs[0]?.standalone?.servicePort ?? 0 }, () => {
@@ -54,16 +60,24 @@ class StandaloneInstance {
   readonly #world: SimulationRunContext;
   readonly #program: SimulatedProgram;
   readonly #directory: SimulatedDiscovery;
+  readonly #nativeCode: NativeCodePolicy;
+  readonly #started = Promise.withResolvers<void>();
   #ports: number[] = [];
   #lastLines: string[] = [];
   #isReady = false;
   #hasBeenReady = false;
   #hasListened = false;
 
-  constructor(world: SimulationRunContext, program: SimulatedProgram, directory: SimulatedDiscovery) {
+  constructor(
+    world: SimulationRunContext,
+    program: SimulatedProgram,
+    directory: SimulatedDiscovery,
+    nativeCode: NativeCodePolicy,
+  ) {
     this.#world = world;
     this.#program = program;
     this.#directory = directory;
+    this.#nativeCode = nativeCode;
     world.universe.network.alias({ host: 'localhost', port: program.port }, () => this.route());
   }
 
@@ -85,10 +99,16 @@ class StandaloneInstance {
   }
 
   /** Resolves when the instance is ready and can be discovered. */
-  async start(): Promise<void> {
+  start(): Promise<void> {
+    this.#launch().catch(this.#started.reject);
+    return this.#started.promise;
+  }
+
+  async #launch(): Promise<void> {
     const world = this.#world;
     const { instance: name, service, env, args, main } = this.#program;
-    const { mainFile, workingFolder, scratchFolder } = this.#program.standalone as StandaloneProgram;
+    const { mainFile, workingFolder, scratchFolder, allowAddons } = this.#program
+      .standalone as StandaloneProgram;
     this.#ports = [];
     this.#lastLines = [];
 
@@ -100,7 +120,17 @@ class StandaloneInstance {
       name,
       env: { ...env },
       args,
-      machine: { mainFile, workingFolder, scratchFolder: join(scratchFolder, service), onListen },
+      machine: {
+        mainFile,
+        workingFolder,
+        scratchFolder: join(scratchFolder, service),
+        onListen,
+        isListening: () => this.#ports.length > 0,
+        admitAddon: (file) => this.#nativeCode.admitAddon(file, allowAddons),
+        replacesAddon: (file) => this.#nativeCode.replacesAddon(file),
+        leavesOutChild: (words) => this.#nativeCode.leavesOutChild(words, workingFolder),
+        lacksCommand: (words) => this.#nativeCode.lacksCommand(words, !this.#isReady),
+      },
       onOutput: (text) => process.isAlive && this.#log(text),
       onExit: (code) => this.#ended(process, `exited with code ${code}`),
       onUncaught: (error) => {
@@ -119,7 +149,7 @@ class StandaloneInstance {
     this.#hasBeenReady = true;
     world.restarting.delete(name);
 
-    await new Promise<void>((listed) => process.run(() => this.#announce(process, listed)));
+    process.run(() => this.#announce(process, this.#started.resolve));
   }
 
   /**
@@ -190,6 +220,7 @@ class StandaloneInstance {
 
     const wasDisturbed = this.#world.faults.length > 0 || process.hasLostConnection;
     if (this.#hasBeenReady && wasDisturbed) return;
+    if (!this.#hasBeenReady && this.#nativeCode.replaceIncompatibleAddon()) return;
 
     const what = this.#hasBeenReady ? `${name} ${how}.` : `${name} cannot start: it ${how}.`;
     this.#world.scheduler.fail(
@@ -199,6 +230,6 @@ class StandaloneInstance {
 
   #restartLater(): void {
     this.#isReady = false;
-    this.#world.restartLater(this.#program.instance, () => void this.start());
+    this.#world.restartLater(this.#program.instance, () => void this.#launch());
   }
 }

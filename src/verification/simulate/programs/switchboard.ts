@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import {
   SimulationEscapeError,
   type VirtualEndpoint,
@@ -17,7 +18,11 @@ type Protocol = 'postgres' | 'redis' | 'smtp';
  * Serves a connection. `refuse` fails the run with an error that gives the source line that opened the
  * connection, and what to do instead.
  */
-export type ConnectionHandler = (endpoint: VirtualEndpoint, refuse: (instead: string) => void) => void;
+export type ConnectionHandler = (
+  endpoint: VirtualEndpoint,
+  refuse: (instead: string) => void,
+  host: string,
+) => void;
 
 const usualPorts: Readonly<Record<number, Protocol>> = {
   25: 'smtp',
@@ -44,7 +49,7 @@ export function interceptConnections(
     { host, port }: VirtualSocketAddress,
   ): VirtualListener | undefined => {
     const isHttp = port === 80 || port === 443;
-    if (isHttp) return undefined;
+    if (isHttp || (port === 0 && isAbsentSocket(host, client))) return undefined;
 
     const place = SimulationEscapeError.callerPlace();
     const what = port === 0 ? `connected to the Unix socket ${host}` : `connected to ${host}:${port}`;
@@ -52,7 +57,7 @@ export function interceptConnections(
       world.scheduler.fail(new SimulationEscapeError(what, instead, place));
 
     const serve = (endpoint: VirtualEndpoint, protocol: Protocol | undefined): void => {
-      if (protocol !== undefined) servers[protocol](endpoint, refuse);
+      if (protocol !== undefined) servers[protocol](endpoint, refuse, host);
       else if (client.isAlive) refuse(unknownAdvice);
     };
 
@@ -60,6 +65,12 @@ export function interceptConnections(
     if (protocol !== undefined) return { process, accept: (endpoint) => serve(endpoint, protocol) };
     return { process, accept: (endpoint) => detect(endpoint, (detected) => serve(endpoint, detected)) };
   };
+}
+
+/** The socket of PostgreSQL or Redis need not exist, since the simulation has its own servers. */
+function isAbsentSocket(path: string, { env }: VirtualProcess): boolean {
+  const settings = Object.keys(env).filter((name) => String(env[name]).includes(path));
+  return !existsSync(path) && ![path, ...settings].some((name) => /\.s\.PGSQL|redis|valkey/i.test(name));
 }
 
 const unknownAdvice =

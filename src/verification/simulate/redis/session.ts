@@ -13,6 +13,7 @@ import { rewriteCommandForVirtualTime } from './virtual-time.ts';
 import { type RedisCommand, RedisFrameReader } from './wire.ts';
 
 const listOfOne = '*1\r\n';
+const emptyReply = /^[*%~:]0\r\n$/;
 const nullReply = /^([*$]-1|_)\r\n$/;
 
 /**
@@ -182,7 +183,9 @@ export class RedisSession {
     ];
     const detail = executed.map(describeRedisCommand).join('\n');
     const kind = hasChanged ? 'commit' : 'read';
-    return this.#world.reach(peer.process, { kind, phase: 'after', tables, detail, site });
+    const isMiss = nullReply.test(reply) || emptyReply.test(reply);
+    const key = first[0]?.includes('EXPIRE') ? undefined : firstKeyOfRedisCommand(first);
+    return this.#world.reach(peer.process, { kind, phase: 'after', tables, key, isMiss, detail, site });
   }
 }
 

@@ -9,18 +9,18 @@ import type { SimulatedRedis } from './server.ts';
 import { luaForEachKey } from './virtual-time.ts';
 import type { RedisValue } from './wire.ts';
 
+const tableOf = (key: string): string => `redis.${redisKeyPrefixOf(key)}`;
+
 const collect = (body: string): string => `local found = {} ${luaForEachKey(body)} return found`;
 
-/**
- * Lua that reads the keys without an expiry. Expiring keys are caches, locks or sessions, which may differ
- * between runs.
- */
-const lastingKeys = collect(`
+/** Lua that reads each key, with whether it expires. */
+const allKeys = collect(`
   local type = redis.call('TYPE', key).ok
   local read = ({ string = {'GET'}, hash = {'HGETALL'}, set = {'SMEMBERS'}, list = {'LRANGE', 0, -1},
     zset = {'ZRANGE', 0, -1, 'WITHSCORES'} })[type]
-  if read and redis.call('PTTL', key) < 0 then
-    table.insert(found, { key, type, redis.call(read[1], key, unpack(read, 2)) })
+  if read then
+    local lifetime = redis.call('PTTL', key) < 0 and 'lasting' or 'expiring'
+    table.insert(found, { key, type, redis.call(read[1], key, unpack(read, 2)), lifetime })
   end`);
 
 const dumps = collect(
@@ -52,8 +52,12 @@ export class SnapshottableRedisStore implements SnapshottableStore, BackgroundWo
     this.#redis = redis;
   }
 
-  async snapshot(): Promise<RowsByTable> {
-    const keys = await this.#collect<[string, string, RedisValue]>(lastingKeys);
+  async snapshot(expiringState: ReadonlySet<string>): Promise<RowsByTable> {
+    // Most expiring keys are caches, locks or sessions, which may differ between runs.
+    const all = await this.#collect<[string, string, RedisValue, 'lasting' | 'expiring']>(allKeys);
+    const keys = all.filter(
+      ([key, , , lifetime]) => lifetime === 'lasting' || expiringState.has(tableOf(key)),
+    );
 
     const isQueue = (key: string, value: RedisValue): boolean =>
       key.endsWith(':meta') && /bullmq|maxLenEvents/.test(String(value));
@@ -62,8 +66,11 @@ export class SnapshottableRedisStore implements SnapshottableStore, BackgroundWo
       .map(([key]) => key.replace(/meta$/, ''));
     const own = keys.filter(([key]) => !['bull:', ...queues].some((prefix) => key.startsWith(prefix)));
 
-    const groups = Map.groupBy(own, ([key]) => `redis.${redisKeyPrefixOf(key)}`);
-    const tables = [...groups].map(([name, group]) => [name, group.flatMap((each) => rowsOf(...each))]);
+    const groups = Map.groupBy(own, ([key]) => tableOf(key));
+    const tables = [...groups].map(([name, group]) => [
+      name,
+      group.flatMap(([key, type, content]) => rowsOf(key, type, content)),
+    ]);
     return Object.fromEntries(tables);
   }
 

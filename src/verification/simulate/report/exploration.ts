@@ -1,111 +1,18 @@
-import { mapJsonLeaves } from '../calls/values.ts';
 import type { OutcomeCounts } from '../outcomes.ts';
-import {
-  type Exploration,
-  type ExplorationStopReason,
-  type Finding,
-  type FindingEvidence,
-  findingId,
-  fixAdviceByCheckName,
-  isWarningLevelCheck,
-  type RawExplorationResult,
-  type ReportDiffLine,
-} from './finding.ts';
-import { renderFindingHtml, writeHtmlReport } from './page.ts';
+import { numberedCallsOf } from './describe.ts';
+import type { Exploration, Finding, ReportDiffLine } from './finding.ts';
+import { shortIdOf } from './identity.ts';
+import { describeUntested } from './untested.ts';
 
-const logLinesMax = 3;
 const causeLengthMax = 400;
-
-interface Judging {
-  readonly accept: Readonly<Record<string, string>>;
-  readonly toleratesServerErrors: boolean;
-}
-
-interface Publishing extends Judging {
-  /** The id of the only finding to report. */
-  readonly only: string | undefined;
-  readonly allowOnlyErrors: boolean;
-  readonly folder: string;
-  readonly redact: ((text: string) => string) | undefined;
-  replay(id: string): string;
-}
-
-export function findingSeverityOf(
-  { id, check, allowed }: FindingEvidence,
-  judging: Judging,
-): Finding['severity'] {
-  if (Object.hasOwn(judging.accept, id)) return 'accepted';
-  const isTolerated = judging.toleratesServerErrors && check === 'error' && allowed.length === 0;
-  return isWarningLevelCheck(check) || isTolerated ? 'warning' : 'failure';
-}
-
-/** Classifies each piece of evidence as a finding, and writes a report page for each. */
-export function writeExplorationReports(
-  { evidence, ...explored }: RawExplorationResult,
-  publishing: Publishing,
-): Exploration {
-  const { only, accept, folder, redact = String } = publishing;
-  const hasFailure = evidence.some((each) => findingSeverityOf(each, publishing) === 'failure');
-  const testedNothing = explored.reached.length === 0 && !hasFailure && !publishing.allowOnlyErrors;
-  const all = testedNothing ? [...evidence, nothingReached(explored)] : evidence;
-
-  const findings = all
-    .filter(({ id }) => id === (only ?? id))
-    .map((each): Finding => {
-      const { story, ...shown } = mapJsonLeaves(each, (leaf) =>
-        typeof leaf === 'string' ? redact(leaf) : leaf,
-      );
-      const logged = story.filter(
-        ({ type, from, text }) => type === 'note' && from !== 'client' && text !== 'restarts',
-      );
-      const finding = {
-        ...shown,
-        id: each.id,
-        check: each.check,
-        severity: findingSeverityOf(each, publishing),
-        reason: accept[each.id],
-        log: logged.slice(-logLinesMax).map(({ from, text }) => `${from}: ${text}`),
-        remedy: remedyFor(each),
-        replay: publishing.replay(each.id),
-      };
-      return { ...finding, page: writeHtmlReport(folder, each.id, renderFindingHtml(finding, story)).page };
-    });
-
-  const expected = only === undefined ? Object.keys(accept) : [only];
-  const missing = expected.filter((id) => !findings.some((finding) => finding.id === id));
-  const notes = missing.map((id) => `${id} ${only ? '' : 'is accepted, but '}was not found.`);
-  return { ...explored, findings, notes: [...explored.notes, ...notes] };
-}
-
-function remedyFor({ check, found, allowed }: FindingEvidence): string {
-  const growthOf = (lines: readonly ReportDiffLine[], table: string): number =>
-    lines.filter(({ text }) => text.startsWith(`+ ${table} `)).length -
-    lines.filter(({ text }) => text.startsWith(`- ${table} `)).length;
-  const tables = found.flatMap(({ text }) => /^\+ (\S+)/.exec(text)?.[1] ?? []);
-  const hasSecondInsert = tables.some(
-    (table) =>
-      growthOf(found, table) > 1 &&
-      allowed.every(({ lines }) => growthOf(lines, table) < growthOf(found, table)),
-  );
-
-  const remedy = fixAdviceByCheckName[check];
-  return check === 'race' && hasSecondInsert
-    ? `${remedy} A unique constraint also stops a second insert.`
-    : remedy;
-}
-
-function nothingReached({ isComplete }: Pick<RawExplorationResult, 'isComplete'>): FindingEvidence {
-  const why = isComplete ? 'no call succeeded' : 'its budget ended before any call succeeded';
-  const title = `The exploration tested nothing, because ${why}`;
-  const empty = { history: [], calls: [], found: [], allowed: [], story: [] };
-  return { id: findingId('unreached', 'all'), check: 'unreached', title, ...empty };
-}
 
 export const failingFindingsOf = (exploration: Exploration | undefined): Finding[] =>
   exploration?.findings.filter(({ severity }) => severity === 'failure') ?? [];
 
 export function describeFinding(finding: Finding): string {
-  const { id, title, history, calls, found, allowed, log, remedy, replay, page } = finding;
+  const { id, harm, title, history, found, allowed, log, remedy, replay, page } = finding;
+  if (finding.check === 'unreached') return `${title.replace(/\.$/, '')}.\n  Remedy: ${remedy}`;
+
   const section = (heading: string, lines: readonly string[]): string[] =>
     lines.length === 0
       ? []
@@ -114,9 +21,10 @@ export function describeFinding(finding: Finding): string {
     lines.map(({ text, differs }) => `${differs ? '!' : ' '} ${text}`);
 
   return [
-    `${title.replace(/\.$/, '')}.`,
+    ...(harm === undefined ? [] : [`${harm}.`]),
+    `${title.replace(/^the /, 'The ').replace(/\.$/, '')}.`,
     ...section('After', history),
-    ...section('Calls', calls),
+    ...section('Calls', numberedCallsOf(finding)),
     ...section('Found', marked(found)),
     ...allowed.flatMap(({ label, lines }) => section(`Allowed (${label})`, marked(lines))),
     ...section('Logged', log),
@@ -143,41 +51,66 @@ export function describeExplorationCoverage({
   return [
     `Explored ${reached.length} of ${counted(reached.length + unreached.length, 'operation')}: ` +
       `${counted(pairs, 'pair')} and ${counted(points, 'point')} in ${counted(trials, 'trial')}.`,
-    ...accepted.map(({ id, reason }) => `Accepted ${id}: ${reason}`),
+    ...accepted.flatMap(describeAccepted),
   ];
 }
 
-function describeWarning({ id, check, title, log, remedy, page }: Finding): string {
-  const warning = `${title}. ${remedy} [${[id, page ?? []].flat().join(', ')}]`;
-  const cause = check === 'error' ? log.at(-1) : undefined;
-  if (cause === undefined) return warning;
-  return `${warning}\n  Logged: ${cause.replace(/\p{Cc}+/gu, ' ').slice(0, causeLengthMax)}`;
+function describeAccepted({ id, shortId, differsIn, acceptedBy = [], reason }: Finding): string[] {
+  const line = `Accepted ${acceptedBy.join(', ')}: ${reason}`;
+  const coversAnyDifference = acceptedBy.some((entry) => shortIdOf(entry) === entry);
+  if (id === shortId || !coversAnyDifference) return [line];
+
+  const covered = differsIn.join(', ') || 'the outcome';
+  return [
+    line,
+    `  That id covers any difference, and here one in ${covered}. To accept only that, use ${id}`,
+  ];
 }
 
-const stopExplanations: Record<ExplorationStopReason, string> = {
-  finding: 'it had a finding to report. Fix or accept that, and run it again to look further.',
-  work: 'it used up its budget of trials and simulated events. Another --seed explores other calls.',
-  time: 'its time ran out. Raise --budget to look further.',
-};
+/** Warnings with the same cause are shown as one. All noise counts as one cause. */
+function causeOf({ check, doubt, noise, log }: Finding): string {
+  if (noise !== undefined) return 'noise';
+
+  const logged = check === 'error' ? (log.at(-1) ?? '') : '';
+  return doubt ?? `${check} ${logged.replace(/"[^"]*"|\d+/g, '')}`;
+}
+
+function describeWarnings([first, ...others]: readonly Finding[]): string[] {
+  if (first === undefined) return [];
+  const { id, check, title, log, remedy, page } = first;
+  const noise = new Set([first, ...others].flatMap((each) => each.noise ?? []));
+  const doubt = noise.size > 0 ? [...noise].join('.\n  ') : first.doubt;
+
+  const text = doubt === undefined ? `${title}. ${remedy}` : `${doubt}.\n  Seen when ${title}.`;
+  const logged = check === 'error' ? log.at(-1) : undefined;
+  const lines = [
+    `${text} [${[id, page ?? []].flat().join(', ')}]`,
+    logged && `  Logged: ${logged.replace(/\p{Cc}+/gu, ' ').slice(0, causeLengthMax)}`,
+    others.length > 0 && `  The same cause: ${others.map((each) => each.id).join(', ')}`,
+  ];
+  return [lines.filter(Boolean).join('\n')];
+}
 
 /**
- * Returns the exploration's warnings. `seedOutcomes` holds the call outcomes of the randomized runs that
- * followed, in which more operations may have succeeded.
+ * Returns the exploration's warnings, which end with one for each untested part. `seedOutcomes` holds the
+ * call outcomes of the randomized runs that followed, in which more operations may have succeeded.
  */
 export function explorationWarningsOf(
-  { findings, unreached, notes, stopReason }: Exploration,
+  { findings, notes, untested }: Exploration,
   seedOutcomes: OutcomeCounts = {},
 ): string[] {
   const warnings = findings.filter(({ severity }) => severity === 'warning');
+  const gaps = untested.map(describeUntested);
+  const onlyInSeeds = 'succeeded only in random seeds, so it was not explored';
+
   return [
-    ...unreached.map(({ operation, refusal, advice }) =>
-      seedOutcomes[operation]?.ok === undefined
-        ? `${operation} never succeeded: ${refusal}. ${advice}`
-        : `${operation} succeeded only in random seeds, so it was not explored: ${refusal}. ${advice}`,
+    ...[...Map.groupBy(warnings, causeOf).values()].flatMap(describeWarnings),
+    ...notes.filter((note) => !gaps.includes(note)),
+    ...untested.map((part) =>
+      seedOutcomes[part.subject]?.ok === undefined
+        ? describeUntested(part)
+        : describeUntested(part).replace('never succeeded', onlyInSeeds),
     ),
-    ...warnings.map(describeWarning),
-    ...notes,
-    ...(stopReason ? [`The exploration stopped early, because ${stopExplanations[stopReason]}`] : []),
   ];
 }
 

@@ -1,23 +1,26 @@
 import type { OutcomeCounts } from '../outcomes.ts';
 import type { RunLogEvent } from '../world.ts';
+import type { FindingIdentity } from './identity.ts';
 
 /** The usual remedy for each check that fails a simulation. */
 const failures = {
   race:
     'Read and write in one serializable transaction, or repeat the condition in the write and check that ' +
-    'it changed a row.',
+    'it changed a row. For a rule over several rows, take one lock first. In Redis, use one atomic command.',
   crash:
     'Make the writes in one transaction before responding, and enqueue or publish in it what must follow. ' +
+    'A worker must take over the claims of a crashed one. ' +
     "If a table may lose rows, list it in the scenario's ignore.",
   batch:
     'Mark each row when the batch takes it up, in place of a cursor over ids or times, which do not commit ' +
     'in order. A cleanup must spare the rows of calls that are still running.',
   stall:
-    'Other work has overtaken the call. Enqueue or publish in the transaction that writes what it needs.',
+    'Other work has overtaken the call. Enqueue or publish in the transaction that writes what it needs. ' +
+    'A poller must claim a row before it works on it.',
   instances: 'An instance keeps state in memory. Keep it in a table or the shared cache, or let it expire.',
   stale:
     'Invalidate the entry after every write that changes it, and fill the cache only if nothing was ' +
-    'invalidated since the read began. Or let its entries expire.',
+    'invalidated since the read began. Or let its entries expire within a minute.',
   'cache-key': 'Put the user or the tenant, and each input that the result depends on, into the key.',
   outside:
     'Check the status of the response, and undo the earlier writes when the outside API fails, for example ' +
@@ -65,15 +68,23 @@ export interface ReportDiffLine {
 }
 
 /** The description of a violation, from which a finding is reported. */
-export interface FindingEvidence {
-  /** Names the check and the operation, such as `crash:orders.place`. */
-  readonly id: string;
-  readonly check: ExplorationCheckName;
+export interface FindingEvidence extends FindingIdentity {
+  /** What is wrong with the result, such as "`cards.cents` is -1000; in any serial order it is 2000". */
+  readonly harm?: string | undefined;
+  /** What led to it. */
   readonly title: string;
+  /** Why this is only a warning, although its check usually fails a simulation. */
+  readonly doubt?: string | undefined;
+  /** If all its differences are noise, the evidence for each table. */
+  readonly noise?: readonly string[] | undefined;
+  /** Whether a call was held or interrupted. */
+  readonly isDisturbed?: boolean | undefined;
   /** The shortest known sequence of calls that leads to the state. */
   readonly history: readonly string[];
   /** The calls that show the problem in that state. */
   readonly calls: readonly string[];
+  /** The number of each call in the diagram. A timer has none, which is 0. */
+  readonly callNumbers?: readonly number[] | undefined;
   readonly found: readonly ReportDiffLine[];
   readonly allowed: readonly { readonly label: string; readonly lines: readonly ReportDiffLine[] }[];
   readonly story: readonly RunLogEvent[];
@@ -84,6 +95,8 @@ export interface Finding extends Omit<FindingEvidence, 'story'> {
   readonly severity: 'failure' | 'warning' | 'accepted';
   /** The reason that the scenario's `accept` gives. */
   readonly reason?: string | undefined;
+  /** The entries of `accept` that cover it. */
+  readonly acceptedBy?: readonly string[] | undefined;
   /** The last lines that the services logged. */
   readonly log: readonly string[];
   readonly remedy: string;
@@ -98,6 +111,16 @@ export interface UnreachedOperation {
   /** The operation's most common outcome. */
   readonly refusal: string;
   readonly advice: string;
+}
+
+/** Something that a run was to test, and did not. It makes the run incomplete. */
+export interface UntestedPart {
+  /** The operation, job or stand-in, or `exploration` for the run as a whole. */
+  readonly subject: string;
+  readonly cause: string;
+  readonly remedy: string;
+  /** Whether any operation may depend on it, as on a child process. */
+  readonly isShared?: boolean;
 }
 
 /** What ended an exploration early: a failure to report, its own budget of work, or `budgetMs`. */
@@ -119,10 +142,15 @@ export interface Exploration {
   /** False if a budget or a failure ended the exploration while it was still finding new behaviour. */
   readonly isComplete: boolean;
   readonly stopReason?: ExplorationStopReason | undefined;
+  readonly untested: readonly UntestedPart[];
   /** What was left out, and why. */
   readonly notes: readonly string[];
 }
 
 export type RawExplorationResult = Omit<Exploration, 'findings'> & {
   readonly evidence: readonly FindingEvidence[];
+  /** The operations, timers and jobs that ran. It is absent if an invariant was the judge. */
+  readonly subjects?: readonly string[];
+  /** What the search was doing last. */
+  readonly stoppedWhile?: string;
 };

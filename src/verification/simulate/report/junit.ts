@@ -1,6 +1,7 @@
 import { describeFinding } from './exploration.ts';
 import { escapeMarkup } from './page.ts';
 import type { SimulateSummary } from './summary.ts';
+import { describeUntested } from './untested.ts';
 
 /** How the simulation of one scenario ended. */
 export interface SuiteResult {
@@ -9,6 +10,8 @@ export interface SuiteResult {
   /** Why a seed failed, or why the simulation could not run. */
   readonly failure: string | undefined;
   readonly elapsedMs: number;
+  /** Whether an incomplete run fails. */
+  readonly isStrict: boolean;
 }
 
 interface TestCase {
@@ -30,7 +33,7 @@ export function formatJunitXml(suites: readonly SuiteResult[]): string {
   return `${lines.join('\n')}\n`;
 }
 
-function casesOf({ summary, failure }: SuiteResult): TestCase[] {
+function casesOf({ summary, failure, isStrict }: SuiteResult): TestCase[] {
   const { reached = [], unreached = [], findings = [] } = summary.exploration ?? {};
   const cases: TestCase[] = reached.map((operation) => ({ name: `reaches ${operation}` }));
   for (const { operation, refusal, advice } of unreached)
@@ -40,6 +43,13 @@ function casesOf({ summary, failure }: SuiteResult): TestCase[] {
       name: finding.id,
       element: elementOf[finding.severity],
       text: finding.reason ?? describeFinding(finding),
+    });
+
+  for (const [subject, parts] of Map.groupBy(summary.untested, (part) => part.subject))
+    cases.push({
+      name: `tests ${subject}`,
+      element: isStrict ? 'failure' : 'skipped',
+      text: parts.map(describeUntested).join('\n'),
     });
 
   const name = 'random seeds';

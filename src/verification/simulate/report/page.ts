@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describeError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { RunLogEvent } from '../world.ts';
-import { shortenIds } from './describe.ts';
+import { numberedCallsOf, shortenIds } from './describe.ts';
 import type { Finding, ReportDiffLine } from './finding.ts';
 import { reportStylesheet } from './style.ts';
 
@@ -46,10 +46,10 @@ export function renderSeedFailureHtml(
 }
 
 export function renderFindingHtml(finding: Finding, story: readonly RunLogEvent[]): string {
-  const { id, severity, title, history, calls, found, allowed, remedy, replay } = finding;
+  const { id, severity, harm, title, history, found, allowed, remedy, replay } = finding;
   const steps = [
     ...history.map((step) => `<li><code>${escapeMarkup(step)}</code></li>`),
-    ...calls.map((call) => `<li><code><b>${escapeMarkup(call)}</b></code></li>`),
+    ...numberedCallsOf(finding).map((call) => `<li><code><b>${escapeMarkup(call)}</b></code></li>`),
   ];
   const results = [
     resultOf('Found', found),
@@ -59,10 +59,12 @@ export function renderFindingHtml(finding: Finding, story: readonly RunLogEvent[
     '+ row after, - row before, &gt; outside request, * arbitrary value; differences are marked';
 
   const header = [
-    `<p class="${severity}">${severity} <code>${escapeMarkup(id)}</code></p><h1>${withCode(title)}</h1>`,
+    `<p class="${severity}">${severity} <code>${escapeMarkup(id)}</code></p>`,
+    `<h1>${withCode(harm ?? title)}</h1>`,
+    harm && `<p>${withCode(title)}.</p>`,
     `<p><b>Remedy.</b> ${withCode(remedy)}</p><pre>${escapeMarkup(replay)}</pre>`,
     steps.length > 0 &&
-      `<h2>Calls <small>the diagram shows those in bold</small></h2><ol>${steps.join('')}</ol>`,
+      `<h2>Calls <small>the diagram shows those in bold</small></h2><ul>${steps.join('')}</ul>`,
     found.length > 0 &&
       `<h2>Rows <small>${legend}</small></h2><div class="results">${results.join('')}</div>`,
   ];
@@ -117,6 +119,7 @@ ${rows.join('\n')}
 function labelsOf(events: readonly RunLogEvent[]): string[] {
   let open: { readonly request: RunLogEvent; readonly name: string }[] = [];
   let count = 0;
+  let innerCount = 0;
 
   return events.map((event) => {
     const { type, from, to } = event;
@@ -126,9 +129,14 @@ function labelsOf(events: readonly RunLogEvent[]): string[] {
     const served = open.filter(({ request }) => request.to === from);
 
     if (type === 'request' && /^[A-Z]+ \//.test(text)) {
-      count += 1;
-      open.push({ request: event, name: `#${count} ${text.split(/[ ?]/, 2).join(' ')}` });
-      return `<span><b>#${count}</b> ${text}</span>`;
+      // Only the client's requests have whole numbers, so that they match the list of calls.
+      const isCall = from === 'client';
+      if (isCall) count += 1;
+      innerCount = isCall ? 0 : innerCount + 1;
+
+      const number = isCall ? `#${count}` : `#${count}.${innerCount}`;
+      open.push({ request: event, name: `${number} ${text.split(/[ ?]/, 2).join(' ')}` });
+      return `<span><b>${number}</b> ${text}</span>`;
     }
     if (type === 'response') {
       const answered = served.find(

@@ -1,11 +1,16 @@
 import { crc32 } from 'node:zlib';
 import { addOutcomeCounts, type OutcomeCounts } from '../outcomes.ts';
-import type { PassingSeedResult } from '../simulation.ts';
+import type { PassingSeedResult } from '../seeds/result.ts';
 import type { FaultKind } from '../world.ts';
-import { explorationWarningsOf } from './exploration.ts';
-import type { Exploration } from './finding.ts';
+import { explorationWarningsOf, failingFindingsOf } from './exploration.ts';
+import type { Exploration, UntestedPart } from './finding.ts';
+import { describeUntested } from './untested.ts';
 
 export interface SimulateSummary {
+  /** A run is `incomplete` if it found no failure, but `untested` is not empty. */
+  readonly result: 'passed' | 'failed' | 'incomplete';
+  /** What the run was to test and did not. Each part also has one of the last `warnings`. */
+  readonly untested: readonly UntestedPart[];
   readonly seeds: number;
   readonly virtualMs: number;
   /** How many faults of each kind were injected. */
@@ -37,12 +42,14 @@ export class SeedResultTally {
   /** Warnings about the simulation as a whole. */
   readonly notes = new Set<string>();
   readonly #replaced = new Set<string>();
+  readonly #leftOut = new Map<string, UntestedPart>();
   #rollbacks = 0;
   #virtualMs = 0;
   #traceHash = 0;
   #unrepeated: string | undefined;
 
-  add({ seed, virtualMs, faults, outcomes, traceHash, difference, rollout }: PassingSeedResult): void {
+  add(result: PassingSeedResult): void {
+    const { seed, virtualMs, faults, outcomes, traceHash, difference, rollout } = result;
     this.#unrepeated ??= difference && `Seed ${seed} did not repeat, so a replay may differ. ${difference}`;
     this.seeds += 1;
     this.#virtualMs += Math.round(virtualMs);
@@ -50,30 +57,57 @@ export class SeedResultTally {
     for (const kind of faults) this.#faults[kind] = (this.#faults[kind] ?? 0) + 1;
     addOutcomeCounts(this.#outcomes, outcomes);
 
+    for (const part of result.untested) this.#leftOut.set(part.subject, part);
+    for (const warning of result.warnings) this.notes.add(warning);
     for (const instance of rollout?.instances ?? []) this.#replaced.add(instance);
     for (const warning of rollout?.warnings ?? []) this.notes.add(warning);
     if (rollout?.isRolledBack) this.#rollbacks += 1;
+  }
+
+  /** Makes the run incomplete. An exploration that was interrupted has already said so. */
+  noteInterruption(): void {
+    if (this.exploration?.stopReason === 'time') return;
+
+    const subject = 'the run';
+    this.#leftOut.set(subject, { subject, cause: 'The run was interrupted.', remedy: 'Run it again.' });
   }
 
   summary(): SimulateSummary {
     const { exploration } = this;
     const { reached = [], unreached = [] } = exploration ?? {};
     const explored = new Set([...reached, ...unreached.map(({ operation }) => operation)]);
-    const warnings = Object.entries(this.#outcomes)
+    const neverSucceeded = Object.entries(this.#outcomes)
       .filter(([operation, counts]) => counts.ok === undefined && !explored.has(operation))
-      .map(([operation, counts]) => `${operation} never succeeded: ${formatCounts(counts)}.`)
-      .sort()
-      .concat(this.#unrepeated ?? [], [...this.notes]);
+      .sort(([a], [b]) => a.localeCompare(b))
+      .map(([subject, counts]) => ({
+        subject,
+        cause: `${subject} never succeeded: ${formatCounts(counts)}.`,
+        remedy: 'Let the workload make a call of it that succeeds.',
+      }));
+
+    const leftOut = [...this.#leftOut.values()].filter(
+      (part) => !exploration?.untested.some(({ subject }) => subject === part.subject),
+    );
+    const untested = [...(exploration?.untested ?? []), ...leftOut, ...neverSucceeded];
+    const warnings = [
+      ...(this.#unrepeated ? [this.#unrepeated] : []),
+      ...[...this.notes].filter((note) => !exploration?.notes.includes(note)),
+      ...(exploration ? explorationWarningsOf(exploration, this.#outcomes) : []),
+      ...leftOut.map(describeUntested),
+      ...neverSucceeded.map(({ cause }) => cause),
+    ];
+    const withoutFailure = untested.length > 0 ? 'incomplete' : 'passed';
+
     const rollout = { instances: [...this.#replaced].sort(), rollbacks: this.#rollbacks };
     const traceHash = this.#traceHash.toString(16).padStart(8, '0');
     return {
+      result: failingFindingsOf(exploration).length > 0 ? 'failed' : withoutFailure,
+      untested,
       seeds: this.seeds,
       virtualMs: this.#virtualMs,
       faults: this.#faults,
       outcomes: this.#outcomes,
-      warnings: exploration
-        ? [...explorationWarningsOf(exploration, this.#outcomes), ...warnings]
-        : warnings,
+      warnings,
       traceHash,
       ...(exploration && { exploration }),
       ...(this.#replaced.size > 0 && { rollout }),
@@ -85,4 +119,13 @@ export class SeedResultTally {
 export function formatCounts(counts: Readonly<Record<string, number | undefined>>): string {
   const entries = Object.entries(counts).sort(([a, x = 0], [b, y = 0]) => y - x || a.localeCompare(b));
   return entries.map(([name, count = 0]) => `${name} ${count.toLocaleString('en')}`).join(', ');
+}
+
+/** The last lines of an incomplete run. */
+export function describeIncompleteRun({ untested, warnings }: SimulateSummary): string[] {
+  const parts = untested.length === 1 ? '1 part was' : `${untested.length} parts were`;
+  return [
+    `Incomplete: no failure was found, but ${parts} not tested.`,
+    ...warnings.slice(-untested.length).map((warning) => `Warning: ${warning}`),
+  ];
 }

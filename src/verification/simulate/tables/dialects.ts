@@ -1,5 +1,6 @@
 import { quoteIdentifier, quoteLiteral } from '../../../storage/database/engines/index.ts';
 import { isPlatformTable } from '../points.ts';
+import { watchedTablesSql } from '../postgres/table-access.ts';
 
 export interface TableColumn {
   readonly tbl: string;
@@ -7,6 +8,8 @@ export interface TableColumn {
   readonly quoted: string;
   readonly name: string;
   readonly is_serial: boolean | number;
+  /** Whether triggers report each change to the table. */
+  readonly is_watched?: boolean;
 }
 
 export interface SqlTableSchema {
@@ -21,8 +24,8 @@ export interface TableSnapshotDialect {
   readonly columns: string;
   /** Selects the statement that restores the counters of generated ids. */
   readonly saveCounters: string;
-  /** Selects the rows as a JSON array. */
-  json(table: SqlTableSchema): string;
+  /** Selects the rows as a JSON array. Only PostgreSQL has dormant tables, and so a need for `rowsMax`. */
+  json(table: SqlTableSchema, rowsMax?: number): string;
   /** Selects the rows as a text from which `refill` restores them exactly. */
   dump(table: SqlTableSchema): string;
   refill(tables: readonly { readonly table: SqlTableSchema; readonly dump: string }[]): string[];
@@ -82,8 +85,8 @@ const sqlite: TableSnapshotDialect = {
 
 const sequences = "pg_sequences WHERE sequencename !~ '^holdfast_' AND schemaname !~ '^holdfast_'";
 const sequenceName = "format('%I.%I', schemaname, sequencename)";
-const postgresJson = ({ quoted }: SqlTableSchema): string =>
-  `SELECT json_agg(whole_row)::text FROM ONLY ${quoted} whole_row`;
+const postgresJson = ({ quoted }: SqlTableSchema, rowsMax?: number): string =>
+  `SELECT json_agg(whole_row)::text FROM (TABLE ONLY ${quoted} LIMIT ${rowsMax ?? 'ALL'}) whole_row`;
 
 /** Combines the statements into one, so that foreign keys are checked only after all have run. */
 const together = (statements: readonly string[]): string =>
@@ -93,7 +96,8 @@ const together = (statements: readonly string[]): string =>
 
 const postgresql: TableSnapshotDialect = {
   columns: `SELECT replace(c.oid::regclass::text, '"', '') AS tbl, c.oid::regclass::text AS quoted,
-      attname::text AS name, pg_get_serial_sequence(c.oid::regclass::text, attname) IS NOT NULL AS is_serial
+      attname::text AS name, pg_get_serial_sequence(c.oid::regclass::text, attname) IS NOT NULL AS is_serial,
+      c.oid IN (${watchedTablesSql}) AND strpos(relname, '.') = 0 AS is_watched
     FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace JOIN pg_attribute ON attrelid = c.oid
     WHERE relkind = 'r' AND nspname !~ '^(pg_|information_schema$|holdfast_)'
       AND attnum > 0 AND NOT attisdropped AND attgenerated = '' ORDER BY 1, attnum`,

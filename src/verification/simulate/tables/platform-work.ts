@@ -1,7 +1,7 @@
 import type { AnyTables, Database } from '../../../storage/database/index.ts';
 import { limits } from '../limits.ts';
 import { queryRows } from './sql-store.ts';
-import type { BackgroundWorkInspector } from './store.ts';
+import type { BackgroundWorkInspector, RowsByTable, TableRow } from './store.ts';
 
 /** A row of the platform's tables that represents background work. */
 interface Entry {
@@ -30,6 +30,7 @@ const selections: readonly (readonly [table: RegExp, columns: string, condition?
   [/^holdfast_event_cursors$/, "'cursor', consumer, '', position, source"],
 ];
 
+const stuckRowsMax = 3;
 const header = "SELECT '' AS kind, '' AS name, '' AS state, 0 AS at, '' AS detail WHERE 1 = 0";
 const tableNames = {
   sqlite: "SELECT name FROM sqlite_master WHERE type = 'table'",
@@ -65,6 +66,26 @@ export class PlatformBackgroundWorkInspector implements BackgroundWorkInspector 
   async unfinished(): Promise<string[]> {
     const entries = await this.#entries();
     return [...new Set(entries.flatMap((entry) => describeUnfinished(entry, entries) ?? []))];
+  }
+
+  async stuckRows(): Promise<RowsByTable> {
+    const jobs = (await this.#entries()).filter((entry) => entry.kind === 'job' && !isDelayedJob(entry));
+    const rows: Record<string, TableRow[]> = {};
+
+    for (const [service, database] of this.#databases) {
+      const names = jobs.filter((job) => job.service === service).map(({ name }) => name);
+      if (names.length === 0) continue;
+
+      rows[`${service}.holdfast_jobs`] = await database
+        .withoutPlugins()
+        .selectFrom('holdfast_jobs')
+        .select(['name', 'state', 'attempts', 'payload'])
+        .where('name', 'in', names)
+        .orderBy('attempts', 'desc')
+        .limit(stuckRowsMax)
+        .execute();
+    }
+    return rows;
   }
 
   async timers(): Promise<string[]> {

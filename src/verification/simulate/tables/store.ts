@@ -3,9 +3,18 @@ export type TableRow = Readonly<Record<string, unknown>>;
 /** The application's rows as JSON data, by `<service>.<table>`. */
 export type RowsByTable = Readonly<Record<string, readonly TableRow[]>>;
 
+/** What PostgreSQL's triggers have reported. Tables are named without their schemas. */
+export interface TableChangeLog {
+  /** The large tables in which no run has changed a row. The set shrinks when one is changed. */
+  readonly dormantTables: ReadonlySet<string>;
+  /** A number that rises whenever a table's committed rows may have changed. */
+  readonly versions: ReadonlyMap<string, number>;
+}
+
 /** Stored state that the explorer compares. Its methods run in the client's simulated process. */
 export interface SnapshottableStore {
-  snapshot(): Promise<RowsByTable>;
+  /** `expiringState` names the groups of Redis keys that are included although they expire. */
+  snapshot(expiringState: ReadonlySet<string>): Promise<RowsByTable>;
   /**
    * Remembers the state, and returns a function that brings it back. That function resolves to false if it
    * could not, and the explorer then starts the system afresh.
@@ -26,6 +35,8 @@ export interface BackgroundWorkInspector {
   readonly recoversSlowly?: boolean;
   /** A sentence for each piece of work that is running, due soon or failing. */
   unfinished(): Promise<string[]>;
+  /** The rows of the jobs among that work. */
+  stuckRows?(): Promise<RowsByTable>;
   /**
    * The names of the background work that is due much later, such as `job expire of orders`. A name appears
    * once for each pending item.

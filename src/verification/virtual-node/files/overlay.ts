@@ -34,6 +34,14 @@ export class FileSystemOverlay {
     return copy;
   }
 
+  /** Returns undefined unless the program has written this file, or has made the folder for it. */
+  toScratchOnly(path: string): string | undefined {
+    const copy = within(this.#changed, path);
+    const isWritten = fs.existsSync(copy) && fs.statSync(copy).isFile();
+    const isInNewFolder = fs.existsSync(dirname(copy)) && !fs.existsSync(dirname(path));
+    return isWritten || isInNewFolder ? copy : undefined;
+  }
+
   /** Hides the real file from now on. */
   markRemoved(path: string): void {
     if (!fs.existsSync(path) || this.#isRemoved(path)) return;

@@ -1,35 +1,32 @@
-import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { basename } from 'node:path';
+import { version } from 'node:process';
 import { SimulationEscapeError, throwSimulationEscape } from '../escapes.ts';
+import { withScratchPaths } from '../files/addon-paths.ts';
 import { limits } from '../limits.ts';
 import type { AnyFunction } from '../patch.ts';
 import { currentVirtualProcess, runInVirtualThread, type VirtualProcess } from '../process.ts';
 import { getOrCompute } from './compile.ts';
 import { shallowCopy } from './scope.ts';
 
-/** Matches symbols that let a native addon access real data, which the simulation could not intercept. */
-const dataAccess =
-  /\0_?(connect|uv_tcp_connect|PQconnect\w+|sqlite3_open\w*|duckdb_open\w*|rd_kafka_new)\0/;
 /**
  * Matches password-hashing addons. They are slow by design and take their salt as an argument, so their
  * results are cached.
  */
 const passwordHashes = /[\\/]node_modules[\\/](bcrypt|argon2)[\\/]/;
 
+/** The version check fails, or already the linking of V8's symbols. A second attempt fails to register. */
+const builtForAnotherNode = /NODE_MODULE_VERSION|did not self-register|symbol.*_Z\w*(2v8|4node)/i;
+
 const addons = new Map<string, unknown>();
-const reachesData = new Map<string, boolean>();
 
 /**
  * Loads a native addon, once for all simulated processes. Its callbacks and promise results are delivered as
  * scheduled events.
  */
 export function loadAddon(process: VirtualProcess, file: string): unknown {
-  const isProgram = process.options.machine !== undefined;
-  if (isProgram && getOrCompute(reachesData, file, () => dataAccess.test(readFileSync(file, 'latin1')))) {
-    const instead = /query.engine/.test(file)
-      ? 'use Prisma 7, or `engineType = "client"` with @prisma/adapter-pg'
-      : 'use a driver that is written in JavaScript, such as pg';
+  const instead = runInVirtualThread(undefined, () => process.options.machine?.admitAddon(file));
+  if (instead !== undefined) {
     throwSimulationEscape(
       process,
       `loaded ${basename(file)}, an addon that opens connections or databases itself`,
@@ -37,6 +34,31 @@ export function loadAddon(process: VirtualProcess, file: string): unknown {
     );
   }
 
+  try {
+    return instantiate(file);
+  } catch (error) {
+    const isIncompatible = error instanceof Error && builtForAnotherNode.test(error.message);
+    if (isIncompatible && process.options.machine?.replacesAddon(file))
+      return placeholderFor(process, file);
+    throw error;
+  }
+}
+
+/** Has every property, so that a package can export its parts. Calling any of them ends the run. */
+function placeholderFor(process: VirtualProcess, file: string): unknown {
+  function refuse(): never {
+    const what = `called ${basename(file)}, an addon that was built for another version of Node`;
+    return throwSimulationEscape(process, what, `rebuild it for Node ${version}, or turn that feature off`);
+  }
+
+  const placeholder: unknown = new Proxy(refuse, {
+    get: (target, key) =>
+      typeof key === 'symbol' || key in target || key === 'then' ? Reflect.get(target, key) : placeholder,
+  });
+  return placeholder;
+}
+
+function instantiate(file: string): unknown {
   const addon = getOrCompute(addons, file, () => {
     const real = createRequire(file)(file);
     if (typeof real !== 'object') return real;
@@ -60,10 +82,12 @@ function scheduled(native: AnyFunction, file: string): AnyFunction {
   };
 
   return new Proxy(native, {
-    apply(_, self, args) {
+    apply(_, self, given) {
       const process = currentVirtualProcess();
-      if (process === undefined) return native.apply(self, args);
+      if (process === undefined) return native.apply(self, given);
 
+      const { machine } = process.options;
+      const args = machine ? withScratchPaths(given, machine) : given;
       const callback = args.at(-1);
       if (typeof callback !== 'function') {
         const result = compute(args, () => native.apply(self, args));

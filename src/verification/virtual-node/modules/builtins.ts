@@ -4,6 +4,8 @@ import { Writable } from 'node:stream';
 import { types } from 'node:util';
 import { throwSimulationEscape } from '../escapes.ts';
 import { runInVirtualThread, type VirtualThread } from '../process.ts';
+import { childProcessFunctionsOf } from './child-processes.ts';
+import { keyDerivationFunctionsOf } from './key-derivation.ts';
 import { shallowCopy } from './scope.ts';
 
 function SlowBuffer(size: number): Buffer {
@@ -66,6 +68,9 @@ export class BuiltinModules {
     const { process } = this.#thread;
     if (typeof real !== 'object' || name === 'cluster') return real;
     if (process.options.machine === undefined) return shallowCopy(real);
+    if (name === 'crypto') return Object.assign(shallowCopy(real), keyDerivationFunctionsOf(process));
+    if (name === 'child_process')
+      return Object.assign(shallowCopy(real), childProcessFunctionsOf(process.options.machine));
 
     function DatabaseSync(): never {
       return throwSimulationEscape(

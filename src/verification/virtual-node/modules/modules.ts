@@ -3,6 +3,7 @@ import { createRequire, isBuiltin } from 'node:module';
 import { isAbsolute } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { must } from '../../../foundation/std/index.ts';
+import { runsAsCommonJs } from '../../../foundation/typescript/index.ts';
 import { holdfastSourceFolderUrl } from '../escapes.ts';
 import { withPerProcessUndiciDispatcher } from '../http-clients.ts';
 import { currentVirtualThread, runInVirtualThread } from '../process.ts';
@@ -43,6 +44,8 @@ export class ThreadModuleLoader {
   readonly #scope: unknown[];
   readonly #foreign = new Map<ModuleId, ModuleNamespace>();
   readonly #entries = new Set<ModuleId>();
+  /** The modules whose direct and indirect imports need no further singleton. */
+  readonly #prepared = new Set<ModuleId>();
 
   /**
    * `replacements` holds substitutes for Node's built-in modules, keyed by module name without the `node:`
@@ -82,6 +85,7 @@ export class ThreadModuleLoader {
     const file = realpathSync(fileURLToPath(url));
     installSourceMapStackFormatter();
     this.#entries.add(file);
+    this.#prepared.delete(file);
     if (isMain) this.#modules.mainFile = file;
     return this.#import(file);
   }
@@ -101,6 +105,7 @@ export class ThreadModuleLoader {
   async #loadSingletons(root: ModuleId): Promise<void> {
     const reached = new Set([root]);
     for (const id of reached) {
+      if (this.#prepared.has(id)) continue;
       for (const request of this.#ownModule(id)?.requests ?? []) reached.add(request.id);
       if (singletons.has(id) || !this.#isSingleton(id)) continue;
 
@@ -111,6 +116,7 @@ export class ThreadModuleLoader {
       const namespace = withPerProcessUndiciDispatcher(await loading);
       singletons.set(id, id.startsWith(platformFolder) ? withAdaptedServices(namespace) : namespace);
     }
+    for (const id of reached) this.#prepared.add(id);
   }
 
   #isSingleton(id: ModuleId): boolean {
@@ -139,7 +145,9 @@ export class ThreadModuleLoader {
     const getters = keys
       .filter((name) => isNamedExport(exports, name))
       .map((name) => [name, () => exports[name]] as const);
-    const namespace = createModuleNamespace([...getters, ['default', () => exports]]);
+    const hasOwnDefault = runsAsCommonJs(id) && exports?.__esModule === true;
+    const getDefault = (): unknown => (hasOwnDefault ? exports.default : exports);
+    const namespace = createModuleNamespace([...getters, ['default', getDefault]]);
     this.#foreign.set(id, namespace);
     return namespace;
   }
@@ -166,6 +174,7 @@ export class ThreadModuleLoader {
   }
 
   #argumentsFor(file: string): unknown[] {
+    this.#thread.process.universe.moduleCount += 1;
     const load = async (specifier: unknown): Promise<ModuleNamespace> =>
       this.#import(resolveImportCached(String(specifier), file));
     // Some libraries hide `import()` from compilers inside a string of code, so evaluated code is rewritten

@@ -7,6 +7,7 @@ import {
   loadThroughModuleHooks,
   resolveSourceFile,
   resolveThroughModuleHooks,
+  runsAsCommonJs,
   stripTypes,
 } from '../../../foundation/typescript/index.ts';
 import { registerInlineSourceMap } from './source-maps.ts';
@@ -37,6 +38,9 @@ export function resolveRequire(
     return Reflect.get(NodeModule, '_resolveFilename')(specifier, parent, false, options);
   } catch (error) {
     const from = parent?.filename ?? '';
+    const isImportOnly = (error as { code?: string }).code === 'ERR_PACKAGE_PATH_NOT_EXPORTED';
+    if (isImportOnly && runsAsCommonJs(from)) return resolveImport(specifier, from);
+
     const found = isSourceFile(from) ? resolveSourceFile(specifier, from) : undefined;
     if (found === undefined) throw error;
     return found;

@@ -1,5 +1,5 @@
 import { isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
-import { isApplicationCommit, isBackgroundWorkCommit } from '../../points.ts';
+import { bareTableName, isApplicationCommit, isBackgroundWorkCommit, tablesUsedAt } from '../../points.ts';
 import {
   type CandidateCall,
   interleavingPointsOf,
@@ -42,8 +42,6 @@ export interface BatchCallRaceCheck {
   readonly check: ExplorationCheck;
 }
 
-const lowerBound = /\s>=?\s|\sbetween\s/i;
-
 /**
  * Whether a call may be an export with a stored cursor: it reads and writes a table that the writer does not
  * write.
@@ -73,8 +71,14 @@ export function raceChecksAgainstBatchCall(
 
   const commits = alone.points.filter(isApplicationCommit);
   const written = writtenTablesOf(alone);
-  const uses = other.alone.points.filter(({ tables }) => tables.some((table) => written.has(table)));
-  const followsCursor = uses.some(({ kind, detail = '' }) => kind === 'read' && lowerBound.test(detail));
+  const uses = other.alone.points.filter((point) =>
+    tablesUsedAt(point).some((table) => written.has(table)),
+  );
+  // A batch that does not mark the new rows that it reads must remember in some other way how far it came.
+  const marked = writtenTablesOf(other.alone);
+  const appended = Object.keys(alone.added).filter((table) => !(table in alone.removed));
+  const read = tablesAtFaultPoints(uses.filter(({ kind }) => kind === 'read'));
+  const followsCursor = appended.map(bareTableName).some((table) => read.has(table) && !marked.has(table));
   const halfway = interleavingPointsOf(alone).filter(isApplicationCommit);
   const points = [
     ...(followsCursor ? commits.slice(0, 1) : []),
@@ -129,13 +133,7 @@ const catchesUp =
       const actions = [...approach(limits.serialLeadMs), ...calls.toSpliced(count, 0, batch), nextBatch];
       const order = await state.serial(...actions);
       allowed.push([`${count} of the calls before ${callDisplayName(batch)}`, order]);
-      const differing = differingTables(
-        state.comparison,
-        found,
-        allowed,
-        { ignoresCounters: true },
-        'rows',
-      );
+      const differing = differingTables(state.comparison, found, allowed, 'work', 'rows');
       if (differing.length === 0 || !isUneventful(order)) return undefined;
     }
 
@@ -146,6 +144,7 @@ const catchesUp =
     const cause = `${others} ran while ${callDisplayName(held)} was held ${describeFaultLocation(found)}`;
     return {
       check: 'batch',
+      disturbance: 'attempt',
       subject: held.operation.name,
       title: `${cause}, and the next run did not catch up`,
       calls: [...calls, batch, nextBatch],

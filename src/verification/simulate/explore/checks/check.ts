@@ -1,7 +1,9 @@
 import type { SimulatedCall } from '../../calls/call.ts';
 import type { ExplorationCheckName } from '../../report/finding.ts';
-import { symmetricDifferenceOf, type TrialComparator, type TrialComparisonOptions } from '../comparison.ts';
-import type { TrialObservation } from '../observation.ts';
+import { type ComparisonScope, symmetricDifferenceOf, type TrialComparator } from '../comparison.ts';
+import type { ResultDifference } from '../judgement/differences.ts';
+import type { Disturbance } from '../judgement/noise.ts';
+import type { TrialObservation, VisitedFaultPoint } from '../observation.ts';
 import type { ExploredSystemState } from '../state.ts';
 
 /** The acceptable results: those of runs without faults, each with a label for the report. */
@@ -9,11 +11,18 @@ export type AllowedTrialResults = readonly (readonly [label: string, observation
 
 export interface CheckViolation {
   readonly check: ExplorationCheckName;
-  /**
-   * Distinguishes the findings of one check from each other. It contains the name of an operation, and
-   * sometimes table names.
-   */
+  /** The operation, job or timer that the finding is about. */
   readonly subject: string;
+  /** The tables at which the subject of a race was held. */
+  readonly heldAt?: readonly string[] | undefined;
+  /** Set if the violation consists in differing rows, which may turn out to be noise. */
+  readonly disturbance?: Disturbance | undefined;
+  /** The differences in outside requests that the check has judged in another way. */
+  readonly excusedRequests?: readonly ResultDifference['kind'][] | undefined;
+  /** Set if the violation consists in how requests to these hosts were handled. */
+  readonly hosts?: readonly string[] | undefined;
+  /** Set if only the meaning of a name could tell whether this is a bug. That makes it a warning. */
+  readonly doubt?: string | undefined;
   readonly title: string;
   readonly calls: readonly SimulatedCall[];
   readonly found: TrialObservation;
@@ -30,13 +39,27 @@ export const callDisplayName = ({ operation }: SimulatedCall): string =>
   operation.isTimer ? operation.name : `\`${operation.name}\``;
 
 /** Describes where the fault was injected, such as "after reading `vouchers` (store.ts:38)". */
-export function describeFaultLocation({ struck }: TrialObservation, namesJob = true): string {
+export function describeFaultLocation({ struck, points }: TrialObservation, namesJob = true): string {
   if (struck === undefined) return '';
   const tables = struck.tables.join(', ');
   const label = `${struck.label.slice(0, -tables.length)}\`${tables}\``;
-  const site = struck.site === undefined ? '' : ` (${struck.site})`;
+  const site = describeSite(struck, points);
   const job = namesJob && struck.job !== undefined ? ` in ${struck.job}` : '';
   return `${label}${site}${job}`;
+}
+
+/**
+ * A function that returns a query's promise without awaiting it is on no stack when the query is sent. The
+ * last line that the same call or job was seen at then shows where to look.
+ */
+function describeSite(struck: VisitedFaultPoint, points: readonly VisitedFaultPoint[]): string {
+  if (struck.site !== undefined) return ` (${struck.site})`;
+
+  const isSameWork = ({ service, callCount, job }: VisitedFaultPoint): boolean =>
+    service === struck.service && callCount === struck.callCount && job === struck.job;
+  const earlier = points.slice(0, points.indexOf(struck) + 1).filter(isSameWork);
+  const lastSite = earlier.findLast(({ site }) => site !== undefined)?.site;
+  return lastSite === undefined ? '' : ` (later than ${lastSite})`;
 }
 
 /**
@@ -47,12 +70,12 @@ export function differingTables(
   comparison: TrialComparator,
   found: TrialObservation,
   allowed: AllowedTrialResults,
-  leniency?: TrialComparisonOptions,
+  scope?: ComparisonScope,
   part: 'rows' | 'changes' = 'changes',
 ): string[] {
-  const own = comparison[part](found, leniency);
+  const own = comparison[part](found, scope);
   const differences = allowed.map(([, other]) =>
-    symmetricDifferenceOf(own, comparison[part](other, leniency)),
+    symmetricDifferenceOf(own, comparison[part](other, scope)),
   );
   const [nearest = []] = differences.sort((a, b) => a.length - b.length);
   return [...new Set(nearest.map(({ table }) => table))].sort();

@@ -1,18 +1,14 @@
 import { jsonLeavesOf, stringifyLeniently } from '../../calls/values.ts';
+import { nameEndsWith, nameHas, nameIs } from '../../names.ts';
 import type { TrialComparator } from '../comparison.ts';
 import type { ExternalApiEffect, TrialObservation } from '../observation.ts';
 import type { AllowedTrialResults, CheckViolation } from './check.ts';
 
-const moneyResource = 'charge|pay|payment|payout|transfer|refund|capture|debit|withdrawal|disbursement';
-export const moneyMovingRequestPattern = new RegExp(`^POST \\S*/(${moneyResource})s?(\\?|$)`, 'i');
-const buys = /^POST \S*\/(purchase|order|shipment|label|booking|subscription)s?(\?|$)/i;
-/**
- * Matches the kinds of resource at an external API that are harmless to abandon or normal to create
- * repeatedly, such as tokens and sessions.
- */
-const disposable = /token|session|intent|completion|embedding|upload/i;
-export const messageSendingTargetPattern = /mail|sms|message|notif|push|slack|send/i;
-export const trackingTargetPattern = /analytic|track|metric|\blogs?\b|event|hook/i;
+/** The last segment of the path of a POST, such as `charges`. */
+const resourceOf = (request: string): string =>
+  request.startsWith('POST ') ? (request.split('?', 1).join().split('/').at(-1) ?? '') : '';
+
+export const isPaymentRequest = (request: string): boolean => nameIs(resourceOf(request), 'payment');
 
 /**
  * Whether repeats of a POST have created two resources at an external API, and the application has stored the
@@ -22,13 +18,12 @@ export const trackingTargetPattern = /analytic|track|metric|\blogs?\b|event|hook
 function hasOrphanedResource({ added }: TrialObservation, group: readonly ExternalApiEffect[]): boolean {
   const isResource = ({ host, request }: ExternalApiEffect): boolean =>
     request.startsWith('POST') &&
-    ![messageSendingTargetPattern, trackingTargetPattern, disposable].some((pattern) =>
-      pattern.test(`${host} ${request}`),
-    );
+    !nameHas(`${host} ${request}`, 'message', 'tracking', 'event', 'disposable');
   // A small number counts as a stored id only if its column holds references, because it may equal an
   // unrelated value by chance.
   const references = jsonLeavesOf(added).filter(
-    ({ path, value }) => String(value).length > 2 || /.id$|ref/i.test(String(path.at(-1))),
+    ({ path, value }) =>
+      String(value).length > 2 || (path.at(-1) !== 'id' && nameEndsWith(String(path.at(-1)), 'identifier')),
   );
   const stored = new Set(references.map(({ value }) => String(value)));
   const ids = group.flatMap(({ response }) => Object(response).id ?? []).map(String);
@@ -45,10 +40,7 @@ function hasOrphanedResource({ added }: TrialObservation, group: readonly Extern
 /** Whether a request makes a payment or sends a message to a person. */
 export function isPaymentOrNotification({ host, request }: ExternalApiEffect): boolean {
   const target = `${host} ${request}`;
-  return (
-    moneyMovingRequestPattern.test(request) ||
-    (messageSendingTargetPattern.test(target) && !trackingTargetPattern.test(target))
-  );
+  return isPaymentRequest(request) || (nameHas(target, 'message') && !nameHas(target, 'tracking', 'event'));
 }
 
 /**
@@ -80,10 +72,10 @@ export function repeatedRequestViolation(
     return group.every(
       ({ host, request, key }) =>
         key !== undefined ||
-        moneyMovingRequestPattern.test(request) ||
-        (hasCreatedTwo && buys.test(request)) ||
+        isPaymentRequest(request) ||
+        (hasCreatedTwo && nameIs(resourceOf(request), 'purchase')) ||
         hasOrphanedResource(found, group) ||
-        (isInTransaction && messageSendingTargetPattern.test(`${host} ${request}`)),
+        (isInTransaction && nameHas(`${host} ${request}`, 'message')),
     );
   };
   const harmful = repeated.find((group) => exceeds(group, allowed) && doesHarm(group));
@@ -91,5 +83,22 @@ export function repeatedRequestViolation(
   if (effect === undefined) return undefined;
 
   const title = `${effect.host} carried out \`${effect.request}\` twice when ${violation.title}`;
-  return { ...violation, title, check: harmful ? 'duplicate-effect' : 'repeated-request' };
+  return {
+    ...violation,
+    title,
+    allowed: allowed.slice(0, 1),
+    hosts: [effect.host],
+    check: harmful ? 'duplicate-effect' : 'repeated-request',
+  };
+}
+
+/** Warns of a repeat that counted as one request only because a field is named like a reference. */
+export function presumedRepeatViolation(
+  violation: Omit<CheckViolation, 'check'>,
+): CheckViolation | undefined {
+  const effect = violation.found.outside.find(({ mayBeRepeated }) => mayBeRepeated);
+  if (effect === undefined) return undefined;
+
+  const title = `${effect.host} got \`${effect.request}\` twice, with the same body, when ${violation.title}`;
+  return { ...violation, title, hosts: [effect.host], check: 'repeated-request' };
 }

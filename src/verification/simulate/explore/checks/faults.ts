@@ -1,16 +1,24 @@
 import { isReplyOutcomeUnknown, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
-import { jsonLeavesOf } from '../../calls/values.ts';
-import { describeFaultPoint, isApplicationCommit, isBackgroundWorkCommit } from '../../points.ts';
+import { stringifyLeniently } from '../../calls/values.ts';
+import { nameHas } from '../../names.ts';
+import { isApplicationCommit, isBackgroundWorkCommit } from '../../points.ts';
 import { clockAdvanceTimerName } from '../../tables/platform-work.ts';
 import {
+  type ComparisonScope,
   formatSideEffectLine,
   type ObservedSideEffect,
   symmetricDifferenceOf,
   type TrialComparator,
   wildcardValue,
 } from '../comparison.ts';
+import { verdictOn } from '../judgement/verdict.ts';
 import { limits } from '../limits.ts';
-import { multisetDifference, type TrialObservation, type VisitedFaultPoint } from '../observation.ts';
+import {
+  multisetDifference,
+  pointsAroundFault,
+  type TrialObservation,
+  type VisitedFaultPoint,
+} from '../observation.ts';
 import type { ExploredSystemState } from '../state.ts';
 import type { ExplorationTrial, FaultInjector } from '../trial.ts';
 import {
@@ -22,14 +30,8 @@ import {
   type ExplorationCheck,
   unfinishedWorkViolation,
 } from './check.ts';
-import {
-  messageSendingTargetPattern,
-  moneyMovingRequestPattern,
-  repeatedRequestViolation,
-  trackingTargetPattern,
-} from './external-requests.ts';
-
-const lenient = { ignoresCounters: true };
+import { presumedRepeatViolation, repeatedRequestViolation } from './external-requests.ts';
+import { abandonedWrites, takenForRefusal, takenForSuccess } from './outside-failures.ts';
 
 /** Checks that a briefly stalled call has its usual effect, unless it reports a failure to its caller. */
 export const stalledCallCheck =
@@ -38,9 +40,10 @@ export const stalledCallCheck =
     const { comparison } = state;
     const alone = await state.serial(call);
     const found = await state.observe((trial) => {
+      const stallMs = point.isAfterResponse && point.job === undefined ? trial.stallMs : limits.stallMs;
       trial.plan(point, (process, { label }) => {
-        trial.tell(process, `stalls ${call.operation.name} for ${limits.stallMs / 1_000} s ${label}`);
-        return trial.sleep(limits.stallMs);
+        trial.tell(process, `stalls ${call.operation.name} for ${stallMs / 1_000} s ${label}`);
+        return trial.sleep(stallMs);
       });
       return trial.call(call);
     });
@@ -48,13 +51,15 @@ export const stalledCallCheck =
 
     const title = `${callDisplayName(call)} stalled ${describeFaultLocation(found)}`;
     if (found.unfinished.length > 0) return unfinishedWorkViolation(found, [call], title);
-    if (comparison.isSame(found, alone, lenient)) return undefined;
+    if (comparison.isSame(found, alone)) return undefined;
 
     const { job, tables } = found.struck;
     if (job !== undefined && found.points.some((each) => each.job !== undefined && each.isDuringHold)) {
       return {
         check: 'race',
-        subject: `${job} ${tables}`,
+        subject: job,
+        heldAt: tables,
+        disturbance: 'attempt',
         title: `Other jobs ran while ${job} was held ${describeFaultLocation(found, false)}`,
         calls: [call],
         found,
@@ -63,6 +68,7 @@ export const stalledCallCheck =
     }
     return {
       check: 'stall',
+      disturbance: 'attempt',
       subject: call.operation.name,
       title: `${title}, and its effect changed`,
       calls: [call],
@@ -80,6 +86,8 @@ export interface CallInterruptionFault {
    * service.
    */
   readonly fault: 'crash' | 'caller' | 'rollback' | 'lost' | '500';
+  /** Whether the fault seems to strike where no application could recover from it. */
+  readonly mayBeUnavoidable: boolean;
 }
 
 const faultTexts = {
@@ -103,8 +111,13 @@ export const faultRecoveryCheck =
 
     for (const waitMs of state.mode.isHasty ? [0] : limits.patienceMs) {
       last = await interrupt(state, interruption, waitMs);
+      if (last !== undefined && interruption.mayBeUnavoidable)
+        last = {
+          ...last,
+          doubt: 'A token that a provider has just exchanged can be lost, which may be unavoidable',
+        };
       first ??= last;
-      if (last === undefined || last.check === 'repeated-request') return last;
+      if (last === undefined || verdictOn(last, comparison).isWarning) return last;
       if (last.check === 'background' || last.check === 'duplicate-effect') return last;
     }
     if (first === undefined || last === undefined) return undefined;
@@ -117,11 +130,11 @@ export const faultRecoveryCheck =
  * from this failure by design.
  */
 function wasSwept(comparison: TrialComparator, early: CheckViolation, late: CheckViolation): boolean {
-  const earlyRows = comparison.rows(early.found, lenient);
-  const lateRows = comparison.rows(late.found, lenient);
+  const earlyRows = comparison.rows(early.found, 'core');
+  const lateRows = comparison.rows(late.found, 'core');
   const once = late.allowed[0]?.[1];
   const missing = once
-    ? multisetDifference(comparison.rows(once, lenient), lateRows, formatSideEffectLine)
+    ? multisetDifference(comparison.rows(once, 'core'), lateRows, formatSideEffectLine)
     : [];
 
   const hasWrittenMore = writeCountOf(late) > writeCountOf(early);
@@ -135,7 +148,10 @@ const writesOf = (points: readonly VisitedFaultPoint[]): VisitedFaultPoint[] =>
 const writeCountOf = ({ found, allowed }: CheckViolation): number =>
   writesOf(found.points).length - writesOf(allowed[0]?.[1].points ?? []).length;
 
-function disturbanceOf(trial: ExplorationTrial, { call, fault }: CallInterruptionFault): FaultInjector {
+export function disturbanceOf(
+  trial: ExplorationTrial,
+  { call, fault }: CallInterruptionFault,
+): FaultInjector {
   return (process, { label }) => {
     if (fault !== 'crash' && fault !== 'caller') {
       trial.tell(process, `${faultTexts[fault]} ${label}`);
@@ -182,32 +198,102 @@ async function interrupt(
   if (isRetried && waitMs > 0) allowed.push(['running it later', await state.serial(waitMs, call)]);
   const violation = { subject: call.operation.name, title, calls, found, allowed };
 
-  if (fault === 'lost' && (await isTakenForRefusal(state, interruption, waitMs, found, once)))
-    return { ...violation, check: 'unknown-outcome', title: `${title}, and took that for a refusal` };
+  const failure = { call, point, waitMs, once, violation };
+  let misjudged: CheckViolation | undefined;
+  if (fault === 'lost') misjudged = await takenForRefusal(state, failure);
+  if (fault === '500') misjudged = takenForSuccess(comparison, failure);
+  if (misjudged !== undefined && misjudged.doubt === undefined) return misjudged;
 
-  const matches = allowed.filter(
-    (each) => differingTables(comparison, found, [each], lenient, 'rows').length === 0,
-  );
-  if (fault === '500' && isTakenForSuccess(comparison, call, found, once))
-    return { ...violation, check: 'outside', title: `${title}, and took that for a success` };
-
-  if (isOutside && matches.length === 0) {
-    const hasLeftRows = fault === '500' && isAbandoned(comparison, found);
-    return hasLeftRows ? { ...violation, check: 'outside' } : undefined;
+  const differsIn = (scope: ComparisonScope): boolean =>
+    differingTables(comparison, found, allowed, scope, 'rows').length > 0;
+  if (isOutside && differsIn('core')) {
+    return fault === '500' ? abandonedWrites(comparison, failure, await state.serial()) : misjudged;
   }
 
   // A caller that was told that the call failed or is pending does not expect its full effect.
-  if (!isRetried && comparison.response(call, found) !== comparison.response(call, once)) return undefined;
+  if (!isRetried && comparison.response(call, found) !== comparison.response(call, once)) return misjudged;
 
-  if (!matches.some(([, other]) => isComplete(comparison, found, other, once)))
-    return isOutside ? undefined : { ...violation, check: 'crash' };
+  if (!isOutside && differsIn('work'))
+    allowed.push(...(await restartControls(state, interruption, found, waitMs)));
+  return judgeRecovery(comparison, interruption, violation, once) ?? misjudged;
+}
+
+/** Control runs that restart an instance before or after the completed call, if its start may write. */
+async function restartControls(
+  state: ExploredSystemState,
+  { call, point, fault }: CallInterruptionFault,
+  found: TrialObservation,
+  waitMs: number,
+): Promise<AllowedTrialResults> {
+  const { replies, story } = found;
+  const { later } = pointsAroundFault(found);
+  const hasRestarted = story.some(({ text }) => text === 'restarts');
+  if (!hasRestarted || !writesOf(later).some(({ callCount }) => callCount === 1)) return [];
+
+  // The runs are the same for each fault point of a call, and each costs a restart.
+  const service = fault === 'caller' ? call.operation.service : point.service;
+  const subject = stringifyLeniently([{ ...call, operation: call.operation.name }, service, waitMs]);
+  const around = (isSentBefore: boolean, isSentAfter: boolean, round = 0): Promise<TrialObservation> =>
+    state.observeOnce(async (trial) => {
+      if (isSentBefore) await trial.call(call);
+      await trial.restart(service);
+      await trial.wait(waitMs);
+      if (isSentAfter) await trial.call(call, 1);
+    }, `restart ${subject} ${isSentBefore} ${isSentAfter} ${round}`);
+
+  // Two equal runs show which of the values that a start writes are arbitrary.
+  const before = await around(true, false);
+  state.comparison.learn([call], before, await around(true, false, 1));
+
+  const controls: AllowedTrialResults[number][] = [['running it before a restart', before]];
+  if (replies.length > 1) {
+    controls.push(['running it after a restart', await around(false, true)]);
+    controls.push(['running it before and after a restart', await around(true, true)]);
+  }
+  return controls;
+}
+
+/**
+ * Judges the rows and the requests of a call that has recovered. A failure takes precedence over a warning.
+ */
+function judgeRecovery(
+  comparison: TrialComparator,
+  { fault }: CallInterruptionFault,
+  violation: Omit<CheckViolation, 'check'>,
+  once: TrialObservation,
+): CheckViolation | undefined {
+  const { found, allowed } = violation;
+  const isOutside = fault === 'lost' || fault === '500';
+  const matchesIn = (scope: ComparisonScope): AllowedTrialResults =>
+    allowed.filter((each) => differingTables(comparison, found, [each], scope, 'rows').length === 0);
+  const matches = matchesIn('core');
+  const crash = { ...violation, check: 'crash', excusedRequests: ['extra'] } as const;
+
+  const losses = matches.map(([, other]) => lostWorkOf(comparison, found, other, once));
+  if (losses.every((loss) => loss === 'job' || loss === 'request')) {
+    return isOutside
+      ? undefined
+      : { ...crash, disturbance: losses.includes('job') ? undefined : 'attempt' };
+  }
 
   // If there was no retry and no earlier commit, only a rerun of the transaction can have repeated the
   // request.
-  const earlier = found.points.slice(0, found.points.indexOf(found.struck));
+  const { earlier } = pointsAroundFault(found);
   const isInTransaction =
-    fault === 'rollback' && !isRetried && !earlier.some(({ kind }) => kind === 'commit');
-  return repeatedRequestViolation(comparison, violation, matches, isInTransaction);
+    fault === 'rollback' && found.replies.length === 1 && !earlier.some(({ kind }) => kind === 'commit');
+  const repeated =
+    repeatedRequestViolation(comparison, violation, matches, isInTransaction) ??
+    presumedRepeatViolation(violation);
+  if (isOutside || repeated?.check === 'duplicate-effect') return repeated;
+
+  if (matchesIn('all').length === 0) {
+    const rest = { ...crash, disturbance: 'attempt', excusedRequests: ['extra', 'missing'] } as const;
+    return verdictOn(rest, comparison).isNoise ? (repeated ?? rest) : rest;
+  }
+  const doubt = 'A crash can lose a message that no job sends, which is right only if it is best effort';
+  return losses.includes(undefined)
+    ? repeated
+    : { ...crash, doubt, hosts: once.outside.map(({ host }) => host) };
 }
 
 /**
@@ -220,100 +306,28 @@ function sendsInBackground({ points }: TrialObservation): boolean {
 }
 
 /**
- * Whether a trial has all the delayed jobs and external API requests of a run without faults. If the call ran
- * twice, its handler may still send a request only once, provided that the request is a best-effort message
- * or refers to no new row.
+ * Returns what a trial lacks of the delayed jobs and outside requests of a run without faults. If the call
+ * ran twice, its handler may send a request only once, provided that the request refers to no new row.
  */
-function isComplete(
+function lostWorkOf(
   comparison: TrialComparator,
   found: TrialObservation,
   other: TrialObservation,
   once: TrialObservation,
-): boolean {
+): 'job' | 'request' | 'message' | undefined {
+  if (multisetDifference(other.timers, found.timers).some((timer) => timer !== clockAdvanceTimerName))
+    return 'job';
+
   const requests = comparison.requests(found);
   const lines = new Set(requests.map(formatSideEffectLine));
-  const isExcused = (request: ObservedSideEffect): boolean => {
-    const target = `${request.table} ${request.cells[0]}`;
-    const isBestEffort = messageSendingTargetPattern.test(target) || trackingTargetPattern.test(target);
-    const namesNewRow = request.cells.some((cell) => cell.endsWith(`=${wildcardValue}`));
-    return (
-      lines.has(formatSideEffectLine(request)) && !sendsInBackground(once) && (isBestEffort || !namesNewRow)
-    );
-  };
+  const lost = multisetDifference(comparison.requests(other), requests, formatSideEffectLine);
+  if (lost.some((request) => !lines.has(formatSideEffectLine(request)) || sendsInBackground(once)))
+    return 'request';
 
-  return (
-    multisetDifference(comparison.requests(other), requests, formatSideEffectLine).every(isExcused) &&
-    multisetDifference(other.timers, found.timers).every((timer) => timer === clockAdvanceTimerName)
-  );
-}
+  const aboutNewRows = lost.filter(({ cells }) => cells.some((cell) => cell.endsWith(`=${wildcardValue}`)));
+  if (aboutNewRows.length === 0) return undefined;
 
-/** Whether a payment has failed, but the application behaves exactly as if it had succeeded. */
-function isTakenForSuccess(
-  comparison: TrialComparator,
-  call: SimulatedCall,
-  found: TrialObservation,
-  once: TrialObservation,
-): boolean {
-  const pays = ({ outside }: TrialObservation): boolean =>
-    outside.some(({ request }) => moneyMovingRequestPattern.test(request));
-  const rows = comparison.rows(once);
-  // Report this only if the rows claim success. An application may leave both outcomes pending, for a webhook
-  // or a later job to resolve.
-  const saysDone = /"(paid|sent|succe|complete|done|refunded|captured|confirmed|settled)/i.test(
-    rows
-      .filter(({ sign }) => sign === '+')
-      .map(formatSideEffectLine)
-      .join(),
-  );
-
-  return (
-    pays(once) &&
-    !pays(found) &&
-    saysDone &&
-    found.timers.length <= once.timers.length &&
-    comparison.response(call, found) === comparison.response(call, once) &&
-    symmetricDifferenceOf(comparison.rows(found), rows).length === 0
-  );
-}
-
-/** Whether a payment at an external API succeeded, but the application behaves as if it was declined. */
-async function isTakenForRefusal(
-  state: ExploredSystemState,
-  { call, point }: CallInterruptionFault,
-  waitMs: number,
-  found: TrialObservation,
-  once: TrialObservation,
-): Promise<boolean> {
-  const { comparison } = state;
-  const looksLike = (other: TrialObservation): boolean =>
-    comparison.response(call, found) === comparison.response(call, other) &&
-    symmetricDifferenceOf(comparison.rows(found, lenient), comparison.rows(other, lenient)).length === 0;
-  const payments = found.outside.filter(({ request }) => moneyMovingRequestPattern.test(request));
-  const isLastWord = payments.length === 1 && payments[0] === found.outside.at(-1);
-  if (!isLastWord || found.replies.length > 1 || looksLike(once)) return false;
-
-  const declined = await state.observe(async (trial) => {
-    trial.plan({ ...point, label: describeFaultPoint({ ...point, phase: 'before' }) }, () => {
-      trial.run.world.forcedFailure = '400';
-      return undefined;
-    });
-    await trial.call(call);
-    await trial.wait(waitMs);
-  });
-  // Report this only if the application claims a failure. It may treat both outcomes as pending, for a person
-  // or a webhook to resolve.
-  const saysFailed = /fail|declin|reject|refus|cancel/i.test(
-    jsonLeavesOf([found.replies, found.added])
-      .map(({ value }) => value)
-      .join(),
-  );
-  return saysFailed && looksLike(declined);
-}
-
-/** Whether a call failed permanently, and the rows that it had already written were never cleaned up. */
-function isAbandoned(comparison: TrialComparator, found: TrialObservation): boolean {
-  const { points, struck, replies } = found;
-  const isRefused = replies.length === 1 && !replies.some(isSuccessReply);
-  const laterWrites = writesOf(points.slice(points.indexOf(struck as VisitedFaultPoint)));
-  return isRefused && laterWrites.length === 0 && comparison.rows(found, lenient).length > 0;
+  const isMessage = ({ table, cells }: ObservedSideEffect): boolean =>
+    nameHas(`${table} ${cells[0]}`, 'message', 'tracking', 'event');
+  return aboutNewRows.every(isMessage) ? 'message' : 'request';
 }

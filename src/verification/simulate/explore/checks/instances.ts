@@ -1,9 +1,11 @@
 import { isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
 import { stringifyLeniently } from '../../calls/values.ts';
+import { nameHas } from '../../names.ts';
 import { formatSideEffectLine } from '../comparison.ts';
 import { limits } from '../limits.ts';
 import { multisetDifference, type TrialObservation, type VisitedFaultPoint } from '../observation.ts';
 import type { SequentialTrialStep } from '../state.ts';
+import { isThrottledReply } from '../wear.ts';
 import {
   type CheckViolation,
   callDisplayName,
@@ -12,13 +14,10 @@ import {
 } from './check.ts';
 import { isPaymentOrNotification } from './external-requests.ts';
 
-const tooManyRequests = 429;
-
 /** Whether a value looks like a random id, which may legitimately differ between instances. */
 const looksGenerated = (value: string): boolean => /^"(?=.*\d)[\w:.-]{12,}"$/.test(value);
 
-const isThrottled = ({ replies }: TrialObservation): boolean =>
-  replies.some(({ status }) => status === tooManyRequests);
+const isThrottled = ({ replies }: TrialObservation): boolean => replies.some(isThrottledReply);
 
 /**
  * The successive waits for a cache entry to expire. Staleness that ends within these waits is assumed to be
@@ -51,14 +50,20 @@ export const crossInstanceConsistencyCheck =
       const agree = respondAlike && comparison.isSame(found, same);
       if (agree || [found, same].some(isThrottled)) return undefined;
       const after = change ? ` after ${callDisplayName(change)} ran on the first` : '';
+      const isSelfReport =
+        same.points.every(({ kind }) => kind !== 'read') && nameHas(call.operation.name, 'selfReport');
       violation ??= {
         check: 'instances',
+        doubt: isSelfReport
+          ? 'A response that reads no table seems to describe its own instance'
+          : undefined,
         subject: call.operation.name,
         title: `${callDisplayName(call)} has another result on a second instance${after}`,
         calls,
         found,
         allowed: [['all calls on one instance', same]],
       };
+      if (isSelfReport) break;
     }
     return violation;
   };
@@ -164,9 +169,7 @@ export const timerDuplicationCheck =
   (timer: SimulatedCall, second: SimulatedCall): ExplorationCheck =>
   async (state) => {
     const sentBy = (observation: TrialObservation): string[] =>
-      state.comparison
-        .requests({ ...observation, outside: observation.outside.filter(isPaymentOrNotification) })
-        .map(formatSideEffectLine);
+      state.comparison.requests(observation).map(formatSideEffectLine);
     const once = await state.serial(timer);
     if (sentBy(once).length === 0) return undefined;
 
@@ -176,13 +179,15 @@ export const timerDuplicationCheck =
     );
     // The comparison above masks ids, so compare the request bodies to distinguish a duplicate from the next
     // item of a backlog.
-    const bodies = found.outside
-      .filter(isPaymentOrNotification)
-      .map(({ body }) => stringifyLeniently(body));
-    if (!isRepeated || new Set(bodies).size === bodies.length) return undefined;
+    const groups = Map.groupBy(found.outside, ({ host, request, body }) =>
+      stringifyLeniently([host, request, body]),
+    );
+    const duplicates = [...groups.values()].flatMap((group) => group.slice(1));
+    if (!isRepeated || duplicates.length === 0) return undefined;
 
     return {
-      check: 'duplicate-effect',
+      check: duplicates.some(isPaymentOrNotification) ? 'duplicate-effect' : 'repeated-request',
+      hosts: duplicates.map(({ host }) => host),
       subject: timer.operation.name,
       title: `Each instance sent the same request when ${timer.operation.name} expired in it`,
       calls: [timer, second],

@@ -1,6 +1,8 @@
 // Checks of a call that arrives while the jobs of the previous call are queued or running.
+
 import { ReplayIdTranslator } from '../../calls/aliases.ts';
 import { type CallReply, type ExecutedCall, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
+import { nameHas, nameIs } from '../../names.ts';
 import { touchesOnlyPlatformTables } from '../../points.ts';
 import type { RowsByTable } from '../../tables/store.ts';
 import type { ObservedSideEffect, TrialComparator } from '../comparison.ts';
@@ -22,9 +24,6 @@ import {
   type ExplorationCheck,
   unfinishedWorkViolation,
 } from './check.ts';
-
-const lenient = { ignoresCounters: true };
-const finalState = /="(cancell?ed|aborted|stopped)"$/i;
 
 /**
  * The results of three serial runs: the first call alone, its jobs before the second call, and its jobs after
@@ -122,6 +121,8 @@ export class JobEnqueueAndFollowUpCalls {
     return async (state) => {
       const snapshots: RowsByTable[] = [];
       const found = await state.observe(async (trial) => {
+        // A trial runs again if the system turns out to be worn.
+        snapshots.length = 0;
         trial.plan(point, async (process, { label, job }) => {
           trial.tell(process, `holds ${job} ${label}`);
           snapshots.push(await trial.run.snapshot());
@@ -149,8 +150,23 @@ export class JobEnqueueAndFollowUpCalls {
         byCall: writtenCells(state.comparison, found, held, released),
         byJob: writtenCells(state.comparison, found, released, ended),
       };
-      if (!hasIgnoredCall(state.comparison, found, serial, writes)) return undefined;
-      return { check: 'race', subject: `${job} ${tables}`, title, calls, found, allowed: ordersOf(serial) };
+      const ignored = ignoredCellsOf(state.comparison, found, serial, writes);
+      if (ignored.length === 0) return undefined;
+
+      const isCertain = ignored.some(
+        ({ cell, isLasting }) => isLasting && !nameHas(columnOf(cell).split(' ').at(-1) ?? '', 'attempt'),
+      );
+      const doubt = isCertain ? undefined : 'A job overwrites a value that may be meant to be temporary';
+      return {
+        check: 'race',
+        subject: job,
+        heldAt: tables,
+        title,
+        calls,
+        found,
+        allowed: ordersOf(serial),
+        doubt,
+      };
     };
   }
 
@@ -180,10 +196,12 @@ export class JobEnqueueAndFollowUpCalls {
 
       const jobs = new Set(serial.alone.points.flatMap(({ job }) => job ?? []));
       const allowed = ordersOf(serial);
-      if (differingTables(state.comparison, found, allowed, lenient, 'rows').length === 0) return undefined;
+      if (differingTables(state.comparison, found, allowed, 'work', 'rows').length === 0) return undefined;
       return {
         check: 'race',
-        subject: `${name} ${point.tables}`,
+        subject: name,
+        heldAt: point.tables,
+        disturbance: 'attempt',
         title: `${[...jobs].join(' and ')} ran while \`${name}\` was held ${describeFaultLocation(found)}`,
         calls: this.#callsOf(found),
         found,
@@ -245,31 +263,39 @@ function writtenCells(
     added: subtractTableRows(after, before),
     removed: subtractTableRows(before, after),
   };
-  const changes = comparison.rows(between, lenient);
+  const changes = comparison.rows(between);
   return multisetDifference(cellsOf(changes, '+'), cellsOf(changes, '-'));
 }
 
 /**
- * Whether a job ignored the second call: it wrote the same values as it does without that call, and so either
- * overwrote a value of that call that the serial orders keep, or left a value that neither serial order has.
+ * Returns the cells in which a job ignored the second call: it wrote the same values as without that call,
+ * and so overwrote a value of that call that the serial orders keep, or left one that neither order has.
  */
-function hasIgnoredCall(
+function ignoredCellsOf(
   comparison: TrialComparator,
   found: TrialObservation,
   { alone, jobsFirst, jobsLast }: SerialResults,
   { byCall, byJob }: OverlapWrites,
-): boolean {
-  const cellsAfter = (trial: TrialObservation): string[] => cellsOf(comparison.rows(trial, lenient), '+');
+): { cell: string; isLasting: boolean }[] {
+  const cellsAfter = (trial: TrialObservation): string[] => cellsOf(comparison.rows(trial), '+');
   const hasMore = (one: TrialObservation, other: TrialObservation, cell: string): boolean =>
     multisetDifference(cellsAfter(one), cellsAfter(other)).includes(cell);
 
   const orders = [jobsFirst, jobsLast];
   const usual = byJob.filter((cell) => cellsAfter(alone).includes(cell));
-  if (usual.some((cell) => orders.every((order) => hasMore(found, order, cell)))) return true;
+  const stray = usual.filter((cell) => orders.every((order) => hasMore(found, order, cell)));
 
   const accepting = orders.filter(isAccepted);
-  const isMeantToLast = (cell: string): boolean =>
-    (isAccepted(jobsLast) || (finalState.test(cell) && !cellsAfter(found).includes(cell))) &&
-    accepting.every((order) => hasMore(order, found, cell));
-  return byCall.some((cell) => isMeantToLast(cell) && usual.map(columnOf).includes(columnOf(cell)));
+  const overwritten = byCall.filter(
+    (cell) =>
+      usual.map(columnOf).includes(columnOf(cell)) &&
+      (isAccepted(jobsLast) || !cellsAfter(found).includes(cell)) &&
+      accepting.every((order) => hasMore(order, found, cell)),
+  );
+  const isLasting = (cell: string): boolean =>
+    isAccepted(jobsLast) || nameIs(cell.slice(columnOf(cell).length), 'ended');
+  return [
+    ...stray.map((cell) => ({ cell, isLasting: true })),
+    ...overwritten.map((cell) => ({ cell, isLasting: isLasting(cell) })),
+  ];
 }

@@ -1,5 +1,6 @@
 import { isReplyOutcomeUnknown, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
 import { fieldNamesInJsonPath, jsonLeavesOf } from '../../calls/values.ts';
+import { entityIdentifiedBy, nameEndsWith, nameIs } from '../../names.ts';
 import { describeCall } from '../../report/describe.ts';
 import { limits } from '../limits.ts';
 import { hasTrialSideEffects } from '../observation.ts';
@@ -31,7 +32,7 @@ export const idempotencyCheck =
   async (state) => {
     const allowed = [['two deliveries', await state.serial(call, call)]] as const;
     const found = await state.serial(call, call, call);
-    const tables = differingTables(state.comparison, found, allowed, { ignoresCounters: true }, 'rows');
+    const tables = differingTables(state.comparison, found, allowed, 'work', 'rows');
     if (tables.length === 0) return undefined;
 
     const names = tables.map((table) => table.replace(/^([^.]*)\.(.*)/, '$2 of $1')).join(' and ');
@@ -43,7 +44,9 @@ export const idempotencyCheck =
       title,
       calls: [call, call, call],
       found,
-      allowed,
+      allowed: [['one delivery', await state.serial(call)]],
+      disturbance: 'delivery',
+      excusedRequests: ['extra'],
     };
   };
 
@@ -53,7 +56,7 @@ export const lateDuplicateCheck =
   async (state) => {
     const once = await state.serial(call, [later, 1]);
     const found = await state.serial(call, [later, 1], call);
-    if (state.comparison.isSame(found, once, { ignoresCounters: true })) return undefined;
+    if (state.comparison.isSame(found, once)) return undefined;
 
     return {
       check: 'late-duplicate',
@@ -99,8 +102,6 @@ export const clockSkewCheck =
     };
   };
 
-const ownerColumn = /^(user|owner|author|creat(or|ed_?by)|customer|account|tenant)(_?id)?$/i;
-
 /** Checks that a user cannot overwrite or delete another user's row by its id. */
 export const rowOwnershipCheck =
   (call: SimulatedCall): ExplorationCheck =>
@@ -108,16 +109,17 @@ export const rowOwnershipCheck =
     const found = await state.serial(call);
     if (call.caller === undefined || !hasTrialSideEffects(found)) return undefined;
     const named = jsonLeavesOf(call.input).filter((leaf) =>
-      /(id|slug|code|^)$/i.test(fieldNamesInJsonPath(leaf).at(-1) ?? ''),
+      nameEndsWith(fieldNamesInJsonPath(leaf).at(-1) ?? 'id', 'rowKey'),
     );
     const given = new Set(jsonLeavesOf(call.input).map(({ value }) => value));
 
     for (const [table, [row = {}]] of Object.entries(found.removed)) {
       const columns = Object.keys(row);
       const key = columns.find(
-        (name) => /^(id|slug|code)$/.test(name) && named.some(({ value }) => value === row[name]),
+        (name) => nameIs(name, 'rowKey') && named.some(({ value }) => value === row[name]),
       );
-      if (key === undefined || !columns.some((name) => ownerColumn.test(name))) continue;
+      if (key === undefined || !columns.some((name) => nameIs(entityIdentifiedBy(name) ?? name, 'owner')))
+        continue;
 
       const creation = state.history.find(({ written }) =>
         written[table]?.some((each) => each[key] === row[key]),

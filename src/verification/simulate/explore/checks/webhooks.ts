@@ -1,20 +1,14 @@
 import { type HttpOperationWithSchema, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
 import { stringifyLeniently } from '../../calls/values.ts';
-import { isWebhook, webhookEventIdPattern } from '../../calls/webhooks.ts';
+import { isWebhook } from '../../calls/webhooks.ts';
+import { nameEndsWith, nameHas, nameIs } from '../../names.ts';
 import { formatSideEffectLine, type ObservedSideEffect } from '../comparison.ts';
-import { multisetDifference } from '../observation.ts';
-import { callDisplayName, differingTables, type ExplorationCheck } from './check.ts';
+import { multisetDifference, type TrialObservation } from '../observation.ts';
+import { callDisplayName, type ExplorationCheck } from './check.ts';
 import { idempotencyCheck } from './undisturbed.ts';
 
-/**
- * Matches the id field of the entity that an event is about, such as a payment. That id identifies an event
- * that has no id of its own.
- */
-const subjectIdField = /^(message|transaction|payment|charge)_?id$/i;
-const orderField =
-  /^((event_?)?(created|updated|occurred|sent|time(stamp)?)(_?at)?(_?ms)?|seq(uence)?(_?number)?|version)$/i;
-const logTable =
-  /log|event|deliver|audit|history|inbox|hook|callback|notification|receipt|request|attempt|outbox/i;
+/** Matches an id as providers write them, such as `evt_1Nq`. */
+const providerId = /^[a-z]{2,6}_[a-z]*\d\w*$/i;
 const minuteMs = 60_000;
 
 /**
@@ -28,35 +22,42 @@ function withBody(call: SimulatedCall, fields: Record<string, unknown>): Simulat
   return { ...call, input: Object(call.input).body ? { ...Object(call.input), body } : body };
 }
 
-function idFieldOf(call: SimulatedCall, pattern: RegExp): string | undefined {
+function idFieldOf(call: SimulatedCall, meaning: 'eventId' | 'eventSubjectId'): string | undefined {
   const { path = '' } = call.operation as Partial<HttpOperationWithSchema>;
-  return Object.keys(bodyOf(call)).find((field) => pattern.test(field) && !path.includes(`:${field}`));
+  return Object.keys(bodyOf(call)).find((field) => nameIs(field, meaning) && !path.includes(`:${field}`));
 }
 
-/** Whether a call delivers a provider's event, as opposed to managing a user's own webhooks. */
-export function isWebhookDeliveryCall(call: SimulatedCall): boolean {
-  const hasId = [webhookEventIdPattern, subjectIdField].some(
-    (pattern) => idFieldOf(call, pattern) !== undefined,
+const hasEventId = (call: SimulatedCall): boolean =>
+  (idFieldOf(call, 'eventId') ?? idFieldOf(call, 'eventSubjectId')) !== undefined ||
+  Object.keys({ ...call.headers, ...call.caller?.headers }).some((name) =>
+    nameEndsWith(name, 'eventIdHeader'),
   );
-  const isSignedIn = call.caller?.token !== undefined || call.caller?.user !== undefined;
-  return isWebhook(call.operation) && hasId && !isSignedIn;
+
+/** Whether a call may deliver a provider's event: a POST of no user, which carries an id of its own. */
+export function mayDeliverEvent(call: SimulatedCall, { oldValues }: TrialObservation): boolean {
+  const { operation, caller } = call;
+  if (operation.method !== 'POST' || caller?.user !== undefined) return false;
+  // A recording without credentials gets the latest token for every request, also for a provider's.
+  if (caller?.token !== undefined && caller.headers === undefined) return false;
+
+  const isOwnId = ([field, value]: [string, unknown]): boolean =>
+    typeof value === 'string' &&
+    !oldValues.has(value) &&
+    (providerId.test(value) || field === idFieldOf(call, 'eventId'));
+  return isWebhook(operation) || Object.entries(bodyOf(call)).some(isOwnId);
 }
 
-/**
- * Providers deliver events at least once, so this checks that a repeated delivery does not change the tables
- * again. It may add a row to a delivery log.
- */
+const doubtAbout = (call: SimulatedCall): string | undefined =>
+  isWebhook(call.operation) && hasEventId(call)
+    ? undefined
+    : 'If this is a webhook, its provider may repeat and reorder events';
+
+/** Providers deliver events at least once, so a repeated delivery must not change the tables again. */
 export const webhookDuplicateCheck =
   (call: SimulatedCall): ExplorationCheck =>
   async (state) => {
     const violation = await idempotencyCheck(call)(state);
-    if (violation === undefined) return undefined;
-
-    const { found, allowed } = violation;
-    const tables = differingTables(state.comparison, found, allowed, { ignoresCounters: true }, 'rows');
-    const isLog = (table: string): boolean =>
-      !(table in found.removed) && logTable.test(table.replace(/^[^.]*\./, ''));
-    return tables.every(isLog) ? undefined : violation;
+    return violation && { ...violation, doubt: doubtAbout(call) };
   };
 
 /** Returns a later time or sequence number of the same form. */
@@ -72,8 +73,10 @@ function laterThan(value: unknown): unknown {
  */
 function asNewer(call: SimulatedCall, older: SimulatedCall): SimulatedCall | undefined {
   const body = bodyOf(older);
-  const idField = idFieldOf(older, webhookEventIdPattern) ?? '';
-  const fields = Object.keys(body).filter((field) => orderField.test(field) && laterThan(body[field]));
+  const idField = idFieldOf(older, 'eventId') ?? '';
+  const fields = Object.keys(body).filter(
+    (field) => nameHas(field, 'eventOrder') && laterThan(body[field]),
+  );
   if (fields.length === 0) return undefined;
 
   const id = String(body[idField]);
@@ -99,11 +102,14 @@ export const webhookOrderCheck =
     const found = await state.serial(newer, older);
     if (![...inOrder.replies, ...found.replies].every(isSuccessReply)) return undefined;
 
+    // A counter of deliveries is set aside, unless the orders differ in nothing else.
+    const scope = comparison.isSame(found, inOrder, 'core') ? 'work' : 'core';
+
     // Returns the rows that the calls updated. Order matters only where the older event overwrites everything
     // that the newer event wrote to a row.
     const overwrittenOf = async (...calls: SimulatedCall[]): Promise<ObservedSideEffect[]> => {
       const observation = await state.serial(...calls);
-      const rows = comparison.rows(observation, { ignoresCounters: true });
+      const rows = comparison.rows(observation, scope);
       return rows.filter(({ sign, table }) => sign === '+' && table in observation.removed);
     };
     const isSame = (one: ObservedSideEffect[], two: ObservedSideEffect[]): boolean =>
@@ -120,6 +126,7 @@ export const webhookOrderCheck =
 
     return {
       check: 'event-order',
+      doubt: doubtAbout(older),
       subject: older.operation.name,
       title: `${callDisplayName(older)} let an older event that arrived late overwrite a newer one`,
       calls: [newer, older],

@@ -1,9 +1,10 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { globSync, readFileSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { HoldfastError } from '../../../../foundation/std/index.ts';
 import type { ProcessEnvironment } from '../../../virtual-node/index.ts';
+import { socketFiles } from '../../confinement/namespaces.ts';
 import { limits } from '../limits.ts';
 import { nodeCommandsOf } from '../node-command.ts';
 import {
@@ -19,6 +20,7 @@ export interface CommandSandboxOptions {
   readonly scratchFolder: string;
   /** The only server that the command can reach. */
   readonly socketPath: string;
+  readonly signal?: AbortSignal | undefined;
 }
 
 interface Launch {
@@ -62,7 +64,7 @@ export async function runSandboxedCommand(
   const env = environmentOf(confinement, isolated ? databaseHosts.namespace : databaseHosts.interception);
 
   for (const launch of launches) {
-    const { code, output } = await run(launch.argv, confinement.workingFolder, { ...env, ...launch.env });
+    const { code, output } = await run(launch.argv, confinement, { ...env, ...launch.env });
     if (code === refusedExitCode) refuse(command, output.split('\n').at(-1) ?? '');
     if (code === 0) continue;
 
@@ -139,16 +141,6 @@ function inNamespace(command: string, confinement: CommandSandboxOptions): Launc
   return [{ argv: argvFor(relay) }];
 }
 
-/**
- * Returns the Unix socket files to hide. The kernel lists those of this namespace, and a container may have
- * others mounted.
- */
-function socketFiles(): string[] {
-  const listed = readFileSync('/proc/net/unix', 'utf8').match(/(?<= )\/.*/g) ?? [];
-  const usual = globSync(['/{tmp,run/postgresql,cloudsql/*}/.s.PGSQL.*', '/run/{*,*/*}.sock']);
-  return [...new Set([...listed, ...usual])];
-}
-
 function intercepted(command: string, confinement: CommandSandboxOptions): Launch[] {
   const commands = nodeCommandsOf(command, confinement.workingFolder);
 
@@ -170,7 +162,7 @@ function intercepted(command: string, confinement: CommandSandboxOptions): Launc
 
 async function run(
   [program = '', ...args]: readonly string[],
-  cwd: string,
+  { workingFolder: cwd, signal }: CommandSandboxOptions,
   env: ProcessEnvironment,
 ): Promise<{ code: number | null; output: string }> {
   const timeout = limits.migrationRealMsMax;
@@ -179,6 +171,7 @@ async function run(
     env,
     stdio: ['ignore', 'pipe', 'pipe'],
     timeout,
+    signal,
     killSignal: 'SIGKILL',
   });
 

@@ -10,6 +10,7 @@ export type OpenApiObject = Readonly<Record<string, unknown>>;
 /** An OpenAPI document, with the local files that it refers to. */
 export class OpenApiDocument {
   readonly root: OpenApiObject;
+  readonly isSwagger: boolean;
   readonly #file: string;
   readonly #files = new Map<string, unknown>();
   /** The file that each object is in. */
@@ -19,10 +20,12 @@ export class OpenApiDocument {
     this.#file = file;
     this.root = Object(this.#load(file));
 
-    if (this.root.swagger !== undefined)
-      throwInvalidInputFile(file, 'is Swagger 2. Convert it to OpenAPI 3.0 or 3.1.');
-    if (!/^3\b/.test(String(this.root.openapi))) {
-      throwInvalidInputFile(file, 'is not an OpenAPI 3.0 or 3.1 document: it has no such `openapi` field.');
+    this.isSwagger = /^2\b/.test(String(this.root.swagger));
+    if (!this.isSwagger && !/^3\b/.test(String(this.root.openapi))) {
+      throwInvalidInputFile(
+        file,
+        'is not an OpenAPI 3 or Swagger 2 document: it has no such `openapi` or `swagger` field.',
+      );
     }
   }
 
@@ -63,7 +66,7 @@ export class OpenApiDocument {
   #load(file: string): unknown {
     if (this.#files.has(file)) return this.#files.get(file);
 
-    const content = parseText(file, readInputFile(file));
+    const content = parseText(file, readInputFile(file).replaceAll(/\r\n?/g, '\n'));
     const mark = (value: unknown, depth: number): void => {
       if (typeof value !== 'object' || value === null || this.#homes.has(value)) return;
       if (depth > limits.nestingMax)
@@ -82,7 +85,9 @@ export class OpenApiDocument {
 function parseText(file: string, text: string): unknown {
   try {
     const looksLikeJson = /^\s*\{\s*"/.test(text);
-    return looksLikeJson ? JSON.parse(text) : parse(text, { merge: true, logLevel: 'error' });
+    return looksLikeJson
+      ? JSON.parse(text)
+      : parse(text, { merge: true, logLevel: 'error', maxAliasCount: limits.yamlAliasesMax });
   } catch (error) {
     return throwInvalidInputFile(
       file,

@@ -29,11 +29,11 @@ Item:
     - $ref: '#/Row'
     - required: [count]
       properties:
-        count: { type: integer, minimum: 4, exclusiveMinimum: true, maximum: 5 }
+        count: { type: integer, minimum: '4', exclusiveMinimum: true, maximum: 5 }
         next: { $ref: '#/Item' }`;
 
 it('describes an input through references, allOf and the bounds of OpenAPI 3.0', () => {
-  const [operation] = read(document, { 'parts/item.yaml': item });
+  const [operation] = read(document, { 'parts/item.yaml': item }).operations;
   expect(operation).toMatchObject({ name: 'PUT /v1/carts/:id', auth: 'required' });
   for (let seed = 0; seed < 20; seed++) {
     const { next: _, ...body } = generateValueFromSchema(operation.input, { random: new Prng(seed) }).body;
@@ -49,10 +49,53 @@ it('sends a call to the instance, and follows no redirect', async () => {
   await once(server.listen(0, '127.0.0.1'), 'listening');
   onTestFinished(() => void server.close());
 
-  const [operation] = read(document, { 'parts/item.yaml': item });
+  const [operation] = read(document, { 'parts/item.yaml': item }).operations;
   const call = { input: { id: 'a/b', tags: [1, 2], body: { count: 5 } }, caller: { token: 't' } };
   const reply = await operation.send(call, { address: () => `http://127.0.0.1:${server.address().port}` });
   expect(reply).toMatchObject({ status: 302, body: ['/v1/carts/a%2Fb?tags=1%2C2', 't', '{"count":5}'] });
+});
+
+it('reads Swagger 2, with a body in another file and a form', () => {
+  const swagger = `
+swagger: 2.0
+basePath: /v2
+parameters: { item: { name: item, in: body, schema: { $ref: 'item.yaml#/Row' } } }
+paths:
+  /items:
+    get: { parameters: [{ name: page }] }
+    put: { parameters: [{ $ref: '#/parameters/item' }, { name: n, in: query, required: true, enum: [7] }] }
+    post: { parameters: [{ name: size, in: formData, required: true, type: string, enum: [big] }] }`;
+  const { operations, unreadable } = read(swagger, { 'item.yaml': item });
+
+  const inputs = operations.map(({ name, input }) => [
+    name,
+    generateValueFromSchema(input, { random: new Prng(1) }),
+  ]);
+  expect(inputs).toEqual([
+    ['PUT /v2/items', { n: 7, body: { kind: 'tea' } }],
+    ['POST /v2/items', { body: { size: 'big' } }],
+  ]);
+  expect(unreadable).toMatchObject([{ subject: 'GET /items' }]);
+});
+
+it('leaves out every operation that reaches a bad reference, and no other', () => {
+  const posting = ($ref) => ({
+    post: { requestBody: { content: { 'application/json': { schema: { $ref } } } } },
+  });
+  const { operations, unreadable } = read({
+    openapi: '3.1.0',
+    paths: {
+      '/a': posting('#/A'),
+      '/b': posting('#/B'),
+      '/c': posting('#/C'),
+      '/d': { $ref: 'gone.yaml' },
+    },
+    A: { properties: { c: { $ref: '#/C' }, b: { $ref: '#/B' }, list: { items: { $ref: '#/Gone' } } } },
+    B: { properties: { a: { $ref: '#/A' } } },
+    C: { type: 'string' },
+  });
+  expect(operations.map(({ name }) => name)).toEqual(['POST /c']);
+  expect(unreadable.map(({ subject }) => subject)).toEqual(['POST /a', 'POST /b', '/d']);
 });
 
 const referring = ($ref) => ({ openapi: '3.1.0', paths: { '/a': { $ref } } });
@@ -60,8 +103,7 @@ const taking = (parameter) => ({ openapi: '3.1.0', paths: { '/a': { get: { param
 
 it.each([
   ['is not valid JSON or YAML', 'a: [b'],
-  ['is not an OpenAPI 3.0 or 3.1 document', ''],
-  ['is Swagger 2', { swagger: '2.0' }],
+  ['is not an OpenAPI 3 or Swagger 2 document', ''],
   ['has no operations', { openapi: '3.1.0', paths: [null] }],
   ['which is never fetched', referring('https://real.invalid/a.json')],
   ['has a $ref to nothing', referring('#/missing')],

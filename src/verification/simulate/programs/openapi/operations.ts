@@ -1,49 +1,84 @@
 import type { JsonSchema } from '../../../../application/api/schemas/index.ts';
+import { HoldfastError } from '../../../../foundation/std/index.ts';
 import type { HttpOperationWithSchema } from '../../calls/call.ts';
 import { isRecord } from '../../calls/values.ts';
+import type { UntestedPart } from '../../report/finding.ts';
 import { throwInvalidInputFile } from '../input-file.ts';
 import { sendRequest } from '../request.ts';
 import { OpenApiDocument, type OpenApiObject } from './document.ts';
 import { buildOpenApiHttpRequest, pathParameterPattern } from './route.ts';
 import { OpenApiRequestSchemaConverter } from './schemas.ts';
+import { upgradeSwaggerOperation } from './swagger.ts';
 
-const methods = ['get', 'put', 'post', 'delete', 'patch'];
-const parameterLocations = ['path', 'query', 'header', 'cookie'];
+const methods = ['GET', 'PUT', 'POST', 'DELETE', 'PATCH'];
+const openApiLocations = ['path', 'query', 'header', 'cookie'];
+const swaggerLocations = [...openApiLocations, 'body', 'formData'];
 const preferredTypes = [/json/, /urlencoded/, /^multipart/, /./];
 
+interface OpenApiOperations {
+  readonly operations: HttpOperationWithSchema[];
+  /** A mistake in the document costs only the operations that it concerns. */
+  readonly unreadable: UntestedPart[];
+}
+
 /** Reads an OpenAPI document. Each operation's input has a field for each parameter, and one named `body`. */
-export function readOpenApi(file: string, service: string): HttpOperationWithSchema[] {
+export function readOpenApi(file: string, service: string): OpenApiOperations {
   const document = new OpenApiDocument(file);
   const schemas = new OpenApiRequestSchemaConverter(document);
   const { root } = document;
+  const operations: HttpOperationWithSchema[] = [];
+  const unreadable: UntestedPart[] = [];
 
-  const operations = Object.entries(document.part(root.paths)).flatMap(([path, given]) => {
-    const item = path.startsWith('/') ? document.part(given) : {};
-    return methods
-      .filter((method) => isRecord(item[method]))
-      .map((method) => {
-        const own = document.part(item[method]);
-        const operation = {
-          ...own,
-          security: own.security ?? root.security,
-          parameters: [...document.parts(item.parameters), ...document.parts(own.parameters)],
-        };
-        checkParameters(file, `${method.toUpperCase()} ${path}`, operation.parameters);
+  const attempt = (subject: string, read: () => void): void => {
+    try {
+      read();
+    } catch (error) {
+      const { message } = error as Error;
+      const cause =
+        error instanceof HoldfastError ? message : `${file} describes ${subject} wrongly: ${message}`;
+      unreadable.push({ subject, cause, remedy: 'It is called once the document is corrected.' });
+    }
+  };
 
-        const [server] = document.parts(own.servers ?? item.servers ?? root.servers);
-        return describe(document, schemas, operation, {
-          service,
-          method: method.toUpperCase(),
-          path: basePathOf(server) + path,
-        });
-      });
-  });
+  const readOperation = (method: string, path: string, item: OpenApiObject): void => {
+    const own = document.part(item[method.toLowerCase()]);
+    const parameters = [...document.parts(item.parameters), ...document.parts(own.parameters)];
+    checkParameters(
+      file,
+      `${method} ${path}`,
+      parameters,
+      document.isSwagger ? swaggerLocations : openApiLocations,
+    );
 
-  if (operations.length === 0) throwInvalidInputFile(file, 'has no operations under `paths`.');
-  return operations;
+    const written: OpenApiObject = { ...own, security: own.security ?? root.security, parameters };
+    const operation = document.isSwagger ? upgradeSwaggerOperation(document, written) : written;
+    const [server] = document.parts(operation.servers ?? item.servers ?? root.servers);
+    operations.push(
+      describe(document, schemas, operation, { service, method, path: basePathOf(server) + path }),
+    );
+  };
+
+  for (const [path, given] of Object.entries(document.part(root.paths))) {
+    attempt(path, () => {
+      const item = path.startsWith('/') ? document.part(given) : {};
+      for (const method of methods.filter((each) => isRecord(item[each.toLowerCase()])))
+        attempt(`${method} ${path}`, () => readOperation(method, path, item));
+    });
+  }
+
+  if (operations.length > 0) return { operations, unreadable };
+  throw new HoldfastError(
+    'invalid_argument',
+    unreadable[0]?.cause ?? `${file} has no operations under \`paths\`.`,
+  );
 }
 
-function checkParameters(file: string, operation: string, parameters: readonly OpenApiObject[]): void {
+function checkParameters(
+  file: string,
+  operation: string,
+  parameters: readonly OpenApiObject[],
+  parameterLocations: readonly string[],
+): void {
   for (const { name, in: location } of parameters) {
     if (typeof location === 'string' && parameterLocations.includes(location)) continue;
 
@@ -101,7 +136,8 @@ function describe(
   };
 
   const requirements = document.parts(operation.security).map(Object.keys);
-  const schemes = document.part(document.part(document.root.components).securitySchemes);
+  const { components, securityDefinitions } = document.root;
+  const schemes = document.part(document.part(components).securitySchemes ?? securityDefinitions);
   const schemeName = requirements.flat()[0] ?? Object.keys(schemes)[0] ?? '';
   const scheme = document.part(schemes[schemeName]);
 

@@ -3,6 +3,15 @@ import { sampleFilePlaceholder } from '../request.ts';
 import type { OpenApiDocument, OpenApiObject } from './document.ts';
 
 const bounds = { exclusiveMinimum: 'minimum', exclusiveMaximum: 'maximum' } as const;
+const numericKeywords = [
+  'minimum',
+  'maximum',
+  'multipleOf',
+  'minLength',
+  'maxLength',
+  'minItems',
+  'maxItems',
+];
 
 /** Turns the schemas of a document into plain JSON Schemas for requests. */
 export class OpenApiRequestSchemaConverter {
@@ -20,11 +29,25 @@ export class OpenApiRequestSchemaConverter {
     const schema = this.#document.part(given);
     let name = this.#names.get(schema);
     if (name === undefined) {
-      name = `schema${this.#names.size}`;
+      const knownCount = this.#names.size;
+      name = `schema${knownCount}`;
       this.#names.set(schema, name);
-      this.$defs[name] = this.#plain(this.#merged(schema, new Set()));
+      try {
+        this.$defs[name] = this.#plain(this.#merged(schema, new Set()));
+      } catch (error) {
+        this.#forgetAfter(knownCount);
+        throw error;
+      }
     }
     return { $ref: `#/$defs/${name}` };
+  }
+
+  /** Schemas converted within a faulty one may refer to it, so no other operation may get them. */
+  #forgetAfter(count: number): void {
+    for (const [schema, name] of [...this.#names].slice(count)) {
+      this.#names.delete(schema);
+      delete this.$defs[name];
+    }
   }
 
   /** Folds `allOf` into the schema. */
@@ -63,11 +86,17 @@ export class OpenApiRequestSchemaConverter {
     const plain: Record<string, unknown> = { ...schema };
     if (!Array.isArray(schema.enum)) delete plain.enum;
 
+    // Documents that are generated from annotations often have their numbers in quotes.
+    for (const keyword of [...numericKeywords, ...Object.keys(bounds)]) {
+      const value = schema[keyword];
+      if (typeof value === 'string' && Number.isFinite(Number(value))) plain[keyword] = Number(value);
+    }
+
     // OpenAPI 3.0 marks a bound as exclusive with a flag.
     for (const [exclusive, inclusive] of Object.entries(bounds)) {
       if (schema[exclusive] === false) delete plain[exclusive];
       if (schema[exclusive] !== true) continue;
-      plain[exclusive] = schema[inclusive];
+      plain[exclusive] = plain[inclusive];
       delete plain[inclusive];
     }
 

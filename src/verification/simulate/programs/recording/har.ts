@@ -1,24 +1,22 @@
-import { existsSync } from 'node:fs';
+import { isUtf8 } from 'node:buffer';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { METHODS } from 'node:http';
 import { basename, dirname, join } from 'node:path';
-import { parse as parseQuery } from 'node:querystring';
 import { parseCookie } from 'cookie';
 import { z } from 'zod';
-import type { CallReply } from '../../calls/call.ts';
-import { parseCookieHeaders } from '../../calls/http.ts';
+import { parseCookieHeaders, parseResponseBody } from '../../calls/http.ts';
 import { parseIfJson } from '../../calls/values.ts';
 import { readInputFile, throwInvalidInputFile } from '../input-file.ts';
 import { limits } from '../limits.ts';
-import { type HttpRequestData, reusableHeadersOf, sampleFilePlaceholder } from '../request.ts';
-
-/** A recorded request, and the response that it had. */
-export interface RecordedHttpExchange {
-  readonly request: HttpRequestData;
-  readonly reply: CallReply;
-}
+import { reusableHeadersOf } from '../request.ts';
+import { boundaryOf, decodeBody } from './bodies.ts';
+import { decodeForm } from './encodings.ts';
+import type { RecordedHttpExchange } from './exchange.ts';
 
 const text = z.string().nullish();
-const Pairs = z.array(z.object({ name: z.string(), value: text, fileName: text })).nullish();
+const Pairs = z
+  .array(z.object({ name: z.string(), value: text, fileName: text, contentType: text }))
+  .nullish();
 /** A body in a HAR file. Playwright may store it in a separate file, which `_file` names. */
 const Content = z.object({ mimeType: text, text, encoding: text, params: Pairs, _file: text }).nullish();
 const Entry = z.object({
@@ -29,6 +27,7 @@ const Entry = z.object({
     headers: Pairs,
     cookies: Pairs,
     postData: Content,
+    bodySize: z.number().nullish().catch(undefined),
   }),
   response: z.object({ status: z.number(), headers: Pairs, cookies: Pairs, content: Content }),
 });
@@ -36,11 +35,13 @@ const Har = z.object({ log: z.object({ entries: z.array(Entry) }) });
 
 type Entry = z.infer<typeof Entry>;
 
+const defaultBoundary = 'holdfast-simulation-boundary';
 const assetPath = /\.([cm]?[jt]sx?|css|map|png|jpe?g|gif|svg|ico|webp|avif|woff2?|ttf|wasm|webmanifest)$/i;
 const assetType = /^(image|font|audio|video)\b|script|css|stylesheet|manifest|event-?s|websocket/;
 const toolPath = /^\/(socket\.io|sockjs-node|@vite|_next|__)/;
 /** Headers that describe the recorded connection or the browser's cache, and are not replayed. */
-const transportHeader = /^(:.*|host|connection|keep-alive|content-length|\w+-encoding|te|expect|upgrade)$/;
+const transportHeader =
+  /^(:.*|host|connection|keep-alive|content-length|(accept|transfer)-encoding|te|expect|upgrade)$/;
 const browserHeader = /^(sec-|proxy-|if-none-match|if-modified-since|cookie$)/;
 const localHost = /^(localhost|127\.|\[::1\])|\.(localhost|local|test)$/;
 
@@ -184,48 +185,70 @@ function exchangeOf({ request, response }: Entry, folder: string): RecordedHttpE
   headers.host = url.host;
   if (url.protocol === 'https:') headers['x-forwarded-proto'] ??= 'https';
 
+  const body = bodyOf(request.postData, headers, folder);
+  const sentBytes = Number(recordOf(headersOf(request))['content-length'] ?? request.bodySize);
+  const hadBody = sentBytes > 0 || headers['content-type']?.startsWith('multipart/') === true;
+  const cookies = parseCookie(cookieLines(request, 'cookie').join('; '), { decode: String });
+
   return {
     request: {
       method: request.method.toUpperCase(),
       path: url.pathname,
-      query: { ...parseQuery(url.search.slice(1)) },
+      query: url.search === '' ? undefined : decodeForm(url.search.slice(1)),
       headers,
-      cookies: { ...parseCookie(cookieLines(request, 'cookie').join('; ')) } as Record<string, string>,
-      body: bodyOf(request.postData, headers['content-type'] ?? '', folder),
+      cookies: { ...cookies } as Record<string, string>,
+      body: body.length === 0 ? undefined : decodeBody(body, headers['content-type'] ?? ''),
+      lacksBody: hadBody && body.length === 0,
     },
     reply: {
       status: response.status,
-      body: parseIfJson(textOf(response.content, folder).replace(/^"([^"\\]*)"$/, '$1')),
+      body: parseResponseBody(bytesOf(response.content, folder).toString()),
       headers: reusableHeadersOf(headersOf(response)),
       cookies: parseCookieHeaders(cookieLines(response, 'set-cookie')),
     },
   };
 }
 
-function textOf(content: z.infer<typeof Content>, folder: string): string {
+function bytesOf(content: z.infer<typeof Content>, folder: string): Buffer {
   const attached = content?._file && join(folder, basename(content._file));
-  if (attached && existsSync(attached)) return readInputFile(attached);
+  if (!attached || !existsSync(attached))
+    return Buffer.from(content?.text ?? '', content?.encoding === 'base64' ? 'base64' : 'utf8');
 
-  const given = content?.text ?? '';
-  return content?.encoding === 'base64' ? Buffer.from(given, 'base64').toString() : given;
+  const stats = statSync(attached);
+  if (!stats.isFile() || stats.size > limits.fileBytesMax)
+    throwInvalidInputFile(attached, `is not a file of at most ${limits.fileBytesMax / 2 ** 20} MiB.`);
+  return readFileSync(attached);
 }
 
-/** Decodes a request body. Browsers do not record an uploaded file, so a placeholder stands for it. */
-function bodyOf(content: z.infer<typeof Content>, type: string, folder: string): unknown {
-  const body = textOf(content, folder);
-  if (body === '') {
-    const fields = content?.params?.map(({ name, value, fileName }) => [
-      name,
-      fileName ? sampleFilePlaceholder : value,
-    ]);
-    return fields?.length ? Object.fromEntries(fields) : undefined;
+/** Returns a request's body, and makes `headers` describe it. Some recorders keep only a form's fields. */
+function bodyOf(content: z.infer<typeof Content>, headers: Record<string, string>, folder: string): Buffer {
+  const bytes = bytesOf(content, folder);
+  const fields = bytes.length === 0 ? (content?.params ?? []) : [];
+  const type = headers['content-type'] ?? '';
+
+  // A recorder that stores a compressed body as text has decompressed it.
+  if (isUtf8(bytes)) delete headers['content-encoding'];
+
+  if (!type.startsWith('multipart/')) {
+    const form = new URLSearchParams(
+      fields.map(({ name, value }): [string, string] => [name, value ?? '']),
+    );
+    return fields.length === 0 ? bytes : Buffer.from(form.toString());
   }
 
-  if (type.includes('urlencoded')) return { ...parseQuery(body) };
-  if (!type.startsWith('multipart/')) return parseIfJson(body);
+  const boundary = boundaryOf(type) ?? /^--(.+)/.exec(bytes.toString('latin1'))?.[1] ?? defaultBoundary;
+  if (boundaryOf(type) === undefined) headers['content-type'] = `${type}; boundary=${boundary}`;
+  if (fields.length === 0) return bytes;
 
-  const fields = body.matchAll(/; name="([^"]*)"(; filename=)?[\s\S]*?\r\n\r\n([\s\S]*?)\r\n--/g);
-  return Object.fromEntries(
-    [...fields].map(([, name, isFile, value]) => [name, isFile ? sampleFilePlaceholder : value]),
-  );
+  const parts = fields.map(({ name, value, fileName, contentType }) => {
+    // Chrome writes this word in place of a file.
+    const isOmitted = value === '(binary)';
+    const file =
+      fileName || isOmitted
+        ? `; filename="${fileName || 'a.png'}"\r\nContent-Type: ${contentType ?? 'image/png'}`
+        : '';
+    const head = `--${boundary}\r\nContent-Disposition: form-data; name="${name}"${file}`;
+    return `${head}\r\n\r\n${isOmitted ? '' : (value ?? '')}\r\n`;
+  });
+  return Buffer.from(`${parts.join('')}--${boundary}--\r\n`);
 }

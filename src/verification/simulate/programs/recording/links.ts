@@ -1,121 +1,160 @@
-import type { CallReply } from '../../calls/call.ts';
-import {
-  fieldNamesInJsonPath,
-  type JsonLeaf,
-  jsonLeavesOf,
-  splitIntoSingularWords,
-} from '../../calls/values.ts';
-import type { RecordedHttpExchange } from './har.ts';
-
 // A recording was made on another database, where order 57 may be order 1 here. So each id or token in a
 // request is traced to the response that it came from, and is replaced by what that response holds now.
+import { placesOf, textBefore } from '../../calls/text-places.ts';
+import { fieldNamesInJsonPath, jsonLeavesOf, splitIntoSingularWords } from '../../calls/values.ts';
+import { nameEndsWith, nameIs } from '../../names.ts';
+import type { ProtocolCall } from './exchange.ts';
+import { originOfExpandedRelation } from './relations.ts';
+import { type RecordedResponseValue, responseValuesOf } from './response-values.ts';
 
-/** A value in the response to a recorded request. */
-export interface RecordedResponseValue extends JsonLeaf {
-  readonly index: number;
+/** An earlier response that holds the same value as a request. */
+export interface ValueLink {
+  readonly source: RecordedResponseValue;
+  /**
+   * Why the request is thought to have taken the value from there: it is too distinctive for a coincidence,
+   * the two names agree, or both are merely names of ids. With `none`, the value is not carried.
+   */
+  readonly evidence: 'value' | 'names' | 'ids' | 'none';
+  readonly score: number;
 }
-
-const identifying =
-  /^(id|uuid|pk|slug|token|code|key|ref|reference|number|version|etag|cursor|location|csrf)$/;
-/** Field names that refer to another record without saying "id", such as `owner`. */
-const party = /^(from|to|source|target|sender|recipient|owner|assignee|parent|author|match)$/;
-const pageTag = /<(?:input|meta)\b[^>]*>/gi;
 
 /** Whether a value looks so random that all its occurrences can be assumed to be the same id or token. */
-export const looksRandom = (value: unknown): value is string =>
-  typeof value === 'string' && /^(?!\d{4}-\d\d-)(?=.*[\dA-Z])[^\s@]{16,}$/.test(value);
+export const looksRandom = (value: string): boolean =>
+  /^(?!\d{4}-\d\d-)(?=.*[\dA-Z])[^\s@]{16,}$/.test(value);
 
-/** Strips a prefix such as `Bearer `, which some servers include in the token that they issue. */
-const withoutScheme = (value: unknown): unknown =>
-  typeof value === 'string' ? value.replace(/^(Bearer|Token|JWT) (?=\S+$)/, '') : value;
+/** Whether a value is neither a word nor a small or round number, as with `K7-2QX` or 48213. */
+const isDistinctive = (text: string): boolean =>
+  Number.isNaN(Number(text)) ? /^(?=.*(\d|[a-z][A-Z]))\S{4,}$/.test(text) : /^\d{5,}(?<!00)$/.test(text);
 
-/** The values that a client may take from a response: from its body, cookies, headers and HTML forms. */
-export function extractResponseValues({ body, cookies, headers = {} }: CallReply): JsonLeaf[] {
-  const tags = typeof body === 'string' ? (body.match(pageTag) ?? []) : [];
-  const fields = tags.map((tag) => [
-    /\bname=["']?([^"'\s>]*)/.exec(tag)?.[1],
-    /\b(?:value|content)=["']?([^"'\s>]*)/.exec(tag)?.[1],
-  ]);
-
-  // After a creation, the last part of `Location` that has a digit is usually the new id.
-  const location = headers.location?.split(/[/?&=]/).findLast((part) => /^[^:]*\d[^:]*$/.test(part));
-  const id = typeof body === 'string' && /^\S{1,2000}$/.test(body) ? body : undefined;
-
-  const data = typeof body === 'string' ? { id, ...Object.fromEntries(fields) } : body;
-  const leaves = jsonLeavesOf({ body: data, cookies, headers: { ...headers, location } });
-  return leaves.map(({ path, value }) => ({ path, value: withoutScheme(value) }));
+/** Names a value in a text by the words before it. In a path, `/cards/` announces the id of a card. */
+export function nameAfter(before: string): string {
+  const name = /([a-z][\w-]*)[^a-z]*$/i.exec(before)?.[1] ?? '';
+  return /[/#_-]$/.test(before) ? `${name} id` : name;
 }
+
+const subjectWordsOf = (name: string): string[] =>
+  splitIntoSingularWords(name).filter((word) => !nameIs(word, 'issued', 'envelope'));
 
 /** Finds the responses that the values of recorded requests came from. */
 export class RecordedResponseValueIndex {
-  readonly #exchanges: readonly RecordedHttpExchange[];
-  readonly #byValue: ReadonlyMap<string, RecordedResponseValue[]>;
+  readonly #calls: readonly ProtocolCall[];
+  readonly #all: readonly RecordedResponseValue[];
+  readonly #occurrences = new Map<string, RecordedResponseValue[]>();
+  readonly #links = new Map<string, ValueLink[]>();
+  /** The fields in which each value was sent, in the order of the calls. */
+  readonly #uses: ReadonlyMap<string, RecordedResponseValue[]>;
 
-  constructor(exchanges: readonly RecordedHttpExchange[]) {
-    this.#exchanges = exchanges;
-    const all = exchanges.flatMap(({ reply }, index) =>
-      extractResponseValues(reply).map((leaf) => ({ ...leaf, index })),
+  constructor(calls: readonly ProtocolCall[]) {
+    this.#calls = calls;
+    this.#all = calls.flatMap(({ reply }, index) =>
+      responseValuesOf(reply).map((leaf) => ({ ...leaf, index })),
     );
-    this.#byValue = Map.groupBy(all, ({ value }) => String(value));
+
+    const sent = calls.flatMap(({ request: { path, query, body, headers } }, index) =>
+      jsonLeavesOf([path.split('/'), query?.value, body?.value, headers]).map((leaf) => ({
+        ...leaf,
+        index,
+      })),
+    );
+    this.#uses = Map.groupBy(sent, ({ value }) => String(value));
   }
 
-  /** Finds the earlier response that a value in request number `index` came from. `name` is its field. */
-  sourceOf(index: number, name: string, value: unknown): RecordedResponseValue | undefined {
-    const isScalar = typeof value === 'string' || typeof value === 'number';
-    if (!isScalar || value === '') return undefined;
+  /** Returns the possible origins of a value in call number `index`, the best first. `name` is its field. */
+  linksOf(index: number, name: string, value: string): ValueLink[] {
+    const key = JSON.stringify([index, name, value]);
+    const links = this.#links.get(key) ?? this.#findLinks(index, name, value);
+    this.#links.set(key, links);
+    return links;
+  }
+
+  #findLinks(index: number, name: string, value: string): ValueLink[] {
+    const occurrences = this.#occurrencesOf(value);
+    const links = occurrences
+      .filter((source) => source.index < index)
+      .flatMap((source) => this.#link(source, name) ?? [])
+      .sort((a, b) => b.score - a.score);
+
+    const isSettled = links[0]?.evidence === 'value' || links[0]?.evidence === 'names';
+    const origin = isSettled ? undefined : originOfExpandedRelation(index, name, occurrences, this.#all);
+    return origin === undefined ? links : [{ source: origin, evidence: 'names', score: 0 }];
+  }
+
+  #occurrencesOf(value: string): RecordedResponseValue[] {
+    if (value === '') return [];
+
+    const found =
+      this.#occurrences.get(value) ??
+      this.#all.flatMap((leaf) => {
+        if (String(leaf.value) === value) return leaf;
+        if (typeof leaf.value !== 'string' || !leaf.value.includes(/^\w*/.exec(value)?.[0] ?? ''))
+          return [];
+        return placesOf(value, leaf.value).map((place) => ({ ...leaf, value, place }));
+      });
+    this.#occurrences.set(value, found);
+    return found;
+  }
+
+  /** The field of a value, and what it belongs to: `order` for `orderId`, `order.id`, or `id` of /orders. */
+  #describe(source: RecordedResponseValue): { field: string; subject: string[] } {
+    const { request, label = '' } = this.#calls[source.index] as ProtocolCall;
+    const fields = fieldNamesInJsonPath(source).filter((name) => name !== 'items');
+    const names = source.place ? [nameAfter(textBefore(source.place))] : fields;
+    const collection = request.path.split('/').findLast((segment) => /^\D+$/.test(segment)) ?? '';
+
+    const subject = [`${collection} ${label}`, ...names]
+      .map(subjectWordsOf)
+      .findLast((words) => words.length > 0);
+    return { field: names.at(-1) ?? '', subject: subject ?? [] };
+  }
+
+  /** Small numbers occur everywhere, so names decide for them. Returns undefined for a coincidence. */
+  #link(source: RecordedResponseValue, name: string): ValueLink | undefined {
+    const text = String(source.value);
+    const { field, subject } = this.#describe(source);
+    if (field === '__typename') return undefined;
 
     const wanted = splitIntoSingularWords(name);
-    const earlier = this.#byValue.get(String(value))?.filter((each) => each.index < index) ?? [];
-
-    const scored = earlier.map((source) => ({ source, score: this.#score(source, wanted) }));
-    const [best] = scored.filter(({ score }) => score > 0).sort((a, b) => b.score - a.score);
-    return best?.source;
-  }
-
-  /**
-   * Scores a response value as the source of a request's value. Small numbers occur everywhere, so the field
-   * names decide. A score of zero rules it out.
-   */
-  #score(source: RecordedResponseValue, wanted: readonly string[]): number {
-    const { method, path } = (this.#exchanges[source.index] as RecordedHttpExchange).request;
-    const [field = '', parent = ''] = fieldNamesInJsonPath(source).reverse();
-    const words = splitIntoSingularWords(field);
-
-    // The subject is what the value belongs to: `order` for `orderId`, for `order.id`, or for `id` of /order.
-    const isNested = !/^(body|data|items|results|rows|headers)$/.test(parent);
-    const collection = path.split('/').findLast((segment) => /^\D+$/.test(segment)) ?? '';
-    const owner = isNested ? parent : collection;
-    const subject = words.length > 1 ? words : splitIntoSingularWords(owner);
-
     const last = wanted.at(-1) ?? '';
-    const isReference = identifying.test(last) || party.test(last) || subject.includes(last);
-    const isIdentifier = identifying.test(words.at(-1) ?? '') || parent === 'cookies';
-    const isVersionMismatch = (last === 'version') !== (words.at(-1) === 'version');
-    const isLongText = typeof source.value === 'string' && source.value.length >= 8;
+    const lastOfSource = splitIntoSingularWords(field).at(-1);
 
-    const fits = isIdentifier && (isReference || isLongText) && !isVersionMismatch;
-    if (!fits && !looksRandom(source.value)) return 0;
+    const isVersionMismatch = (last === 'version') !== (lastOfSource === 'version');
+    const isMeasure = [name, field].some((each) => nameEndsWith(each, 'quantity', 'measure'));
+    if ((isVersionMismatch || isMeasure) && !looksRandom(text)) return undefined;
 
-    const isSameSubject = subject.some((word) => !identifying.test(word) && wanted.includes(word));
-    const isInList = source.path.some((key) => typeof key === 'number');
+    const sharedWords = new Set(subject.filter((word) => wanted.includes(word))).size;
+    const isIdentifier = nameEndsWith(field, 'issued') || source.path[0] === 'cookies';
+    const isReference = nameIs(last, 'issued', 'party', 'referrer') || subject.includes(last);
+    const earlierUses = this.#uses.get(text)?.filter(({ index }) => index <= source.index) ?? [];
+    const isNew = earlierUses.length === 0;
+    const hasDigit = /\d/.test(text);
 
-    let score = 1;
-    if (isSameSubject) score += 8;
-    if (!isInList) score += 4;
-    if (words.at(-1) === last) score += 2;
-    if (method === 'POST') score += 1;
-    return score;
+    const evidenceOf = (): ValueLink['evidence'] | undefined => {
+      // A page repeats many words, and much of what the user has typed.
+      if (source.place && !isNew && !/^\d+$/.test(text)) return undefined;
+      if (looksRandom(text) || (isNew && isDistinctive(text))) return 'value';
+      if (source.place && !hasDigit)
+        return isIdentifier && isReference && sharedWords > 0 ? 'names' : undefined;
+      if (isIdentifier && text.length >= 8) return 'value';
+      if (isReference && sharedWords > 0 && (isIdentifier || (hasDigit && isNew))) return 'names';
+
+      // The client had sent this value in this field before the response existed.
+      if (earlierUses.some((use) => fieldNamesInJsonPath(use).at(-1) === name) && field !== name)
+        return undefined;
+      if (isReference && (isIdentifier || (hasDigit && isNew && !source.place && last === 'id')))
+        return field === name ? 'names' : 'ids';
+      return hasDigit && (isIdentifier || isReference || !source.place) ? 'none' : undefined;
+    };
+    const evidence = evidenceOf();
+    if (evidence === undefined) return undefined;
+    if (evidence === 'none') return { source, evidence, score: 0 };
+
+    const { request, isRead } = this.#calls[source.index] as ProtocolCall;
+    let score = 1 + 16 * sharedWords;
+    if (isIdentifier) score += 16;
+    if (source.path.every((key) => typeof key === 'string')) score += 4;
+    if (source.place === undefined) score += 7;
+    if (lastOfSource === last) score += 2;
+    if (request.method === 'POST' && !isRead) score += 1;
+    return { source, evidence, score };
   }
-}
-
-/** Returns the value that the new response has in place of a recorded one. */
-export function replayedValueFor(source: RecordedResponseValue, reply: CallReply): unknown {
-  const alike = extractResponseValues(reply).filter(
-    (leaf) => fieldNamesInJsonPath(leaf).join() === fieldNamesInJsonPath(source).join(),
-  );
-  const sameValue = alike.find(({ value }) => value === source.value);
-  const samePosition = alike.find(({ path }) => path.join() === source.path.join());
-
-  // If a list is shorter than in the recording, its last item is used instead.
-  return (sameValue ?? samePosition ?? alike.at(-1))?.value;
 }

@@ -33,6 +33,28 @@ it('drops an unanswered request, whatever its method is', () => {
   expect(read(harDocumentOf(blocked, signIn)).operations).toHaveLength(1);
 });
 
+it('carries a relation of any name that its response expands, from the entity that it shows', async () => {
+  const photo = { id: 7, file: 'a.png' };
+  const topic = { id: 7, word: 'news' };
+  const recording = read(
+    harDocumentOf(
+      harEntry('POST /topics', { reply: { doc: topic } }),
+      harEntry('POST /media', { reply: [photo] }),
+      harEntry('POST /posts', {
+        body: { cover: 7, about: [7], stars: 7 },
+        reply: { cover: photo, about: [topic], stars: 7 },
+      }),
+    ),
+  );
+
+  const { input } = await after(
+    recording,
+    { body: { doc: { ...topic, id: 1 } } },
+    { body: [{ ...photo, id: 2 }] },
+  );
+  expect(input.body).toEqual({ cover: 2, about: [1], stars: 7 });
+});
+
 it('carries ids by their names, and tokens and cookies, but no other equal number', async () => {
   const recording = read(
     harDocumentOf(

@@ -3,41 +3,57 @@ import type {
   CallableOperation,
   CallGenerationContext,
   CallReply,
+  CallScript,
+  ScriptReplies,
   SimulatedCall,
   SimulatedCallSource,
 } from '../../calls/call.ts';
-import { fieldNamesInJsonPath, isRecord, jsonLeavesOf } from '../../calls/values.ts';
-import { limits } from '../limits.ts';
+import { fieldNamesInJsonPath, jsonLeavesOf } from '../../calls/values.ts';
 import { sendRequest } from '../request.ts';
-import { type RecordedHttpExchange, readHar } from './har.ts';
-import { looksRandom, RecordedResponseValueIndex, replayedValueFor } from './links.ts';
+import { ValueCarrier } from './carrier.ts';
+import type { ProtocolCall, RecordedHttpExchange } from './exchange.ts';
+import { readHar } from './har.ts';
+import { RecordedResponseValueIndex } from './links.ts';
+import { recordedOperationOf } from './operation.ts';
+import { protocolCallsOf } from './protocols/calls.ts';
+import { type RecordedRoute, routeOf } from './route.ts';
 import { createRedactor } from './secrets.ts';
 
 const tokenField = /^((access|auth)_?)?token$|^jwt$/i;
+/** Headers that describe the client or the format, and hold nothing from a response. */
+const fixedHeader =
+  /^(host|origin|user-agent|accept.*|content-type|cache-control|priority|dnt|rsc|upgrade-.*)$/;
 
-/** A recorded request whose path has been split into a route pattern and the ids in it. */
-interface RecordedRequest extends RecordedHttpExchange {
+interface RecordedRequest extends ProtocolCall {
   readonly operation: CallableOperation;
-  /** For each path parameter: its recorded value, and the segment before it, such as `orders`. */
-  readonly ids: ReadonlyMap<string, { readonly value: string; readonly collection: string }>;
+  readonly route: RecordedRoute;
 }
 
 /** Repeats the requests of a HAR file, with the ids, tokens and cookies of the new responses. */
 export class RecordedCallSource implements SimulatedCallSource {
-  readonly isScript = true;
+  readonly script: CallScript;
   readonly toleratesServerErrors = true;
   readonly redact: (text: string) => string;
-  readonly #operations = new Map<string, CallableOperation>();
+  /** The doubts about each call, from its first replay. Later ones are the explorer's rearrangements. */
+  readonly #doubts = new Map<number, ReadonlySet<string>>();
   readonly #requests: readonly RecordedRequest[];
   readonly #links: RecordedResponseValueIndex;
   /** Whether the recording has no cookies and no `Authorization`, which Chrome strips by default. */
   readonly #isSanitized: boolean;
 
-  constructor(file: string, service: string) {
-    const exchanges = readHar(file);
+  constructor(file: string, service: string, redactEnvironment: (text: string) => string = String) {
+    const exchanges = protocolCallsOf(readHar(file));
     this.redact = createRedactor(exchanges);
     this.#links = new RecordedResponseValueIndex(exchanges);
-    this.#requests = exchanges.map((exchange, index) => this.#read(exchange, index, service));
+    this.#requests = exchanges.map((exchange, index) => {
+      const route = routeOf(exchange, index, this.#links, redactEnvironment);
+      return { ...exchange, route, operation: recordedOperationOf(exchange, route, service) };
+    });
+    this.script = {
+      steps: this.#requests,
+      unrouted: unroutedCallOf(exchanges, service),
+      callAt: (index, replies) => this.#callAt(index, replies),
+    };
     this.#isSanitized = exchanges.every(
       ({ request }) =>
         request.headers.authorization === undefined && Object.keys(request.cookies).length === 0,
@@ -45,90 +61,80 @@ export class RecordedCallSource implements SimulatedCallSource {
   }
 
   get operations(): CallableOperation[] {
-    return [...this.#operations.values()];
+    return [...new Map(this.#requests.map(({ operation }) => [operation.name, operation])).values()];
+  }
+
+  get renames(): SimulatedCallSource['renames'] {
+    return this.#requests
+      .map(({ request, route, operation }) => ({
+        from: `${request.method} ${route.formerPattern}`,
+        to: operation.name,
+      }))
+      .filter(({ from, to }) => from !== to);
+  }
+
+  get notes(): string[] {
+    return this.#requests.flatMap(({ request, reply, label, operation }, index) => {
+      const lacksResult = label !== undefined && reply.status === 200 && reply.body === '';
+      const files = request.body?.missingFiles ?? [];
+      return [
+        ...files.map((file) => `The recorder left out the upload ${file}, so a small PNG image was sent.`),
+        ...(request.lacksBody ? ['The recorder left out its body, as it does with an upload.'] : []),
+        ...(lacksResult ? ['The recorder left out its response, so it is taken to have succeeded.'] : []),
+        ...(this.#doubts.get(index) ?? []),
+      ].map((text) => `Call ${index + 1}, ${operation.name}: ${text}`);
+    });
   }
 
   async propose({ history }: Pick<CallGenerationContext, 'history'>): Promise<SimulatedCall[]> {
     const next = history.length;
     if (next >= this.#requests.length) return [];
 
-    // Only writes are raced, because a browser makes many reads and those cannot corrupt tables.
-    const writes = [...this.#requests.keys()].filter(
-      (index) => this.#requests[index]?.request.method !== 'GET',
+    const call = this.#callAt(
+      next,
+      history.map(({ reply }) => reply),
     );
-    const later = writes.filter((index) => index > next).slice(0, limits.rivalWrites);
-    const earlier = writes.filter((index) => index < next).slice(-limits.rivalWrites);
-
-    const replies = history.map(({ reply }) => reply);
-    return [next, ...later, ...earlier].flatMap((index) => this.#callAt(index, replies) ?? []);
-  }
-
-  #read(exchange: RecordedHttpExchange, index: number, service: string): RecordedRequest {
-    const { method, path } = exchange.request;
-    const ids = new Map<string, { value: string; collection: string }>();
-
-    const pattern = path.split('/').map((segment, position, segments) => {
-      const value = unescapeUri(segment);
-      const collection = segments[position - 1] ?? '';
-
-      const isIssued = this.#links.sourceOf(index, `${collection} id`, value) !== undefined;
-      const looksLikeId = /^\d+$/.test(value) || (looksRandom(value) && /\d/.test(value));
-      if (!isIssued && !looksLikeId) return segment;
-
-      const parameter = ids.size === 0 ? 'id' : `id${ids.size + 1}`;
-      ids.set(parameter, { value, collection });
-      return `:${parameter}`;
-    });
-
-    const name = `${method} ${pattern.join('/')}`;
-    const operation = this.#operations.get(name) ?? operationOf(service, method, pattern.join('/'));
-    this.#operations.set(name, operation);
-    return { ...exchange, operation, ids };
+    return call ? [call] : [];
   }
 
   /** Returns undefined if the request needs a response that has not come yet. */
-  #callAt(index: number, replies: readonly CallReply[]): SimulatedCall | undefined {
-    const { request, operation, ids, reply } = this.#requests[index] as RecordedRequest;
-    let isEarly = false;
+  #callAt(index: number, replies: ScriptReplies): SimulatedCall | undefined {
+    const {
+      request,
+      operation,
+      route,
+      reply,
+      label,
+      hasUnnamedArguments,
+      target = label,
+    } = this.#requests[index] as RecordedRequest;
+    const carrier = new ValueCarrier(this.#links, index, replies);
 
-    // Replaces each recorded id or token in a value by its counterpart in the new responses.
-    const carry = (value: unknown, name: string): unknown => {
-      if (Array.isArray(value)) return value.map((item) => carry(item, name));
-      if (isRecord(value))
-        return mapValues(value, (item, key) => carry(item, key === 'id' ? `${name} id` : key));
+    const input: Record<string, unknown> = {};
+    for (const { kind, key, value, name } of route.segments) {
+      const carried = kind === 'fixed' ? value : carrier.carry(value, name);
+      if (kind === 'id' || carried !== value) input[key] = carried;
+    }
 
-      const source = this.#links.sourceOf(index, name, value);
-      if (source === undefined) {
-        if (typeof value !== 'string') return value;
-
-        // A token may be part of a longer text, such as `Bearer …`.
-        const carryPart = (part: string): string => (part === value ? part : String(carry(part, '')));
-        return value.replaceAll(/(?<=^\w+ )\S{8,}$|[\w.-]{16,}/g, carryPart);
-      }
-
-      const actual = replies[source.index];
-      isEarly ||= actual === undefined;
-      const counterpart = (actual && replayedValueFor(source, actual)) ?? value;
-      return typeof value === 'number' ? Number(counterpart) : String(counterpart);
-    };
-
-    const input = mapValues(Object.fromEntries(ids), ({ value, collection }) =>
-      carry(value, `${collection} id`),
-    );
-    if (Object.keys(request.query).length > 0) input.query = carry(request.query, request.path);
-    if (request.body !== undefined) input.body = carry(request.body, request.path);
+    const subject = hasUnnamedArguments
+      ? [request.path, label, 'argument'].filter(Boolean).join(' ')
+      : (target ?? request.path);
+    if (hasUnnamedArguments) carrier.expectUnnamedId(subject);
+    if (request.query) input.query = carrier.carry(request.query.value, subject);
+    if (request.body) input.body = carrier.carry(request.body.value, subject);
 
     const headers = mapValues(request.headers, (value, name) =>
-      name === 'host' ? value : String(carry(value, name)),
+      fixedHeader.test(name) ? value : String(carrier.carry(value, name)),
     );
 
-    const earlier = replies.slice(0, index);
+    const earlier = replies.slice(0, index).filter((each) => each !== undefined);
     const jar: Record<string, string> = Object.assign({}, ...earlier.map(({ cookies }) => cookies));
-    const cookies = mapValues(request.cookies, (value, name) => {
-      const isIssued = this.#links.sourceOf(index, `${name} token`, value) !== undefined;
-      return isIssued ? String(carry(value, `${name} token`)) : (jar[name] ?? value);
+    const cookies = mapValues(request.cookies, (text, name) => {
+      const value = unescapeUri(text);
+      return carrier.counterpartOf(value, `${name} token`) ?? jar[name] ?? value;
     });
-    if (isEarly) return undefined;
+    if (carrier.isEarly) return undefined;
+    if (!this.#doubts.has(index)) this.#doubts.set(index, carrier.doubts);
 
     const wasSignedIn = this.#isSanitized && reply.status !== 401;
     const credentials = wasSignedIn ? { cookies: jar, token: latestToken(earlier) } : { cookies };
@@ -150,23 +156,18 @@ function latestToken(replies: readonly CallReply[]): string | undefined {
   return typeof found?.value === 'string' ? found.value.replace(/^Bearer /, '') : undefined;
 }
 
-function operationOf(service: string, method: string, pattern: string): CallableOperation {
-  const send: CallableOperation['send'] = ({ input, caller }, { address }) => {
-    const { query = {}, body, ...ids } = Object(input);
-    const path = pattern.replaceAll(/(?<=\/):(id\d*)/g, (_, name) => encodeURIComponent(ids[name]));
-
-    const headers = { ...caller?.headers };
-    if (caller?.token) headers.authorization = `Bearer ${caller.token}`;
-
-    return sendRequest(address(service), {
-      method,
+/** The path begins like a recorded one, because middleware is often mounted under a prefix such as `/api`. */
+function unroutedCallOf([first]: readonly RecordedHttpExchange[], service: string): SimulatedCall {
+  const prefix = first?.request.path.split('/')[1] || 'api';
+  const path = `/${prefix}/holdfast/has/no/route`;
+  const send: CallableOperation['send'] = (_, { address }) =>
+    sendRequest(address(service), {
+      method: 'GET',
       path,
-      query,
-      body,
-      headers,
-      cookies: caller?.cookies ?? {},
+      query: '',
+      headers: {},
+      cookies: {},
+      body: undefined,
     });
-  };
-
-  return { name: `${method} ${pattern}`, service, method, send };
+  return { operation: { name: `GET ${path}`, service, method: 'GET', send }, input: {} };
 }

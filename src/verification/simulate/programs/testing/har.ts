@@ -3,13 +3,13 @@ const pairs = (record = {}) => Object.entries(record).map(([name, value]) => ({ 
 /** An entry of a HAR file, for a line such as `POST /orders`. */
 export function harEntry(
   line,
-  { body, headers, reply, replyHeaders, origin = 'https://api.shop.invalid' } = {},
+  { body, headers, reply, replyHeaders, status = 200, origin = 'https://api.shop.invalid' } = {},
 ) {
   const [method, path] = line.split(' ');
   const content = (value) => value && { mimeType: 'application/json', text: JSON.stringify(value) };
   return {
     request: { method, url: origin + path, headers: pairs(headers), postData: content(body) },
-    response: { status: 200, headers: pairs(replyHeaders), content: content(reply) },
+    response: { status, headers: pairs(replyHeaders), content: content(reply) },
   };
 }
 

@@ -1,5 +1,5 @@
-import type { ExecutedCall } from '../calls/call.ts';
-import type { CandidateCall } from './candidate.ts';
+import type { ExecutedCall } from '../../calls/call.ts';
+import type { CandidateCall } from '../candidate.ts';
 
 /**
  * A call that no random walk (sequence of generated calls) has taken yet, with the calls that lead up to it.

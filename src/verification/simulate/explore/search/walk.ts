@@ -1,17 +1,18 @@
-import type { Prng } from '../../../foundation/std/index.ts';
-import { type CallableOperation, isSuccessReply, type SimulatedCall } from '../calls/call.ts';
-import { stringifyLeniently } from '../calls/values.ts';
+import type { Prng } from '../../../../foundation/std/index.ts';
+import { type CallableOperation, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
+import { stringifyLeniently } from '../../calls/values.ts';
+import { nameEndsWith, nameHas } from '../../names.ts';
 import {
   type CandidateCall,
-  describeCallInputOverlap,
   isClockAdvancingCall,
+  sharedFieldsOf,
   tablesAtFaultPoints,
   writesAnyTable,
-} from './candidate.ts';
-import type { ExplorationCoverage } from './coverage.ts';
+} from '../candidate.ts';
+import type { ExplorationCoverage } from '../coverage.ts';
+import { limits } from '../limits.ts';
+import { isDeadlineExpiryCall } from '../timers.ts';
 import type { ExplorationFrontier } from './frontier.ts';
-import { limits } from './limits.ts';
-import { isDeadlineExpiryCall } from './timers.ts';
 
 /**
  * The ranking bonus for an operation's first use in a random walk, which is the use most likely to enable
@@ -23,8 +24,12 @@ const firstUseBonus = 0.5;
  * states.
  */
 const noveltyBonus = 1.5;
-const entersAccount =
-  /sign.?(up|in)|log.?in|register|create.?(user|account|session)$|^POST \S*\/(users|sessions)$/i;
+
+function entersAccount({ name, isTimer }: CallableOperation): boolean {
+  // A deadline is named after its table, which may be one such as `sign_in_attempts`.
+  if (isTimer) return false;
+  return nameHas(name, 'accountEntry') || (name.startsWith('POST ') && nameEndsWith(name, 'account'));
+}
 
 /**
  * Returns the key under which a call is counted. A rejected call that still writes, such as a failed sign-in,
@@ -91,8 +96,9 @@ export class RandomWalk {
    * Whether the next step may call this operation. A walk first signs up its users. While it tries to exhaust
    * a quota, it calls only the operations that may count against that quota.
    */
-  wants({ name, method }: CallableOperation): boolean {
-    if (this.#isEntering) return entersAccount.test(name);
+  wants(operation: CallableOperation): boolean {
+    const { name, method } = operation;
+    if (this.#isEntering) return entersAccount(operation);
     if (this.#burst === undefined) return true;
     return method !== 'GET' && writesAnyTable(this.#burst.last, this.#coverage.tablesOf(name));
   }
@@ -105,8 +111,8 @@ export class RandomWalk {
    * Whether the operation is a sign-up or sign-in that is not needed, because the walk already has all its
    * users.
    */
-  isSpareEntry({ name }: CallableOperation): boolean {
-    return !this.#isEntering && entersAccount.test(name);
+  isSpareEntry(operation: CallableOperation): boolean {
+    return !this.#isEntering && entersAccount(operation);
   }
 
   get isOver(): boolean {
@@ -172,7 +178,7 @@ export class RandomWalk {
   /** Whether a call signs up or signs in one of the users that the walk still lacks. */
   #addsUser(candidate: CandidateCall): boolean {
     const { call, alone } = candidate;
-    const enters = entersAccount.test(call.operation.name) && alone.replies.every(isSuccessReply);
+    const enters = entersAccount(call.operation) && alone.replies.every(isSuccessReply);
     return enters && this.#usesOf(candidate) < this.#userCount && !this.#entries.has(entryOf(candidate));
   }
 
@@ -183,7 +189,7 @@ export class RandomWalk {
       candidate.call.operation === last.operation &&
       !burst.amounts.has(candidate.amounts);
     const similarity = (candidate: CandidateCall): number =>
-      describeCallInputOverlap(candidate.call, last).length -
+      sharedFieldsOf(candidate.call, last).join().length -
       (`${candidate.labels}` === `${labels}` ? 0 : 100);
     const [next] = candidates.filter(goesOn).sort((a, b) => similarity(b) - similarity(a));
 
@@ -208,7 +214,9 @@ export class RandomWalk {
 
     const uses = this.#uses.get(name) ?? 0;
     if (reply.cookies !== undefined) return uses < 2;
-    if (method === 'GET' && !/id|code|key|token|sku|\[/i.test(stringifyLeniently(reply.body))) return false;
+    const body = stringifyLeniently(reply.body);
+    const mayOfferIds = body.includes('[') || nameHas(body, 'identifier');
+    if (method === 'GET' && !mayOfferIds) return false;
     if (alone.points.length === 0) return uses < (method === 'GET' ? 1 : 2);
     return method !== 'GET' && reply.body !== undefined && uses < 2;
   }

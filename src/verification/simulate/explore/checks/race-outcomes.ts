@@ -1,0 +1,205 @@
+// Recognizes how two overlapping calls have dealt with each other.
+
+import { type CallReply, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
+import { fieldNamesInJsonPath, jsonLeavesOf } from '../../calls/values.ts';
+import { nameHas } from '../../names.ts';
+import {
+  isApplicationCommit,
+  isBackgroundWorkCommit,
+  tablesChangedAt,
+  touchesOnlyPlatformTables,
+} from '../../points.ts';
+import { type ObservedSideEffect, type TrialComparator, wildcardValue } from '../comparison.ts';
+import { textsIn } from '../judgement/credentials.ts';
+import { differencesBetween } from '../judgement/differences.ts';
+import {
+  multisetDifference,
+  subtractTableRows,
+  type TrialObservation,
+  type VisitedFaultPoint,
+} from '../observation.ts';
+import { isApplicationTimerCall } from '../timers.ts';
+import type { AllowedTrialResults } from './check.ts';
+
+export interface ConcurrentCallPair {
+  readonly held: SimulatedCall;
+  readonly other: SimulatedCall;
+  readonly point: VisitedFaultPoint;
+  /** The instance that gets the concurrent call. The paused call runs on instance 0. */
+  readonly instance: number;
+  /** Whether a paused call that blocks the concurrent call is also stalled for longer than a lease lasts. */
+  readonly mayStall: boolean;
+  /** How often the race is tried, when it depends on chance whether the calls conflict. */
+  readonly attempts: number;
+  /** Whether the held call relies on something that expires while it is held, such as a reservation. */
+  readonly outlastsDeadline?: boolean;
+}
+
+export interface SerialResults {
+  readonly heldAlone: TrialObservation;
+  readonly otherAlone: TrialObservation;
+  readonly heldFirst: TrialObservation;
+  readonly otherFirst: TrialObservation;
+}
+
+export function respondSerially(
+  comparison: TrialComparator,
+  { held, other }: ConcurrentCallPair,
+  serial: SerialResults,
+  found: TrialObservation,
+): boolean {
+  if (!found.replies.every(isSuccessReply) || serial.heldAlone.points.some(isBackgroundWorkCommit))
+    return true;
+
+  const respondsAs = (order: TrialObservation, heldIndex: number): boolean =>
+    comparison.response(held, found, 0) === comparison.response(held, order, heldIndex) &&
+    comparison.response(other, found, 1) === comparison.response(other, order, 1 - heldIndex);
+  return respondsAs(serial.heldFirst, 0) || respondsAs(serial.otherFirst, 1);
+}
+
+/**
+ * Whether two mutually exclusive calls both succeeded: one overwrote the other, or both received something
+ * that may be handed out only once.
+ */
+export function haveBothWon(
+  comparison: TrialComparator,
+  race: ConcurrentCallPair,
+  serial: SerialResults,
+  found: TrialObservation,
+): boolean {
+  const { heldAlone, otherAlone, heldFirst, otherFirst } = serial;
+  const allSucceed = ({ replies }: TrialObservation): boolean => replies.every(isSuccessReply);
+  const commitsOf = ({ points }: TrialObservation): number =>
+    points.filter((point) => isApplicationCommit(point) && point.phase === 'after').length;
+
+  const areExclusive =
+    allSucceed(heldAlone) && allSucceed(otherAlone) && ![heldFirst, otherFirst].some(allSucceed);
+  const haveBothWritten = commitsOf(found) >= commitsOf(heldAlone) + commitsOf(otherAlone);
+  if (!areExclusive || !allSucceed(found)) return false;
+  if (haveBothWritten && !comparison.isSame(heldAlone, otherAlone)) return true;
+
+  // Arbitrary values, such as salted hashes, compare as equal although one has overwritten the other.
+  const overwritesArbitrarily = differencesBetween(comparison.rows(heldAlone), []).some(
+    (difference) => difference.kind === 'value' && difference.found === wildcardValue,
+  );
+  if (haveBothWritten && overwritesArbitrarily) return true;
+
+  const receives = (call: SimulatedCall, index: number, alone: TrialObservation): boolean =>
+    (handsOut(call, found.replies[index]) || takesContent(call, alone)) &&
+    comparison.response(call, found, index) === comparison.response(call, alone);
+  return receives(race.held, 0, heldAlone) && receives(race.other, 1, otherAlone);
+}
+
+/** Whether a call responds with stored content that it removes. A deletion may echo what it has deleted. */
+function takesContent(
+  { operation, input }: SimulatedCall,
+  { replies, added, removed }: TrialObservation,
+): boolean {
+  if (nameHas(`${operation.method} ${operation.name}`, 'deletion')) return false;
+
+  const gone = textsIn(Object.entries(removed).flatMap(([table, rows]) => (table in added ? [] : rows)));
+  const known = textsIn([input, added]);
+  return textsIn(replies[0]?.body).some((text) => gone.includes(text) && !known.includes(text));
+}
+
+/** Whether a response contains a secret, or content that the operation may return only once. */
+function handsOut({ operation }: SimulatedCall, reply: CallReply | undefined): boolean {
+  const texts = jsonLeavesOf(reply?.body).filter(({ value }) => typeof value === 'string');
+  const usesUp = nameHas(operation.name.split('.').at(-1) ?? '', 'singleUse');
+  return texts.some((leaf) => usesUp || nameHas(fieldNamesInJsonPath(leaf).at(-1) ?? '', 'secret'));
+}
+
+/**
+ * Whether the paused call would have been rejected as unauthenticated if it had run after the concurrent
+ * call.
+ */
+export const wouldBeSignedOut = ({ held }: ConcurrentCallPair, { otherFirst }: SerialResults): boolean =>
+  held.caller !== undefined && otherFirst.replies[1]?.status === 401;
+
+/** Whether a call's response shows that it yielded to the concurrent call instead of doing its usual work. */
+export function gaveWay(
+  comparison: TrialComparator,
+  call: SimulatedCall,
+  found: TrialObservation,
+  index: number,
+  alone: TrialObservation,
+  asSecond: TrialObservation,
+): boolean {
+  const response = comparison.response(call, found, index);
+  if (response === comparison.response(call, alone)) return false;
+  return (
+    !isSuccessReply(found.replies[index] ?? { status: 0 }) ||
+    response !== comparison.response(call, asSecond, 1)
+  );
+}
+
+/**
+ * Whether background work took the concurrent call into account. A job, consumer or saga step has its own
+ * transaction, so another call may run before it. That is a bug only if the work then writes what it would
+ * have written without that call.
+ */
+export function hasAdapted(
+  comparison: TrialComparator,
+  race: ConcurrentCallPair,
+  { heldAlone }: SerialResults,
+  found: TrialObservation,
+): boolean {
+  const { points } = heldAlone;
+  const index = points.findIndex(
+    ({ label, visit }) => label === race.point.label && visit === race.point.visit,
+  );
+  const isInBackground =
+    isApplicationTimerCall(race.held) || points.slice(0, index + 1).some(isBackgroundWorkCommit);
+  if (!isInBackground) return false;
+
+  const later = points
+    .slice(index + 1)
+    .filter((point) => point.kind !== 'read' && !touchesOnlyPlatformTables(point));
+  const tables = new Set(
+    later.flatMap((point) => tablesChangedAt(point).flatMap((name) => [name, `${point.service}.${name}`])),
+  );
+  const cellsOf = (changes: readonly ObservedSideEffect[], isRemoved: boolean): string[] =>
+    changes
+      .filter(({ sign, table }) => tables.has(table) && isRemoved === (sign === '-'))
+      .flatMap(({ table, cells }) => cells.map((cell) => `${table} ${cell}`));
+
+  const usual = comparison.changes(heldAlone);
+  const written = multisetDifference(cellsOf(usual, false), cellsOf(usual, true));
+  return multisetDifference(written, cellsOf(comparison.changes(found), false)).length > 0;
+}
+
+/**
+ * Whether the loser of a race damaged the winner's result: it had nothing to undo, and its only write changed
+ * the row that the winner wrote. An example is a failed refresh that marks the renewed token as revoked.
+ */
+export function hasSpoiled(
+  found: TrialObservation,
+  winner: TrialObservation,
+  tables: readonly string[],
+): boolean {
+  const effectCountOf = ({ points, outside }: TrialObservation): number =>
+    outside.length + points.filter((point) => isApplicationCommit(point) && point.phase === 'after').length;
+  const isWinnersRow = (table: string): boolean =>
+    table in found.removed && !(table in subtractTableRows(found.removed, winner.removed));
+
+  return effectCountOf(found) === effectCountOf(winner) + 1 && tables.some(isWinnersRow);
+}
+
+/** Some libraries write ids and times into the SQL. A word such as 'refunded' is part of the action. */
+const withoutGeneratedValues = (statements: string): string =>
+  statements.replace(/ -- .*/g, '').replace(/'[^']*'/g, (literal) => (/\d/.test(literal) ? '?' : literal));
+
+/**
+ * Whether the trial ran a statement or request that occurs in no serial order, such as a compensating action
+ * by the call that lost the race.
+ */
+export function hasCompensated(found: TrialObservation, allowed: AllowedTrialResults): boolean {
+  const actionsOf = ({ points, outside }: TrialObservation): string[] => [
+    ...outside.map(({ request }) => request.replace(/[^/]*\d[^/]*/g, '')),
+    ...points
+      .filter((point) => isApplicationCommit(point) && point.phase === 'after')
+      .map(({ detail = '' }) => withoutGeneratedValues(detail)),
+  ];
+  const usual = new Set(allowed.flatMap(([, observation]) => actionsOf(observation)));
+  return actionsOf(found).some((action) => !usual.has(action));
+}

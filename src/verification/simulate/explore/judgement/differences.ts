@@ -1,0 +1,57 @@
+import { formatSideEffectLine, type ObservedSideEffect } from '../comparison.ts';
+import { multisetDifference } from '../observation.ts';
+
+/** One way in which the final state of a trial differs from that of another. */
+export type ResultDifference =
+  | { readonly kind: 'extra' | 'missing'; readonly row: ObservedSideEffect }
+  | {
+      readonly kind: 'value';
+      readonly row: ObservedSideEffect;
+      readonly column: string;
+      readonly found: string;
+      readonly expected: string;
+    };
+
+/** `<table>` for a whole row, `<table>.<column>` for a value, and the host for an outside request. */
+export function placeOf(difference: ResultDifference): string {
+  const { sign, table } = difference.row;
+  const keepsPrefix = sign === '>' || table.startsWith('redis.');
+  const name = keepsPrefix ? table : table.slice(table.indexOf('.') + 1);
+  return difference.kind === 'value' ? `${name}.${difference.column}` : name;
+}
+
+function differingValues(row: ObservedSideEffect, other: ObservedSideEffect): ResultDifference[] {
+  return [...new Set([...row.columns.keys(), ...other.columns.keys()])].flatMap((column) => {
+    const found = row.columns.get(column) ?? 'empty';
+    const expected = other.columns.get(column) ?? 'empty';
+    return found === expected ? [] : { kind: 'value', row, column, found, expected };
+  });
+}
+
+/** Compares the changes of two trials from one state. Each row is paired with the most similar one. */
+export function differencesBetween(
+  found: readonly ObservedSideEffect[],
+  expected: readonly ObservedSideEffect[],
+): ResultDifference[] {
+  const onlyFound = multisetDifference(found, expected, formatSideEffectLine);
+  const onlyExpected = multisetDifference(expected, found, formatSideEffectLine);
+
+  // A row that only one trial has removed or updated is still there, unchanged, after the other.
+  const remaining = (own: ObservedSideEffect[], others: ObservedSideEffect[]): ObservedSideEffect[] => [
+    ...own.filter(({ sign }) => sign !== '-'),
+    ...others.filter(({ sign }) => sign === '-'),
+  ];
+  const missing = remaining(onlyExpected, onlyFound);
+
+  const differences = remaining(onlyFound, onlyExpected).flatMap((row): ResultDifference[] => {
+    const [nearest] = missing
+      .filter(({ table, sign }) => table === row.table && sign !== '>')
+      .map((other) => ({ other, values: differingValues(row, other) }))
+      .sort((a, b) => a.values.length - b.values.length);
+    if (nearest === undefined) return [{ kind: 'extra', row }];
+
+    missing.splice(missing.indexOf(nearest.other), 1);
+    return nearest.values;
+  });
+  return [...differences, ...missing.map((row) => ({ kind: 'missing' as const, row }))];
+}

@@ -1,0 +1,104 @@
+import { isSuccessReply } from '../../calls/call.ts';
+import { nameHas } from '../../names.ts';
+import { bareTableName } from '../../points.ts';
+import { describeReply } from '../../report/describe.ts';
+import type { CheckViolation } from '../checks/check.ts';
+import { type ObservedSideEffect, type TrialComparator, wildcardValue } from '../comparison.ts';
+import { multisetDifference } from '../observation.ts';
+import { differencesBetween, placeOf, type ResultDifference } from './differences.ts';
+import type { Verdict } from './verdict.ts';
+
+const differencesMax = 3;
+const rowLengthMax = 160;
+
+const describeCell = (value: string): string =>
+  value === wildcardValue ? 'a new value' : value.slice(0, rowLengthMax);
+
+/** A second payment says more about the harm than the history entry or the job that comes with it. */
+const isNamedLikeRecord = ({ row }: ResultDifference): boolean =>
+  nameHas(bareTableName(row.table), 'log', 'deliveryLog', 'queue');
+
+function describeDifference(
+  difference: ResultDifference,
+  baseline: string,
+  rows: readonly ObservedSideEffect[] = [],
+): string {
+  const { cells, sign } = difference.row;
+  const place = `\`${placeOf(difference)}\``;
+  const row = cells.join(' ').slice(0, rowLengthMax);
+
+  if (difference.kind === 'value') {
+    const found = describeCell(difference.found);
+    const expected = describeCell(difference.expected);
+    const alike = rows.filter(
+      (each) =>
+        each.sign === '+' &&
+        each.table === difference.row.table &&
+        each.columns.get(difference.column) === difference.found,
+    );
+    const spread = alike.length > 1 ? ` in ${alike.length} rows` : '';
+    const example = cells.length > 1 ? ` (row ${row})` : '';
+    return `${place} is ${found}${spread}; ${baseline} it is ${expected}${example}`;
+  }
+
+  const thing = sign === '>' ? 'request' : 'row';
+  return difference.kind === 'extra'
+    ? `${place} has a ${thing} more than ${baseline} (${row})`
+    : `${place} lacks a ${thing} that it has ${baseline} (${row})`;
+}
+
+/** Says what is wrong with the result. Returns undefined if the violation's title says that already. */
+export function describeHarm(
+  violation: CheckViolation,
+  verdict: Verdict,
+  comparison: TrialComparator,
+): string | undefined {
+  const { check, found, allowed, hosts } = violation;
+  const first = allowed[0]?.[1];
+  if (first === undefined || hosts !== undefined || check === 'error' || check === 'responses')
+    return undefined;
+
+  const differencesFrom = (other: typeof found): ResultDifference[] =>
+    differencesBetween(comparison.changes(found), comparison.changes(other));
+  const holdsInEveryOrder = (difference: ResultDifference): boolean =>
+    allowed
+      .slice(0, 2)
+      .every(([, order]) =>
+        differencesFrom(order).some(
+          (each) => describeDifference(each, '') === describeDifference(difference, ''),
+        ),
+      );
+  const baselineOf = (difference: ResultDifference): string => {
+    if (check === 'race')
+      return holdsInEveryOrder(difference) ? 'in any serial order' : 'in the nearest serial order';
+    return `${verdict.baseline?.includes('running') ? 'after' : 'with'} ${verdict.baseline}`;
+  };
+
+  const sentences = verdict.differences
+    .toSorted((a, b) => Number(isNamedLikeRecord(a)) - Number(isNamedLikeRecord(b)))
+    .slice(0, differencesMax)
+    .map((each) => describeDifference(each, baselineOf(each), comparison.changes(found)));
+
+  // A retry may rightly repeat a call, so the harm of a half-repeated call is what the second run lacks.
+  const [label, twice] = allowed[1] ?? [];
+  if (check === 'crash' && twice !== undefined && !verdict.isNoise) {
+    const lacking = differencesFrom(twice).filter((each) => !verdict.differsIn.includes(placeOf(each)));
+    sentences.push(...lacking.slice(0, 1).map((each) => describeDifference(each, `after ${label}`)));
+  }
+  if (sentences.length > 0) return [...new Set(sentences)].join('. ');
+
+  if (check === 'crash') {
+    const [lost] = allowed.flatMap(([, { timers }]) => multisetDifference(timers, found.timers));
+    return lost && `Work that is due later was lost: ${lost}`;
+  }
+  if (check === 'race')
+    return first.replies.every(isSuccessReply)
+      ? undefined
+      : 'Both calls succeeded; in any serial order one is refused';
+
+  const got = describeReply(found.replies.at(-1) ?? { status: 0 });
+  const expected = describeReply(first.replies.at(-1) ?? { status: 0 });
+  return got === expected
+    ? undefined
+    : `The response of \`${violation.subject}\` is ${got}; with ${verdict.baseline} it is ${expected}`;
+}

@@ -1,0 +1,57 @@
+// Chooses the stalls and the faults for a call.
+
+import { isSuccessReply } from '../../calls/call.ts';
+import {
+  type CandidateCall,
+  faultKindOfInterruption,
+  injectableFaultsOf,
+  interleavingPointsOf,
+} from '../candidate.ts';
+import { abandonedClaimCheck } from '../checks/abandoned-claims.ts';
+import { faultRecoveryCheck, stalledCallCheck } from '../checks/faults.ts';
+import { idempotencyCheck } from '../checks/undisturbed.ts';
+import { mayDeliverEvent, webhookDuplicateCheck } from '../checks/webhooks.ts';
+import type { VisitedFaultPoint } from '../observation.ts';
+import { detectBestEffortWrites } from './control-runs.ts';
+import type { Stage } from './stage.ts';
+
+export async function stall(stage: Stage, { call, alone }: CandidateCall): Promise<void> {
+  const gaps = stage.allows('pause') ? interleavingPointsOf(alone) : [];
+  // Requests to external APIs are not stalled, because a slow external API may legitimately trigger the
+  // application's own timeout.
+  const points = gaps.filter(({ kind }) => kind !== 'request');
+  const stallAt = async (some: readonly VisitedFaultPoint[]): Promise<boolean> => {
+    for (const point of some)
+      if (await stage.disturb(stalledCallCheck(call, point), point, call)) return true;
+    return false;
+  };
+
+  const first = points.filter(({ kind }) => !stage.isBroadFirst || kind === 'commit');
+  const rest = points.filter((point) => !first.includes(point));
+  if (!(await stallAt(first)) && rest.length > 0) stage.postpone(() => stallAt(rest));
+}
+
+export async function interrupt(stage: Stage, candidate: CandidateCall): Promise<void> {
+  const { call, alone } = candidate;
+  const { name, isIdempotent, method } = call.operation;
+  const isAcceptedWrite = method !== 'GET' && alone.replies.every(isSuccessReply);
+  if (isAcceptedWrite && isIdempotent) await stage.run(idempotencyCheck(call), call);
+  else if (isAcceptedWrite && mayDeliverEvent(call, alone))
+    await stage.run(webhookDuplicateCheck(call), call);
+
+  if (stage.allows('crash') || stage.allows('commit')) await detectBestEffortWrites(stage, candidate);
+  for (const interruption of injectableFaultsOf(candidate)) {
+    const kind = faultKindOfInterruption[interruption.fault];
+    const isKnown = kind !== 'external' && stage.search.findings.has('crash', name);
+    if (isKnown || !stage.allows(kind) || stage.search.isOver()) continue;
+    await stage.disturb(faultRecoveryCheck(interruption), interruption.point, call);
+  }
+}
+
+/** Crashes an application's timer between its first commits. */
+export async function interruptTimer(stage: Stage, { call, alone }: CandidateCall): Promise<void> {
+  const gaps = stage.allows('crash') ? interleavingPointsOf(alone) : [];
+  for (const point of gaps.filter(({ kind, visit, job }) => kind === 'commit' && visit === 1 && !job)) {
+    if (await stage.disturb(abandonedClaimCheck(call, point), point, call)) return;
+  }
+}

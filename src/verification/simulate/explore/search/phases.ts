@@ -1,0 +1,101 @@
+import type { ExecutedCall } from '../../calls/call.ts';
+import { isBackgroundWorkCommit } from '../../points.ts';
+import type { CandidateCall } from '../candidate.ts';
+import { isApplicationTimerCall } from '../timers.ts';
+import { overtakeJobs, raceTimerInstances } from './background.ts';
+import { compareCachedReads, compareInstances } from './caches.ts';
+import { addCandidates } from './control-runs.ts';
+import { interrupt, interruptTimer, stall } from './faults.ts';
+import { overlapBatch, racePair } from './races.ts';
+import type { Stage } from './stage.ts';
+
+interface SearchPhase {
+  readonly activity: string;
+  /** `step` is the call that a script makes at this stage. */
+  run(stage: Stage, step?: ExecutedCall): Promise<void>;
+}
+
+/**
+ * The checks of a stage, those with the best yield first. A script gets each phase at all its stages in turn.
+ */
+export const searchPhases: readonly SearchPhase[] = [
+  { activity: 'racing each write against itself', run: raceLeadingCalls },
+  { activity: 'racing the writes against each other', run: raceWithOthers },
+  { activity: 'interrupting each write', run: interruptEach },
+  { activity: 'checking stalls, caches and background work', run: checkTheRest },
+];
+
+async function stallOnce(stage: Stage, writer: CandidateCall): Promise<void> {
+  if (stage.search.coverage.isDue(`stall ${writer.behaviour}`, 1))
+    await stage.spendOn(writer.call, () => stall(stage, writer));
+}
+
+/** In a script, the calls of other steps wait until each step has raced in its own place. */
+const leadingCallsOf = ({ search, targets }: Stage, step: ExecutedCall | undefined): CandidateCall[] =>
+  targets.filter(({ call }) => search.source.script === undefined || call === step?.call);
+
+async function raceLeadingCalls(stage: Stage, step?: ExecutedCall): Promise<void> {
+  await raceWithThemselves(stage, leadingCallsOf(stage, step));
+}
+
+async function raceWithThemselves(stage: Stage, writers: readonly CandidateCall[]): Promise<void> {
+  for (const writer of writers) {
+    // A call that its own job overtakes would seem to lose every race, so that cause is ruled out first.
+    if (
+      writer.alone.points.some(
+        (point) => isBackgroundWorkCommit(point) || (point.isAfterResponse && point.hasRows),
+      )
+    )
+      await stallOnce(stage, writer);
+
+    const isNewTimer =
+      isApplicationTimerCall(writer.call) && stage.search.coverage.isNew(`timers ${writer.behaviour}`);
+    if (isNewTimer) await raceTimerInstances(stage, writer);
+
+    const compare = (): Promise<void> => compareInstances(stage, writer, writer);
+    if (stage.isBroadFirst) stage.postpone(compare);
+    else await stage.spendOn(writer.call, compare);
+    await stage.spendOn(writer.call, () => racePair(stage, writer, writer));
+  }
+}
+
+async function raceWithOthers(stage: Stage, step?: ExecutedCall): Promise<void> {
+  await addCandidates(stage, stage.waitingRivals.splice(0));
+
+  const leading = leadingCallsOf(stage, step);
+  await raceWithThemselves(
+    stage,
+    stage.targets.filter((writer) => !leading.includes(writer)),
+  );
+
+  for (const writer of stage.targets) {
+    for (const partner of stage.usable.filter((each) => each !== writer))
+      await stage.spendOn(writer.call, () => racePair(stage, writer, partner));
+  }
+}
+
+/**
+ * Faults are injected only once for each distinct execution path, so they are exempt from the operation's
+ * budget.
+ */
+async function interruptEach(stage: Stage): Promise<void> {
+  for (const writer of stage.targets) {
+    const inject = isApplicationTimerCall(writer.call) ? interruptTimer : interrupt;
+    if (stage.search.coverage.isNew(`faults ${writer.behaviour}`)) await inject(stage, writer);
+  }
+}
+
+async function checkTheRest(stage: Stage): Promise<void> {
+  await compareCachedReads(stage, stage.usable);
+
+  for (const writer of stage.targets) {
+    await stallOnce(stage, writer);
+    for (const partner of stage.usable) {
+      if (partner !== writer)
+        await stage.spendOn(partner.call, () => compareInstances(stage, writer, partner));
+      await stage.spendOn(writer.call, () => overlapBatch(stage, writer, partner, stage.scheduleCount));
+    }
+  }
+
+  await overtakeJobs(stage);
+}

@@ -1,0 +1,73 @@
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { expect, it } from 'vitest';
+import { limits } from '../limits.ts';
+import { filesOfProgram } from './testing/disguise.ts';
+import { temporaryProject } from './testing/project.ts';
+
+const holdfast = join(import.meta.dirname, '../../../cli/bin.mjs');
+const token = 'Token0123456789abcdef';
+
+const manyModules = `for (let count = 0; count < ${limits.quickStartModulesMax / 2}; count++) {
+  require('./part.js');
+  delete require.cache[require.resolve('./part.js')];
+}`;
+
+async function explore(workers, { routes, ...rest }) {
+  const cwd = temporaryProject({
+    ...filesOfProgram({ ...rest, routes: manyModules + routes }, false),
+    'part.js': '',
+    'settings.mjs': 'export default { faults: [] };',
+  });
+  const flags = '--program main.js --schema schema.sql --requests use.har --json'.split(' ');
+  const args = [holdfast, 'simulate', 'settings.mjs', ...flags, '--workers', workers];
+  const { stdout } = await promisify(execFile)(process.execPath, args, { cwd }).catch((error) => error);
+  return JSON.parse(stdout).exploration;
+}
+
+/** It remembers paid carts, which restoring the tables does not undo. */
+const program = {
+  schema: `CREATE TABLE carts (token uuid DEFAULT gen_random_uuid(), number int, paid boolean DEFAULT false);
+    CREATE TABLE payments (cents int)`,
+  requests: [
+    ['POST /carts', { reply: { token } }],
+    ['POST /pay', { body: { token } }],
+  ],
+  routes: `const paid = new Set();
+    route('POST /carts', async () => {
+      const { length } = await query('SELECT FROM carts');
+      return (await query('INSERT INTO carts (number) VALUES ($1) RETURNING token', length))[0];
+    });
+    route('POST /pay', ({ body }) => paid.has(body.token) ? 409 : transactionIf(true, async (query) => {
+      if (!(await query('SELECT FROM carts WHERE token = $1 AND NOT paid', body.token)).length) return 409;
+      await query('UPDATE carts SET paid = true WHERE token = $1', body.token);
+      await query('INSERT INTO payments VALUES (500)');
+      paid.add(body.token);
+    }));`,
+};
+
+it.each(['1', '2'])(
+  'finds both races of a program that is slow to start with --workers %s',
+  async (workers) => {
+    expect(await explore(workers, program)).toMatchObject({
+      findings: [{ id: 'race:POST-/carts-carts:carts.number' }, { id: 'race:POST-/pay-carts:payments' }],
+      pairs: 2,
+      untested: [],
+    });
+  },
+  240_000,
+);
+
+it('races two different writes of a program that is slow to start', async () => {
+  const { findings } = await explore('1', {
+    schema: "CREATE TABLE users (name text, city text); INSERT INTO users VALUES ('', '')",
+    requests: [['POST /name'], ['POST /city']],
+    routes: `route('POST /city', () => query("UPDATE users SET city = 'Oslo'"));
+      route('POST /name', async () => {
+        const [{ city }] = await query('TABLE users');
+        await query("UPDATE users SET name = 'Ann', city = $1", city);
+      });`,
+  });
+  expect(findings).toMatchObject([{ id: 'race:POST-/name-users:users.city' }]);
+}, 240_000);

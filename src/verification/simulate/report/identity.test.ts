@@ -1,0 +1,20 @@
+import { expect, it } from 'vitest';
+import { acceptingEntriesOf, findingIdentityOf } from './identity.ts';
+
+const finding = findingIdentityOf({ check: 'race', subject: 'POST /pay', heldAt: ['cards'] }, [
+  'cards.cents',
+  'bills',
+]);
+
+it.each([
+  [['race:POST-/pay-cards'], true],
+  [['race:POST-/pay-cards:bills+cards.cents'], true],
+  [['race:POST-/pay-users:bills', 'race:POST-/pay-cards:cards.cents'], true],
+  [['race:POST-/pay-cards:bills'], false],
+  [['race:POST-/pay-users'], false],
+  [['crash:POST-/pay:bills+cards.cents'], false],
+  [['race:POST-/payouts-cards:bills+cards.cents'], false],
+])('%j accepts a race that differs in two places: %s', (ids, isAccepted) => {
+  const accept = Object.fromEntries(ids.map((id) => [id, 'It is known.']));
+  expect(acceptingEntriesOf(accept, finding)).toEqual(isAccepted ? ids : []);
+});

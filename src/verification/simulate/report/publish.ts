@@ -1,0 +1,155 @@
+import { mapJsonLeaves } from '../calls/values.ts';
+import { redactOutcomeCounts } from '../outcomes.ts';
+import type { FaultKind } from '../world.ts';
+import { hasDeadlock } from './describe.ts';
+import {
+  type Exploration,
+  type Finding,
+  type FindingEvidence,
+  fixAdviceByCheckName,
+  isWarningLevelCheck,
+  type RawExplorationResult,
+  type ReportDiffLine,
+} from './finding.ts';
+import { acceptingEntriesOf, findingIdentityOf, isIdAbout, isReplayOf } from './identity.ts';
+import { renderFindingHtml, writeHtmlReport } from './page.ts';
+import { describeUntested, replayObstacleOf, untestedPartsOf } from './untested.ts';
+
+const logLinesMax = 3;
+const unusedAcceptance = 'is accepted, but was not found.';
+
+export const isUnusedAcceptanceNote = (note: string): boolean => note.endsWith(unusedAcceptance);
+
+export interface SeverityPolicy {
+  readonly accept: Readonly<Record<string, string>>;
+  readonly toleratesServerErrors: boolean;
+}
+
+interface Publishing extends SeverityPolicy {
+  /** The id of the only finding to report. */
+  readonly until: string | undefined;
+  /** The one operation that was disturbed. */
+  readonly only: string | undefined;
+  readonly faults: readonly FaultKind[];
+  /** The ids in `accept` that stand for an entry with an operation's former name, each with that entry. */
+  readonly renamedIds: ReadonlyMap<string, string>;
+  readonly allowOnlyErrors: boolean;
+  readonly folder: string;
+  readonly redact: ((text: string) => string) | undefined;
+  replay(id: string): string;
+}
+
+export function findingSeverityOf(evidence: FindingEvidence, policy: SeverityPolicy): Finding['severity'] {
+  const { check, doubt, isDisturbed } = evidence;
+  if (acceptingEntriesOf(policy.accept, evidence).length > 0) return 'accepted';
+
+  const isTolerated = policy.toleratesServerErrors && check === 'error' && !isDisturbed;
+  return isWarningLevelCheck(check) || isTolerated || doubt !== undefined ? 'warning' : 'failure';
+}
+
+/** Classifies each piece of evidence as a finding, and writes a report page for each. */
+export function writeExplorationReports(raw: RawExplorationResult, publishing: Publishing): Exploration {
+  const { until, only, accept, redact = String } = publishing;
+  const { evidence, subjects, stoppedWhile, ...explored } = raw;
+  const untested = untestedPartsOf(raw, only).map((part) => ({ ...part, cause: redact(part.cause) }));
+
+  const wanted = evidence.filter((each) => until === undefined || isReplayOf(until, each));
+  // A bug that a change has only moved to other tables is not fixed.
+  const moved = evidence.filter(
+    (each) => until !== undefined && isIdAbout(until, each.check, each.subject),
+  );
+  const findings = (wanted.length > 0 ? wanted : moved).map((each) => publish(each, publishing));
+
+  const obstacle =
+    until !== undefined &&
+    findings.length === 0 &&
+    replayObstacleOf(until, raw, untested, publishing.faults);
+  const hasFailure = findings.some(({ severity }) => severity === 'failure');
+  if (obstacle) {
+    const remedy = 'Copy the id from the report, and replay it with the same calls and settings.';
+    findings.push(
+      publish(nothingTested('replay', `${until} could not be tried. ${obstacle}`), publishing, remedy),
+    );
+  } else if (
+    until === undefined &&
+    raw.reached.length === 0 &&
+    !hasFailure &&
+    !publishing.allowOnlyErrors
+  ) {
+    const why = raw.isComplete ? 'no call succeeded' : 'its budget ended before any call succeeded';
+    findings.push(
+      publish(nothingTested('all', `The exploration tested nothing, because ${why}`), publishing),
+    );
+  }
+
+  const used = new Set(findings.flatMap(({ acceptedBy = [] }) => acceptedBy));
+  const unused =
+    raw.isComplete && (until ?? only) === undefined
+      ? Object.keys(accept).filter((id) => !used.has(id) && !publishing.renamedIds.has(id))
+      : [];
+  const notes = [
+    ...raw.notes.map((note) => redact(note)),
+    ...raw.untested
+      .map((part) => redact(describeUntested(part)))
+      .filter((text) => untested.map(describeUntested).includes(text)),
+    ...unused.map((id) => `${id} ${unusedAcceptance}`),
+    ...(until !== undefined && findings.length === 0 ? [`${until} was not found.`] : []),
+  ];
+  const outcomes = redactOutcomeCounts(raw.outcomes, redact);
+  const unreached = raw.unreached.map((each) => ({ ...each, refusal: redact(each.refusal) }));
+  return { ...explored, outcomes, unreached, findings, untested, notes };
+}
+
+function publish(evidence: FindingEvidence, publishing: Publishing, remedy = remedyFor(evidence)): Finding {
+  const { until, accept, folder, redact = String } = publishing;
+  const { story, ...shown } = mapJsonLeaves(evidence, (leaf) =>
+    typeof leaf === 'string' ? redact(leaf) : leaf,
+  );
+  const logged = story.filter(
+    ({ type, from, text }) => type === 'note' && from !== 'client' && text !== 'restarts',
+  );
+  const acceptedBy = acceptingEntriesOf(accept, evidence).map((id) => publishing.renamedIds.get(id) ?? id);
+
+  // A finding that was asked for by its short id is reported under that id.
+  const id = until === evidence.shortId && evidence.doubt === undefined ? until : evidence.id;
+  const finding = {
+    ...shown,
+    id,
+    shortId: evidence.shortId,
+    check: evidence.check,
+    severity: findingSeverityOf(evidence, publishing),
+    ...(acceptedBy.length > 0 && {
+      acceptedBy,
+      reason: acceptedBy.map((entry) => accept[entry]).join(' '),
+    }),
+    log: logged.slice(-logLinesMax).map(({ from, text }) => `${from}: ${text}`),
+    remedy,
+    replay: publishing.replay(id),
+  };
+  return { ...finding, page: writeHtmlReport(folder, id, renderFindingHtml(finding, story)).page };
+}
+
+function remedyFor({ check, found, allowed, story }: FindingEvidence): string {
+  if (check === 'error' && hasDeadlock(story))
+    return 'The two transactions deadlock. Lock their rows in one order, or run the loser again.';
+
+  const growthOf = (lines: readonly ReportDiffLine[], table: string): number =>
+    lines.filter(({ text }) => text.startsWith(`+ ${table} `)).length -
+    lines.filter(({ text }) => text.startsWith(`- ${table} `)).length;
+  const tables = found.flatMap(({ text }) => /^\+ (\S+)/.exec(text)?.[1] ?? []);
+  const hasSecondInsert = tables.some(
+    (table) =>
+      growthOf(found, table) > 1 &&
+      allowed.every(({ lines }) => growthOf(lines, table) < growthOf(found, table)),
+  );
+
+  const remedy = fixAdviceByCheckName[check];
+  return check === 'race' && hasSecondInsert
+    ? `${remedy} A unique constraint also stops a second insert.`
+    : remedy;
+}
+
+function nothingTested(subject: string, title: string): FindingEvidence {
+  const empty = { history: [], calls: [], found: [], allowed: [], story: [] };
+  return { ...findingIdentityOf({ check: 'unreached', subject }, []), title, ...empty };
+}

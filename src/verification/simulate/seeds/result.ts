@@ -1,0 +1,19 @@
+import type { OutcomeCounts } from '../outcomes.ts';
+import type { UntestedPart } from '../report/finding.ts';
+import type { RolloutRecord } from '../rollout/rollouts.ts';
+import type { FaultKind } from '../world.ts';
+
+/** What one passing seed adds to the summary. */
+export interface PassingSeedResult {
+  readonly seed: number;
+  readonly virtualMs: number;
+  readonly faults: readonly FaultKind[];
+  readonly outcomes: OutcomeCounts;
+  readonly traceHash: number;
+  /** Set if the seed was run twice and the two runs differed. */
+  readonly difference?: string | undefined;
+  readonly rollout?: RolloutRecord | undefined;
+  /** What the programs have done so far that is not simulated. */
+  readonly untested: readonly UntestedPart[];
+  readonly warnings: readonly string[];
+}
