@@ -19,11 +19,13 @@ describe('holdfast up with services that do not get ready', { timeout: 30_000 },
     const services = `'echo-a': ${service('crash')}, 'echo-b': ${service('')}, 'echo-c': ${service('slow')}`;
     folder = new TestFolder(fixtureConfigText(services));
     const up = folder.start(['up']);
-    await up.sees(/echo-a-1 exited with code 1: Error: no disk for echo-a-1\. It starts again in 200 ms\./);
+    await up.sees(/echo-a-1 exited with code 1\. It is started again until it works/);
     await expect
       .poll(async () => (await folder.row('echo-a-1')).problem, { timeout: testWaitTimeoutMs })
       .toMatch(/^exited with code 1, \d+ times: Error: no disk for echo-a-1$/);
     expect((await folder.row('echo-b-1')).state).toBe('ready');
+
+    expect(up.out.match(/\| .*Error: no disk for echo-a-1/g)).toHaveLength(1);
 
     const started = await folder.run('restart', 'echo-a');
     expect(started.code).toBe(1);

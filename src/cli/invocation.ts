@@ -46,6 +46,8 @@ export interface CommandInvocation extends ConfigAndDataPaths {
     readonly requests?: string | undefined;
     readonly from?: string | undefined;
     readonly accept?: string | undefined;
+    readonly only?: string | undefined;
+    readonly strict?: boolean | undefined;
     readonly junit?: string | undefined;
     /** True if `--postgres` is given without a URL. */
     readonly postgres?: string | true | undefined;

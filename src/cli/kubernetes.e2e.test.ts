@@ -67,7 +67,7 @@ it.each([
     });
     const limited = [];
     // The third request comes from the first client again, with a spoofed address in X-Forwarded-For.
-    for (const client of ['203.0.113.1', '203.0.113.2', '203.0.113.3, 203.0.113.1']) {
+    for (const client of ['203.0.113.1', '203.0.113.2', 'unknown, 203.0.113.3, 203.0.113.1']) {
       const headers = { 'x-forwarded-for': client };
       limited.push((await statusOf(http, { port, path: '/orders', headers })) === 429);
     }

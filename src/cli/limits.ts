@@ -125,12 +125,14 @@ export const limits = {
   /** How often the parent process is checked. */
   parentPollMs: 500,
   parentsMax: 8,
-  /**
-   * Signals that arrive this close together count as one, because npm forwards Ctrl-C to a process that has
-   * already received it.
-   */
-  sameSignalMs: 30,
-  sameSignalUnderNpmMs: 300,
+  /** How many lines of starting processes `up` remembers, to recognize a repeated error. */
+  startLinesRememberedMax: 5_000,
+  /** How often a backup looks for a moment at which the files in use, and the SQLite databases, are still. */
+  liveCopyAttemptsMax: 100,
+  sqliteMomentAttemptsMax: 10_000,
+  sqliteCopyPages: 10_000,
+  /** Linux advances the times of files only once in each tick, which lasts up to 10 ms. */
+  fileTimeResolutionMs: 12,
   /**
    * How many times the watchdog process that cleans up after a killed `up` is replaced, if it is killed
    * itself.
@@ -149,4 +151,8 @@ export const limits = {
   databaseErrorLengthMax: 2000,
   /** A worker of `holdfast simulate` is replaced after this many seeds. */
   seedsPerWorker: 1_000,
+  /** Fewer seeds do not repay the start of a further worker. */
+  seedsPerWorkerMin: 10,
+  /** A worker is expected to grow to this many times its memory after the system's first start. */
+  workerMemoryGrowth: 4,
 } as const;

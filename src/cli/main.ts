@@ -4,6 +4,7 @@ import { didYouMean, HoldfastError } from '../foundation/std/index.ts';
 import { builtinCommands } from './builtins/index.ts';
 import { commandError, exitCodes, UsageError } from './invocation.ts';
 import { limits } from './limits.ts';
+import { ownCommand } from './own-command.ts';
 import {
   buildCommanderProgram,
   builtinCommandPrefix,
@@ -18,6 +19,9 @@ import {
   findConfigAndDataPaths,
   missingConfigMessage,
 } from './workspace.ts';
+
+// Commands change their folder and start other processes, which must print the same command.
+process.env.HOLDFAST_STARTED_AS = ownCommand();
 
 const typed = process.argv.slice(2);
 const word = firstWord(typed);

@@ -50,7 +50,8 @@ it('finds a missing compensation, and prints a command that replays it', async (
 it('generates calls that the shop passes, with the settings of its scenario', async () => {
   const { folder, edit } = shop();
   edit('app/scenario.ts', /settleMs:/, "faults: ['delay'], $&");
-  const { code, out } = await folder.run('simulate', '--generated', '--seeds', '5', '--workers', '1');
+  const aimed = ['--generated', '--only', 'payments.refund', '--strict'];
+  const { code, out } = await folder.run('simulate', ...aimed, '--seeds', '5', '--workers', '1');
   expect(out).toMatch(
     /mail\.inbox.*orders\.place.*payments\.refund.*Explored 4 of 4.*Faults: delay \d+\.\n5 seeds passed/s,
   );

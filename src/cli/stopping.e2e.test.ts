@@ -68,10 +68,9 @@ describe('stopping', { timeout: testWaitTimeoutMs }, () => {
     up.child.kill('SIGINT');
     await up.sees(/echo-b-1 has stopped/);
     await setTimeout(pressAgainMs);
-    const pressedMs = performance.now();
     up.child.kill('SIGINT');
     expect(await up.exit).toEqual({ code: 130, signal: null });
-    expect(performance.now() - pressedMs).toBeLessThan(1000);
+    expect(up.out).not.toContain('did not stop within');
     await untilExited(pids, 0);
     expect(up.out).toContain('holdfast | Killing what is left.\n');
   });

@@ -70,8 +70,19 @@ it(
     expect((await folder.run('transactions', 'show', id)).out).toMatch(/was interrupted.*users +aborted/s);
     const refused = await folder.run('transactions', 'retry', id);
     expect(refused).toMatchObject({ code: 1, err: expect.stringContaining('has no failing step') });
-    const saga = await (await fetch(`${gateway}/accounts/bob?grace_s=60`, { method: 'DELETE' })).json();
-    expect((await folder.run('transactions', 'cancel', saga.transaction_id)).out).toMatch(
+    const keyed = { method: 'DELETE', headers: { 'idempotency-key': 'ticket 7' } };
+    const saga = await (await fetch(`${gateway}/accounts/bob?grace_s=60`, keyed)).json();
+    const shortId = saga.transaction_id.slice(0, 8);
+    expect((await folder.run('transactions', 'find', 'ticket 7')).out).toContain(saga.transaction_id);
+    expect((await folder.run('transactions', 'show', shortId)).out).toMatch(/^input .*bob/m);
+    for (const path of [
+      `/transactions/${saga.transaction_id}`,
+      `/transactions/search?id=${shortId}`,
+      `/_holdfast/transactions/search?id=${shortId}`,
+    ]) {
+      expect(await (await fetch(gateway + path)).text()).not.toMatch(/bob|ticket/);
+    }
+    expect((await folder.run('transactions', 'cancel', shortId)).out).toMatch(
       /^Cancelling delete-user-later/,
     );
     expect((await folder.run('transactions', 'show', 'nonsense')).code).toBe(2);
@@ -85,7 +96,7 @@ it(
     );
     expect((await folder.run('transactions', 'locks')).out).toMatch(new RegExp(`${locked} +notes +1`));
     expect((await operate('release', locked, 'abort')).err).toContain('is commit, not abort');
-    expect((await operate('release', locked, 'commit', '--skip-handler')).out).toMatch(
+    expect((await operate('release', locked.slice(0, 8), 'commit', '--skip-handler')).out).toMatch(
       /^Released .* at notes/,
     );
     const failing = (await (await fetch(`${gateway}/accounts/eve?grace_s=0`, { method: 'DELETE' })).json())

@@ -27,7 +27,7 @@ describe('holdfast up', { timeout: testWaitTimeoutMs }, () => {
     expect(table).toMatch(/ {2}service +instance +pid +port +state\n/);
     expect(table).toMatch(/ {2}echo-a +echo-a-2 +\d+ +\d+ {2}ready\n/);
     expect(table).toMatch(
-      /All 5 are ready after [\d.]+ m?s\. Try:\n {2}curl localhost:\d+\/hello\nCtrl-C stops everything/,
+      /All 5 are ready after [\d.]+ m?s\. Try:\n {2}curl localhost:\d+\/hello\n\nCtrl-C stops everything/,
     );
     const { port } = await folder.row('echo-a-1');
     expect(table).toContain(`curl localhost:${port}/hello\n`);
@@ -129,8 +129,8 @@ describe('holdfast up', { timeout: testWaitTimeoutMs }, () => {
     folder = new TestFolder(one.replace('  load,', `  load, demo: ${demo},`));
     const failed = /pair is incomplete, and the next start resumes loading it: Too slow\./;
     for (const text of [failed, /start 2/, /start 3/, /Ctrl-C stops/]) {
-      const up = await folder.up();
-      await up.sees(text);
+      const up = folder.start(['up']);
+      await up.sees(text, startTimeoutMs);
       up.child.kill('SIGINT');
       expect(await up.exit).toEqual({ code: 0, signal: null });
     }

@@ -5,7 +5,12 @@ import type { ProcessSpec } from '../../operations/topology/index.ts';
 import type { DockerCompose } from '../compose/docker.ts';
 import type { BackupStoreReader, VerifiedBackupManifest } from './archive.ts';
 import { type ArchiveEntry, archiveEntryOf, tarBytesOf } from './entries.ts';
-import type { BackupPlan, ProjectDataLocation, RestorePlan } from './site.ts';
+import {
+  type BackupPlan,
+  changedDuringCopyError,
+  type ProjectDataLocation,
+  type RestorePlan,
+} from './site.ts';
 
 interface ComposeConfig {
   readonly name: string;
@@ -127,12 +132,17 @@ export class ComposeDataLocation implements ProjectDataLocation {
         // that must stay down.
         start: commands('up', '-d', '--no-deps', '--no-recreate', '--no-build'),
       },
-      entriesOf: (store) => this.#copy(store),
-      stoppedState: async () => {
-        const now = await this.#compose.states();
-        return this.#stateful.some((each) => now.has(each)) ? undefined : 'stopped';
+      copy: async (write) => {
+        await this.#checkStopped();
+        await write((store) => this.#copy(store));
+        await this.#checkStopped();
       },
     };
+  }
+
+  async #checkStopped(): Promise<void> {
+    const running = await this.#compose.states();
+    if (this.#stateful.some((each) => running.has(each))) throw changedDuringCopyError();
   }
 
   async planRestore({ stores, postgresVersion }: VerifiedBackupManifest): Promise<RestorePlan> {

@@ -32,4 +32,4 @@ await report(run(order.stop).find(Boolean));
 // Only the last command's result is reported. That command depends on the earlier commands, so if it
 // succeeds, their timeouts do not matter.
 await report(run(order.start).at(-1));
-rmSync(order.draft, { force: true });
+for (const path of order.drafts) rmSync(path, { recursive: true, force: true });

@@ -5,8 +5,8 @@ import { DockerCompose } from '../compose/docker.ts';
 import type { CommandInvocation } from '../invocation.ts';
 import { findConfigAndDataPaths } from '../workspace.ts';
 import { ComposeDataLocation } from './compose-site.ts';
+import { LocalDataFolderLocation } from './local-site.ts';
 import type { ProjectDataLocation } from './site.ts';
-import { LocalDataFolderLocation } from './up-site.ts';
 
 /**
  * Returns the data location that the options select. If the config is invalid, prints the problems and

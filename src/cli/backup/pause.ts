@@ -12,11 +12,11 @@ export interface BackupPauseCommands {
 }
 
 /**
- * The argument of the process that stops and restarts the services. It deletes `draft` if that file remains
+ * The argument of the process that stops and restarts the services. It deletes the `drafts` that remain
  * after the backup.
  */
 export interface BackupPauseHelperArguments extends BackupPauseCommands {
-  readonly draft: string;
+  readonly drafts: readonly string[];
 }
 
 /** What the helper process sends after the `stop` commands, and again after the `start` commands. */

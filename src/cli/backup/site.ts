@@ -1,14 +1,17 @@
+import { HoldfastError } from '../../foundation/std/index.ts';
 import type { ProcessSpec, Topology } from '../../operations/topology/index.ts';
 import type { BackupManifest, BackupStoreReader, VerifiedBackupManifest } from './archive.ts';
 import type { ArchiveEntry } from './entries.ts';
 import type { BackupPauseCommands } from './pause.ts';
 
-/** Where a project's data is: the data folder of `up`, or the volumes of a Compose stack. */
+/** Where a project's data is: a data folder on this machine, or the volumes of a Compose stack. */
 export interface ProjectDataLocation extends Pick<BackupManifest, 'kind' | 'project' | 'services'> {
   /** The name of this location in messages. */
   readonly name: string;
   /** The services whose database is known to be outside this location. */
   readonly elsewhere: readonly string[];
+  /** Whether a path is part of the data, so that an archive must not be kept there. */
+  contains?(path: string): boolean;
   /**
    * Plans a backup without stopping any process. Throws a `HoldfastError` if this location cannot be backed
    * up now.
@@ -21,6 +24,11 @@ export interface ProjectDataLocation extends Pick<BackupManifest, 'kind' | 'proj
   planRestore(contents: VerifiedBackupManifest): Promise<RestorePlan>;
 }
 
+export type StoreEntries = (store: string) => AsyncIterable<ArchiveEntry>;
+
+export const changedDuringCopyError = (): HoldfastError =>
+  new HoldfastError('aborted', 'A service was started during the copy. Try again.');
+
 export interface BackupPlan {
   readonly stores: string[];
   /**
@@ -28,12 +36,11 @@ export interface BackupPlan {
    * state.
    */
   readonly pause: BackupPauseCommands;
-  entriesOf(store: string): AsyncIterable<ArchiveEntry>;
   /**
-   * Returns undefined if a process that writes data is running. Otherwise returns a fingerprint, which
-   * changes if such a process runs later.
+   * Passes the data of one moment to `write`, once those processes are stopped. Rejects if it may have
+   * changed meanwhile. `scratch` is a path at which it may create a folder.
    */
-  stoppedState(): Promise<string | undefined>;
+  copy(write: (entriesOf: StoreEntries) => Promise<void>, scratch: string): Promise<void>;
 }
 
 export interface RestorePlan {

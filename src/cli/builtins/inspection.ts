@@ -75,7 +75,7 @@ export const inspectionCommands: readonly BuiltinCommand[] = [
   {
     name: 'db',
     args: '<what> [service...]',
-    summary: "show the databases' status, migrate them, or write table types",
+    summary: 'show, migrate or reset the databases, or write table types',
     group: looking,
     yieldsToSystem: true,
     options: [
@@ -87,6 +87,7 @@ export const inspectionCommands: readonly BuiltinCommand[] = [
       ['npx holdfast db status', 'pending migrations, and the role and lag of each server'],
       ['npx holdfast db migrate authen', 'apply its migrations now, instead of at its next start'],
       ['npx holdfast db types', 'write the table types beside each service, from its migrations'],
+      ['npx holdfast db reset orders', 'move its local SQLite file aside, so that it starts empty'],
     ],
     load: async () => (await import('../commands/db.ts')).runDbCommand,
   },
@@ -140,7 +141,8 @@ export const inspectionCommands: readonly BuiltinCommand[] = [
     ],
     examples: [
       ['npx holdfast transactions ls', 'the newest 50, stuck ones first; "ls waiting" for one state'],
-      ['npx holdfast transactions show <id>', 'each step with its attempts and last error'],
+      ['npx holdfast transactions find <key>', 'those that were started with this idempotency key'],
+      ['npx holdfast transactions show <id>', 'its input, and each step with its attempts and last error'],
       ['npx holdfast transactions retry <id>', 'make the next attempt at a failing step now'],
       ['npx holdfast transactions cancel <id>', 'compensate it, unless its pivot has begun'],
       [

@@ -91,7 +91,7 @@ export const projectCommands: readonly BuiltinCommand[] = [
   {
     name: 'backup',
     args: '<file>',
-    summary: 'write all data to one archive; services stop while it is copied',
+    summary: 'write one moment of all data to an archive',
     group: running,
     yieldsToSystem: true,
     options: [
@@ -112,6 +112,7 @@ export const projectCommands: readonly BuiltinCommand[] = [
     yieldsToSystem: true,
     examples: [
       ['npx holdfast serve', 'on SQLite, or on the PostgreSQL at DATABASE_URL'],
+      ['npx holdfast serve barbershop', 'one of the systems of the config'],
       ['npx holdfast serve payments', 'a service that the config lists under serve.separate'],
     ],
     load: async () => (await import('../commands/serve.ts')).runServeCommand,

@@ -1,14 +1,13 @@
 import { randomUUID } from 'node:crypto';
 import { rmSync, statSync } from 'node:fs';
 import { open, rename } from 'node:fs/promises';
-import { dirname, join, resolve, sep } from 'node:path';
-import { describeError, HoldfastError } from '../../foundation/std/index.ts';
+import { dirname, resolve } from 'node:path';
+import { describeError } from '../../foundation/std/index.ts';
 import { verifyBackupArchive, writeBackupArchive } from '../backup/archive.ts';
 import { syncFolder } from '../backup/files.ts';
 import { openProjectDataLocation } from '../backup/open-site.ts';
 import { runWithServicesStopped } from '../backup/pause.ts';
 import type { ProjectDataLocation } from '../backup/site.ts';
-import { backedUpFolders } from '../backup/up-site.ts';
 import { type CliCommandHandler, type CommandInvocation, commandError, exitCodes } from '../invocation.ts';
 
 /** The command `holdfast backup <file>`, which writes the project's data to an archive. */
@@ -20,8 +19,12 @@ export const runBackupCommand: CliCommandHandler = async (invocation) => {
     checkDestination(file, invocation);
     const site = await openProjectDataLocation(invocation);
     if (site === undefined) return exitCodes.failed;
+    if (site.contains?.(file))
+      throw commandError(`${file} is inside the data that it would hold: choose another folder.`);
+
     const problem = await backUp(site, file);
-    const size = `${(statSync(file).size / 2 ** 20).toFixed(1)} MiB`;
+    const kib = Math.ceil(statSync(file).size / 1024);
+    const size = kib < 1024 ? `${kib} KiB` : `${(kib / 1024).toFixed(1)} MiB`;
     out.line(`Wrote and verified ${name} (${size}), a backup of ${site.name}.`);
     if (site.elsewhere.length > 0) {
       err.line(`It lacks the databases of ${site.elsewhere.join(', ')}, which are kept elsewhere.`);
@@ -34,10 +37,7 @@ export const runBackupCommand: CliCommandHandler = async (invocation) => {
   return exitCodes.failed;
 };
 
-function checkDestination(file: string, { options, dataFolder }: CommandInvocation): void {
-  if (backedUpFolders.some((store) => `${file}${sep}`.startsWith(join(dataFolder, store, sep)))) {
-    throw commandError(`${file} is inside the data that it would hold: choose another folder.`);
-  }
+function checkDestination(file: string, { options }: CommandInvocation): void {
   if (!statSync(dirname(file), { throwIfNoEntry: false })?.isDirectory()) {
     throw commandError(`There is no folder ${dirname(file)}.`);
   }
@@ -51,16 +51,15 @@ function checkDestination(file: string, { options, dataFolder }: CommandInvocati
 /** Resolves to what went wrong when the services were started again, if anything. */
 async function backUp(site: ProjectDataLocation, file: string): Promise<string | undefined> {
   const { kind, project, services } = site;
-  const { stores, pause, entriesOf, stoppedState } = await site.planBackup();
+  const { stores, pause, copy } = await site.planBackup();
   const draft = `${file}.${randomUUID().slice(0, 8)}.partial`;
+  const scratch = `${draft}.files`;
+  const drafts = [draft, scratch];
   const handle = await open(draft, 'wx+', 0o600);
   try {
-    const problem = await runWithServicesStopped({ ...pause, draft }, async () => {
-      const before = await stoppedState();
-      const createdAt = new Date().toISOString();
-      await writeBackupArchive(handle, { kind, project, services, createdAt, stores }, entriesOf);
-      if (before !== undefined && before === (await stoppedState())) return;
-      throw new HoldfastError('aborted', 'A service was started during the copy. Try again.');
+    const problem = await runWithServicesStopped({ ...pause, drafts }, () => {
+      const manifest = { kind, project, services, createdAt: new Date().toISOString(), stores };
+      return copy((entriesOf) => writeBackupArchive(handle, manifest, entriesOf), scratch);
     });
     await verifyBackupArchive(handle, 'The archive');
     await rename(draft, file);
@@ -68,6 +67,6 @@ async function backUp(site: ProjectDataLocation, file: string): Promise<string |
     return problem;
   } finally {
     await handle.close();
-    rmSync(draft, { force: true });
+    for (const path of drafts) rmSync(path, { recursive: true, force: true });
   }
 }

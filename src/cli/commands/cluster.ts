@@ -7,6 +7,7 @@ import {
 import { type CommandInvocation, commandError } from '../invocation.ts';
 import { findRunningSupervisor } from '../up/driver/control-client.ts';
 import { readClusterKey } from '../up/driver/data-folder.ts';
+import { attachToLocalServes } from './local-serve.ts';
 import { supervisorNotRunningText } from './not-running.ts';
 
 export interface RunningCluster {
@@ -16,13 +17,12 @@ export interface RunningCluster {
 }
 
 /**
- * Finds the running processes: through the `holdfast up` of the data folder, or else through the registry
- * that `HOLDFAST_REGISTRY` names. `HOLDFAST_SERVE` overrides both. Throws if none responds.
+ * Finds the running processes: through the `holdfast up` of the data folder, the registry that
+ * `HOLDFAST_REGISTRY` names, or a local `holdfast serve`. `HOLDFAST_SERVE` overrides all of them. Throws if
+ * none responds.
  */
-export async function findRunningCluster({
-  dataFolder,
-  environment,
-}: CommandInvocation): Promise<RunningCluster> {
+export async function findRunningCluster(invocation: CommandInvocation): Promise<RunningCluster> {
+  const { dataFolder, environment } = invocation;
   const served = environment.HOLDFAST_SERVE ? await clusterAddressesFromEnv(environment) : undefined;
   if (served !== undefined) return { processes: await registeredProcesses(served), key: served.key };
 
@@ -32,8 +32,11 @@ export async function findRunningCluster({
     return { processes: found.list.processes, key };
   }
   const place = await clusterAddressesFromEnv(environment);
-  if (place === undefined) throw commandError(supervisorNotRunningText(found, dataFolder));
-  return { processes: await registeredProcesses(place), key: place.key };
+  if (place !== undefined) return { processes: await registeredProcesses(place), key: place.key };
+
+  const local = await attachToLocalServes(invocation);
+  if (local === undefined) throw commandError(supervisorNotRunningText(found, dataFolder));
+  return local;
 }
 
 /** The deployment that the environment names, if any. Rejects with `invalid_argument` for a bad variable. */

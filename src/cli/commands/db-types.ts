@@ -12,6 +12,8 @@ export function tableTypesFileOf({ main, program }: ProcessSpec, configFolder: s
   return `${entry.replace(/\.[cm]?[jt]sx?$/, '')}.tables.ts`;
 }
 
+export const isGeneratedTableTypes = (source: string): boolean => source.includes('`holdfast db types`');
+
 /** Writes the types of one service, or with `--check` only compares them. Returns whether that succeeded. */
 export function saveTableTypes(
   file: string,
@@ -24,7 +26,7 @@ export function saveTableTypes(
     out.line(`${name} is up to date.`);
     return true;
   }
-  if (before !== undefined && !before.includes('`holdfast db types`')) {
+  if (before !== undefined && !isGeneratedTableTypes(before)) {
     err.line(`${name} was not written by holdfast db types: move it, and run the command again.`);
     return false;
   }

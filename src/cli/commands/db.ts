@@ -1,28 +1,34 @@
 import { spawn } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { DatabaseReport } from '../../application/service/index.ts';
 import { type ProcessSpec, programVariables } from '../../operations/topology/index.ts';
+import { claimData, dataDirOf } from '../../storage/data-folder/index.ts';
 import { type CliCommandHandler, type CommandInvocation, exitCodes, UsageError } from '../invocation.ts';
 import { limits } from '../limits.ts';
 import { processSpecsByService } from '../service-specs.ts';
 import { formatPlainTable } from '../terminal/table.ts';
 import { nodeArguments } from '../up/driver/launch.ts';
 import { loopback } from '../up/options.ts';
+import { databaseVariablesOf } from './db-settings.ts';
 import { saveTableTypes, tableTypesFileOf } from './db-types.ts';
 import { type LoadedProject, requireProject } from './project.ts';
 import { checkServiceNames } from './services.ts';
 
 type Found = DatabaseReport & { readonly kind: 'found'; readonly service: string };
 
-/** `holdfast db status|migrate|types [service...]`, which works whether or not the topology is running. */
+/**
+ * `holdfast db status|migrate|types|reset [service...]`, which works whether or not the topology is running.
+ */
 export const runDbCommand: CliCommandHandler = async (invocation) => {
   const { args, options, environment } = invocation;
   const [command, ...names] = args;
   const help = 'See: npx holdfast db --help';
-  if (command !== 'status' && command !== 'migrate' && command !== 'types')
-    throw new UsageError(`"${command}" is not a database command: use status, migrate or types. ${help}`);
+  if (command !== 'status' && command !== 'migrate' && command !== 'types' && command !== 'reset')
+    throw new UsageError(
+      `"${command}" is not a database command: use status, migrate, types or reset. ${help}`,
+    );
   const misplaced =
     command === 'types'
       ? options.json && '--json'
@@ -39,10 +45,19 @@ export const runDbCommand: CliCommandHandler = async (invocation) => {
   const chosen = [...services.values()].filter(
     ({ service }) => names.length === 0 || names.includes(service),
   );
+  if (command === 'reset') {
+    const { resetDatabases } = await import('./db-reset.ts');
+    return resetDatabases(chosen, [...services.values()], project, invocation);
+  }
+
   const variables = { ...environment, HOLDFAST_TYPES_POSTGRES: String(options.postgres ?? '') };
   const query: Query = (spec) => runServiceDatabaseCommand(spec, command, project, variables);
   if (command === 'types') return writeTypes(chosen, query, dirname(project.configFile), invocation);
-  return showDatabases(chosen, query, invocation);
+
+  const dataDir = dataDirOf(environment, dirname(project.configFile));
+  const hasNothingToRead = command === 'status' && !existsSync(dataDir ?? project.dataFolder);
+  const release = hasNothingToRead ? undefined : claimData(project.dataFolder, { command: 'db', dataDir });
+  return showDatabases(chosen, query, invocation).finally(release);
 };
 
 /**
@@ -97,7 +112,8 @@ async function showDatabases(
       hasFailed = true;
     }
   }
-  if (options.json === true) out.json(found.map(({ kind, ...rest }) => rest));
+  for (const { service, warnings = [] } of found) err.lines(warnings.map((text) => `${service}: ${text}`));
+  if (options.json === true) out.json(found.map(({ kind, warnings, ...rest }) => rest));
   else if (found.length === 0 && !hasFailed) out.line('No service declares a database.');
   else if (command === 'migrate') out.lines(found.map(migratedText));
   else if (found.length > 0) out.lines(statusLines(found, invocation));
@@ -108,7 +124,7 @@ async function showDatabases(
 export function runServiceDatabaseCommand(
   spec: ProcessSpec,
   command: string,
-  { configFile, dataFolder }: LoadedProject,
+  project: LoadedProject,
   environment: NodeJS.ProcessEnv,
 ): Promise<DatabaseReport> {
   if (spec.program?.command !== undefined) return Promise.resolve({ kind: 'none' });
@@ -121,11 +137,11 @@ export function runServiceDatabaseCommand(
     ...programVariables(spec),
     ...{ PORT: '0', HOST: loopback, HOLDFAST_REGISTRY: 'none', HOLDFAST_DATA: scratch, DATA_DIR: scratch },
     HOLDFAST_INSTANCE: spec.instance,
-    HOLDFAST_SERVICE_DATA: join(dataFolder, 'data', spec.service),
+    ...databaseVariablesOf(spec, project, environment),
     HOLDFAST_DATABASE_COMMAND: command,
   };
   const child = spawn(process.execPath, nodeArguments(spec), {
-    cwd: dirname(configFile),
+    cwd: dirname(project.configFile),
     env,
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     windowsHide: true,

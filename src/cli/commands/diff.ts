@@ -13,7 +13,8 @@ import { requireProject } from './project.ts';
 export const runDiffCommand: CliCommandHandler = async (invocation) => {
   const { options, out, err, environment } = invocation;
   const { configFile } = await requireProject(invocation);
-  const all = await runInterruptibly(environment, () => findChanges(invocation, configFile));
+  const [before, after] = await runInterruptibly(environment, () => readReleases(invocation, configFile));
+  const all = await compareReleases(before, after);
 
   const acceptedIds = options.accept?.match(/[^,\s]+/g) ?? ([] as string[]);
   const changes = all.filter(({ id }) => !acceptedIds.includes(id));
@@ -29,10 +30,10 @@ export const runDiffCommand: CliCommandHandler = async (invocation) => {
   return isSafe ? exitCodes.fine : exitCodes.failed;
 };
 
-async function findChanges(
+async function readReleases(
   { args: [old = ''], folder, environment, err }: CommandInvocation,
   configFile: string,
-): Promise<ReleaseChange[]> {
+): Promise<Parameters<typeof compareReleases>> {
   const read = (file: string, which: string): ReturnType<typeof readReleaseDeclarations> =>
     readReleaseDeclarations(file, environment).catch((error: unknown) => {
       throw commandError(`The ${which} release cannot be loaded. ${describeError(error)}`);
@@ -41,7 +42,7 @@ async function findChanges(
   const older = checkOutRelease(old, folder, configFile);
   if (older.warning !== undefined) err.line(`Warning: ${older.warning}`);
   const before = await read(older.configFile, 'old').finally(older.remove);
-  return compareReleases(before, await read(configFile, 'new'));
+  return [before, await read(configFile, 'new')];
 }
 
 function showChanges(

@@ -4,12 +4,12 @@ import { limits } from '../limits.ts';
 import { describeStoppedProcesses } from '../up/core/describe.ts';
 import { findRunningSupervisor } from '../up/driver/control-client.ts';
 import { isSupervisorAlive } from '../up/driver/run-file.ts';
-import { supervisorNotRunningText } from './not-running.ts';
+import { otherCommandText, supervisorNotRunningText } from './not-running.ts';
 
 export const runDownCommand: CliCommandHandler = async ({ dataFolder, out }) => {
   const found = await findRunningSupervisor(dataFolder);
-  // Nothing is running, so there is nothing to stop.
-  if (found.kind === 'nothing' || found.kind === 'dead') return out.line('Nothing runs here.');
+  const isUpAbsent = found.kind === 'nothing' || found.kind === 'dead';
+  if (isUpAbsent && otherCommandText(dataFolder) === undefined) return out.line('Nothing runs here.');
   if (found.kind !== 'running') throw commandError(supervisorNotRunningText(found, dataFolder));
   // There is no response if `up` exits first, or was signalled to stop at once.
   const done = await found.client.down().catch(() => undefined);

@@ -9,7 +9,14 @@ import { suggestName } from '../terminal/text.ts';
 import { configFileNames } from '../workspace.ts';
 
 /** Existing files with these names are kept. Any other existing file stops `init`. */
-const keepable = ['package.json', 'tsconfig.json', '.gitignore', 'Dockerfile', '.dockerignore'];
+const keepable = [
+  'package.json',
+  'tsconfig.json',
+  '.gitignore',
+  'Dockerfile',
+  '.dockerignore',
+  'README.md',
+];
 
 export const runInitCommand: CliCommandHandler = async ({
   args: [name = '.'],
@@ -43,7 +50,7 @@ export const runInitCommand: CliCommandHandler = async ({
     );
     out.line('Next:');
     if (target !== folder) out.exact(`  cd ${/^[\w./-]+$/.test(name) ? name : JSON.stringify(name)}`);
-    for (const step of nextSteps(manifest, existing)) out.exact(`  ${step}`);
+    for (const step of nextSteps(manifest, existing)) out.verbatim(`  ${step}`);
     if (kept.includes('.gitignore')) out.line('Add .holdfast/ and .env to .gitignore: they hold secrets.');
     return exitCodes.fine;
   } catch (error) {

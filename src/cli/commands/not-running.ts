@@ -1,4 +1,5 @@
 import { describeError } from '../../foundation/std/index.ts';
+import { describeClaim, listDataClaims } from '../../storage/data-folder/index.ts';
 import { commandError } from '../invocation.ts';
 import { findRunningSupervisor, type SupervisorLookupResult } from '../up/driver/control-client.ts';
 import { supervisorPidFilePath } from '../up/driver/run-file.ts';
@@ -17,6 +18,10 @@ export function supervisorNotRunningText(
   found: Exclude<SupervisorLookupResult, { kind: 'running' }>,
   dataFolder: string,
 ): string {
+  const isUpAbsent = found.kind === 'nothing' || found.kind === 'dead';
+  const other = isUpAbsent ? otherCommandText(dataFolder) : undefined;
+  if (other !== undefined) return other;
+
   switch (found.kind) {
     case 'nothing':
       return 'Nothing runs here. Start it with: npx holdfast up';
@@ -41,4 +46,19 @@ export function supervisorNotRunningText(
         'and no running holdfast up has mended it. Start one with: npx holdfast up'
       );
   }
+}
+
+/** Names the `holdfast serve` or `holdfast run` that uses the data folder, if any. */
+export function otherCommandText(dataFolder: string): string | undefined {
+  const claim = listDataClaims(dataFolder).find(
+    ({ command }) => command === undefined || command === 'serve' || command === 'run',
+  );
+  if (claim === undefined) return undefined;
+
+  const running = `${describeClaim(claim)} runs here`;
+  if (claim.command === undefined) return `${running}. Run this command as that user.`;
+
+  const needed =
+    claim.command === 'run' ? 'holdfast up, or a registry at HOLDFAST_REGISTRY' : 'holdfast up';
+  return `${running}, and this command needs ${needed}. To stop it: kill ${claim.pid}`;
 }

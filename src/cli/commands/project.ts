@@ -13,10 +13,11 @@ export interface LoadedProject {
 export async function requireProject(
   invocation: CommandInvocation,
   systems?: readonly string[],
+  { isServed = false } = {},
 ): Promise<LoadedProject> {
   const { configFile, dataFolder, options, folder } = invocation;
   if (configFile === undefined) throw commandError(missingConfigMessage(invocation, options));
-  const loaded = await loadTopology(configFile, { systems, from: folder });
+  const loaded = await loadTopology(configFile, { systems, isServed, from: folder });
   if (loaded.ok) return { topology: loaded.topology, configFile, dataFolder };
   throw new HoldfastError(loaded.asked ? 'not_found' : 'failed_precondition', loaded.lines.join('\n'));
 }

@@ -32,6 +32,9 @@ export const runRestoreCommand: CliCommandHandler = async (invocation) => {
       throw commandError(`There is no file ${name}.`);
     const site = await openProjectDataLocation(invocation);
     if (site === undefined) return exitCodes.failed;
+    if (site.contains?.(file))
+      throw commandError(`${name} is inside the data that it would replace: move it.`);
+
     const archive = await open(file);
     const manifest = await verifyBackupArchive(archive, name);
     checkFit(name, manifest, site, options.name);
@@ -42,6 +45,9 @@ export const runRestoreCommand: CliCommandHandler = async (invocation) => {
     const next = await plan.replace((reader) => readBackupArchive(archive, reader));
     await archive.close();
     out.line(`Restored ${backup}. ${next}`);
+    if (site.elsewhere.length > 0) {
+      err.line(`The databases of ${site.elsewhere.join(', ')} are kept elsewhere, and were not restored.`);
+    }
     return exitCodes.fine;
   } catch (error) {
     err.line(describeError(error));

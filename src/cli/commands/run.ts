@@ -1,10 +1,12 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { existsSync } from 'node:fs';
 import { flushCompileCache } from 'node:module';
 import { constants } from 'node:os';
-import { dirname } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import type { ProcessSpec } from '../../operations/topology/index.ts';
-import { type CliCommandHandler, exitCodes, UsageError } from '../invocation.ts';
+import { processesThatMayUseDatabase } from '../backup/site.ts';
+import { type CliCommandHandler, type CommandInvocation, exitCodes, UsageError } from '../invocation.ts';
 import { deployedProcessEnvVariables } from '../run/environment.ts';
 import { suggestName } from '../terminal/text.ts';
 import { nodeArguments } from '../up/driver/launch.ts';
@@ -27,11 +29,37 @@ export const runServiceCommand: CliCommandHandler = async (invocation) => {
     throw new UsageError(problem + suggestName(name, services));
   }
   process.chdir(dirname(configFile));
-  return become(spec, deployedProcessEnvVariables(spec, topology, environment, name === spec.instance));
+  const env = deployedProcessEnvVariables(spec, topology, environment, name === spec.instance);
+  const hasData = processesThatMayUseDatabase(topology).includes(spec);
+  return become(spec, hasData ? { ...dataFolderVariables(spec, env, invocation), ...env } : env);
 };
 
+const claimPreload = new URL('../run/claim.ts', import.meta.url).href;
+
+function dataFolderVariables(
+  { service }: ProcessSpec,
+  env: NodeJS.ProcessEnv,
+  { dataFolder, err }: CommandInvocation,
+): NodeJS.ProcessEnv {
+  const variablesOf = (folder: string): NodeJS.ProcessEnv => ({
+    HOLDFAST_CLAIM: folder,
+    HOLDFAST_DATA_FOLDER: folder,
+  });
+  const defaultFolder = resolve('.holdfast');
+  if (dataFolder === defaultFolder || env.HOLDFAST_DATA || env.DATA_DIR) return variablesOf(dataFolder);
+
+  // Up to 0.4.0, this command ignored --data.
+  const given = join(dataFolder, 'data', service);
+  const earlier = join(defaultFolder, 'data', service);
+  if (existsSync(earlier) && !existsSync(given)) {
+    err.line(`${service} keeps its data in ${earlier}. To use --data, create ${given}, or move it there.`);
+    return variablesOf(defaultFolder);
+  }
+  return { ...variablesOf(dataFolder), HOLDFAST_SERVICE_DATA: given };
+}
+
 async function become(spec: ProcessSpec, env: NodeJS.ProcessEnv): Promise<number> {
-  const args = nodeArguments(spec);
+  const args = ['--import', claimPreload, ...nodeArguments(spec)];
   const isPosix = process.platform !== 'win32';
   flushCompileCache();
   // `execve` replaces this process, which frees its memory. A `command` service is spawned instead, because

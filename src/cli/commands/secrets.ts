@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { clusterKeyReloadIntervalMs, readClusterKeyFile } from '../../foundation/cluster-key/index.ts';
 import { describeError } from '../../foundation/std/index.ts';
+import { restoreMarkerPathOf } from '../../storage/data-folder/index.ts';
 import { ensureServiceCertificate, openCertificateAuthority } from '../certificates.ts';
 import { type CliCommandHandler, commandError, UsageError } from '../invocation.ts';
 import { replaceFile } from '../replace-file.ts';
-import { restoreMarkerPathOf } from '../up/driver/data-folder.ts';
 
 const keyName = 'cluster-key';
 /** How long the old cluster key stays valid after a rotation, for calls that were started with that key. */

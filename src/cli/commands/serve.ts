@@ -3,7 +3,7 @@ import { parseEnvironment, runProcess } from '../../application/service/index.ts
 import { nodeHost } from '../../foundation/host/node/index.ts';
 import type { Topology } from '../../operations/topology/index.ts';
 import { MultiServiceProcess } from '../../servers/serve/index.ts';
-import type { CliCommandHandler } from '../invocation.ts';
+import type { CliCommandHandler, CommandInvocation } from '../invocation.ts';
 import { launcherEnvVariable, watchParentProcesses } from '../up/driver/parents.ts';
 import { loopback } from '../up/options.ts';
 import { requireProject } from './project.ts';
@@ -11,9 +11,11 @@ import { checkServiceNames } from './services.ts';
 
 /** `holdfast serve [service...]`: the config's services and routes in this process, until a signal. */
 export const runServeCommand: CliCommandHandler = async (invocation) => {
-  const { args: only, environment } = invocation;
-  const systems = environment.HOLDFAST_SYSTEMS?.split(',').filter(Boolean);
-  const { topology, configFile, dataFolder } = await requireProject(invocation, systems);
+  const { environment } = invocation;
+  const { systems, only } = await selectionOf(invocation);
+  const { topology, configFile, dataFolder } = await requireProject(invocation, systems, {
+    isServed: true,
+  });
   const names = topology.processes.filter(({ role }) => role === 'service').map(({ service }) => service);
   checkServiceNames(only, [...new Set(names)]);
 
@@ -53,4 +55,20 @@ function addressOf({ processes, network }: Topology, environment: NodeJS.Process
     configured ?? (environment.PORT ? '0.0.0.0' : loopback),
   );
   return { host, port: port ?? processes.find(({ role }) => role === 'gateway')?.port ?? 8000 };
+}
+
+/** An argument names a system, unless the config lists a service of that name under `serve.separate`. */
+async function selectionOf(
+  invocation: CommandInvocation,
+): Promise<{ systems: string[] | undefined; only: string[] }> {
+  const { args, environment } = invocation;
+  const { topology } = await requireProject(invocation);
+  const isSystem = (name: string): boolean =>
+    topology.serve?.separate[name] === undefined && topology.systems.some((system) => system.name === name);
+
+  const named = args.filter(isSystem);
+  return {
+    systems: named.length > 0 ? named : environment.HOLDFAST_SYSTEMS?.split(',').filter(Boolean),
+    only: args.filter((name) => !isSystem(name)),
+  };
 }

@@ -1,15 +1,8 @@
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { describeError, didYouMean } from '../../foundation/std/index.ts';
 import type { ResolvedSystem } from '../../operations/topology/index.ts';
-import {
-  failingFindingsOf,
-  formatJunitXml,
-  SeedResultTally,
-  type SuiteResult,
-  simulateLimits,
-} from '../../verification/simulate/index.ts';
+import { formatJunitXml, SeedResultTally, type SuiteResult } from '../../verification/simulate/index.ts';
 import {
   type CliCommandHandler,
   type CommandInvocation,
@@ -17,8 +10,9 @@ import {
   exitCodes,
   UsageError,
 } from '../invocation.ts';
-import { printSimulationSuiteResult } from '../simulate/output.ts';
-import { programSimulationTaskOf } from '../simulate/program.ts';
+import { ownCommand } from '../own-command.ts';
+import { hasSuiteFailed, printSimulationSuiteResult } from '../simulate/output.ts';
+import { programSimulationTaskOf, shellQuote } from '../simulate/program.ts';
 import { toRolloutSimulationTasks } from '../simulate/rollout.ts';
 import type { SimulationWorkerTask } from '../simulate/wire.ts';
 import { type SimulationSeedPlan, SimulationWorkerPool } from '../simulate/workers.ts';
@@ -42,19 +36,17 @@ export const runSimulateCommand: CliCommandHandler = async (invocation) => {
       printSimulationSuiteResult(invocation, result);
       writeJunit(invocation, results);
 
-      const hasFailed =
-        result.failure !== undefined || failingFindingsOf(result.summary.exploration).length > 0;
       if (interrupted.aborted) return exitCodes.interrupted;
-      if (hasFailed) return exitCodes.failed;
+      if (hasSuiteFailed(result)) return exitCodes.failed;
     }
     return exitCodes.fine;
   });
 };
 
 function scheduleOf({ options }: CommandInvocation): SimulationSeedPlan {
-  const read = (name: 'seed' | 'seeds' | 'workers' | 'budget', min: number, fallback: number): number => {
+  const read = (name: 'seed' | 'seeds' | 'workers' | 'budget', min: number): number | undefined => {
     const text = options[name];
-    if (text === undefined) return fallback;
+    if (text === undefined) return undefined;
     if (/^\d{1,9}$/.test(text) && Number(text) >= min) return Number(text);
     throw new UsageError(`--${name} must be a whole number from ${min}, not "${text}".`);
   };
@@ -66,12 +58,13 @@ function scheduleOf({ options }: CommandInvocation): SimulationSeedPlan {
     );
   const onlyExplores = replay !== undefined || (options.seeds === '0' && explore !== false);
   return {
-    first: read('seed', 0, 1),
-    count: onlyExplores ? 0 : read('seeds', 1, options.seed === undefined ? simulateLimits.seeds : 1),
-    workers: read('workers', 1, availableParallelism()),
-    budgetMs: 1_000 * read('budget', 1, 1e9),
+    first: read('seed', 0) ?? 1,
+    count: onlyExplores ? 0 : (read('seeds', 1) ?? (options.seed === undefined ? undefined : 1)),
+    workers: read('workers', 1),
+    budgetMs: 1_000 * (read('budget', 1) ?? 1e9),
     explore: onlyExplores || explore,
     replay,
+    only: options.only,
   };
 }
 
@@ -91,14 +84,16 @@ function tasksOf(
     const flags = [
       options.config && `--config ${options.config}`,
       options.generated && '--generated',
+      options.only && `--only ${shellQuote(options.only)}`,
       options.break && `--break ${options.break}`,
       postgres && (options.postgres === true ? '--postgres' : '--postgres <url>'),
     ];
-    const command = ['npx holdfast simulate', named, ...flags].filter(Boolean).join(' ');
+    const command = [`${ownCommand()} simulate`, named, ...flags].filter(Boolean).join(' ');
     return {
       ...own,
       folder: dirname(configFile),
       configFile,
+      hasPrograms: topology.processes.some(({ program }) => program?.command !== undefined),
       isGenerated: options.generated === true || (own.file ?? own.system) === undefined,
       postgres,
       command,
@@ -138,20 +133,36 @@ async function simulate(
 ): Promise<SuiteResult> {
   const scenario = task.file ? String(args[0]) : `the scenario of ${task.system}`;
   const name = options.program ?? (task.isGenerated ? 'calls generated from the contracts' : scenario);
+  const database = task.postgres || task.configFile === undefined ? 'PostgreSQL' : 'SQLite';
   const rollout = options.from === undefined ? '' : `a rollout from ${options.from} with `;
-  if (!options.json)
-    out.line(`Simulating ${rollout}${name} on ${task.postgres || task.program ? 'PostgreSQL' : 'SQLite'}.`);
+  if (!options.json) out.line(`Simulating ${rollout}${name} on ${database}.`);
 
   const tally = new SeedResultTally();
   const progress = new ProgressBar(err);
   const startMs = performance.now();
-  const { count } = schedule;
-  const onProgress = (): void => {
+  const onProgress = (count: number): void => {
     if (count >= 10) progress.show(tally.seeds / count, `${tally.seeds} of ${count} seeds`);
   };
-  const problem = await new SimulationWorkerPool({ task, schedule, tally, stopped, onProgress }).run();
+  const onNews = (line: string): void => (options.json ? err : out).exact(line);
+  const problem = await new SimulationWorkerPool({
+    task,
+    schedule,
+    tally,
+    stopped,
+    onProgress,
+    onNews,
+  }).run();
   progress.end();
-  return { name, summary: tally.summary(), failure: problem, elapsedMs: performance.now() - startMs };
+  if (stopped.aborted) tally.noteInterruption();
+
+  const summary = { ...tally.summary(), ...(problem !== undefined && { result: 'failed' as const }) };
+  return {
+    name,
+    summary,
+    failure: problem,
+    isStrict: options.strict === true,
+    elapsedMs: performance.now() - startMs,
+  };
 }
 
 function writeJunit({ options, folder }: CommandInvocation, results: readonly SuiteResult[]): void {

@@ -23,7 +23,8 @@ import {
 } from './services.ts';
 
 const usage =
-  `Use: transactions ls [${transactionStates.join('|')}], locks, show|retry|cancel <id>, ` +
+  `Use: transactions ls [${transactionStates.join('|')}], locks, find <key> [user], ` +
+  'show|retry|cancel <id>, ' +
   'skip|abort <id> <step> --reason <text>, or release <id> commit|abort --reason <text>';
 const progress: Readonly<Record<string, string>> = {
   retry: 'Retrying',
@@ -33,21 +34,42 @@ const progress: Readonly<Record<string, string>> = {
 };
 const waitMs = 10_000;
 const listLength = 50;
+const idLength = 32;
 
-type Found = TransactionDetails & { readonly service: string };
+type Found = TransactionDetails & { readonly service: string; readonly input?: unknown };
 
 type Held = HeldLocks & { readonly service: string };
 
-/** Returns undefined for a command line that is not valid. */
-function requestOf({ args, options }: CommandInvocation): { path: string; body?: unknown } | undefined {
+interface OperatorRequest {
+  readonly path: string;
+  readonly body?: unknown;
+}
+
+interface Responses {
+  readonly found: Found[];
+  readonly locks: Held[];
+  readonly problems: string[];
+}
+
+type Query = (request: OperatorRequest) => Promise<Responses>;
+
+const searchFor = (query: Record<string, string>): OperatorRequest => ({
+  path: `${transactionsPath}/search?${new URLSearchParams(query)}`,
+});
+
+/** Returns undefined for a command line that is not valid. `target` replaces its second argument. */
+function requestOf({ args, options }: CommandInvocation, target: string): OperatorRequest | undefined {
   const { reason, skipHandler = false } = options;
-  const [action = '', target = '', detail = ''] = args;
+  const [action = '', , detail = ''] = args;
   if (action === 'locks') return target === '' ? { path: locksPath } : undefined;
   if (action === 'ls') {
     const path = `${transactionsPath}?limit=${listLength}${target === '' ? '' : `&state=${target}`}`;
     return ['', ...transactionStates].includes(target) ? { path } : undefined;
   }
-  if (!/^[0-9a-f]{32}$/.test(target)) return undefined;
+  if (action === 'find') {
+    return target === '' ? undefined : searchFor({ key: target, ...(detail !== '' && { user: detail }) });
+  }
+  if (!/^[0-9a-f]{6,32}$/.test(target)) return undefined;
   const path = `${transactionsPath}/${target}`;
   if (action === 'show') return { path };
   if (action === 'retry' || action === 'cancel') return { path: `${path}/${action}`, body: {} };
@@ -65,16 +87,21 @@ function requestOf({ args, options }: CommandInvocation): { path: string; body?:
  */
 export const runTransactionsCommand: CliCommandHandler = async (invocation) => {
   const { args, options, out, err } = invocation;
-  const [action = '', target = ''] = args;
-  const request = requestOf(invocation);
+  const [action = '', given = ''] = args;
+  const request = requestOf(invocation, given);
   if (request === undefined) throw new UsageError(usage);
+
   const cluster = await findRunningCluster(invocation);
-  const { found, locks, problems } = await queryAll(cluster.processes, { key: cluster.key, ...request });
+  const query: Query = (each) => queryAll(cluster.processes, { key: cluster.key, ...each });
+  const isListing = ['ls', 'find', 'locks'].includes(action);
+  const target = isListing ? given : await completeId(given, action, query);
+
+  const { found, locks, problems } = await query(requestOf(invocation, target) ?? request);
   err.lines(problems);
   const code = problems.length > 0 ? exitCodes.failed : exitCodes.fine;
-  if (action === 'ls') list(found, invocation);
+  if (action === 'ls' || action === 'find') list(found, invocation);
   if (action === 'locks') listLocks(locks, invocation);
-  if (action === 'ls' || action === 'locks') return code;
+  if (isListing) return code;
   if (action === 'release' && locks.length > 0) {
     for (const { service } of locks) out.line(`Released the locks of ${target} at ${service}.`);
     return code;
@@ -85,16 +112,37 @@ export const runTransactionsCommand: CliCommandHandler = async (invocation) => {
     if (action === 'release') throw commandError(`The transaction ${target} holds no locks.`);
     throw commandError(`There is no transaction ${target}.`);
   }
-  if (options.json === true) out.json(first);
-  else if (action === 'show') show(first, invocation);
+
+  // Coordinators of 0.4.0 and earlier have no search, so they show no input.
+  const [detailed = first] = action === 'show' ? (await query(searchFor({ id: target }))).found : [];
+  if (options.json === true) out.json(detailed);
+  else if (action === 'show') show(detailed, invocation);
   else out.line(`${progress[action]} ${first.name} ${first.id}.`);
   return exitCodes.fine;
 };
 
+/** Returns the one id that begins with `prefix`. The console shows the first eight digits. */
+async function completeId(prefix: string, action: string, query: Query): Promise<string> {
+  if (prefix.length === idLength) return prefix;
+
+  const request = action === 'release' ? { path: locksPath } : searchFor({ id: prefix });
+  const { found, locks, problems } = await query(request);
+  const ids = [...found, ...locks].map(({ id }) => id);
+  const [id, ...others] = new Set(ids.filter((each) => each.startsWith(prefix)));
+
+  if (id === undefined) throw commandError([`No transaction ${prefix} was found.`, ...problems].join(' '));
+  if (others.length > 0)
+    throw commandError(`Several ids begin with ${prefix}: ${id}, ${others.join(', ')}.`);
+  if (problems.length > 0 && action !== 'show') {
+    throw commandError(`Not every service responded, so give the whole id. One that matches is ${id}.`);
+  }
+  return id;
+}
+
 async function queryAll(
   processes: readonly ProcessStatusRow[],
-  request: { readonly key: string; readonly path: string; readonly body?: unknown },
-): Promise<{ found: Found[]; locks: Held[]; problems: string[] }> {
+  request: OperatorRequest & { readonly key: string },
+): Promise<Responses> {
   const rows = processes.filter(({ role }) => role === 'service' || role === 'gateway');
   const found: Found[] = [];
   const locks: Held[] = [];
@@ -148,6 +196,7 @@ function show(found: Found, { out }: CommandInvocation): void {
     name: `${name} (${kind}, coordinated by ${service})`,
     state: state === 'stuck' && decision !== undefined ? `stuck after the decision to ${decision}` : state,
     cause,
+    input: JSON.stringify(found.input),
     parent: found.parent?.id,
     started: formatIsoTime(createdMs) + (startedBy === undefined ? '' : ` by user ${startedBy}`),
     next: nextMs === undefined ? undefined : formatIsoTime(nextMs),

@@ -150,7 +150,10 @@ async function openDatabases(
     : await findDatabases(topology, context);
   const databases = new Map<string, Database<AnyTables>>();
   for (const [service, place] of places)
-    databases.set(service, await openDatabase(place, { host: nodeHost({ faultsAllowed: false }) }));
+    databases.set(
+      service,
+      await openDatabase(place, { service, host: nodeHost({ faultsAllowed: false }) }),
+    );
   return databases;
 }
 

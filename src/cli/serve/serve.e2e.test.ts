@@ -113,9 +113,11 @@ describe('two copies on one SQLite folder', { timeout: startTimeoutMs }, () => {
     await expect.poll(jobs).toContain('remind');
   });
 
-  it('finishes a request that still has to call another service at SIGTERM, and exits with 0', async () => {
+  it('finishes a request that calls another service at two SIGTERMs, and exits with 0', async () => {
     const response = sendTestRequest(`${keyless.url}/slow`, { method: 'POST' });
     await keyless.cli.sees(/slow request/);
+    keyless.cli.child.kill('SIGTERM');
+    await keyless.cli.sees(/draining/);
     keyless.cli.child.kill('SIGTERM');
 
     expect(await response).toEqual({ status: 200, body: 0 });
@@ -131,7 +133,6 @@ it('names everything that cannot run in one process', { timeout: startTimeoutMs 
       peers: { module: './peers.ts', args: ['-v'], env: { PEERS: '{addresses}' } },
       billing: { module: './peers.ts' },
     },
-    routes: [{ path: '/pay', methods: ['POST'], transaction: './pay.ts' }],
     serve: { url: 'http://127.0.0.1:1', separate: { billing: 'http://127.0.0.1:2' } },
   };`);
   onTestFinished(() => folder.close());
@@ -140,13 +141,7 @@ it('names everything that cannot run in one process', { timeout: startTimeoutMs 
 
   const { code, out } = await folder.run('serve');
   expect(code).toBe(1);
-  for (const problem of [
-    'legacy is a command',
-    'peers has args',
-    'PEERS of peers',
-    'route /pay',
-    'CLUSTER_KEY',
-  ]) {
+  for (const problem of ['legacy is a command', 'peers has args', 'PEERS of peers', 'CLUSTER_KEY']) {
     expect(out).toContain(problem);
   }
 });

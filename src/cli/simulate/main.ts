@@ -1,17 +1,26 @@
 // A worker of `holdfast simulate`.
 
 import { once } from 'node:events';
+import { normalize } from 'node:path';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
-import { loadScenario, scenarioFromFile, withSimulation } from '../../operations/scenario/index.ts';
+import {
+  loadScenario,
+  type ProgramOptions,
+  type SimulateOptions,
+  scenarioFromFile,
+  withSimulation,
+} from '../../operations/scenario/index.ts';
 import { loadTopology, type ScenarioSource } from '../../operations/topology/index.ts';
 import {
   BaselineReleaseFailedError,
+  isConnectionMessage,
   PostgresServerUnusableError,
   type ReplayTarget,
   type Simulation,
   SimulationFailure,
 } from '../../verification/simulate/index.ts';
 import {
+  type ExplorationNews,
   type SimulationWorkerInstruction,
   type SimulationWorkerReport,
   type SimulationWorkerTask,
@@ -22,10 +31,15 @@ import {
 // and they remove their databases.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {});
 
+const stopping = new AbortController();
+process.on('disconnect', () => stopping.abort());
+process.on('message', (message) => message === stopExplorationMessage && stopping.abort());
+
 /** Resolves to null if the command is gone. */
 function exchange(report: SimulationWorkerReport): Promise<SimulationWorkerInstruction> {
   return new Promise((resolve) => {
     const settle = (message: unknown = null): void => {
+      if (isConnectionMessage(message)) return;
       process.off('message', settle).off('disconnect', settle);
       resolve(message === stopExplorationMessage ? null : (message as SimulationWorkerInstruction));
     };
@@ -34,22 +48,41 @@ function exchange(report: SimulationWorkerReport): Promise<SimulationWorkerInstr
   });
 }
 
-async function obey(simulation: Simulation, warning: string | undefined): Promise<void> {
-  let isStopped = false;
-  process.on('message', (message) => {
-    isStopped ||= message === stopExplorationMessage;
-  });
+const progressPeriodMs = 5_000;
 
-  for (let order = await exchange({ type: 'ready', warning }); order !== null; ) {
+function tell(line: string): void {
+  const news: ExplorationNews = { type: 'news', line };
+  process.send?.(news, undefined, {}, () => {});
+}
+
+/** Returns a function that passes on what the exploration is doing, once in a while. */
+function activityReporter(): (activity: string, trials: number) => void {
+  let lastMs = Date.now();
+  return (activity, trials) => {
+    if (Date.now() - lastMs < progressPeriodMs) return;
+    lastMs = Date.now();
+    tell(`Exploring: ${activity}, ${trials.toLocaleString('en')} trials so far.`);
+  };
+}
+
+async function obey(simulation: Simulation, warning: string | undefined): Promise<void> {
+  const { usualSeeds, shardsMax } = simulation;
+  const readiness = { warning, usualSeeds, shardsMax, memoryBytes: process.memoryUsage.rss() };
+  for (let order = await exchange({ type: 'ready', ...readiness }); order !== null; ) {
     if (typeof order === 'number') {
       order = await exchange({ type: 'passed', result: await simulation.seed(order) });
       continue;
     }
     const { endMs } = order;
-    const isOutOfTime = (): boolean => isStopped || !process.connected || Date.now() > endMs;
+    const isOutOfTime = (): boolean => stopping.signal.aborted || Date.now() > endMs;
     order = await exchange({
       type: 'explored',
-      exploration: await simulation.explore({ ...order, isOutOfTime }),
+      exploration: await simulation.explore({
+        ...order,
+        isOutOfTime,
+        onFailure: tell,
+        onActivity: activityReporter(),
+      }),
     });
   }
 }
@@ -67,11 +100,32 @@ async function scenarioIn(config: string | undefined): Promise<ScenarioSource | 
     : undefined;
 }
 
+/** The flags describe the program `app`, or else the scenario's program with the same main file. */
+function withProgramFlags(
+  programs: Readonly<Record<string, ProgramOptions>> = {},
+  flags: ProgramOptions,
+): Record<string, ProgramOptions> {
+  const sameMain = Object.entries(programs).find(
+    ([, { main }]) => normalize(String(main)) === normalize(String(flags.main)),
+  );
+  const name = 'app' in programs ? 'app' : (sameMain?.[0] ?? 'app');
+  const replacesCalls = (flags.requests ?? flags.openapi) !== undefined;
+  const calls = replacesCalls && { requests: flags.requests, openapi: flags.openapi };
+  return { ...programs, [name]: { ...programs[name], ...flags, ...calls } };
+}
+
 async function simulate(source: ScenarioSource | undefined, warning?: string): Promise<void> {
   const { configFile: config, olderConfig, systems, postgres, reportFolder } = task;
+  const given: SimulateOptions<unknown> = source ? await loadScenario(source) : {};
+  if ((config ?? task.program ?? given.programs ?? given.services) === undefined) {
+    const text =
+      'There is no holdfast.config.ts here, and the scenario has no `programs`. Add them, or give --program.';
+    throw new HoldfastError('invalid_argument', text);
+  }
+
   const scenario = {
-    ...(source && (await loadScenario(source))),
-    ...(task.program && { programs: { app: task.program } }),
+    ...given,
+    ...(task.program && { programs: withProgramFlags(given.programs, task.program) }),
     ...(task.isGenerated && { workload: undefined as never, invariant: undefined as never }),
   };
   const env = {
@@ -80,7 +134,7 @@ async function simulate(source: ScenarioSource | undefined, warning?: string): P
   };
 
   const options = { ...scenario, env, config, olderConfig, systems, postgres, reportFolder };
-  await withSimulation(options, replay, (simulation) => obey(simulation, warning));
+  await withSimulation(options, replay, (simulation) => obey(simulation, warning), stopping.signal);
 }
 
 /**

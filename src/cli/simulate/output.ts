@@ -1,12 +1,16 @@
 import {
   describeExplorationCoverage,
   describeExplorationFailures,
+  describeIncompleteRun,
   failingFindingsOf,
   formatCounts,
   type SuiteResult,
 } from '../../verification/simulate/index.ts';
 import type { CommandInvocation } from '../invocation.ts';
 import { formatPlainTable } from '../terminal/table.ts';
+
+export const hasSuiteFailed = ({ summary: { result }, isStrict }: SuiteResult): boolean =>
+  result === 'failed' || (isStrict && result === 'incomplete');
 
 /** Prints a failure to the standard error, and a pass or the JSON to the standard output. */
 export function printSimulationSuiteResult(invocation: CommandInvocation, result: SuiteResult): void {
@@ -17,7 +21,7 @@ export function printSimulationSuiteResult(invocation: CommandInvocation, result
   const failure = hasFindings ? describeExplorationFailures(exploration) : result.failure;
 
   if (failure !== undefined) err.exact(failure);
-  if (options.json) out.exact(JSON.stringify({ passed: failure === undefined, ...summary, failure }));
+  if (options.json) out.exact(JSON.stringify({ passed: !hasSuiteFailed(result), ...summary, failure }));
   else if (failure === undefined) showPass(invocation, result);
 }
 
@@ -43,7 +47,8 @@ function showPass({ out }: CommandInvocation, { summary, elapsedMs }: SuiteResul
     out.line(`${rollbacks} of ${seeds} rollouts were rolled back.`);
   }
   if (seeds > 0) out.line(`Faults: ${formatCounts(faults) || 'none'}.`);
-  for (const warning of warnings) out.line(`Warning: ${warning}`);
+  for (const warning of warnings.slice(0, warnings.length - summary.untested.length))
+    out.line(`Warning: ${warning}`);
 
   const count = (number: number): string => Math.round(number).toLocaleString('en');
   const elapsed = `${(elapsedMs / 1_000).toFixed(1)} s`;
@@ -51,4 +56,6 @@ function showPass({ out }: CommandInvocation, { summary, elapsedMs }: SuiteResul
     const passed = out.bold(`${count(seeds)} ${seeds === 1 ? 'seed' : 'seeds'} passed`);
     out.line(`${passed}: ${count(virtualMs / 1_000)} s of virtual time in ${elapsed}, trace ${traceHash}.`);
   } else if (exploration) out.line(`${out.bold('No failure was found')} in ${elapsed}.`);
+
+  if (summary.result === 'incomplete') out.lines(describeIncompleteRun(summary));
 }

@@ -1,5 +1,7 @@
+import { existsSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { type CommandInvocation, UsageError } from '../invocation.ts';
+import { ownCommand } from '../own-command.ts';
 import type { SimulationWorkerTask } from './wire.ts';
 
 const programFlags = ['program', 'migrate', 'schema', 'openapi', 'requests'] as const;
@@ -7,17 +9,22 @@ const programFlags = ['program', 'migrate', 'schema', 'openapi', 'requests'] as 
 export const shellQuote = (text: string): string =>
   /^[\w./:@-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 
-/** The task of `--program`, which needs no config. Returns undefined without that flag. */
+/** The task of `--program`, or of a scenario file where there is no config. Otherwise returns undefined. */
 export function programSimulationTaskOf({
   args: [scenario],
   options,
   folder,
+  configFile,
 }: CommandInvocation): SimulationWorkerTask | undefined {
   const { program: main, migrate, schema, openapi, requests, postgres } = options;
   const given = programFlags.filter((flag) => options[flag] !== undefined);
-  if (given.length === 0) return undefined;
+  const isScenarioAlone =
+    (configFile ?? options.config ?? options.from) === undefined &&
+    scenario !== undefined &&
+    existsSync(resolve(folder, scenario));
+  if (given.length === 0 && !isScenarioAlone) return undefined;
 
-  if (main === undefined)
+  if (main === undefined && given.length > 0)
     throw new UsageError(`--${given[0]} needs --program, the file that starts the application.`);
   if ((scenario ?? openapi ?? requests) === undefined) {
     throw new UsageError(
@@ -29,14 +36,16 @@ export function programSimulationTaskOf({
     throw new UsageError('With --program, --postgres needs a URL. Without it a private server is used.');
 
   const command = [
-    'npx holdfast simulate',
+    `${ownCommand()} simulate`,
     scenario && shellQuote(scenario),
     ...given.map((flag) => `--${flag} ${shellQuote(options[flag] ?? '')}`),
+    options.only && `--only ${shellQuote(options.only)}`,
     postgres && '--postgres <url>',
   ];
   return {
     folder,
-    program: { main, migrate, schema, openapi, requests },
+    program: main === undefined ? undefined : { main, migrate, schema, openapi, requests },
+    hasPrograms: true,
     configFile: undefined,
     systems: undefined,
     file: scenario && resolve(folder, scenario),

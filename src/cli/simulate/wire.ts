@@ -1,14 +1,20 @@
 import type { ProgramOptions } from '../../operations/scenario/index.ts';
-import type { Exploration, PassingSeedResult } from '../../verification/simulate/index.ts';
+import type {
+  Exploration,
+  ExplorationShard,
+  PassingSeedResult,
+} from '../../verification/simulate/index.ts';
 
 /** What a worker simulates. It is the worker's first message. */
 export interface SimulationWorkerTask {
   readonly folder: string;
-  /** A task has either a config or a program. */
+  /** Without a config, the programs are `program` and those of the scenario. */
   readonly configFile: string | undefined;
   /** In a simulated rollout, the config of the old release, with which each run starts. */
   readonly olderConfig?: string | undefined;
   readonly program?: ProgramOptions | undefined;
+  /** Whether the workers run programs that know nothing of Holdfast, and so are confined. */
+  readonly hasPrograms: boolean;
   readonly systems: readonly string[] | undefined;
   /** The scenario is a file or that of a system. With neither, it is generated. */
   readonly file?: string | undefined;
@@ -30,6 +36,8 @@ export interface ExploreScenarioInstruction {
   readonly seed: number;
   readonly explore: boolean | undefined;
   readonly replay: string | undefined;
+  readonly only: string | undefined;
+  readonly shard: ExplorationShard;
   /** When to stop, by `Date.now()`. */
   readonly endMs: number;
 }
@@ -37,11 +45,26 @@ export interface ExploreScenarioInstruction {
 /** The parent's response to a worker's report: to explore, to run a seed, or null to end. */
 export type SimulationWorkerInstruction = ExploreScenarioInstruction | number | null;
 
-/** Sent at any time, it ends an exploration early. */
+/** Sent at any time, it ends an exploration or the first start early. */
 export const stopExplorationMessage = 'stop';
 
+/** A line about a running exploration. Unlike a report, it gets no response. */
+export interface ExplorationNews {
+  readonly type: 'news';
+  readonly line: string;
+}
+
+/** A worker's first report, with what it has learned by starting the system. */
+export interface SimulationWorkerReadiness {
+  readonly type: 'ready';
+  readonly warning?: string | undefined;
+  readonly usualSeeds: number;
+  readonly shardsMax: number;
+  readonly memoryBytes: number;
+}
+
 export type SimulationWorkerReport =
-  | { readonly type: 'ready'; readonly warning?: string | undefined }
+  | SimulationWorkerReadiness
   | { readonly type: 'explored'; readonly exploration: Exploration | undefined }
   | { readonly type: 'passed'; readonly result: PassingSeedResult }
   | { readonly type: 'failed'; readonly text: string; readonly isServerFull: boolean };

@@ -1,5 +1,6 @@
 import type { Writable } from 'node:stream';
 import { limits } from '../limits.ts';
+import { installedCommand, ownCommand } from '../own-command.ts';
 import { visibleWidthOf, wrapLine } from './fold.ts';
 import { ansiEscapeCharacter, sanitizeLine } from './safe-line.ts';
 
@@ -12,6 +13,8 @@ export interface TerminalOutputOptions {
    * terminal.
    */
   readonly lossy?: boolean;
+  /** Replaces `npx holdfast` in messages, so that a printed command works as this one was started. */
+  readonly command?: string;
 }
 
 /**
@@ -22,12 +25,17 @@ export class TerminalOutput {
   readonly colour: boolean;
   readonly #stream: Terminal;
   readonly #lossy: boolean;
+  readonly #command: string;
   #open = true;
   #skipped = 0;
 
-  constructor(stream: Terminal, { colour, lossy = false }: TerminalOutputOptions) {
+  constructor(
+    stream: Terminal,
+    { colour, lossy = false, command = installedCommand }: TerminalOutputOptions,
+  ) {
     this.#stream = stream;
     this.#lossy = lossy;
+    this.#command = command;
     this.colour = colour;
     stream.on('error', () => {
       this.#open = false;
@@ -66,18 +74,23 @@ export class TerminalOutput {
   }
 
   json(value: unknown): void {
-    this.exact(JSON.stringify(value, undefined, 2));
+    this.verbatim(JSON.stringify(value, undefined, 2));
   }
 
   /** Prints sanitized lines without wrapping, for text that users copy or programs read. */
   exact(text: string): void {
+    this.verbatim(this.#withCommand(text));
+  }
+
+  /** Like `exact`, for data and for commands that are meant for another folder. */
+  verbatim(text: string): void {
     const safe = text.split('\n').map((each) => sanitizeLine(each, this.colour));
     this.write(`${safe.join('\n')}\n`);
   }
 
   /** Prints one sanitized, wrapped line, with the prefix before each part. */
   beside(prefix: string, text: string): string {
-    const safe = sanitizeLine(text, this.colour);
+    const safe = sanitizeLine(this.#withCommand(text), this.colour);
     const room = Math.max(this.columns - visibleWidthOf(prefix), limits.lastColumnMin);
     const lines = this.terminal ? wrapLine(safe, room) : [safe];
     return lines.map((line) => `${prefix}${line}\n`).join('');
@@ -91,7 +104,7 @@ export class TerminalOutput {
       return;
     }
     if (this.#skipped > 0) {
-      const note = 'not shown: they came faster than they were read. See: npx holdfast logs';
+      const note = `not shown: they came faster than they were read. See: ${this.#command} logs`;
       this.#stream.write(`... ${this.#skipped} lines are ${note}\n`);
       this.#skipped = 0;
     }
@@ -106,6 +119,10 @@ export class TerminalOutput {
       else this.#stream.write('', () => resolve());
       if (waitMs !== undefined) setTimeout(resolve, waitMs).unref();
     });
+  }
+
+  #withCommand(text: string): string {
+    return text.replaceAll(installedCommand, () => this.#command);
   }
 
   dim(text: string): string {
@@ -132,8 +149,9 @@ export function standardOutputs(
     if (env.FORCE_COLOR !== undefined) return env.FORCE_COLOR !== '0';
     return stream.isTTY === true && env.TERM !== 'dumb';
   };
+  const command = ownCommand(env);
   return {
-    out: new TerminalOutput(process.stdout, { ...options, colour: colours(process.stdout) }),
-    err: new TerminalOutput(process.stderr, { ...options, colour: colours(process.stderr) }),
+    out: new TerminalOutput(process.stdout, { ...options, command, colour: colours(process.stdout) }),
+    err: new TerminalOutput(process.stderr, { ...options, command, colour: colours(process.stderr) }),
   };
 }

@@ -112,6 +112,9 @@ export function defineConsoleTelemetryTests(running: () => OpenConsole): void {
       await sendSpan(folder, { service: 'echo-b', name: 'GET news', kind: 3, durationMs: 2_000 });
       const { port } = await folder.row('toystore-1');
       for (let count = 0; count < 100; count++) await fetch(`http://127.0.0.1:${port}/products/Tux`);
+      // The registry keeps the trace of a renewal only if it failed or was slow.
+      const renewal = { service: 'registry', name: 'PUT /v1/services/a', kind: 2, durationMs: 600 };
+      await sendSpan(folder, { ...renewal, trace: '7' });
       await go('Requests');
       const renewals = page.getByRole('link', { name: /^PUT \/v1\/services\// });
       await page.getByRole('link', { name: 'GET /products/:name' }).first().waitFor();

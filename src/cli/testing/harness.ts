@@ -150,7 +150,7 @@ export class CliProcess {
     const cache = NODE_COMPILE_CACHE === undefined ? {} : { NODE_COMPILE_CACHE };
     this.child = spawn(process.execPath, [bin, ...args], {
       cwd,
-      env: { PATH, HOME, ...cache, ...env },
+      env: { PATH, HOME, HOLDFAST_STARTED_AS: 'npx holdfast', ...cache, ...env },
       stdio: ['ignore', 'pipe', 'pipe'],
       detached: true,
     });

@@ -1,5 +1,5 @@
 import type { ChildProcess } from 'node:child_process';
-import { fileURLToPath, pathToFileURL } from 'node:url';
+import { fileURLToPath } from 'node:url';
 import { identityOf, type LaunchSettings, type ProcessSpec } from '../../operations/topology/index.ts';
 import type { ProcessFleet } from './driver/fleet.ts';
 import { launchProcess } from './driver/launch.ts';
@@ -33,15 +33,14 @@ export async function prepareDevelopmentMode(
   // `npm start` in a checkout has just bundled these programs. A restart runs the sources as they are then.
   const bundles: Record<string, string> = JSON.parse(environment.HOLDFAST_BUNDLES ?? '{}');
   const unstarted = new Set(inspect === undefined && !watch ? specs.map(({ instance }) => instance) : []);
-  const programOf = (spec: ProcessSpec): ProcessSpec => {
-    const bundle = unstarted.delete(spec.instance) ? bundles[fileURLToPath(spec.main)] : undefined;
-    return bundle === undefined ? spec : { ...spec, main: pathToFileURL(bundle) };
-  };
+  const takeBundle = (spec: ProcessSpec): string | undefined =>
+    unstarted.delete(spec.instance) ? bundles[fileURLToPath(spec.main)] : undefined;
   return {
     specs: inspection?.specs ?? specs,
     inspection,
     launch(spec, settings) {
-      const child = launchProcess(programOf(spec), settings, [
+      const child = launchProcess(spec, settings, [
+        { bundle: takeBundle(spec) },
         inspection?.extrasFor(spec) ?? {},
         routes?.extrasFor(spec) ?? {},
         { variables: identities.get(spec.service) ?? {} },

@@ -17,6 +17,7 @@ import { listSystemDrills } from '../drill/plan.ts';
 import { commandError, exitCodes } from '../invocation.ts';
 import { limits } from '../limits.ts';
 import { describeSlowStartup, describeStoppedProcesses, supervisorReportText } from './core/describe.ts';
+import { RepeatedFailures } from './core/repeated-failures.ts';
 import { isRoutineStartupLine } from './core/start-noise.ts';
 import type { SupervisorReport } from './core/supervisor.ts';
 import type { DevelopmentMode } from './development.ts';
@@ -48,6 +49,7 @@ export class TopologyRun {
   readonly #record: SupervisorPidRecord;
   readonly #development: DevelopmentMode;
   readonly #log: CombinedProcessLog;
+  readonly #failures = new RepeatedFailures();
   readonly #guard = new OrphanWatchdog();
   readonly #fleet: ProcessFleet;
   readonly #drills: DrillCoordinator;
@@ -100,7 +102,7 @@ export class TopologyRun {
       guard: this.#guard,
       launch: (spec) =>
         development.launch(spec, { ...this.#settings, host: listenHostOf(spec, topology.network) }),
-      onOutput: ({ instance }, lines) => this.#log.lines(instance, lines, this.#toShow(lines)),
+      onOutput: ({ instance }, lines) => this.#log.lines(instance, lines, this.#toShow(instance, lines)),
       report: (spec, report, reason) => this.#report(spec, report, reason),
       deregister: (spec, incarnation) => this.#deregister(spec, incarnation),
     });
@@ -108,8 +110,9 @@ export class TopologyRun {
       fleet: this.#fleet,
       development,
       consoleAddress: () => this.#consoleAddress(),
-      onAllReady: () => {
-        if (options.demo) void this.#runDemos();
+      loadDemos: async () => {
+        const logins = options.demo ? await this.#runDemos() : [];
+        return this.#draining ? undefined : logins;
       },
     });
     this.#ejector = new InstanceEjector(clusterKey);
@@ -169,9 +172,11 @@ export class TopologyRun {
     // Only the first exit of a crash loop is recorded.
     if (isCrash && report.againInMs === limits.backoffFirstMs)
       this.#remember('died', `${spec.instance} crashed and was restarted`);
+    const text = supervisorReportText(spec.instance, report, reason);
+    const shown = this.#failures.reportLines(spec.instance, report, text);
     if (report.kind === 'ready' && !this.#startupOutput.isTableShown && report.restarts === 0) return;
     const level = isCrash || report.kind === 'drain-timeout' ? 'warn' : 'info';
-    this.#log.own(supervisorReportText(spec.instance, report, reason), spec, level);
+    this.#log.own(text, spec, level, shown);
     this.#startupOutput.showSuggestionsIfDue();
   }
 
@@ -189,11 +194,14 @@ export class TopologyRun {
   }
 
   /** Until the status table is printed, only lines that need attention are shown. Log files get all lines. */
-  #toShow(lines: readonly string[]): readonly string[] {
+  #toShow(instance: string, lines: readonly string[]): readonly string[] {
     const { verbose, out } = this.#options;
-    if (this.#startupOutput.isTableShown || this.#draining || verbose) return lines;
+    if (this.#draining || verbose) return lines;
+
     const options = { collector: this.#settings.collector, keepsPort: !out.terminal };
-    return lines.filter((line) => !isRoutineStartupLine(line, options));
+    const isRoutine = (line: string): boolean => isRoutineStartupLine(line, options);
+    const wanted = this.#startupOutput.isTableShown ? lines : lines.filter((line) => !isRoutine(line));
+    return this.#failures.outputLines(instance, wanted);
   }
 
   /** Opens the control server after the first process is spawned. No client needs it earlier. */
@@ -280,7 +288,7 @@ export class TopologyRun {
     return missing.length > 0 && missing.every(({ state, problem }) => state === 'starting' && !problem);
   }
 
-  #runDemos(): Promise<void> {
+  #runDemos(): Promise<string[]> {
     const { specs } = this.#development;
     const { topology, dataFolder, engines } = this.#options;
     return loadDemoDataOfSystems(topology.systems, {

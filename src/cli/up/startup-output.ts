@@ -10,8 +10,10 @@ interface StartupOutputDependencies {
   readonly development: DevelopmentMode;
   /** Returns the console's URL, or null if the run has no console. */
   readonly consoleAddress: () => string | null;
-  /** Is called once, after the suggested commands have been printed. */
-  readonly onAllReady: () => void;
+  /**
+   * Is called once, when all are ready. Resolves to the demos' logins, or to undefined if `up` is stopping.
+   */
+  readonly loadDemos: () => Promise<readonly string[] | undefined>;
 }
 
 /** What `holdfast up` prints when startup ends: the status table, suggested commands and next steps. */
@@ -50,7 +52,7 @@ export class StartupOutput {
         '',
         `${describeReadyProcesses(rows, performance.now())}. See: npx holdfast logs ${missing.join(' ')}`,
       ]);
-      this.#showNextSteps();
+      this.#showClosingBlock([]);
     } else this.#showSuggestions();
   }
 
@@ -67,18 +69,27 @@ export class StartupOutput {
   #showSuggestions(): void {
     this.#areSuggestionsDue = false;
     const { out } = this.#options;
-    const { fleet, onAllReady } = this.#dependencies;
+    const { fleet, loadDemos } = this.#dependencies;
     out.line();
     out.line(`All ${fleet.members.length} are ready after ${formatDuration(performance.now())}. Try:`);
-    for (const line of this.#suggestions()) out.exact(`  ${line}`);
-    this.#showNextSteps();
-    onAllReady();
+
+    const suggestions = this.#suggestions();
+    const pages = suggestions.filter((line) => line.startsWith('http://'));
+    const commands = suggestions.filter((line) => !pages.includes(line));
+    for (const line of commands.length > 0 ? commands : ['npx holdfast ps']) out.exact(`  ${line}`);
+
+    // The block comes last, because the requests that load the demos would scroll it away.
+    void loadDemos().then((logins) => {
+      if (logins !== undefined) this.#showClosingBlock([...pages.map((page) => `Open ${page}`), ...logins]);
+    });
   }
 
-  #showNextSteps(): void {
+  #showClosingBlock(lines: readonly string[]): void {
     const { out } = this.#options;
     const { development, consoleAddress } = this.#dependencies;
     const address = consoleAddress();
+    out.line();
+    out.lines(lines);
     if (address !== null) out.line(`See it all: ${address}`);
     if (development.inspection) out.line(development.inspection.text);
     out.line('Ctrl-C stops everything. From a second terminal: npx holdfast ps, npx holdfast --help');

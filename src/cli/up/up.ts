@@ -2,6 +2,7 @@ import { randomUUID } from 'node:crypto';
 import { isClusterKey } from '../../foundation/cluster-key/index.ts';
 import { planDatabaseProcesses } from '../../operations/engines/index.ts';
 import { fillPlaceholders } from '../../operations/topology/index.ts';
+import { claimData } from '../../storage/data-folder/index.ts';
 import { supervisorNotRunningText } from '../commands/not-running.ts';
 import { commandError } from '../invocation.ts';
 import { limits } from '../limits.ts';
@@ -12,7 +13,6 @@ import {
   clusterKeyFormatText,
   makeDataFolder,
   readOrCreateClusterKey,
-  refuseIncompleteRestore,
   unwritableFolderError,
 } from './driver/data-folder.ts';
 import { assignPorts } from './driver/ports.ts';
@@ -55,8 +55,9 @@ export async function runTopology(options: UpCommandOptions): Promise<number> {
   });
   if (!claim.ok) throw commandError(await takenText(options, claim.holder));
 
+  let releaseData: (() => void) | undefined;
   try {
-    refuseIncompleteRestore(dataFolder);
+    releaseData = claimData(dataFolder, { command: 'up' });
     const controlKey = readOrCreateClusterKey(dataFolder);
     const waitMs = claim.replaced === undefined ? 0 : limits.orphansWaitMaxMs;
     const engines = options.engines
@@ -75,10 +76,14 @@ export async function runTopology(options: UpCommandOptions): Promise<number> {
     }
 
     useClusterCertificate(variables, specs);
-    const secured = { ...options, environment: { ...environment, ...variables } };
+    const secured = {
+      ...options,
+      environment: { ...environment, ...variables, HOLDFAST_DATA_FOLDER: dataFolder },
+    };
     const development = await prepareDevelopmentMode(options, specs);
     return await new TopologyRun(secured, controlKey, record, development).run();
   } finally {
+    releaseData?.();
     releaseDataFolder(dataFolder, record.id);
   }
 }

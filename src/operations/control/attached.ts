@@ -3,6 +3,12 @@ import { type AddressInfo, createServer } from 'node:net';
 import { keyHeaders } from '../../foundation/cluster-key/index.ts';
 import { describeError, HoldfastError, ignore } from '../../foundation/std/index.ts';
 import { operatorIdentity } from '../../foundation/tls/index.ts';
+import {
+  askLocalServe,
+  connectToLocalService,
+  isLocalServeAddress,
+  localServePaths,
+} from './local-serve.ts';
 import { type HostedServiceList, hostedServicesPath, openTunnel, type TunnelTarget } from './tunnel.ts';
 import type { ProcessStatusRow } from './wire.ts';
 
@@ -31,6 +37,7 @@ export async function forwardPortsToHostedServices(url: string, key: string): Pr
 }
 
 async function listServices(url: string, key: string): Promise<HostedServiceList> {
+  if (isLocalServeAddress(url)) return askLocalServe(url, localServePaths.status);
   if (!/^https?:$/.test(URL.parse(url)?.protocol ?? '')) {
     throw new HoldfastError(
       'invalid_argument',
@@ -71,7 +78,11 @@ function forwardedPort(target: TunnelTarget): Promise<number> {
 async function forward(target: TunnelTarget): Promise<number> {
   const server = createServer({ allowHalfOpen: true, noDelay: true }, (socket) => {
     socket.on('error', ignore);
-    openTunnel(target, socket).catch(() => socket.destroy());
+    const { url, service } = target;
+    const opened = isLocalServeAddress(url)
+      ? connectToLocalService(url, service, socket)
+      : openTunnel(target, socket);
+    opened.catch(() => socket.destroy());
   });
 
   await once(server.listen(0, loopback).unref(), 'listening');

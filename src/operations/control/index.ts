@@ -12,6 +12,14 @@ export type {
   DrillReport,
   DrillStep,
 } from './drill-events.ts';
+export {
+  askLocalServe,
+  type LocalServeConsole,
+  type LocalServeStatus,
+  localServeAddress,
+  localServePaths,
+  localServeSocketPath,
+} from './local-serve.ts';
 export { type ClusterAddresses, consoleTokenOf, registeredProcesses } from './registered.ts';
 export {
   type HostedServiceList,

@@ -58,3 +58,19 @@ it("runs a kvs replica on port 8090 by default, in the repository's image", asyn
   await fetch('http://127.26.8.1:8090/kvs/greeting', { method: 'PUT', body: '{"value":"hello"}' });
   expect(await get('http://127.26.8.1:8090/kvs/greeting')).toMatchObject({ value: 'hello' });
 });
+
+it("serves a new barbershop in the repository's image, and renews its owner's link", async () => {
+  await podman.build(repositoryRoot, 'localhost/holdfast:dev');
+  const port = await freePort();
+  const flags = ['-e=HOST=127.0.0.1', `-e=PORT=${port}`];
+  const id = await start(...flags, 'localhost/holdfast:dev', 'holdfast', 'serve', 'barbershop');
+
+  await expect
+    .poll(() => get(`http://127.0.0.1:${port}/booking/shop`), longPollOptions)
+    .toMatchObject({ mode: 'managed' });
+  const page = await fetch(`http://127.0.0.1:${port}/`);
+  expect([page.status, new URL(page.url).pathname]).toEqual([200, expect.stringContaining('/barbershop')]);
+  expect(await podman.run('healthcheck', 'run', id)).toBe('');
+  expect(await podman.run('logs', id)).toContain('/barbershop/link#');
+  expect(await podman.run('exec', id, 'holdfast', 'barbershop', 'owner')).toContain('/barbershop/link#');
+});

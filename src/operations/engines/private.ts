@@ -1,7 +1,7 @@
 import { execFile, spawn } from 'node:child_process';
 import { chownSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import { chooseDatabaseOsAccount, type DatabaseOsAccount } from './account.ts';
@@ -14,11 +14,14 @@ export interface TemporaryDatabaseServer {
   stop(): Promise<void>;
 }
 
-/** Stops the server and removes its folder when standard input closes, so also if its owner is killed. */
+/**
+ * Stops the server and removes its folder when standard input closes, so also if its owner is killed. The
+ * path is relative, so that it still leads to the real folder after a simulation has sealed its files.
+ */
 const supervisor = `signal=$1; shift; exec 3<&0
   "$@" & server=$!
   (read -r _ <&3; kill -"$signal" $server) >/dev/null 2>&1 &
-  wait $server; rm -rf "$0"`;
+  wait $server; rm -rf "../$0"`;
 
 const postgresSettings = [
   'listen_addresses=',
@@ -115,7 +118,7 @@ function supervise(
   command: readonly string[],
   { owner, prefix }: DatabaseOsAccount,
 ): Promise<() => Promise<void>> {
-  const args = ['-c', supervisor, folder, signal, ...prefix, ...command];
+  const args = ['-c', supervisor, basename(folder), signal, ...prefix, ...command];
   const child = spawn('/bin/sh', args, { ...owner, cwd: folder, env: environment(), detached: true });
   const ended = new Promise((resolve) => child.on('close', resolve));
   const stop = async (): Promise<void> => {

@@ -5,4 +5,8 @@ export const limits = {
   errorLengthMax: 2_000,
   /** The maximum number of changed packages that a warning lists. */
   dependenciesListedMax: 8,
+  /** Characters of a statement or a definition that a change quotes. */
+  excerptLengthMax: 160,
+  /** How many missing roles, schemas or types are made up for in one statement. */
+  standInsMax: 20,
 } as const;

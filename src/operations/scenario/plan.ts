@@ -128,7 +128,8 @@ export async function planSimulation(
       ...(file !== undefined && environmentOf(spec, { ...settings, environment: {} })),
       ...options.env,
     };
-    return simulatedStandaloneProgram(start, { ...spec, env, servicePort, dataFolder });
+    const wantsRedis = options.redis === true;
+    return simulatedStandaloneProgram(start, { ...spec, env, servicePort, dataFolder, wantsRedis });
   });
 
   const firstOf = (name: string): SimulatedProgram =>
@@ -141,9 +142,10 @@ export async function planSimulation(
     apis,
     routed: gatewayRoutedServiceNames({ ...topology, processes: specs }),
     schemas: [...starts].flatMap(([name, start]) => databaseSchemaSourcesOf(start, firstOf(name))),
-    calls: await readOpenApiOrHarFiles(
+    ...(await readOpenApiOrHarFiles(
       [...starts].flatMap(([name, start]) => requestDefinitionFilesOf(name, start)),
-    ),
+      programs,
+    )),
     startServer,
   };
 }

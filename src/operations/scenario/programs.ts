@@ -33,6 +33,11 @@ export interface ProgramOptions {
   readonly openapi?: string | URL | undefined;
   /** A HAR file to take calls from. */
   readonly requests?: string | URL | undefined;
+  /**
+   * The packages whose addons may be loaded where the kernel cannot confine them, although they can open
+   * connections. Such an addon can reach real servers and files.
+   */
+  readonly allowAddons?: readonly string[] | undefined;
 }
 
 /** How Node is started. */
@@ -42,7 +47,18 @@ export interface NodeCommand extends ProgramOptions {
 
 export const simulatedRedisUrl = 'redis://redis.simulated:6379';
 
-const optionNames = ['main', 'args', 'cwd', 'env', 'migrate', 'schema', 'database', 'openapi', 'requests'];
+const optionNames = [
+  'main',
+  'args',
+  'cwd',
+  'env',
+  'migrate',
+  'schema',
+  'database',
+  'openapi',
+  'requests',
+  'allowAddons',
+];
 const reservedNames = ['registry', 'gateway', 'redis'];
 const takesValue = /^(-r|--require|--import|--env-file(-if-exists)?)$/;
 
@@ -67,6 +83,11 @@ export function checkSimulatedProgramOptions(programs: Readonly<Record<string, P
     const unknown = Object.keys(options).find((key) => !optionNames.includes(key));
     if (unknown !== undefined)
       refuse(`A program has no option ${unknown}.${didYouMean(unknown, optionNames)}`);
+
+    for (const key of ['args', 'allowAddons'] as const) {
+      if (!Array.isArray(options[key] ?? []))
+        refuse(`${key} of the program ${name} must be a list of strings.`);
+    }
   }
 }
 
@@ -132,6 +153,8 @@ export interface SimulatedProgramPlacement
   extends Pick<SimulatedProgram, 'service' | 'instance' | 'port' | 'env' | 'args'> {
   readonly servicePort: number;
   readonly dataFolder: string;
+  /** Whether the scenario asks for `REDIS_URL`. */
+  readonly wantsRedis: boolean;
 }
 
 export function simulatedStandaloneProgram(
@@ -142,6 +165,7 @@ export function simulatedStandaloneProgram(
   const mainFile = mainFileOf(service, start);
   const workingFolder = pathIn(start, '.');
   const scratchFolder = join(dataFolder, 'files');
+  const expectsRedis = placement.wantsRedis || Boolean(environmentFor(service, start, {}).REDIS_URL);
 
   return {
     service,
@@ -155,6 +179,8 @@ export function simulatedStandaloneProgram(
       scratchFolder,
       servicePort,
       database: start.database ?? service,
+      allowAddons: start.allowAddons ?? [],
+      addedRedisHost: expectsRedis ? undefined : new URL(simulatedRedisUrl).hostname,
     },
     async main() {
       const modules = new ThreadModuleLoader();

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import {
   describeExplorationFailures,
+  describeIncompleteRun,
   failingFindingsOf,
   faultKinds,
   simulateLimits as limits,
@@ -20,8 +21,8 @@ import { rolloutPlanOf } from './rollout-plan.ts';
 
 export interface SimulateOptions<Result> extends Partial<Scenario<Result>>, SimulatedSystemOptions {
   /**
-   * How many random seeds to run; 100 by default. With 0, only the exploration for common bugs runs (see
-   * `explore`).
+   * How many random seeds to run; 100 by default, or 5 for programs without an invariant. With 0, only the
+   * exploration for common bugs runs (see `explore`).
    */
   readonly seeds?: number | undefined;
   /** The first seed; 1 by default. If it is given without `seeds`, only this seed runs. */
@@ -36,6 +37,10 @@ export interface SimulateOptions<Result> extends Partial<Scenario<Result>>, Simu
    * other, and no random seed runs.
    */
   readonly replay?: string | undefined;
+  /** The one operation that exploration disturbs, such as `POST /orders` or `orders.place`. */
+  readonly only?: string | undefined;
+  /** Whether an incomplete run, which has left something untested, rejects like a failed one. */
+  readonly strict?: boolean | undefined;
   /** The real time after which no further exploration run or seed begins. */
   readonly budgetMs?: number | undefined;
   /** The folder to which the HTML report of a failure is written; `.holdfast/simulations` by default. */
@@ -49,10 +54,10 @@ export interface SimulateOptions<Result> extends Partial<Scenario<Result>>, Simu
  * does I/O that is not simulated.
  */
 export async function simulate<Result>(options: SimulateOptions<Result>): Promise<SimulateSummary> {
-  const { seed: first = 1, explore, replay, budgetMs = Infinity } = options;
-  const { seeds = options.seed === undefined ? limits.seeds : 1 } = options;
+  const { seed: first = 1, explore, replay, only, budgetMs = Infinity } = options;
+  const { seeds = options.seed === undefined ? undefined : 1 } = options;
   checkNumber('seed', first, 0, 2 ** 31);
-  checkNumber('seeds', seeds, (explore ?? !options.invariant) ? 0 : 1, 2 ** 31);
+  if (seeds !== undefined) checkNumber('seeds', seeds, (explore ?? !options.invariant) ? 0 : 1, 2 ** 31);
   if (!(budgetMs > 0)) refuse(`budgetMs must be a positive number, not ${budgetMs}.`);
 
   const tally = new SeedResultTally();
@@ -60,7 +65,7 @@ export async function simulate<Result>(options: SimulateOptions<Result>): Promis
   const hasUsed = (share: number): boolean => performance.now() - startMs > share * budgetMs;
   await withSimulation(options, describeReplay, async (simulation) => {
     const isOutOfTime = (): boolean => hasUsed(limits.explorationShare);
-    const exploration = await simulation.explore({ seed: first, explore, replay, isOutOfTime });
+    const exploration = await simulation.explore({ seed: first, explore, replay, only, isOutOfTime });
     const [failure] = failingFindingsOf(exploration);
     if (exploration && failure)
       throw new SimulationFailure(
@@ -73,13 +78,19 @@ export async function simulate<Result>(options: SimulateOptions<Result>): Promis
       );
     tally.exploration = exploration;
 
-    for (let seed = first; seed < first + seeds && replay === undefined; seed++) {
+    const end = first + (seeds ?? simulation.usualSeeds);
+    for (let seed = first; seed < end && replay === undefined; seed++) {
       tally.add(await simulation.seed(seed));
       if (hasUsed(1)) break;
     }
   });
 
   const summary = tally.summary();
+  if (options.strict && summary.result === 'incomplete') {
+    const text = describeIncompleteRun(summary).join('\n');
+    throw new SimulationFailure(first, text, undefined, [], undefined, summary.exploration);
+  }
+
   for (const warning of summary.warnings) process.emitWarning(warning, 'SimulationWarning');
   return summary;
 }
@@ -98,6 +109,7 @@ export async function withSimulation<Result>(
   options: SimulateOptions<Result> & { readonly olderConfig?: string | undefined },
   replay: (replayed: ReplayTarget) => string,
   use: (simulation: Simulation) => Promise<void>,
+  startSignal?: AbortSignal,
 ): Promise<void> {
   check(options);
   const { postgres, olderConfig, reportFolder = join('.holdfast', 'simulations') } = options;
@@ -111,8 +123,11 @@ export async function withSimulation<Result>(
       ? planSimulation(options, dataFolder)
       : rolloutPlanOf(options, dataFolder, olderConfig));
     simulation = new Simulation(plan, options as Partial<Scenario>, { postgres, reportFolder, replay });
-    await simulation.open();
+    await simulation.open(startSignal);
     await use(simulation);
+  } catch (error) {
+    simulation?.annotate(error);
+    throw error;
   } finally {
     virtualized[Symbol.dispose]();
     rmSync(folder, { recursive: true, force: true });

@@ -3,7 +3,7 @@ import type { CommandContext } from './command-context.ts';
 import type { ScenarioSource, SystemDrill } from './drill.ts';
 import type { GatewaySettings, Page, Route } from './gateway.ts';
 import type { ClusterNetworkConfig, GatewayNetworkConfig } from './network.ts';
-import type { ServeConfig } from './serve.ts';
+import type { ServeConfig, SystemServeConfig } from './serve.ts';
 
 /** The types of a user's config. It is pure data: nothing runs until `holdfast` reads it. */
 
@@ -20,6 +20,8 @@ export interface System<Name extends string = string> {
   readonly pages?: readonly Page[] | undefined;
   /** Settings for all of these routes, and for the gateway's calls to the services. */
   readonly gateway?: GatewaySettings<NoInfer<Name>> | undefined;
+  /** How `holdfast serve <name>` runs the system in one process. Other commands ignore it. */
+  readonly serve?: SystemServeConfig<NoInfer<Name>> | undefined;
   readonly commands?: readonly SystemCommand[] | undefined;
   /** Clients that use the system and check what they get: `holdfast load <name> ...`. */
   readonly load?: SystemLoad | undefined;
@@ -31,8 +33,9 @@ export interface System<Name extends string = string> {
    * Fills a new system with demo data, and must not change a system that already has real data. `up` calls it
    * once all processes are ready, except with `--no-demo` or `production`. It is called at every start until
    * it has succeeded once, so it must be able to resume after a failure. An error is logged.
+   * If it resolves to a text, such as a name and a password, every start prints that as the demo's login.
    */
-  readonly demo?: ((context: DemoContext) => Promise<void>) | undefined;
+  readonly demo?: ((context: DemoContext) => Promise<unknown>) | undefined;
   /**
    * Suggested command lines, which `up` prints under its table. `{echo-b}` stands for the address of that
    * service's first instance (`localhost:8081`). `{gateway}`, `{registry}`, `{collector}` and `{console}`

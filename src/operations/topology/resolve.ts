@@ -8,12 +8,15 @@ import { planServiceProcesses, portClashes } from './layout.ts';
 import { type ConfigPath, type Problem, pathText } from './problem.ts';
 import { authConfigProblems, routeConfigProblems, staticPageConfigProblems } from './route-problems.ts';
 import { configShapeProblems } from './schema.ts';
+import { withServeConfig } from './serve.ts';
 import type { ResolvedSystem, Topology } from './topology.ts';
 
 /** @internal */
 export interface ResolveOptions {
   /** Selects these systems, or all if none is given. */
   readonly systems?: readonly string[] | undefined;
+  /** Resolves each system as `holdfast serve` runs it. */
+  readonly isServed?: boolean | undefined;
 }
 
 /** @internal */
@@ -37,7 +40,9 @@ export function checkTopology(value: unknown, options: ResolveOptions = {}): Res
   const problems = configShapeProblems(value);
   if (problems.length > 0) return { ok: false, problems };
   // The value itself is used, because zod's copy would lose the identity of functions and URLs.
-  const { config, writtenPath } = expandAppConfig(value as AnyConfig);
+  const given = value as AnyConfig;
+  const systems = options.isServed ? given.systems?.map(withServeConfig) : given.systems;
+  const { config, writtenPath } = expandAppConfig({ ...given, systems });
   const resolution = resolve(config, options);
   if (resolution.ok) return resolution;
   const written = resolution.problems.map((each) => ({ ...each, path: writtenPath(each.path) }));
@@ -91,6 +96,7 @@ function resolvedSystem(system: Config['systems'][number]): ResolvedSystem {
     load,
     drill,
     ...(scenario && { scenario }),
+    ...(system.serve && { serve: system.serve }),
     demo,
     try: tries,
   };

@@ -169,6 +169,15 @@ const system = objectSchema('a system made by defineSystem', {
   routes: listSchema('routes', routeSchema, limits.routesMax).optional(),
   pages: staticPagesSchema.optional(),
   gateway: objectSchema('an object { defaults, services, auth }', gatewaySettingsSchemaFields).optional(),
+  serve: objectSchema('an object { services, routes, gateway }', {
+    services: recordSchema(
+      'services',
+      serviceName,
+      objectSchema('a service { module, env }', { module: file, env: runtime.env }),
+    ),
+    routes: listSchema('routes', routeSchema, limits.routesMax).optional(),
+    gateway: objectSchema('an object { defaults, services, auth }', gatewaySettingsSchemaFields).optional(),
+  }).optional(),
   commands: listSchema('commands', command, limits.commandsMax).optional(),
   load: load.optional(),
   drill: drill.optional(),

@@ -35,7 +35,7 @@ export class CrashOutput {
 const noise =
   /^\s*(?:at .*|[\^~]+|[{}[\]]+[,;]?|\w+: .*,|Node\.js v\S+|file:\/\/\S+:\d+|node:\S+:\d+|\(Use `node .*)$/;
 
-const namesAnError = new RegExp(
+export const namesAnError = new RegExp(
   [
     String.raw`^\s*(?:Uncaught )?[\w$.]*(?:Error|Exception|Failure)(?: \[\w+\])?: `,
     String.raw`\b(?:ERROR|FATAL)\b`,

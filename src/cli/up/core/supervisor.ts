@@ -201,7 +201,7 @@ export class Supervisor implements Core<SupervisorEvent, SupervisorEffect> {
     const current = this.#current;
     if (current === undefined) return [{ kind: 'cancel-timer' }];
     current.asked = true;
-    // A draining process gets no second SIGTERM, which would abort its requests in flight.
+    // A draining process gets no second SIGTERM, on which some programs abort their requests in flight.
     if (current.draining) return [];
     current.draining = true;
     const effects: SupervisorEffect[] = [

@@ -1,17 +1,9 @@
 import { randomBytes } from 'node:crypto';
-import {
-  chmodSync,
-  existsSync,
-  linkSync,
-  mkdirSync,
-  readFileSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
-import { dirname, join } from 'node:path';
+import { chmodSync, linkSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { isClusterKey } from '../../../foundation/cluster-key/index.ts';
 import { HoldfastError, must } from '../../../foundation/std/index.ts';
+import { makeFolder } from '../../../storage/data-folder/index.ts';
 
 /**
  * Creates the data folder and its subfolders. Throws `failed_precondition` with a one-sentence message if the
@@ -37,15 +29,6 @@ export function readOrCreateClusterKey(path: string): string {
   }
 }
 
-/** This file exists while `holdfast restore` replaces the data. */
-export const restoreMarkerPathOf = (path: string): string => join(path, 'restoring');
-
-export function refuseIncompleteRestore(path: string): void {
-  if (!existsSync(restoreMarkerPathOf(path))) return;
-  const text = `A restore into ${path} was interrupted, so its data is incomplete. Run that restore again.`;
-  throw new HoldfastError('failed_precondition', text);
-}
-
 export const logsFolderOf = (path: string): string => join(path, 'logs');
 
 /** Explains a failed write to the data folder. A HoldfastError already has its explanation. */
@@ -54,18 +37,6 @@ export function unwritableFolderError(path: string, error: unknown): HoldfastErr
   const why = error instanceof Error ? error.message.split(',')[0] : String(error);
   const message = `The data folder ${path} cannot be written (${why}). Choose another with --data.`;
   return new HoldfastError('failed_precondition', message, { cause: error });
-}
-
-/** Works like mkdir -p. Node's version loops forever if an existing folder returns ENOENT, as /proc does. */
-function makeFolder(path: string): void {
-  if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) return;
-  if (!existsSync(dirname(path))) makeFolder(dirname(path));
-  try {
-    mkdirSync(path);
-  } catch (error) {
-    // Another process may have created it meanwhile.
-    if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) throw error;
-  }
 }
 
 /** Returns the folder's key, or undefined if it has none yet. Throws if the key is unusable. */

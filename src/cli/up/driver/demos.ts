@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describeError } from '../../../foundation/std/index.ts';
 import type { DemoContext, Topology } from '../../../operations/topology/index.ts';
@@ -11,26 +11,33 @@ export interface DemoDataLoadContext extends DemoContext {
 
 /**
  * Loads each system's demo data. If that fails or is interrupted, the next start resumes it. Once it has
- * completed it never runs again, so that users' changes are kept.
+ * completed it never runs again, so that users' changes are kept. Returns a line for each demo that has a
+ * login.
  */
 export async function loadDemoDataOfSystems(
   systems: Topology['systems'],
   surroundings: DemoDataLoadContext,
-): Promise<void> {
+): Promise<string[]> {
   const { dataFolder, addressOf, clusterKey, print, isStopping } = surroundings;
   for (const { name, demo } of systems) {
     const mark = markOf(dataFolder, name);
     if (demo === undefined || existsSync(mark)) continue;
     try {
-      await demo({ addressOf, clusterKey, print });
+      const login = await demo({ addressOf, clusterKey, print });
       mkdirSync(dirname(mark), { recursive: true });
-      writeFileSync(mark, '');
+      writeFileSync(mark, typeof login === 'string' ? login : '');
     } catch (error) {
-      if (isStopping()) return;
+      if (isStopping()) break;
       const why = describeError(error);
       print(`The demo data of ${name} is incomplete, and the next start resumes loading it: ${why}`);
     }
   }
+
+  return systems.flatMap(({ name }) => {
+    const mark = markOf(dataFolder, name);
+    const login = existsSync(mark) ? readFileSync(mark, 'utf8') : '';
+    return login === '' ? [] : `Sign in to ${name} as ${login}`;
+  });
 }
 
 /**

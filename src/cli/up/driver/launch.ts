@@ -19,6 +19,8 @@ export const typeScriptLoaderNodeArguments = [
 export interface ExtraLaunchOptions {
   readonly nodeOptions?: readonly string[];
   readonly variables?: Readonly<Record<string, string>>;
+  /** A JavaScript file that runs in place of the program, and without the TypeScript loader's memory. */
+  readonly bundle?: string | undefined;
 }
 
 /**
@@ -31,7 +33,9 @@ export function launchProcess(
   extras: readonly ExtraLaunchOptions[] = [],
 ): ChildProcess {
   const options = extras.flatMap(({ nodeOptions = [] }) => nodeOptions);
-  return spawn(process.execPath, [...options, ...nodeArguments(spec)], {
+  const bundle = extras.find((each) => each.bundle !== undefined)?.bundle;
+  const program = bundle === undefined ? nodeArguments(spec) : ['--import', resolver, bundle, ...spec.args];
+  return spawn(process.execPath, [...options, ...program], {
     cwd: settings.workingFolder,
     env: Object.assign(environmentOf(spec, settings), ...extras.map(({ variables }) => variables)),
     stdio: ['ignore', 'pipe', 'pipe', 'ipc'],

@@ -29,8 +29,8 @@ export class CombinedProcessLog {
   }
 
   /** Logs a line of `up` itself. `about` is the instance that the line concerns. */
-  own(text: string, about?: LoggedServiceInstance, level: 'info' | 'warn' = 'info'): void {
-    this.lines(supervisorLogName, [text]);
+  own(text: string, about?: LoggedServiceInstance, level: 'info' | 'warn' = 'info', shown = [text]): void {
+    this.lines(supervisorLogName, [text], shown);
     this.ownLogs.send(level, text, about);
   }
 

@@ -27,7 +27,7 @@ export function watchParentProcesses(env: NodeJS.ProcessEnv, lost: () => void): 
 export const launcherEnvVariable = 'HOLDFAST_LAUNCHER';
 
 /** Whether `up` was started by a package manager's script or by bin.mjs, which forward signals. */
-export function isStartedByLauncher(env: NodeJS.ProcessEnv): boolean {
+function isStartedByLauncher(env: NodeJS.ProcessEnv): boolean {
   return env.npm_lifecycle_event !== undefined || env[launcherEnvVariable] === String(process.ppid);
 }
 

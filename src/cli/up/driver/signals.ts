@@ -1,27 +1,25 @@
+import { repeatedInterruptMs } from '../../../foundation/std/index.ts';
 import { exitCodes } from '../../invocation.ts';
-import { limits } from '../../limits.ts';
-import { isStartedByLauncher } from './parents.ts';
 
 export type StopSignal = 'SIGINT' | 'SIGTERM' | 'SIGHUP';
 
 /**
- * Calls `first` on the first stop signal and `second` on a deliberate repeat. SIGHUP never counts as a
- * repeat, since the user is gone. npm and bin.mjs forward a Ctrl-C that the terminal has already sent to the
- * whole group, so signals that arrive close together count as one.
+ * Calls `first` on the first stop signal and `second` on a later Ctrl-C. Other signals never count as a
+ * repeat, because a service manager sends them to every process, and launchers pass them on.
  */
 export function onStopSignals(
   env: NodeJS.ProcessEnv,
   first: (signal: StopSignal) => void,
   second: () => void,
 ): () => void {
-  const sameMs = isStartedByLauncher(env) ? limits.sameSignalUnderNpmMs : limits.sameSignalMs;
+  const sameMs = repeatedInterruptMs(env);
   let firstMs: number | undefined;
   const got = (signal: StopSignal): void => {
     const nowMs = performance.now();
     if (firstMs === undefined) {
       firstMs = nowMs;
       first(signal);
-    } else if (signal !== 'SIGHUP' && nowMs - firstMs > sameMs) second();
+    } else if (signal === 'SIGINT' && nowMs - firstMs > sameMs) second();
   };
   const signals: readonly StopSignal[] = ['SIGINT', 'SIGTERM', 'SIGHUP'];
   for (const signal of signals) process.on(signal, got);

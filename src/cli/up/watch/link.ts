@@ -1,25 +1,32 @@
 // Loads and links the ES module named on the command line without running any of it. Sends its parent the
 // files that the module consists of, and fails as Node would on a syntax error or a missing import.
 
+import { readFileSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { enableTypeScript, resolveSourceFile } from '../../../foundation/typescript/index.ts';
+import { enableTypeScript, stripTypes } from '../../../foundation/typescript/index.ts';
+import { lazilyLoadedFiles } from './lazy-imports.ts';
 
 const files = new Set<string>();
-/** The entry point, then the targets of `import('./literal')`, which linking does not follow. */
+/** The entry point, then the targets of `import()` and `require()`, which linking does not follow. */
 const entries = new Set([pathToFileURL(process.argv[2] ?? '').href]);
 
 enableTypeScript();
 registerHooks({
   load(url, context, next) {
     if (!url.startsWith('file:') || url.includes('/node_modules/')) return next(url, context);
-    files.add(fileURLToPath(url));
+    const file = fileURLToPath(url);
+    files.add(file);
     const loaded = next(url, context);
-    const code = String(loaded.source).replace(/^\s*(\/\/|\/?\*).*/gm, '');
-    for (const [, lazy = ''] of code.matchAll(/\bawait import\(['"]([^'"]+)['"]\)/g)) {
-      const target = resolveSourceFile(lazy, fileURLToPath(url));
-      if (target !== undefined) entries.add(pathToFileURL(target).href);
-      else if (/^\..*\.[cm]?[jt]s$/.test(lazy)) entries.add(new URL(lazy, url).href);
+    const text = loaded.source
+      ? Buffer.from(loaded.source as string).toString()
+      : readFileSync(file, 'utf8');
+    if (!/\b(import|require)\s*\(/.test(text)) return loaded;
+
+    const code = loaded.format?.endsWith('-typescript') ? stripTypes(text) : text;
+    for (const lazy of lazilyLoadedFiles(code, file)) {
+      if (/\.[cm]?[jt]sx?$/.test(lazy)) entries.add(pathToFileURL(lazy).href);
+      else files.add(lazy);
     }
     return loaded;
   },

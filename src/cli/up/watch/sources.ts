@@ -1,9 +1,11 @@
 import { spawn } from 'node:child_process';
-import { globSync, statSync } from 'node:fs';
-import { dirname, extname, join, resolve } from 'node:path';
+import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
+import { basename, dirname, extname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { GatewayConfig, ProcessSpec } from '../../../operations/topology/index.ts';
+import { isGeneratedTableTypes, tableTypesFileOf } from '../../commands/db-types.ts';
 import { limits } from '../../limits.ts';
+import { ownBinFile } from '../../own-command.ts';
 
 /** The files that a service consists of, and why they cannot run, if they cannot. */
 export interface ServiceSourceFiles {
@@ -57,6 +59,30 @@ export async function reloadGatewayConfig(
 ): Promise<GatewayConfig | string> {
   const { message, error } = await run([process.execPath, printRoutes, file, ...systems]);
   return error ?? (message as GatewayConfig | undefined) ?? 'The config could not be loaded.';
+}
+
+/** Runs `holdfast db types` if the service has generated types. Resolves to a line about any change. */
+export async function refreshTableTypes(
+  spec: ProcessSpec,
+  configFile: string,
+): Promise<string | undefined> {
+  const file = tableTypesFileOf(spec, dirname(configFile));
+  if (file === undefined || !existsSync(file)) return undefined;
+
+  const before = readFileSync(file, 'utf8');
+  if (!isGeneratedTableTypes(before)) return undefined;
+
+  const { error } = await run([
+    process.execPath,
+    ownBinFile,
+    '--config',
+    configFile,
+    'db',
+    'types',
+    spec.service,
+  ]);
+  if (error !== undefined) return `${basename(file)} is not refreshed: ${error}`;
+  return readFileSync(file, 'utf8') === before ? undefined : `${basename(file)} has the new table types.`;
 }
 
 /**

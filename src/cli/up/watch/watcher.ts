@@ -11,6 +11,7 @@ import type { GatewayRoutesFile } from './routes-file.ts';
 import {
   checkServiceSources,
   importedFiles,
+  refreshTableTypes,
   reloadGatewayConfig,
   type ServiceSourceFiles,
 } from './sources.ts';
@@ -148,6 +149,8 @@ export class SourceWatcher {
 
   async #restart(service: string, file: string): Promise<void> {
     this.#say(`${file} has changed: restarting ${service}.`);
+    const { spec } = must(this.#services.get(service)?.[0], 'an instance');
+    const refreshing = refreshTableTypes(spec, this.#options.configFile);
     const members = (this.#services.get(service) ?? []).filter(({ view }) => view.state !== 'stopped');
     // Unready instances restart first, so that the last ready one is never stopped before them.
     const isReady = ({ view }: SupervisedProcess): number => Number(view.state === 'ready');
@@ -157,5 +160,8 @@ export class SourceWatcher {
     );
     for (const { text } of failed) this.#say(text);
     if (failed.length === 0) this.#say(`${service} runs the new code.`);
+
+    const refreshed = await refreshing;
+    if (refreshed !== undefined) this.#say(refreshed);
   }
 }

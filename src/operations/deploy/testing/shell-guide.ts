@@ -32,8 +32,11 @@ export class PersistentBashSession {
   readonly #folder = mkdtempSync(path.join(tmpdir(), 'holdfast-terminal-'));
   readonly #state = path.join(this.#folder, 'state.sh');
   readonly #options: { readonly cwd: string; readonly env: NodeJS.ProcessEnv };
+  readonly #prefix: readonly string[];
 
-  constructor(cwd: string, env: NodeJS.ProcessEnv) {
+  /** `prefix` is a command that runs bash, such as `nsenter` with its options. */
+  constructor(cwd: string, env: NodeJS.ProcessEnv, prefix: readonly string[] = []) {
+    this.#prefix = prefix;
     this.#options = { cwd, env };
     writeFileSync(this.#state, '');
   }
@@ -42,7 +45,8 @@ export class PersistentBashSession {
   async run(script: string): Promise<string> {
     const restore = `exec 2>&1; source ${this.#state}; set -a`;
     const save = `{ export -p; declare -f; } > ${this.#state}`;
-    const running = promisify(execFile)('bash', ['-c', [restore, script, save].join('\n')], this.#options);
+    const [program = '', ...args] = [...this.#prefix, 'bash', '-c', [restore, script, save].join('\n')];
+    const running = promisify(execFile)(program, args, this.#options);
     running.child.stdin?.end();
     return (await running).stdout;
   }

@@ -1,30 +1,11 @@
-import { sql } from 'kysely';
-import { describe, expect, it } from 'vitest';
+import { describe } from 'vitest';
 import { z } from 'zod';
-import { defineApi, implement } from '../../../application/api/index.ts';
 import { defineEvent } from '../../../application/events/index.ts';
 import { defineJob } from '../../../application/jobs/index.ts';
 import { defineSaga } from '../../../application/transactions/index.ts';
-import { extractServiceDeclarations } from '../declarations/describe.ts';
-import { compareReleases } from './releases.ts';
+import { compares } from '../testing/compares.ts';
 
 const handle = () => {};
-
-async function release({ operation = {}, ...options }) {
-  const service = implement(defineApi('shop', { op: operation }), { handlers: { op() {} }, ...options });
-  return structuredClone({ shop: await extractServiceDeclarations(service) });
-}
-
-/** Each row has a title, both releases, and a pattern for each change that is expected. */
-function compares(build, rows) {
-  it.each(rows)('%s', async (_, before, after, ...expected) => {
-    const changes = compareReleases(await release(build(before)), await release(build(after)));
-    const lines = changes.map(
-      ({ severity, id, problem, remedy }) => `${severity} ${id} ${problem} ${remedy}`,
-    );
-    expect(lines).toEqual(expected.map((pattern) => expect.stringMatching(pattern)));
-  });
-}
 
 const text = z.string();
 const tree = (leaf) => {
@@ -73,6 +54,19 @@ describe('the input of an operation', () => {
         { a: z.record(text, z.int()) },
         /a\.\*/,
       ],
+      ['narrows a format', { a: z.uuid() }, { a: z.uuidv7() }, /^warning .*"pattern"/],
+      [
+        'limits the keys of a record',
+        { a: z.record(text, text) },
+        { a: z.record(text.max(2), text) },
+        /^warning .*"propertyNames"/,
+      ],
+      [
+        'limits the type of a file',
+        { a: z.file() },
+        { a: z.file().mime('image/png') },
+        /^warning .*"contentMediaType"/,
+      ],
       ['changes a tuple', { a: z.tuple([text, text]) }, { a: z.tuple([text, z.int()]) }, /a\[1\]/],
     ],
   );
@@ -84,6 +78,27 @@ describe('the output of an operation', () => {
     [
       ['gains a field and a value', { a: z.enum(['x']) }, { a: z.enum(['x', 'y']), b: text }],
       ['loses a field', { a: text }, {}, /^breaking .* output\[\].a may be missing/],
+      [
+        'renames an optional field',
+        { a: text.optional() },
+        { b: text.optional() },
+        /^warning .*a .* never present/,
+      ],
+      ['loses a field with a default', { a: text.default('') }, {}, /^warning .*a .* never present/],
+      ['renames a value', { a: z.enum(['x', 'y']) }, { a: z.enum(['x', 'Y']) }, /^warning .* never "y"/],
+      [
+        'renames a member of a union',
+        { a: tagged('x', 'y') },
+        { a: tagged('x', 'z') },
+        /a.tag .* never "y"/,
+      ],
+      [
+        'loses a field beside a changed constant',
+        { v: z.literal(1), a: text },
+        { v: z.literal(2) },
+        /^breaking .*a may be missing/,
+        /never 1/,
+      ],
       ['may be null', { a: text }, { a: text.nullable() }, /^breaking .* may be null/],
     ],
   );
@@ -91,6 +106,8 @@ describe('the output of an operation', () => {
 
 describe('an operation', () => {
   const posting = (terms) => ({ http: 'POST /a', input: z.object({ a: text }), ...terms });
+  const uploading = (types) => posting({ upload: { bytesMax: 9, types } });
+  const getting = (a, b) => ({ http: `GET /x/:${a}/:${b}`, input: z.object({ [a]: text, [b]: text }) });
   compares(
     (operation) => ({ operation }),
     [
@@ -106,6 +123,23 @@ describe('an operation', () => {
         posting({ upload: { bytesMax: 9 } }),
         posting({ upload: { bytesMax: 8 } }),
         /^breaking .* from 9 to 8/,
+      ],
+      [
+        'loses the limit of its form',
+        posting({ form: { bytesMax: 9 } }),
+        posting({ form: true }),
+        /^warning .* from 9/,
+      ],
+      ['accepts more types', uploading(['image/png']), uploading(['image/*'])],
+      ['accepts fewer types', uploading(['image/*']), uploading(['image/png']), /^breaking .* image\/\*/],
+      ['begins to limit types', uploading(), uploading(['image/*']), /^breaking .* uploads of/],
+      ['renames a path parameter', getting('a', 'b'), getting('c', 'a')],
+      ['swaps path parameters', getting('a', 'b'), getting('b', 'a'), /^breaking .* moves/],
+      [
+        'renames a failure',
+        { errors: { no: text } },
+        { errors: { never: text } },
+        /^warning .* failure no /,
       ],
       ['loses its key', { idempotencyKey: 'header' }, {}, /loses its idempotency key/],
       ['is no longer keyed', { idempotent: 'keyed' }, { idempotent: true }, /loses its idempotency key/],
@@ -226,157 +260,5 @@ describe('a saga', () => {
   compares(
     (actions) => ({ actions: () => actions }),
     [['loses an action of a participant', { pay: { run } }, {}, /^breaking action:shop.pay/]],
-  );
-});
-
-describe('migrations', () => {
-  const first = `CREATE TABLE "notes" (id {id}, text VARCHAR(9) NOT NULL DEFAULT 'a, b; c', n INTEGER)`;
-  const rebuild = (columns) => [
-    `CREATE TABLE copy (${columns})`,
-    'DROP TABLE notes',
-    'ALTER TABLE copy RENAME TO notes',
-  ];
-  const alter = (action) => [first, `ALTER TABLE notes ${action}`];
-  compares(
-    (migrations) => ({ database: { migrations } }),
-    [
-      [
-        'drop a column that is named in brackets',
-        [first],
-        alter('DROP COLUMN [n]'),
-        /column:shop.notes.n .*dropped/,
-      ],
-      [
-        'add a required column with a condition and a foreign key',
-        [first],
-        alter('ADD a INT CHECK (a > 0) NOT NULL REFERENCES other (a) ON DELETE SET DEFAULT'),
-        /^breaking column:shop.notes.a It needs a value/,
-      ],
-      [
-        'only add',
-        [first],
-        [
-          ...alter('ADD COLUMN a TEXT, ADD b INT NOT NULL DEFAULT 0'),
-          'CREATE TABLE t (a INT NOT NULL UNIQUE)',
-        ],
-      ],
-      ['change their layout', [first], [`-- Notes\n${first};`]],
-      ['widen types', [first], alter('ALTER n TYPE BIGINT, ALTER COLUMN text TYPE TEXT')],
-      [
-        'rebuild a table as it was',
-        [first],
-        [first, rebuild("id {id}, text TEXT NOT NULL DEFAULT '', n INTEGER")],
-      ],
-      [
-        'are edited',
-        [first],
-        [first.replace('9', '8')],
-        /^breaking migration:shop.1 It is edited.*replaces/,
-      ],
-      ['are reordered', [first], ['SELECT 1', first], /moves to position 2/],
-      ['are removed', [first], [], /It is removed/],
-      [
-        'rename a column',
-        [first],
-        alter('RENAME COLUMN n TO m'),
-        /^breaking column:shop.notes.n .* renamed/,
-      ],
-      ['quote names with backticks', [first], [first, 'ALTER TABLE `notes` DROP COLUMN `n`'], /notes.n/],
-      ['rename a table', [first], alter('RENAME TO memos'), /^breaking table:shop.notes/],
-      [
-        'lose a column in a rebuild',
-        [first],
-        [first, rebuild('id {id}, text TEXT')],
-        /column:shop.notes.n/,
-      ],
-      ['add a required column', [first], alter('ADD a TEXT NOT NULL'), /notes.a It needs a value/],
-      ['forbid NULL', [first], alter('ALTER COLUMN n SET NOT NULL'), /notes.n It needs a value/],
-      ['drop a default', [first], alter('ALTER COLUMN text DROP DEFAULT'), /notes.text It needs a value/],
-      ['change a type', [first], alter('ALTER n TYPE NUMERIC(9, 2) USING n'), /to numeric \(9, 2\) under/],
-      [
-        'add a unique index',
-        [first],
-        [first, 'CREATE UNIQUE INDEX i ON notes (n)'],
-        /^warning .*"unique \(n\)"/,
-      ],
-      ['are marked as breaking', [first], [first, { up: 'SELECT 1', breaking: true }], /no rollback/],
-      [
-        'drop a column in a function',
-        [first],
-        [first, (tx) => tx.schema.alterTable('notes').dropColumn('n').execute()],
-        /notes.n/,
-      ],
-      [
-        'edit a function',
-        [(tx) => sql`SELECT 1`.execute(tx)],
-        [(tx) => sql`SELECT 2`.execute(tx)],
-        /other statements/,
-      ],
-      [
-        'have a function that needs rows',
-        [],
-        [(tx) => tx.selectFrom('a').selectAll().executeTakeFirstOrThrow()],
-        /^warning/,
-      ],
-    ],
-  );
-});
-
-describe('a NUMERIC column', () => {
-  const created = 'CREATE TABLE prices (amount NUMERIC(9, 2))';
-  const changed = /^breaking column:shop.prices.amount Its type changes/;
-  compares(
-    (types) => {
-      const changes = types.map((type) => `ALTER TABLE prices ALTER amount SET DATA TYPE ${type}`);
-      return { database: { migrations: [created, ...changes] } };
-    },
-    [
-      ['gains precision', [], ['numeric(12,2)']],
-      ['gains precision as a DECIMAL without a scale', ['NUMERIC(9, 0)'], ['NUMERIC(9, 0)', 'DECIMAL(12)']],
-      ['loses precision', [], ['NUMERIC(8, 2)'], changed],
-      ['changes its scale', [], ['NUMERIC(12, 4)'], changed],
-      ['loses its scale', [], ['NUMERIC'], changed],
-    ],
-  );
-});
-
-describe('a DO block', () => {
-  const created = 'CREATE TABLE notes (id INT, n INT)';
-  const dropped = /^breaking column:shop.notes.n .*dropped/;
-  const unchecked = /^warning migration:shop.2 A DO block .* not checked/;
-  compares(
-    (blocks) => ({ database: { migrations: [created, ...blocks] } }),
-    [
-      [
-        'adds a foreign key as drizzle-kit does',
-        [],
-        [
-          `DO $$ BEGIN
-            ALTER TABLE "notes" ADD CONSTRAINT "fk" FOREIGN KEY ("n") REFERENCES "public"."users"("id");
-          EXCEPTION
-            WHEN duplicate_object THEN null;
-          END $$;`,
-        ],
-        /^warning table:shop.notes The new constraint "foreign key \(n\)/,
-      ],
-      [
-        'drops a column under a condition',
-        [],
-        ['DO $x$ DECLARE a INT; BEGIN IF a > 0 THEN ALTER TABLE notes DROP n; END IF; END $x$'],
-        dropped,
-      ],
-      ['precedes a statement', [], ['DO $$ BEGIN NULL; END $$; ALTER TABLE notes DROP n'], dropped],
-      ['mentions a statement', [], ["DO $$ BEGIN RAISE NOTICE 'then drop table notes'; END $$"]],
-      [
-        'creates a trigger',
-        [],
-        [
-          'DO LANGUAGE plpgsql $$ BEGIN CREATE TRIGGER t AFTER INSERT ON notes EXECUTE FUNCTION f(); END $$',
-        ],
-      ],
-      ['builds a statement', [], ["DO $$ BEGIN EXECUTE 'DROP TABLE ' || 'notes'; END $$"], unchecked],
-      ['is in another language', [], ['DO $$ pass $$ LANGUAGE plpython3u'], unchecked],
-      ['is in single quotes', [], ["DO 'BEGIN DROP TABLE notes; END'"], unchecked],
-    ],
   );
 });

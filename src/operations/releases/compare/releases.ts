@@ -12,30 +12,30 @@ const comparisons = [
   compareDeclaredQueues,
   compareDeclaredSagas,
   compareParticipantActions,
-  compareDeclaredMigrations,
 ];
 
 /**
  * Returns the changes that break something when release `after` replaces `before`, runs beside it, or is
  * rolled back to it.
  */
-export function compareReleases(before: DeclaredRelease, after: DeclaredRelease): ReleaseChange[] {
-  const changes = [
-    ...Object.entries(before).flatMap(([name, old]) =>
-      compareService(name, old, getOwnRecordValue(after, name)),
-    ),
-    ...compareDeclaredEvents(declaringServices(before), declaringServices(after)),
-  ];
+export async function compareReleases(
+  before: DeclaredRelease,
+  after: DeclaredRelease,
+): Promise<ReleaseChange[]> {
+  const changes: ReleaseChange[] = [];
+  for (const [name, old] of Object.entries(before))
+    changes.push(...(await compareService(name, old, getOwnRecordValue(after, name))));
+  changes.push(...compareDeclaredEvents(declaringServices(before), declaringServices(after)));
 
   // Several consumers, or several members of a union, may show the same change.
   return [...new Map(changes.map((change) => [`${change.id} ${change.problem}`, change])).values()];
 }
 
-function compareService(
+async function compareService(
   name: string,
   old: DeclaredRelease[string],
   current: DeclaredRelease[string] | undefined,
-): ReleaseChange[] {
+): Promise<ReleaseChange[]> {
   const id = `service:${name}`;
   if (current === undefined) {
     const problem =
@@ -58,7 +58,9 @@ function compareService(
         'Compare its routes yourself.',
       ),
     ];
-  return comparisons.flatMap((compare) => compare(name, old, current));
+
+  const declared = comparisons.flatMap((compare) => compare(name, old, current));
+  return [...declared, ...(await compareDeclaredMigrations(name, old, current))];
 }
 
 const declaringServices = (release: DeclaredRelease): DeclaredService[] =>

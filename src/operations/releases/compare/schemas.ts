@@ -7,9 +7,10 @@ export interface SchemaMismatch {
   /**
    * `absent`: the reader needs a field that may be missing. `type`: a value may have another type.
    * `value`: it may be none of the reader's alternatives. `bound`: it may exceed a limit. `refused`: the
-   * reader forbids a field. `ignored`: the reader drops a field.
+   * reader forbids a field. `ignored`: the reader drops a field. `gone`: an optional field or a value that
+   * the reader knows is no longer written. `unknown`: the schemas differ in a rule that cannot be compared.
    */
-  readonly kind: 'absent' | 'type' | 'value' | 'bound' | 'refused' | 'ignored';
+  readonly kind: 'absent' | 'type' | 'value' | 'bound' | 'refused' | 'ignored' | 'gone' | 'unknown';
   /** The path of the value, such as `input.items[].price`. */
   readonly path: string;
   /**
@@ -20,6 +21,26 @@ export interface SchemaMismatch {
 
 const lowerBounds = ['minimum', 'exclusiveMinimum', 'minLength', 'minItems', 'minProperties'];
 const upperBounds = ['maximum', 'exclusiveMaximum', 'maxLength', 'maxItems', 'maxProperties'];
+/** The other keywords with which JSON Schema restricts a value. */
+const uncomparedKeywords = [
+  'allOf',
+  'not',
+  'if',
+  'then',
+  'else',
+  'contains',
+  'minContains',
+  'maxContains',
+  'uniqueItems',
+  'propertyNames',
+  'patternProperties',
+  'dependentRequired',
+  'dependentSchemas',
+  'unevaluatedItems',
+  'unevaluatedProperties',
+  'contentEncoding',
+  'contentMediaType',
+];
 
 export function schemaMismatchesOf(writer: JsonSchema, reader: JsonSchema, path: string): SchemaMismatch[] {
   return new Comparison(writer, reader).compare(writer, reader, path);
@@ -43,17 +64,21 @@ class Comparison {
 
     this.#open.push([writer, reader]);
     const accepted = alternativesOf(reader, this.#readerRoot);
-    const mismatches = alternativesOf(writer, this.#writerRoot).flatMap((written) =>
-      this.#compareWithClosest(written, accepted, path),
+    const written = alternativesOf(writer, this.#writerRoot);
+    // Outside a union, a constant field is no tag, and the other fields still have to match.
+    const isUnion = [written, accepted].some(
+      (all) => all.filter(({ type }) => type === 'object').length > 1,
     );
+    const mismatches = written.flatMap((each) => this.#compareWithClosest(each, accepted, path, isUnion));
     this.#open.pop();
-    return mismatches;
+    return [...mismatches, ...alternativesNoLongerWritten(written, accepted, path)];
   }
 
   #compareWithClosest(
     written: JsonSchema,
     accepted: readonly JsonSchema[],
     path: string,
+    isUnion: boolean,
   ): SchemaMismatch[] {
     const ofType = accepted.filter((each) => acceptsType(each, written));
     if (ofType.length === 0) return [{ kind: 'type', path, detail: nameOfType(written) }];
@@ -64,7 +89,7 @@ class Comparison {
       return [{ kind: 'value', path, detail }];
     }
 
-    const tagged = candidates.filter((each) => differingTag(written, each) === undefined);
+    const tagged = candidates.filter((each) => !isUnion || differingTag(written, each) === undefined);
     if (tagged.length === 0) {
       const tag = String(differingTag(written, candidates[0] ?? {}));
       return [
@@ -73,17 +98,20 @@ class Comparison {
     }
 
     const weightOf = (found: SchemaMismatch[]): number =>
-      found.filter(({ kind }) => kind !== 'ignored').length;
+      found.filter(({ kind }) => kind !== 'ignored' && kind !== 'gone').length;
     const outcomes = tagged.map((each) => this.#compareAlike(written, each, path));
     return outcomes.sort((a, b) => weightOf(a) - weightOf(b) || a.length - b.length)[0] ?? [];
   }
 
   #compareAlike(written: JsonSchema, accepted: JsonSchema, path: string): SchemaMismatch[] {
-    if (accepted.type === undefined) return [];
-
-    const bounds = tighterBounds(written, accepted).map(
-      (detail): SchemaMismatch => ({ kind: 'bound', path, detail }),
+    const unknown = uncomparedRules(written, accepted).map(
+      (detail): SchemaMismatch => ({ kind: 'unknown', path, detail }),
     );
+    if (accepted.type === undefined) return unknown;
+
+    const bounds = tighterBounds(written, accepted)
+      .map((detail): SchemaMismatch => ({ kind: 'bound', path, detail }))
+      .concat(unknown);
     if (accepted.type === 'object') return [...bounds, ...this.#compareFields(written, accepted, path)];
     if (accepted.type === 'array') return [...bounds, ...this.#compareItems(written, accepted, path)];
     return bounds;
@@ -99,6 +127,12 @@ class Comparison {
     for (const name of accepted.required ?? []) {
       const isSupplied = written.required?.includes(name) || 'default' in (acceptedFields.get(name) ?? {});
       if (!isSupplied) mismatches.push({ kind: 'absent', path: `${path}.${name}`, detail: '' });
+    }
+
+    for (const [name, field] of acceptedFields) {
+      const isNeeded = accepted.required?.includes(name) && !('default' in field);
+      if (!isNeeded && !writtenFields.has(name))
+        mismatches.push({ kind: 'gone', path: `${path}.${name}`, detail: 'present' });
     }
 
     for (const [name, field] of writtenFields) {
@@ -125,6 +159,34 @@ class Comparison {
         : [];
     });
   }
+}
+
+/** Finds the constants, and the tagged members of a union, that the reader knows and the writer lacks. */
+function alternativesNoLongerWritten(
+  written: readonly JsonSchema[],
+  accepted: readonly JsonSchema[],
+  path: string,
+): SchemaMismatch[] {
+  return accepted.flatMap((known): SchemaMismatch[] => {
+    const ofType = written.filter((each) => acceptsType(each, known));
+    if (ofType.length === 0) return [];
+    if ('const' in known && ofType.every((each) => 'const' in each && !hasSameConstant(each, known)))
+      return [{ kind: 'gone', path, detail: JSON.stringify(known.const) }];
+
+    const [tag, ...otherTags] = ofType.map((each) => differingTag(each, known));
+    if (tag === undefined || otherTags.includes(undefined)) return [];
+    return [
+      { kind: 'gone', path: `${path}.${tag}`, detail: JSON.stringify(known.properties?.[tag]?.const) },
+    ];
+  });
+}
+
+/** Returns the reader's rules that differ from the writer's, where neither is known to imply the other. */
+function uncomparedRules(written: JsonSchema, accepted: JsonSchema): string[] {
+  const hasSameFormat = accepted.format !== undefined && accepted.format === written.format;
+  return [...uncomparedKeywords, ...(hasSameFormat ? ['pattern'] : [])].filter(
+    (keyword) => accepted[keyword] !== undefined && !isDeepStrictEqual(accepted[keyword], written[keyword]),
+  );
 }
 
 function targetOf(schema: JsonSchema, root: JsonSchema): JsonSchema {

@@ -21,6 +21,7 @@ const validated = {
   value: 'breaking',
   bound: 'breaking',
   refused: 'breaking',
+  unknown: 'warning',
 } as const;
 const optionalField = 'Make the field optional, or give it a default.';
 const keepOldForm = 'Keep the field as it was, and add a new one beside it.';
@@ -36,7 +37,7 @@ const flows = {
   response: {
     writer: 'the new release',
     reader: 'an old caller',
-    severities: { absent: 'breaking', type: 'breaking' },
+    severities: { absent: 'breaking', type: 'breaking', gone: 'warning', unknown: 'warning' },
     remedies: { absent: 'Keep returning the field, until no caller reads it.', other: keepOldForm },
   },
   /** An event or a job is validated when it is handled. */
@@ -115,6 +116,10 @@ function describe({ kind, path, detail }: SchemaMismatch, { writer, reader }: Fl
       return `${path} from ${writer} may be ${detail}, which ${reader} does not expect.`;
     case 'bound':
       return `${path} from ${writer} may not meet "${detail}", which ${reader} demands.`;
+    case 'gone':
+      return `${path} from ${writer} is never ${detail}, although ${reader} may look for that.`;
+    case 'unknown':
+      return `${path} has another rule "${detail}" for ${reader}, which could not be compared.`;
     case 'refused':
       return `${path} from ${writer} is refused by ${reader}, which allows no unknown field.`;
     case 'ignored':

@@ -77,6 +77,7 @@ function describeOperation({ prefix = '' }: Api, binding: Binding): DeclaredOper
     response: responseOf(operation),
     acceptsForm: Boolean(form),
     bodyBytesMax: typeof form === 'object' ? form.bytesMax : upload?.bytesMax,
+    uploadTypes: upload?.types,
     hasIdempotencyKey: operation.idempotencyKey !== undefined,
     isKeyedByHandler: operation.idempotent === 'keyed',
     isRetryable,

@@ -19,6 +19,8 @@ export interface DeclaredOperation {
   readonly acceptsForm: boolean;
   /** The operation's own bound on a form or an upload. */
   readonly bodyBytesMax: number | undefined;
+  /** The media types that an upload may have, if they are limited. */
+  readonly uploadTypes: readonly string[] | undefined;
   readonly hasIdempotencyKey: boolean;
   /** Whether it declares `idempotent: 'keyed'`. */
   readonly isKeyedByHandler: boolean;

@@ -1,0 +1,220 @@
+import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { dirname, join, relative, resolve, sep } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
+import { must } from '../../foundation/std/index.ts';
+import type { ProcessStatusRow } from '../../operations/control/index.ts';
+import { fillVariables, type ProcessSpec } from '../../operations/topology/index.ts';
+import {
+  claimData,
+  dataDirOf,
+  listDataClaims,
+  readRecordedPlace,
+} from '../../storage/data-folder/index.ts';
+import { supervisorNotRunningText } from '../commands/not-running.ts';
+import type { LoadedProject } from '../commands/project.ts';
+import { commandError } from '../invocation.ts';
+import { limits } from '../limits.ts';
+import { ownBinFile } from '../own-command.ts';
+import { findRunningSupervisor, type SupervisorControlClient } from '../up/driver/control-client.ts';
+import type { VerifiedBackupManifest } from './archive.ts';
+import { readFolderTree } from './files.ts';
+import { changedPaths, copyOneMoment, type FileListing, listFiles } from './live-copy.ts';
+import { checkReplaceable, replaceLocalStores } from './local-restore.ts';
+import { dataDirStore, entryNamesOf, isWithin, type LocalStore, localStoresOf } from './local-stores.ts';
+import type { BackupPauseCommands } from './pause.ts';
+import {
+  type BackupPlan,
+  changedDuringCopyError,
+  type ProjectDataLocation,
+  processesThatMayUseDatabase,
+  type RestorePlan,
+  type StoreEntries,
+} from './site.ts';
+
+/** Caches are not copied. A restore deletes them, since they would hold newer data than the databases. */
+const copiedNamesOf = (store: LocalStore): string[] =>
+  entryNamesOf(store).filter((name) => store.name !== 'engines' || !/^redis-\d$/.test(name));
+
+const hasData = (store: LocalStore): boolean => entryNamesOf(store).length > 0;
+
+/** The data of `holdfast up`, `serve` and `run` on this machine. */
+export class LocalDataFolderLocation implements ProjectDataLocation {
+  readonly kind = 'up';
+  readonly name: string;
+  readonly project: string | null;
+  readonly services: string[];
+  readonly elsewhere: readonly string[];
+  readonly #folder: string;
+  readonly #configFolder: string;
+  readonly #dataDir: string | undefined;
+  readonly #stores: readonly LocalStore[];
+
+  constructor(project: LoadedProject, environment: NodeJS.ProcessEnv) {
+    const { topology, configFile, dataFolder } = project;
+    this.#folder = dataFolder;
+    this.#configFolder = dirname(configFile);
+    this.#dataDir = dataDirOf(environment, this.#configFolder) ?? dataDirInUse(dataFolder);
+    this.#stores = localStoresOf(project, this.#dataDir);
+
+    const manifest = join(this.#configFolder, 'package.json');
+    const text = existsSync(manifest) ? new TextDecoder().decode(readFileSync(manifest)) : '{}';
+    this.project = JSON.parse(text).name ?? null;
+
+    const namesOf = (specs: readonly ProcessSpec[]): string[] => [
+      ...new Set(specs.map(({ service }) => service)),
+    ];
+    this.services = namesOf(topology.processes.filter(({ role }) => role === 'service'));
+    this.elsewhere = namesOf(
+      processesThatMayUseDatabase(topology).filter((spec) => this.#isElsewhere(spec, environment)),
+    );
+
+    const roots = new Set(this.#stores.filter(hasData).map(({ root }) => root));
+    this.name = [...roots].join(' and ') || (this.#dataDir ?? dataFolder);
+  }
+
+  contains(path: string): boolean {
+    return this.#stores.some(
+      ({ folder, holds }) => isWithin(folder, path) && holds(relative(folder, path).split(sep)[0] ?? ''),
+    );
+  }
+
+  async planBackup(): Promise<BackupPlan> {
+    const client = await this.#claim('backup');
+    const stores = this.#stores.filter(hasData);
+    if (stores.length === 0) {
+      const names = this.elsewhere.join(', ');
+      const why = names && ` The databases of ${names} are kept elsewhere.`;
+      throw commandError(`There is no data in ${this.name} to back up.${why}`);
+    }
+
+    return {
+      stores: stores.map(({ name }) => name),
+      pause: this.#pauseOf((await client?.list())?.processes ?? []),
+      copy: (write, scratch) => this.#copy(stores, write, scratch),
+    };
+  }
+
+  async planRestore({ stores: archived }: VerifiedBackupManifest): Promise<RestorePlan> {
+    if ((await this.#claim('restore')) !== undefined) {
+      throw commandError('holdfast up is running. Stop it with: npx holdfast down');
+    }
+
+    const unknown = archived.find((name) => !this.#stores.some((store) => store.name === name));
+    if (unknown === dataDirStore)
+      throw commandError('The backup was made with DATA_DIR. Set it to the folder to restore into.');
+    if (unknown !== undefined)
+      throw commandError(`The backup has a store ${unknown}, which up does not use.`);
+
+    const hasDataDir = archived.includes(dataDirStore);
+    const stores = this.#stores.filter(
+      (store) => archived.includes(store.name) || (!hasDataDir && store.name !== dataDirStore),
+    );
+    checkReplaceable(stores);
+
+    const start = archived.includes('engines')
+      ? 'Start it with: npx holdfast up --engines'
+      : 'Start it with the same command as before.';
+    const caveat = this.#dataDir === undefined ? '' : 'It was made without DATA_DIR, so unset that. ';
+    return {
+      hasData: stores.some(hasData),
+      replace: async (read) => {
+        await replaceLocalStores(stores, read);
+        return hasDataDir ? 'Start it with the same DATA_DIR.' : `${caveat}${start}`;
+      },
+    };
+  }
+
+  /** This command may lack the settings that the service runs with, so its record counts too. */
+  #isElsewhere({ env, service }: ProcessSpec, environment: NodeJS.ProcessEnv): boolean {
+    const hasEngines = existsSync(join(this.#folder, 'engines', 'postgres-1'));
+    const postgres = hasEngines ? '{postgres}' : environment.HOLDFAST_POSTGRES;
+    const own = fillVariables(env, { postgres, data: join(this.#folder, 'data', service) });
+    const { DATABASE_URL: url, DATABASE_FILE: file } = { ...environment, ...own };
+    if (url) return !url.includes('{postgres}');
+    if (file) return !this.contains(resolve(this.#configFolder, file));
+
+    const recorded = readRecordedPlace(this.#folder, service);
+    return recorded !== undefined && ('database' in recorded || !this.contains(recorded.file));
+  }
+
+  /** `up` may run replicas and PostgreSQL, whose files are never still, so its writers are stopped. */
+  #pauseOf(processes: readonly ProcessStatusRow[]): BackupPauseCommands {
+    // A gateway has a data folder only if it coordinates transactions.
+    const roles = existsSync(join(this.#folder, 'data', 'gateway')) ? ['gateway', 'service'] : ['service'];
+    const live = processes.filter(({ state }) => state !== 'stopped');
+    const services = live.filter(({ role }) => roles.includes(role));
+    const engines = live.filter(({ role, service }) => role === 'engine' && service !== 'redis');
+
+    const commands = (action: string, groups: readonly ProcessStatusRow[][]): BackupPauseCommands['stop'] =>
+      groups
+        .filter((rows) => rows.length > 0)
+        .map((rows) => [
+          process.execPath,
+          ownBinFile,
+          action,
+          '--data',
+          this.#folder,
+          ...rows.map(({ instance }) => instance),
+        ]);
+    return {
+      folder: this.#configFolder,
+      stop: commands('stop', [services, engines]),
+      start: commands('start', [engines, services]),
+    };
+  }
+
+  /** Data that nothing uses goes straight into the archive, which needs no room for a second copy. */
+  async #copy(
+    stores: readonly LocalStore[],
+    write: (entriesOf: StoreEntries) => Promise<void>,
+    scratch: string,
+  ): Promise<void> {
+    const list = (): FileListing => {
+      const roots = stores.flatMap((store) =>
+        copiedNamesOf(store).map((name) => [join(store.name, name), join(store.folder, name)] as const),
+      );
+      return listFiles(new Map(roots));
+    };
+    const before = list();
+    const hasOpenDatabase = [...before.values()].some(({ kind }) => kind === 'open database');
+    const claims = stores.flatMap(({ root }) => listDataClaims(root));
+    const hasWriter = claims.some(({ command }) => command !== 'backup' && command !== 'up');
+
+    if (hasOpenDatabase || hasWriter) {
+      for (const { name } of stores) mkdirSync(join(scratch, name), { recursive: true, mode: 0o700 });
+      await copyOneMoment(list, scratch);
+      return write((name) => readFolderTree(join(scratch, name), readdirSync(join(scratch, name)).sort()));
+    }
+
+    await write((name) => {
+      const store = must(
+        stores.find((each) => each.name === name),
+        'a store of the backup',
+      );
+      return readFolderTree(store.folder, copiedNamesOf(store));
+    });
+    if (changedPaths(before, list()).length > 0) throw changedDuringCopyError();
+  }
+
+  /** Claims the data until this process exits, and returns a client for the running `up`, if there is one. */
+  async #claim(command: 'backup' | 'restore'): Promise<SupervisorControlClient | undefined> {
+    process.once('exit', claimData(this.#folder, { command, dataDir: this.#dataDir }));
+
+    const found = await findRunningSupervisor(this.#folder);
+    if (found.kind === 'running') return found.client;
+    if (found.kind === 'locked' || found.kind === 'silent')
+      throw commandError(supervisorNotRunningText(found, this.#folder));
+    // The services of a killed `up` may still be writing.
+    if (found.kind === 'dead') await setTimeout(limits.orphansWaitMaxMs);
+    return undefined;
+  }
+}
+
+/** Returns the DATA_DIR of the running processes. Throws if they have different ones. */
+function dataDirInUse(dataFolder: string): string | undefined {
+  const folders = [...new Set(listDataClaims(dataFolder).flatMap(({ dataDir }) => dataDir ?? []))];
+  if (folders.length <= 1) return folders[0];
+  throw commandError(
+    `The running processes keep their data in ${folders.join(', ')}. Choose one with DATA_DIR.`,
+  );
+}

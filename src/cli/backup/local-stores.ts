@@ -1,0 +1,64 @@
+import { existsSync, readdirSync } from 'node:fs';
+import { basename, join, sep } from 'node:path';
+import { claimsFolderName, restoreMarkerPathOf } from '../../storage/data-folder/index.ts';
+import type { LoadedProject } from '../commands/project.ts';
+
+/** A folder on this machine that is one store of a backup. */
+export interface LocalStore {
+  readonly name: string;
+  readonly folder: string;
+  /** The claimed folder that it belongs to. */
+  readonly root: string;
+  /** Whether an entry of the folder is data, which a backup holds and a restore replaces. */
+  holds(name: string): boolean;
+}
+
+/** The store of the folder that `DATA_DIR` names. */
+export const dataDirStore = 'data-dir';
+
+/** A restore unpacks each store into this subfolder of its destination, which may be on a disk of its own. */
+export const stagingFolderName = '.restored';
+
+/** What the commands keep in the data folder. */
+const dataFolderEntries = ['data', 'engines', 'logs', 'places', 'reset', 'cluster.key', 'up.json'];
+
+export const isWithin = (folder: string, path: string): boolean =>
+  join(path, sep).startsWith(join(folder, sep));
+
+export function localStoresOf(project: LoadedProject, dataDir: string | undefined): LocalStore[] {
+  const { topology, dataFolder } = project;
+  // The data of the platform's servers is telemetry, except for the transaction log of a gateway.
+  const servers = topology.processes.flatMap(({ role, instance }) =>
+    role === 'service' || role === 'gateway' ? [] : instance,
+  );
+  const stores = ['data', 'engines'].map(
+    (name): LocalStore => ({
+      name,
+      folder: join(dataFolder, name),
+      root: dataFolder,
+      holds: (entry) => !servers.includes(entry),
+    }),
+  );
+
+  if (dataDir === undefined || stores.some(({ folder }) => isWithin(folder, dataDir))) return stores;
+  const holds = (entry: string): boolean => isDataIn(dataDir, entry, project);
+  return [...stores, { name: dataDirStore, folder: dataDir, root: dataDir, holds }];
+}
+
+/**
+ * DATA_DIR may name a folder that also has the project or its data folder, and those must not be replaced.
+ */
+function isDataIn(dataDir: string, entry: string, { configFile, dataFolder }: LoadedProject): boolean {
+  if (isWithin(dataDir, configFile)) return /\.sqlite(-wal|-shm)?$/.test(entry);
+  if (dataDir === dataFolder) return !dataFolderEntries.includes(entry);
+  return !isWithin(join(dataDir, entry), dataFolder);
+}
+
+/** Returns the store's entries in its own folder, or in a copy of it. */
+export function entryNamesOf(store: LocalStore, folder = store.folder): string[] {
+  const neverData = [stagingFolderName, claimsFolderName, 'lost+found'];
+  if (store.folder === store.root) neverData.push(basename(restoreMarkerPathOf(store.root)));
+
+  const names = existsSync(folder) ? readdirSync(folder) : [];
+  return names.filter((name) => !neverData.includes(name) && store.holds(name)).sort();
+}
