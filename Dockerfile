@@ -1,5 +1,6 @@
 # One image for every service of this repository: docker run <image> holdfast run <service>
 # By default it is a replica of the key-value store, listening on 0.0.0.0:8090: docker build -t kvs .
+# A barbershop: docker run -e PORT=8000 -p 8000:8000 -v shop:/data <image> holdfast serve barbershop
 # The base needs glibc, npm and any Node from 20 on. Where that is too old, the pinned Node is fetched.
 ARG BASE=node:26.10.0-slim
 FROM ${BASE} AS base
@@ -25,7 +26,10 @@ RUN build="node src/cli/bin.mjs node tools/pages/build.mjs" && \
 
 FROM base
 RUN npm ci --omit=dev --ignore-scripts && npm cache clean --force
-# The barbershop's warehouse needs DuckDB. The library does not, so it is a development dependency.
+# The barbershop needs these packages. The library does not, so they are development dependencies.
+COPY --from=pages /app/node_modules/ical-generator node_modules/ical-generator
+COPY --from=pages /app/node_modules/luxon node_modules/luxon
+COPY --from=pages /app/node_modules/nodemailer node_modules/nodemailer
 COPY --from=pages /app/node_modules/@duckdb node_modules/@duckdb
 COPY --from=pages /app/node_modules/detect-libc node_modules/detect-libc
 COPY deploy/elk deploy/elk

@@ -17,7 +17,7 @@ it('an admin compares barbers, and a barber sees only their own statistics', asy
     const visitor = await BrowserUser.come(addressOf('gateway'), browser, width);
     await visitor.page.setViewportSize({ width, height: 1_150 });
     await visitor.signIn({ username, password: 'barbershop' }, '/dashboard');
-    await visitor.page.getByRole('img', { name: /^Revenue.*Rosa up to [1-9]/ }).waitFor();
+    await visitor.page.getByRole('img', { name: /^Revenue.*Rosa up to €[1-9]/ }).waitFor();
     if (process.env.SCREENSHOTS)
       await visitor.page.screenshot({ path: `${process.env.SCREENSHOTS}/${username}.png` });
     expect([await visitor.barriers('light'), visitor.complaints]).toEqual([[], []]);
@@ -36,7 +36,7 @@ it('an admin compares barbers, and a barber sees only their own statistics', asy
   expect(readFileSync(await file.path(), 'utf8')).toMatch(/employee_id,first_name.*Rosa,Marchetti,4\.8/s);
   await admin.getByLabel('From').fill('2020-01-01');
   await admin.getByLabel('To', { exact: true }).fill('2020-01-31');
-  await admin.getByRole('img', { name: /^Revenue.*Rosa up to 0/ }).waitFor();
+  await admin.getByRole('img', { name: /^Revenue.*Rosa up to €0/ }).waitFor();
 
   const rosa = await visit('rosa', 375);
   expect(await rosa.getByRole('main').innerText()).not.toMatch(/Theo|Amara/);

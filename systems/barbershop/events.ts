@@ -26,6 +26,9 @@ export const BarberRated = defineEvent(
 );
 export const UserDeleted = defineEvent('authen.user-deleted', z.object(ofUser), byUser);
 
+export const EmailVerified = defineEvent('authen.email-verified', z.object(ofUser), byUser);
+
+/** The events of authen that the warehouse reads. */
 export const authenEvents = [UserCreated, UserTypeChanged, BarberRated, UserDeleted];
 
 const ofChat = { chatId: z.int() };

@@ -6,4 +6,7 @@ export const limits = {
   followRetryMs: 500,
   /** The longest grace period of an account deletion. */
   graceSMax: 90 * 86_400,
+  quotaWindowMs: 86_400_000,
+  /** How long a mail server may take to accept a connection, and to greet. */
+  smtpTimeoutMs: 10_000,
 } as const;

@@ -36,11 +36,11 @@ afterAll(async () => {
 
 it('a fresh barbershop shows the demo users, chats and ratings', async () => {
   const rosa = await BrowserUser.come(gateway, browser, 375);
-  await rosa.signIn({ username: 'rosa', password: 'barbershop' });
+  await rosa.signIn({ username: 'rosa', password: 'barbershop' }, '/chats');
   await rosa.page
     .getByRole('link', { name: /Carl Berg.*Can I come a little later today\? 1 unread/ })
     .waitFor();
-  await rosa.page.getByRole('link', { name: /^Barbers/ }).click();
+  await rosa.open('/barbers');
   await rosa.page.getByText('4.8 of 5 stars').waitFor();
   expect(rosa.complaints).toEqual([]);
   await rosa.context.close();
@@ -50,7 +50,7 @@ it('two users see every message once and in order despite going offline and inst
   const person = testCustomer('dunn', '<b>Anna</b>', 'Dunn');
   await DemoClient.signUp(gateway, person);
   const anna = await BrowserUser.come(gateway, browser);
-  await anna.signIn(person);
+  await anna.signIn(person, '/barbers');
   await anna.page.getByRole('button', { name: 'Talk Ben' }).click();
   await anna.say(script);
   await expect.poll(() => anna.said()).toEqual([script]);
@@ -197,24 +197,26 @@ it('a barber sets hours and confirms what a customer books, who later cancels an
   await otto.page.getByLabel('Monday').fill('mornings');
   await otto.page.getByLabel('Price').fill('20');
   await press(otto, 'Save working hours');
-  await otto.page.getByText('Write hours as 9:00-17:00.').waitFor();
+  await otto.page.getByText('Write hours as 9:00-12:00, 13:00-17:00.').waitFor();
   await inspect(otto, 'hours');
   await otto.page.getByLabel('Monday').fill('9:00-11:00, 13:00-15:00');
   await press(otto, 'Save working hours');
-  await otto.page.getByText('You have no appointments.').waitFor();
+  await otto.page.getByText('Saved.').waitFor();
 
-  await lena.signIn(people[1]);
+  await lena.signIn(people[1], '/barbers');
   await press(lena, 'Book Otto');
-  await lena.page.getByLabel('Day').fill('2097-01-07');
+  await lena.page.getByLabel('Go to date').fill('2097-01-07');
+  await lena.page.getByText('January 7, 2097').waitFor();
   const times = lena.page.getByRole('group', { name: 'Free times' }).getByRole('button');
   await expect.poll(() => times.count()).toBe(8);
   await times.nth(1).click();
   await inspect(lena, 'slots');
-  await press(lena, /^Book Monday/);
-  await lena.page.getByText(/Otto Kowalski.*Not confirmed yet/).waitFor();
+  await press(lena, 'Book this time');
+  await lena.page.getByText(/2097.*Otto Kowalski.*€20.*Not confirmed yet/).waitFor();
   await otto.open('/appointments');
-  await press(otto, 'Confirm');
-  await otto.page.getByText(/Lena Moss.*Confirmed/).waitFor();
+  await press(otto, /^Lena Moss/);
+  await press(otto, /^Confirm$/);
+  await otto.page.getByText('To confirm').waitFor({ state: 'hidden' });
   await inspect(otto, 'appointments');
   await otto.openChat('Lena Moss');
   await expect
@@ -238,14 +240,16 @@ it('a barber sets hours and confirms what a customer books, who later cancels an
   await press(lena, 'Keep my account');
   await lena.page.getByText('Your account, appointments and conversations are deleted').waitFor();
   await lena.open('/appointments');
-  await press(lena, 'Cancel');
+  await lena.page.getByRole('link', { name: 'Reschedule or cancel' }).click();
+  await press(lena, 'Cancel appointment');
+  await press(lena, 'Yes, cancel');
   await lena.page.getByText('Cancelled').waitFor();
   await lena.open('/account');
   await press(lena, 'Delete account');
   await press(lena, 'Delete it now');
   await lena.page.getByText('Your account is deleted').waitFor();
-  await otto.open('/appointments');
-  await otto.page.getByText('You have no appointments.').waitFor();
+  await otto.open('/customers');
+  await otto.page.getByText('Customers appear here').waitFor();
   await Promise.all([otto.context.close(), lena.context.close()]);
 });
 

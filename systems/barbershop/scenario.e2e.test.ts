@@ -1,5 +1,6 @@
 import { simulate } from 'holdfast/simulate';
 import { expect, it } from 'vitest';
+import { BookingApi } from './contracts/booking.ts';
 import scenario, { ScenarioClient } from './scenario.ts';
 
 const config = new URL('../../holdfast.config.ts', import.meta.url);
@@ -9,6 +10,12 @@ it('signs up, books, chats and deletes accounts under simulated faults', async (
   const { faults, outcomes } = await simulate({ ...options, seeds: 2 });
   expect(Object.keys(faults).length).toBeGreaterThan(0);
   expect(outcomes['DELETE /accounts/*'].ok).toBeGreaterThan(0);
+
+  const { status: _, ...operations } = BookingApi.operations;
+  const routes = Object.values(operations).map(({ http }) =>
+    http.replace(' ', ' /booking').replace(':id', '*'),
+  );
+  expect(routes.filter((route) => !outcomes[route]?.ok)).toEqual([]);
 }, 120_000);
 
 it("puts one reminder into the customer's chat, a day before a confirmed appointment", async () => {

@@ -1,7 +1,7 @@
 import { postgresUrl } from 'holdfast/database/testing/postgres';
 import { simulate } from 'holdfast/simulate';
 import { expect, inject, it } from 'vitest';
-import scenario from './scenario.ts';
+import scenario, { ScenarioClient } from './scenario.ts';
 
 const isFull = inject('isFull');
 
@@ -23,9 +23,16 @@ it.each(engines)(
   7_200_000,
 );
 
+/** Generated sign-ups choose their user type at random, so a walk may have no barber among its users. */
+async function signInBarber({ address }) {
+  const { token } = await new ScenarioClient(address('gateway')).join('employee');
+  return { callers: [{ token }] };
+}
+
 it('has no failure that exploration finds with generated calls', async () => {
   const { exploration } = await simulate({
     ...options,
+    setup: signInBarber,
     workload: undefined,
     invariant: undefined,
     seeds: 0,
@@ -35,13 +42,15 @@ it('has no failure that exploration finds with generated calls', async () => {
   );
 }, 1_200_000);
 
-it.each(engines)('finds both deliberate bugs on $engine', async ({ postgres }) => {
+it.each(engines)('finds the deliberate bugs on $engine', async ({ postgres }) => {
   const broken = (bug) =>
     simulate({
       ...options,
       postgres,
       env: { ...scenario.env, HOLDFAST_FAULTS: 'on', HOLDFAST_BREAK: bug },
     });
+  await expect(broken('overlap')).rejects.toThrow('A chair is booked twice');
+  await expect(broken('lost-booking')).rejects.toThrow('Rescheduling lost a booking');
   await expect(broken('double-message')).rejects.toThrow('A message arrived twice');
   await expect(broken('early-commit')).rejects.toThrow('A deletion is not all or nothing');
 });

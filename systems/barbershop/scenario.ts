@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { defineScenario, type Simulated } from 'holdfast/testing';
 import { RecordingChatClient } from './load/chatter.ts';
+import { checkCalendar, type ExpectedStarts, playShopDay } from './simulation/scenario.ts';
 
 /** Enough messages to trigger the deliberate bug `double-message`. */
 const messageCount = 22;
@@ -51,7 +52,10 @@ export class ScenarioClient {
     }
   }
 
-  async join(type: 'customer' | 'employee'): Promise<User> {
+  async join(
+    type: 'customer' | 'employee',
+    beforeSignIn?: (username: string) => Promise<unknown>,
+  ): Promise<User> {
     const account = { username: crypto.randomUUID().slice(0, 8), password: 'correct horse battery' };
     // Status 400 means that an earlier attempt has taken the name, and its response was lost.
     await this.send(undefined, 'POST /authen/authen/signup', [201, 400], {
@@ -60,6 +64,7 @@ export class ScenarioClient {
       last_name: 'B',
       type,
     });
+    await beforeSignIn?.(account.username);
     const { body } = await this.send(undefined, 'POST /authen/authen/signin', [200], account);
     return { id: body.user_id, token: body.token };
   }
@@ -105,7 +110,7 @@ export class ScenarioClient {
 }
 
 /** Three customers chat and book. Two then delete their accounts, and the third one's deletion is refused. */
-async function workload({ address }: Simulated) {
+async function chatAndLeave({ address }: Simulated) {
   const shop = new ScenarioClient(address('gateway'));
   const [barber, stayer, leaver, lingerer] = (await Promise.all(
     (['employee', 'customer', 'customer', 'customer'] as const).map((type) => shop.join(type)),
@@ -147,12 +152,39 @@ async function workload({ address }: Simulated) {
   return { shop, barber, stayer, leaver, lingerer, isDeleted };
 }
 
+async function runShop(world: Simulated): Promise<ExpectedStarts> {
+  const shop = new ScenarioClient(world.address('gateway'));
+  const promote = (username: string) =>
+    world
+      .database('authen')
+      .updateTable('users')
+      .set({ user_type: 'admin' })
+      .where('username', '=', username)
+      .execute();
+  const [owner, barber, customer] = await Promise.all([
+    shop.join('customer', promote),
+    shop.join('employee'),
+    shop.join('customer'),
+  ]);
+  return playShopDay(world, { owner, barber, customer });
+}
+
+async function workload(world: Simulated) {
+  const [accounts, expectedStarts] = await Promise.all([chatAndLeave(world), runShop(world)]);
+  return { ...accounts, expectedStarts };
+}
+
 export default defineScenario({
   // Analytics is not simulated, because DuckDB is native code with threads and files of its own.
   without: ['analytics'],
-  env: { PASSWORD_MEMORY_KIB: '8' },
+  env: { PASSWORD_MEMORY_KIB: '8', SMTP_URL: 'smtp://mail.example.com:587' },
   workload,
-  async invariant({ result: { shop, barber, stayer, leaver, lingerer, isDeleted } }) {
+  async invariant({
+    database,
+    result: { shop, barber, stayer, leaver, lingerer, isDeleted, expectedStarts },
+  }) {
+    await checkCalendar({ database }, expectedStarts);
+
     const partsOf = async ({ id }: User): Promise<string> => {
       const isIn = async (path: string): Promise<boolean> =>
         (await shop.send(barber, `GET ${path}`, [200])).body.some(

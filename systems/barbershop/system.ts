@@ -3,6 +3,7 @@ import { defineSystem } from 'holdfast/topology';
 import { etlCommand, exportWarehouseCommand } from './analytics/commands.ts';
 import { adminCommand } from './commands/admin.ts';
 import { demoCommand } from './commands/demo.ts';
+import { ownerCommand } from './commands/owner.ts';
 import { databaseReadStatsCommand } from './commands/reads.ts';
 import { terminalChatCommand } from './commands/say.ts';
 import { AnalyticsApi } from './contracts/analytics.ts';
@@ -24,6 +25,22 @@ const retries = {
   idempotent: ['PUT /*', 'DELETE /*'],
 };
 
+const linkEnv = { GATEWAY_ADDRESS: '{gateway}' };
+const mailingService = {
+  env: { DATABASE_URL: '{postgres}', DEMO_MAIL_FOLDER: '{data}/../../mail', ...linkEnv },
+  // In a deployment only PUBLIC_URL can say where customers reach the gateway.
+  deploy: { env: { GATEWAY_ADDRESS: '', DEMO_MAIL_FOLDER: '' } },
+};
+
+const policies = {
+  authen: { label: 'authenService', ...retries },
+  chat: { label: 'chatService', ...retries },
+  booking: { label: 'bookingService', ...retries },
+  analytics: { label: 'analyticsService', ...retries },
+};
+/** Limits that are low enough to be demonstrated by hand. */
+const demonstrationLimits = { inFlightMax: 10, loadAlertPerS: 5 };
+
 export default defineSystem({
   name: 'barbershop',
   summary: 'a barbershop: accounts of customers and barbers, appointments, and live chat',
@@ -33,7 +50,7 @@ export default defineSystem({
       api: AuthenApi,
       port: 8200,
       instances: 2,
-      env: { DATABASE_URL: '{postgres}' },
+      ...mailingService,
     },
     chat: {
       main: new URL('./chat/main.ts', import.meta.url),
@@ -56,7 +73,7 @@ export default defineSystem({
       api: BookingApi,
       port: 8220,
       instances: 2,
-      env: { DATABASE_URL: '{postgres}' },
+      ...mailingService,
     },
     // One instance, because it owns the warehouse's file.
     analytics: {
@@ -94,14 +111,25 @@ export default defineSystem({
   gateway: {
     defaults: { errors: 'detail', rateLimit: { perS: 200, burst: 400 } },
     services: {
-      authen: { label: 'authenService', ...retries, inFlightMax: 10, loadAlertPerS: 5 },
-      chat: { label: 'chatService', ...retries, inFlightMax: 10, loadAlertPerS: 5 },
-      booking: { label: 'bookingService', ...retries },
-      analytics: { label: 'analyticsService', ...retries },
+      ...policies,
+      authen: { ...policies.authen, ...demonstrationLimits },
+      chat: { ...policies.chat, ...demonstrationLimits },
     },
     auth: { service: 'authen' },
   },
+  serve: {
+    services: {
+      authen: { module: new URL('./authen/served.ts', import.meta.url), env: linkEnv },
+      chat: { module: new URL('./chat/served.ts', import.meta.url) },
+      booking: { module: new URL('./booking/served.ts', import.meta.url), env: linkEnv },
+      analytics: { module: new URL('./analytics/served.ts', import.meta.url) },
+    },
+    // Authen redirects this to the page.
+    routes: [{ path: '/', methods: ['GET'], service: 'authen' }],
+    gateway: { services: policies },
+  },
   commands: [
+    ownerCommand,
     adminCommand,
     demoCommand,
     terminalChatCommand,

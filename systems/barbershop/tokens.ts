@@ -17,6 +17,20 @@ export interface AuthenticatedCaller {
   readonly session: number;
 }
 
+export const isOwner = ({ userType }: AuthenticatedCaller): boolean => userType === 'admin';
+export const isStaff = (user: AuthenticatedCaller): boolean =>
+  isOwner(user) || user.userType === 'employee';
+
+/**
+ * After a restore, a user's id is given out again. An account of a managed shop therefore begins with a
+ * random session number in this range, which the tokens of the id's former user do not have.
+ */
+export const firstManagedSession = { min: 2 ** 20, max: 2 ** 30 };
+
+/** Whether only authen can tell that the token belongs to the present user of its id. */
+export const isOfManagedAccount = ({ session }: AuthenticatedCaller): boolean =>
+  session >= firstManagedSession.min;
+
 /** The identity used for an operation that needs no authentication in lab mode (`AUTH=lab`). */
 export const labModeCaller: AuthenticatedCaller = { id: 0, userType: 'admin', session: 0 };
 

@@ -1,4 +1,5 @@
 import type { DuckDBConnection } from '@duckdb/node-api';
+import { HoldfastError } from 'holdfast';
 import {
   BarberMetrics,
   type BarberMetricsRow,
@@ -15,10 +16,12 @@ import {
   type Warehouse,
 } from './warehouse.ts';
 
-/** UTC dates such as `2027-03-28`. Both ends are included. */
+/** Dates such as `2027-03-28`. Both ends are included. */
 export interface DateRange {
   readonly from?: string | undefined;
   readonly to?: string | undefined;
+  /** The zone of the appointments' days. Chats are summed by UTC days when they are loaded. */
+  readonly time_zone?: string | undefined;
 }
 
 const report = readSqlScript('report');
@@ -73,13 +76,28 @@ async function totals(connection: DuckDBConnection, range: DateRange, id?: numbe
   };
 }
 
-function figures<Key>(connection: DuckDBConnection, key: string, { from, to }: DateRange, id?: number) {
+/** Returns the SQL for the start of an appointment in a zone. */
+async function localStartIn(connection: DuckDBConnection, zone: string | undefined): Promise<string> {
+  if (!zone) return 'starts_at';
+
+  const name = sqlStringLiteral(zone);
+  await connection.run(`SELECT timezone(${name}, now())`).catch(() => {
+    throw new HoldfastError('invalid_argument', 'time_zone must be a zone such as Europe/Berlin.');
+  });
+  return `timezone(${name}, timezone('UTC', starts_at))`;
+}
+
+async function figures<Key>(connection: DuckDBConnection, key: string, range: DateRange, id?: number) {
+  const { from, to } = range;
   const chosen = [
     isBarber(id),
     ...(from === undefined ? [] : [`day >= ${sqlStringLiteral(from)}`]),
     ...(to === undefined ? [] : [`day <= ${sqlStringLiteral(to)}`]),
   ];
-  const query = report.replaceAll('{key}', key).replaceAll('{chosen}', chosen.join(' AND '));
+  const query = report
+    .replaceAll('{key}', key)
+    .replaceAll('{chosen}', chosen.join(' AND '))
+    .replaceAll('{start}', await localStartIn(connection, range.time_zone));
   return queryRows<BarberMetrics & Key & { employee_id: number }>(connection, query);
 }
 

@@ -4,7 +4,12 @@ import type { ServiceContext } from 'holdfast/service';
 import { createGrpcUserLookup } from '../chat/people.ts';
 import { AnalyticsApi, BarberMetrics, BarberMetricsRow } from '../contracts/analytics.ts';
 import { detailErrorBody, handleStatusRequest } from '../responses.ts';
-import { type AuthenticatedCaller, labModeCaller, openIdentityVerifier } from '../tokens.ts';
+import {
+  type AuthenticatedCaller,
+  isOfManagedAccount,
+  labModeCaller,
+  openIdentityVerifier,
+} from '../tokens.ts';
 import { RollingUpgradeGate } from '../upgrade/gate.ts';
 import { toCsvDownload } from './csv.ts';
 import { EtlPipeline } from './etl.ts';
@@ -82,7 +87,7 @@ async function openAnalytics(context: ServiceContext, warehouseMemoryMb: number)
   const file = join(context.env.dataFolder ?? '.holdfast/data/analytics', 'warehouse.duckdb');
   const check = createGrpcUserLookup(context);
   const identities = openIdentityVerifier<AuthenticatedCaller>(context, {
-    holder: async (token, isDirect) => (isDirect ? check(token.id) : token),
+    holder: async (token, isDirect) => (isDirect || isOfManagedAccount(token) ? check(token.id) : token),
   });
   const warehouse = await Warehouse.open(file, warehouseMemoryMb);
   const gate = new RollingUpgradeGate(context.discovery);

@@ -85,7 +85,9 @@ export class Warehouse {
       threads: String(limits.threads),
       autoinstall_known_extensions: 'false',
     }).catch((cause: unknown) => {
-      const text = `${file} cannot be opened. Run one instance of analytics only: ${describeError(cause)}`;
+      const remedy =
+        'If the barbershop runs already on this data, stop it. Run one instance of analytics only';
+      const text = `${file} cannot be opened. ${remedy}: ${describeError(cause)}`;
       throw new HoldfastError('failed_precondition', text);
     });
     const lane = async (): Promise<Lane> => new Lane(await instance.connect());

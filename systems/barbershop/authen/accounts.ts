@@ -5,7 +5,7 @@ import type { SignInAttemptLimiter } from './attempts.ts';
 import { normalizeUnicode, type SignUpDetails } from './core/fields.ts';
 import { limits } from './limits.ts';
 import type { TokenRevocationNotifier } from './revocations.ts';
-import type { User, UserRepository, UserWithPasswordHash } from './users.ts';
+import type { OnUserAdded, User, UserRepository, UserWithPasswordHash } from './users.ts';
 
 export interface AccountLifecycleDependencies {
   readonly users: UserRepository;
@@ -32,24 +32,29 @@ export class AccountLifecycle {
   }
 
   /** Creates an account. Returns undefined if the username is taken. */
-  async signUp(registration: SignUpDetails): Promise<User | undefined> {
+  async signUp(registration: SignUpDetails, onAdded?: OnUserAdded): Promise<User | undefined> {
     const { users, passwords } = this.#parts;
     if ((await users.withPassword(registration.username)) !== undefined) return undefined;
-    return users.add(registration, await passwords.hash(registration.password));
+    return users.add(registration, await passwords.hash(registration.password), onAdded);
   }
 
   /** Returns undefined for a wrong username or password. Both take the same time, to hide which it was. */
   async signIn(username: string, password: string, address: string): Promise<Session | undefined> {
     const { users, passwords } = this.#parts;
     const account = await this.#verifyPassword(normalizeUnicode(username), password, address);
-    if (account === undefined) return undefined;
+    if (account === undefined || account.user.isDisabled) return undefined;
     // The plain password is available only now, so this is when it can be rehashed at the current cost.
     if (passwords.isOutdated(account.password)) {
       await users.rehash(account, await passwords.hash(normalizeUnicode(password)));
     }
     // The token uses the session number that was read with this password, so that a concurrent password
     // change revokes it.
-    return { user: account.user, token: await this.#tokenOf(account.user, this.#nowS) };
+    return { user: account.user, token: await this.startSession(account.user) };
+  }
+
+  /** Returns the first token of a user who has proved who they are. */
+  startSession(user: User): Promise<string> {
+    return this.#tokenOf(user, this.#nowS);
   }
 
   /** Exchanges a valid token for a new one, until the session reaches its maximum age. */

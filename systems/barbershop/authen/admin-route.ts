@@ -11,12 +11,15 @@ export function addGrantAdminRoute(
 ): void {
   const path = '/_holdfast/admins/:username';
   app.put<{ Params: { username: string } }>(path, { onRequest: context.requireKey }, async ({ params }) => {
-    if (context.env.clusterKey === undefined) {
-      const text = 'Without a cluster key anyone could make admins: start the service with CLUSTER_KEY.';
-      throw new HoldfastError('permission_denied', text);
-    }
+    requireClusterKey(context);
     const admin = await accounts.makeAdmin(params.username);
     if (admin === undefined) throw new HoldfastError('not_found', 'User not found.');
     return { user_id: admin.id, username: admin.username };
   });
+}
+
+export function requireClusterKey({ env }: Pick<ServiceContext, 'env'>): void {
+  if (env.clusterKey !== undefined) return;
+  const text = 'Without a cluster key anyone could make admins: start the service with CLUSTER_KEY.';
+  throw new HoldfastError('permission_denied', text);
 }

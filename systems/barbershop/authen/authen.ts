@@ -1,14 +1,20 @@
+import type { Scope } from 'holdfast';
+import type { Handlers } from 'holdfast/api';
 import { Passwords } from 'holdfast/identity';
-import type { ServiceContext } from 'holdfast/service';
+import { isLabMode, type ServiceContext } from 'holdfast/service';
 import type { Guard } from 'holdfast/transactions';
+import type { AuthenApi } from '../contracts/authen.ts';
+import type { BookingApi } from '../contracts/booking.ts';
+import type { mailVariables } from '../mail/settings.ts';
 import { openIdentityVerifier } from '../tokens.ts';
-import { AccountLifecycle } from './accounts.ts';
+import { AccountLifecycle, type SignedInUser } from './accounts.ts';
 import { SignInAttemptLimiter } from './attempts.ts';
 import { UserChangeFeed } from './changes.ts';
 import type { AuthenEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
 import { TokenRevocationNotifier } from './revocations.ts';
 import type { AuthenTables } from './schema.ts';
+import { openShop } from './shop.ts';
 import { openSigningKeys } from './signing-keys.ts';
 import { UserRepository } from './users.ts';
 
@@ -17,12 +23,23 @@ export type AuthenStartContext = ServiceContext<AuthenTables> & { readonly guard
 /** The components of one instance of the authen service. */
 export type AuthenComponents = Awaited<ReturnType<typeof createAuthenComponents>>;
 
+export type AuthenContext = Scope<
+  { booking: typeof BookingApi },
+  AuthenTables,
+  typeof mailVariables,
+  Record<never, never>,
+  AuthenComponents
+>;
+export type AuthenHandlers = Handlers<typeof AuthenApi, AuthenContext, AuthenTables, SignedInUser>;
+
 export async function createAuthenComponents(
   context: AuthenStartContext,
-  { sleepS, passwordMemoryKib: memoryKib = limits.argon2.memoryKib }: AuthenEnvironment,
+  { sleepS, isServed, passwordMemoryKib: memoryKib = limits.argon2.memoryKib }: AuthenEnvironment,
 ) {
   const { clock, random } = context.host;
   const { database, guard } = context;
+  const nowMs = (): number => Math.floor(clock.wallMs());
+  await openShop(database, isServed ? 'managed' : 'open', isLabMode(context.env));
   const keys = await openSigningKeys(database, clock);
   const changes = new UserChangeFeed(database, clock);
   const users = new UserRepository(database, changes, guard);
@@ -42,14 +59,28 @@ export async function createAuthenComponents(
   const endUpkeep = keepUp(context, async () => {
     await keys.refresh();
     await attempts.removeOld();
+    await database.deleteFrom('links').where('expires_at_ms', '<=', nowMs()).execute();
     await users.fillKeys();
   });
   async function close(): Promise<void> {
     endUpkeep();
+    changes.close();
     identities.close();
     await revocations.close();
   }
-  return { users, accounts, identities, gateways, keys, changes, sleepMs: sleepS * 1_000, close };
+  return {
+    users,
+    accounts,
+    passwords,
+    revocations,
+    nowMs,
+    identities,
+    gateways,
+    keys,
+    changes,
+    sleepMs: sleepS * 1_000,
+    close,
+  };
 }
 
 /** Runs the maintenance tasks periodically, in sequence. The next run makes up for a failed one. */

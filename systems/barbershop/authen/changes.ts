@@ -1,9 +1,12 @@
 import type { Database, Transaction } from 'holdfast';
+import type { Notifications } from 'holdfast/api';
 import type { Clock } from 'holdfast/host';
 import type { ChangedUser } from '../changes/changed-user.ts';
 import { abortableSleep } from '../changes/pause.ts';
 import { limits } from './limits.ts';
 import type { AuthenTables } from './schema.ts';
+
+const topic = 'user-changes';
 
 /**
  * The feed of changed users, for services that store user data. Only each user's last change is kept, so a
@@ -12,8 +15,11 @@ import type { AuthenTables } from './schema.ts';
 export class UserChangeFeed {
   readonly #database: Database<AuthenTables>;
   readonly #clock: Clock;
-  /** Aborted when this instance has changed a user. */
+  /** Aborted when a user may have changed. */
   #noted = new AbortController();
+  readonly #closing = new AbortController();
+  #notifications: Notifications | undefined;
+  #lookMs: number = limits.changesLookMs;
 
   constructor(database: Database<AuthenTables>, clock: Clock) {
     this.#database = database;
@@ -34,8 +40,27 @@ export class UserChangeFeed {
       .execute();
   }
 
-  /** Wakes this instance's long polls. Call it after the transaction in which `note` ran has committed. */
+  /**
+   * Replaces the frequent polling with notifications from the other instances, if there can be any. Each long
+   * poll still reads the database, which makes up for a lost notification.
+   */
+  async relyOn(notifications: Notifications | undefined): Promise<void> {
+    this.#notifications = notifications;
+    this.#lookMs = limits.changesWaitMs;
+    for await (const _ of notifications?.watch(topic, this.#closing.signal) ?? []) this.#wake();
+  }
+
+  close(): void {
+    this.#closing.abort();
+  }
+
+  /** Wakes the long polls. Call it after the transaction in which `note` ran has committed. */
   noted(): void {
+    this.#wake();
+    this.#notifications?.notify(topic);
+  }
+
+  #wake(): void {
     this.#noted.abort();
     this.#noted = new AbortController();
   }
@@ -60,7 +85,7 @@ export class UserChangeFeed {
       const end = AbortSignal.any([signal, this.#noted.signal]);
       const changed = await this.#since(after);
       if (changed.length > 0 || signal.aborted || this.#clock.nowMs() >= endMs) return changed;
-      await abortableSleep(this.#clock, limits.changesLookMs, end);
+      await abortableSleep(this.#clock, Math.min(this.#lookMs, endMs - this.#clock.nowMs()), end);
     }
   }
 

@@ -1,5 +1,6 @@
 import { variable } from 'holdfast';
 import { readVariables, type Variables } from 'holdfast/service';
+
 import { limits } from './limits.ts';
 
 const schema = {
@@ -9,6 +10,10 @@ const schema = {
 
 export interface AuthenEnvironment {
   readonly sleepS: number;
+  /** True under `holdfast serve`, where a new shop is managed. */
+  readonly isServed?: boolean | undefined;
+  /** Called at the start while the shop has no owner. */
+  readonly printSetupUrl?: ((url: string) => void) | undefined;
   /** The memory that one password hash takes. Lower it only for tests. */
   readonly passwordMemoryKib?: number | undefined;
 }

@@ -1,32 +1,43 @@
-import type { AuthenticationRequest, Handlers } from 'holdfast/api';
-import { keyCheck, type ServiceContext } from 'holdfast/service';
+import type { AuthenticationRequest } from 'holdfast/api';
+import { keyCheck } from 'holdfast/service';
 import { abortableSleep } from '../changes/pause.ts';
-import { type AuthenApi, invalidCredentialsMessage } from '../contracts/authen.ts';
+import { accountForms, fieldProblemsOf, invalidCredentialsMessage } from '../contracts/account-forms.ts';
 import { handleStatusRequest, permissionDeniedError } from '../responses.ts';
 import { labModeCaller } from '../tokens.ts';
 import type { SignedInUser } from './accounts.ts';
-import type { AuthenComponents } from './authen.ts';
+import type { AuthenContext, AuthenHandlers } from './authen.ts';
+import { linkHandlers } from './link-handlers.ts';
+import { isManaged, readShop } from './shop.ts';
+import { staffHandlers } from './staff-handlers.ts';
 import type { User } from './users.ts';
-
-type Context = ServiceContext & { readonly state: AuthenComponents };
 
 const openInLab = ['users', 'rate', 'remove', 'check'];
 const unknownUser = 'User not found.';
 
 export async function authenticate(
   { headers, operation: { name } }: AuthenticationRequest,
-  { state: { identities }, env: { clusterKey } }: Context,
+  { state: { identities }, env: { clusterKey } }: AuthenContext,
 ): Promise<SignedInUser> {
   const isService = name === 'check' && clusterKey !== undefined && keyCheck(clusterKey)(headers);
   const isOpen = isService || (identities.isLab && openInLab.includes(name));
   return isOpen ? { ...labModeCaller, username: '', claims: {} } : identities.identify(headers);
 }
 
-export const authenApiHandlers: Handlers<typeof AuthenApi, Context, unknown, SignedInUser> = {
-  async signUp({ first_name: firstName, last_name: lastName, ...form }, { state, fail }) {
+export const authenApiHandlers: AuthenHandlers = {
+  ...linkHandlers,
+  ...staffHandlers,
+  async signUp(input, { database, state, fail }) {
+    const { mode } = await readShop(database);
+    const { data, error } = accountForms[mode].signUp.safeParse(input);
+    if (error) throw fail('invalid', fieldProblemsOf(error));
+
+    const { first_name: firstName, last_name: lastName, ...form } = data;
     const userType = form.user_type ?? form.type ?? 'customer';
-    if ((await state.accounts.signUp({ ...form, firstName, lastName, userType })) === undefined)
-      throw fail('taken', undefined, 'A user with this username already exists.');
+    const user = await state.accounts.signUp({ ...form, firstName, lastName, userType }, async (tx) => {
+      // The owner may have switched the mode while the password was hashed.
+      if (userType === 'employee' && (await isManaged(tx))) throw permissionDeniedError();
+    });
+    if (user === undefined) throw fail('taken', undefined, 'A user with this username already exists.');
     return { detail: 'Successfully registered.' };
   },
   async signIn({ username, password }, { state, request, fail }) {
@@ -35,7 +46,11 @@ export const authenApiHandlers: Handlers<typeof AuthenApi, Context, unknown, Sig
     return { user_id: session.user.id, token: session.token };
   },
   refresh: async (_, { state, user }) => ({ user_id: user.id, token: await state.accounts.refresh(user) }),
-  async changePassword({ password: from, new_password: to }, { state, user, request, fail }) {
+  async changePassword({ password: from, new_password: to }, { database, state, user, request, fail }) {
+    const { mode } = await readShop(database);
+    const { error } = accountForms[mode].changePassword.safeParse({ password: from, new_password: to });
+    if (error) throw fail('invalid', fieldProblemsOf(error));
+
     if (
       !(await state.accounts.changePassword(user, { from, to, address: state.gateways.clientOf(request) }))
     )
@@ -51,7 +66,8 @@ export const authenApiHandlers: Handlers<typeof AuthenApi, Context, unknown, Sig
   barbers: async ({ after }, { state }) => (await state.users.list(after, 'employee')).map(shown),
   barbersAlias: (input, context) => authenApiHandlers.barbers(input, context),
   users: async ({ after }, { state }) => (await state.users.list(after)).map(shown),
-  async rate({ user_id: id, new_rating: rating }, { state: { users }, user, fail }) {
+  async rate({ user_id: id, new_rating: rating }, { database, state: { users }, user, fail }) {
+    if (user.userType !== 'admin' && (await isManaged(database))) throw permissionDeniedError();
     const barber = await users.find(id);
     if (barber === undefined) throw fail('not_found', undefined, unknownUser);
     if (id === user.id && barber.userType === 'employee')
@@ -72,7 +88,8 @@ export const authenApiHandlers: Handlers<typeof AuthenApi, Context, unknown, Sig
   },
 
   status: handleStatusRequest,
-  async sleep(_, { host, state, signal }) {
+  async sleep(_, { database, host, state, signal }) {
+    if (await isManaged(database)) throw permissionDeniedError();
     await abortableSleep(host.clock, state.sleepMs, signal);
     return { message: 'You are not supposed to see this message!' };
   },

@@ -8,6 +8,18 @@ export const limits = {
   usernameLengthMax: 32,
   passwordLengthMax: 128,
   nameLengthMax: 16,
+  managedNameLengthMax: 64,
+  managedPasswordLengthMin: 8,
+  linkLifetimeMs: {
+    setup: 7 * 86_400_000,
+    invitation: 7 * 86_400_000,
+    email: 86_400_000,
+    'sign-in': 86_400_000,
+    reset: 3_600_000,
+  },
+  /** The mails that users can cause in a day. */
+  mailsPerMailboxMax: 5,
+  mailsPerClientMax: 30,
   /** The maximum number of users in one response. `?after=<id>` returns the next page. */
   usersListedMax: 10_000,
   /** The maximum rows whose username key is backfilled in one statement. */
@@ -38,8 +50,10 @@ export const limits = {
 
   /** The maximum number of changed users in one response. */
   changesReadMax: 1_000,
-  /** How long a request waits for a change, and how often changes by other instances are polled. */
+  revocationsInFlightMax: 32,
+  /** How long a request waits for a change. */
   changesWaitMs: 2_000,
+  /** How often changes by other instances are polled, where those cannot send a notification. */
   changesLookMs: 100,
 
   sleepS: 20,

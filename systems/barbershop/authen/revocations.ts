@@ -61,8 +61,12 @@ function followingOf(gateway: string, { changes, gateways, clock }: Parts): User
     async take(changed) {
       // Older revocations are skipped, because the tokens that they revoke have expired.
       const sinceMs = clock.wallMs() - limits.tokenLifetimeMs;
-      for (const { id, untilMs } of changed)
-        if (untilMs > sinceMs) await gateways.revoke(gateway, id, untilMs);
+      const recent = changed.filter(({ untilMs }) => untilMs > sinceMs);
+      // They are sent concurrently, because under `holdfast serve` each one waits for the other copies.
+      while (recent.length > 0) {
+        const some = recent.splice(0, limits.revocationsInFlightMax);
+        await Promise.all(some.map(({ id, untilMs }) => gateways.revoke(gateway, id, untilMs)));
+      }
       notifiedIncarnation = life;
     },
   };

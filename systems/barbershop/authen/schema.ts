@@ -1,4 +1,6 @@
 import type { Generated, Migrations } from 'holdfast';
+import type { LinkKind } from '../contracts/access.ts';
+import type { ShopMode } from '../contracts/account-forms.ts';
 import type { UserType } from './core/fields.ts';
 
 export interface AuthenTables {
@@ -12,6 +14,23 @@ export interface AuthenTables {
     user_type: UserType;
     rating_tenths: Generated<number>;
     session: Generated<number>;
+    /** Set only once it is verified. */
+    email: string | null;
+    /** 1 for a barber who has left, and for a demo user of a shop that became managed. */
+    is_disabled: Generated<number>;
+    /** 1 for a barber whom the owner has invited or reviewed. */
+    is_approved: Generated<number>;
+    /** The number of rated visits behind the last mean rating. */
+    rating_count: Generated<number>;
+  };
+  shop: { id: number; mode: ShopMode; is_demo: number };
+  links: {
+    id: Generated<number>;
+    token: string;
+    kind: LinkKind;
+    user_id: number | null;
+    email: string | null;
+    expires_at_ms: number;
   };
   sign_in_attempts: { subject: string; count: number; ends_at_ms: number };
   signing_keys: { id: string; secret: string; created_at_ms: number };
@@ -65,6 +84,30 @@ export const migrations: Migrations<AuthenTables> = [
       transaction_id TEXT NOT NULL,
       erases_at_ms BIGINT NOT NULL,
       PRIMARY KEY (user_id, transaction_id)
+    )`,
+  ],
+  [
+    'ALTER TABLE users ADD COLUMN email TEXT',
+    'ALTER TABLE users ADD COLUMN is_disabled INTEGER NOT NULL DEFAULT 0',
+    'ALTER TABLE users ADD COLUMN is_approved INTEGER NOT NULL DEFAULT 0',
+    'ALTER TABLE users ADD COLUMN rating_count INTEGER NOT NULL DEFAULT 0',
+    'CREATE INDEX users_by_email ON users (email)',
+    'CREATE TABLE shop (id INTEGER PRIMARY KEY, mode TEXT NOT NULL, is_demo INTEGER NOT NULL)',
+    // Existing data stays open. Every earlier release stored a signing key at its first start.
+    `INSERT INTO shop (id, mode, is_demo) SELECT 1, 'open', 0
+      WHERE EXISTS (SELECT 1 FROM signing_keys) OR EXISTS (SELECT 1 FROM users)`,
+    `CREATE TABLE links (
+      id {id},
+      token TEXT NOT NULL UNIQUE,
+      kind TEXT NOT NULL,
+      user_id INTEGER,
+      email TEXT,
+      expires_at_ms BIGINT NOT NULL
+    )`,
+    `CREATE TABLE authen_quotas (
+      subject TEXT PRIMARY KEY,
+      count INTEGER NOT NULL,
+      ends_at_ms BIGINT NOT NULL
     )`,
   ],
 ];

@@ -1,13 +1,20 @@
 import { HoldfastError, implement } from 'holdfast';
+import type { ApiErrorResponse } from 'holdfast/api';
 import { grpcService } from 'holdfast/grpc';
 import { keyCheck } from 'holdfast/service';
+import { must } from 'holdfast/std';
+import { FieldProblems } from '../contracts/account-forms.ts';
 import { AuthenApi } from '../contracts/authen.ts';
+import { BookingApi } from '../contracts/booking.ts';
 import { withTransactionPhaseLogging } from '../deletion/logged.ts';
-import { authenEvents } from '../events.ts';
+import { authenEvents, EmailVerified } from '../events.ts';
+import { mailJobOptions } from '../mail/send.ts';
+import { mailVariables } from '../mail/settings.ts';
 import { detailErrorBody } from '../responses.ts';
+import { isOwner } from '../tokens.ts';
 import { rollingUpgradeCapabilities } from '../upgrade/gate.ts';
 import { addGrantAdminRoute } from './admin-route.ts';
-import { type AuthenStartContext, createAuthenComponents } from './authen.ts';
+import { type AuthenContext, type AuthenStartContext, createAuthenComponents } from './authen.ts';
 import { addUserChangeFeedRoutes } from './change-routes.ts';
 import { authenUserDeletionActions } from './deletion.ts';
 import type { AuthenEnvironment } from './environment.ts';
@@ -15,42 +22,63 @@ import { addBarberExportRoutes } from './export.ts';
 import { Authen } from './gen/authen_pb.js';
 import { authenApiHandlers, authenticate } from './handlers.ts';
 import { limits } from './limits.ts';
+import { mailLink } from './link-mails.ts';
+import { LinkMailJob } from './links.ts';
 import { migrations } from './schema.ts';
+import { pendingSetupUrl } from './staff-handlers.ts';
 import type { UserRepository } from './users.ts';
 
 const forms = ['signUp', 'changePassword'];
 
 /** The service for accounts and authentication. Several instances share one database. */
 export function authenService(environment: AuthenEnvironment) {
-  // The gRPC services are created before the state, so they get the users through this promise.
-  const opened = Promise.withResolvers<UserRepository>();
+  // The gRPC services are created before the state, so they look the users up here. One definition may be
+  // started several times, and each instance has its own environment.
+  const opened = new WeakMap<AuthenContext['env'], UserRepository>();
   return implement(AuthenApi, {
     metadata: rollingUpgradeCapabilities,
     database: { migrations },
     limits: { bodyBytesMax: limits.bodyBytesMax },
-    publishes: authenEvents,
+    env: mailVariables,
+    uses: { booking: BookingApi },
+    publishes: [...authenEvents, EmailVerified],
     start: (context: AuthenStartContext) => createAuthenComponents(context, environment),
     stop: (authen) => authen.close(),
     authenticate,
-    authorize: { users: ({ userType }) => userType === 'admin' },
-    errorBody(error) {
-      const { operation = '', reason, fields, message } = error;
-      if (reason === 'taken') return { username: [message] };
-      if (fields === undefined || !forms.includes(operation)) return detailErrorBody(error);
-      return Object.fromEntries(fields.map((each) => [each.field, [each.message]]));
+    authorize: {
+      users: isOwner,
+      team: isOwner,
+      invite: isOwner,
+      revokeInvitation: isOwner,
+      passwordLink: isOwner,
+      reinstate: isOwner,
+      setMode: isOwner,
     },
+    errorBody,
     handlers: authenApiHandlers,
+    jobs: {
+      mail: {
+        on: LinkMailJob,
+        ...mailJobOptions,
+        effect: ({ payload }, context) => mailLink(payload.id, context),
+      },
+    },
     allow: { actions: ['gateway'] },
     actions: ({ host, log, state }) =>
       withTransactionPhaseLogging(
         authenUserDeletionActions(host.clock, (id) => state.accounts.noteErased(id)),
         log,
       ),
-    http(app, context) {
-      opened.resolve(context.state.users);
+    async http(app, context) {
+      opened.set(context.env, context.state.users);
       addGrantAdminRoute(app, context.state.accounts, context);
       addUserChangeFeedRoutes(app, context.state, context);
       addBarberExportRoutes(app, context);
+      app.get('/', (_, reply) => reply.redirect('/barbershop/'));
+      stopPollingWherePossible(context, environment);
+
+      const setupUrl = environment.printSetupUrl && (await pendingSetupUrl(context));
+      if (setupUrl !== undefined) environment.printSetupUrl?.(setupUrl);
     },
     grpc: ({ env }) => [
       grpcService(Authen, {
@@ -59,12 +87,32 @@ export function authenService(environment: AuthenEnvironment) {
           // here.
           if (!keyCheck(env.clusterKey)(headers))
             throw new HoldfastError('unauthenticated', 'This is for services: send the cluster key.');
-          const user = await (await opened.promise).find(userId);
+          const user = await must(opened.get(env), 'the users of an instance that listens').find(userId);
           if (user === undefined) throw new HoldfastError('not_found', 'User not found.');
-          const { firstName, lastName, userType, session } = user;
+          const { firstName, lastName, session } = user;
+          // Nobody can book or start a chat with a barber who has left.
+          const userType = user.isDisabled ? 'disabled' : user.userType;
           return { firstName, lastName, userType, session };
         },
       }),
     ],
   });
+}
+
+/** Instances at fixed addresses do not know each other, and so have to keep polling for user changes. */
+function stopPollingWherePossible(
+  { env, state, notifications }: AuthenContext,
+  { isServed }: AuthenEnvironment,
+): void {
+  if (!isServed && env.registries.length === 0) return;
+  const isAlone = isServed && !env.variables.DATABASE_URL;
+  void state.changes.relyOn(isAlone ? undefined : notifications);
+}
+
+function errorBody(error: ApiErrorResponse): unknown {
+  const { operation = '', reason, message } = error;
+  const fields = reason === 'invalid' ? FieldProblems.parse(error.data) : error.fields;
+  if (reason === 'taken') return { username: [message] };
+  if (fields === undefined || !forms.includes(operation)) return detailErrorBody(error);
+  return Object.fromEntries(fields.map((each) => [each.field, [each.message]]));
 }

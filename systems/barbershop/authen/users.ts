@@ -1,8 +1,17 @@
-import { type Database, isOutcomeUnknown, sql, type Transaction } from 'holdfast';
+import { randomInt } from 'node:crypto';
+import {
+  type Database,
+  HoldfastError,
+  isOutcomeUnknown,
+  type Selectable,
+  sql,
+  type Transaction,
+} from 'holdfast';
 import type { Guard } from 'holdfast/transactions';
 import { noOpDeletionGuard } from '../deletion/unguarded.ts';
 import { userLockKey } from '../deletion/wire.ts';
 import { BarberRated, UserCreated, UserDeleted, UserTypeChanged } from '../events.ts';
+import { firstManagedSession } from '../tokens.ts';
 import type { UserChangeFeed } from './changes.ts';
 import { canonicalUsername, type SignUpDetails, type UserType } from './core/fields.ts';
 import { limits } from './limits.ts';
@@ -15,6 +24,8 @@ export interface User {
   readonly lastName: string;
   readonly userType: UserType;
   readonly ratingTenths: number;
+  /** 1 if the user cannot sign in. */
+  readonly isDisabled: number;
   /** The user's current session number. Tokens with an earlier session number are no longer valid. */
   readonly session: number;
 }
@@ -25,6 +36,12 @@ export interface UserWithPasswordHash {
   readonly password: string;
 }
 
+/** Further work in the transaction that adds a user. If it rejects, the user is not added. */
+export type OnUserAdded = (tx: Transaction<AuthenTables>, user: User) => Promise<unknown>;
+
+/** Changes a user, and ends their sessions and links. */
+type ChangeUser = (id: number, values: Partial<Selectable<AuthenTables['users']>>) => Promise<void>;
+
 const columns = [
   'id',
   'username',
@@ -32,6 +49,7 @@ const columns = [
   'last_name as lastName',
   'user_type as userType',
   'rating_tenths as ratingTenths',
+  'is_disabled as isDisabled',
   'session',
 ] as const;
 
@@ -54,7 +72,7 @@ export class UserRepository {
   }
 
   /** Returns undefined if an account has the same username key, also when sign-ups are concurrent. */
-  async add(user: SignUpDetails, password: string): Promise<User | undefined> {
+  async add(user: SignUpDetails, password: string, onAdded?: OnUserAdded): Promise<User | undefined> {
     const { username, firstName, lastName, userType } = user;
     const key = canonicalUsername(username);
     const names = { username, username_key: key, first_name: firstName, last_name: lastName };
@@ -71,14 +89,19 @@ export class UserRepository {
         // this same sign-up.
         if (holders.length > 0)
           return holders.map(accountIn).find((each) => each.password === password)?.user;
+        const shop = await tx.selectFrom('shop').select('mode').executeTakeFirst();
+        const { min, max } = firstManagedSession;
+        const session = shop?.mode === 'managed' ? randomInt(min, max) : 0;
         const added = await tx
           .insertInto('users')
-          .values({ ...names, password, user_type: userType })
+          .values({ ...names, password, user_type: userType, session })
           .onConflict((conflict) => conflict.column('username').doNothing())
           .returning(columns)
           .executeTakeFirst();
         const barber = userType === 'employee' ? { firstName, lastName } : undefined;
-        if (added !== undefined) await tx.publish(UserCreated, { userId: added.id, userType, barber });
+        if (added === undefined) return undefined;
+        await onAdded?.(tx, added);
+        await tx.publish(UserCreated, { userId: added.id, userType, barber });
         return added;
       });
     return add().catch((error: unknown) => {
@@ -126,7 +149,8 @@ export class UserRepository {
       .select(columns)
       .where('id', '>', after)
       .where(sql<boolean>`NOT EXISTS (SELECT 1 FROM deactivations WHERE user_id = users.id)`);
-    const chosen = userType === undefined ? all : all.where('user_type', '=', userType);
+    const chosen =
+      userType === undefined ? all : all.where('user_type', '=', userType).where('is_disabled', '=', 0);
     return this.#guard.read(() => chosen.orderBy('id').limit(limits.usersListedMax).execute(), keysOf);
   }
 
@@ -220,6 +244,25 @@ export class UserRepository {
     return wasThere;
   }
 
+  /** Runs one transaction that may change several users. */
+  async changeAll(
+    work: (tx: Transaction<AuthenTables>, change: ChangeUser) => Promise<void>,
+  ): Promise<void> {
+    await this.#database.exclusively((tx) =>
+      work(tx, async (id, values) => {
+        const { numUpdatedRows } = await tx
+          .updateTable('users')
+          .set({ ...values, session: nextSession })
+          .where('id', '=', id)
+          .executeTakeFirst();
+        if (numUpdatedRows === 0n) throw new HoldfastError('not_found', 'User not found.');
+        await tx.deleteFrom('links').where('user_id', '=', id).execute();
+        await this.#changes.note(tx, id);
+      }),
+    );
+    this.#changes.noted();
+  }
+
   /** Adds an erased user to the change feed. */
   async noteErased(id: number): Promise<void> {
     await this.#database.exclusively((tx) => this.#changes.note(tx, id));
@@ -250,6 +293,7 @@ export class UserRepository {
 export async function eraseUser(tx: Transaction<AuthenTables>, id: number): Promise<boolean> {
   const { numDeletedRows } = await tx.deleteFrom('users').where('id', '=', id).executeTakeFirst();
   await tx.deleteFrom('deactivations').where('user_id', '=', id).execute();
+  await tx.deleteFrom('links').where('user_id', '=', id).execute();
   if (numDeletedRows > 0) await tx.publish(UserDeleted, { userId: id });
   return numDeletedRows > 0;
 }

@@ -1,7 +1,12 @@
-import { type Database, sql, type Transaction } from 'holdfast';
+import { type Database, type Selectable, sql, type Transaction } from 'holdfast';
+import type { Visit } from '../contracts/visits.ts';
+import { digestOf } from '../quotas.ts';
+import type { Placement } from './availability.ts';
 import { AppointmentChanged, AppointmentErased } from './events.ts';
 import type { AppointmentSlot } from './hours.ts';
+import { AppointmentMailJob, type AppointmentMailKind, OfferJob } from './jobs.ts';
 import { limits } from './limits.ts';
+import { dayMs, minuteMs } from './periods.ts';
 import type { BookingTables } from './schema.ts';
 import { type AppointmentState, slotOccupyingStates, upcomingAppointmentStates } from './states.ts';
 
@@ -14,6 +19,20 @@ export interface Appointment extends AppointmentSlot {
   readonly price: number;
   readonly state: AppointmentState;
   readonly transactionId: string;
+  /** The services with their names and prices at the time of booking. `servicesOf` reads it. */
+  readonly servicesJson: string;
+  /** How long the barber stays occupied after the end. */
+  readonly cleanupMs: number;
+  /** Null if it was booked before the shop had a currency. */
+  readonly currency: string | null;
+  readonly note: string;
+  /** Counts the changes of its time and state. */
+  readonly revision: number;
+  /** The secret of the link in its mails. */
+  readonly token: string | null;
+  /** Set while the customer has yet to accept it. Such a hold occupies its time, and publishes no event. */
+  readonly heldUntilMs: number | null;
+  readonly stars: number | null;
 }
 
 export type BookingTransaction = Transaction<BookingTables>;
@@ -29,16 +48,25 @@ const columns = [
   'price',
   'state',
   'transaction_id as transactionId',
+  'services as servicesJson',
+  'cleanup_ms as cleanupMs',
+  'currency',
+  'note',
+  'revision',
+  'token',
+  'held_until_ms as heldUntilMs',
+  'stars',
 ] as const;
 
-const all = (from: BookingDatabaseReader) => from.selectFrom('appointments').select(columns);
+export const allAppointments = (from: BookingDatabaseReader) =>
+  from.selectFrom('appointments').select(columns);
 
 const involves = (userId: number) => sql<boolean>`(customer_id = ${userId} OR employee_id = ${userId})`;
 
 export const findAppointment = (
   from: BookingDatabaseReader,
   id: number,
-): Promise<Appointment | undefined> => all(from).where('id', '=', id).executeTakeFirst();
+): Promise<Appointment | undefined> => allAppointments(from).where('id', '=', id).executeTakeFirst();
 
 /**
  * Lists a user's appointments: upcoming ones first, starting with the next, and then past ones, most recent
@@ -49,7 +77,7 @@ export const appointmentsOf = (
   userId: number,
   nowMs: number,
 ): Promise<Appointment[]> =>
-  all(from)
+  allAppointments(from)
     .where(involves(userId))
     .orderBy(sql`ends_at_ms <= ${nowMs}`)
     .orderBy(sql`CASE WHEN ends_at_ms > ${nowMs} THEN starts_at_ms ELSE -starts_at_ms END`)
@@ -58,28 +86,72 @@ export const appointmentsOf = (
     .execute();
 
 export const openAppointmentsOf = (from: BookingDatabaseReader, userId: number): Promise<Appointment[]> =>
-  all(from).where(involves(userId)).where('state', 'in', upcomingAppointmentStates).execute();
+  allAppointments(from).where(involves(userId)).where('state', 'in', upcomingAppointmentStates).execute();
 
-/** Looks for overlap and not for equal times, because a barber may have changed the length of slots. */
-export const overlappingAppointments = (
+export const servicesOf = ({ servicesJson }: Appointment): Visit['services'] => JSON.parse(servicesJson);
+export const hasAccount = ({ customerId }: Appointment): boolean => customerId > 0;
+
+/** The bound on the start lets the index skip the past. */
+const endingAfter = (from: BookingDatabaseReader, atMs: number) =>
+  allAppointments(from)
+    .where('starts_at_ms', '>', atMs - dayMs)
+    .where('ends_at_ms', '>', atMs)
+    .orderBy('starts_at_ms');
+
+export const upcomingAppointments = (from: BookingDatabaseReader, nowMs: number) =>
+  endingAfter(from, nowMs).where('state', 'in', upcomingAppointmentStates);
+
+export const appointmentsDuring = (from: BookingDatabaseReader, period: AppointmentSlot) =>
+  endingAfter(from, period.startsAtMs).where('starts_at_ms', '<', period.endsAtMs);
+
+/** Lists the times that the barbers' appointments occupy in a period, including their clean-up time. */
+export async function occupiedPeriods(
   from: BookingDatabaseReader,
-  employeeId: number,
+  employeeIds: readonly number[],
   period: AppointmentSlot,
-): Promise<Appointment[]> =>
-  all(from)
-    .where('employee_id', '=', employeeId)
-    .where('ends_at_ms', '>', period.startsAtMs)
+): Promise<(AppointmentSlot & Pick<Appointment, 'id' | 'employeeId' | 'customerId'>)[]> {
+  if (employeeIds.length === 0) return [];
+  const freeAtMs = sql<number>`ends_at_ms + cleanup_ms`;
+  return from
+    .selectFrom('appointments')
+    .select([
+      'id',
+      'employee_id as employeeId',
+      'customer_id as customerId',
+      'starts_at_ms as startsAtMs',
+      freeAtMs.as('endsAtMs'),
+    ])
+    .where('employee_id', 'in', employeeIds)
+    .where('ends_at_ms', '>', period.startsAtMs - limits.cleanupMinutesMax * minuteMs)
+    .where('ends_at_ms', '<', period.endsAtMs + dayMs)
+    .where(freeAtMs, '>', period.startsAtMs)
     .where('starts_at_ms', '<', period.endsAtMs)
     .where('state', 'in', slotOccupyingStates)
     .execute();
+}
 
-/** Stores a requested appointment. `startSaga` returns the id of its booking saga. */
-export async function addAppointment(
-  tx: BookingTransaction,
-  wanted: Omit<Appointment, 'id' | 'state' | 'transactionId'>,
-  startSaga: (appointment: Appointment) => Promise<string>,
-): Promise<Appointment> {
-  const added = await tx
+/** The key covers the caller and the whole input, so only a true repetition finds the earlier booking. */
+export const requestKeyOf = (
+  input: { readonly request_id?: string | undefined },
+  userId: number | undefined,
+): string | null => (input.request_id === undefined ? null : digestOf(JSON.stringify([userId, input])));
+
+export const findByRequestKey = async (
+  from: BookingDatabaseReader,
+  key: string | null,
+): Promise<Appointment | undefined> =>
+  key === null ? undefined : allAppointments(from).where('request_key', '=', key).executeTakeFirst();
+
+interface NewAppointment extends Placement {
+  readonly customerId: number;
+  readonly note?: string;
+  readonly requestKey?: string | null;
+  readonly heldBy?: string;
+}
+
+/** Stores an appointment, which the same transaction then has to hold, submit or confirm. */
+export const addAppointment = (tx: BookingTransaction, wanted: NewAppointment): Promise<Appointment> =>
+  tx
     .insertInto('appointments')
     .values({
       employee_id: wanted.employeeId,
@@ -88,18 +160,31 @@ export async function addAppointment(
       ends_at_ms: wanted.endsAtMs,
       time_zone: wanted.timeZone,
       price: wanted.price,
+      currency: wanted.currency,
+      services: wanted.servicesJson,
+      cleanup_ms: wanted.cleanupMs,
+      note: wanted.note ?? '',
+      request_key: wanted.requestKey ?? null,
+      held_by: wanted.heldBy ?? null,
       state: 'requested',
       transaction_id: '',
     })
     .returning(columns)
     .executeTakeFirstOrThrow();
-  const transactionId = await startSaga(added);
-  await tx
+
+export async function updateAppointment(
+  tx: BookingTransaction,
+  { id }: Appointment,
+  values: Partial<Selectable<BookingTables['appointments']>>,
+): Promise<Appointment> {
+  const updated = await tx
     .updateTable('appointments')
-    .set({ transaction_id: transactionId })
-    .where('id', '=', added.id)
-    .execute();
-  return published(tx, { ...added, transactionId });
+    .set(values)
+    .where('id', '=', id)
+    .returning(columns)
+    .executeTakeFirstOrThrow();
+  if (updated.heldUntilMs === null) await tx.publish(AppointmentChanged, payloadOf(updated));
+  return updated;
 }
 
 export async function setAppointmentState(
@@ -107,8 +192,32 @@ export async function setAppointmentState(
   appointment: Appointment,
   state: AppointmentState,
 ): Promise<Appointment> {
-  await tx.updateTable('appointments').set({ state }).where('id', '=', appointment.id).execute();
-  return published(tx, { ...appointment, state });
+  const updated = await updateAppointment(tx, appointment, { state, revision: appointment.revision + 1 });
+
+  const isCorrection = !upcomingAppointmentStates.includes(appointment.state);
+  if (state !== 'no_show' && !isCorrection) await enqueueMail(tx, updated, state);
+  if (!slotOccupyingStates.includes(state)) await wakeWaitingList(tx);
+  return updated;
+}
+
+export async function enqueueMail(
+  tx: BookingTransaction,
+  { id, revision, customerId, startsAtMs, endsAtMs }: Appointment,
+  kind: AppointmentMailKind,
+): Promise<void> {
+  const customer = await tx
+    .selectFrom('customers')
+    .select('email')
+    .where('id', '=', customerId)
+    .executeTakeFirst();
+  if (customer?.email)
+    await tx.enqueue(AppointmentMailJob, { kind, id, revision, customerId, startsAtMs, endsAtMs });
+}
+
+/** Call it whenever a time may have become free. */
+export async function wakeWaitingList(tx: BookingTransaction): Promise<void> {
+  const anybody = await tx.selectFrom('waiting').select('id').limit(1).executeTakeFirst();
+  if (anybody !== undefined) await tx.enqueue(OfferJob, {});
 }
 
 export async function eraseAppointmentsOf(tx: BookingTransaction, userId: number): Promise<void> {
@@ -116,10 +225,12 @@ export async function eraseAppointmentsOf(tx: BookingTransaction, userId: number
   for (const appointment of erased) await tx.publish(AppointmentErased, payloadOf(appointment));
 }
 
-/** Returns the event's payload. Its schema strips the fields that it does not name. */
-const payloadOf = (appointment: Appointment) => ({ ...appointment, appointmentId: appointment.id });
-
-async function published(tx: BookingTransaction, appointment: Appointment): Promise<Appointment> {
-  await tx.publish(AppointmentChanged, payloadOf(appointment));
-  return appointment;
-}
+const payloadOf = ({ id, employeeId, customerId, startsAtMs, endsAtMs, price, state }: Appointment) => ({
+  appointmentId: id,
+  employeeId,
+  customerId,
+  startsAtMs,
+  endsAtMs,
+  price,
+  state,
+});

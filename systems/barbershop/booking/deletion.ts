@@ -1,5 +1,4 @@
 import { HoldfastError } from 'holdfast';
-import type { Clock } from 'holdfast/host';
 import type { Action } from 'holdfast/transactions';
 import { type UserDeletion, userDeletionActionDefaults } from '../deletion/wire.ts';
 import {
@@ -9,26 +8,20 @@ import {
   openAppointmentsOf,
   setAppointmentState,
 } from './appointments.ts';
-import type { BookingSagaClients } from './sagas.ts';
-import type { BookingTables } from './schema.ts';
+import { type ChangeContext, nowMsOf } from './context.ts';
+import { dropHold } from './lifecycle.ts';
 
-export interface BookingUserDeletionDependencies {
-  readonly sagas: BookingSagaClients;
-  readonly clock: Clock;
-}
+import type { BookingTables } from './schema.ts';
 
 /** The booking service's actions for account deletion by two-phase commit and by saga. */
 export function bookingUserDeletionActions(
-  parts: BookingUserDeletionDependencies,
+  parts: ChangeContext,
 ): Record<string, Action<UserDeletion, BookingTables>> {
   return {
     'delete-account': {
       ...userDeletionActionDefaults,
-      async prepare({ tx, input }) {
-        const open = await openAppointmentsOf(tx, input.userId);
-        if (open.some(({ endsAtMs }) => endsAtMs > parts.clock.wallMs()))
-          throw new HoldfastError('aborted', 'The user has upcoming appointments.');
-      },
+      prepare: ({ tx, input }) =>
+        requireNothingUpcoming(tx, input.userId, parts, 'The user has upcoming appointments.'),
       commit: ({ tx, input }) => eraseUser(tx, input.userId, parts),
     },
     'stop-bookings': {
@@ -56,22 +49,54 @@ export function bookingUserDeletionActions(
 export async function eraseUser(
   tx: BookingTransaction,
   userId: number,
-  { sagas, clock }: BookingUserDeletionDependencies,
+  context: ChangeContext,
 ): Promise<void> {
-  for (const appointment of await openAppointmentsOf(tx, userId)) {
-    const isRequested = appointment.state === 'requested';
-    if (isRequested) await sagas.booking.signal(appointment.transactionId, 'reply', 'cancelled', { tx });
-    if (isRequested || appointment.endsAtMs > clock.wallMs())
-      await setAppointmentState(tx, appointment, 'cancelled');
-  }
-  await eraseAppointmentsOf(tx, userId);
-  await tx.deleteFrom('working_hours').where('employee_id', '=', userId).execute();
+  await eraseCustomer(tx, userId, context);
+  for (const table of ['working_hours', 'hours_history', 'blocks', 'feeds', 'ratings'] as const)
+    await tx.deleteFrom(table).where('employee_id', '=', userId).execute();
   await tx.deleteFrom('booking_stops').where('user_id', '=', userId).execute();
   await tx
     .insertInto('erased_users')
     .values({ user_id: userId })
     .onConflict((conflict) => conflict.doNothing())
     .execute();
+}
+
+/** Removes all data about a customer without an account. */
+export async function eraseGuest(
+  tx: BookingTransaction,
+  id: number,
+  context: ChangeContext,
+): Promise<void> {
+  await requireNothingUpcoming(tx, id, context, 'There are upcoming appointments. Cancel them first.');
+  await eraseCustomer(tx, id, context);
+}
+
+async function requireNothingUpcoming(
+  tx: BookingTransaction,
+  id: number,
+  context: ChangeContext,
+  refusal: string,
+): Promise<void> {
+  const open = await openAppointmentsOf(tx, id);
+  if (open.some(({ endsAtMs, heldUntilMs }) => heldUntilMs === null && endsAtMs > nowMsOf(context)))
+    throw new HoldfastError('aborted', refusal);
+}
+
+async function eraseCustomer(tx: BookingTransaction, id: number, context: ChangeContext): Promise<void> {
+  await tx.deleteFrom('customers').where('id', '=', id).execute();
+  await tx.deleteFrom('waiting').where('customer_id', '=', id).execute();
+
+  for (const appointment of await openAppointmentsOf(tx, id)) {
+    const { state, transactionId, heldUntilMs, endsAtMs } = appointment;
+    const isRequested = state === 'requested';
+    if (isRequested && transactionId !== '')
+      await context.sagas.booking.signal(transactionId, 'reply', 'cancelled', { tx });
+    if (heldUntilMs !== null) await dropHold(tx, appointment);
+    else if (isRequested || endsAtMs > nowMsOf(context))
+      await setAppointmentState(tx, appointment, 'cancelled');
+  }
+  await eraseAppointmentsOf(tx, id);
 }
 
 const isIn =

@@ -2,7 +2,7 @@ import { defineEvent } from 'holdfast';
 import { z } from 'zod';
 import { appointmentStates } from './states.ts';
 
-/** Published when an appointment is requested, and whenever its state changes. It carries no names. */
+/** Published when an appointment is requested, and whenever it changes. It carries no names. */
 export const AppointmentChanged = defineEvent(
   'booking.appointment-changed',
   z.object({

@@ -14,7 +14,7 @@ export function addAppointmentExportRoutes(
     idsFrom: 'appointments',
     select: ([id]) => sql<Selectable<BookingTables['appointments']>>`
       SELECT id, customer_id, employee_id, starts_at_ms, price, state FROM appointments
-      WHERE id > ${id} ORDER BY id`,
+      WHERE id > ${id} AND held_until_ms IS NULL ORDER BY id`,
     toRow: (row) => [row.id, row.customer_id, row.employee_id, row.starts_at_ms, row.price, row.state],
   });
 }

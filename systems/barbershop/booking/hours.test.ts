@@ -1,5 +1,10 @@
 import { expect, it } from 'vitest';
-import { appointmentSlotStartingAt, appointmentSlotsOnDate, WorkingHoursConfig } from './hours.ts';
+import {
+  appointmentSlotStartingAt,
+  appointmentSlotsOnDate,
+  NewWorkingHoursConfig,
+  WorkingHoursConfig,
+} from './hours.ts';
 
 const sundays = (time_zone, ...sun) => ({ time_zone, slot_minutes: 60, price: 15, week: { sun } });
 const starts = (hours, date) =>
@@ -44,3 +49,9 @@ it.each([
 ])('the validity check returns %s for the hours %j', (isValid, hours) =>
   expect(WorkingHoursConfig.safeParse(hours).success).toBe(isValid),
 );
+
+it('refuses an ambiguous zone in new hours, and still reads it in stored ones', () => {
+  const hours = { time_zone: 'BST', slot_minutes: 30, price: 1, week: {} };
+  expect(() => NewWorkingHoursConfig.parse(hours)).toThrow('BST is ambiguous');
+  expect(WorkingHoursConfig.parse(hours)).toEqual(hours);
+});

@@ -23,6 +23,19 @@ export const WorkingHoursConfig = z.object({
 });
 export type WorkingHoursConfig = z.infer<typeof WorkingHoursConfig>;
 
+/** Abbreviations that Node accepts although several places use them: it reads BST as Bangladesh. */
+const ambiguousZones = ['ACT', 'ART', 'AST', 'BST', 'CST', 'ECT', 'IST', 'NST', 'SST'];
+
+/** Hours that are stored with an ambiguous zone stay readable. */
+export const NewWorkingHoursConfig = WorkingHoursConfig.extend({
+  time_zone: WorkingHoursConfig.shape.time_zone.refine(
+    (zone) => !ambiguousZones.includes(zone.toUpperCase()),
+    {
+      error: ({ input }) => `must name a city, such as Europe/London, because ${input} is ambiguous`,
+    },
+  ),
+});
+
 export interface AppointmentSlot {
   readonly startsAtMs: number;
   readonly endsAtMs: number;
@@ -32,19 +45,26 @@ export interface AppointmentSlot {
  * Returns the slots of a date, `2027-03-28`, in order. Each lasts `slot_minutes` of elapsed time, so a range
  * that spans a daylight saving change has fewer or more of them.
  */
-export function appointmentSlotsOnDate(
-  { time_zone: zone, slot_minutes: minutes, week }: WorkingHoursConfig,
-  date: string,
-): AppointmentSlot[] {
-  const midnightMs = Date.parse(date);
-  const lengthMs = minutes * minuteMs;
+export function appointmentSlotsOnDate(hours: WorkingHoursConfig, date: string): AppointmentSlot[] {
+  const lengthMs = hours.slot_minutes * minuteMs;
   const slots: AppointmentSlot[] = [];
-  for (const range of week[weekdays[new Date(midnightMs).getUTCDay()] as keyof typeof week] ?? []) {
-    const [fromMs = 0, toMs = 0] = range.map((time) => instantOf(zone, midnightMs + clockMs(time)));
+  for (const { startsAtMs: fromMs, endsAtMs: toMs } of workingPeriodsOnDate(hours, date)) {
     for (let atMs = fromMs; atMs + lengthMs <= toMs; atMs += lengthMs)
       slots.push({ startsAtMs: atMs, endsAtMs: atMs + lengthMs });
   }
   return slots.sort((one, other) => one.startsAtMs - other.startsAtMs);
+}
+
+export function workingPeriodsOnDate(
+  { time_zone: zone, week }: WorkingHoursConfig,
+  date: string,
+): AppointmentSlot[] {
+  const midnightMs = Date.parse(date);
+  const ranges = week[weekdays[new Date(midnightMs).getUTCDay()] as keyof typeof week] ?? [];
+  return ranges.map(([from, to]) => ({
+    startsAtMs: instantOf(zone, midnightMs + clockMs(from)),
+    endsAtMs: instantOf(zone, midnightMs + clockMs(to)),
+  }));
 }
 
 export function appointmentSlotStartingAt(

@@ -1,7 +1,7 @@
 /** Limits and defaults of the booking service. */
 export const limits = {
   port: 8220,
-  bodyBytesMax: 16 * 1024,
+  bodyBytesMax: 64 * 1024,
   /** How long a barber has to confirm. */
   confirmS: 86_400,
   confirmSMax: 365 * 86_400,
@@ -12,4 +12,39 @@ export const limits = {
   /** How often a reminder checks whether a pending account deletion was cancelled. */
   reminderPauseMs: 600_000,
   appointmentsListedMax: 1_000,
+  customersListedMax: 50,
+  idsPerQueryMax: 500,
+  /** How long a request that must work while authen is down waits for the shop's mode. */
+  modeTimeoutMs: 1_000,
+
+  servicesPerVisitMax: 10,
+  /** Queries for overlaps rely on this, and on no appointment lasting over a day. */
+  cleanupMinutesMax: 120,
+  /** The time that is offered after another appointment is rounded up to a multiple of this. */
+  offeredStepMs: 5 * 60_000,
+  /** How far the next free time is searched for. */
+  searchedWeeksMax: 9,
+
+  /** How long a time is held after its mail was sent, and at most while that cannot be sent. */
+  holdMs: 30 * 60_000,
+  unmailedHoldMs: 86_400_000,
+  /** Unconfirmed bookings of guests, in all and for one network address. */
+  holdsMax: 20,
+  holdsPerClientMax: 3,
+  /** Bookings and waiting list entries in a day. */
+  requestsPerMailboxMax: 5,
+  requestsPerClientMax: 30,
+  /** Upcoming appointments of a guest, unless the owner sets a limit. */
+  guestUpcomingMax: 3,
+  customerRevisionsMax: 20,
+  waitingPerCustomerMax: 5,
+  /** The entries at the head of the waiting list to which free times are offered. */
+  waitingServedMax: 500,
+  /** How long after an appointment its link works. */
+  linkKeptMs: 30 * 86_400_000,
+
+  feedPastMs: 30 * 86_400_000,
+  feedEntriesMax: 5_000,
+  reportDaysMax: 370,
+  reportRowsMax: 100_000,
 } as const;

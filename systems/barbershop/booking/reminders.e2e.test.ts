@@ -1,8 +1,9 @@
 import { startServices } from 'holdfast/api/testing';
 import { defineService } from 'holdfast/service';
 import { expect, it } from 'vitest';
-import { BookingOperations } from './bookings.ts';
+import { findAppointment } from './appointments.ts';
 import { eraseUser } from './deletion.ts';
+import { applyTransition } from './lifecycle.ts';
 import { booking } from './service.ts';
 import { appointmentTransitions } from './states.ts';
 
@@ -14,8 +15,9 @@ it('reminds once a day before, and not after a cancellation or during or after a
   const database = app.database('booking');
   const write = (_, work) => database.transaction().execute(work);
   const sagas = { booking: { signal() {} }, notice: { start() {} } };
-  const parts = { sagas, clock: { wallMs: Date.now }, guard: { write, check() {} } };
-  const bookings = new BookingOperations(parts);
+  const parts = { sagas, host: { clock: { wallMs: Date.now } } };
+  const change = (id, transition) =>
+    write([], async (tx) => applyTransition(tx, await findAppointment(tx, id), transition, parts));
   for (const id of [1, 2, 3, 4, 5]) {
     const startsAtMs = Date.now() + (id === 5 ? 23 : 48) * hourMs + id;
     const times = { starts_at_ms: startsAtMs, ends_at_ms: startsAtMs + 1, time_zone: 'UTC' };
@@ -28,9 +30,9 @@ it('reminds once a day before, and not after a cancellation or during or after a
       transaction_id: '',
     };
     await database.insertInto('appointments').values(row).execute();
-    await bookings.change(9, id, appointmentTransitions.confirm);
+    await change(id, appointmentTransitions.confirm);
   }
-  await bookings.change(2, 2, appointmentTransitions.cancel);
+  await change(2, appointmentTransitions.cancel);
   await write([], (tx) => eraseUser(tx, 3, parts));
   await database.insertInto('booking_stops').values({ user_id: 4, transaction_id: '' }).execute();
   const remindedAfter = async (hours) => {
@@ -48,5 +50,6 @@ it('reminds once a day before, and not after a cancellation or during or after a
   expect(await remindedAfter(0.2)).toMatchObject([reminder(1)]);
   await database.deleteFrom('booking_stops').execute();
   expect(await remindedAfter(1)).toMatchObject([reminder(1), reminder(4)]);
-  expect((await app.jobs('booking')).queues).toMatchObject([{ delayed: 0, dead: 0 }]);
+  for (const queue of (await app.jobs('booking')).queues)
+    expect(queue).toMatchObject({ delayed: 0, dead: 0 });
 }, 30_000);

@@ -1,8 +1,15 @@
 import { defineJob } from 'holdfast';
 import type { Clock } from 'holdfast/host';
 import { z } from 'zod';
-import { type Appointment, type BookingTransaction, findAppointment } from './appointments.ts';
-import { type BookingUserDeletionDependencies, isUserPendingDeletion } from './deletion.ts';
+import {
+  type Appointment,
+  type BookingTransaction,
+  enqueueMail,
+  findAppointment,
+  hasAccount,
+} from './appointments.ts';
+import type { ChangeContext } from './context.ts';
+import { isUserPendingDeletion } from './deletion.ts';
 import { limits } from './limits.ts';
 import { appointmentNoticeOf } from './sagas.ts';
 
@@ -31,14 +38,19 @@ export const cancelReminder = (tx: BookingTransaction, { id }: Appointment): Pro
 export async function sendReminder(
   tx: BookingTransaction,
   id: number,
-  { sagas, clock }: BookingUserDeletionDependencies,
+  { sagas, host: { clock } }: ChangeContext,
 ): Promise<void> {
   const appointment = await findAppointment(tx, id);
   if (appointment?.state !== 'confirmed' || appointment.startsAtMs <= clock.wallMs()) return;
-  if (
+
+  const isPaused =
     (await isUserPendingDeletion(tx, appointment.customerId)) ||
-    (await isUserPendingDeletion(tx, appointment.employeeId))
-  )
+    (await isUserPendingDeletion(tx, appointment.employeeId));
+  if (isPaused) {
     await tx.enqueue(ReminderJob, { id }, { delayMs: limits.reminderPauseMs, key: `${id}` });
-  else await sagas.notice.start(appointmentNoticeOf(appointment, 'reminder'), { tx });
+    return;
+  }
+  if (hasAccount(appointment))
+    await sagas.notice.start(appointmentNoticeOf(appointment, 'reminder'), { tx });
+  await enqueueMail(tx, appointment, 'reminder');
 }

@@ -37,14 +37,16 @@ const booking = defineSaga('booking', Booking)
     timeoutMs: ({ input, host }) => input.expiresAtMs - host.clock.wallMs(),
     payload: z.enum(appointmentStates),
   })
-  .local('settle', { run: ({ tx, input, results }) => results.reply ?? release(tx, input.id, 'expired') })
+  .local('settle', { run: ({ tx, input, results }) => settleRequest(tx, input, results.reply) })
   .remote('post-outcome', {
     ...inChat,
-    input: ({ input, results }) => appointmentNoticeOf(input, results.settle),
+    input: ({ input, results: { settle } }) =>
+      typeof settle === 'string' ? appointmentNoticeOf(input, settle) : settle.notice,
   })
   .step('conclude', {
     run({ results: { settle } }) {
-      if (settle !== 'confirmed') throw new HoldfastError('aborted', `The appointment is ${settle}.`);
+      const state = typeof settle === 'string' ? settle : settle.state;
+      if (state !== 'confirmed') throw new HoldfastError('aborted', `The appointment is ${state}.`);
     },
   });
 
@@ -53,6 +55,21 @@ const notice = defineSaga<SystemChatMessage>('booking-notice').remote('post', in
 
 export const bookingSagas = { booking, notice };
 export type BookingSagaClients = TransactionClients<typeof bookingSagas>;
+
+/**
+ * Returns what became of the request. If it has moved since the saga began, the result also has the notice
+ * for its new time. Otherwise it is the bare state, as the sagas of earlier releases have stored it.
+ */
+async function settleRequest(
+  tx: BookingTransaction,
+  input: z.infer<typeof Booking>,
+  reply: AppointmentState | undefined,
+): Promise<AppointmentState | { state: AppointmentState; notice: SystemChatMessage }> {
+  const state = reply ?? (await release(tx, input.id, 'expired'));
+  const current = (await findAppointment(tx, input.id)) ?? input;
+  const hasMoved = current.startsAtMs !== input.startsAtMs || current.employeeId !== input.employeeId;
+  return hasMoved ? { state, notice: appointmentNoticeOf(current, state) } : state;
+}
 
 /** Frees the slot unless the barber has replied meanwhile. Returns what became of the request. */
 async function release(
@@ -73,7 +90,7 @@ export function appointmentNoticeOf(
     startsAtMs,
     timeZone,
   }: Pick<Appointment, 'customerId' | 'employeeId' | 'startsAtMs' | 'timeZone'>,
-  state: AppointmentState | 'reminder',
+  state: AppointmentState | 'reminder' | 'moved',
 ): SystemChatMessage {
   return {
     customerId,

@@ -12,8 +12,65 @@ export interface BookingTables {
     time_zone: string;
     price: number;
     state: AppointmentState;
+    /** Empty if the booking needed no saga. */
     transaction_id: string;
+    services: Generated<string>;
+    cleanup_ms: Generated<number>;
+    currency: string | null;
+    note: Generated<string>;
+    revision: Generated<number>;
+    token: string | null;
+    held_until_ms: number | null;
+    /** A digest of the network address of a guest who has not confirmed yet. */
+    held_by: string | null;
+    stars: number | null;
+    request_key: string | null;
   };
+  customers: {
+    /** The id of the account, or a negative number for a guest. */
+    id: number;
+    name: Generated<string>;
+    email: string | null;
+    mailbox: string | null;
+    phone: Generated<string>;
+    notes: Generated<string>;
+    search: Generated<string>;
+    /** 1 for a guest who has not yet opened the link to their address. */
+    is_provisional: Generated<number>;
+  };
+  /** Hands out the ids of guests, which are never used again. */
+  guest_numbers: { id: Generated<number> };
+  shop_settings: { id: number; settings: string };
+  /** Makes the ids of calendar entries unique among shops, and independent of the shop's address. */
+  shop_identity: { id: number; uid: string };
+  services: {
+    id: Generated<number>;
+    name: string;
+    minutes: number;
+    cleanup_minutes: number;
+    price: number;
+    barber_ids: string;
+  };
+  blocks: {
+    id: Generated<number>;
+    employee_id: number | null;
+    starts_at_ms: number;
+    ends_at_ms: number;
+    reason: string;
+  };
+  waiting: {
+    id: Generated<number>;
+    customer_id: number;
+    date: string;
+    choice: string;
+    token: string;
+    is_confirmed: number;
+  };
+  /** Each version of a barber's hours, for reports. It is null from their departure on. */
+  hours_history: { employee_id: number; from_ms: number; hours: string | null };
+  feeds: { employee_id: number; token: string };
+  /** The totals outlive the appointments of deleted customers. */
+  ratings: { employee_id: number; sum: number; count: number };
   booking_stops: { user_id: number; transaction_id: string };
   erased_users: { user_id: number };
 }
@@ -44,5 +101,70 @@ export const migrations: Migrations<BookingTables> = [
     // Tombstones of erased users, because a request that was authorized before a deletion may try to write
     // after it.
     'CREATE TABLE erased_users (user_id INTEGER PRIMARY KEY)',
+  ],
+  [
+    "ALTER TABLE appointments ADD COLUMN services TEXT NOT NULL DEFAULT '[]'",
+    'ALTER TABLE appointments ADD COLUMN cleanup_ms BIGINT NOT NULL DEFAULT 0',
+    'ALTER TABLE appointments ADD COLUMN currency TEXT',
+    "ALTER TABLE appointments ADD COLUMN note TEXT NOT NULL DEFAULT ''",
+    'ALTER TABLE appointments ADD COLUMN revision INTEGER NOT NULL DEFAULT 0',
+    'ALTER TABLE appointments ADD COLUMN token TEXT',
+    'ALTER TABLE appointments ADD COLUMN held_until_ms BIGINT',
+    'ALTER TABLE appointments ADD COLUMN held_by TEXT',
+    'ALTER TABLE appointments ADD COLUMN stars INTEGER',
+    'ALTER TABLE appointments ADD COLUMN request_key TEXT',
+    'CREATE INDEX appointments_by_start ON appointments (starts_at_ms)',
+    'CREATE INDEX appointments_by_holder ON appointments (held_by) WHERE held_by IS NOT NULL',
+    'CREATE INDEX appointments_by_request ON appointments (request_key) WHERE request_key IS NOT NULL',
+    `CREATE TABLE customers (
+      id INTEGER PRIMARY KEY,
+      name TEXT NOT NULL DEFAULT '',
+      email TEXT,
+      mailbox TEXT,
+      phone TEXT NOT NULL DEFAULT '',
+      notes TEXT NOT NULL DEFAULT '',
+      search TEXT NOT NULL DEFAULT '',
+      is_provisional INTEGER NOT NULL DEFAULT 0
+    )`,
+    'CREATE INDEX customers_by_mailbox ON customers (mailbox)',
+    'CREATE INDEX customers_by_name ON customers (name, id)',
+    'INSERT INTO customers (id) SELECT DISTINCT customer_id FROM appointments',
+    'CREATE TABLE hours_history (employee_id INTEGER NOT NULL, from_ms BIGINT NOT NULL, hours TEXT)',
+    'CREATE INDEX hours_history_by_employee ON hours_history (employee_id, from_ms)',
+    'INSERT INTO hours_history SELECT employee_id, 0, hours FROM working_hours',
+    'CREATE TABLE guest_numbers (id {id})',
+    'CREATE TABLE shop_settings (id INTEGER PRIMARY KEY, settings TEXT NOT NULL)',
+    'CREATE TABLE shop_identity (id INTEGER PRIMARY KEY, uid TEXT NOT NULL)',
+    `CREATE TABLE services (
+      id {id},
+      name TEXT NOT NULL,
+      minutes INTEGER NOT NULL,
+      cleanup_minutes INTEGER NOT NULL,
+      price DOUBLE PRECISION NOT NULL,
+      barber_ids TEXT NOT NULL
+    )`,
+    `CREATE TABLE blocks (
+      id {id},
+      employee_id INTEGER,
+      starts_at_ms BIGINT NOT NULL,
+      ends_at_ms BIGINT NOT NULL,
+      reason TEXT NOT NULL
+    )`,
+    'CREATE INDEX blocks_by_end ON blocks (ends_at_ms)',
+    `CREATE TABLE waiting (
+      id {id},
+      customer_id INTEGER NOT NULL,
+      date TEXT NOT NULL,
+      choice TEXT NOT NULL,
+      token TEXT NOT NULL,
+      is_confirmed INTEGER NOT NULL
+    )`,
+    'CREATE TABLE feeds (employee_id INTEGER PRIMARY KEY, token TEXT NOT NULL UNIQUE)',
+    'CREATE TABLE ratings (employee_id INTEGER PRIMARY KEY, sum INTEGER NOT NULL, count INTEGER NOT NULL)',
+    `CREATE TABLE booking_quotas (
+      subject TEXT PRIMARY KEY,
+      count INTEGER NOT NULL,
+      ends_at_ms BIGINT NOT NULL
+    )`,
   ],
 ];

@@ -1,125 +1,188 @@
-import { implement, variable } from 'holdfast';
+import { randomUUID } from 'node:crypto';
+import { implement } from 'holdfast';
+import type { AuthenticationRequest, Middleware, MiddlewareContext } from 'holdfast/api';
+import type { ServiceContext } from 'holdfast/service';
 import { createGrpcUserLookup } from '../chat/people.ts';
+import { AuthenApi } from '../contracts/authen.ts';
 import { BookingApi } from '../contracts/booking.ts';
 import { withTransactionPhaseLogging } from '../deletion/logged.ts';
 import { userLockKey } from '../deletion/wire.ts';
-import { UserDeleted } from '../events.ts';
+import { EmailVerified, UserDeleted } from '../events.ts';
+import { mailJobOptions } from '../mail/send.ts';
 import { handleStatusRequest, permissionDeniedError } from '../responses.ts';
-import { type AuthenticatedCaller, isUnauthenticatedError, openIdentityVerifier } from '../tokens.ts';
+import {
+  type AuthenticatedCaller,
+  isOfManagedAccount,
+  isOwner,
+  isStaff,
+  isUnauthenticatedError,
+  openIdentityVerifier,
+} from '../tokens.ts';
 import { RollingUpgradeGate } from '../upgrade/gate.ts';
-import type { Appointment } from './appointments.ts';
-import { BookingOperations } from './bookings.ts';
+import { rescheduleWithPlantedBugs } from './broken.ts';
+import { type BookingContext, type BookingState, bookingVariables, calendarTopic } from './context.ts';
+import { storeAccount } from './customers/customers.ts';
+import { customerHandlers } from './customers/handlers.ts';
+import { offerFreeTimes, removeEntry, waitingListHandlers } from './customers/waiting-list.ts';
 import { bookingUserDeletionActions, eraseUser, isUserErased } from './deletion.ts';
+import { calendarHandlers } from './desk/calendar.ts';
+import { customerRecordHandlers } from './desk/customer-records.ts';
+import { feedHandlers } from './desk/feeds.ts';
 import { AppointmentChanged, AppointmentErased } from './events.ts';
 import { addAppointmentExportRoutes } from './export.ts';
-import type { AppointmentSlot } from './hours.ts';
+import { AppointmentMailJob, ExpiryJob, OfferJob, RatingJob, WaitingMailJob } from './jobs.ts';
+import { expireAppointment } from './lifecycle.ts';
 import { limits } from './limits.ts';
+import { mailAppointment, mailWaitingEntry } from './mails.ts';
 import { ReminderJob, sendReminder } from './reminders.ts';
 import { bookingSagas } from './sagas.ts';
-import { migrations } from './schema.ts';
-import { appointmentTransitions } from './states.ts';
+import { type BookingTables, migrations } from './schema.ts';
+import { shopHandlers } from './shop/handlers.ts';
+import { reportHandlers } from './shop/reports.ts';
+import { slotHandlers } from './slots.ts';
 
-const timesOf = ({ startsAtMs, endsAtMs }: AppointmentSlot) => ({
-  starts_at: new Date(startsAtMs).toISOString(),
-  ends_at: new Date(endsAtMs).toISOString(),
-});
+async function start(
+  context: ServiceContext<BookingTables> & Pick<BookingContext, 'guard'>,
+): Promise<BookingState> {
+  const { database, guard, discovery } = context;
+  await database
+    .insertInto('shop_identity')
+    .values({ id: 1, uid: randomUUID() })
+    .onConflict((conflict) => conflict.doNothing())
+    .execute();
 
-const shown = (appointment: Appointment) => ({
-  ...appointment,
-  ...timesOf(appointment),
-  employee_id: appointment.employeeId,
-  customer_id: appointment.customerId,
-  transaction_id: appointment.transactionId,
-});
+  const check = createGrpcUserLookup(context);
+  const identities = openIdentityVerifier<AuthenticatedCaller>(context, {
+    claimed: check,
+    async holder(token, isDirect) {
+      await guard.wait([userLockKey(token.id)]);
+      if (await isUserErased(database, token.id)) return undefined;
+      return isDirect || isOfManagedAccount(token) ? check(token.id) : token;
+    },
+  });
+  return { check, identities, gate: new RollingUpgradeGate(discovery), lastMode: undefined };
+}
 
-/** Working hours and appointments. Several instances share one database. */
+async function authenticate(
+  { headers, operation }: AuthenticationRequest,
+  { state: { identities } }: BookingContext,
+): Promise<AuthenticatedCaller | undefined> {
+  try {
+    return await identities.identify(headers);
+  } catch (error) {
+    const isAnonymous = !headers.authorization && isUnauthenticatedError(error);
+    if (isAnonymous && operation.auth === 'optional') return undefined;
+    throw isAnonymous && identities.isLab ? permissionDeniedError() : error;
+  }
+}
+
+const isOwnerOrThatBarber = (
+  user: AuthenticatedCaller,
+  { id }: Readonly<Record<string, string | undefined>>,
+): boolean => isOwner(user) || (isStaff(user) && id === `${user.id}`);
+
+const notifyCalendars: Middleware<BookingContext & MiddlewareContext<AuthenticatedCaller>> = async (
+  { request, operation, notifications },
+  next,
+) => {
+  const outcome = await next();
+  const isRead = request.method === 'GET' || operation.idempotent === true;
+  if (!isRead && outcome.status < 400) notifications.notify(calendarTopic);
+  return outcome;
+};
+
+/** Services, working hours, appointments and customers. Several instances share one database. */
 export const booking = implement(BookingApi, {
-  env: { BOOKING_CONFIRM_S: variable.number(0, limits.confirmSMax, 'seconds').default(limits.confirmS) },
+  env: bookingVariables,
   database: { migrations },
   limits: { bodyBytesMax: limits.bodyBytesMax },
+  uses: { authen: AuthenApi },
   upstreams: { authen: { idempotent: ['POST /barbershop.authen.v1.Authen/Check'] } },
   publishes: [AppointmentChanged, AppointmentErased],
   sagas: bookingSagas,
-  start(context) {
-    const check = createGrpcUserLookup(context);
-    const identities = openIdentityVerifier<AuthenticatedCaller>(context, {
-      claimed: check,
-      async holder(token, isDirect) {
-        await context.guard.wait([userLockKey(token.id)]);
-        if (await isUserErased(context.database, token.id)) return undefined;
-        return isDirect ? check(token.id) : token;
-      },
-    });
-    return {
-      check,
-      identities,
-      gate: new RollingUpgradeGate(context.discovery),
-      clock: context.host.clock,
-    };
-  },
+  start,
   stop({ identities, gate }) {
     identities.close();
     gate.close();
   },
-  authenticate: ({ headers }, { state: { identities } }) =>
-    identities.identify(headers).catch((error: unknown) => {
-      throw identities.isLab && !headers.authorization && isUnauthenticatedError(error)
-        ? permissionDeniedError()
-        : error;
-    }),
+  authenticate,
   authorize: {
     setHours: (user) => user.userType === 'employee',
     book: (user) => user.userType === 'customer',
+    calendar: isStaff,
+    changes: isStaff,
+    enter: isStaff,
+    move: isStaff,
+    mark: isStaff,
+    blocks: isStaff,
+    addBlock: isStaff,
+    removeBlock: isStaff,
+    customers: isStaff,
+    customer: isStaff,
+    saveCustomer: isStaff,
+    report: isStaff,
+    saveHours: isOwnerOrThatBarber,
+    feedAddress: isOwnerOrThatBarber,
+    renewFeed: isOwnerOrThatBarber,
+    revokeFeed: isOwnerOrThatBarber,
+    saveSettings: isOwner,
+    saveService: isOwner,
+    removeService: isOwner,
+    depart: isOwner,
+    testMail: isOwner,
+    exportVisits: isOwner,
+    eraseGuest: isOwner,
   },
-  middleware: [
-    ({ state, database, guard, sagas, config }, next) =>
-      next({
-        bookings: new BookingOperations({
-          ...state,
-          database,
-          guard,
-          sagas,
-          confirmMs: config.BOOKING_CONFIRM_S * 1_000,
-        }),
-      }),
-  ],
+  middleware: [notifyCalendars],
   errorBody({ message, fields }) {
     const problems = fields?.slice(0, 5).map((each) => `${each.field || 'body'}: ${each.message}`);
     return { detail: problems ? `${problems.join('; ')}.` : message };
   },
   handlers: {
-    async setHours(hours, { bookings, user }) {
-      await bookings.setHours(user.id, hours);
-      return hours;
-    },
-    hours: async ({ employee_id: id }, { bookings }) => (await bookings.hoursOf(id)) ?? {},
-    slots: async ({ employee_id: id, date }, { bookings }) =>
-      (await bookings.freeSlots(id, date)).map(timesOf),
-    async book({ employee_id: id, starts_at: startsAt }, { bookings, user, response }) {
-      const appointment = await bookings.book(user.id, id, Date.parse(startsAt));
-      response.header('x-transaction-id', appointment.transactionId);
-      return shown(appointment);
-    },
-    appointments: async (_, { bookings, user }) => (await bookings.list(user.id)).map(shown),
-    confirm: ({ id }, { bookings, user }) =>
-      bookings.change(user.id, id, appointmentTransitions.confirm).then(shown),
-    decline: ({ id }, { bookings, user }) =>
-      bookings.change(user.id, id, appointmentTransitions.decline).then(shown),
-    complete: ({ id }, { bookings, user }) =>
-      bookings.change(user.id, id, appointmentTransitions.complete).then(shown),
-    noShow: ({ id }, { bookings, user }) =>
-      bookings.change(user.id, id, appointmentTransitions.noShow).then(shown),
-    cancel: ({ id }, { bookings, user }) =>
-      bookings.change(user.id, id, appointmentTransitions.cancel).then(shown),
+    ...slotHandlers,
+    ...shopHandlers,
+    ...reportHandlers,
+    ...customerHandlers,
+    ...waitingListHandlers,
+    ...calendarHandlers,
+    ...customerRecordHandlers,
+    ...feedHandlers,
+    reschedule: rescheduleWithPlantedBugs,
     status: handleStatusRequest,
   },
   allow: { actions: ['gateway'] },
-  actions: ({ sagas, state, log }) =>
-    withTransactionPhaseLogging(bookingUserDeletionActions({ ...state, sagas }), log),
+  actions: (context) => withTransactionPhaseLogging(bookingUserDeletionActions(context), context.log),
   jobs: {
     remind: {
       on: ReminderJob,
-      handle: ({ payload }, { tx, sagas, state }) => sendReminder(tx, payload.id, { ...state, sagas }),
+      handle: ({ payload }, context) => sendReminder(context.tx, payload.id, context),
+    },
+    mailAppointment: {
+      on: AppointmentMailJob,
+      ...mailJobOptions,
+      effect: ({ id, payload }, context) => mailAppointment(id, payload, context),
+    },
+    mailWaitingEntry: {
+      on: WaitingMailJob,
+      ...mailJobOptions,
+      effect: ({ payload }, context) => mailWaitingEntry(payload.id, context),
+    },
+    publishRating: { on: RatingJob, effect: ({ payload }, { authen }) => authen.setMeanRating(payload) },
+    expire: {
+      on: ExpiryJob,
+      async effect({ payload: { what, id } }, { database, notifications }) {
+        await database
+          .transaction()
+          .execute((tx) => (what === 'waiting' ? removeEntry(tx, id) : expireAppointment(tx, what, id)));
+        notifications.notify(calendarTopic);
+      },
+    },
+    offer: {
+      on: OfferJob,
+      async effect(_, context) {
+        await offerFreeTimes(context);
+        context.notifications.notify(calendarTopic);
+      },
     },
   },
   consumers: {
@@ -127,7 +190,16 @@ export const booking = implement(BookingApi, {
     // of running a cross-service transaction.
     'erase-user': {
       on: UserDeleted,
-      handle: ({ payload }, { tx, sagas, state }) => eraseUser(tx, payload.userId, { ...state, sagas }),
+      handle: ({ payload }, context) => eraseUser(context.tx, payload.userId, context),
+    },
+    'link-guest-bookings': {
+      on: EmailVerified,
+      async effect({ payload: { userId } }, { authen, guard, state }) {
+        if ((await state.check(userId))?.userType !== 'customer') return;
+        const [contact] = await authen.contacts({ ids: [userId] });
+        if (contact !== undefined)
+          await guard.write([userLockKey(userId)], (tx) => storeAccount(tx, contact));
+      },
     },
   },
   http: addAppointmentExportRoutes,

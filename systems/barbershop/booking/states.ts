@@ -31,5 +31,6 @@ export const appointmentTransitions = {
   decline: { from: ['requested'], to: 'declined' },
   complete: { from: ['confirmed'], to: 'completed' },
   noShow: { from: ['confirmed'], to: 'no_show' },
+  undo: { from: ['no_show', 'completed'], to: 'confirmed' },
   cancel: { from: upcomingAppointmentStates, to: 'cancelled', isForCustomer: true },
 } satisfies Record<string, AppointmentTransition>;

@@ -1,3 +1,4 @@
+import type { Notifications } from 'holdfast/api';
 import { LinkShard, type Shard, serveShard } from 'holdfast/cache';
 import { currentTraceparent } from 'holdfast/calls';
 import type { Timer } from 'holdfast/host';
@@ -51,6 +52,8 @@ export class ChatPeerLinks {
   /** The links to other instances on which a notification was dropped because of backpressure. */
   readonly #behind = new Set<Link>();
   #timer: Timer | undefined;
+  readonly #closing = new AbortController();
+  #notifications: Notifications | undefined;
 
   constructor(
     { address, addresses }: Pick<ChatEnvironment, 'address' | 'addresses'>,
@@ -129,9 +132,17 @@ export class ChatPeerLinks {
     });
   }
 
+  /** Exchanges news of messages with copies of `holdfast serve`, which have no links to each other. */
+  async relayThrough(notifications: Notifications): Promise<void> {
+    this.#notifications = notifications;
+    for await (const _ of notifications.watch('messages', this.#closing.signal))
+      await this.#rooms.catchUp();
+  }
+
   /** Notifies the members on all instances of newly stored messages. */
   announce(chatId: number, stored: readonly Message[]): void {
     this.#rooms.take(chatId, stored);
+    this.#notifications?.notify('messages');
     if (this.#links === undefined) return;
     this.#broadcast(
       peerMessageKinds.news,
@@ -162,6 +173,7 @@ export class ChatPeerLinks {
   }
 
   close(): Promise<void> {
+    this.#closing.abort();
     this.#timer?.cancel();
     this.#unwatch?.();
     return new Promise((resolve) => {

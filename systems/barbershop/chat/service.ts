@@ -15,7 +15,7 @@ import { postSystemMessageAction } from './notices.ts';
 import { migrations } from './schema.ts';
 
 /** Conversations of customers and employees. Several instances share one database. */
-export function chatService(environment: ChatEnvironment) {
+export function chatService(environment: ChatEnvironment, { isServed = false } = {}) {
   const { authen } = environment;
   return implement(ChatApi, {
     metadata: rollingUpgradeCapabilities,
@@ -44,7 +44,9 @@ export function chatService(environment: ChatEnvironment) {
       };
     },
     async http(app, context) {
-      const { sockets, followUsers } = context.state;
+      const { sockets, peers, followUsers } = context.state;
+      // On SQLite there is never a second copy.
+      if (isServed && context.env.variables.DATABASE_URL) void peers.relayThrough(context.notifications);
       context.onDrain(() => sockets.drain());
       context.acceptWebSockets(sockets.accept);
       addChatExportRoutes(app, context);

@@ -1,5 +1,5 @@
 import type { SystemCommand } from 'holdfast/topology';
-import { demoSignInHint, demoSkippedMessage, loadDemoData } from '../demo/demo.ts';
+import { demoSignInHint, loadDemoData } from '../demo/demo.ts';
 
 /**
  * `holdfast barbershop demo`: loads the demo data into a deployment. Locally, `holdfast up` loads it instead.
@@ -13,11 +13,13 @@ export const demoCommand: SystemCommand = {
       return 2;
     }
 
-    if (await loadDemoData(context)) {
-      context.print(`Sign in as ${demoSignInHint}`);
-      return 0;
+    const outcome = await loadDemoData(context);
+    if ('refusal' in outcome) {
+      context.complain(outcome.refusal);
+      return 1;
     }
-    context.complain(demoSkippedMessage);
-    return 1;
+    context.print(`Sign in as ${demoSignInHint}`);
+    if (outcome.ownerHint !== undefined) context.print(outcome.ownerHint);
+    return 0;
   },
 };

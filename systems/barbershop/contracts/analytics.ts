@@ -32,6 +32,9 @@ const Query = z
     format: urlParameterSchema(z.enum(['json', 'csv', ''], 'format must be json or csv.')).optional(),
     from: day('from'),
     to: day('to'),
+    time_zone: urlParameterSchema(
+      z.string().describe('The zone whose days appointments count for.'),
+    ).optional(),
   })
   .refine(({ from, to }) => !from || !to || from <= to, 'from must not be after to.');
 

@@ -1,7 +1,13 @@
 import { defineApi } from 'holdfast';
 import { z } from 'zod';
-import { canonicalUsername } from '../authen/core/fields.ts';
-import { limits } from '../authen/limits.ts';
+import { accessOperations, SessionBody as Session } from './access.ts';
+import {
+  ChangePasswordInput,
+  Credential,
+  FieldProblems,
+  invalidCredentialsMessage,
+  SignUpInput,
+} from './account-forms.ts';
 import {
   ErrorDetailBody,
   FirstAndLastNameSchema,
@@ -15,48 +21,6 @@ import {
   urlParameterSchema,
 } from './schemas.ts';
 
-/**
- * Wraps the schema of a form. A body that is not an object counts as empty. `type` is the older name of
- * `user_type`.
- */
-const form = <Fields extends z.ZodObject>(fields: Fields) =>
-  z.preprocess((body: z.input<Fields>) => {
-    const given = { ...Object(body) };
-    return given.user_type === undefined ? given : { ...given, type: undefined };
-  }, fields);
-
-/** A field reports only its first problem. */
-const problem = (error: string) => ({ error, abort: true });
-const Text = z.string({
-  error: ({ input }) => (input == null ? 'This field is required.' : 'This must be a text.'),
-});
-/** A name made of invisible characters counts as blank. */
-const Name = Text.overwrite((name) => (canonicalUsername(name) === '' ? '' : name.trim()));
-const field = (text: z.ZodString, lengthMax: number) =>
-  text
-    .normalize('NFC')
-    .regex(/\S/, problem('This field may not be blank.'))
-    // Databases cannot store a lone surrogate or NUL as text.
-    .refine((value) => !/[\p{Cc}\p{Cs}]/u.test(value), problem('Control characters are not allowed.'))
-    .refine((value) => [...value].length <= lengthMax, {
-      error: `Ensure this field has no more than ${lengthMax} characters.`,
-    })
-    .meta({ maxLength: lengthMax });
-const NewPassword = field(Text, limits.passwordLengthMax);
-
-/** The user types that can sign up. Only an operator can create an admin. */
-const OpenType = z.enum(['customer', 'employee'], {
-  error({ input }) {
-    const shown = typeof input === 'string' ? `"${input.slice(0, 32)}"` : 'This';
-    return `${shown} is not a valid choice: customer or employee.`;
-  },
-});
-
-export const invalidCredentialsMessage = 'Invalid credentials.';
-const Credential = z
-  .string(invalidCredentialsMessage)
-  .refine((text) => !/[\0\p{Cs}]/u.test(text), invalidCredentialsMessage);
-
 const Given = z.string().min(1, 'Both user_id and new_rating are required.');
 const notNumber = 'Rating must be a valid number.';
 const outOfRange = 'Rating must be between 0 and 5.';
@@ -65,7 +29,6 @@ const Rating = Given.trim()
   .transform(Number)
   .pipe(z.number(notNumber).min(0, outOfRange).max(5, outOfRange));
 
-const Session = z.object({ user_id: z.int(), token: z.string() });
 const Person = FirstAndLastNameSchema.extend({ user_type: z.enum(['customer', 'employee', 'admin']) });
 const Barber = z.object({
   id: z.int(),
@@ -75,6 +38,7 @@ const Barber = z.object({
 export type Barber = z.infer<typeof Barber>;
 
 const barbers = { input: listQuerySchema('user'), output: z.array(Barber) };
+const invalid = { invalid: { status: 400, data: FieldProblems } } as const;
 const wrong = { wrong: { status: 400 } } as const;
 
 export const AuthenApi = defineApi(
@@ -83,18 +47,9 @@ export const AuthenApi = defineApi(
     signUp: {
       http: 'POST /authen/signup',
       status: 201,
-      input: form(
-        z.object({
-          username: field(Name, limits.usernameLengthMax),
-          password: NewPassword,
-          first_name: field(Name, limits.nameLengthMax),
-          last_name: field(Name, limits.nameLengthMax),
-          user_type: OpenType.nullish(),
-          type: OpenType.nullish(),
-        }),
-      ),
+      input: SignUpInput,
       output: ErrorDetailBody,
-      errors: { taken: { status: 400 } },
+      errors: { taken: { status: 400 }, ...invalid },
     },
     signIn: {
       http: 'POST /authen/signin',
@@ -106,8 +61,8 @@ export const AuthenApi = defineApi(
     changePassword: {
       http: 'POST /authen/password',
       auth: 'required',
-      input: form(z.object({ password: Credential.catch(''), new_password: NewPassword })),
-      errors: wrong,
+      input: ChangePasswordInput,
+      errors: { ...wrong, ...invalid },
     },
     signOut: { http: 'POST /authen/signout', auth: 'required' },
     deletions: {
@@ -151,6 +106,7 @@ export const AuthenApi = defineApi(
       output: Person,
       errors: { not_found: { status: 400 } },
     },
+    ...accessOperations,
     status: statusEndpointDefinition,
     sleep: { http: 'GET /utilities/sleepy', status: 202, abortable: true, output: MessageBody },
     keys: {

@@ -1,7 +1,8 @@
 import { defineApi } from 'holdfast';
 import { z } from 'zod';
-import { WorkingHoursConfig } from '../booking/hours.ts';
+import { NewWorkingHoursConfig, WorkingHoursConfig } from '../booking/hours.ts';
 import { appointmentStates } from '../booking/states.ts';
+import { deskOperations } from './desk.ts';
 import {
   ErrorDetailBody,
   IdParameter,
@@ -10,6 +11,8 @@ import {
   statusEndpointDefinition,
   Timestamp,
 } from './schemas.ts';
+import { shopOperations } from './shop.ts';
+import { visitOperations } from './visits.ts';
 
 const integer = 'must be an integer';
 const Digits = z.string(integer).regex(/^-?\d+$/, integer);
@@ -42,7 +45,7 @@ export const BookingApi = defineApi(
     setHours: {
       http: 'PUT /hours',
       auth: 'required',
-      input: WorkingHoursConfig,
+      input: NewWorkingHoursConfig,
       output: WorkingHoursConfig,
     },
     hours: {
@@ -79,6 +82,9 @@ export const BookingApi = defineApi(
     complete: { http: 'POST /appointments/:id/complete', ...change },
     noShow: { http: 'POST /appointments/:id/no-show', ...change },
     cancel: { http: 'POST /appointments/:id/cancel', ...change },
+    ...shopOperations,
+    ...visitOperations,
+    ...deskOperations,
     status: statusEndpointDefinition,
   },
   { prefix: '/booking', errorBody: ErrorDetailBody },

@@ -32,3 +32,41 @@ export const statusEndpointDefinition = {
   status: 202,
   output: MessageBody,
 } as const;
+
+export const Id = z.int().min(1).max(limits.idMax);
+export const LinkToken = z.string().regex(/^[\w-]{1,64}$/, 'This link is incomplete. Copy all of it.');
+export const Email = z
+  .string()
+  .trim()
+  .toLowerCase()
+  .max(254)
+  .regex(z.regexes.email, 'Enter an address such as name@example.com.');
+
+// Databases cannot store NUL or a lone surrogate, and a line break would end a header of a mail or calendar.
+export const lineOfText = (lengthMax: number) =>
+  z
+    .string()
+    .trim()
+    .max(lengthMax, `Use at most ${lengthMax} characters.`)
+    .refine((text) => !/[\p{Cc}\p{Cs}]/u.test(text), 'Control characters are not allowed.');
+export const paragraphsOfText = (lengthMax: number) =>
+  z
+    .string()
+    .trim()
+    .max(lengthMax, `Use at most ${lengthMax} characters.`)
+    .refine((text) => !/(?![\t\r\n])[\p{Cc}\p{Cs}]/u.test(text), 'Control characters are not allowed.');
+
+/** It has room for a first and a last name of 64 characters each. */
+export const RequiredName = lineOfText(130).min(1, 'Enter a name.');
+export const Phone = lineOfText(40);
+
+const hasUsualYear = (text: string): boolean => text >= '1970' && text < '3000';
+export const DateText = z.iso
+  .date('Enter a date such as 2027-03-28.')
+  .refine(hasUsualYear, 'Check the year.');
+export const Instant = z.iso
+  .datetime({ offset: true, error: 'Enter a time such as 2027-03-28T09:00:00Z.' })
+  .refine(hasUsualYear, 'Check the year.');
+export const DateRange = z
+  .object({ from: DateText, to: DateText })
+  .refine(({ from, to }) => from <= to, 'from must not be after to');

@@ -1,15 +1,11 @@
 import { HoldfastError } from 'holdfast';
 import type { DemoContext } from 'holdfast/topology';
+import type { Shop } from '../contracts/shop.ts';
 import { DemoClient, type DemoUser } from './guest.ts';
 import { addDemoHistory } from './history.ts';
+import { demoPassword as password } from './logins.ts';
 import { retryTransient } from './persist.ts';
 import { sendJsonRequest } from './request.ts';
-
-/**
- * The password of all demo users. It is public, so the demo users are created in a deployment only on
- * request.
- */
-const password = 'barbershop';
 
 const person = (username: string, name: string, user_type: DemoUser['user_type']): DemoUser => {
   const [first_name = '', last_name = ''] = name.split(' ');
@@ -17,25 +13,38 @@ const person = (username: string, name: string, user_type: DemoUser['user_type']
 };
 
 export const demoSignInHint = `anna, a customer, or rosa, a barber; the password is ${password}.`;
-export const demoSkippedMessage =
-  'The barbershop has users of its own already, so no user is added to try it as.';
+type DemoOutcome = { readonly refusal: string } | { readonly ownerHint: string | undefined };
 
 /** Loads the demo data for `holdfast up`, and prints the URL and sign-in details of the demo. */
-export async function demo(context: DemoContext): Promise<void> {
+export async function demo(context: DemoContext): Promise<string | undefined> {
   const { addressOf, print } = context;
-  const isLoaded = await loadDemoData(context);
-  print(isLoaded ? `Try ${addressOf('gateway')}/barbershop as ${demoSignInHint}` : demoSkippedMessage);
+  const outcome = await loadDemoData(context);
+  if ('refusal' in outcome) {
+    print(outcome.refusal);
+    return undefined;
+  }
+
+  print(`Try ${addressOf('gateway')}/barbershop as ${demoSignInHint}`);
+  if (outcome.ownerHint !== undefined) print(outcome.ownerHint);
+  return demoSignInHint;
 }
 
-/** Creates sample barbers, customers and chats. Returns false if the barbershop has real barbers. */
-export async function loadDemoData(context: DemoContext): Promise<boolean> {
+/** Creates sample barbers, customers, chats and bookings, unless the barbershop is a real one. */
+export async function loadDemoData(context: DemoContext): Promise<DemoOutcome> {
+  const gateway = context.addressOf('gateway');
+  const { mode } = await retryTransient(() => sendJsonRequest<Shop>(gateway, 'GET', '/booking/shop'));
+  if (mode === 'managed')
+    return { refusal: 'The barbershop is managed by its owner, so it gets no demo data.' };
+
   try {
-    const barberIds = await fill(context.addressOf('gateway'));
+    const barberIds = await fill(gateway);
+    const { addDemoWeek } = await import('./week.ts');
+    const link = await addDemoWeek(barberIds, context);
     await addDemoHistory(barberIds, context);
-    return true;
+    return { ownerHint: link && `This link signs the barbershop's owner in, once: ${link}` };
   } catch (error) {
-    if (error instanceof HoldfastError && error.code === 'already_exists') return false;
-    throw error;
+    if (!(error instanceof HoldfastError) || error.code !== 'already_exists') throw error;
+    return { refusal: 'The barbershop has users of its own already, so no user is added to try it as.' };
   }
 }
 

@@ -20,7 +20,7 @@ export async function addDemoHistory(
   if (clusterKey === undefined) return;
   const history = emptyEtlRowBatch();
   const today = Math.floor(Date.now() / dayMs);
-  for (let day = today - limits.historyDays; day < today; day++) {
+  for (let day = today - limits.historyDays; day < today - limits.bookedPastDays; day++) {
     const isSunday = new Date(day * dayMs).getUTCDay() === 0;
     if (!isSunday) for (const [rank, id] of barberIds.entries()) addDay(history, id, rank, day);
   }

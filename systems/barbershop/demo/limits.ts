@@ -8,4 +8,6 @@ export const limits = {
   messageIdLength: 64,
   /** How far back the dashboard's generated sample data goes. */
   historyDays: 42,
+  /** The days before today that have real bookings. The invented history ends before them. */
+  bookedPastDays: 2,
 } as const;

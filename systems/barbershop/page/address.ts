@@ -7,7 +7,14 @@ const read = (): string => location.pathname.slice(base.length).replace(/\/+$/, 
 
 export const currentRoute: ObservableStore<string> = new ObservableStore(read());
 
-addEventListener('popstate', () => currentRoute.set(read()));
+/** The token of a link from a mail. */
+export const currentFragment: ObservableStore<string> = new ObservableStore(location.hash.slice(1));
+
+function update(): void {
+  currentRoute.set(read());
+  currentFragment.set(location.hash.slice(1));
+}
+addEventListener('popstate', update);
 
 export const hrefOf = (path: string): string => base + path;
 
@@ -15,5 +22,5 @@ export function navigate(path: string, options: { readonly replace?: boolean } =
   if (path === currentRoute.value) return;
   if (options.replace) history.replaceState(null, '', hrefOf(path));
   else history.pushState(null, '', hrefOf(path));
-  currentRoute.set(read());
+  update();
 }

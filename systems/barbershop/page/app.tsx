@@ -1,59 +1,82 @@
-import { useEffect } from 'react';
-import { AccountPage } from './account/account.tsx';
-import { currentRoute, navigate } from './address.ts';
-import { AppointmentsPage } from './appointments/appointments.tsx';
-import { WorkingHoursForm } from './appointments/hours.tsx';
-import { AppointmentSlotPicker } from './appointments/slots.tsx';
-import { BarbersPage } from './barbers/barbers.tsx';
+import { Fragment, type ReactNode, useEffect, useRef } from 'react';
+import { currentFragment, currentRoute, navigate } from './address.ts';
 import { UnreadBadge } from './chats/chat-list.tsx';
 import { chatListStore, refreshChats } from './chats/chats.ts';
-import { ChatsView } from './chats/chats-view.tsx';
-import { Dashboard } from './dashboard/dashboard.tsx';
 import { SignedOutPage } from './entrance/entrance.tsx';
 import { limits } from './limits.ts';
 import { Link } from './link.tsx';
-import { BarberPoleSpinner } from './pole.tsx';
+import { placesByVisitor, privatePageAt, publicPageAt } from './routes.tsx';
 import { getRefreshedSession } from './session/clients.ts';
 import { type Session, sessionStore } from './session/session.ts';
+import { CollisionDialog } from './settings/collisions.tsx';
+import { OwnerWarnings } from './settings/warnings.tsx';
+import { Brand, reloadShop, useShopState } from './shop.tsx';
 import { useStore } from './store.ts';
 
 export function App() {
-  const current = useStore(sessionStore);
-  return current === undefined ? <SignedOutPage /> : <Inside key={current.userId} session={current} />;
+  const session = useStore(sessionStore);
+  const path = useStore(currentRoute);
+  const token = useStore(currentFragment) || undefined;
+  const { value: shop, hasFailed } = useShopState();
+  // biome-ignore lint/correctness/useExhaustiveDependencies: each page starts with the shop as it is now.
+  useEffect(() => void reloadShop(), [path]);
+
+  const publicPage = publicPageAt(path, token);
+  const page = publicPage && <Fragment key={`${path}#${token}`}>{publicPage}</Fragment>;
+  if (session !== undefined)
+    return (
+      <SignedIn key={session.userId} session={session}>
+        {page ?? privatePageAt(path, session)}
+      </SignedIn>
+    );
+  if (page !== undefined) return <Frame visitor="guest">{page}</Frame>;
+
+  if (shop === undefined && !hasFailed) return null;
+  if (path === '/' && shop?.is_set_up)
+    return <Frame visitor="guest">{publicPageAt('/book', undefined)}</Frame>;
+  return <SignedOutPage />;
 }
 
-const allPlaces = {
-  '/chats': 'Chats',
-  '/barbers': 'Barbers',
-  '/appointments': 'Appointments',
-  '/dashboard': 'Dashboard',
-  '/account': 'Account',
-} as const;
-
-function Inside({ session: current }: { readonly session: Session }) {
-  const path = useStore(currentRoute);
-  const places = Object.entries(allPlaces).filter(
-    ([to]) => to !== '/dashboard' || current.userType !== 'customer',
-  );
-  const place = places.map(([to]) => to).find((each) => path === each || path.startsWith(`${each}/`));
-  useEffect(() => {
-    if (place === undefined)
-      navigate(current.userType === 'customer' ? '/barbers' : '/chats', { replace: true });
-  }, [place, current]);
+function SignedIn({
+  session: { userType },
+  children,
+}: {
+  readonly session: Session;
+  readonly children: ReactNode;
+}) {
   useRefreshing();
+  useEffect(() => {
+    if (children === undefined)
+      navigate(Object.keys(placesByVisitor[userType])[0] ?? '/', { replace: true });
+  }, [children, userType]);
+  return (
+    <Frame visitor={userType}>
+      {children}
+      <CollisionDialog />
+    </Frame>
+  );
+}
+
+function Frame({
+  visitor,
+  children,
+}: {
+  readonly visitor: keyof typeof placesByVisitor;
+  readonly children: ReactNode;
+}) {
+  const place = `/${useStore(currentRoute).split('/')[1]}`;
   const unread = (useStore(chatListStore) ?? []).reduce((sum, chat) => sum + chat.unread, 0);
-  const part = path.split('/')[2];
+  const main = useRef<HTMLElement>(null);
   return (
     <div className="inside">
-      <a className="skip" href="#main">
+      {/* A link to #main would replace the token in the address. */}
+      <button type="button" className="skip" onClick={() => main.current?.focus()}>
         Skip to content
-      </a>
-      <header className="top">
-        <p className="brand">
-          <BarberPoleSpinner /> Barbershop
-        </p>
+      </button>
+      <header className="top" data-visitor={visitor}>
+        <Brand />
         <nav aria-label="Places">
-          {places.map(([to, name]) => (
+          {Object.entries(placesByVisitor[visitor]).map(([to, name]) => (
             <Link key={to} to={to} aria-current={place === to ? 'page' : undefined}>
               {name}
               {to === '/chats' && <UnreadBadge count={unread} max={99} />}
@@ -61,32 +84,21 @@ function Inside({ session: current }: { readonly session: Session }) {
           ))}
         </nav>
       </header>
-      <main id="main" tabIndex={-1}>
-        {place === '/chats' && <ChatsView session={current} identifier={part} />}
-        {place === '/barbers' &&
-          (part === undefined ? (
-            <BarbersPage session={current} />
-          ) : (
-            <AppointmentSlotPicker barberId={Number(part)} />
-          ))}
-        {place === '/appointments' &&
-          (part === 'hours' ? (
-            <WorkingHoursForm barberId={current.userId} />
-          ) : (
-            <AppointmentsPage session={current} />
-          ))}
-        {place === '/dashboard' && <Dashboard session={current} />}
-        {place === '/account' && <AccountPage session={current} />}
+      {visitor === 'admin' && <OwnerWarnings />}
+      <main ref={main} tabIndex={-1}>
+        {children}
       </main>
     </div>
   );
 }
 
-/** Refreshes the chat list and the token while the page is open. */
+/** Refreshes the chat list, the shop and the token while the page is open. */
 function useRefreshing(): void {
   useEffect(() => {
     const refresh = (): void => {
-      if (document.visibilityState === 'visible') void refreshChats();
+      if (document.visibilityState !== 'visible') return;
+      void refreshChats();
+      void reloadShop();
     };
     refresh();
     const timers = [

@@ -19,14 +19,19 @@ interface FormState {
 
 const State = createContext<FormState>({ isBusy: false });
 
+export type FormValues = Readonly<Record<string, string>>;
+
 interface FormProps {
-  readonly send: (fields: Readonly<Record<string, string>>) => Promise<void>;
+  /** For a form that edits something: it keeps its input, and shows this text once that is saved. */
+  readonly savedText?: string;
+  readonly send: (fields: FormValues) => Promise<unknown>;
   readonly children: ReactNode;
 }
 
 /** A rejected form keeps its input and shows the errors. An accepted one is cleared. */
-export function Form({ send, children }: FormProps) {
+export function Form({ send, savedText, children }: FormProps) {
   const [isBusy, setBusy] = useState(false);
+  const [isSaved, setSaved] = useState(false);
   const [errors, setErrors] = useState<Omit<FormState, 'isBusy'>>({});
   const submit = async (event: FormEvent<HTMLFormElement>): Promise<void> => {
     event.preventDefault();
@@ -34,15 +39,20 @@ export function Form({ send, children }: FormProps) {
     const form = event.currentTarget;
     setBusy(true);
     setErrors({});
+    setSaved(false);
     try {
       await send(Object.fromEntries(new FormData(form)) as Record<string, string>);
-      form.reset();
+      if (savedText === undefined) form.reset();
+      setSaved(true);
     } catch (error) {
       const fields = error instanceof InvalidInput ? error.fields : [];
       const first = form.elements.namedItem(fields[0]?.field ?? '') as HTMLElement | null;
       setErrors({
         fields,
-        problem: first ? 'Please correct the marked fields.' : userFacingErrorMessageOf(error),
+        problem:
+          first instanceof HTMLInputElement
+            ? 'Please correct the marked fields.'
+            : userFacingErrorMessageOf(error),
       });
       first?.focus();
     } finally {
@@ -51,7 +61,14 @@ export function Form({ send, children }: FormProps) {
   };
   return (
     <State value={{ isBusy, ...errors }}>
-      <form onSubmit={submit}>{children}</form>
+      <form onSubmit={submit} onInput={() => setSaved(false)}>
+        {children}
+        {savedText !== undefined && (
+          <p role="status" className="banner">
+            {isSaved && savedText}
+          </p>
+        )}
+      </form>
     </State>
   );
 }
@@ -59,9 +76,10 @@ export function Form({ send, children }: FormProps) {
 interface FieldProps extends ComponentProps<'input'> {
   readonly name: string;
   readonly label: string;
+  readonly hint?: string | undefined;
 }
 
-export function FormField({ label, ...input }: FieldProps) {
+export function FormField({ label, hint, ...input }: FieldProps) {
   const id = useId();
   const problem = use(State).fields?.find(({ field }) => field === input.name)?.message;
   return (
@@ -72,8 +90,9 @@ export function FormField({ label, ...input }: FieldProps) {
         {...input}
         id={id}
         aria-invalid={problem !== undefined || undefined}
-        aria-describedby={problem === undefined ? undefined : `${id}-problem`}
+        aria-describedby={problem === undefined ? hint && `${id}-hint` : `${id}-problem`}
       />
+      {hint !== undefined && problem === undefined && <small id={`${id}-hint`}>{hint}</small>}
       {problem !== undefined && (
         <p className="problem" id={`${id}-problem`}>
           {problem}
@@ -82,6 +101,33 @@ export function FormField({ label, ...input }: FieldProps) {
     </div>
   );
 }
+
+interface SelectProps extends ComponentProps<'select'> {
+  readonly label: string;
+  readonly options: readonly (readonly [value: string | number, text: string])[];
+}
+
+export function SelectField({ label, options, ...select }: SelectProps) {
+  const id = useId();
+  return (
+    <div className="field">
+      <label htmlFor={id}>{label}</label>
+      <select {...select} id={id}>
+        {options.map(([value, text]) => (
+          <option key={value} value={value}>
+            {text}
+          </option>
+        ))}
+      </select>
+    </div>
+  );
+}
+
+export const Checkbox = ({ children, ...input }: ComponentProps<'input'>) => (
+  <label className="check">
+    <input type="checkbox" {...input} /> <span>{children}</span>
+  </label>
+);
 
 /** The submit button, with the form-level error above it. */
 export function SubmitButton({ children }: { readonly children: string }) {

@@ -9,6 +9,9 @@ export const limits = {
   /** How often the chat list is reloaded while the page is visible. */
   chatsRefreshMs: 10_000,
   appointmentsRefreshMs: 10_000,
+  calendarReconnectMs: 3_000,
+  /** Known customers that are suggested while a name is typed. */
+  suggestionsMax: 4,
   /** The grace period before a deferred deletion erases the account. */
   graceDays: 30,
   /** How often the page checks whether a deletion, or its cancellation, has taken effect. */

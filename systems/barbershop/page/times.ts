@@ -3,7 +3,10 @@
 const time = new Intl.DateTimeFormat(undefined, { hour: 'numeric', minute: '2-digit' });
 const day = new Intl.DateTimeFormat(undefined, { weekday: 'long', day: 'numeric', month: 'long' });
 const shortDay = new Intl.DateTimeFormat(undefined, { day: 'numeric', month: 'short' });
+const dayWithYear = new Intl.DateTimeFormat(undefined, { dateStyle: 'medium' });
 const relative = new Intl.RelativeTimeFormat(undefined, { numeric: 'auto' });
+
+const isThisYear = (at: Date): boolean => at.getFullYear() === new Date().getFullYear();
 
 export const formatTime = (at: Date): string => time.format(at);
 
@@ -16,9 +19,9 @@ export function formatDay(at: Date): string {
   yesterday.setDate(now.getDate() - 1);
   if (isSameDay(at, now)) return relative.format(0, 'day');
   if (isSameDay(at, yesterday)) return relative.format(-1, 'day');
-  return day.format(at);
+  return (isThisYear(at) ? day : dayWithYear).format(at);
 }
 
 /** Formats a time from today as the time of day, and any other as its day. */
 export const formatTimeOrDay = (at: Date): string =>
-  isSameDay(at, new Date()) ? time.format(at) : shortDay.format(at);
+  isSameDay(at, new Date()) ? time.format(at) : (isThisYear(at) ? shortDay : dayWithYear).format(at);

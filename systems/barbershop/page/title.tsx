@@ -1,4 +1,5 @@
 import { useEffect, useRef } from 'react';
+import { shopSettings } from './shop.tsx';
 
 /** True until the first navigation. */
 let isArrival = true;
@@ -7,7 +8,8 @@ let isArrival = true;
 export function PageHeading({ children }: { readonly children: string }) {
   const heading = useRef<HTMLHeadingElement>(null);
   useEffect(() => {
-    document.title = `${children} · Barbershop`;
+    document.title = `${children} · ${shopSettings()?.name ?? 'Barbershop'}`;
+    heading.current?.closest('main')?.scrollTo(0, 0);
     if (!isArrival) heading.current?.focus({ preventScroll: true });
     isArrival = false;
   }, [children]);

@@ -19,13 +19,18 @@ export function useAsyncValue<Value>(
     value: undefined,
     hasFailed: false,
   });
-  // A slow response to an earlier `load` must not replace the result of the current `load`.
-  const current = useRef(load);
+  // A slow response must not replace that of a later request.
+  const sequence = useRef({ sent: 0, shown: 0 });
   const reload = useCallback(() => {
-    current.current = load;
+    const number = ++sequence.current.sent;
+    const show: typeof setState = (next) => {
+      if (number < sequence.current.shown) return;
+      sequence.current.shown = number;
+      setState(next);
+    };
     load().then(
-      (value) => current.current === load && setState({ value, hasFailed: false }),
-      () => current.current === load && setState(({ value }) => ({ value, hasFailed: true })),
+      (value) => show({ value, hasFailed: false }),
+      () => show(({ value }) => ({ value, hasFailed: true })),
     );
   }, [load]);
   useEffect(reload, [reload]);

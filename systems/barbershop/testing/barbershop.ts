@@ -24,7 +24,7 @@ export class BarbershopUnderTest {
     await writeFile(shop.#config, shop.#configText(env));
     try {
       prepare?.(shop);
-      await shop.#up.spawn().line(/are ready after/, 0, startMs);
+      await shop.#up.spawn().line(/All \d+ are ready after/, 0, startMs);
       return shop;
     } catch (error) {
       await shop.stop();

@@ -98,7 +98,7 @@ export function pageSessionAcceptance(running: () => { gateway: string; browser:
     await jane.context.close();
   });
 
-  it('a user signs up by keyboard, rates a barber, changes password and deletes the account', async () => {
+  it('a user signs up by keyboard, changes password and deletes the account', async () => {
     const { gateway, browser } = running();
     const eva = await BrowserUser.come(gateway, browser, 375);
     const { page } = eva;
@@ -114,9 +114,6 @@ export function pageSessionAcceptance(running: () => { gateway: string; browser:
     await page.keyboard.press('ControlOrMeta+a');
     await page.keyboard.type('eva');
     await page.keyboard.press('Enter');
-    await page.getByRole('button', { name: 'Rate Ben' }).click();
-    await page.getByRole('button', { name: '4 of 5 stars' }).click();
-    await page.getByText('Thank you. You gave Ben 4 of 5 stars.').waitFor();
     await page.getByRole('link', { name: 'Account' }).click();
     await page.getByLabel('Current password').fill('wrong');
     await page.getByLabel('New password').fill('another secret');

@@ -36,12 +36,21 @@ INSERT INTO fact_message SELECT * EXCLUDE (customer_key) FROM new_message;
 UPDATE warehouse SET needs_rebuild = true
 WHERE EXISTS (FROM new_message JOIN chat_progress USING (chat_id) WHERE seq <= last_seq);
 
--- Only the state of an appointment ever changes.
+-- The last version of an appointment counts: it may have moved, or passed from a guest to an account.
 CREATE OR REPLACE TEMP TABLE new_appointment AS
-SELECT appointment_id, employee_id, key_of(customer_id) AS customer_key,
-  epoch_ms(starts_at_ms) AS starts_at, price, arg_max(state, n) AS state
+SELECT appointment_id, employee_id, key_of(customer_id) AS customer_key, epoch_ms(starts_at_ms) AS starts_at,
+  price, state
 FROM staged_appointments
-GROUP BY appointment_id, employee_id, customer_id, starts_at_ms, price;
+QUALIFY n = max(n) OVER (PARTITION BY appointment_id);
+
+-- Its customer may then no longer count for the former day or barber.
+UPDATE warehouse SET needs_rebuild = true
+WHERE EXISTS (
+  FROM new_appointment AS later JOIN fact_appointment AS earlier USING (appointment_id)
+  WHERE later.employee_id <> earlier.employee_id OR later.customer_key <> earlier.customer_key
+    OR later.starts_at::DATE <> earlier.starts_at::DATE
+);
+
 MERGE INTO fact_appointment USING new_appointment USING (appointment_id)
-WHEN MATCHED THEN UPDATE SET state = new_appointment.state
+WHEN MATCHED THEN UPDATE
 WHEN NOT MATCHED THEN INSERT;

@@ -1,5 +1,5 @@
--- Each barber's figures. reports.ts fills in {key}, which is the barber or the barber and the day, and
--- {chosen}, which selects days and barbers.
+-- Each barber's figures. reports.ts fills in {key}, which is the barber or the barber and the day,
+-- {chosen}, which selects days and barbers, and {start}, an appointment's start in the chosen zone.
 WITH activity AS (
   SELECT {key}, sum(chats) AS chats, sum(messages_sent) AS messages_sent,
     sum(messages_received) AS messages_received
@@ -16,7 +16,7 @@ WITH activity AS (
     count(*) FILTER (state = 'cancelled') AS cancelled,
     count(*) FILTER (state = 'no_show') AS no_shows,
     sum(price) FILTER (state = 'completed') AS revenue
-  FROM (SELECT *, starts_at::DATE AS day FROM fact_appointment) WHERE {chosen} GROUP BY ALL
+  FROM (SELECT *, {start}::DATE AS day FROM fact_appointment) WHERE {chosen} GROUP BY ALL
 )
 SELECT {key},
   coalesce(COLUMNS(['chats', 'customers', 'messages_sent', 'messages_received']), 0)::DOUBLE,

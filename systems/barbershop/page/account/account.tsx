@@ -2,12 +2,15 @@ import { useState } from 'react';
 import { Form, FormField, SubmitButton } from '../form.tsx';
 import { changePassword, signOut } from '../session/account.ts';
 import type { Session } from '../session/session.ts';
+import { useShopState } from '../shop.tsx';
 import { PageHeading } from '../title.tsx';
 import { AccountDeletion } from './deletion.tsx';
+import { EmailAddress } from './email.tsx';
 
-const types = { customer: 'Customer', employee: 'Barber', admin: 'Admin' } as const;
+const types = { customer: 'Customer', employee: 'Barber', admin: 'Owner' } as const;
 
 export function AccountPage({ session }: { readonly session: Session }) {
+  const hasMail = (useShopState().value?.mail ?? 'off') !== 'off';
   return (
     <div className="sheet account">
       <PageHeading>Account</PageHeading>
@@ -15,6 +18,7 @@ export function AccountPage({ session }: { readonly session: Session }) {
         {session.firstName} {session.lastName}, signed in as <strong>{session.username}</strong> ·{' '}
         {types[session.userType]}
       </p>
+      {hasMail && <EmailAddress />}
       <Password />
       <section>
         <h2>Sign out</h2>

@@ -1,14 +1,23 @@
 import type { ReactNode } from 'react';
-import type { Barber } from '../../contracts/authen.ts';
+import type { Barber as Employee } from '../../contracts/authen.ts';
 import { EmptyStateNotice, LoadFailureNotice } from '../notice.tsx';
-import { anonymousAuthenApi } from '../session/clients.ts';
+import { anonymousAuthenApi, anonymousBookingApi } from '../session/clients.ts';
 import { type AsyncValueState, useAsyncValue } from '../use-loaded.ts';
 import { StarRating } from './stars.tsx';
 
+/** An owner who cuts hair is listed too. A chat with them starts only with a booking. */
+export type Barber = Employee & { readonly isOwner?: boolean };
+
 /** Lists the barbers, best rated first. It needs no sign-in. */
 export async function listBarbers(): Promise<readonly Barber[]> {
-  const barbers = await anonymousAuthenApi.barbers({});
-  return barbers.toSorted((one, other) => Number(other.rating) - Number(one.rating));
+  const [employees, shop] = await Promise.all([
+    anonymousAuthenApi.barbers({}),
+    anonymousBookingApi.shop().catch(() => undefined),
+  ]);
+  const owners = (shop?.barbers ?? [])
+    .filter(({ id }) => !employees.some((each) => each.id === id))
+    .map(({ id, name, rating }) => ({ id, first_name: name, last_name: '', rating, isOwner: true }));
+  return [...employees, ...owners].toSorted((one, other) => Number(other.rating) - Number(one.rating));
 }
 
 /** Lists the barbers with their ratings. */

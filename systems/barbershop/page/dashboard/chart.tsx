@@ -1,4 +1,5 @@
 import type { BarberReport } from '../../contracts/analytics.ts';
+import { moneyText } from '../shop-format.ts';
 import { formatAmount, formatDuration } from './columns.ts';
 
 const dayMs = 86_400_000;
@@ -36,7 +37,7 @@ const perDay =
 const measures: readonly Measure[] = [
   {
     title: 'Revenue, running total',
-    format: formatAmount,
+    format: (amount: number) => moneyText(amount),
     points(...given) {
       let total = 0;
       return perDay((day) => day.revenue)(...given).map(([atMs, value]) => {

@@ -1,4 +1,5 @@
 import type { BarberMetrics } from '../../contracts/analytics.ts';
+import { moneyText } from '../shop-format.ts';
 
 const number = new Intl.NumberFormat('en', { maximumFractionDigits: 2 });
 
@@ -29,5 +30,6 @@ export const metricNames = Object.keys(metricLabels) as (keyof BarberMetrics)[];
 export function formatMetric(metrics: BarberMetrics, name: keyof BarberMetrics): string {
   const value = metrics[name];
   if (value === null) return '–';
+  if (name === 'revenue') return moneyText(value);
   return name === 'median_response_s' ? formatDuration(value) : formatAmount(value);
 }

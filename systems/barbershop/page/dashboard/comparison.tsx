@@ -66,7 +66,7 @@ export function BarberComparison({ barbers, charted, toggle }: ComparisonProps) 
                     {barberNameOf(barber)}
                   </label>
                 </th>
-                <td>{barber.rating}</td>
+                <td>{Number(barber.rating) > 0 ? barber.rating : '–'}</td>
                 {metricNames.map((name) => (
                   <td key={name}>{formatMetric(barber, name)}</td>
                 ))}

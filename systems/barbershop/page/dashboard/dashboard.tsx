@@ -3,12 +3,15 @@ import type { BarberReport, BarbersReport } from '../../contracts/analytics.ts';
 import { ErrorMessage } from '../form.tsx';
 import { limits } from '../limits.ts';
 import { EmptyStateNotice, LoadingPlaceholder } from '../notice.tsx';
-import { analyticsApi } from '../session/clients.ts';
+import { analyticsApi, patientBookingApi } from '../session/clients.ts';
 import type { Session } from '../session/session.ts';
+import { shopSettings } from '../shop.tsx';
+import { plusDays, shopToday } from '../shop-format.ts';
 import { formatDay, formatTime } from '../times.ts';
 import { PageHeading } from '../title.tsx';
 import { useAsyncAction } from '../use-attempt.ts';
 import { type AsyncValueState, useAsyncValue } from '../use-loaded.ts';
+import { BookingFigures } from './bookings.tsx';
 import { type BarberChartSeries, BarberMetricCharts } from './chart.tsx';
 import { formatMetric, metricLabels, metricNames } from './columns.ts';
 import { BarberComparison, barberNameOf } from './comparison.tsx';
@@ -18,8 +21,11 @@ interface Range {
   readonly to: string;
 }
 
-const daysAgo = (days: number): string =>
-  new Date(Date.now() - days * 86_400_000).toISOString().slice(0, 10);
+const daysAgo = (days: number): string => plusDays(shopToday(), -days);
+const inShopZone = (range: Range): Range & { time_zone: string } => ({
+  ...range,
+  time_zone: shopSettings()?.time_zone ?? '',
+});
 
 /** An admin compares all barbers, and a barber sees their own statistics. */
 export function Dashboard({ session }: { readonly session: Session }) {
@@ -48,8 +54,23 @@ export function Dashboard({ session }: { readonly session: Session }) {
         >
           Download CSV
         </button>
+        {isAdmin && (
+          <button
+            type="button"
+            disabled={!isValid}
+            onClick={() =>
+              attempt(async () =>
+                saveCsv(await patientBookingApi.exportVisits(range), 'appointments', range),
+              )
+            }
+          >
+            Export appointments
+          </button>
+        )}
       </div>
       <ErrorMessage>{isValid ? problem : 'Choose two dates, the earlier one first.'}</ErrorMessage>
+      {isValid && <BookingFigures range={range} />}
+      <h2>Revenue and chats</h2>
       {isValid &&
         (isAdmin ? <AllBarbers range={range} /> : <OneBarber id={session.userId} range={range} />)}
     </div>
@@ -59,7 +80,7 @@ export function Dashboard({ session }: { readonly session: Session }) {
 function AllBarbers({ range }: { readonly range: Range }) {
   const [chosen, setChosen] = useState<readonly (number | undefined)[]>();
   const load = useCallback(async () => {
-    const report = (await analyticsApi.barbers(range)) as BarbersReport;
+    const report = (await analyticsApi.barbers(inShopZone(range))) as BarbersReport;
     const ids = report.barbers.toSorted((a, b) => b.revenue - a.revenue).map((each) => each.employee_id);
     const slots = chosen ?? Array.from({ length: limits.chartedBarbersMax }, (_, slot) => ids[slot]);
     const charted = slots.map((id) => ids.find((each) => each === id));
@@ -137,7 +158,7 @@ function AsOf({ loaded }: { readonly loaded: AsyncValueState<Pick<BarbersReport,
     : 'Earlier data is still being loaded.';
   return (
     <p className="lead">
-      {updated} Days are in UTC.{' '}
+      {updated} Customers and chats count by UTC days.{' '}
       <span className="problem" role="alert">
         {loaded.hasFailed && 'These statistics could not be refreshed, and may be for other dates.'}
       </span>
@@ -147,21 +168,25 @@ function AsOf({ loaded }: { readonly loaded: AsyncValueState<Pick<BarbersReport,
 
 /** Returns null for a barber whom the warehouse does not have yet, or any more. */
 async function reportOf(id: number, range: Range): Promise<BarberReport | null> {
-  const found = await analyticsApi.barber.result({ ...range, id: `${id}` });
+  const found = await analyticsApi.barber.result({ ...inShopZone(range), id: `${id}` });
   return found.ok ? (found.value as BarberReport) : null;
 }
 
 /** Downloads the CSV file. It is fetched first, because a plain link cannot send the token. */
 async function download(range: Range, id: number | undefined): Promise<void> {
-  const query = { ...range, format: 'csv' };
+  const query = { ...inShopZone(range), format: 'csv' };
   const csv = await (id === undefined
     ? analyticsApi.barbers(query)
     : analyticsApi.barber({ ...query, id: `${id}` }));
+  await saveCsv(csv as Response, 'barbershop', range);
+}
+
+async function saveCsv(csv: Response, name: string, range: Range): Promise<void> {
   // The byte order mark makes spreadsheets read the names as UTF-8.
-  const file = new Blob(['\uFEFF', await (csv as Response).text()], { type: 'text/csv' });
+  const file = new Blob(['\uFEFF', await csv.text()], { type: 'text/csv' });
   const link = Object.assign(document.createElement('a'), {
     href: URL.createObjectURL(file),
-    download: `barbershop-${range.from}-${range.to}.csv`,
+    download: `${name}-${range.from}-${range.to}.csv`,
   });
   link.click();
   URL.revokeObjectURL(link.href);

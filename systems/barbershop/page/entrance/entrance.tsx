@@ -4,20 +4,22 @@ import { Form, FormField, SubmitButton } from '../form.tsx';
 import { Link } from '../link.tsx';
 import { BarberPoleSpinner } from '../pole.tsx';
 import { type SignUpFormValues, signIn, signUp } from '../session/account.ts';
+import { anonymousAuthenApi } from '../session/clients.ts';
 import { signOutReason } from '../session/session.ts';
+import { Brand, useShopState } from '../shop.tsx';
 import { useStore } from '../store.ts';
 import { PageHeading } from '../title.tsx';
+import { AccountFields } from './account-fields.tsx';
 
 /** The signed-out page: the sign-in form and the list of barbers. */
 export function SignedOutPage() {
-  const isNew = useStore(currentRoute) === '/signup';
+  const path = useStore(currentRoute);
+  const Content = { '/signup': SignUp, '/forgot': ForgotPassword }[path] ?? SignIn;
   return (
     <div className="entrance">
       <main>
-        <p className="brand">
-          <BarberPoleSpinner /> Barbershop
-        </p>
-        {isNew ? <SignUp /> : <SignIn />}
+        <Brand />
+        <Content />
       </main>
       <BarberPoleSpinner />
       <aside>
@@ -27,58 +29,67 @@ export function SignedOutPage() {
   );
 }
 
-function SignIn() {
+export function SignIn({ reason = 'Sign in to your account.' }: { readonly reason?: string }) {
+  const shop = useShopState().value;
   const why = useStore(signOutReason);
   return (
     <Form send={({ username = '', password = '' }) => signIn(username, password)}>
       <PageHeading>Come in</PageHeading>
-      <p className="lead">{why ?? 'Sign in to talk to your barber.'}</p>
+      <p className="lead">{why ?? reason}</p>
+      {shop?.mode === 'managed' && !shop.has_owner && (
+        <p className="banner">
+          This shop is not set up yet. If it is yours, open the link that its start printed.
+        </p>
+      )}
       <FormField label="Username" name="username" autoComplete="username" autoCapitalize="none" />
       <FormField label="Password" name="password" type="password" autoComplete="current-password" />
       <SubmitButton>Sign in</SubmitButton>
       <p>
-        New here? <Link to="/signup">Sign up</Link>
+        New here? <Link to="/signup">Sign up</Link> or <Link to="/book">see the free times</Link>
       </p>
+      <Link to="/forgot">Forgot your password?</Link>
     </Form>
   );
 }
 
 function SignUp() {
+  const isOpen = useShopState().value?.mode !== 'managed';
   return (
     <Form send={(fields) => signUp(fields as unknown as SignUpFormValues)}>
       <PageHeading>Take a seat</PageHeading>
       <p className="lead">An account takes less than a minute.</p>
-      <fieldset className="choice">
-        <legend>I am here</legend>
-        <label>
-          <input type="radio" name="user_type" value="customer" defaultChecked /> for a haircut
-        </label>
-        <label>
-          <input type="radio" name="user_type" value="employee" /> to cut hair
-        </label>
-      </fieldset>
-      <div className="pair">
-        <FormField label="First name" name="first_name" autoComplete="given-name" maxLength={16} />
-        <FormField label="Last name" name="last_name" autoComplete="family-name" maxLength={16} />
-      </div>
-      <FormField
-        label="Username"
-        name="username"
-        autoComplete="username"
-        autoCapitalize="none"
-        maxLength={32}
-      />
-      <FormField
-        label="Password"
-        name="password"
-        type="password"
-        autoComplete="new-password"
-        maxLength={128}
-      />
+      {isOpen && (
+        <fieldset className="choice">
+          <legend>I am here</legend>
+          <label>
+            <input type="radio" name="user_type" value="customer" defaultChecked /> for a haircut
+          </label>
+          <label>
+            <input type="radio" name="user_type" value="employee" /> to cut hair
+          </label>
+        </fieldset>
+      )}
+      <AccountFields />
       <SubmitButton>Sign up</SubmitButton>
       <p>
-        Been here before? <Link to="/">Sign in</Link>
+        Been here before? <Link to="/signin">Sign in</Link>
       </p>
+    </Form>
+  );
+}
+
+function ForgotPassword() {
+  const hasMail = useShopState().value?.mail !== 'off';
+  return (
+    <Form
+      send={({ email = '' }) => anonymousAuthenApi.forgotPassword({ email })}
+      savedText="If an account has confirmed this address, a link is on its way."
+    >
+      <PageHeading>Forgot your password?</PageHeading>
+      {hasMail && <FormField label="Email" name="email" type="email" autoComplete="email" />}
+      {hasMail && <SubmitButton>Send me a link</SubmitButton>}
+      <p>The shop's owner can {hasMail && 'also '}give you a link to choose a new one.</p>
+      <Link to="/signin">Back to sign in</Link>
     </Form>
   );
 }

@@ -1,4 +1,4 @@
-import { InvalidInput } from 'holdfast/client';
+import { ApiError, InvalidInput } from 'holdfast/client';
 import { clearUnsentMessages } from '../chats/outbox.ts';
 import { anonymousAuthenApi, authenApi, gatewayApi, withBearerToken } from './clients.ts';
 import { dropSession, sessionStore, storeSession } from './session.ts';
@@ -6,7 +6,15 @@ import { dropSession, sessionStore, storeSession } from './session.ts';
 /** Operations on the signed-in user's own account. */
 
 export async function signIn(username: string, password: string): Promise<void> {
-  const { user_id: userId, token } = await anonymousAuthenApi.signIn({ username, password });
+  await beginSession({ ...(await anonymousAuthenApi.signIn({ username, password })), username });
+}
+
+export async function beginSession(issued: {
+  user_id: number;
+  token: string;
+  username: string;
+}): Promise<void> {
+  const { user_id: userId, token, username } = issued;
   const person = await anonymousAuthenApi.check({ user_id: `${userId}` }, withBearerToken(token));
   const { first_name: firstName, last_name: lastName, user_type: userType } = person;
   storeSession({ userId, token, username, firstName, lastName, userType });
@@ -14,10 +22,26 @@ export async function signIn(username: string, password: string): Promise<void> 
 
 export type SignUpFormValues = Parameters<typeof anonymousAuthenApi.signUp>[0];
 
-export async function signUp(registration: SignUpFormValues): Promise<void> {
-  const { error } = await anonymousAuthenApi.signUp.result(registration);
-  if (error) throw new InvalidInput(error.message, [{ field: 'username', message: error.message }]);
+export async function signUp({
+  email,
+  ...registration
+}: SignUpFormValues & { email?: string }): Promise<void> {
+  await anonymousAuthenApi.signUp(registration).catch(asFieldProblems);
   await signIn(registration.username, registration.password);
+  await offerEmail(email);
+}
+
+/** The new account exists whether or not this succeeds. Its page says if it has no address. */
+export async function offerEmail(email: string | undefined): Promise<void> {
+  if (email) await authenApi.setEmail({ email }).catch(() => {});
+}
+
+/** Rethrows the refusal of an account form so that the form marks its fields. */
+export function asFieldProblems(error: unknown): never {
+  if (!(error instanceof ApiError)) throw error;
+  const { reason, message, data } = error;
+  if (reason === 'taken') throw new InvalidInput(message, [{ field: 'username', message }]);
+  throw reason === 'invalid' ? new InvalidInput(message, data as InvalidInput['fields']) : error;
 }
 
 /** Signs out on all devices. */
@@ -35,7 +59,7 @@ export async function signOut(): Promise<void> {
 export async function changePassword(from: string, to: string): Promise<void> {
   // The username is read first, because another tab may notice that the session has ended and clear it.
   const username = sessionStore.value?.username;
-  await authenApi.changePassword({ password: from, new_password: to });
+  await authenApi.changePassword({ password: from, new_password: to }).catch(asFieldProblems);
   if (username !== undefined) await signIn(username, to);
 }
 

@@ -18,11 +18,11 @@ function send(url: string, init: RequestInit): Promise<Response> {
 }
 
 /** Sends a request as the signed-in user. */
-async function sendAsUser(url: string, init: RequestInit): Promise<Response> {
+async function sendAsUser(url: string, init: RequestInit, transport = send): Promise<Response> {
   const token = (await getRefreshedSession())?.token;
   if (token === undefined) return Response.json({ detail: ended }, { status: 401 });
   const headers = { ...Object.fromEntries(new Headers(init.headers)), ...withBearerToken(token).headers };
-  const response = await send(url, { ...init, headers });
+  const response = await transport(url, { ...init, headers });
   // Another tab or device may have ended the session. The stored session is cleared, unless a new session has
   // begun meanwhile.
   if (response.status === 401 && sessionStore.value?.token === token) dropSession(ended);
@@ -34,6 +34,11 @@ export const anonymousAuthenApi = createClient(AuthenApi, { fetch: send });
 export const authenApi = createClient(AuthenApi, { fetch: sendAsUser });
 export const chatApi = createClient(ChatApi, { fetch: sendAsUser });
 export const bookingApi = createClient(BookingApi, { fetch: sendAsUser });
+export const anonymousBookingApi = createClient(BookingApi, { fetch: send });
+/** A client without the page's timeout, for streams and slow requests. */
+export const patientBookingApi = createClient(BookingApi, {
+  fetch: (url, init) => sendAsUser(url, init, fetch),
+});
 export const analyticsApi = createClient(AnalyticsApi, { fetch: sendAsUser });
 export const gatewayApi = createClient(GatewayApi, { fetch: sendAsUser });
 

@@ -1,0 +1,141 @@
+import { HoldfastError } from 'holdfast';
+import { BarberRated } from '../events.ts';
+import { newLinkToken } from '../mail/settings.ts';
+import { requireClusterKey } from './admin-route.ts';
+import type { AuthenContext, AuthenHandlers } from './authen.ts';
+import { addLink, linkUrlOf, validLinks } from './links.ts';
+import { isManaged, readRoster, readShop, switchToManaged } from './shop.ts';
+
+const demoOwner = {
+  username: 'demo-owner',
+  firstName: 'Olivia',
+  lastName: 'Marchetti',
+  userType: 'admin',
+} as const;
+
+/** The operations of the owner, of the operator's commands, and of the booking service. */
+export const staffHandlers = {
+  async team(_, { database, config, state }) {
+    const { staff } = await readRoster(database);
+    const links = await validLinks(database, state.nowMs())
+      .where('kind', '=', 'invitation')
+      .orderBy('id')
+      .execute();
+    const invitations = links.map((link) => ({
+      ...link,
+      url: linkUrlOf(config, link),
+      expires_at: new Date(link.expires_at_ms).toISOString(),
+    }));
+    return { staff, invitations };
+  },
+  invite: ({ email = null }, context) => issueLink({ kind: 'invitation', email }, context),
+  revokeInvitation: ({ id }, { database }) =>
+    database
+      .deleteFrom('links')
+      .where((eb) => eb.and({ id, kind: 'invitation' }))
+      .execute(),
+
+  async passwordLink({ id }, context) {
+    if ((await context.state.users.find(id)) === undefined)
+      throw new HoldfastError('not_found', 'User not found.');
+    return issueLink({ kind: 'reset', user_id: id }, context);
+  },
+
+  async disableBarber({ id }, { state }) {
+    await state.users.changeAll((_, change) => change(id, { is_disabled: 1 }));
+    await state.revocations.delivered();
+  },
+  reinstate: ({ id }, { state }) =>
+    state.users.changeAll((_, change) => change(id, { is_disabled: 0, is_approved: 1 })),
+
+  async setMode(input, context) {
+    if (input.mode === 'managed') await switchToManaged(context, context.user.id, input.keep_barber_ids);
+    else await context.database.updateTable('shop').set({ mode: 'open' }).execute();
+  },
+
+  roster: (_, { database }) => readRoster(database),
+
+  async contacts({ ids }, { database }) {
+    const users = await database
+      .selectFrom('users')
+      .select(['id', 'first_name', 'last_name', 'email'])
+      .where('id', 'in', ids)
+      .execute();
+    return users.map((user) => ({ ...user, name: `${user.first_name} ${user.last_name}` }));
+  },
+
+  setMeanRating: ({ id, sum, count }, { database }) =>
+    database.transaction().execute(async (tx) => {
+      const ratingTenths = Math.round((10 * sum) / count);
+      // The count only grows, so a call that is late or repeated changes nothing.
+      const { numUpdatedRows } = await tx
+        .updateTable('users')
+        .set({ rating_tenths: ratingTenths, rating_count: count })
+        .where('id', '=', id)
+        .where('rating_count', '<', count)
+        .executeTakeFirst();
+      if (numUpdatedRows > 0) await tx.publish(BarberRated, { userId: id, ratingTenths });
+    }),
+
+  async ownerLink({ username }, context) {
+    requireClusterKey(context);
+    const owners = await ownersOf(context);
+    if (owners.length === 0) return { ...(await issueLink({ kind: 'setup' }, context)), username: null };
+
+    const owner = owners.find((each) => username === undefined || each.username === username);
+    if (owner === undefined) {
+      const names = owners.map((each) => each.username).join(', ');
+      throw new HoldfastError('not_found', `${username} is not an owner. Choose one of: ${names}.`);
+    }
+    return {
+      ...(await issueLink({ kind: 'reset', user_id: owner.id }, context)),
+      username: owner.username,
+    };
+  },
+
+  async demoOwnerLink(_, context) {
+    requireClusterKey(context);
+    const { database, state } = context;
+    const [known] = await ownersOf(context);
+    const isDemo = (await readShop(database)).is_demo === 1;
+    const hasRealOwner = known !== undefined && !(isDemo && known.username === demoOwner.username);
+
+    if (hasRealOwner || (await isManaged(database))) return {};
+
+    // Nobody knows this password, so only the printed link lets anybody in as the owner.
+    const owner =
+      known ??
+      (await state.accounts.signUp({ ...demoOwner, password: newLinkToken() }, (tx) =>
+        tx.updateTable('shop').set({ is_demo: 1 }).execute(),
+      ));
+    if (owner === undefined) return {};
+    return issueLink({ kind: 'sign-in', user_id: owner.id }, context);
+  },
+} satisfies Partial<AuthenHandlers>;
+
+/** Returns the link that sets up a shop without an owner. It stays the same across restarts. */
+export async function pendingSetupUrl(context: AuthenContext): Promise<string | undefined> {
+  const { database, config, state } = context;
+  if ((await ownersOf(context)).length > 0) return undefined;
+
+  return database.exclusively(async (tx) => {
+    const known = await validLinks(tx, state.nowMs()).where('kind', '=', 'setup').executeTakeFirst();
+    return linkUrlOf(config, known ?? (await addLink(tx, { kind: 'setup' }, state.nowMs())));
+  });
+}
+
+const ownersOf = ({ database }: AuthenContext): Promise<{ id: number; username: string }[]> =>
+  database
+    .selectFrom('users')
+    .select(['id', 'username'])
+    .where((eb) => eb.and({ user_type: 'admin', is_disabled: 0 }))
+    .orderBy('id')
+    .execute();
+
+async function issueLink(
+  link: Parameters<typeof addLink>[1],
+  { database, config, state }: AuthenContext,
+): Promise<{ url: string }> {
+  const added = await database.transaction().execute((tx) => addLink(tx, link, state.nowMs()));
+  return { url: linkUrlOf(config, added) };
+}

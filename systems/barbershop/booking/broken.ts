@@ -1,0 +1,39 @@
+// Deliberate bugs, which show that the simulation can fail. `HOLDFAST_BREAK` enables one where faults are on.
+import { must } from 'holdfast/std';
+import { findAppointment, updateAppointment } from './appointments.ts';
+import { placeOrder } from './availability.ts';
+import type { BookingHandlers } from './context.ts';
+import { customerHandlers } from './customers/handlers.ts';
+import { moveAppointment } from './lifecycle.ts';
+import { orderToMove } from './orders.ts';
+import { fetchRoster, readCatalog } from './shop/catalog.ts';
+
+/**
+ * With `overlap`, the new time is checked only before the transaction. With `lost-booking`, the old time is
+ * given up in a transaction of its own. Both work as long as nothing else happens in between.
+ */
+export const rescheduleWithPlantedBugs: BookingHandlers['reschedule'] = async (input, context) => {
+  const {
+    database,
+    env: { broken },
+  } = context;
+  if (broken !== 'overlap' && broken !== 'lost-booking') return customerHandlers.reschedule(input, context);
+
+  const { id } = await customerHandlers.visit(input, context);
+  const appointment = must(await findAppointment(database, id), 'the appointment');
+  const order = orderToMove(
+    await readCatalog(database, await fetchRoster(context)),
+    appointment,
+    input.employee_id,
+  );
+  const checked = await placeOrder(database, order, Date.parse(input.starts_at));
+
+  if (broken === 'overlap')
+    return database.transaction().execute((tx) => moveAppointment(tx, appointment, checked, context));
+
+  await database.transaction().execute((tx) => updateAppointment(tx, appointment, { state: 'cancelled' }));
+  return database.transaction().execute(async (tx) => {
+    await moveAppointment(tx, appointment, await placeOrder(tx, order, checked.startsAtMs), context);
+    await updateAppointment(tx, appointment, { state: appointment.state });
+  });
+};

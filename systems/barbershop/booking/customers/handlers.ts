@@ -1,0 +1,233 @@
+import type { Access } from '../../contracts/visits.ts';
+import { chatMemberLockKeys, userLockKey } from '../../deletion/wire.ts';
+import { digestOf } from '../../quotas.ts';
+import {
+  type Appointment,
+  addAppointment,
+  appointmentsOf,
+  type BookingDatabaseReader,
+  type BookingTransaction,
+  findAppointment,
+  findByRequestKey,
+  hasAccount,
+  requestKeyOf,
+  updateAppointment,
+} from '../appointments.ts';
+import { freeWeek, placeOrder, requireBookableStart } from '../availability.ts';
+import { type BookingHandlers, nowMsOf } from '../context.ts';
+import { eraseGuest } from '../deletion.ts';
+import { notFoundError, wrongStateError } from '../errors.ts';
+import { RatingJob } from '../jobs.ts';
+import {
+  applyTransition,
+  dropHold,
+  holdAppointment,
+  moveAppointment,
+  requireMovable,
+  submitAppointment,
+} from '../lifecycle.ts';
+import { limits } from '../limits.ts';
+import { newOrder, orderToMove } from '../orders.ts';
+import { fetchRoster, readCatalog } from '../shop/catalog.ts';
+import { appointmentTransitions } from '../states.ts';
+import { shownVisit, shownVisits } from '../views.ts';
+import {
+  type CustomerContext,
+  clientKeyOf,
+  prepareAdmission,
+  requireActiveAccount,
+  requireRoomForHold,
+  requireRoomForVisit,
+} from './admission.ts';
+import { customersAt, requireCustomer, verifyGuest } from './customers.ts';
+import { shownEntry } from './waiting-list.ts';
+
+/** What customers do, signed in or with the link from a mail. */
+export const customerHandlers = {
+  async times({ from, ...choice }, context) {
+    const catalog = await readCatalog(context.database, await fetchRoster(context));
+    return freeWeek(context.database, newOrder(catalog, choice), from, nowMsOf(context));
+  },
+
+  async reserve(input, context) {
+    const { guard, user } = context;
+    const startsAtMs = Date.parse(input.starts_at);
+    const requestKey = requestKeyOf(input, user?.id);
+    const roster = await fetchRoster(context);
+    const admit = await prepareAdmission(input, roster, context);
+
+    return guard.write([], async (tx) => {
+      const earlier = await findByRequestKey(tx, requestKey);
+      if (earlier !== undefined) return shownVisit(tx, earlier, roster);
+
+      const catalog = await readCatalog(tx, roster);
+      requireBookableStart(catalog.settings, startsAtMs, nowMsOf(context));
+      const placement = await placeOrder(tx, newOrder(catalog, input), startsAtMs);
+      await guard.check(tx, [userLockKey(placement.employeeId)]);
+      const wanted = { ...placement, customerId: await admit(tx), note: input.note, requestKey };
+
+      if (user !== undefined) {
+        await requireRoomForVisit(tx, user.id, nowMsOf(context));
+        return shownVisit(
+          tx,
+          await submitAppointment(tx, await addAppointment(tx, wanted), context),
+          roster,
+        );
+      }
+      const heldBy = clientKeyOf(context);
+      await requireRoomForHold(tx, heldBy);
+      const added = await addAppointment(tx, { ...wanted, heldBy });
+      return shownVisit(tx, await holdAppointment(tx, added, 'hold', context), roster);
+    });
+  },
+
+  releaseHold: (input, { database }) =>
+    database.transaction().execute(async (tx) => {
+      const held = await findByRequestKey(tx, requestKeyOf(input, undefined));
+      if (held !== undefined && held.heldUntilMs !== null) await dropHold(tx, held);
+    }),
+
+  async myVisits(_, context) {
+    const { database, guard, user } = context;
+    const appointments = await guard.read(
+      () => appointmentsOf(database, user.id, nowMsOf(context)),
+      (rows) => rows.flatMap(chatMemberLockKeys),
+    );
+    const waiting = await database
+      .selectFrom('waiting')
+      .selectAll()
+      .where('customer_id', '=', user.id)
+      .orderBy('date')
+      .execute();
+    return {
+      visits: await shownVisits(database, appointments, await fetchRoster(context)),
+      waiting: waiting.map(shownEntry),
+    };
+  },
+
+  async visit(access, context) {
+    const { database, guard } = context;
+    const appointment = await guard.read(() => requireOwn(database, access, context), chatMemberLockKeys);
+    return shownVisit(database, appointment, await fetchRoster(context));
+  },
+
+  async otherTimes(input, context) {
+    const { database } = context;
+    const appointment = await requireOwn(database, input, context);
+    const catalog = await readCatalog(database, await fetchRoster(context));
+    return freeWeek(
+      database,
+      orderToMove(catalog, appointment, input.employee_id),
+      input.from,
+      nowMsOf(context),
+    );
+  },
+
+  accept: (access, context) =>
+    changeOwn(access, context, async (tx, held) => {
+      if (held.heldUntilMs === null) return;
+
+      await requireRoomForVisit(tx, held.customerId, nowMsOf(context));
+      const customerId = await verifyGuest(tx, held.customerId);
+      await context.guard.check(tx, [userLockKey(customerId)]);
+      await requireActiveAccount(tx, customerId);
+      await submitAppointment(tx, await updateAppointment(tx, held, { held_by: null }), context);
+    }),
+
+  async reschedule(input, context) {
+    const startsAtMs = Date.parse(input.starts_at);
+    const roster = await fetchRoster(context);
+
+    await changeOwn(input, context, async (tx, appointment) => {
+      requireMovable(appointment);
+      requireNotBegun(appointment, context);
+      if (startsAtMs === appointment.startsAtMs && input.employee_id === undefined) return;
+      if (appointment.revision >= limits.customerRevisionsMax)
+        throw wrongStateError('This appointment has been changed too often. Please call the shop.');
+
+      const catalog = await readCatalog(tx, roster);
+      requireBookableStart(catalog.settings, startsAtMs, nowMsOf(context));
+      const placement = await placeOrder(
+        tx,
+        orderToMove(catalog, appointment, input.employee_id),
+        startsAtMs,
+      );
+      await context.guard.check(tx, [userLockKey(placement.employeeId)]);
+      await moveAppointment(tx, appointment, placement, context);
+    });
+  },
+
+  withdraw: (access, context) =>
+    changeOwn(access, context, async (tx, appointment) => {
+      requireNotBegun(appointment, context);
+      await applyTransition(tx, appointment, appointmentTransitions.cancel, context);
+    }),
+
+  rate: ({ stars, ...access }, context) =>
+    changeOwn(access, context, async (tx, { id, state, employeeId, stars: given }) => {
+      if (state !== 'completed') throw wrongStateError('Only a completed visit can be rated.');
+      if (given !== null) throw wrongStateError('You have rated this visit already.');
+
+      await tx.updateTable('appointments').set({ stars }).where('id', '=', id).execute();
+      const totals = await tx
+        .insertInto('ratings')
+        .values({ employee_id: employeeId, sum: stars, count: 1 })
+        .onConflict((conflict) =>
+          conflict.column('employee_id').doUpdateSet((eb) => ({
+            sum: eb('ratings.sum', '+', stars),
+            count: eb('ratings.count', '+', 1),
+          })),
+        )
+        .returning(['employee_id as id', 'sum', 'count'])
+        .executeTakeFirstOrThrow();
+      await tx.enqueue(RatingJob, totals);
+    }),
+
+  forgetGuest: (access, context) =>
+    changeOwn(access, context, async (tx, appointment) => {
+      if (hasAccount(appointment))
+        throw wrongStateError('This booking belongs to an account. Sign in to delete that.');
+
+      // A guest has a record for each spelling of their name.
+      const { email } = await requireCustomer(tx, appointment.customerId);
+      await eraseGuest(tx, appointment.customerId, context);
+      for (const { id } of await customersAt(tx, email)) {
+        if (id < 0) await eraseGuest(tx, id, context);
+      }
+    }),
+} satisfies Partial<BookingHandlers>;
+
+/** Another customer's appointment, a wrong token and an expired one all give the same response. */
+async function requireOwn(
+  from: BookingDatabaseReader,
+  { id, token }: Access,
+  context: CustomerContext,
+): Promise<Appointment> {
+  const appointment = await findAppointment(from, id);
+  if (appointment === undefined) throw notFoundError('Appointment');
+
+  const nowMs = nowMsOf(context);
+  const hasToken = token !== undefined && digestOf(token) === digestOf(appointment.token ?? '');
+  const hasValidLink = hasToken && nowMs < appointment.endsAtMs + limits.linkKeptMs;
+  const isOwn = hasValidLink || appointment.customerId === context.user?.id;
+  const hasLapsed = appointment.heldUntilMs !== null && appointment.heldUntilMs <= nowMs;
+  if (!isOwn || hasLapsed) throw notFoundError('Appointment');
+  return appointment;
+}
+
+function changeOwn(
+  access: Access,
+  context: CustomerContext,
+  change: (tx: BookingTransaction, appointment: Appointment) => Promise<void>,
+): Promise<void> {
+  return context.guard.write([], async (tx) => {
+    const appointment = await requireOwn(tx, access, context);
+    await context.guard.check(tx, chatMemberLockKeys(appointment));
+    await change(tx, appointment);
+  });
+}
+
+function requireNotBegun({ startsAtMs }: Appointment, context: CustomerContext): void {
+  if (startsAtMs <= nowMsOf(context))
+    throw wrongStateError('The appointment has begun. Please call the shop.');
+}

@@ -1,0 +1,170 @@
+import { HoldfastError, type Selectable } from 'holdfast';
+import type { Access } from '../../contracts/visits.ts';
+import { chatMemberLockKeys } from '../../deletion/wire.ts';
+import { mailIsOffError } from '../../mail/send.ts';
+import { mailDeliveryOf, newLinkToken } from '../../mail/settings.ts';
+import { digestOf } from '../../quotas.ts';
+import {
+  addAppointment,
+  type BookingDatabaseReader,
+  type BookingTransaction,
+  wakeWaitingList,
+} from '../appointments.ts';
+import { freeDays, placeOrder } from '../availability.ts';
+import { type BookingContext, type BookingHandlers, nowMsOf } from '../context.ts';
+import { isUserPendingDeletion } from '../deletion.ts';
+import { notFoundError, wrongStateError } from '../errors.ts';
+import { ExpiryJob, WaitingMailJob } from '../jobs.ts';
+import { holdAppointment } from '../lifecycle.ts';
+import { limits } from '../limits.ts';
+import { newOrder, type Order } from '../orders.ts';
+import { periodOfDates } from '../periods.ts';
+import type { BookingTables } from '../schema.ts';
+import { type Catalog, fetchRoster, readCatalog } from '../shop/catalog.ts';
+import { type CustomerContext, householdOf, prepareAdmission } from './admission.ts';
+import { removeUnusedGuest, requireCustomer, verifyGuest } from './customers.ts';
+
+type Entry = Selectable<BookingTables['waiting']>;
+
+export const shownEntry = ({ id, date, is_confirmed }: Entry) => ({
+  id,
+  date,
+  is_confirmed: is_confirmed === 1,
+});
+
+export const findEntry = (from: BookingDatabaseReader, id: number): Promise<Entry | undefined> =>
+  from.selectFrom('waiting').selectAll().where('id', '=', id).executeTakeFirst();
+
+export const waitingListHandlers = {
+  async joinWaitingList({ date, service_ids, employee_id, ...booker }, context) {
+    const choice = { service_ids, employee_id };
+    const roster = await fetchRoster(context);
+    if (mailDeliveryOf(context.config, roster.is_demo) === 'off') throw mailIsOffError();
+    const admit = await prepareAdmission(booker, roster, context);
+
+    return context.guard.write([], async (tx) => {
+      const catalog = await readCatalog(tx, roster);
+      const [day] = await freeDays(tx, newOrder(catalog, choice), date, 1, nowMsOf(context));
+      if (!day?.is_full) throw wrongStateError('Only a fully booked day has a waiting list.');
+
+      const customer = await requireCustomer(tx, await admit(tx));
+      if (customer.email === null)
+        throw wrongStateError('Offers come by mail. Add your email address under Account first.');
+
+      const entry = await tx
+        .insertInto('waiting')
+        .values({
+          customer_id: customer.id,
+          date,
+          choice: JSON.stringify(choice),
+          token: newLinkToken(),
+          is_confirmed: 0,
+        })
+        .returningAll()
+        .executeTakeFirstOrThrow();
+      const dueAtMs = periodOfDates(catalog.settings.time_zone, date).endsAtMs;
+      await tx.enqueue(ExpiryJob, { what: 'waiting', id: entry.id }, { dueAtMs });
+      if (context.user !== undefined) return shownEntry(await confirmEntry(tx, entry));
+
+      await tx.enqueue(WaitingMailJob, { id: entry.id });
+      return shownEntry(entry);
+    });
+  },
+
+  waitingEntry: async (access, context) => shownEntry(await requireOwn(context.database, access, context)),
+
+  confirmWaiting: (access, context) =>
+    context.database
+      .transaction()
+      .execute(async (tx) => confirmEntry(tx, await requireOwn(tx, access, context))),
+
+  leaveWaitingList: (access, context) =>
+    context.database
+      .transaction()
+      .execute(async (tx) => removeEntry(tx, (await requireOwn(tx, access, context)).id)),
+} satisfies Partial<BookingHandlers>;
+
+async function confirmEntry(tx: BookingTransaction, entry: Entry): Promise<Entry> {
+  if (entry.is_confirmed === 1) return entry;
+
+  const customerId = await verifyGuest(tx, entry.customer_id);
+  const others = await tx
+    .selectFrom('waiting')
+    .selectAll()
+    .where('is_confirmed', '=', 1)
+    .where('customer_id', 'in', await householdOf(tx, customerId))
+    .execute();
+  if (others.some((other) => other.date === entry.date && other.customer_id === customerId))
+    throw wrongStateError("You are on this day's waiting list already.");
+  if (others.length >= limits.waitingPerCustomerMax)
+    throw wrongStateError(`You are on ${others.length} waiting lists already. Leave one first.`);
+
+  await tx.updateTable('waiting').set({ is_confirmed: 1 }).where('id', '=', entry.id).execute();
+  await wakeWaitingList(tx);
+  return { ...entry, is_confirmed: 1 };
+}
+
+export async function removeEntry(tx: BookingTransaction, id: number): Promise<void> {
+  const removed = await tx
+    .deleteFrom('waiting')
+    .where('id', '=', id)
+    .returning('customer_id')
+    .executeTakeFirst();
+  if (removed !== undefined) await removeUnusedGuest(tx, removed.customer_id);
+}
+
+/**
+ * Offers free times to those who wait, in the order in which they joined. An offer is a hold that replaces
+ * the entry. When it is declined or lapses, this runs again, and offers the time to the next person.
+ */
+export async function offerFreeTimes(context: BookingContext): Promise<void> {
+  const { guard, config } = context;
+  const roster = await fetchRoster(context);
+  if (mailDeliveryOf(config, roster.is_demo) === 'off') return;
+
+  await guard.write([], async (tx) => {
+    const catalog = await readCatalog(tx, roster);
+    const entries = await tx
+      .selectFrom('waiting')
+      .selectAll()
+      .where('is_confirmed', '=', 1)
+      .orderBy('id')
+      .limit(limits.waitingServedMax)
+      .execute();
+
+    for (const { id, date, choice, customer_id: customerId } of entries) {
+      const order = orderIfOffered(catalog, choice);
+      if (order === undefined || (await isUserPendingDeletion(tx, customerId))) continue;
+      const [day] = await freeDays(tx, order, date, 1, nowMsOf(context));
+      const time = day?.times[0];
+      if (time === undefined) continue;
+
+      const wanted = { ...(await placeOrder(tx, order, Date.parse(time))), customerId };
+      await guard.check(tx, chatMemberLockKeys(wanted));
+      await holdAppointment(tx, await addAppointment(tx, wanted), 'offer', context);
+      await removeEntry(tx, id);
+    }
+  });
+}
+
+/** Returns undefined if the chosen service or barber is gone. */
+function orderIfOffered(catalog: Catalog, choice: string): Order | undefined {
+  try {
+    return newOrder(catalog, JSON.parse(choice));
+  } catch (error) {
+    if (error instanceof HoldfastError) return undefined;
+    throw error;
+  }
+}
+
+async function requireOwn(
+  from: BookingDatabaseReader,
+  { id, token = '' }: Access,
+  { user }: CustomerContext,
+): Promise<Entry> {
+  const entry = await findEntry(from, id);
+  const isOwn =
+    entry !== undefined && (entry.customer_id === user?.id || digestOf(token) === digestOf(entry.token));
+  if (!isOwn) throw notFoundError('Waiting list entry');
+  return entry;
+}

@@ -1,0 +1,37 @@
+import { defineJob } from 'holdfast';
+import { z } from 'zod';
+
+// A job may outlive the customer that it is about, so its payload has no personal data.
+
+const AppointmentMailKind = z.enum([
+  'hold',
+  'offer',
+  'requested',
+  'confirmed',
+  'moved',
+  'cancelled',
+  'declined',
+  'expired',
+  'reminder',
+  'completed',
+]);
+export type AppointmentMailKind = z.infer<typeof AppointmentMailKind>;
+
+/** It has the times, because a cancellation is also sent for an appointment erased with its barber. */
+const AppointmentMail = z.object({
+  kind: AppointmentMailKind,
+  id: z.int(),
+  revision: z.int(),
+  customerId: z.int(),
+  startsAtMs: z.int(),
+  endsAtMs: z.int(),
+});
+export type AppointmentMail = z.infer<typeof AppointmentMail>;
+
+const OfId = z.object({ id: z.int() });
+
+export const AppointmentMailJob = defineJob('mail-appointment', AppointmentMail);
+export const WaitingMailJob = defineJob('mail-waiting', OfId);
+export const ExpiryJob = defineJob('expire', OfId.extend({ what: z.enum(['hold', 'request', 'waiting']) }));
+export const OfferJob = defineJob('offer-free-times', z.object({}));
+export const RatingJob = defineJob('publish-rating', OfId.extend({ sum: z.int(), count: z.int() }));

@@ -1,0 +1,53 @@
+import { DateTime } from 'luxon';
+import type { AppointmentSlot as Period } from './hours.ts';
+
+export const minuteMs = 60_000;
+export const dayMs = 86_400_000;
+
+export const overlaps = (one: Period, other: Period): boolean =>
+  one.startsAtMs < other.endsAtMs && other.startsAtMs < one.endsAtMs;
+
+export const contains = (outer: Period, inner: Period): boolean =>
+  outer.startsAtMs <= inner.startsAtMs && inner.endsAtMs <= outer.endsAtMs;
+
+export const lengthMsOf = ({ startsAtMs, endsAtMs }: Period): number => endsAtMs - startsAtMs;
+
+/** Sorts periods, and joins those that touch, such as an evening and the night that follows it. */
+export function joinPeriods(periods: readonly Period[]): Period[] {
+  const joined: { startsAtMs: number; endsAtMs: number }[] = [];
+  for (const { startsAtMs, endsAtMs } of periods.toSorted(
+    (one, other) => one.startsAtMs - other.startsAtMs,
+  )) {
+    const last = joined.at(-1);
+    if (last !== undefined && startsAtMs <= last.endsAtMs)
+      last.endsAtMs = Math.max(last.endsAtMs, endsAtMs);
+    else joined.push({ startsAtMs, endsAtMs });
+  }
+  return joined;
+}
+
+/** Returns the parts of the periods that lie within `bounds`. */
+export const clipPeriods = (periods: readonly Period[], bounds: Period): Period[] =>
+  periods
+    .filter((each) => overlaps(each, bounds))
+    .map((each) => ({
+      startsAtMs: Math.max(each.startsAtMs, bounds.startsAtMs),
+      endsAtMs: Math.min(each.endsAtMs, bounds.endsAtMs),
+    }));
+
+export const addDays = (date: string, days: number): string =>
+  new Date(Date.parse(date) + days * dayMs).toISOString().slice(0, 10);
+
+export const dateInZone = (zone: string, atMs: number): string =>
+  DateTime.fromMillis(atMs, { zone }).toISODate() ?? '';
+
+/** The period from the start of the date `from` to the end of the date `to`. */
+export const periodOfDates = (zone: string, from: string, to = from): Period => ({
+  startsAtMs: DateTime.fromISO(from, { zone }).toMillis(),
+  endsAtMs: DateTime.fromISO(addDays(to, 1), { zone }).toMillis(),
+});
+
+export const timestampsOf = ({ startsAtMs, endsAtMs }: Period): { starts_at: string; ends_at: string } => ({
+  starts_at: new Date(startsAtMs).toISOString(),
+  ends_at: new Date(endsAtMs).toISOString(),
+});

@@ -1,0 +1,157 @@
+import { describeError } from 'holdfast/std';
+import type { Roster, StaffMember } from '../../contracts/access.ts';
+import { userLockKey } from '../../deletion/wire.ts';
+import { mailIsOffError, sendMail } from '../../mail/send.ts';
+import { mailDeliveryOf, newLinkToken, publicOriginOf } from '../../mail/settings.ts';
+import { permissionDeniedError } from '../../responses.ts';
+import { isOwner } from '../../tokens.ts';
+import { wakeWaitingList } from '../appointments.ts';
+import { type BookingHandlers, nowMsOf } from '../context.ts';
+import { isUserErased } from '../deletion.ts';
+import { invalidError, notFoundError } from '../errors.ts';
+import { fetchRoster, readCatalog, readSettings } from './catalog.ts';
+import { changeShop } from './collisions.ts';
+import { removeHours, storeHours } from './working-time.ts';
+
+/** The shop's settings, services, hours and closed times. */
+export const shopHandlers = {
+  async shop(_, context) {
+    const { database, config, guard } = context;
+    const roster = await fetchRoster(context);
+    const catalog = await guard.read(
+      () => readCatalog(database, roster),
+      ({ barbers }) => barbers.map(({ id }) => userLockKey(id)),
+    );
+    return {
+      ...catalog,
+      is_set_up: catalog.settings.isSetUp,
+      has_owner: roster.staff.some((member) => member.is_owner),
+      mode: roster.mode,
+      mail: mailDeliveryOf(config, roster.is_demo),
+      public_url: publicOriginOf(config),
+    };
+  },
+
+  saveSettings: ({ keep_ids, cancel_ids, ...given }, context) =>
+    changeShop(context, { keep_ids, cancel_ids }, async (tx, roster) => {
+      const before = await readCatalog(tx, roster);
+      const settings = JSON.stringify(given);
+      await tx
+        .insertInto('shop_settings')
+        .values({ id: 1, settings })
+        .onConflict((conflict) => conflict.column('id').doUpdateSet({ settings }))
+        .execute();
+
+      // Hours in the shop's time zone follow it.
+      for (const { id, hours } of before.barbers) {
+        if (hours.time_zone === before.settings.time_zone)
+          await storeHours(tx, id, { ...hours, time_zone: given.time_zone }, nowMsOf(context));
+      }
+      // Bookings from before the set-up get its first currency, and then keep that like any other.
+      const firstCurrency = before.settings.isSetUp ? before.settings.currency : given.currency;
+      if (!before.settings.isSetUp || firstCurrency !== given.currency)
+        await tx
+          .updateTable('appointments')
+          .set({ currency: firstCurrency })
+          .where('currency', 'is', null)
+          .execute();
+    }),
+
+  saveService: ({ keep_ids, cancel_ids, id, ...service }, context) =>
+    changeShop(context, { keep_ids, cancel_ids }, async (tx) => {
+      const namesake = await tx
+        .selectFrom('services')
+        .select('id')
+        .where('name', '=', service.name)
+        .executeTakeFirst();
+      if (namesake !== undefined && namesake.id !== id)
+        throw invalidError('A service has this name already.');
+
+      const row = { ...service, barber_ids: JSON.stringify(service.barber_ids) };
+      if (id === undefined) return tx.insertInto('services').values(row).execute();
+      return tx
+        .updateTable('services')
+        .set(row)
+        .where('id', '=', id)
+        .returning('id')
+        .executeTakeFirstOrThrow(() => notFoundError('Service'));
+    }),
+
+  removeService: (input, context) =>
+    changeShop(context, input, (tx) => tx.deleteFrom('services').where('id', '=', input.id).execute()),
+
+  saveHours: ({ id, hours, ...resolution }, context) =>
+    changeShop(context, resolution, async (tx, roster) => {
+      if (requireMember(roster, id).has_left || (await isUserErased(tx, id))) throw notFoundError('Barber');
+      await storeHours(tx, id, hours, nowMsOf(context));
+    }),
+
+  // If authen fails here, the barber can no longer be booked, and a second attempt disables the account.
+  async depart({ id, ...resolution }, context) {
+    const member = requireMember(await fetchRoster(context), id);
+    const result = await changeShop(context, resolution, async (tx) => {
+      await removeHours(tx, id, nowMsOf(context));
+      await tx.deleteFrom('feeds').where('employee_id', '=', id).execute();
+    });
+    if (result.is_saved && !member.is_owner) await context.authen.disableBarber({ id });
+    return result;
+  },
+
+  addBlock({ employee_id, starts_at, ends_at, reason, ...resolution }, context) {
+    if (!isOwner(context.user) && employee_id !== context.user.id) throw permissionDeniedError();
+    const row = {
+      employee_id,
+      starts_at_ms: Date.parse(starts_at),
+      ends_at_ms: Date.parse(ends_at),
+      reason,
+    };
+    if (row.ends_at_ms <= row.starts_at_ms) throw invalidError('The end must be after the start.');
+
+    return changeShop(context, resolution, async (tx, roster) => {
+      if (employee_id !== null) requireMember(roster, employee_id);
+      const same = await tx
+        .selectFrom('blocks')
+        .select('id')
+        .where((eb) => eb.and(row))
+        .executeTakeFirst();
+      if (same === undefined) await tx.insertInto('blocks').values(row).execute();
+    });
+  },
+
+  removeBlock: ({ id }, { database, user }) =>
+    database.transaction().execute(async (tx) => {
+      const removed = await tx
+        .deleteFrom('blocks')
+        .where('id', '=', id)
+        .returning('employee_id')
+        .executeTakeFirst();
+      if (removed !== undefined && !isOwner(user) && removed.employee_id !== user.id)
+        throw permissionDeniedError();
+      await wakeWaitingList(tx);
+    }),
+
+  async testMail({ email }, context) {
+    const { database, config } = context;
+    if (mailDeliveryOf(config, (await fetchRoster(context)).is_demo) === 'off') throw mailIsOffError();
+
+    const paragraphs = [`Your shop can send mail. Its links lead to ${publicOriginOf(config)}`];
+    const mail = {
+      id: newLinkToken(),
+      shop: await readSettings(database),
+      to: email,
+      subject: 'Test mail',
+      paragraphs,
+    };
+    try {
+      return { problem: (await sendMail(config, mail)) ? null : 'The mail server refused this recipient.' };
+    } catch (error) {
+      return { problem: describeError(error) };
+    }
+  },
+} satisfies Partial<BookingHandlers>;
+
+function requireMember({ staff }: Roster, id: number): StaffMember {
+  const member = staff.find((each) => each.id === id);
+  if (member === undefined) throw notFoundError('Barber');
+  return member;
+}

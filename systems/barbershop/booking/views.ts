@@ -1,0 +1,47 @@
+import { must } from 'holdfast/std';
+import type { Roster } from '../contracts/access.ts';
+import type { Visit } from '../contracts/visits.ts';
+import { type Appointment, type BookingDatabaseReader, servicesOf } from './appointments.ts';
+import { customersOf } from './customers/customers.ts';
+import { minuteMs, timestampsOf } from './periods.ts';
+import { readSettings } from './shop/catalog.ts';
+
+export const barberNameOf = ({ staff }: Roster, id: number): string =>
+  staff.find((member) => member.id === id)?.name ?? 'A barber';
+
+export const serviceNamesOf = (appointment: Appointment): string =>
+  servicesOf(appointment)
+    .map(({ name }) => name)
+    .join(' + ') || 'Appointment';
+
+export async function shownVisits(
+  from: BookingDatabaseReader,
+  appointments: readonly Appointment[],
+  roster: Roster,
+): Promise<Visit[]> {
+  const { currency } = await readSettings(from);
+  const customers = await customersOf(from, appointments);
+
+  return appointments.map((each) => ({
+    id: each.id,
+    employee_id: each.employeeId,
+    barber: barberNameOf(roster, each.employeeId),
+    customer_id: each.customerId,
+    customer: customers.get(each.customerId)?.name || 'A customer',
+    ...timestampsOf(each),
+    cleanup_minutes: each.cleanupMs / minuteMs,
+    services: servicesOf(each),
+    price: each.price,
+    currency: each.currency ?? currency,
+    state: each.state,
+    held_until: each.heldUntilMs === null ? null : new Date(each.heldUntilMs).toISOString(),
+    note: each.note,
+    stars: each.stars,
+  }));
+}
+
+export const shownVisit = async (
+  from: BookingDatabaseReader,
+  appointment: Appointment,
+  roster: Roster,
+): Promise<Visit> => must((await shownVisits(from, [appointment], roster))[0], 'the visit');

@@ -1,0 +1,93 @@
+import { z } from 'zod';
+import { canonicalUsername } from '../authen/core/fields.ts';
+import { limits } from '../authen/limits.ts';
+
+export const ShopMode = z.enum(['open', 'managed']);
+export type ShopMode = z.infer<typeof ShopMode>;
+
+/**
+ * Wraps the schema of a form. A body that is not an object counts as empty. `type` is the older name of
+ * `user_type`.
+ */
+const form = <Fields extends z.ZodObject>(fields: Fields) =>
+  z.preprocess((body: z.input<Fields>) => {
+    const given: Record<string, unknown> = { ...body };
+    return given.user_type === undefined ? given : { ...given, type: undefined };
+  }, fields);
+
+/** A field reports only its first problem. */
+const problem = (error: string) => ({ error, abort: true });
+const Text = z.string({
+  error: ({ input }) => (input == null ? 'This field is required.' : 'This must be a text.'),
+});
+/** A name made of invisible characters counts as blank. */
+const Name = Text.overwrite((name) => (canonicalUsername(name) === '' ? '' : name.trim()));
+const field = (text: z.ZodString, lengthMax: number) =>
+  text
+    .normalize('NFC')
+    .regex(/\S/, problem('This field may not be blank.'))
+    // Databases cannot store a lone surrogate or NUL as text.
+    .refine((value) => !/[\p{Cc}\p{Cs}]/u.test(value), problem('Control characters are not allowed.'))
+    .refine((value) => [...value].length <= lengthMax, {
+      error: `Ensure this field has no more than ${lengthMax} characters.`,
+    })
+    .meta({ maxLength: lengthMax });
+const NewPassword = field(Text, limits.passwordLengthMax);
+
+/** The user types that can sign up. Only an operator can create an admin. */
+const OpenType = z.enum(['customer', 'employee'], {
+  error({ input }) {
+    const shown = typeof input === 'string' ? `"${input.slice(0, 32)}"` : 'This';
+    return `${shown} is not a valid choice: customer or employee.`;
+  },
+});
+
+export const invalidCredentialsMessage = 'Invalid credentials.';
+export const Credential = z
+  .string(invalidCredentialsMessage)
+  .refine((text) => !/[\0\p{Cs}]/u.test(text), invalidCredentialsMessage);
+
+const LongPassword = NewPassword.refine(
+  (text) => [...text].length >= limits.managedPasswordLengthMin,
+  `Ensure this field has at least ${limits.managedPasswordLengthMin} characters.`,
+);
+const CustomerType = OpenType.refine(
+  (type): boolean => type === 'customer',
+  "Barbers join only by the owner's invitation.",
+);
+
+function formsWith(nameLengthMax: number, Password: z.ZodString, UserType: typeof OpenType) {
+  const account = z.object({
+    username: field(Name, limits.usernameLengthMax),
+    password: Password,
+    first_name: field(Name, nameLengthMax),
+    last_name: field(Name, nameLengthMax),
+  });
+  return {
+    account,
+    signUp: form(account.extend({ user_type: UserType.nullish(), type: UserType.nullish() })),
+    changePassword: form(z.object({ password: Credential.catch(''), new_password: Password })),
+  };
+}
+
+export const accountForms = {
+  open: formsWith(limits.nameLengthMax, NewPassword, OpenType),
+  managed: formsWith(limits.managedNameLengthMax, LongPassword, CustomerType),
+};
+
+/**
+ * Describes a form without checking it. Its rules depend on the shop's mode, and one response must list all
+ * invalid fields, so the handler checks all of it.
+ */
+function checkedByHandler<Form extends z.ZodType>(schema: Form): z.ZodType<unknown, z.input<Form>> {
+  const { $schema: _, ...description } = z.toJSONSchema(schema, { io: 'input' });
+  return z.unknown().meta(description) as z.ZodType<unknown, z.input<Form>>;
+}
+
+const widestForms = formsWith(limits.managedNameLengthMax, NewPassword, OpenType);
+export const SignUpInput = checkedByHandler(widestForms.signUp);
+export const ChangePasswordInput = widestForms.changePassword;
+
+export const FieldProblems = z.array(z.object({ field: z.string(), message: z.string() }));
+export const fieldProblemsOf = ({ issues }: z.ZodError): z.infer<typeof FieldProblems> =>
+  issues.map(({ path, message }) => ({ field: path.join('.'), message }));

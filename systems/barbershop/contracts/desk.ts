@@ -1,0 +1,102 @@
+import { z } from 'zod';
+import {
+  DateText,
+  Email,
+  Id,
+  Instant,
+  lineOfText,
+  notFoundErrorSpec,
+  Phone,
+  paragraphsOfText,
+  RequiredName,
+  Timestamp,
+} from './schemas.ts';
+import { bookingErrors, NewVisit, Visit } from './visits.ts';
+
+const Period = z.object({ starts_at: Timestamp, ends_at: Timestamp });
+const Block = Period.extend({ id: z.int(), employee_id: z.int().nullable(), reason: z.string() });
+export type Block = z.infer<typeof Block>;
+
+const Calendar = z.object({
+  barbers: z.array(z.object({ id: z.int(), name: z.string(), open: z.array(Period) })),
+  visits: z.array(Visit),
+  blocks: z.array(Block),
+  requests: z.array(Visit).describe('Those of any day that wait for a confirmation by the shop.'),
+  waiting: z.array(z.object({ id: z.int(), date: z.string(), customer_id: z.int(), customer: z.string() })),
+});
+export type Calendar = z.infer<typeof Calendar>;
+
+const Customer = z.object({
+  id: z.int(),
+  name: z.string(),
+  email: z.string().nullable(),
+  phone: z.string(),
+  notes: z.string(),
+});
+export type Customer = z.infer<typeof Customer>;
+
+const Details = z.object({
+  name: RequiredName,
+  email: Email.nullable().default(null),
+  phone: Phone.default(''),
+});
+const OfCustomer = z.object({ id: z.int32() });
+const Placement = z.object({
+  employee_id: Id,
+  starts_at: Instant,
+  outside_hours: z
+    .boolean()
+    .default(false)
+    .describe('Allows closed and blocked times, but never an overlap.'),
+});
+
+const StaffAction = z.enum(['confirm', 'decline', 'complete', 'noShow', 'cancel', 'undo']);
+export type StaffAction = z.infer<typeof StaffAction>;
+
+const write = { auth: 'required', errors: bookingErrors, timeoutMs: 6_000 } as const;
+
+/** The operations of barbers and the owner at the front desk. */
+export const deskOperations = {
+  calendar: {
+    http: 'GET /desk/calendar',
+    auth: 'required',
+    input: z.object({ from: DateText, days: z.int().min(1).max(7).default(1) }),
+    output: Calendar,
+  },
+  // An open stream outlives its token, so it only says when to read again.
+  changes: { http: 'GET /desk/changes', auth: 'required', stream: z.literal('changed') },
+  blocks: { http: 'GET /blocks', auth: 'required', output: z.array(Block) },
+  enter: {
+    http: 'POST /desk/visits',
+    status: 201,
+    ...write,
+    input: NewVisit.extend({
+      ...Placement.shape,
+      customer_id: z.int32().optional(),
+      customer: Details.optional(),
+    }),
+    output: Visit,
+  },
+  move: { http: 'POST /desk/visits/:id/move', ...write, input: Placement.extend({ id: Id }) },
+  mark: { http: 'POST /desk/visits/:id/mark', ...write, input: z.object({ id: Id, action: StaffAction }) },
+  customers: {
+    http: 'POST /desk/customers/search',
+    auth: 'required',
+    idempotent: true,
+    input: z.object({ text: lineOfText(254).default('') }),
+    output: z.array(Customer),
+  },
+  customer: {
+    http: 'GET /desk/customers/:id',
+    auth: 'required',
+    input: OfCustomer,
+    output: Customer.extend({ visits: z.array(Visit) }),
+    errors: notFoundErrorSpec,
+  },
+  saveCustomer: {
+    http: 'PUT /desk/customers/:id',
+    ...write,
+    input: Details.extend({ ...OfCustomer.shape, notes: paragraphsOfText(4_000) }),
+  },
+  eraseGuest: { http: 'DELETE /desk/customers/:id', ...write, input: OfCustomer },
+} as const;

@@ -1,0 +1,156 @@
+import { z } from 'zod';
+import { NewWorkingHoursConfig, WorkingHoursConfig } from '../booking/hours.ts';
+import { limits } from '../booking/limits.ts';
+import { ShopMode } from './account-forms.ts';
+import {
+  DateRange,
+  Email,
+  Id,
+  Instant,
+  LinkToken,
+  lineOfText,
+  notFoundErrorSpec,
+  Phone,
+  RequiredName,
+} from './schemas.ts';
+import { Visit } from './visits.ts';
+
+export const ShopSettings = z.object({
+  name: RequiredName,
+  address: lineOfText(200),
+  phone: Phone,
+  time_zone: WorkingHoursConfig.shape.time_zone,
+  currency: z.enum(Intl.supportedValuesOf('currency'), 'Choose a currency such as EUR.'),
+  notice_minutes: z
+    .int()
+    .min(0)
+    .max(43_200)
+    .describe('How long before its start a time can still be booked.'),
+  horizon_days: z.int().min(1).max(3_650).nullable().describe('How far ahead a time can be booked.'),
+  upcoming_max: z.int().min(1).max(100).nullable().describe('Upcoming appointments of one customer.'),
+  auto_confirm: z.boolean(),
+});
+export type ShopSettings = z.infer<typeof ShopSettings>;
+
+const Service = z.object({
+  id: Id,
+  name: RequiredName,
+  minutes: z.int().min(1).max(480),
+  cleanup_minutes: z.int().min(0).max(limits.cleanupMinutesMax),
+  price: z.number().min(0).max(1e8),
+  barber_ids: z.array(Id).max(500).nullable().describe('Null if every barber offers it.'),
+});
+export type Service = z.infer<typeof Service>;
+
+const ShopBarber = z.object({
+  id: z.int(),
+  name: z.string(),
+  rating: z.string(),
+  hours: WorkingHoursConfig,
+});
+export type ShopBarber = z.infer<typeof ShopBarber>;
+
+const Shop = z.object({
+  settings: ShopSettings,
+  is_set_up: z.boolean(),
+  has_owner: z.boolean(),
+  mode: ShopMode,
+  mail: z.enum(['smtp', 'folder', 'off']),
+  public_url: z.string(),
+  services: z.array(Service),
+  barbers: z.array(ShopBarber).describe('Those who can be booked.'),
+});
+export type Shop = z.infer<typeof Shop>;
+
+/** What to do with each booking that a change collides with. */
+const Resolution = z.object({ keep_ids: z.array(Id).default([]), cancel_ids: z.array(Id).default([]) });
+export type Resolution = z.infer<typeof Resolution>;
+
+const ChangeResult = z.object({
+  is_saved: z.boolean().describe('False until every collision is in keep_ids or cancel_ids.'),
+  collisions: z.array(Visit),
+});
+export type ChangeResult = z.infer<typeof ChangeResult>;
+
+const change = {
+  auth: 'required',
+  output: ChangeResult,
+  errors: notFoundErrorSpec,
+  timeoutMs: 10_000,
+} as const;
+const OfId = z.object({ id: Id });
+const Feed = z.object({ url: z.string().nullable() });
+
+const Revenue = z.array(z.object({ currency: z.string(), amount: z.number() }));
+const Report = z.object({
+  services: z.array(z.object({ name: z.string(), booked: z.int(), completed: z.int(), revenue: Revenue })),
+  barbers: z.array(
+    z.object({
+      id: z.int(),
+      name: z.string(),
+      open_minutes: z.int(),
+      booked_minutes: z.int(),
+      revenue: Revenue,
+    }),
+  ),
+});
+export type Report = z.infer<typeof Report>;
+
+/** The operations of booking that describe the shop, and that change what can be booked. */
+export const shopOperations = {
+  shop: { http: 'GET /shop', output: Shop },
+  saveSettings: {
+    http: 'POST /shop',
+    input: Resolution.extend({ ...ShopSettings.shape, time_zone: NewWorkingHoursConfig.shape.time_zone }),
+    ...change,
+  },
+  saveService: {
+    http: 'POST /services',
+    input: Resolution.extend(Service.partial({ id: true }).shape),
+    ...change,
+  },
+  removeService: { http: 'POST /services/:id/remove', input: Resolution.extend(OfId.shape), ...change },
+  saveHours: {
+    http: 'POST /barbers/:id/hours',
+    input: Resolution.extend({ id: Id, hours: NewWorkingHoursConfig }),
+    ...change,
+  },
+  depart: { http: 'POST /barbers/:id/depart', input: Resolution.extend(OfId.shape), ...change },
+  addBlock: {
+    http: 'POST /blocks',
+    input: Resolution.extend({
+      employee_id: Id.nullable().describe('Null closes the shop.'),
+      starts_at: Instant,
+      ends_at: Instant,
+      reason: lineOfText(100).default(''),
+    }),
+    ...change,
+  },
+  removeBlock: { http: 'DELETE /blocks/:id', auth: 'required', input: OfId },
+  testMail: {
+    http: 'POST /shop/test-mail',
+    auth: 'required',
+    input: z.object({ email: Email }),
+    output: z.object({ problem: z.string().nullable() }),
+    timeoutMs: 60_000,
+  },
+
+  feedAddress: { http: 'GET /barbers/:id/feed', auth: 'required', input: OfId, output: Feed },
+  renewFeed: { http: 'POST /barbers/:id/feed', auth: 'required', input: OfId, output: Feed },
+  revokeFeed: { http: 'DELETE /barbers/:id/feed', auth: 'required', input: OfId },
+  feed: {
+    http: 'GET /calendar.ics',
+    input: z.object({ token: LinkToken }),
+    download: { bytesMax: 20_000_000, types: ['text/calendar'] },
+    errors: notFoundErrorSpec,
+  },
+
+  report: { http: 'GET /report', auth: 'required', input: DateRange, output: Report, timeoutMs: 10_000 },
+  exportVisits: {
+    http: 'GET /appointments.csv',
+    auth: 'required',
+    input: DateRange,
+    download: { bytesMax: 200_000_000, types: ['text/csv'] },
+    timeoutMs: 30_000,
+  },
+} as const;

@@ -1,0 +1,128 @@
+import { z } from 'zod';
+import { limits } from '../booking/limits.ts';
+import { appointmentStates } from '../booking/states.ts';
+import {
+  DateText,
+  Email,
+  Id,
+  Instant,
+  LinkToken,
+  notFoundErrorSpec,
+  Phone,
+  paragraphsOfText,
+  RequiredName,
+  Timestamp,
+} from './schemas.ts';
+
+/** An appointment with all that a page shows of it. */
+export const Visit = z.object({
+  id: z.int(),
+  employee_id: z.int(),
+  barber: z.string(),
+  customer_id: z.int().describe('Negative for a customer without an account.'),
+  customer: z.string(),
+  starts_at: Timestamp,
+  ends_at: Timestamp,
+  cleanup_minutes: z.int(),
+  services: z.array(z.object({ id: z.int(), name: z.string(), price: z.number() })),
+  price: z.number(),
+  currency: z.string(),
+  state: z.enum(appointmentStates),
+  held_until: Timestamp.nullable().describe('Set while the customer has yet to accept it.'),
+  note: z.string(),
+  stars: z.int().nullable(),
+});
+export type Visit = z.infer<typeof Visit>;
+
+const FreeTimes = z.object({
+  days: z.array(z.object({ date: z.string(), is_full: z.boolean(), times: z.array(Timestamp) })),
+  next_date: z.string().nullable().describe('The first day with a free time, also after these days.'),
+});
+export type FreeTimes = z.infer<typeof FreeTimes>;
+
+export const Choice = z.object({
+  service_ids: z.array(Id).max(limits.servicesPerVisitMax).default([]),
+  employee_id: Id.optional().describe('Without it, any barber.'),
+});
+export const NewVisit = Choice.extend({
+  starts_at: Instant,
+  note: paragraphsOfText(500).default(''),
+  request_id: z
+    .string()
+    .min(16)
+    .max(64)
+    .optional()
+    .describe('A repeated request with the same id books nothing more.'),
+});
+
+const Booker = z.object({
+  guest: z.object({ name: RequiredName, email: Email }).optional().describe('Needed without an account.'),
+  phone: Phone.default(''),
+});
+export type Booker = z.infer<typeof Booker>;
+
+/** A signed-in customer needs no token for their own appointment. */
+const Access = z.object({ id: Id, token: LinkToken.optional() });
+export type Access = z.infer<typeof Access>;
+
+const WaitingEntry = z.object({ id: z.int(), date: z.string(), is_confirmed: z.boolean() });
+
+export const bookingErrors = {
+  ...notFoundErrorSpec,
+  taken: { status: 409 },
+  closed: { status: 409 },
+  wrong_state: { status: 409 },
+} as const;
+const own = { auth: 'optional', input: Access, errors: bookingErrors, timeoutMs: 6_000 } as const;
+
+/** The operations of customers. Reads with a token are POSTs, which keeps the token out of URLs. */
+export const visitOperations = {
+  times: {
+    http: 'GET /times',
+    input: Choice.extend({ from: DateText }),
+    output: FreeTimes,
+    errors: notFoundErrorSpec,
+  },
+  reserve: {
+    http: 'POST /visits',
+    status: 201,
+    ...own,
+    input: NewVisit.extend(Booker.shape),
+    output: Visit,
+  },
+  // A guest who has mistyped their address has no link. The request that made the hold is their proof.
+  releaseHold: { http: 'POST /visits/release', input: NewVisit.extend(Booker.shape) },
+  myVisits: {
+    http: 'GET /visits',
+    auth: 'required',
+    output: z.object({ visits: z.array(Visit), waiting: z.array(WaitingEntry) }),
+  },
+  visit: { http: 'POST /visits/:id/read', ...own, idempotent: true, output: Visit },
+  otherTimes: {
+    http: 'POST /visits/:id/times',
+    ...own,
+    idempotent: true,
+    input: Access.extend({ from: DateText, employee_id: Id.optional() }),
+    output: FreeTimes,
+  },
+  accept: { http: 'POST /visits/:id/accept', ...own },
+  reschedule: {
+    http: 'POST /visits/:id/reschedule',
+    ...own,
+    input: Access.extend({ starts_at: Instant, employee_id: Id.optional() }),
+  },
+  withdraw: { http: 'POST /visits/:id/cancel', ...own },
+  rate: { http: 'POST /visits/:id/rating', ...own, input: Access.extend({ stars: z.int().min(1).max(5) }) },
+  forgetGuest: { http: 'POST /visits/:id/forget', ...own },
+
+  joinWaitingList: {
+    http: 'POST /waiting',
+    status: 201,
+    ...own,
+    input: Choice.extend({ ...Booker.shape, date: DateText }),
+    output: WaitingEntry,
+  },
+  waitingEntry: { http: 'POST /waiting/:id/read', ...own, idempotent: true, output: WaitingEntry },
+  confirmWaiting: { http: 'POST /waiting/:id/confirm', ...own },
+  leaveWaitingList: { http: 'POST /waiting/:id/leave', ...own },
+} as const;

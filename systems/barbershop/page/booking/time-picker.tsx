@@ -1,0 +1,111 @@
+import { type ReactNode, useCallback, useState } from 'react';
+import type { FreeTimes } from '../../contracts/visits.ts';
+import { DateStepper } from '../date-stepper.tsx';
+import { ErrorMessage } from '../form.tsx';
+import { limits } from '../limits.ts';
+import { LoadingPlaceholder } from '../notice.tsx';
+import { shopSettings } from '../shop.tsx';
+import { clockText, dayText, inShop, plusDays, shopToday } from '../shop-format.ts';
+import { useAsyncValue } from '../use-loaded.ts';
+
+interface TimePickerProps {
+  /** Loads the week that begins on a date. It must be a stable function. */
+  readonly load: (from: string) => Promise<FreeTimes>;
+  /** Renders the dialog that follows the choice of a time. */
+  readonly confirm: (time: string, close: () => void) => ReactNode;
+  readonly whenFull?: (date: string) => ReactNode;
+  /** The day that is shown first, in place of the next free one. */
+  readonly firstDate?: string;
+}
+
+/** Shows a week, and the free times of one day: at first the next day that has any. */
+export function TimePicker({ load, confirm, whenFull, firstDate = '' }: TimePickerProps) {
+  const [from, setFrom] = useState(() => (firstDate < plusDays(shopToday(), 7) ? shopToday() : firstDate));
+  const [chosenDate, setChosenDate] = useState(firstDate);
+  const [time, setTime] = useState<string>();
+  const loaded = useAsyncValue(
+    useCallback(() => load(from), [load, from]),
+    limits.appointmentsRefreshMs,
+  );
+  const { days = [], next_date: nextDate } = loaded.value ?? {};
+  const day =
+    days.find(({ date }) => date === chosenDate) ?? days.find(({ date }) => date === nextDate) ?? days[0];
+  if (day === undefined) return <LoadingPlaceholder what="the free times" loaded={loaded} />;
+
+  const showFrom = (date: string): void => setFrom(date < shopToday() ? shopToday() : date);
+  const goTo = (date: string): void => {
+    showFrom(date);
+    setChosenDate(date);
+  };
+  const close = (): void => {
+    setTime(undefined);
+    loaded.reload();
+  };
+
+  return (
+    <section className="stack">
+      <div className="heading">
+        <h2>Time</h2>
+        <DateStepper
+          date={day.date}
+          unit="week"
+          step={(sign) => showFrom(plusDays(from, 7 * sign))}
+          goTo={goTo}
+        />
+      </div>
+      <DayStrip days={days} chosen={day.date} choose={setChosenDate} />
+      <p role="status">
+        <b>{dayText(day.date)}</b>
+        {day.times.length === 0 && (day.is_full ? ' is fully booked.' : ' has no times to book.')}
+      </p>
+      {loaded.hasFailed && <ErrorMessage>The free times could not be refreshed.</ErrorMessage>}
+      {day.times.length > 0 ? (
+        <fieldset className="slots" aria-label="Free times">
+          {day.times.map((each) => (
+            <button key={each} type="button" onClick={() => setTime(each)}>
+              {clockText(each)}
+            </button>
+          ))}
+        </fieldset>
+      ) : (
+        <div className="buttons">
+          {day.is_full && whenFull?.(day.date)}
+          {nextDate && (
+            <button type="button" onClick={() => goTo(nextDate)}>
+              Free on {dayText(nextDate, 'short')}
+            </button>
+          )}
+        </div>
+      )}
+      <small>Times are those of the shop ({shopSettings()?.time_zone.replaceAll('_', ' ')}).</small>
+      {time !== undefined && confirm(time, close)}
+    </section>
+  );
+}
+
+function DayStrip({
+  days,
+  chosen,
+  choose,
+}: {
+  readonly days: FreeTimes['days'];
+  readonly chosen: string;
+  readonly choose: (date: string) => void;
+}) {
+  return (
+    <fieldset className="days" aria-label="Days">
+      {days.map(({ date, times, is_full: isFull }) => (
+        <button
+          key={date}
+          type="button"
+          aria-pressed={date === chosen}
+          data-empty={times.length === 0 || undefined}
+          onClick={() => choose(date)}
+        >
+          <span>{inShop(date).weekdayShort}</span> <b>{inShop(date).day}</b>{' '}
+          <span>{isFull ? 'full' : inShop(date).monthShort}</span>
+        </button>
+      ))}
+    </fieldset>
+  );
+}

@@ -1,0 +1,195 @@
+import { useState } from 'react';
+import { slotOccupyingStates } from '../../booking/states.ts';
+import type { Block, Calendar } from '../../contracts/desk.ts';
+import type { Visit } from '../../contracts/visits.ts';
+import { DateStepper } from '../date-stepper.tsx';
+import { ErrorMessage } from '../form.tsx';
+import { Link } from '../link.tsx';
+import { Modal } from '../modal.tsx';
+import { LoadingPlaceholder } from '../notice.tsx';
+import type { Session } from '../session/session.ts';
+import { BlockButton, BlockDetails } from '../settings/blocks.tsx';
+import { NextStep } from '../settings/warnings.tsx';
+import { dateOf, dayText, inShop, plusDays, shopToday } from '../shop-format.ts';
+import { PageHeading } from '../title.tsx';
+import { DayView } from './day-view.tsx';
+import { VisitEntry } from './entries.tsx';
+import { NewBookingForm } from './new-booking.tsx';
+import { useLiveCalendar } from './use-calendar.ts';
+import { VisitDialog } from './visit-dialog.tsx';
+import { WeekView } from './week-view.tsx';
+
+/** What the user has opened in the calendar. */
+export type Selection =
+  | { readonly kind: 'visit'; readonly id: number }
+  | { readonly kind: 'block'; readonly block: Block }
+  | { readonly kind: 'new'; readonly barberId?: number; readonly startsAt?: string };
+
+export interface CalendarViewProps {
+  readonly calendar: Calendar & { readonly from: string };
+  readonly select: (selection: Selection) => void;
+}
+
+export function CalendarPage({ session }: { readonly session: Session }) {
+  const [date, setDate] = useState(shopToday);
+  const [unit, setUnit] = useState<'day' | 'week'>('day');
+  const [barberId, setBarberId] = useState(0);
+  const [selection, select] = useState<Selection>();
+  const days = unit === 'day' ? 1 : 7;
+  const from = dateOf(inShop(date).startOf(unit));
+  const loaded = useLiveCalendar(from, days);
+  const calendar = loaded.value;
+
+  return (
+    <div className="sheet wide stack">
+      <div className="heading">
+        <PageHeading>Calendar</PageHeading>
+        <div className="buttons">
+          <BlockButton
+            label="Block time"
+            date={date}
+            barberId={session.userType === 'admin' ? undefined : session.userId}
+            saved={loaded.reload}
+          />
+          <button type="button" className="main" onClick={() => select({ kind: 'new' })}>
+            New booking
+          </button>
+        </div>
+      </div>
+      <NextStep session={session} />
+      <div className="buttons toolbar">
+        <DateStepper
+          date={date}
+          unit={unit}
+          step={(sign) => setDate(plusDays(date, sign * days))}
+          goTo={setDate}
+        />
+        <button type="button" onClick={() => setDate(shopToday())}>
+          Today
+        </button>
+        <button type="button" aria-pressed={unit === 'day'} onClick={() => setUnit('day')}>
+          Day
+        </button>
+        <button type="button" aria-pressed={unit === 'week'} onClick={() => setUnit('week')}>
+          Week
+        </button>
+        <select
+          aria-label="Show"
+          value={barberId}
+          onChange={({ target }) => setBarberId(Number(target.value))}
+        >
+          <option value={0}>All barbers</option>
+          {calendar?.barbers.map(({ id, name }) => (
+            <option key={id} value={id}>
+              {name}
+            </option>
+          ))}
+        </select>
+      </div>
+      {calendar === undefined && <LoadingPlaceholder what="the calendar" loaded={loaded} />}
+      {calendar && loaded.hasFailed && <ErrorMessage>No connection: this may be out of date.</ErrorMessage>}
+      {calendar && <Views {...{ calendar, barberId, select }} isWeek={calendar.days > 1} />}
+      {calendar && selection && (
+        <Dialogs
+          {...{ calendar, selection, date }}
+          close={() => {
+            select(undefined);
+            loaded.reload();
+          }}
+        />
+      )}
+    </div>
+  );
+}
+
+function Views({
+  calendar,
+  select,
+  barberId,
+  isWeek,
+}: CalendarViewProps & { readonly barberId: number; readonly isWeek: boolean }) {
+  const isShown = (id: number | null): boolean => barberId === 0 || id === null || id === barberId;
+  const visits = calendar.visits.filter((visit) => isShown(visit.employee_id));
+  const holdsTime = ({ state }: Visit): boolean => slotOccupyingStates.includes(state);
+  const shown = {
+    ...calendar,
+    barbers: calendar.barbers.filter(({ id }) => isShown(id)),
+    blocks: calendar.blocks.filter((block) => isShown(block.employee_id)),
+    visits: visits.filter(holdsTime),
+  };
+
+  return (
+    <>
+      <VisitList title="To confirm" visits={calendar.requests} select={select} />
+      <h2>
+        {isWeek && 'Week of '}
+        {dayText(calendar.from)}
+      </h2>
+      {isWeek ? (
+        <WeekView calendar={shown} select={select} />
+      ) : (
+        <DayView calendar={shown} select={select} />
+      )}
+      {calendar.waiting.length > 0 && <h2>Waiting list</h2>}
+      <ul className="rows">
+        {calendar.waiting.map(({ id, date, customer, customer_id: customerId }) => (
+          <li key={id}>
+            <Link to={`/customers/${customerId}`}>{customer}</Link> {dayText(date)}
+          </li>
+        ))}
+      </ul>
+      <VisitList title="Cancelled" visits={visits.filter((visit) => !holdsTime(visit))} select={select} />
+    </>
+  );
+}
+
+function VisitList({
+  title,
+  visits,
+  select,
+}: Pick<CalendarViewProps, 'select'> & { readonly title: string; readonly visits: readonly Visit[] }) {
+  if (visits.length === 0) return null;
+  return (
+    <section className="stack">
+      <h2>{title}</h2>
+      <div className="buttons">
+        {visits.map((visit) => (
+          <VisitEntry
+            key={visit.id}
+            visit={visit}
+            select={select}
+            detail={`${dayText(visit.starts_at, 'short')} · ${visit.barber}`}
+          />
+        ))}
+      </div>
+    </section>
+  );
+}
+
+function Dialogs({
+  calendar,
+  selection,
+  date,
+  close,
+}: {
+  readonly calendar: Calendar;
+  readonly selection: Selection;
+  readonly date: string;
+  readonly close: () => void;
+}) {
+  if (selection.kind === 'new')
+    return (
+      <Modal title="New booking" close={close}>
+        <NewBookingForm {...selection} date={date} done={close} />
+      </Modal>
+    );
+  if (selection.kind === 'block')
+    return (
+      <Modal title="Blocked time" close={close}>
+        <BlockDetails block={selection.block} removed={close} />
+      </Modal>
+    );
+
+  const visit = [...calendar.visits, ...calendar.requests].find(({ id }) => id === selection.id);
+  return visit && <VisitDialog visit={visit} close={close} />;
+}

@@ -1,0 +1,107 @@
+import { useCallback, useState } from 'react';
+import type { Customer } from '../../contracts/desk.ts';
+import { ServiceChoice } from '../booking/choices.tsx';
+import { newRequestId } from '../booking/request-id.ts';
+import { FormField } from '../form.tsx';
+import { limits } from '../limits.ts';
+import { bookingApi } from '../session/clients.ts';
+import { sessionStore } from '../session/session.ts';
+import { inShop, shopNow } from '../shop-format.ts';
+import { useAsyncValue } from '../use-loaded.ts';
+import { PlacementForm, timeFieldValueOf } from './placement-form.tsx';
+
+interface NewBookingProps {
+  readonly date: string;
+  readonly barberId?: number;
+  readonly startsAt?: string;
+  readonly customer?: Customer;
+  readonly done: () => void;
+}
+
+/** A booking by phone, or a walk-in, for whom the time is preset to now. */
+export function NewBookingForm({ date, barberId, startsAt, customer, done }: NewBookingProps) {
+  const [serviceIds, setServiceIds] = useState<number[]>([]);
+  const [known, setKnown] = useState(customer);
+  const [requestId] = useState(newRequestId);
+
+  return (
+    <PlacementForm
+      action="Add booking"
+      barberId={barberId ?? sessionStore.value?.userId}
+      date={date}
+      time={timeFieldValueOf(startsAt ? inShop(startsAt) : shopNow())}
+      send={(placement, fields) => {
+        const details = {
+          name: fields['customer.name']?.trim() || 'Walk-in',
+          email: fields['customer.email'] || null,
+          phone: fields['customer.phone'],
+        };
+        const who = known ? { customer_id: known.id } : { customer: details };
+        return bookingApi
+          .enter({
+            ...placement,
+            ...who,
+            service_ids: serviceIds,
+            note: fields.note,
+            request_id: requestId,
+          })
+          .then(done);
+      }}
+    >
+      {known === undefined ? (
+        <NewCustomerFields pick={setKnown} />
+      ) : (
+        <div className="heading">
+          <p>
+            <b>{known.name}</b> {known.phone}
+          </p>
+          <button type="button" onClick={() => setKnown(undefined)}>
+            Someone else
+          </button>
+        </div>
+      )}
+      <ServiceChoice chosen={serviceIds} choose={setServiceIds} />
+      <FormField label="Note (optional; the customer sees it)" name="note" required={false} />
+    </PlacementForm>
+  );
+}
+
+function NewCustomerFields({ pick }: { readonly pick: (customer: Customer) => void }) {
+  const [text, setText] = useState('');
+  const matches = useAsyncValue(
+    useCallback(async () => (text.trim().length < 2 ? [] : bookingApi.customers({ text })), [text]),
+  ).value;
+  return (
+    <>
+      <FormField
+        label="Customer"
+        name="customer.name"
+        placeholder="Walk-in"
+        required={false}
+        autoComplete="off"
+        onChange={({ target }) => setText(target.value)}
+      />
+      {matches?.slice(0, limits.suggestionsMax).map((each) => (
+        <button key={each.id} type="button" className="entry" onClick={() => pick(each)}>
+          <b>Use {each.name}</b> <span>{each.phone || each.email}</span>
+        </button>
+      ))}
+      <div className="pair">
+        <FormField
+          label="Phone (optional)"
+          name="customer.phone"
+          type="tel"
+          required={false}
+          autoComplete="off"
+        />
+        <FormField
+          label="Email (optional)"
+          name="customer.email"
+          type="email"
+          required={false}
+          autoComplete="off"
+        />
+      </div>
+    </>
+  );
+}

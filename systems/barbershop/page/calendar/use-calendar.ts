@@ -1,0 +1,45 @@
+import { useCallback, useEffect, useEffectEvent } from 'react';
+import type { Calendar } from '../../contracts/desk.ts';
+import { limits } from '../limits.ts';
+import { bookingApi, patientBookingApi } from '../session/clients.ts';
+import { type AsyncValueState, useAsyncValue } from '../use-loaded.ts';
+
+/** Loads some days of the calendar, and again whenever they may have changed. */
+export function useLiveCalendar(
+  from: string,
+  days: number,
+): AsyncValueState<Calendar & { from: string; days: number }> {
+  const loaded = useAsyncValue(
+    useCallback(async () => ({ ...(await bookingApi.calendar({ from, days })), from, days }), [from, days]),
+  );
+  const reload = useEffectEvent(loaded.reload);
+
+  useEffect(() => {
+    let following = new AbortController();
+    // A hidden tab gives up its connection, of which a browser has only six for all tabs.
+    const restart = (): void => {
+      following.abort();
+      following = new AbortController();
+      if (document.visibilityState === 'visible') void follow(following.signal, () => reload());
+    };
+    restart();
+    document.addEventListener('visibilitychange', restart);
+    return () => {
+      following.abort();
+      document.removeEventListener('visibilitychange', restart);
+    };
+  }, []);
+  return loaded;
+}
+
+async function follow(signal: AbortSignal, reload: () => void): Promise<void> {
+  while (!signal.aborted) {
+    try {
+      for await (const _ of patientBookingApi.changes(undefined, { signal })) reload();
+    } catch {
+      // If the shop is unreachable, this fails too, and the page says so.
+      if (!signal.aborted) reload();
+    }
+    await new Promise((resolve) => setTimeout(resolve, limits.calendarReconnectMs));
+  }
+}

@@ -1,0 +1,38 @@
+import { dayText, plusDays, shopToday } from '../shop-format.ts';
+import type { CalendarViewProps } from './calendar.tsx';
+import { BlockEntry, intervalOf, intervalOfDay, VisitEntry } from './entries.tsx';
+
+export function WeekView({ calendar: { from, barbers, visits, blocks }, select }: CalendarViewProps) {
+  const dates = Array.from({ length: 7 }, (_, index) => plusDays(from, index));
+  const nameOf = (id: number | null): string | undefined =>
+    barbers.length > 1 ? barbers.find((each) => each.id === id)?.name : undefined;
+
+  return (
+    <div className="week">
+      {dates.map((date) => {
+        const day = intervalOfDay(date);
+        const entries = [...blocks, ...visits]
+          .filter((each) => day.overlaps(intervalOf(each)))
+          .sort((one, other) => one.starts_at.localeCompare(other.starts_at));
+        return (
+          <section key={date} aria-current={date === shopToday() ? 'date' : undefined}>
+            <h3>{dayText(date, 'short')}</h3>
+            {entries.length === 0 && <small>No bookings</small>}
+            {entries.map((each) =>
+              'reason' in each ? (
+                <BlockEntry
+                  key={`block ${each.id}`}
+                  block={each}
+                  select={select}
+                  detail={nameOf(each.employee_id)}
+                />
+              ) : (
+                <VisitEntry key={each.id} visit={each} select={select} detail={nameOf(each.employee_id)} />
+              ),
+            )}
+          </section>
+        );
+      })}
+    </div>
+  );
+}

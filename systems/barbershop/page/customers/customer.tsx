@@ -1,0 +1,114 @@
+import { useCallback, useState } from 'react';
+import type { Customer } from '../../contracts/desk.ts';
+import type { Visit } from '../../contracts/visits.ts';
+import { ConfirmButton, DialogButton } from '../actions.tsx';
+import { navigate } from '../address.ts';
+import { NewBookingForm } from '../calendar/new-booking.tsx';
+import { VisitDialog } from '../calendar/visit-dialog.tsx';
+import { Form, FormField, type FormValues, SubmitButton } from '../form.tsx';
+import { LoadingPlaceholder } from '../notice.tsx';
+import { bookingApi, gatewayApi } from '../session/clients.ts';
+import type { Session } from '../session/session.ts';
+import { PasswordLinkButton } from '../settings/team.tsx';
+import { shopToday } from '../shop-format.ts';
+import { PageHeading } from '../title.tsx';
+import { useAsyncValue } from '../use-loaded.ts';
+import { VisitSummary } from '../visits/summary.tsx';
+
+export function CustomerPage({ id, session }: { readonly id: number; readonly session: Session }) {
+  const loaded = useAsyncValue(useCallback(() => bookingApi.customer({ id }), [id]));
+  const [opened, setOpened] = useState<Visit>();
+  const { value: customer, reload } = loaded;
+  if (customer === undefined)
+    return (
+      <div className="sheet">
+        <LoadingPlaceholder what="this customer" loaded={loaded} />
+      </div>
+    );
+
+  const hasAccount = id > 0;
+  const erase = (): Promise<unknown> =>
+    hasAccount ? gatewayApi.deleteAccount({ id }) : bookingApi.eraseGuest({ id });
+  return (
+    <div className="sheet stack">
+      <div className="heading">
+        <PageHeading>{customer.name}</PageHeading>
+        <DialogButton label="New booking" title="New booking" className="main">
+          {(close) => (
+            <NewBookingForm
+              date={shopToday()}
+              customer={customer}
+              done={() => {
+                close();
+                reload();
+              }}
+            />
+          )}
+        </DialogButton>
+      </div>
+      <DetailsForm customer={customer} saved={reload} />
+      <h2>Visits</h2>
+      <ul className="rows">
+        {customer.visits.map((visit) => (
+          <li key={visit.id}>
+            <VisitSummary visit={visit} />
+            <button type="button" onClick={() => setOpened(visit)}>
+              Open
+            </button>
+          </li>
+        ))}
+      </ul>
+      {opened && (
+        <VisitDialog
+          visit={opened}
+          close={() => {
+            setOpened(undefined);
+            reload();
+          }}
+        />
+      )}
+      {session.userType === 'admin' && (
+        <div className="buttons">
+          {hasAccount && <PasswordLinkButton userId={id} />}
+          <ConfirmButton label="Delete customer" run={() => erase().then(() => navigate('/customers'))}>
+            This deletes their details, notes and visits{hasAccount && ', their account and their chats'}.
+            It cannot be undone.
+          </ConfirmButton>
+        </div>
+      )}
+    </div>
+  );
+}
+
+function DetailsForm({ customer, saved }: { readonly customer: Customer; readonly saved: () => void }) {
+  const hasAccount = customer.id > 0;
+  const save = ({ name = '', email, phone, notes = '' }: FormValues): Promise<void> =>
+    bookingApi.saveCustomer({ id: customer.id, name, email: email || null, phone, notes }).then(saved);
+  return (
+    <Form send={save} savedText="Saved.">
+      <FormField
+        label="Name"
+        name="name"
+        defaultValue={customer.name}
+        readOnly={hasAccount}
+        hint={hasAccount ? 'The name and the email address come from their account.' : undefined}
+      />
+      <div className="pair">
+        <FormField label="Phone" name="phone" type="tel" required={false} defaultValue={customer.phone} />
+        <FormField
+          label="Email"
+          name="email"
+          type="email"
+          required={false}
+          defaultValue={customer.email ?? ''}
+          readOnly={hasAccount}
+        />
+      </div>
+      <div className="field">
+        <label htmlFor="notes">Notes (only staff see them)</label>
+        <textarea id="notes" name="notes" rows={3} defaultValue={customer.notes} />
+      </div>
+      <SubmitButton>Save customer</SubmitButton>
+    </Form>
+  );
+}

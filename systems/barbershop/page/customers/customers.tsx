@@ -1,0 +1,45 @@
+import { useCallback, useState } from 'react';
+import type { Customer } from '../../contracts/desk.ts';
+import { FormField } from '../form.tsx';
+import { Link } from '../link.tsx';
+import { EmptyStateNotice, LoadingPlaceholder } from '../notice.tsx';
+import { bookingApi } from '../session/clients.ts';
+import { PageHeading } from '../title.tsx';
+import { useAsyncValue } from '../use-loaded.ts';
+
+export const contactText = ({ phone, email }: Customer): string =>
+  [phone, email].filter(Boolean).join(' · ') || 'No contact details';
+
+export function CustomersPage() {
+  const [text, setText] = useState('');
+  const loaded = useAsyncValue(useCallback(() => bookingApi.customers({ text }), [text]));
+  return (
+    <div className="sheet stack">
+      <PageHeading>Customers</PageHeading>
+      <FormField
+        label="Search by name, phone or email"
+        name="text"
+        type="search"
+        required={false}
+        hint="The first 50 matches are shown."
+        onChange={({ target }) => setText(target.value)}
+      />
+      {(loaded.value === undefined || loaded.hasFailed) && (
+        <LoadingPlaceholder what="the customers" loaded={loaded} />
+      )}
+      {loaded.value?.length === 0 && (
+        <EmptyStateNotice>
+          {text === '' ? 'Customers appear here with their first booking.' : 'No customer matches.'}
+        </EmptyStateNotice>
+      )}
+      <ul className="rows">
+        {loaded.value?.map((each) => (
+          <li key={each.id}>
+            <Link to={`/customers/${each.id}`}>{each.name}</Link>
+            <small>{contactText(each)}</small>
+          </li>
+        ))}
+      </ul>
+    </div>
+  );
+}

@@ -1,0 +1,87 @@
+import { type ReactNode, useCallback } from 'react';
+import type { Report } from '../../contracts/shop.ts';
+import { limits } from '../limits.ts';
+import { LoadingPlaceholder } from '../notice.tsx';
+import { bookingApi } from '../session/clients.ts';
+import { moneyText } from '../shop-format.ts';
+import { useAsyncValue } from '../use-loaded.ts';
+import { unlessGone } from '../visits/end-page.tsx';
+
+const revenueText = (revenue: Report['services'][number]['revenue']): string =>
+  revenue.map(({ amount, currency }) => moneyText(amount, currency)).join(' + ') || moneyText(0);
+const hoursText = (minutes: number): string =>
+  (minutes / 60).toLocaleString(undefined, { maximumFractionDigits: 1 });
+
+/** Services, and how full the barbers' hours were, straight from the calendar. */
+export function BookingFigures({
+  range,
+}: {
+  readonly range: { readonly from: string; readonly to: string };
+}) {
+  const loaded = useAsyncValue(
+    useCallback(() => unlessGone(bookingApi.report(range)), [range]),
+    limits.dashboardRefreshMs,
+  );
+  if (loaded.value === undefined || loaded.hasFailed)
+    return <LoadingPlaceholder what="the bookings" loaded={loaded} />;
+  if (loaded.value === null)
+    return <p className="lead">Choose a year or less to see services and hours.</p>;
+
+  const { services, barbers } = loaded.value;
+  return (
+    <div className="charts figures">
+      <section className="card stack">
+        <h2>How full the hours were</h2>
+        {barbers.length === 0 && <p className="lead">Nobody worked on these days.</p>}
+        {barbers.map(({ id, name, booked_minutes: booked, open_minutes: open, revenue }) => (
+          <Bar
+            key={id}
+            name={name}
+            share={booked / open}
+            figure={open > 0 ? `${Math.round((100 * booked) / open)} %` : '–'}
+          >
+            {hoursText(booked)} of {hoursText(open)} hours · {revenueText(revenue)}
+          </Bar>
+        ))}
+      </section>
+      <section className="card stack">
+        <h2>Services</h2>
+        {services.length === 0 && <p className="lead">Nothing was booked for these days.</p>}
+        {services.map(({ name, booked, completed, revenue }) => (
+          <Bar
+            key={name}
+            name={name}
+            share={booked / (services[0]?.booked ?? 1)}
+            figure={revenueText(revenue)}
+          >
+            {booked} booked · {completed} completed
+          </Bar>
+        ))}
+      </section>
+    </div>
+  );
+}
+
+function Bar({
+  name,
+  share,
+  figure,
+  children,
+}: {
+  readonly name: string;
+  readonly share: number;
+  readonly figure: string;
+  readonly children: ReactNode;
+}) {
+  return (
+    <div>
+      <p className="heading">
+        <span>{name}</span> <b>{figure}</b>
+      </p>
+      <div className="bar">
+        <div style={{ width: `${Number.isFinite(share) ? Math.min(100, 100 * share) : 0}%` }} />
+      </div>
+      <small>{children}</small>
+    </div>
+  );
+}

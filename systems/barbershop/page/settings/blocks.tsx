@@ -1,0 +1,135 @@
+import { useState } from 'react';
+import type { Block } from '../../contracts/desk.ts';
+import { ActionButton, DialogButton } from '../actions.tsx';
+import { Checkbox, Form, FormField, type FormValues, SelectField, SubmitButton } from '../form.tsx';
+import { LoadingPlaceholder } from '../notice.tsx';
+import { bookingApi } from '../session/clients.ts';
+import { sessionStore } from '../session/session.ts';
+import { useShop } from '../shop.tsx';
+import { dateOf, dayText, inShop, instantOf, plusDays, spanText } from '../shop-format.ts';
+import { useStore } from '../store.ts';
+import { useAsyncValue } from '../use-loaded.ts';
+import { saveChange } from './collisions.tsx';
+
+export function blockTimeText(block: Block): string {
+  const start = inShop(block.starts_at);
+  const end = inShop(block.ends_at);
+  const days = [...new Set([start, end.minus(1)].map((at) => dayText(dateOf(at), 'short')))].join(' – ');
+  const isWholeDays = [start, end].every((at) => at.equals(at.startOf('day')));
+  return isWholeDays ? days : `${days}, ${spanText(block)}`;
+}
+
+interface BlockFormProps {
+  /** Without it, the owner chooses a barber or the whole shop. */
+  readonly barberId: number | undefined;
+  /** With a date, the form starts out as one for a part of that day. */
+  readonly date?: string;
+  readonly saved: () => void;
+}
+
+export function BlockButton({ label, saved, ...form }: BlockFormProps & { readonly label: string }) {
+  return (
+    <DialogButton label={label} title={label}>
+      {(close) => (
+        <BlockForm
+          {...form}
+          saved={() => {
+            close();
+            saved();
+          }}
+        />
+      )}
+    </DialogButton>
+  );
+}
+
+function BlockForm({ barberId, date, saved }: BlockFormProps) {
+  const { barbers } = useShop();
+  const [isWholeDays, setWholeDays] = useState(date === undefined);
+
+  async function save({ who, first = '', last, from = '', until = '', reason }: FormValues): Promise<void> {
+    const starts_at = isWholeDays ? (inShop(first).toISO() ?? '') : instantOf(first, from);
+    const ends_at = isWholeDays
+      ? (inShop(plusDays(last || first, 1)).toISO() ?? '')
+      : instantOf(first, until);
+    const employee_id = barberId ?? (who === 'shop' ? null : Number(who));
+    await saveChange((resolution) =>
+      bookingApi.addBlock({ ...resolution, employee_id, starts_at, ends_at, reason }),
+    );
+    saved();
+  }
+
+  return (
+    <Form send={save}>
+      {barberId === undefined && (
+        <SelectField
+          label="Who"
+          name="who"
+          options={[['shop', 'The whole shop'], ...barbers.map(({ id, name }) => [id, name] as const)]}
+        />
+      )}
+      <Checkbox checked={isWholeDays} onChange={({ target }) => setWholeDays(target.checked)}>
+        Whole days
+      </Checkbox>
+      <FormField label={isWholeDays ? 'First day' : 'Date'} name="first" type="date" defaultValue={date} />
+      {isWholeDays ? (
+        <FormField label="Last day (optional)" name="last" type="date" required={false} />
+      ) : (
+        <div className="pair">
+          <FormField label="From" name="from" type="time" />
+          <FormField label="Until" name="until" type="time" />
+        </div>
+      )}
+      <FormField label="Reason (optional)" name="reason" required={false} hint="Only staff see it." />
+      <SubmitButton>Block this time</SubmitButton>
+    </Form>
+  );
+}
+
+export function BlockDetails({ block, removed }: { readonly block: Block; readonly removed: () => void }) {
+  const { barbers } = useShop();
+  const session = useStore(sessionStore);
+  const who =
+    block.employee_id === null
+      ? 'The whole shop'
+      : barbers.find(({ id }) => id === block.employee_id)?.name;
+  const mayRemove = session?.userType === 'admin' || session?.userId === block.employee_id;
+  return (
+    <>
+      <p>
+        <b>{blockTimeText(block)}</b>
+        <br />
+        {[who, block.reason].filter(Boolean).join(' · ')}
+      </p>
+      {mayRemove && (
+        <ActionButton run={() => bookingApi.removeBlock({ id: block.id }).then(removed)}>
+          Unblock
+        </ActionButton>
+      )}
+    </>
+  );
+}
+
+export function DaysOff({ barberId }: { readonly barberId?: number }) {
+  const loaded = useAsyncValue(bookingApi.blocks);
+  const blocks = loaded.value?.filter(
+    ({ employee_id: id }) => barberId === undefined || (id ?? barberId) === barberId,
+  );
+  return (
+    <section className="stack">
+      <div className="heading">
+        <h2>Days off and closed days</h2>
+        <BlockButton label="Add days off" barberId={barberId} saved={loaded.reload} />
+      </div>
+      {blocks === undefined && <LoadingPlaceholder what="the days off" loaded={loaded} />}
+      {blocks?.length === 0 && <p className="lead">None are planned.</p>}
+      <ul className="rows">
+        {blocks?.map((block) => (
+          <li key={block.id}>
+            <BlockDetails block={block} removed={loaded.reload} />
+          </li>
+        ))}
+      </ul>
+    </section>
+  );
+}

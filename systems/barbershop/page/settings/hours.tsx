@@ -1,0 +1,127 @@
+import { useCallback } from 'react';
+import { ActionButton, ConfirmButton, CopyField } from '../actions.tsx';
+import { Form, FormField, type FormValues, SubmitButton } from '../form.tsx';
+import { Link } from '../link.tsx';
+import { authenApi, bookingApi } from '../session/clients.ts';
+import type { Session } from '../session/session.ts';
+import { useShop } from '../shop.tsx';
+import { PageHeading } from '../title.tsx';
+import { useAsyncValue } from '../use-loaded.ts';
+import { DaysOff } from './blocks.tsx';
+import { saveChange } from './collisions.tsx';
+import { browserTimeZone, TimeZoneField } from './details.tsx';
+import { readTypedRanges } from './typed-ranges.ts';
+
+const days = [
+  ['mon', 'Monday'],
+  ['tue', 'Tuesday'],
+  ['wed', 'Wednesday'],
+  ['thu', 'Thursday'],
+  ['fri', 'Friday'],
+  ['sat', 'Saturday'],
+  ['sun', 'Sunday'],
+] as const;
+
+/** A barber's week, days off and calendar feed, for that barber or the owner. */
+export function HoursPage({ barberId, session }: { readonly barberId: number; readonly session: Session }) {
+  const person = useAsyncValue(
+    useCallback(() => authenApi.check({ user_id: `${barberId}` }), [barberId]),
+  ).value;
+  return (
+    <div className="sheet narrow stack steps">
+      <div className="stack hours">
+        {session.userType === 'admin' && <Link to="/shop/team">Back to the team</Link>}
+        <PageHeading>Working hours</PageHeading>
+        <p className="lead">
+          <b>{person && `${person.first_name} ${person.last_name}. `}</b>For example 9:00-12:00,
+          13:00-17:00. Leave a day off empty.
+        </p>
+        <HoursForm barberId={barberId} />
+      </div>
+      <DaysOff barberId={barberId} />
+      <CalendarFeed id={barberId} />
+    </div>
+  );
+}
+
+function HoursForm({ barberId }: { readonly barberId: number }) {
+  const { barbers, services, settings, is_set_up: isSetUp } = useShop();
+  const stored = barbers.find(({ id }) => id === barberId)?.hours;
+  const zone = stored?.time_zone ?? (isSetUp ? settings.time_zone : browserTimeZone);
+  const suggestionFor = (day: string): string => (day === 'sat' || day === 'sun' ? '' : '09:00-17:00');
+
+  function save(fields: FormValues): Promise<void> {
+    const hours = {
+      time_zone: fields.time_zone ?? zone,
+      slot_minutes: Number(fields.slot_minutes),
+      price: Number(fields.price ?? stored?.price ?? services[0]?.price),
+      week: Object.fromEntries(days.map(([day]) => [day, readTypedRanges(`hours.week.${day}`, fields)])),
+    };
+    return saveChange((resolution) => bookingApi.saveHours({ ...resolution, id: barberId, hours }));
+  }
+
+  return (
+    <Form send={save} savedText="Saved. Customers can book these hours.">
+      {stored === undefined && (
+        <p className="banner">These are a suggestion. Nothing can be booked until you save.</p>
+      )}
+      {days.map(([day, label]) => (
+        <FormField
+          key={day}
+          label={label}
+          name={`hours.week.${day}`}
+          required={false}
+          placeholder="Day off"
+          defaultValue={
+            stored ? stored.week[day]?.map((range) => range.join('-')).join(', ') : suggestionFor(day)
+          }
+        />
+      ))}
+      {(!isSetUp || zone !== settings.time_zone) && <TimeZoneField zone={zone} />}
+      <FormField
+        label="Interval"
+        name="slot_minutes"
+        type="number"
+        min={1}
+        max={1440}
+        defaultValue={stored?.slot_minutes ?? 30}
+        hint="Minutes between the times that are offered."
+      />
+      {services.length === 0 && (
+        <FormField
+          label={`Price (${settings.currency})`}
+          name="price"
+          type="number"
+          min={0}
+          step="any"
+          defaultValue={stored?.price}
+          hint="It applies until the shop lists services."
+        />
+      )}
+      <SubmitButton>Save working hours</SubmitButton>
+    </Form>
+  );
+}
+
+function CalendarFeed({ id }: { readonly id: number }) {
+  const { value, reload } = useAsyncValue(useCallback(() => bookingApi.feedAddress({ id }), [id]));
+  return (
+    <section className="stack">
+      <h2>Calendar feed</h2>
+      <p>Subscribe to it in a calendar app. Whoever has its address sees these appointments.</p>
+      {value?.url && <CopyField label="Feed address" url={value.url} />}
+      <div className="buttons">
+        {value?.url === null && (
+          <ActionButton run={() => bookingApi.renewFeed({ id }).then(reload)}>
+            Create feed address
+          </ActionButton>
+        )}
+        {value?.url && (
+          <ConfirmButton label="Revoke address" run={() => bookingApi.revokeFeed({ id }).then(reload)}>
+            It stops working at once. You can create a new one.
+          </ConfirmButton>
+        )}
+      </div>
+    </section>
+  );
+}

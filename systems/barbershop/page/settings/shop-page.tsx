@@ -1,0 +1,39 @@
+import { currentRoute } from '../address.ts';
+import { Link } from '../link.tsx';
+import type { Session } from '../session/session.ts';
+import { useStore } from '../store.ts';
+import { PageHeading } from '../title.tsx';
+import { DaysOff } from './blocks.tsx';
+import { ShopDetails } from './details.tsx';
+import { MailAndAccess } from './mail-and-access.tsx';
+import { ShopServices } from './services.tsx';
+import { ShopTeam } from './team.tsx';
+import { NextStep } from './warnings.tsx';
+
+const tabs = [
+  { path: '/shop', name: 'Details', Content: ShopDetails },
+  { path: '/shop/services', name: 'Services', Content: ShopServices },
+  { path: '/shop/team', name: 'Team', Content: ShopTeam },
+  { path: '/shop/closed', name: 'Days off', Content: DaysOff },
+  { path: '/shop/access', name: 'Mail and access', Content: MailAndAccess },
+] as const;
+
+/** The owner's settings. */
+export function ShopPage({ session }: { readonly session: Session }) {
+  const route = useStore(currentRoute);
+  const current = tabs.find(({ path }) => path === route) ?? tabs[0];
+  return (
+    <div className="sheet stack">
+      <PageHeading>Your shop</PageHeading>
+      <nav className="tabs" aria-label="Settings">
+        {tabs.map(({ path, name }) => (
+          <Link key={path} to={path} aria-current={path === current.path ? 'page' : undefined}>
+            {name}
+          </Link>
+        ))}
+      </nav>
+      <NextStep session={session} />
+      <current.Content />
+    </div>
+  );
+}

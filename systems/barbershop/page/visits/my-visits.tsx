@@ -1,0 +1,49 @@
+import { ActionButton } from '../actions.tsx';
+import { limits } from '../limits.ts';
+import { Link } from '../link.tsx';
+import { EmptyStateNotice, LoadingPlaceholder } from '../notice.tsx';
+import { bookingApi } from '../session/clients.ts';
+import { dayText } from '../shop-format.ts';
+import { PageHeading } from '../title.tsx';
+import { useAsyncValue } from '../use-loaded.ts';
+import { isUpcoming, VisitSummary } from './summary.tsx';
+
+export function MyVisitsPage() {
+  const loaded = useAsyncValue(bookingApi.myVisits, limits.appointmentsRefreshMs);
+  const { visits, waiting = [] } = loaded.value ?? {};
+  return (
+    <div className="sheet stack">
+      <div className="heading">
+        <PageHeading>Appointments</PageHeading>
+        <Link className="main" to="/book">
+          Book an appointment
+        </Link>
+      </div>
+      {visits === undefined && <LoadingPlaceholder what="your appointments" loaded={loaded} />}
+      {visits?.length === 0 && <EmptyStateNotice>You have no appointments.</EmptyStateNotice>}
+      <ul className="rows">
+        {waiting.map(({ id, date }) => (
+          <li key={date}>
+            <p>You are on the waiting list for {dayText(date)}.</p>
+            <ActionButton run={() => bookingApi.leaveWaitingList({ id }).finally(loaded.reload)}>
+              Leave the list
+            </ActionButton>
+          </li>
+        ))}
+        {visits?.map((visit) => (
+          <li key={visit.id}>
+            <VisitSummary visit={visit} />
+            {isUpcoming(visit) && (
+              <Link to={`/visit/${visit.id}`}>
+                {visit.held_until === null ? 'Reschedule or cancel' : 'Take or decline'}
+              </Link>
+            )}
+            {visit.state === 'completed' && visit.stars === null && (
+              <Link to={`/visit/${visit.id}`}>Rate this visit</Link>
+            )}
+          </li>
+        ))}
+      </ul>
+    </div>
+  );
+}

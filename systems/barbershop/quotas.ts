@@ -1,0 +1,33 @@
+import { hash } from 'node:crypto';
+import { HoldfastError, sql, type Transaction } from 'holdfast';
+import { limits } from './limits.ts';
+
+/** Counts one use of a daily quota. Rejects with `resource_exhausted` beyond `countMax`. */
+export async function spendDailyQuota<Tables>(
+  tx: Transaction<Tables>,
+  table: 'authen_quotas' | 'booking_quotas',
+  subject: string,
+  countMax: number,
+  nowMs: number,
+): Promise<void> {
+  await sql`DELETE FROM ${sql.id(table)} WHERE ends_at_ms <= ${nowMs}`.execute(tx);
+  const { rows } = await sql<{ count: number; ends_at_ms: number }>`
+    INSERT INTO ${sql.id(table)} AS quotas (subject, count, ends_at_ms)
+    VALUES (${digestOf(subject)}, 1, ${nowMs + limits.quotaWindowMs})
+    ON CONFLICT (subject) DO UPDATE SET count = quotas.count + 1
+    RETURNING count, ends_at_ms`.execute(tx);
+
+  const [quota] = rows;
+  if (quota === undefined || quota.count <= countMax) return;
+  const text = 'There were too many requests today. Try again tomorrow, or call the shop.';
+  throw new HoldfastError('resource_exhausted', text, { retryAfterMs: quota.ends_at_ms - nowMs });
+}
+
+export const digestOf = (text: string): string => hash('sha256', text, 'base64url');
+
+/** Maps addresses that may reach one mailbox to one key. It serves limits, and never identifies anybody. */
+export function mailboxOf(email: string): string {
+  const [local = '', domain = ''] = email.split('@');
+  const [untagged = ''] = local.split('+');
+  return `${untagged.replaceAll('.', '')}@${domain}`;
+}

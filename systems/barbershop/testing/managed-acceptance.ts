@@ -1,0 +1,40 @@
+import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest';
+import { guestAcceptance, waitingListAcceptance } from './guest-acceptance.ts';
+import { startManagedShop } from './managed-shop.ts';
+import {
+  accessAcceptance,
+  changeAcceptance,
+  deskAcceptance,
+  modeAcceptance,
+  overlapAcceptance,
+} from './owner-acceptance.ts';
+
+/** Tests a managed shop through its gateway, with a real SMTP server. */
+export function managedShopAcceptance(database): void {
+  vi.setConfig({ testTimeout: 60_000, hookTimeout: 90_000 });
+  const shop = {};
+  beforeAll(async () => {
+    vi.stubEnv('PASSWORD_MEMORY_KIB', '8');
+    Object.assign(shop, await startManagedShop(database));
+  });
+  beforeEach(() => shop.nextDay());
+  afterAll(() => {
+    vi.unstubAllEnvs();
+    return shop.stop?.();
+  });
+
+  it('leads from / to the page', async () => {
+    const response = await fetch(shop.gateway, { redirect: 'manual' });
+    expect(response.headers.get('location')).toBe('/barbershop/');
+  });
+  for (const suite of [
+    guestAcceptance,
+    waitingListAcceptance,
+    accessAcceptance,
+    overlapAcceptance,
+    changeAcceptance,
+    deskAcceptance,
+    modeAcceptance,
+  ])
+    suite(shop);
+}

@@ -1,0 +1,111 @@
+import { createClient } from 'holdfast/client';
+import { startServices } from 'holdfast/testing';
+import { AuthenApi } from '../contracts/authen.ts';
+import { BookingApi } from '../contracts/booking.ts';
+import barbershop from '../system.ts';
+import { allDayWorkingHours } from './booking.ts';
+import { startMailServer } from './mail-server.ts';
+
+export const password = 'a long secret';
+export const tokenIn = ({ url }) => new URL(url).hash.slice(1);
+export const accountOf = (username) => ({
+  username,
+  password,
+  first_name: username,
+  last_name: 'Fernandez-Rodriguez',
+});
+export const shopSettings = {
+  name: 'Cut; "Dry", & Co',
+  address: '1 High St, Town',
+  phone: '',
+  time_zone: 'UTC',
+  currency: 'EUR',
+  notice_minutes: 0,
+  horizon_days: null,
+  upcoming_max: null,
+  auto_confirm: true,
+};
+
+/** Typed clients for one visitor of the gateway. `headers` is called for each request. */
+export function visitorAt(baseUrl, headers = async () => ({})) {
+  return {
+    ...createClient(BookingApi, { baseUrl, headers }),
+    authen: createClient(AuthenApi, { baseUrl, headers }),
+    async ask(method, path, json) {
+      const response = await fetch(baseUrl + path, {
+        method,
+        headers: await headers(),
+        body: JSON.stringify(json),
+      });
+      return { status: response.status, body: JSON.parse((await response.text()) || 'null') };
+    },
+  };
+}
+
+/** A new shop in this process, as `holdfast serve` runs it, with an owner, two services and a mail server. */
+export async function startManagedShop(database) {
+  const mail = await startMailServer();
+  const env = { LOG_LEVEL: 'silent', SMTP_URL: mail.url, PUBLIC_URL: 'https://shop.example' };
+  const app = await startServices({ systems: [barbershop] }, { env, database });
+  const gateway = app.address('gateway');
+  const guest = visitorAt(gateway);
+  const tokens = new Map();
+  let offsetMs = 0;
+  let count = 0;
+
+  function signedIn(username, { user_id: id, token }) {
+    tokens.set(id, token);
+    const headers = async () => {
+      if (!tokens.has(id)) tokens.set(id, (await guest.authen.signIn({ username, password })).token);
+      return { authorization: `Bearer ${tokens.get(id)}` };
+    };
+    return { id, username, ...visitorAt(gateway, headers) };
+  }
+  const join = async (username, link) =>
+    signedIn(username, await guest.authen.join({ ...accountOf(username), token: tokenIn(link) }));
+
+  const owner = await join('olga', await app.client(AuthenApi).ownerLink({}));
+  await owner.saveSettings(shopSettings);
+  await owner.saveService({ name: 'Cut', minutes: 30, cleanup_minutes: 10, price: 20.1, barber_ids: null });
+  await owner.saveService({
+    name: 'Beard',
+    minutes: 20,
+    cleanup_minutes: 0,
+    price: 10.2,
+    barber_ids: null,
+  });
+
+  const date = (days = 3) => new Date(Date.now() + offsetMs + days * 86_400_000).toISOString().slice(0, 10);
+  return {
+    app,
+    mail,
+    gateway,
+    guest,
+    owner,
+    date,
+    at: (time, days = 3) => `${date(days)}T${time}:00.000Z`,
+    async newBarber(hours = {}) {
+      const barber = await join(`barber${++count}`, await owner.authen.invite({}));
+      await barber.saveHours({ id: barber.id, hours: { ...allDayWorkingHours, ...hours } });
+      return barber;
+    },
+    async newUser(more = {}) {
+      const account = { ...accountOf(`user${++count}`), ...more };
+      await guest.authen.signUp(account);
+      return signedIn(account.username, await guest.authen.signIn(account));
+    },
+    /** Runs the jobs that are due before and after the time passes. Users sign in again afterwards. */
+    async pass(ms, { runsJobsFirst = true } = {}) {
+      if (runsJobsFirst) await app.runJobs();
+      offsetMs += ms;
+      tokens.clear();
+      app.moveClock(ms);
+      await app.runJobs();
+    },
+    /** Moves to the next noon that is over a day away, so that no test meets a midnight or a used quota. */
+    nextDay() {
+      return this.pass(Date.parse(this.at('12:00', 2)) - Date.now() - offsetMs, { runsJobsFirst: false });
+    },
+    stop: () => app.stop().finally(mail.close),
+  };
+}

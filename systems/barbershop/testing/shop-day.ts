@@ -1,0 +1,300 @@
+import { readFileSync } from 'node:fs';
+import { openBrowser } from 'holdfast/service/testing/browser';
+import { DateTime, Info } from 'luxon';
+import { expect, onTestFinished } from 'vitest';
+import { startMailServer } from './mail-server.ts';
+import { password } from './managed-shop.ts';
+import { printedLinkIn, ServedShop } from './served-shop.ts';
+import { BrowserUser } from './visitor.ts';
+
+/** The shop is in a time zone where it is about ten in the morning, whenever the test runs. */
+const zone = Intl.supportedValuesOf('timeZone').find((each) =>
+  [9, 10].includes(DateTime.now().setZone(each).hour),
+);
+const dateIn = (days) => DateTime.now().setZone(zone).plus({ days }).toISODate();
+
+/** A person who presses every control with the keyboard. Set SCREENSHOTS to a folder for pictures. */
+function personAt(visitor, inspects) {
+  const { page } = visitor;
+  const scope = page.locator('dialog[open]:not(:has(dialog[open])), body:not(:has(dialog[open]))').last();
+  const exactly = (name) => ({ name, exact: true });
+  return {
+    page,
+    complaints: visitor.complaints,
+    press: (name) => scope.getByRole('button', exactly(name)).first().press('Enter'),
+    follow: (name) => scope.getByRole('link', exactly(name)).first().press('Enter'),
+    tick: (name) => scope.getByLabel(name).first().press('Space'),
+    choose: (name, option) => scope.getByLabel(name, { exact: true }).selectOption(option),
+    sees: (text) => page.getByText(text).filter({ visible: true }).first().waitFor(),
+    async submit(fields, button) {
+      for (const [label, text] of Object.entries(fields))
+        await scope.getByLabel(new RegExp(`^${label}`)).fill(text);
+      await this.press(button);
+    },
+    async inspect(name, text) {
+      await this.sees(text);
+      if (!inspects) return;
+      const own = page.viewportSize();
+      expect.soft(await visitor.barriers('light'), name).toEqual([]);
+      for (const width of [390, 1280]) {
+        await page.setViewportSize({ width, height: 844 });
+        const overflows =
+          "[...document.querySelectorAll('html, main, dialog')]" +
+          '.some((box) => box.scrollWidth > box.clientWidth)';
+        expect.soft(await page.evaluate(overflows), `${name} at ${width}`).toBe(false);
+        if (process.env.SCREENSHOTS)
+          await page.screenshot({ path: `${process.env.SCREENSHOTS}/${name}-${width}.png` });
+      }
+      await page.setViewportSize(own);
+    },
+  };
+}
+
+/** One day of a shop under `holdfast serve`, from its set-up to the dashboard. */
+export async function runShopDay(env, { inspects }): Promise<void> {
+  await using shop = new ServedShop();
+  const mail = await startMailServer();
+  onTestFinished(mail.close);
+  await using browser = await openBrowser();
+  // The gateway's default of two seconds would make this a test of the machine's speed.
+  const served = await shop.serve({
+    ...env,
+    TIMEOUT_MS: '8000',
+    SMTP_URL: mail.url,
+    MAIL_FROM: 'shop@example.com',
+  });
+  const [owner, barber, guest] = await Promise.all(
+    [1280, 1280, 390].map(async (width) =>
+      personAt(await BrowserUser.come(served.url, browser, width), inspects),
+    ),
+  );
+
+  const day = { owner, barber, guest, mail, served };
+  for (const part of [setUp, hire, bookAsGuest, workTheDesk, waitForFullDay, openAccount, closeTheDay])
+    await part(day);
+  const complaints = [owner, barber, guest].flatMap((each) => each.complaints);
+  expect(
+    complaints.filter((text) => !/status of 40[049]/.test(text)),
+    served.lines.join('\n'),
+  ).toEqual([]);
+}
+
+async function setUp({ owner, served }) {
+  await owner.page.goto(printedLinkIn(served.lines));
+  await owner.submit(
+    { First: 'Olivia', Last: 'Marchetti', Username: 'olivia', Password: '1' },
+    'Create account',
+  );
+  await owner.inspect('setup', 'has at least 8 characters');
+  await owner.submit({ Password: password }, 'Create account');
+  await owner.choose('Time zone', zone);
+  await owner.inspect('details', 'Step 1 of 3');
+  await owner.submit(
+    { 'Shop name': "Marchetti's", Address: '12 Harbour Street', Phone: '555 0100' },
+    'Save shop',
+  );
+  await owner.inspect('services-empty', 'Add what customers can book');
+
+  for (const service of [
+    { Name: 'Haircut', 'Clean-up': '10', Price: '24,50' },
+    { Name: 'Beard trim', Duration: '20', Price: '15' },
+  ]) {
+    await owner.press('Add service');
+    await owner.submit(service, 'Save service');
+    await owner.sees(`${service.Name} · €`);
+  }
+  await owner.inspect('services', '€24.50');
+  for (const [place, text] of [
+    ['Calendar', 'Nobody works'],
+    ['Customers', 'Customers appear'],
+    ['Dashboard', 'Nothing was booked'],
+  ]) {
+    await owner.follow(place);
+    await owner.inspect(`${place.toLowerCase()}-empty`, text);
+  }
+  await owner.follow('Shop');
+  await owner.follow('Mail and access');
+  await owner.submit({ 'Send a test': 'olivia@example.com' }, 'Send test mail');
+  await owner.inspect('mail', 'on its way');
+}
+
+async function hire({ owner, barber, mail }) {
+  const everyDay = (hours) =>
+    Object.fromEntries(Info.weekdays('long', { locale: 'en' }).map((day) => [day, hours]));
+  await owner.follow('Team');
+  await owner.submit({ 'Also mail': 'rosa@example.com' }, 'Create invitation');
+  await owner.inspect('team', 'Invitation link for');
+  await owner.follow('Working hours of Olivia Marchetti');
+  await owner.submit(everyDay('14:00-14:30'), 'Save working hours');
+  await owner.sees('Saved.');
+  await owner.follow('Calendar');
+
+  await barber.page.goto((await mail.next('rosa@example.com', 'Join the team')).url);
+  await barber.submit(
+    { First: 'Rosa', Last: 'Fernandez-Rodriguez', Username: 'rosa', Password: password },
+    'Create account',
+  );
+  await barber.submit({ Monday: '9-5' }, 'Save working hours');
+  await barber.sees('Use the 24-hour clock');
+  await barber.submit(everyDay('9am – 6pm'), 'Save working hours');
+  await barber.sees('Saved.');
+  await barber.press('Create feed address');
+  await barber.inspect('hours', 'Revoke address');
+  await barber.follow('Calendar');
+}
+
+async function bookAsGuest({ guest, barber, mail, served }) {
+  await guest.page.goto(served.url);
+  await guest.tick('Haircut');
+  await guest.press(/^3:00/);
+  await guest.submit({ 'Your name': 'Gus Weber', Email: 'gsu@example.com' }, 'Book this time');
+  await guest.press('Wrong address? Start again');
+
+  await guest.tick('Beard trim');
+  await guest.inspect('book', /^3:00/);
+  await guest.press(/^3:00/);
+  await guest.inspect('checkout', '€39.50');
+  await guest.submit(
+    { 'Your name': 'Gus Weber', Email: 'gus@example.com', Note: '<b>Short</b>' },
+    'Book this time',
+  );
+  await guest.inspect('check-mail', 'We are holding');
+
+  await guest.page.goto((await mail.next('gus@example.com', 'Please confirm')).url);
+  await guest.inspect('confirm', '<b>Short</b>');
+  await barber.sees('Held, not booked yet');
+  await guest.press('Confirm booking');
+  const booked = await mail.next('gus@example.com', 'Booked');
+  await guest.press('Reschedule');
+  await guest.inspect('reschedule', /^4:00/);
+  await guest.press(/^4:00/);
+  await guest.press('Move to this time');
+  expect((await mail.next('gus@example.com', 'Moved')).event.uid).toBe(booked.event.uid);
+  await barber.sees(/4:00.PM · Haircut \+ Beard trim/);
+}
+
+async function workTheDesk({ owner, barber, guest, mail }) {
+  await barber.press('New booking');
+  await barber.tick('Haircut');
+  await barber.submit({ Customer: 'José Silva', Email: 'jose@example.com', Time: '16:30' }, 'Add booking');
+  await barber.inspect('new-booking', 'overlaps another');
+  await barber.submit({ Time: '08:30' }, 'Add booking');
+  await barber.tick('Allow this time anyway');
+  await barber.press('Add booking');
+  for (const [state, action] of [
+    ['Haircut Rosa', 'No-show'],
+    ['No-show', 'Undo no-show'],
+    ['Haircut Rosa', 'Complete'],
+  ]) {
+    await barber.press(new RegExp(`^José.*${state}`));
+    await barber.press(action);
+  }
+
+  await barber.press('Block time');
+  await barber.submit({ From: '16:00', Until: '18:00', Reason: 'Dentist' }, 'Block this time');
+  await barber.inspect('collision', 'This change affects bookings');
+  await barber.press('Save the change');
+  await barber.press(/^Gus Weber/);
+  await barber.inspect('visit', 'gus@example.com');
+  await barber.press('Move');
+  await barber.submit({ Time: '12:30' }, 'Move appointment');
+  await owner.inspect('day', /12:30.PM · Haircut/);
+  await owner.press('Week');
+  await owner.inspect('week', 'Week of');
+
+  await barber.follow('Customers');
+  await barber.page.getByLabel('Search').fill('jose');
+  await barber.inspect('customers', 'José Silva');
+  await barber.follow('José Silva');
+  await barber.submit({ Notes: 'Number 2 at the sides' }, 'Save customer');
+  await barber.inspect('customer', 'Saved.');
+
+  await guest.page.goto((await mail.next('jose@example.com', 'Thank you')).url);
+  await guest.tick('4 of 5 stars');
+  await guest.inspect('rate', 'How was it?');
+  await guest.press('Send rating');
+  await guest.sees('Thank you for your rating.');
+}
+
+async function waitForFullDay({ owner, guest, mail }) {
+  await owner.press('New booking');
+  await owner.tick('Haircut');
+  await owner.submit(
+    { Customer: 'Hana Ito', Email: 'hana@example.com', Date: dateIn(1), Time: '14:00' },
+    'Add booking',
+  );
+  const { url } = await mail.next('hana@example.com', 'Booked');
+
+  await guest.follow('Book');
+  for (const choice of ['Haircut', 'Olivia']) await guest.tick(choice);
+  await guest.press(/full$/);
+  await guest.inspect('full-day', 'is fully booked');
+  await guest.press('Join the waiting list');
+  await guest.submit({ 'Your name': 'Gus Weber', Email: 'gus@example.com' }, 'Put me on the list');
+  await guest.page.goto((await mail.next('gus@example.com', 'Waiting list')).url);
+  await guest.press('Confirm');
+  await guest.inspect('waiting', 'You are on the waiting list');
+
+  await guest.page.goto(url);
+  for (const button of [
+    'Cancel appointment',
+    'Yes, cancel appointment',
+    'Delete my details',
+    'Yes, delete my details',
+  ])
+    await guest.press(button);
+  await guest.sees('Your details are deleted.');
+  await guest.page.goto((await mail.next('gus@example.com', 'A time has become free')).url);
+  await guest.press('Confirm booking');
+  await guest.sees(/^Confirmed$/);
+}
+
+async function openAccount({ guest, barber, mail }) {
+  await guest.follow('Sign in');
+  await guest.follow('Sign up');
+  await guest.submit(
+    { First: 'Gus', Last: 'Weber', Username: 'gus', Password: password, Email: 'gus@example.com' },
+    'Sign up',
+  );
+  await guest.page.goto((await mail.next('gus@example.com', 'Confirm your email')).url);
+  await guest.press('Confirm address');
+  await guest.inspect('account', 'Your address is gus@example.com.');
+  await guest.press('Sign out');
+  await guest.follow('Forgot your password?');
+  await guest.submit({ Email: 'gus@example.com' }, 'Send me a link');
+  await guest.inspect('forgot', 'on its way');
+  await guest.page.goto((await mail.next('gus@example.com', 'Choose a new')).url);
+  await guest.submit({ 'New password': 'another secret' }, 'Save and sign in');
+  await guest.follow('Appointments');
+  await guest.inspect('appointments', 'Haircut with Olivia');
+
+  await guest.follow('Barbers');
+  await guest.sees('4.0');
+  await guest.press('Talk Rosa');
+  await guest.submit({ 'Message to': 'On my way' }, 'Send');
+  await guest.page.getByText('Not sent yet').waitFor({ state: 'hidden' });
+  await barber.follow(/^Chats/);
+  await barber.sees('On my way');
+}
+
+async function closeTheDay({ owner, mail }) {
+  await owner.follow('Shop');
+  await owner.follow('Days off');
+  await owner.press('Add days off');
+  await owner.submit({ 'First day': dateIn(1), Reason: 'Holiday' }, 'Block this time');
+  await owner.tick('Cancel Gus');
+  await owner.press('Save the change');
+  await owner.inspect('days-off', 'The whole shop · Holiday');
+  await mail.next('gus@example.com', 'Cancelled');
+
+  await owner.follow('Dashboard');
+  await owner.sees('2 booked · 1 completed');
+  await owner.inspect('dashboard', 'Median response');
+  const [file] = await Promise.all([
+    owner.page.waitForEvent('download'),
+    owner.press('Export appointments'),
+  ]);
+  expect(readFileSync(await file.path(), 'utf8')).toContain(
+    'Rosa Fernandez-Rodriguez,José Silva,jose@example.com,,Haircut,24.5,EUR,completed,4',
+  );
+}
