@@ -58,7 +58,7 @@ function kvs(...args: readonly string[]): Promise<Ran> {
 
 function kvsIn(cwd: string, ...args: readonly string[]): Promise<Ran> {
   return new Promise((resolve) => {
-    const env = { ...process.env, CLUSTER_KEY: 'of this machine' };
+    const env = { ...process.env, CLUSTER_KEY: 'of this machine', HOLDFAST_STARTED_AS: 'npx holdfast' };
     execFile(process.execPath, [bin, 'kvs', ...args], { cwd, env }, (error, out, err) => {
       resolve({ code: error === null ? 0 : Number(error.code), out: out.trim(), err: err.trim() });
     });

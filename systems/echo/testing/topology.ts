@@ -77,7 +77,7 @@ export class RunningTopology {
 
   async #ready(): Promise<void> {
     const signal = AbortSignal.timeout(waitMs);
-    while (!/are ready after/.test(this.output)) {
+    while (!/All \d+ are ready after/.test(this.output)) {
       await once(this.#up.stdout as NodeJS.ReadableStream, 'data', { signal }).catch(() => {
         throw new Error(`Not ready within ${waitMs} ms:\n${this.output}`);
       });
@@ -119,5 +119,6 @@ function configText(via: 'http' | 'grpc'): string {
 /** Returns the environment without the variables that would affect the services. */
 function cleanEnvironment(): NodeJS.ProcessEnv {
   const ours = /^(PORT|HOST|CLUSTER_KEY|HOLDFAST_|LOG_|CALL_VIA|SERVICE_|npm_)/;
-  return Object.fromEntries(Object.entries(process.env).filter(([name]) => !ours.test(name)));
+  const kept = Object.entries(process.env).filter(([name]) => !ours.test(name));
+  return { ...Object.fromEntries(kept), HOLDFAST_STARTED_AS: 'npx holdfast' };
 }

@@ -72,6 +72,25 @@ it('shows escaped toy names with price and stock, and makes no third-party reque
   expect(complaints).toEqual([]);
 });
 
+it('buys once for a slow double click or a held Enter, and lists the orders after a reload', async () => {
+  const before = store.orders.orders.length;
+  const bought = page.locator('#bought li');
+  await page.getByRole('button', { name: 'Buy Elephant' }).click();
+  await bought.first().waitFor();
+  await page.mouse.down({ clickCount: 2 });
+  await page.mouse.up({ clickCount: 2 });
+  expect(await card('Elephant').innerText()).toContain(`Bought: order ${before}.`);
+
+  await page.keyboard.down('Enter');
+  await bought.nth(1).waitFor();
+  await page.keyboard.down('Enter');
+  await page.keyboard.up('Enter');
+
+  await page.reload();
+  expect(await bought.allTextContents()).toEqual([before + 1, before].map((n) => `1 × Elephantorder ${n}`));
+  expect(store.orders.orders).toHaveLength(before + 2);
+});
+
 it('updates the stock without a reload when another customer buys', async () => {
   await store.catalog.sell('Tux', 5);
   await card('Tux').getByText('95 in stock').waitFor();

@@ -48,6 +48,8 @@ it('leader polling creates no spans while a replica is down', {
 }, async () => {
   const { orders } = await start();
   await orders.stopReplica(1);
+  // An idle front end polls the followers only when it has lost the leader.
+  orders.leader = 2;
   await sink.find(({ points }) =>
     points.find(
       ({ name, attributes }) =>

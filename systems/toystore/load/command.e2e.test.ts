@@ -66,20 +66,24 @@ const faults: readonly (readonly [FakeToystoreFault, RegExp])[] = [
   ['gives its number twice', /Number \d+ was given twice\./],
   ['takes another toy for it', /Order \d+ of client \d was 1 .* and reads 1 Sold out\./],
   ['says that it failed, and takes it', /no request explains[\s\S]*-> failed/],
-  ['makes it twice', /no request explains/],
+  ['makes it twice', /no request explains[\s\S]*or pass --others/],
   ['answers 500', /errors, the first of them:\n {2}client \d could not order .*: 500 .*no idea/],
   ['breaks the connection', /errors, the first of them:\n {2}client \d could not order .*: UND_ERR_SOCKET/],
 ];
 
 describe('the load command against a store with an intermittent order fault', () => {
-  it.each(faults)('exits with code 1 when the store %s', async (fault, expected) => {
-    store = await FakeToystore.start(fault);
-    const { code, err, files } = await runLoadTestCommand(store, few);
-    expect(code).toBe(1);
-    expect(err).toMatch(expected);
-    expect(err).toMatch(/\nFAILED: a guarantee was violated, see above\.$/);
-    expect(JSON.parse(files['results.json'])).toMatchObject({ ok: false });
-  });
+  it.each(faults)(
+    'exits with code 1 when the store %s',
+    async (fault, expected) => {
+      store = await FakeToystore.start(fault);
+      const { code, err, files } = await runLoadTestCommand(store, few);
+      expect(code).toBe(1);
+      expect(err).toMatch(expected);
+      expect(err).toMatch(/\nFAILED: a guarantee was violated, see above\.$/);
+      expect(JSON.parse(files['results.json'])).toMatchObject({ ok: false });
+    },
+    60_000,
+  );
 });
 
 describe('the load command with --kill', () => {

@@ -43,4 +43,7 @@ export const limits = {
   shownMax: 5,
   /** The number of points in each series of the latency-over-time plot. */
   timelinePoints: 240,
+  /** How long to watch for other clients, and how long if they may be waiting for a restock. */
+  otherClientsWaitMs: 1_500,
+  restockWaitMs: 12_000,
 } as const;

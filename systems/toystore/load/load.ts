@@ -1,10 +1,10 @@
 import { HoldfastError } from 'holdfast';
-import { checkLog } from 'holdfast/checkers';
 import { describeError } from 'holdfast/std';
 import type { LoadContext } from 'holdfast/topology';
 import { runLoadTestCustomers } from './customers.ts';
 import { type FrontEnd, openLoadTestFrontEnds } from './front-ends.ts';
 import { ClientRequestHistory } from './history.ts';
+import { judgeOrderLog } from './judge.ts';
 import { killReplicasPeriodically } from './killer.ts';
 import { limits } from './limits.ts';
 import { LoadRatePacer } from './pacer.ts';
@@ -54,9 +54,13 @@ export async function runToystoreLoadTest(
     errors.add(describeError(error));
     return [];
   });
-  const verdict = checkLog({ appends, reads, finals }, { firstNumber, isForeign: () => isShared });
-  const violation = verdict.ok ? undefined : verdict.violation;
-  return { startMs, parts, kills: await kills, errors, mismatches, violation, replicas: replicas.length };
+  const wasSoldOut = parts.some(({ soldOut }) => soldOut > 0);
+  const verdict = await judgeOrderLog(
+    { appends, reads, finals },
+    { firstNumber, isShared, wasSoldOut },
+    replicas,
+  );
+  return { startMs, parts, kills: await kills, errors, mismatches, ...verdict, replicas: replicas.length };
 }
 
 interface PartPlan {

@@ -24,6 +24,8 @@ export interface ToystoreLoadTestResults {
   readonly mismatches: ViolationCounter;
   /** The violation found in the order log, from the clients' history and the replicas' contents. */
   readonly violation: LogViolation | undefined;
+  /** Set if the log's only flaw is orders that no client of the test made. */
+  readonly otherClients?: 'seen' | 'possible';
   /** The number of replicas whose orders were compared. */
   readonly replicas: number;
 }
@@ -55,6 +57,7 @@ export function exportableMetricsOf(results: ToystoreLoadTestResults, at: Date):
     mismatches: mismatches.count,
     firstMismatches: mismatches.first,
     violation: violation ?? null,
+    otherClients: results.otherClients,
     replicasCompared: replicas,
   };
 }

@@ -5,6 +5,11 @@ import type { LatencySummary } from './samples.ts';
 const columns = ['count', 'avg ms', 'p50 ms', 'p99 ms'] as const;
 const cellWidth = 8;
 
+const otherClientsNotes = {
+  seen: 'Other clients are buying too, so a duplicated order could not be told from theirs.',
+  possible: 'If other clients bought meanwhile, they may be the cause. Stop them, or pass --others.',
+} as const;
+
 /** Formats the results as three lines per phase of the run, which fit an 80-column terminal. */
 export function formatLoadTestResultsTable(parts: readonly LoadTestPhase[]): readonly string[] {
   const head = line('p', 'cache', '', columns);
@@ -56,7 +61,8 @@ export function loadTestSummaryLines(results: ToystoreLoadTestResults): readonly
   }
   if (hasLoadTestPassed(results)) {
     if (numbered > 0) lines.push(`${counted(numbered, 'order reads', 'orders read')} back as made.`);
-    if (replicas > 0) lines.push(`The ${replicas} replicas hold the same orders, once each, in order.`);
+    const once = results.otherClients === undefined ? ', once each' : '';
+    if (replicas > 0) lines.push(`The ${replicas} replicas hold the same orders${once}, in order.`);
   }
   const list = ({ first, count }: ViolationCounter, one: string, many: string): void => {
     if (count > 0) lines.push(`${counted(count, one, many)}, the first of them:`, ...indented(first));
@@ -64,6 +70,7 @@ export function loadTestSummaryLines(results: ToystoreLoadTestResults): readonly
   list(errors, 'error', 'errors');
   list(mismatches, 'mismatch', 'mismatches');
   if (violation !== undefined) lines.push('The log of the orders is wrong:', ...indented(violation.lines));
+  if (results.otherClients !== undefined) lines.push(otherClientsNotes[results.otherClients]);
   return lines;
 }
 

@@ -26,7 +26,7 @@ beforeAll(async () => {
       console: false,
     });`,
   );
-  await up.spawn().line(/are ready after/, 0, startMs);
+  await up.spawn().line(/All \d+ are ready after/, 0, startMs);
 }, startMs);
 
 afterAll(async () => {

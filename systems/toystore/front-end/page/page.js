@@ -4,6 +4,7 @@ const reconnectMs = 10_000;
 const requestMs = 15_000;
 const boughtMax = 10;
 const fewLeft = 10;
+const purchasesKey = 'toystore.orders';
 
 const lost = 'The connection is lost. Trying again; prices and stock may be old.';
 const away = 'The catalog cannot be reached right now. Prices and stock may be old.';
@@ -17,6 +18,14 @@ const cards = new Map();
 /** Whether the event stream is connected. */
 let isFollowed = false;
 
+/** This browser's latest orders, the newest first. They are kept here too, in case storage is blocked. */
+let purchases = storedPurchases() ?? [];
+
+showPurchases();
+addEventListener('storage', () => {
+  purchases = storedPurchases() ?? purchases;
+  showPurchases();
+});
 follow();
 refresh();
 byId('look-up').addEventListener('submit', lookUp);
@@ -77,6 +86,13 @@ function newCard({ name }) {
   tile.textContent = [...name][0] ?? '';
   tile.style.setProperty('--hue', hueOf(name));
   form.quantity.setAttribute('aria-label', `How many of ${name}`);
+  // The shop may respond between the two halves of a double click, or while Enter is still held down.
+  form.querySelector('button').addEventListener('click', (event) => {
+    if (event.detail > 1) event.preventDefault();
+  });
+  form.addEventListener('keydown', (event) => {
+    if (event.key === 'Enter' && event.repeat) event.preventDefault();
+  });
   form.addEventListener('submit', (event) => {
     event.preventDefault();
     buy(name, card);
@@ -150,16 +166,36 @@ function showStatus(card, text, isBad = false) {
   output.classList.toggle('bad', isBad);
 }
 
-/** Adds an order to the top of the list of this visit's purchases. */
-function addPurchase({ number, name, quantity }) {
-  const line = document.createElement('li');
-  for (const text of [`${quantity} × ${name}`, `order ${number}`]) {
-    line.append(Object.assign(document.createElement('span'), { textContent: text }));
+/** Returns undefined if storage is blocked, or holds something else. */
+function storedPurchases() {
+  try {
+    return JSON.parse(localStorage.getItem(purchasesKey)).filter(({ number }) => Number.isInteger(number));
+  } catch {
+    return undefined;
   }
-  const list = byId('bought');
-  list.prepend(line);
-  if (list.children.length > boughtMax) list.lastElementChild.remove();
-  byId('none-bought').hidden = true;
+}
+
+function addPurchase(purchase) {
+  const earlier = purchases.filter(({ number }) => number !== purchase.number);
+  purchases = [purchase, ...earlier].slice(0, boughtMax);
+  showPurchases();
+  try {
+    localStorage.setItem(purchasesKey, JSON.stringify(purchases));
+  } catch {
+    // The list then lasts until the page is closed.
+  }
+}
+
+function showPurchases() {
+  const lines = purchases.map(({ number, name, quantity }) => {
+    const line = document.createElement('li');
+    for (const text of [`${quantity} × ${name}`, `order ${number}`]) {
+      line.append(Object.assign(document.createElement('span'), { textContent: text }));
+    }
+    return line;
+  });
+  byId('bought').replaceChildren(...lines);
+  byId('none-bought').hidden = lines.length > 0;
 }
 
 async function lookUp(event) {
