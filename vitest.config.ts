@@ -10,11 +10,11 @@ export default defineConfig({
     include: ['{src,systems,tools,simulations,bench}/**/*.test.ts'],
     exclude: ['**/node_modules/**'],
     pool: 'forks',
-    // Node runs the tests directly from the source files, as it runs the program. Two worker processes run
+    // Node runs the tests directly from the source files, as it runs the program. A few worker processes run
     // all test files, because starting a process for each file took as long as most tests do.
     isolate: false,
     experimental: { viteModuleRunner: false, nodeLoader: false },
-    // Tests start processes of their own, so more workers would make the slowest tests miss their deadlines.
+    // Tests start processes of their own, so more workers would make the slowest miss their deadlines.
     maxWorkers: 2,
     // The default timeouts allow for a busy machine. A test that needs a shorter timeout sets it explicitly.
     expect: { poll: { timeout: 10_000 } },

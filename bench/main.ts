@@ -35,7 +35,9 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   transactions: async () => (await import('./transactions/bench.ts')).benchTransactions(),
   'fan-out': async () => (await import('./transactions/fan-out.ts')).benchWorkflowFanOut(),
   analytics: async () => (await import('./analytics/bench.ts')).benchAnalytics(),
+  barbershop: async () => (await import('./barbershop/bench.ts')).benchBarbershop(),
   programs: async () => (await import('./programs/bench.ts')).benchProgramSimulation(),
+  exploration: async () => (await import('./exploration/bench.ts')).benchExploration(),
   simulate: async () => (await import('./simulate/bench.ts')).benchSimulate(),
   growth: async () => (await import('./growth/bench.ts')).benchCausalStoreScaling(),
 };

@@ -97,8 +97,8 @@ it('docs/guides/simulator.md shows what its example prints', () => {
   expect(execFileSync(process.execPath, args, { cwd: root, env: {}, encoding: 'utf8' })).toBe(output);
 }, 30_000);
 
-it('docs/README.md names every import of the package', () => {
-  const index = readFileSync(path.join(root, 'docs/README.md'), 'utf8');
+it('the manual names every import of the package', () => {
+  const index = readFileSync(path.join(root, 'docs/reference/imports.md'), 'utf8');
   const { exports } = JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8'));
   const imports = Object.keys(exports).map((key) => key.replace('.', 'holdfast'));
   expect(imports.filter((name) => !index.includes(`\`${name}\``))).toEqual(['holdfast/package.json']);

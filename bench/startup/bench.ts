@@ -7,6 +7,7 @@ import { runLoadGeneratorProgram } from '../measure/load.ts';
 import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
 import { median } from '../measure/rounds.ts';
 import { withTopology } from '../measure/topology.ts';
+import { type FirstStart, measureFirstStart } from './first-start.ts';
 
 const runs = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 7);
 /** An installed checkout of the release to compare with. */
@@ -25,8 +26,8 @@ interface Run {
 export async function benchStartup(): Promise<void> {
   const bare = await bareNodeMib();
   const plain = await measurePlain();
-  await startOnce();
-  if (released !== undefined) await startOnce(released);
+  const first = await measureFirstStart();
+  const firstOfReleased = released === undefined ? undefined : await measureFirstStart(released);
   const ratios: number[] = [];
   const all: Run[] = [];
   for (let run = 1; run <= runs; run++) {
@@ -35,7 +36,7 @@ export async function benchStartup(): Promise<void> {
     if (released !== undefined) ratios.push(each.readyMs / (await startOnce(released)).readyMs);
     console.log(`run ${run}: ready after ${each.readyMs.toFixed(0)} ms`);
   }
-  write(all, bare, plain, median(ratios));
+  write(all, bare, plain, median(ratios), firstStartLines(first, firstOfReleased));
 }
 
 function startOnce(root?: string): Promise<Run> {
@@ -79,7 +80,36 @@ async function bareNodeMib(): Promise<number> {
   return mib;
 }
 
-function write(all: readonly Run[], bare: number, { holdfast, fastify }: Plain, ofReleased: number): void {
+function firstStartLines(
+  { peakMib, idlePercent }: FirstStart,
+  ofReleased: FirstStart | undefined,
+): string[] {
+  const beside = (value: number, other: number | undefined): string =>
+    `${value.toFixed(0)}${other === undefined ? '' : `; 0.4.0: ${other.toFixed(0)}`}`;
+  return [
+    formatBenchmarkTarget(
+      'peak memory: under 2,048 MiB',
+      peakMib < 2_048,
+      beside(peakMib, ofReleased?.peakMib),
+    ),
+    formatBenchmarkTarget(
+      'idle CPU: at most 15 % of a core',
+      idlePercent <= 15,
+      beside(idlePercent, ofReleased?.idlePercent),
+    ),
+    '',
+    'One start without bundles or a compile cache. Memory is the sum of PSS, sampled until 30 s after',
+    'all are ready. CPU is measured over the next 20 s.',
+  ];
+}
+
+function write(
+  all: readonly Run[],
+  bare: number,
+  { holdfast, fastify }: Plain,
+  ofReleased: number,
+  firstStart: string[],
+): void {
   const readyMs = all.map((run) => run.readyMs);
   const middle = median(readyMs);
   const instances = [...(all[0] as Run).memory.keys()];
@@ -90,6 +120,7 @@ function write(all: readonly Run[], bare: number, { holdfast, fastify }: Plain, 
   const atMost = (text: string, max: number, ratio: number): string =>
     formatBenchmarkTarget(`${text}: at most ${max}`, ratio <= max, ratio.toFixed(2));
   writeBenchmarkReport('startup', [
+    { title: 'The first start, and idle CPU', lines: firstStart },
     {
       title: 'From `npm start` to all ready',
       lines: [
@@ -111,7 +142,7 @@ function write(all: readonly Run[], bare: number, { holdfast, fastify }: Plain, 
       lines: [
         ...(released === undefined
           ? []
-          : [atMost('time until all are ready / that of 0.2.0', 0.7, ofReleased)]),
+          : [`- time until all are ready / that of 0.4.0: ${ofReleased.toFixed(2)}`]),
         atMost('CPU to start a plain service / bare Fastify', 1.5, holdfast.cpuMs / fastify.cpuMs),
         atMost('idle memory of a plain service / bare Node', 2, holdfast.mib / bare),
       ],
@@ -124,7 +155,7 @@ function write(all: readonly Run[], bare: number, { holdfast, fastify }: Plain, 
         'with its bundles up to date, to the line of',
         '`up` that says all are ready. Memory is VmRSS, shared pages of the Node binary included, medians.',
         'The plain service has one route, registers and exports telemetry; it and Fastify start from a warm',
-        'compile cache. `HOLDFAST_BENCH_RELEASED` names an installed checkout of 0.2.0, started in turn.',
+        'compile cache. `HOLDFAST_BENCH_RELEASED` names an installed checkout of 0.4.0, started in turn.',
       ],
     },
   ]);

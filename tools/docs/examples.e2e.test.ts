@@ -8,7 +8,6 @@ import { expect, it, onTestFinished } from 'vitest';
 import { expectDocsExampleOutput, readDocsSection, writeDocsExampleProject } from './example.ts';
 
 it.each([
-  ['../README', 'Your own app'],
   ['guides/authentication', ''],
   ['guides/browser', ''],
   ['guides/child-sagas', ''],

@@ -4,6 +4,8 @@
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
+import { withLock } from '../setup/lock.mjs';
+import { buildPages, outdatedPages } from '../setup/pages.mjs';
 import { isWindows, nodeCommand, places } from '../setup/places.mjs';
 
 const [event] = process.argv.slice(2);
@@ -22,6 +24,9 @@ if (event === 'prepack' || (event === 'prepare' && isTemporaryClone && !isBuilt(
     shell: isWindows,
   });
   rewriteManifest(/"\.\/src\/([\w/-]+)\.ts"/g, '"./dist/$1.js"');
+} else if (event === 'prepare' && fs.existsSync(path.join(places.modules, 'vite'))) {
+  // After `npm install` in a clone, `npx holdfast serve` must find the pages although no npm script has run.
+  if (outdatedPages().length > 0) await withLock(buildPages);
 } else if (event === 'postpack') {
   rewriteManifest(/"\.\/dist\/([\w/-]+)\.js"/g, '"./src/$1.ts"');
   fs.rmSync(path.join(places.root, 'dist'), { recursive: true, force: true });

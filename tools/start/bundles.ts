@@ -1,3 +1,4 @@
+import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -24,22 +25,26 @@ function modifiedMs(file: string): number | undefined {
 }
 
 /** Returns the path of an up-to-date bundle for the path of each program that can be bundled. */
-export async function ensureProgramBundles(): Promise<Record<string, string>> {
-  const built: Record<string, string> = {};
-  const prepare = async (program: string): Promise<void> => {
-    const main = path.join(root, program);
-    const bundle = path.join(cache, `${path.dirname(program).replaceAll(path.sep, '-')}.mjs`);
-    if (!isFresh(main, bundle)) await build(main, bundle);
-    built[main] = bundle;
-  };
-  // A program that cannot be bundled runs from its sources, and Node reports what is wrong with them.
-  await Promise.allSettled(fs.globSync(programs, { cwd: root }).map(prepare));
-  return built;
+export function ensureProgramBundles(): Record<string, string> {
+  const mains = fs.globSync(programs, { cwd: root }).map((program) => path.join(root, program));
+  const stale = mains.filter((main) => !isFresh(main));
+  if (stale.length > 0) {
+    // The bundler never returns its memory, so it runs in a process that ends before the services start.
+    spawnSync(process.execPath, [path.join(import.meta.dirname, 'build.ts'), ...stale], {
+      stdio: 'ignore',
+    });
+    modified.clear();
+  }
+  return Object.fromEntries(mains.filter(isFresh).map((main) => [main, bundleOf(main)]));
 }
 
-function isFresh(main: string, bundle: string): boolean {
+function bundleOf(main: string): string {
+  return path.join(cache, `${path.relative(root, path.dirname(main)).replaceAll(path.sep, '-')}.mjs`);
+}
+
+function isFresh(main: string): boolean {
   try {
-    const inputs: Record<string, number> = JSON.parse(fs.readFileSync(`${bundle}.json`, 'utf8'));
+    const inputs: Record<string, number> = JSON.parse(fs.readFileSync(`${bundleOf(main)}.json`, 'utf8'));
     return main in inputs && Object.entries(inputs).every(([file, atMs]) => modifiedMs(file) === atMs);
   } catch {
     return false;
@@ -47,7 +52,8 @@ function isFresh(main: string, bundle: string): boolean {
 }
 
 /** Writes the bundle, and beside it the modification time of every file that it depends on. */
-async function build(main: string, bundle: string): Promise<void> {
+export async function buildBundle(main: string): Promise<void> {
+  const bundle = bundleOf(main);
   const inputs: Record<string, number | undefined> = {};
   const note = (file: string): void => {
     inputs[file] = modifiedMs(file);
@@ -59,7 +65,14 @@ async function build(main: string, bundle: string): Promise<void> {
     logLevel: 'silent',
     external,
     plugins: [sourcesOf(note)],
-    output: { file: bundle, codeSplitting: false, keepNames: true, comments: false },
+    output: {
+      file: bundle,
+      codeSplitting: false,
+      keepNames: true,
+      comments: false,
+      // V8 keeps the source in memory, and one character outside Latin-1 doubles the size of all others.
+      minify: { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } },
+    },
   });
   modified.delete(bundle);
   for (const file of [bundle, import.meta.filename, path.join(root, 'package-lock.json')]) note(file);

@@ -33,7 +33,10 @@ it('starts the systems from bundles, and restarts a process from its sources', a
     stream.on('data', (text) => {
       output += text;
     });
-  await Promise.race([exited, expect.poll(() => output, { timeout: 100_000 }).toContain('are ready')]);
+  await Promise.race([
+    exited,
+    expect.poll(() => output, { timeout: 100_000 }).toMatch(/All \d+ are ready/),
+  ]);
   expect(output).toContain('All 6 are ready');
   const holdfast = async (...words) =>
     (await promisify(execFile)(process.execPath, [path.join(root, 'src/cli/bin.mjs'), ...flags, ...words]))

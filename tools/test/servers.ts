@@ -76,7 +76,7 @@ export interface ExcludedTests {
 export async function excludeTestsWithoutServer(root: string, isCi: boolean): Promise<ExcludedTests> {
   const missing = isCi ? [] : await missingServers(root);
   return {
-    args: missing.map(({ name }) => `--exclude=**/*.${name}.test.ts`),
+    args: missing.map(({ name }) => `--exclude=**/*.${name}{,.browser}.test.ts`),
     remarks: missing.map(
       ({ title, start }) => `Left out: the tests that need ${title}. To run them too: ${start}`,
     ),

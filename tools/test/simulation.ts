@@ -6,7 +6,7 @@ import { runNode } from './child.ts';
 import type { TestRunOutcome } from './outcome.ts';
 
 /**
- * Runs every scenario with these options, using the CPU time that the tests leave free. Its output is shown
+ * Runs every scenario with these options, at a lower priority than that of the tests. Its output is shown
  * once they are done.
  */
 export async function runAllSimulationScenarios(
@@ -25,7 +25,7 @@ export async function runAllSimulationScenarios(
     { cwd: root, stdio: ['ignore', 'pipe', 'inherit'] },
     ({ pid, stdout }) => {
       if (pid === undefined || stdout === null) return;
-      os.setPriority(pid, os.constants.priority.PRIORITY_LOW);
+      os.setPriority(pid, os.constants.priority.PRIORITY_BELOW_NORMAL);
       createInterface({ input: stdout }).on('line', (line) => {
         sum = /^(\d+) passed, (\d+) failed$/.exec(line.trim()) ?? undefined;
         // The prefix distinguishes this line from the grand total that ends the run.

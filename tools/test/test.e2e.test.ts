@@ -77,7 +77,10 @@ describe('npm test', () => {
     );
     expect(npmTest(['src/fine']).end).toEqual(['2 passed, 0 failed']);
     const { status, end } = npmTest(['src/other']);
-    expect(end).toEqual(['Failed: src/other.test.ts > fails', '0 passed, 1 failed']);
+    expect(end).toEqual([
+      expect.stringMatching(/^Failed: src\/other.test.ts > fails: \w*Error: /),
+      '0 passed, 1 failed',
+    ]);
     expect(status).toBe(1);
   });
 

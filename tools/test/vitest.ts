@@ -13,6 +13,7 @@ interface Report {
     readonly assertionResults: readonly {
       readonly fullName: string;
       readonly status: string;
+      readonly failureMessages?: readonly string[] | null;
     }[];
   }[];
 }
@@ -41,6 +42,13 @@ export async function runVitest(
   }
 }
 
+const reasonLengthMax = 300;
+
+/** The start of a failure's message, on one line. */
+function reasonOf(message: string | undefined): string {
+  return message === undefined ? '' : `: ${message.replaceAll(/\s+/g, ' ').slice(0, reasonLengthMax)}`;
+}
+
 /** `end` is vitest's exit status or the signal that ended it. */
 export function vitestRunOutcomeOf(
   root: string,
@@ -55,12 +63,12 @@ export function vitestRunOutcomeOf(
   for (const { name, status, assertionResults } of report.testResults) {
     const file = path.relative(root, name);
     const failedBefore = failed;
-    for (const { fullName, status } of assertionResults) {
+    for (const { fullName, status, failureMessages } of assertionResults) {
       if (status === 'passed') {
         passed++;
       } else if (status === 'failed') {
         failed++;
-        remarks.push(`Failed: ${file} > ${fullName}`);
+        remarks.push(`Failed: ${file} > ${fullName}${reasonOf(failureMessages?.[0])}`);
       } else {
         if (strict) failed++;
         remarks.push(`Skipped${strict ? ', which CI does not accept' : ''}: ${file} > ${fullName}`);

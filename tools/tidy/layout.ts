@@ -12,7 +12,7 @@ export const importLayerOrder: readonly (readonly string[])[] = [
   ['network/identity'],
   ['network/calls'],
   ['network/registry'],
-  ['storage/journal', 'storage/database'],
+  ['storage/journal', 'storage/database', 'storage/data-folder'],
   ['storage/causal-store', 'storage/replicated-log', 'storage/cache'],
   ['storage/metrics'],
   ['application/service'],

@@ -17,7 +17,7 @@ export const serverTestFileNameRule: LintRule = {
       const needing = needingFiles(tree, server, client);
       for (const { path: file } of tree.sources) {
         if (!file.endsWith('.test.ts')) continue;
-        const isNamed = file.endsWith(`.${server}.test.ts`);
+        const isNamed = path.posix.basename(file).includes(`.${server}.`);
         if (needing.has(file) === isNamed) continue;
         const sentence = isNamed
           ? `It imports nothing that needs ${server}: leave that out of its name.`

@@ -1,0 +1,153 @@
+import { readFileSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
+import { setTimeout } from 'node:timers/promises';
+import { createClient } from 'holdfast/client';
+import { AnalyticsApi } from '../../systems/barbershop/contracts/analytics.ts';
+import { AuthenApi } from '../../systems/barbershop/contracts/authen.ts';
+import { BookingApi } from '../../systems/barbershop/contracts/booking.ts';
+import { printedLinkIn, ServedShop } from '../../systems/barbershop/testing/served-shop.ts';
+import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+
+const sizes = [20_000, 200_000];
+const barberCount = 20;
+const visitsPerDay = 8;
+const rounds = 100;
+const idleMs = 60_000;
+const hourMs = 3_600_000;
+const dayMs = 24 * hourMs;
+const tomorrowMs = (Math.floor(Date.now() / dayMs) + 1) * dayMs;
+const from = new Date(tomorrowMs).toISOString().slice(0, 10);
+
+export async function benchBarbershop(): Promise<void> {
+  await using cleanup = new AsyncDisposableStack();
+  const shops = [];
+  for (const size of sizes) shops.push(await openShop(cleanup.use(new ServedShop()), size));
+
+  await setTimeout(idleMs);
+  const idleMib = shops.map(
+    ({ pid }) => Number(/VmRSS:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1_024,
+  );
+  const figures = {
+    "a week's free times for any barber": await mediansMs(
+      shops.map(
+        ({ owner }) =>
+          () =>
+            owner.times({ service_ids: [1], from }),
+      ),
+    ),
+    'the day view': await mediansMs(
+      shops.map(
+        ({ owner }) =>
+          () =>
+            owner.calendar({ from }),
+      ),
+    ),
+  };
+
+  const table = [
+    `| past appointments | ${sizes.map((size) => size.toLocaleString('en')).join(' | ')} |`,
+    '|---|---:|---:|',
+    ...Object.entries(figures).map(
+      ([name, values]) => `| ${name}, ms | ${values.map((ms) => ms.toFixed(1)).join(' | ')} |`,
+    ),
+    `| idle memory, MiB | ${idleMib.map(Math.round).join(' | ')} |`,
+  ];
+  const mostMib = Math.round(Math.max(...idleMib));
+  const targets = [
+    ...Object.entries(figures).map(([name, [small = 0, large = 0]]) =>
+      formatBenchmarkTarget(
+        `${name} at most twice as slow with ten times the past`,
+        large <= 2 * small,
+        (large / small).toFixed(2),
+      ),
+    ),
+    formatBenchmarkTarget('idle in 300 MiB', mostMib <= 300, `${mostMib} MiB`),
+    formatBenchmarkTarget('goal: idle in 200 MiB', mostMib <= 200, `${mostMib} MiB`),
+  ];
+  const method = [
+    `Two shops run under \`holdfast serve barbershop\` on SQLite, each with ${barberCount} barbers who have`,
+    `${visitsPerDay} appointments a day, also in the coming week. Times are medians of ${rounds} requests`,
+    'through the gateway, to the two shops in turn. Memory is the resident size',
+    `${idleMs / 1_000} s after a restart with a loaded warehouse.`,
+  ];
+  writeBenchmarkReport('barbershop', [
+    { title: 'Results', lines: table },
+    { title: 'Targets', lines: targets },
+    { title: 'Method', lines: method },
+  ]);
+}
+
+async function openShop(shop: ServedShop, size: number) {
+  const first = await shop.serve();
+  const joinBy = (url: string, username: string) =>
+    createClient(AuthenApi, { baseUrl: first.url }).join({
+      token: new URL(url).hash.slice(1),
+      username,
+      password: 'a long secret',
+      first_name: username,
+      last_name: 'B',
+    });
+  const headers = { authorization: `Bearer ${(await joinBy(printedLinkIn(first.lines), 'owner')).token}` };
+  const authen = createClient(AuthenApi, { baseUrl: first.url, headers });
+  const booking = createClient(BookingApi, { baseUrl: first.url, headers });
+
+  await booking.saveService({ name: 'Cut', minutes: 30, cleanup_minutes: 0, price: 20, barber_ids: null });
+  const week = Object.fromEntries(
+    ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'].map((day) => [day, [['09:00', '19:00']]]),
+  );
+  const barberIds: number[] = [];
+  while (barberIds.length < barberCount) {
+    const { user_id: id } = await joinBy((await authen.invite({})).url, `barber-${barberIds.length}`);
+    await booking.saveHours({
+      id,
+      hours: { time_zone: 'Europe/London', slot_minutes: 15, price: 20, week },
+    });
+    barberIds.push(id);
+  }
+  await first.stop();
+
+  seed(join(shop.folder, 'data/booking/booking.sqlite'), barberIds, size);
+  // A new warehouse reads the tables, and so finds the rows that were added without events.
+  rmSync(join(shop.folder, 'data/analytics-1'), { recursive: true });
+  const loading = await shop.serve();
+  await createClient(AnalyticsApi, { baseUrl: loading.url, headers }).runEtl();
+  await loading.stop();
+
+  const { url, pid } = await shop.serve();
+  return { pid, owner: createClient(BookingApi, { baseUrl: url, headers }) };
+}
+
+function seed(file: string, barberIds: readonly number[], size: number): void {
+  using database = new DatabaseSync(file);
+  const customerCount = size / 10;
+  const addCustomer = database.prepare("INSERT INTO customers (id, name) VALUES (?, 'A customer')");
+  const addVisit = database.prepare(`INSERT INTO appointments
+    (employee_id, customer_id, starts_at_ms, ends_at_ms, state, time_zone, price, transaction_id)
+    VALUES (?, ?, ?, ?, ?, 'Europe/London', 20, '')`);
+
+  database.exec('BEGIN');
+  for (let id = 1; id <= customerCount; id++) addCustomer.run(-id);
+  let count = 0;
+  for (let day = -size / barberCount / visitsPerDay; day < 7; day++) {
+    const state = day < 0 ? 'completed' : 'confirmed';
+    for (let visit = 0; visit < visitsPerDay; visit++) {
+      const atMs = tomorrowMs + day * dayMs + (9 + visit) * hourMs;
+      for (const id of barberIds)
+        addVisit.run(id, -1 - (count++ % customerCount), atMs, atMs + hourMs / 2, state);
+    }
+  }
+  database.exec('COMMIT');
+}
+
+async function mediansMs(requests: readonly (() => Promise<unknown>)[]): Promise<number[]> {
+  const runs = requests.map((send) => ({ send, samples: [] as number[] }));
+  for (let round = 0; round < rounds; round++) {
+    for (const { send, samples } of runs) {
+      const startMs = performance.now();
+      await send();
+      samples.push(performance.now() - startMs);
+    }
+  }
+  return runs.map(({ samples }) => samples.sort((one, other) => one - other)[rounds / 2] ?? 0);
+}
