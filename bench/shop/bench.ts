@@ -24,6 +24,7 @@ import {
 } from './shops.ts';
 
 const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 3);
+const released = process.env.HOLDFAST_BENCH_RELEASED;
 const firstOrders = 1_000;
 const warmUpOrders = 5_000;
 const ordersPerRound = 2_000;
@@ -31,11 +32,13 @@ const idleS = { before: 10, measured: 30 };
 const overloadS = 10;
 const buyerCount = 200;
 const metricsToken = randomUUID();
+const serveEnv = { HOLDFAST_METRICS_TOKEN: metricsToken };
 
 const starters: Readonly<Record<string, (place: ShopStorageConfig) => Promise<RunningShop>>> = {
   'by hand': (place) => startComparisonShop(place, 'by-hand'),
   DBOS: (place) => startComparisonShop(place, 'dbos'),
-  serve: (place) => startShopInOneProcess(place, { HOLDFAST_METRICS_TOKEN: metricsToken }),
+  serve: (place) => startShopInOneProcess(place, serveEnv),
+  ...(released && { 'serve of 0.4.0': (place) => startShopInOneProcess(place, serveEnv, released) }),
   up: startShopUnderSupervisor,
 };
 
@@ -179,9 +182,10 @@ function targets(samples: Samples, idle: Idle, retryCount: number, goodShare: nu
 }
 
 const method = [
-  '`npm run bench -- shop`. All four run at once on one PostgreSQL server with fsync on, and are loaded in',
+  '`npm run bench -- shop`. All shops run at once on one PostgreSQL server with fsync on, and are loaded in',
   `turn by ${shopLoadClientCount} customers in a closed loop. The customers share the two cores.`,
   `After ${warmUpOrders} orders, medians of ${rounds} rounds of ${ordersPerRound}.`,
+  '`HOLDFAST_BENCH_RELEASED` names an installed checkout of 0.4.0, whose `serve` is measured too.',
   'A round ends when the last order has its mail.',
   `Idle figures are taken over ${idleS.measured} s, at least ${idleS.before} s after the start.`,
   '',

@@ -10,20 +10,21 @@ export interface ShopProject {
   readonly port: number;
 }
 
-/** Writes the project of `holdfast init`, on free ports. `urlOf` gives a service a database of its own. */
+/**
+ * Writes the project of `holdfast init` from the given checkout, on free ports. `urlOf` gives a service a
+ * database of its own.
+ */
 export async function writeShopProject(
   parent: string,
+  checkout: string,
   urlOf?: (service: string) => string,
 ): Promise<ShopProject> {
   const folder = fs.mkdtempSync(path.join(parent, 'shop-'));
-  fs.cpSync(path.join(repositoryRootFolder, 'templates'), folder, { recursive: true });
+  fs.cpSync(path.join(checkout, 'templates'), folder, { recursive: true });
   fs.writeFileSync(path.join(folder, 'package.json'), '{ "type": "module" }');
   fs.mkdirSync(path.join(folder, 'node_modules'));
-  fs.symlinkSync(repositoryRootFolder, path.join(folder, 'node_modules/holdfast'));
-  fs.symlinkSync(
-    path.join(repositoryRootFolder, 'node_modules/zod'),
-    path.join(folder, 'node_modules/zod'),
-  );
+  fs.symlinkSync(checkout, path.join(folder, 'node_modules/holdfast'));
+  fs.symlinkSync(path.join(checkout, 'node_modules/zod'), path.join(folder, 'node_modules/zod'));
 
   const ports = await freePorts(4);
   const [gateway, registry, collector, console] = ports.map((port) => ({ port }));

@@ -59,10 +59,11 @@ function shopAt(port: number, pids: readonly number[], stop: () => Promise<unkno
 export async function startShopInOneProcess(
   place: ShopStorageConfig,
   env: NodeJS.ProcessEnv = {},
+  checkout: string = repositoryRootFolder,
 ): Promise<RunningShop> {
-  const { folder, port } = await writeShopProject(place.folder);
+  const { folder, port } = await writeShopProject(place.folder, checkout);
   const log = fs.openSync(path.join(folder, 'serve.log'), 'w');
-  const child = spawn(process.execPath, [path.join(repositoryRootFolder, 'src/cli/bin.mjs'), 'serve'], {
+  const child = spawn(process.execPath, [path.join(checkout, 'src/cli/bin.mjs'), 'serve'], {
     cwd: folder,
     env: { ...process.env, DATABASE_URL: await createDatabase(place), ...env },
     stdio: ['ignore', log, 'inherit'],
@@ -87,6 +88,7 @@ export async function startShopUnderSupervisor(place: ShopStorageConfig): Promis
   for (const service of ['orders', 'payments', 'mail']) await createDatabase(place, service);
   const { folder, port } = await writeShopProject(
     place.folder,
+    repositoryRootFolder,
     place.postgres && ((service) => shopDatabaseUrlOf(place, service)),
   );
   const started = Promise.withResolvers<RunningShop>();
