@@ -60,6 +60,7 @@ const vocabulary = {
   singleUse: 'reveal burn consume dequeue secret',
   secret: 'token secret password ciphertext jwt',
   session: 'session',
+  sessionClaim: 'jti sid session session-id sessionid',
   selfReport: 'health healthz metric stat uptime version ping',
   log: 'log audit activity analytic metric telemetry trace visit view attempt',
   deliveryLog:

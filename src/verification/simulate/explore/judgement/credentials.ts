@@ -3,10 +3,9 @@ import { hash } from 'node:crypto';
 import { decodeJwt } from 'jose';
 import { type ExecutedCall, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
 import { jsonLeavesOf } from '../../calls/values.ts';
-import { nameHas } from '../../names.ts';
+import { nameHas, nameIs } from '../../names.ts';
 
 const credentialLengthMin = 12;
-const sessionClaim = /^(jti|sid|session(_?id)?)$/i;
 
 export const textsIn = (data: unknown): string[] =>
   jsonLeavesOf(data).flatMap(({ value }) => (typeof value === 'string' ? value : []));
@@ -47,7 +46,7 @@ function partsOf(credential: string): string[] {
 function sessionClaimsOf(credential: string): string[] {
   try {
     const claims = Object.entries(decodeJwt(credential));
-    return claims.flatMap(([name, value]) => (sessionClaim.test(name) ? textsIn(value) : []));
+    return claims.flatMap(([name, value]) => (nameIs(name, 'sessionClaim') ? textsIn(value) : []));
   } catch {
     return [];
   }

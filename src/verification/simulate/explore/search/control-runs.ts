@@ -15,7 +15,7 @@ import { differencesBetween } from '../judgement/differences.ts';
 import { limits } from '../limits.ts';
 import type { TrialObservation, VisitedFaultPoint } from '../observation.ts';
 import type { TrialScript } from '../session.ts';
-import { deadlineTableOf, isDeadlineExpiryCall } from '../timers.ts';
+import { isDeadlineExpiryCall } from '../timers.ts';
 import type { Stage } from './stage.ts';
 
 /** Runs each call alone, and adds those that end without a server error to the stage's candidates. */
@@ -23,7 +23,7 @@ export async function addCandidates(
   stage: Stage,
   calls: readonly SimulatedCall[],
 ): Promise<CandidateCall[]> {
-  const { comparison, coverage, isOver } = stage.search;
+  const { coverage, isOver } = stage.search;
   const added: CandidateCall[] = [];
 
   for (const call of calls) {
@@ -31,9 +31,6 @@ export async function addCandidates(
     const isHopeless =
       coverage.fatal.has(name) || (coverage.slowCounts.get(name) ?? 0) >= limits.slowCallsMax;
     if (isPreparation || isHopeless || isOver()) continue;
-
-    // An expired session only signs its user out, which is not worth the restart of a large program.
-    if (stage.isBroadFirst && comparison.usage.holdsSessions(deadlineTableOf(call) ?? '')) continue;
 
     // Clocks cannot be moved back, so a call that moves them requires a restart of the system.
     if (isClockAdvancingCall(call)) {

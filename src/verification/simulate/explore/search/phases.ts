@@ -1,7 +1,7 @@
 import type { ExecutedCall } from '../../calls/call.ts';
 import { isBackgroundWorkCommit } from '../../points.ts';
 import type { CandidateCall } from '../candidate.ts';
-import { isApplicationTimerCall } from '../timers.ts';
+import { deadlineTableOf, isApplicationTimerCall } from '../timers.ts';
 import { overtakeJobs, raceTimerInstances } from './background.ts';
 import { compareCachedReads, compareInstances } from './caches.ts';
 import { addCandidates } from './control-runs.ts';
@@ -59,8 +59,24 @@ async function raceWithThemselves(stage: Stage, writers: readonly CandidateCall[
   }
 }
 
+/** The expiry of a session comes last, because it costs a restart and usually only signs its user out. */
+async function addWaitingRivals(stage: Stage): Promise<void> {
+  const { usage } = stage.search.comparison;
+  const { now = [], last = [] } = Object.groupBy(stage.waitingRivals.splice(0), (call) =>
+    usage.holdsSessions(deadlineTableOf(call) ?? '') ? 'last' : 'now',
+  );
+  await addCandidates(stage, now);
+  if (last.length === 0) return;
+
+  stage.postpone(async () => {
+    const added = await addCandidates(stage, last);
+    if (!added.some(({ isWriter }) => isWriter)) return;
+    for (const phase of searchPhases) await phase.run(stage);
+  });
+}
+
 async function raceWithOthers(stage: Stage, step?: ExecutedCall): Promise<void> {
-  await addCandidates(stage, stage.waitingRivals.splice(0));
+  await addWaitingRivals(stage);
 
   const leading = leadingCallsOf(stage, step);
   await raceWithThemselves(
