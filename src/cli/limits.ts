@@ -151,6 +151,8 @@ export const limits = {
   databaseErrorLengthMax: 2000,
   /** A worker of `holdfast simulate` is replaced after this many seeds. */
   seedsPerWorker: 1_000,
+  /** A migration, a start or a seed that still runs this long after `--budget` is cut off. */
+  budgetGraceMs: 5_000,
   /** Fewer seeds do not repay the start of a further worker. */
   seedsPerWorkerMin: 10,
   /** A worker is expected to grow to this many times its memory after the system's first start. */

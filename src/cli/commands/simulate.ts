@@ -10,6 +10,7 @@ import {
   exitCodes,
   UsageError,
 } from '../invocation.ts';
+import { limits } from '../limits.ts';
 import { ownCommand } from '../own-command.ts';
 import { hasSuiteFailed, printSimulationSuiteResult } from '../simulate/output.ts';
 import { programSimulationTaskOf, shellQuote } from '../simulate/program.ts';
@@ -19,6 +20,8 @@ import { type SimulationSeedPlan, SimulationWorkerPool } from '../simulate/worke
 import { ProgressBar } from '../terminal/progress.ts';
 import { runInterruptibly } from '../up/driver/signals.ts';
 import { type LoadedProject, requireProject } from './project.ts';
+
+const timerMsMax = 2 ** 31 - 1;
 
 /** `holdfast simulate [scenario]`, which needs only the config, or `--program`. */
 export const runSimulateCommand: CliCommandHandler = async (invocation) => {
@@ -129,7 +132,7 @@ async function simulate(
   { args, options, out, err }: CommandInvocation,
   task: SimulationWorkerTask,
   schedule: SimulationSeedPlan,
-  stopped: AbortSignal,
+  interrupted: AbortSignal,
 ): Promise<SuiteResult> {
   const scenario = task.file ? String(args[0]) : `the scenario of ${task.system}`;
   const name = options.program ?? (task.isGenerated ? 'calls generated from the contracts' : scenario);
@@ -144,16 +147,20 @@ async function simulate(
     if (count >= 10) progress.show(tally.seeds / count, `${tally.seeds} of ${count} seeds`);
   };
   const onNews = (line: string): void => (options.json ? err : out).exact(line);
+  const overdue = AbortSignal.timeout(
+    Math.min(Math.ceil(schedule.budgetMs) + limits.budgetGraceMs, timerMsMax),
+  );
   const problem = await new SimulationWorkerPool({
     task,
     schedule,
     tally,
-    stopped,
+    stopped: AbortSignal.any([interrupted, overdue]),
     onProgress,
     onNews,
   }).run();
   progress.end();
-  if (stopped.aborted) tally.noteInterruption();
+  if (interrupted.aborted) tally.noteInterruption();
+  else if (overdue.aborted && problem === undefined) tally.noteTimeout();
 
   const summary = { ...tally.summary(), ...(problem !== undefined && { result: 'failed' as const }) };
   return {

@@ -70,7 +70,7 @@ async function obey(simulation: Simulation, warning: string | undefined): Promis
   const readiness = { warning, usualSeeds, shardsMax, memoryBytes: process.memoryUsage.rss() };
   for (let order = await exchange({ type: 'ready', ...readiness }); order !== null; ) {
     if (typeof order === 'number') {
-      order = await exchange({ type: 'passed', result: await simulation.seed(order) });
+      order = await exchange({ type: 'passed', result: await simulation.seed(order, stopping.signal) });
       continue;
     }
     const { endMs } = order;
@@ -153,6 +153,8 @@ try {
   const source = task.file === undefined ? await scenarioIn(task.configFile) : scenarioFromFile(task.file);
   await simulate(source).catch(fallBackToOldScenario);
 } catch (error) {
+  if (stopping.signal.aborted && error === stopping.signal.reason) process.exit(0);
+
   const isExplained = error instanceof SimulationFailure || error instanceof HoldfastError;
   const text = isExplained ? error.message : ((error as Error).stack ?? describeError(error));
   await exchange({

@@ -1,8 +1,8 @@
 import { type Api, createClient } from '../../application/api/index.ts';
-import { nodeHost } from '../../foundation/host/node/index.ts';
 import { keyHeader } from '../../foundation/std/index.ts';
 import { type Calls, createCalls, type Discovery } from '../../network/calls/index.ts';
 import { createRegistryClient } from '../../network/registry/client/index.ts';
+import { simulatedProcessHost } from './host.ts';
 import { limits } from './limits.ts';
 import type { CallOutcomeCounter } from './outcomes.ts';
 import type { Simulated } from './scenario.ts';
@@ -22,7 +22,7 @@ export function createScenarioClient(
   { clusterKey, routed }: ScenarioClientSettings,
   outcomes: CallOutcomeCounter,
 ): Pick<Simulated, 'client' | 'request'> & { close(): Promise<unknown> } {
-  const host = nodeHost({ faultsAllowed: false, alignsPeriods: false });
+  const host = simulatedProcessHost();
   const registry =
     'watch' in from
       ? { discovery: from, close() {} }

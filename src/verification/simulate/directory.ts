@@ -1,8 +1,8 @@
 import { type ServiceDefinition, startService } from '../../application/service/index.ts';
-import { nodeHost } from '../../foundation/host/node/index.ts';
 import { describeError, must } from '../../foundation/std/index.ts';
 import { type Discovery, type Instance, instanceAt } from '../../network/calls/index.ts';
 import { currentVirtualProcess, type VirtualProcess } from '../virtual-node/index.ts';
+import { simulatedProcessHost } from './host.ts';
 import { limits } from './limits.ts';
 import type { SimulationRunContext } from './world.ts';
 
@@ -48,7 +48,7 @@ export class SimulatedDiscovery implements Discovery {
       incarnation = news.incarnation;
     };
     const options = {
-      host: nodeHost({ faultsAllowed: false, alignsPeriods: false }),
+      host: simulatedProcessHost(),
       env: process.env,
       discovery: this,
       onState,

@@ -1,9 +1,9 @@
 import fs from 'node:fs';
-import { nodeHost } from '../../foundation/host/node/index.ts';
 import { createCalls, type RequestOptions } from '../../network/calls/index.ts';
 import { databaseEngineFactory } from '../../storage/database/engines/index.ts';
 import type { MonkeyPatchSet, VirtualProcess } from '../virtual-node/index.ts';
 import { sqliteProcessName } from './databases.ts';
+import { simulatedProcessHost } from './host.ts';
 import { fetchAndRecordOutcome } from './outcomes.ts';
 import { simulationRunOf } from './run.ts';
 import { formatFaultDuration } from './world.ts';
@@ -20,7 +20,7 @@ export function patchPlatformForSimulation(patches: MonkeyPatchSet): void {
       : open;
   });
   const calls = createCalls({
-    host: nodeHost({ faultsAllowed: false, alignsPeriods: false }),
+    host: simulatedProcessHost(),
     discovery: { watch: () => () => {} },
   });
   // Service calls are patched on the calling side, because only the caller knows whether a request is safe to

@@ -140,8 +140,7 @@ export class Simulation {
     signal?.throwIfAborted();
 
     const world = new SimulationRunContext(0, []);
-    const abort = (): void => world.scheduler.fail(signal?.reason);
-    signal?.addEventListener('abort', abort);
+    const listener = world.scheduler.failOnAbort(signal);
     // The clock is set back, so that leases from this start have expired when a seed begins.
     world.universe.epochMs -= 60_000;
     let isStarted = false;
@@ -161,7 +160,7 @@ export class Simulation {
         this.#hasOnlyPrograms && world.universe.moduleCount > limits.quickStartModulesMax;
       await run.inClient('The start of the services', () => run.client.sleep(limits.quietMs));
     } finally {
-      signal?.removeEventListener('abort', abort);
+      listener?.[Symbol.dispose]();
       // The migrated files are reused only if startup wrote no rows, because each later start would write
       // those rows again.
       const files = isStarted && !world.hasApplicationWrites ? run.databases.files : [];
@@ -256,10 +255,10 @@ export class Simulation {
 
   /**
    * Runs one seed. Rejects with a `SimulationFailure`, or with `failed_precondition` if the code accesses
-   * something outside the simulation.
+   * something outside the simulation. `signal` ends the seed with its reason, unless it has already failed.
    */
-  async seed(seed: number): Promise<PassingSeedResult> {
-    const played = await this.#play(seed);
+  async seed(seed: number, signal?: AbortSignal): Promise<PassingSeedResult> {
+    const played = await this.#play(seed, undefined, signal);
     const { world, outcomes } = played.run;
     this.#hasTestedSomething ||= outcomes.expectedCount > 0;
     if (played.failure !== undefined) throw await this.#explain(seed, played);
@@ -268,7 +267,7 @@ export class Simulation {
 
     const faults = world.faults.map(({ kind }) => kind);
     const { nowMs: virtualMs, traceHash } = world;
-    const difference = await this.#checkRepetition(world);
+    const difference = await this.#checkRepetition(world, signal);
     return {
       seed,
       virtualMs,
@@ -282,11 +281,11 @@ export class Simulation {
   }
 
   /** Runs a program's first seed twice, to detect a dependency on something that is not simulated. */
-  async #checkRepetition(world: SimulationRunContext): Promise<string | undefined> {
+  async #checkRepetition(world: SimulationRunContext, signal?: AbortSignal): Promise<string | undefined> {
     if (this.#hasCheckedRepetition || !this.#plan.programs.some(({ standalone }) => standalone))
       return undefined;
     this.#hasCheckedRepetition = true;
-    const { run } = await this.#play(world.universe.seed);
+    const { run } = await this.#play(world.universe.seed, undefined, signal);
     return describeFirstDivergenceOfRuns(world, run.world, this.#redact);
   }
 
@@ -336,14 +335,19 @@ export class Simulation {
     }
   }
 
-  #play(seed: number, only?: readonly string[]): Promise<ScenarioRunResult> {
+  async #play(seed: number, only?: readonly string[], signal?: AbortSignal): Promise<ScenarioRunResult> {
     const isThorough = seed % limits.thoroughSeedPeriod === 1;
     const world = new SimulationRunContext(seed, this.#given.faults ?? faultKinds, only && new Set(only));
     world.needsSites = only !== undefined;
     const run = this.#newRun(world, isThorough);
     const prepare = (): unknown => this.#source && run.findAuthenticators();
     const options = { isPatient: isThorough, prepare };
-    return this.#rollouts?.play(run, options) ?? runScenarioOnce(run, this.#scenario, options);
+
+    const listener = world.scheduler.failOnAbort(signal);
+    const playing = this.#rollouts?.play(run, options) ?? runScenarioOnce(run, this.#scenario, options);
+    const played = await playing.finally(() => listener?.[Symbol.dispose]());
+    signal?.throwIfAborted();
+    return played;
   }
 
   /**

@@ -1,4 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
+import { addAbortListener } from 'node:events';
 import { Heap } from '../../foundation/std/index.ts';
 import { limits } from './limits.ts';
 
@@ -67,6 +68,11 @@ export class VirtualTimeScheduler {
   /** Ends the run before its next event. */
   fail(error: unknown): void {
     this.#failure ??= { error };
+  }
+
+  /** Fails with the signal's reason if it aborts before the result is disposed of. */
+  failOnAbort(signal: AbortSignal | undefined): Disposable | undefined {
+    return signal && addAbortListener(signal, () => this.fail(signal.reason));
   }
 
   throwIfFailed(): void {

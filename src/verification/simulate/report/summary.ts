@@ -72,6 +72,15 @@ export class SeedResultTally {
     this.#leftOut.set(subject, { subject, cause: 'The run was interrupted.', remedy: 'Run it again.' });
   }
 
+  /** Makes the run incomplete if its budget did not suffice for one seed. */
+  noteTimeout(): void {
+    if (this.seeds > 0 || this.exploration?.stopReason === 'time') return;
+
+    const subject = 'the run';
+    const cause = 'The time ran out before a seed had ended.';
+    this.#leftOut.set(subject, { subject, cause, remedy: 'Raise --budget.' });
+  }
+
   summary(): SimulateSummary {
     const { exploration } = this;
     const { reached = [], unreached = [] } = exploration ?? {};

@@ -7,26 +7,31 @@ interface FolderContent {
   readonly files: ReadonlyMap<string, Buffer>;
 }
 
-function contentOf(root: string): FolderContent {
+function pathsIn(root: string): { folders: string[]; files: string[] } {
   const entries = fs.existsSync(root) ? fs.readdirSync(root, { recursive: true, withFileTypes: true }) : [];
   const pathOf = ({ parentPath, name }: fs.Dirent): string => join(parentPath, name);
-  const files = entries.filter((entry) => entry.isFile()).map(pathOf);
 
   return {
     folders: entries.filter((entry) => entry.isDirectory()).map(pathOf),
-    files: new Map(files.map((file) => [file, fs.readFileSync(file)])),
+    files: entries.filter((entry) => entry.isFile()).map(pathOf),
   };
 }
 
+function contentOf(root: string): FolderContent {
+  const { folders, files } = pathsIn(root);
+  return { folders, files: new Map(files.map((file) => [file, fs.readFileSync(file)])) };
+}
+
 function restore(root: string, saved: FolderContent): void {
-  const current = contentOf(root);
-  for (const path of [...current.files.keys()].filter((file) => !saved.files.has(file))) fs.rmSync(path);
+  const current = pathsIn(root);
+  for (const path of current.files.filter((file) => !saved.files.has(file))) fs.rmSync(path);
   for (const path of current.folders.filter((folder) => saved.files.has(folder)))
     fs.rmSync(path, { recursive: true });
 
   for (const folder of saved.folders) fs.mkdirSync(folder, { recursive: true });
   for (const [file, bytes] of saved.files) {
-    if (!current.files.get(file)?.equals(bytes)) fs.writeFileSync(file, bytes);
+    const isUnchanged = fs.existsSync(file) && fs.readFileSync(file).equals(bytes);
+    if (!isUnchanged) fs.writeFileSync(file, bytes);
   }
 }
 
