@@ -20,11 +20,12 @@ import {
 export interface DateRange {
   readonly from?: string | undefined;
   readonly to?: string | undefined;
-  /** The zone of the appointments' days. Chats are summed by UTC days when they are loaded. */
+  /** The zone of these dates, and of the days in a report. The default is UTC. */
   readonly time_zone?: string | undefined;
 }
 
 const report = readSqlScript('report');
+const localDays = readSqlScript('local-days');
 
 /** The statistics of a barber who has no rows in the fact tables. */
 const noMetrics = {
@@ -76,28 +77,44 @@ async function totals(connection: DuckDBConnection, range: DateRange, id?: numbe
   };
 }
 
-/** Returns the SQL for the start of an appointment in a zone. */
-async function localStartIn(connection: DuckDBConnection, zone: string | undefined): Promise<string> {
-  if (!zone) return 'starts_at';
-
+/** Returns the SQL literal of a zone. */
+async function requireZone(connection: DuckDBConnection, zone: string): Promise<string> {
   const name = sqlStringLiteral(zone);
   await connection.run(`SELECT timezone(${name}, now())`).catch(() => {
     throw new HoldfastError('invalid_argument', 'time_zone must be a zone such as Europe/Berlin.');
   });
-  return `timezone(${name}, timezone('UTC', starts_at))`;
+  return name;
+}
+
+/** Returns the SQL that comes before a report, and makes it count by the days of a zone. */
+function localDaysIn(
+  zone: string,
+  { from = '0001-01-01', to = '9999-12-31' }: DateRange,
+  id?: number,
+): string {
+  // No zone is a whole day ahead of UTC or behind it.
+  return localDays
+    .replaceAll('{barber}', isBarber(id))
+    .replaceAll('{earliest}', `(DATE ${sqlStringLiteral(from)} - INTERVAL 1 DAY)`)
+    .replaceAll('{latest}', `(DATE ${sqlStringLiteral(to)} + INTERVAL 2 DAY)`)
+    .replaceAll('{zone}', () => zone);
 }
 
 async function figures<Key>(connection: DuckDBConnection, key: string, range: DateRange, id?: number) {
-  const { from, to } = range;
+  const { from, to, time_zone: timeZone } = range;
   const chosen = [
     isBarber(id),
     ...(from === undefined ? [] : [`day >= ${sqlStringLiteral(from)}`]),
     ...(to === undefined ? [] : [`day <= ${sqlStringLiteral(to)}`]),
   ];
-  const query = report
-    .replaceAll('{key}', key)
-    .replaceAll('{chosen}', chosen.join(' AND '))
-    .replaceAll('{start}', await localStartIn(connection, range.time_zone));
+  let query = report.replaceAll('{key}', key).replaceAll('{chosen}', chosen.join(' AND '));
+
+  if (!timeZone || timeZone === 'UTC') query = query.replaceAll('{start}', 'starts_at');
+  else {
+    const zone = await requireZone(connection, timeZone);
+    const localReport = query.replaceAll('{start}', () => `timezone(${zone}, timezone('UTC', starts_at))`);
+    query = `${localDaysIn(zone, range, id)} FROM (${localReport}) ORDER BY ${key}`;
+  }
   return queryRows<BarberMetrics & Key & { employee_id: number }>(connection, query);
 }
 

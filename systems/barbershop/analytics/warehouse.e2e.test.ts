@@ -62,6 +62,39 @@ it.each(['in order', 'shuffled'])(
   60_000,
 );
 
+it.each(['Pacific/Kiritimati', 'America/Los_Angeles'])(
+  'counts every statistic by the days of %s',
+  async (zone) => {
+    const warehouse = await open();
+    const chats = [...generateSampleChats(1, 40, [1, 2])];
+    const facts: EtlRowBatch = {
+      barbers: [1, 2].map((id) => [id, 'A', 'B', 45, false]),
+      chats: chats.map(({ chat }) => chat),
+      messages: chats.flatMap(({ messages }) => messages),
+      appointments: chats.map(({ chat: [id, customerId, barberId, atMs] }) => [
+        id,
+        customerId,
+        barberId,
+        atMs + 1e8,
+        5,
+        'completed',
+      ]),
+    };
+    await warehouse.load(facts);
+
+    const { days, ...totals } = await queryBarberReport(warehouse, 2, { time_zone: zone });
+    expect(totals).toMatchObject(expectedBarberMetrics(facts, 2));
+    expect(days).not.toEqual((await queryBarberReport(warehouse, 2, {})).days);
+
+    for (const [index, { date, ...day }] of days.entries()) {
+      const range = { from: date, to: date, time_zone: zone };
+      expect(day).toEqual(expectedBarberMetrics(facts, 2, range));
+      if (index < 3) expect(await queryBarberReport(warehouse, 2, range)).toMatchObject(day);
+    }
+  },
+  60_000,
+);
+
 it('a batch that fails leaves neither its rows nor its checkpoint', async () => {
   const warehouse = await open();
   const checkpoint = { cursor: { stream: 'a', position: 1 }, backfill: { tables: [], after: [0, 0] } };

@@ -15,7 +15,7 @@ const TimeText = z.iso.datetime({ offset: true });
 
 /** A timestamp selects the UTC day that contains it. An unescaped `+` in its offset arrives as a space. */
 const day = (name: string) =>
-  urlParameterSchema(z.string().describe('A UTC date such as 2027-03-28.'))
+  urlParameterSchema(z.string().describe('A date such as 2027-03-28.'))
     .transform((text) => text.toUpperCase().replace(' ', '+'))
     .transform((text) =>
       TimeText.safeParse(text).success ? new Date(text).toISOString().slice(0, 10) : text,
@@ -33,7 +33,7 @@ const Query = z
     from: day('from'),
     to: day('to'),
     time_zone: urlParameterSchema(
-      z.string().describe('The zone whose days appointments count for.'),
+      z.string().describe('The zone whose days the statistics count by. The default is UTC.'),
     ).optional(),
   })
   .refine(({ from, to }) => !from || !to || from <= to, 'from must not be after to.');

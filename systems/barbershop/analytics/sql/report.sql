@@ -26,4 +26,4 @@ FROM activity
 FULL JOIN customers USING ({key})
 FULL JOIN responses USING ({key})
 FULL JOIN appointments USING ({key})
-ORDER BY {key};
+ORDER BY {key}

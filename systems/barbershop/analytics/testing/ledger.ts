@@ -1,9 +1,8 @@
+import { DateTime } from 'luxon';
 import type { BarberMetrics } from '../../contracts/analytics.ts';
 import type { EtlRowBatch } from '../wire.ts';
 
-type Range = { readonly from?: string; readonly to?: string };
-
-const dayOf = (atMs: number): string => new Date(atMs).toISOString().slice(0, 10);
+type Range = { readonly from?: string; readonly to?: string; readonly time_zone?: string };
 
 /** Computes a barber's statistics from a test's own record of facts, without SQL. Rows must be unique. */
 export function expectedBarberMetrics(
@@ -11,8 +10,10 @@ export function expectedBarberMetrics(
   barberId: number,
   range: Range = {},
 ): BarberMetrics {
-  const { from = '', to = '9999' } = range;
-  const counts = (atMs: number): boolean => dayOf(atMs) >= from && dayOf(atMs) <= to;
+  const { from = '1970', to = '9999', time_zone: zone = 'UTC' } = range;
+  const firstMs = DateTime.fromISO(from, { zone }).toMillis();
+  const lastMs = DateTime.fromISO(to, { zone }).endOf('day').toMillis();
+  const counts = (atMs: number): boolean => atMs >= firstMs && atMs <= lastMs;
   const messagesByChat = Map.groupBy(facts.messages, ([chatId]) => chatId);
   const customers = new Set<number>();
   const responsesMs: number[] = [];

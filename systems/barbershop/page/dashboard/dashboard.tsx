@@ -158,7 +158,7 @@ function AsOf({ loaded }: { readonly loaded: AsyncValueState<Pick<BarbersReport,
     : 'Earlier data is still being loaded.';
   return (
     <p className="lead">
-      {updated} Customers and chats count by UTC days.{' '}
+      {updated}{' '}
       <span className="problem" role="alert">
         {loaded.hasFailed && 'These statistics could not be refreshed, and may be for other dates.'}
       </span>
