@@ -1,9 +1,11 @@
 import { once } from 'node:events';
 import { request } from 'node:http';
+import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
 import express from 'express';
 import { fastify } from 'fastify';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { WebSocketServer } from 'ws';
 import * as z from 'zod';
 import { defineApi, implement } from '../../application/api/index.ts';
 import { defineService } from '../../application/service/index.ts';
@@ -110,6 +112,84 @@ it('redirects another spelling within its mount path, and refuses it for a WebSo
 
   const headers = { connection: 'upgrade', upgrade: 'websocket' };
   expect((await send(url, '/%61dmin/salaries', { headers })).status).toBe(400);
+});
+
+describe('a request with Upgrade', () => {
+  const large = JSON.stringify(['x'.repeat(500_000)]);
+  const chat = defineService({
+    name: 'chat',
+    http(app, context) {
+      const server = new WebSocketServer({ noServer: true });
+      app.get('/admin/salaries', () => 'secret');
+      app.post('/echo', ({ body }) => body);
+      context.acceptWebSockets((request, socket, head) => {
+        if (request.url !== '/') socket.end('HTTP/1.1 403 Forbidden\r\ncontent-length: 2\r\n\r\nno');
+        else
+          server.handleUpgrade(request, socket, head, (client) =>
+            client.on('message', (data) => client.send(`${data}!`)),
+          );
+      });
+    },
+  });
+
+  async function start() {
+    const { listener, upgrade } = await serveForTest([office, chat]);
+    const guard = (_, response) => response.sendStatus(401);
+    return listening(express().use(['/admin', '/chat/admin', '/promotions'], guard).use(listener), upgrade);
+  }
+
+  it("passes the host's guard unless a service takes it as a WebSocket", async () => {
+    const url = await start();
+
+    for (const [method, path, upgrade] of [
+      ['GET', '/admin/salaries', 'websocket'],
+      ['GET', '/chat/admin/salaries', 'h2c'],
+      ['GET', '/chat/admin/salaries', 'other'],
+      ['POST', '/promotions', 'websocket'],
+    ]) {
+      const headers = { connection: 'upgrade', upgrade };
+      expect((await send(url, path, { method, headers })).status, `${path} ${upgrade}`).toBe(401);
+    }
+
+    const headers = { connection: 'upgrade', upgrade: 'h2c', 'content-type': 'application/json' };
+    const [echo] = await once(
+      request(`${url}/chat/echo`, { method: 'POST', headers }).end(large),
+      'response',
+    );
+    expect((await text(echo)).length).toBe(large.length);
+
+    const client = new WebSocket(`${url}/chat/`);
+    await once(client, 'open');
+    client.send('hello');
+    expect((await once(client, 'message'))[0].data).toBe('hello!');
+    client.close();
+  });
+
+  it('is the last one on its connection if the handshake is refused', async () => {
+    const socket = connect(new URL(await start()).port, '127.0.0.1');
+    socket.write(
+      'GET /chat/closed HTTP/1.1\r\nhost: a\r\nconnection: upgrade\r\nupgrade: websocket\r\n\r\n' +
+        'GET /admin/salaries HTTP/1.1\r\nhost: a\r\n\r\n',
+    );
+    expect(await text(socket)).toMatch(/^HTTP\/1.1 403 .*\r\n\r\nno$/s);
+  });
+});
+
+it('takes the scheme and the host from the outermost of several proxies', async () => {
+  const env = { HOLDFAST_TRUSTED_PEERS: '127.0.0.1' };
+  const url = await listening((await serveForTest([office], { env })).listener);
+  const headers = {
+    'x-forwarded-proto': 'https, http',
+    'x-forwarded-host': 'shop.example, router.internal',
+    origin: 'https://shop.example',
+    cookie: 'session=1',
+  };
+
+  const response = await send(url, '/promotions', { method: 'POST', headers });
+  expect([response.status, response.headers['set-cookie']]).toEqual([
+    204,
+    [expect.stringContaining('Secure')],
+  ]);
 });
 
 it("keeps the host's cookies beside its own", async () => {

@@ -31,7 +31,10 @@ export interface Served extends AsyncDisposable {
    * to the other server.
    */
   readonly listener: (request: IncomingMessage, response: ServerResponse, next?: () => void) => void;
-  /** A listener for the server's `upgrade` event, for WebSockets. */
+  /**
+   * A listener for the server's `upgrade` event, for WebSockets. The server's middleware does not run for a
+   * handshake. A request that cannot be upgraded goes back to the server as an ordinary one.
+   */
   readonly upgrade: (request: IncomingMessage, socket: Duplex, head: Buffer) => void;
   /** Returns a typed client, which may also call internal operations. */
   client<A extends Api>(api: A): Client<A>;
@@ -64,7 +67,7 @@ export async function serve(source: ProjectConfigSource, options: ServeOptions =
   const { clusterKey, directory } = served;
   const discovery = directory.discoveryFor(operatorIdentity);
   const calls = createCalls({ host, discovery, links: { clusterKey } });
-  const { listener, upgrade } = new EmbeddedRequestListener(served.front, project.topology.gateway);
+  const { listener, upgrade } = new EmbeddedRequestListener(served, project.topology.gateway);
   const stop = (): Promise<void> => served.drain().finally(() => calls.close());
 
   return {

@@ -58,8 +58,8 @@ export function clientAddressFromProxyHeaders(
   const before = forwardedValues('x-forwarded-for').join(', ');
   const client = clientAmongHops(before, isTrusted) ?? address;
   const way = before === '' ? address : `${before}, ${address}`;
-  const [protocol = scheme] = forwardedValues('x-forwarded-proto');
-  const [outerHost] = forwardedValues('x-forwarded-host');
+  const protocol = outermostOf(forwardedValues('x-forwarded-proto'))?.toLowerCase() ?? scheme;
+  const outerHost = outermostOf(forwardedValues('x-forwarded-host'));
   const hostLine = outerHost === undefined ? host : `x-forwarded-host: ${outerHost}\r\n`;
   const clientLine = `${clientAddressHeader}: ${client}\r\n`;
   return {
@@ -80,6 +80,10 @@ function clientAmongHops(header: string, isTrusted: (address: string) => boolean
   const untrusted = trustsEveryone ? undefined : hops.findLast((hop) => !isTrusted(hop));
   return untrusted ?? hops.at(-1);
 }
+
+/** Proxies that append to a header make a list such as `https, http`, whose first entry is the client's. */
+const outermostOf = ([first]: readonly string[]): string | undefined =>
+  first?.split(',', 1)[0]?.trim() || undefined;
 
 /** Some load balancers add the client's port, which changes with every connection. */
 const withoutPort = (hop: string): string => (isIP(hop) === 0 ? (readAddress(hop)?.host ?? hop) : hop);

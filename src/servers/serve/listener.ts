@@ -5,13 +5,18 @@ import { MemorySocket } from '../../foundation/local-sockets/index.ts';
 import { ignore } from '../../foundation/std/index.ts';
 import { isEncrypted } from '../../foundation/tls/index.ts';
 import type { GatewayConfig } from '../../operations/topology/index.ts';
-import { resolveGatewayRules } from '../gateway/config/rules.ts';
+import {
+  type ResolvedRouteConfig,
+  resolveGatewayRules,
+  type StaticPageRules,
+} from '../gateway/config/rules.ts';
 import { normalisePath } from '../gateway/core/path.ts';
 import { RouteTable } from '../gateway/core/route-table.ts';
 import { socketsAllowedByHostCors } from '../gateway/forwarded.ts';
 import { acceptExternalConnection } from './directory.ts';
 import { type PathSpelling, pathSpellingOf } from './path-spelling.ts';
 import { refuseUpgrade } from './tunnel-endpoint.ts';
+import { declaresBody, ignoreUpgrade, pairsOf, relayHandshake } from './upgrades.ts';
 
 const { request: sendRequest } = process.getBuiltinModule('node:http');
 
@@ -22,15 +27,22 @@ const framing: ReadonlySet<string> = new Set(['content-length', 'content-encodin
 /** Express adds the path at which it has mounted the listener, and the target as the client wrote it. */
 type MountedRequest = IncomingMessage & { baseUrl?: string; originalUrl?: string };
 
+interface RunningServices {
+  readonly front: ColocatedService;
+  readonly services: readonly ColocatedService[];
+}
+
 /** Passes the requests of another `node:http` server to the gateway of this process. */
 export class EmbeddedRequestListener {
   readonly #front: ColocatedService;
-  readonly #table: RouteTable<never>;
+  readonly #services: readonly ColocatedService[];
+  readonly #table: RouteTable<ResolvedRouteConfig | StaticPageRules>;
 
-  constructor(front: ColocatedService, config: GatewayConfig) {
+  constructor({ front, services }: RunningServices, config: GatewayConfig) {
     const { routes, pages } = resolveGatewayRules(config, {});
     this.#front = front;
-    this.#table = new RouteTable([...routes, ...pages] as never[]);
+    this.#services = services;
+    this.#table = new RouteTable([...routes, ...pages]);
   }
 
   readonly listener = (request: IncomingMessage, response: ServerResponse, next?: () => void): void => {
@@ -47,21 +59,29 @@ export class EmbeddedRequestListener {
     else this.#forward(request, response);
   };
 
+  /** The host's middleware has not seen the request, so nothing but a new protocol may come of it here. */
   readonly upgrade = (request: IncomingMessage, socket: Duplex, head: Buffer): void => {
-    if (this.#spellingOf(request).kind !== 'plain') {
-      socket.on('error', ignore);
-      refuseUpgrade(socket, '400 Bad Request');
-      return;
-    }
+    socket.on('error', ignore);
 
-    const { method, url, rawHeaders } = request;
-    const lines = pairsOf(rawHeaders).map(([name, value]) => `${name}: ${value}\r\n`);
-    const connection = this.#connect(request);
-
-    connection.write(`${method} ${url} HTTP/1.1\r\n${lines.join('')}\r\n`, 'latin1');
-    connection.write(head);
-    pipeline(socket, connection, socket, ignore);
+    if (this.#spellingOf(request).kind !== 'plain') refuseUpgrade(socket, '400 Bad Request');
+    else if (this.#mayUpgrade(request)) relayHandshake(request, socket, head, this.#connect(request));
+    else ignoreUpgrade(request, socket);
   };
+
+  #mayUpgrade({ method, url = '', headers }: IncomingMessage): boolean {
+    const protocol = headers.upgrade?.toLowerCase();
+    if (method !== 'GET' || protocol === 'h2c') return false;
+
+    const found = this.#table.find(method, url);
+    if (found.kind !== 'route') return protocol === 'websocket';
+
+    const { route } = found;
+    if ('files' in route) return false;
+
+    // Only the response tells what a service in another process accepts.
+    const local = this.#services.find(({ name }) => name === route.service);
+    return local === undefined || (local.acceptsWebSockets() && protocol === 'websocket');
+  }
 
   #isRouted({ method = '', url = '', headers }: IncomingMessage): boolean {
     const wanted = method === 'OPTIONS' ? (headers['access-control-request-method'] ?? method) : method;
@@ -133,12 +153,6 @@ function isAllowedByHostCors({ headers }: IncomingMessage, response: ServerRespo
   return headers.origin !== undefined && allowsOrigin && allowsCookies;
 }
 
-function pairsOf(rawHeaders: readonly string[]): [string, string][] {
-  return rawHeaders.flatMap((name, index) =>
-    index % 2 === 0 ? [[name, rawHeaders[index + 1] ?? '']] : [],
-  );
-}
-
 function headersOf({ rawHeaders }: IncomingMessage, body: Buffer | undefined): string[] {
   const kept = pairsOf(rawHeaders)
     .map(([name, value]) => [name === ':authority' ? 'host' : name.toLowerCase(), value] as const)
@@ -155,8 +169,7 @@ function headersOf({ rawHeaders }: IncomingMessage, body: Buffer | undefined): s
  */
 function consumedBody(request: IncomingMessage & { body?: unknown; rawBody?: unknown }): Buffer | Error {
   const { headers, body, rawBody } = request;
-  const hasBody = headers['transfer-encoding'] !== undefined || Number(headers['content-length']) > 0;
-  if (!hasBody) return Buffer.alloc(0);
+  if (!declaresBody(request)) return Buffer.alloc(0);
 
   const bytes = rawBody ?? body;
   if (Buffer.isBuffer(bytes)) return bytes;

@@ -31,6 +31,7 @@ interface Front {
 export interface ColocatedService extends RunningService {
   readonly context: ServiceContext;
   readonly isDatabaseReady: boolean;
+  acceptsWebSockets(): boolean;
   acceptLocal(socket: Socket): void;
   /**
    * Ends the service's streams and background work, which may still call other services, and keeps serving

@@ -195,6 +195,8 @@ export class ServiceRuntime implements ColocatedService {
     this.log.info(phrase, { ...place, instance: this.instance });
   }
 
+  readonly acceptsWebSockets = (): boolean => this.#listener?.acceptsWebSockets === true;
+
   acceptLocal(socket: Socket): void {
     must(this.#listener, 'a listener').server.emit('connection', socket);
   }

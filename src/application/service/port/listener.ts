@@ -160,6 +160,10 @@ export class PortListener {
     return this.#second.on('error', () => {});
   }
 
+  get acceptsWebSockets(): boolean {
+    return this.#acceptWebSocket !== undefined;
+  }
+
   get hasFront(): boolean {
     return this.#front !== undefined;
   }
