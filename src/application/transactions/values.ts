@@ -3,9 +3,8 @@
  * process restarted in between.
  */
 import {
-  appliedTransformsOf,
   describeFieldProblems,
-  encodeTransformedOutput,
+  encodePassedOutput,
   type FieldProblem,
   firstDifferingField,
   repeatedTransformsOf,
@@ -26,9 +25,9 @@ export async function toStorableValue(
   schema: Schema | undefined,
   value: unknown,
   what: string,
-  applied: readonly SchemaTransform[] = appliedTransformsOf(value) ?? [],
+  applied?: readonly SchemaTransform[],
 ): Promise<unknown> {
-  const result = await encodeTransformedOutput(schema, value, applied);
+  const result = await encodePassedOutput(schema, value, applied);
   if (result.problems !== undefined) {
     throw new HoldfastError('invalid_argument', `Invalid input: ${describeFieldProblems(result.problems)}`);
   }

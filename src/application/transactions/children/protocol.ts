@@ -17,12 +17,15 @@ import {
   type ChildSagaFamily,
   hasCompensatedAllChildSagas,
   hasRunAllChildSagas,
+  hasYieldedSlot,
   preventsParentSagaAbort,
   recordChildSagaEnd,
   recordChildSagaFailure,
   takeChildSagasToCompensate,
   takeChildSagasToRetry,
   takeChildSagasToStart,
+  waitsOnlyForRetries,
+  yieldChildSagaSlot,
 } from '../core/family.ts';
 import {
   cancellationFailure,
@@ -33,7 +36,7 @@ import {
   wakeTransaction,
 } from '../core/record.ts';
 import { isSagaCancellationPending } from '../core/saga.ts';
-import type { SagaTree } from './tree.ts';
+import type { ChildSagaSlot, SagaTree } from './tree.ts';
 
 /**
  * Handles a child saga's request for a permission, or its report that it has ended. Afterwards the child is
@@ -72,7 +75,7 @@ export async function suspendUntilChildSagasEnd(
 }
 
 /** Starts further children up to the concurrency limit. */
-export async function startChildSagas(tree: SagaTree, family: ChildSagaFamily): Promise<void> {
+async function startChildSagas(tree: SagaTree, family: ChildSagaFamily): Promise<void> {
   const starting = tree.isCompensating ? [] : takeChildSagasToStart(family);
   for (const child of await tree.childrenAt(family, starting)) {
     // Permissions that are already certain to be granted are stored with the new child, so that it does not
@@ -83,10 +86,22 @@ export async function startChildSagas(tree: SagaTree, family: ChildSagaFamily): 
   }
 }
 
+/** Yields the first of these slots, and each further one whose saga then waits for nothing but retries. */
+export async function yieldSlots(tree: SagaTree, slots: readonly ChildSagaSlot[]): Promise<void> {
+  for (const { family, position } of slots) {
+    yieldChildSagaSlot(family, position);
+    // A new child goes before other retries here, or those that always fail would pass the slots around.
+    await startChildSagas(tree, family);
+    if (!waitsOnlyForRetries(family)) return;
+  }
+}
+
 /** Retries, starts or compensates children in the free slots, and wakes the parent when none is left. */
 export async function advanceChildSagas(tree: SagaTree, family: ChildSagaFamily): Promise<void> {
   for (const child of await tree.load(takeChildSagasToRetry(family))) {
-    parentSagaLinkOf(child).yieldedSlot = undefined;
+    const slots = await tree.slotsOf(child);
+    const hasAllSlots = !slots.some((slot) => hasYieldedSlot(slot.family, slot.position));
+    if (hasAllSlots) parentSagaLinkOf(child).lacksSlot = undefined;
     wakeTransaction(child, tree.nowMs);
   }
   await startChildSagas(tree, family);
@@ -185,6 +200,7 @@ async function takeReport(
 
   if (transactionStateOf(child) === 'abandoned') family.hasAbandoned = true;
   recordChildSagaEnd(family, link.position, child.decision === 'commit');
+  if (waitsOnlyForRetries(family)) await yieldSlots(tree, (await tree.slotsOf(child)).slice(1));
 }
 
 /**

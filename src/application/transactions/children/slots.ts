@@ -1,13 +1,14 @@
 /**
  * With `collectFailures`, a child saga that waits for a retry gives up its slot within `concurrency`, so that
- * its siblings run. It takes a slot again before its next attempt.
+ * its siblings run. So does an ancestor whose children all wait. Before its next attempt, the child takes
+ * these slots again, its own first.
  */
 import { parentSagaLinkOf } from '../core/child.ts';
-import { requestSlotForRetry, yieldChildSagaSlot } from '../core/family.ts';
+import { requestSlotForRetry } from '../core/family.ts';
 import { draftNextTransactionVersion, releaseLeaseUntil, type TransactionRecord } from '../core/record.ts';
 import { applySagaStepOutcome, type SagaStepOutcome, withdrawSagaStepAttempt } from '../core/saga.ts';
 import { limits } from '../limits.ts';
-import { startChildSagas } from './protocol.ts';
+import { yieldSlots } from './protocol.ts';
 import type { SagaTree } from './tree.ts';
 
 export function makesChildWaitForRetry(record: TransactionRecord, outcome: SagaStepOutcome): boolean {
@@ -18,33 +19,24 @@ export function makesChildWaitForRetry(record: TransactionRecord, outcome: SagaS
   return !trial.isLeased && trial.failures > record.failures;
 }
 
-/** Frees the slot of a child whose attempt has failed, or that of an ancestor that waits only for it. */
+/** Frees the slot of a child whose attempt has failed, and those of the ancestors that only wait. */
 export async function yieldSlotUntilRetry(tree: SagaTree, child: TransactionRecord): Promise<void> {
   // A cancellation has arrived during the attempt, so the child goes on at once.
   if (child.isLeased) return handBack(child, tree.nowMs);
 
-  let link = child.parent;
-  while (link !== undefined) {
-    const { familyId, position } = link;
-    const family = await tree.family(familyId);
-    if (family.collectsFailures && !family.isStopped) {
-      yieldChildSagaSlot(family, position);
-      parentSagaLinkOf(child).yieldedSlot = { familyId, position };
-      // A new child goes before other retries here, or those that always fail would pass the slots around.
-      return startChildSagas(tree, family);
-    }
+  const slots = await tree.slotsOf(child);
+  if (!slots.some(({ family }) => family.collectsFailures && !family.isStopped)) return;
 
-    link = family.active.length === 1 ? (await tree.parentOf(family)).parent : undefined;
-  }
+  parentSagaLinkOf(child).lacksSlot = true;
+  await yieldSlots(tree, slots);
 }
 
-/** Queues a child whose retry is due. `advanceChildSagas` wakes it when it has a slot. */
+/** Queues a child whose retry is due for the first slot that it lacks. `advanceChildSagas` then wakes it. */
 export async function awaitSlotForRetry(tree: SagaTree, child: TransactionRecord): Promise<void> {
   const link = parentSagaLinkOf(child);
-  const slot = link.yieldedSlot;
-  const isQueued =
-    slot !== undefined && requestSlotForRetry(await tree.family(slot.familyId), slot.position, child.id);
-  if (!isQueued) link.yieldedSlot = undefined;
+  const slots = await tree.slotsOf(child);
+  const isQueued = slots.some(({ family, position }) => requestSlotForRetry(family, position, child.id));
+  if (!isQueued) link.lacksSlot = undefined;
 
   // The due time is for a rollback to a release that knows no queue, and would never wake the child.
   handBack(child, tree.nowMs + (isQueued ? limits.stuckRetryMs : 0));

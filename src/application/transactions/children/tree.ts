@@ -18,6 +18,11 @@ export interface ChangedTransactionRecord {
   readonly draft: TransactionRecord;
 }
 
+export interface ChildSagaSlot {
+  readonly family: ChildSagaFamily;
+  readonly position: number;
+}
+
 /**
  * A saga and its descendants, within one database transaction. Rows are locked and read when they are first
  * needed, changed in memory, and written together. The root's row is locked first, so two coordinators never
@@ -67,6 +72,16 @@ export class SagaTree {
   async parentOf({ parentId }: ChildSagaFamily): Promise<TransactionRecord> {
     const [parent] = await this.load([parentId]);
     return parent as TransactionRecord;
+  }
+
+  /** Returns the slot of a child within its siblings, followed by those of its ancestors. */
+  async slotsOf(child: TransactionRecord): Promise<ChildSagaSlot[]> {
+    const link = child.parent;
+    if (link === undefined) return [];
+
+    const family = await this.family(link.familyId);
+    const above = link.id === this.#rootId ? [] : await this.slotsOf(await this.parentOf(family));
+    return [{ family, position: link.position }, ...above];
   }
 
   childrenAt(family: ChildSagaFamily, positions: readonly number[]): Promise<TransactionRecord[]> {

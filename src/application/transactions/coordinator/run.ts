@@ -124,7 +124,7 @@ export class TransactionRun {
 
   async #nextOutcome(): Promise<SagaStepOutcome | SagaTreeChange | undefined> {
     const { parent } = this.#record;
-    if (parent?.yieldedSlot !== undefined) return awaitSlotForRetry;
+    if (parent?.lacksSlot === true) return awaitSlotForRetry;
     if (parent?.request !== undefined) return handleChildSagaRequest;
 
     const outcome = await this.#attempt();

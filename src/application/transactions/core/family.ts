@@ -17,7 +17,10 @@ export interface ChildSagaFamily {
   failedCount: number;
   /** The children that are running or being compensated, and have not reported their end. */
   active: number[];
-  /** The active children that have given up their slot until a retry. */
+  /**
+   * The active children that wait for a retry, or whose own children all do. With `collectsFailures`, their
+   * slots go to other children.
+   */
   yielded?: number[];
   /** The yielded positions whose retry is due, in order, each with the saga to wake. */
   dueRetries?: { readonly position: number; readonly sagaId: string }[];
@@ -61,9 +64,12 @@ export function yieldChildSagaSlot(family: ChildSagaFamily, position: number): v
   family.yielded = [...new Set([...yieldedOf(family), position])];
 }
 
+export const hasYieldedSlot = (family: ChildSagaFamily, position: number): boolean =>
+  yieldedOf(family).includes(position);
+
 /** Queues a retry for the next free slot. Returns false if the position has a slot already. */
 export function requestSlotForRetry(family: ChildSagaFamily, position: number, sagaId: string): boolean {
-  if (!yieldedOf(family).includes(position)) return false;
+  if (!hasYieldedSlot(family, position)) return false;
 
   family.dueRetries ??= [];
   if (!family.dueRetries.some((each) => each.sagaId === sagaId))
@@ -73,19 +79,40 @@ export function requestSlotForRetry(family: ChildSagaFamily, position: number, s
 
 /** Gives the free slots to retries that are due, and returns the ids of their sagas. */
 export function takeChildSagasToRetry(family: ChildSagaFamily): string[] {
-  if (family.dueRetries === undefined) return [];
+  const { dueRetries } = family;
+  if (dueRetries === undefined) return [];
 
-  const taken = family.dueRetries.splice(0, freeSlotCountOf(family));
-  family.yielded = yieldedOf(family).filter((each) => !taken.some(({ position }) => position === each));
-  return taken.map(({ sagaId }) => sagaId);
+  // The descendants of one child share its slot.
+  const yielded = new Set(yieldedOf(family));
+  let freeCount = freeSlotCountOf(family);
+  for (const { position } of dueRetries) {
+    if (freeCount > 0 && yielded.delete(position)) freeCount -= 1;
+  }
+
+  family.yielded = [...yielded];
+  family.dueRetries = dueRetries.filter(({ position }) => yielded.has(position));
+  return dueRetries.filter(({ position }) => !yielded.has(position)).map(({ sagaId }) => sagaId);
 }
+
+function startableCountOf(family: ChildSagaFamily): number {
+  const yieldedCount = family.collectsFailures ? yieldedOf(family).length : 0;
+  if (family.isStopped || yieldedCount >= limits.retryingChildrenMax) return 0;
+
+  const freeCount = Math.max(0, family.concurrency - family.active.length + yieldedCount);
+  return Math.min(family.total - family.startedCount, freeCount);
+}
+
+/** Whether nothing can happen among these children before one of them is retried. */
+export const waitsOnlyForRetries = (family: ChildSagaFamily): boolean =>
+  family.active.length > 0 &&
+  yieldedOf(family).length === family.active.length &&
+  startableCountOf(family) === 0;
 
 /** Activates as many new child sagas as the concurrency limit allows, and returns their positions. */
 export function takeChildSagasToStart(family: ChildSagaFamily): number[] {
   const activeCount = family.active.length;
-  if (family.isStopped || yieldedOf(family).length >= limits.retryingChildrenMax) return [];
 
-  const end = Math.min(family.total, family.startedCount + freeSlotCountOf(family));
+  const end = family.startedCount + startableCountOf(family);
   while (family.startedCount < end) {
     family.active.push(family.startedCount);
     family.startedCount += 1;

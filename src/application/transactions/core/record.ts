@@ -68,8 +68,8 @@ export interface ParentSagaLink {
    * refused steps instead of aborting.
    */
   mustSucceed?: boolean;
-  /** The slot, its own or an ancestor's, that the child has given up and needs for its next attempt. */
-  yieldedSlot?: { readonly familyId: string; readonly position: number } | undefined;
+  /** The child has given up its slot, and perhaps its ancestors', and needs them for its next attempt. */
+  lacksSlot?: true | undefined;
 }
 
 /** What an operator has decided about a step, and why. */

@@ -252,6 +252,31 @@ function retryTests(open) {
     expect(running.most).toBeLessThanOrEqual(2);
   });
 
+  it.each([true, false])('of several grandchildren let others run (inner: %s)', async (collectFailures) => {
+    const sent = [];
+    const running = [];
+    let listsMost = 0;
+    const mail = defineSaga('mail').step('send', {
+      backoffMs: 20,
+      backoffMsMax: 200,
+      async run({ input: [list, address] }) {
+        running.push(list);
+        listsMost = Math.max(listsMost, new Set(running).size);
+        await new Promise((resolve) => setTimeout(resolve, 5));
+        running.splice(running.indexOf(list), 1);
+        if (list === 0 && address < 2 && !sent.includes(1)) throw new Error('Not yet.');
+        sent.push(list);
+      },
+    });
+    const items = ({ input }) => range(3).map((address) => [input, address]);
+    const list = defineSaga('list').each('mails', { saga: mail, items, collectFailures });
+    const shop = await open(parentOf(list, { concurrency: 1, collectFailures: true }));
+
+    await shop.parent.run(2);
+    expect(sent.toSorted()).toEqual([0, 0, 0, 1, 1, 1]);
+    expect(listsMost).toBe(1);
+  });
+
   it('end when the parent is cancelled', async () => {
     const failing = childWith().local('check', {
       backoffMs: 60_000,
