@@ -183,6 +183,10 @@ export class FormFieldReader {
       agreeing.find((each) => unknownIn(each).length === 0) ?? agreeing[0] ?? objects[0] ?? anyValue;
     if (isAllBlank(entries) && !this.#takesBlanks(object, entries)) return undefined;
 
+    // The hidden field of a checkbox is sent for a group that nobody has touched, too.
+    const isUntouched = entries.every(({ keys, value }) => this.#isUntouched(object, keys, value));
+    if (isUntouched && this.#lacksRequiredValue(object, entries)) return undefined;
+
     // A page also sends the controls of the branches that were not chosen.
     return this.#members(
       object,
@@ -205,6 +209,34 @@ export class FormFieldReader {
     const hasValue = (key: string): boolean =>
       texts.includes(key) || this.#emptyValue(shapeAt(key)) !== undefined;
     return texts.length > 0 && (object.required ?? []).every(hasValue);
+  }
+
+  #isUntouched(
+    schema: JsonSchema | undefined,
+    [key, ...rest]: readonly string[],
+    value: ControlValue,
+  ): boolean {
+    if (isBlankControl(value)) return true;
+
+    const shape = this.#shapeOf(schema);
+    if (key === undefined)
+      return shape.types.includes('boolean') && controlValueOf(shape, [value]) === false;
+
+    const inner = shape.list ? [shape.list.items] : shape.objects.map((each) => memberOf(each, key));
+    return inner.some((each) => this.#isUntouched(each, rest, value));
+  }
+
+  /** Whether a control that must be filled in was left blank, at any depth. */
+  #lacksRequiredValue(object: JsonSchema, entries: readonly PlacedEntry[]): boolean {
+    return (object.required ?? []).some((key) => {
+      const shape = this.#shapeOf(memberOf(object, key));
+      const own = descend(entries.filter(({ keys }) => keys[0] === key));
+      if (this.#emptyValue(shape) !== undefined) return false;
+
+      const isGroup = shape.objects.length > 0 && own.every(({ keys }) => keys.length > 0);
+      if (isGroup) return shape.objects.every((each) => this.#lacksRequiredValue(each, own));
+      return own.length > 0 && isAllBlank(own) && !shape.takesBlank;
+    });
   }
 
   #list(shape: FieldShape, list: JsonSchema, entries: readonly PlacedEntry[]): unknown {

@@ -32,6 +32,17 @@ const api = defineApi('forms', {
     input: z.union([z.object({ title: z.string() }), z.object({ link: z.string(), photo: z.file() })]),
     output: z.any(),
   },
+  order: {
+    http: 'POST /order',
+    form: true,
+    input: z.object({
+      rows: z.array(
+        z.object({ count: z.int(), gift: z.boolean(), extras: z.object({ wrap: z.boolean() }) }),
+      ),
+      days: z.array(z.object({ note: z.string(), open: z.boolean() })),
+    }),
+    output: z.any(),
+  },
   once: {
     http: 'POST /once',
     form: true,
@@ -52,7 +63,15 @@ beforeAll(async () => {
     cv: await described(cv),
     photos: await Promise.all(photos.map(described)),
   });
-  const handlers = { join: echo, search: echo, remove: echo, post: echo, apply, once: () => ++runs };
+  const handlers = {
+    join: echo,
+    search: echo,
+    remove: echo,
+    post: echo,
+    order: echo,
+    apply,
+    once: () => ++runs,
+  };
   app = await startServices([implement(api, { database: { migrations: [] }, handlers })]);
 });
 afterAll(() => app.stop());
@@ -224,4 +243,17 @@ it('refuses a form whose text or file the first valid branch of a union would dr
   const { body } = await send('/post', formOf(['title', 'a'], ['link', 'b'], ['photo', text('c')]));
   expect(body.error.fields).toMatchObject([{ field: 'link' }, { field: 'photo' }]);
   expect((await send('/post', formOf(['title', 'a'], ['link', '']))).body).toEqual({ title: 'a' });
+});
+
+it('leaves out a spare row that has only the hidden fields of its checkboxes', async () => {
+  const order = (query) => send('/order', query, urlEncoded);
+  const row = (index, count) =>
+    `rows[${index}][count]=${count}&rows[${index}][gift]=0&rows[${index}].extras.wrap=0`;
+
+  expect((await order(`${row(0, 2)}&${row(1, '')}&days[0][note]=&days[0][open]=0`)).body).toEqual({
+    rows: [{ count: 2, gift: false, extras: { wrap: false } }],
+    days: [{ note: '', open: false }],
+  });
+  expect((await order(`${row(0, '')}&rows[0][gift]=1`)).status).toBe(400);
+  expect((await order(`${row(0, '')}&${row(1, 2)}`)).status).toBe(400);
 });
