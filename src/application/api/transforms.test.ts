@@ -1,6 +1,9 @@
 import * as v from 'valibot';
 import { expect, it, vi } from 'vitest';
 import { z } from 'zod';
+import { restoreTransformArguments, validateEncodedInput } from '../../foundation/schema/index.ts';
+import { defineEvent } from '../events/index.ts';
+import { defineJob } from '../jobs/index.ts';
 import { defineSaga } from '../transactions/index.ts';
 import { defineApi, implement } from './index.ts';
 import { repeatedTransformWarnings } from './server/repeated-transforms.ts';
@@ -163,4 +166,59 @@ it("does not transform a handler's input again in its saga, output or failure", 
   expect(await shop.quote(order)).toEqual({ price: 200, lines: [{ price: 300 }] });
   expect(await shop.discount(order)).toEqual({ price: 100, lines: [{ price: 300 }] });
   await expect(shop.decline(order)).rejects.toMatchObject({ data: { price: 200 } });
+});
+
+it('transforms an input once on its way through a call, an event and a job', async () => {
+  const Placed = defineEvent('shop.placed', z.object({ order: Order }));
+  const Ship = defineJob('ship', z.object({ lines: z.array(Line) }));
+  const Ledger = defineApi('ledger', { book: { input: Order, output: Order } });
+  const api = defineApi('shop', {
+    buy: { input: Order, output: Order },
+    wrap: { input: Order, output: z.object({ order: Order }) },
+  });
+  const shipped = [];
+
+  await using app = await startServices([
+    implement(Ledger, { handlers: { book: (input) => input } }),
+    implement(api, {
+      uses: { ledger: Ledger },
+      publishes: [Placed],
+      consumers: {
+        ship: {
+          on: Placed,
+          handle: ({ payload }, { tx }) =>
+            tx.enqueue(Ship, { lines: [{ price: 300 }, ...payload.order.lines] }),
+        },
+      },
+      jobs: { ship: { on: Ship, effect: ({ payload }) => void shipped.push(payload) } },
+      handlers: {
+        async buy(input, { database, ledger }) {
+          const booked = await ledger.book(input);
+          await database.transaction().execute((tx) => tx.publish(Placed, { order: input }));
+          return booked;
+        },
+        wrap: (input) => ({ order: input }),
+      },
+    }),
+  ]);
+
+  const inCents = { price: 200, lines: [{ price: 300 }] };
+  expect(await app.client(api).buy(order)).toEqual(inCents);
+  expect(await app.client(api).wrap(order)).toEqual({ order: inCents });
+
+  await app.delivered();
+  await app.runJobs();
+  expect(shipped).toEqual([{ lines: [{ price: 30_000 }, { price: 300 }] }]);
+});
+
+it('passes on a result, and not its argument, if a second run would not change it', async () => {
+  const Card = z.object({ number: z.string().transform((number) => number.slice(-4)) });
+  const card = await validateEncodedInput(Card, { number: '4242424242424242' });
+  expect(await restoreTransformArguments(Card, card.value)).toBe(card.value);
+});
+
+it('warns if a saga shares a transform with an operation that it can call', () => {
+  const uses = { bank: defineApi('bank', { charge: { input: Line } }) };
+  const warnings = repeatedTransformWarnings(Shop, { sagas: { pay: echo('pay', Line) }, uses });
+  expect(warnings).toEqual([expect.stringContaining('pay and bank.charge share')]);
 });

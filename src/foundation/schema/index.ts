@@ -39,9 +39,9 @@ export {
   type Schema,
   type ValidationResult,
 } from './schema.ts';
-export { appliedTransformsOf, markAsTransformed, transformOfCopiedValues } from './transformed-values.ts';
+export { restoreTransformArguments } from './transform-arguments.ts';
+export { encodePassedOutput, markAsTransformed, transformOfCopiedValues } from './transformed-values.ts';
 export {
-  encodeTransformedOutput,
   receivedErrorSchemas,
   repeatedTransformsOf,
   type SchemaTransform,

@@ -10,6 +10,9 @@ import {
   type Schema,
   type ValidationResult,
 } from './schema.ts';
+import { restoreTransformArguments } from './transform-arguments.ts';
+import { markAsTransformed } from './transformed-values.ts';
+import { transformsOf } from './transforms.ts';
 
 export type EncodedInput<T> =
   | { readonly value: T; readonly json: unknown; readonly problems?: undefined }
@@ -22,8 +25,9 @@ export type EncodedInput<T> =
  */
 export async function validateAndEncodeInput<T>(
   schema: Schema<unknown, T>,
-  given: unknown,
+  passed: unknown,
 ): Promise<EncodedInput<T>> {
+  const given = transformsOf(schema).length > 0 ? await restoreTransformArguments(schema, passed) : passed;
   const checked = await validateJson(schema, given);
   if (checked.problems !== undefined) return checked;
   const { value } = checked;
@@ -72,6 +76,7 @@ export async function validateEncodedInput<T>(
   json: unknown,
 ): Promise<ValidationResult<T>> {
   const checked = await validateJson(schema, json);
+  if (checked.problems === undefined) markAsTransformed(schema, checked.value, json);
   if (json !== null || checked.problems === undefined) return checked;
 
   const absent = await validateJson(schema, undefined);

@@ -1,8 +1,11 @@
 /** Recognizes a schema's output when it, or a copy of its values, is passed to another schema. */
 import { isObject } from './json.ts';
-import type { Schema } from './schema.ts';
+import { encodeOutput } from './output.ts';
+import type { Schema, ValidationResult } from './schema.ts';
+import { rememberTransformArguments, restoreTransformArguments } from './transform-arguments.ts';
 import {
   changesValue,
+  encodeTransformedOutput,
   type SchemaTransform,
   transformsByObject,
   transformsOf,
@@ -16,9 +19,13 @@ interface AppliedTransform {
 
 const appliedByObject = new WeakMap<object, readonly AppliedTransform[]>();
 
-/** Remembers which transforms have produced the fields of each object in a schema's output. */
-export function markAsTransformed(schema: Schema | undefined, output: unknown): void {
+/**
+ * Remembers which transforms have produced the fields of each object in a schema's output. `source` is what
+ * the schema has parsed, if that is at hand.
+ */
+export function markAsTransformed(schema: Schema | undefined, output: unknown, source?: unknown): void {
   if (transformsOf(schema).length === 0) return;
+  if (source !== undefined) rememberTransformArguments(schema, source, output);
 
   for (const [object, transforms] of transformsByObject(schema, output)) {
     const applied = transforms.map((transform) => ({
@@ -30,12 +37,25 @@ export function markAsTransformed(schema: Schema | undefined, output: unknown): 
 }
 
 /** Returns the transforms that a marked object has been through, except those of fields assigned since. */
-export function appliedTransformsOf(value: unknown): SchemaTransform[] | undefined {
+function appliedTransformsOf(value: unknown): SchemaTransform[] | undefined {
   const isUnchanged = ({ transform, results }: AppliedTransform): boolean =>
     valuesAt(value, transform.path).every((each, index) => each === results[index]);
 
   const applied = isObject(value) ? appliedByObject.get(value) : undefined;
   return applied?.filter(isUnchanged).map(({ transform }) => transform);
+}
+
+/**
+ * Like `encodeOutput`, for a value that may be, or may contain, another schema's output. `applied` are the
+ * transforms that it has been through, if the caller knows them.
+ */
+export async function encodePassedOutput(
+  schema: Schema | undefined,
+  value: unknown,
+  applied: readonly SchemaTransform[] = appliedTransformsOf(value) ?? [],
+): Promise<ValidationResult<unknown>> {
+  if (applied.length > 0) return encodeTransformedOutput(schema, value, applied);
+  return encodeOutput(schema, await restoreTransformArguments(schema, value));
 }
 
 /**

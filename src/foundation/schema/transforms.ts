@@ -149,6 +149,10 @@ export async function changesValue({ path, run }: SchemaTransform, json: unknown
   return false;
 }
 
+/** Returns the keys of an object that one key of a transform's path stands for. */
+export const keysMatching = (object: object, key: string): string[] =>
+  key === anyKey ? Object.keys(object) : [key];
+
 export function valuesAt(value: unknown, [key, ...rest]: readonly string[]): unknown[] {
   if (key === undefined) return [value];
   if (!isObject(value)) return [];

@@ -19,6 +19,7 @@ import {
 } from './call.ts';
 import type { ClientOf, FetchCallOptions } from './call-types.ts';
 import type { LossyEncodingCheck } from './request.ts';
+import { withTransformGuards } from './transform-guard.ts';
 
 /** Sends one request to a service. `calls.request` is such a function. */
 export type Send = (service: string, request: RequestOptions) => Promise<ApiClientResponse>;
@@ -91,7 +92,8 @@ export function createClient<A extends Api>(
   };
 
   const pause = (delayMs: number) => new Promise((resolve) => setTimeout(resolve, delayMs));
-  return clientMethodsOf(api, { send: transport, pause, acceptsLossy, urlCheck }) as Client<A>;
+  const methods = clientMethodsOf(api, { send: transport, pause, acceptsLossy, urlCheck });
+  return withTransformGuards(api, methods) as Client<A>;
 }
 
 async function sendWithFetch(

@@ -1,8 +1,7 @@
 import {
-  appliedTransformsOf,
   describeFieldProblems,
   encodeOutput,
-  encodeTransformedOutput,
+  encodePassedOutput,
   receivedErrorSchemas,
   type Schema,
   type SchemaTransform,
@@ -61,10 +60,10 @@ export async function validatedOutput(
   schema: Schema | undefined,
   value: unknown,
   what: string,
-  applied: readonly SchemaTransform[] | undefined = appliedTransformsOf(value),
+  applied?: readonly SchemaTransform[],
 ): Promise<unknown> {
-  const result = await (applied
-    ? encodeTransformedOutput(schema, value, applied)
+  const result = await (transformsOf(schema).length > 0
+    ? encodePassedOutput(schema, value, applied)
     : encodeOutput(schema, value));
   if (result.problems === undefined) return result.value;
 

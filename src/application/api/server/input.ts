@@ -48,6 +48,8 @@ export function createRequestValidator(
 
   return async (raw, given, form) => {
     let { sent, input, dropped } = await readInput(raw, given, form);
+    if (input.problems === undefined) markAsTransformed(operation.input, input.value, sent);
+
     let request = given;
     let sentCookies: unknown;
     const problems = [...(input.problems ?? dropped ?? [])];
@@ -66,8 +68,6 @@ export function createRequestValidator(
     }
 
     if (input.problems || problems.length > 0) return { problems };
-
-    markAsTransformed(operation.input, input.value);
     return { input: input.value, sent, sentCookies, request };
   };
 }

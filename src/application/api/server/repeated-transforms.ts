@@ -1,15 +1,16 @@
 import { repeatedTransformsOf, type Schema, transformsOf } from '../../../foundation/schema/index.ts';
-import type { Api, Binding } from '../contract.ts';
+import type { Api } from '../contract.ts';
 
-interface Receiver {
+interface NamedSchema {
   readonly name: string;
   readonly schema?: Schema | undefined;
 }
 
 interface Receivers {
-  readonly sagas?: Readonly<Record<string, Receiver>> | undefined;
+  readonly sagas?: Readonly<Record<string, NamedSchema>> | undefined;
   readonly publishes?: readonly MessageType[] | undefined;
   readonly jobs?: Readonly<Record<string, { readonly on: MessageType }>> | undefined;
+  readonly uses?: Readonly<Record<string, Api>> | undefined;
 }
 
 interface MessageType {
@@ -17,28 +18,38 @@ interface MessageType {
   readonly payload: Schema;
 }
 
-/** Warns where a handler that passes its input on to a saga, event or job would have it transformed twice. */
+/** Warns where a handler or a saga that passes on values of its input could have them transformed twice. */
 export function repeatedTransformWarnings(
   api: Api,
-  { sagas = {}, publishes = [], jobs = {} }: Receivers,
+  { sagas = {}, publishes = [], jobs = {}, uses = {} }: Receivers,
 ): string[] {
   const messages = [...publishes, ...Object.values(jobs).map(({ on }) => on)];
   const receivers = [
-    ...Object.values(sagas),
     ...messages.map(({ name, payload }) => ({ name, schema: payload })),
+    ...Object.values(uses).flatMap((used) => inputsOf(used, `${used.name}.`)),
   ];
-  return api.bindings.flatMap((binding) => warningsOf(binding, receivers));
+  const ownSagas = Object.values(sagas);
+
+  return [
+    ...inputsOf(api, '').flatMap((input) =>
+      warningsOf(input, [...ownSagas, ...receivers], "values copied from the handler's input"),
+    ),
+    ...ownSagas.flatMap((saga) => warningsOf(saga, receivers, "values from the saga's input")),
+  ];
 }
 
-function warningsOf({ name, operation }: Binding, receivers: readonly Receiver[]): string[] {
+const inputsOf = ({ bindings }: Api, prefix: string): NamedSchema[] =>
+  bindings.map(({ name, operation }) => ({ name: prefix + name, schema: operation.input }));
+
+function warningsOf(sender: NamedSchema, receivers: readonly NamedSchema[], values: string): string[] {
   return receivers.flatMap((receiver) => {
-    const [shared] = repeatedTransformsOf(receiver.schema, transformsOf(operation.input));
+    const [shared] = repeatedTransformsOf(receiver.schema, transformsOf(sender.schema));
     if (shared === undefined) return [];
 
     const field = ['input', ...shared.path].join('.');
     return (
-      `The schemas of ${name} and ${receiver.name} share the transform of ${field}. ` +
-      `It can run twice on values from the handler's input: give ${receiver.name} a schema without it.`
+      `The schemas of ${sender.name} and ${receiver.name} share the transform of ${field}. ` +
+      `It can run twice on ${values}: give ${receiver.name} a schema without it.`
     );
   });
 }
