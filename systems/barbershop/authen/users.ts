@@ -184,14 +184,16 @@ export class UserRepository {
       .execute();
   }
 
-  /** Ends all sessions. Returns false if the user is gone or the password has changed meanwhile. */
+  /** Ends all sessions and password links. Returns false if the user is gone or the password has changed meanwhile. */
   async changePassword({ user: { id }, password }: UserWithPasswordHash, hash: string): Promise<boolean> {
-    const changed = await this.#change((tx) =>
-      tx
-        .updateTable('users')
-        .set({ password: hash, session: nextSession })
-        .where((eb) => eb.and({ id, password }))
-        .returning(columns),
+    const changed = await this.#change(
+      (tx) =>
+        tx
+          .updateTable('users')
+          .set({ password: hash, session: nextSession })
+          .where((eb) => eb.and({ id, password }))
+          .returning(columns),
+      (tx) => tx.deleteFrom('links').where('user_id', '=', id).where('kind', '=', 'reset').execute(),
     );
     return changed !== undefined;
   }
@@ -275,13 +277,13 @@ export class UserRepository {
    */
   async #change(
     query: (tx: Transaction<AuthenTables>) => { executeTakeFirst(): Promise<User | undefined> },
-    publish?: (tx: Transaction<AuthenTables>, user: User) => Promise<void>,
+    afterwards?: (tx: Transaction<AuthenTables>, user: User) => Promise<unknown>,
   ): Promise<User | undefined> {
     const changed = await this.#database.exclusively(async (tx) => {
       const user = await query(tx).executeTakeFirst();
       if (user === undefined) return undefined;
       await this.#changes.note(tx, user.id);
-      await publish?.(tx, user);
+      await afterwards?.(tx, user);
       return user;
     });
     this.#changes.noted();

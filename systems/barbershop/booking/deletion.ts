@@ -9,8 +9,8 @@ import {
   setAppointmentState,
 } from './appointments.ts';
 import { type ChangeContext, nowMsOf } from './context.ts';
+import { findCustomer, guestsAt } from './customers/customers.ts';
 import { dropHold } from './lifecycle.ts';
-
 import type { BookingTables } from './schema.ts';
 
 /** The booking service's actions for account deletion by two-phase commit and by saga. */
@@ -51,7 +51,13 @@ export async function eraseUser(
   userId: number,
   context: ChangeContext,
 ): Promise<void> {
+  const email = (await findCustomer(tx, userId))?.email ?? null;
   await eraseCustomer(tx, userId, context);
+  // An upcoming appointment under another name may be a relative's, who can delete it by its link.
+  for (const { id } of await guestsAt(tx, email)) {
+    if (!(await hasUpcomingBooking(tx, id, context))) await eraseCustomer(tx, id, context);
+  }
+
   for (const table of ['working_hours', 'hours_history', 'blocks', 'feeds', 'ratings'] as const)
     await tx.deleteFrom(table).where('employee_id', '=', userId).execute();
   await tx.deleteFrom('booking_stops').where('user_id', '=', userId).execute();
@@ -78,9 +84,16 @@ async function requireNothingUpcoming(
   context: ChangeContext,
   refusal: string,
 ): Promise<void> {
+  if (await hasUpcomingBooking(tx, id, context)) throw new HoldfastError('aborted', refusal);
+}
+
+async function hasUpcomingBooking(
+  tx: BookingTransaction,
+  id: number,
+  context: ChangeContext,
+): Promise<boolean> {
   const open = await openAppointmentsOf(tx, id);
-  if (open.some(({ endsAtMs, heldUntilMs }) => heldUntilMs === null && endsAtMs > nowMsOf(context)))
-    throw new HoldfastError('aborted', refusal);
+  return open.some(({ endsAtMs, heldUntilMs }) => heldUntilMs === null && endsAtMs > nowMsOf(context));
 }
 
 async function eraseCustomer(tx: BookingTransaction, id: number, context: ChangeContext): Promise<void> {

@@ -48,10 +48,12 @@ export async function calendarFile(
     }),
   }));
   const method = ICalCalendarMethod[invitation?.method ?? 'PUBLISH'];
-  return new ICalCalendar({
+  const calendar = new ICalCalendar({
     prodId: '//Holdfast//Barbershop//EN',
     name: name ?? null,
     method,
     events,
-  }).toString();
+  });
+  // The last line ends like all others (RFC 5545, 3.4), which the library leaves out.
+  return `${calendar}\r\n`;
 }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { allDayWorkingHours } from './booking.ts';
-import { shopSettings } from './managed-shop.ts';
+import { password, shopSettings, tokenIn } from './managed-shop.ts';
 
 const minuteMs = 60_000;
 const dayMs = 86_400_000;
@@ -26,6 +26,22 @@ async function verify({ mail, app }, user, email) {
   await user.authen.verifyEmail((await mail.next(email, 'Confirm your email')).access);
   await app.delivered();
 }
+
+/** A barber who has one time a day. */
+const newBusyBarber = (shop) =>
+  shop.newBarber({
+    week: Object.fromEntries(
+      Object.keys(allDayWorkingHours.week).map((day) => [day, [['10:00', '10:30']]]),
+    ),
+  });
+
+const joinWaitingList = (shop, barber, email) =>
+  shop.guest.joinWaitingList({
+    service_ids: [1],
+    employee_id: barber.id,
+    date: shop.date(),
+    guest: { name: 'W', email },
+  });
 
 async function storedText({ app }) {
   const tables = { booking: ['customers', 'appointments', 'waiting'], authen: ['users', 'links'] };
@@ -116,6 +132,28 @@ export function guestAcceptance(shop): void {
     await hold(shop, barber, '10:00', 'next@example.com');
   });
 
+  it.each(['addBlock', 'saveHours', 'setHours', 'depart'])(
+    'refuses to confirm a hold that no longer fits after %s',
+    async (operation) => {
+      const barber = await shop.newBarber();
+      const email = `unfit${barber.id}@example.com`;
+      const { id } = await hold(shop, barber, '10:00', email);
+      const { access } = await shop.mail.next(email, 'Please confirm');
+
+      const hours = { ...allDayWorkingHours, week: {} };
+      const day = { starts_at: shop.at('00:00'), ends_at: shop.at('23:00') };
+      const changes = {
+        addBlock: () => shop.owner.addBlock({ employee_id: null, ...day, keep_ids: [id] }),
+        saveHours: () => shop.owner.saveHours({ id: barber.id, hours, keep_ids: [id] }),
+        setHours: () => barber.setHours(hours),
+        depart: () => shop.owner.depart({ id: barber.id, keep_ids: [id] }),
+      };
+      await changes[operation]();
+
+      await expect(shop.guest.accept(access)).rejects.toThrow('no longer offers');
+    },
+  );
+
   it("limits a guest's holds, bookings and mails, however the address is spelled", async () => {
     const barber = await shop.newBarber();
     for (const hour of [10, 11, 12]) await book(shop, barber, `${hour}:00`, `many+${hour}@example.com`);
@@ -162,6 +200,13 @@ export function guestAcceptance(shop): void {
     expect(shop.mail.unreadBy('nobody@example.com')).toEqual([]);
   });
 
+  it('ends a password link when the password is changed', async () => {
+    const user = await shop.newUser();
+    const token = tokenIn(await shop.owner.authen.passwordLink({ id: user.id }));
+    await user.authen.changePassword({ password, new_password: 'another secret' });
+    await expect(shop.guest.authen.readLink({ token })).rejects.toThrow('expired');
+  });
+
   it.each(['guest', '/accounts/#', '/accounts/#?mode=saga', '/authen/users/delete/#'])(
     'erases all personal data by %s',
     async (path) => {
@@ -181,6 +226,7 @@ export function guestAcceptance(shop): void {
           customer: { name, email },
         });
       expect(await barber.customers({ text: email })).toHaveLength(2);
+      await hold(shop, barber, '11:00', email);
       expect(await storedText(shop)).toContain('erased');
 
       if (path === 'guest') await shop.guest.forgetGuest(access);
@@ -188,6 +234,12 @@ export function guestAcceptance(shop): void {
         const user = await shop.newUser();
         await verify(shop, user, email);
         await shop.guest.authen.forgotPassword({ email });
+        await barber.enter({
+          employee_id: barber.id,
+          service_ids: [1],
+          starts_at: shop.at('07:00', 0),
+          customer: { name: 'Nickname', email },
+        });
         expect((await user.ask('DELETE', path.replace('#', user.id))).status).toBeLessThan(300);
       }
       await expect.poll(() => storedText(shop), { timeout: 30_000 }).not.toContain('erased');
@@ -205,17 +257,8 @@ export function guestAcceptance(shop): void {
 export function waitingListAcceptance(shop): void {
   it('offers a freed time to one waiting person after another', async () => {
     const { guest, mail } = shop;
-    const week = Object.fromEntries(
-      Object.keys(allDayWorkingHours.week).map((day) => [day, [['10:00', '10:30']]]),
-    );
-    const barber = await shop.newBarber({ week });
-    const join = (email) =>
-      guest.joinWaitingList({
-        service_ids: [1],
-        employee_id: barber.id,
-        date: shop.date(),
-        guest: { name: 'W', email },
-      });
+    const barber = await newBusyBarber(shop);
+    const join = (email) => joinWaitingList(shop, barber, email);
     await expect(join('w0@example.com')).rejects.toThrow('fully booked');
 
     const booked = await book(shop, barber, '10:00', 'first@example.com');
@@ -235,5 +278,33 @@ export function waitingListAcceptance(shop): void {
     const { access } = await mail.next(glad, 'A time has become free');
     await guest.accept(access);
     expect(await guest.visit(access)).toMatchObject({ state: 'confirmed', starts_at: shop.at('10:00') });
+  });
+
+  it("follows a guest's corrected address, and refuses an offer for a time that was blocked since", async () => {
+    const { guest, mail, at } = shop;
+    const barber = await newBusyBarber(shop);
+    const booked = await book(shop, barber, '10:00', 'before@example.com');
+    const links = [];
+    for (const email of ['removed@example.com', 'wrong@example.com']) {
+      await joinWaitingList(shop, barber, email);
+      links.push((await mail.next(email, 'Waiting list')).access);
+      await guest.confirmWaiting(links.at(-1));
+    }
+
+    const [removed, wrong] = (await barber.calendar({ from: shop.date() })).waiting;
+    await barber.saveCustomer({ id: removed.customer_id, name: 'W', email: null, notes: '' });
+    await barber.saveCustomer({ id: wrong.customer_id, name: 'W', email: 'right@example.com', notes: '' });
+    for (const link of links) await expect(guest.waitingEntry(link)).rejects.toThrow('not found');
+    await guest.waitingEntry((await mail.next('right@example.com', 'Waiting list')).access);
+
+    await guest.withdraw(booked);
+    const { access } = await mail.next('right@example.com', 'A time has become free');
+    await barber.addBlock({
+      employee_id: barber.id,
+      starts_at: at('10:00'),
+      ends_at: at('11:00'),
+      keep_ids: [access.id],
+    });
+    await expect(guest.accept(access)).rejects.toThrow('no longer offers');
   });
 }

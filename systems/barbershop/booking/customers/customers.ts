@@ -111,15 +111,20 @@ export async function addAccount(tx: BookingTransaction, id: number): Promise<vo
     .execute();
 }
 
-export const customersAt = (from: BookingDatabaseReader, email: string | null): Promise<CustomerRow[]> =>
+const recordsAt = (from: BookingDatabaseReader, email: string | null) =>
   from
     .selectFrom('customers')
     .selectAll()
     .where('mailbox', '=', mailboxOf(email ?? ''))
     .where('email', '=', email ?? '')
-    .where('is_provisional', '=', 0)
-    .orderBy('id', 'desc')
-    .execute();
+    .orderBy('id', 'desc');
+
+const customersAt = (from: BookingDatabaseReader, email: string | null): Promise<CustomerRow[]> =>
+  recordsAt(from, email).where('is_provisional', '=', 0).execute();
+
+/** A guest has a record for each spelling of their name, and for each request that they have not confirmed. */
+export const guestsAt = (from: BookingDatabaseReader, email: string | null): Promise<CustomerRow[]> =>
+  recordsAt(from, email).where('id', '<', 0).execute();
 
 export const findNamesake = async (
   from: BookingDatabaseReader,

@@ -29,6 +29,7 @@ import {
 import { limits } from '../limits.ts';
 import { newOrder, orderToMove } from '../orders.ts';
 import { fetchRoster, readCatalog } from '../shop/catalog.ts';
+import { requireStillOffered } from '../shop/conflicts.ts';
 import { appointmentTransitions } from '../states.ts';
 import { shownVisit, shownVisits } from '../views.ts';
 import {
@@ -39,7 +40,7 @@ import {
   requireRoomForHold,
   requireRoomForVisit,
 } from './admission.ts';
-import { customersAt, requireCustomer, verifyGuest } from './customers.ts';
+import { guestsAt, requireCustomer, verifyGuest } from './customers.ts';
 import { shownEntry } from './waiting-list.ts';
 
 /** What customers do, signed in or with the link from a mail. */
@@ -123,16 +124,20 @@ export const customerHandlers = {
     );
   },
 
-  accept: (access, context) =>
-    changeOwn(access, context, async (tx, held) => {
+  async accept(access, context) {
+    const roster = await fetchRoster(context);
+
+    await changeOwn(access, context, async (tx, held) => {
       if (held.heldUntilMs === null) return;
 
+      await requireStillOffered(tx, held, roster, nowMsOf(context));
       await requireRoomForVisit(tx, held.customerId, nowMsOf(context));
       const customerId = await verifyGuest(tx, held.customerId);
       await context.guard.check(tx, [userLockKey(customerId)]);
       await requireActiveAccount(tx, customerId);
       await submitAppointment(tx, await updateAppointment(tx, held, { held_by: null }), context);
-    }),
+    });
+  },
 
   async reschedule(input, context) {
     const startsAtMs = Date.parse(input.starts_at);
@@ -188,12 +193,9 @@ export const customerHandlers = {
       if (hasAccount(appointment))
         throw wrongStateError('This booking belongs to an account. Sign in to delete that.');
 
-      // A guest has a record for each spelling of their name.
       const { email } = await requireCustomer(tx, appointment.customerId);
       await eraseGuest(tx, appointment.customerId, context);
-      for (const { id } of await customersAt(tx, email)) {
-        if (id < 0) await eraseGuest(tx, id, context);
-      }
+      for (const { id } of await guestsAt(tx, email)) await eraseGuest(tx, id, context);
     }),
 } satisfies Partial<BookingHandlers>;
 

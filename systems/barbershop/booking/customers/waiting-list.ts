@@ -113,6 +113,28 @@ export async function removeEntry(tx: BookingTransaction, id: number): Promise<v
   if (removed !== undefined) await removeUnusedGuest(tx, removed.customer_id);
 }
 
+/** Mails new links for a customer's entries. Without an address no offer can reach them, so the entries end. */
+export async function readdressEntries(
+  tx: BookingTransaction,
+  customerId: number,
+  email: string | null,
+): Promise<void> {
+  if (email === null) {
+    await tx.deleteFrom('waiting').where('customer_id', '=', customerId).execute();
+    return;
+  }
+
+  const entries = await tx
+    .selectFrom('waiting')
+    .select('id')
+    .where('customer_id', '=', customerId)
+    .execute();
+  for (const { id } of entries) {
+    await tx.updateTable('waiting').set({ token: newLinkToken() }).where('id', '=', id).execute();
+    await tx.enqueue(WaitingMailJob, { id });
+  }
+}
+
 /**
  * Offers free times to those who wait, in the order in which they joined. An offer is a hold that replaces
  * the entry. When it is declined or lapses, this runs again, and offers the time to the next person.

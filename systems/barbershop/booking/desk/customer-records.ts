@@ -3,6 +3,7 @@ import { permissionDeniedError } from '../../responses.ts';
 import { allAppointments, enqueueMail, upcomingAppointments } from '../appointments.ts';
 import { type BookingHandlers, nowMsOf } from '../context.ts';
 import { requireCustomer, searchKeyOf, updateCustomer } from '../customers/customers.ts';
+import { readdressEntries } from '../customers/waiting-list.ts';
 import { eraseGuest } from '../deletion.ts';
 import { invalidError } from '../errors.ts';
 import { limits } from '../limits.ts';
@@ -65,6 +66,7 @@ export const customerRecordHandlers = {
           appointment.state === 'confirmed' ? 'confirmed' : unconfirmedKind,
         );
       }
+      await readdressEntries(tx, id, given.email);
     });
   },
 

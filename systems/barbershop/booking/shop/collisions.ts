@@ -4,18 +4,15 @@ import { chatMemberLockKeys } from '../../deletion/wire.ts';
 import {
   type Appointment,
   type BookingTransaction,
-  servicesOf,
   upcomingAppointments,
   wakeWaitingList,
 } from '../appointments.ts';
-import { isWithinHours } from '../availability.ts';
 import { type BookingContext, nowMsOf } from '../context.ts';
 import { applyTransition } from '../lifecycle.ts';
-import { overlaps } from '../periods.ts';
 import { appointmentTransitions } from '../states.ts';
 import { shownVisits } from '../views.ts';
-import { blocksAfter, blocksOfBarber } from './blocks.ts';
-import { fetchRoster, offersService, readCatalog } from './catalog.ts';
+import { fetchRoster } from './catalog.ts';
+import { readConflicts } from './conflicts.ts';
 
 /** Rolls a change back. */
 class UnresolvedCollisions extends Error {
@@ -64,29 +61,4 @@ export async function changeShop(
     if (!(error instanceof UnresolvedCollisions)) throw error;
     return { is_saved: false, collisions: await shownVisits(database, error.appointments, roster) };
   }
-}
-
-/** Returns a function that names each reason why an appointment does not fit the shop as it is now. */
-async function readConflicts(
-  tx: BookingTransaction,
-  roster: Roster,
-  nowMs: number,
-): Promise<(appointment: Appointment) => string[]> {
-  const { barbers, services } = await readCatalog(tx, roster);
-  const blocks = await blocksAfter(tx, nowMs);
-
-  return (appointment) => {
-    const barber = barbers.find(({ id }) => id === appointment.employeeId);
-    if (barber === undefined) return ['barber'];
-
-    const blocking = blocksOfBarber(blocks, barber.id).filter((block) => overlaps(block, appointment));
-    const withdrawn = servicesOf(appointment).filter(
-      ({ id }) => !services.some((each) => each.id === id && offersService(each, barber.id)),
-    );
-    return [
-      ...(isWithinHours(barber.hours, appointment) ? [] : ['hours']),
-      ...blocking.map(({ id }) => `block ${id}`),
-      ...withdrawn.map(({ id }) => `service ${id}`),
-    ];
-  };
 }

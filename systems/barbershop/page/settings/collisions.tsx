@@ -37,6 +37,8 @@ export function CollisionDialog() {
 
   const { visits, answer } = question;
   const ids = visits.map(({ id }) => id);
+  const bookings = visits.filter((visit) => visit.held_until === null);
+  const holds = visits.filter((visit) => visit.held_until !== null);
   return (
     <Modal title="This change affects bookings" close={() => answer(undefined)}>
       <Form
@@ -48,14 +50,19 @@ export function CollisionDialog() {
         }
       >
         <p>
-          Nothing is saved yet. Tick those to cancel. The others stay in the calendar, where you can move
-          them.
+          Nothing is saved yet.
+          {bookings.length > 0 &&
+            ' Tick those to cancel. The others stay in the calendar, where you can move them.'}
         </p>
-        {visits.map((visit) => (
+        {bookings.map((visit) => (
           <Checkbox key={visit.id} name={`${visit.id}`}>
             Cancel <b>{visit.customer}</b>, {whenText(visit.starts_at)}, with {visit.barber}
-            {visit.held_until && ' (held, and can still be confirmed)'}
           </Checkbox>
+        ))}
+        {holds.map((visit) => (
+          <p key={visit.id}>
+            <b>{visit.customer}</b> will be unable to confirm the time held on {whenText(visit.starts_at)}.
+          </p>
         ))}
         <SubmitButton>Save the change</SubmitButton>
         <button type="button" onClick={() => answer(undefined)}>

@@ -1,0 +1,44 @@
+import type { Roster } from '../../contracts/access.ts';
+import { type Appointment, type BookingDatabaseReader, servicesOf } from '../appointments.ts';
+import { isWithinHours } from '../availability.ts';
+import { closedError } from '../errors.ts';
+import { overlaps } from '../periods.ts';
+import { blocksAfter, blocksOfBarber } from './blocks.ts';
+import { offersService, readCatalog } from './catalog.ts';
+
+/** Returns a function that names each reason why an appointment does not fit the shop as it is now. */
+export async function readConflicts(
+  from: BookingDatabaseReader,
+  roster: Roster,
+  nowMs: number,
+): Promise<(appointment: Appointment) => string[]> {
+  const { barbers, services } = await readCatalog(from, roster);
+  const blocks = await blocksAfter(from, nowMs);
+
+  return (appointment) => {
+    const barber = barbers.find(({ id }) => id === appointment.employeeId);
+    if (barber === undefined) return ['barber'];
+
+    const blocking = blocksOfBarber(blocks, barber.id).filter((block) => overlaps(block, appointment));
+    const withdrawn = servicesOf(appointment).filter(
+      ({ id }) => !services.some((each) => each.id === id && offersService(each, barber.id)),
+    );
+    return [
+      ...(isWithinHours(barber.hours, appointment) ? [] : ['hours']),
+      ...blocking.map(({ id }) => `block ${id}`),
+      ...withdrawn.map(({ id }) => `service ${id}`),
+    ];
+  };
+}
+
+/** The shop may change while a time is held. Only a booking can be kept in spite of such a change. */
+export async function requireStillOffered(
+  from: BookingDatabaseReader,
+  hold: Appointment,
+  roster: Roster,
+  nowMs: number,
+): Promise<void> {
+  const conflictsOf = await readConflicts(from, roster, nowMs);
+  if (conflictsOf(hold).length > 0)
+    throw closedError('We are sorry: the shop no longer offers this time. Please book another.');
+}
