@@ -1,4 +1,4 @@
-import { useEffect, useState } from 'react';
+import { type ReactNode, useEffect, useState } from 'react';
 import { Link } from '../link.tsx';
 import { BarberPoleSpinner } from '../pole.tsx';
 import { useStore } from '../store.ts';
@@ -7,6 +7,7 @@ import { chatPartnerNameOf } from './chat-list.tsx';
 import { leaveConversation, openConversation } from './chats.ts';
 import { MessageComposer } from './composer.tsx';
 import type { Conversation, ConversationState } from './conversation.ts';
+import { DepartureNotice } from './departure-notice.tsx';
 import { ChatMessageList, type ChatMessageListProps } from './messages.tsx';
 
 export function ConversationView({ chat, session }: Omit<ChatMessageListProps, 'conversation'>) {
@@ -39,14 +40,22 @@ function Open({ chat, session, conversation }: ChatMessageListProps) {
         </p>
       </header>
       <ChatMessageList {...{ chat, session, conversation }} />
-      <Condition talk={talk} />
+      <Condition talk={talk}>
+        {session.userType === 'customer' && <DepartureNotice barberId={chat.with?.id} />}
+      </Condition>
       {talk.state !== 'ended' && <MessageComposer conversation={conversation} name={name} />}
     </>
   );
 }
 
 /** Shows connection problems as a status message rather than an error, since no message is lost. */
-function Condition({ talk: { state } }: { readonly talk: ConversationState }) {
+function Condition({
+  talk: { state },
+  children,
+}: {
+  readonly talk: ConversationState;
+  readonly children: ReactNode;
+}) {
   return (
     <div className="condition" role="status">
       {state === 'lost' && (
@@ -54,7 +63,7 @@ function Condition({ talk: { state } }: { readonly talk: ConversationState }) {
           <BarberPoleSpinner turns /> No connection. Go on writing: it is sent as soon as you are back.
         </p>
       )}
-      {state === 'ended' && <p>This chat has been deleted.</p>}
+      {state === 'ended' ? <p>This chat has been deleted.</p> : children}
     </div>
   );
 }
