@@ -1,3 +1,4 @@
+import { enterPage } from './dialog-history.ts';
 import { ObservableStore } from './store.ts';
 
 /** The current route: `/chats/0a1b2c3d` for `/barbershop/chats/0a1b2c3d`. */
@@ -20,7 +21,6 @@ export const hrefOf = (path: string): string => base + path;
 
 export function navigate(path: string, options: { readonly replace?: boolean } = {}): void {
   if (path === currentRoute.value) return;
-  if (options.replace) history.replaceState(null, '', hrefOf(path));
-  else history.pushState(null, '', hrefOf(path));
+  enterPage(hrefOf(path), options);
   update();
 }

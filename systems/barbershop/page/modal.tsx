@@ -1,4 +1,5 @@
 import { type ReactNode, useId, useLayoutEffect, useRef } from 'react';
+import { closeOnBack } from './dialog-history.ts';
 
 interface ModalProps {
   readonly title: string;
@@ -6,7 +7,7 @@ interface ModalProps {
   readonly children: ReactNode;
 }
 
-/** A dialog that is open while it is rendered. Afterwards the focus returns to where it was. */
+/** A dialog that is open while it is rendered. Escape and Back close it, and then the focus returns to where it was. */
 export function Modal({ title, close, children }: ModalProps) {
   const id = useId();
   const dialog = useRef<HTMLDialogElement>(null);
@@ -16,6 +17,7 @@ export function Modal({ title, close, children }: ModalProps) {
     element?.querySelector<HTMLElement>('input, select')?.focus();
     return () => element?.close();
   }, []);
+  useLayoutEffect(() => closeOnBack(() => dialog.current?.close()), []);
 
   return (
     <dialog

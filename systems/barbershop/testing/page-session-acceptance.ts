@@ -10,6 +10,28 @@ import { BrowserUser } from './visitor.ts';
  * starting one is slow.
  */
 export function pageSessionAcceptance(running: () => { gateway: string; browser: Browser }): void {
+  it('Back closes an open dialog, and otherwise leads to the page before', async () => {
+    const { gateway, browser } = running();
+    const person = testCustomer('bea', 'Bea', 'Holm');
+    await DemoClient.signUp(gateway, person);
+    const bea = await BrowserUser.come(gateway, browser, 390);
+    const { page } = bea;
+    await bea.signIn(person, '/chats');
+    await page.getByRole('link', { name: 'Account' }).click();
+    const opener = page.getByRole('button', { name: 'Delete account' });
+
+    await opener.click();
+    await page.goBack();
+    await page.getByRole('dialog').waitFor({ state: 'hidden' });
+    expect(page.url()).toBe(`${gateway}/barbershop/account`);
+
+    await opener.click();
+    await page.getByRole('button', { name: 'Keep it' }).click();
+    await page.goBack();
+    await page.getByText('You have not talked to anybody yet').waitFor();
+    await bea.context.close();
+  });
+
   it.each([-3, 3])('sign-in works with a clock that is off by %i hours', async (hours) => {
     const { gateway, browser } = running();
     const person = testCustomer(`ida${hours}`, 'Ida', 'Holm');

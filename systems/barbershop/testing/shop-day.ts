@@ -70,7 +70,16 @@ export async function runShopDay(env, { inspects }): Promise<void> {
   );
 
   const day = { owner, barber, guest, mail, served };
-  for (const part of [setUp, hire, bookAsGuest, workTheDesk, waitForFullDay, openAccount, closeTheDay])
+  for (const part of [
+    setUp,
+    hire,
+    bookAsGuest,
+    workTheDesk,
+    waitForFullDay,
+    openAccount,
+    closeTheDay,
+    partWithBarber,
+  ])
     await part(day);
   const complaints = [owner, barber, guest].flatMap((each) => each.complaints);
   expect(
@@ -193,6 +202,10 @@ async function workTheDesk({ owner, barber, guest, mail }) {
   await barber.press('Block time');
   await barber.submit({ From: '16:00', Until: '18:00', Reason: 'Dentist' }, 'Block this time');
   await barber.inspect('collision', 'This change affects bookings');
+  await barber.page.goBack();
+  await barber.sees('Nothing was changed.');
+  await barber.press('Block this time');
+  await barber.sees('This change affects bookings');
   await barber.press('Save the change');
   await barber.press(/^Gus Weber/);
   await barber.inspect('visit', 'gus@example.com');
@@ -297,4 +310,15 @@ async function closeTheDay({ owner, mail }) {
   expect(readFileSync(await file.path(), 'utf8')).toContain(
     'Rosa Fernandez-Rodriguez,José Silva,jose@example.com,,Haircut,24.5,EUR,completed,4',
   );
+}
+
+async function partWithBarber({ owner, barber, guest }) {
+  // An open page of the barber would log the end of their session as an error.
+  await barber.page.close();
+  await owner.follow('Shop');
+  await owner.follow('Team');
+  for (const button of ['Remove', 'Yes, remove', 'Save the change']) await owner.press(button);
+  await owner.sees('has left');
+  await guest.page.reload();
+  await guest.sees('no longer takes appointments');
 }

@@ -1,4 +1,5 @@
-import { useEffect, useRef, useState } from 'react';
+import { useEffect, useState } from 'react';
+import { DialogButton } from '../actions.tsx';
 import { ErrorMessage } from '../form.tsx';
 import { limits } from '../limits.ts';
 import { deleteAccount } from '../session/account.ts';
@@ -48,41 +49,40 @@ export function AccountDeletion({ session }: { readonly session: Session }) {
         </button>
       )}
       {problem !== '' && <ErrorMessage>{problem}</ErrorMessage>}
-      <Confirmation schedule={isPending || isAccepted ? undefined : schedule} />
+      <DialogButton label="Delete account" title="Delete your account?" className="grave">
+        {(close) => (
+          <Confirmation schedule={isPending || isAccepted ? undefined : schedule} close={close} />
+        )}
+      </DialogButton>
     </section>
   );
 }
 
-function Confirmation({ schedule }: { readonly schedule: (() => Promise<void>) | undefined }) {
-  const dialog = useRef<HTMLDialogElement>(null);
+interface ConfirmationProps {
+  readonly schedule: (() => Promise<void>) | undefined;
+  readonly close: () => void;
+}
+
+function Confirmation({ schedule, close }: ConfirmationProps) {
   const [problem, attempt] = useAsyncAction();
-  const close = (): void => dialog.current?.close();
   return (
     <>
-      <button type="button" className="grave" onClick={() => dialog.current?.showModal()}>
-        Delete account
-      </button>
-      <dialog ref={dialog} aria-labelledby="deletion">
-        <h2 id="deletion">Delete your account?</h2>
-        <p>Deleting it now cannot be undone, and you must cancel upcoming appointments first.</p>
+      <p>Deleting it now cannot be undone, and you must cancel upcoming appointments first.</p>
+      {schedule && <p>If you delete it in {limits.graceDays} days, you can change your mind until then.</p>}
+      <ErrorMessage>{problem}</ErrorMessage>
+      <div className="buttons">
+        <button type="button" onClick={close}>
+          Keep it
+        </button>
         {schedule && (
-          <p>If you delete it in {limits.graceDays} days, you can change your mind until then.</p>
+          <button type="button" onClick={() => attempt(() => schedule().then(close))}>
+            In {limits.graceDays} days
+          </button>
         )}
-        <ErrorMessage>{problem}</ErrorMessage>
-        <div className="choices">
-          <button type="button" onClick={close}>
-            Keep it
-          </button>
-          {schedule && (
-            <button type="button" onClick={() => attempt(() => schedule().then(close))}>
-              In {limits.graceDays} days
-            </button>
-          )}
-          <button type="button" className="grave" onClick={() => attempt(deleteAccount)}>
-            Delete it now
-          </button>
-        </div>
-      </dialog>
+        <button type="button" className="grave" onClick={() => attempt(deleteAccount)}>
+          Delete it now
+        </button>
+      </div>
     </>
   );
 }
