@@ -2,7 +2,13 @@ export { keyHeaders } from '../../foundation/cluster-key/index.ts';
 export { callerOf } from '../../foundation/tls/index.ts';
 export { currentTraceparent } from '../../network/calls/serving/index.ts';
 export { type Allowed, callerCheck, checkClaim, everyService } from './access/callers.ts';
-export { isCrossSiteWrite, refuseCrossSite } from './access/cross-site.ts';
+export {
+  crossSiteCredentialsError,
+  hasPassedPreflight,
+  hasUnapprovedCredentials,
+  isCrossSiteWrite,
+  refuseCrossSite,
+} from './access/cross-site.ts';
 export { keyCheck } from './access/key.ts';
 export { plaintextWarning, shortKeyWarnings } from './access/plaintext.ts';
 export { defineService, type ServiceContext, type ServiceDefinition } from './define.ts';

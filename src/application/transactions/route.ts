@@ -1,7 +1,11 @@
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { keyHeaders } from '../../foundation/cluster-key/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
-import type { ServiceContext } from '../service/index.ts';
+import {
+  crossSiteCredentialsError,
+  hasUnapprovedCredentials,
+  type ServiceContext,
+} from '../service/index.ts';
 import type { CoordinatorOptions, TransactionCoordinator } from './coordinator/coordinator.ts';
 import { hashTransactionKey, routeKeyOf, transactionNotFoundError } from './coordinator/log.ts';
 import { prepareCoordinator, serveTransactionCoordinator } from './coordinator/open.ts';
@@ -76,6 +80,9 @@ export async function serveTransactionRoutes(
 
   app.all('/*', async (request, reply) => {
     const routed = routedOf(request);
+    // A proxy or an embedding server may have admitted the request because of a cookie.
+    if (hasUnapprovedCredentials(request.raw)) throw crossSiteCredentialsError();
+
     const { target } = routed;
     const { id = '' } = routed.params;
     const targetRoute = routes.get(target);

@@ -2,6 +2,7 @@ import { once } from 'node:events';
 import { request } from 'node:http';
 import { connect } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { fileURLToPath } from 'node:url';
 import express from 'express';
 import { fastify } from 'fastify';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -246,4 +247,20 @@ it('refuses a cross-site write with credentials, unless CORS or the contract all
   expect(await statusOf({ cookie, origin: 'https://friend.example' })).toBe(204);
   expect(await statusOf({ ...fetched, 'content-type': 'application/json' })).toBe(204);
   expect(await statusOf({ cookie }, '/paid')).toBe(204);
+});
+
+it('refuses a cross-site write with cookies to a route with a transaction', async () => {
+  const pathOf = (file) => fileURLToPath(new URL(file, import.meta.url));
+  const transaction = pathOf('../../servers/gateway/coordinator/testing/route.ts');
+  const services = { idle: { module: pathOf('./testing/idle.ts') } };
+  const cors = { origins: ['https://friend.example'], credentials: true };
+  const routes = [{ path: '/naps/:ms', methods: ['POST'], transaction, cors }];
+  const url = await listening((await serveForTest({ services, routes })).listener);
+  const statusOf = async (headers) => (await send(url, '/naps/0', { method: 'POST', headers })).status;
+  const cookie = 'session=1';
+
+  expect(await statusOf({ origin: 'https://other.example', cookie })).toBe(403);
+  expect(await statusOf({ origin: 'https://other.example' })).toBe(202);
+  expect(await statusOf({ origin: 'https://friend.example', cookie })).toBe(202);
+  expect(await statusOf({ origin: url, cookie })).toBe(202);
 });

@@ -1,15 +1,8 @@
-import { cookiesAllowedHeader, HoldfastError } from '../../../foundation/std/index.ts';
-import { isCrossSiteWrite } from '../../service/index.ts';
+import { cookiesAllowedHeader } from '../../../foundation/std/index.ts';
+import { crossSiteCredentialsError, hasPassedPreflight, isCrossSiteWrite } from '../../service/index.ts';
 import type { Api, Operation } from '../contract.ts';
 import type { OperationRequest } from './exchange.ts';
 import { authenticationSchemesOf, isBasicScheme, type RequestAuthenticator } from './users.ts';
-
-/** A browser sends a POST of these types, or of none, to any origin without a preflight. */
-const safelistedTypes: readonly string[] = [
-  'application/x-www-form-urlencoded',
-  'multipart/form-data',
-  'text/plain',
-];
 
 /**
  * Guards against cross-site request forgery. Throws `permission_denied` for a cross-origin write to which the
@@ -41,21 +34,6 @@ export function refuseCrossSiteRequest(
 
   const needsGuard = hasSession || isAmbient || operation.form;
   if (!needsGuard) return;
-  if (!isCrossSiteWrite(request, isAmbient ? cookiesAllowedHeader : undefined)) return;
-
-  const text =
-    "Requests from a page of another origin are refused: list it in the route's cors, with credentials.";
-  throw new HoldfastError('permission_denied', text);
-}
-
-/**
- * Whether some server on the way, such as a proxy, must have allowed the request in a CORS preflight. Only
- * browsers that send fetch metadata are relied on, because older ones could skip the preflight.
- */
-function hasPassedPreflight({ method, headers }: OperationRequest): boolean {
-  if (headers['sec-fetch-mode'] !== 'cors' || headers['sec-fetch-dest'] !== 'empty') return false;
-  if (method !== 'POST') return true;
-
-  const type = headers['content-type']?.toLowerCase();
-  return Boolean(type) && !safelistedTypes.some((safelisted) => type?.includes(safelisted));
+  if (isCrossSiteWrite(request, isAmbient ? cookiesAllowedHeader : undefined))
+    throw crossSiteCredentialsError();
 }

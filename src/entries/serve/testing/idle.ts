@@ -1,0 +1,4 @@
+import { defineService } from '../../../application/service/index.ts';
+
+/** A config needs a service beside its routes. */
+export default defineService({ name: 'idle', http() {} });
