@@ -6,13 +6,13 @@ import type { CheckViolation } from '../checks/check.ts';
 import { type ObservedSideEffect, type TrialComparator, wildcardValue } from '../comparison.ts';
 import { multisetDifference } from '../observation.ts';
 import { differencesBetween, placeOf, type ResultDifference } from './differences.ts';
+import { shortenValue, summarizeRow } from './row-summary.ts';
 import type { Verdict } from './verdict.ts';
 
 const differencesMax = 3;
-const rowLengthMax = 160;
 
 const describeCell = (value: string): string =>
-  value === wildcardValue ? 'a new value' : value.slice(0, rowLengthMax);
+  value === wildcardValue ? 'a new value' : shortenValue(value);
 
 /** A second payment says more about the harm than the history entry or the job that comes with it. */
 const isNamedLikeRecord = ({ row }: ResultDifference): boolean =>
@@ -25,7 +25,7 @@ function describeDifference(
 ): string {
   const { cells, sign } = difference.row;
   const place = `\`${placeOf(difference)}\``;
-  const row = cells.join(' ').slice(0, rowLengthMax);
+  const row = summarizeRow(cells);
 
   if (difference.kind === 'value') {
     const found = describeCell(difference.found);
