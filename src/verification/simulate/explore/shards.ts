@@ -11,7 +11,10 @@ export interface ExplorationShard {
 export const writingOperationsOf = ({ operations }: SimulatedCallSource): string[] =>
   operations.filter(({ method }) => method !== 'GET').map(({ name }) => name);
 
-/** The writes are dealt out in turn. Reads and timers belong to the first shard. */
+/**
+ * The writes are dealt out in turn from the last, because a later write has more calls to replay, and the
+ * first shard's worker has started earlier. Reads and timers belong to the first shard.
+ */
 export function isInShard(
   operation: string,
   source: SimulatedCallSource,
@@ -19,7 +22,7 @@ export function isInShard(
 ): boolean {
   if (shard === undefined) return true;
 
-  const position = Math.max(0, writingOperationsOf(source).indexOf(operation));
+  const position = Math.max(0, writingOperationsOf(source).toReversed().indexOf(operation));
   return position % shard.count === shard.index;
 }
 
@@ -28,9 +31,10 @@ const gravestOf = (findings: readonly Finding[]): Finding | Finding[] =>
 
 export function mergeExplorations(one: Exploration, other: Exploration): Exploration {
   const reached = [...new Set([...one.reached, ...other.reached])];
-  const findings = [...one.findings, ...other.findings].filter(
-    ({ check }) => check !== 'unreached' || reached.length === 0,
-  );
+  // The findings follow the order of the recording, whichever worker has found them.
+  const findings = [...one.findings, ...other.findings]
+    .filter(({ check }) => check !== 'unreached' || reached.length === 0)
+    .sort((a, b) => reached.indexOf(a.subject) - reached.indexOf(b.subject));
   const untested = new Map([...one.untested, ...other.untested].map((part) => [part.cause, part]));
   const isTrueOfBoth = (note: string): boolean =>
     !isUnusedAcceptanceNote(note) || (one.notes.includes(note) && other.notes.includes(note));

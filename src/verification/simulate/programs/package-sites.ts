@@ -4,6 +4,8 @@ import { join } from 'node:path';
 import { applicationSiteOf, callSiteAmong } from '../points.ts';
 import { sourceFrameFinder } from './source-frames.ts';
 
+type SiteOfFrame = (frame: string) => string | undefined;
+
 /** Drivers and frameworks, whose lines say nothing about an application. */
 const libraries = new Set(
   (
@@ -55,7 +57,20 @@ export function programSiteFinder(
       : undefined;
   };
 
+  const ownSiteOf = cachedByFrame((frame) => applicationSiteOf(sourceOf(frame) ?? frame));
+  const packageSiteOf = cachedByFrame(siteOf);
+
   return (known) =>
-    callSiteAmong((frame) => applicationSiteOf(sourceOf(frame) ?? frame)) ??
-    (known === undefined || isPackageSite(known) ? callSiteAmong(siteOf) : undefined);
+    callSiteAmong(ownSiteOf) ??
+    (known === undefined || isPackageSite(known) ? callSiteAmong(packageSiteOf) : undefined);
+}
+
+/** Most frames recur in every statement's stack, and the size of the program bounds their number. */
+function cachedByFrame(siteOf: SiteOfFrame): SiteOfFrame {
+  const sites = new Map<string, string | undefined>();
+
+  return (frame) => {
+    if (!sites.has(frame)) sites.set(frame, siteOf(frame));
+    return sites.get(frame);
+  };
 }
