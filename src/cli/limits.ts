@@ -153,6 +153,8 @@ export const limits = {
   seedsPerWorker: 1_000,
   /** A migration, a start or a seed that still runs this long after `--budget` is cut off. */
   budgetGraceMs: 5_000,
+  /** How often `holdfast simulate` says what an exploration is doing. */
+  explorationProgressMs: 5_000,
   /** Fewer seeds do not repay the start of a further worker. */
   seedsPerWorkerMin: 10,
   /** A worker is expected to grow to this many times its memory after the system's first start. */

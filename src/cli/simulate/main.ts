@@ -48,20 +48,19 @@ function exchange(report: SimulationWorkerReport): Promise<SimulationWorkerInstr
   });
 }
 
-const progressPeriodMs = 5_000;
-
-function tell(line: string): void {
-  const news: ExplorationNews = { type: 'news', line };
+function tell(news: ExplorationNews): void {
   process.send?.(news, undefined, {}, () => {});
 }
 
-/** Returns a function that passes on what the exploration is doing, once in a while. */
+const activityPeriodMs = 500;
+
+/** Returns a function that passes on what the exploration is doing, but not for each of many short trials. */
 function activityReporter(): (activity: string, trials: number) => void {
-  let lastMs = Date.now();
+  let lastMs = Number.NEGATIVE_INFINITY;
   return (activity, trials) => {
-    if (Date.now() - lastMs < progressPeriodMs) return;
+    if (Date.now() - lastMs < activityPeriodMs) return;
     lastMs = Date.now();
-    tell(`Exploring: ${activity}, ${trials.toLocaleString('en')} trials so far.`);
+    tell({ type: 'activity', activity, trials });
   };
 }
 
@@ -80,7 +79,7 @@ async function obey(simulation: Simulation, warning: string | undefined): Promis
       exploration: await simulation.explore({
         ...order,
         isOutOfTime,
-        onFailure: tell,
+        onFailure: (line) => tell({ type: 'finding', line }),
         onActivity: activityReporter(),
       }),
     });

@@ -48,11 +48,10 @@ export type SimulationWorkerInstruction = ExploreScenarioInstruction | number | 
 /** Sent at any time, it ends an exploration or the first start early. */
 export const stopExplorationMessage = 'stop';
 
-/** A line about a running exploration. Unlike a report, it gets no response. */
-export interface ExplorationNews {
-  readonly type: 'news';
-  readonly line: string;
-}
+/** What a worker tells of a running exploration. Unlike a report, it gets no response. */
+export type ExplorationNews =
+  | { readonly type: 'finding'; readonly line: string }
+  | { readonly type: 'activity'; readonly activity: string; readonly trials: number };
 
 /** A worker's first report, with what it has learned by starting the system. */
 export interface SimulationWorkerReadiness {

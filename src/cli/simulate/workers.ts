@@ -11,6 +11,7 @@ import {
   simulateLimits,
 } from '../../verification/simulate/index.ts';
 import { limits } from '../limits.ts';
+import { ExplorationProgress } from './exploration-progress.ts';
 import {
   type ExplorationNews,
   type ExploreScenarioInstruction,
@@ -58,6 +59,7 @@ export class SimulationWorkerPool {
   /** The orders to explore that are running. Each promise resolves when its order has ended. */
   readonly #exploring = new Map<SimulationWorkerInstruction, PromiseWithResolvers<void>>();
   readonly #workers: Promise<void>[] = [];
+  readonly #progress: ExplorationProgress;
   #isPlanned = false;
   #seedCount = 0;
   #seedWorkerCount = 1;
@@ -66,6 +68,7 @@ export class SimulationWorkerPool {
 
   constructor(options: PoolOptions) {
     this.#options = options;
+    this.#progress = new ExplorationProgress(options.onNews);
     this.#nextSeed = options.schedule.first;
     // Each worker listens to it.
     setMaxListeners(0, options.stopped);
@@ -73,11 +76,13 @@ export class SimulationWorkerPool {
 
   /** Resolves to the text of the first failure of a seed or a worker, if there is one. */
   async run(): Promise<string | undefined> {
+    if (this.#options.task.hasPrograms) this.#progress.beginStart();
     this.#growTo(1);
     for (const worker of this.#workers) await worker;
 
     // A worker that gets no PostgreSQL connection gives up. If all have, one more does the rest alone.
     await this.#keepWorking(true);
+    this.#progress.end();
     return this.#failure;
   }
 
@@ -143,7 +148,13 @@ export class SimulationWorkerPool {
       .reduce(mergeExplorations);
   }
 
+  #noteNews(order: SimulationWorkerInstruction, news: ExplorationNews): void {
+    if (news.type === 'finding') this.#options.onNews(news.line);
+    else if (isExploreOrder(order)) this.#progress.note(order.shard.index, news.activity, news.trials);
+  }
+
   #finish(order: SimulationWorkerInstruction): void {
+    if (isExploreOrder(order)) this.#progress.endShard(order.shard.index);
     this.#exploring.get(order)?.resolve();
     this.#exploring.delete(order);
   }
@@ -165,7 +176,7 @@ export class SimulationWorkerPool {
 
     worker.on('message', async (report: SimulationWorkerReport | ExplorationNews) => {
       if (isConnectionMessage(report)) return;
-      if (report.type === 'news') return this.#options.onNews(report.line);
+      if (report.type === 'finding' || report.type === 'activity') return this.#noteNews(order, report);
       if (report.type === 'ready' && report.warning !== undefined) tally.notes.add(report.warning);
       if (report.type === 'ready' && !this.#isPlanned) this.#plan(report);
       if (report.type === 'explored' && report.exploration && isExploreOrder(order))

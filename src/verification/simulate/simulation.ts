@@ -8,7 +8,7 @@ import { scriptedCallSource } from './calls/script.ts';
 import { mapJsonLeaves } from './calls/values.ts';
 import { WorkloadRecorder } from './calls/workload.ts';
 import { unfinishedWorkName } from './explore/checks/check.ts';
-import { StateExplorer } from './explore/explorer.ts';
+import { StateExplorer, type StateExplorerOptions } from './explore/explorer.ts';
 import { type ExplorationShard, writingOperationsOf } from './explore/shards.ts';
 import { runScenarioAtEachFaultPoint } from './explore/with-invariant.ts';
 import {
@@ -184,7 +184,7 @@ export class Simulation {
     only,
     shard,
     isOutOfTime,
-    onActivity = () => {},
+    onActivity,
     onFailure,
   }: ExplorationRunOptions): Promise<Exploration | undefined> {
     const { invariant, faults = faultKinds, ignore = [], accept = {} } = this.#given;
@@ -200,6 +200,14 @@ export class Simulation {
       toleratesServerErrors: source?.toleratesServerErrors === true,
     };
     const options = { seed, faults, ignore, only, until: replay, isOutOfTime };
+    const listeners: Pick<StateExplorerOptions, 'onActivity' | 'onFinding'> = {
+      onActivity: (activity, trials) => onActivity?.(this.#redact(activity), trials),
+      onFinding: (evidence) => {
+        const { id, harm, title } = evidence;
+        const line = `Found ${id}: ${this.#redact(harm ?? title)}`;
+        if (findingSeverityOf(evidence, judging) === 'failure' && replay === undefined) onFailure?.(line);
+      },
+    };
     const playOnce = (prepare: (world: SimulationRunContext) => void): Promise<ScenarioRunResult> => {
       const run = this.#newRun(new SimulationRunContext(seed, []));
       return runScenarioOnce(run, this.#scenario, { isPatient: false, prepare: () => prepare(run.world) });
@@ -213,14 +221,10 @@ export class Simulation {
         isSlowToStart: this.#isSlowToStart,
         start: (each) => this.#startForExploration(each),
         ...judging,
-        onActivity,
-        onFinding: (evidence) => {
-          const { id, harm, title } = evidence;
-          const line = `Found ${id}: ${this.#redact(harm ?? title)}`;
-          if (findingSeverityOf(evidence, judging) === 'failure' && replay === undefined) onFailure?.(line);
-        },
+        ...listeners,
       });
-    const explored = await (explorer?.explore() ?? runScenarioAtEachFaultPoint(playOnce, options));
+    const explored = await (explorer?.explore() ??
+      runScenarioAtEachFaultPoint(playOnce, { ...options, ...listeners }));
 
     const leftOut = [...(this.#plan.unreadable ?? []), ...this.#servers.omissions];
     const { untested, warnings } = this.#notices();

@@ -97,7 +97,7 @@ export class ExplorationCoverage {
     if (alone.points.filter(({ phase }) => phase === 'after').length > limits.pointsPerCallMax && isWriter)
       this.noteUntested(
         name,
-        `Only the first ${limits.pointsPerCallMax} points of ${name} were disturbed.`,
+        `${name} has more than ${limits.pointsPerCallMax} points, and the later ones are never disturbed.`,
         'Check the rest with an invariant.',
       );
 

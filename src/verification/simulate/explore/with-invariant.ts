@@ -12,10 +12,15 @@ type Fault = 'crash' | 'pause';
 /** Runs a scenario without random faults. `prepare` runs before its workload. */
 type PlayScenario = (prepare: (world: SimulationRunContext) => void) => Promise<ScenarioRunResult>;
 
+type FaultPointSearchOptions = Pick<
+  StateExplorerOptions,
+  'faults' | 'until' | 'isOutOfTime' | 'onActivity' | 'onFinding'
+>;
+
 /** Runs a scenario twice for each of its fault points: once with a crash there, and once with a stall. */
 export async function runScenarioAtEachFaultPoint(
   play: PlayScenario,
-  { faults, until = '', isOutOfTime }: Pick<StateExplorerOptions, 'faults' | 'until' | 'isOutOfTime'>,
+  { faults, until = '', isOutOfTime, onActivity, onFinding }: FaultPointSearchOptions,
 ): Promise<RawExplorationResult> {
   const evidence = new Map<string, FindingEvidence>();
   const note = ({ run, failure }: ScenarioRunResult, cause: string): void => {
@@ -28,19 +33,13 @@ export async function runScenarioAtEachFaultPoint(
       .replace(/\S*\d\S*/g, '')
       .slice(0, 60);
     const identity = findingIdentityOf({ check: 'invariant', subject }, []);
-    const { id } = identity;
+    if (evidence.has(identity.id)) return;
+
     const { story } = run.world;
     const title = `${cause}: ${reason}`;
-    if (!evidence.has(id))
-      evidence.set(id, {
-        ...identity,
-        title,
-        history: [],
-        calls: [],
-        found: [],
-        allowed: [],
-        story,
-      });
+    const finding = { ...identity, title, history: [], calls: [], found: [], allowed: [], story };
+    evidence.set(identity.id, finding);
+    onFinding(finding);
   };
 
   let pointCount = 0;
@@ -54,6 +53,7 @@ export async function runScenarioAtEachFaultPoint(
     kinds.length > 0 && !undisturbed.failure && !evidence.has(until) && !isOutOfTime();
   let points = 0;
   for (; points < pointCount && mayGoOn(); points++) {
+    onActivity(`disturbing point ${points + 1} of ${pointCount}`, 1 + points * kinds.length);
     for (const kind of kinds) {
       const played = await play((world) => strike(world, points, kind));
       const event = played.run.world.story.find(({ type }) => type === 'fault');

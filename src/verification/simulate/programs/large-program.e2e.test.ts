@@ -22,8 +22,10 @@ async function explore(workers, { routes, ...rest }) {
   });
   const flags = '--program main.js --schema schema.sql --requests use.har --json'.split(' ');
   const args = [holdfast, 'simulate', 'settings.mjs', ...flags, '--workers', workers];
-  const { stdout } = await promisify(execFile)(process.execPath, args, { cwd }).catch((error) => error);
-  return JSON.parse(stdout).exploration;
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, args, { cwd }).catch(
+    (error) => error,
+  );
+  return { ...JSON.parse(stdout).exploration, stderr };
 }
 
 /** It remembers paid carts, which restoring the tables does not undo. */
@@ -60,7 +62,7 @@ it.each(['1', '2'])(
 );
 
 it('races two different writes of a program that is slow to start', async () => {
-  const { findings } = await explore('1', {
+  const { findings, stderr } = await explore('1', {
     schema: "CREATE TABLE users (name text, city text); INSERT INTO users VALUES ('', '')",
     requests: [['POST /name'], ['POST /city']],
     routes: `route('POST /city', () => query("UPDATE users SET city = 'Oslo'"));
@@ -70,4 +72,5 @@ it('races two different writes of a program that is slow to start', async () => 
       });`,
   });
   expect(findings).toMatchObject([{ id: 'race:POST-/name-users:users.city' }]);
+  expect(stderr).toContain('Found race:POST-/name-users:users.city: `users.city` is');
 }, 240_000);

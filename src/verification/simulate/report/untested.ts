@@ -21,7 +21,7 @@ const stopExplanations: Record<ExplorationStopReason, Omit<UntestedPart, 'subjec
   },
   time: {
     cause: 'its time ran out or it was interrupted',
-    remedy: 'Raise --budget, or aim it with --only.',
+    remedy: 'Give it more time or a higher --budget, or aim it with --only.',
   },
 };
 

@@ -24,10 +24,11 @@ export async function searchScript(search: SearchContext, script: CallScript): P
     activity: string,
     run: (stage: Stage, step: ExecutedCall | undefined) => Promise<void>,
   ): Promise<void> => {
-    search.announce(activity);
     search.budget.beginPhase();
     for (const [index, stage] of stages.entries()) {
-      if (!search.isOver()) await search.guard(stage.history, () => run(stage, history[index]));
+      const step = history[index];
+      search.announce(step ? `${activity}, at ${step.call.operation.name}` : activity);
+      if (!search.isOver()) await search.guard(stage.history, () => run(stage, step));
     }
   };
 

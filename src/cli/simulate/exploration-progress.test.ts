@@ -1,0 +1,44 @@
+import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { limits } from '../limits.ts';
+import { ExplorationProgress } from './exploration-progress.ts';
+
+const lines = [];
+let progress: ExplorationProgress;
+
+beforeEach(() => {
+  vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'Date'] });
+  progress = new ExplorationProgress((line) => lines.push(line));
+});
+afterEach(() => vi.useRealTimers());
+
+function linesOfNextPeriod() {
+  vi.advanceTimersByTime(limits.explorationProgressMs);
+  return lines.splice(0);
+}
+
+it('reports a slow start until it ends', () => {
+  progress.beginStart();
+  expect(linesOfNextPeriod()).toEqual(['Preparing the database and starting the program, 5 s so far.']);
+
+  progress.end();
+  expect(linesOfNextPeriod()).toEqual([]);
+});
+
+it('prints one line for all shards, also while they are silent', () => {
+  progress.note(0, 'racing', 1_000);
+  progress.note(1, 'replaying', 5);
+  const line = 'Exploring: racing; replaying, 1,005 trials so far.';
+
+  expect(linesOfNextPeriod()).toEqual([line]);
+  expect(linesOfNextPeriod()).toEqual([line]);
+});
+
+it('counts the trials of a shard that has ended, and stops with the last shard', () => {
+  progress.note(0, 'racing', 10);
+  progress.note(1, 'replaying', 5);
+  progress.endShard(0);
+  expect(linesOfNextPeriod()).toEqual(['Exploring: replaying, 15 trials so far.']);
+
+  progress.endShard(1);
+  expect(linesOfNextPeriod()).toEqual([]);
+});

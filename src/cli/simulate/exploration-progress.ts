@@ -1,0 +1,50 @@
+import { limits } from '../limits.ts';
+
+/**
+ * Prints one line for all workers at a fixed interval. The command keeps that time, because a worker is
+ * silent while it loads a large program or confirms a finding.
+ */
+export class ExplorationProgress {
+  readonly #print: (line: string) => void;
+  /** What each running shard is doing. */
+  readonly #activityByShard = new Map<number, string>();
+  readonly #trialsByShard = new Map<number, number>();
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(print: (line: string) => void) {
+    this.#print = print;
+  }
+
+  /** Reports the first start of a program, until `end` is called. */
+  beginStart(): void {
+    const startMs = Date.now();
+    const elapsedS = (): number => Math.round((Date.now() - startMs) / 1_000);
+    this.#repeat(() => `Preparing the database and starting the program, ${elapsedS()} s so far.`);
+  }
+
+  note(shardIndex: number, activity: string, trials: number): void {
+    if (this.#activityByShard.size === 0) this.#repeat(() => this.#describe());
+    this.#activityByShard.set(shardIndex, activity);
+    this.#trialsByShard.set(shardIndex, trials);
+  }
+
+  endShard(shardIndex: number): void {
+    this.#activityByShard.delete(shardIndex);
+    if (this.#activityByShard.size === 0) this.end();
+  }
+
+  end(): void {
+    clearInterval(this.#timer);
+  }
+
+  #repeat(describe: () => string): void {
+    this.end();
+    this.#timer = setInterval(() => this.#print(describe()), limits.explorationProgressMs).unref();
+  }
+
+  #describe(): string {
+    const activities = [...new Set(this.#activityByShard.values())].join('; ');
+    const trials = [...this.#trialsByShard.values()].reduce((sum, count) => sum + count, 0);
+    return `Exploring: ${activities}, ${trials.toLocaleString('en')} trials so far.`;
+  }
+}
