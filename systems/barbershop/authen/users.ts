@@ -184,7 +184,7 @@ export class UserRepository {
       .execute();
   }
 
-  /** Ends all sessions and password links. Returns false if the user is gone or the password has changed meanwhile. */
+  /** Ends all sessions and password links. Returns false if the user or their old password is gone. */
   async changePassword({ user: { id }, password }: UserWithPasswordHash, hash: string): Promise<boolean> {
     const changed = await this.#change(
       (tx) =>

@@ -7,7 +7,10 @@ interface ModalProps {
   readonly children: ReactNode;
 }
 
-/** A dialog that is open while it is rendered. Escape and Back close it, and then the focus returns to where it was. */
+/**
+ * A dialog that is open while it is rendered. Escape and Back close it. Afterwards the focus returns to where
+ * it was.
+ */
 export function Modal({ title, close, children }: ModalProps) {
   const id = useId();
   const dialog = useRef<HTMLDialogElement>(null);

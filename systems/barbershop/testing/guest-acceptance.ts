@@ -280,7 +280,7 @@ export function waitingListAcceptance(shop): void {
     expect(await guest.visit(access)).toMatchObject({ state: 'confirmed', starts_at: shop.at('10:00') });
   });
 
-  it("follows a guest's corrected address, and refuses an offer for a time that was blocked since", async () => {
+  it("follows a guest's corrected address, and refuses an offer whose time is now blocked", async () => {
     const { guest, mail, at } = shop;
     const barber = await newBusyBarber(shop);
     const booked = await book(shop, barber, '10:00', 'before@example.com');

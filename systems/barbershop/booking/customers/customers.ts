@@ -122,7 +122,7 @@ const recordsAt = (from: BookingDatabaseReader, email: string | null) =>
 const customersAt = (from: BookingDatabaseReader, email: string | null): Promise<CustomerRow[]> =>
   recordsAt(from, email).where('is_provisional', '=', 0).execute();
 
-/** A guest has a record for each spelling of their name, and for each request that they have not confirmed. */
+/** A guest has a record for each spelling of their name, and for each unconfirmed request. */
 export const guestsAt = (from: BookingDatabaseReader, email: string | null): Promise<CustomerRow[]> =>
   recordsAt(from, email).where('id', '<', 0).execute();
 

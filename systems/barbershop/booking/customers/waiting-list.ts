@@ -113,7 +113,7 @@ export async function removeEntry(tx: BookingTransaction, id: number): Promise<v
   if (removed !== undefined) await removeUnusedGuest(tx, removed.customer_id);
 }
 
-/** Mails new links for a customer's entries. Without an address no offer can reach them, so the entries end. */
+/** Mails new links for a customer's entries. Without an address they end, since no offer would arrive. */
 export async function readdressEntries(
   tx: BookingTransaction,
   customerId: number,
