@@ -38,7 +38,7 @@ it('lets the owner in by a command, refuses unsafe starts, and restores a backup
   await owner.saveSettings({ ...shopSettings, name: 'A mistake' });
   const alice = await signUpAt(served.url, 'alice');
   await served.kill();
-  expect(served.lines.join('\n')).not.toContain('LIKE ignores case');
+  expect(served.lines.join('\n')).not.toMatch(/LIKE ignores case|share the transform/);
   expect(await refusalWith({ DATABASE_URL: `postgres://${new URL(served.url).host}/none` })).toContain(
     'has its data in SQLite',
   );

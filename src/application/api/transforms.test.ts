@@ -222,3 +222,9 @@ it('warns if a saga shares a transform with an operation that it can call', () =
   const warnings = repeatedTransformWarnings(Shop, { sagas: { pay: echo('pay', Line) }, uses });
   expect(warnings).toEqual([expect.stringContaining('pay and bank.charge share')]);
 });
+
+it('does not warn if an operation shares a transform with one that its service can call', () => {
+  const api = defineApi('shop', { buy: { input: Line } });
+  const uses = { bank: defineApi('bank', { charge: { input: Line } }) };
+  expect(repeatedTransformWarnings(api, { uses })).toEqual([]);
+});

@@ -23,18 +23,21 @@ export function repeatedTransformWarnings(
   api: Api,
   { sagas = {}, publishes = [], jobs = {}, uses = {} }: Receivers,
 ): string[] {
-  const messages = [...publishes, ...Object.values(jobs).map(({ on }) => on)];
-  const receivers = [
-    ...messages.map(({ name, payload }) => ({ name, schema: payload })),
-    ...Object.values(uses).flatMap((used) => inputsOf(used, `${used.name}.`)),
-  ];
+  const messages = [...publishes, ...Object.values(jobs).map(({ on }) => on)].map(({ name, payload }) => ({
+    name,
+    schema: payload,
+  }));
+  const calls = Object.values(uses).flatMap((used) => inputsOf(used, `${used.name}.`));
   const ownSagas = Object.values(sagas);
 
+  // Operations are not compared with calls, because unrelated ones commonly share the schema of an id.
   return [
     ...inputsOf(api, '').flatMap((input) =>
-      warningsOf(input, [...ownSagas, ...receivers], "values copied from the handler's input"),
+      warningsOf(input, [...ownSagas, ...messages], "values copied from the handler's input"),
     ),
-    ...ownSagas.flatMap((saga) => warningsOf(saga, receivers, "values from the saga's input")),
+    ...ownSagas.flatMap((saga) =>
+      warningsOf(saga, [...messages, ...calls], "values from the saga's input"),
+    ),
   ];
 }
 
