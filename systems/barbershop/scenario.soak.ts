@@ -1,6 +1,6 @@
 import { postgresUrl } from 'holdfast/database/testing/postgres';
 import { simulate } from 'holdfast/simulate';
-import { expect, inject, it } from 'vitest';
+import { describe, expect, inject, it } from 'vitest';
 import scenario, { ScenarioClient } from './scenario.ts';
 
 const isFull = inject('isFull');
@@ -42,15 +42,14 @@ it('has no failure that exploration finds with generated calls', async () => {
   );
 }, 1_200_000);
 
-it.each(engines)('finds the deliberate bugs on $engine', async ({ postgres }) => {
-  const broken = (bug) =>
-    simulate({
-      ...options,
-      postgres,
-      env: { ...scenario.env, HOLDFAST_FAULTS: 'on', HOLDFAST_BREAK: bug },
-    });
-  await expect(broken('overlap')).rejects.toThrow('A chair is booked twice');
-  await expect(broken('lost-booking')).rejects.toThrow('Rescheduling lost a booking');
-  await expect(broken('double-message')).rejects.toThrow('A message arrived twice');
-  await expect(broken('early-commit')).rejects.toThrow('A deletion is not all or nothing');
+describe.each(engines)('on $engine', ({ postgres }) => {
+  it.each([
+    ['overlap', 'A chair is booked twice'],
+    ['lost-booking', 'Rescheduling lost a booking'],
+    ['double-message', 'A message arrived twice'],
+    ['early-commit', 'A deletion is not all or nothing'],
+  ])('finds the deliberate bug %s', async (bug, message) => {
+    const env = { ...scenario.env, HOLDFAST_FAULTS: 'on', HOLDFAST_BREAK: bug };
+    await expect(simulate({ ...options, postgres, env })).rejects.toThrow(message);
+  });
 });
