@@ -32,8 +32,8 @@ const mutants = [
   {
     bug: 'one child too many starts',
     file: 'core/family.ts',
-    from: '< family.concurrency',
-    to: '<= family.concurrency',
+    from: 'family.active.length + yieldedCount)',
+    to: 'family.active.length + yieldedCount + 1)',
     foundBy: /Concurrency/,
   },
 ];
