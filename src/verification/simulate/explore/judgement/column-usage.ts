@@ -15,6 +15,8 @@ interface ColumnHistory {
   holdsTime: boolean;
   hasRisenByOne: boolean;
   hasChangedOtherwise: boolean;
+  /** Whether it has ever risen in a call that succeeded. */
+  hasRisenInSuccess: boolean;
   /** Whether a value that was set has been replaced by another. */
   isOverwritten: boolean;
   /** Whether a read or a refused call has changed it. */
@@ -38,6 +40,12 @@ export class ColumnUsage {
   isTally(table: string, column: string): boolean {
     const history = this.#histories.get(`${table}.${column}`);
     return history?.hasRisenByOne === true && !history.hasChangedOtherwise;
+  }
+
+  /** Whether only refused calls raise the column, as they do a count of wrong passwords. */
+  countsRefusals(table: string, column: string): boolean {
+    const history = this.#histories.get(`${table}.${column}`);
+    return history?.hasRisenByOne === true && !history.hasRisenInSuccess;
   }
 
   /** Whether several operations change the column, as they do if middleware keeps it. */
@@ -68,8 +76,8 @@ export class ColumnUsage {
   }
 
   learn({ calls, replies, added, removed }: TrialObservation): void {
-    const isWithoutWork =
-      calls.every(({ operation }) => operation.method === 'GET') || !replies.some(isSuccessReply);
+    const isSuccess = replies.some(isSuccessReply);
+    const isWithoutWork = calls.every(({ operation }) => operation.method === 'GET') || !isSuccess;
     const [call, ...laterCalls] = calls;
     if (call === undefined || laterCalls.length > 0) return;
 
@@ -95,6 +103,7 @@ export class ColumnUsage {
           const hasRisenByOne = row[column] === Number(before[column]) + 1;
           history.hasRisenByOne ||= hasRisenByOne;
           history.hasChangedOtherwise ||= !hasRisenByOne;
+          history.hasRisenInSuccess ||= isSuccess && Number(row[column]) > Number(before[column]);
           history.holdsTime ||= parseTimestamp(row[column]) !== undefined;
           history.isOverwritten ||= Boolean(before[column]) && row[column] !== null;
         }
@@ -120,6 +129,7 @@ export class ColumnUsage {
       holdsTime: false,
       hasRisenByOne: false,
       hasChangedOtherwise: false,
+      hasRisenInSuccess: false,
       isOverwritten: false,
       isChangedInPassing: false,
     };

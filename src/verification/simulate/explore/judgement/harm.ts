@@ -18,6 +18,14 @@ const describeCell = (value: string): string =>
 const isNamedLikeRecord = ({ row }: ResultDifference): boolean =>
   nameHas(bareTableName(row.table), 'log', 'deliveryLog', 'queue');
 
+/** Several rows with the same wrong value get one sentence, which says how many there are. */
+function withoutRepeats(differences: readonly ResultDifference[]): ResultDifference[] {
+  const groups = Map.groupBy(differences, (each) =>
+    each.kind === 'value' ? `${placeOf(each)} ${each.found} ${each.expected}` : each,
+  );
+  return [...groups.values()].flatMap((group) => group.slice(0, 1));
+}
+
 function describeDifference(
   difference: ResultDifference,
   baseline: string,
@@ -74,7 +82,7 @@ export function describeHarm(
     return `${verdict.baseline?.includes('running') ? 'after' : 'with'} ${verdict.baseline}`;
   };
 
-  const sentences = verdict.differences
+  const sentences = withoutRepeats(verdict.differences)
     .toSorted((a, b) => Number(isNamedLikeRecord(a)) - Number(isNamedLikeRecord(b)))
     .slice(0, differencesMax)
     .map((each) => describeDifference(each, baselineOf(each), comparison.changes(found)));

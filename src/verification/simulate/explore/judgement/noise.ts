@@ -201,6 +201,10 @@ function valueEvidenceFor(
   if (isCount && (countsRequests(usage, table, column) || (isTraffic && isAside)))
     return 'it counts requests, and is off by the interrupted one';
 
+  // A count that is too low would let a user try more often, so it has no such excuse.
+  if (isCount && excess > 0 && usage.columns.countsRefusals(table, column))
+    return 'it counts refused calls, and has counted one more';
+
   const isSessionTime = usage.holdsSessions(table) && [found, expected].every(isTime);
   if (isSessionTime || (isStamp && isRefreshedTime(usage, table, column)))
     return 'it is a time that requests set in passing';

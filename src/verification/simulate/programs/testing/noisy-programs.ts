@@ -58,6 +58,23 @@ export const noisyPrograms = {
       'ON CONFLICT (#route) DO UPDATE SET #count = u.#count + 1', table)`),
   },
 
+  'a count of wrong codes that is taken in advance': {
+    schema: `${notes}; CREATE TABLE #tries (#count int); INSERT INTO #tries VALUES (0)`,
+    requests: [
+      ['POST /#notes', { body: { '#code': 'wrong' }, status: 403 }],
+      ['POST /#notes', { body: { '#code': 'right' } }],
+      ['POST /#drafts'],
+    ],
+    routes: `route('POST /#notes', async ({ body }) => {
+      if ((await query('SELECT FROM #tries WHERE #count > 100')).length) return 429;
+      await query('UPDATE #tries SET #count = #count + 1');
+      if (body.#code !== 'right') return 403;
+      await query('UPDATE #tries SET #count = #count - 1');
+      await query('INSERT INTO #notes DEFAULT VALUES');
+    });
+    route('POST /#drafts', () => query('INSERT INTO #drafts DEFAULT VALUES'));`,
+  },
+
   'a counter and a row whose failures are ignored': {
     schema: `${notes}; CREATE TABLE #trail (#what text, #at timestamptz);
       CREATE TABLE #usage (#count int); INSERT INTO #usage VALUES (0)`,
