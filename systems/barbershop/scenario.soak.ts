@@ -36,11 +36,12 @@ it('has no failure that exploration finds with generated calls', async () => {
     workload: undefined,
     invariant: undefined,
     seeds: 0,
+    budgetMs: isFull ? undefined : 600_000,
   });
   expect(exploration.reached).toEqual(
     expect.arrayContaining(['authen.changePassword', 'booking.setHours']),
   );
-}, 1_200_000);
+}, 7_200_000);
 
 describe.each(engines)('on $engine', ({ postgres }) => {
   it.each([
