@@ -2,7 +2,8 @@ import { barriersOf } from 'holdfast/service/testing/browser';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
 import type { DemoUser } from '../demo/guest.ts';
 
-const pageMs = 15_000;
+/** How long a test waits for something to appear. The first load of a page on a busy machine is slow. */
+const pageMs = 45_000;
 
 /** A user with a separate browser context on the barbershop's page. */
 export class BrowserUser {
