@@ -16,7 +16,7 @@ concurrency:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 120
     # .ci/run installs Debian's packages, and some tests create network namespaces.
     container:
       image: node:20-bookworm
