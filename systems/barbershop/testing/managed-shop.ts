@@ -42,16 +42,17 @@ export function visitorAt(baseUrl, headers = async () => ({})) {
   };
 }
 
+const fixedEnv = {
+  LOG_LEVEL: 'silent',
+  PUBLIC_URL: 'https://shop.example',
+  // With the gateway's default of two seconds, a whole burst of bookings times out on a slow machine.
+  TIMEOUT_MS: '15000',
+};
+
 /** A new shop in this process, as `holdfast serve` runs it, with an owner, two services and a mail server. */
 export async function startManagedShop(database) {
   const mail = await startMailServer();
-  const env = {
-    LOG_LEVEL: 'silent',
-    SMTP_URL: mail.url,
-    PUBLIC_URL: 'https://shop.example',
-    // With the gateway's default of two seconds, a whole burst of bookings times out on a slow machine.
-    TIMEOUT_MS: '15000',
-  };
+  const env = { ...fixedEnv, SMTP_URL: mail.url };
   const app = await startServices({ systems: [barbershop] }, { env, database });
   const gateway = app.address('gateway');
   const guest = visitorAt(gateway);
