@@ -7,7 +7,7 @@ import { type Browser, chromium, type Page } from 'playwright-core';
 export function openBrowser(): Promise<Browser> {
   // Chromium's sandbox does not work as root.
   return chromium.launch({
-    executablePath: programIn('chromium'),
+    executablePath: chromiumPath(),
     chromiumSandbox: process.getuid?.() !== 0,
   });
 }
@@ -21,16 +21,22 @@ export async function barriersOf(page: Page, colorScheme: 'light' | 'dark'): Pro
       violations.flatMap(({ id, nodes }) => nodes.map(({ target }) => id + ': ' + target)))`);
 }
 
-function programIn(name: string): string {
-  const places = (process.env.PATH ?? '').split(path.delimiter).map((folder) => path.join(folder, name));
-  const found = places.find((place) => {
-    try {
-      accessSync(place, constants.X_OK);
-      return true;
-    } catch {
-      return false;
-    }
-  });
-  if (found === undefined) throw new Error(`There is no ${name} in PATH.`);
+/** The headless shell has no user interface to start, so it needs a fraction of the CPU time. */
+const programNames = ['chromium-headless-shell', 'chromium'];
+
+function chromiumPath(): string {
+  const folders = (process.env.PATH ?? '').split(path.delimiter);
+  const candidates = programNames.flatMap((name) => folders.map((folder) => path.join(folder, name)));
+  const found = candidates.find(isExecutable);
+  if (found === undefined) throw new Error('There is no chromium in PATH.');
   return found;
+}
+
+function isExecutable(file: string): boolean {
+  try {
+    accessSync(file, constants.X_OK);
+    return true;
+  } catch {
+    return false;
+  }
 }
