@@ -1,4 +1,9 @@
-import { receivedErrorSchemas, storableTransformsOf, toJson } from '../../foundation/schema/index.ts';
+import {
+  receivedErrorSchemas,
+  toJson,
+  toStorableTransforms,
+  transformsOf,
+} from '../../foundation/schema/index.ts';
 import {
   describeError,
   type ErrorCode,
@@ -61,7 +66,7 @@ export function stepRefusalFromError(error: unknown): Failure | undefined {
   const dataTransforms =
     error instanceof TransactionError
       ? error.dataTransforms
-      : storableTransformsOf(receivedErrorSchemas.get(error));
+      : toStorableTransforms(transformsOf(receivedErrorSchemas.get(error)));
   return {
     code,
     message: message.slice(0, limits.errorLengthMax),

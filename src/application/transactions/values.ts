@@ -7,10 +7,12 @@ import {
   encodePassedOutput,
   type FieldProblem,
   firstDifferingField,
-  repeatedTransformsOf,
   type Schema,
   type SchemaTransform,
   toJsonQuickly,
+  toStorableTransforms,
+  transformsAppliedTo,
+  transformsOf,
 } from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { TransactionStepRecord } from './core/record.ts';
@@ -38,6 +40,13 @@ export async function toStorableValue(
   );
 }
 
+/** The transforms that a participant's input has been through. `schema` has produced it, if one has. */
+export const inputTransformsOf = (
+  schema: Schema | undefined,
+  input: unknown,
+): SchemaTransform[] | undefined =>
+  toStorableTransforms(schema === undefined ? transformsAppliedTo(input) : transformsOf(schema, input));
+
 /**
  * Like `toStorableValue`, for the input that a participant gets from its saga. Transforms of another process
  * are known only by their source, which is not enough to leave one out. So a second change is refused.
@@ -48,7 +57,7 @@ export async function toStorableActionInput(
   applied: readonly SchemaTransform[] = [],
 ): Promise<unknown> {
   const input = await toStorableValue(schema, value, 'The input');
-  if (repeatedTransformsOf(schema, applied).length === 0) return input;
+  if (applied.length === 0) return input;
 
   const path = firstDifferingField(
     await toStorableValue(schema, value, 'The input', applied),
@@ -59,7 +68,7 @@ export async function toStorableActionInput(
   throw new HoldfastError(
     'invalid_argument',
     `${['input', ...path].join('.')} would pass through the same transform twice: remove it from the ` +
-      "action's schema, or give the step an input.",
+      "action's schema.",
   );
 }
 

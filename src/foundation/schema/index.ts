@@ -28,6 +28,7 @@ export { validateAndEncodeInput, validateEncodedInput } from './input.ts';
 export { type Json, toJson } from './json.ts';
 export { nonJsonFields } from './non-json.ts';
 export { type DecodedOutput, decodeOutput, encodeOutput, type WithDates, withDates } from './output.ts';
+export { encodePassedOutput, preparePassedInput, transformOfCopiedValues } from './passed-values.ts';
 export { toJsonQuickly } from './plain-json.ts';
 export { outputsOfPart } from './producers.ts';
 export {
@@ -39,13 +40,11 @@ export {
   type Schema,
   type ValidationResult,
 } from './schema.ts';
-export { restoreTransformArguments } from './transform-arguments.ts';
-export { encodePassedOutput, markAsTransformed, transformOfCopiedValues } from './transformed-values.ts';
+export { markAsTransformed, transformsAppliedTo, unrecordedArgumentsOf } from './transform-results.ts';
 export {
   receivedErrorSchemas,
   repeatedTransformsOf,
   type SchemaTransform,
-  storableTransformsOf,
-  transformsByObject,
+  toStorableTransforms,
   transformsOf,
 } from './transforms.ts';

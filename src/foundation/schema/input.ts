@@ -2,6 +2,7 @@ import { validateJson } from './dates.ts';
 import { firstDifferingField } from './difference.ts';
 import { isObject, toJson } from './json.ts';
 import { validationLimits } from './limits.ts';
+import { preparePassedInput } from './passed-values.ts';
 import { toJsonQuickly } from './plain-json.ts';
 import {
   type FieldPath,
@@ -10,8 +11,7 @@ import {
   type Schema,
   type ValidationResult,
 } from './schema.ts';
-import { restoreTransformArguments } from './transform-arguments.ts';
-import { markAsTransformed } from './transformed-values.ts';
+import { markAsTransformed } from './transform-results.ts';
 import { transformsOf } from './transforms.ts';
 
 export type EncodedInput<T> =
@@ -27,7 +27,11 @@ export async function validateAndEncodeInput<T>(
   schema: Schema<unknown, T>,
   passed: unknown,
 ): Promise<EncodedInput<T>> {
-  const given = transformsOf(schema).length > 0 ? await restoreTransformArguments(schema, passed) : passed;
+  const prepared =
+    transformsOf(schema).length > 0 ? await preparePassedInput(schema, passed) : { value: passed };
+  if (prepared.problems !== undefined) return prepared;
+
+  const given = prepared.value;
   const checked = await validateJson(schema, given);
   if (checked.problems !== undefined) return checked;
   const { value } = checked;

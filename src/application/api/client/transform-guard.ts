@@ -3,39 +3,86 @@
  * which has no parsed values to pass on.
  */
 import {
+  describeFieldProblems,
   markAsTransformed,
-  restoreTransformArguments,
+  preparePassedInput,
+  receivedErrorSchemas,
+  type Schema,
   transformsOf,
 } from '../../../foundation/schema/index.ts';
-import type { Api, Operation } from '../contract.ts';
+import { type Api, failureDataSchemaOf, type Operation } from '../contract.ts';
+import { ApiError, InvalidInput } from '../errors.ts';
 
 type Call = (input: unknown, options?: unknown) => Promise<unknown>;
 type Method = Call & { readonly result: Call; readonly response: Call };
+type StreamMethod = (input: unknown, options?: unknown) => AsyncIterable<unknown>;
+
+/** What `result` and `response` return. */
+interface CallOutcome {
+  readonly value?: unknown;
+  readonly error?: unknown;
+}
 
 /** Replaces the methods of those operations whose schemas have transforms. */
 export function withTransformGuards(api: Api, methods: object): object {
   const guarded = api.bindings
-    .filter(({ operation }) => !operation.stream && hasTransforms(operation))
-    .map(({ name, operation }) => [name, guard(operation, Reflect.get(methods, name))]);
+    .filter(({ operation }) => hasTransforms(operation))
+    .map(({ name, operation }) => {
+      const guard = operation.stream ? guardStream : guardCall;
+      return [name, guard(operation, Reflect.get(methods, name))];
+    });
   return Object.assign(methods, Object.fromEntries(guarded));
 }
 
-const hasTransforms = ({ input, output }: Operation): boolean =>
-  transformsOf(input).length > 0 || transformsOf(output).length > 0;
+function hasTransforms(operation: Operation): boolean {
+  const { input, output, stream, errors = {} } = operation;
+  const failureData = Object.keys(errors).map((reason) => failureDataSchemaOf(operation, reason));
+  return [input, output, stream, ...failureData].some((schema) => transformsOf(schema).length > 0);
+}
 
-function guard({ input, output }: Operation, method: Method): Method {
+function guardCall({ input, output }: Operation, method: Method): Method {
   const wrap =
-    (call: Call, outputIn: (returned: unknown) => unknown): Call =>
+    (call: Call, outcomeOf: (returned: unknown) => CallOutcome): Call =>
     async (given, options) => {
-      const returned = await call(await restoreTransformArguments(input, given), options);
-      markAsTransformed(output, outputIn(returned));
+      const returned = await call(await inputToSend(input, given), options).catch(markAndThrow);
+
+      const { value, error } = outcomeOf(returned);
+      markAsTransformed(output, value);
+      markFailureData(error);
       return returned;
     };
 
-  const call = wrap(method, (returned) => returned);
-  const valueIn = (returned: unknown): unknown => (returned as { readonly value?: unknown }).value;
+  const call = wrap(method, (value) => ({ value }));
   return Object.assign(call, {
-    result: wrap(method.result, valueIn),
-    response: wrap(method.response, valueIn),
+    result: wrap(method.result, (returned) => returned as CallOutcome),
+    response: wrap(method.response, (returned) => returned as CallOutcome),
   });
+}
+
+function guardStream({ input, stream }: Operation, method: StreamMethod): StreamMethod {
+  return async function* (given, options) {
+    try {
+      for await (const item of method(await inputToSend(input, given), options)) {
+        markAsTransformed(stream, item);
+        yield item;
+      }
+    } catch (error) {
+      markAndThrow(error);
+    }
+  };
+}
+
+async function inputToSend(schema: Schema | undefined, given: unknown): Promise<unknown> {
+  const prepared = await preparePassedInput(schema, given);
+  if (prepared.problems === undefined) return prepared.value;
+  throw new InvalidInput(`Invalid input: ${describeFieldProblems(prepared.problems)}`, prepared.problems);
+}
+
+function markFailureData(error: unknown): void {
+  if (error instanceof ApiError) markAsTransformed(receivedErrorSchemas.get(error), error.data);
+}
+
+function markAndThrow(error: unknown): never {
+  markFailureData(error);
+  throw error;
 }

@@ -36,7 +36,7 @@ export async function declaredFailureResponse(binding: Binding, error: unknown):
     // The data of a failure from a downstream call is already parsed, and its transforms must not run twice.
     const received = receivedErrorSchemas.get(error);
     const isParsed = received === schema;
-    const applied = error.dataTransforms ?? (received && transformsOf(received));
+    const applied = error.dataTransforms ?? (received && transformsOf(received, error.data));
     const what = `The data of ${name}'s error ${reason}`;
     const data =
       schema && (await validatedOutput(isParsed ? undefined : schema, error.data, what, applied));

@@ -1,10 +1,9 @@
 import {
   outputsOfPart,
   type Schema,
-  type SchemaTransform,
   transformOfCopiedValues,
-  transformsByObject,
   transformsOf,
+  unrecordedArgumentsOf,
 } from '../../../foundation/schema/index.ts';
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import { bookkeeping } from '../../../storage/database/index.ts';
@@ -50,8 +49,6 @@ const inheritsInput = ({ items, input }: ChildSagaStepConfig): boolean =>
 /** One evaluation of a parent's step that has children. The parent holds no lease between evaluations. */
 export class ChildSagaStepRunner {
   readonly #parts: ChildrenStepParts;
-  /** The transforms that each object in the parent's input has been through. */
-  #applied: Map<unknown, SchemaTransform[]> | undefined;
 
   constructor(parts: ChildrenStepParts) {
     this.#parts = parts;
@@ -201,16 +198,11 @@ export class ChildSagaStepRunner {
         isSameSchema ? undefined : schema,
         value,
         'Its input',
-        transformsOf(parentSchema),
+        transformsOf(parentSchema, value),
       );
     }
 
-    return toStorableValue(schema, value, 'Its input', this.#appliedTransformsOf(value));
-  }
-
-  #appliedTransformsOf(value: unknown): SchemaTransform[] | undefined {
-    this.#applied ??= transformsByObject(this.#parts.parentSchema, this.#parts.given.input);
-    return this.#applied.get(value);
+    return toStorableValue(schema, value, 'Its input');
   }
 
   /** A value that the step's function has built may or may not have been through the parent's transform. */
@@ -218,14 +210,13 @@ export class ChildSagaStepRunner {
     const { context, parent, parentSchema, plan, given } = this.#parts;
     const { name, schema } = plan.saga;
     const ofParent = transformsOf(parentSchema).map(({ run }) => run);
-    const isShared = transformsOf(schema).some(({ run }) => ofParent.includes(run));
-    if (!isShared || inheritsInput(plan)) return;
+    const shared = transformsOf(schema).filter(({ run }) => ofParent.includes(run));
+    if (shared.length === 0 || inheritsInput(plan)) return;
 
-    const built = inputs.filter((input) => this.#appliedTransformsOf(input) === undefined);
     const copied = await transformOfCopiedValues(
       { schema: parentSchema, output: given.input },
       schema,
-      built,
+      inputs,
     );
     if (copied !== undefined) {
       throw this.#refusal(
@@ -234,6 +225,7 @@ export class ChildSagaStepRunner {
       );
     }
 
+    const built = shared.flatMap((each) => inputs.flatMap((input) => unrecordedArgumentsOf(each, input)));
     if (built.length === 0 || warnedSteps.has(plan)) return;
     warnedSteps.add(plan);
     context.log.warn(

@@ -2,7 +2,7 @@
  * Updates a stored transaction record with information that is available only from the transaction's
  * definition in this process.
  */
-import { decodeOutput, withSchemaDefaults } from '../../../foundation/schema/index.ts';
+import { decodeOutput, markAsTransformed, withSchemaDefaults } from '../../../foundation/schema/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { TransactionRecord } from '../core/record.ts';
 import { applySagaStepOutcome, currentSagaStep, resumeSagaRecord as resumeSaga } from '../core/saga.ts';
@@ -133,6 +133,7 @@ export async function stepContextOf(
   step: string,
 ): Promise<SagaInputAndResults> {
   const input = await decodeOutput(plan.definition?.schema, cloneJson(transactionInputOf(record)));
+  markAsTransformed(plan.definition?.schema, input);
   return contextWith(plan, record, step, { input, results: await stepResultsOf(plan.definition, record) });
 }
 

@@ -1,5 +1,10 @@
 /** Converts the stored results of a saga's steps into the values that the saga's code receives. */
-import { decodeOutput, toJsonQuickly, withSchemaDefaults } from '../../../foundation/schema/index.ts';
+import {
+  decodeOutput,
+  markAsTransformed,
+  toJsonQuickly,
+  withSchemaDefaults,
+} from '../../../foundation/schema/index.ts';
 import { childSagasOf, type SettledChild } from '../children/define.ts';
 import type { TransactionRecord } from '../core/record.ts';
 import type { StepDefinition, TransactionDefinition } from '../define.ts';
@@ -41,8 +46,11 @@ export async function stepResultsOf(
   for (const { step, holder } of stepsIn(definition, results)) {
     const schema = step.result ?? step.payload;
     const value = stepResultOf(holder, step);
-    if (schema !== undefined && value !== undefined)
-      holder[nameInCode(step)] = await decodeOutput(schema, value);
+    if (schema === undefined || value === undefined) continue;
+
+    const decoded = await decodeOutput(schema, value);
+    markAsTransformed(schema, decoded);
+    holder[nameInCode(step)] = decoded;
   }
   return results;
 }

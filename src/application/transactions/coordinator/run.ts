@@ -1,4 +1,3 @@
-import { storableTransformsOf } from '../../../foundation/schema/index.ts';
 import { HoldfastError, must } from '../../../foundation/std/index.ts';
 import { isOutcomeUnknown } from '../../../storage/database/index.ts';
 import { explainMissingTransaction, settlesWithin } from '../../background/index.ts';
@@ -36,7 +35,7 @@ import {
   truncatedErrorText,
 } from '../errors.ts';
 import { limits } from '../limits.ts';
-import { toStorableStepResult, toStorableValue } from '../values.ts';
+import { inputTransformsOf, toStorableStepResult, toStorableValue } from '../values.ts';
 import {
   type ParticipantStepRequest,
   type ParticipantStepResponse,
@@ -324,7 +323,7 @@ export class TransactionRun {
         phase,
         action: step.action ?? name,
         input: await toStorableValue(undefined, input, `The input of ${name}`),
-        inputTransforms: step.input ? undefined : storableTransformsOf(this.#definition?.schema),
+        inputTransforms: inputTransformsOf(step.input ? undefined : this.#definition?.schema, input),
         ...(record.kind === 'saga' && mayAbortedSagaStillCommit(record) && { mayKeep: true }),
         mayRefuse: canStepRefusalAbortSaga(record),
       };

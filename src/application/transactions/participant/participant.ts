@@ -1,4 +1,5 @@
 import type { ExpressionBuilder, Kysely } from 'kysely';
+import { markAsTransformed } from '../../../foundation/schema/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import {
   type AnyTables,
@@ -305,6 +306,7 @@ export class TransactionParticipant {
     const input = known
       ? known.input
       : await toStorableActionInput(action.input, request.input, request.inputTransforms);
+    markAsTransformed(action.input, input);
     const keys = action.keys?.(input) ?? [];
     if (phase !== 'commit' && phase !== 'abort') await this.#locks.check(tx, keys);
     if (phase === 'prepare') await this.#locks.acquire(tx, keys, request);
