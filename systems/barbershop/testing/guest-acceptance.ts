@@ -168,7 +168,9 @@ export function guestAcceptance(shop): void {
   });
 
   it("gives a guest's bookings only to the account that has verified the address", async () => {
-    const [barber, stranger, user] = [await shop.newBarber(), await shop.newUser(), await shop.newUser()];
+    const barber = await shop.newBarber();
+    const stranger = await shop.newUser();
+    const user = await shop.newUser();
     const { id } = await book(shop, barber, '10:00', 'mine@example.com');
     await stranger.authen.setEmail({ email: 'mine@example.com' });
     const { access } = await shop.mail.next('mine@example.com', 'Confirm your email');

@@ -15,7 +15,8 @@ const walkIn = (barber, starts_at, more = {}) => ({
 
 export function accessAcceptance(shop): void {
   it('refuses uninvited barbers, short passwords, direct ratings and the slow route', async () => {
-    const [barber, user] = [await shop.newBarber(), await shop.newUser()];
+    const barber = await shop.newBarber();
+    const user = await shop.newUser();
     const signUp = await shop.guest.ask('POST', '/authen/authen/signup', {
       ...accountOf('x'),
       password: '1',
@@ -34,7 +35,8 @@ export function accessAcceptance(shop): void {
   });
 
   it('keeps customers, barbers and strangers from what is not theirs', async () => {
-    const [barber, user] = [await shop.newBarber(), await shop.newUser()];
+    const barber = await shop.newBarber();
+    const user = await shop.newUser();
     const ofOwner = [
       'POST /authen/invitations',
       'POST /authen/mode',
@@ -75,7 +77,8 @@ export function accessAcceptance(shop): void {
     const outcomes = await Promise.allSettled([join('one', mailed), join('two', mailed)]);
     expect(outcomes.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
 
-    const [revoked, old] = [await authen.invite({}), await authen.invite({})];
+    const revoked = await authen.invite({});
+    const old = await authen.invite({});
     await authen.revokeInvitation((await authen.team()).invitations[0]);
     await expect(join('three', revoked)).rejects.toThrow('expired');
     await shop.pass(8 * 86_400_000);
@@ -93,7 +96,8 @@ export function overlapAcceptance(shop): void {
     const keep_ids = Array.from({ length: 500 }, (_, index) => index + 1);
     await owner.saveSettings({ ...shopSettings, time_zone: 'Europe/Berlin', keep_ids });
     onTestFinished(() => owner.saveSettings({ ...shopSettings, keep_ids }));
-    const [barber, user] = [await shop.newBarber({ time_zone: 'Europe/Berlin' }), await shop.newUser()];
+    const barber = await shop.newBarber({ time_zone: 'Europe/Berlin' });
+    const user = await shop.newUser();
     const employee_id = barber.id;
     const at = (minutes) => new Date(Date.parse(instant) + minutes * 60_000).toISOString();
     expect((await guest.times({ employee_id, service_ids: [1], from })).days[0].times).toHaveLength(
@@ -179,7 +183,8 @@ export function changeAcceptance(shop): void {
       auto_confirm: false,
     });
     onTestFinished(() => owner.saveSettings(shopSettings));
-    const [barber, user] = [await shop.newBarber(), await shop.newUser()];
+    const barber = await shop.newBarber();
+    const user = await shop.newUser();
     const choice = { employee_id: barber.id, service_ids: [1] };
     for (const book of [user.book, user.reserve]) {
       await expect(book({ ...choice, starts_at: at('13:00', 0) })).rejects.toThrow('120 minutes');
@@ -240,7 +245,8 @@ export function deskAcceptance(shop): void {
 
   it('counts a moved appointment only for its new barber and day', async () => {
     const { owner, at } = shop;
-    const [one, other] = [await shop.newBarber(), await shop.newBarber()];
+    const one = await shop.newBarber();
+    const other = await shop.newBarber();
     const { id } = await owner.enter(walkIn(one, at('10:00')));
     await owner.ask('POST', '/analytics/etl/run');
     await owner.move({ id, employee_id: other.id, starts_at: at('09:00', 0) });
@@ -278,7 +284,8 @@ export function modeAcceptance(shop): void {
     await owner.enter(walkIn(await shop.newBarber(), shop.at('10:00')));
     await owner.authen.setMode({ mode: 'open' });
     const open = { last_name: 'Short', user_type: 'employee' };
-    const [stranger, kept] = [await shop.newUser(open), await shop.newUser(open)];
+    const stranger = await shop.newUser(open);
+    const kept = await shop.newUser(open);
     const rosa = await shop.newUser({ ...open, username: 'rosa', password: 'barbershop' });
     const realAnna = await shop.newUser({ username: 'anna', last_name: 'Short' });
     expect([await stranger.customers({}), (await stranger.calendar({ from: shop.date() })).visits]).toEqual(
