@@ -20,7 +20,10 @@ const Bank = defineApi('bank', {
 });
 
 const bank = implement(Bank, {
-  actions: () => ({ take: { input: Line, run: ({ input }) => input.price } }),
+  actions: () => ({
+    take: { input: Line, run: ({ input }) => input.price },
+    keep: { input: Line, run: ({ input }) => input, compensate() {} },
+  }),
   handlers: {
     charge: ({ price }) => price,
     async *watch({ price }) {
@@ -85,6 +88,31 @@ describe.each(receivers)('%s', (_, pass) => {
       .step('price', { result: Line, run: () => ({ price: 2 }), compensate() {} })
       .step('pay', { run: (context) => send(context.results.price, context) });
     expect((await runSaga(saga)).pay).toMatch(twice);
+  });
+});
+
+const quoting = defineSaga('quoting').step('quote', { run: ({ bank }) => bank.quote(), compensate() {} });
+const price = () => ({ price: 2 });
+
+describe.each([
+  ['a step', quoting, ({ quote }) => quote],
+  ['a remote step', defineSaga('s').remote('keep', { service: 'bank', input: price }), ({ keep }) => keep],
+  ['a child', defineSaga('s').child('one', { saga: quoting }), ({ one }) => one.quote],
+  [
+    'one of many children',
+    defineSaga('s').each('all', { saga: quoting, items: () => [1, 2], collectFailures: true }),
+    ({ all }) => all[1].value.quote,
+  ],
+])('a transformed value that %s has returned without a schema', (_, saga, pick) => {
+  it('is refused by a call', async () => {
+    const run = ({ results, bank }) => bank.charge(pick(results)).catch((error) => error.message);
+    expect((await runSaga(saga.step('pay', { run }))).pay).toMatch(twice);
+  });
+
+  it('reaches a child unchanged', async () => {
+    const line = defineSaga('line', Line).step('got', { run: ({ input }) => input });
+    const parent = saga.child('pay', { saga: line, input: ({ results }) => pick(results) });
+    expect((await runSaga(parent)).pay).toEqual({ got: { price: 200 } });
   });
 });
 

@@ -1,8 +1,8 @@
 import {
+  markAsTransformed,
   receivedErrorSchemas,
   toJson,
-  toStorableTransforms,
-  transformsOf,
+  transformMarksAt,
 } from '../../foundation/schema/index.ts';
 import {
   describeError,
@@ -66,7 +66,7 @@ export function stepRefusalFromError(error: unknown): Failure | undefined {
   const dataTransforms =
     error instanceof TransactionError
       ? error.dataTransforms
-      : toStorableTransforms(transformsOf(receivedErrorSchemas.get(error)));
+      : transformMarksAt(markAsTransformed(receivedErrorSchemas.get(error), data));
   return {
     code,
     message: message.slice(0, limits.errorLengthMax),

@@ -6,13 +6,14 @@ import {
   describeFieldProblems,
   encodePassedOutput,
   type FieldProblem,
-  firstDifferingField,
+  type Place,
+  preparePassedInput,
+  restoreTransformMarks,
+  rootPlaceOf,
   type Schema,
-  type SchemaTransform,
+  type TransformMarks,
   toJsonQuickly,
-  toStorableTransforms,
-  transformsAppliedTo,
-  transformsOf,
+  transformMarksAt,
 } from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { TransactionStepRecord } from './core/record.ts';
@@ -21,18 +22,17 @@ import { limits } from './limits.ts';
 
 /**
  * Converts a value to JSON data. Rejects with `invalid_argument` if the value does not match the schema, or
- * would not survive serialisation unchanged. `applied` are the transforms that it has been through.
+ * would not survive serialisation unchanged. `root` is given if the caller has marked the value as transformed.
  */
 export async function toStorableValue(
   schema: Schema | undefined,
   value: unknown,
   what: string,
-  applied?: readonly SchemaTransform[],
+  root?: Place,
 ): Promise<unknown> {
-  const result = await encodePassedOutput(schema, value, applied);
-  if (result.problems !== undefined) {
-    throw new HoldfastError('invalid_argument', `Invalid input: ${describeFieldProblems(result.problems)}`);
-  }
+  const result = await encodePassedOutput(schema, value, root);
+  if (result.problems !== undefined) throw invalidInputError(result.problems);
+
   const length = JSON.stringify(result.value)?.length ?? 0;
   if (length <= limits.valueLengthMax) return result.value;
   throw transactionApiMisuseError(
@@ -40,12 +40,8 @@ export async function toStorableValue(
   );
 }
 
-/** The transforms that a participant's input has been through. `schema` has produced it, if one has. */
-export const inputTransformsOf = (
-  schema: Schema | undefined,
-  input: unknown,
-): SchemaTransform[] | undefined =>
-  toStorableTransforms(schema === undefined ? transformsAppliedTo(input) : transformsOf(schema, input));
+const invalidInputError = (problems: readonly FieldProblem[]): HoldfastError =>
+  new HoldfastError('invalid_argument', `Invalid input: ${describeFieldProblems(problems)}`);
 
 /**
  * Like `toStorableValue`, for the input that a participant gets from its saga. Transforms of another process
@@ -54,25 +50,14 @@ export const inputTransformsOf = (
 export async function toStorableActionInput(
   schema: Schema | undefined,
   value: unknown,
-  applied: readonly SchemaTransform[] = [],
+  marks: TransformMarks | undefined,
 ): Promise<unknown> {
-  const input = await toStorableValue(schema, value, 'The input');
-  if (applied.length === 0) return input;
-
-  const path = firstDifferingField(
-    await toStorableValue(schema, value, 'The input', applied),
-    input,
-    false,
-  );
-  if (path === undefined) return input;
-  throw new HoldfastError(
-    'invalid_argument',
-    `${['input', ...path].join('.')} would pass through the same transform twice: remove it from the ` +
-      "action's schema.",
-  );
+  const { problems } = await preparePassedInput(schema, value, restoreTransformMarks(value, marks));
+  if (problems !== undefined) throw invalidInputError(problems);
+  return toStorableValue(schema, value, 'The input');
 }
 
-export type StoredStepResult = Pick<TransactionStepRecord, 'result' | 'lost'>;
+export type StoredStepResult = Pick<TransactionStepRecord, 'result' | 'lost' | 'transforms'>;
 
 /**
  * Never rejects, because the step has had its effect and its return value is often incidental. Fields that
@@ -89,7 +74,9 @@ export async function toStorableStepResult(
     // Only fields that end up empty count as lost. A bigint is stored as a number or a string, and a class
     // instance as its own fields, if it has any.
     const lost = problems.filter(({ field }) => isEmpty(at(json, pathOf(field))));
-    return { result: await toStorableValue(undefined, json, 'It'), ...(lost.length > 0 && { lost }) };
+    const transforms = transformMarksAt(rootPlaceOf(value));
+    const result = await toStorableValue(undefined, json, 'It');
+    return { result, ...(lost.length > 0 && { lost }), ...(transforms && { transforms }) };
   } catch (error) {
     return { lost: [{ field: '', message: truncatedErrorText(error) }] };
   }

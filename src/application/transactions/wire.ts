@@ -1,5 +1,6 @@
 import * as z from 'zod';
 import { keyHeaders } from '../../foundation/cluster-key/index.ts';
+import type { TransformMarks } from '../../foundation/schema/index.ts';
 import { HoldfastError, locksPath, transactionsPath } from '../../foundation/std/index.ts';
 import { internalPrefix, type ServiceContext } from '../service/index.ts';
 import type { Failure } from './core/record.ts';
@@ -35,10 +36,8 @@ export const ParticipantStepRequest = z.object({
   action: name,
   phase: z.enum(['run', 'compensate', 'prepare', 'commit', 'abort']),
   input: z.unknown().optional(),
-  /** The transforms of the saga's schema, if `input` is its output. */
-  inputTransforms: z
-    .array(z.object({ path: z.array(z.string()).readonly(), fingerprint: z.int() }))
-    .optional(),
+  /** The parts of `input` that a transform has produced. */
+  inputTransforms: z.custom<TransformMarks>().optional(),
   /**
    * False after the saga's pivot (its irreversible step). A refusal is then not recorded, because the step
    * will be retried.

@@ -21,6 +21,8 @@
  * Without a schema the receiver gets `Json<T>`. `toJson` returns the problems together with an approximation,
  * for a value that cannot be refused any more, such as the result of a step that has had its effect.
  */
+
+export { judgeCopiedValues } from './copied-values.ts';
 export { validateJson } from './dates.ts';
 export { withSchemaDefaults } from './defaults.ts';
 export { firstDifferingField } from './difference.ts';
@@ -28,7 +30,8 @@ export { validateAndEncodeInput, validateEncodedInput } from './input.ts';
 export { type Json, toJson } from './json.ts';
 export { nonJsonFields } from './non-json.ts';
 export { type DecodedOutput, decodeOutput, encodeOutput, type WithDates, withDates } from './output.ts';
-export { encodePassedOutput, preparePassedInput, transformOfCopiedValues } from './passed-values.ts';
+export { encodePassedOutput, preparePassedInput } from './passed-values.ts';
+export { type Place, rootPlaceOf } from './places.ts';
 export { toJsonQuickly } from './plain-json.ts';
 export { outputsOfPart } from './producers.ts';
 export {
@@ -40,11 +43,11 @@ export {
   type Schema,
   type ValidationResult,
 } from './schema.ts';
-export { markAsTransformed, transformsAppliedTo, unrecordedArgumentsOf } from './transform-results.ts';
 export {
-  receivedErrorSchemas,
-  repeatedTransformsOf,
-  type SchemaTransform,
-  toStorableTransforms,
-  transformsOf,
-} from './transforms.ts';
+  joinTransformMarks,
+  restoreTransformMarks,
+  type TransformMarks,
+  transformMarksAt,
+} from './transform-marks.ts';
+export { markAsTransformed } from './transform-results.ts';
+export { receivedErrorSchemas, sharedTransformOf, transformsOf } from './transforms.ts';

@@ -1,41 +1,44 @@
-/** Finds and replaces the values at a path. */
+/** Locates and replaces the parts of a value. */
 import { isObject } from './json.ts';
 
-/** In a pattern, this stands for every item of a list and every value of a record. */
-export const anyKey = '*';
-
 export interface Place {
+  readonly value: unknown;
+  /** The object or list that has the value under `key`. The root's holder is made for it. */
+  readonly holder: object;
+  readonly key: string;
+  readonly parent: Place | undefined;
+}
+
+export const rootPlaceOf = (value: unknown): Place => ({ value, holder: {}, key: '', parent: undefined });
+
+/** Getters are left out, because one may throw. */
+export function fieldPlacesOf(parent: Place): Place[] {
+  const holder = parent.value;
+  if (!isObject(holder)) return [];
+
+  return Object.keys(holder).map((key) => {
+    const value: unknown = Object.getOwnPropertyDescriptor(holder, key)?.value;
+    return { value, holder, key, parent };
+  });
+}
+
+export const pathOf = ({ parent, key }: Place): string[] => (parent ? [...pathOf(parent), key] : []);
+
+/** Returns what another value has at the same path. */
+export function valueAt(root: unknown, { parent, key }: Place): unknown {
+  if (parent === undefined) return root;
+
+  const holder = valueAt(root, parent);
+  return isObject(holder) ? holder[key] : undefined;
+}
+
+interface Replacement {
   readonly path: readonly string[];
-  /** The object or list that has the value under the last key of the path. */
-  readonly holder: object | undefined;
   readonly value: unknown;
 }
 
-export function placesAt(root: unknown, pattern: readonly string[]): Place[] {
-  let places: Place[] = [{ path: [], holder: undefined, value: root }];
-  for (const wanted of pattern) {
-    places = places.flatMap(({ path, value: holder }) => {
-      if (!isObject(holder)) return [];
-
-      const keys = wanted === anyKey ? Object.keys(holder) : [wanted];
-      return keys.map((key) => ({ path: [...path, key], holder, value: holder[key] }));
-    });
-  }
-  return places;
-}
-
-export const matchesPattern = (path: readonly string[], pattern: readonly string[]): boolean =>
-  path.length === pattern.length && pattern.every((key, index) => key === anyKey || key === path[index]);
-
-export const valueAt = (root: unknown, path: readonly string[]): unknown =>
-  path.reduce((value, key) => (isObject(value) ? value[key] : undefined), root);
-
 /** Copies the objects on the way to each path, because the caller may still use them. */
-export function withValuesAt(
-  root: unknown,
-  replacements: readonly Pick<Place, 'path' | 'value'>[],
-  depth = 0,
-): unknown {
+export function withValuesAt(root: unknown, replacements: readonly Replacement[], depth = 0): unknown {
   const own = replacements.find(({ path }) => path.length === depth);
   if (own !== undefined) return own.value;
   if (replacements.length === 0 || !isObject(root)) return root;

@@ -2,6 +2,14 @@ import type { Schema } from './schema.ts';
 
 export type TransformFunction = (value: unknown) => unknown;
 
+/** An action or a schema in valibot's `pipe`. */
+export interface PipeItem {
+  readonly kind: string;
+  readonly type: string;
+  readonly operation?: TransformFunction;
+  '~run'(dataset: { typed: true; value: unknown }, config: object): { readonly value: unknown };
+}
+
 /** The parts of a valibot schema, or of a zod schema's `def`. Standard Schema itself cannot be inspected. */
 export interface SchemaNode extends Schema {
   readonly type?: string;
@@ -24,11 +32,10 @@ export interface SchemaNode extends Schema {
   readonly options?: readonly SchemaNode[];
   readonly discriminator?: string;
   readonly key?: unknown;
-  readonly pipe?: readonly {
-    readonly kind: string;
-    readonly type: string;
-    readonly operation?: TransformFunction;
-  }[];
+  readonly catchall?: SchemaNode;
+  readonly rest?: SchemaNode;
+  readonly pipe?: readonly PipeItem[];
+  readonly checks?: readonly { readonly _zod?: { readonly def: { readonly tx?: TransformFunction } } }[];
   readonly transform?: TransformFunction;
   readonly getter?: (value: unknown) => SchemaNode;
   readonly default?: unknown;

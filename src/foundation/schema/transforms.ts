@@ -1,85 +1,50 @@
-/**
- * Finds the transforms of a zod or valibot schema, so that a value that Holdfast passes from one schema to
- * another does not go through a transform that they share for a second time.
- */
-import { anyKey, placesAt } from './places.ts';
+/** Finds the transforms of a zod or valibot schema. */
 import type { Schema } from './schema.ts';
 import {
   isInspectable,
+  type PipeItem,
   type SchemaNode,
   schemaDefinitionOf,
   type TransformFunction,
   walkedNodesMax,
 } from './schema-node.ts';
 
-const walkDepthMax = 32;
-
-export interface SchemaTransform {
-  readonly path: readonly string[];
-  /** A hash of the function's source, which identifies it where the function itself is not at hand. */
+export interface Transform {
+  /** A hash of the function's source, which identifies it in storage and in another process. */
   readonly fingerprint: number;
-  readonly run?: TransformFunction | undefined;
+  /** The user's function. It is absent where only the fingerprint is known. */
+  readonly identity?: TransformFunction | object;
+  readonly run?: TransformFunction;
 }
+
+export const isSameTransform = (a: Transform, b: Transform): boolean =>
+  a.identity && b.identity ? a.identity === b.identity : a.fingerprint === b.fingerprint;
 
 /** For each error that a client has received, the schema whose output its data is. */
 export const receivedErrorSchemas = new WeakMap<Error, Schema | undefined>();
 
-interface SchemaWalk {
-  /** The value that decides how far the walk follows a recursive schema. */
-  readonly value?: unknown;
-  nodeCount: number;
-  isRecursive: boolean;
+/** One schema without those within it, in the same terms for both libraries. */
+export interface SchemaParts {
+  readonly transforms: readonly Transform[];
+  /** The schemas that also apply to the whole value. */
+  readonly inPlace: readonly SchemaNode[];
+  /** The branches of a union. */
+  readonly options: readonly SchemaNode[];
+  readonly fields: ReadonlyMap<string, SchemaNode>;
+  /** The schema of all other fields, or of a list's items. */
+  readonly rest: SchemaNode | undefined;
 }
 
-const cache = new WeakMap<Schema, { transforms: readonly SchemaTransform[]; isRecursive: boolean }>();
+const partsBySchema = new WeakMap<SchemaNode, SchemaParts>();
 
-/** A recursive schema is followed as deep as `value` reaches, and without a value only once. */
-export function transformsOf(schema: Schema | undefined, value?: unknown): readonly SchemaTransform[] {
-  if (schema === undefined || !isInspectable(schema)) return [];
-
-  let known = cache.get(schema);
-  if (known === undefined) {
-    const walk = { nodeCount: 0, isRecursive: false };
-    const transforms = collect(schema, [], [], walk);
-    known = { transforms, isRecursive: walk.isRecursive };
-    cache.set(schema, known);
-  }
-
-  const dependsOnValue = known.isRecursive && known.transforms.length > 0 && value !== undefined;
-  return dependsOnValue
-    ? collect(schema, [], [], { value, nodeCount: 0, isRecursive: true })
-    : known.transforms;
+export function partsOf(schema: SchemaNode): SchemaParts {
+  const parts = partsBySchema.get(schema) ?? readParts(schemaDefinitionOf(schema));
+  partsBySchema.set(schema, parts);
+  return parts;
 }
 
-/** The transforms as JSON data, or undefined if there are none. */
-export function toStorableTransforms(
-  transforms: readonly SchemaTransform[],
-): SchemaTransform[] | undefined {
-  return transforms.length > 0
-    ? transforms.map(({ path, fingerprint }) => ({ path, fingerprint }))
-    : undefined;
-}
-
-function collect(
-  schema: SchemaNode | undefined,
-  path: string[],
-  outer: readonly Schema[],
-  walk: SchemaWalk,
-): SchemaTransform[] {
-  if (typeof schema !== 'object' || schema === null || walk.nodeCount >= walkedNodesMax) return [];
-  if (outer.includes(schema) || outer.length > walkDepthMax) {
-    walk.isRecursive = true;
-    if (placesAt(walk.value, path).every(({ value }) => value === undefined)) return [];
-  }
-  walk.nodeCount += 1;
-
-  const node = schemaDefinitionOf(schema);
-  const within = (inner: SchemaNode | undefined, ...keys: string[]): SchemaTransform[] =>
-    collect(inner, [...path, ...keys], [...outer, schema], walk);
-
-  const actions = Array.isArray(node.pipe) ? node.pipe : [];
-  const functions = [node.transform, ...actions.map(({ operation }) => operation)];
-  const options = Array.isArray(node.options) ? node.options : [];
+function readParts(node: SchemaNode): SchemaParts {
+  const pipe: readonly PipeItem[] = Array.isArray(node.pipe) ? node.pipe : [];
   const inPlace = [
     node.innerType,
     node.wrapped,
@@ -88,20 +53,23 @@ function collect(
     node.left,
     node.right,
     lazySchemaOf(node),
-    ...options,
   ];
+  const rest = [node.element, node.item, node.valueType, node.value, node.catchall, node.rest];
+  const fields = Object.entries(node.shape ?? node.entries ?? node.items ?? {});
+  const options = Array.isArray(node.options) ? node.options.filter(isSchemaNode) : [];
+  const isUnion = node.type !== 'intersect';
 
-  return [
-    ...Object.entries(node.shape ?? node.entries ?? node.items ?? {}).flatMap(([key, each]) =>
-      within(each, key),
-    ),
-    ...within(node.element ?? node.item ?? node.valueType ?? node.value, anyKey),
-    ...inPlace.flatMap((each) => within(each)),
-    ...functions.flatMap((run) =>
-      typeof run === 'function' ? { path, run, fingerprint: fingerprintOf(run) } : [],
-    ),
-  ];
+  return {
+    transforms: [...zodTransformsOf(node), ...pipe.flatMap(valibotTransformsOf)],
+    inPlace: [...inPlace, ...pipe, ...(isUnion ? [] : options)].filter(isSchemaNode),
+    options: isUnion ? options : [],
+    fields: new Map(fields.filter(([, field]) => isSchemaNode(field))),
+    rest: rest.find(isSchemaNode),
+  };
 }
+
+const isSchemaNode = (value: unknown): value is SchemaNode =>
+  typeof value === 'object' && value !== null && '~standard' in value;
 
 function lazySchemaOf({ getter }: SchemaNode): SchemaNode | undefined {
   try {
@@ -112,32 +80,71 @@ function lazySchemaOf({ getter }: SchemaNode): SchemaNode | undefined {
   }
 }
 
-const fingerprintOf = (run: TransformFunction): number =>
-  [...String(run)].reduce((hash, character) => (Math.imul(hash, 31) + character.charCodeAt(0)) | 0, 0);
+function zodTransformsOf({ type, transform, checks = [] }: SchemaNode): Transform[] {
+  // The `overwrite` of a string cannot be told from `trim` and its like, which change nothing a second time.
+  const overwrites = type === 'string' ? [] : checks.map((check) => check._zod?.def.tx);
+  return [transform, ...overwrites]
+    .filter((run) => typeof run === 'function')
+    .map((run) => ({ fingerprint: fingerprintOf(run), identity: run, run }));
+}
 
-const startsWith = (path: readonly string[], start: readonly string[]): boolean =>
-  start.every((key, index) => key === path[index]);
+function valibotTransformsOf(action: PipeItem): Transform[] {
+  const identity = action.operation ?? (action.type === 'raw_transform' ? action : undefined);
+  if (identity === undefined) return [];
 
-export const isSameFunction = (a: SchemaTransform, b: SchemaTransform): boolean =>
-  a.run && b.run ? a.run === b.run : a.fingerprint === b.fingerprint;
+  // The action is run, because its operation may take an item of the value, as that of `mapItems` does.
+  const run = async (value: unknown): Promise<unknown> =>
+    (await action['~run']({ typed: true, value }, {})).value;
+  return [{ fingerprint: fingerprintOf(action.operation ?? action['~run']), identity, run }];
+}
 
-const isSameTransform = (a: SchemaTransform, b: SchemaTransform): boolean =>
-  isSameFunction(a, b) && a.path.length === b.path.length && startsWith(a.path, b.path);
+const fingerprintOf = (code: object): number =>
+  [...String(code)].reduce((hash, character) => (Math.imul(hash, 31) + character.charCodeAt(0)) | 0, 0);
 
-/** Returns the transforms of a schema that are among `applied`. */
-export const repeatedTransformsOf = (
-  schema: Schema | undefined,
-  applied: readonly SchemaTransform[],
-): SchemaTransform[] =>
-  transformsOf(schema).filter((own) => applied.some((each) => isSameTransform(own, each)));
+export interface SchemaTransform extends Transform {
+  /** `*` stands for every item of a list and every value of a record. */
+  readonly path: readonly string[];
+}
 
-/** Whether a transform other than those `repeated` applies to the same field, a part of it, or its holder. */
-export function isTransformedFurther(
-  { path }: SchemaTransform,
-  all: readonly SchemaTransform[],
-  repeated: readonly SchemaTransform[],
-): boolean {
-  return all
-    .filter((other) => startsWith(path, other.path) || startsWith(other.path, path))
-    .some((other) => !repeated.some((each) => isSameTransform(each, other)));
+const transformsBySchema = new WeakMap<Schema, readonly SchemaTransform[]>();
+
+/** Lists a schema's transforms. A recursive schema is followed once. */
+export function transformsOf(schema: Schema | undefined): readonly SchemaTransform[] {
+  if (schema === undefined || !isInspectable(schema)) return [];
+
+  const transforms = transformsBySchema.get(schema) ?? collect(schema, [], [], { nodeCount: 0 });
+  transformsBySchema.set(schema, transforms);
+  return transforms;
+}
+
+const walkDepthMax = 32;
+
+function collect(
+  schema: SchemaNode,
+  path: readonly string[],
+  outer: readonly SchemaNode[],
+  walk: { nodeCount: number },
+): SchemaTransform[] {
+  if (outer.includes(schema) || outer.length > walkDepthMax || walk.nodeCount >= walkedNodesMax) return [];
+  walk.nodeCount += 1;
+
+  const { transforms, inPlace, options, fields, rest } = partsOf(schema);
+  const within = (inner: SchemaNode, ...keys: string[]): SchemaTransform[] =>
+    collect(inner, [...path, ...keys], [...outer, schema], walk);
+  return [
+    ...[...fields].flatMap(([key, field]) => within(field, key)),
+    ...(rest === undefined ? [] : within(rest, '*')),
+    ...[...inPlace, ...options].flatMap((each) => within(each)),
+    ...transforms.map((transform) => ({ ...transform, path })),
+  ];
+}
+
+/** Returns a transform that two schemas apply to the same field. */
+export function sharedTransformOf(
+  a: Schema | undefined,
+  b: Schema | undefined,
+): SchemaTransform | undefined {
+  const isShared = (own: SchemaTransform, other: SchemaTransform): boolean =>
+    isSameTransform(own, other) && own.path.join('.') === other.path.join('.');
+  return transformsOf(a).find((own) => transformsOf(b).some((other) => isShared(own, other)));
 }

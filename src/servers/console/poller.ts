@@ -48,6 +48,8 @@ export class InstancePoller {
   #isThere = true;
   #polledAtMs = 0;
   #wantedUntilMs = 0;
+  /** The poll that has ended the last period without viewers. */
+  #refreshed: Promise<void> | undefined;
   #isClosed = false;
 
   constructor(options: InstancePollerOptions) {
@@ -68,7 +70,8 @@ export class InstancePoller {
   async attend(): Promise<void> {
     const wasWanted = this.#isWanted;
     this.#wantedUntilMs = this.#options.clock.nowMs() + limits.attentionMs;
-    if (!wasWanted) await this.#pollInstances();
+    if (!wasWanted) this.#refreshed = this.#pollInstances();
+    await this.#refreshed;
   }
 
   get #isWanted(): boolean {

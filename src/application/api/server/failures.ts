@@ -2,9 +2,11 @@ import {
   describeFieldProblems,
   encodeOutput,
   encodePassedOutput,
+  markAsTransformed,
+  type Place,
   receivedErrorSchemas,
+  restoreTransformMarks,
   type Schema,
-  type SchemaTransform,
   transformsOf,
 } from '../../../foundation/schema/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
@@ -36,10 +38,11 @@ export async function declaredFailureResponse(binding: Binding, error: unknown):
     // The data of a failure from a downstream call is already parsed, and its transforms must not run twice.
     const received = receivedErrorSchemas.get(error);
     const isParsed = received === schema;
-    const applied = error.dataTransforms ?? (received && transformsOf(received, error.data));
+    const root = received
+      ? markAsTransformed(received, error.data)
+      : restoreTransformMarks(error.data, error.dataTransforms);
     const what = `The data of ${name}'s error ${reason}`;
-    const data =
-      schema && (await validatedOutput(isParsed ? undefined : schema, error.data, what, applied));
+    const data = schema && (await validatedOutput(isParsed ? undefined : schema, error.data, what, root));
 
     const { status, code } = failureStatusAndCodeOf(operation, reason);
     return errorResponse(status, { code, message, reason, data });
@@ -60,10 +63,10 @@ export async function validatedOutput(
   schema: Schema | undefined,
   value: unknown,
   what: string,
-  applied?: readonly SchemaTransform[],
+  root?: Place,
 ): Promise<unknown> {
   const result = await (transformsOf(schema).length > 0
-    ? encodePassedOutput(schema, value, applied)
+    ? encodePassedOutput(schema, value, root)
     : encodeOutput(schema, value));
   if (result.problems === undefined) return result.value;
 

@@ -1,4 +1,4 @@
-import { repeatedTransformsOf, type Schema, transformsOf } from '../../../foundation/schema/index.ts';
+import { type Schema, sharedTransformOf } from '../../../foundation/schema/index.ts';
 import type { Api } from '../contract.ts';
 
 interface NamedSchema {
@@ -46,7 +46,7 @@ const inputsOf = ({ bindings }: Api, prefix: string): NamedSchema[] =>
 
 function warningsOf(sender: NamedSchema, receivers: readonly NamedSchema[], values: string): string[] {
   return receivers.flatMap((receiver) => {
-    const [shared] = repeatedTransformsOf(receiver.schema, transformsOf(sender.schema));
+    const shared = sharedTransformOf(receiver.schema, sender.schema);
     if (shared === undefined) return [];
 
     const field = ['input', ...shared.path].join('.');

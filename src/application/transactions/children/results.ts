@@ -1,4 +1,8 @@
-import type { FieldProblem } from '../../../foundation/schema/index.ts';
+import {
+  type FieldProblem,
+  joinTransformMarks,
+  type TransformMarks,
+} from '../../../foundation/schema/index.ts';
 import type { TransactionLog } from '../coordinator/log.ts';
 import type { ChildSagaFamily } from '../core/family.ts';
 import type { TransactionRecord } from '../core/record.ts';
@@ -20,14 +24,19 @@ export function resultOfChildSaga(
       message,
     })),
   );
-  return { result: Object.fromEntries(results), ...(lost.length > 0 && { lost }) };
+  const transforms = joinTransformMarks(steps.map(({ name, transforms }) => [name, transforms]));
+  return { result: Object.fromEntries(results), transforms, ...(lost.length > 0 && { lost }) };
 }
 
 function settledResultOf(child: TransactionRecord, position: string): StoredStepResult {
   if (child.decision !== 'commit') return { result: { status: 'rejected', reason: child.cause } };
 
-  const { result: value, lost } = resultOfChildSaga(child, [position, 'value']);
-  return { result: { status: 'fulfilled', value }, lost };
+  const { result: value, lost, transforms } = resultOfChildSaga(child, [position, 'value']);
+  return {
+    result: { status: 'fulfilled', value },
+    lost,
+    transforms: joinTransformMarks([['value', transforms]]),
+  };
 }
 
 /** The results of all children, in order. As for any step, a result that is too large is recorded as lost. */
@@ -37,6 +46,7 @@ export async function resultsOfAllChildSagas(
 ): Promise<StoredStepResult> {
   const results: unknown[] = [];
   const lost: FieldProblem[] = [];
+  const marks: [string, TransformMarks | undefined][] = [];
   let length = 0;
 
   for (const positions of splitIntoBatches([...Array(family.total).keys()], limits.batchLengthMax)) {
@@ -46,6 +56,7 @@ export async function resultsOfAllChildSagas(
         ? settledResultOf(child, position)
         : resultOfChildSaga(child, [position]);
       results.push(own.result);
+      marks.push([position, own.transforms]);
       for (const problem of own.lost ?? []) lost.push(problem);
       length += JSON.stringify(own.result).length + (JSON.stringify(own.lost)?.length ?? 0);
     }
@@ -57,5 +68,5 @@ export async function resultsOfAllChildSagas(
       return { lost: [{ field: '', message }] };
     }
   }
-  return { result: results, ...(lost.length > 0 && { lost }) };
+  return { result: results, transforms: joinTransformMarks(marks), ...(lost.length > 0 && { lost }) };
 }

@@ -1,9 +1,9 @@
 import {
+  judgeCopiedValues,
+  markAsTransformed,
   outputsOfPart,
+  type Place,
   type Schema,
-  transformOfCopiedValues,
-  transformsOf,
-  unrecordedArgumentsOf,
 } from '../../../foundation/schema/index.ts';
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import { bookkeeping } from '../../../storage/database/index.ts';
@@ -132,6 +132,7 @@ export class ChildSagaStepRunner {
   ): Promise<TransactionRecord[]> {
     const { parentSchema, plan, given } = this.#parts;
     const parsed = outputsOfPart(parentSchema, plan.saga.schema, given.input);
+    const parentInput = markAsTransformed(parentSchema, given.input);
 
     const inputs = await this.#nextInputs(family.total, last);
     if (!Array.isArray(inputs)) throw this.#refusal(`needs a list of items, not ${typeof inputs}.`);
@@ -145,7 +146,10 @@ export class ChildSagaStepRunner {
 
     const isParsed = (input: unknown): boolean =>
       parsed.lists.get(inputs)?.has(input) || parsed.objects.has(input);
-    await this.#checkBuiltInputs(inputs.filter((input) => !isParsed(input)));
+    await this.#checkBuiltInputs(
+      parentInput,
+      inputs.filter((input) => !isParsed(input)),
+    );
 
     const children: TransactionRecord[] = [];
     for (const input of inputs) {
@@ -192,41 +196,28 @@ export class ChildSagaStepRunner {
   #storableInput(value: unknown, schema: Schema | undefined): Promise<unknown> {
     const { parentSchema, plan } = this.#parts;
 
-    if (inheritsInput(plan)) {
-      const isSameSchema = schema?.['~standard'] === parentSchema?.['~standard'];
-      return toStorableValue(
-        isSameSchema ? undefined : schema,
-        value,
-        'Its input',
-        transformsOf(parentSchema, value),
-      );
-    }
+    if (!inheritsInput(plan)) return toStorableValue(schema, value, 'Its input');
 
-    return toStorableValue(schema, value, 'Its input');
+    const isSameSchema = schema?.['~standard'] === parentSchema?.['~standard'];
+    const root = markAsTransformed(parentSchema, value);
+    return toStorableValue(isSameSchema ? undefined : schema, value, 'Its input', root);
   }
 
   /** A value that the step's function has built may or may not have been through the parent's transform. */
-  async #checkBuiltInputs(inputs: readonly unknown[]): Promise<void> {
-    const { context, parent, parentSchema, plan, given } = this.#parts;
-    const { name, schema } = plan.saga;
-    const ofParent = transformsOf(parentSchema).map(({ run }) => run);
-    const shared = transformsOf(schema).filter(({ run }) => ofParent.includes(run));
-    if (shared.length === 0 || inheritsInput(plan)) return;
+  async #checkBuiltInputs(parentInput: Place, inputs: readonly unknown[]): Promise<void> {
+    const { context, parent, parentSchema, plan } = this.#parts;
+    if (inheritsInput(plan)) return;
 
-    const copied = await transformOfCopiedValues(
-      { schema: parentSchema, output: given.input },
-      schema,
-      inputs,
-    );
-    if (copied !== undefined) {
+    const { name, schema } = plan.saga;
+    const verdict = await judgeCopiedValues({ schema: parentSchema, output: parentInput }, schema, inputs);
+    if (verdict.type === 'copied') {
       throw this.#refusal(
-        `would pass ${['input', ...copied.path].join('.')} through the same transform twice: give ${name} ` +
+        `would pass ${['input', ...verdict.path].join('.')} through the same transform twice: give ${name} ` +
           'a schema without it.',
       );
     }
 
-    const built = shared.flatMap((each) => inputs.flatMap((input) => unrecordedArgumentsOf(each, input)));
-    if (built.length === 0 || warnedSteps.has(plan)) return;
+    if (verdict.type === 'none' || warnedSteps.has(plan)) return;
     warnedSteps.add(plan);
     context.log.warn(
       `${parent.name} and its child ${name} share a transform. It runs twice on a value that is ` +

@@ -2,6 +2,7 @@
 import {
   decodeOutput,
   markAsTransformed,
+  restoreTransformMarks,
   toJsonQuickly,
   withSchemaDefaults,
 } from '../../../foundation/schema/index.ts';
@@ -22,8 +23,11 @@ export function storedStepResults(
   record: TransactionRecord,
 ): Results {
   const results = {};
-  for (const { name, result, lost } of record.steps)
-    setStepResultProperty(results, name, { result: cloneJson(result), lost });
+  for (const { name, result, lost, transforms } of record.steps) {
+    const copy = cloneJson(result);
+    restoreTransformMarks(copy, transforms);
+    setStepResultProperty(results, name, { result: copy, lost });
+  }
 
   for (const { step, holder } of stepsIn(definition, results)) {
     const stored = Object.getOwnPropertyDescriptor(holder, step.name);

@@ -1,3 +1,4 @@
+import { markAsTransformed, transformMarksAt } from '../../../foundation/schema/index.ts';
 import { HoldfastError, must } from '../../../foundation/std/index.ts';
 import { isOutcomeUnknown } from '../../../storage/database/index.ts';
 import { explainMissingTransaction, settlesWithin } from '../../background/index.ts';
@@ -35,7 +36,7 @@ import {
   truncatedErrorText,
 } from '../errors.ts';
 import { limits } from '../limits.ts';
-import { inputTransformsOf, toStorableStepResult, toStorableValue } from '../values.ts';
+import { toStorableStepResult, toStorableValue } from '../values.ts';
 import {
   type ParticipantStepRequest,
   type ParticipantStepResponse,
@@ -315,6 +316,7 @@ export class TransactionRun {
       let input = needsInput ? transactionInputOf(record) : undefined;
       if (needsInput && step.input) input = step.input(await this.#contextOf(name));
 
+      const producer = step.input ? undefined : this.#definition?.schema;
       const json: ParticipantStepRequest = {
         coordinator: context.name,
         log: log.id,
@@ -323,7 +325,7 @@ export class TransactionRun {
         phase,
         action: step.action ?? name,
         input: await toStorableValue(undefined, input, `The input of ${name}`),
-        inputTransforms: inputTransformsOf(step.input ? undefined : this.#definition?.schema, input),
+        inputTransforms: transformMarksAt(markAsTransformed(producer, input)),
         ...(record.kind === 'saga' && mayAbortedSagaStillCommit(record) && { mayKeep: true }),
         mayRefuse: canStepRefusalAbortSaga(record),
       };

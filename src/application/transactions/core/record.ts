@@ -1,4 +1,4 @@
-import type { FieldProblem, SchemaTransform } from '../../../foundation/schema/index.ts';
+import type { FieldProblem, TransformMarks } from '../../../foundation/schema/index.ts';
 import type { ErrorCode } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 
@@ -129,6 +129,8 @@ export interface TransactionStepRecord {
   result?: unknown;
   /** The fields of the result that could not be stored. */
   lost?: readonly FieldProblem[] | undefined;
+  /** The parts of the result that a transform had produced before the step returned them. */
+  transforms?: TransformMarks | undefined;
   /** The most recent error. */
   error?: string;
   /** When a wait ends; null for never. */
@@ -144,7 +146,7 @@ export interface Failure {
   readonly reason?: string | undefined;
   readonly data?: unknown;
   /** @internal The transforms that `data` has been through in the service that failed. */
-  readonly dataTransforms?: readonly SchemaTransform[] | undefined;
+  readonly dataTransforms?: TransformMarks | undefined;
 }
 
 export const transactionStates = [

@@ -25,9 +25,9 @@ import {
 export type AttemptDeliveryStatus = 'unsent' | 'cut off';
 
 export type SagaStepOutcome =
-  | ({ readonly type: 'done' } & Pick<TransactionStepRecord, 'result' | 'lost'>)
+  | ({ readonly type: 'done' } & Pick<TransactionStepRecord, 'result' | 'lost' | 'transforms'>)
   /** The last step has taken effect after all, and its participant cannot compensate it. */
-  | ({ readonly type: 'kept' } & Pick<TransactionStepRecord, 'result' | 'lost'>)
+  | ({ readonly type: 'kept' } & Pick<TransactionStepRecord, 'result' | 'lost' | 'transforms'>)
   | { readonly type: 'skipped' }
   /**
    * The compensation of a step with child sagas has ended, but an effect of some child could not be undone.
@@ -360,6 +360,7 @@ function complete(
   step.state = 'done';
   step.result = outcome.result;
   step.lost = outcome.lost;
+  step.transforms = outcome.transforms;
   step.hasEffect = step.kind !== 'sleep' && step.kind !== 'signal';
 }
 

@@ -36,6 +36,7 @@ interface Participation
   readonly wasApplied?: boolean | undefined;
   readonly result?: unknown;
   readonly lost?: StoredStepResult['lost'];
+  readonly transforms?: StoredStepResult['transforms'];
   readonly resolution?: OperatorStepDecision | undefined;
   readonly failure?: Failure | undefined;
 }
@@ -86,7 +87,7 @@ export class TransactionParticipant {
       if (record === 'late') return late;
       isApplied = true;
 
-      const { input, result, lost, failure, wasApplied } = record;
+      const { input, result, lost, transforms, failure, wasApplied } = record;
       const isKept = phase === 'compensate' && record.state === 'done';
       if (isAction && failure !== undefined) return { type: 'refused', failure };
 
@@ -96,7 +97,7 @@ export class TransactionParticipant {
       }
 
       if (phase === 'commit' && this.#unlocksLater(record.action)) await this.#unlock(request);
-      return { type: isKept ? 'kept' : 'done', result, lost };
+      return { type: isKept ? 'kept' : 'done', result, lost, transforms };
     } catch (error) {
       // The failure is logged here, because the coordinator receives only its message. A wait for a lock or
       // for the database is not the action's fault, and is not logged.
@@ -313,12 +314,13 @@ export class TransactionParticipant {
 
     const returned = await action[phase]?.({ tx, input, result: known?.result, transactionId: id });
     const isUndo = phase === 'compensate' || phase === 'abort';
-    const { result, lost } =
+    const { result, lost, transforms }: StoredStepResult =
       isUndo || returned === undefined ? (known ?? {}) : await toStorableStepResult(undefined, returned);
 
     const unlocksAtCommit = phase === 'commit' && !this.#unlocksLater(base.action);
     if (phase === 'abort' || unlocksAtCommit) await this.#locks.release(request, tx);
-    return this.#store(tx, { ...base, state: reaction.state, wasApplied: true, input, result, lost });
+    const { state } = reaction;
+    return this.#store(tx, { ...base, state, wasApplied: true, input, result, lost, transforms });
   }
 
   async #store(tx: Transaction<AnyTables>, record: Participation): Promise<Participation> {

@@ -1,0 +1,156 @@
+import * as v from 'valibot';
+import { describe, expect, it } from 'vitest';
+import { z } from 'zod';
+import {
+  encodeOutput,
+  encodePassedOutput,
+  markAsTransformed,
+  preparePassedInput,
+  restoreTransformMarks,
+  rootPlaceOf,
+  transformMarksAt,
+  validateAndEncodeInput,
+  validateEncodedInput,
+} from './index.ts';
+
+const toCents = (euros) => euros * 100;
+const Cents = z.number().transform(toCents);
+const Line = z.object({ price: Cents });
+const ValibotCents = v.pipe(v.number(), v.transform(toCents));
+
+const parse = async (schema, json) => (await validateEncodedInput(schema, json)).value;
+
+/** The value as a caller receives it: transformed by the sender, which keeps the arguments. */
+async function received(schema, given) {
+  const { value } = await encodeOutput(schema, given);
+  markAsTransformed(schema, value);
+  return value;
+}
+
+function stored(value) {
+  const copy = structuredClone(value);
+  restoreTransformMarks(copy, JSON.parse(JSON.stringify(transformMarksAt(rootPlaceOf(value)))));
+  return copy;
+}
+
+const Binary = z.object({
+  price: Cents,
+  get left() {
+    return Binary.optional();
+  },
+  get right() {
+    return Binary.optional();
+  },
+});
+const binaryOf = (price, depth) => ({
+  price,
+  ...(depth > 0 && { left: binaryOf(price, depth - 1), right: binaryOf(price, depth - 1) }),
+});
+
+const Term = z.lazy(() =>
+  z.union([
+    z.object({ type: z.literal('price'), price: Cents }),
+    ...['a', 'b', 'c', 'd'].map((type) => z.object({ type: z.literal(type), of: Term })),
+  ]),
+);
+const termOf = (price, depth) =>
+  depth === 0 ? { type: 'price', price } : { type: 'd', of: termOf(price, depth - 1) };
+
+const rawToCents = v.rawTransform(({ dataset }) => toCents(dataset.value));
+
+describe.each([
+  ['a record', z.record(z.string(), Cents), (price) => ({ a: price, b: price })],
+  ['a catchall', z.object({}).catchall(Cents), (price) => ({ a: price })],
+  ["a tuple's rest", z.tuple([z.string()], Cents), (price) => ['a', price]],
+  ['an overwrite', z.object({ price: z.number().overwrite(toCents) }), (price) => ({ price })],
+  ['a union', z.object({ price: z.union([z.string(), Cents]) }), (price) => ({ price })],
+  ['a large tree', Binary, (price) => binaryOf(price, 9)],
+  ['a recursive union', Term, (price) => termOf(price, 8)],
+  ['a nested pipe', v.object({ price: v.pipe(ValibotCents, v.minValue(0)) }), (price) => ({ price })],
+  ['a raw transform', v.object({ price: v.pipe(v.number(), rawToCents) }), (price) => ({ price })],
+  ['mapItems', v.object({ all: v.pipe(v.array(v.number()), v.mapItems(toCents)) }), (n) => ({ all: [n] })],
+  ["an object's rest", v.objectWithRest({}, ValibotCents), (price) => ({ a: price })],
+])('a transform in %s', (_, schema, valueWith) => {
+  it('takes effect once on a parsed value that is sent on or returned', async () => {
+    const input = await parse(schema, valueWith(2));
+    const sent = await preparePassedInput(schema, input);
+
+    expect(await parse(schema, sent.value)).toEqual(valueWith(200));
+    expect(await encodePassedOutput(schema, input)).toEqual({ value: valueWith(200) });
+  });
+
+  it('keeps a received or stored value in an output, and refuses to send it on', async () => {
+    const value = await received(schema, valueWith(2));
+
+    for (const each of [value, stored(value)]) {
+      expect(await encodePassedOutput(schema, each)).toEqual({ value: valueWith(200) });
+      expect((await preparePassedInput(schema, each)).problems[0].message).toContain('twice');
+    }
+  });
+});
+
+it('sends a default as the absence that has produced it', async () => {
+  const Tips = z.object({ price: Cents, usual: Cents.default(7), least: Cents.prefault(1) });
+  const sent = await preparePassedInput(Tips, await parse(Tips, { price: 2 }));
+  expect(await parse(Tips, sent.value)).toEqual({ price: 200, usual: 7, least: 100 });
+});
+
+it('recognizes the items of a list that was sorted in place', async () => {
+  const Prices = z.object({ prices: z.array(Cents) });
+  const input = await parse(Prices, { prices: [3, 2, 1] });
+  input.prices.sort();
+  expect(await encodePassedOutput(Prices, input)).toEqual({ value: { prices: [100, 200, 300] } });
+});
+
+it('transforms a new item beside a stored result', async () => {
+  const lines = stored([await received(Line, { price: 2 }), { price: 3 }]);
+  expect(await encodePassedOutput(z.array(Line), lines)).toEqual({
+    value: [{ price: 200 }, { price: 300 }],
+  });
+});
+
+it.each([
+  [
+    'a tag',
+    z.object({ paid: z.literal(true), price: Cents }),
+    z.object({ paid: z.boolean(), price: z.int() }),
+  ],
+  [
+    'its fields',
+    z.object({ id: z.string(), price: Cents }),
+    z.object({ paid: z.boolean(), price: z.int() }),
+  ],
+])('transforms a value from a branch without the transform, told by %s', async (_, ...branches) => {
+  const value = await received(z.union(branches), { paid: false, price: 2 });
+  expect(await encodePassedOutput(Line, value)).toEqual({ value: { price: 200 } });
+});
+
+describe('a receiver that removes a field of a transformed object', () => {
+  const User = z.object({ name: z.string(), hash: z.string() });
+  const pass = async (wrap) =>
+    encodePassedOutput(
+      wrap(User.omit({ hash: true })),
+      await received(wrap(User), { name: 'a', hash: 'secret' }),
+    );
+
+  it('removes it if a second run changes nothing', async () => {
+    const copy = (user) => ({ ...user });
+    expect(await pass((schema) => z.preprocess(copy, schema))).toEqual({ value: { name: 'a' } });
+    expect(await pass((schema) => schema.transform(copy))).toEqual({ value: { name: 'a' } });
+  });
+
+  it('refuses the object otherwise', async () => {
+    const greet = (user) => ({ ...user, name: `Dear ${user.name}` });
+    expect((await pass((schema) => schema.transform(greet))).problems[0].message).toContain('twice');
+  });
+});
+
+it("never sends another request's argument for an object that requests share", async () => {
+  const plan = { name: 'pro' };
+  const Licence = z.object({ plan: z.string().transform(() => plan) });
+  const first = await parse(Licence, { plan: 'key of a' });
+  await parse(Licence, { plan: 'key of b' });
+
+  expect((await validateAndEncodeInput(Licence, first)).json).toEqual({ plan: 'key of a' });
+  expect((await validateAndEncodeInput(Licence, { plan })).problems).toHaveLength(1);
+});

@@ -1,0 +1,61 @@
+/** Carries the record of a value's transforms through storage, or to another process. */
+import { isObject, isPlainData } from './json.ts';
+import { fieldPlacesOf, type Place, rootPlaceOf } from './places.ts';
+import { recordedResultAt, recordResult } from './transform-results.ts';
+
+/** JSON data in the shape of the value that it describes. */
+export interface TransformMarks {
+  /** The fingerprints of the transforms that have produced the value itself. */
+  readonly own?: readonly number[] | undefined;
+  readonly fields?: Readonly<Record<string, TransformMarks>> | undefined;
+  /** Replaces `fields` if all fields have the same marks, as the items of a list usually do. */
+  readonly each?: TransformMarks | undefined;
+}
+
+/** Returns undefined if no part of the value is recorded as a transform's result. */
+export function transformMarksAt(place: Place, outer = new Set<unknown>()): TransformMarks | undefined {
+  const { value } = place;
+  const own = recordedResultAt(place)?.transforms.map(({ fingerprint }) => fingerprint);
+  if (!isObject(value) || !isPlainData(value) || outer.has(value)) return own && { own };
+
+  outer.add(value);
+  const fields = fieldPlacesOf(place).map((field) => [field.key, transformMarksAt(field, outer)] as const);
+  outer.delete(value);
+
+  const inner = joinTransformMarks(fields);
+  return own ? { own, ...inner } : inner;
+}
+
+/** Returns the marks of an object or a list, given those of all its fields. */
+export function joinTransformMarks(
+  fields: readonly (readonly [key: string, marks: TransformMarks | undefined])[],
+): TransformMarks | undefined {
+  const marked = fields.flatMap(([key, marks]) => (marks === undefined ? [] : [[key, marks] as const]));
+  const [first] = marked;
+  if (first === undefined) return undefined;
+
+  const isUniform =
+    fields.length > 1 && new Set(fields.map(([, marks]) => JSON.stringify(marks))).size === 1;
+  return isUniform ? { each: first[1] } : { fields: Object.fromEntries(marked) };
+}
+
+/** Records the results that the marks describe, in a copy of the value for which they were made. */
+export function restoreTransformMarks(value: unknown, marks: TransformMarks | undefined): Place {
+  const root = rootPlaceOf(value);
+  if (marks !== undefined) restoreAt(root, marks);
+  return root;
+}
+
+function restoreAt(place: Place, { own, fields, each }: TransformMarks): void {
+  if (own !== undefined) {
+    recordResult(
+      place,
+      own.map((fingerprint) => ({ fingerprint })),
+    );
+  }
+
+  for (const field of fieldPlacesOf(place)) {
+    const marks = fields !== undefined && Object.hasOwn(fields, field.key) ? fields[field.key] : each;
+    if (marks !== undefined) restoreAt(field, marks);
+  }
+}
