@@ -15,6 +15,17 @@ export const typeScriptLoaderNodeArguments = [
   new URL('../../../entries/register/index.ts', import.meta.url).href,
 ];
 
+/**
+ * Only `npm start` has bundles, and it pins the version of Node, so V8's options are known. By default V8 keeps
+ * the garbage of the start for 30 s, and then collects it while the process should be idle.
+ */
+const bundleNodeArguments = [
+  '--gc-memory-reducer-start-delay-ms=5000',
+  '--memory-reducer-delay-ms=3000',
+  '--import',
+  resolver,
+];
+
 /** The additions that options of `up` make to the way a process is launched. */
 export interface ExtraLaunchOptions {
   readonly nodeOptions?: readonly string[];
@@ -34,7 +45,8 @@ export function launchProcess(
 ): ChildProcess {
   const options = extras.flatMap(({ nodeOptions = [] }) => nodeOptions);
   const bundle = extras.find((each) => each.bundle !== undefined)?.bundle;
-  const program = bundle === undefined ? nodeArguments(spec) : ['--import', resolver, bundle, ...spec.args];
+  const program =
+    bundle === undefined ? nodeArguments(spec) : [...bundleNodeArguments, bundle, ...spec.args];
   return spawn(process.execPath, [...options, ...program], {
     cwd: settings.workingFolder,
     env: Object.assign(environmentOf(spec, settings), ...extras.map(({ variables }) => variables)),

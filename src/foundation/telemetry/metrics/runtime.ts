@@ -53,7 +53,8 @@ function watchHeap(meter: Meter): void {
 
 /** Each sample wakes the process, which would be most of the work of an idle one. */
 const resolutionsMs = { busy: 20, idle: 250 } as const;
-const idleUtilizationMax = 0.03;
+/** Heartbeats and polls alone reach a few percent on a slow or shared machine. */
+const idleUtilizationMax = 0.1;
 
 /** All values cover the time since the last collection by any reader. */
 function watchEventLoop(meter: Meter): { disable(): void } {
