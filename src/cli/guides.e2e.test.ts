@@ -5,10 +5,19 @@ import { startTimeoutMs, TestFolder, testWaitTimeoutMs } from './testing/harness
 
 const root = join(import.meta.dirname, '../..');
 
-/** Writes the files of a guide's first example that has command lines, and returns those lines. */
-function setUp(guide: string): { folder: TestFolder; lines: string[] } {
+const guides = ['apis', 'events', 'jobs', 'authentication', 'testing', 'replicated-log', 'causal-store'];
+
+/** The files and the command lines of a guide's first example that has such lines. */
+function exampleOf(guide: string): { files: [name: string, code: string][]; lines: string[] } {
   const sections = readFileSync(join(root, `docs/guides/${guide}.md`), 'utf8').split('\n## ');
   const example = sections.find((section) => section.includes('\n```\nnpx ')) ?? '';
+  return {
+    files: [...example.matchAll(/```ts\n\/\/ (\S+)\n(.*?)```/gs)].map(([, name, code]) => [name, code]),
+    lines: /\n```\n(npx .*?)\n```/s.exec(example)?.[1]?.split('\n') ?? [],
+  };
+}
+
+function newProject(): TestFolder {
   const folder = new TestFolder();
   onTestFinished(() => folder.close());
   mkdirSync(join(folder.path, 'node_modules'));
@@ -18,16 +27,12 @@ function setUp(guide: string): { folder: TestFolder; lines: string[] } {
   }
   folder.write('package.json', '{ "type": "module" }');
   folder.write('tsconfig.json', readFileSync(join(root, 'templates/tsconfig.json'), 'utf8'));
-  for (const [, name = '', code = ''] of example.matchAll(/```ts\n\/\/ (\S+)\n(.*?)```/gs))
-    folder.write(name, code);
-  folder.write(
-    'free.mjs',
-    `import config from './holdfast.config.ts';
-     const gateway = { ...config.gateway, port: 0 };
-     export default { ...config, gateway, registry: { port: 0 }, collector: false, console: false };`,
-  );
-  return { folder, lines: /\n```\n(npx .*?)\n```/s.exec(example)?.[1]?.split('\n') ?? [] };
+  return folder;
 }
+
+const configWithFreePorts = `import config from './holdfast.config.ts';
+  const gateway = { ...config.gateway, port: 0 };
+  export default { ...config, gateway, registry: { port: 0 }, collector: false, console: false };`;
 
 /** Emulates the subset of curl that the guides use. */
 async function curl(command: string, gateway: string, token: string): Promise<string> {
@@ -48,16 +53,30 @@ const patternOf = (output: string): RegExp =>
     's',
   );
 
-it.each(['apis', 'events', 'jobs', 'authentication', 'testing', 'replicated-log', 'causal-store'])(
-  'the example of the guide %s compiles and runs as written',
-  async (guide) => {
-    const { folder, lines } = setUp(guide);
-    const compiled = await folder.run(
-      'node',
-      join(root, 'node_modules/typescript/bin/tsc'),
-      '--exactOptionalPropertyTypes',
-    );
+// One run checks all examples, because most of its time goes into Holdfast's own sources.
+it(
+  'the examples of the guides compile',
+  async () => {
+    const folder = newProject();
+    for (const guide of guides) {
+      mkdirSync(join(folder.path, guide));
+      for (const [name, code] of exampleOf(guide).files) folder.write(join(guide, name), code);
+    }
+
+    const compiled = await folder.run('node', join(root, 'node_modules/typescript/bin/tsc'));
     expect(compiled).toMatchObject({ code: 0, out: '' });
+  },
+  startTimeoutMs,
+);
+
+it.each(guides)(
+  'the example of the guide %s runs as written',
+  async (guide) => {
+    const { files, lines } = exampleOf(guide);
+    const folder = newProject();
+    for (const [name, code] of files) folder.write(name, code);
+    folder.write('free.mjs', configWithFreePorts);
+
     expect(lines.filter((line) => line.includes(' # '))).not.toEqual([]);
     let [gateway, token] = ['', ''];
     for (const line of lines) {

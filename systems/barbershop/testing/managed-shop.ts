@@ -42,17 +42,16 @@ export function visitorAt(baseUrl, headers = async () => ({})) {
   };
 }
 
-const fixedEnv = {
+export const inProcessShopEnv = {
   LOG_LEVEL: 'silent',
-  PUBLIC_URL: 'https://shop.example',
-  // With the gateway's default of two seconds, a whole burst of bookings times out on a slow machine.
+  // With the gateway's default of two seconds, a burst of bookings or sign-ins times out on a slow machine.
   TIMEOUT_MS: '15000',
 };
 
 /** A new shop in this process, as `holdfast serve` runs it, with an owner, two services and a mail server. */
 export async function startManagedShop(database) {
   const mail = await startMailServer();
-  const env = { ...fixedEnv, SMTP_URL: mail.url };
+  const env = { ...inProcessShopEnv, SMTP_URL: mail.url, PUBLIC_URL: 'https://shop.example' };
   const app = await startServices({ systems: [barbershop] }, { env, database });
   const gateway = app.address('gateway');
   const guest = visitorAt(gateway);

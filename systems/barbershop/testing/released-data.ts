@@ -5,7 +5,7 @@ import { serve } from 'holdfast/serve';
 import { extract } from 'tar';
 import { expect, onTestFinished, vi } from 'vitest';
 import barbershop from '../system.ts';
-import { visitorAt } from './managed-shop.ts';
+import { inProcessShopEnv, visitorAt } from './managed-shop.ts';
 import { ServedShop } from './served-shop.ts';
 
 const fixture = `${import.meta.dirname}/../testdata/0.4.0`;
@@ -20,10 +20,8 @@ export async function expectReleasedDataToCarryOn(engine, restore = undefined) {
 
   await using shop = new ServedShop();
   await extract({ file: `${fixture}/data-${engine}.tgz`, cwd: shop.folder, preserveOwner: false });
-  await using served = await serve(
-    { systems: [barbershop] },
-    { dataFolder: shop.folder, env: { LOG_LEVEL: 'silent', DATABASE_URL: await restore?.(shop.folder) } },
-  );
+  const env = { ...inProcessShopEnv, DATABASE_URL: await restore?.(shop.folder) };
+  await using served = await serve({ systems: [barbershop] }, { dataFolder: shop.folder, env });
   await using server = createServer(served.listener).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const gateway = `http://127.0.0.1:${server.address().port}`;

@@ -114,14 +114,15 @@ it('authenticates as a Redis user with the documented permissions, over TLS with
   await server.command('ACL', 'SETUSER', 'registry', 'on', '>p@ss/w%rd', ...rights);
   await server.command('CONFIG', 'SET', 'requirepass', 'other');
   const user = `registry:${encodeURIComponent('p@ss/w%rd')}`;
-  const whyNot = async (url: string) =>
-    JSON.stringify(await (await openSession(url)).answerToPut('a-0', 'i0'));
+  // A session begins before its first handshake has ended, if that is slow.
+  const expectRefusal = async (url, reason) => {
+    const session = await openSession(url);
+    await expect.poll(async () => (await session.answerToPut('a-0', 'i0')).why).toContain(reason);
+  };
 
-  expect(await whyNot(`rediss://${user}@127.0.0.1:${port}`)).toContain('NODE_EXTRA_CA_CERTS');
+  await expectRefusal(`rediss://${user}@127.0.0.1:${port}`, 'NODE_EXTRA_CA_CERTS');
   tls.setDefaultCACertificates([readFileSync(cert)]);
-  expect(await whyNot(`rediss://registry:wrong@127.0.0.1:${port}`)).toContain(
-    'refuses the user or the password',
-  );
+  await expectRefusal(`rediss://registry:wrong@127.0.0.1:${port}`, 'refuses the user or the password');
   await (await openSession(`rediss://${user}@127.0.0.1:${port}/2`)).put('a-1', 'i1');
   expect(await (await openSession(`rediss://:other@127.0.0.1:${port}/2`)).ids()).toContain('a-1');
 
