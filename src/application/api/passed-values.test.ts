@@ -120,6 +120,23 @@ it("transforms a handler's input once on its way to a stream call", async () => 
   expect(await buy((input, { bank }) => firstOf(bank.watch(input)))).toBe(200);
 });
 
+it.each([
+  ['no schema', undefined],
+  ['a schema without the transform', z.object({ price: z.number() })],
+])("refuses a handler's input that has passed through a saga with %s", async (_, schema) => {
+  const run = ({ input, bank }) => bank.charge(input).catch((error) => error.message);
+  const saga = defineSaga('order', schema).step('pay', { run });
+  expect((await buy((input, { sagas }) => sagas.saga.run(input), { saga })).pay).toMatch(twice);
+});
+
+it('sends each call the values that its reused argument had', async () => {
+  const charge = (_, { bank }) => {
+    const line = {};
+    return Promise.all([1, 2].map((price) => bank.charge(Object.assign(line, { price }))));
+  };
+  expect(await buy(charge)).toEqual([100, 200]);
+});
+
 it("refuses the saga's input that a remote step's function returns", async () => {
   const saga = defineSaga('order', z.object({ line: Line })).remote('take', {
     service: 'bank',

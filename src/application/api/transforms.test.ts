@@ -214,7 +214,7 @@ it('transforms an input once on its way through a call, an event and a job', asy
 it('passes on a result, and not its argument, if a second run would not change it', async () => {
   const Card = z.object({ number: z.string().transform((number) => number.slice(-4)) });
   const card = await validateEncodedInput(Card, { number: '4242424242424242' });
-  expect((await preparePassedInput(Card, card.value)).value).toBe(card.value);
+  expect((await preparePassedInput(Card, card.value)).value).toEqual({ number: '4242' });
 });
 
 it('warns if a saga shares a transform with an operation that it can call', () => {

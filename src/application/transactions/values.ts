@@ -9,14 +9,13 @@ import {
   type Place,
   preparePassedInput,
   restoreTransformMarks,
-  rootPlaceOf,
   type Schema,
   type TransformMarks,
   toJsonQuickly,
-  transformMarksAt,
+  transformMarksBesideSchema,
 } from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
-import type { TransactionStepRecord } from './core/record.ts';
+import type { TransactionRecord, TransactionStepRecord } from './core/record.ts';
 import { transactionApiMisuseError, truncatedErrorText } from './errors.ts';
 import { limits } from './limits.ts';
 
@@ -38,6 +37,20 @@ export async function toStorableValue(
   throw transactionApiMisuseError(
     `${what} has ${length} characters as JSON, and may have ${limits.valueLengthMax}.`,
   );
+}
+
+export type StoredInput = Pick<TransactionRecord, 'input' | 'inputTransforms'>;
+
+/** Like `toStorableValue`, for the input of a transaction. */
+export async function toStorableInput(
+  schema: Schema | undefined,
+  value: unknown,
+  what: string,
+  root?: Place,
+): Promise<StoredInput> {
+  const inputTransforms = transformMarksBesideSchema(schema, value);
+  const input = await toStorableValue(schema, value, what, root);
+  return { input, ...(inputTransforms && { inputTransforms }) };
 }
 
 const invalidInputError = (problems: readonly FieldProblem[]): HoldfastError =>
@@ -69,14 +82,16 @@ export async function toStorableStepResult(
 ): Promise<StoredStepResult> {
   try {
     if (isVast(value)) throw transactionApiMisuseError(`It has more than ${limits.valueLengthMax} fields.`);
-    if (schema !== undefined) return { result: await toStorableValue(schema, value, 'It') };
+
+    const transforms = transformMarksBesideSchema(schema, value);
+    if (schema !== undefined) return { result: await toStorableValue(schema, value, 'It'), transforms };
+
     const { json, problems } = toJsonQuickly(value);
     // Only fields that end up empty count as lost. A bigint is stored as a number or a string, and a class
     // instance as its own fields, if it has any.
     const lost = problems.filter(({ field }) => isEmpty(at(json, pathOf(field))));
-    const transforms = transformMarksAt(rootPlaceOf(value));
     const result = await toStorableValue(undefined, json, 'It');
-    return { result, ...(lost.length > 0 && { lost }), ...(transforms && { transforms }) };
+    return { result, transforms, ...(lost.length > 0 && { lost }) };
   } catch (error) {
     return { lost: [{ field: '', message: truncatedErrorText(error) }] };
   }

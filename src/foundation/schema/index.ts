@@ -30,7 +30,7 @@ export { validateAndEncodeInput, validateEncodedInput } from './input.ts';
 export { type Json, toJson } from './json.ts';
 export { nonJsonFields } from './non-json.ts';
 export { type DecodedOutput, decodeOutput, encodeOutput, type WithDates, withDates } from './output.ts';
-export { encodePassedOutput, preparePassedInput } from './passed-values.ts';
+export { encodePassedOutput, hasRepeatedTransforms, preparePassedInput } from './passed-values.ts';
 export { type Place, rootPlaceOf } from './places.ts';
 export { toJsonQuickly } from './plain-json.ts';
 export { outputsOfPart } from './producers.ts';
@@ -48,6 +48,7 @@ export {
   restoreTransformMarks,
   type TransformMarks,
   transformMarksAt,
+  transformMarksBesideSchema,
 } from './transform-marks.ts';
 export { markAsTransformed } from './transform-results.ts';
 export { receivedErrorSchemas, sharedTransformOf, transformsOf } from './transforms.ts';

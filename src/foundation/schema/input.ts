@@ -2,7 +2,7 @@ import { validateJson } from './dates.ts';
 import { firstDifferingField } from './difference.ts';
 import { isObject, toJson } from './json.ts';
 import { validationLimits } from './limits.ts';
-import { preparePassedInput } from './passed-values.ts';
+import { hasRepeatedTransforms, preparePassedInput } from './passed-values.ts';
 import { toJsonQuickly } from './plain-json.ts';
 import {
   type FieldPath,
@@ -12,7 +12,6 @@ import {
   type ValidationResult,
 } from './schema.ts';
 import { markAsTransformed } from './transform-results.ts';
-import { transformsOf } from './transforms.ts';
 
 export type EncodedInput<T> =
   | { readonly value: T; readonly json: unknown; readonly problems?: undefined }
@@ -27,8 +26,9 @@ export async function validateAndEncodeInput<T>(
   schema: Schema<unknown, T>,
   passed: unknown,
 ): Promise<EncodedInput<T>> {
-  const prepared =
-    transformsOf(schema).length > 0 ? await preparePassedInput(schema, passed) : { value: passed };
+  const prepared = hasRepeatedTransforms(schema, passed)
+    ? await preparePassedInput(schema, passed)
+    : { value: passed };
   if (prepared.problems !== undefined) return prepared;
 
   const given = prepared.value;

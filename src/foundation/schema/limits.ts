@@ -14,6 +14,8 @@ export const limits = {
 
 /** Bounds of repeated validation. They stand apart so that browser bundles leave them out. */
 export const validationLimits = {
+  /** The most characters of JSON that describe which parts of a stored value are transformed. */
+  transformMarksLengthMax: 64 * 1024,
   /**
    * The maximum number of times that one value is validated in order to find its dates. Each stage of a pipe
    * needs one more.

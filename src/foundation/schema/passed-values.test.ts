@@ -56,7 +56,7 @@ const Term = z.lazy(() =>
 const termOf = (price, depth) =>
   depth === 0 ? { type: 'price', price } : { type: 'd', of: termOf(price, depth - 1) };
 
-const rawToCents = v.rawTransform(({ dataset }) => toCents(dataset.value));
+const modifyToCents = (line) => Object.assign(line, { price: toCents(line.price) });
 
 describe.each([
   ['a record', z.record(z.string(), Cents), (price) => ({ a: price, b: price })],
@@ -67,7 +67,16 @@ describe.each([
   ['a large tree', Binary, (price) => binaryOf(price, 9)],
   ['a recursive union', Term, (price) => termOf(price, 8)],
   ['a nested pipe', v.object({ price: v.pipe(ValibotCents, v.minValue(0)) }), (price) => ({ price })],
-  ['a raw transform', v.object({ price: v.pipe(v.number(), rawToCents) }), (price) => ({ price })],
+  [
+    'a coerced field',
+    z.object({ price: z.coerce.string().transform((text) => text.trim() * 100) }),
+    (price) => ({ price }),
+  ],
+  [
+    'an object that it modifies',
+    z.object({ line: z.object({ price: z.number() }).transform(modifyToCents) }),
+    (price) => ({ line: { price } }),
+  ],
   ['mapItems', v.object({ all: v.pipe(v.array(v.number()), v.mapItems(toCents)) }), (n) => ({ all: [n] })],
   ["an object's rest", v.objectWithRest({}, ValibotCents), (price) => ({ a: price })],
 ])('a transform in %s', (_, schema, valueWith) => {
@@ -153,4 +162,54 @@ it("never sends another request's argument for an object that requests share", a
 
   expect((await validateAndEncodeInput(Licence, first)).json).toEqual({ plan: 'key of a' });
   expect((await validateAndEncodeInput(Licence, { plan })).problems).toHaveLength(1);
+});
+
+it('recognizes a raw transform within a process, and stores no mark that others would share', async () => {
+  const price = v.pipe(
+    v.number(),
+    v.rawTransform(({ dataset }) => toCents(dataset.value)),
+  );
+  const Raw = v.object({ price });
+  const value = await received(Raw, { price: 2 });
+
+  expect(await encodePassedOutput(Raw, value)).toEqual({ value: { price: 200 } });
+  expect(transformMarksAt(rootPlaceOf(value))).toBeUndefined();
+});
+
+it('moves a received date once', async () => {
+  const Due = z.object({ at: z.coerce.date().transform((at) => new Date(at.getTime() + 86_400_000)) });
+  const value = await received(Due, { at: '2030-01-01T00:00:00Z' });
+  expect(await encodePassedOutput(Due, value)).toEqual({ value: { at: '2030-01-02T00:00:00.000Z' } });
+});
+
+it.each([
+  ['a field', (card) => Object.assign(card, { number: '4111222233334444' })],
+  ['a nested list', (card) => card.others.push('4111222233334444')],
+])('transforms an object again after %s of it was edited', async (_, edit) => {
+  const last = (number) => number.slice(-4);
+  const Card = z
+    .object({ number: z.string(), others: z.array(z.string()) })
+    .transform(({ number, others }) => ({ number: last(number), others: others.map(last) }));
+  const card = await received(Card, { number: '4111111111111111', others: [] });
+
+  edit(card);
+  const encoded = JSON.stringify((await encodePassedOutput(Card, card)).value);
+  expect(encoded).toContain('"4444"');
+});
+
+it('reads a value before its sender can reuse it', async () => {
+  const Page = z.object({ page: z.int(), price: Cents });
+  const input = await parse(Page, { page: 0, price: 2 });
+  const sent = [1, 2].map((page) => validateAndEncodeInput(Page, Object.assign(input, { page })));
+  expect((await Promise.all(sent)).map(({ json }) => json.page)).toEqual([1, 2]);
+});
+
+it('accepts a schema whose asynchronous getter reads the value', async () => {
+  const Lazy = v.lazyAsync(async (value) => (value.length > 0 ? v.string() : v.never()));
+  expect(await parse(Lazy, 'text')).toBe('text');
+});
+
+it('keeps the marks of a long list with gaps short', async () => {
+  const prices = await received(z.array(Cents.nullable()), [null, ...Array(5_000).keys()]);
+  expect(transformMarksAt(rootPlaceOf(prices))).toEqual({ each: { own: [expect.any(Number)] } });
 });

@@ -6,6 +6,7 @@ import { encodeOutput } from './output.ts';
 import { type Place, pathOf, rootPlaceOf, valueAt, withValuesAt } from './places.ts';
 import { toJsonQuickly } from './plain-json.ts';
 import { fieldProblemAt, type Schema, type ValidationResult } from './schema.ts';
+import { copyOfPlainData } from './snapshot.ts';
 import { type TransformPlace, transformPlacesOf } from './transform-places.ts';
 import { recordedResultAt, type TransformResult } from './transform-results.ts';
 import { isSameTransform, type Transform } from './transforms.ts';
@@ -31,6 +32,10 @@ export function passedPlacesOf(schema: Schema | undefined, root: Place): PassedP
 
 const isRepeated = ({ repeated }: PassedPlace): boolean => repeated.length > 0;
 
+/** Whether `preparePassedInput` has anything to do. Its callers avoid the `await` otherwise. */
+export const hasRepeatedTransforms = (schema: Schema | undefined, given: unknown): boolean =>
+  passedPlacesOf(schema, rootPlaceOf(given)).some(isRepeated);
+
 /**
  * Prepares a value for a receiver that parses it, as that of an event, a job or a call does. Where parsing
  * would change a transform's result, the transform's argument takes its place. If that is unknown, or would
@@ -38,15 +43,14 @@ const isRepeated = ({ repeated }: PassedPlace): boolean => repeated.length > 0;
  */
 export async function preparePassedInput(
   schema: Schema | undefined,
-  given: unknown,
-  root = rootPlaceOf(given),
+  passed: unknown,
+  root = rootPlaceOf(passed),
 ): Promise<ValidationResult<unknown>> {
   const results = passedPlacesOf(schema, root).filter(isRepeated);
-  const input = await inputThatYields(results, schema, given);
-  if (input !== undefined) return input;
+  if (schema === undefined || results.length === 0) return { value: passed };
 
-  const [changed] = await changedByRepetition(results);
-  return changed === undefined ? { value: given } : refusalOf(changed);
+  const { input, changed } = await repetitionOf(results, schema, copyOfPlainData(passed));
+  return changed[0] === undefined ? { value: input } : refusalOf(changed[0]);
 }
 
 /**
@@ -55,19 +59,18 @@ export async function preparePassedInput(
  */
 export async function encodePassedOutput(
   schema: Schema | undefined,
-  given: unknown,
-  root = rootPlaceOf(given),
+  passed: unknown,
+  root = rootPlaceOf(passed),
 ): Promise<ValidationResult<unknown>> {
   const places = passedPlacesOf(schema, root);
   const results = places.filter(isRepeated);
-  if (results.length === 0) return encodeOutput(schema, given);
+  if (schema === undefined || results.length === 0) return encodeOutput(schema, passed);
 
-  const input = await inputThatYields(results, schema, given);
-  if (input !== undefined) return encodeOutput(schema, input.value);
+  const { input, changed } = await repetitionOf(results, schema, copyOfPlainData(passed));
+  if (changed.length === 0) return encodeOutput(schema, input);
 
-  const changed = await changedByRepetition(results);
-  const original = toJsonQuickly(given).json;
-  const encoded = await encodeOutput(schema, given);
+  const original = toJsonQuickly(input).json;
+  const encoded = await encodeOutput(schema, input);
   if (encoded.problems !== undefined) return encoded;
 
   const isTransformedFurther = overlapWith(places.filter(({ fresh }) => fresh.length > 0));
@@ -81,50 +84,64 @@ export async function encodePassedOutput(
   return { value: withValuesAt(encoded.value, kept) };
 }
 
-/** Returns `given`, or a copy with the transforms' arguments, if parsing it yields the results. */
-async function inputThatYields(
+/**
+ * Finds the results that parsing `given` would change again. There are none if their arguments yield them, and
+ * `input` then has the arguments in their place.
+ */
+async function repetitionOf(
   results: readonly PassedPlace[],
-  schema: Schema | undefined,
+  schema: Schema,
   given: unknown,
-): Promise<{ readonly value: unknown } | undefined> {
-  if (schema === undefined || results.length === 0) return { value: given };
-
-  const yieldsResults = async (candidate: unknown): Promise<boolean> => {
-    // A transform may throw on its own result.
-    const parsed = await validateJson(schema, candidate).catch(() => undefined);
-    if (parsed === undefined || parsed.problems !== undefined) return false;
-    return results.every(
-      ({ place }) => !firstDifferingField(place.value, valueAt(parsed.value, place), false),
-    );
+): Promise<{ readonly input: unknown; readonly changed: readonly PassedPlace[] }> {
+  const parse = async (candidate: unknown): Promise<{ readonly value: unknown } | undefined> => {
+    // A transform may throw on its own result, or modify it.
+    const parsed = await validateJson(schema, copyOfPlainData(candidate)).catch(() => undefined);
+    return parsed?.problems === undefined ? parsed : undefined;
   };
-  if (await yieldsResults(given)) return { value: given };
+  const yieldsResults = (parsed: { readonly value: unknown } | undefined): boolean =>
+    parsed !== undefined &&
+    results.every(
+      ({ place }) => !firstDifferingField(valueAt(given, place), valueAt(parsed.value, place), false),
+    );
+
+  const parsed = await parse(given);
+  if (yieldsResults(parsed)) return { input: given, changed: [] };
 
   const known = results.flatMap(({ place, argument }) =>
     argument ? { path: pathOf(place), ...argument } : [],
   );
   const restored = withValuesAt(given, known);
-  return known.length > 0 && (await yieldsResults(restored)) ? { value: restored } : undefined;
-}
+  if (known.length > 0 && yieldsResults(await parse(restored))) return { input: restored, changed: [] };
 
-async function changedByRepetition(results: readonly PassedPlace[]): Promise<PassedPlace[]> {
   const changed: PassedPlace[] = [];
   for (const result of results) {
-    if (await changesValue(result.repeated, result.place.value)) changed.push(result);
+    const value = valueAt(given, result.place);
+    if (parsed !== undefined && isSameJson(value, valueAt(parsed.value, result.place))) continue;
+
+    // The difference may have another cause, such as a field that the schema removes.
+    const isChanged = (await changesValue(result.repeated, value)) ?? parsed !== undefined;
+    if (isChanged) changed.push(result);
   }
-  return changed;
+  return { input: given, changed };
 }
 
 /** Values are compared as JSON, because a stored or received result has lost its class. */
-export async function changesValue(transforms: readonly Transform[], value: unknown): Promise<boolean> {
-  const before = toJson(value, true).json;
-  for (const { run } of transforms) {
-    try {
-      if (firstDifferingField(toJson(await run?.(value), true).json, before, false)) return true;
-    } catch {
-      // A transform that cannot take its own result is left for validation to report.
+const isSameJson = (a: unknown, b: unknown): boolean =>
+  firstDifferingField(toJson(a, true).json, toJson(b, true).json, false) === undefined;
+
+/** Returns undefined if a transform cannot take the value as it is, as when its schema coerces it first. */
+export async function changesValue(
+  transforms: readonly Transform[],
+  value: unknown,
+): Promise<boolean | undefined> {
+  try {
+    for (const { run } of transforms) {
+      if (!isSameJson(await run?.(copyOfPlainData(value)), value)) return true;
     }
+    return false;
+  } catch {
+    return undefined;
   }
-  return false;
 }
 
 /** Returns a test of whether a place is one of these, lies within one, or contains one. */

@@ -1,25 +1,45 @@
 /** Carries the record of a value's transforms through storage, or to another process. */
 import { isObject, isPlainData } from './json.ts';
+import { validationLimits } from './limits.ts';
 import { fieldPlacesOf, type Place, rootPlaceOf } from './places.ts';
+import type { Schema } from './schema.ts';
 import { recordedResultAt, recordResult } from './transform-results.ts';
+import { transformsOf } from './transforms.ts';
 
 /** JSON data in the shape of the value that it describes. */
 export interface TransformMarks {
   /** The fingerprints of the transforms that have produced the value itself. */
   readonly own?: readonly number[] | undefined;
   readonly fields?: Readonly<Record<string, TransformMarks>> | undefined;
-  /** Replaces `fields` if all fields have the same marks, as the items of a list usually do. */
+  /** Replaces `fields` if all fields with a value have the same marks, as a list's items usually do. */
   readonly each?: TransformMarks | undefined;
 }
 
-/** Returns undefined if no part of the value is recorded as a transform's result. */
-export function transformMarksAt(place: Place, outer = new Set<unknown>()): TransformMarks | undefined {
+/** Returns undefined if no part of the value is recorded as a transform's result, or the marks are too long. */
+export function transformMarksAt(root: Place): TransformMarks | undefined {
+  const marks = marksAt(root, new Set());
+  return marks && JSON.stringify(marks).length <= validationLimits.transformMarksLengthMax
+    ? marks
+    : undefined;
+}
+
+/** The marks to store with a value. If its schema has transforms, the schema itself tells of them. */
+export const transformMarksBesideSchema = (
+  schema: Schema | undefined,
+  value: unknown,
+): TransformMarks | undefined =>
+  transformsOf(schema).length > 0 ? undefined : transformMarksAt(rootPlaceOf(value));
+
+function marksAt(place: Place, outer: Set<unknown>): TransformMarks | undefined {
   const { value } = place;
-  const own = recordedResultAt(place)?.transforms.map(({ fingerprint }) => fingerprint);
+  const fingerprints = recordedResultAt(place)?.transforms.flatMap(({ fingerprint }) => fingerprint ?? []);
+  const own = fingerprints?.length ? fingerprints : undefined;
   if (!isObject(value) || !isPlainData(value) || outer.has(value)) return own && { own };
 
   outer.add(value);
-  const fields = fieldPlacesOf(place).map((field) => [field.key, transformMarksAt(field, outer)] as const);
+  const fields = fieldPlacesOf(place)
+    .filter((field) => field.value !== null && field.value !== undefined)
+    .map((field) => [field.key, marksAt(field, outer)] as const);
   outer.delete(value);
 
   const inner = joinTransformMarks(fields);

@@ -32,6 +32,7 @@ export function transformPlacesOf(schema: Schema | undefined, root: Place): Tran
     const own = transforms.length > 0 ? { place, transforms, outer } : undefined;
     if (own !== undefined) found.push(own);
 
+    if (parts.every(({ fields, rest }) => fields.size === 0 && rest === undefined)) return;
     for (const field of fieldPlacesOf(place)) {
       visit(field, schemasOfField(parts, field.key), own ?? outer, depth + 1);
     }

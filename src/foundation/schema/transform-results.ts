@@ -5,6 +5,7 @@
 import { isObject } from './json.ts';
 import { type Place, rootPlaceOf, valueAt } from './places.ts';
 import type { Schema } from './schema.ts';
+import { contentsOf, hasContents } from './snapshot.ts';
 import { transformPlacesOf } from './transform-places.ts';
 import type { Transform } from './transforms.ts';
 
@@ -18,7 +19,10 @@ export interface TransformResult {
 const resultsByHolder = new WeakMap<object, Map<unknown, TransformResult>>();
 
 /** These have no argument, because a transform may return the same object for the requests of many users. */
-const transformsByResult = new WeakMap<object, readonly Transform[]>();
+const objectResults = new WeakMap<
+  object,
+  { transforms: readonly Transform[]; contents: readonly unknown[] }
+>();
 
 /** An item is known by its value, so that it is still known after the list has been sorted. */
 const slotOf = ({ holder, key, value }: Place): unknown => (Array.isArray(holder) ? value : key);
@@ -31,17 +35,18 @@ export function recordResult(
   const { holder, value } = place;
   const results = resultsByHolder.get(holder) ?? new Map<unknown, TransformResult>();
   resultsByHolder.set(holder, results.set(slotOf(place), { value, transforms, argument }));
-  if (isObject(value)) transformsByResult.set(value, transforms);
+  if (isObject(value)) objectResults.set(value, { transforms, contents: contentsOf(value) });
 }
 
+/** A field that has been assigned since, and an object that has been edited, are new values. */
 export function recordedResultAt(place: Place): TransformResult | undefined {
   const { holder, value } = place;
-  const result = resultsByHolder.get(holder)?.get(slotOf(place));
-  // A field that has been assigned since holds no result.
-  if (result !== undefined && result.value === value) return result;
+  const object = isObject(value) ? objectResults.get(value) : undefined;
+  if (object !== undefined && !hasContents(value, object.contents)) return undefined;
 
-  const transforms = isObject(value) ? transformsByResult.get(value) : undefined;
-  return transforms && { value, transforms };
+  const result = resultsByHolder.get(holder)?.get(slotOf(place));
+  if (result !== undefined && result.value === value) return result;
+  return object && { value, transforms: object.transforms };
 }
 
 /**

@@ -10,8 +10,11 @@ import {
 } from './schema-node.ts';
 
 export interface Transform {
-  /** A hash of the function's source, which identifies it in storage and in another process. */
-  readonly fingerprint: number;
+  /**
+   * A hash of the function's source, which identifies it in storage and in another process. valibot's
+   * `rawTransform` hides its function, and has none.
+   */
+  readonly fingerprint: number | undefined;
   /** The user's function. It is absent where only the fingerprint is known. */
   readonly identity?: TransformFunction | object;
   readonly run?: TransformFunction;
@@ -73,7 +76,10 @@ const isSchemaNode = (value: unknown): value is SchemaNode =>
 
 function lazySchemaOf({ getter }: SchemaNode): SchemaNode | undefined {
   try {
-    return getter?.(undefined);
+    const schema = getter?.(undefined);
+    // The walk cannot wait for an asynchronous getter.
+    if (schema instanceof Promise) schema.catch(() => {});
+    return schema;
   } catch {
     // valibot's getter may choose a schema by reading the value.
     return undefined;
@@ -95,7 +101,7 @@ function valibotTransformsOf(action: PipeItem): Transform[] {
   // The action is run, because its operation may take an item of the value, as that of `mapItems` does.
   const run = async (value: unknown): Promise<unknown> =>
     (await action['~run']({ typed: true, value }, {})).value;
-  return [{ fingerprint: fingerprintOf(action.operation ?? action['~run']), identity, run }];
+  return [{ fingerprint: action.operation && fingerprintOf(action.operation), identity, run }];
 }
 
 const fingerprintOf = (code: object): number =>

@@ -4,6 +4,7 @@
  */
 import {
   describeFieldProblems,
+  hasRepeatedTransforms,
   markAsTransformed,
   preparePassedInput,
   receivedErrorSchemas,
@@ -44,7 +45,9 @@ function guardCall({ input, output }: Operation, method: Method): Method {
   const wrap =
     (call: Call, outcomeOf: (returned: unknown) => CallOutcome): Call =>
     async (given, options) => {
-      const returned = await call(await inputToSend(input, given), options).catch(markAndThrow);
+      // The argument is read before the first `await`, because the caller may reuse it for its next call.
+      const sent = hasRepeatedTransforms(input, given) ? await inputToSend(input, given) : given;
+      const returned = await call(sent, options).catch(markAndThrow);
 
       const { value, error } = outcomeOf(returned);
       markAsTransformed(output, value);

@@ -16,7 +16,7 @@ import { type ChildSagaFamily, hasCompensatedAllChildSagas, hasRunAllChildSagas 
 import type { TransactionRecord } from '../core/record.ts';
 import { currentSagaStep, type SagaStepOutcome } from '../core/saga.ts';
 import { limits } from '../limits.ts';
-import { toStorableValue } from '../values.ts';
+import { type StoredInput, toStorableInput } from '../values.ts';
 import type { ChildSagaStepConfig } from './define.ts';
 import { suspendUntilChildSagasEnd } from './protocol.ts';
 import { resultOfChildSaga, resultsOfAllChildSagas } from './results.ts';
@@ -176,7 +176,7 @@ export class ChildSagaStepRunner {
     schema: Schema | undefined,
   ): Promise<TransactionRecord> {
     const { context, parent, plan } = this.#parts;
-    let input: unknown;
+    let input: StoredInput;
     try {
       input = await this.#storableInput(given, schema);
     } catch (error) {
@@ -184,7 +184,7 @@ export class ChildSagaStepRunner {
     }
 
     const { startedBy, traceparent } = parent;
-    const fields = { id: childSagaIdOf(familyId, position), input, startedBy, traceparent };
+    const fields = { id: childSagaIdOf(familyId, position), ...input, startedBy, traceparent };
     return {
       ...newTransactionRecord(plan.saga, fields, Math.floor(context.host.clock.wallMs())),
       dueMs: null,
@@ -193,14 +193,14 @@ export class ChildSagaStepRunner {
   }
 
   /** The parent's input, and each object in it, does not pass through the parent's transforms again. */
-  #storableInput(value: unknown, schema: Schema | undefined): Promise<unknown> {
+  #storableInput(value: unknown, schema: Schema | undefined): Promise<StoredInput> {
     const { parentSchema, plan } = this.#parts;
 
-    if (!inheritsInput(plan)) return toStorableValue(schema, value, 'Its input');
+    if (!inheritsInput(plan)) return toStorableInput(schema, value, 'Its input');
 
     const isSameSchema = schema?.['~standard'] === parentSchema?.['~standard'];
     const root = markAsTransformed(parentSchema, value);
-    return toStorableValue(isSameSchema ? undefined : schema, value, 'Its input', root);
+    return toStorableInput(isSameSchema ? undefined : schema, value, 'Its input', root);
   }
 
   /** A value that the step's function has built may or may not have been through the parent's transform. */

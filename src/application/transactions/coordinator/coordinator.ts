@@ -16,7 +16,7 @@ import { mayAbortedSagaStillCommit, storeSagaSignal } from '../core/saga.ts';
 import type { TransactionDefinition } from '../define.ts';
 import { transactionApiMisuseError } from '../errors.ts';
 import { limits } from '../limits.ts';
-import { toStorableValue } from '../values.ts';
+import { toStorableInput, toStorableValue } from '../values.ts';
 import {
   hashTransactionKey,
   randomHexId,
@@ -202,10 +202,10 @@ export class TransactionCoordinator {
   ): Promise<TransactionRecord> {
     const { host } = this.#context;
     const { name, schema } = definition;
-    const input = await toStorableValue(schema, given, `The input of ${name}`);
+    const input = await toStorableInput(schema, given, `The input of ${name}`);
 
     const nowMs = Math.floor(host.clock.wallMs());
-    const fields = { id: randomHexId(host), input, startedBy, traceparent: currentTraceparent() };
+    const fields = { id: randomHexId(host), ...input, startedBy, traceparent: currentTraceparent() };
     const record = newTransactionRecord(definition, fields, nowMs);
 
     const plan = { context: this.#context, definition };
@@ -215,7 +215,7 @@ export class TransactionCoordinator {
     const stored = await this.log.create(record, storedKey, tx);
     const isRepeated = stored !== record;
 
-    if (isRepeated && !isDeepStrictEqual(withSchemaDefaults(schema, stored.input), input)) {
+    if (isRepeated && !isDeepStrictEqual(withSchemaDefaults(schema, stored.input), record.input)) {
       throw new HoldfastError('already_exists', 'This idempotency key was used with a different input.');
     }
     if (isRepeated && stored.cause?.code === 'unavailable' && !mayAbortedSagaStillCommit(stored)) {

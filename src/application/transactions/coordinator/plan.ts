@@ -2,7 +2,13 @@
  * Updates a stored transaction record with information that is available only from the transaction's
  * definition in this process.
  */
-import { decodeOutput, markAsTransformed, withSchemaDefaults } from '../../../foundation/schema/index.ts';
+import {
+  decodeOutput,
+  markAsTransformed,
+  type Place,
+  restoreTransformMarks,
+  withSchemaDefaults,
+} from '../../../foundation/schema/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import type { TransactionRecord } from '../core/record.ts';
 import { applySagaStepOutcome, currentSagaStep, resumeSagaRecord as resumeSaga } from '../core/saga.ts';
@@ -21,7 +27,7 @@ export const storedStepNameOf = ({ steps }: TransactionDefinition, name: string)
 
 export function newTransactionRecord(
   definition: TransactionDefinition,
-  fields: Pick<TransactionRecord, 'id' | 'input' | 'startedBy' | 'traceparent'>,
+  fields: Pick<TransactionRecord, 'id' | 'input' | 'inputTransforms' | 'startedBy' | 'traceparent'>,
   nowMs: number,
 ): TransactionRecord {
   const record: TransactionRecord = {
@@ -49,6 +55,16 @@ export function newTransactionRecord(
 
 export const transactionInputOf = (record: TransactionRecord): unknown =>
   record.inputWithDefaults ?? record.input;
+
+/** Records which parts of the transaction's input, or of a copy of it, have been through a transform. */
+export const markTransactionInput = (
+  definition: TransactionDefinition | undefined,
+  { inputTransforms }: TransactionRecord,
+  input: unknown,
+): Place =>
+  inputTransforms
+    ? restoreTransformMarks(input, inputTransforms)
+    : markAsTransformed(definition?.schema, input);
 
 /**
  * Marks the steps at the end that have no compensation. Their authors expect no rollback after them, so a
@@ -133,7 +149,7 @@ export async function stepContextOf(
   step: string,
 ): Promise<SagaInputAndResults> {
   const input = await decodeOutput(plan.definition?.schema, cloneJson(transactionInputOf(record)));
-  markAsTransformed(plan.definition?.schema, input);
+  markTransactionInput(plan.definition, record, input);
   return contextWith(plan, record, step, { input, results: await stepResultsOf(plan.definition, record) });
 }
 

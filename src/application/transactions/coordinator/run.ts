@@ -1,4 +1,4 @@
-import { markAsTransformed, transformMarksAt } from '../../../foundation/schema/index.ts';
+import { rootPlaceOf, transformMarksAt } from '../../../foundation/schema/index.ts';
 import { HoldfastError, must } from '../../../foundation/std/index.ts';
 import { isOutcomeUnknown } from '../../../storage/database/index.ts';
 import { explainMissingTransaction, settlesWithin } from '../../background/index.ts';
@@ -47,6 +47,7 @@ import type { TransactionLog, TransactionRecordMutator } from './log.ts';
 import { stepRetryPauseMs, stepWaitEndMs } from './pauses.ts';
 import {
   findStepDefinition,
+  markTransactionInput,
   type SagaInputAndResults,
   skipExcludedSteps,
   stepContextOf,
@@ -316,7 +317,7 @@ export class TransactionRun {
       let input = needsInput ? transactionInputOf(record) : undefined;
       if (needsInput && step.input) input = step.input(await this.#contextOf(name));
 
-      const producer = step.input ? undefined : this.#definition?.schema;
+      const root = step.input ? rootPlaceOf(input) : markTransactionInput(this.#definition, record, input);
       const json: ParticipantStepRequest = {
         coordinator: context.name,
         log: log.id,
@@ -325,7 +326,7 @@ export class TransactionRun {
         phase,
         action: step.action ?? name,
         input: await toStorableValue(undefined, input, `The input of ${name}`),
-        inputTransforms: transformMarksAt(markAsTransformed(producer, input)),
+        inputTransforms: transformMarksAt(root),
         ...(record.kind === 'saga' && mayAbortedSagaStillCommit(record) && { mayKeep: true }),
         mayRefuse: canStepRefusalAbortSaga(record),
       };

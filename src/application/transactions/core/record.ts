@@ -11,6 +11,8 @@ export interface TransactionRecord {
   readonly name: string;
   readonly kind: '2pc' | 'saga';
   readonly input: unknown;
+  /** The parts of the input that a transform had produced before the transaction received them. */
+  readonly inputTransforms?: TransformMarks | undefined;
   /** The input that steps get, if a later release has added fields with defaults to its schema. */
   inputWithDefaults?: unknown;
   readonly parent?: ParentSagaLink | undefined;

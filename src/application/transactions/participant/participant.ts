@@ -1,5 +1,5 @@
 import type { ExpressionBuilder, Kysely } from 'kysely';
-import { markAsTransformed } from '../../../foundation/schema/index.ts';
+import { markAsTransformed, restoreTransformMarks } from '../../../foundation/schema/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import {
   type AnyTables,
@@ -308,6 +308,8 @@ export class TransactionParticipant {
       ? known.input
       : await toStorableActionInput(action.input, request.input, request.inputTransforms);
     markAsTransformed(action.input, input);
+    restoreTransformMarks(known?.result, known?.transforms);
+
     const keys = action.keys?.(input) ?? [];
     if (phase !== 'commit' && phase !== 'abort') await this.#locks.check(tx, keys);
     if (phase === 'prepare') await this.#locks.acquire(tx, keys, request);
