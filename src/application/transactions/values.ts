@@ -21,7 +21,8 @@ import { limits } from './limits.ts';
 
 /**
  * Converts a value to JSON data. Rejects with `invalid_argument` if the value does not match the schema, or
- * would not survive serialisation unchanged. `root` is given if the caller has marked the value as transformed.
+ * would not survive serialisation unchanged. `root` is given if the caller has marked the value as
+ * transformed.
  */
 export async function toStorableValue(
   schema: Schema | undefined,

@@ -11,7 +11,9 @@ import { type TransformPlace, transformPlacesOf } from './transform-places.ts';
 import { recordedResultAt, type TransformResult } from './transform-results.ts';
 import { isSameTransform, type Transform } from './transforms.ts';
 
-/** A place that a schema transforms, with its transforms divided by whether the value has been through them. */
+/**
+ * A place that a schema transforms, with its transforms divided by whether the value has been through them.
+ */
 export interface PassedPlace extends TransformPlace {
   readonly repeated: readonly Transform[];
   readonly fresh: readonly Transform[];
@@ -85,8 +87,8 @@ export async function encodePassedOutput(
 }
 
 /**
- * Finds the results that parsing `given` would change again. There are none if their arguments yield them, and
- * `input` then has the arguments in their place.
+ * Finds the results that parsing `given` would change again. There are none if their arguments yield them,
+ * and `input` then has the arguments in their place.
  */
 async function repetitionOf(
   results: readonly PassedPlace[],

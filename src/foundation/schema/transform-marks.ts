@@ -15,7 +15,9 @@ export interface TransformMarks {
   readonly each?: TransformMarks | undefined;
 }
 
-/** Returns undefined if no part of the value is recorded as a transform's result, or the marks are too long. */
+/**
+ * Returns undefined if no part of the value is recorded as a transform's result, or the marks are too long.
+ */
 export function transformMarksAt(root: Place): TransformMarks | undefined {
   const marks = marksAt(root, new Set());
   return marks && JSON.stringify(marks).length <= validationLimits.transformMarksLengthMax

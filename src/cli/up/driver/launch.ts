@@ -16,8 +16,8 @@ export const typeScriptLoaderNodeArguments = [
 ];
 
 /**
- * Only `npm start` has bundles, and it pins the version of Node, so V8's options are known. By default V8 keeps
- * the garbage of the start for 30 s, and then collects it while the process should be idle.
+ * Only `npm start` has bundles, and it pins the version of Node, so V8's options are known. By default V8
+ * keeps the garbage of the start for 30 s, and then collects it while the process should be idle.
  */
 const bundleNodeArguments = [
   '--gc-memory-reducer-start-delay-ms=5000',
