@@ -58,7 +58,12 @@ async function startCluster(isSecure: boolean) {
   const front = web.mount('gateway', gatewayPair('front-1'));
   const tlsOf = (name: string) => isSecure && authority.mount(name, authority.issue('version-1'));
   for (const { spec, machine, name, service, host, port } of places) {
-    const known = { address: `${host}:${port}`, addresses: addressesOf(service) };
+    const known = {
+      address: `${host}:${port}`,
+      addresses: addressesOf(service),
+      gateway: addressesOf('gateway'),
+      data: join(folder, 'data', service),
+    };
     const env = {
       ...fillVariables(spec.env, { ...known, postgres: undefined, redis: undefined }),
       ...tlsOf(name),
@@ -73,7 +78,7 @@ async function startCluster(isSecure: boolean) {
       HOLDFAST_ROUTES: JSON.stringify(topology.gateway),
       HOLDFAST_DATA: join(folder, 'data', name),
       DATA_DIR: join(folder, 'data', name),
-      HOLDFAST_SERVICE_DATA: join(folder, 'data', service),
+      HOLDFAST_SERVICE_DATA: known.data,
     };
     const started = new ServiceProcess(fileURLToPath(spec.main), { machine, env });
     running.push(started);
