@@ -31,6 +31,11 @@ function placeProcesses(topology: Topology, network: Network) {
   });
 }
 
+const randomSecrets = () => ({
+  key: randomBytes(24).toString('hex'),
+  text: `my haircut ${randomBytes(8).toString('hex')}`,
+});
+
 /** Spreads both systems over three machines. A fourth has the clients. */
 async function startCluster(isSecure: boolean) {
   const [authority, web] = [
@@ -50,22 +55,16 @@ async function startCluster(isSecure: boolean) {
   const places = placeProcesses(topology, network);
   const addressesOf = (service: string) =>
     places.flatMap((each) => (each.service === service ? `${each.host}:${each.port}` : [])).join();
-  const secrets = {
-    key: randomBytes(24).toString('hex'),
-    text: `my haircut ${randomBytes(8).toString('hex')}`,
-  };
+  const gateway = addressesOf('gateway');
+  const secrets = randomSecrets();
   const gatewayPair = (name: string) => web.issue(name, { hosts: places.map(({ host }) => host) });
   const front = web.mount('gateway', gatewayPair('front-1'));
   const tlsOf = (name: string) => isSecure && authority.mount(name, authority.issue('version-1'));
   for (const { spec, machine, name, service, host, port } of places) {
-    const known = {
-      address: `${host}:${port}`,
-      addresses: addressesOf(service),
-      gateway: addressesOf('gateway'),
-      data: join(folder, 'data', service),
-    };
+    const data = join(folder, 'data', service);
+    const known = { address: `${host}:${port}`, addresses: addressesOf(service), data };
     const env = {
-      ...fillVariables(spec.env, { ...known, postgres: undefined, redis: undefined }),
+      ...fillVariables(spec.env, { ...known, gateway, postgres: undefined, redis: undefined }),
       ...tlsOf(name),
       ...(isSecure && {
         GATEWAY_TLS_CERT: front.HOLDFAST_TLS_CERT,
@@ -78,7 +77,7 @@ async function startCluster(isSecure: boolean) {
       HOLDFAST_ROUTES: JSON.stringify(topology.gateway),
       HOLDFAST_DATA: join(folder, 'data', name),
       DATA_DIR: join(folder, 'data', name),
-      HOLDFAST_SERVICE_DATA: known.data,
+      HOLDFAST_SERVICE_DATA: data,
     };
     const started = new ServiceProcess(fileURLToPath(spec.main), { machine, env });
     running.push(started);
@@ -93,7 +92,7 @@ async function startCluster(isSecure: boolean) {
       PLACES: JSON.stringify(
         places.map(({ service, name, host, port }) => ({ service, name, host, port })),
       ),
-      GATEWAY: `${isSecure ? 'https' : 'http'}://${addressesOf('gateway')}`,
+      GATEWAY: `${isSecure ? 'https' : 'http'}://${gateway}`,
       CLUSTER_KEY: secrets.key,
       TEXT: secrets.text,
     },
