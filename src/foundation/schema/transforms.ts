@@ -41,7 +41,10 @@ export interface SchemaParts {
 const partsBySchema = new WeakMap<SchemaNode, SchemaParts>();
 
 export function partsOf(schema: SchemaNode): SchemaParts {
-  const parts = partsBySchema.get(schema) ?? readParts(schemaDefinitionOf(schema));
+  const known = partsBySchema.get(schema);
+  if (known !== undefined) return known;
+
+  const parts = readParts(schemaDefinitionOf(schema));
   partsBySchema.set(schema, parts);
   return parts;
 }
@@ -118,7 +121,10 @@ const transformsBySchema = new WeakMap<Schema, readonly SchemaTransform[]>();
 export function transformsOf(schema: Schema | undefined): readonly SchemaTransform[] {
   if (schema === undefined || !isInspectable(schema)) return [];
 
-  const transforms = transformsBySchema.get(schema) ?? collect(schema, [], [], { nodeCount: 0 });
+  const known = transformsBySchema.get(schema);
+  if (known !== undefined) return known;
+
+  const transforms = collect(schema, [], [], { nodeCount: 0 });
   transformsBySchema.set(schema, transforms);
   return transforms;
 }

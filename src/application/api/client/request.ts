@@ -73,7 +73,7 @@ export function createApiRequestEncoder(
     const { json, problems } = toJson(input, true);
     if (problems.length > 0) {
       const isAccepted = await check.acceptsLossy?.(schema, input, json);
-      if (!isAccepted) throw invalid(problems);
+      if (!isAccepted) throw invalidInputOf(problems);
     }
 
     const encoded: Encoded = write(json);
@@ -98,7 +98,7 @@ function withoutFiles(input: unknown, form: FormData): unknown {
   return rest;
 }
 
-const invalid = (problems: readonly FieldProblem[]): InvalidInput =>
+export const invalidInputOf = (problems: readonly FieldProblem[]): InvalidInput =>
   new InvalidInput(`Invalid input: ${describeFieldProblems(problems)}`, problems);
 
 /**
@@ -113,7 +113,7 @@ function fillPath(
   const names = template.split('/');
   const refuse = (index: number, why: string): never => {
     const field = names[index]?.slice(1) ?? '';
-    throw invalid([{ field, message: `cannot be "${texts[field]}", because ${why}` }]);
+    throw invalidInputOf([{ field, message: `cannot be "${texts[field]}", because ${why}` }]);
   };
 
   const segments = names.map((name, index) => {

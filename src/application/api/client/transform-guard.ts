@@ -3,7 +3,6 @@
  * which has no parsed values to pass on.
  */
 import {
-  describeFieldProblems,
   hasRepeatedTransforms,
   markAsTransformed,
   preparePassedInput,
@@ -12,7 +11,8 @@ import {
   transformsOf,
 } from '../../../foundation/schema/index.ts';
 import { type Api, failureDataSchemaOf, type Operation } from '../contract.ts';
-import { ApiError, InvalidInput } from '../errors.ts';
+import { ApiError } from '../errors.ts';
+import { invalidInputOf } from './request.ts';
 
 type Call = (input: unknown, options?: unknown) => Promise<unknown>;
 type Method = Call & { readonly result: Call; readonly response: Call };
@@ -78,7 +78,7 @@ function guardStream({ input, stream }: Operation, method: StreamMethod): Stream
 async function inputToSend(schema: Schema | undefined, given: unknown): Promise<unknown> {
   const prepared = await preparePassedInput(schema, given);
   if (prepared.problems === undefined) return prepared.value;
-  throw new InvalidInput(`Invalid input: ${describeFieldProblems(prepared.problems)}`, prepared.problems);
+  throw invalidInputOf(prepared.problems);
 }
 
 function markFailureData(error: unknown): void {
