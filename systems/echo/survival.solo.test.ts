@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { EchoTestCluster } from './testing/cluster.ts';
+import { warmUpEchoCalls } from './testing/keep-alive.ts';
 import { runEchoLoadUntil } from './testing/load.ts';
 
 let cluster: EchoTestCluster | undefined;
@@ -17,6 +18,7 @@ describe('over gRPC at 200 requests/s', () => {
   it('no request fails when two instances are killed with -9 in turn', async () => {
     const made = await EchoTestCluster.start('grpc');
     cluster = made;
+    await warmUpEchoCalls(made.callEcho);
     const { failures, sent } = await runEchoLoadUntil(made.callEcho, 200, killTwice(made));
     expect(failures).toEqual([]);
     expect(sent).toBeGreaterThan(300);
@@ -40,6 +42,7 @@ describe('a registry outage', () => {
   it('no request fails during a registry outage or after its restart', async () => {
     const made = await EchoTestCluster.start('http');
     cluster = made;
+    await warmUpEchoCalls(made.callEcho);
     const { failures } = await runEchoLoadUntil(made.callEcho, 200, registryAway(made, 8_000));
     expect(failures).toEqual([]);
   }, 60_000);

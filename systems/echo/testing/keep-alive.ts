@@ -23,3 +23,11 @@ export async function runKeepAliveClients(
   await Promise.all(Array.from({ length: clients }, client));
   return tally;
 }
+
+/**
+ * Sends some requests to each URL, one at a time. The first ones open connections and compile code, so a load
+ * at a fixed rate would queue behind them and miss B's deadline on a slow machine.
+ */
+export async function warmUpEchoCalls(...urls: readonly string[]): Promise<void> {
+  for (const url of urls) await runKeepAliveClients(url, 1, Promise.resolve(), 20);
+}

@@ -1,7 +1,8 @@
 import { execFile } from 'node:child_process';
-import { setTimeout } from 'node:timers/promises';
+import { setImmediate, setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
+import { after } from '../../../foundation/host/index.ts';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { RedisServer } from '../../../network/registry/testing/index.ts';
 import { DistributedCache } from '../../../storage/cache/index.ts';
@@ -28,6 +29,16 @@ const misses = async () => {
   return keys.filter((_, index) => found[index] === undefined);
 };
 const allHit = () => expect.poll(misses, poll).toEqual([]);
+
+/**
+ * Resolves after the cache's shorter timeouts have taken effect, however busy the machine is. Timers of one
+ * clock fire in order, and a timeout of the cache takes two of them: its delay, and then a turn for input.
+ */
+async function afterTimeoutsOf(delayMs: number) {
+  await after(clock, delayMs);
+  await after(clock, 0);
+  return setImmediate('late');
+}
 
 /** The primary and the replica of a key. */
 async function holdersOf(key: string): Promise<[RedisServer, RedisServer]> {
@@ -160,11 +171,11 @@ it('gives readers no error through a failover', { timeout }, async () => {
 it('waits only briefly for a primary that hangs, and moves to its replica', { timeout }, async () => {
   const [primary] = await holdersOf(keys[3] as string);
   primary.pause();
-  // This race is deterministic, because timers fire in order however busy the machine is.
-  const first = await Promise.race([cache.get(keys[3] as string), setTimeout(50, 'late')]);
-  expect(first).toBeUndefined();
-  await setTimeout(5);
-  expect(await Promise.race([cache.get(keys[3] as string), setTimeout(0, 'late')])).toBeUndefined();
+  const first = cache.get(keys[3] as string);
+  const late = afterTimeoutsOf(50);
+  expect(await Promise.race([first, late])).toBeUndefined();
+  await late;
+  expect(await Promise.race([cache.get(keys[3] as string), setImmediate('late')])).toBeUndefined();
   await allHit();
   primary.resume();
 });

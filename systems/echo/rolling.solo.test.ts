@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { runKeepAliveClients } from './testing/keep-alive.ts';
+import { runKeepAliveClients, warmUpEchoCalls } from './testing/keep-alive.ts';
 import { runEchoLoadUntil, runGrpcLoadUntil, runHttpPostLoadUntil } from './testing/load.ts';
 import { RunningTopology } from './testing/topology.ts';
 
@@ -18,6 +18,7 @@ describe('a rolling restart, B calling A over gRPC', () => {
     const [gateway = ''] = running.addressesOf('gateway');
     const viaGateway = `${gateway}/echo-b/call-echo`;
     const direct = running.addressesOf('echo-b').map((address) => `${address}/call-echo`);
+    await warmUpEchoCalls(viaGateway, ...direct);
 
     const restartA = running.restart('echo-a');
     const ofA = await Promise.all([
@@ -36,8 +37,8 @@ describe('a rolling restart, B calling A over gRPC', () => {
     ]);
     await restartB;
 
-    expect(ofA.flatMap(({ failures }) => failures)).toEqual([]);
-    expect(ofB.flatMap(({ failures }) => failures)).toEqual([]);
+    expect(ofA.flatMap(({ failures }) => failures).join('\n')).toBe('');
+    expect(ofB.flatMap(({ failures }) => failures).join('\n')).toBe('');
     for (const { sent } of [...ofA, ...ofB]) expect(sent).toBeGreaterThan(10);
   }, 90_000);
 });
