@@ -94,6 +94,8 @@ it('scrapes rarely while it is not watched, and at once when it is', async () =>
   await expect.poll(() => timers.length).toBe(2);
   expect([scrapes, poller.polledAtMs]).toEqual([perRound, 0]);
 
+  // A page makes several requests at once, and the later ones must also wait for current tables.
+  void poller.attend();
   await poller.attend();
   poller.close();
   expect([scrapes, poller.polledAtMs]).toEqual([2 * perRound, nowMs]);
