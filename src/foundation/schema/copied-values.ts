@@ -2,7 +2,7 @@
 import { changesValue, passedPlacesOf } from './passed-values.ts';
 import { type Place, pathOf, rootPlaceOf } from './places.ts';
 import type { Schema } from './schema.ts';
-import { isSameTransform, type Transform, transformsOf } from './transforms.ts';
+import { includesTransform, transformsOf } from './transforms.ts';
 
 export type CopyVerdict =
   /** A transform that the schemas share gets no value but its recorded results. */
@@ -18,9 +18,9 @@ export async function judgeCopiedValues(
   schema: Schema | undefined,
   inputs: readonly unknown[],
 ): Promise<CopyVerdict> {
-  const has = (transforms: readonly Transform[], wanted: Transform): boolean =>
-    transforms.some((each) => isSameTransform(each, wanted));
-  const shared = transformsOf(schema).filter((each) => has(transformsOf(source.schema), each));
+  const shared = transformsOf(schema).filter((each) =>
+    includesTransform(transformsOf(source.schema), each),
+  );
   if (shared.length === 0) return { type: 'none' };
 
   const produced = passedPlacesOf(source.schema, source.output);
@@ -28,9 +28,11 @@ export async function judgeCopiedValues(
 
   let verdict: CopyVerdict = { type: 'none' };
   for (const transform of shared) {
-    const results = produced.filter(({ repeated }) => has(repeated, transform));
+    const results = produced.filter(({ repeated }) => includesTransform(repeated, transform));
     const values = new Set(results.map(({ place }) => place.value));
-    const unrecorded = given.filter(({ fresh }) => has(fresh, transform)).map(({ place }) => place);
+    const unrecorded = given
+      .filter(({ fresh }) => includesTransform(fresh, transform))
+      .map(({ place }) => place);
     if (unrecorded.length > 0) verdict = { type: 'doubtful' };
     if (!unrecorded.every(({ value }) => values.has(value))) continue;
 

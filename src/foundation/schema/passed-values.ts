@@ -9,7 +9,7 @@ import { fieldProblemAt, type Schema, type ValidationResult } from './schema.ts'
 import { copyOfPlainData } from './snapshot.ts';
 import { type TransformPlace, transformPlacesOf } from './transform-places.ts';
 import { recordedResultAt, type TransformResult } from './transform-results.ts';
-import { isSameTransform, type Transform } from './transforms.ts';
+import { includesTransform, type Transform } from './transforms.ts';
 
 /**
  * A place that a schema transforms, with its transforms divided by whether the value has been through them.
@@ -23,10 +23,7 @@ export interface PassedPlace extends TransformPlace {
 export function passedPlacesOf(schema: Schema | undefined, root: Place): PassedPlace[] {
   return transformPlacesOf(schema, root).map(({ place, transforms, outer }) => {
     const result = recordedResultAt(place);
-    const isRepeated = (own: Transform): boolean =>
-      result?.transforms.some((each) => isSameTransform(each, own)) ?? false;
-
-    const repeated = transforms.filter(isRepeated);
+    const repeated = transforms.filter((each) => includesTransform(result?.transforms ?? [], each));
     const fresh = transforms.filter((each) => !repeated.includes(each));
     return { place, transforms, outer, repeated, fresh, argument: result?.argument };
   });

@@ -5,7 +5,13 @@ import { limits } from './limits.ts';
 import { fieldPlacesOf, type Place } from './places.ts';
 import type { Schema } from './schema.ts';
 import { type SchemaNode, schemaDefinitionOf, walkedNodesMax } from './schema-node.ts';
-import { isSameTransform, partsOf, type SchemaParts, type Transform, transformsOf } from './transforms.ts';
+import {
+  includesTransform,
+  partsOf,
+  type SchemaParts,
+  type Transform,
+  transformsOf,
+} from './transforms.ts';
 
 export interface TransformPlace {
   readonly place: Place;
@@ -62,7 +68,7 @@ function distinctTransformsOf(parts: readonly SchemaParts[]): Transform[] {
   const distinct: Transform[] = [];
   for (const { transforms } of parts) {
     for (const transform of transforms) {
-      if (!distinct.some((each) => isSameTransform(each, transform))) distinct.push(transform);
+      if (!includesTransform(distinct, transform)) distinct.push(transform);
     }
   }
   return distinct;

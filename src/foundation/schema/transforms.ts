@@ -20,8 +20,11 @@ export interface Transform {
   readonly run?: TransformFunction;
 }
 
-export const isSameTransform = (a: Transform, b: Transform): boolean =>
+const isSameTransform = (a: Transform, b: Transform): boolean =>
   a.identity && b.identity ? a.identity === b.identity : a.fingerprint === b.fingerprint;
+
+export const includesTransform = (transforms: readonly Transform[], wanted: Transform): boolean =>
+  transforms.some((each) => isSameTransform(each, wanted));
 
 /** For each error that a client has received, the schema whose output its data is. */
 export const receivedErrorSchemas = new WeakMap<Error, Schema | undefined>();
