@@ -63,6 +63,7 @@ export const importableSubfolders: readonly string[] = [
   'src/network/grpc/testing',
   'src/network/http1/testing',
   'src/network/registry/testing',
+  'src/foundation/host/testing',
   'src/foundation/std/testing',
   'src/application/service/testing/browser',
   'src/application/service/testing/netns',

@@ -1,11 +1,12 @@
 import type { Socket } from 'node:net';
 import { afterEach, describe, expect, it } from 'vitest';
+import { steadyHost } from '../../foundation/host/testing/index.ts';
 import { CallContext, contextFromHeaders, runInContext } from './context.ts';
 import { limits } from './limits.ts';
 import { CallsFixture, rejectionOf, type TestRequestHandler } from './testing/stage.ts';
 import { parseTraceparent } from './trace.ts';
 
-const stage = new CallsFixture();
+const stage = new CallsFixture(steadyHost({ faultsAllowed: true }));
 const { host } = stage;
 
 afterEach(async () => {

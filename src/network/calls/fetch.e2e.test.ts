@@ -4,9 +4,10 @@ import { runInNewContext } from 'node:vm';
 import * as zlib from 'node:zlib';
 import * as fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
+import { steadyHost } from '../../foundation/host/testing/index.ts';
 import { CallsFixture, rejectionOf, type TestRequestHandler } from './testing/stage.ts';
 
-const stage = new CallsFixture();
+const stage = new CallsFixture(steadyHost({ faultsAllowed: true }));
 afterEach(() => stage.clear());
 
 const patient = { holdfast: { timeoutMs: 15_000 } };

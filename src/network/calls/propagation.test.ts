@@ -4,12 +4,13 @@ import type { AddressInfo } from 'node:net';
 import { createClient } from '@connectrpc/connect';
 import * as undici from 'undici';
 import { afterEach, describe, expect, it } from 'vitest';
+import { steadyHost } from '../../foundation/host/testing/index.ts';
 import type { Calls } from './caller.ts';
 import { CallContext, runInContext } from './context.ts';
 import { Parrot } from './testing/gen/parrot_pb.js';
 import { CallsFixture } from './testing/stage.ts';
 
-const stage = new CallsFixture();
+const stage = new CallsFixture(steadyHost({ faultsAllowed: true }));
 
 afterEach(() => stage.clear());
 

@@ -1,9 +1,10 @@
 import { afterEach, describe, expect, it } from 'vitest';
+import { steadyHost } from '../../foundation/host/testing/index.ts';
 import { attemptHeader } from './context.ts';
 import { limits } from './limits.ts';
 import { CallsFixture, rejectionOf } from './testing/stage.ts';
 
-const stage = new CallsFixture();
+const stage = new CallsFixture(steadyHost({ faultsAllowed: true }));
 
 afterEach(() => stage.clear());
 

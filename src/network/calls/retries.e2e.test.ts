@@ -3,13 +3,14 @@ import * as http2 from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { createClient } from '@connectrpc/connect';
 import { afterEach, describe, expect, it } from 'vitest';
+import { steadyHost } from '../../foundation/host/testing/index.ts';
 import type { RequestOptions } from './caller.ts';
 import { CallContext, runInContext } from './context.ts';
 import type { EndpointState } from './core/explain.ts';
 import { Parrot } from './testing/gen/parrot_pb.js';
 import { CallsFixture, rejectionOf, type TestRequestHandler } from './testing/stage.ts';
 
-const stage = new CallsFixture();
+const stage = new CallsFixture(steadyHost({ faultsAllowed: true }));
 
 afterEach(() => stage.clear());
 

@@ -5,7 +5,7 @@ import { create, toBinary } from '@bufbuild/protobuf';
 import { StringValueSchema } from '@bufbuild/protobuf/wkt';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { after } from '../../foundation/host/index.ts';
-import { nodeHost } from '../../foundation/host/node/index.ts';
+import { steadyHost } from '../../foundation/host/testing/index.ts';
 import { limits } from './limits.ts';
 import { GrpcServer, serverOptions } from './server.ts';
 import type { GrpcEvent } from './server-call.ts';
@@ -13,7 +13,7 @@ import { type GrpcCall, grpcService } from './service.ts';
 import { stringGrpcServiceDescriptor } from './testing/index.ts';
 import { frameOf } from './wire.ts';
 
-const host = nodeHost({ faultsAllowed: false });
+const host = steadyHost();
 const { NGHTTP2_CANCEL, NGHTTP2_NO_ERROR } = http2.constants;
 
 interface Text {

@@ -2,7 +2,9 @@ import type { RequestListener } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { describe, expect, it } from 'vitest';
 import { type RunningService, startService } from '../../application/service/index.ts';
+import type { Host } from '../../foundation/host/index.ts';
 import { nodeHost } from '../../foundation/host/node/index.ts';
+import { steadyHost } from '../../foundation/host/testing/index.ts';
 import { createLogger } from '../../foundation/telemetry/index.ts';
 import type { GatewayConfig } from '../../operations/topology/index.ts';
 import { fixedConfigSource } from './config/index.ts';
@@ -12,7 +14,7 @@ import { addCleanup, startHttpUpstream, startRegistryWithInstances } from './tes
 /** Starts a gateway with the legacy error format in front of these instances of `authen`. */
 async function serve(
   answers: readonly RequestListener[],
-  options: { readonly env?: Record<string, string>; readonly route?: object } = {},
+  options: { readonly env?: Record<string, string>; readonly route?: object; readonly host?: Host } = {},
 ): Promise<{ service: RunningService; ports: readonly number[]; lines: readonly string[] }> {
   const ports: number[] = [];
   for (const answer of answers) ports.push((await startHttpUpstream(answer)).port);
@@ -30,7 +32,7 @@ async function serve(
   const lines: string[] = [];
   const registry = await startRegistryWithInstances('authen', ports);
   const service = await startService(gatewayService(fixedConfigSource(config, options.env)), {
-    host: nodeHost({ faultsAllowed: false }),
+    host: options.host ?? nodeHost({ faultsAllowed: false }),
     env: { HOLDFAST_REGISTRY: registry },
     log: createLogger({
       format: 'text',
@@ -55,8 +57,9 @@ describe('gateway contract with legacy clients', { timeout: 30_000 }, () => {
   it('returns 504 on a timeout, after retrying a GET but not a POST on another instance', async () => {
     const asked: string[] = [];
     const sleepy: RequestListener = ({ method, socket }) => asked.push(`${method} ${socket.localPort}`);
-    const { service, ports, lines } = await serve([sleepy, sleepy], { env: { TIMEOUT_MS: '100' } });
-    const beganMs = performance.now();
+    const host = steadyHost();
+    const { service, ports, lines } = await serve([sleepy, sleepy], { env: { TIMEOUT_MS: '100' }, host });
+    const beganMs = host.clock.nowMs();
     const post = await ask(service, '/authen/utilities/sleepy', 'POST');
     expect(post.status).toBe(504);
     expect(asked).toHaveLength(1);
@@ -66,7 +69,7 @@ describe('gateway contract with legacy clients', { timeout: 30_000 }, () => {
     const get = await ask(service, '/authen/utilities/sleepy?x=1');
     expect([get.status, asked.length]).toEqual([504, 3]);
     expect(new Set(asked.slice(1))).toEqual(new Set(ports.map((each) => `GET ${each}`)));
-    expect(performance.now() - beganMs).toBeLessThan(2_000);
+    expect(host.clock.nowMs() - beganMs).toBeLessThan(2_000);
     const text = `Attempt 1 - Error on requesting POST http://127.0.0.1:${port}/utilities/sleepy: `;
     expect(lines.join('\n')).toContain(text);
   });

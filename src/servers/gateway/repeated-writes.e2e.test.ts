@@ -4,7 +4,7 @@ import { createFetchClient } from '../../application/api/browser/index.ts';
 import { createClient, defineApi, implement } from '../../application/api/index.ts';
 import { startServices } from '../../application/api/testing/index.ts';
 import { startService } from '../../application/service/index.ts';
-import { nodeHost } from '../../foundation/host/node/index.ts';
+import { steadyHost } from '../../foundation/host/testing/index.ts';
 import { Prng } from '../../foundation/std/index.ts';
 import { createCalls, currentContext, fixedDiscovery, instanceAt } from '../../network/calls/index.ts';
 import { checkLinearizable, registerModel } from '../../verification/checkers/index.ts';
@@ -12,7 +12,7 @@ import { fixedConfigSource } from './config/index.ts';
 import { gatewayService } from './service.ts';
 import { addCleanup, startHttpUpstream, startRegistryWithInstances } from './testing/stage.ts';
 
-const host = nodeHost({ faultsAllowed: false });
+const host = steadyHost();
 
 const registerApi = (idempotent) =>
   defineApi('register', {
@@ -127,12 +127,12 @@ describe.each([
     expect(checkLinearizable(registerModel(), history).type).toBe('linearizable');
     expect(unknown.length).toBeGreaterThan(0);
     expect(unknown.length).toBeLessThan(history.length / 2);
-  });
+  }, 60_000);
 
   it('are not linearizable if a slow PUT or DELETE is repeated', async () => {
     const history = await historyThrough(connect, true);
     expect(checkLinearizable(registerModel(), history).type).toBe('not-linearizable');
-  });
+  }, 60_000);
 
   it('are repeated after a lost connection', async () => {
     const { ports, seen } = await firstThen((response) => response.destroy(), 204);

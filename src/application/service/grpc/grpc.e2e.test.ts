@@ -5,6 +5,7 @@ import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
 import { StringValueSchema } from '@bufbuild/protobuf/wkt';
 import * as grpcJs from '@grpc/grpc-js';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { steadyHost } from '../../../foundation/host/testing/index.ts';
 import { type AssertionFailure, HoldfastError, must } from '../../../foundation/std/index.ts';
 import { type CallContext, currentContext } from '../../../network/calls/index.ts';
 import { type GrpcService, grpcService } from '../../../network/grpc/index.ts';
@@ -27,6 +28,8 @@ function subjectService(): GrpcService {
   return grpcService(desc, { ask } as never);
 }
 
+const host = steadyHost({ faultsAllowed: true });
+
 async function start(options: Partial<StartOptions> = {}): Promise<void> {
   subject = await startUnderTest(
     {
@@ -35,7 +38,7 @@ async function start(options: Partial<StartOptions> = {}): Promise<void> {
       },
       grpc: () => [subjectService()],
     },
-    { limits: { headersTimeoutMs: 300, timeoutCheckMs: 50, drainTimeoutMs: 2_000 }, ...options },
+    { host, limits: { headersTimeoutMs: 300, timeoutCheckMs: 50, drainTimeoutMs: 2_000 }, ...options },
   );
   client = new grpcJs.Client(`127.0.0.1:${subject.service.port}`, grpcJs.credentials.createInsecure());
 }
@@ -124,11 +127,11 @@ describe('incoming gRPC calls', () => {
     await start();
     const traceId = '4bf92f3577b34da6a3ce929d0e0e4736';
     handle = async () => String(currentContext()?.deadlineMs);
-    const deadlineMs = await ask('x', { traceparent: `00-${traceId}-00f067aa0ba902b7-01` }, 700);
+    const deadlineMs = await ask('x', { traceparent: `00-${traceId}-00f067aa0ba902b7-01` }, 60_000);
     expect(context?.trace.traceId).toBe(traceId);
-    const remainingMs = Number(deadlineMs) - performance.now();
-    expect(remainingMs).toBeGreaterThan(0);
-    expect(remainingMs).toBeLessThanOrEqual(700);
+    const remainingMs = Number(deadlineMs) - host.clock.nowMs();
+    expect(remainingMs).toBeGreaterThan(40_000);
+    expect(remainingMs).toBeLessThanOrEqual(60_001);
   });
 
   it('logs an unexpected gRPC error with its cause, and returns a HoldfastError as a status', async () => {

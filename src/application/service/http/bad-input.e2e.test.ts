@@ -1,17 +1,15 @@
 import { once } from 'node:events';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { steadyHost } from '../../../foundation/host/testing/index.ts';
 import { refusal } from '../errors.ts';
-import { limits } from '../limits.ts';
+import { limits, type ServiceLimits } from '../limits.ts';
 import type { RawConnection, RawResponse } from '../testing/raw-connection.ts';
 import { type ServiceUnderTest, startUnderTest } from '../testing/service-under-test.ts';
 
 let subject: ServiceUnderTest;
 let connection: RawConnection;
 
-/** Short timeouts keep the tests of those timeouts fast. */
-const quick = { headersTimeoutMs: 200, requestTimeoutMs: 300, timeoutCheckMs: 50, lingerMs: 500 };
-
-beforeEach(async () => {
+async function start(timeouts: Partial<ServiceLimits> = {}): Promise<void> {
   subject = await startUnderTest(
     {
       http(app) {
@@ -23,10 +21,18 @@ beforeEach(async () => {
         }
       },
     },
-    { limits: quick },
+    { host: steadyHost({ faultsAllowed: true }), limits: { lingerMs: 500, ...timeouts } },
   );
   connection = await subject.connect();
-});
+}
+
+/** Only their own tests shorten the timeouts, which would cut off other requests on a busy machine. */
+async function restartWithShortTimeouts(): Promise<void> {
+  await subject.stop();
+  await start({ headersTimeoutMs: 200, requestTimeoutMs: 300, timeoutCheckMs: 50 });
+}
+
+beforeEach(() => start());
 
 /** After every test, the service must still serve requests and must have logged no error. */
 afterEach(async () => {
@@ -68,14 +74,16 @@ describe('headers', () => {
   });
 
   it('responds 408 to incomplete headers, and closes the connection in time', async () => {
+    await restartWithShortTimeouts();
     const startedAtMs = performance.now();
     connection.write('GET /echo HTTP/1.1\r\nHost: te');
     expectError(await connection.answer(), 408, 'deadline_exceeded', /in time/);
     await connection.ended();
-    expect(performance.now() - startedAtMs).toBeLessThan(2_000);
+    expect(performance.now() - startedAtMs).toBeLessThan(limits.headersTimeoutMs / 2);
   });
 
   it('responds 408 to headers that keep trickling in', async () => {
+    await restartWithShortTimeouts();
     connection.write('GET /echo HTTP/1.1\r\n');
     const timer = setInterval(() => connection.write('X: 1\r\n'), 20);
     try {
@@ -203,6 +211,7 @@ describe('the first bytes of a connection', () => {
   });
 
   it('an HTTP/2 preface that stops halfway gets 408', async () => {
+    await restartWithShortTimeouts();
     connection.write('PRI * HT');
     expectError(await connection.answer(), 408, 'deadline_exceeded', /in time/);
     await connection.ended();
@@ -214,6 +223,7 @@ describe('the first bytes of a connection', () => {
   });
 
   it('a connection that sends nothing times out without a response', async () => {
+    await restartWithShortTimeouts();
     await connection.ended();
     expect(connection.unread).toBe('');
   });
@@ -270,6 +280,7 @@ describe('a request body', () => {
   });
 
   it('a body gets 408 when it stops halfway', async () => {
+    await restartWithShortTimeouts();
     connection.write('POST /echo HTTP/1.1\r\nHost: test\r\nContent-Length: 100\r\n\r\n{"half":');
     expectError(await connection.answer(), 408, 'deadline_exceeded', /in time/);
     await connection.ended();

@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest';
+import { after } from '../../../foundation/host/index.ts';
+import { steadyHost } from '../../../foundation/host/testing/index.ts';
 import type { ServiceDefinition } from '../define.ts';
 import { isPortRefused } from '../testing/raw-connection.ts';
 import { startUnderTest } from '../testing/service-under-test.ts';
@@ -31,11 +33,12 @@ it('a drain closes idle connections and refuses new ones', async () => {
 
 it('accepts new connections during HOLDFAST_DRAIN_DELAY_MS, without a registry', async () => {
   const env = { HOLDFAST_REGISTRY: 'none', HOLDFAST_DRAIN_DELAY_MS: '1000' };
-  const { service, connect, release } = await startSlow({ env });
+  const host = steadyHost();
+  const { service, connect, release } = await startSlow({ env, host });
   release.resolve();
   const drained = service.drain();
   // Without the delay the port would be closed by now.
-  await new Promise((resolve) => setTimeout(resolve, 200));
+  await after(host.clock, 200);
   expect(await (await connect()).send('GET', '/slow').answer()).toMatchObject({ status: 200 });
   expect(await (await connect()).send('GET', '/ready').answer()).toMatchObject({ status: 503 });
   await drained;
@@ -57,12 +60,13 @@ it('a drain finishes a request in flight and responds with Connection: close', a
 });
 
 it('a drain aborts requests that outlast drainTimeoutMs', async () => {
-  const { service, connect, reached, logged } = await startSlow({ limits: { drainTimeoutMs: 100 } });
+  const host = steadyHost();
+  const { service, connect, reached, logged } = await startSlow({ host, limits: { drainTimeoutMs: 100 } });
   const connection = (await connect()).send('GET', '/slow');
   await reached.promise;
-  const startedAtMs = performance.now();
+  const startedAtMs = host.clock.nowMs();
   await service.drain();
-  expect(performance.now() - startedAtMs).toBeLessThan(1_500);
+  expect(host.clock.nowMs() - startedAtMs).toBeLessThan(1_500);
   await connection.ended();
   expect(connection.unread).toBe('');
   expect(logged.join('')).toMatch(/WARN service=S cut off under_way=1\n/);

@@ -1,7 +1,7 @@
-import { setTimeout as sleep } from 'node:timers/promises';
 import { createClient } from '@connectrpc/connect';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { nodeHost } from '../../../foundation/host/node/index.ts';
+import { after } from '../../../foundation/host/index.ts';
+import { steadyHost } from '../../../foundation/host/testing/index.ts';
 import { createCalls, fixedDiscovery, instanceAt, timeoutHeader } from '../../../network/calls/index.ts';
 import { grpcService } from '../../../network/grpc/index.ts';
 import { stringGrpcServiceDescriptor } from '../../../network/grpc/testing/index.ts';
@@ -15,25 +15,29 @@ async function outcome(
   protocol: string,
   options: { respondsFirst: boolean; waitMs: number; path?: string },
 ) {
+  const host = steadyHost();
   const done = Promise.withResolvers<string>();
   const handle = async () => {
-    const work = sleep(options.waitMs)
+    const work = after(host.clock, options.waitMs)
       .then(() => calls.request('self', { path: options.path ?? '/left', timeoutMs: 5_000 }))
       .then((answer) => answer.text(), String)
       .then(done.resolve);
     if (!options.respondsFirst) await work;
     return {};
   };
-  const subject = await startUnderTest({
-    grpc: () => [grpcService(desc, { do: handle } as never)],
-    http(app) {
-      app.post('/work', handle);
-      app.get('/left', ({ headers }) => `${Math.round(Number(headers[timeoutHeader]) / 1_000)} s left`);
-      app.get('/slow', () => done.promise);
+  const subject = await startUnderTest(
+    {
+      grpc: () => [grpcService(desc, { do: handle } as never)],
+      http(app) {
+        app.post('/work', handle);
+        app.get('/left', ({ headers }) => `${Math.round(Number(headers[timeoutHeader]) / 1_000)} s left`);
+        app.get('/slow', () => done.promise);
+      },
     },
-  });
+    { host },
+  );
   const discovery = fixedDiscovery({ self: [instanceAt('self', subject.service.address)] });
-  const calls = createCalls({ host: nodeHost({ faultsAllowed: false }), discovery });
+  const calls = createCalls({ host, discovery });
   onTestFinished(() => calls.close().then(() => subject.stop()));
   await calls.grpcConnections();
   const client = createClient(desc, calls.transport('self')) as never as {

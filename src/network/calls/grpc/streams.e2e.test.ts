@@ -6,7 +6,7 @@ import type { DescMethodStreaming } from '@bufbuild/protobuf';
 import { createClient } from '@connectrpc/connect';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { after } from '../../../foundation/host/index.ts';
-import { nodeHost } from '../../../foundation/host/node/index.ts';
+import { steadyHost } from '../../../foundation/host/testing/index.ts';
 import { HoldfastError, must } from '../../../foundation/std/index.ts';
 import { type GrpcCall, GrpcServer, grpcService, serverOptions } from '../../grpc/index.ts';
 import { stringGrpcServiceDescriptor } from '../../grpc/testing/index.ts';
@@ -18,7 +18,7 @@ import { fixedDiscovery, type Instance } from '../discovery.ts';
 import { GrpcConnections } from './connections.ts';
 import { GrpcStreamExchange } from './streaming.ts';
 
-const host = nodeHost({ faultsAllowed: false });
+const host = steadyHost();
 
 interface Text {
   readonly value: string;

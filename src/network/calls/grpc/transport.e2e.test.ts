@@ -3,14 +3,16 @@ import { fromBinary, toBinary } from '@bufbuild/protobuf';
 import { createClient } from '@connectrpc/connect';
 import * as grpcJs from '@grpc/grpc-js';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { freePort } from '../../../foundation/ports/index.ts';
 import { Health, ServerReflection } from '../../grpc/index.ts';
 import { CallContext, runInContext } from '../context.ts';
 import { SayingSchema } from '../testing/gen/parrot_pb.js';
-import { createTestClientForPorts, expectHoldfastError, startGrpcEchoServer } from '../testing/parrot.ts';
-
-const host = nodeHost({ faultsAllowed: true });
+import {
+  createTestClientForPorts,
+  expectHoldfastError,
+  parrotHost as host,
+  startGrpcEchoServer,
+} from '../testing/parrot.ts';
 
 describe('typed gRPC clients', () => {
   it('clients round-trip empty, Unicode and large strings unchanged', async () => {

@@ -2,10 +2,11 @@ import { once } from 'node:events';
 import { Readable } from 'node:stream';
 import * as undici from 'undici';
 import { afterEach, describe, expect, it } from 'vitest';
+import { steadyHost } from '../../../foundation/host/testing/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { CallsFixture, echoHandler, rejectionOf } from '../testing/stage.ts';
 
-const stage = new CallsFixture();
+const stage = new CallsFixture(steadyHost({ faultsAllowed: true }));
 
 afterEach(() => stage.clear());
 

@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import { Readable, Writable } from 'node:stream';
 import * as undici from 'undici';
 import { afterEach, describe, expect, it } from 'vitest';
+import { steadyHost } from '../../../foundation/host/testing/index.ts';
 import {
   CallsFixture,
   echoHandler,
@@ -11,7 +12,7 @@ import {
   untilCountIsStable,
 } from '../testing/stage.ts';
 
-const stage = new CallsFixture();
+const stage = new CallsFixture(steadyHost({ faultsAllowed: true }));
 
 afterEach(() => stage.clear());
 

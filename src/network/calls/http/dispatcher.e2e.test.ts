@@ -4,10 +4,11 @@ import { pipeline } from 'node:stream/promises';
 import * as undici from 'undici';
 import { afterEach, describe, expect, it } from 'vitest';
 import { after } from '../../../foundation/host/index.ts';
+import { steadyHost } from '../../../foundation/host/testing/index.ts';
 import { CallContext, runInContext } from '../context.ts';
 import { CallsFixture, echoHandler, rejectionOf, untilCountIsStable } from '../testing/stage.ts';
 
-const stage = new CallsFixture();
+const stage = new CallsFixture(steadyHost({ faultsAllowed: true }));
 
 afterEach(() => stage.clear());
 

@@ -3,7 +3,7 @@ import * as http2 from 'node:http2';
 import type { AddressInfo } from 'node:net';
 import { createClient } from '@connectrpc/connect';
 import { expect, onTestFinished } from 'vitest';
-import { nodeHost } from '../../../foundation/host/node/index.ts';
+import { steadyHost } from '../../../foundation/host/testing/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import {
   GrpcServer,
@@ -17,7 +17,8 @@ import { fixedDiscovery } from '../discovery.ts';
 import type { CallsEvent } from '../events.ts';
 import { Parrot } from './gen/parrot_pb.js';
 
-const host = nodeHost({ faultsAllowed: true });
+/** The host of the servers and clients that this module creates. */
+export const parrotHost = steadyHost({ faultsAllowed: true });
 
 type Echo = (text: string, headers: http2.IncomingHttpHeaders) => string | Promise<string>;
 
@@ -33,7 +34,7 @@ export async function startGrpcEchoServer(echo: Echo): Promise<ParrotServer> {
   const health = new HealthSwitch();
   health.set(true);
   const grpc = new GrpcServer({
-    clock: host.clock,
+    clock: parrotHost.clock,
     services: [
       grpcService(Parrot, {
         say: async ({ text }, { headers }) => ({ text: await echo(text, headers) }),
@@ -69,7 +70,7 @@ export function createTestClientForPorts(...ports: number[]) {
     weight: 1,
   }));
   const discovery = fixedDiscovery({ a: instances });
-  const calls = createCalls({ host, discovery, observe: (event) => events.push(event) });
+  const calls = createCalls({ host: parrotHost, discovery, observe: (event) => events.push(event) });
   onTestFinished(() => calls.close());
   return { calls, events, client: createClient(Parrot, calls.transport('a')) };
 }

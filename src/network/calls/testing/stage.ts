@@ -22,8 +22,12 @@ export const echoHandler: TestRequestHandler = (request, response) => {
 
 /** A test fixture of real servers and the clients that call them. `clear` stops them all. */
 export class CallsFixture {
-  readonly host: Host = nodeHost({ faultsAllowed: true });
+  readonly host: Host;
   readonly #cleanups: (() => unknown)[] = [];
+
+  constructor(host: Host = nodeHost({ faultsAllowed: true })) {
+    this.host = host;
+  }
 
   later(cleanup: () => unknown): void {
     this.#cleanups.push(cleanup);

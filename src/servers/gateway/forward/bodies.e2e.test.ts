@@ -2,6 +2,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import type { Socket } from 'node:net';
 import { setTimeout as pass } from 'node:timers/promises';
 import { describe, expect, it } from 'vitest';
+import { steadyHost } from '../../../foundation/host/testing/index.ts';
 import {
   connectRawClient,
   startGatewayForUpstreamPort,
@@ -188,6 +189,7 @@ describe('body forwarding', () => {
     });
     const service = await startGatewayForUpstreamPort(port, {
       defaults: { attemptTimeoutMs: 100, timeoutMs: 150 },
+      host: steadyHost(),
     });
     const connection = await connectRawClient(service);
     connection.write('POST /up HTTP/1.1\r\nhost: a\r\ncontent-length: 10\r\n\r\nfirst');

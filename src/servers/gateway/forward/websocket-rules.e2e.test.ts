@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { RunningService } from '../../../application/service/index.ts';
 import type { RawConnection, RawResponse } from '../../../application/service/testing/index.ts';
+import { steadyHost } from '../../../foundation/host/testing/index.ts';
 import type { RouteTerms } from '../../../operations/topology/index.ts';
 import { connectRawClient, startGatewayForUpstreamPort, startRawTcpUpstream } from '../testing/stage.ts';
 
@@ -52,7 +53,10 @@ describe('route rules for a WebSocket handshake', () => {
 
   it('applies the timeout to the handshake, but not to the open WebSocket', async () => {
     const { port } = await switching();
-    const service = await startGatewayForUpstreamPort(port, { defaults: { timeoutMs: 100 } });
+    const service = await startGatewayForUpstreamPort(port, {
+      defaults: { timeoutMs: 100 },
+      host: steadyHost(),
+    });
     expect((await ask(service, '/up/silence')).answer.status).toBe(504);
     const { connection, answer } = await ask(service, '/up/chat');
     expect(answer.status).toBe(101);

@@ -55,16 +55,19 @@ export class GrpcGatewayFixture {
     const sharing = await createCrossWorkerState(1, grpcTestHost.random);
     const keys = new KeySet([sharing.signingKey]);
     const pool = new ConnectionPool(grpcTestHost.clock);
-    const gateway = await startUnderTest({
-      forwardGrpc({ log }) {
-        const rules = resolveGatewayRules({ routes, ...config }, gatewayDefaultsFromEnv({}));
-        const activeConfig = new ActiveGatewayConfig(
-          { host: grpcTestHost, calls, log, pool, keys, isLab: false, sharing },
-          rules,
-        );
-        return (call) => forwardGrpc(call, activeConfig, connections);
+    const gateway = await startUnderTest(
+      {
+        forwardGrpc({ log }) {
+          const rules = resolveGatewayRules({ routes, ...config }, gatewayDefaultsFromEnv({}));
+          const activeConfig = new ActiveGatewayConfig(
+            { host: grpcTestHost, calls, log, pool, keys, isLab: false, sharing },
+            rules,
+          );
+          return (call) => forwardGrpc(call, activeConfig, connections);
+        },
       },
-    });
+      { host: grpcTestHost },
+    );
     this.later(async () => {
       await calls.close();
       await gateway.stop();

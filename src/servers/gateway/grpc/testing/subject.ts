@@ -1,11 +1,11 @@
 import { once } from 'node:events';
 import * as http2 from 'node:http2';
 import type { AddressInfo } from 'node:net';
-import { nodeHost } from '../../../../foundation/host/node/index.ts';
+import { steadyHost } from '../../../../foundation/host/testing/index.ts';
 import { type GrpcCall, GrpcServer, grpcService, serverOptions } from '../../../../network/grpc/index.ts';
 import { stringGrpcServiceDescriptor } from '../../../../network/grpc/testing/index.ts';
 
-export const grpcTestHost = nodeHost({ faultsAllowed: false });
+export const grpcTestHost = steadyHost();
 
 export interface GrpcTestTextMessage {
   readonly value: string;
@@ -80,7 +80,8 @@ export class GrpcTestInstance {
   /** Simulates a crash: closes the port and destroys all connections. */
   kill(): void {
     this.server.close();
-    for (const session of this.sessions) session.socket.destroy();
+    // A session that is closing has already given up its socket.
+    for (const session of this.sessions) session.socket?.destroy();
   }
 
   /** Simulates a drain: closes the port and finishes the calls in flight. */

@@ -1,0 +1,1 @@
+export { steadyHost } from './steady-host.ts';
