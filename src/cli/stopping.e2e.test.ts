@@ -114,7 +114,7 @@ describe('a killed up', { timeout: testWaitTimeoutMs }, () => {
     const guards = guardsOf(up.pid);
     expect(guards).toHaveLength(1);
     up.child.kill('SIGKILL');
-    await untilExited([...pids, ...guards], 2000);
+    await untilExited([...pids, ...guards], testWaitTimeoutMs);
     expect(isProcessRunning(process.pid)).toBe(true);
   });
 
@@ -148,7 +148,7 @@ describe("a service's child process", { timeout: testWaitTimeoutMs }, () => {
   it('a grandchild process ends when its service exits', async () => {
     const { pid } = await grandchild();
     process.kill((await folder.row('echo-a-1')).pid ?? 0, 'SIGTERM');
-    await untilExited([pid], 2000);
+    await untilExited([pid], testWaitTimeoutMs);
   });
 
   it('a grandchild process ends on holdfast down', async () => {
@@ -160,7 +160,7 @@ describe("a service's child process", { timeout: testWaitTimeoutMs }, () => {
   it('a grandchild process ends when up is killed', async () => {
     const { up, pid } = await grandchild();
     up.child.kill('SIGKILL');
-    await untilExited([pid], 2500);
+    await untilExited([pid], testWaitTimeoutMs);
   });
 });
 

@@ -111,7 +111,7 @@ describe.each(Object.entries(ways))('%s', (_name, reach) => {
 
   it("keeps each service's statement timeout to itself, and an extension for all", async () => {
     const migrations = ['CREATE EXTENSION IF NOT EXISTS citext', 'CREATE TABLE names (name citext)'];
-    const hasty = keeper('hasty', { migrations, statementTimeoutMs: 50 });
+    const hasty = keeper('hasty', { migrations, statementTimeoutMs: 12_345 });
     const url = await reach(await newDatabase());
     await (await served([hasty], url)).stop();
     const holdfast = await served([hasty, keeper('patient', { migrations })], url);
@@ -119,8 +119,8 @@ describe.each(Object.entries(ways))('%s', (_name, reach) => {
     const timeoutOf = async (name) =>
       (await sql`SELECT current_setting('statement_timeout') AS value`.execute(holdfast.database(name)))
         .rows;
-    expect(await timeoutOf('hasty')).toEqual([{ value: '50ms' }]);
-    expect(await timeoutOf('patient')).not.toEqual([{ value: '50ms' }]);
+    expect(await timeoutOf('hasty')).toEqual([{ value: '12345ms' }]);
+    expect(await timeoutOf('patient')).not.toEqual([{ value: '12345ms' }]);
   });
 });
 

@@ -91,9 +91,10 @@ describe('registry client', () => {
     const announcement = client.client.announce(testInstance('a-1'), 'a');
     await until(() => expect(client.shown).toBe('a-1'));
     await registry.stop();
-    const startedMs = testHost.clock.nowMs();
-    expect(await new Promise((resolve) => announcement.withdraw(resolve))).toBe(false);
-    expect(testHost.clock.nowMs() - startedMs).toBeLessThan(1500);
+    const withdrawn = new Promise((resolve) => announcement.withdraw(resolve));
+    // Timers of one clock fire in the order of their due times, however late the process runs.
+    const later = new Promise((resolve) => testHost.clock.setTimer(1_500, () => resolve('still trying')));
+    expect(await Promise.race([withdrawn, later])).toBe(false);
   });
 
   it('reports a rejected cluster key once, with a remedy', async () => {

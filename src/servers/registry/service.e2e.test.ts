@@ -5,9 +5,7 @@ let registry: RegistryUnderTest;
 
 beforeEach(async () => {
   registry = await RegistryUnderTest.start({ warmingMs: 0 });
-  await vi.waitFor(async () =>
-    expect((await registry.ask('GET', '/v1/services')).body.warming).toBe(false),
-  );
+  await expect.poll(async () => (await registry.ask('GET', '/v1/services')).body.warming).toBe(false);
 });
 
 afterEach(async () => {
@@ -47,9 +45,9 @@ describe('the registry', () => {
   it('registers, renews, updates, lists and removes; a renewal keeps the revision', async () => {
     expect(await registry.put('a-1')).toEqual({ status: 200, body: { revision: 1, leaseMs: 6000 } });
     expect((await registry.put('a-1')).body).toEqual({ revision: 1, leaseMs: 6000 });
-    expect((await registry.put('a-1', { state: 'draining', leaseMs: 1000 })).body).toEqual({
+    expect((await registry.put('a-1', { state: 'draining', leaseMs: 30_000 })).body).toEqual({
       revision: 2,
-      leaseMs: 1000,
+      leaseMs: 30_000,
     });
     await registry.put('b-1', { weight: 0.5, zone: 'z', metadata: { v: '1' } }, 'b');
     const b1 = instance('b-1', { weight: 0.5, zone: 'z', metadata: { v: '1' } });

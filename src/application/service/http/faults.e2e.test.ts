@@ -115,15 +115,18 @@ describe('pause faults', () => {
   });
 
   it('pause faults count the held time against the deadline of a request', async () => {
-    await startCurrentTestService((app, { host }) => {
+    const { connect } = await startCurrentTestService((app, { host }) => {
       app.get('/left', () => ({ leftMs: (currentContext()?.deadlineMs ?? 0) - host.clock.nowMs() }));
     });
+    const connection = await connect();
+    await connection.send('GET', '/health').answer();
     await pause();
+    connection.send('GET', '/left', ['x-holdfast-timeout-ms: 60000']);
+    // This round trip ensures that the request has arrived.
+    await fetchFromCurrentTestService('/health');
     const startedAtMs = performance.now();
-    const held = fetchFromCurrentTestService('/left', { headers: { 'x-holdfast-timeout-ms': '5000' } });
     await expect.poll(() => performance.now() - startedAtMs).toBeGreaterThan(100);
     await heal();
-    // The request arrived slightly after it was sent, so less than 100 ms may have passed.
-    expect((await held).body.leftMs).toBeLessThan(4_950);
+    expect(JSON.parse((await connection.answer()).body).leftMs).toBeLessThan(59_950);
   });
 });

@@ -127,12 +127,12 @@ describe('the context of a request', () => {
       });
     });
     const traceId = '4bf92f3577b34da6a3ce929d0e0e4736';
-    const headers = { traceparent: `00-${traceId}-00f067aa0ba902b7-01`, 'x-holdfast-timeout-ms': '700' };
+    const headers = { traceparent: `00-${traceId}-00f067aa0ba902b7-01`, 'x-holdfast-timeout-ms': '60000' };
     const { body } = await fetchFromCurrentTestService('/context', { method: 'PUT', headers, body: '{}' });
     expect(seen[0]?.trace.traceId).toBe(traceId);
     expect(seen[1]).toBe(seen[0]);
-    expect(body.remainingMs).toBeGreaterThan(0);
-    expect(body.remainingMs).toBeLessThanOrEqual(700);
+    expect(body.remainingMs).toBeGreaterThan(40_000);
+    expect(body.remainingMs).toBeLessThanOrEqual(60_000);
     expect(service.state).toBe('ready');
     await fetchFromCurrentTestService('/context', { method: 'PUT' });
     expect(seen[2]?.deadlineMs).toBeUndefined();

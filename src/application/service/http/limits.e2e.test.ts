@@ -83,9 +83,11 @@ describe('limits', () => {
 
   it('requests beyond the in-flight limit get 503 with Retry-After, except health checks', async () => {
     const release = Promise.withResolvers<void>();
+    let admitted = 0;
     const { logged } = await startCurrentTestService(
       (app) => {
         app.get('/slow', async () => {
+          admitted += 1;
           await release.promise;
           return { done: true };
         });
@@ -93,13 +95,9 @@ describe('limits', () => {
       { limits: { requestsInFlightMax: 2 } },
     );
     const under = [fetchFromCurrentTestService('/slow'), fetchFromCurrentTestService('/slow')];
-    await expect
-      .poll(
-        async () =>
-          (await fetchFromCurrentTestService('/slow', { signal: AbortSignal.timeout(500) })).status,
-      )
-      .toBe(503);
+    await expect.poll(() => admitted).toBe(2);
     const refused = await fetchFromCurrentTestService('/slow');
+    expect(refused.status).toBe(503);
     expect(refused.body.error.code).toBe('unavailable');
     expect(refused.headers.get('retry-after')).toBe('1');
     expect((await fetchFromCurrentTestService('/health')).status).toBe(200);

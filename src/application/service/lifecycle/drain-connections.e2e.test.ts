@@ -106,12 +106,16 @@ describe('a keep-alive connection during a drain', () => {
   });
 
   it('a keep-alive connection is destroyed after lingerMs if the client does not close it', async () => {
-    const { service, connect } = await startSubject({ drainQuietMs: 0, lingerMs: 50 });
+    // No other timeout can end the drain.
+    const { service, connect } = await startSubject({
+      drainQuietMs: 0,
+      lingerMs: 50,
+      drainTimeoutMs: 3_600_000,
+      closeTimeoutMs: 3_600_000,
+    });
     const connection = await connect();
     await connection.send('GET', '/one').answer();
-    const startedAtMs = performance.now();
     await service.drain();
-    expect(performance.now() - startedAtMs).toBeLessThan(2_000);
     await connection.ended();
   });
 });
@@ -196,5 +200,5 @@ describe('clients that are unaware of a drain', () => {
       expect(outcomes.flatMap(({ wrong }) => wrong)).toEqual([]);
       expect(outcomes.reduce((sum, { served }) => sum + served, 0)).toBe(done.length);
     }
-  });
+  }, 90_000);
 });

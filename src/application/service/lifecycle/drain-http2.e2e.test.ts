@@ -155,7 +155,13 @@ it('calls that race with GOAWAY either complete or are refused unexecuted', asyn
 });
 
 it('a drain destroys an HTTP/2 connection that the client leaves half-open', async () => {
-  const subject = await startSubject(false, { drainQuietMs: 0, lingerMs: 50 });
+  // No other timeout can end the drain.
+  const subject = await startSubject(false, {
+    drainQuietMs: 0,
+    lingerMs: 50,
+    drainTimeoutMs: 3_600_000,
+    closeTimeoutMs: 3_600_000,
+  });
   const socket = connect({ port: subject.service.port, host: '127.0.0.1', allowHalfOpen: true });
   stops.push(() => socket.destroy());
   await once(socket, 'connect');
@@ -163,7 +169,5 @@ it('a drain destroys an HTTP/2 connection that the client leaves half-open', asy
   socket.write(Buffer.from([0, 0, 0, 4, 0, 0, 0, 0, 0]));
   await once(socket, 'data');
   socket.resume();
-  const startedAtMs = performance.now();
-  await subject.service.drain();
-  expect(performance.now() - startedAtMs).toBeLessThan(2_000);
+  await expect(subject.service.drain()).resolves.toBeUndefined();
 });

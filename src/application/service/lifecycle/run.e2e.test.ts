@@ -16,12 +16,13 @@ const main = `
   import { defineService, runService } from ${JSON.stringify(service)};
   import { assert } from ${JSON.stringify(std)};
   import { nodeHost } from ${JSON.stringify(host)};
+  const released = new Promise((resolve) => process.once('SIGUSR2', resolve));
   const subject = defineService({
     name: 'subject',
     label: 'S',
     http(app, { log }) {
       app.addHook('onRequest', async (request) => log.info('reached', { path: request.url }));
-      app.get('/slow', () => new Promise((resolve) => setTimeout(resolve, 400, { done: true })));
+      app.get('/slow', () => released.then(() => ({ done: true })));
       app.get('/stuck', () => new Promise(() => {}));
       app.get('/assert', () => assert(false, 'never'));
       app.get('/throw', () => { setImmediate(() => { throw new Error('thrown late'); }); return {}; });
@@ -65,6 +66,11 @@ class Running {
     return connection;
   }
 
+  /** Lets `/slow` respond. */
+  release(): void {
+    this.child.kill('SIGUSR2');
+  }
+
   /** Resolves to the exit code, or to the name of the signal that ended the process. */
   async exited(): Promise<number | string> {
     const { child } = this;
@@ -92,11 +98,10 @@ describe('signals', () => {
     '%s finishes requests in flight and exits with 0',
     async (signal) => {
       const subject = run({});
-      const connection = await RawConnection.open(await subject.port());
-      connection.send('GET', '/slow');
-      const ready = await RawConnection.open(await subject.port());
-      await ready.send('GET', '/ready').answer();
+      const connection = await subject.ask('/slow');
       subject.child.kill(signal);
+      await expect.poll(() => subject.output).toMatch(/draining/);
+      subject.release();
       expect(await connection.answer()).toMatchObject({ status: 200, body: '{"done":true}' });
       expect(await subject.exited()).toBe(0);
       expect(subject.output).toMatch(/draining under_way=1\n.*stopped\n$/);
@@ -213,6 +218,7 @@ describe('a service with an IPC channel to its parent', () => {
     subject.child.kill('SIGINT');
     await expect.poll(() => subject.output).toMatch(/draining/);
     subject.child.kill('SIGTERM');
+    subject.release();
     expect((await connection.answer()).status).toBe(200);
     expect(await subject.exited()).toBe(0);
     const other = run({}, { hasChannel: true });

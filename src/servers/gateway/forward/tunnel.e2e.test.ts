@@ -95,9 +95,10 @@ describe('WebSocket tunnel', () => {
     const told: Buffer[] = [];
     const port = await speaker((socket) => {
       socket.on('data', (bytes: Buffer) => told.push(bytes));
+      // The rest of the frame follows the close frame, which shows that the drain has reached the tunnel.
+      socket.once('data', () => socket.write('done\x81\x04lost', 'latin1'));
       socket.write('\x81\x06whole?', 'latin1');
       socket.write('\x81\x08half', 'latin1');
-      setTimeout(() => socket.write('done\x81\x04lost', 'latin1'), 600);
     });
     const service = await startGatewayForUpstreamPort(port);
     const connection = await connectRawClient(service);

@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Variables } from '../../../application/service/index.ts';
 import { type RegistryUnderTest, testHost } from '../testing/registry-under-test.ts';
 import {
@@ -51,7 +51,7 @@ describe('POST /register in lab mode', () => {
         metadata: { probed: '/utilities/status' },
       },
     ]);
-    await vi.waitFor(() => expect(server.requests.length).toBeGreaterThan(0));
+    await expect.poll(() => server.requests.length).toBeGreaterThan(0);
     expect(server.requests[0]).toMatchObject({ method: 'GET', url: '/utilities/status' });
     expect(server.requests[0]?.headers).not.toHaveProperty('x-holdfast-key');
   });

@@ -252,12 +252,11 @@ it('the statement timeout ends a slow query, but not a migration', async () => {
   const db = await openNotesTestDatabase((await removeAfterTest(newPostgres())).place, {
     statementTimeoutMs: 500,
   });
-  const slow = sql`SELECT pg_sleep(0.7)`;
-  await expect(slow.execute(db)).rejects.toMatchObject({
+  await expect(sql`SELECT pg_sleep(60)`.execute(db)).rejects.toMatchObject({
     code: 'unavailable',
     cause: { code: '57014', cause: { message: expect.stringContaining('pg_sleep') } },
   });
-  await db.migrate('slow', [(tx) => slow.execute(tx)]);
+  await db.migrate('slow', [(tx) => sql`SELECT pg_sleep(0.7)`.execute(tx)]);
 });
 
 it.each([

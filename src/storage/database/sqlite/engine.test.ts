@@ -63,7 +63,7 @@ describe('a commit', () => {
     const writes = [...'abcdefgh'].map((text) => insertTestNote(writer, text).then(() => acknowledged++));
     await expect.poll(() => selectTestNoteTexts(reader)).toHaveLength(8);
     const settled = reader.settled().then(() => acknowledged++);
-    await vi.waitFor(() => expect(flushes).toHaveBeenCalledTimes(2));
+    await expect.poll(() => flushes.mock.calls.length).toBe(2);
     expect(acknowledged).toBe(0);
     disk.resolve();
     await Promise.all([...writes, settled]);
