@@ -140,13 +140,14 @@ describe('a streamed response', () => {
         const timer = setInterval(() => gzip.write('.'), 20);
         response.on('close', () => closed.resolve(clearInterval(timer)));
       });
-      const untilMs = performance.now() + 1_200;
+      const { clock } = stage.host;
+      const untilMs = clock.nowMs() + 1_200;
       for await (const chunk of (await calls.fetch('http://a/')).body ?? []) {
         expect(Buffer.from(chunk).toString()).toMatch(/^\.+$/);
         // Keep reading past the default deadline of a call.
-        if (performance.now() > untilMs) break;
+        if (clock.nowMs() > untilMs) break;
       }
-      expect(performance.now()).toBeGreaterThan(untilMs);
+      expect(clock.nowMs()).toBeGreaterThan(untilMs);
       await closed.promise;
       expect(calls.explain()[0]?.instances[0]).toMatchObject({ inFlight: 0 });
     },

@@ -104,12 +104,13 @@ describe('services that do not propagate the attempt header', () => {
  * short deadline passes before the request reaches D, so the deadline is doubled until it does not.
  */
 async function expireAtD(method: TestHttpMethod, via: ServiceChainProtocol) {
-  for (let allowedMs = 300; ; allowedMs *= 2) {
+  for (let allowedMs = 300; allowedMs < 2 * timeoutMs; allowedMs *= 2) {
     const asked = await chain.ask({ method, via, how: 'dawdle', timeoutMs: allowedMs });
     const hasReachedD = chain.attempts(asked.id).d > 0;
     await waitUntil(() => isOver(asked.id), 'every hop has stopped working');
     if (hasReachedD) return { ...asked, allowedMs };
   }
+  throw new Error('No request reached D before its deadline.');
 }
 
 /**
