@@ -1,6 +1,5 @@
 import { appendFileSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import {
   fixtureConfigText,
@@ -20,9 +19,7 @@ beforeAll(async () => {
 afterAll(() => folder.close());
 
 const ready = (instance: string) =>
-  expect
-    .poll(async () => (await folder.currentRow(instance)).state, { timeout: testWaitTimeoutMs })
-    .toBe('ready');
+  expect.poll(async () => (await folder.row(instance)).state, { timeout: testWaitTimeoutMs }).toBe('ready');
 
 describe('commands on a running topology', { timeout: testWaitTimeoutMs }, () => {
   it('ps shows a table', async () => {
@@ -51,37 +48,36 @@ describe('commands on a running topology', { timeout: testWaitTimeoutMs }, () =>
   });
 
   it('stop drains an instance and keeps it down until start', async () => {
-    const { pid } = await folder.currentRow('echo-a-1');
+    const { pid } = await folder.row('echo-a-1');
     expect(await folder.run('stop', 'echo-a-1')).toEqual({
       code: 0,
       out: 'echo-a-1 is stopped.\n',
       err: '',
     });
     await untilExited([pid ?? 0], 0);
-    expect(await folder.currentRow('echo-a-1')).toMatchObject({ state: 'stopped', pid: null, restarts: 0 });
+    expect(await folder.row('echo-a-1')).toMatchObject({ state: 'stopped', pid: null, restarts: 0 });
     expect((await folder.run('stop', 'echo-a-1')).out).toBe('echo-a-1 is stopped already.\n');
     const started = await folder.run('start', 'echo-a');
     expect(started.out).toMatch(/^echo-a-1 runs \(pid \d+\)\.\necho-a-2 runs already \(pid \d+\)\.\n$/);
-    expect(await folder.currentRow('echo-a-1')).toMatchObject({ state: 'ready', restarts: 1 });
+    expect(await folder.row('echo-a-1')).toMatchObject({ state: 'ready', restarts: 1 });
   });
 
   it('restart is rolling: one instance is always ready', async () => {
-    const before = await folder.currentRows();
+    const before = await folder.rows();
     let restarting = true;
     const restart = folder.run('restart', 'echo-a').finally(() => {
       restarting = false;
     });
     while (restarting) {
-      const states = (await folder.currentRows())
+      const states = (await folder.rows())
         .filter(({ service }) => service === 'echo-a')
         .map(({ state }) => state);
       expect(states).toContain('ready');
-      await Promise.race([restart, setTimeout(50)]);
     }
     expect((await restart).out).toMatch(
       /^echo-a-1 runs again \(pid \d+\)\.\necho-a-2 runs again \(pid \d+\)\.\n$/,
     );
-    const after = await folder.currentRows();
+    const after = await folder.rows();
     for (const { instance, pid } of before.filter(({ service }) => service === 'echo-a')) {
       expect(after.find((row) => row.instance === instance)?.pid).not.toBe(pid);
     }
@@ -120,7 +116,7 @@ describe('commands on a running topology', { timeout: testWaitTimeoutMs }, () =>
         /^lost-1 runs again \(pid \d+\), but is not listed by the registry after 5 s: .*\n/,
       );
       expect(err).toContain('\nlost-2 is left alone, because of lost-1.\n');
-      expect(await own.currentRow('lost-2')).toMatchObject({ state: 'ready', restarts: 0 });
+      expect(await own.row('lost-2')).toMatchObject({ state: 'ready', restarts: 0 });
     } finally {
       await own.close();
     }
@@ -145,9 +141,9 @@ describe('commands on a running topology', { timeout: testWaitTimeoutMs }, () =>
   });
 
   it('restart replaces the process, and warns when it is the only instance', async () => {
-    const before = await folder.currentRow('echo-b-1');
+    const before = await folder.row('echo-b-1');
     const { code, out, err } = await folder.run('restart', 'echo-b');
-    const after = await folder.currentRow('echo-b-1');
+    const after = await folder.row('echo-b-1');
     expect([code, out]).toEqual([0, `echo-b-1 runs again (pid ${after.pid}).\n`]);
     expect(err).toBe('echo-b has one instance: callers find no instance until it is back.\n');
     expect(after).toMatchObject({ state: 'ready', restarts: before.restarts + 1 });
@@ -155,11 +151,11 @@ describe('commands on a running topology', { timeout: testWaitTimeoutMs }, () =>
   });
 
   it('kill ends an instance, which is deregistered immediately and restarted', async () => {
-    const { pid, restarts } = await folder.currentRow('echo-a-2');
+    const { pid, restarts } = await folder.row('echo-a-2');
     const { code, out } = await folder.run('kill', 'echo-a-2');
     expect([code, out]).toEqual([0, `echo-a-2 was killed (pid ${pid}) and is started again.\n`]);
     await ready('echo-a-2');
-    const after = await folder.currentRow('echo-a-2');
+    const after = await folder.row('echo-a-2');
     expect(after).toMatchObject({ state: 'ready', restarts: restarts + 1, problem: null });
     const notice = `/v1/services/echo-a/instances/echo-a-2?incarnation=echo-a-2-${pid}`;
     await expect
@@ -171,14 +167,14 @@ describe('commands on a running topology', { timeout: testWaitTimeoutMs }, () =>
   });
 
   it('pause suspends a process and resume continues it', async () => {
-    const { pid } = await folder.currentRow('echo-b-1');
+    const { pid } = await folder.row('echo-b-1');
     const { code, out } = await folder.run('pause', 'echo-b-1');
     expect([code, out]).toEqual([
       0,
       `echo-b-1 is paused (pid ${pid}). Undo it with: npx holdfast resume echo-b-1\n`,
     ]);
     await expect.poll(() => readOsProcessDetails(pid ?? 0)?.state).toBe('T');
-    expect((await folder.currentRow('echo-b-1')).state).toBe('paused');
+    expect((await folder.row('echo-b-1')).state).toBe('paused');
     expect((await folder.run('pause', 'echo-b-1')).out).toBe(`echo-b-1 is paused already (pid ${pid}).\n`);
     expect((await folder.run('start', 'echo-b-1')).err).toMatch(/is paused .*holdfast resume echo-b-1/);
     expect((await folder.run('resume', 'echo-b')).out).toBe(`echo-b-1 goes on (pid ${pid}).\n`);
@@ -186,7 +182,7 @@ describe('commands on a running topology', { timeout: testWaitTimeoutMs }, () =>
       code: 1,
       err: 'echo-b-1 is not paused.\n',
     });
-    expect(await folder.currentRow('echo-b-1')).toMatchObject({ state: 'ready', pid });
+    expect(await folder.row('echo-b-1')).toMatchObject({ state: 'ready', pid });
   });
 
   it('calls explain reports an unresponsive process instead of assuming no calls', async () => {
@@ -241,13 +237,11 @@ describe('commands on a running topology', { timeout: testWaitTimeoutMs }, () =>
   });
 
   it('an instance that exits unexpectedly is restarted', async () => {
-    const { pid } = await folder.currentRow('echo-b-1');
+    const { pid } = await folder.row('echo-b-1');
     process.kill(pid ?? 0, 'SIGTERM');
     await untilExited([pid ?? 0], testWaitTimeoutMs);
-    await expect
-      .poll(async () => (await folder.currentRow('echo-b-1')).pid, { timeout: testWaitTimeoutMs })
-      .not.toBe(pid);
     await ready('echo-b-1');
+    expect((await folder.row('echo-b-1')).pid).not.toBe(pid);
   });
 
   it('an unknown name exits with code 2 and suggests the closest match', async () => {
@@ -256,7 +250,7 @@ describe('commands on a running topology', { timeout: testWaitTimeoutMs }, () =>
       out: '',
       err: 'There is no service or instance ech-a. Did you mean echo-a?\n',
     });
-    expect((await folder.currentRow('echo-b-1')).state).toBe('ready');
+    expect((await folder.row('echo-b-1')).state).toBe('ready');
     expect(await folder.run('kill', 'zebra')).toMatchObject({
       err:
         'There is no service or instance zebra. ' +
@@ -316,13 +310,13 @@ describe('commands on a running topology', { timeout: testWaitTimeoutMs }, () =>
 
   it("a system's command receives its arguments and context, and sets the exit code", async () => {
     const { code, out } = await folder.run('pair', 'show', 'one', '--two', '-x');
-    const { port } = await folder.currentRow('echo-a-1');
+    const { port } = await folder.row('echo-a-1');
     expect(code).toBe(3);
     expect(JSON.parse(out)).toMatchObject({
       args: ['one', '--two', '-x'],
       echo: `http://127.0.0.1:${port}`,
       running: true,
-      registries: [`http://127.0.0.1:${(await folder.currentRow('registry')).port}`],
+      registries: [`http://127.0.0.1:${(await folder.row('registry')).port}`],
       clusterKey: readFileSync(join(folder.data, 'cluster.key'), 'utf8').trim(),
     });
   });

@@ -12,7 +12,7 @@ describe('holdfast load on a running topology', { timeout: testWaitTimeoutMs }, 
 
   it('passes the options and instances to the load generator, and shows progress', async () => {
     const { code, out, err } = await folder.run('load', 'pair');
-    const { port } = await folder.currentRow('echo-a-1');
+    const { port } = await folder.row('echo-a-1');
     const { options, instances } = JSON.parse(out) as { options: unknown; instances: unknown[] };
     expect([code, options]).toEqual([0, {}]);
     expect(instances).toHaveLength(2);
@@ -22,12 +22,12 @@ describe('holdfast load on a running topology', { timeout: testWaitTimeoutMs }, 
   });
 
   it('kills an instance, which is started again', async () => {
-    const { restarts } = await folder.currentRow('echo-a-2');
+    const { restarts } = await folder.row('echo-a-2');
     expect(await folder.run('load', 'pair', '--kill', 'echo-a-2')).toMatchObject({ code: 0 });
     await expect
-      .poll(async () => (await folder.currentRow('echo-a-2')).state, { timeout: testWaitTimeoutMs })
+      .poll(async () => (await folder.row('echo-a-2')).state, { timeout: testWaitTimeoutMs })
       .toBe('ready');
-    expect((await folder.currentRow('echo-a-2')).restarts).toBe(restarts + 1);
+    expect((await folder.row('echo-a-2')).restarts).toBe(restarts + 1);
     const unknown = await folder.run('load', 'pair', '--kill', 'echo-c');
     expect(unknown).toMatchObject({ code: 1, err: expect.stringMatching(/^There is no .* echo-c\./) });
   });

@@ -30,7 +30,7 @@ describe('stopping', { timeout: testWaitTimeoutMs }, () => {
       const config = fixtureConfigText(twoServicesConfig);
       folder = new TestFolder(config.replace('collector: false', 'collector: { port: 0, main }'));
       const up = await folder.up();
-      const pids = await folder.currentPids();
+      const pids = await folder.pids();
       up.child.kill(signal);
       expect(await up.exit).toEqual({ code: 0, signal: null });
       await untilExited(pids, 0);
@@ -52,7 +52,7 @@ describe('stopping', { timeout: testWaitTimeoutMs }, () => {
   it('down stops all processes from another terminal', async () => {
     folder = new TestFolder(fixtureConfigText(twoServicesConfig));
     const up = await folder.up();
-    const pids = await folder.currentPids();
+    const pids = await folder.pids();
     const { code, out } = await folder.run('down');
     expect(code).toBe(0);
     expect(out).toMatch(/^Stopped 5 processes in [\d.]+ m?s\.\n$/);
@@ -64,7 +64,7 @@ describe('stopping', { timeout: testWaitTimeoutMs }, () => {
   it('a second Ctrl-C immediately kills the processes that have not stopped', async () => {
     folder = new TestFolder(fixtureConfigText(stubborn));
     const up = await folder.up();
-    const pids = await folder.currentPids();
+    const pids = await folder.pids();
     up.child.kill('SIGINT');
     await up.sees(/echo-b-1 has stopped/);
     await setTimeout(pressAgainMs);
@@ -92,7 +92,7 @@ describe('a killed up', { timeout: testWaitTimeoutMs }, () => {
     const services = `${stubborn}, 'echo-c': { main, port: 0 }`;
     folder = new TestFolder(fixtureConfigText(services));
     const up = await folder.up();
-    const pids = await folder.currentPids();
+    const pids = await folder.pids();
     expect(pids).toHaveLength(5);
     await folder.run('pause', 'echo-a', 'echo-c');
     up.child.kill('SIGKILL');
@@ -110,11 +110,11 @@ describe('a killed up', { timeout: testWaitTimeoutMs }, () => {
   it('spares unrelated processes, and its guard process exits too', async () => {
     folder = new TestFolder(fixtureConfigText(twoServicesConfig));
     const up = await folder.up();
-    const pids = await folder.currentPids();
+    const pids = await folder.pids();
     const guards = guardsOf(up.pid);
     expect(guards).toHaveLength(1);
     up.child.kill('SIGKILL');
-    await untilExited([...pids, ...guards], testWaitTimeoutMs);
+    await untilExited([...pids, ...guards], 2000);
     expect(isProcessRunning(process.pid)).toBe(true);
   });
 
@@ -130,7 +130,7 @@ describe('a killed up', { timeout: testWaitTimeoutMs }, () => {
     first.child.kill('SIGKILL');
     await first.exit;
     const second = await folder.up();
-    expect((await folder.currentRow('echo-a-1')).port).toBe(port);
+    expect((await folder.row('echo-a-1')).port).toBe(port);
     const record = JSON.parse(readFileSync(join(folder.data, 'up.json'), 'utf8')) as { pid: number };
     expect(record.pid).toBe(second.pid);
   });
@@ -147,8 +147,8 @@ describe("a service's child process", { timeout: testWaitTimeoutMs }, () => {
 
   it('a grandchild process ends when its service exits', async () => {
     const { pid } = await grandchild();
-    process.kill((await folder.currentRow('echo-a-1')).pid ?? 0, 'SIGTERM');
-    await untilExited([pid], testWaitTimeoutMs);
+    process.kill((await folder.row('echo-a-1')).pid ?? 0, 'SIGTERM');
+    await untilExited([pid], 2000);
   });
 
   it('a grandchild process ends on holdfast down', async () => {
@@ -160,7 +160,7 @@ describe("a service's child process", { timeout: testWaitTimeoutMs }, () => {
   it('a grandchild process ends when up is killed', async () => {
     const { up, pid } = await grandchild();
     up.child.kill('SIGKILL');
-    await untilExited([pid], testWaitTimeoutMs);
+    await untilExited([pid], 2500);
   });
 });
 
@@ -172,9 +172,9 @@ describe('the death of a parent process', { timeout: testWaitTimeoutMs }, () => 
     await expect
       .poll(() => existsSync(join(folder.data, 'up.json')), { timeout: testWaitTimeoutMs })
       .toBe(true);
-    const states = async (): Promise<string[]> => (await folder.currentRows()).map(({ state }) => state);
+    const states = async (): Promise<string[]> => (await folder.rows()).map(({ state }) => state);
     await expect.poll(states, { timeout: testWaitTimeoutMs }).toEqual(['ready', 'ready', 'ready']);
-    return folder.currentPids();
+    return folder.pids();
   };
 
   it('stops an up that npm started', async () => {

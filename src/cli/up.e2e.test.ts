@@ -29,7 +29,7 @@ describe('holdfast up', { timeout: testWaitTimeoutMs }, () => {
     expect(table).toMatch(
       /All 5 are ready after [\d.]+ m?s\. Try:\n {2}curl localhost:\d+\/hello\n\nCtrl-C stops everything/,
     );
-    const { port } = await folder.currentRow('echo-a-1');
+    const { port } = await folder.row('echo-a-1');
     expect(table).toContain(`curl localhost:${port}/hello\n`);
     expect(up.out.indexOf('registry | INFO listening')).toBeLessThan(
       up.out.indexOf('echo-a-1 | INFO listening'),
@@ -87,7 +87,7 @@ describe('holdfast up', { timeout: testWaitTimeoutMs }, () => {
     const keys: (string | undefined)[] = [];
     for (const env of [{}, {}, { CLUSTER_KEY: 'given' }]) {
       const up = await folder.up([], env);
-      keys.push((await answerOf((await folder.currentRow('echo-a-1')).port)).env.CLUSTER_KEY);
+      keys.push((await answerOf((await folder.row('echo-a-1')).port)).env.CLUSTER_KEY);
       expect((await folder.run('down')).code).toBe(0);
       await up.exit;
     }
@@ -105,7 +105,7 @@ describe('holdfast up', { timeout: testWaitTimeoutMs }, () => {
     );
     const up = await folder.up();
     await up.sees(/The demo data of pair is incomplete, .*: There is no echo-c here\./);
-    expect(up.out).toContain(`Look at http://127.0.0.1:${(await folder.currentRow('echo-b-1')).port}\n`);
+    expect(up.out).toContain(`Look at http://127.0.0.1:${(await folder.row('echo-b-1')).port}\n`);
     await folder.run('down');
     const empty = await folder.up(['--no-demo']);
     await folder.run('down');
@@ -143,11 +143,7 @@ describe('holdfast up', { timeout: testWaitTimeoutMs }, () => {
       fixtureConfigText(twoServicesConfig, other).replace('  systems: [pair],\n', ''),
     );
     await folder.up(['other']);
-    expect((await folder.currentRows()).map(({ instance }) => instance)).toEqual([
-      'registry',
-      'c-1',
-      'gateway',
-    ]);
+    expect((await folder.rows()).map(({ instance }) => instance)).toEqual(['registry', 'c-1', 'gateway']);
   });
 
   it('prefixes the output lines of each process, and writes them to its log file', async () => {
@@ -161,16 +157,16 @@ describe('holdfast up', { timeout: testWaitTimeoutMs }, () => {
   it('keeps supervising after its stdout and stderr are closed', async () => {
     folder = new TestFolder(fixtureConfigText("'echo-a': { main, port: 0, env: { MODE: 'chatty' } }"));
     const up = await folder.up();
-    const [before] = await folder.currentPids();
+    const [before] = await folder.pids();
     up.child.stdout?.destroy();
     up.child.stderr?.destroy();
-    const { pid } = await folder.currentRow('echo-a-1');
+    const { pid } = await folder.row('echo-a-1');
     expect((await folder.run('kill', 'echo-a-1')).code).toBe(0);
     await expect
-      .poll(async () => (await folder.currentRow('echo-a-1')).state, { timeout: testWaitTimeoutMs })
+      .poll(async () => (await folder.row('echo-a-1')).state, { timeout: testWaitTimeoutMs })
       .toBe('ready');
-    expect((await folder.currentRow('echo-a-1')).pid).not.toBe(pid);
-    expect((await folder.currentPids())[0]).toBe(before);
+    expect((await folder.row('echo-a-1')).pid).not.toBe(pid);
+    expect((await folder.pids())[0]).toBe(before);
   });
 });
 
@@ -178,7 +174,7 @@ describe('a second holdfast up', { timeout: testWaitTimeoutMs }, () => {
   it('shows the running processes and exits without affecting them', async () => {
     folder = new TestFolder(fixtureConfigText(twoServicesConfig));
     const first = await folder.up();
-    const pids = await folder.currentPids();
+    const pids = await folder.pids();
     const { code, out, err } = await folder.run('up');
     expect(code).toBe(1);
     expect(out).toMatch(/echo-a +echo-a-1 +\d+ +\d+ {2}ready +0/);
@@ -186,7 +182,7 @@ describe('a second holdfast up', { timeout: testWaitTimeoutMs }, () => {
       `This topology runs already (pid ${first.pid}). ` +
         'Stop it with: npx holdfast down, or choose another --data.\n',
     );
-    expect(await folder.currentPids()).toEqual(pids);
+    expect(await folder.pids()).toEqual(pids);
   });
 
   it('lets exactly one run when both start at the same time', async () => {

@@ -6,7 +6,6 @@ import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { expect } from 'vitest';
 import type { ProcessStatusRow } from '../../operations/control/index.ts';
-import { findRunningSupervisor } from '../up/driver/control-client.ts';
 import { isProcessRunning } from '../up/driver/processes.ts';
 
 /** Runs real `holdfast` commands and processes in a temporary folder, with a config of fixtures. */
@@ -131,22 +130,6 @@ export class TestFolder {
   /** Returns the pids of all running processes. */
   async pids(): Promise<number[]> {
     return (await this.rows()).flatMap(({ pid }) => pid ?? []);
-  }
-
-  /** Asks `up` from this process, without starting `ps`. The topology must not use TLS. */
-  async currentRows(): Promise<readonly ProcessStatusRow[]> {
-    const found = await findRunningSupervisor(this.data);
-    return found.kind === 'running' ? found.list.processes : [];
-  }
-
-  async currentRow(instance: string): Promise<ProcessStatusRow> {
-    const found = (await this.currentRows()).find((row) => row.instance === instance);
-    expect(found, instance).toBeDefined();
-    return found as ProcessStatusRow;
-  }
-
-  async currentPids(): Promise<number[]> {
-    return (await this.currentRows()).flatMap(({ pid }) => pid ?? []);
   }
 
   async close(): Promise<void> {
