@@ -1,7 +1,7 @@
 import * as v from 'valibot';
-import { expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { z } from 'zod';
-import { preparePassedInput, validateEncodedInput } from '../../foundation/schema/index.ts';
+import { preparePassedInput, validateEncodedInput, withDates } from '../../foundation/schema/index.ts';
 import { defineEvent } from '../events/index.ts';
 import { defineJob } from '../jobs/index.ts';
 import { defineSaga } from '../transactions/index.ts';
@@ -51,12 +51,28 @@ it("applies a transform once to what a child gets of its parent's input", async 
   });
 });
 
-it("warns once if a child gets values computed from its parent's transformed ones", async () => {
+const createLine = () => z.object({ price: z.number().transform((euros) => euros * 100) });
+
+it.each([
+  [
+    "values computed from its parent's transformed ones",
+    defineSaga('order', Order).each('lines', {
+      saga: echo('line', Line),
+      items: ({ input }) => [{ price: input.price / 100 }, { price: 4 }],
+    }),
+  ],
+  [
+    "a value computed from a step's transformed result",
+    defineSaga('order', z.any())
+      .step('quote', { run: () => 2, result: Cents })
+      .child('line', { saga: echo('line', Cents), input: ({ results }) => results.quote + 1 }),
+  ],
+  [
+    "its own copy of the parent's transform",
+    defineSaga('order', createLine()).child('line', { saga: echo('line', createLine()) }),
+  ],
+])('warns once if a child gets %s', async (_, saga) => {
   const warn = vi.fn();
-  const saga = defineSaga('order', Order).each('lines', {
-    saga: echo('line', Line),
-    items: ({ input }) => [{ price: input.price / 100 }, { price: 4 }],
-  });
   const buy = async (_, { sagas, log }) => {
     using _spy = vi.spyOn(log, 'warn').mockImplementation(warn);
     return await sagas.saga.run(order);
@@ -65,6 +81,44 @@ it("warns once if a child gets values computed from its parent's transformed one
 
   await app.client(Shop).buy();
   expect(warn.mock.calls).toEqual([[expect.stringContaining('its child line share a transform')]]);
+});
+
+it("does not transform the items of a step's result again", async () => {
+  const saga = defineSaga('order', z.any())
+    .step('tips', { run: () => [1, 2], result: z.array(Cents) })
+    .each('paid', { saga: echo('tip', Cents), items: ({ results }) => results.tips });
+  expect((await run(saga)).paid).toEqual([{ got: 100 }, { got: 200 }]);
+});
+
+const PlainLine = z.object({ price: z.number() });
+
+describe.each([
+  ['a transform of another field', PlainLine.extend({ note: z.string().prefault('A').transform(String) })],
+  ['a date', withDates(PlainLine.extend({ at: z.date().default(new Date(0)) }))],
+])('a transformed value that is stored under a schema with %s', (_, schema) => {
+  const pay = echo('pay', Line);
+
+  it("is recognized in a saga's input", async () => {
+    const saga = defineSaga('order', Order).child('via', {
+      saga: defineSaga('via', schema).child('pay', { saga: pay }),
+    });
+    expect(await run(saga)).toEqual({ via: { pay: { got: { price: 200 } } } });
+  });
+
+  it("is recognized in a step's result", async () => {
+    const saga = defineSaga('order', Order)
+      .step('line', { run: ({ input }) => input, result: schema })
+      .child('pay', { saga: pay, input: ({ results }) => results.line });
+    expect((await run(saga)).pay).toEqual({ got: { price: 200 } });
+  });
+});
+
+it('transforms a field again after another transform has replaced it', async () => {
+  const InEuros = z.object({ price: z.number().transform((cents) => cents / 100) });
+  const saga = defineSaga('order', Order).child('via', {
+    saga: defineSaga('via', InEuros).child('pay', { saga: echo('pay', Line) }),
+  });
+  expect(await run(saga)).toEqual({ via: { pay: { got: { price: 200 } } } });
 });
 
 const Tree = z.object({ price: Cents, parts: z.lazy(() => z.array(Tree)).optional() });
@@ -128,6 +182,13 @@ it.each([
         items: ({ input }) => input.lines.map(({ price }) => ({ price })),
       }),
   ],
+  [
+    "a step's result that is a number",
+    (saga) =>
+      saga
+        .step('quote', { run: () => 7, result: Cents })
+        .child('pay', { saga: echo('pay', Cents), input: ({ results }) => results.quote }),
+  ],
   ['a remote action', (saga) => saga.remote('take', { service: 'bank' })],
 ])('refuses a second transform in %s', async (_, extend) => {
   await expect(run(extend(defineSaga('order', Order)))).rejects.toThrow('the same transform twice');
@@ -143,6 +204,12 @@ it('warns if an operation and a saga share a transform', () => {
   const warnings = repeatedTransformWarnings(api, {
     sagas: { pay: echo('pay', Line), other: echo('other') },
   });
+  expect(warnings).toEqual([expect.stringContaining('buy and pay share the transform of input.price')]);
+});
+
+it('warns if an operation and a saga each have a copy of a transform', () => {
+  const api = defineApi('shop', { buy: { input: createLine() } });
+  const warnings = repeatedTransformWarnings(api, { sagas: { pay: echo('pay', createLine()) } });
   expect(warnings).toEqual([expect.stringContaining('buy and pay share the transform of input.price')]);
 });
 

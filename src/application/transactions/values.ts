@@ -9,10 +9,11 @@ import {
   type Place,
   preparePassedInput,
   restoreTransformMarks,
+  rootPlaceOf,
   type Schema,
   type TransformMarks,
   toJsonQuickly,
-  transformMarksBesideSchema,
+  transformMarksAt,
 } from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { TransactionRecord, TransactionStepRecord } from './core/record.ts';
@@ -47,9 +48,9 @@ export async function toStorableInput(
   schema: Schema | undefined,
   value: unknown,
   what: string,
-  root?: Place,
+  root = rootPlaceOf(value),
 ): Promise<StoredInput> {
-  const inputTransforms = transformMarksBesideSchema(schema, value);
+  const inputTransforms = transformMarksAt(root, schema);
   const input = await toStorableValue(schema, value, what, root);
   return { input, ...(inputTransforms && { inputTransforms }) };
 }
@@ -84,7 +85,7 @@ export async function toStorableStepResult(
   try {
     if (isVast(value)) throw transactionApiMisuseError(`It has more than ${limits.valueLengthMax} fields.`);
 
-    const transforms = transformMarksBesideSchema(schema, value);
+    const transforms = transformMarksAt(rootPlaceOf(value), schema);
     if (schema !== undefined) return { result: await toStorableValue(schema, value, 'It'), transforms };
 
     const { json, problems } = toJsonQuickly(value);

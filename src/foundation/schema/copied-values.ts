@@ -1,30 +1,34 @@
 /** Judges values that may have been copied from a schema's output, which no record can show. */
 import { changesValue, passedPlacesOf } from './passed-values.ts';
-import { type Place, pathOf, rootPlaceOf } from './places.ts';
+import { type Place, pathOf } from './places.ts';
 import type { Schema } from './schema.ts';
 import { includesTransform, transformsOf } from './transforms.ts';
 
 export type CopyVerdict =
   /** A transform that the schemas share gets no value but its recorded results. */
   | { readonly type: 'none' }
-  /** It gets only values that equal its results in the source's output, and would change one of them. */
+  /** It gets only values that equal its results in a source's output, and would change one of them. */
   | { readonly type: 'copied'; readonly path: readonly string[] }
   /** It gets other values, which may have been computed from its results. */
   | { readonly type: 'doubtful' };
 
-/** `source.output` is the place that `markAsTransformed` has returned. */
+export interface ValueSource {
+  readonly schema: Schema | undefined;
+  /** The place that `markAsTransformed` has returned. */
+  readonly output: Place;
+}
+
 export async function judgeCopiedValues(
-  source: { readonly schema: Schema | undefined; readonly output: Place },
+  sources: readonly ValueSource[],
   schema: Schema | undefined,
-  inputs: readonly unknown[],
+  inputs: readonly Place[],
 ): Promise<CopyVerdict> {
-  const shared = transformsOf(schema).filter((each) =>
-    includesTransform(transformsOf(source.schema), each),
-  );
+  const earlier = sources.flatMap((source) => transformsOf(source.schema));
+  const shared = transformsOf(schema).filter((each) => includesTransform(earlier, each));
   if (shared.length === 0) return { type: 'none' };
 
-  const produced = passedPlacesOf(source.schema, source.output);
-  const given = inputs.flatMap((input) => passedPlacesOf(schema, rootPlaceOf(input)));
+  const produced = sources.flatMap((source) => passedPlacesOf(source.schema, source.output));
+  const given = inputs.flatMap((input) => passedPlacesOf(schema, input));
 
   let verdict: CopyVerdict = { type: 'none' };
   for (const transform of shared) {

@@ -1,6 +1,8 @@
+import { toStandardJsonSchema } from '@valibot/to-json-schema';
 import * as v from 'valibot';
 import { expect, it } from 'vitest';
 import { z } from 'zod';
+import { z as zod3 } from 'zod/v3';
 import { withDates, withSchemaDefaults } from './index.ts';
 
 const Seats = z.object({ seats: z.int().default(1) });
@@ -9,6 +11,8 @@ const Room = v.object({ seats: v.optional(v.number(), 1) });
 it.each([
   ['a field', Seats, {}, { seats: 1 }],
   ['valibot', v.array(v.nullable(Room)), [{}, null], [{ seats: 1 }, null]],
+  ['a wrapped schema of valibot', toStandardJsonSchema(Room), {}, { seats: 1 }],
+  ['zod 3', zod3.object({ seats: zod3.number().default(1) }).array(), [{}], [{ seats: 1 }]],
   ['a list', z.object({ all: z.array(Seats).optional() }), { all: [{}] }, { all: [{ seats: 1 }] }],
   ['a record', z.record(z.string(), Seats), { a: {} }, { a: { seats: 1 } }],
   ['an intersection', z.object({}).and(Seats), {}, { seats: 1 }],

@@ -22,7 +22,7 @@
  * for a value that cannot be refused any more, such as the result of a step that has had its effect.
  */
 
-export { judgeCopiedValues } from './copied-values.ts';
+export { judgeCopiedValues, type ValueSource } from './copied-values.ts';
 export { validateJson } from './dates.ts';
 export { withSchemaDefaults } from './defaults.ts';
 export { firstDifferingField } from './difference.ts';
@@ -31,7 +31,7 @@ export { type Json, toJson } from './json.ts';
 export { nonJsonFields } from './non-json.ts';
 export { type DecodedOutput, decodeOutput, encodeOutput, type WithDates, withDates } from './output.ts';
 export { encodePassedOutput, hasRepeatedTransforms, preparePassedInput } from './passed-values.ts';
-export { type Place, rootPlaceOf } from './places.ts';
+export { itemAsRootPlace, type Place, rootPlaceOf } from './places.ts';
 export { toJsonQuickly } from './plain-json.ts';
 export { outputsOfPart } from './producers.ts';
 export {
@@ -44,11 +44,11 @@ export {
   type ValidationResult,
 } from './schema.ts';
 export {
+  copyTransformMarks,
   joinTransformMarks,
   restoreTransformMarks,
   type TransformMarks,
   transformMarksAt,
-  transformMarksBesideSchema,
 } from './transform-marks.ts';
 export { markAsTransformed } from './transform-results.ts';
-export { receivedErrorSchemas, sharedTransformOf, transformsOf } from './transforms.ts';
+export { hasCopiedTransform, receivedErrorSchemas, sharedTransformOf, transformsOf } from './transforms.ts';

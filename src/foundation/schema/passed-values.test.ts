@@ -1,6 +1,8 @@
+import { toStandardJsonSchema } from '@valibot/to-json-schema';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
+import { z as zod3 } from 'zod/v3';
 import {
   encodeOutput,
   encodePassedOutput,
@@ -9,14 +11,19 @@ import {
   restoreTransformMarks,
   rootPlaceOf,
   transformMarksAt,
+  transformsOf,
   validateAndEncodeInput,
   validateEncodedInput,
+  withDates,
 } from './index.ts';
 
 const toCents = (euros) => euros * 100;
 const Cents = z.number().transform(toCents);
 const Line = z.object({ price: Cents });
 const ValibotCents = v.pipe(v.number(), v.transform(toCents));
+const ValibotLine = v.object({ price: ValibotCents });
+const Zod3Cents = zod3.number().transform(toCents);
+const Zod3Line = zod3.object({ price: Zod3Cents });
 
 const parse = async (schema, json) => (await validateEncodedInput(schema, json)).value;
 
@@ -79,6 +86,13 @@ describe.each([
   ],
   ['mapItems', v.object({ all: v.pipe(v.array(v.number()), v.mapItems(toCents)) }), (n) => ({ all: [n] })],
   ["an object's rest", v.objectWithRest({}, ValibotCents), (price) => ({ a: price })],
+  ['a wrapped object', toStandardJsonSchema(ValibotLine), (price) => ({ price })],
+  ['a wrapped list', toStandardJsonSchema(v.optional(v.array(ValibotCents))), (price) => [price]],
+  ['a wrapped schema with dates', withDates(toStandardJsonSchema(ValibotLine)), (price) => ({ price })],
+  ['an object of zod 3', Zod3Line.refine(Boolean).brand().readonly(), (price) => ({ price })],
+  ['a list of zod 3', zod3.lazy(() => Zod3Cents.optional().array()), (price) => [price]],
+  ['a record of zod 3', zod3.record(zod3.string().or(Zod3Cents.pipe(zod3.any()))), (a) => ({ a })],
+  ['a preprocessor of zod 3', zod3.tuple([zod3.preprocess(toCents, zod3.number())]), (price) => [price]],
 ])('a transform in %s', (_, schema, valueWith) => {
   it('takes effect once on a parsed value that is sent on or returned', async () => {
     const input = await parse(schema, valueWith(2));
@@ -96,6 +110,21 @@ describe.each([
       expect((await preparePassedInput(schema, each)).problems[0].message).toContain('twice');
     }
   });
+});
+
+it('recognizes the transform of a wrapped schema as a whole', async () => {
+  const Whole = toStandardJsonSchema(
+    v.pipe(v.object({ price: v.number() }), v.transform(modifyToCents), v.any()),
+  );
+  const input = await parse(Whole, { price: 2 });
+
+  expect(await encodePassedOutput(Whole, input)).toEqual({ value: { price: 200 } });
+  expect((await preparePassedInput(Whole, input)).problems[0].message).toContain('twice');
+});
+
+it('finds no transform in a schema of zod 3 that has none', () => {
+  const Plain = zod3.object({ id: zod3.string().trim().refine(Boolean), tags: zod3.enum(['a']).array() });
+  expect(transformsOf(Plain)).toEqual([]);
 });
 
 it('sends a default as the absence that has produced it', async () => {

@@ -11,6 +11,12 @@ export interface Place {
 
 export const rootPlaceOf = (value: unknown): Place => ({ value, holder: {}, key: '', parent: undefined });
 
+/** An item that is validated by itself keeps its list as its holder, because a primitive has no identity. */
+export const itemAsRootPlace = (list: readonly unknown[], value: unknown): Place => ({
+  ...rootPlaceOf(value),
+  holder: list,
+});
+
 /** Getters are left out, because one may throw. */
 export function fieldPlacesOf(parent: Place): Place[] {
   const holder = parent.value;

@@ -1,3 +1,4 @@
+import { adaptedSchemaOf } from './adapted-schemas.ts';
 import type { Schema } from './schema.ts';
 
 export type TransformFunction = (value: unknown) => unknown;
@@ -41,7 +42,16 @@ export interface SchemaNode extends Schema {
   readonly default?: unknown;
 }
 
-export const schemaDefinitionOf = (schema: SchemaNode): SchemaNode => schema.def ?? schema;
+const definitions = new WeakMap<SchemaNode, SchemaNode>();
+
+export function schemaDefinitionOf(schema: SchemaNode): SchemaNode {
+  const known = schema.def ?? definitions.get(schema);
+  if (known !== undefined) return known;
+
+  const definition = adaptedSchemaOf(schema);
+  definitions.set(schema, definition);
+  return definition;
+}
 
 export const isInspectable = (schema: Schema): boolean =>
   ['zod', 'valibot'].includes(schema['~standard'].vendor);

@@ -1,10 +1,10 @@
 /** Carries the record of a value's transforms through storage, or to another process. */
 import { isObject, isPlainData } from './json.ts';
 import { validationLimits } from './limits.ts';
-import { fieldPlacesOf, type Place, rootPlaceOf } from './places.ts';
+import { fieldPlacesOf, type Place, pathOf, rootPlaceOf } from './places.ts';
 import type { Schema } from './schema.ts';
+import { transformPlacesOf } from './transform-places.ts';
 import { recordedResultAt, recordResult } from './transform-results.ts';
-import { transformsOf } from './transforms.ts';
 
 /** JSON data in the shape of the value that it describes. */
 export interface TransformMarks {
@@ -17,22 +17,27 @@ export interface TransformMarks {
 
 /**
  * Returns undefined if no part of the value is recorded as a transform's result, or the marks are too long.
+ * The parts that `schema` transforms are left out, because the schema itself tells of them.
  */
-export function transformMarksAt(root: Place): TransformMarks | undefined {
-  const marks = marksAt(root, new Set());
+export function transformMarksAt(root: Place, schema?: Schema): TransformMarks | undefined {
+  const transformed = new Set(transformPlacesOf(schema, root).map(({ place }) => pathKeyOf(place)));
+  const isLeftOut = (place: Place): boolean => transformed.size > 0 && transformed.has(pathKeyOf(place));
+
+  const marks = marksAt(root, new Set(), isLeftOut);
   return marks && JSON.stringify(marks).length <= validationLimits.transformMarksLengthMax
     ? marks
     : undefined;
 }
 
-/** The marks to store with a value. If its schema has transforms, the schema itself tells of them. */
-export const transformMarksBesideSchema = (
-  schema: Schema | undefined,
-  value: unknown,
-): TransformMarks | undefined =>
-  transformsOf(schema).length > 0 ? undefined : transformMarksAt(rootPlaceOf(value));
+const pathKeyOf = (place: Place): string => JSON.stringify(pathOf(place));
 
-function marksAt(place: Place, outer: Set<unknown>): TransformMarks | undefined {
+function marksAt(
+  place: Place,
+  outer: Set<unknown>,
+  isLeftOut: (place: Place) => boolean,
+): TransformMarks | undefined {
+  if (isLeftOut(place)) return undefined;
+
   const { value } = place;
   const fingerprints = recordedResultAt(place)?.transforms.flatMap(({ fingerprint }) => fingerprint ?? []);
   const own = fingerprints?.length ? fingerprints : undefined;
@@ -41,7 +46,7 @@ function marksAt(place: Place, outer: Set<unknown>): TransformMarks | undefined 
   outer.add(value);
   const fields = fieldPlacesOf(place)
     .filter((field) => field.value !== null && field.value !== undefined)
-    .map((field) => [field.key, marksAt(field, outer)] as const);
+    .map((field) => [field.key, marksAt(field, outer, isLeftOut)] as const);
   outer.delete(value);
 
   const inner = joinTransformMarks(fields);
@@ -62,10 +67,19 @@ export function joinTransformMarks(
 }
 
 /** Records the results that the marks describe, in a copy of the value for which they were made. */
-export function restoreTransformMarks(value: unknown, marks: TransformMarks | undefined): Place {
-  const root = rootPlaceOf(value);
+export function restoreTransformMarks(
+  value: unknown,
+  marks: TransformMarks | undefined,
+  root = rootPlaceOf(value),
+): Place {
   if (marks !== undefined) restoreAt(root, marks);
   return root;
+}
+
+/** Gives a copy of a value, such as one with dates or defaults, the record of the original. */
+export function copyTransformMarks<T>(original: unknown, copy: T): T {
+  if (copy !== original) restoreTransformMarks(copy, transformMarksAt(rootPlaceOf(original)));
+  return copy;
 }
 
 function restoreAt(place: Place, { own, fields, each }: TransformMarks): void {

@@ -26,6 +26,10 @@ const isSameTransform = (a: Transform, b: Transform): boolean =>
 export const includesTransform = (transforms: readonly Transform[], wanted: Transform): boolean =>
   transforms.some((each) => isSameTransform(each, wanted));
 
+/** Functions with the same source may close over different values, so this justifies only a warning. */
+const looksTheSame = (a: Transform, b: Transform): boolean =>
+  isSameTransform(a, b) || (a.fingerprint !== undefined && a.fingerprint === b.fingerprint);
+
 /** For each error that a client has received, the schema whose output its data is. */
 export const receivedErrorSchemas = new WeakMap<Error, Schema | undefined>();
 
@@ -154,12 +158,18 @@ function collect(
   ];
 }
 
-/** Returns a transform that two schemas apply to the same field. */
+/** Returns a transform that two schemas apply to the same field, or of which each has its own copy. */
 export function sharedTransformOf(
   a: Schema | undefined,
   b: Schema | undefined,
 ): SchemaTransform | undefined {
   const isShared = (own: SchemaTransform, other: SchemaTransform): boolean =>
-    isSameTransform(own, other) && own.path.join('.') === other.path.join('.');
+    looksTheSame(own, other) && own.path.join('.') === other.path.join('.');
   return transformsOf(a).find((own) => transformsOf(b).some((other) => isShared(own, other)));
 }
+
+/** Whether each schema has its own copy of a transform, as when a function has created both. */
+export const hasCopiedTransform = (a: Schema | undefined, b: Schema | undefined): boolean =>
+  transformsOf(a).some((own) =>
+    transformsOf(b).some((other) => looksTheSame(own, other) && !isSameTransform(own, other)),
+  );

@@ -1,20 +1,28 @@
 import {
+  hasCopiedTransform,
+  itemAsRootPlace,
   judgeCopiedValues,
   markAsTransformed,
   outputsOfPart,
   type Place,
   type Schema,
+  type ValueSource,
 } from '../../../foundation/schema/index.ts';
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import { bookkeeping } from '../../../storage/database/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { randomHexId, type TransactionLog } from '../coordinator/log.ts';
-import { newTransactionRecord } from '../coordinator/plan.ts';
-import { stepResultsOf } from '../coordinator/results.ts';
+import {
+  markTransactionInput,
+  newTransactionRecord,
+  type SagaInputAndResults,
+} from '../coordinator/plan.ts';
+import { stepResultOf, stepResultsOf } from '../coordinator/results.ts';
 import { hasIrreversibleEffect } from '../core/child.ts';
 import { type ChildSagaFamily, hasCompensatedAllChildSagas, hasRunAllChildSagas } from '../core/family.ts';
 import type { TransactionRecord } from '../core/record.ts';
 import { currentSagaStep, type SagaStepOutcome } from '../core/saga.ts';
+import type { TransactionDefinition } from '../define.ts';
 import { limits } from '../limits.ts';
 import { type StoredInput, toStorableInput } from '../values.ts';
 import type { ChildSagaStepConfig } from './define.ts';
@@ -33,10 +41,11 @@ interface ChildrenStepParts {
   readonly context: ServiceContext;
   readonly log: TransactionLog;
   readonly parent: TransactionRecord;
-  readonly parentSchema: Schema | undefined;
+  /** The parent's definition. */
+  readonly definition: TransactionDefinition | undefined;
   readonly plan: ChildSagaStepConfig;
   /** The context of the step's functions. */
-  readonly given: { readonly input: unknown };
+  readonly given: SagaInputAndResults;
   /** Calls the step's user-supplied functions, and converts an error that they throw into a step outcome. */
   evaluate<T>(work: () => Promise<T>): Promise<T | SagaStepOutcome>;
 }
@@ -130,9 +139,9 @@ export class ChildSagaStepRunner {
     family: ChildSagaFamily,
     last: TransactionRecord | undefined,
   ): Promise<TransactionRecord[]> {
-    const { parentSchema, plan, given } = this.#parts;
-    const parsed = outputsOfPart(parentSchema, plan.saga.schema, given.input);
-    const parentInput = markAsTransformed(parentSchema, given.input);
+    const { definition, plan, given } = this.#parts;
+    const parsed = outputsOfPart(definition?.schema, plan.saga.schema, given.input);
+    const sources = this.#valueSources();
 
     const inputs = await this.#nextInputs(family.total, last);
     if (!Array.isArray(inputs)) throw this.#refusal(`needs a list of items, not ${typeof inputs}.`);
@@ -146,17 +155,32 @@ export class ChildSagaStepRunner {
 
     const isParsed = (input: unknown): boolean =>
       parsed.lists.get(inputs)?.has(input) || parsed.objects.has(input);
+    const places = inputs.map((input) => itemAsRootPlace(inputs, input));
     await this.#checkBuiltInputs(
-      parentInput,
-      inputs.filter((input) => !isParsed(input)),
+      sources,
+      places.filter(({ value }) => !isParsed(value)),
     );
 
     const children: TransactionRecord[] = [];
-    for (const input of inputs) {
-      const schema = isParsed(input) ? undefined : plan.saga.schema;
+    for (const input of places) {
+      const schema = isParsed(input.value) ? undefined : plan.saga.schema;
       children.push(await this.#newChild(family.id, family.total + children.length, input, schema));
     }
     return children;
+  }
+
+  /** The parent's values that have been through a schema. */
+  #valueSources(): ValueSource[] {
+    const { definition, given } = this.#parts;
+    const results = (definition?.steps ?? []).map((step) => ({
+      schema: step.result ?? step.payload,
+      value: stepResultOf(given.results, step),
+    }));
+
+    return [{ schema: definition?.schema, value: given.input }, ...results].map(({ schema, value }) => ({
+      schema,
+      output: markAsTransformed(schema, value),
+    }));
   }
 
   async #nextInputs(round: number, last: TransactionRecord | undefined): Promise<unknown> {
@@ -172,7 +196,7 @@ export class ChildSagaStepRunner {
   async #newChild(
     familyId: string,
     position: number,
-    given: unknown,
+    given: Place,
     schema: Schema | undefined,
   ): Promise<TransactionRecord> {
     const { context, parent, plan } = this.#parts;
@@ -193,23 +217,21 @@ export class ChildSagaStepRunner {
   }
 
   /** The parent's input, and each object in it, does not pass through the parent's transforms again. */
-  #storableInput(value: unknown, schema: Schema | undefined): Promise<StoredInput> {
-    const { parentSchema, plan } = this.#parts;
+  #storableInput(input: Place, schema: Schema | undefined): Promise<StoredInput> {
+    const { definition, parent, plan } = this.#parts;
+    if (!inheritsInput(plan)) return toStorableInput(schema, input.value, 'Its input', input);
 
-    if (!inheritsInput(plan)) return toStorableInput(schema, value, 'Its input');
-
-    const isSameSchema = schema?.['~standard'] === parentSchema?.['~standard'];
-    const root = markAsTransformed(parentSchema, value);
-    return toStorableInput(isSameSchema ? undefined : schema, value, 'Its input', root);
+    const isSameSchema = schema?.['~standard'] === definition?.schema?.['~standard'];
+    const root = markTransactionInput(definition, parent, input.value);
+    return toStorableInput(isSameSchema ? undefined : schema, input.value, 'Its input', root);
   }
 
-  /** A value that the step's function has built may or may not have been through the parent's transform. */
-  async #checkBuiltInputs(parentInput: Place, inputs: readonly unknown[]): Promise<void> {
-    const { context, parent, parentSchema, plan } = this.#parts;
-    if (inheritsInput(plan)) return;
-
+  /** A value that the step's function has built may or may not have been through the parent's transforms. */
+  async #checkBuiltInputs(sources: readonly ValueSource[], inputs: readonly Place[]): Promise<void> {
+    const { context, parent, plan } = this.#parts;
     const { name, schema } = plan.saga;
-    const verdict = await judgeCopiedValues({ schema: parentSchema, output: parentInput }, schema, inputs);
+
+    const verdict = await judgeCopiedValues(sources, schema, inheritsInput(plan) ? [] : inputs);
     if (verdict.type === 'copied') {
       throw this.#refusal(
         `would pass ${['input', ...verdict.path].join('.')} through the same transform twice: give ${name} ` +
@@ -217,11 +239,14 @@ export class ChildSagaStepRunner {
       );
     }
 
-    if (verdict.type === 'none' || warnedSteps.has(plan)) return;
+    const isDoubtful =
+      verdict.type === 'doubtful' || sources.some((source) => hasCopiedTransform(source.schema, schema));
+    if (!isDoubtful || warnedSteps.has(plan)) return;
+
     warnedSteps.add(plan);
     context.log.warn(
-      `${parent.name} and its child ${name} share a transform. It runs twice on a value that is ` +
-        `computed from the parent's input: give ${name} a schema without it.`,
+      `${parent.name} and its child ${name} share a transform. It can run twice on a value that ` +
+        `comes from the parent's input or results: give ${name} a schema without it.`,
     );
   }
 

@@ -1,5 +1,6 @@
 /** Converts the stored results of a saga's steps into the values that the saga's code receives. */
 import {
+  copyTransformMarks,
   decodeOutput,
   markAsTransformed,
   restoreTransformMarks,
@@ -34,7 +35,9 @@ export function storedStepResults(
     if (stored === undefined) continue;
 
     const schema = step.result ?? step.payload;
-    if (schema !== undefined && 'value' in stored) stored.value = withSchemaDefaults(schema, stored.value);
+    if (schema !== undefined && 'value' in stored) {
+      stored.value = copyTransformMarks(stored.value, withSchemaDefaults(schema, stored.value));
+    }
     if (step.currentName !== undefined) delete holder[step.name];
     Object.defineProperty(holder, nameInCode(step), stored);
   }
@@ -52,7 +55,7 @@ export async function stepResultsOf(
     const value = stepResultOf(holder, step);
     if (schema === undefined || value === undefined) continue;
 
-    const decoded = await decodeOutput(schema, value);
+    const decoded = copyTransformMarks(value, await decodeOutput(schema, value));
     markAsTransformed(schema, decoded);
     holder[nameInCode(step)] = decoded;
   }

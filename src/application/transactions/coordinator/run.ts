@@ -204,8 +204,8 @@ export class TransactionRun {
     };
 
     const parent = this.#record;
-    const parentSchema = this.#definition?.schema;
-    const step = new ChildSagaStepRunner({ context, log, parent, parentSchema, plan, given, evaluate });
+    const definition = this.#definition;
+    const step = new ChildSagaStepRunner({ context, log, parent, definition, plan, given, evaluate });
     return this.#renewing(step.attempt());
   }
 
