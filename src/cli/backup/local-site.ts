@@ -1,5 +1,5 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
-import { dirname, join, relative, resolve, sep } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { must } from '../../foundation/std/index.ts';
 import type { ProcessStatusRow } from '../../operations/control/index.ts';
@@ -9,6 +9,7 @@ import {
   dataDirOf,
   listDataClaims,
   readRecordedPlace,
+  realPathOf,
 } from '../../storage/data-folder/index.ts';
 import { supervisorNotRunningText } from '../commands/not-running.ts';
 import type { LoadedProject } from '../commands/project.ts';
@@ -20,7 +21,13 @@ import type { VerifiedBackupManifest } from './archive.ts';
 import { readFolderTree } from './files.ts';
 import { changedPaths, copyOneMoment, type FileListing, listFiles } from './live-copy.ts';
 import { checkReplaceable, replaceLocalStores } from './local-restore.ts';
-import { dataDirStore, entryNamesOf, isWithin, type LocalStore, localStoresOf } from './local-stores.ts';
+import {
+  dataDirStore,
+  entryNamesOf,
+  type LocalStore,
+  localStoresOf,
+  storeContains,
+} from './local-stores.ts';
 import type { BackupPauseCommands } from './pause.ts';
 import {
   type BackupPlan,
@@ -73,9 +80,7 @@ export class LocalDataFolderLocation implements ProjectDataLocation {
   }
 
   contains(path: string): boolean {
-    return this.#stores.some(
-      ({ folder, holds }) => isWithin(folder, path) && holds(relative(folder, path).split(sep)[0] ?? ''),
-    );
+    return this.#stores.some((store) => storeContains(store, path));
   }
 
   async planBackup(): Promise<BackupPlan> {
@@ -212,7 +217,8 @@ export class LocalDataFolderLocation implements ProjectDataLocation {
 
 /** Returns the DATA_DIR of the running processes. Throws if they have different ones. */
 function dataDirInUse(dataFolder: string): string | undefined {
-  const folders = [...new Set(listDataClaims(dataFolder).flatMap(({ dataDir }) => dataDir ?? []))];
+  const named = listDataClaims(dataFolder).flatMap(({ dataDir }) => dataDir ?? []);
+  const folders = [...new Set(named.map(realPathOf))];
   if (folders.length <= 1) return folders[0];
   throw commandError(
     `The running processes keep their data in ${folders.join(', ')}. Choose one with DATA_DIR.`,

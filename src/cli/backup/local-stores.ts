@@ -1,6 +1,6 @@
 import { existsSync, readdirSync } from 'node:fs';
-import { basename, join, sep } from 'node:path';
-import { claimsFolderName, restoreMarkerPathOf } from '../../storage/data-folder/index.ts';
+import { basename, dirname, join, relative, sep } from 'node:path';
+import { claimsFolderName, realPathOf, restoreMarkerPathOf } from '../../storage/data-folder/index.ts';
 import type { LoadedProject } from '../commands/project.ts';
 
 /** A folder on this machine that is one store of a backup. */
@@ -22,8 +22,22 @@ export const stagingFolderName = '.restored';
 /** What the commands keep in the data folder. */
 const dataFolderEntries = ['data', 'engines', 'logs', 'places', 'reset', 'cluster.key', 'up.json'];
 
-export const isWithin = (folder: string, path: string): boolean =>
-  join(path, sep).startsWith(join(folder, sep));
+/**
+ * Returns the entry of a folder that leads to a path, or '' for the folder itself. Either may be named
+ * through a symbolic link.
+ */
+function entryLeadingTo(folder: string, path: string): string | undefined {
+  const entryOf = (outer: string, inner: string): string | undefined =>
+    join(inner, sep).startsWith(join(outer, sep)) ? relative(outer, inner).split(sep)[0] : undefined;
+  return entryOf(folder, path) ?? entryOf(realPathOf(folder), realPathOf(path));
+}
+
+const isWithin = (folder: string, path: string): boolean => entryLeadingTo(folder, path) !== undefined;
+
+export function storeContains({ folder, holds }: LocalStore, path: string): boolean {
+  const entry = entryLeadingTo(folder, path);
+  return entry !== undefined && holds(entry);
+}
 
 export function localStoresOf(project: LoadedProject, dataDir: string | undefined): LocalStore[] {
   const { topology, dataFolder } = project;
@@ -49,8 +63,8 @@ export function localStoresOf(project: LoadedProject, dataDir: string | undefine
  * DATA_DIR may name a folder that also has the project or its data folder, and those must not be replaced.
  */
 function isDataIn(dataDir: string, entry: string, { configFile, dataFolder }: LoadedProject): boolean {
-  if (isWithin(dataDir, configFile)) return /\.sqlite(-wal|-shm)?$/.test(entry);
-  if (dataDir === dataFolder) return !dataFolderEntries.includes(entry);
+  if (isWithin(dataDir, dirname(configFile))) return /\.sqlite(-wal|-shm)?$/.test(entry);
+  if (realPathOf(dataDir) === realPathOf(dataFolder)) return !dataFolderEntries.includes(entry);
   return !isWithin(join(dataDir, entry), dataFolder);
 }
 

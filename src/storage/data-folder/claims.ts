@@ -9,6 +9,7 @@ import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSyn
 import { basename, join, resolve } from 'node:path';
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import { makeFolder } from './make-folder.ts';
+import { realPathOf } from './real-path.ts';
 import { isFileLocked, lockFile } from './sqlite-locks.ts';
 
 type Command = 'up' | 'serve' | 'run' | 'db' | 'backup' | 'restore' | 'db reset';
@@ -54,8 +55,11 @@ export function claimData(dataFolder: string, claimant: Claimant): () => void {
     for (const each of releases.splice(0)) each();
   };
 
+  const { dataDir = dataFolder } = claimant;
+  const folders = realPathOf(dataDir) === realPathOf(dataFolder) ? [dataFolder] : [dataFolder, dataDir];
+
   try {
-    for (const folder of new Set([dataFolder, claimant.dataDir ?? dataFolder])) {
+    for (const folder of folders) {
       releases.push(writeClaim(folder, claim));
       refuseRivals(folder, claim);
     }

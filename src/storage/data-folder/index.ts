@@ -9,4 +9,5 @@ export {
 } from './claims.ts';
 export { makeFolder } from './make-folder.ts';
 export { type RecordedPlace, readRecordedPlace, recordPlace } from './places.ts';
+export { realPathOf } from './real-path.ts';
 export { isSqliteFileInUse } from './sqlite-locks.ts';
