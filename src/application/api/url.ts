@@ -1,11 +1,10 @@
-import type { Schema } from '../../foundation/schema/index.ts';
 import {
   arraySchemaOf,
   type JsonSchema,
-  jsonSchemaOf,
   jsonTypesOf,
   schemaAlternativesOf,
 } from './openapi/json-schema.ts';
+import { needsText, preprocessingOf } from './preprocess.ts';
 
 /**
  * A typed client adds this query parameter when a value's text in the URL is ambiguous, such as `null` for a
@@ -20,17 +19,24 @@ export const toUrlParameterText = (value: unknown): string =>
 /** Converts the fields of a URL to the schema's types. Returns one candidate for each branch of a union. */
 export type UrlParameterParser = (texts: Readonly<Record<string, Text>>) => Record<string, unknown>[];
 
-/** Creates the reader of a URL's fields. `isPartial` means that the remaining fields are in the body. */
-export function createUrlParameterParser(schema: Schema, isPartial: boolean): UrlParameterParser {
-  const root = jsonSchemaOf(schema, 'input') ?? {};
+interface UrlReadingOptions {
+  /** Reads as older services do, where a branch for any string takes every text. */
+  readonly prefersStrings?: boolean;
+}
 
+/** Creates the reader of a URL's fields. `isPartial` means that the remaining fields are in the body. */
+export function createUrlParameterParser(
+  root: JsonSchema,
+  isPartial: boolean,
+  options: UrlReadingOptions = {},
+): UrlParameterParser {
   const branches = schemaAlternativesOf(root, root).map(
     ({ properties = {}, required = [], additionalProperties }) => {
       const converters = new Map(
-        Object.entries(properties).map(([name, each]) => [name, urlValueConverter(each, root)]),
+        Object.entries(properties).map(([name, each]) => [name, urlValueConverter(each, root, options)]),
       );
       const otherSchema = typeof additionalProperties === 'object' ? { ...additionalProperties } : {};
-      const other = urlValueConverter(otherSchema, root);
+      const other = urlValueConverter(otherSchema, root, options);
 
       // Clients omit the parameter for an empty list, and generated clients also omit it for null. A missing
       // required field therefore defaults to an empty list or to null, unless the field may be in the body.
@@ -54,26 +60,96 @@ export function createUrlParameterParser(schema: Schema, isPartial: boolean): Ur
 type Text = string | readonly string[];
 
 /** Converts URL text to the schema's type. Text that does not fit is left for validation to report. */
-export function urlValueConverter(schema: JsonSchema, root: JsonSchema): (text: Text) => unknown {
-  const types = jsonTypesOf(schema, root);
+export function urlValueConverter(
+  schema: JsonSchema,
+  root: JsonSchema,
+  options: UrlReadingOptions = {},
+): (text: Text) => unknown {
   const list = arraySchemaOf(schema, root);
-  if (list === undefined) return (text) => (typeof text === 'string' ? parse(text, types) : text);
+  const convertScalar = scalarConverter(schema, root, options);
+  if (list === undefined) return (text) => (typeof text === 'string' ? convertScalar(text) : text);
 
-  const first = (list.prefixItems ?? []).map((item) => jsonTypesOf(item, root));
-  const rest = jsonTypesOf(list.items || {}, root);
-  const mayBeText = takesText(first[0] ?? rest);
+  const first = (list.prefixItems ?? []).map((item) => scalarConverter(item, root, options));
+  const rest = scalarConverter(list.items || {}, root, options);
+  const firstItem = list.prefixItems?.[0] ?? (list.items || {});
+  const hasTextItems = includesText(jsonTypesOf(firstItem, root));
+  const isTextItem = textMatcher(firstItem, root, options);
+
+  const isNullable = jsonTypesOf(schema, root).includes('null');
+  const branches = options.prefersStrings ? [] : schemaAlternativesOf(schema, root);
+  const listedValues = branches.flatMap((each) => listedValuesOf(each) ?? []);
+  const preprocessing = preprocessingOf(schema, root);
+
+  const convertItems = (texts: readonly string[]): unknown[] =>
+    texts.map((item, index) => (first[index] ?? rest)(item));
 
   return (text) => {
-    if (text === '' && !mayBeText) return [];
-    if (text === 'null' && !mayBeText && types.includes('null')) return null;
-    return [text].flat().map((item, index) => parse(item, first[index] ?? rest));
+    if (typeof text !== 'string') return convertItems(text);
+    if (text === '' && !hasTextItems) return [];
+    if (text === 'null' && isNullable && !isTextItem(text)) return null;
+
+    const items = convertItems([text]);
+    const isOwnValue = listedValues.includes(text) && items[0] === text && !isTextItem(text);
+    return isOwnValue || needsText(preprocessing, text, items) ? text : items;
   };
 }
 
-const takesText = (types: readonly string[]): boolean => types.includes('string') || types.includes('any');
+function scalarConverter(
+  schema: JsonSchema,
+  root: JsonSchema,
+  options: UrlReadingOptions,
+): (text: string) => unknown {
+  const types = jsonTypesOf(schema, root).map((type) => (type === 'integer' ? 'number' : type));
+  const takesText = textMatcher(schema, root, options);
+  const preprocessing = preprocessingOf(schema, root);
 
-function parse(text: string, types: readonly string[]): unknown {
-  if (takesText(types)) return text;
+  return (text) => {
+    if (takesText(text)) return text;
+
+    const value = parseJsonOrKeep(text);
+    const hasBranch = typeof value !== 'string' && types.includes(jsonTypeOf(value));
+    if (includesText(types) && !hasBranch) return text;
+    return needsText(preprocessing, text, value) ? text : value;
+  };
+}
+
+/** No string of these formats is also the text of a number, a boolean or JSON. */
+const distinctFormats: readonly unknown[] = ['uuid', 'email', 'date', 'time'];
+
+/** Returns a check for whether a text stays a string, without trying the other branches of a union. */
+export function textMatcher(
+  schema: JsonSchema,
+  root: JsonSchema,
+  { prefersStrings = false }: UrlReadingOptions = {},
+): (text: string) => boolean {
+  const strings = schemaAlternativesOf(schema, root).filter((each) =>
+    includesText(jsonTypesOf(each, root)),
+  );
+
+  // The function of `z.preprocess` may turn any text into one of the strings.
+  const isPreprocessed = preprocessingOf(schema, root) !== undefined;
+  if (prefersStrings || isPreprocessed) return () => strings.length > 0;
+
+  const takes = (choice: JsonSchema, text: string): boolean => {
+    if (preprocessingOf(choice, root) !== undefined) return true;
+    return listedValuesOf(choice)?.includes(text) ?? !distinctFormats.includes(choice.format);
+  };
+  return (text) => strings.some((choice) => takes(choice, text));
+}
+
+/** The values of a literal or an enum. */
+export const listedValuesOf = (schema: JsonSchema): readonly unknown[] | undefined =>
+  'const' in schema ? [schema.const] : schema.enum;
+
+const includesText = (types: readonly string[]): boolean =>
+  types.includes('string') || types.includes('any');
+
+function jsonTypeOf(value: unknown): string {
+  if (value === null) return 'null';
+  return Array.isArray(value) ? 'array' : typeof value;
+}
+
+function parseJsonOrKeep(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch {

@@ -9,6 +9,7 @@ import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
 import type { Calls, RequestOptions, ResponsePreferences } from '../../../network/calls/index.ts';
 import { type Api, needsHttpTransport } from '../contract.ts';
 import { limits } from '../limits.ts';
+import { jsonSchemaOf } from '../openapi/json-schema.ts';
 import { createUrlParameterParser } from '../url.ts';
 import { operationNameHeader, type UserWithId, userHeader } from '../wire.ts';
 import {
@@ -127,14 +128,19 @@ async function acceptsLossy(schema: Schema, input: unknown, json: unknown): Prom
 }
 
 /**
- * Parses the URL exactly as the service will. The client can then send the `_json` query parameter only when
- * the service would otherwise read a different value, which matters because older services do not know that
- * parameter.
+ * Parses the URL as the service will, whether it runs this version or an older one. The client can then send
+ * the `_json` query parameter only when the service would otherwise read a different value, which matters
+ * because the oldest services do not know that parameter.
  */
 const urlCheck: LossyEncodingCheck['urlCheck'] = (schema, isPartial) => {
-  const read = createUrlParameterParser(schema, isPartial);
+  const root = jsonSchemaOf(schema, 'input') ?? {};
+  const readers = [false, true].map((prefersStrings) =>
+    createUrlParameterParser(root, isPartial, { prefersStrings }),
+  );
   return (fields, texts) =>
-    read(texts).every((each) => firstDifferingField(fields, each, false) === undefined);
+    readers
+      .flatMap((read) => read(texts))
+      .every((each) => firstDifferingField(fields, each, false) === undefined);
 };
 
 /**

@@ -33,6 +33,20 @@ export function jsonSchemaOf(schema: Schema, side: 'input' | 'output'): JsonSche
   return jsonSchema?.[side]({ target: 'draft-2020-12', libraryOptions });
 }
 
+/** Returns an input's JSON Schema, with the keywords that `annotate` gives each part of a zod schema. */
+export function annotatedInputSchemaOf(
+  schema: Schema,
+  annotate: (zodSchema: object, jsonSchema: JsonSchema) => JsonSchema | undefined,
+): JsonSchema | undefined {
+  const override = (part: { zodSchema: object; jsonSchema: JsonSchema }): void => {
+    libraryOptions.override(part);
+    Object.assign(part.jsonSchema, annotate(part.zodSchema, part.jsonSchema));
+  };
+
+  const { jsonSchema } = schema['~standard'] as Partial<StandardJSONSchemaV1.Props>;
+  return jsonSchema?.input({ target: 'draft-2020-12', libraryOptions: { ...libraryOptions, override } });
+}
+
 /** Follows a reference to one of the definitions of `root`. */
 export function resolveJsonSchemaReference(schema: JsonSchema, root: JsonSchema): JsonSchema {
   const name = schema.$ref?.replace(/^#\/(\$defs|components\/schemas)\//, '') ?? '';

@@ -8,7 +8,8 @@ import {
   jsonTypesOf,
   schemaAlternativesOf,
 } from '../openapi/json-schema.ts';
-import { urlValueConverter } from '../url.ts';
+import { needsText, type Preprocessing, preprocessingOf } from '../preprocess.ts';
+import { listedValuesOf, textMatcher, urlValueConverter } from '../url.ts';
 
 export type ControlValue = string | File;
 
@@ -17,8 +18,11 @@ export interface FieldShape {
   readonly types: readonly string[];
   readonly list: JsonSchema | undefined;
   readonly objects: readonly JsonSchema[];
-  readonly takesText: boolean;
+  /** Undefined unless the field takes only the values of literals and enums. */
+  readonly listedValues: readonly unknown[] | undefined;
   readonly takesBlank: boolean;
+  readonly preprocessing: Preprocessing | undefined;
+  takesText(text: string): boolean;
   /** Reads text as the parameter of a URL is read. */
   parse(text: string): unknown;
 }
@@ -31,12 +35,15 @@ const htmlNumber = /^-?(\d+|\d*\.\d+)(e[-+]?\d+)?$/i;
 export function fieldShapeOf(schema: JsonSchema, root: JsonSchema): FieldShape {
   const choices = schemaAlternativesOf(schema, root);
   const types = jsonTypesOf(schema, root);
+  const listed = choices.map((choice) => (choice.type === 'null' ? [null] : listedValuesOf(choice)));
   return {
     types,
     list: choices.find(({ type }) => type === 'array'),
     objects: choices.filter(({ type }) => type === 'object'),
-    takesText: types.includes('string') || types.includes('any'),
+    listedValues: listed.includes(undefined) ? undefined : listed.flat(),
     takesBlank: !isFileSchema(schema, root) && choices.some(takesBlank),
+    preprocessing: preprocessingOf(schema, root),
+    takesText: textMatcher(schema, root),
     parse: urlValueConverter(schema, root),
   };
 }
@@ -50,7 +57,7 @@ export const isBlankControl = (value: ControlValue): boolean =>
  */
 export function controlValueOf(shape: FieldShape, sent: readonly ControlValue[]): unknown {
   const values = sent.filter((each) => typeof each === 'string' || !isBlankControl(each));
-  const isCheckbox = shape.types.includes('boolean') && !shape.takesText;
+  const isCheckbox = shape.types.includes('boolean') && !shape.takesText('on');
 
   // Forms often give a checkbox a hidden field of the same name, with the value for "not ticked".
   if (isCheckbox && values.length === 2) {
@@ -62,7 +69,7 @@ export function controlValueOf(shape: FieldShape, sent: readonly ControlValue[])
   if (values.length > 1) return values;
   if (typeof value !== 'string') return value;
   if (value === '') return shape.takesBlank ? '' : undefined;
-  if (shape.takesText) return value;
+  if (shape.takesText(value)) return value;
 
   const takesNumber = shape.types.includes('number') || shape.types.includes('integer');
   if (takesNumber && htmlNumber.test(value)) return Number(value);
@@ -71,9 +78,15 @@ export function controlValueOf(shape: FieldShape, sent: readonly ControlValue[])
   return shape.parse(value);
 }
 
-/** The values of a literal or an enum. */
-export const listedValuesOf = (schema: JsonSchema): readonly unknown[] | undefined =>
-  'const' in schema ? [schema.const] : schema.enum;
+/** Returns what the schema is given for a field: its value, or the text if `z.preprocess` needs that. */
+export function controlInputOf(shape: FieldShape, sent: readonly ControlValue[]): unknown {
+  const value = controlValueOf(shape, sent);
+  if (shape.preprocessing === undefined) return value;
+
+  // Of a checkbox and its hidden field, this is the one that has decided the value.
+  const text = sent.findLast((each) => controlValueOf(shape, [each]) === value);
+  return typeof text === 'string' && needsText(shape.preprocessing, text, value) ? text : value;
+}
 
 function takesBlank(choice: JsonSchema): boolean {
   const { type = 'string', minLength = 0, format, pattern } = choice;

@@ -5,31 +5,24 @@
 import type { FieldProblem } from '../../../foundation/schema/index.ts';
 import { limits } from '../limits.ts';
 import { type JsonSchema, schemaAlternativesOf } from '../openapi/json-schema.ts';
+import { controlInputOf, type FieldShape, isBlankControl } from './form-controls.ts';
 import {
-  type ControlValue,
-  controlValueOf,
-  type FieldShape,
-  fieldShapeOf,
-  isBlankControl,
-  listedValuesOf,
-} from './form-controls.ts';
-
-export interface FormEntry {
-  readonly name: string;
-  readonly value: ControlValue;
-}
-
-/** An entry with the keys that lead from the field that is being read to its place. */
-interface PlacedEntry extends FormEntry {
-  readonly keys: readonly string[];
-}
+  anyValue,
+  type FormEntry,
+  FormShapes,
+  isIndex,
+  memberOf,
+  type PlacedEntry,
+} from './form-shapes.ts';
+import { FormUnion } from './form-unions.ts';
 
 export interface FormReading {
   readonly fields: unknown;
   readonly problems: readonly FieldProblem[];
+  /** The paths of the filled entries that a union could drop, by their names. */
+  readonly expected: ReadonlyMap<string, readonly string[]>;
 }
 
-const anyValue: JsonSchema = {};
 const nameKey = /^([^[.]+)|\[([^[\]]*)\]|\.([^[.]+)/gy;
 
 /** Returns the keys in a name, or the whole name as one key if it is malformed or too deep. */
@@ -45,34 +38,26 @@ function keysOf(name: string): string[] {
 const descend = (entries: readonly PlacedEntry[] = []): PlacedEntry[] =>
   entries.map((entry) => ({ ...entry, keys: entry.keys.slice(1) }));
 
-const isIndex = (key = ''): boolean => /^\d+$/.test(key);
 const isAllBlank = (entries: readonly FormEntry[]): boolean =>
   entries.every(({ value }) => isBlankControl(value));
 
-function memberOf(
-  { properties = {}, additionalProperties }: JsonSchema,
-  key: string,
-): JsonSchema | undefined {
-  if (Object.hasOwn(properties, key)) return properties[key];
-
-  const isRecord = typeof additionalProperties === 'object' && key !== '' && key !== '__proto__';
-  return isRecord ? (additionalProperties as JsonSchema) : undefined;
-}
-
 export class FormFieldReader {
-  readonly #root: JsonSchema;
   readonly #branches: readonly JsonSchema[];
-  readonly #hasCheckboxes: boolean;
-  readonly #shapes = new Map<JsonSchema, FieldShape>();
+  readonly #isForm: boolean;
+  readonly #shapes: FormShapes;
   /** The state of the reading in progress, which is synchronous. */
   #problems: FieldProblem[] = [];
+  #expected = new Map<string, readonly string[]>();
   #gapCount = 0;
 
-  /** With `hasCheckboxes`, a required boolean for which nothing is sent is false. */
-  constructor(root: JsonSchema, hasCheckboxes: boolean) {
-    this.#root = root;
+  /**
+   * `isForm` is false for the query of a GET that is not declared as a form. In a form, a required boolean
+   * for which nothing is sent is false, and a union at the top level must not drop a field either.
+   */
+  constructor(root: JsonSchema, isForm: boolean) {
+    this.#shapes = new FormShapes(root, isForm);
     this.#branches = schemaAlternativesOf(root, root);
-    this.#hasCheckboxes = hasCheckboxes;
+    this.#isForm = isForm;
   }
 
   /** Whether a name leads into a declared field. */
@@ -80,35 +65,44 @@ export class FormFieldReader {
     return this.#branches.some((branch) => this.#declaredKeysOf(branch, name) !== undefined);
   }
 
-  /** Returns one reading for each branch of a union. The schema decides about undeclared names. */
+  /**
+   * Returns one reading for each branch of a union, the most likely one first. The schema decides about
+   * undeclared names.
+   */
   read(entries: readonly FormEntry[]): FormReading[] {
-    return this.#branches.map((branch) => {
-      this.#problems = [];
-      this.#gapCount = 0;
+    const declared = this.#branches.length > 1 ? entries.flatMap((entry) => this.#placed(entry) ?? []) : [];
+    const declaredNames = new Set(declared.map(({ name }) => name));
+    const union = new FormUnion(this.#shapes, this.#branches, declared);
 
-      const placed = entries.map((entry) => ({
-        ...entry,
-        keys: this.#declaredKeysOf(branch, entry.name) ?? [undeclaredKeyOf(entry)],
-      }));
-      return { fields: this.#members(branch, placed), problems: this.#problems };
+    return union.rankedBranches().map((branch) => {
+      this.#problems = [];
+      this.#expected = new Map();
+      this.#gapCount = 0;
+      if (this.#isForm) this.#expect(union, declared);
+
+      const used = new Set(union.withoutSpareControls(branch).map(({ name }) => name));
+      const placed = entries
+        .filter(({ name }) => used.has(name) || !declaredNames.has(name))
+        .map((entry) => {
+          const keys = this.#declaredKeysOf(branch, entry.name) ?? [undeclaredKeyOf(entry)];
+          return { ...entry, keys, path: keys };
+        });
+
+      const fields = { ...union.excludingBlanks(branch), ...this.#members(branch, placed) };
+      return { fields, problems: this.#problems, expected: this.#expected };
     });
   }
 
-  /**
-   * Returns the filled entries that are missing from the validated input, although a branch of a union that
-   * the form can mean declares them. A union without a discriminator takes its first valid branch.
-   */
-  droppedByUnion(entries: readonly FormEntry[], input: object): FormEntry[] {
-    if (this.#branches.length < 2) return [];
+  /** Places an entry in the first branch that declares it. */
+  #placed(entry: FormEntry): PlacedEntry | undefined {
+    const keys = this.#branches.map((branch) => this.#declaredKeysOf(branch, entry.name)).find(Boolean);
+    return keys && { ...entry, keys, path: keys };
+  }
 
-    const dropped = this.#branches.flatMap((branch) => {
-      const declared = entries
-        .map((entry) => ({ ...entry, keys: this.#declaredKeysOf(branch, entry.name) ?? [] }))
-        .filter(({ keys, value }) => keys.length > 0 && !isBlankControl(value));
-      const isMeant = this.#agreesWithLiterals(branch, declared);
-      return isMeant ? declared.filter(({ keys }) => !Object.hasOwn(input, keys[0] ?? '')) : [];
-    });
-    return entries.filter((entry) => dropped.some(({ name }) => name === entry.name));
+  /** An inner union overrules an outer one, which does not know the inner discriminator. */
+  #expect(union: FormUnion, entries: readonly PlacedEntry[]): void {
+    for (const { name } of entries) this.#expected.delete(name);
+    for (const { name, path } of union.expected) this.#expected.set(name, this.#shapes.stablePartOf(path));
   }
 
   #declaredKeysOf({ properties = {} }: JsonSchema, name: string): string[] | undefined {
@@ -125,7 +119,7 @@ export class FormFieldReader {
     const groups = Map.groupBy(entries, ({ keys }) => keys[0] ?? '');
 
     const members = [...new Set([...required, ...groups.keys()])].map((key) => {
-      const shape = this.#shapeOf(memberOf(object, key));
+      const shape = this.#shapes.of(memberOf(object, key));
       const own = descend(groups.get(key));
       const value = this.#value(shape, own);
       return [key, value === undefined && required.includes(key) ? this.#requiredValue(shape, own) : value];
@@ -148,90 +142,68 @@ export class FormFieldReader {
     const direct = entries.filter(({ keys }) => keys.length === 0).map(({ value }) => value);
     const isComplete = direct.length > 0 && shape.objects.length === 0 && shape.list === undefined;
     const lost = nested.find(({ keys }) => !isComplete || keys[0] === '' || isIndex(keys[0]));
-    return lost ? this.#refuse(lost, 'has no place in the input') : controlValueOf(shape, direct);
-  }
-
-  /** What it means that nothing was filled in for a field that must have a value. */
-  #emptyValue({ types, list }: FieldShape): unknown {
-    if (list !== undefined) return [];
-    if (types.includes('null')) return null;
-    return this.#hasCheckboxes && types.join() === 'boolean' ? false : undefined;
+    return lost ? this.#refuse(lost, 'has no place in the input') : controlInputOf(shape, direct);
   }
 
   #requiredValue(shape: FieldShape, blanks: readonly PlacedEntry[]): unknown {
-    const empty = this.#emptyValue(shape);
+    const empty = this.#shapes.emptyValue(shape);
     if (empty !== undefined) return empty;
 
     const [object] = shape.objects;
     const isGroup =
       object !== undefined && shape.types.length === 1 && blanks.every(({ keys }) => keys.length > 0);
-    if (isGroup && (this.#hasCheckboxes || blanks.length > 0)) return this.#members(object, blanks);
+    if (isGroup && (this.#isForm || blanks.length > 0)) return this.#members(object, blanks);
 
     // The schema reports the blank, or gives it a meaning.
     return blanks.some(({ value }) => value === '') ? '' : undefined;
   }
 
   #object({ objects }: FieldShape, entries: readonly PlacedEntry[]): unknown {
-    const unknownIn = (object: JsonSchema): PlacedEntry[] =>
-      entries.filter(({ keys }) => memberOf(object, keys[0] ?? '') === undefined);
-
     const unknown = entries.find(({ keys }) => objects.every((each) => !memberOf(each, keys[0] ?? '')));
     if (unknown !== undefined) return this.#refuse(unknown, 'has no place in the input');
 
-    const agreeing = objects.filter((each) => this.#agreesWithLiterals(each, entries));
-    const object =
-      agreeing.find((each) => unknownIn(each).length === 0) ?? agreeing[0] ?? objects[0] ?? anyValue;
+    const [first = anyValue] = objects;
+    if (objects.length === 1) return this.#group(first, entries);
+
+    const union = new FormUnion(this.#shapes, objects, entries);
+    const [branch = first] = union.rankedBranches();
+    this.#expect(union, entries);
+
+    // A page also sends the controls of the branches that were not chosen.
+    const own = union.withoutSpareControls(branch).filter(({ keys }) => memberOf(branch, keys[0] ?? ''));
+    const isFilled = entries.some((entry) =>
+      objects.every((each) => !this.#shapes.isUntouched(each, entry)),
+    );
+    const members = isFilled ? this.#members(branch, own) : this.#group(branch, own);
+    return members && { ...union.excludingBlanks(branch), ...members };
+  }
+
+  /** Returns undefined for a group of controls that nobody has filled in. */
+  #group(object: JsonSchema, entries: readonly PlacedEntry[]): Record<string, unknown> | undefined {
     if (isAllBlank(entries) && !this.#takesBlanks(object, entries)) return undefined;
 
     // The hidden field of a checkbox is sent for a group that nobody has touched, too.
-    const isUntouched = entries.every(({ keys, value }) => this.#isUntouched(object, keys, value));
+    const isUntouched = entries.every((entry) => this.#shapes.isUntouched(object, entry));
     if (isUntouched && this.#lacksRequiredValue(object, entries)) return undefined;
 
-    // A page also sends the controls of the branches that were not chosen.
-    return this.#members(
-      object,
-      entries.filter(({ keys }) => memberOf(object, keys[0] ?? '') !== undefined),
-    );
-  }
-
-  #agreesWithLiterals(object: JsonSchema, entries: readonly PlacedEntry[]): boolean {
-    return entries.every(({ keys: [key = ''], value }) => {
-      const member = memberOf(object, key) ?? anyValue;
-      const meant = controlValueOf(this.#shapeOf(member), [value]);
-      return meant === undefined || listedValuesOf(member)?.includes(meant) !== false;
-    });
+    return this.#members(object, entries);
   }
 
   /** Whether a group of controls that were all left blank makes a complete object with some empty text. */
   #takesBlanks(object: JsonSchema, blanks: readonly PlacedEntry[]): boolean {
-    const shapeAt = (key: string): FieldShape => this.#shapeOf(memberOf(object, key));
+    const shapeAt = (key: string): FieldShape => this.#shapes.of(memberOf(object, key));
     const texts = blanks.map(({ keys }) => keys[0] ?? '').filter((key) => shapeAt(key).takesBlank);
     const hasValue = (key: string): boolean =>
-      texts.includes(key) || this.#emptyValue(shapeAt(key)) !== undefined;
+      texts.includes(key) || this.#shapes.emptyValue(shapeAt(key)) !== undefined;
     return texts.length > 0 && (object.required ?? []).every(hasValue);
-  }
-
-  #isUntouched(
-    schema: JsonSchema | undefined,
-    [key, ...rest]: readonly string[],
-    value: ControlValue,
-  ): boolean {
-    if (isBlankControl(value)) return true;
-
-    const shape = this.#shapeOf(schema);
-    if (key === undefined)
-      return shape.types.includes('boolean') && controlValueOf(shape, [value]) === false;
-
-    const inner = shape.list ? [shape.list.items] : shape.objects.map((each) => memberOf(each, key));
-    return inner.some((each) => this.#isUntouched(each, rest, value));
   }
 
   /** Whether a control that must be filled in was left blank, at any depth. */
   #lacksRequiredValue(object: JsonSchema, entries: readonly PlacedEntry[]): boolean {
     return (object.required ?? []).some((key) => {
-      const shape = this.#shapeOf(memberOf(object, key));
+      const shape = this.#shapes.of(memberOf(object, key));
       const own = descend(entries.filter(({ keys }) => keys[0] === key));
-      if (this.#emptyValue(shape) !== undefined) return false;
+      if (this.#shapes.emptyValue(shape) !== undefined) return false;
 
       const isGroup = shape.objects.length > 0 && own.every(({ keys }) => keys.length > 0);
       if (isGroup) return shape.objects.every((each) => this.#lacksRequiredValue(each, own));
@@ -240,18 +212,23 @@ export class FormFieldReader {
   }
 
   #list(shape: FieldShape, list: JsonSchema, entries: readonly PlacedEntry[]): unknown {
-    const shapeAt = (index: number): FieldShape => this.#shapeOf(list.prefixItems?.[index] ?? list.items);
+    const shapeAt = (index: number): FieldShape => this.#shapes.of(list.prefixItems?.[index] ?? list.items);
     if (entries.every(({ keys }) => isIndex(keys[0]))) return this.#numberedItems(shapeAt, entries);
 
     const unclear = entries.find(({ keys }) => keys.length > 1 || isIndex(keys[0]));
     if (unclear !== undefined) return this.#refuse(unclear, 'needs a number for every item of its list');
 
     const only = entries.length === 1 ? entries[0]?.value : undefined;
-    if (only === 'null' && shape.parse(only) === null) return null;
+    if (typeof only === 'string' && only !== '') {
+      // The text may stand for the whole field: as null, as another branch, or for `z.preprocess`.
+      const whole = shape.parse(only);
+      const isNamedAsItem = entries[0]?.keys.length === 1;
+      if (whole === null || (whole === only && !isNamedAsItem)) return whole;
+    }
     if (only === '' && !shapeAt(0).takesBlank) return [];
 
     const items = entries.flatMap(({ value }, index) => {
-      const item = controlValueOf(shapeAt(index), [value]);
+      const item = controlInputOf(shapeAt(index), [value]);
       if (item !== undefined) return [item];
       if (shapeAt(index).types.includes('null')) return [null];
       // In a tuple, leaving a blank out would move the later items.
@@ -290,13 +267,6 @@ export class FormFieldReader {
   #refuse({ name }: FormEntry, message: string): null {
     this.#problems.push({ field: name, message });
     return null;
-  }
-
-  #shapeOf(given: JsonSchema | undefined): FieldShape {
-    const schema = given || anyValue;
-    const shape = this.#shapes.get(schema) ?? fieldShapeOf(schema, this.#root);
-    this.#shapes.set(schema, shape);
-    return shape;
   }
 }
 

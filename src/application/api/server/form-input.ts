@@ -1,25 +1,29 @@
-import { type FieldProblem, transformsOf } from '../../../foundation/schema/index.ts';
+import type { FieldProblem } from '../../../foundation/schema/index.ts';
 import { jsonOrUndefined } from '../../../foundation/std/index.ts';
 import type { Binding } from '../contract.ts';
-import { arraySchemaOf, jsonSchemaOf, schemaFieldsOf } from '../openapi/json-schema.ts';
+import { arraySchemaOf, schemaAlternativesOf, schemaFieldsOf } from '../openapi/json-schema.ts';
+import { textInputSchemaOf } from '../preprocess.ts';
 import { jsonInputQueryParameterName } from '../url.ts';
 import type { FormBody } from './form.ts';
 import { isBlankControl } from './form-controls.ts';
-import { type FormEntry, FormFieldReader, type FormReading, undeclaredKeyOf } from './form-fields.ts';
+import { FormFieldReader, type FormReading, undeclaredKeyOf } from './form-fields.ts';
+import type { FormEntry } from './form-shapes.ts';
+import { createLostPlaceCheck } from './form-unions.ts';
 import type { SpooledFile } from './spool.ts';
 
 /** Turns the fields and files of a form into the values that the input's schema describes. */
 export class FormInputConverter {
   readonly #reader: FormFieldReader;
   readonly #isListByField: ReadonlyMap<string, boolean>;
-  /** Whether the input is a body whose fields keep their names, as no transform replaces it as a whole. */
-  readonly #keepsNames: boolean;
+  readonly #isUnion: boolean;
+  readonly #isLost: ReturnType<typeof createLostPlaceCheck>;
 
-  constructor({ operation, hasBody }: Binding) {
-    const root = (operation.input && jsonSchemaOf(operation.input, 'input')) ?? {};
+  constructor({ operation }: Binding) {
+    const root = (operation.input && textInputSchemaOf(operation.input)) ?? {};
     const fields = [...schemaFieldsOf(root, root)];
     this.#reader = new FormFieldReader(root, Boolean(operation.form));
-    this.#keepsNames = hasBody && transformsOf(operation.input).every(({ path }) => path.length > 0);
+    this.#isUnion = schemaAlternativesOf(root, root).length > 1;
+    this.#isLost = createLostPlaceCheck(operation.input);
     this.#isListByField = new Map(
       fields.map(([name, { schema }]) => [name, arraySchemaOf(schema, root) !== undefined]),
     );
@@ -27,7 +31,7 @@ export class FormInputConverter {
 
   /** Returns the candidates for the input, one for each branch of a union schema. */
   readings(form: FormBody): readonly FormReading[] {
-    if (form.texts === undefined) return [{ fields: form.json, problems: [] }];
+    if (form.texts === undefined) return [{ fields: form.json, problems: [], expected: new Map() }];
 
     const text = form.texts[jsonInputQueryParameterName];
     const exact = typeof text === 'string' ? jsonOrUndefined(text) : undefined;
@@ -42,12 +46,11 @@ export class FormInputConverter {
   }
 
   /** Returns the problems of fields that a union has left out of the validated input. */
-  droppedByUnion(form: FormBody, input: unknown): FieldProblem[] {
-    if (!this.#keepsNames || typeof input !== 'object' || input === null) return [];
-
+  droppedByUnion({ expected }: FormReading, input: unknown): FieldProblem[] {
     const message = 'has no place in the branch of the input that the other fields match';
-    const dropped = this.#reader.droppedByUnion(entriesOf(form), input);
-    return dropped.map(({ name }) => ({ field: name, message }));
+    return [...expected]
+      .filter(([, path]) => this.#isLost(input, path))
+      .map(([field]) => ({ field, message }));
   }
 
   /** A typed client sends all fields as one JSON text, and beside it only the files of top-level fields. */
@@ -65,9 +68,11 @@ export class FormInputConverter {
       const values = group.map(({ value }) => value);
       return [name, this.#isListByField.get(name) || values.length > 1 ? values : values[0]];
     });
+    const expected = this.#isUnion ? files.filter(isTopLevelFile) : [];
     return {
       fields: files.length === 0 ? exact : { ...(exact as object), ...Object.fromEntries(fields) },
       problems,
+      expected: new Map(expected.map((file) => [file.name, [undeclaredKeyOf(file)]])),
     };
   }
 }

@@ -51,7 +51,13 @@ const column = (index) =>
 
 const Group = z.object({ ...column(1), file: fileText.optional(), files: z.array(fileText) });
 const Form = Group.extend({ home: Group, rows: z.array(Group), go: z.object({ x: z.int(), y: z.int() }) });
+const Choices = z.object({
+  contact: z.union([z.object({ email: z.email().optional() }), z.object({ phone: z.string() })]),
+  logo: z.union([z.object({ url: z.string() }), z.object({ photo: fileText })]),
+  news: z.preprocess((text) => text === 'on', z.boolean()),
+});
 const api = defineApi('forms', {
+  choose: { http: 'POST /choices', form: true, input: Choices, output: z.any() },
   post: { http: 'POST /form', form: true, input: Form, output: z.any() },
   get: { http: 'GET /form', form: true, input: Form, output: z.any() },
 });
@@ -60,7 +66,8 @@ let app: TestServices;
 let browser: Browser;
 let page: Page;
 beforeAll(async () => {
-  app = await startServices([implement(api, { handlers: { post: (form) => form, get: (form) => form } })]);
+  const echo = (form) => form;
+  app = await startServices([implement(api, { handlers: { post: echo, get: echo, choose: echo } })]);
   browser = await openBrowser();
   page = await browser.newPage();
 });
@@ -97,4 +104,21 @@ it.each(
   const blank = { ...column(3), files: [] };
   const [own, other] = isFilled ? [filled, blank] : [blank, filled];
   expect(await response.json()).toEqual({ ...own, home: own, rows: [own, other], go: expect.anything() });
+});
+
+it('reads a union by its filled controls, and gives z.preprocess the text of a checkbox', async () => {
+  const body = `<form action="/choices" method="post" enctype="multipart/form-data">
+      <input name="contact[email]"> <input name="contact[phone]" value="123">
+      <input name="logo[url]"> <input name="logo[photo]" type="file">
+      <input name="news" type="checkbox" checked> <button>Go</button></form>`;
+  await page.route('**/page', (route) => route.fulfill({ body, contentType: 'text/html' }));
+  await page.goto(`${app.address('forms')}/page`);
+
+  await page.setInputFiles('[type=file]', {
+    name: 'a.txt',
+    mimeType: 'text/plain',
+    buffer: Buffer.from('abc'),
+  });
+  const [response] = await Promise.all([page.waitForResponse(/\/choices/), page.click('button')]);
+  expect(await response.json()).toEqual({ contact: { phone: '123' }, logo: { photo: 'abc' }, news: true });
 });

@@ -10,10 +10,11 @@ import { type EndpointRequest, wantsEnvelope } from '../../service/index.ts';
 import type { Binding } from '../contract.ts';
 import {
   arraySchemaOf,
-  jsonSchemaOf,
+  type JsonSchema,
   schemaAlternativesOf,
   schemaFieldsOf,
 } from '../openapi/json-schema.ts';
+import { textInputSchemaOf } from '../preprocess.ts';
 import { createUrlParameterParser, jsonInputQueryParameterName, toUrlParameterText } from '../url.ts';
 import type { OperationRequest } from './exchange.ts';
 import type { FormBody } from './form.ts';
@@ -92,6 +93,7 @@ function validatingReader(
   const readForm = formReader(binding, notations);
   if (hasBody) return (raw, _, form) => readForm(raw, must(form, 'the body of a form'));
 
+  const readTypedCall = inputReader(binding, { splitsLists: false });
   return async ({ params, query: given, body }, { headers }) => {
     // Only a GET is read as a search form: for a DELETE, dropping a blank filter could delete everything. A
     // typed client sends no blanks or checkboxes, so its query is taken literally.
@@ -101,7 +103,7 @@ function validatingReader(
       return readForm({ params, query: given, body }, { texts: given, files: [] });
 
     const raw = { params, query: notations.normalize(given), body };
-    const { sent, input } = await acceptedInput(schema, read(raw));
+    const { sent, input } = await acceptedInput(schema, isLiteral ? readTypedCall(raw) : read(raw));
     return { sent, input, dropped: input.problems ? undefined : notations.dropped(raw, input.value) };
   };
 }
@@ -119,13 +121,17 @@ function formReader(
     const problems = readings.find((each) => !placed.includes(each))?.problems;
     if (problems !== undefined && placed.length === 0) return { sent: undefined, input: { problems } };
 
-    const candidates = placed.flatMap(({ fields }) => withPathParameters({ params, query, body: fields }));
-    const { sent, input } = await acceptedInput(binding.operation.input, candidates);
+    const candidates = new Map(
+      placed.flatMap((reading) =>
+        withPathParameters({ params, query, body: reading.fields }).map((each) => [each, reading] as const),
+      ),
+    );
+    const { sent, input } = await acceptedInput(binding.operation.input, [...candidates.keys()]);
     if (input.problems !== undefined) return { sent, input: { problems: problems ?? input.problems } };
 
     const dropped = [
       ...notations.droppedNames(forms.undeclaredNames(form), input.value),
-      ...forms.droppedByUnion(form, input.value),
+      ...forms.droppedByUnion(must(candidates.get(sent), 'the accepted reading'), input.value),
     ];
     return { sent: withFileHashes(sent, form.files), input, dropped };
   };
@@ -137,10 +143,10 @@ type Texts = Readonly<Record<string, string | readonly string[] | undefined>>;
  * The schema sees only the headers or cookies that it names, because every request also has undeclared ones.
  */
 function partReader(schema: Schema, ignoresCase: boolean) {
-  const root = jsonSchemaOf(schema, 'input');
+  const root = textInputSchemaOf(schema);
   const names =
     root && schemaAlternativesOf(root, root).flatMap(({ properties = {} }) => Object.keys(properties));
-  const read = createUrlParameterParser(schema, false);
+  const read = createUrlParameterParser(root ?? {}, false);
   return (texts: Texts) => {
     const entries = (names ?? Object.keys(texts)).map((name) => {
       const key = ignoresCase ? name.toLowerCase() : name;
@@ -154,13 +160,14 @@ function partReader(schema: Schema, ignoresCase: boolean) {
 /** Assembles candidate inputs from the path and the query or body, one for each branch of a union schema. */
 type InputReader = (request: Request) => readonly unknown[];
 
-function inputReader(binding: Binding): InputReader {
+function inputReader(binding: Binding, { splitsLists = true } = {}): InputReader {
   const { params, hasBody, operation } = binding;
   if (operation.input === undefined) return () => [undefined];
   if (hasBody && params.length === 0) return ({ body }) => [body];
 
-  const read = createUrlParameterParser(operation.input, hasBody);
-  const segmentsOf = segmentReader(operation.input, params);
+  const root = textInputSchemaOf(operation.input, { splitsLists }) ?? {};
+  const read = createUrlParameterParser(root, hasBody);
+  const segmentsOf = segmentReader(root, params);
 
   return (request) => {
     const { body = {} } = hasBody ? request : {};
@@ -189,10 +196,9 @@ function inputReader(binding: Binding): InputReader {
 
 /** Reads the path parameters. A list is written as JSON there, because a segment cannot be repeated. */
 function segmentReader(
-  schema: Schema,
+  root: JsonSchema,
   names: readonly string[],
 ): (params: Request['params']) => Request['query'] {
-  const root = jsonSchemaOf(schema, 'input') ?? {};
   const fields = schemaFieldsOf(root, root);
   const lists = names.filter((name) => arraySchemaOf(fields.get(name)?.schema ?? {}, root));
   if (lists.length === 0) return (params) => params;

@@ -3,11 +3,11 @@ import type { EndpointRequest } from '../../service/index.ts';
 import type { Binding } from '../contract.ts';
 import {
   type JsonSchema,
-  jsonSchemaOf,
   type SchemaField,
   schemaAlternativesOf,
   schemaFieldsOf,
 } from '../openapi/json-schema.ts';
+import { textInputSchemaOf } from '../preprocess.ts';
 import { urlValueConverter } from '../url.ts';
 
 type Query = EndpointRequest['query'];
@@ -29,7 +29,7 @@ export class QueryFieldNotationParser {
   constructor(binding: Binding) {
     const { input, inputIn, ignoresBody } = binding.operation;
     this.#binding = binding;
-    const root = input && jsonSchemaOf(input, 'input');
+    const root = input && textInputSchemaOf(input);
     this.#declared = root && schemaFieldsOf(root, root);
     this.#root = root ?? {};
     this.#mayHaveUnusedBody = Boolean(inputIn || ignoresBody);
