@@ -22,6 +22,8 @@ export interface MigrationHistory {
   readonly total: number;
   /** The files that Holdfast 0.4.0 has skipped. Undefined until a later release has read the folder. */
   readonly skipped?: readonly string[] | undefined;
+  /** Whether Drizzle's history in this database is that of another schema's tables. */
+  readonly ignoresDrizzle?: boolean | undefined;
 }
 
 /**
@@ -29,6 +31,8 @@ export interface MigrationHistory {
  * skipped files as JSON in place of a checksum.
  */
 const skippedFilesPosition = 0;
+/** A row at this position, which earlier releases ignore too, stands for `ignoresDrizzle`. */
+const ignoresDrizzlePosition = -1;
 
 /** The columns of the two tables of the history. */
 export const migrationHistoryTableSql = {
@@ -66,7 +70,8 @@ export async function readMigrationHistory(
 
   const applied = rows.filter((each) => each.version > 0 && each.version <= version).sort(byVersion);
   const skipped = rows.find((each) => each.version === skippedFilesPosition);
-  return { version, applied, total, skipped: skipped && JSON.parse(skipped.checksum) };
+  const ignoresDrizzle = rows.some((each) => each.version === ignoresDrizzlePosition);
+  return { version, applied, total, skipped: skipped && JSON.parse(skipped.checksum), ignoresDrizzle };
 }
 
 const byVersion = (a: Applied, b: Applied): number => a.version - b.version;
@@ -121,7 +126,7 @@ export async function recordMigrations(
   system: DatabaseEngine['system'],
   owner: string,
   steps: readonly MigrationStep[],
-  { version, skipped }: Pick<MigrationHistory, 'version' | 'skipped'>,
+  { version, skipped, ignoresDrizzle }: Pick<MigrationHistory, 'version' | 'skipped' | 'ignoresDrizzle'>,
 ): Promise<void> {
   const tables = await historyTables(tx, system);
   if (!tables.includes('holdfast_migrations')) {
@@ -141,6 +146,7 @@ export async function recordMigrations(
   );
   if (skipped !== undefined)
     rows.push(sql`(${owner}, ${skippedFilesPosition}, ${JSON.stringify(skipped)}, 0)`);
+  if (ignoresDrizzle) rows.push(sql`(${owner}, ${ignoresDrizzlePosition}, 'ignores Drizzle', 0)`);
   await sql`INSERT INTO holdfast_migrations VALUES ${sql.join(rows)} ON CONFLICT (service, version)
     DO UPDATE SET checksum = excluded.checksum, breaking = excluded.breaking`.execute(tx);
   await sql`INSERT INTO schema_versions (service, version) VALUES (${owner}, ${version})

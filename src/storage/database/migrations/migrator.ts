@@ -24,8 +24,14 @@ import {
   migrationTitleOf,
 } from './list.ts';
 import {
+  areDrizzleTablesOnPath,
+  checkPrismaConflict,
+  isAppliedByDrizzle,
+  isAppliedByPrisma,
   isCurrentSchemaPublic,
-  isMigrationAppliedByOtherTool,
+  type OtherToolsHistory,
+  readOtherToolsHistory,
+  selectOn,
   stripPublicSchemaQualifier,
 } from './other-tools.ts';
 import { type MigrationPlan, migrationPlanOf } from './plan.ts';
@@ -90,7 +96,7 @@ export class Migrator {
     if (lacksRecords(checked)) await this.#adopt();
 
     const { history, plan } = checked;
-    if (history.version < plan.steps.length) await this.#followOtherTool(plan.steps);
+    if (history.version < plan.steps.length) await this.#followOtherTool(checked);
     for (const step of plan.steps.slice(history.version)) {
       await this.#whenFree(step, () => this.#applyOnce(step)).catch((error: unknown) => {
         if (error instanceof HoldfastError && !isLockTimeout(error)) throw error;
@@ -105,22 +111,46 @@ export class Migrator {
   }
 
   /** The tables that Prisma or Drizzle has created are in the default schema, and later files change them. */
-  async #followOtherTool(steps: readonly MigrationStep[]): Promise<void> {
+  async #followOtherTool(checked: CheckedHistory): Promise<void> {
     const { engine } = this.#options;
-    const { origin, replaces } = steps.find((step) => step.origin !== undefined) ?? {};
-    if (origin === undefined || engine.adoptDefaultSchema === undefined) return;
+    const first = checked.plan.steps.find((step) => step.origin !== undefined);
+    if (first === undefined || engine.adoptDefaultSchema === undefined) return;
 
-    // A conflict with that history is reported if the file is still to be applied.
-    const isAdopted = await isMigrationAppliedByOtherTool(
-      this.#db(),
-      engine.system,
-      origin,
-      replaces,
-    ).catch((error: unknown) => {
-      if (error instanceof HoldfastError && error.code === 'failed_precondition') return false;
-      throw error;
-    });
+    const db = this.#db();
+    const others = await readOtherToolsHistory(selectOn(db), engine.system);
+    const isAdopted =
+      isAppliedByPrisma(others, first) ||
+      (isAppliedByDrizzle(others, first) && (await this.#continuesDrizzle(db, checked, others)));
     if (isAdopted) engine.adoptDefaultSchema();
+  }
+
+  /** This is decided at the first of Drizzle's files, because running that one creates tables too. */
+  async #continuesDrizzle(
+    db: Kysely<AnyTables>,
+    { history, plan }: CheckedHistory,
+    others: OtherToolsHistory,
+  ): Promise<boolean> {
+    const { engine, warn } = this.#options;
+    if (engine.system === 'sqlite') return true;
+
+    const applied = plan.steps.filter((step) => isAppliedByDrizzle(others, step));
+    const isDecided = applied.some(({ version }) => version <= history.version);
+    return isDecided ? !history.ignoresDrizzle : areDrizzleTablesOnPath(selectOn(db), applied, warn);
+  }
+
+  /** Whether another tool has applied the file to the service's tables, or to another schema's. */
+  async #applicationByOtherTool(
+    db: Kysely<AnyTables>,
+    checked: CheckedHistory,
+    step: MigrationStep,
+  ): Promise<'here' | 'elsewhere' | 'none'> {
+    if (step.origin === undefined) return 'none';
+
+    const others = await readOtherToolsHistory(selectOn(db), this.#options.engine.system);
+    checkPrismaConflict(others, step);
+    if (isAppliedByPrisma(others, step)) return 'here';
+    if (!isAppliedByDrizzle(others, step)) return 'none';
+    return (await this.#continuesDrizzle(db, checked, others)) ? 'here' : 'elsewhere';
   }
 
   /** A program still starts if it cannot record checksums: the database or its user may be read-only. */
@@ -185,8 +215,10 @@ export class Migrator {
     if (checked.history.version >= step.version) return [];
 
     const { origin } = step;
-    const state = { version: step.version, skipped: unrecordedSkipped(checked) };
-    if (origin !== undefined && (await isMigrationAppliedByOtherTool(db, system, origin, step.replaces))) {
+    const application = await this.#applicationByOtherTool(db, checked, step);
+    const ignoresDrizzle = application === 'elsewhere';
+    const state = { version: step.version, skipped: unrecordedSkipped(checked), ignoresDrizzle };
+    if (application === 'here') {
       await recordMigrations(bookkeeping(tx), system, this.#owner, [step], state);
       return [];
     }

@@ -127,13 +127,33 @@ export class PostgresEngine implements DatabaseEngine {
       return this.#runOn(server, await server.acquire({ scope, isStatement: true }), statement, settings);
 
     return server.withMigrationConnection((connection) => {
-      // A concurrent index build gets no lock timeout, because it has to wait for older transactions and
-      // blocks no query meanwhile.
-      if (!/ concurrently\b/.test(stripSqlLiteralsAndComments(statement.sql))) {
-        // The error is ignored here, because a connection failure also fails the statement that follows.
-        connection.command(`SET lock_timeout = ${limits.migrationLockMs}`).catch(() => {});
-      }
+      limitLockWait(connection, statement);
       return this.#runOn(server, connection, statement, settings.withoutTimeout);
+    });
+  }
+
+  /**
+   * Lends `work` the session in which `run` would send a statement of a migration, for a service that has no
+   * schema of its own.
+   */
+  protected inMigrationSession<T>(
+    statement: SqlStatement,
+    work: (send: TransactionSession['query']) => Promise<T>,
+  ): Promise<T> {
+    const server = this.#cluster.primary('write');
+    return server.withMigrationConnection(async (connection) => {
+      limitLockWait(connection, statement);
+      const send: TransactionSession['query'] = (each) =>
+        server.query(connection, each, {}).catch((error: unknown) => {
+          if (classifyPostgresError(error) === 'connection') throw new OutcomeUnknownError(error);
+          throw server.translate(error, { isWrite: true });
+        });
+
+      try {
+        return await work(send);
+      } finally {
+        connection.release();
+      }
     });
   }
 
@@ -207,6 +227,16 @@ export class PostgresEngine implements DatabaseEngine {
     this.#lease.value.holders.delete(this.#scope);
     return this.#lease.release();
   }
+}
+
+/**
+ * A concurrent index build gets no lock timeout, because it has to wait for older transactions and blocks no
+ * query meanwhile.
+ */
+function limitLockWait(connection: PostgresConnection, { sql }: SqlStatement): void {
+  if (/ concurrently\b/.test(stripSqlLiteralsAndComments(sql))) return;
+  // The error is ignored here, because a connection failure also fails the statement that follows.
+  connection.command(`SET lock_timeout = ${limits.migrationLockMs}`).catch(ignore);
 }
 
 /** A connection on which the command fails is closed. */

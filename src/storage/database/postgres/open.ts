@@ -7,9 +7,9 @@ import type { WarnOnce } from '../warnings.ts';
 import { PostgresHostGroup, type PostgresHostGroupOptions } from './cluster.ts';
 import { type PostgresConnections, PostgresEngine } from './engine.ts';
 import { type ServiceTableFilter, wasUrlSchemaParameterIgnored } from './ignored-schema.ts';
+import { OwnershipRules } from './placement/ownership.ts';
 import { type PlacementOptions, placeService } from './placement/place.ts';
 import { PlacedPostgresEngine } from './placement/placed-engine.ts';
-import { TableOwnershipGuard } from './placement/table-owners.ts';
 import { ReadReplicaSelector } from './replicas.ts';
 import { ServiceSessionSettings } from './scope.ts';
 import type { PostgresServerHandle } from './server.ts';
@@ -61,7 +61,9 @@ async function openEngine(url: string, options: PostgresOptions, warn: WarnOnce)
     const place = placement && (await placeService(new PostgresEngine(lease, clock), placement));
     const schema = place?.isOwn ? place : undefined;
     const isGuarded = placement?.migrations !== undefined && place?.isRecorded && !place.isOwn;
-    const guard = isGuarded ? new TableOwnershipGuard(place.name, placement) : undefined;
+    const guard = isGuarded
+      ? { service: placement.service, schema: place.name, rules: new OwnershipRules(place, placement) }
+      : undefined;
 
     const hasOwnTimeout = connections !== undefined && statementTimeoutMs !== limits.statementTimeoutMs;
     const scope = new ServiceSessionSettings({

@@ -24,7 +24,7 @@ import { restoreHandlerSettingsSql } from './settings.ts';
 /** The advisory lock of exclusive transactions. It must not change: earlier releases take it too. */
 const exclusiveLock = 4_023_985_117n;
 /** The advisory lock of migrations. A non-transactional migration holds it without blocking other work. */
-const migrationLock = 4_023_985_118n;
+export const migrationLock = 4_023_985_118n;
 
 export async function beginPostgresTransaction(
   given: Pick<Parts, 'cluster' | 'clock' | 'scope'>,

@@ -7,6 +7,7 @@ import type { SqlStatement, StatementResult, TransactionSession } from '../../en
 import { DatabaseUnavailable } from '../../errors.ts';
 import { classifyStatement } from '../../operation.ts';
 import { quoteIdentifier, tokenizeSql } from '../../sql-text.ts';
+import { listCatalogObjects, objectsMissingFrom } from './catalog-objects.ts';
 import { queryOn } from './survey.ts';
 
 type Send = TransactionSession['query'];
@@ -25,18 +26,6 @@ export function confinementOf({ sql, bookkeeping }: SqlStatement): 'direct' | 't
   if (words[0] === 'alter' && !words.includes('drop') && !words.includes('exists')) return undefined;
   return words[0] === 'create' ? undefined : 'tried';
 }
-
-/** Lists what the other schemas on the search path contain. A renamed table counts as another object. */
-const outsideObjectsSql = `WITH outside AS (
-    SELECT oid FROM pg_namespace WHERE nspname = ANY (current_schemas(false)) AND nspname <> $1
-  ), relations AS (SELECT oid, relname FROM pg_class WHERE relnamespace IN (TABLE outside))
-  SELECT oid || relname AS id FROM relations
-  UNION ALL SELECT classid || '.' || objid FROM pg_depend
-    WHERE refclassid = 'pg_namespace'::regclass AND refobjid IN (TABLE outside)
-  UNION ALL SELECT attrelid || attname FROM pg_attribute JOIN relations ON oid = attrelid AND attnum > 0
-  UNION ALL SELECT c.oid::text FROM pg_constraint c JOIN relations r ON r.oid = conrelid AND contype <> 'n'
-  UNION ALL SELECT t.oid::text FROM pg_trigger t JOIN relations r ON r.oid = tgrelid AND NOT tgisinternal
-  UNION ALL SELECT p.oid::text FROM pg_policy p JOIN relations r ON r.oid = polrelid`;
 
 /** PostgreSQL's `dependent_objects_still_exist`, `insufficient_privilege` and `wrong_object_type`. */
 const refusalsToDrop: readonly unknown[] = ['2BP01', '42501', '42809'];
@@ -83,18 +72,17 @@ async function tryUnconfined(
   send: Send,
 ): Promise<StatementResult | undefined> {
   const query = queryOn(send);
-  const listOutside = async (): Promise<Set<string>> =>
-    new Set((await query<{ id: string }>(outsideObjectsSql, schema)).map(({ id }) => id));
+  const outside = { exceptSchema: schema };
 
-  const before = await listOutside();
+  const before = await listCatalogObjects(query, outside);
   await query('SAVEPOINT holdfast_drop');
   const result = await send(statement).catch((error: unknown) => {
     if (!refusalsToDrop.includes(codeOf(error))) throw error;
     return undefined;
   });
 
-  const after = result && (await listOutside());
-  const stayedInside = after !== undefined && [...before].every((id) => after.has(id));
+  const after = result && (await listCatalogObjects(query, outside));
+  const stayedInside = after !== undefined && objectsMissingFrom(after, before).length === 0;
   if (!stayedInside) await query('ROLLBACK TO SAVEPOINT holdfast_drop');
   await query('RELEASE SAVEPOINT holdfast_drop');
   return stayedInside ? result : undefined;

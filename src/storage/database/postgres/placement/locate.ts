@@ -2,13 +2,22 @@ import { HoldfastError } from '../../../../foundation/std/index.ts';
 import type { WarnOnce } from '../../warnings.ts';
 import type { ServiceTableFilter } from '../ignored-schema.ts';
 import { ownSchemaNamesFor } from './own-schema.ts';
-import { hasDataIn, type Query, recordsIn, type ServiceRecord, type SurveyedSchema } from './survey.ts';
+import {
+  hasDataIn,
+  isSchemaEmpty,
+  type Query,
+  recordsIn,
+  type ServiceRecord,
+  type SurveyedSchema,
+} from './survey.ts';
 
 /** A service, and what its connection says about the place of its tables. */
 export interface PlacementRequest extends ServiceTableFilter {
   readonly service: string;
   /** The schema in which the connection creates tables. */
   readonly defaultSchema: string;
+  /** Whether the search path has the default schema only as `$user`. */
+  readonly isUserSchema: boolean;
   /** Whether the URL has a `schema` parameter. */
   readonly namesSchema: boolean;
   readonly warn: WarnOnce;
@@ -53,6 +62,7 @@ export async function locateService(
   }
 
   if (onPath === undefined) await checkOtherSchemas(query, schemas, request);
+  else await checkSearchPath(query, onPath, request);
   return onPath;
 }
 
@@ -63,8 +73,8 @@ async function findOnPath(
 ): Promise<FoundPlace | undefined> {
   for (const schema of schemas.filter(({ isOnPath }) => isOnPath)) {
     const record = (await recordsIn(query, schema)).find(({ service }) => service === request.service);
-    if (record !== undefined || (await hasDataIn(query, schema, request)))
-      return { schema, isOwn: false, record };
+    const isFinal = record !== undefined && record.state !== 'provisional';
+    if (isFinal || (await hasDataIn(query, schema, request))) return { schema, isOwn: false, record };
     // A history hides those that follow it on the path.
     if (schema.readable.includes('schema_versions')) break;
   }
@@ -102,6 +112,30 @@ function checkOwnSchema({ schema, record }: FoundPlace, request: PlacementReques
   if (namesSchema) {
     warn(`${place}, so schema=public in DATABASE_URL has no effect. To start anew, drop that schema.`);
   }
+}
+
+/**
+ * A search path may begin with another schema than the service's to select a tenant, or to read that schema's
+ * tables and extensions. An empty schema has nothing to read.
+ */
+async function checkSearchPath(
+  query: Query,
+  { schema, record }: FoundPlace,
+  { service, defaultSchema, isUserSchema, warn }: PlacementRequest,
+): Promise<void> {
+  if (defaultSchema === schema.name || defaultSchema === record?.default_schema) return;
+
+  const place = `The tables of ${service} are in the schema ${schema.name}`;
+  const separation = `For a separate set, add schema=${defaultSchema} to DATABASE_URL.`;
+  const selectsTenant =
+    record !== undefined && !isUserSchema && (await isSchemaEmpty(query, defaultSchema));
+  if (selectsTenant) {
+    throw refusal(
+      `${place}, but search_path begins with ${defaultSchema}. To use them, put ${schema.name} first. ` +
+        separation,
+    );
+  }
+  warn(`${place}, and it uses them although search_path begins with ${defaultSchema}. ${separation}`);
 }
 
 /** Tenants and staging copies share a database on purpose, so a schema that was asked for is allowed. */

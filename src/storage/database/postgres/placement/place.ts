@@ -2,23 +2,28 @@ import { HoldfastError, must } from '../../../../foundation/std/index.ts';
 import type { DatabaseEngine } from '../../engine.ts';
 import { DatabaseUnavailable } from '../../errors.ts';
 import type { Migrations } from '../../migrations/list.ts';
-import { tablesNamedBy } from '../../named-tables.ts';
+import { migrationsRecordedByOtherTool } from '../../migrations/other-tools.ts';
+import { tablesLeftBy, tablesNamedBy } from '../../named-tables.ts';
 import { quoteIdentifier } from '../../sql-text.ts';
+import { migrationLock } from '../transaction.ts';
+import { tableLabel } from './catalog-objects.ts';
 import { type FoundPlace, locateService, type PlacementRequest } from './locate.ts';
 import { createOwnSchema } from './own-schema.ts';
 import {
   existingTables,
+  hasDataIn,
   type Query,
   queryOn,
   recordColumns,
   recordsIn,
   recordTable,
+  type ServiceRecord,
   type SurveyedSchema,
   surveySchemas,
   versionsIn,
 } from './survey.ts';
 
-export interface PlacementOptions extends Omit<PlacementRequest, 'defaultSchema'> {
+export interface PlacementOptions extends Omit<PlacementRequest, 'defaultSchema' | 'isUserSchema'> {
   /** Undefined for a script or a status command, which finds the service's place and decides nothing. */
   readonly migrations: Migrations | undefined;
   /** Whether a new service gets a schema of its own even if the default schema has room for it. */
@@ -30,6 +35,8 @@ export interface ServicePlace {
   readonly isOwn: boolean;
   /** False if the record could not be read or written. */
   readonly isRecorded: boolean;
+  /** The schema in which the connection creates tables. */
+  readonly defaultSchema: string;
   /** The `search_path` that a session begins with. */
   readonly defaultPath: string;
 }
@@ -40,6 +47,7 @@ type Place = Omit<ServicePlace, 'defaultPath'>;
 interface SessionFacts {
   readonly current: string | null;
   readonly defaultPath: string;
+  readonly isUserSchema: boolean;
   readonly mayCreateSchema: boolean;
 }
 
@@ -48,7 +56,7 @@ const placementLock = 4_023_985_119;
 /** PostgreSQL's `insufficient_privilege` and `read_only_sql_transaction`. */
 const writeRefusals: readonly unknown[] = ['42501', '25006'];
 
-/** Returns the schema of a service's tables. The first call for a service decides it, and records it. */
+/** Returns the schema of a service's tables. Until the service has any, each call decides and records it. */
 export async function placeService(
   engine: DatabaseEngine,
   options: PlacementOptions,
@@ -56,9 +64,11 @@ export async function placeService(
   const read = queryOn((statement) => engine.read(statement));
   const [facts] = await read<SessionFacts>(`SELECT current_schema() AS current,
     current_setting('search_path') AS "defaultPath",
+    coalesce(current_schema() = current_user AND current_setting('search_path') ~ '[$]user', false)
+      AS "isUserSchema",
     has_database_privilege(current_database(), 'CREATE') AS "mayCreateSchema"`);
-  const { current, defaultPath, mayCreateSchema } = must(facts, 'a row');
-  const request = { ...options, mayCreateSchema, defaultSchema: current ?? engine.schema ?? 'public' };
+  const { current, defaultPath, ...connection } = must(facts, 'a row');
+  const request = { ...options, ...connection, defaultSchema: current ?? engine.schema ?? 'public' };
 
   const place = placeOf(await locateService(read, await surveySchemas(read), request), request);
   if (place.isRecorded || options.migrations === undefined || !engine.isReady())
@@ -87,39 +97,79 @@ const placeOf = (found: FoundPlace | undefined, { defaultSchema }: Request): Pla
   name: found?.schema.name ?? defaultSchema,
   isOwn: found?.isOwn ?? false,
   isRecorded: found?.record !== undefined,
+  defaultSchema,
 });
 
 async function decideAndRecord(query: Query, request: Request): Promise<Place> {
-  const { service, defaultSchema, migrations = [] } = request;
+  const { service, defaultSchema } = request;
   await query('SET LOCAL statement_timeout = 0');
   await query(`SELECT pg_advisory_xact_lock(${placementLock})`);
+  const wasInDefaultSchema = await withdrawProvisionalRecord(query, request);
 
   const schemas = await surveySchemas(query);
   const found = await locateService(query, schemas, request);
   let place = placeOf(found, request);
   if (place.isRecorded) return place;
-  if (found === undefined && (await getsOwnSchema(query, schemas, request))) {
+  if (found === undefined && (await getsOwnSchema(query, schemas, request, wasInDefaultSchema))) {
     place = { ...place, name: await createOwnSchema(query, service), isOwn: true };
   }
 
-  // A new service reserves all of its names, so that one that starts beside it finds them taken.
-  const known =
-    found === undefined ? migrations.length : (await versionsIn(query, found.schema)).get(service);
-  const named = place.isOwn ? [] : tablesNamedBy(migrations.slice(0, known ?? 0));
-  const tables = named.map(({ name }) => name);
-  await warnOfSharedTables(
-    query,
-    schemas.find(({ name }) => name === place.name),
-    tables,
-    request,
-  );
+  const shared = schemas.find(({ name }) => name === place.name);
+  const { objects, state } = place.isOwn
+    ? { objects: [], state: 'complete' }
+    : await firstClaims(query, shared, found, request);
 
   const schema = quoteIdentifier(place.name);
   const isMissing = (await query('SELECT FROM pg_namespace WHERE nspname = $1', place.name)).length === 0;
   if (isMissing) await query(`CREATE SCHEMA ${schema}`);
   await query(`CREATE TABLE IF NOT EXISTS ${schema}.${recordTable} ${recordColumns}`);
-  await query(`INSERT INTO ${schema}.${recordTable} VALUES ($1, $2, $3)`, service, defaultSchema, tables);
+  const insert = `INSERT INTO ${schema}.${recordTable} VALUES ($1, $2, $3, $4)`;
+  await query(insert, service, defaultSchema, objects, state);
   return { ...place, isRecorded: true };
+}
+
+/** Deletes the record that a start left in the default schema without migrating. Returns whether it did. */
+async function withdrawProvisionalRecord(query: Query, request: Request): Promise<boolean> {
+  const { service, defaultSchema } = request;
+  const isUnused = async (): Promise<boolean> => {
+    const schema = (await surveySchemas(query)).find(({ name }) => name === defaultSchema);
+    const record = (await recordsIn(query, schema)).find((each) => each.service === service);
+    if (schema === undefined || record?.state !== 'provisional') return false;
+    return !(await hasDataIn(query, schema, request));
+  };
+  if (!(await isUnused())) return false;
+
+  // That start may be in its first migration right now.
+  await query(`SELECT pg_advisory_xact_lock(${migrationLock})`);
+  if (!(await isUnused())) return false;
+
+  await query(`DELETE FROM ${quoteIdentifier(defaultSchema)}.${recordTable} WHERE service = $1`, service);
+  return true;
+}
+
+/** Returns what a service's record in a shared schema begins with. */
+async function firstClaims(
+  query: Query,
+  shared: SurveyedSchema | undefined,
+  found: FoundPlace | undefined,
+  request: Request,
+): Promise<Pick<ServiceRecord, 'objects' | 'state'>> {
+  const { service, defaultSchema, migrations = [] } = request;
+  if (found !== undefined) {
+    const version = (await versionsIn(query, shared)).get(service) ?? 0;
+    const tables = tablesLeftBy(migrations.slice(0, version));
+    await warnOfSharedTables(query, shared, tables, request);
+    return { objects: tables.map(tableLabel), state: 'inherited' };
+  }
+
+  const names = tablesNamedBy(migrations).map(({ name }) => name);
+  await warnOfSharedTables(query, shared, names, request);
+
+  // A new service reserves its free names, so that one that starts beside it finds them taken.
+  const existing = await existingTables(query, defaultSchema, names);
+  const continued = await continuedTables(query, migrations);
+  const claimed = names.filter((name) => !existing.includes(name) || continued.includes(name));
+  return { objects: claimed.map(tableLabel), state: migrations.length > 0 ? 'provisional' : 'complete' };
 }
 
 async function warnOfSharedTables(
@@ -129,7 +179,7 @@ async function warnOfSharedTables(
   { service, warn }: Request,
 ): Promise<void> {
   for (const other of await recordsIn(query, schema)) {
-    const shared = tables.filter((name) => other.tables.includes(name)).join(', ');
+    const shared = tables.filter((name) => other.objects.includes(tableLabel(name))).join(', ');
     if (shared !== '')
       warn(`${service} and ${other.service} both create ${shared} in one schema, and share the rows.`);
   }
@@ -140,13 +190,29 @@ async function getsOwnSchema(
   query: Query,
   schemas: readonly SurveyedSchema[],
   request: Request,
+  wasInDefaultSchema: boolean,
 ): Promise<boolean> {
   const { service, defaultSchema, namesSchema, prefersOwnSchema, mayCreateSchema, warn } = request;
   if (namesSchema) return false;
 
   const othersHaveSchemas = defaultSchema === 'public' && schemas.some(({ isOwn }) => isOwn);
-  const isUsual = prefersOwnSchema || othersHaveSchemas;
+  // Instances that start together must agree, even if a neighbour gets a schema between them.
+  const isUsual = prefersOwnSchema || (othersHaveSchemas && !wasInDefaultSchema);
   if (isUsual && mayCreateSchema) return true;
+
+  // The migrator would use that history, and so would every tenant whose search path leads to it.
+  const history = schemas.find(
+    ({ isOnPath, readable }) => isOnPath && readable.includes('schema_versions'),
+  );
+  if (history !== undefined && history.name !== defaultSchema) {
+    const effect = mayCreateSchema ? 'gets a schema of its own' : 'records its migrations there';
+    warn(
+      `search_path leads from ${defaultSchema} to the migration history in ${history.name}, so ${service} ` +
+        `${effect}. To keep a new service in ${defaultSchema}, ` +
+        `add schema=${defaultSchema} to DATABASE_URL.`,
+    );
+    if (mayCreateSchema) return true;
+  }
 
   const taken = await takenNames(
     query,
@@ -186,11 +252,11 @@ async function takenNames(
   // The tables of a service without a record cannot be told from those of another program.
   const owners = [...(await versionsIn(query, shared)).keys()].filter((owner) => !owner.includes('/'));
   const areAllRecorded = owners.every((owner) => records.some((record) => record.service === owner));
-  const mayContinueHistory = await hasHistoryOfOtherTool(query, migrations);
+  const continued = await continuedTables(query, migrations);
 
   return named.flatMap(({ name, action, isConditional }) => {
-    if (records.some(({ tables }) => tables.includes(name))) return name;
-    if (!existing.includes(name) || (mayContinueHistory && action === 'create')) return [];
+    if (records.some(({ objects }) => objects.includes(tableLabel(name)))) return name;
+    if (!existing.includes(name) || continued.includes(name)) return [];
 
     const expectsTable = action === 'create' ? isConditional : !isConditional;
     if (!expectsTable || !areAllRecorded) return name;
@@ -199,9 +265,7 @@ async function takenNames(
   });
 }
 
-/** The migrator then checks whether that history is of the same files. */
-async function hasHistoryOfOtherTool(query: Query, migrations: Migrations): Promise<boolean> {
-  if (!migrations.some((migration) => migration instanceof Object && 'origin' in migration)) return false;
-  const select = "SELECT FROM pg_class WHERE relname IN ('_prisma_migrations', '__drizzle_migrations')";
-  return (await query(select)).length > 0;
+/** Returns the tables that Prisma or Drizzle has created from these migrations. */
+async function continuedTables(query: Query, migrations: Migrations): Promise<string[]> {
+  return tablesLeftBy(await migrationsRecordedByOtherTool(query, migrations));
 }

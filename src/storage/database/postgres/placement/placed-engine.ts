@@ -6,11 +6,14 @@ import type {
   StatementResult,
   TransactionSession,
 } from '../../engine.ts';
+import { classifyStatement } from '../../operation.ts';
 import type { RefCountedConnectionsHandle } from '../../process-connections.ts';
 import { type PostgresConnections, PostgresEngine } from '../engine.ts';
 import type { ServiceSessionSettings } from '../scope.ts';
 import { confinementOf, explainConfinement, sendConfined } from './confined-drop.ts';
-import type { TableOwnershipGuard } from './table-owners.ts';
+import { GuardedMigration, type MigrationGuard } from './guarded-migration.ts';
+import { announcesRemoval } from './ownership.ts';
+import { queryOn } from './survey.ts';
 
 type Send = TransactionSession['query'];
 
@@ -18,7 +21,7 @@ export interface SchemaBoundary {
   /** Set for a service that has a schema of its own. */
   readonly ownSchema: string | undefined;
   /** Set for a service that is recorded in a schema which others may use too. */
-  readonly guard: TableOwnershipGuard | undefined;
+  readonly guard: MigrationGuard | undefined;
 }
 
 /** PostgreSQL's `active_sql_transaction` and `invalid_transaction_termination`. */
@@ -27,7 +30,7 @@ const transactionRefusals: readonly unknown[] = ['25001', '2D000'];
 /** A service's access to PostgreSQL, which keeps it from dropping or taking over the tables of others. */
 export class PlacedPostgresEngine extends PostgresEngine {
   readonly #scope: ServiceSessionSettings;
-  readonly #guard: TableOwnershipGuard | undefined;
+  readonly #guard: MigrationGuard | undefined;
   #ownSchema: string | undefined;
 
   constructor(
@@ -44,6 +47,7 @@ export class PlacedPostgresEngine extends PostgresEngine {
 
   adoptDefaultSchema(): void {
     this.#ownSchema = undefined;
+    if (this.#guard !== undefined) this.#guard.rules.continuesOtherTool = true;
   }
 
   override async begin(options: BeginTransactionOptions): Promise<TransactionSession> {
@@ -52,8 +56,11 @@ export class PlacedPostgresEngine extends PostgresEngine {
 
   override run(statement: SqlStatement, kind?: 'migration'): Promise<StatementResult> {
     if (this.#needsConfinement(statement)) return this.#runConfined(this, statement, kind);
-    if (kind === undefined || this.#guard === undefined) return super.run(statement, kind);
-    return this.#guard.send(statement, (each) => super.run(each, each === statement ? kind : undefined));
+
+    const guard = this.#guard;
+    if (kind === undefined || guard === undefined) return super.run(statement, kind);
+    if (classifyStatement(statement.sql).kind !== 'other') return super.run(statement, kind);
+    return this.inMigrationSession(statement, (send) => runGuarded(guard, statement, send));
   }
 
   override async reserve(): Promise<DatabaseEngine> {
@@ -72,17 +79,15 @@ export class PlacedPostgresEngine extends PostgresEngine {
   }
 
   #bounded(session: TransactionSession, { kind }: BeginTransactionOptions): TransactionSession {
-    const guard = kind === 'migration' ? this.#guard : undefined;
+    if (kind === 'migration' && this.#guard !== undefined) return guardedSession(this.#guard, session);
+
     const schema = this.#ownSchema;
-    if (guard === undefined && schema === undefined) return session;
+    if (schema === undefined) return session;
 
     const send: Send = (statement) => session.query(statement);
     return {
-      query: (statement) => {
-        if (schema !== undefined && this.#needsConfinement(statement))
-          return sendConfined(schema, statement, send);
-        return guard === undefined ? send(statement) : guard.send(statement, send);
-      },
+      query: (statement) =>
+        this.#needsConfinement(statement) ? sendConfined(schema, statement, send) : send(statement),
       commit: () => session.commit(),
       rollback: () => session.rollback(),
     };
@@ -112,5 +117,50 @@ export class PlacedPostgresEngine extends PostgresEngine {
     }
     await session.commit();
     return result;
+  }
+}
+
+function guardedSession(guard: MigrationGuard, session: TransactionSession): TransactionSession {
+  const migration = new GuardedMigration(guard, (statement) => session.query(statement), { canUndo: true });
+  return {
+    query: (statement) => migration.query(statement),
+    async commit() {
+      try {
+        await migration.finish();
+      } catch (error) {
+        await session.rollback();
+        throw error;
+      }
+      await session.commit();
+    },
+    rollback: () => session.rollback(),
+  };
+}
+
+/** In a migration without a transaction, a removal still gets one if it allows that, so it can be undone. */
+async function runGuarded(
+  guard: MigrationGuard,
+  statement: SqlStatement,
+  send: Send,
+): Promise<StatementResult> {
+  const query = queryOn(send);
+  const run = async (canUndo: boolean): Promise<StatementResult> => {
+    const migration = new GuardedMigration(guard, send, { canUndo });
+    const result = await migration.query(statement);
+    await migration.finish();
+    return result;
+  };
+  if (!announcesRemoval(statement.sql)) return run(false);
+
+  await query('BEGIN ISOLATION LEVEL READ COMMITTED');
+  try {
+    const result = await run(true);
+    await query('COMMIT');
+    return result;
+  } catch (error) {
+    // The session ends with this statement, which rolls the transaction back.
+    if (!transactionRefusals.includes((error as { code?: unknown }).code)) throw error;
+    await query('ROLLBACK');
+    return run(false);
   }
 }

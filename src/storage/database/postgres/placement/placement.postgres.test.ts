@@ -1,30 +1,10 @@
 import { hash } from 'node:crypto';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { createFolderWith } from '../../../../foundation/typescript/testing/index.ts';
-import { migrationsIn, ProcessConnections, sql } from '../../index.ts';
-import { openTestDatabaseWithMigrations, removeAfterTest, selectRows } from '../../testing/open.ts';
-import { askPostgres, newPostgres } from '../../testing/postgres/index.ts';
-
-const users = 'CREATE TABLE IF NOT EXISTS users (name TEXT)';
-
-async function newDatabase(statements = 'SELECT') {
-  const { url } = (await removeAfterTest(newPostgres())).place;
-  await askPostgres(statements, url);
-  return url;
-}
-
-/** Opens the database as a service does under `up` or `run`. */
-const alone = (owner, url, migrations = [users], options = {}) =>
-  openTestDatabaseWithMigrations({ url }, [], {
-    schema: { owner, migrations },
-    serviceMigrations: migrations,
-    ...options,
-  });
-
-const served = (owner, url, migrations) =>
-  alone(owner, url, migrations, { connections: new ProcessConnections(url) });
-
-const schemaOf = async (db) => (await selectRows(db, 'SELECT current_schema() AS name'))[0].name;
+import { migrationsIn, sql } from '../../index.ts';
+import { selectRows } from '../../testing/open.ts';
+import { askPostgres } from '../../testing/postgres/index.ts';
+import { alone, newDatabase, schemaOf, served, users } from './testing/services.ts';
 
 describe('services in processes of their own', () => {
   it("share the default schema while their names differ, and read each other's tables", async () => {
@@ -165,6 +145,34 @@ describe("DROP in a service's own schema", () => {
     await expect(selectRows(db, 'DROP VIEW recent')).rejects.toThrow('looks only in the schema agenda');
     expect(await askPostgres(usesAll, url)).toEqual([]);
     expect(await selectRows(db, 'TABLE sessions')).toEqual([]);
+  });
+
+  it("leaves the properties of the host's columns and types", async () => {
+    const url = await newDatabase(`
+      CREATE DOMAIN code AS TEXT NOT NULL DEFAULT '' CONSTRAINT short CHECK (true);
+      CREATE TYPE mood AS ENUM ('ok');
+      CREATE TABLE h (a INT NOT NULL DEFAULT 1 CONSTRAINT known CHECK (a > 0),
+        b INT GENERATED ALWAYS AS IDENTITY, c INT GENERATED ALWAYS AS (a) STORED);
+      CREATE RULE quiet AS ON DELETE TO h DO INSTEAD NOTHING`);
+    const db = await served('agenda', url, []);
+
+    for (const change of ['ALTER a DROP NOT NULL', 'ALTER a DROP DEFAULT', 'ALTER c DROP EXPRESSION']) {
+      await selectRows(db, `ALTER TABLE IF EXISTS h ${change}`);
+    }
+    expect(await askPostgres('INSERT INTO h DEFAULT VALUES RETURNING a, c', url)).toEqual([{ a: 1, c: 1 }]);
+    await expect(askPostgres('INSERT INTO h VALUES (NULL)', url)).rejects.toThrow('not-null');
+
+    for (const statement of [
+      'ALTER TABLE h ALTER b DROP IDENTITY',
+      'ALTER TABLE h RENAME CONSTRAINT known TO other',
+      'ALTER DOMAIN code DROP NOT NULL',
+      'ALTER DOMAIN code DROP DEFAULT',
+      'ALTER DOMAIN code DROP CONSTRAINT short',
+      "ALTER TYPE mood RENAME VALUE 'ok' TO 'fine'",
+      'DROP RULE quiet ON h',
+    ]) {
+      await expect(selectRows(db, `DO $$ BEGIN ${statement}; END $$`)).rejects.toThrow('looks only in');
+    }
   });
 
   it('reaches the tables of a Prisma history that the service continues', async () => {

@@ -16,7 +16,7 @@ export const queryOn =
 
 export const recordTable = 'holdfast_services';
 export const recordColumns =
-  '(service TEXT PRIMARY KEY, default_schema TEXT NOT NULL, tables TEXT[] NOT NULL)';
+  '(service TEXT PRIMARY KEY, default_schema TEXT NOT NULL, objects TEXT[] NOT NULL, state TEXT NOT NULL)';
 
 /** This empty table marks a schema that Holdfast has created for one service. */
 export const ownSchemaMarker = 'holdfast_service_schema';
@@ -25,8 +25,13 @@ export interface ServiceRecord {
   readonly service: string;
   /** The default schema of the connection that placed the service. Tenants of one database differ in it. */
   readonly default_schema: string;
-  /** The tables that the service's migrations have created, if it shares its schema. */
-  readonly tables: readonly string[];
+  /** In a shared schema, the labels of what the service's migrations have created or are about to create. */
+  readonly objects: readonly string[];
+  /**
+   * - `provisional`: the migrations have created nothing yet. Unless the service has data, it is placed anew.
+   * - `inherited`: the service is older than its record, so `objects` lacks some of its objects.
+   */
+  readonly state: 'provisional' | 'complete' | 'inherited';
 }
 
 export interface SurveyedSchema {
@@ -91,6 +96,12 @@ export async function hasDataIn(
     if (rows.length > 0) return true;
   }
   return false;
+}
+
+export async function isSchemaEmpty(query: Query, schema: string): Promise<boolean> {
+  const select = `SELECT FROM pg_depend JOIN pg_namespace n ON n.oid = refobjid
+    WHERE refclassid = 'pg_namespace'::regclass AND deptype = 'n' AND nspname = $1 LIMIT 1`;
+  return (await query(select, schema)).length === 0;
 }
 
 /** Returns those of these relations that exist in the schema. */

@@ -1,0 +1,137 @@
+import type { SqlStatement, StatementResult, TransactionSession } from '../../engine.ts';
+import { classifyStatement } from '../../operation.ts';
+import { quoteIdentifier } from '../../sql-text.ts';
+import { listCatalogObjects, objectsMissingFrom } from './catalog-objects.ts';
+import { announcesRemoval, type OwnershipRules, type OwnershipSnapshot } from './ownership.ts';
+import { existingTables, type Query, queryOn, recordTable, type ServiceRecord } from './survey.ts';
+
+type Send = TransactionSession['query'];
+
+export interface MigrationGuard {
+  readonly service: string;
+  readonly schema: string;
+  readonly rules: OwnershipRules;
+}
+
+/**
+ * Sends the statements of a migration in a shared schema, has their effects judged, and records what they
+ * create. Reading the catalog is costly, so only a statement that announces a removal is judged alone.
+ */
+export class GuardedMigration {
+  readonly #guard: MigrationGuard;
+  readonly #send: Send;
+  readonly #query: Query;
+  readonly #canUndo: boolean;
+  readonly #records: string;
+  /** The state before the statements that have not been judged yet. */
+  #before: OwnershipSnapshot | undefined;
+  #statements: string[] = [];
+  #inFlight: Promise<unknown> = Promise.resolve();
+
+  constructor(guard: MigrationGuard, send: Send, { canUndo }: { canUndo: boolean }) {
+    this.#guard = guard;
+    this.#send = send;
+    this.#query = queryOn((statement) => send({ ...statement, bookkeeping: 'ordinary' }));
+    this.#canUndo = canUndo;
+    this.#records = `${quoteIdentifier(guard.schema)}.${recordTable}`;
+  }
+
+  query(statement: SqlStatement): Promise<StatementResult> {
+    return this.#inTurn(() => this.#sendGuarded(statement));
+  }
+
+  /** Judges the remaining statements. The transaction must not commit if this rejects. */
+  finish(): Promise<void> {
+    return this.#inTurn(() => this.#settle());
+  }
+
+  /** A migration may send statements without awaiting each. */
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const result = this.#inFlight.then(work);
+    this.#inFlight = result.catch(() => {});
+    return result;
+  }
+
+  async #sendGuarded(statement: SqlStatement): Promise<StatementResult> {
+    const { sql, bookkeeping } = statement;
+    const { name, kind } = classifyStatement(sql);
+    if (bookkeeping !== undefined) return this.#send(statement);
+
+    // Everything is judged before a savepoint, so a rollback to one leaves nothing to judge.
+    if (name === 'SAVEPOINT') await this.#settle();
+    if (name === 'ROLLBACK') this.#takeUnjudged();
+    if (name === 'SAVEPOINT' || name === 'ROLLBACK') return this.#send(statement);
+
+    const isJudgedAlone = kind === 'other' && announcesRemoval(sql);
+    if (isJudgedAlone) await this.#settle();
+
+    this.#before ??= await this.#snapshot();
+    if (kind === 'other' && this.#before !== undefined) {
+      this.#guard.rules.checkAdoptions(sql, this.#before);
+      this.#statements.push(sql);
+    }
+
+    const result = await this.#send(statement);
+    if (isJudgedAlone) await this.#settle();
+    return result;
+  }
+
+  #takeUnjudged(): { before: OwnershipSnapshot | undefined; statements: string[] } {
+    const before = this.#before;
+    this.#before = undefined;
+    return { before, statements: this.#statements.splice(0) };
+  }
+
+  async #settle(): Promise<void> {
+    const { service, schema, rules } = this.#guard;
+    const { before, statements } = this.#takeUnjudged();
+    if (before === undefined) return;
+
+    const labels = before.record.objects;
+    const after = await listCatalogObjects(this.#query, { withoutParts: { schema, labels } });
+    const owned = rules.judge({ before, after, statements, canUndo: this.#canUndo });
+
+    const gained = owned.filter((label) => !labels.includes(label));
+    const hasCreatedReserved =
+      before.record.state === 'provisional' &&
+      objectsMissingFrom(before.objects, after).some(({ label }) => labels.includes(label));
+    const isUnchanged = gained.length === 0 && owned.length === labels.length && !hasCreatedReserved;
+    if (isUnchanged || !(await this.#hasRecords())) return;
+
+    await this.#query(
+      `UPDATE ${this.#records} SET objects = $2, state = replace(state, 'provisional', 'complete')
+        WHERE service = $1`,
+      service,
+      owned,
+    );
+    // Another service may still list a name whose object was dropped.
+    await this.#query(
+      `UPDATE ${this.#records} SET objects = ARRAY(SELECT unnest(objects) EXCEPT SELECT unnest($2::text[]))
+        WHERE service <> $1 AND objects && $2`,
+      service,
+      gained,
+    );
+  }
+
+  /** Returns undefined if a migration has dropped the whole schema, and the records with it. */
+  async #snapshot(): Promise<OwnershipSnapshot | undefined> {
+    const { service, schema } = this.#guard;
+    if (!(await this.#hasRecords())) return undefined;
+
+    const records = await this.#query<ServiceRecord>(`SELECT * FROM ${this.#records}`);
+    const record = records.find((each) => each.service === service);
+    if (record === undefined) {
+      throw new Error(
+        `Another instance has meanwhile placed ${service} in another schema. Start it again.`,
+      );
+    }
+
+    const withoutParts = { schema, labels: record.objects };
+    const objects = await listCatalogObjects(this.#query, { withoutParts });
+    return { objects, record, others: records.filter((each) => each !== record) };
+  }
+
+  async #hasRecords(): Promise<boolean> {
+    return (await existingTables(this.#query, this.#guard.schema, [recordTable])).length > 0;
+  }
+}

@@ -1,0 +1,185 @@
+/**
+ * In a schema that others use too, a service owns what its migrations have created. These rules judge what a
+ * migration does to everything else.
+ */
+import { sqlWordsOf, tablesNamedBy, tablesNamedIn, unquotedName } from '../../named-tables.ts';
+import { type CatalogObject, objectsMissingFrom, parentLabelOf, tableLabel } from './catalog-objects.ts';
+import type { PlacementOptions, ServicePlace } from './place.ts';
+import type { ServiceRecord } from './survey.ts';
+
+export interface OwnershipSnapshot {
+  readonly objects: readonly CatalogObject[];
+  readonly record: ServiceRecord;
+  /** The records of the other services in the schema. */
+  readonly others: readonly ServiceRecord[];
+}
+
+export interface CatalogChange {
+  readonly before: OwnershipSnapshot;
+  readonly after: readonly CatalogObject[];
+  /** The statements between the two, except those that read or write rows. */
+  readonly statements: readonly string[];
+  /** False outside a transaction, where a refusal would come too late. */
+  readonly canUndo: boolean;
+}
+
+/** Whether a statement says that it removes something. Only such a statement can do so on purpose. */
+export const announcesRemoval = (sql: string): boolean => /\b(drop|rename|set\s+schema)\b/i.test(sql);
+
+/** All services of a schema share these. */
+const isOfPlatform = ({ name, parent }: CatalogObject): boolean => {
+  const table = parent?.name ?? name;
+  return table.startsWith('holdfast_') || table === 'schema_versions';
+};
+
+/** A refusal ends without a period, because the text of the statement is appended to it. */
+export class OwnershipRules {
+  readonly #place: ServicePlace;
+  readonly #options: PlacementOptions;
+  /** The tables that the migrations create. The service has adopted those that it does not own. */
+  readonly #declaredTables: Set<string>;
+  /** Set if Prisma or Drizzle has created objects of the service, which the record therefore lacks. */
+  continuesOtherTool = false;
+
+  constructor(place: ServicePlace, options: PlacementOptions) {
+    const created = tablesNamedBy(options.migrations ?? []).filter(({ action }) => action === 'create');
+    this.#place = place;
+    this.#options = options;
+    this.#declaredTables = new Set(created.map(({ name }) => name));
+  }
+
+  /** `IF NOT EXISTS` takes over a table without changing the catalog, so only its text shows that. */
+  checkAdoptions(sql: string, { objects, record, others }: OwnershipSnapshot): void {
+    const { service, namesSchema, warn } = this.#options;
+    const schema = this.#place.name;
+
+    for (const { name, action, isConditional } of tablesNamedIn(sql)) {
+      const label = tableLabel(name);
+      if (action !== 'create' || !isConditional || record.objects.includes(label)) continue;
+      if (!objects.some((object) => object.schema === schema && object.label === label)) continue;
+
+      const owners = others.filter((other) => other.objects.includes(label));
+      if (owners.length > 0 && !namesSchema) {
+        throw new Error(
+          `The table ${schema}.${name} belongs to ${namesOf(owners)}. Choose another name, or if ` +
+            `${service} shares it on purpose, add schema=${schema} to DATABASE_URL`,
+        );
+      }
+      this.#declaredTables.add(name);
+      warn(`${service} adopts the existing table ${schema}.${name}, which it did not create.`);
+    }
+  }
+
+  /** Throws if the change must be undone. Otherwise returns the labels of what the service now owns. */
+  judge(change: CatalogChange): string[] {
+    const { before, after } = change;
+    const removed = objectsMissingFrom(after, before.objects).filter((object) => !isOfPlatform(object));
+    const created = objectsMissingFrom(before.objects, after).filter((object) => !isOfPlatform(object));
+
+    for (const object of withoutPartsOf(removed)) {
+      if (!this.#owns(before.record, object) && !isRebuilt(object, created))
+        this.#checkRemoval(object, change);
+    }
+    for (const object of withoutPartsOf(created)) this.#checkCreation(object, change);
+
+    const labelsHere = (objects: readonly CatalogObject[]): string[] =>
+      objects.filter(({ schema }) => schema === this.#place.name).map(({ label }) => label);
+    // Overloaded functions share a label.
+    const remaining = new Set(labelsHere(after));
+    const gone = labelsHere(removed).filter((label) => !remaining.has(label));
+    const kept = before.record.objects.filter((label) => !gone.includes(label));
+    const gained = withoutPartsOf(created).filter(
+      (object) => !this.#owns(before.record, object) && !isRebuilt(object, removed),
+    );
+    return [...new Set([...kept, ...labelsHere(gained)])];
+  }
+
+  #owns({ objects }: ServiceRecord, object: CatalogObject): boolean {
+    if (object.schema !== this.#place.name) return false;
+    return objects.some((label) => label === object.label || label === parentLabelOf(object));
+  }
+
+  #checkRemoval(object: CatalogObject, { before, statements, canUndo }: CatalogChange): void {
+    const { service, namesSchema, warn } = this.#options;
+    const removals = statements.filter(announcesRemoval).map(sqlWordsOf);
+    if (removals.some((words) => namesWithSchema(words, object))) return;
+
+    const owners = before.others.filter((other) => this.#owns(other, object));
+    const isRecordPartial = before.record.state === 'inherited' || this.continuesOtherTool;
+    // A table that was adopted by accident would be dropped as if it were the service's own.
+    const isAdoptedTable = object.kind === 'table' && this.#declaredTables.has(object.name);
+    const isIntended = !isAdoptedTable && removals.some((words) => requiresExistence(words, object));
+    const isDoubtful = owners.length === 0 && (isRecordPartial || isIntended);
+
+    const what = describe(object);
+    if (isDoubtful || namesSchema || !canUndo) {
+      warn(`A migration of ${service} drops or renames the ${what}, which is not recorded as its own.`);
+      return;
+    }
+
+    const problem =
+      owners.length > 0 ? `belongs to ${namesOf(owners)}` : `was not created by a migration of ${service}`;
+    throw new Error(
+      `The ${what} ${problem}, and this migration would drop or rename it. Choose another name. Or, if ` +
+        `that is intended, name it as ${object.schema}.${object.parent?.name ?? object.name} in a ` +
+        `statement that drops it, or add schema=${this.#place.name} to DATABASE_URL`,
+    );
+  }
+
+  /** Connections with the recorded search path would see the history, but not what it has created. */
+  #checkCreation(object: CatalogObject, { before: { record }, statements, canUndo }: CatalogChange): void {
+    const { service, warn } = this.#options;
+    const { name, defaultSchema } = this.#place;
+    const isPathChanged = defaultSchema !== name && defaultSchema !== record.default_schema;
+    if (!isPathChanged || object.schema !== defaultSchema || object.parent !== null) return;
+    if (statements.some((sql) => namesWithSchema(sqlWordsOf(sql), object))) return;
+
+    const text =
+      `The tables of ${service} are in the schema ${name}, but a migration creates the ` +
+      `${describe(object)}. Apply migrations with a search_path that begins with ${name}`;
+    if (canUndo && record.state !== 'inherited') throw new Error(text);
+    warn(`${text}.`);
+  }
+}
+
+const namesOf = (records: readonly ServiceRecord[]): string =>
+  records.map(({ service }) => service).join(' and ');
+
+function describe({ schema, kind, name, parent }: CatalogObject): string {
+  return parent === null ? `${kind} ${schema}.${name}` : `${kind} ${name} of ${schema}.${parent.name}`;
+}
+
+/** Leaves out the objects whose parent is in the list too. */
+function withoutPartsOf(objects: readonly CatalogObject[]): CatalogObject[] {
+  const labels = new Set(objects.map(({ schema, label }) => `${schema} ${label}`));
+  return objects.filter((object) => !labels.has(`${object.schema} ${parentLabelOf(object)}`));
+}
+
+/** A change of a column's type creates its indexes and constraints anew. */
+const isRebuilt = (
+  { schema, kind, label }: CatalogObject,
+  counterparts: readonly CatalogObject[],
+): boolean =>
+  (kind === 'index' || kind === 'constraint') &&
+  counterparts.some((other) => other.schema === schema && other.label === label);
+
+const isNameOf = (word: string | undefined, { name, parent }: CatalogObject): boolean =>
+  word !== undefined && [name, parent?.name].includes(unquotedName(word));
+
+/** Whether the statement has `schema.name` for the object or its parent, or is about the schema itself. */
+function namesWithSchema(words: readonly string[], object: CatalogObject): boolean {
+  return words.some((word, index) => {
+    if (unquotedName(word) !== object.schema) return false;
+    return words[index + 1] === '.' ? isNameOf(words[index + 2], object) : words[1] === 'schema';
+  });
+}
+
+/** Such a statement would fail in a database without the object, so its author knows of the object. */
+function requiresExistence(words: readonly string[], object: CatalogObject): boolean {
+  const index = words.findIndex((word) => isNameOf(word, object));
+  if (index < 0 || (words[0] !== 'drop' && words[0] !== 'alter')) return false;
+
+  // In `DROP TRIGGER IF EXISTS name ON table`, the condition is about the trigger.
+  const namesTable = object.parent !== null && words[0] === 'drop' && words.includes('on');
+  return namesTable || !words.slice(0, index).includes('exists');
+}
