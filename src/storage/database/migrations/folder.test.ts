@@ -115,7 +115,7 @@ test.each([
   ],
   ['tern', 'A; B;\n---- create above / drop below ----\nDROP x;'],
   ['tern, after a statement', 'A; B; ---- create above / drop below ----\nDROP x;'],
-  ['prose', 'A;\n-- Down migration is not possible.\nB;'],
+  ['prose at the end', 'A;\nB;\n-- Down migration is not possible.'],
   ['a block comment', 'A;\n/*\n-- +goose Down\nDROP x;\n-- holdfast: what\n*/\nB;'],
 ])('runs only the up sections of a file: %s', (_, text) => {
   const [{ up, origin }] = read({ '1.sql': text });
@@ -130,7 +130,7 @@ test.each([
 
 test.each([
   ['1.do.a.sql 2.do.count_down.sql', '1.undo.b.sql 2.undo.sql'],
-  ['1_thumbs_up.sql 2_thumbs_down.sql 3_undo.sql', ''],
+  ['1_sign_up.sql 2_thumbs_down.sql 3_undo.sql', ''],
   ['1-a-up.sql 2_b.sql 3_up_c.sql 4_d.sql', '1-a-down.sql 2_b.rollback.sql 3_down_c.sql 4_d_down.sql'],
   ['V1__a.sql V1.2__scale_down.sql V1.10__c.sql', 'U1__a.sql'],
   ['1.2.sql 1.10.sql', ''],
@@ -146,7 +146,7 @@ test.each([
 });
 
 test.each([
-  [{ '1_a.sql': '', '1_b_down.sql': '' }, '1_b_down.sql may be a migration or may undo one'],
+  [{ '1_a.sql': '', '1_b_down.sql': 'DELETE FROM a' }, '1_b_down.sql may be a migration or may undo one'],
   [{ '1.sql': 'CREATE TABLE a (n INT);\n-- Rollback\nDROP TABLE a;' }, 'may undo itself'],
   [{ '1.sql': 'CREATE TABLE ups (n INT);\n-- down\nCREATE TABLE downs (n INT);' }, 'may undo itself'],
   [{ 'migration_lock.toml': '', '1_a/migration.sql': '', '2_fix.sql': '' }, 'ignored by Prisma'],

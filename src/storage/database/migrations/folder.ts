@@ -2,8 +2,10 @@ import { hash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { ternSeparator } from './comments.ts';
+import { wasFormerlySkipped } from './file-names.ts';
 import { decodeFileText } from './file-text.ts';
-import { formerReadingOf, wasFormerlySkipped } from './former-reading.ts';
+import { formerReadingOf } from './former-reading.ts';
 import { migrationFolderLayoutOf } from './layout.ts';
 import type {
   AnyTables,
@@ -14,7 +16,7 @@ import type {
   Migrations,
 } from './list.ts';
 import { parseMigrationScript } from './script.ts';
-import { ternSeparator, upSectionsOf } from './sections.ts';
+import { upSectionsOf } from './sections.ts';
 
 /**
  * Reads migrations from a folder of SQL files, as drizzle-kit, Prisma and most other tools write them. A

@@ -4,22 +4,20 @@
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { sortedByKey, versionKeyOf } from './file-names.ts';
+import { sortedByKey, versionKeyOf, wasFormerlySkipped } from './file-names.ts';
 import { decodeFileText } from './file-text.ts';
 import type { MigrationFolderLayout } from './layout.ts';
 import { type FormerMigration, migrationChecksumOf } from './list.ts';
 import { migrationStatementsOf } from './script.ts';
+import { formerDownMarker } from './sections.ts';
 
 const leadingVersion = /^V?(\d+(?:[._]\d+(?=[._]))*)/;
-const downMarker = /^--\s*(migrate:down|\+goose down|\+migrate down|down migration)\b/im;
-
-export const wasFormerlySkipped = (name: string): boolean => /[._]down\.sql$/i.test(name);
 
 export function formerReadingOf(folder: string, layout: MigrationFolderLayout): FormerMigration[] {
   const files = layout.hasJournal ? layout.files : numberedIn(folder);
   return files.map(({ file }) => {
     const text = decodeFileText(readFileSync(file), file);
-    const statements = migrationStatementsOf(text.slice(0, downMarker.exec(text)?.index));
+    const statements = migrationStatementsOf(text.slice(0, formerDownMarker.exec(text)?.index));
     return { file, checksum: migrationChecksumOf(statements) };
   });
 }

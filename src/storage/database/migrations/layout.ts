@@ -1,9 +1,11 @@
 /** Recognizes which tool has written a folder, and lists its migrations in that tool's order. */
-import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { existsSync, globSync, readdirSync, readFileSync, statSync } from 'node:fs';
+import { basename, join, sep } from 'node:path';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { declaredDirectionOf, directionOf, sortedByKey, versionKeyOf } from './file-names.ts';
-import { decodeFileText } from './file-text.ts';
+import { type Direction, ScriptDirections } from './directions.ts';
+import { declaredDirectionOf, sortedByKey, versionKeyOf } from './file-names.ts';
+import { decodeFileText, lenientTextOf } from './file-text.ts';
+import { upSectionsOf } from './sections.ts';
 
 export interface MigrationFile {
   readonly name: string;
@@ -38,7 +40,8 @@ export function migrationFolderLayoutOf(folder: string): MigrationFolderLayout {
   const subfolders = names.filter((name) => isFolder(join(folder, name)));
   const scripts = names.filter((name) => isSql(name) && !subfolders.includes(name));
   const nested = subfolders.flatMap((name) => subfolderMigration(folder, name) ?? []);
-  const loose = scripts.flatMap((name) => scriptMigration(folder, name, scripts) ?? []);
+  const directions = new ScriptDirections(scripts, upScriptReaderOf(folder));
+  const loose = scripts.flatMap((name) => scriptMigration(folder, name, directions.of(name)) ?? []);
 
   const others = names.filter(
     (name) => !scripts.includes(name) && !nested.some((each) => each.name === name),
@@ -51,11 +54,34 @@ export function migrationFolderLayoutOf(folder: string): MigrationFolderLayout {
   const isPrisma = names.includes('migration_lock.toml') && nested.length > 0;
   if (isPrisma) return prismaLayout(nested, loose);
 
-  const warnings = others
-    .map((name) => join(folder, name))
-    .filter((path) => isFolder(path) && readdirSync(path).some((name) => isSql(name) && isNumbered(name)))
-    .map((path) => `The files in ${path} are not applied, because it is a subfolder.`);
-  return { files: inNumberedOrder([...nested, ...loose]), warnings, hasJournal: false };
+  const files = inNumberedOrder([...nested, ...loose]);
+  const warnings = subfolders.flatMap((name) => subfolderWarningOf(join(folder, name)) ?? []);
+  // Warnings are reported with a folder's migrations, so nobody would see those of an empty list.
+  if (files.length === 0 && warnings[0] !== undefined) throw refusal(warnings[0]);
+  return { files, warnings, hasJournal: false };
+}
+
+/** Flyway and others search subfolders at any depth. Holdfast does not, because they may be archives. */
+function subfolderWarningOf(subfolder: string): string | undefined {
+  const paths = globSync('**/*.[sS][qQ][lL]', { cwd: subfolder }).sort();
+  const numbered = paths.find((path) => path.split(sep).some(isNumbered));
+  if (numbered === undefined) return undefined;
+
+  return (
+    `The numbered files in ${subfolder}, such as ${numbered}, are not applied, because it is a subfolder. ` +
+    'Move those that are migrations into the folder itself.'
+  );
+}
+
+/** Reads each file once. An undo script is never applied, so it need not be valid text. */
+function upScriptReaderOf(folder: string): (name: string) => string {
+  const scripts = new Map<string, string>();
+  return (name) => {
+    const script =
+      scripts.get(name) ?? upSectionsOf(lenientTextOf(readFileSync(join(folder, name)))).script;
+    scripts.set(name, script);
+    return script;
+  };
 }
 
 function subfolderMigration(folder: string, name: string): MigrationFile | undefined {
@@ -63,12 +89,7 @@ function subfolderMigration(folder: string, name: string): MigrationFile | undef
   return file === undefined ? undefined : { name, file, isWhole: true };
 }
 
-function scriptMigration(
-  folder: string,
-  name: string,
-  scripts: readonly string[],
-): MigrationFile | undefined {
-  const direction = directionOf(name, scripts);
+function scriptMigration(folder: string, name: string, direction: Direction): MigrationFile | undefined {
   if (direction === 'undo') return undefined;
 
   const remedy = 'name a pair 1_name.up.sql and 1_name.down.sql, or end the name of a migration in .up.sql';

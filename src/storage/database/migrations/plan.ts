@@ -45,9 +45,6 @@ class HistoryMatcher {
       // The program is older than the database, or `checkMigrationHistory` names what was edited or moved.
       if (step === undefined) break;
       applied.push(step);
-
-      const { file, refusal } = step.origin ?? {};
-      if (refusal !== undefined) this.#warnings.push(`${file} was applied, but ${refusal}.`);
     }
 
     const skipped = [...this.#remaining].filter((step) => this.#isSkipped(step));
@@ -80,8 +77,11 @@ class HistoryMatcher {
     const step = skipped ? matching.find((each) => !this.#isRecordedAsSkipped(each)) : matching.at(-1);
     if (step === undefined) return undefined;
 
+    const { file, refusal } = step.origin ?? {};
+    if (refusal !== undefined) this.#warnings.push(`${file} was applied, but ${refusal}.`);
+
     this.#remaining.delete(step);
-    this.#claimedFiles.add(step.origin?.file);
+    this.#claimedFiles.add(file);
     return step;
   }
 

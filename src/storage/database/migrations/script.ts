@@ -1,7 +1,6 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { mapSqlSegments, stripSqlLiteralsAndComments } from '../sql-text.ts';
 import type { MigrationOptions } from './list.ts';
-import type { UpSections } from './sections.ts';
 
 const optionLine = /^--\s*holdfast:(.*)$/gm;
 const breakpoint = /^-->\s*statement-breakpoint/;
@@ -20,7 +19,7 @@ const hasBlock = /^\s*create\s+(temp(orary)?\s+|or\s+replace\s+)?(trigger|functi
 
 /** Reads the up sections of an SQL file as one migration. */
 export function parseMigrationScript(
-  { script, avoidsTransaction }: UpSections,
+  { script, avoidsTransaction }: { script: string; avoidsTransaction: boolean },
   file: string,
 ): MigrationOptions {
   const written = statementsAsWritten(script);

@@ -1,37 +1,33 @@
-/** Separates the statements of a migration file from those that undo it. */
-import { mapSqlSegments, stripSqlLiteralsAndComments } from '../sql-text.ts';
+/**
+ * Separates the statements of a migration file from those that undo it. The file is cut at a tool's own
+ * markers. A comment that only resembles one is weighed against the effect of the statements below it.
+ */
+import { type CommentLine, commentLinesOf, ternSeparator } from './comments.ts';
+import { effectOf, exceeds, type ScriptEffect, selfUndoOf } from './effects.ts';
 
-/** A comment that has a line to itself, outside any string, quoted body or parentheses. */
-interface CommentLine {
-  /** In lower case, without the dashes and other decoration around it. */
-  readonly text: string;
-  readonly index: number;
-}
+/** Lines that only a tool gives a meaning: goose and sql-migrate, dbmate, Play, and MyBatis and tern. */
+const upDirective = /^-- ?(\+(goose|migrate) up( notransaction)?|migrate:up( \w+:\w+)*|[- ]*!ups)\W*$/;
+const downDirectives = [
+  /^-- ?(\+(goose|migrate) down( notransaction)?|migrate:down( \w+:\w+)*)\W*$/,
+  /^-- ?([- ]*!downs|\/\/ ?@undo)\W*$/,
+  /^---- create above \/ drop below ----/,
+];
 
-interface SectionSyntax {
-  readonly up: RegExp;
-  readonly down: RegExp;
-}
+/** The headings of node-pg-migrate and of the sqlite package, which may be decorated. */
+const upHeading = /^up( migrations?)?:?$/;
+const downHeading = /^down( migrations?)?:?$/;
 
-/** Comments that only a tool gives a meaning: goose and sql-migrate, dbmate, Play, and MyBatis and tern. */
-const directives: SectionSyntax = {
-  up: /^(\+(goose|migrate) up( notransaction)?|migrate:up( \w+:\w+)*|!ups)$/,
-  down: /^(\+(goose|migrate) down\b|migrate:down\b|!downs$|\/\/ ?@undo$|create above \/ drop below$)/,
-};
+/** Holdfast 0.4.0 cut a file at a line that begins like this, whatever followed. It must not change. */
+export const formerDownMarker = /^--\s*(migrate:down|\+goose down|\+migrate down|down migration)\b/im;
 
-/** The headings of node-pg-migrate and of the sqlite package. An ordinary comment can begin like them. */
-const headings: SectionSyntax = {
-  up: /^up( migration| ?($|[:(]|- ))/,
-  down: /^down( migration| ?($|[:(]|- ))/,
-};
-const bareHeadings: SectionSyntax = { up: /^up( migrations?)?:?$/, down: /^down( migrations?)?:?$/ };
-const destructiveStatement = /\b(drop|delete from|truncate|rename)\b/;
-const possibleDownHeading = /^(down migration|(down|undo|rollback|revert)( migration| script)? ?($|[:(]))/;
+const looseUpMarker = /^(up( migration| ?($|[:(]|- ))|\+(goose|migrate) up\b|migrate:up\b)/;
+const looseDownDirective =
+  /^(\+\w+ down|migrate:down|!downs)\b|^(\w+: ?|migrat\w+\W+)down$|^create above \/ drop below/;
+const undoHeading = /^\W*(down(grade)?|undo|rollback|revert|reverse)( migration| script)?\W*$/;
+const undoLabel = /^(down migration|(down|undo|rollback|revert)( script)? ?[:(])/;
 
-const noTransaction = /^(\+goose no transaction|\+migrate up notransaction|migrate:up transaction:false)$/;
-
-/** tern splits a file at this text, even if a statement precedes it on its line. */
-export const ternSeparator = '---- create above / drop below ----';
+const noTransaction =
+  /^-- ?(\+goose no transaction|\+migrate up notransaction|migrate:up transaction:false)$/;
 
 /** sqlx reads its marker only at the start of the file, and tern reads its own for each section. */
 function hasSqlxOrTernMarker(text: string): boolean {
@@ -47,69 +43,169 @@ export interface UpSections {
   readonly refusal: string | undefined;
 }
 
-/** `isWhole` says that the file's tool knows no headings. */
-export function upSectionsOf(text: string, isWhole = false): UpSections {
-  const comments = commentLinesOf(text);
-  const has = (pattern: RegExp): boolean => comments.some((comment) => pattern.test(comment.text));
-  const avoidsTransaction = has(noTransaction) || hasSqlxOrTernMarker(text);
-
-  if (has(directives.up) || has(directives.down)) {
-    const script = withoutDownSections(text, comments, directives);
-    const hasVariables = has(/^\+goose envsub on$/) && /\$\{?\w/.test(script);
-    const refusal = hasVariables ? "uses goose's ENVSUB: write the values into the file" : undefined;
-    return { script, avoidsTransaction, refusal };
-  }
-
-  const hasUpHeading = !isWhole && has(headings.up);
-  const hasBareDownHeading = !isWhole && has(bareHeadings.down);
-  const down = hasBareDownHeading ? bareHeadings.down : headings.down;
-  if (hasBareDownHeading || (hasUpHeading && has(down))) {
-    const script = withoutDownSections(text, comments, { up: bareHeadings.up, down });
-    const heading = comments.find((comment) => down.test(comment.text));
-    const isStray = heading !== undefined && mayBeStray(text, heading, script, hasUpHeading);
-    return { script, avoidsTransaction, refusal: isStray ? refusalAt(heading) : undefined };
-  }
-
-  const unclear = comments.find((comment) => mayBeginUndo(text, comment, hasUpHeading));
-  return { script: text, avoidsTransaction, refusal: unclear && refusalAt(unclear) };
+interface CommentedScript {
+  readonly text: string;
+  readonly comments: readonly CommentLine[];
 }
 
-const refusalAt = ({ text }: CommentLine): string =>
-  `may undo itself after the comment "${text}": write "-- migrate:down" there if it does, ` +
-  'and otherwise reword the comment';
+const commented = (text: string): CommentedScript => ({ text, comments: commentLinesOf(text) });
+
+const effectBelow = ({ text }: CommentedScript, { index }: CommentLine): ScriptEffect =>
+  effectOf(text.slice(index), text.slice(0, index));
+
+const hasStatements = (script: string): boolean => effectOf(script, '') !== 'nothing';
+
+const hasLine = ({ comments }: CommentedScript, pattern: RegExp): boolean =>
+  comments.some(({ line }) => pattern.test(line));
+
+const isDownDirective = ({ line }: CommentLine): boolean => downDirectives.some((each) => each.test(line));
+
+/** `isWhole` says that the file's tool knows no sections. */
+export function upSectionsOf(text: string, isWhole = false): UpSections {
+  const file = commented(text);
+  const avoidsTransaction = hasLine(file, noTransaction) || hasSqlxOrTernMarker(text);
+
+  const markers = downMarkersOf(file, isWhole);
+  const script = withoutDownSections(file, markers);
+  return { script, avoidsTransaction, refusal: refusalOf(file, markers, script, isWhole) };
+}
+
+/** The comments at which the file is cut. The surest kind that it has displaces the others. */
+function downMarkersOf(file: CommentedScript, isWhole: boolean): CommentLine[] {
+  const directives = file.comments
+    .filter(isDownDirective)
+    .filter((each) => !isWhole || effectBelow(file, each) !== 'creates');
+  if (directives.length > 0) return directives;
+
+  const lines = file.comments.filter(({ line }) => line.startsWith('--'));
+  const headings = lines.filter(({ text }) => downHeading.test(text));
+  const mayHaveHeadings = !isWhole && !hasLine(file, upDirective);
+  if (mayHaveHeadings && headings.length > 0) return headings;
+
+  return lines.filter((comment) => isConfirmedMarker(file, comment));
+}
+
+/** Whether the rest of the file shows that a comment with further words begins the down section. */
+function isConfirmedMarker(file: CommentedScript, comment: CommentLine): boolean {
+  if (!formerDownMarker.test(comment.line)) {
+    const lastUp = file.comments.findLast(({ text }) => looseUpMarker.test(text));
+    const answersLastUp =
+      /^down\b/.test(comment.text) && lastUp !== undefined && lastUp.index < comment.index;
+    return answersLastUp && effectBelow(file, comment) === 'undoes';
+  }
+
+  const effect = effectBelow(file, comment);
+  if (effect === 'undoes') return true;
+
+  // dbmate, sql-migrate and node-pg-migrate allow words after their markers, and goose does not.
+  const toolsMarker = /^(migrate:down|\+migrate down|down migration)\b/.exec(comment.text)?.[0];
+  if (toolsMarker === undefined || effect === 'creates') return false;
+  return file.comments.some(({ text }) => text.startsWith(toolsMarker.replace('down', 'up')));
+}
+
+function refusalOf(
+  file: CommentedScript,
+  markers: readonly CommentLine[],
+  upScript: string,
+  isWhole: boolean,
+): string | undefined {
+  const hasVariables = hasLine(file, /^-- ?\+goose envsub on$/) && /\$\{?\w/.test(upScript);
+  if (hasVariables) return "uses goose's ENVSUB: write the values into the file";
+
+  const unclear =
+    markers.find((each) => !isDownDirective(each) && mayBeStray(file, each, upScript)) ??
+    unclearCommentOf(commented(upScript), markers, isWhole);
+  if (unclear !== undefined) {
+    return (
+      `may undo itself after the comment "${unclear.text}": write "-- migrate:down" there if it does, ` +
+      'and otherwise reword the comment'
+    );
+  }
+
+  const mayHaveUnknownMarker = !isWhole && markers.length === 0;
+  return mayHaveUnknownMarker ? selfUndoRefusalOf(file.text) : undefined;
+}
 
 /** Whether a down heading may be an ordinary comment: it leaves nothing to run, or seems to undo nothing. */
-function mayBeStray(text: string, heading: CommentLine, upScript: string, hasUpHeading: boolean): boolean {
-  const after = stripSqlLiteralsAndComments(text.slice(heading.index));
-  if (after === '') return false;
-  if (stripSqlLiteralsAndComments(upScript) === '')
-    return !hasUpHeading || !bareHeadings.down.test(heading.text);
-  return !hasUpHeading && !heading.text.includes('migration') && !destructiveStatement.test(after);
+function mayBeStray(file: CommentedScript, heading: CommentLine, upScript: string): boolean {
+  const effect = effectBelow(file, heading);
+  if (effect === 'nothing') return false;
+
+  const hasUpMarker = file.comments.some(({ text }) => looseUpMarker.test(text));
+  if (!hasStatements(upScript)) return !hasUpMarker || !downHeading.test(heading.text);
+  if (heading.text.includes('migrat')) return false;
+  return !exceeds(effect, hasUpMarker ? 'creates' : 'changes');
 }
 
-/** Whether a comment that is no heading of a known tool may still have been meant as one. */
-function mayBeginUndo(script: string, { text, index }: CommentLine, hasUpHeading: boolean): boolean {
-  const answersUpHeading = hasUpHeading && /^down\b/.test(text);
-  if (!answersUpHeading && !possibleDownHeading.test(text)) return false;
+/** Finds a comment among the up sections that may have been meant to end them. */
+function unclearCommentOf(
+  up: CommentedScript,
+  markers: readonly CommentLine[],
+  isWhole: boolean,
+): CommentLine | undefined {
+  return up.comments.find((comment) => {
+    const limit = effectLimitBelow(up, comment, markers);
+    if (limit === undefined || !exceeds(effectBelow(up, comment), limit)) return false;
 
-  const before = stripSqlLiteralsAndComments(script.slice(0, index));
-  const after = stripSqlLiteralsAndComments(script.slice(index));
-  if (before === '' || after === '') return false;
-  return hasUpHeading || destructiveStatement.test(after);
+    const mayHeadUndoScript = !isWhole && formerDownMarker.test(comment.line);
+    return mayHeadUndoScript || hasStatements(up.text.slice(0, comment.index));
+  });
+}
+
+/** The more a comment resembles a down marker, the less the statements below it may do. */
+function effectLimitBelow(
+  up: CommentedScript,
+  { line, text, index }: CommentLine,
+  markers: readonly CommentLine[],
+): ScriptEffect | undefined {
+  const resemblesDirective = looseDownDirective.test(text);
+  // A tool that has directives reads every heading as an ordinary comment.
+  if (!resemblesDirective && markers.some(isDownDirective)) return undefined;
+
+  if (formerDownMarker.test(line)) return 'creates';
+  if (resemblesDirective || undoHeading.test(text)) return 'inserts';
+  if (markers.length > 0) return undefined;
+
+  const followsUp = (): boolean =>
+    up.comments.some((each) => each.index < index && looseUpMarker.test(each.text));
+  if (/^down\b/.test(text) && followsUp()) return 'inserts';
+  return undoLabel.test(text) ? 'changes' : undefined;
+}
+
+/** Any comment may be the down marker of an unknown tool, if what follows takes back what precedes it. */
+function selfUndoRefusalOf(script: string): string | undefined {
+  const selfUndo = selfUndoOf(script);
+  if (selfUndo === undefined) return undefined;
+
+  // A comment after a statement on its line counts too.
+  const between = script.slice(selfUndo.start, selfUndo.end).replaceAll(';', '\n');
+  if (commentLinesOf(between).length === 0) return undefined;
+
+  return (
+    `may undo itself, because it drops the ${selfUndo.object} that it creates: write "-- migrate:down" ` +
+    'above the statements that undo it, or at the end of the file if all are meant to run'
+  );
 }
 
 function withoutDownSections(
-  text: string,
-  comments: readonly CommentLine[],
-  syntax: SectionSyntax,
+  { text, comments }: CommentedScript,
+  downMarkers: readonly CommentLine[],
 ): string {
   const sections: string[] = [];
-  let start: number | undefined = 0;
 
+  // A file may begin with its down section. Any later up marker has to be exact.
+  const firstUp = comments.find((each) => looseUpMarker.test(each.text));
+  const isUpMarker = (comment: CommentLine): boolean => {
+    if (!comment.line.startsWith('--')) return false;
+    if (downMarkers.some(isDownDirective)) return upDirective.test(comment.line);
+    return upHeading.test(comment.text) || (comment === firstUp && !hasStatements(sections.join(';\n')));
+  };
+
+  let start: number | undefined = 0;
   for (const comment of comments) {
-    if (start === undefined && syntax.up.test(comment.text)) {
+    if (start === undefined && isUpMarker(comment)) {
       start = comment.index;
-    } else if (start !== undefined && syntax.down.test(comment.text)) {
+    } else if (start !== undefined && downMarkers.includes(comment)) {
       sections.push(text.slice(start, comment.index));
       start = undefined;
     }
@@ -118,29 +214,4 @@ function withoutDownSections(
   if (start !== undefined) sections.push(text.slice(start));
   // The last statement of a section may lack its semicolon.
   return sections.join(';\n');
-}
-
-function commentLinesOf(script: string): CommentLine[] {
-  const comments: CommentLine[] = [];
-  let index = 0;
-  let depth = 0;
-
-  const onCode = (code: string): string => {
-    depth += code.split('(').length - code.split(')').length;
-    index += code.length;
-    return '';
-  };
-  const onQuoted = (part: string): string => {
-    const isComment = part.startsWith('--') && depth <= 0;
-    const beginsLine = isComment && script.slice(script.lastIndexOf('\n', index) + 1, index).trim() === '';
-    if (beginsLine || part.trimEnd() === ternSeparator) {
-      const text = part.replaceAll(/^[-=*#\s]+|[-=*#\s]+$/g, '').replaceAll(/\s+/g, ' ');
-      comments.push({ text: text.toLowerCase(), index });
-    }
-    index += part.length;
-    return '';
-  };
-
-  mapSqlSegments(script, onCode, onQuoted);
-  return comments;
 }

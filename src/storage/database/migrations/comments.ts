@@ -1,0 +1,40 @@
+/** Finds the comments of a migration file that could mark a section. */
+import { mapSqlSegments } from '../sql-text.ts';
+
+/** A one-line comment that has the line to itself, outside any string, quoted body or parentheses. */
+export interface CommentLine {
+  /** As written, but in lower case and with single spaces. Tools match their directives against this. */
+  readonly line: string;
+  /** The line without the dashes and other decoration around it. */
+  readonly text: string;
+  readonly index: number;
+}
+
+/** tern splits a file at this text, even if a statement precedes it on its line. */
+export const ternSeparator = '---- create above / drop below ----';
+
+export function commentLinesOf(script: string): CommentLine[] {
+  const comments: CommentLine[] = [];
+  let index = 0;
+  let depth = 0;
+
+  const onCode = (code: string): string => {
+    depth += code.split('(').length - code.split(')').length;
+    index += code.length;
+    return '';
+  };
+  const onQuoted = (part: string): string => {
+    const isComment = /^--|^\/\*\s*.*\s*\*\/$/.test(part) && depth <= 0;
+    const beginsLine = isComment && script.slice(script.lastIndexOf('\n', index) + 1, index).trim() === '';
+    if (beginsLine || part.trimEnd() === ternSeparator) {
+      const line = part.toLowerCase().replaceAll(/\s+/g, ' ').trim();
+      const text = line.replace(/^\/\*(.*)\*\/$/, '$1').replaceAll(/^[-=*# ]+|[-=*# ]+$/g, '');
+      comments.push({ line, text, index });
+    }
+    index += part.length;
+    return '';
+  };
+
+  mapSqlSegments(script, onCode, onQuoted);
+  return comments;
+}
