@@ -15,6 +15,8 @@ export interface CatalogObject {
   readonly parent: { readonly kind: string; readonly name: string } | null;
   /** Names the object within its schema, such as `table users` or `column id of table users`. */
   readonly label: string;
+  /** The relations of which a change to this object locks one. Types and functions have none. */
+  readonly relationIds: readonly string[];
 }
 
 export const tableLabel = (name: string): string => `table ${name}`;
@@ -67,11 +69,15 @@ const objectsSql = `WITH named AS (${namedSql}),
   SELECT classid || '.' || objid AS id, nspname AS schema, kind, name, kind || ' ' || name AS label,
     (SELECT json_build_object('kind', 'table', 'name', relname)::text
       FROM pg_depend d JOIN pg_class c ON c.oid = refobjid AND refclassid = 'pg_class'::regclass
-      WHERE d.classid = named.classid AND d.objid = named.objid AND deptype IN ('a', 'i') LIMIT 1) AS parent
+      WHERE d.classid = named.classid AND d.objid = named.objid AND deptype IN ('a', 'i') LIMIT 1) AS parent,
+    array_remove(ARRAY[CASE classid WHEN 'pg_class'::regclass THEN objid END], NULL)::text[] AS "relationIds"
   FROM named
   UNION ALL SELECT objid || '.' || part_id, nspname, part_kind, part_name,
     concat_ws(' ', part_kind, part_name, 'of', kind, name),
-    json_build_object('kind', kind, 'name', name)::text
+    json_build_object('kind', kind, 'name', name)::text,
+    array_remove(ARRAY[
+      CASE kind WHEN 'table' THEN objid END,
+      CASE part_kind WHEN 'index' THEN part_id END], NULL)::text[]
   FROM (${partsSql}) parts`;
 
 export interface CatalogFilter {
@@ -92,6 +98,19 @@ export async function listCatalogObjects(
     withoutParts?.labels ?? [],
   );
   return rows.map((row) => ({ ...row, parent: row.parent === null ? null : JSON.parse(row.parent) }));
+}
+
+/**
+ * The lists also show what other sessions have committed meanwhile. Returns a test of whether the open
+ * transaction can have changed an object, which leaves a lock that no read or write of rows takes.
+ */
+export async function ownChangeTestOf(query: Query): Promise<(object: CatalogObject) => boolean> {
+  const locks = await query<{ id: string }>(`SELECT relation::text AS id FROM pg_locks
+    WHERE pid = pg_backend_pid() AND locktype = 'relation'
+      AND mode NOT IN ('AccessShareLock', 'RowShareLock', 'RowExclusiveLock')`);
+
+  const locked = new Set(locks.map(({ id }) => id));
+  return ({ relationIds }) => relationIds.length === 0 || relationIds.some((id) => locked.has(id));
 }
 
 /** Returns the objects that `others` lacks. A renamed or moved object counts as another one. */

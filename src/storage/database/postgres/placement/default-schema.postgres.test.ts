@@ -96,6 +96,56 @@ describe('a migration in a shared schema', () => {
     expect([await schemaOf(db), db.warnings]).toEqual(['public', []]);
   });
 
+  it('owns the partitions and sequences of its tables, also those that it detaches', async () => {
+    const url = await newDatabase();
+    const first = [
+      'CREATE TABLE events (day INT PRIMARY KEY, note TEXT, id SERIAL) PARTITION BY RANGE (day)',
+      'CREATE INDEX by_note ON events (note)',
+    ];
+    await alone('notes', url, [first]);
+    await askPostgres(
+      `CREATE TABLE of_job PARTITION OF events FOR VALUES FROM (1) TO (9) PARTITION BY RANGE (day);
+        CREATE TABLE inner_one PARTITION OF of_job DEFAULT`,
+      url,
+    );
+
+    const db = await alone('notes', url, [
+      first,
+      'CREATE TABLE later PARTITION OF events DEFAULT',
+      ['DROP INDEX by_note', 'ALTER TABLE events DROP CONSTRAINT events_pkey'],
+      'ALTER TABLE events DROP COLUMN note',
+      ['ALTER TABLE events DETACH PARTITION later', 'DROP TABLE IF EXISTS later'],
+      ['ALTER SEQUENCE events_id_seq OWNED BY NONE', 'DROP SEQUENCE IF EXISTS events_id_seq CASCADE'],
+    ]);
+    expect(db.warnings).toEqual([]);
+  });
+
+  it('is neither blamed nor credited for what another program changes meanwhile', async () => {
+    const url = await newDatabase('CREATE TABLE scratch (a INT); CREATE TABLE orders (a INT, b INT)');
+    const overlapping = async (tx) => {
+      await sql.raw(notes).execute(tx);
+      await askPostgres('DROP TABLE scratch; ALTER TABLE orders DROP b; CREATE TABLE sessions ()', url);
+    };
+
+    expect((await alone('notes', url, [overlapping])).warnings).toEqual([]);
+    await expect(alone('notes', url, [overlapping, drop])).rejects.toThrow('not created by a migration');
+  });
+
+  it.each([
+    ['rows', 'INSERT INTO notes VALUES (1)'],
+    ['a definition', 'CREATE TABLE trial ()'],
+  ])("is refused for a function's drop before a savepoint that undoes %s", async (_, undone) => {
+    const url = await newDatabase(ofHost);
+    await alone('notes', url, [notes]);
+
+    const migration = async (tx) => {
+      for (const each of ['SELECT clear()', 'SAVEPOINT a', undone, 'ROLLBACK TO a']) {
+        await sql.raw(each).execute(tx);
+      }
+    };
+    await expect(alone('notes', url, [notes, migration])).rejects.toThrow('not created by a migration');
+  });
+
   it.each([
     ['a rename', ['CREATE TABLE people (name TEXT)', 'ALTER TABLE people RENAME TO users']],
     ['SELECT INTO', ["SELECT 'boss' AS name INTO users"]],

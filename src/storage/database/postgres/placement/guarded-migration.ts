@@ -1,8 +1,13 @@
 import type { SqlStatement, StatementResult, TransactionSession } from '../../engine.ts';
 import { classifyStatement } from '../../operation.ts';
 import { quoteIdentifier } from '../../sql-text.ts';
-import { listCatalogObjects, objectsMissingFrom } from './catalog-objects.ts';
-import { announcesRemoval, type OwnershipRules, type OwnershipSnapshot } from './ownership.ts';
+import { listCatalogObjects, objectsMissingFrom, ownChangeTestOf } from './catalog-objects.ts';
+import {
+  announcesRemoval,
+  type OwnershipRules,
+  type OwnershipSnapshot,
+  withDependents,
+} from './ownership.ts';
 import { existingTables, type Query, queryOn, recordTable, type ServiceRecord } from './survey.ts';
 
 type Send = TransactionSession['query'];
@@ -26,6 +31,9 @@ export class GuardedMigration {
   /** The state before the statements that have not been judged yet. */
   #before: OwnershipSnapshot | undefined;
   #statements: string[] = [];
+  #hasSavepoint = false;
+  /** Set once a rollback to a savepoint may change the catalog. */
+  #hasUndoableDefinition = false;
   #inFlight: Promise<unknown> = Promise.resolve();
 
   constructor(guard: MigrationGuard, send: Send, { canUndo }: { canUndo: boolean }) {
@@ -57,13 +65,16 @@ export class GuardedMigration {
     const { name, kind } = classifyStatement(sql);
     if (bookkeeping !== undefined) return this.#send(statement);
 
-    // Everything is judged before a savepoint, so a rollback to one leaves nothing to judge.
-    if (name === 'SAVEPOINT') await this.#settle();
-    if (name === 'ROLLBACK') this.#takeUnjudged();
-    if (name === 'SAVEPOINT' || name === 'ROLLBACK') return this.#send(statement);
+    if (name === 'SAVEPOINT' || name === 'ROLLBACK' || name === 'RELEASE') {
+      await this.#passSavepointCommand(name);
+      return this.#send(statement);
+    }
 
     const isJudgedAlone = kind === 'other' && announcesRemoval(sql);
-    if (isJudgedAlone) await this.#settle();
+    const isUndoableDefinition = kind === 'other' && this.#hasSavepoint;
+    const followsRowsOnly = this.#statements.length === 0;
+    if (isJudgedAlone || (isUndoableDefinition && followsRowsOnly)) await this.#settle();
+    this.#hasUndoableDefinition ||= isUndoableDefinition;
 
     this.#before ??= await this.#snapshot();
     if (kind === 'other' && this.#before !== undefined) {
@@ -74,6 +85,16 @@ export class GuardedMigration {
     const result = await this.#send(statement);
     if (isJudgedAlone) await this.#settle();
     return result;
+  }
+
+  /**
+   * Definitions are judged before a savepoint, so a rollback to one leaves none to judge. Statements on rows
+   * wait, because a migration may set a savepoint for each row.
+   */
+  async #passSavepointCommand(name: 'SAVEPOINT' | 'ROLLBACK' | 'RELEASE'): Promise<void> {
+    if (name === 'SAVEPOINT' && this.#statements.length > 0) await this.#settle();
+    if (name === 'ROLLBACK' && this.#hasUndoableDefinition) this.#takeUnjudged();
+    this.#hasSavepoint = true;
   }
 
   #takeUnjudged(): { before: OwnershipSnapshot | undefined; statements: string[] } {
@@ -89,7 +110,18 @@ export class GuardedMigration {
 
     const labels = before.record.objects;
     const after = await listCatalogObjects(this.#query, { withoutParts: { schema, labels } });
-    const owned = rules.judge({ before, after, statements, canUndo: this.#canUndo });
+    const mayHaveChanged = this.#canUndo ? await ownChangeTestOf(this.#query) : () => true;
+
+    const inSchema = before.objects.filter((object) => object.schema === schema);
+    const record = withDependents(before.record, inSchema);
+    const others = before.others.map((other) => withDependents(other, inSchema));
+    const owned = rules.judge({
+      before: { ...before, record, others },
+      after,
+      statements,
+      canUndo: this.#canUndo,
+      mayHaveChanged,
+    });
 
     const gained = owned.filter((label) => !labels.includes(label));
     const hasCreatedReserved =

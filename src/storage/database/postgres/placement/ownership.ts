@@ -21,6 +21,8 @@ export interface CatalogChange {
   readonly statements: readonly string[];
   /** False outside a transaction, where a refusal would come too late. */
   readonly canUndo: boolean;
+  /** False for an object whose change must have come from another session. */
+  mayHaveChanged(object: CatalogObject): boolean;
 }
 
 /** Whether a statement says that it removes something. Only such a statement can do so on purpose. */
@@ -31,6 +33,22 @@ const isOfPlatform = ({ name, parent }: CatalogObject): boolean => {
   const table = parent?.name ?? name;
   return table.startsWith('holdfast_') || table === 'schema_versions';
 };
+
+/**
+ * Adds the partitions and sequences of a service's tables to its record. A job may have created them, and a
+ * migration may detach them.
+ */
+export function withDependents(record: ServiceRecord, objects: readonly CatalogObject[]): ServiceRecord {
+  const named = objects.filter(({ kind, name, label }) => label === `${kind} ${name}`);
+  const byParent = Map.groupBy(named, parentLabelOf);
+
+  // The loop also visits the labels that it adds.
+  const labels = new Set(record.objects);
+  for (const label of labels) {
+    for (const dependent of byParent.get(label) ?? []) labels.add(dependent.label);
+  }
+  return { ...record, objects: [...labels] };
+}
 
 /** A refusal ends without a period, because the text of the statement is appended to it. */
 export class OwnershipRules {
@@ -72,9 +90,10 @@ export class OwnershipRules {
 
   /** Throws if the change must be undone. Otherwise returns the labels of what the service now owns. */
   judge(change: CatalogChange): string[] {
-    const { before, after } = change;
-    const removed = objectsMissingFrom(after, before.objects).filter((object) => !isOfPlatform(object));
-    const created = objectsMissingFrom(before.objects, after).filter((object) => !isOfPlatform(object));
+    const { before, after, mayHaveChanged } = change;
+    const isJudged = (object: CatalogObject): boolean => !isOfPlatform(object) && mayHaveChanged(object);
+    const removed = objectsMissingFrom(after, before.objects).filter(isJudged);
+    const created = objectsMissingFrom(before.objects, after).filter(isJudged);
 
     for (const object of withoutPartsOf(removed)) {
       if (!this.#owns(before.record, object) && !isRebuilt(object, created))
