@@ -90,6 +90,11 @@ it("does not transform the items of a step's result again", async () => {
   expect((await run(saga)).paid).toEqual([{ got: 100 }, { got: 200 }]);
 });
 
+it('starts a child for each hole in a list of items', async () => {
+  const saga = defineSaga('order', z.any()).each('all', { saga: echo('item'), items: () => Array(2) });
+  expect((await run(saga)).all).toHaveLength(2);
+});
+
 const PlainLine = z.object({ price: z.number() });
 
 describe.each([

@@ -155,7 +155,7 @@ export class ChildSagaStepRunner {
 
     const isParsed = (input: unknown): boolean =>
       parsed.lists.get(inputs)?.has(input) || parsed.objects.has(input);
-    const places = inputs.map((input) => itemAsRootPlace(inputs, input));
+    const places = Array.from(inputs, (input) => itemAsRootPlace(inputs, input));
     await this.#checkBuiltInputs(
       sources,
       places.filter(({ value }) => !isParsed(value)),
