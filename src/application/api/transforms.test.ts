@@ -90,6 +90,13 @@ it("does not transform the items of a step's result again", async () => {
   expect((await run(saga)).paid).toEqual([{ got: 100 }, { got: 200 }]);
 });
 
+it("gives a child a new value that happens to equal a step's transformed result", async () => {
+  const saga = defineSaga('order', z.number())
+    .step('shipping', { run: () => 2.5, result: Cents })
+    .child('pay', { saga: echo('pay', Cents), input: ({ input }) => input });
+  expect(await run(saga, 250)).toEqual({ shipping: 250, pay: { got: 25_000 } });
+});
+
 it('starts a child for each hole in a list of items', async () => {
   const saga = defineSaga('order', z.any()).each('all', { saga: echo('item'), items: () => Array(2) });
   expect((await run(saga)).all).toHaveLength(2);
@@ -186,13 +193,6 @@ it.each([
         saga: echo('pay', Line),
         items: ({ input }) => input.lines.map(({ price }) => ({ price })),
       }),
-  ],
-  [
-    "a step's result that is a number",
-    (saga) =>
-      saga
-        .step('quote', { run: () => 7, result: Cents })
-        .child('pay', { saga: echo('pay', Cents), input: ({ results }) => results.quote }),
   ],
   ['a remote action', (saga) => saga.remote('take', { service: 'bank' })],
 ])('refuses a second transform in %s', async (_, extend) => {

@@ -2,35 +2,40 @@
 import { changesValue, passedPlacesOf } from './passed-values.ts';
 import { type Place, pathOf } from './places.ts';
 import type { Schema } from './schema.ts';
-import { includesTransform, transformsOf } from './transforms.ts';
+import { hasCopiedTransform, includesTransform, transformsOf } from './transforms.ts';
 
 export type CopyVerdict =
   /** A transform that the schemas share gets no value but its recorded results. */
   | { readonly type: 'none' }
-  /** It gets only values that equal its results in a source's output, and would change one of them. */
+  /** It gets only values that equal its results in the source's output, and would change one of them. */
   | { readonly type: 'copied'; readonly path: readonly string[] }
-  /** It gets other values, which may have been computed from its results. */
+  /** It gets other values, which may come from its results, or each schema has its own copy of it. */
   | { readonly type: 'doubtful' };
 
-export interface ValueSource {
+export interface ValueSources {
   readonly schema: Schema | undefined;
-  /** The place that `markAsTransformed` has returned. */
+  /** The place that `markAsTransformed` has returned for `schema`. */
   readonly output: Place;
+  /** The schemas of further values. An equal value among these is too likely to be chance. */
+  readonly otherSchemas: readonly (Schema | undefined)[];
 }
 
 export async function judgeCopiedValues(
-  sources: readonly ValueSource[],
+  sources: ValueSources,
   schema: Schema | undefined,
   inputs: readonly Place[],
 ): Promise<CopyVerdict> {
-  const earlier = sources.flatMap((source) => transformsOf(source.schema));
-  const shared = transformsOf(schema).filter((each) => includesTransform(earlier, each));
-  if (shared.length === 0) return { type: 'none' };
+  const schemas = [sources.schema, ...sources.otherSchemas];
+  const hasCopy = schemas.some((each) => hasCopiedTransform(each, schema));
+  let verdict: CopyVerdict = { type: hasCopy ? 'doubtful' : 'none' };
 
-  const produced = sources.flatMap((source) => passedPlacesOf(source.schema, source.output));
+  const earlier = schemas.flatMap((each) => transformsOf(each));
+  const shared = transformsOf(schema).filter((each) => includesTransform(earlier, each));
+  if (shared.length === 0) return verdict;
+
+  const produced = passedPlacesOf(sources.schema, sources.output);
   const given = inputs.flatMap((input) => passedPlacesOf(schema, input));
 
-  let verdict: CopyVerdict = { type: 'none' };
   for (const transform of shared) {
     const results = produced.filter(({ repeated }) => includesTransform(repeated, transform));
     const values = new Set(results.map(({ place }) => place.value));

@@ -22,7 +22,7 @@
  * for a value that cannot be refused any more, such as the result of a step that has had its effect.
  */
 
-export { judgeCopiedValues, type ValueSource } from './copied-values.ts';
+export { judgeCopiedValues, type ValueSources } from './copied-values.ts';
 export { validateJson } from './dates.ts';
 export { withSchemaDefaults } from './defaults.ts';
 export { firstDifferingField } from './difference.ts';
@@ -51,4 +51,4 @@ export {
   transformMarksAt,
 } from './transform-marks.ts';
 export { markAsTransformed } from './transform-results.ts';
-export { hasCopiedTransform, receivedErrorSchemas, sharedTransformOf, transformsOf } from './transforms.ts';
+export { receivedErrorSchemas, sharedTransformOf, transformsOf } from './transforms.ts';

@@ -1,4 +1,5 @@
 import { adaptedSchemaOf } from './adapted-schemas.ts';
+import { isObject } from './json.ts';
 import type { Schema } from './schema.ts';
 
 export type TransformFunction = (value: unknown) => unknown;
@@ -45,6 +46,9 @@ export interface SchemaNode extends Schema {
 const definitions = new WeakMap<SchemaNode, SchemaNode>();
 
 export function schemaDefinitionOf(schema: SchemaNode): SchemaNode {
+  // A walk also meets plain values, such as the `options` of valibot's `picklist`.
+  if (!isObject(schema)) return schema;
+
   const known = schema.def ?? definitions.get(schema);
   if (known !== undefined) return known;
 

@@ -70,6 +70,8 @@ function tablesAfter(verb: NamedTable['action'] | 'alter', words: string[]): Nam
   if (verb !== 'alter') return tables;
 
   const [first, second, newName = ''] = words;
+  // A table that moves to a named schema is no longer where its unqualified name was.
+  if (first === 'set' && second === 'schema') return tables;
   if (tables.length === 0 || first !== 'rename' || second !== 'to') return [];
   return [...tables, { name: unquotedName(newName), action: 'create', isConditional: false }];
 }

@@ -1,12 +1,11 @@
 import {
-  hasCopiedTransform,
   itemAsRootPlace,
   judgeCopiedValues,
   markAsTransformed,
   outputsOfPart,
   type Place,
   type Schema,
-  type ValueSource,
+  type ValueSources,
 } from '../../../foundation/schema/index.ts';
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import { bookkeeping } from '../../../storage/database/index.ts';
@@ -17,7 +16,7 @@ import {
   newTransactionRecord,
   type SagaInputAndResults,
 } from '../coordinator/plan.ts';
-import { stepResultOf, stepResultsOf } from '../coordinator/results.ts';
+import { stepResultsOf } from '../coordinator/results.ts';
 import { hasIrreversibleEffect } from '../core/child.ts';
 import { type ChildSagaFamily, hasCompensatedAllChildSagas, hasRunAllChildSagas } from '../core/family.ts';
 import type { TransactionRecord } from '../core/record.ts';
@@ -141,7 +140,11 @@ export class ChildSagaStepRunner {
   ): Promise<TransactionRecord[]> {
     const { definition, plan, given } = this.#parts;
     const parsed = outputsOfPart(definition?.schema, plan.saga.schema, given.input);
-    const sources = this.#valueSources();
+    const sources = {
+      schema: definition?.schema,
+      output: markAsTransformed(definition?.schema, given.input),
+      otherSchemas: (definition?.steps ?? []).map(({ result, payload }) => result ?? payload),
+    };
 
     const inputs = await this.#nextInputs(family.total, last);
     if (!Array.isArray(inputs)) throw this.#refusal(`needs a list of items, not ${typeof inputs}.`);
@@ -167,20 +170,6 @@ export class ChildSagaStepRunner {
       children.push(await this.#newChild(family.id, family.total + children.length, input, schema));
     }
     return children;
-  }
-
-  /** The parent's values that have been through a schema. */
-  #valueSources(): ValueSource[] {
-    const { definition, given } = this.#parts;
-    const results = (definition?.steps ?? []).map((step) => ({
-      schema: step.result ?? step.payload,
-      value: stepResultOf(given.results, step),
-    }));
-
-    return [{ schema: definition?.schema, value: given.input }, ...results].map(({ schema, value }) => ({
-      schema,
-      output: markAsTransformed(schema, value),
-    }));
   }
 
   async #nextInputs(round: number, last: TransactionRecord | undefined): Promise<unknown> {
@@ -227,7 +216,7 @@ export class ChildSagaStepRunner {
   }
 
   /** A value that the step's function has built may or may not have been through the parent's transforms. */
-  async #checkBuiltInputs(sources: readonly ValueSource[], inputs: readonly Place[]): Promise<void> {
+  async #checkBuiltInputs(sources: ValueSources, inputs: readonly Place[]): Promise<void> {
     const { context, parent, plan } = this.#parts;
     const { name, schema } = plan.saga;
 
@@ -239,9 +228,7 @@ export class ChildSagaStepRunner {
       );
     }
 
-    const isDoubtful =
-      verdict.type === 'doubtful' || sources.some((source) => hasCopiedTransform(source.schema, schema));
-    if (!isDoubtful || warnedSteps.has(plan)) return;
+    if (verdict.type === 'none' || warnedSteps.has(plan)) return;
 
     warnedSteps.add(plan);
     context.log.warn(

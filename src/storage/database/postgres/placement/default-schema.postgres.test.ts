@@ -277,6 +277,14 @@ describe('the history of another tool', () => {
     expect(await schemasWith('tags', url)).toEqual(['b', 'public']);
   });
 
+  it("stays Drizzle's if its files have moved their tables to another schema", async () => {
+    const moved = `CREATE SCHEMA app; ${notes}; ALTER TABLE "public"."notes" SET SCHEMA app`;
+    const url = await newDatabase(`${moved}; ${drizzle([1])}`);
+
+    const db = await alone('notes', url, drizzleFolder(moved, 'CREATE TABLE app.tags ()'));
+    expect([await schemasWith('tags', url), db.warnings]).toEqual([['app'], []]);
+  });
+
   it("is not Drizzle's once the tables are gone, and gets a warning if only some are", async () => {
     const folder = drizzleFolder(notes, 'CREATE TABLE tags ()');
     const emptied = await newDatabase(drizzle([1, 2]));
