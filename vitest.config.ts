@@ -1,5 +1,6 @@
 import path from 'node:path';
 import { defineConfig } from 'vitest/config';
+import { LongFirstSequencer } from './tools/test/long-first.ts';
 
 // Shares a compile cache among the tests and the thousands of processes that they start. Without it, each
 // process would compile all of its code.
@@ -16,6 +17,7 @@ export default defineConfig({
     experimental: { viteModuleRunner: false, nodeLoader: false },
     // Tests start processes of their own, so more workers would make the slowest miss their deadlines.
     maxWorkers: 2,
+    sequence: { sequencer: LongFirstSequencer },
     // The default timeouts allow for a busy machine. A test that needs a shorter timeout sets it explicitly.
     expect: { poll: { timeout: 10_000 } },
     testTimeout: 20_000,

@@ -8,7 +8,9 @@ import { describe, expect, it } from 'vitest';
 function ciRun(scripts: { check: string; test: string }): { status: number | null; lines: string[] } {
   const root = fs.mkdtempSync(path.join(os.tmpdir(), 'holdfast ci '));
   try {
-    fs.cpSync(path.resolve(import.meta.dirname, '..', '.ci'), path.join(root, '.ci'), { recursive: true });
+    fs.cpSync(path.resolve(import.meta.dirname, '../.ci/run'), path.join(root, '.ci/run'));
+    // The real script installs packages and starts servers.
+    fs.writeFileSync(path.join(root, '.ci/prepare'), 'echo prepared');
     fs.writeFileSync(
       path.join(root, 'package.json'),
       JSON.stringify({ scripts: { ...scripts, 'test:e2e': 'echo 10 passed, 0 failed' } }),
@@ -27,6 +29,7 @@ describe('.ci/run', () => {
   it('prints the total of the quick and e2e test tiers last', () => {
     const { status, lines } = ciRun({ check: 'echo CI=$CI', test: 'echo 3 passed, 0 failed' });
     expect(lines.at(-1)).toBe('13 passed, 0 failed');
+    expect(lines[0]).toBe('prepared');
     expect(lines).toContain('CI=true');
     expect(status).toBe(0);
   });

@@ -1,0 +1,30 @@
+import path from 'node:path';
+import { BaseSequencer, type TestSpecification } from 'vitest/node';
+
+/** Test files that run whole systems, installations or explorations. */
+const longFiles = [
+  'tools/package/*',
+  'tools/start/*',
+  'tools/docs/*.{e2e,browser}.*',
+  '**/*.patroni.*',
+  '**/*guide*.e2e.*',
+  '**/{swarm,killed}.e2e.*',
+  'src/cli/{simulate,drill,examples-openapi}.e2e.*',
+  'src/cli/console.*',
+  'src/verification/simulate/{explore,programs}/*.{e2e,postgres}.*',
+  'systems/barbershop/**/*.{e2e,browser}.*',
+];
+
+/**
+ * Starts the long files first, so that no worker is left alone with one at the end. In a new checkout vitest
+ * knows no durations, and goes by the size of a file.
+ */
+export class LongFirstSequencer extends BaseSequencer {
+  override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const { long = [], other = [] } = Object.groupBy(await super.sort(files), ({ moduleId }) => {
+      const file = path.relative(this.ctx.config.root, moduleId);
+      return longFiles.some((pattern) => path.matchesGlob(file, pattern)) ? 'long' : 'other';
+    });
+    return [...long, ...other];
+  }
+}
