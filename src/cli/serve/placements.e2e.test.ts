@@ -2,6 +2,8 @@
 
 import { createHash, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
+import { get } from 'node:http';
+import { json } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { freePort } from '../../foundation/ports/index.ts';
@@ -57,6 +59,12 @@ describe.each(Object.entries(placements))('%s', (_name, start) => {
     expect(body).toMatchObject({ traceId: body.ownTraceId, user: 'ada' });
     expect(body.leftMs).toBeGreaterThan(0);
     expect(body.leftMs).toBeLessThanOrEqual(1_500);
+  });
+
+  it("gives a handler the client's address, and not one that the client claims", async () => {
+    const headers = { 'x-forwarded-for': '192.0.2.1', 'x-holdfast-client-address': '192.0.2.1' };
+    const [response] = await once(get(`${url}/client`, { headers, localAddress: '127.0.0.9' }), 'response');
+    expect(await json(response)).toBe('127.0.0.9');
   });
 
   it('gives a caller the same errors', async () => {

@@ -264,3 +264,18 @@ it('refuses a cross-site write with cookies to a route with a transaction', asyn
   expect(await statusOf({ origin: 'https://friend.example', cookie })).toBe(202);
   expect(await statusOf({ origin: url, cookie })).toBe(202);
 });
+
+it.each([
+  ['127.0.0.1', '192.0.2.7'],
+  ['192.0.2.200', '127.0.0.1'],
+])("gives a typed handler the client's address when the proxy %s is trusted", async (proxy, client) => {
+  const Door = defineApi('door', { who: { http: 'GET /who', output: z.array(z.string()) } });
+  const door = implement(Door, {
+    start: (context) => new Gateways(context),
+    handlers: { who: (_, { request, state }) => [request.clientAddress, state.clientOf(request)] },
+  });
+  const url = await hosts.Express(await serveForTest([door], { env: { HOLDFAST_TRUSTED_PEERS: proxy } }));
+
+  const { body } = await send(url, '/who', { headers: { 'x-forwarded-for': '192.0.2.1, 192.0.2.7' } });
+  expect(JSON.parse(body)).toEqual([client, client]);
+});

@@ -4,6 +4,7 @@ export { AssertionFailure, assert, must, unreachable } from './assert.ts';
 export { authorityOf, isAuthority } from './authority.ts';
 export { ByteReader, ByteWriter, MalformedBytes } from './bytes.ts';
 export { areCallers } from './callers.ts';
+export { clientAddressFromGateway, unmappedAddress } from './client-address.ts';
 export { recognizeAcrossCopies } from './copies.ts';
 export { type Core, drive } from './core.ts';
 export { describeError, stackOf } from './describe-error.ts';

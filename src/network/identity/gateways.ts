@@ -7,9 +7,10 @@ import { inProcessPeerOf } from '../../foundation/local-sockets/index.ts';
 import {
   addressKey,
   authorityOf,
-  clientAddressHeader,
+  clientAddressFromGateway,
   HoldfastError,
   readAddress,
+  unmappedAddress,
 } from '../../foundation/std/index.ts';
 import { fetchInCluster } from '../../foundation/tls/index.ts';
 import { KeySource } from './key-source.ts';
@@ -121,18 +122,9 @@ export class Gateways {
 
   /** Returns the client's address for rate limits. Only a gateway's `X-Forwarded-For` is trusted. */
   clientOf({ socket, headers }: Request): string {
-    const peer = socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, '') ?? '';
+    const peer = unmappedAddress(socket.remoteAddress ?? '');
     const isGateway = this.#hosts.has(peer) || inProcessPeerOf(socket)?.caller === 'gateway';
-    if (!isGateway) return addressKey(peer);
-
-    const behindProxies = headers[clientAddressHeader];
-    if (typeof behindProxies === 'string') return addressKey(behindProxies);
-
-    // The last address is the peer that connected to the gateway. Gateways up to 0.4.0 name the client of a
-    // trusted proxy only here, before that proxy.
-    const forwarded = [headers['x-forwarded-for']].flat().join();
-    const hops = forwarded.split(',').map((address) => address.trim());
-    return addressKey(hops.at(-2) || hops.at(-1) || peer);
+    return addressKey(isGateway ? (clientAddressFromGateway(headers) ?? peer) : peer);
   }
 
   #adopt(addresses: readonly string[]): void {

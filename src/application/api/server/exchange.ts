@@ -1,5 +1,6 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { parseCookie, type SerializeOptions, stringifySetCookie } from 'cookie';
+import { inProcessPeerOf, withInProcessPeer } from '../../../foundation/local-sockets/index.ts';
 import { callerOf } from '../../../foundation/tls/index.ts';
 import type { EndpointHeaders, EndpointRequest } from '../../service/index.ts';
 import { isRedirect, type Operation } from '../contract.ts';
@@ -16,9 +17,11 @@ export interface OperationRequest {
    */
   readonly caller?: string | undefined;
   /**
-   * The connection's addresses, as needed by `gateways.clientOf(request)`. A typed call over the binary link
-   * protocol has no addresses.
+   * The client's IP address, as the gateway and its trusted proxies report it, or else the connection's peer.
+   * A typed call over the binary link protocol has none.
    */
+  readonly clientAddress?: string | undefined;
+  /** The connection's addresses. Behind a gateway, the remote address is that of the gateway. */
   readonly socket: {
     readonly remoteAddress: string | undefined;
     readonly localAddress?: string | undefined;
@@ -62,7 +65,11 @@ export interface OperationResponse<Status = number> extends ResponseHeaders {
 
 const noCookies = {};
 
-export function operationRequestOf(method: string, { headers, socket }: EndpointRequest): OperationRequest {
+export function operationRequestOf(
+  method: string,
+  { headers, socket }: EndpointRequest,
+  clientAddress: string | undefined,
+): OperationRequest {
   const cookies = headers.cookie === undefined ? noCookies : parseCookie(headers.cookie);
   const { remoteAddress, localAddress, localPort } = socket ?? {};
   return {
@@ -70,7 +77,8 @@ export function operationRequestOf(method: string, { headers, socket }: Endpoint
     headers,
     cookies,
     caller: callerOf({ socket }),
-    socket: { remoteAddress, localAddress, localPort },
+    clientAddress,
+    socket: withInProcessPeer({ remoteAddress, localAddress, localPort }, inProcessPeerOf(socket)),
   };
 }
 

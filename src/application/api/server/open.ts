@@ -6,6 +6,7 @@ import type { Action, TransactionDefinitions } from '../../transactions/index.ts
 import { createClient, type Send } from '../client/client.ts';
 import { type Api, type Binding, needsHttpTransport } from '../contract.ts';
 import { limits } from '../limits.ts';
+import { ClientAddresses } from './client-addresses.ts';
 import type { AuthenticationRequest, OperationRequest } from './exchange.ts';
 import { maskUpstreamError } from './foreign-errors.ts';
 import { operationListEndpoint } from './listing.ts';
@@ -75,6 +76,7 @@ export async function openTypedService(
     const jobs = usesJobs(options) ? owned(await openJobs(options, scope)) : undefined;
     const events = usesEvents(options) ? owned(await openEvents(name, options, scope)) : undefined;
 
+    const addresses = owned(new ClientAddresses(api, context));
     const hasAuth = bindings.some(({ auth }) => auth !== 'none');
     const own = options.authenticate && authenticator(options, scope);
     const users = hasAuth ? owned(await openRequestAuthenticator(name, context, own)) : undefined;
@@ -88,7 +90,18 @@ export async function openTypedService(
 
     for (const warning of repeatedTransformWarnings(api, options)) context.log.warn(warning);
 
-    const parts = { ...options, api, context, scope, clients, users, store, notifier, transfers };
+    const parts = {
+      ...options,
+      api,
+      context,
+      scope,
+      clients,
+      users,
+      store,
+      notifier,
+      transfers,
+      addresses,
+    };
     const endpoints = bindings
       .map((each) => operationEndpointOf(each, handlers[each.name] as UntypedOperationHandler, parts))
       .map(hidingForeignErrors);

@@ -14,6 +14,7 @@ import { ApiError, failureStatusAndCodeOf } from '../errors.ts';
 import type { IdempotentRequest } from '../idempotency/entry.ts';
 import type { IdempotencyStore, IdempotentHandlerContext } from '../idempotency/idempotency.ts';
 import type { ApiErrorResponse, ErrorEnvelope, UserWithId } from '../wire.ts';
+import type { ClientAddresses } from './client-addresses.ts';
 import { refuseCrossSiteRequest } from './cross-site.ts';
 import { mergeHeaders, type OperationRequest, operationRequestOf, ResponseBuilder } from './exchange.ts';
 import { declaredFailureResponse, errorResponse, throwIfError, validatedOutput } from './failures.ts';
@@ -39,6 +40,7 @@ export interface OperationDependencies {
   readonly users: RequestAuthenticator | undefined;
   readonly store: IdempotencyStore | undefined;
   readonly notifier: InstanceNotifier;
+  readonly addresses: ClientAddresses;
   readonly transfers: StreamOrFileHandlerRunner | undefined;
   readonly authorize?: Readonly<Record<string, AnyAuthorizer | undefined>> | undefined;
   readonly middleware?: readonly UntypedMiddleware[] | undefined;
@@ -126,7 +128,7 @@ class ServedOperation {
     const { name, method, auth, operation } = this.#binding;
     const { api, users, transfers, authorize = {} } = this.#parts;
 
-    let request = operationRequestOf(method, raw);
+    let request = operationRequestOf(method, raw, this.#parts.addresses.of(raw));
     refuseCrossSiteRequest(api, operation, request, users);
     if (operation.rawBody)
       request = { ...request, rawBody: await must(transfers, 'transfers').rawBody(raw) };

@@ -24,6 +24,7 @@ export const NoteStoreFixtureApi = defineApi('store', {
 export const DeskFixtureApi = defineApi('desk', {
   mutate: { http: 'POST /mutate', output: z.object({ sent: Note, received: Note, kept: Note }) },
   submit: { http: 'POST /notes', input: Id, errors: { refused: z.object({ why: z.string() }) } },
+  client: { http: 'GET /client', output: z.string() },
   seen: { http: 'GET /seen', output: z.array(z.string()) },
   observe: {
     http: 'GET /observe',

@@ -31,6 +31,7 @@ export default implement(DeskFixtureApi, {
       const rows = await database.selectFrom('notes').select('text').orderBy('text').execute();
       return rows.map(({ text }) => text);
     },
+    client: (_, { request }) => request.clientAddress,
     async observe(_, { store, user }) {
       const observed = await store.observe(undefined, { user });
       return { ...observed, ownTraceId: currentContext()?.traceId };
