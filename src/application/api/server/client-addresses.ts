@@ -1,16 +1,11 @@
 import { inProcessPeerOf } from '../../../foundation/local-sockets/index.ts';
-import {
-  clientAddressFromGateway,
-  ignore,
-  readAddress,
-  unmappedAddress,
-} from '../../../foundation/std/index.ts';
+import { clientAddressFromGateway, readAddress, unmappedAddress } from '../../../foundation/std/index.ts';
 import type { EndpointRequest, ServiceContext } from '../../service/index.ts';
 import type { Api } from '../contract.ts';
 
 /** Finds the address of a request's client. Forwarding headers count only if a gateway has sent them. */
 export class ClientAddresses {
-  readonly close: () => void = ignore;
+  readonly close: () => void = () => {};
   #gatewayHosts: readonly string[];
 
   constructor({ bindings }: Api, { env, discovery }: ServiceContext) {
