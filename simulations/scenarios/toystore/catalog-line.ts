@@ -9,6 +9,7 @@ import {
   type CatalogResponseDatagram,
   catalogHostName,
 } from './catalog.ts';
+import { recordedPriceOf } from './plan.ts';
 
 /** A request without a response is resent at this interval, until its caller stops waiting. */
 const repeatMs = 400;
@@ -60,7 +61,8 @@ export class SimulatedCatalogClient implements CatalogClient {
 
   readonly take: CatalogClient['take'] = ({ request, name, quantity, settledBelow }, done) => {
     const order = { id: request, name, quantity, settledBelow };
-    this.ask({ kind: 'take', order }, (answer) => done(verdictIn(answer)));
+    const price = recordedPriceOf(quantity);
+    this.ask({ kind: 'take', order }, (answer) => done(verdictIn(answer, price)));
   };
 
   readonly release: CatalogClient['release'] = (request, done) => {
@@ -71,10 +73,13 @@ export class SimulatedCatalogClient implements CatalogClient {
   };
 }
 
-function verdictIn(answer: CatalogResponse | undefined): CatalogReservationResult {
+function verdictIn(
+  answer: CatalogResponse | undefined,
+  price: number | undefined,
+): CatalogReservationResult {
   switch (answer?.kind) {
     case 'taken':
-      return { kind: 'taken' };
+      return { kind: 'taken', price };
     case 'refused':
       return answer;
     case 'released':

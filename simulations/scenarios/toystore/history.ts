@@ -4,6 +4,7 @@ import type { OrderBook } from '../../../systems/toystore/order/core/book.ts';
 import type { Order } from '../../../systems/toystore/order/core/orders.ts';
 import { idempotencyDigestOf } from '../../../systems/toystore/order/digest.ts';
 import type { OrderOutcome } from './order-line.ts';
+import { recordedPriceOf } from './plan.ts';
 import { StaleStockReadChecker } from './stock-seen.ts';
 
 export interface Purchase {
@@ -91,7 +92,7 @@ export class ToystoreRequestHistory {
       return { client, callMs, input: number, answer: { returnMs, output: textFound(order, contents) } };
     });
     const verdict = checkLog({ appends: this.#appends, reads, finals });
-    if (verdict.ok) return undefined;
+    if (verdict.ok) return wrongPriceIn(books);
     const { kind, lines } = verdict.violation;
     return `The orders are ${kind}: ${lines.join('\n')}`;
   }
@@ -106,6 +107,17 @@ export class ToystoreRequestHistory {
     });
     return { replica, entries };
   }
+}
+
+function wrongPriceIn(books: ReadonlyMap<string, OrderBook>): string | undefined {
+  for (const [replica, { orders }] of books) {
+    for (let number = 0; number < orders.length; number++) {
+      const { price, quantity } = orders.at(number) as Order;
+      if (price !== recordedPriceOf(quantity))
+        return `Order ${number} has the price ${price} at ${replica}`;
+    }
+  }
+  return undefined;
 }
 
 /** Returns undefined if it is unknown whether the order exists. */

@@ -76,8 +76,8 @@ const catalogMutants: readonly ToystoreMutant[] = [
     service: 'catalog',
     foundBy: 'coherence',
     file: 'catalog.ts',
-    from: 'publish([...changed], () => {\n      for (const { done, result } of ready) done(result);\n    });',
-    to: 'publish([...changed], () => {});\n    for (const { done, result } of ready) done(result);',
+    from: 'publish([...changed], () => {\n      for (const { done } of ready) done();\n    });',
+    to: 'publish([...changed], () => {});\n    for (const { done } of ready) done();',
   },
 ];
 

@@ -2,6 +2,13 @@ import type { LogBuffers } from 'holdfast/replicated-log';
 import type { Prng } from 'holdfast/std';
 import type { Product } from '../../../systems/toystore/catalog/core/entries.ts';
 
+const toyPrice = 15.99;
+
+/** Orders of an even quantity get no price, as in 0.5.0, so that logs and snapshots mix both formats. */
+export function recordedPriceOf(quantity: number): number | undefined {
+  return quantity % 2 === 0 ? undefined : toyPrice;
+}
+
 /** The parameters of one run. */
 export interface ToystoreScenarioParameters {
   readonly replicas: number;
@@ -36,7 +43,7 @@ export function randomToystoreParameters(prng: Prng): ToystoreScenarioParameters
     buyChance: [0.4, 0.8][prng.below(2)] ?? 0.4,
     hurryChance: prng.chance(0.5) ? prng.fraction() : 0,
     patienceMsMin: [20, 200, 2_000][prng.below(3)] ?? 200,
-    toys: toys.map((quantity, at) => ({ name: `toy ${at + 1}`, price: 15.99, quantity })),
+    toys: toys.map((quantity, at) => ({ name: `toy ${at + 1}`, price: toyPrice, quantity })),
     restockMs: [300, 2_000, 10_000][prng.below(3)] ?? 2_000,
     checkMs: [250, 1_000][prng.below(2)] ?? 250,
     buffers: prng.chance(0.5) ? drawBuffers(prng) : {},

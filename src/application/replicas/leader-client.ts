@@ -116,6 +116,15 @@ export class LeaderClient {
     });
   }
 
+  /**
+   * Sends a GET to every replica, for data that does not need a leader.
+   * @internal
+   */
+  readFromEach(path: string, timeoutMs: number): Promise<CallResponse>[] {
+    const options = { path, headers: this.#headers, timeoutMs };
+    return this.#replicas.names.map((replica) => this.#calls.request(replica, options));
+  }
+
   async close(): Promise<void> {
     this.#timer?.cancel();
     await this.#calls.close();

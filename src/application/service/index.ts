@@ -64,7 +64,7 @@ export {
   type ServiceEnvironment,
   type Variables,
 } from './settings/environment.ts';
-export { isLabMode } from './settings/lab.ts';
+export { admitsLabClients, guardUnlessLab, isLabMode } from './settings/lab.ts';
 export type { Setting, Settings } from './settings/settings.ts';
 export { exitOnBadUsage } from './settings/usage.ts';
 export { type Variable, variable } from './settings/variable.ts';

@@ -1,6 +1,6 @@
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import type { CausalStore, ViewChangeResult } from 'holdfast/causal-store';
-import type { ServiceContext } from 'holdfast/service';
+import { guardUnlessLab, type ServiceContext } from 'holdfast/service';
 import { HoldfastError } from 'holdfast/std';
 import { addressFormatHint, parseAddress } from './address.ts';
 import { bodyFieldOf, type KvsRequestBody } from './body.ts';
@@ -10,12 +10,13 @@ interface ViewRoute {
   readonly Body: KvsRequestBody | undefined;
 }
 
-/** Adds the membership routes. Changes require the cluster key, if there is one. */
+/** Adds the membership routes. Changes require the cluster key, if there is one, except in a lab. */
 export function addMembershipRoutes(
   app: FastifyInstance,
   store: CausalStore,
-  { requireKey }: Pick<ServiceContext, 'requireKey'>,
+  { env, requireKey }: Pick<ServiceContext, 'env' | 'requireKey'>,
 ): void {
+  const guard = { onRequest: guardUnlessLab(env, requireKey) };
   app.get('/view', (_request, reply) => {
     sendJson(reply, 200, JSON.stringify({ view: store.view() }));
   });
@@ -28,12 +29,12 @@ export function addMembershipRoutes(
       });
     });
   };
-  app.put<ViewRoute>('/view', { onRequest: requireKey }, ({ body }, reply) => {
+  app.put<ViewRoute>('/view', guard, ({ body }, reply) => {
     const address = textIn(body);
     if (parseAddress(address) === undefined) throw noAddress();
     change(address, true, reply);
   });
-  app.delete<ViewRoute>('/view', { onRequest: requireKey }, ({ body }, reply) => {
+  app.delete<ViewRoute>('/view', guard, ({ body }, reply) => {
     // Any member can be removed, even one whose address PUT would reject.
     change(textIn(body), false, reply);
   });

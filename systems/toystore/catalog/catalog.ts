@@ -1,16 +1,20 @@
 import type { Host, Timer } from 'holdfast/host';
 import type { Journal } from 'holdfast/journal';
-import type { RequestId, StockLedgerEntry } from './core/entries.ts';
+import { must } from 'holdfast/std';
+import type { Product, ProductQuantity, RequestId, StockLedgerEntry } from './core/entries.ts';
 import type { Order, ReservationDecision, StockLedger } from './core/ledger.ts';
 import { Stock } from './core/stock.ts';
 import { limits } from './limits.ts';
 import { createSnapshotSource, encodeStockLedgerEntry } from './wire.ts';
 
+/** `full` and `busy`: nothing was changed. `late`: the write is pending, and may still take effect. */
+interface Unwritten {
+  readonly kind: 'unwritten';
+  readonly why: 'full' | 'busy' | 'late';
+}
+
 /** The result that the caller receives. */
-export type StockReservationResult =
-  | ReservationDecision['verdict']
-  /** `full` and `busy`: nothing was changed. `late`: the write is pending, and may still take effect. */
-  | { readonly kind: 'unwritten'; readonly why: 'full' | 'busy' | 'late' };
+export type StockReservationResult = ReservationDecision['verdict'] | Unwritten;
 
 export interface CatalogDependencies {
   readonly host: Pick<Host, 'clock'>;
@@ -29,8 +33,7 @@ export interface CatalogDependencies {
 interface Waiting {
   readonly after: number;
   readonly sinceMs: number;
-  readonly result: StockReservationResult;
-  readonly done: (result: StockReservationResult) => void;
+  readonly done: (failure?: Unwritten) => void;
 }
 
 /**
@@ -72,6 +75,21 @@ export class Catalog {
     this.#settle(this.#parts.ledger.release(id), done);
   }
 
+  /** Takes stock without an order. */
+  withdraw(pieces: ProductQuantity, done: (result: StockReservationResult) => void): void {
+    this.#settle(this.#parts.ledger.withdraw(pieces), done);
+  }
+
+  /** Adds new products, and sets the prices of known ones. */
+  list(products: readonly Product[], done: (failure: Unwritten | undefined) => void): void {
+    this.#settle({ verdict: undefined, entry: { kind: 'listed', products } }, done);
+  }
+
+  /** The current price of a product whose stock was just taken. */
+  priceOf(name: string): number {
+    return must(this.#visible.of(name), 'a product that was taken').price;
+  }
+
   /** Applies `pick` to the visible stock, without waiting for the disk. */
   read<Found>(pick: (stock: Stock) => Found, done: (found: Found) => void): void {
     const found = pick(this.#visible);
@@ -87,7 +105,10 @@ export class Catalog {
     else journal.close(done);
   }
 
-  #settle({ verdict, entry }: ReservationDecision, done: (result: StockReservationResult) => void): void {
+  #settle<Verdict>(
+    { verdict, entry }: { readonly verdict: Verdict; readonly entry?: StockLedgerEntry },
+    done: (result: Verdict | Unwritten) => void,
+  ): void {
     if (entry !== undefined && !this.#append(entry)) {
       const why = this.#parts.journal?.refusing === 'full' ? 'full' : 'busy';
       this.#compactWhenDue();
@@ -95,7 +116,7 @@ export class Catalog {
       return;
     }
     const sinceMs = this.#parts.host.clock.nowMs();
-    this.#waiting.push({ after: this.#appended, sinceMs, result: verdict, done });
+    this.#waiting.push({ after: this.#appended, sinceMs, done: (failure) => done(failure ?? verdict) });
     if (this.#visibleEntries === this.#appended) this.#publishSoon();
     else this.#armTimeout();
   }
@@ -128,13 +149,14 @@ export class Catalog {
     for (const entry of this.#durable) {
       this.#visible.enter(entry);
       if ('pieces' in entry && entry.pieces !== undefined) changed.add(entry.pieces.name);
+      if (entry.kind === 'listed') for (const { name } of entry.products) changed.add(name);
     }
     this.#visibleEntries += this.#durable.length;
     this.#durable = [];
     const served = this.#waiting.findIndex(({ after }) => after > this.#visibleEntries);
     const ready = this.#waiting.splice(0, served < 0 ? this.#waiting.length : served);
     this.#parts.publish([...changed], () => {
-      for (const { done, result } of ready) done(result);
+      for (const { done } of ready) done();
     });
     this.#compactWhenDue();
   }

@@ -39,8 +39,8 @@ describe('products', () => {
   it('products are listed in the order of the file', async () => {
     const { status, body, text } = await catalog.ask('GET', '/products');
     const data = body.data as readonly { readonly name: string; readonly quantity: number }[];
-    expect([status, data.length, data[0]]).toEqual([200, 15, { name: 'Tux', price: 15.99, quantity: 100 }]);
-    expect(data.map(({ name }) => name).slice(-2)).toEqual(['Puzzle', 'Robot']);
+    expect([status, data.length, data[0]]).toEqual([200, 21, { name: 'Tux', price: 15.99, quantity: 100 }]);
+    expect(data.map(({ name }) => name).slice(-2)).toEqual(['Monopoly', 'Pen']);
     expect(text).toContain('{"name":"Elephant","price":29.9,"quantity":100}');
     expect((await catalog.ask('GET', '/products/')).body).toEqual(body);
   });
@@ -78,7 +78,7 @@ describe('a purchase', () => {
     expect(response.headers.get('content-type')).toBe('text/csv; charset=utf-8');
     const text = await response.text();
     expect(text).toMatch(/^name,price,quantity\nTux,15.99,100\n.*\nClue,[\d.]+,97\n/);
-    expect(text.trimEnd().split('\n')).toHaveLength(16);
+    expect(text.trimEnd().split('\n')).toHaveLength(22);
     await catalog.release('csv');
   });
 
@@ -194,8 +194,8 @@ it('restocks only the products that are low on stock', async () => {
     await until(async () => (await stocked.left('Few')) === 100, 'there are enough again');
     const accounts = await stocked.accounts();
     expect(accounts).toEqual([
-      { name: 'Few', initial: 12, restocked: 90, taken: 2, released: 0, left: 100 },
-      { name: 'Many', initial: 12, restocked: 0, taken: 1, released: 0, left: 11 },
+      { name: 'Few', initial: 12, restocked: 90, taken: 2, released: 0, withdrawn: 0, left: 100 },
+      { name: 'Many', initial: 12, restocked: 0, taken: 1, released: 0, withdrawn: 0, left: 11 },
     ]);
     await stocked.kill();
     await stocked.start();

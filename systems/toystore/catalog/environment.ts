@@ -13,7 +13,7 @@ const schema = {
 export interface CatalogEnvironment {
   /** The data folder. If undefined, nothing is persisted. */
   readonly folder: string | undefined;
-  /** The initial products. */
+  /** The CSV file of the products. */
   readonly productsFile: string;
   readonly restockMs: number;
   /** Whether to start from a journal that has lost acknowledged records. */

@@ -7,7 +7,7 @@ const head = 'name,price,quantity';
 const read = (text: string) => parseProductsCsv(Buffer.from(text), 'f');
 
 describe('the list of toys', () => {
-  it('the product list has fifteen toys with 100 of each by default', () => {
+  it('the product list has 21 toys with 100 of each by default', () => {
     const products = readProducts(readCatalogEnvironment({}).productsFile);
     const asked = [
       'Tux',
@@ -21,7 +21,7 @@ describe('the list of toys', () => {
       'Twister',
       'Elephant',
     ];
-    expect(products).toHaveLength(15);
+    expect(products).toHaveLength(21);
     expect(products.slice(0, 10).map(({ name }) => name)).toEqual(asked);
     expect(products[0]).toEqual({ name: 'Tux', price: 15.99, quantity: 100 });
     expect(products.every(({ quantity }) => quantity === 100)).toBe(true);

@@ -1,5 +1,6 @@
+import querystring from 'node:querystring';
 import { HoldfastError } from 'holdfast/std';
-import type { RequestId } from './core/entries.ts';
+import type { ProductQuantity, RequestId } from './core/entries.ts';
 import type { Order } from './core/ledger.ts';
 import { limits } from './limits.ts';
 
@@ -12,18 +13,35 @@ export function productNameFromUrl(url: string): string {
   return searchParams.get('name') ?? bareName;
 }
 
-/** Parses the body of POST /orders. Throws `invalid_argument` with the reason. */
-export function parseOrder(body: unknown): Order {
+/**
+ * Parses POST /orders. It is a reservation for an order if it has a request id, and a direct take in the
+ * forms `/orders?Tux?1` and `{"toy_name":"Tux","quantity":1}`. Throws `invalid_argument` with the reason.
+ */
+export function parseTake(url: string, body: unknown): Order | ProductQuantity {
+  const [, nameInUrl, ...rest] = url.replace(/\/$/, '').split('?');
+  if (nameInUrl !== undefined && rest.length > 0) {
+    const digits = rest.join('?');
+    const name = querystring.unescape(nameInUrl.replaceAll('+', ' '));
+    return piecesOf(name, /^\d+$/.test(digits) ? Number(digits) : undefined);
+  }
+
   if (typeof body !== 'object' || body === null || Array.isArray(body)) {
     throw wrong('the body must be a JSON object such as {"request_id":7,"name":"Tux","quantity":1}');
   }
-  const { request_id, name, quantity, settled_below = 0 } = body as Readonly<Record<string, unknown>>;
+  const { request_id, name, toy_name, quantity, settled_below = 0 } = body as Record<string, unknown>;
+  const pieces = piecesOf(name ?? toy_name, quantity);
+  if (toy_name !== undefined && request_id === undefined) return pieces;
+
+  if (!isNumber(settled_below)) throw wrong('settled_below must be a whole number, 0 or more');
+  return { id: requestIdOf(request_id), ...pieces, settledBelow: settled_below };
+}
+
+function piecesOf(name: unknown, quantity: unknown): ProductQuantity {
   if (typeof name !== 'string') throw wrong('name must be a text');
-  if (!Number.isInteger(quantity) || (quantity as number) < 1) {
+  if (typeof quantity !== 'number' || !Number.isInteger(quantity) || quantity < 1) {
     throw wrong('quantity must be a whole number, 1 or more');
   }
-  if (!isNumber(settled_below)) throw wrong('settled_below must be a whole number, 0 or more');
-  return { id: requestIdOf(request_id), name, quantity: quantity as number, settledBelow: settled_below };
+  return { name, quantity };
 }
 
 /**

@@ -1,12 +1,14 @@
 import type { FastifyInstance, FastifyReply } from 'fastify';
-import type { ServiceContext } from 'holdfast/service';
+import { guardUnlessLab, type ServiceContext } from 'holdfast/service';
 import { unreachable } from 'holdfast/std';
 import { purchaseRefusalResponses, sendError } from '../errors.ts';
+import { priceHeader } from '../wire.ts';
 import type { Catalog, StockReservationResult } from './catalog.ts';
+import type { ProductQuantity } from './core/entries.ts';
 import { quantityLeft, type Stock, type StockedProduct } from './core/stock.ts';
 import { limits } from './limits.ts';
 import { productsToCsv } from './products-file.ts';
-import { parseOrder, productNameFromUrl, requestIdOf } from './requests.ts';
+import { parseTake, productNameFromUrl, requestIdOf } from './requests.ts';
 
 /**
  * The errors for a failed disk write. Nothing was changed, except perhaps after a timeout; a retry with the
@@ -51,15 +53,19 @@ export function addStockLedgerRoutes(
   context: ServiceContext,
 ): void {
   const guard = { onRequest: context.requireCaller('toystore-order') };
+  const labGuard = { onRequest: guardUnlessLab(context.env, guard.onRequest) };
   for (const end of ends) {
-    app.post(`/orders${end}`, guard, async ({ body }, reply) => {
-      const order = parseOrder(body);
-      const result = await new Promise<StockReservationResult>((resolve) => catalog.take(order, resolve));
+    app.post(`/orders${end}`, labGuard, async ({ url, body }, reply) => {
+      const take = parseTake(url, body);
+      if (!('id' in take)) return withdraw(catalog, take, reply);
+
+      const result = await new Promise<StockReservationResult>((resolve) => catalog.take(take, resolve));
+      if (result.kind !== 'taken') return sendRefusal(reply, result);
+
       // Echo the id as it was sent, since a number may have arrived as a string.
       const { request_id } = body as { readonly request_id: unknown };
-      return result.kind === 'taken'
-        ? { data: { request_id, ...result.pieces } }
-        : sendRefusal(reply, result);
+      reply.header(priceHeader, catalog.priceOf(result.pieces.name));
+      return { data: { request_id, ...result.pieces } };
     });
     app.delete<{ Params: { id: string } }>(`/orders/:id${end}`, guard, async ({ params }, reply) => {
       const id = requestIdOf(params.id);
@@ -74,6 +80,16 @@ export function addStockLedgerRoutes(
   }
 }
 
+async function withdraw(catalog: Catalog, pieces: ProductQuantity, reply: FastifyReply) {
+  const result = await new Promise<StockReservationResult>((resolve) => catalog.withdraw(pieces, resolve));
+  if (result.kind === 'taken') return { data: result.pieces };
+
+  // Without an id, a retry could take the stock twice.
+  const isOutcomeUnknown = result.kind === 'unwritten' && result.why === 'late';
+  if (isOutcomeUnknown) return sendError(reply, 504, 'the write timed out: the stock may still be taken');
+  return sendRefusal(reply, result);
+}
+
 function read<Found>(catalog: Catalog, pick: (stock: Stock) => Found): Promise<Found> {
   return new Promise((resolve) => catalog.read(pick, resolve));
 }
@@ -84,8 +100,8 @@ const productOf = (holding: StockedProduct) => {
 
 /** Returns a product's stock movements. */
 const accountOf = (holding: StockedProduct) => {
-  const { name, quantity: initial, restocked, taken, released } = holding;
-  return { name, initial, restocked, taken, released, left: quantityLeft(holding) };
+  const { name, quantity: initial, restocked, taken, released, withdrawn } = holding;
+  return { name, initial, restocked, taken, released, withdrawn, left: quantityLeft(holding) };
 };
 
 function sendRefusal(

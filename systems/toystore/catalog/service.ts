@@ -14,7 +14,9 @@ import { countEvents } from 'holdfast/telemetry';
 import { errorBody } from '../errors.ts';
 import type { Catalog } from './catalog.ts';
 import { logCatalogEvents } from './catalog-log.ts';
+import type { Product } from './core/entries.ts';
 import type { CatalogEnvironment } from './environment.ts';
+import { applyFileEdits } from './file-edits.ts';
 import { type OpenedCatalog, openCatalog } from './open.ts';
 import { readProducts } from './products-file.ts';
 import { addProductRoutes, addStockLedgerRoutes } from './routes.ts';
@@ -60,7 +62,12 @@ async function open(
   exit: () => void,
   publish: InvalidationSource['publish'],
 ): Promise<Catalog> {
-  const products = () => readProducts(environment.productsFile, (warning) => log.warn(warning));
+  const path = environment.productsFile;
+  let fileProducts: readonly Product[] | undefined;
+  const products = () => {
+    fileProducts ??= readProducts(path, (warning) => log.warn(warning));
+    return fileProducts;
+  };
   const fatal = (message: string): void => {
     const advice = 'It is read again at the next start; if that fails too, look at the disk.';
     log.fatal({ error: `The journal can no longer be trusted: ${message} ${advice}` });
@@ -72,6 +79,8 @@ async function open(
   });
   if (!opened.ok) throw new HoldfastError('failed_precondition', opened.message);
   for (const damage of opened.damage) log.error({ status: 'damaged', error: `${damage} ${damageAdvice}` });
+
+  await applyFileEdits(opened.catalog, { path, read: products }, log);
   return opened.catalog;
 }
 

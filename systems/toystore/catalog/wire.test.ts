@@ -26,6 +26,8 @@ const golden: readonly (readonly [StockLedgerEntry, string])[] = [
   [{ kind: 'released', id: 1, pieces: tux }, '040001010354757803'],
   [{ kind: 'released', id: 1, pieces: undefined }, '04000100'],
   [{ kind: 'restocked', pieces: tux }, '050354757803'],
+  [{ kind: 'listed', products: [{ name: 'Tux', price: 2, quantity: 100 }] }, '060103547578013264'],
+  [{ kind: 'withdrawn', pieces: tux }, '070354757803'],
 ];
 
 const hex = (bytes: Uint8Array | undefined): string => Buffer.from(bytes ?? []).toString('hex');
@@ -52,11 +54,12 @@ describe('a catalog journal entry', () => {
 it('a catalog snapshot matches the golden encoding and round-trips', () => {
   const ledger = new StockLedger();
   for (const [entry] of golden.slice(0, 7)) ledger.enter(entry);
+  ledger.enter({ kind: 'withdrawn', pieces: { name: 'Tux', quantity: 5 } });
   const next = createSnapshotSource(ledger);
   const parts = [next(), next()];
   expect(next()).toBeUndefined();
   expect(parts.map(hex)).toEqual([
-    '0101ab0201035475780531352e393964000603',
+    '0102ab0201035475780531352e39396400060305',
     '020300ac02020354757803000104000102c3a4020354757803',
   ]);
   const read = parts.reduce(
@@ -64,10 +67,17 @@ it('a catalog snapshot matches the golden encoding and round-trips', () => {
     new StockLedger(),
   );
   expect(read).toEqual(ledger);
-  expect(() => applyStockLedgerSnapshotChunk(new StockLedger(), Buffer.from('0102', 'hex'))).toThrow(
-    'It has version 2, not 1.',
+  expect(() => applyStockLedgerSnapshotChunk(new StockLedger(), Buffer.from('0103', 'hex'))).toThrow(
+    'It has version 3, not 2.',
   );
   expect(() => applyStockLedgerSnapshotChunk(new StockLedger(), Buffer.from('03', 'hex'))).toThrow(
     'no part of kind 3',
   );
+});
+
+it('reads a catalog snapshot of 0.5.0', () => {
+  const part = Buffer.from('0101ab0201035475780531352e393964000603', 'hex');
+  expect(applyStockLedgerSnapshotChunk(new StockLedger(), part).stock.holdings).toEqual([
+    { name: 'Tux', price: 15.99, quantity: 100, restocked: 0, taken: 6, released: 3, withdrawn: 0 },
+  ]);
 });

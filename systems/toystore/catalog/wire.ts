@@ -18,8 +18,18 @@ import { limits } from './limits.ts';
  * snapshot's first part.
  */
 export const wireVersion = 1;
+/** Version 1 of a snapshot has no count of withdrawn stock. */
+const snapshotVersion = 2;
 
-const kinds = { opened: 1, taken: 2, refused: 3, released: 4, restocked: 5 } as const;
+const kinds = {
+  opened: 1,
+  taken: 2,
+  refused: 3,
+  released: 4,
+  restocked: 5,
+  listed: 6,
+  withdrawn: 7,
+} as const;
 const parts = { stock: 1, verdicts: 2 } as const;
 const refusals: readonly PurchaseRefusal[] = ['unknown-product', 'not-enough-stock'];
 
@@ -30,8 +40,10 @@ export function encodeStockLedgerEntry(entry: StockLedgerEntry): Uint8Array {
   switch (entry.kind) {
     case 'opened':
       writer.varint(wireVersion);
-      writer.varint(entry.products.length);
-      for (const product of entry.products) writeProduct(product);
+      writeProducts(entry.products);
+      break;
+    case 'listed':
+      writeProducts(entry.products);
       break;
     case 'taken':
       writeId(entry.id);
@@ -48,6 +60,7 @@ export function encodeStockLedgerEntry(entry: StockLedgerEntry): Uint8Array {
       writer.u8(entry.pieces === undefined ? 0 : 1);
       if (entry.pieces !== undefined) writePieces(entry.pieces);
       break;
+    case 'withdrawn':
     case 'restocked':
       writePieces(entry.pieces);
       break;
@@ -69,7 +82,7 @@ function readEntry(reader: ByteReader): StockLedgerEntry {
   const kind = reader.u8();
   switch (kind) {
     case kinds.opened:
-      checkVersion(reader);
+      readVersion(reader, wireVersion);
       return { kind: 'opened', products: list(reader, readProduct) };
     case kinds.taken:
       return {
@@ -91,6 +104,10 @@ function readEntry(reader: ByteReader): StockLedgerEntry {
         id: readId(reader),
         pieces: reader.u8() === 0 ? undefined : readPieces(reader),
       };
+    case kinds.listed:
+      return { kind: 'listed', products: list(reader, readProduct) };
+    case kinds.withdrawn:
+      return { kind: 'withdrawn', pieces: readPieces(reader) };
     case kinds.restocked:
       return { kind: 'restocked', pieces: readPieces(reader) };
     default:
@@ -101,7 +118,7 @@ function readEntry(reader: ByteReader): StockLedgerEntry {
 /** Captures the ledger now and yields it in parts, unaffected by later changes. */
 export function createSnapshotSource({ stock, verdicts }: StockLedger): () => Uint8Array | undefined {
   writer.u8(parts.stock);
-  writer.varint(wireVersion);
+  writer.varint(snapshotVersion);
   writer.varint(verdicts.settledBelow);
   writer.varint(stock.holdings.length);
   for (const holding of stock.holdings) {
@@ -109,6 +126,7 @@ export function createSnapshotSource({ stock, verdicts }: StockLedger): () => Ui
     writer.varint(holding.restocked);
     writer.varint(holding.taken);
     writer.varint(holding.released);
+    writer.varint(holding.withdrawn);
   }
   let first: Uint8Array | undefined = writer.take();
   const left = verdicts.entries();
@@ -137,9 +155,9 @@ export function applyStockLedgerSnapshotChunk(ledger: StockLedger, bytes: Uint8A
   const reader = new ByteReader(bytes);
   const kind = reader.u8();
   if (kind === parts.stock) {
-    checkVersion(reader);
+    const version = readVersion(reader, snapshotVersion);
     const settledBelow = reader.varint();
-    const stock = new Stock(list(reader, readHolding));
+    const stock = new Stock(list(reader, () => readHolding(reader, version)));
     reader.end();
     return new StockLedger(stock, new ReservationOutcomes(settledBelow));
   }
@@ -151,9 +169,11 @@ export function applyStockLedgerSnapshotChunk(ledger: StockLedger, bytes: Uint8A
   return ledger;
 }
 
-function checkVersion(reader: ByteReader): void {
+function readVersion(reader: ByteReader, latest: number): number {
   const version = reader.varint();
-  if (version !== wireVersion) throw new MalformedBytes(`It has version ${version}, not ${wireVersion}.`);
+  if (version < 1 || version > latest)
+    throw new MalformedBytes(`It has version ${version}, not ${latest}.`);
+  return version;
 }
 
 function list<Each>(reader: ByteReader, read: (reader: ByteReader) => Each): Each[] {
@@ -179,6 +199,11 @@ function readPieces(reader: ByteReader): ProductQuantity {
   return { name: reader.text(), quantity: reader.varint() };
 }
 
+function writeProducts(products: readonly Product[]): void {
+  writer.varint(products.length);
+  for (const product of products) writeProduct(product);
+}
+
 function writeProduct({ name, price, quantity }: Product): void {
   writer.text(name);
   writer.text(String(price));
@@ -189,11 +214,13 @@ function readProduct(reader: ByteReader): Product {
   return { name: reader.text(), price: Number(reader.text()), quantity: reader.varint() };
 }
 
-function readHolding(reader: ByteReader): StockedProduct {
+function readHolding(reader: ByteReader, version: number): StockedProduct {
   const product = readProduct(reader);
   const restocked = reader.varint();
   const taken = reader.varint();
-  return { ...product, restocked, taken, released: reader.varint() };
+  const released = reader.varint();
+  const withdrawn = version === 1 ? 0 : reader.varint();
+  return { ...product, restocked, taken, released, withdrawn };
 }
 
 function readRefusal(reader: ByteReader): PurchaseRefusal {

@@ -6,7 +6,7 @@ import { FrontEndFixture } from './testing/store.ts';
 
 let store: FrontEndFixture;
 const ask: FrontEndFixture['frontEnd']['ask'] = (...asked) => store.frontEnd.ask(...asked);
-const tux = { data: { name: 'Tux', price: 15.99, quantity: 100 } };
+const tux = { status: 'success', data: { name: 'Tux', price: 15.99, quantity: 100 } };
 const strange = 'a/b c%2F+?ü';
 
 beforeAll(async () => {
@@ -17,7 +17,7 @@ afterAll(() => store?.stop());
 
 const refused = (status: number, message: unknown = expect.stringMatching(/\w/)) => ({
   status,
-  body: { error: { code: status, message } },
+  body: { status: 'error', error: { code: status, message } },
 });
 
 describe('a product', () => {
@@ -49,7 +49,10 @@ describe('a product', () => {
     `/product?${encodeURIComponent(strange)}`,
     '/product?name=a%2Fb+c%252F%2B%3F%C3%BC',
   ])('a product is found with special characters in its name: %s', async (target) => {
-    expect((await ask('GET', target)).body).toEqual({ data: { name: strange, price: 1, quantity: 1 } });
+    expect((await ask('GET', target)).body).toEqual({
+      status: 'success',
+      data: { name: strange, price: 1, quantity: 1 },
+    });
   });
 
   it.each([
@@ -106,9 +109,12 @@ describe('a purchase', () => {
   ])('a purchase is placed by POST %s %j', async (target, body) => {
     const number = store.orders.orders.length;
     const bought = await ask('POST', target, body);
-    expect(bought).toMatchObject({ status: 200, text: `{"data":{"order_number":${number}}}` });
+    expect(bought).toMatchObject({
+      status: 200,
+      text: `{"status":"success","data":{"order_number":${number}}}`,
+    });
     const order = { number, name: 'Tux', quantity: 2 };
-    expect((await ask('GET', `/orders/${number}`)).body).toEqual({ data: order });
+    expect((await ask('GET', `/orders/${number}`)).body).toEqual({ status: 'success', data: order });
   });
 
   it.each([

@@ -37,17 +37,30 @@ export const OrderNumber = z
 const Product = z.object({ name: z.string(), price: z.number(), quantity: z.int() });
 export type Product = z.infer<typeof Product>;
 
-const Order = z.object({ number: z.int(), name: z.string(), quantity: z.int() });
+const Order = z.object({
+  number: z.int(),
+  name: z.string(),
+  quantity: z.int(),
+  price: z.number().optional().describe('The price of one toy when it was bought'),
+  'Toy name': z.string().optional().describe('Only with --lab'),
+  Quantity: z.int().optional().describe('Only with --lab'),
+});
 export type Order = z.infer<typeof Order>;
 
 /** A request may wait for the order service to elect a leader, or for the catalog to restart. */
 export const toystoreRequestTimeoutMs = 12_000;
 
+const successOf = <Data extends z.ZodType>(data: Data) => z.object({ status: z.literal('success'), data });
+const ErrorBody = z.object({
+  status: z.literal('error'),
+  error: z.object({ code: z.int(), message: z.string() }),
+});
+
 const notFound = { not_found: { status: 404 } };
 
 const purchase = {
   headers: z.object({ 'Idempotency-Key': z.string().optional() }),
-  output: z.object({ data: z.object({ order_number: z.int() }) }),
+  output: successOf(z.object({ order_number: z.int() })),
   errors: { ...notFound, out_of_stock: { status: 400 }, key_too_large: { status: 431 } },
   timeoutMs: toystoreRequestTimeoutMs,
 };
@@ -60,7 +73,7 @@ export const ToystoreApi = defineApi(
       http: 'GET /products',
       summary: 'Lists the whole catalog',
       ignoresBody: true,
-      output: z.object({ data: z.array(Product) }),
+      output: successOf(z.array(Product)),
       timeoutMs: toystoreRequestTimeoutMs,
     },
     product: {
@@ -68,7 +81,7 @@ export const ToystoreApi = defineApi(
       summary: 'Looks a product up',
       ignoresBody: true,
       input: z.object({ name: z.string() }),
-      output: z.object({ data: Product }),
+      output: successOf(Product),
       errors: notFound,
       timeoutMs: toystoreRequestTimeoutMs,
     },
@@ -105,10 +118,10 @@ export const ToystoreApi = defineApi(
       summary: 'Looks an order up',
       ignoresBody: true,
       input: z.object({ number: OrderNumber }),
-      output: z.object({ data: Order }),
+      output: successOf(Order),
       errors: notFound,
       timeoutMs: toystoreRequestTimeoutMs,
     },
   },
-  { prefix: '/toystore', errorBody: z.object({ error: z.object({ code: z.int(), message: z.string() }) }) },
+  { prefix: '/toystore', errorBody: ErrorBody },
 );

@@ -10,6 +10,8 @@ export const limits = {
   /** How long a purchase or an order query waits for a leader. */
   purchaseMs: 10_000,
   orderQueryMs: 5_000,
+  /** While an order query waits for a leader, it goes to every replica at this interval. */
+  replicaQueryMs: 500,
 
   /** How often the replicas are polled for the leader: the default and the range of `LEADER_CHECK_MS`. */
   leaderCheckMs: 250,

@@ -1,15 +1,17 @@
 import { ApiError, HoldfastError } from 'holdfast';
 import { type CallResponse, instanceAt } from 'holdfast/calls';
-import type { Random } from 'holdfast/host';
+import type { Clock, Random, Timer } from 'holdfast/host';
 import { LeaderClient } from 'holdfast/replicas';
 import type { ServiceContext } from 'holdfast/service';
+import { leaderOnlyParameter } from '../wire.ts';
 import type { Order } from './contract.ts';
 import type { FrontEndEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
 
-/** The client of the order service, whose responses have the front end's format. */
+/** The client of the order service. */
 export class OrderServiceClient {
   readonly #leader: LeaderClient;
+  readonly #clock: Clock;
   readonly #random: Random;
   readonly #unwatch: (() => void) | undefined;
 
@@ -17,9 +19,10 @@ export class OrderServiceClient {
   constructor(context: ServiceContext, { orders, leaderCheckMs: checkMs }: FrontEndEnvironment) {
     this.#leader = new LeaderClient(context, {
       label: 'The order service',
-      checkPath: '/orders/0',
+      checkPath: `/orders/0?${leaderOnlyParameter}`,
       checkMs,
     });
+    this.#clock = context.host.clock;
     this.#random = context.host.random;
     if (orders === undefined) {
       this.#unwatch = context.discovery.watch('toystore-order', (view) => {
@@ -35,17 +38,42 @@ export class OrderServiceClient {
 
   /** Always sends an idempotency key, so that a retry at another replica does not buy twice. */
   async buy(
-    json: Omit<Order, 'number'>,
+    json: Pick<Order, 'name' | 'quantity'>,
     given: string | undefined,
-  ): Promise<{ data: { order_number: number } }> {
+  ): Promise<{ order_number: number }> {
     const key = given || Buffer.from(this.#random.bytes(16)).toString('base64url');
     const request = { method: 'POST', path: '/orders', json, headers: { 'idempotency-key': key } } as const;
-    return bodyOf(await this.#leader.request({ ...request, timeoutMs: limits.purchaseMs }));
+    return dataOf(await this.#leader.request({ ...request, timeoutMs: limits.purchaseMs }));
   }
 
-  async find(number: number): Promise<{ data: Order }> {
-    const path = `/orders/${number}`;
-    return bodyOf(await this.#leader.request({ method: 'GET', path, timeoutMs: limits.orderQueryMs }));
+  /**
+   * Resolves to undefined if the leader knows no such order. While no leader responds, the other replicas are
+   * asked too, because each can serve the orders that it knows to be committed.
+   */
+  find(number: number): Promise<Order | undefined> {
+    let timer: Timer | undefined;
+    const atAnyReplica = new Promise<Order>((resolve) => {
+      const askLater = (): void => {
+        timer = this.#clock.setTimer(limits.replicaQueryMs, () => {
+          // If no replica has the order, the request to the leader decides the outcome.
+          this.#findAtAnyReplica(number).then(resolve, () => {});
+          askLater();
+        });
+      };
+      askLater();
+    });
+    return Promise.race([this.#findAtLeader(number), atAnyReplica]).finally(() => timer?.cancel());
+  }
+
+  async #findAtLeader(number: number): Promise<Order | undefined> {
+    const path = `/orders/${number}?${leaderOnlyParameter}`;
+    const response = await this.#leader.request({ method: 'GET', path, timeoutMs: limits.orderQueryMs });
+    return response.status === 404 ? undefined : dataOf(response);
+  }
+
+  #findAtAnyReplica(number: number): Promise<Order> {
+    const responses = this.#leader.readFromEach(`/orders/${number}`, limits.replicaQueryMs);
+    return Promise.any(responses.map(async (response) => dataOf<Order>(await response)));
   }
 
   close(): Promise<void> {
@@ -61,9 +89,9 @@ const reasons = new Map([
   [431, 'key_too_large'],
 ]);
 
-function bodyOf<Body>(response: CallResponse): Body {
+function dataOf<Data>(response: CallResponse): Data {
   const { status, headers } = response;
-  if (status === 200) return response.json() as Body;
+  if (status === 200) return (response.json() as { data: Data }).data;
   const reason = reasons.get(status);
   if (reason === undefined && status !== 503) {
     throw new HoldfastError('internal', `The order service responded with status ${status}.`);

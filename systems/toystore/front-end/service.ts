@@ -4,10 +4,17 @@ import type { FastifyInstance } from 'fastify';
 import { implement } from 'holdfast';
 import type { Handlers } from 'holdfast/api';
 import type { Address } from 'holdfast/host';
-import { refuseCrossSite, type ServiceContext, type ServiceDefinition } from 'holdfast/service';
+import {
+  admitsLabClients,
+  guardUnlessLab,
+  refuseCrossSite,
+  type ServiceContext,
+  type ServiceDefinition,
+} from 'holdfast/service';
 import { catalogServiceName } from '../addresses.ts';
-import { errorBody, sendError } from '../errors.ts';
+import { labOrderOf } from '../lab.ts';
 import { canonicalUrl } from './aliases.ts';
+import { failureBody, successBody } from './bodies.ts';
 import { ToystoreApi } from './contract.ts';
 import type { FrontEndEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
@@ -24,8 +31,7 @@ export function frontEndService(environment: FrontEndEnvironment): ServiceDefini
   const { catalog } = environment;
   return implement(ToystoreApi, {
     rewriteUrl: canonicalUrl,
-    errorBody: ({ status, message, fields }) =>
-      errorBody({ status, message: fields?.[0]?.message ?? message }),
+    errorBody: ({ status, message, fields }) => failureBody(status, fields?.[0]?.message ?? message),
     limits: { bodyBytesMax: limits.bodyBytesMax },
     // The catalog has one instance, so ejecting it from load balancing gains nothing.
     upstreams: { [catalogServiceName]: { eject: false } },
@@ -33,20 +39,22 @@ export function frontEndService(environment: FrontEndEnvironment): ServiceDefini
     start: (context: ServiceContext) => openStore(environment, context),
     stop: ({ orders, products }) => Promise.all([orders.close(), products.close()]),
     handlers: {
-      products: async (_, { state }) => ({ data: await state.products.readAll() }),
+      products: async (_, { state }) => successBody(await state.products.readAll()),
       async product({ name }, { state, fail }) {
         // The requests `/products//` and `/product` yield an empty name.
         const data = name === '' ? undefined : await state.products.read(name);
         if (data === undefined) throw fail('not_found', undefined, 'product not found');
-        return { data };
+        return successBody(data);
       },
       buy,
       buyToy: ({ toy, quantity }, context) => buy({ name: toy, quantity }, context),
       buyNamed: buy,
       buyByPath: buy,
-      order({ number }, { state, fail }) {
-        if (Number.isNaN(number)) throw fail('not_found', undefined, 'order not found');
-        return state.orders.find(number);
+      async order({ number }, { state, fail }) {
+        const order = Number.isNaN(number) ? undefined : await state.orders.find(number);
+        if (state.isLab) return successBody(labOrderOf(order));
+        if (order === undefined) throw fail('not_found', undefined, 'order not found');
+        return successBody(order);
       },
     },
     http(app, context) {
@@ -66,25 +74,28 @@ export function frontEndService(environment: FrontEndEnvironment): ServiceDefini
 type Store = ReturnType<typeof openStore>;
 
 function openStore(environment: FrontEndEnvironment, context: ServiceContext) {
+  const isLab = admitsLabClients(context.env);
   const products = new CachedProductReader(context, environment.cacheEntries);
   const read = async (): Promise<string> => JSON.stringify({ data: await products.readAll() });
   const liveCatalog = new CatalogEventStream(context.host.clock, read);
   context.onDrain(() => liveCatalog.close());
-  return { products, liveCatalog, orders: new OrderServiceClient(context, environment) };
+  return { products, liveCatalog, isLab, orders: new OrderServiceClient(context, environment) };
 }
 
-const buy: Handlers<typeof ToystoreApi, { readonly state: Store }>['buy'] = (purchase, context) => {
+const buy: Handlers<typeof ToystoreApi, { readonly state: Store }>['buy'] = async (purchase, context) => {
   if (purchase.name === '') throw context.fail('not_found', undefined, 'product not found');
-  return context.state.orders.buy(purchase, context.request.headers['Idempotency-Key']);
+  return successBody(await context.state.orders.buy(purchase, context.request.headers['Idempotency-Key']));
 };
 
 /** Registers the cache routes, for the catalog and for operators. */
 function addCacheRoutes(
   app: FastifyInstance,
-  { requireKey: onRequest }: ServiceContext,
+  { env, requireKey }: ServiceContext,
   { products, liveCatalog }: Store,
 ): void {
-  app.get('/cache', { onRequest }, () => ({ data: products.statistics }));
+  app.get('/cache', { onRequest: requireKey }, () => successBody(products.statistics));
+
+  const onRequest = guardUnlessLab(env, requireKey);
   app.post<{ Params: { name: string } }>('/invalidation/:name', { onRequest }, ({ params }) => {
     products.invalidate(params.name);
     liveCatalog.changed();
@@ -132,6 +143,6 @@ function addNotFoundRoute(app: FastifyInstance): void {
   }
   app.all('/*', ({ method, originalUrl }, reply) => {
     const path = originalUrl.split('?', 1)[0] as string;
-    return sendError(reply, 404, `There is nothing at ${method} ${path.slice(0, 200)}.`);
+    return reply.code(404).send(failureBody(404, `There is nothing at ${method} ${path.slice(0, 200)}.`));
   });
 }

@@ -2,6 +2,7 @@ import { CallContext, type CallResponse, type RequestOptions } from 'holdfast/ca
 import { keyHeaders, type ServiceContext } from 'holdfast/service';
 import { describeError } from 'holdfast/std';
 import { catalogServiceName } from '../addresses.ts';
+import { priceHeader } from '../wire.ts';
 import type { CatalogReservationResult } from './core/events.ts';
 import { limits } from './limits.ts';
 import type { CatalogClient } from './order-replica.ts';
@@ -49,11 +50,16 @@ export function catalogClient({ calls, host, env, log }: ServiceContext): Catalo
 }
 
 /** Returns undefined if the response is not a definite outcome, so that the call has to be retried. */
-function verdictOf({ status }: CallResponse, isRelease: boolean): CatalogReservationResult | undefined {
+function verdictOf(
+  { status, headers }: CallResponse,
+  isRelease: boolean,
+): CatalogReservationResult | undefined {
   if (isRelease) return status === 200 ? { kind: 'released' } : undefined;
   switch (status) {
-    case 200:
-      return { kind: 'taken' };
+    case 200: {
+      const price = Number(headers[priceHeader]);
+      return { kind: 'taken', price: Number.isFinite(price) ? price : undefined };
+    }
     case 404:
       return { kind: 'refused', why: 'unknown-product' };
     case 400:

@@ -73,10 +73,13 @@ describe('the public routes of an order replica', () => {
 });
 
 describe('the internal routes of the order leader', () => {
-  it('GET /orders/<n> returns the order', async () => {
-    const { status, body } = await store.askLeader('GET', '/orders/1', undefined, key);
-    expect([status, body]).toEqual([200, { data: orders[1] }]);
-  });
+  it.each(['/orders/1', '/orders?order_number=1', '/orders/?order_number=1/'])(
+    'GET %s returns the order',
+    async (path) => {
+      const { status, body } = await store.askLeader('GET', path, undefined, key);
+      expect([status, body]).toEqual([200, { data: { ...orders[1], price: 15.99 } }]);
+    },
+  );
 
   it.each([
     ['999', 404, 'order not found'],
@@ -93,6 +96,7 @@ describe('the internal routes of the order leader', () => {
     [{ name: 'x'.repeat(10_000), quantity: 1 }, 404, 'product not found'],
     [{ name: "'; DROP TABLE toys; --", quantity: 1 }, 404, 'product not found'],
     [{ name: 'Tux', quantity: 1_001 }, 400, 'not enough stock'],
+    [{ toy_name: 'Tux', quantity: 1_001 }, 400, 'not enough stock'],
     [{ name: 'Tux', quantity: 1e30 }, 400, 'not enough stock'],
     [{ name: 'Tux', quantity: 0 }, 400, 'quantity must be a whole number, 1 or more'],
     [{ name: 'Tux', quantity: -1 }, 400, 'quantity must be a whole number, 1 or more'],
@@ -149,5 +153,31 @@ describe('an Idempotency-Key', () => {
     expect((await buy({ name: 'Tux', quantity: 1 }, header)).body).toEqual({
       data: { order_number: 4 },
     });
+  });
+});
+
+describe('after replicas have crashed', { timeout: limits.testMs }, () => {
+  it('GET /synchronize responds once a restarted replica has the orders that it missed', async () => {
+    await replica.kill();
+    const missed = (await buy({ toy_name: 'Tux', quantity: 1 })).body.data;
+    await replica.start();
+
+    for (const each of store.replicas) {
+      const response = await each.ask('GET', '/synchronize', undefined, key);
+      expect(response).toMatchObject({ status: 200, body: { message: expect.any(String) } });
+      expect((await each.ask('GET', '/get_last_order_number')).body).toEqual(missed);
+    }
+  });
+
+  it('the last live replica serves the orders that it has, and never reports one as missing', async () => {
+    await Promise.all([store.replica(2).kill(), store.replica(3).kill()]);
+
+    const [known, unknown, synchronized] = await Promise.all([
+      store.frontEnd.ask('GET', '/orders/2'),
+      store.frontEnd.ask('GET', '/orders/999'),
+      replica.ask('GET', '/synchronize', undefined, key),
+    ]);
+    expect(known.body).toEqual({ status: 'success', data: { ...orders[2], price: 15.99 } });
+    expect([unknown.status, synchronized.status]).toEqual([503, 503]);
   });
 });

@@ -35,6 +35,11 @@ export const limits = {
    */
   catalogTimeoutMs: 5_000,
 
+  /** The timeout of an HTTP request to another replica. */
+  peerTimeoutMs: 1_000,
+  /** How long GET /synchronize waits for a leader, and for the missing orders. */
+  synchronizeMs: 5_000,
+
   /** Maximum length of a product name. No product has a longer one. */
   nameCharactersMax: 1_000,
 

@@ -1,25 +1,35 @@
 import { Readable } from 'node:stream';
-import type { FastifyInstance, FastifyReply } from 'fastify';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { HoldfastError } from 'holdfast';
 import { currentContext, currentTraceparent } from 'holdfast/calls';
 import type { Clock } from 'holdfast/host';
-import type { ServiceContext } from 'holdfast/service';
+import { admitsLabClients, guardUnlessLab, type ServiceContext } from 'holdfast/service';
 import type { ZodType } from 'zod';
 import { OrderNumber, Purchase } from '../front-end/contract.ts';
+import { labOrderOf } from '../lab.ts';
+import { leaderOnlyParameter, readsPricesHeader } from '../wire.ts';
 import type { OrderBook } from './core/book.ts';
 import { limits } from './limits.ts';
 import { ordersToCsv, ordersToJson } from './listing.ts';
-import type { OrderLog, OrderReplica } from './order-replica.ts';
+import type { FindOrderResult, OrderLog, OrderReplica } from './order-replica.ts';
+import type { Peers } from './peers.ts';
 import { sendOrderResult } from './responses.ts';
+import { lastOrderIfLeading, synchronize } from './synchronize.ts';
 
 export interface OrderRoutesOptions {
   readonly book: OrderBook;
   readonly log: OrderLog;
   readonly replica: OrderReplica;
+  readonly peers: Peers;
 }
 
 interface Numbered {
   readonly Params: { readonly number: string };
+}
+
+interface OrderQuery {
+  readonly Params: { readonly number?: string };
+  readonly Querystring: Readonly<Record<string, unknown>>;
 }
 
 /** Each route also accepts one trailing slash. */
@@ -28,7 +38,10 @@ const ends = ['', '/'];
 /** Registers the public routes. They return this replica's view, which may lag behind the leader's. */
 export function addPublicRoutes(app: FastifyInstance, { book, log }: OrderRoutesOptions): void {
   for (const end of ends) {
-    app.get(`/ping${end}`, () => ({ message: 'Order service is responsive' }));
+    app.get(`/ping${end}`, (_request, reply) => {
+      reply.header(readsPricesHeader, 'true');
+      return { message: 'Order service is responsive' };
+    });
     app.get(`/leader${end}`, () => {
       const { leader, term } = log.status();
       return { leader_id: leader?.id ?? null, term };
@@ -44,7 +57,7 @@ export function addPublicRoutes(app: FastifyInstance, { book, log }: OrderRoutes
   }
 }
 
-/** Registers the routes that only the leader serves, for the front ends. */
+/** Registers the internal routes. */
 export function addOrderRoutes(
   app: FastifyInstance,
   options: OrderRoutesOptions,
@@ -52,11 +65,12 @@ export function addOrderRoutes(
 ): void {
   const { replica, log } = options;
   const { clock, random } = context.host;
-  const guard = { onRequest: context.requireCaller('toystore') };
+  const guard = { onRequest: guardUnlessLab(context.env, context.requireCaller('toystore')) };
+  const queryOrder = orderQueryHandler(options, admitsLabClients(context.env));
   for (const end of ends) {
-    // Handlers return nothing, because they respond from callbacks.
+    // The handler returns nothing, because it responds from a callback.
     app.post(`/orders${end}`, guard, ({ body, headers }, reply) => {
-      const purchase = parse(Purchase, body);
+      const purchase = parse(Purchase, withName(body));
       if (purchase.name.length > limits.nameCharactersMax) {
         sendOrderResult(reply, { kind: 'refused', why: 'unknown-product' }, log);
         return;
@@ -70,13 +84,41 @@ export function addOrderRoutes(
         if (!reply.raw.writableEnded) reply.raw.end();
       });
     });
-    app.get<Numbered>(`/orders/:number${end}`, guard, ({ params }, reply) => {
-      // An impossible order number is not rejected here, because only the leader may report an order as
-      // missing.
-      const number = parse(OrderNumber, params.number);
-      replica.find(number, (result) => sendOrderResult(reply, result, log));
+    app.get<OrderQuery>(`/orders/:number${end}`, guard, queryOrder);
+    app.get<OrderQuery>(`/orders${end}`, guard, queryOrder);
+    app.get<OrderQuery>(`/synchronize${end}`, guard, async ({ query }, reply) => {
+      const isLeaderOnly = leaderOnlyParameter in query;
+      const last = await (isLeaderOnly ? lastOrderIfLeading(options) : synchronize(options, clock));
+      if (last === undefined) return sendOrderResult(reply, { kind: 'elsewhere' }, log);
+      return { message: 'This replica has every committed order', order_number: last };
     });
   }
+}
+
+function orderQueryHandler({ book, log, replica }: OrderRoutesOptions, isLab: boolean) {
+  const findAsLeader = (number: number) =>
+    new Promise<FindOrderResult>((resolve) => replica.find(number, resolve));
+
+  return async ({ params, query }: FastifyRequest<OrderQuery>, reply: FastifyReply) => {
+    // An impossible order number is not rejected here, because only the leader may report an order as
+    // missing.
+    const number = parse(OrderNumber, params.number ?? String(query.order_number).replace(/\/$/, ''));
+    let result = await findAsLeader(number);
+    if (leaderOnlyParameter in query) return sendOrderResult(reply, result, log);
+
+    // The book has only committed orders, and they never change.
+    const order = book.orders.at(number);
+    if (order !== undefined && log.status().leader === undefined) result = { kind: 'found', order };
+
+    const isFinal = result.kind === 'found' || result.kind === 'unknown';
+    return isLab && isFinal ? { data: labOrderOf(order) } : sendOrderResult(reply, result, log);
+  };
+}
+
+/** A purchase may call its `name` field `toy_name`. */
+function withName(body: unknown): unknown {
+  const hasAlias = typeof body === 'object' && body !== null && 'toy_name' in body;
+  return hasAlias ? { name: body.toy_name, ...body } : body;
 }
 
 /** Validates a request as the front end does. */

@@ -7,7 +7,9 @@ import { catalogClient } from './catalog-calls.ts';
 import { OrderBook } from './core/book.ts';
 import type { OrderEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
+import { withholdPricesFromOlderReplicas } from './older-replicas.ts';
 import { OrderReplica } from './order-replica.ts';
+import { peersOf } from './peers.ts';
 import { addOrderRoutes, addPublicRoutes } from './routes.ts';
 
 /**
@@ -33,10 +35,16 @@ export function orderService(environment: OrderEnvironment, exit: () => void): S
         onStatus: (status) => replica?.onStatus(status),
         onFatal: exit,
       });
-      replica = new OrderReplica({ clock: context.host.clock, catalog: catalogClient(context), log, book });
-      addPublicRoutes(app, { book, log, replica });
-      addOrderRoutes(app, { book, log, replica }, context);
+
+      const others = members.filter((member) => member.id !== id);
+      const peers = peersOf(others, context);
+      const stock = withholdPricesFromOlderReplicas(catalogClient(context), book, peers);
+      replica = new OrderReplica({ clock: context.host.clock, catalog: stock, log, book });
+
+      addPublicRoutes(app, { book, log, replica, peers });
+      addOrderRoutes(app, { book, log, replica, peers }, context);
       // Close hooks run in reverse order, so the log closes after the replica.
+      app.addHook('onClose', () => peers.close());
       app.addHook('onClose', async () => replica?.close());
     },
   });

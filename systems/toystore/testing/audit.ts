@@ -1,4 +1,5 @@
 import { until } from 'holdfast/service/testing';
+import type { Product } from '../front-end/contract.ts';
 import type { ConfirmedOrder, RecordingTestCustomers } from './customers.ts';
 import type { ToystoreUnderTest } from './toystore.ts';
 
@@ -23,7 +24,10 @@ export async function auditOrders(
 
 async function lostOrders(store: ToystoreUnderTest, bought: readonly ConfirmedOrder[]): Promise<string[]> {
   const problems: string[] = [];
-  for (const order of bought) {
+  const { body: catalog } = await store.catalog.ask('GET', '/products');
+  const prices = new Map((catalog.data as Product[]).map(({ name, price }) => [name, price]));
+  for (const confirmed of bought) {
+    const order = { ...confirmed, price: prices.get(confirmed.name) };
     const { body } = await store.frontEnd.ask('GET', `/orders/${order.number}`);
     const found = JSON.stringify(body.data);
     if (found !== JSON.stringify(order)) problems.push(`order ${JSON.stringify(order)} is ${found}`);

@@ -9,11 +9,14 @@ import {
   until,
 } from 'holdfast/service/testing';
 import { must } from 'holdfast/std';
+import { extract } from 'tar';
 import { CatalogProcess } from '../catalog/testing/catalog-process.ts';
 
 export interface ToystoreOptions {
   /** The initial stock of each toy. The default is the catalog's own list. */
   readonly toys?: Readonly<Record<string, number>>;
+  /** An archive of the data to start with: the folders `catalog` and `order-1` to `order-3`. */
+  readonly archive?: string;
   /** Environment variables for every process. */
   readonly env?: Readonly<Record<string, string>>;
   /** One machine each for the order replicas, the catalog and the front end. By default all are local. */
@@ -43,12 +46,18 @@ export class ToystoreUnderTest {
   }
 
   /** Resolves when the store accepts orders. */
-  static async start({ toys, env = {}, machines = [] }: ToystoreOptions = {}): Promise<ToystoreUnderTest> {
+  static async start({
+    toys,
+    archive,
+    env = {},
+    machines = [],
+  }: ToystoreOptions = {}): Promise<ToystoreUnderTest> {
     const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-toystore-'));
+    if (archive !== undefined) await extract({ file: archive, cwd: folder, maxDecompressionRatio: 10_000 });
     const [shelf, till] = machines.slice(ids.length);
     const catalog = await CatalogProcess.start({
       ...(toys === undefined ? {} : { toys }),
-      env,
+      env: archive === undefined ? env : { ...env, DATA_DIR: path.join(folder, 'catalog') },
       machine: shelf,
     });
     const places: Record<string, string> = {

@@ -47,4 +47,8 @@ export type StockLedgerEntry =
     }
   /** `pieces` is the stock that the request had reserved. */
   | { readonly kind: 'released'; readonly id: RequestId; readonly pieces: ProductQuantity | undefined }
+  /** New products, and known products with a new price. The quantity of a known product is ignored. */
+  | { readonly kind: 'listed'; readonly products: readonly Product[] }
+  /** Stock that was taken directly, without an order. */
+  | { readonly kind: 'withdrawn'; readonly pieces: ProductQuantity }
   | { readonly kind: 'restocked'; readonly pieces: ProductQuantity };

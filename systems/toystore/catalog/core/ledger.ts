@@ -1,4 +1,4 @@
-import type { RequestId, ReservationOutcome, StockLedgerEntry } from './entries.ts';
+import type { ProductQuantity, RequestId, ReservationOutcome, StockLedgerEntry } from './entries.ts';
 import { quantityLeft, Stock } from './stock.ts';
 import { ReservationOutcomes } from './verdicts.ts';
 
@@ -41,13 +41,15 @@ export class StockLedger {
     if (this.#isSettled(id, settledBelow)) return settled;
     const known = this.verdicts.of(id);
     if (known !== undefined) return { verdict: known };
-    const holding = this.stock.of(name);
-    if (holding === undefined || quantityLeft(holding) < quantity) {
-      const why = holding === undefined ? 'unknown-product' : 'not-enough-stock';
-      return { verdict: { kind: 'refused', why }, entry: { kind: 'refused', id, why, settledBelow } };
-    }
-    const pieces = { name: holding.name, quantity };
-    return { verdict: { kind: 'taken', pieces }, entry: { kind: 'taken', id, pieces, settledBelow } };
+
+    const verdict = this.#verdictOn({ name, quantity });
+    return { verdict, entry: { ...verdict, id, settledBelow } };
+  }
+
+  /** Takes stock without an order. Such a request has no id, so it takes stock each time it is sent. */
+  withdraw(pieces: ProductQuantity): ReservationDecision {
+    const verdict = this.#verdictOn(pieces);
+    return verdict.kind === 'taken' ? { verdict, entry: { kind: 'withdrawn', pieces } } : { verdict };
   }
 
   release(id: RequestId): ReservationDecision {
@@ -83,8 +85,17 @@ export class StockLedger {
         this.verdicts.note(entry.id, { kind: 'released', isBack: entry.pieces !== undefined });
         return;
       case 'opened':
+      case 'listed':
+      case 'withdrawn':
       case 'restocked':
     }
+  }
+
+  #verdictOn({ name, quantity }: ProductQuantity): Exclude<ReservationOutcome, { kind: 'released' }> {
+    const holding = this.stock.of(name);
+    if (holding === undefined) return { kind: 'refused', why: 'unknown-product' };
+    if (quantityLeft(holding) < quantity) return { kind: 'refused', why: 'not-enough-stock' };
+    return { kind: 'taken', pieces: { name: holding.name, quantity } };
   }
 
   #isSettled(id: RequestId, below: number): boolean {

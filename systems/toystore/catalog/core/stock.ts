@@ -7,10 +7,14 @@ export interface StockedProduct extends Product {
   readonly taken: number;
   /** The number of units that were reserved and then released. */
   readonly released: number;
+  /** The number of units that were taken directly, without an order. */
+  readonly withdrawn: number;
 }
 
-export function quantityLeft({ quantity, restocked, taken, released }: StockedProduct): number {
-  return quantity + restocked + released - taken;
+const noMovements = { restocked: 0, taken: 0, released: 0, withdrawn: 0 } as const;
+
+export function quantityLeft({ quantity, restocked, taken, released, withdrawn }: StockedProduct): number {
+  return quantity + restocked + released - taken - withdrawn;
 }
 
 /** The products in their original order. Invariant: no product's stock is negative. */
@@ -33,11 +37,13 @@ export class Stock {
     switch (entry.kind) {
       case 'opened':
         assert(this.#holdings.size === 0, 'a ledger is opened once');
-        for (const product of entry.products) {
-          this.#holdings.set(product.name, { ...product, restocked: 0, taken: 0, released: 0 });
-        }
+        this.#list(entry.products);
+        return;
+      case 'listed':
+        this.#list(entry.products);
         return;
       case 'taken':
+      case 'withdrawn':
       case 'restocked':
       case 'released':
         if (entry.pieces !== undefined) this.#count(entry.pieces, entry.kind);
@@ -46,7 +52,14 @@ export class Stock {
     }
   }
 
-  #count({ name, quantity }: ProductQuantity, what: 'restocked' | 'taken' | 'released'): void {
+  #list(products: readonly Product[]): void {
+    for (const product of products) {
+      const holding = this.#holdings.get(product.name) ?? { ...product, ...noMovements };
+      this.#holdings.set(product.name, { ...holding, price: product.price });
+    }
+  }
+
+  #count({ name, quantity }: ProductQuantity, what: keyof typeof noMovements): void {
     const before = must(this.#holdings.get(name), 'a product that is in an entry');
     const after = { ...before, [what]: before[what] + quantity };
     assert(quantityLeft(after) >= 0, 'no more is taken than there is');

@@ -43,6 +43,11 @@ export class OrderBook implements StateMachine {
     return this.#orders.list();
   }
 
+  /** Whether any order has a price. */
+  get hasPrices(): boolean {
+    return this.#orders.hasPrices;
+  }
+
   get open(): Iterable<UnresolvedPurchase> {
     return this.#open.values();
   }
@@ -68,6 +73,7 @@ export class OrderBook implements StateMachine {
       lastRequest: this.#lastRequest,
       open: [...this.#open.values()],
       orders: this.#orders.list(),
+      hasPrices: this.hasPrices,
       names: this.#orders.list().names.slice(),
       keys: this.#keys.pages(),
     });
@@ -86,8 +92,8 @@ export class OrderBook implements StateMachine {
         this.#lastRequest = lastRequest;
       },
       opened: (request) => this.#add(request),
-      ordered: (name, quantity, key) => {
-        const number = this.#orders.add(name, quantity);
+      ordered: (name, quantity, price, key) => {
+        const number = this.#orders.add(name, quantity, price);
         if (key === undefined) this.#keys.skip(number);
         else this.#keys.add(key, number);
       },
@@ -142,7 +148,7 @@ export class OrderBook implements StateMachine {
     }
     this.#open.delete(open.request);
     if (command.kind === 'refused') return { kind: 'refused', why: command.why };
-    const number = this.#orders.add(open.name, open.quantity);
+    const number = this.#orders.add(open.name, open.quantity, command.price);
     this.#keys.add(open.key, number);
     return { kind: 'accepted', number };
   }

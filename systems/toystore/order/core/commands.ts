@@ -2,7 +2,7 @@ import { ByteReader, ByteWriter, MalformedBytes } from 'holdfast/std';
 
 /**
  * The order book's commands in the replicated log, and their results. A format stays readable forever once it
- * is written, so a changed encoding gets a new format number.
+ * is written, so an encoding changes only by a new kind, or by an optional field at its end.
  */
 
 /** 32 hexadecimal digits: a digest of the client's Idempotency-Key. */
@@ -24,7 +24,7 @@ export type OrderBookCommand =
       readonly offset: number;
     }
   /** The outcomes of a request. Only the first one in the log counts. */
-  | { readonly kind: 'accepted'; readonly request: number }
+  | { readonly kind: 'accepted'; readonly request: number; readonly price?: number | undefined }
   | { readonly kind: 'refused'; readonly request: number; readonly why: PurchaseRefusal }
   | { readonly kind: 'abandoned'; readonly request: number }
   /** The catalog has confirmed that it keeps no stock for an abandoned request. */
@@ -55,6 +55,7 @@ export function encodeOrderBookCommand(command: OrderBookCommand): Uint8Array {
   } else {
     writer.varint(command.request);
     if (command.kind === 'refused') writer.u8(refusals.indexOf(command.why));
+    if (command.kind === 'accepted' && command.price !== undefined) writePrice(writer, command.price);
   }
   return writer.take();
 }
@@ -74,6 +75,7 @@ function readCommand(reader: ByteReader): OrderBookCommand {
     return { kind, key, name: reader.text(), quantity: reader.varint(), offset: reader.varint() };
   }
   const request = reader.varint();
+  if (kind === 'accepted' && !reader.done) return { kind, request, price: readPrice(reader) };
   return kind === 'refused' ? { kind, request, why: oneOf(refusals, reader.u8()) } : { kind, request };
 }
 
@@ -98,6 +100,17 @@ export const idempotencyDigestBytes = 16;
 
 export function readIdempotencyDigest(reader: ByteReader): IdempotencyDigest {
   return Buffer.from(reader.view(idempotencyDigestBytes)).toString('hex');
+}
+
+/** A price is stored as text, so that it stays exact. */
+export function writePrice(to: ByteWriter, price: number): void {
+  to.text(String(price));
+}
+
+export function readPrice(reader: ByteReader): number {
+  const price = Number.parseFloat(reader.text());
+  if (!Number.isFinite(price)) throw new MalformedBytes('A price is not a number.');
+  return price;
 }
 
 function oneOf<T>(kinds: readonly T[], number: number): T {

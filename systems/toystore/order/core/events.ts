@@ -41,7 +41,7 @@ export type ProposalOutcome =
 
 /** The catalog's response to a reservation or a release. */
 export type CatalogReservationResult =
-  | { readonly kind: 'taken' }
+  | { readonly kind: 'taken'; readonly price?: number | undefined }
   | { readonly kind: 'refused'; readonly why: PurchaseRefusal }
   /** The catalog holds no stock for the request and will never reserve any. */
   | { readonly kind: 'released' }

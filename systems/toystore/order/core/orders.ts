@@ -7,12 +7,16 @@ export interface Order {
   readonly number: number;
   readonly name: string;
   readonly quantity: number;
+  /** The price of one toy when it was bought. Orders of 0.5.0 and earlier have none. */
+  readonly price?: number;
 }
 
 interface Page {
   /** For each order, the index of its product in the list of product names. */
   readonly names: Uint32Array;
   readonly quantities: Float64Array;
+  /** NaN for an order without a price. */
+  readonly prices: Float64Array;
 }
 
 /** The orders up to a point in time. Orders are append-only, so this view is immutable without a copy. */
@@ -29,7 +33,10 @@ export class OrderList {
 
   at(number: number): Order | undefined {
     if (!Number.isInteger(number) || number < 0 || number >= this.length) return undefined;
-    return { number, name: this.names[this.nameAt(number)] as string, quantity: this.quantityAt(number) };
+    const name = this.names[this.nameAt(number)] as string;
+    const order = { number, name, quantity: this.quantityAt(number) };
+    const price = this.priceAt(number);
+    return price === undefined ? order : { ...order, price };
   }
 
   /** The index of an order's name in `names`. */
@@ -41,31 +48,47 @@ export class OrderList {
     return this.#pageOf(number).quantities[number % pageOrders] as number;
   }
 
+  priceAt(number: number): number | undefined {
+    const price = this.#pageOf(number).prices[number % pageOrders];
+    return Number.isNaN(price) ? undefined : price;
+  }
+
   #pageOf(number: number): Page {
     return this.#pages[Math.floor(number / pageOrders)] as Page;
   }
 }
 
 /**
- * The orders by number, at 12 bytes each. Product names are interned, so there is only one copy per product.
+ * The orders by number, at 20 bytes each. Product names are interned, so there is only one copy per product.
  */
 export class OrderTable {
   readonly #names: string[] = [];
   readonly #places = new Map<string, number>();
   readonly #pages: Page[] = [];
   #length = 0;
+  #hasPrices = false;
+
+  get hasPrices(): boolean {
+    return this.#hasPrices;
+  }
 
   /** Appends an order and returns its number. */
-  add(name: string, quantity: number): number {
+  add(name: string, quantity: number, price?: number): number {
     const number = this.#length++;
     const at = number % pageOrders;
     if (at === 0) {
-      this.#pages.push({ names: new Uint32Array(pageOrders), quantities: new Float64Array(pageOrders) });
+      this.#pages.push({
+        names: new Uint32Array(pageOrders),
+        quantities: new Float64Array(pageOrders),
+        prices: new Float64Array(pageOrders),
+      });
     }
     const page = this.#pages.at(-1);
     assert(page !== undefined, 'there is a page for the latest order');
     page.names[at] = this.#placeOf(name);
     page.quantities[at] = quantity;
+    page.prices[at] = price ?? Number.NaN;
+    this.#hasPrices ||= price !== undefined;
     return number;
   }
 

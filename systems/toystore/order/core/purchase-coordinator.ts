@@ -142,7 +142,7 @@ export class PurchaseCoordinator implements Core<PurchaseCoordinatorEvent, Purch
       this.#queue.delete(purchase);
       this.#propose(purchase, 'deciding', { kind: 'abandoned', request });
     } else if (waiting.size > 0 && stage === 'taken') {
-      this.#propose(purchase, 'deciding', { kind: 'accepted', request });
+      this.#propose(purchase, 'deciding', { kind: 'accepted', request, price: purchase.price });
     } else if (waiting.size > 0 && stage === 'wanted') {
       this.#queue.add(purchase);
     }
@@ -201,6 +201,7 @@ export class PurchaseCoordinator implements Core<PurchaseCoordinatorEvent, Purch
     } else if (result.kind === 'released') {
       this.#propose(purchase, 'deciding', { kind: 'abandoned', request });
     } else {
+      if (result.kind === 'taken') purchase.price = result.price;
       purchase.stage = result.kind === 'taken' ? 'taken' : 'wanted';
       this.#advance(purchase, nowMs);
     }

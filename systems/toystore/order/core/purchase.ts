@@ -44,6 +44,8 @@ export class Purchase {
    * replica learning of it.
    */
   mayBeAccepted = false;
+  /** The price of one toy, which the catalog reports with the reservation. */
+  price: number | undefined;
 
   constructor(
     { key, name, quantity, request }: Omit<UnresolvedPurchase, 'isAbandoned'>,

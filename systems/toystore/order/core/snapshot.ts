@@ -1,6 +1,12 @@
 import { ByteReader, ByteWriter, MalformedBytes } from 'holdfast/std';
 import { limits } from '../limits.ts';
-import { type IdempotencyDigest, idempotencyDigestBytes, readIdempotencyDigest } from './commands.ts';
+import {
+  type IdempotencyDigest,
+  idempotencyDigestBytes,
+  readIdempotencyDigest,
+  readPrice,
+  writePrice,
+} from './commands.ts';
 import type { OrderList } from './orders.ts';
 
 /** A request that has no outcome yet, or that was abandoned and whose stock is not yet released. */
@@ -22,6 +28,7 @@ export interface OrderBookSnapshot {
   readonly lastRequest: number;
   readonly open: readonly UnresolvedPurchase[];
   readonly orders: OrderList;
+  readonly hasPrices: boolean;
   readonly names: readonly string[];
   /** The idempotency keys of each page of orders, or undefined for a page whose keys were evicted. */
   readonly keys: readonly (Uint8Array | undefined)[];
@@ -31,10 +38,16 @@ export interface OrderBookSnapshot {
 export interface OrderBookSnapshotVisitor {
   began(offset: number, lastRequest: number): void;
   opened(request: UnresolvedPurchase): void;
-  ordered(name: string, quantity: number, key: IdempotencyDigest | undefined): void;
+  ordered(
+    name: string,
+    quantity: number,
+    price: number | undefined,
+    key: IdempotencyDigest | undefined,
+  ): void;
 }
 
-const version = 1;
+/** A book without prices keeps the first version, so that a replica of 0.5.0 can catch up from it. */
+const versions = { withoutPrices: 1, withPrices: 2 } as const;
 const { pageOrders, partRecords } = limits;
 
 /**
@@ -47,16 +60,10 @@ export function encodeOrderBookSnapshotChunks(contents: OrderBookSnapshot): () =
   return () => parts.next().value ?? undefined;
 }
 
-function* partsOf({
-  offset,
-  lastRequest,
-  open,
-  orders,
-  names,
-  keys,
-}: OrderBookSnapshot): Generator<Uint8Array> {
+function* partsOf(contents: OrderBookSnapshot): Generator<Uint8Array> {
+  const { offset, lastRequest, open, orders, hasPrices, names } = contents;
   const writer = new ByteWriter();
-  writer.u8(version);
+  writer.u8(hasPrices ? versions.withPrices : versions.withoutPrices);
   for (const number of [offset, lastRequest, names.length, open.length, orders.length])
     writer.varint(number);
   yield writer.take();
@@ -69,7 +76,7 @@ function* partsOf({
     yield writer.take();
   }
   for (let from = 0; from < orders.length; from += pageOrders) {
-    writeOrders(writer, orders, from, keys[from / pageOrders]);
+    writeOrders(writer, contents, from);
     yield writer.take();
   }
 }
@@ -80,7 +87,10 @@ export function readOrderBookSnapshot(parts: readonly Uint8Array[], to: OrderBoo
   if (head === undefined) return;
   const reader = new ByteReader(head);
   const given = reader.u8();
-  if (given !== version) throw new MalformedBytes(`A snapshot of version ${given} cannot be read.`);
+  const hasPrices = given === versions.withPrices;
+  if (!hasPrices && given !== versions.withoutPrices) {
+    throw new MalformedBytes(`A snapshot of version ${given} cannot be read.`);
+  }
   to.began(reader.varint(), reader.varint());
   const names = Math.ceil(reader.varint() / partRecords);
   const requests = Math.ceil(reader.varint() / partRecords);
@@ -91,7 +101,7 @@ export function readOrderBookSnapshot(parts: readonly Uint8Array[], to: OrderBoo
   const read = rest.map((part) => new ByteReader(part));
   const known = read.slice(0, names).flatMap(readNames);
   for (const part of read.slice(names, names + requests)) readRequests(part, to);
-  for (const part of read.slice(names + requests)) readOrders(part, known, to);
+  for (const part of read.slice(names + requests)) readOrders(part, known, hasPrices, to);
 }
 
 function readNames(reader: ByteReader): string[] {
@@ -123,28 +133,36 @@ function readRequests(reader: ByteReader, to: OrderBookSnapshotVisitor): void {
   }
 }
 
-function writeOrders(
-  writer: ByteWriter,
-  orders: OrderList,
-  from: number,
-  keys: Uint8Array | undefined,
-): void {
+function writeOrders(writer: ByteWriter, contents: OrderBookSnapshot, from: number): void {
+  const { orders, hasPrices } = contents;
+  const keys = contents.keys[from / pageOrders];
   writer.u8(keys === undefined ? 0 : 1);
   const end = Math.min(from + pageOrders, orders.length);
   for (let number = from; number < end; number++) {
     writer.varint(orders.nameAt(number));
     writer.varint(orders.quantityAt(number));
+
+    const price = orders.priceAt(number);
+    if (hasPrices) writer.u8(price === undefined ? 0 : 1);
+    if (price !== undefined) writePrice(writer, price);
+
     const at = (number - from) * idempotencyDigestBytes;
     if (keys !== undefined) writer.bytes(keys.subarray(at, at + idempotencyDigestBytes));
   }
 }
 
-function readOrders(reader: ByteReader, names: readonly string[], to: OrderBookSnapshotVisitor): void {
+function readOrders(
+  reader: ByteReader,
+  names: readonly string[],
+  hasPrices: boolean,
+  to: OrderBookSnapshotVisitor,
+): void {
   const hasKeys = reader.u8() === 1;
   while (!reader.done) {
     const name = names[reader.varint()];
     if (name === undefined) throw new MalformedBytes('An order has a name that is not there.');
     const quantity = reader.varint();
-    to.ordered(name, quantity, hasKeys ? readIdempotencyDigest(reader) : undefined);
+    const price = hasPrices && reader.u8() === 1 ? readPrice(reader) : undefined;
+    to.ordered(name, quantity, price, hasKeys ? readIdempotencyDigest(reader) : undefined);
   }
 }

@@ -1,0 +1,10 @@
+// What the toy store's services add to the specified requests and responses when they call each other.
+
+/** On the catalog's response to a reservation: the price of one toy. */
+export const priceHeader = 'x-toy-price';
+
+/** On the response to /ping, from an order replica that can read prices in the log. 0.5.0 cannot. */
+export const readsPricesHeader = 'x-reads-prices';
+
+/** A query parameter for a read that only the leader may serve. Its response is the same in a lab. */
+export const leaderOnlyParameter = 'leader_only';
