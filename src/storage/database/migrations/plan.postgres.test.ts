@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { createFolderWith } from '../../../foundation/typescript/testing/index.ts';
-import { foldersAppliedByRelease, traceSql } from '../testing/folder-histories.ts';
+import { foldersAppliedBy040, traceSql } from '../testing/folder-histories.ts';
 import { newSqlite } from '../testing/index.ts';
 import { openTestDatabaseWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
 import { newPostgres, restoreDump } from '../testing/postgres/index.ts';
@@ -25,7 +25,7 @@ test.each([
   await restoreDump(made, new URL('testdata/fe5d7865', import.meta.url));
   const db = await openTestDatabaseWithMigrations(made.place, []);
 
-  for (const [owner, files] of Object.entries(foldersAppliedByRelease)) {
+  for (const [owner, files] of Object.entries(foldersAppliedBy040)) {
     const runWith = async (more, ...inline) => {
       await selectRows(db, 'DELETE FROM ran');
       db.warnings.length = 0;

@@ -1,9 +1,10 @@
-/** Release fe5d7865 applied each of these folders, as an owner of that name, to write `fe5d7865.*.sql`. */
+/** Earlier releases applied each of these folders, as an owner of that name, to write the test data. */
 
 /** A statement that leaves a trace of having run. */
 export const traceSql = (what: string): string => `INSERT INTO ran (what) VALUES ('${what}');`;
 
-export const foldersAppliedByRelease: Record<string, Record<string, string>> = {
+/** Release fe5d7865 applied these, and 85f8d503 then opened that database. */
+export const foldersAppliedBy040: Record<string, Record<string, string>> = {
   plain: {
     '1_a.up.sql': `BEGIN;\n${traceSql('a')}\nCOMMIT;`,
     '1_a.down.sql': traceSql('undo a'),
@@ -25,4 +26,19 @@ export const foldersAppliedByRelease: Record<string, Record<string, string>> = {
     '20260105093000_a/migration.sql': traceSql('a'),
     '20260320_b/migration.sql': traceSql('b'),
   },
+};
+
+/** Release 85f8d503 applied these. */
+export const foldersAppliedBy050: Record<string, Record<string, string>> = {
+  headers: {
+    '1_a.sql': `-- Up:\n--   adds a\n-- Down:\n--   removes a\n${traceSql('a')}`,
+    '2_b.sql': `-- Up:\n--   adds b\n-- Down:\n--   removes b\n${traceSql('b')}`,
+    '3_c.sql': traceSql('c'),
+  },
+  cut: { '1_a.sql': `-- up\n${traceSql('a')}\n-- down\n${traceSql('b')}` },
+  reverted: { '1_a.sql': traceSql('a'), '1_revert_a.sql': traceSql('b'), '2_c.sql': traceSql('c') },
+  revertedLast: { '1_a.sql': traceSql('a'), '1_revert_a.sql': traceSql('b') },
+  tornDown: { '1_a.sql': traceSql('a'), '5_tear_down.sql': 'DROP TABLE IF EXISTS gone;' },
+  thumbs: { '1_a.sql': traceSql('a'), '2_thumbs_down.sql': traceSql('b') },
+  pairs: { '1_a.sql': traceSql('a'), '1_a_down.sql': traceSql('undo a') },
 };
