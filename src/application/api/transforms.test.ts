@@ -1,7 +1,7 @@
 import * as v from 'valibot';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { preparePassedInput, validateEncodedInput, withDates } from '../../foundation/schema/index.ts';
+import { decodePayload, preparePassedInput, withDates } from '../../foundation/schema/index.ts';
 import { defineEvent } from '../events/index.ts';
 import { defineJob } from '../jobs/index.ts';
 import { defineSaga } from '../transactions/index.ts';
@@ -71,16 +71,41 @@ it.each([
     "its own copy of the parent's transform",
     defineSaga('order', createLine()).child('line', { saga: echo('line', createLine()) }),
   ],
-])('warns once if a child gets %s', async (_, saga) => {
-  const warn = vi.fn();
-  const buy = async (_, { sagas, log }) => {
-    using _spy = vi.spyOn(log, 'warn').mockImplementation(warn);
-    return await sagas.saga.run(order);
-  };
-  await using app = await startServices([implement(Shop, { sagas: { saga }, handlers: { buy } })]);
+])('warns at the start if a child gets %s', (_, saga) => {
+  const outer = defineSaga('outer').child('order', { saga });
+  expect(repeatedTransformWarnings(Shop, { sagas: { outer, saga } })).toEqual([
+    expect.stringContaining('order and line share the transform'),
+  ]);
+});
 
-  await app.client(Shop).buy();
-  expect(warn.mock.calls).toEqual([[expect.stringContaining('its child line share a transform')]]);
+it("does not warn of a child that inherits its parent's input and schema", () => {
+  const saga = defineSaga('order', Order).child('same', { saga: echo('same', Order) });
+  expect(repeatedTransformWarnings(Shop, { sagas: { saga } })).toEqual([]);
+});
+
+it('warns of a shared transform at another depth', () => {
+  const api = defineApi('shop', { buy: { input: Line } });
+  const publishes = [defineEvent('shop.placed', z.object({ line: Line }))];
+  expect(repeatedTransformWarnings(api, { publishes })).toEqual([
+    expect.stringContaining('input.line.price'),
+  ]);
+});
+
+it("parses a copy of the parent's values again", async () => {
+  const saga = defineSaga('order', Order)
+    .child('copy', { saga: echo('copy', Line), input: ({ input }) => ({ ...input }) })
+    .child('number', { saga: echo('number', Cents), input: ({ input }) => input.price });
+  expect(await run(saga)).toEqual({ copy: { got: { price: 20_000 } }, number: { got: 20_000 } });
+});
+
+it("tells the saga's own transform from another function with the same source", async () => {
+  const times = (factor) => z.object({ price: z.number().transform((price) => price * factor) });
+  const Own = times(100);
+  const saga = echo('order', Own)
+    .step('dated', { run: ({ results }) => results.got, result: withDates(z.object({ price: z.int() })) })
+    .step('same', { run: ({ results }) => results.dated, result: Own })
+    .step('halved', { run: ({ results }) => results.dated, result: times(0.5) });
+  expect(await run(saga)).toMatchObject({ same: { price: 200 }, halved: { price: 100 } });
 });
 
 it("does not transform the items of a step's result again", async () => {
@@ -178,22 +203,6 @@ it.each([
         ),
       }),
   ],
-  [
-    'a copy of the input',
-    (saga) => saga.child('pay', { saga: echo('pay', Line), input: ({ input }) => ({ ...input }) }),
-  ],
-  [
-    'a picked number',
-    (saga) => saga.child('pay', { saga: echo('pay', Cents), input: ({ input }) => input.price }),
-  ],
-  [
-    'rebuilt items',
-    (saga) =>
-      saga.each('pay', {
-        saga: echo('pay', Line),
-        items: ({ input }) => input.lines.map(({ price }) => ({ price })),
-      }),
-  ],
   ['a remote action', (saga) => saga.remote('take', { service: 'bank' })],
 ])('refuses a second transform in %s', async (_, extend) => {
   await expect(run(extend(defineSaga('order', Order)))).rejects.toThrow('the same transform twice');
@@ -285,7 +294,7 @@ it('transforms an input once on its way through a call, an event and a job', asy
 
 it('passes on a result, and not its argument, if a second run would not change it', async () => {
   const Card = z.object({ number: z.string().transform((number) => number.slice(-4)) });
-  const card = await validateEncodedInput(Card, { number: '4242424242424242' });
+  const card = await decodePayload(Card, '{"number":"4242424242424242"}');
   expect((await preparePassedInput(Card, card.value)).value).toEqual({ number: '4242' });
 });
 

@@ -1,5 +1,5 @@
 import { keyHeaders } from '../../foundation/cluster-key/index.ts';
-import { describeFieldProblems, validateEncodedInput } from '../../foundation/schema/index.ts';
+import { decodePayload, describeFieldProblems } from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { RequestOptions } from '../../network/calls/index.ts';
 import type { ServiceContext } from '../service/index.ts';
@@ -96,10 +96,7 @@ export function openFeed<const Types extends readonly EventType[]>(
       const page = (await send({ method: 'POST', path: eventFeedPath, json, signal })) as EventFeedPage;
       const events: unknown[] = [];
       for (const { id, name, key, payload, created } of page.events) {
-        const result = await validateEncodedInput(
-          types.get(name) as EventType['payload'],
-          JSON.parse(payload),
-        );
+        const result = await decodePayload(types.get(name) as EventType['payload'], payload);
         if (result.problems !== undefined) {
           const text = `${name} ${id} does not match its schema: ${describeFieldProblems(result.problems)}`;
           throw new HoldfastError('failed_precondition', text);

@@ -1,5 +1,5 @@
 /** Checks the arguments of `enqueue`, and turns them into the columns of a job's row. */
-import { describeFieldProblems, type validateAndEncodeInput } from '../../foundation/schema/index.ts';
+import { describeFieldProblems, type EncodedPayload } from '../../foundation/schema/index.ts';
 import { currentTraceparent } from '../../network/calls/serving/index.ts';
 import type { EnqueueOptions } from '../../storage/database/index.ts';
 import { jobApiMisuseError } from './errors.ts';
@@ -49,17 +49,17 @@ export function enqueueSettingsOf(name: string, options: EnqueueOptions, wallMs:
 
 export function jobPayloadColumnsOf(
   { name, group }: JobType,
-  encoded: Awaited<ReturnType<typeof validateAndEncodeInput>>,
+  encoded: EncodedPayload,
 ): Pick<NewJob, 'grp' | 'payload'> {
   if (encoded.problems !== undefined)
     throw jobApiMisuseError(
       `The payload of ${name} does not match its schema: ${describeFieldProblems(encoded.problems)}`,
     );
 
-  const payload = JSON.stringify(encoded.json);
-  if (payload.length > limits.payloadLengthMax)
+  const { text: payload, jsonLength } = encoded;
+  if (jsonLength > limits.payloadLengthMax)
     throw jobApiMisuseError(
-      `The payload of ${name} has ${payload.length} characters, over ${limits.payloadLengthMax}.`,
+      `The payload of ${name} has ${jsonLength} characters, over ${limits.payloadLengthMax}.`,
     );
 
   const grp = group ? validateJobKey(`The group of ${name}`, group(encoded.value as never)) : '';

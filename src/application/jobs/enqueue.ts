@@ -1,5 +1,5 @@
 import type { Host } from '../../foundation/host/index.ts';
-import { validateAndEncodeInput } from '../../foundation/schema/index.ts';
+import { encodePayload } from '../../foundation/schema/index.ts';
 import type { EnqueueOptions, JobTable } from '../../storage/database/index.ts';
 import { RowBatcher } from '../background/index.ts';
 import { enqueueSettingsOf, jobPayloadColumnsOf, validateJobKey } from './enqueue-arguments.ts';
@@ -55,7 +55,7 @@ export class JobEnqueuer implements JobTable {
     const jobs: NewJob[] = [];
     const suffix = this.#idSuffix();
     for (const given of payloads) {
-      const { payload, grp } = jobPayloadColumnsOf(type, await validateAndEncodeInput(type.payload, given));
+      const { payload, grp } = jobPayloadColumnsOf(type, await encodePayload(type.payload, given));
       jobs.push({ id: this.#idStamp(settings) + suffix, grp, payload, settings });
     }
 

@@ -1,3 +1,4 @@
+import { payloadJsonTextOf } from '../../foundation/schema/index.ts';
 import { parseTraceparent } from '../../network/calls/index.ts';
 import { limits } from './limits.ts';
 import type { ResolvedQueueConfig } from './options.ts';
@@ -95,7 +96,7 @@ export async function listJobs(
 export async function findJob(store: JobStore, id: string, nowMs: number): Promise<JobDetails | undefined> {
   const text = `SELECT ${listed}, payload FROM holdfast_jobs WHERE id = :id AND service = :service`;
   const [row] = await store.query<JobRow>(text, { id });
-  return row && { ...detailsOf(row, nowMs), payload: JSON.parse(row.payload) };
+  return row && { ...detailsOf(row, nowMs), payload: JSON.parse(payloadJsonTextOf(row.payload)) };
 }
 
 function detailsOf(row: JobRow, nowMs: number): JobDetails {

@@ -69,7 +69,9 @@ export async function toStorableActionInput(
 ): Promise<unknown> {
   const { problems } = await preparePassedInput(schema, value, restoreTransformMarks(value, marks));
   if (problems !== undefined) throw invalidInputError(problems);
-  return toStorableValue(schema, value, 'The input');
+
+  // The copy has no record of transforms, so the schema parses all of it.
+  return toStorableValue(schema, marks === undefined ? value : structuredClone(value), 'The input');
 }
 
 export type StoredStepResult = Pick<TransactionStepRecord, 'result' | 'lost' | 'transforms'>;

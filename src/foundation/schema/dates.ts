@@ -38,7 +38,7 @@ export async function validateJson<T>(
  */
 export async function restoreDates(schema: Schema, json: unknown): Promise<unknown> {
   const { input, result } = await validateWithDates(schema, json);
-  return result.issues === undefined ? overlay(json, result.value) : input;
+  return result.issues === undefined ? restoreParsedDates(json, result.value) : input;
 }
 
 async function validateWithDates<T>(
@@ -76,11 +76,14 @@ function withDatesAt(value: unknown, paths: readonly FieldPath[], depth: number)
   return copy;
 }
 
-function overlay(json: unknown, parsed: unknown): unknown {
+/** Returns `json` with a `Date` wherever the value that was parsed from it has one. */
+export function restoreParsedDates(json: unknown, parsed: unknown): unknown {
   if (parsed instanceof Date) return dateOf(json) ?? json;
   if (!isObject(json) || !isObject(parsed)) return json;
-  if (Array.isArray(json)) return json.map((item, index) => overlay(item, parsed[index]));
-  return Object.fromEntries(Object.entries(json).map(([key, each]) => [key, overlay(each, parsed[key])]));
+  if (Array.isArray(json)) return json.map((item, index) => restoreParsedDates(item, parsed[index]));
+  return Object.fromEntries(
+    Object.entries(json).map(([key, each]) => [key, restoreParsedDates(each, parsed[key])]),
+  );
 }
 
 const timestamp = /^((?:\d{4}|[+-]\d{6})-\d\d-(\d\d))T\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:\d\d)$/i;

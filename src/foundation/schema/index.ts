@@ -1,13 +1,14 @@
 /**
  * Schemas, and how values travel as JSON: a value arrives as it was sent, or it is refused with the name of
- * the field. This folder imports nothing at run time, so a browser can load it.
+ * the field. Each schema parses what it is handed, once; `legacy` has the deprecated exception. This folder
+ * imports nothing at run time, so a browser can load it.
  *
- * Where the receiver validates (the input of a call, an event), it gets `OutputOf<S>`, dates included:
+ * Where the receiver validates (the payload of an event or a job), it gets `OutputOf<S>`, dates included:
  *
  * ```ts
- * // The sender stores or sends `json`.
- * const { problems, value, json } = await validateAndEncodeInput(schema, given);
- * const { problems, value } = await validateEncodedInput(schema, json); // the same `value`
+ * // The sender stores `text`.
+ * const { problems, value, text } = await encodePayload(schema, given);
+ * const { problems, value } = await decodePayload(schema, text); // the same `value`
  * ```
  *
  * Where only the sender validates (an output, the data of an error, a saga's input, a signal), the receiver
@@ -22,18 +23,25 @@
  * for a value that cannot be refused any more, such as the result of a step that has had its effect.
  */
 
-export { judgeCopiedValues, type ValueSources } from './copied-values.ts';
 export { validateJson } from './dates.ts';
 export { withSchemaDefaults } from './defaults.ts';
 export { firstDifferingField } from './difference.ts';
-export { validateAndEncodeInput, validateEncodedInput } from './input.ts';
 export { type Json, toJson } from './json.ts';
+export { encodePassedOutput, hasRepeatedTransforms, preparePassedInput } from './legacy/passed-values.ts';
+export { itemAsRootPlace, type Place, rootPlaceOf } from './legacy/places.ts';
+export { outputsOfPart } from './legacy/producers.ts';
+export {
+  copyTransformMarks,
+  joinTransformMarks,
+  restoreTransformMarks,
+  type TransformMarks,
+  transformMarksAt,
+} from './legacy/transform-marks.ts';
+export { markAsTransformed } from './legacy/transform-results.ts';
 export { nonJsonFields } from './non-json.ts';
 export { type DecodedOutput, decodeOutput, encodeOutput, type WithDates, withDates } from './output.ts';
-export { encodePassedOutput, hasRepeatedTransforms, preparePassedInput } from './passed-values.ts';
-export { itemAsRootPlace, type Place, rootPlaceOf } from './places.ts';
+export { decodePayload, type EncodedPayload, encodePayload, payloadJsonTextOf } from './payload.ts';
 export { toJsonQuickly } from './plain-json.ts';
-export { outputsOfPart } from './producers.ts';
 export {
   describeFieldProblems,
   type FieldProblem,
@@ -43,12 +51,4 @@ export {
   type Schema,
   type ValidationResult,
 } from './schema.ts';
-export {
-  copyTransformMarks,
-  joinTransformMarks,
-  restoreTransformMarks,
-  type TransformMarks,
-  transformMarksAt,
-} from './transform-marks.ts';
-export { markAsTransformed } from './transform-results.ts';
 export { receivedErrorSchemas, sharedTransformOf, transformsOf } from './transforms.ts';

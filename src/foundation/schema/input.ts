@@ -2,7 +2,6 @@ import { validateJson } from './dates.ts';
 import { firstDifferingField } from './difference.ts';
 import { isObject, toJson } from './json.ts';
 import { validationLimits } from './limits.ts';
-import { hasRepeatedTransforms, preparePassedInput } from './passed-values.ts';
 import { toJsonQuickly } from './plain-json.ts';
 import {
   type FieldPath,
@@ -11,9 +10,8 @@ import {
   type Schema,
   type ValidationResult,
 } from './schema.ts';
-import { markAsTransformed } from './transform-results.ts';
 
-export type EncodedInput<T> =
+type EncodedInput<T> =
   | { readonly value: T; readonly json: unknown; readonly problems?: undefined }
   | { readonly problems: readonly FieldProblem[] };
 
@@ -24,14 +22,8 @@ export type EncodedInput<T> =
  */
 export async function validateAndEncodeInput<T>(
   schema: Schema<unknown, T>,
-  passed: unknown,
+  given: unknown,
 ): Promise<EncodedInput<T>> {
-  const prepared = hasRepeatedTransforms(schema, passed)
-    ? await preparePassedInput(schema, passed)
-    : { value: passed };
-  if (prepared.problems !== undefined) return prepared;
-
-  const given = prepared.value;
   const checked = await validateJson(schema, given);
   if (checked.problems !== undefined) return checked;
   const { value } = checked;
@@ -80,7 +72,6 @@ export async function validateEncodedInput<T>(
   json: unknown,
 ): Promise<ValidationResult<T>> {
   const checked = await validateJson(schema, json);
-  if (checked.problems === undefined) markAsTransformed(schema, checked.value, json);
   if (json !== null || checked.problems === undefined) return checked;
 
   const absent = await validateJson(schema, undefined);

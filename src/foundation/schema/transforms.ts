@@ -158,18 +158,9 @@ function collect(
   ];
 }
 
-/** Returns a transform that two schemas apply to the same field, or of which each has its own copy. */
-export function sharedTransformOf(
+/** Returns a transform of `a` that `b` has too, at any depth, or of which `b` has its own copy. */
+export const sharedTransformOf = (
   a: Schema | undefined,
   b: Schema | undefined,
-): SchemaTransform | undefined {
-  const isShared = (own: SchemaTransform, other: SchemaTransform): boolean =>
-    looksTheSame(own, other) && own.path.join('.') === other.path.join('.');
-  return transformsOf(a).find((own) => transformsOf(b).some((other) => isShared(own, other)));
-}
-
-/** Whether each schema has its own copy of a transform, as when a function has created both. */
-export const hasCopiedTransform = (a: Schema | undefined, b: Schema | undefined): boolean =>
-  transformsOf(a).some((own) =>
-    transformsOf(b).some((other) => looksTheSame(own, other) && !isSameTransform(own, other)),
-  );
+): SchemaTransform | undefined =>
+  transformsOf(a).find((own) => transformsOf(b).some((other) => looksTheSame(own, other)));

@@ -1,14 +1,8 @@
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import {
-  decodeOutput,
-  encodeOutput,
-  toJson,
-  validateAndEncodeInput,
-  validateJson,
-  withDates,
-} from './index.ts';
+import { decodeOutput, encodeOutput, toJson, validateJson, withDates } from './index.ts';
+import { validateAndEncodeInput } from './input.ts';
 
 const at = new Date(5_000);
 const text = at.toISOString();

@@ -8,6 +8,7 @@ import {
 import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
 import type { Calls, RequestOptions, ResponsePreferences } from '../../../network/calls/index.ts';
 import { type Api, needsHttpTransport } from '../contract.ts';
+import { withTransformGuards } from '../legacy/transform-guard.ts';
 import { limits } from '../limits.ts';
 import { jsonSchemaOf } from '../openapi/json-schema.ts';
 import { createUrlParameterParser } from '../url.ts';
@@ -20,7 +21,6 @@ import {
 } from './call.ts';
 import type { ClientOf, FetchCallOptions } from './call-types.ts';
 import type { LossyEncodingCheck } from './request.ts';
-import { withTransformGuards } from './transform-guard.ts';
 
 /** Sends one request to a service. `calls.request` is such a function. */
 export type Send = (service: string, request: RequestOptions) => Promise<ApiClientResponse>;

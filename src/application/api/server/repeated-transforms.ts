@@ -1,4 +1,5 @@
 import { type Schema, sharedTransformOf } from '../../../foundation/schema/index.ts';
+import type { TransactionDefinition } from '../../transactions/index.ts';
 import type { Api } from '../contract.ts';
 
 interface NamedSchema {
@@ -7,7 +8,7 @@ interface NamedSchema {
 }
 
 interface Receivers {
-  readonly sagas?: Readonly<Record<string, NamedSchema>> | undefined;
+  readonly sagas?: Readonly<Record<string, TransactionDefinition>> | undefined;
   readonly publishes?: readonly MessageType[] | undefined;
   readonly jobs?: Readonly<Record<string, { readonly on: MessageType }>> | undefined;
   readonly uses?: Readonly<Record<string, Api>> | undefined;
@@ -18,7 +19,7 @@ interface MessageType {
   readonly payload: Schema;
 }
 
-/** Warns where a handler or a saga that passes on values of its input could have them transformed twice. */
+/** Warns where a handler or a saga that passes on its values could have them transformed twice. */
 export function repeatedTransformWarnings(
   api: Api,
   { sagas = {}, publishes = [], jobs = {}, uses = {} }: Receivers,
@@ -31,20 +32,41 @@ export function repeatedTransformWarnings(
   const ownSagas = Object.values(sagas);
 
   // Operations are not compared with calls, because unrelated ones commonly share the schema of an id.
-  return [
-    ...inputsOf(api, '').flatMap((input) =>
-      warningsOf(input, [...ownSagas, ...messages], "values copied from the handler's input"),
-    ),
-    ...ownSagas.flatMap((saga) =>
-      warningsOf(saga, [...messages, ...calls], "values from the saga's input"),
-    ),
-  ];
+  const ofOperations = inputsOf(api, '').flatMap((input) => warningsOf(input, [...ownSagas, ...messages]));
+  const ofSagas = ownSagas.flatMap(withDescendants).flatMap((saga) => {
+    const receivers = [...messages, ...calls, ...childrenThatParse(saga)];
+    return schemasOf(saga).flatMap((sender) => warningsOf(sender, receivers));
+  });
+  return [...new Set([...ofOperations, ...ofSagas])];
 }
 
 const inputsOf = ({ bindings }: Api, prefix: string): NamedSchema[] =>
   bindings.map(({ name, operation }) => ({ name: prefix + name, schema: operation.input }));
 
-function warningsOf(sender: NamedSchema, receivers: readonly NamedSchema[], values: string): string[] {
+const withDescendants = (saga: TransactionDefinition): TransactionDefinition[] => [
+  saga,
+  ...saga.steps.flatMap(({ children }) => (children ? withDescendants(children.saga) : [])),
+];
+
+/** The schemas of a saga's input, of its steps' results and of its signals. */
+const schemasOf = (saga: TransactionDefinition): NamedSchema[] => [
+  saga,
+  ...saga.steps.map(({ result, payload }) => ({ name: saga.name, schema: result ?? payload })),
+];
+
+/** A child that inherits its parent's input and schema is handed nothing new. */
+function childrenThatParse(parent: TransactionDefinition): NamedSchema[] {
+  return parent.steps.flatMap(({ children }) => {
+    if (children === undefined) return [];
+
+    const { saga, items, input } = children;
+    const inheritsInput = items === undefined && input === undefined;
+    const inheritsSchema = saga.schema?.['~standard'] === parent.schema?.['~standard'];
+    return inheritsInput && inheritsSchema ? [] : saga;
+  });
+}
+
+function warningsOf(sender: NamedSchema, receivers: readonly NamedSchema[]): string[] {
   return receivers.flatMap((receiver) => {
     const shared = sharedTransformOf(receiver.schema, sender.schema);
     if (shared === undefined) return [];
@@ -52,7 +74,7 @@ function warningsOf(sender: NamedSchema, receivers: readonly NamedSchema[], valu
     const field = ['input', ...shared.path].join('.');
     return (
       `The schemas of ${sender.name} and ${receiver.name} share the transform of ${field}. ` +
-      `It can run twice on ${values}: give ${receiver.name} a schema without it.`
+      `It can run twice on a value that is passed on: give ${receiver.name} a schema without it.`
     );
   });
 }

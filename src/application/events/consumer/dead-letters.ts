@@ -1,3 +1,4 @@
+import { payloadJsonTextOf } from '../../../foundation/schema/index.ts';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
@@ -33,7 +34,7 @@ export async function consumerStatus(
   const listed = counts.dead === 0 ? [] : await dead.limit(limits.deadLettersListedMax).execute();
   const deadLetters = listed.map(({ event, ...row }) => {
     const { name, key, payload } = JSON.parse(event) as StoredEvent;
-    return { ...row, name, key, payload: payload.slice(0, limits.errorLengthMax) };
+    return { ...row, name, key, payload: payloadJsonTextOf(payload).slice(0, limits.errorLengthMax) };
   });
   return { name: consumer, source, position, lost, ...counts, deadLetters };
 }

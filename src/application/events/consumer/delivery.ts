@@ -1,5 +1,5 @@
 import type { Kysely } from 'kysely';
-import { describeFieldProblems, validateEncodedInput } from '../../../foundation/schema/index.ts';
+import { decodePayload, describeFieldProblems } from '../../../foundation/schema/index.ts';
 import { mayBatchInOneTransaction } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
@@ -103,7 +103,7 @@ export class EventBatchDeliverer {
     const { types, run, timeoutMs } = this.#plan;
     const type = types.get(name);
     if (type === undefined) throw new Error(`The consumer no longer lists ${name}.`);
-    const checked = await validateEncodedInput(type.payload, JSON.parse(payload));
+    const checked = await decodePayload(type.payload, payload);
     if (checked.problems !== undefined) {
       throw new Error(`The payload does not match the schema: ${describeFieldProblems(checked.problems)}`);
     }

@@ -1,5 +1,5 @@
 import type { Host } from '../../../foundation/host/index.ts';
-import { describeFieldProblems, validateAndEncodeInput } from '../../../foundation/schema/index.ts';
+import { describeFieldProblems, encodePayload } from '../../../foundation/schema/index.ts';
 import { HoldfastError, hash32 } from '../../../foundation/std/index.ts';
 import { currentTraceparent } from '../../../network/calls/serving/index.ts';
 import { type Outbox, PlatformStatement } from '../../../storage/database/index.ts';
@@ -52,18 +52,17 @@ export function outboxWriter(
 
 /** Validates a payload and returns its key and JSON. Fields that the schema does not name are left out. */
 async function encode(type: EventType, given: unknown): Promise<{ key: string; payload: string }> {
-  const encoded = await validateAndEncodeInput(type.payload, given);
+  const encoded = await encodePayload(type.payload, given);
   if (encoded.problems !== undefined) {
     throw misuse(
       `The payload of ${type.name} does not match its schema: ${describeFieldProblems(encoded.problems)}`,
     );
   }
 
-  const { value, json } = encoded;
-  const payload = JSON.stringify(json);
-  if (payload.length > limits.payloadLengthMax) {
+  const { value, text: payload, jsonLength } = encoded;
+  if (jsonLength > limits.payloadLengthMax) {
     throw misuse(
-      `The payload of ${type.name} has ${payload.length} characters, over ${limits.payloadLengthMax}.`,
+      `The payload of ${type.name} has ${jsonLength} characters, over ${limits.payloadLengthMax}.`,
     );
   }
   if (type.key === undefined) return { key: '', payload };

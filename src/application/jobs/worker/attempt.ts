@@ -1,4 +1,4 @@
-import { describeFieldProblems, validateEncodedInput } from '../../../foundation/schema/index.ts';
+import { decodePayload, describeFieldProblems } from '../../../foundation/schema/index.ts';
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import { retryDelayMs } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
@@ -103,7 +103,7 @@ export class JobAttempt {
       return;
     }
 
-    const checked = await validateEncodedInput(type.payload, JSON.parse(payload));
+    const checked = await decodePayload(type.payload, payload);
     if (checked.problems !== undefined)
       throw new Error(`The payload does not match the schema: ${describeFieldProblems(checked.problems)}`);
 

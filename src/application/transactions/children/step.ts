@@ -1,11 +1,8 @@
 import {
   itemAsRootPlace,
-  judgeCopiedValues,
-  markAsTransformed,
   outputsOfPart,
   type Place,
   type Schema,
-  type ValueSources,
 } from '../../../foundation/schema/index.ts';
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import { bookkeeping } from '../../../storage/database/index.ts';
@@ -48,8 +45,6 @@ interface ChildrenStepParts {
   /** Calls the step's user-supplied functions, and converts an error that they throw into a step outcome. */
   evaluate<T>(work: () => Promise<T>): Promise<T | SagaStepOutcome>;
 }
-
-const warnedSteps = new WeakSet<ChildSagaStepConfig>();
 
 const inheritsInput = ({ items, input }: ChildSagaStepConfig): boolean =>
   items === undefined && input === undefined;
@@ -140,11 +135,6 @@ export class ChildSagaStepRunner {
   ): Promise<TransactionRecord[]> {
     const { definition, plan, given } = this.#parts;
     const parsed = outputsOfPart(definition?.schema, plan.saga.schema, given.input);
-    const sources = {
-      schema: definition?.schema,
-      output: markAsTransformed(definition?.schema, given.input),
-      otherSchemas: (definition?.steps ?? []).map(({ result, payload }) => result ?? payload),
-    };
 
     const inputs = await this.#nextInputs(family.total, last);
     if (!Array.isArray(inputs)) throw this.#refusal(`needs a list of items, not ${typeof inputs}.`);
@@ -159,10 +149,6 @@ export class ChildSagaStepRunner {
     const isParsed = (input: unknown): boolean =>
       parsed.lists.get(inputs)?.has(input) || parsed.objects.has(input);
     const places = Array.from(inputs, (input) => itemAsRootPlace(inputs, input));
-    await this.#checkBuiltInputs(
-      sources,
-      places.filter(({ value }) => !isParsed(value)),
-    );
 
     const children: TransactionRecord[] = [];
     for (const input of places) {
@@ -205,7 +191,7 @@ export class ChildSagaStepRunner {
     };
   }
 
-  /** The parent's input, and each object in it, does not pass through the parent's transforms again. */
+  /** A child that inherits its parent's input and schema is handed nothing new, so nothing is parsed. */
   #storableInput(input: Place, schema: Schema | undefined): Promise<StoredInput> {
     const { definition, parent, plan } = this.#parts;
     if (!inheritsInput(plan)) return toStorableInput(schema, input.value, 'Its input', input);
@@ -213,28 +199,6 @@ export class ChildSagaStepRunner {
     const isSameSchema = schema?.['~standard'] === definition?.schema?.['~standard'];
     const root = markTransactionInput(definition, parent, input.value);
     return toStorableInput(isSameSchema ? undefined : schema, input.value, 'Its input', root);
-  }
-
-  /** A value that the step's function has built may or may not have been through the parent's transforms. */
-  async #checkBuiltInputs(sources: ValueSources, inputs: readonly Place[]): Promise<void> {
-    const { context, parent, plan } = this.#parts;
-    const { name, schema } = plan.saga;
-
-    const verdict = await judgeCopiedValues(sources, schema, inheritsInput(plan) ? [] : inputs);
-    if (verdict.type === 'copied') {
-      throw this.#refusal(
-        `would pass ${['input', ...verdict.path].join('.')} through the same transform twice: give ${name} ` +
-          'a schema without it.',
-      );
-    }
-
-    if (verdict.type === 'none' || warnedSteps.has(plan)) return;
-
-    warnedSteps.add(plan);
-    context.log.warn(
-      `${parent.name} and its child ${name} share a transform. It can run twice on a value that ` +
-        `comes from the parent's input or results: give ${name} a schema without it.`,
-    );
   }
 
   #refusal(problem: string): HoldfastError {

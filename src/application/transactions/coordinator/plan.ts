@@ -61,7 +61,13 @@ export const markTransactionInput = (
   definition: TransactionDefinition | undefined,
   { inputTransforms }: TransactionRecord,
   input: unknown,
-): Place => restoreTransformMarks(input, inputTransforms, markAsTransformed(definition?.schema, input));
+): Place =>
+  restoreTransformMarks(
+    input,
+    inputTransforms,
+    [definition?.schema],
+    markAsTransformed(definition?.schema, input),
+  );
 
 /**
  * Marks the steps at the end that have no compensation. Their authors expect no rollback after them, so a

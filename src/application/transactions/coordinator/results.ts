@@ -4,6 +4,7 @@ import {
   decodeOutput,
   markAsTransformed,
   restoreTransformMarks,
+  type Schema,
   toJsonQuickly,
   withSchemaDefaults,
 } from '../../../foundation/schema/index.ts';
@@ -26,7 +27,8 @@ export function storedStepResults(
   const results = {};
   for (const { name, result, lost, transforms } of record.steps) {
     const copy = cloneJson(result);
-    restoreTransformMarks(copy, transforms);
+    if (transforms !== undefined)
+      restoreTransformMarks(copy, transforms, sourceSchemasOf(definition, name));
     setStepResultProperty(results, name, { result: copy, lost });
   }
 
@@ -42,6 +44,20 @@ export function storedStepResults(
     Object.defineProperty(holder, nameInCode(step), stored);
   }
   return results;
+}
+
+/** The schemas of a saga whose values a step can have returned. Without a step, all of them. */
+function sourceSchemasOf(
+  saga: TransactionDefinition | undefined,
+  stepName?: string,
+): (Schema | undefined)[] {
+  const schemas = [saga?.schema];
+  for (const { name, result, payload, children } of saga?.steps ?? []) {
+    schemas.push(...sourceSchemasOf(children?.saga));
+    if (name === stepName) break;
+    schemas.push(result ?? payload);
+  }
+  return schemas;
 }
 
 export async function stepResultsOf(

@@ -1,3 +1,4 @@
+import { payloadJsonTextOf } from '../../../foundation/schema/index.ts';
 import type { AnyTables, Database } from '../../../storage/database/index.ts';
 import { limits } from '../limits.ts';
 import { queryRows } from './sql-store.ts';
@@ -76,7 +77,7 @@ export class PlatformBackgroundWorkInspector implements BackgroundWorkInspector 
       const names = jobs.filter((job) => job.service === service).map(({ name }) => name);
       if (names.length === 0) continue;
 
-      rows[`${service}.holdfast_jobs`] = await database
+      const stuck = await database
         .withoutPlugins()
         .selectFrom('holdfast_jobs')
         .select(['name', 'state', 'attempts', 'payload'])
@@ -84,6 +85,10 @@ export class PlatformBackgroundWorkInspector implements BackgroundWorkInspector 
         .orderBy('attempts', 'desc')
         .limit(stuckRowsMax)
         .execute();
+      rows[`${service}.holdfast_jobs`] = stuck.map((job) => ({
+        ...job,
+        payload: payloadJsonTextOf(job.payload),
+      }));
     }
     return rows;
   }

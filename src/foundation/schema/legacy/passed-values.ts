@@ -1,15 +1,15 @@
 /** Keeps a schema's output from passing through a transform again when it is given to another schema. */
-import { validateJson } from './dates.ts';
-import { firstDifferingField } from './difference.ts';
-import { isObject, toJson } from './json.ts';
-import { encodeOutput } from './output.ts';
+import { validateJson } from '../dates.ts';
+import { firstDifferingField } from '../difference.ts';
+import { isObject, toJson } from '../json.ts';
+import { encodeOutput } from '../output.ts';
+import { toJsonQuickly } from '../plain-json.ts';
+import { fieldProblemAt, type Schema, type ValidationResult } from '../schema.ts';
+import { includesTransform, type Transform } from '../transforms.ts';
 import { type Place, pathOf, rootPlaceOf, valueAt, withValuesAt } from './places.ts';
-import { toJsonQuickly } from './plain-json.ts';
-import { fieldProblemAt, type Schema, type ValidationResult } from './schema.ts';
 import { copyOfPlainData } from './snapshot.ts';
 import { type TransformPlace, transformPlacesOf } from './transform-places.ts';
-import { recordedResultAt, type TransformResult } from './transform-results.ts';
-import { includesTransform, type Transform } from './transforms.ts';
+import { type RecordedParse, recordedResultAt, type TransformResult } from './transform-results.ts';
 
 /**
  * A place that a schema transforms, with its transforms divided by whether the value has been through them.
@@ -18,6 +18,7 @@ export interface PassedPlace extends TransformPlace {
   readonly repeated: readonly Transform[];
   readonly fresh: readonly Transform[];
   readonly argument: TransformResult['argument'];
+  readonly origin: TransformResult['origin'];
 }
 
 export function passedPlacesOf(schema: Schema | undefined, root: Place): PassedPlace[] {
@@ -25,20 +26,28 @@ export function passedPlacesOf(schema: Schema | undefined, root: Place): PassedP
     const result = recordedResultAt(place);
     const repeated = transforms.filter((each) => includesTransform(result?.transforms ?? [], each));
     const fresh = transforms.filter((each) => !repeated.includes(each));
-    return { place, transforms, outer, repeated, fresh, argument: result?.argument };
+    return {
+      place,
+      transforms,
+      outer,
+      repeated,
+      fresh,
+      argument: result?.argument,
+      origin: result?.origin,
+    };
   });
 }
 
-const isRepeated = ({ repeated }: PassedPlace): boolean => repeated.length > 0;
+export const isRepeated = ({ repeated }: PassedPlace): boolean => repeated.length > 0;
 
-/** Whether `preparePassedInput` has anything to do. Its callers avoid the `await` otherwise. */
+/** Whether a value needs to be prepared for the schema. Callers avoid the `await` otherwise. */
 export const hasRepeatedTransforms = (schema: Schema | undefined, given: unknown): boolean =>
   passedPlacesOf(schema, rootPlaceOf(given)).some(isRepeated);
 
 /**
- * Prepares a value for a receiver that parses it, as that of an event, a job or a call does. Where parsing
- * would change a transform's result, the transform's argument takes its place. If that is unknown, or would
- * yield another result, the value is refused.
+ * Prepares the input of a call. Where parsing would change a transform's result, the transform's argument
+ * takes its place, and the value is refused if that is unknown. The result of a transform that yields
+ * another one each time is sent as it is.
  */
 export async function preparePassedInput(
   schema: Schema | undefined,
@@ -48,8 +57,35 @@ export async function preparePassedInput(
   const results = passedPlacesOf(schema, root).filter(isRepeated);
   if (schema === undefined || results.length === 0) return { value: passed };
 
-  const { input, changed } = await repetitionOf(results, schema, copyOfPlainData(passed));
+  const given = copyOfPlainData(passed);
+  const repetition = await repetitionOf(results, schema, given);
+  if (repetition.changed.length === 0) return { value: repetition.input };
+
+  const reproducible = await reproducibleResultsOf(results, schema, given);
+  const { input, changed } = await repetitionOf(reproducible, schema, given);
   return changed[0] === undefined ? { value: input } : refusalOf(changed[0]);
+}
+
+/** Leaves out the results of transforms that yield different values for one argument. */
+async function reproducibleResultsOf(
+  results: readonly PassedPlace[],
+  schema: Schema,
+  given: unknown,
+): Promise<PassedPlace[]> {
+  const first = await parseCopy(schema, given);
+  const second = await parseCopy(schema, given);
+
+  // Two parses in a row may read the same time from a clock, so the original parses are repeated too.
+  const repeated = new Map<RecordedParse, Parsed>();
+  for (const parse of new Set(results.flatMap(({ origin }) => origin?.parse ?? []))) {
+    repeated.set(parse, await parseCopy(parse.schema, parse.source));
+  }
+
+  return results.filter(({ place, origin }) => {
+    const again = origin && repeated.get(origin.parse);
+    if (origin && again) return isSameJson(valueAt(again.value, origin.place), valueAt(given, place));
+    return isSameJson(valueAt(first?.value, place), valueAt(second?.value, place));
+  });
 }
 
 /**
@@ -92,26 +128,39 @@ async function repetitionOf(
   schema: Schema,
   given: unknown,
 ): Promise<{ readonly input: unknown; readonly changed: readonly PassedPlace[] }> {
-  const parse = async (candidate: unknown): Promise<{ readonly value: unknown } | undefined> => {
-    // A transform may throw on its own result, or modify it.
-    const parsed = await validateJson(schema, copyOfPlainData(candidate)).catch(() => undefined);
-    return parsed?.problems === undefined ? parsed : undefined;
-  };
-  const yieldsResults = (parsed: { readonly value: unknown } | undefined): boolean =>
-    parsed !== undefined &&
-    results.every(
-      ({ place }) => !firstDifferingField(valueAt(given, place), valueAt(parsed.value, place), false),
-    );
-
-  const parsed = await parse(given);
-  if (yieldsResults(parsed)) return { input: given, changed: [] };
+  const parsed = await parseCopy(schema, given);
+  if (yieldsResults(results, given, parsed)) return { input: given, changed: [] };
 
   const known = results.flatMap(({ place, argument }) =>
     argument ? { path: pathOf(place), ...argument } : [],
   );
   const restored = withValuesAt(given, known);
-  if (known.length > 0 && yieldsResults(await parse(restored))) return { input: restored, changed: [] };
+  if (known.length > 0 && yieldsResults(results, given, await parseCopy(schema, restored))) {
+    return { input: restored, changed: [] };
+  }
+  return { input: given, changed: await changedResultsOf(results, given, parsed) };
+}
 
+/** Undefined if the schema has rejected the value. */
+type Parsed = { readonly value: unknown } | undefined;
+
+/** A transform may throw on its own result, or modify it. */
+export async function parseCopy(schema: Schema, value: unknown): Promise<Parsed> {
+  const parsed = await validateJson(schema, copyOfPlainData(value)).catch(() => undefined);
+  return parsed?.problems === undefined ? parsed : undefined;
+}
+
+export const yieldsResults = (results: readonly PassedPlace[], given: unknown, parsed: Parsed): boolean =>
+  parsed !== undefined &&
+  results.every(
+    ({ place }) => !firstDifferingField(valueAt(given, place), valueAt(parsed.value, place), false),
+  );
+
+export async function changedResultsOf(
+  results: readonly PassedPlace[],
+  given: unknown,
+  parsed: Parsed,
+): Promise<PassedPlace[]> {
   const changed: PassedPlace[] = [];
   for (const result of results) {
     const value = valueAt(given, result.place);
@@ -121,7 +170,7 @@ async function repetitionOf(
     const isChanged = (await changesValue(result.repeated, value)) ?? parsed !== undefined;
     if (isChanged) changed.push(result);
   }
-  return { input: given, changed };
+  return changed;
 }
 
 /** Values are compared as JSON, because a stored or received result has lost its class. */
@@ -129,7 +178,7 @@ const isSameJson = (a: unknown, b: unknown): boolean =>
   firstDifferingField(toJson(a, true).json, toJson(b, true).json, false) === undefined;
 
 /** Returns undefined if a transform cannot take the value as it is, as when its schema coerces it first. */
-export async function changesValue(
+async function changesValue(
   transforms: readonly Transform[],
   value: unknown,
 ): Promise<boolean | undefined> {
@@ -144,7 +193,7 @@ export async function changesValue(
 }
 
 /** Returns a test of whether a place is one of these, lies within one, or contains one. */
-function overlapWith(others: readonly TransformPlace[]): (place: Place) => boolean {
+export function overlapWith(others: readonly TransformPlace[]): (place: Place) => boolean {
   const outwardFrom = (place: Place | undefined): Place[] =>
     place ? [place, ...outwardFrom(place.parent)] : [];
   const own = new Set(others.map(({ place }) => place));
@@ -152,7 +201,7 @@ function overlapWith(others: readonly TransformPlace[]): (place: Place) => boole
   return (place) => containing.has(place) || outwardFrom(place).some((each) => own.has(each));
 }
 
-function hasFieldsBeyond(json: unknown, other: unknown): boolean {
+export function hasFieldsBeyond(json: unknown, other: unknown): boolean {
   if (!isObject(json)) return false;
   if (!isObject(other)) return true;
   return Object.keys(json).some(
@@ -163,6 +212,6 @@ function hasFieldsBeyond(json: unknown, other: unknown): boolean {
 const repeatedMessage =
   "would pass through the same transform twice: leave it out of the receiver's schema";
 
-const refusalOf = ({ place }: PassedPlace): ValidationResult<never> => ({
+export const refusalOf = ({ place }: PassedPlace): ValidationResult<never> => ({
   problems: [fieldProblemAt(pathOf(place), repeatedMessage)],
 });

@@ -1,5 +1,5 @@
 /** Locates and replaces the parts of a value. */
-import { isObject } from './json.ts';
+import { isObject } from '../json.ts';
 
 export interface Place {
   readonly value: unknown;
@@ -30,13 +30,11 @@ export function fieldPlacesOf(parent: Place): Place[] {
 
 export const pathOf = ({ parent, key }: Place): string[] => (parent ? [...pathOf(parent), key] : []);
 
-/** Returns what another value has at the same path. */
-export function valueAt(root: unknown, { parent, key }: Place): unknown {
-  if (parent === undefined) return root;
+export const valueAtPath = (root: unknown, path: readonly string[]): unknown =>
+  path.reduce((holder, key) => (isObject(holder) ? holder[key] : undefined), root);
 
-  const holder = valueAt(root, parent);
-  return isObject(holder) ? holder[key] : undefined;
-}
+/** Returns what another value has at the same path. */
+export const valueAt = (root: unknown, place: Place): unknown => valueAtPath(root, pathOf(place));
 
 interface Replacement {
   readonly path: readonly string[];

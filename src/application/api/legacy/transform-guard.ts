@@ -1,6 +1,6 @@
 /**
- * Keeps the values of a call from passing through a transform twice. It is no part of the browser's client,
- * which has no parsed values to pass on.
+ * Keeps the values of a call from passing through a transform twice, for programs written for 0.5.0. The
+ * browser's client lacks this, because it has no parsed values to pass on.
  */
 import {
   hasRepeatedTransforms,
@@ -10,9 +10,9 @@ import {
   type Schema,
   transformsOf,
 } from '../../../foundation/schema/index.ts';
+import { invalidInputOf } from '../client/request.ts';
 import { type Api, failureDataSchemaOf, type Operation } from '../contract.ts';
 import { ApiError } from '../errors.ts';
-import { invalidInputOf } from './request.ts';
 
 type Call = (input: unknown, options?: unknown) => Promise<unknown>;
 type Method = Call & { readonly result: Call; readonly response: Call };

@@ -1,5 +1,5 @@
 /** Preserves the state of a value that user code may still change. */
-import { isObject, isPlainData } from './json.ts';
+import { isObject, isPlainData } from '../json.ts';
 import { fieldPlacesOf, rootPlaceOf } from './places.ts';
 
 /** Copies plain objects and lists. Other objects are shared with the original. */

@@ -1,8 +1,9 @@
 /** Carries the record of a value's transforms through storage, or to another process. */
-import { isObject, isPlainData } from './json.ts';
-import { validationLimits } from './limits.ts';
+import { isObject, isPlainData } from '../json.ts';
+import { validationLimits } from '../limits.ts';
+import type { Schema } from '../schema.ts';
+import { type Transform, transformsOf } from '../transforms.ts';
 import { fieldPlacesOf, type Place, pathOf, rootPlaceOf } from './places.ts';
-import type { Schema } from './schema.ts';
 import { transformPlacesOf } from './transform-places.ts';
 import { recordedResultAt, recordResult } from './transform-results.ts';
 
@@ -66,32 +67,46 @@ export function joinTransformMarks(
   return isUniform ? { each: first[1] } : { fields: Object.fromEntries(marked) };
 }
 
-/** Records the results that the marks describe, in a copy of the value for which they were made. */
+/**
+ * Records the results that the marks describe, in a copy of the value for which they were made. A fingerprint
+ * stands for the functions of `ownSchemas` that have it, or for any such function if there are none.
+ */
 export function restoreTransformMarks(
   value: unknown,
   marks: TransformMarks | undefined,
+  ownSchemas: readonly (Schema | undefined)[] = [],
   root = rootPlaceOf(value),
 ): Place {
-  if (marks !== undefined) restoreAt(root, marks);
+  if (marks !== undefined) restoreAt(root, marks, ownSchemas.flatMap(transformsOf));
   return root;
 }
 
-/** Gives a copy of a value, such as one with dates or defaults, the record of the original. */
-export function copyTransformMarks<T>(original: unknown, copy: T): T {
-  if (copy !== original) restoreTransformMarks(copy, transformMarksAt(rootPlaceOf(original)));
-  return copy;
-}
-
-function restoreAt(place: Place, { own, fields, each }: TransformMarks): void {
-  if (own !== undefined) {
-    recordResult(
-      place,
-      own.map((fingerprint) => ({ fingerprint })),
-    );
-  }
+function restoreAt(place: Place, { own, fields, each }: TransformMarks, known: readonly Transform[]): void {
+  const transformsWith = (fingerprint: number): Transform[] => {
+    const functions = known.filter((transform) => transform.fingerprint === fingerprint);
+    return functions.length > 0 ? functions : [{ fingerprint }];
+  };
+  if (own !== undefined) recordResult(place, own.flatMap(transformsWith));
 
   for (const field of fieldPlacesOf(place)) {
     const marks = fields !== undefined && Object.hasOwn(fields, field.key) ? fields[field.key] : each;
-    if (marks !== undefined) restoreAt(field, marks);
+    if (marks !== undefined) restoreAt(field, marks, known);
+  }
+}
+
+/** Gives a copy of stored JSON, such as one with dates or defaults, the record of the original. */
+export function copyTransformMarks<T>(original: unknown, copy: T): T {
+  if (copy !== original) copyRecords(rootPlaceOf(original), rootPlaceOf(copy));
+  return copy;
+}
+
+function copyRecords(original: Place, copy: Place): void {
+  const result = recordedResultAt(original);
+  if (result !== undefined) recordResult(copy, result.transforms);
+
+  const originalFields = new Map(fieldPlacesOf(original).map((field) => [field.key, field]));
+  for (const field of fieldPlacesOf(copy)) {
+    const originalField = originalFields.get(field.key);
+    if (originalField !== undefined) copyRecords(originalField, field);
   }
 }

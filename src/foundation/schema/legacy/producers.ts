@@ -1,6 +1,6 @@
-import { isObject } from './json.ts';
-import type { Schema } from './schema.ts';
-import { isInspectable, type SchemaNode, schemaDefinitionOf } from './schema-node.ts';
+import { isObject } from '../json.ts';
+import type { Schema } from '../schema.ts';
+import { isInspectable, type SchemaNode, schemaDefinitionOf } from '../schema-node.ts';
 
 interface PartOutputs {
   /** The objects that the part has produced. */

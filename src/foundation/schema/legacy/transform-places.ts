@@ -1,17 +1,17 @@
 /** Walks a value and its schema together, to find the parts of the value that the schema transforms. */
-import { firstDifferingField } from './difference.ts';
-import { isObject } from './json.ts';
-import { limits } from './limits.ts';
-import { fieldPlacesOf, type Place } from './places.ts';
-import type { Schema } from './schema.ts';
-import { type SchemaNode, schemaDefinitionOf, walkedNodesMax } from './schema-node.ts';
+import { firstDifferingField } from '../difference.ts';
+import { isObject } from '../json.ts';
+import { limits } from '../limits.ts';
+import type { Schema } from '../schema.ts';
+import { type SchemaNode, schemaDefinitionOf, walkedNodesMax } from '../schema-node.ts';
 import {
   includesTransform,
   partsOf,
   type SchemaParts,
   type Transform,
   transformsOf,
-} from './transforms.ts';
+} from '../transforms.ts';
+import { fieldPlacesOf, type Place } from './places.ts';
 
 export interface TransformPlace {
   readonly place: Place;

@@ -1,21 +1,23 @@
+import { hash, randomUUID } from 'node:crypto';
 import { toStandardJsonSchema } from '@valibot/to-json-schema';
 import * as v from 'valibot';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { z as zod3 } from 'zod/v3';
 import {
+  decodePayload,
   encodeOutput,
   encodePassedOutput,
+  encodePayload,
   markAsTransformed,
+  payloadJsonTextOf,
   preparePassedInput,
   restoreTransformMarks,
   rootPlaceOf,
   transformMarksAt,
   transformsOf,
-  validateAndEncodeInput,
-  validateEncodedInput,
   withDates,
-} from './index.ts';
+} from '../index.ts';
 
 const toCents = (euros) => euros * 100;
 const Cents = z.number().transform(toCents);
@@ -25,7 +27,7 @@ const ValibotLine = v.object({ price: ValibotCents });
 const Zod3Cents = zod3.number().transform(toCents);
 const Zod3Line = zod3.object({ price: Zod3Cents });
 
-const parse = async (schema, json) => (await validateEncodedInput(schema, json)).value;
+const parse = async (schema, json) => (await decodePayload(schema, JSON.stringify(json))).value;
 
 /** The value as a caller receives it: transformed by the sender, which keeps the arguments. */
 async function received(schema, given) {
@@ -100,6 +102,18 @@ describe.each([
 
     expect(await parse(schema, sent.value)).toEqual(valueWith(200));
     expect(await encodePassedOutput(schema, input)).toEqual({ value: valueWith(200) });
+  });
+
+  it('takes effect once on a value that is stored as a payload, and from there as another', async () => {
+    let value = await parse(schema, valueWith(2));
+
+    for (const _ of ['event', 'job']) {
+      const { text } = await encodePayload(schema, value);
+      expect(JSON.parse(payloadJsonTextOf(text))).toEqual(valueWith(200));
+
+      value = (await decodePayload(schema, text)).value;
+      expect(value).toEqual(valueWith(200));
+    }
   });
 
   it('keeps a received or stored value in an output, and refuses to send it on', async () => {
@@ -189,8 +203,9 @@ it("never sends another request's argument for an object that requests share", a
   const first = await parse(Licence, { plan: 'key of a' });
   await parse(Licence, { plan: 'key of b' });
 
-  expect((await validateAndEncodeInput(Licence, first)).json).toEqual({ plan: 'key of a' });
-  expect((await validateAndEncodeInput(Licence, { plan })).problems).toHaveLength(1);
+  expect((await preparePassedInput(Licence, first)).value).toEqual({ plan: 'key of a' });
+  expect((await preparePassedInput(Licence, { plan })).value).toEqual({ plan });
+  expect((await encodePayload(Licence, first)).problems).toHaveLength(1);
 });
 
 it('recognizes a raw transform within a process, and stores no mark that others would share', async () => {
@@ -229,8 +244,8 @@ it.each([
 it('reads a value before its sender can reuse it', async () => {
   const Page = z.object({ page: z.int(), price: Cents });
   const input = await parse(Page, { page: 0, price: 2 });
-  const sent = [1, 2].map((page) => validateAndEncodeInput(Page, Object.assign(input, { page })));
-  expect((await Promise.all(sent)).map(({ json }) => json.page)).toEqual([1, 2]);
+  const sent = [1, 2].map((page) => encodePayload(Page, Object.assign(input, { page })));
+  expect((await Promise.all(sent)).map(({ value }) => value.page)).toEqual([1, 2]);
 });
 
 it('accepts a schema whose asynchronous getter reads the value', async () => {
@@ -241,4 +256,77 @@ it('accepts a schema whose asynchronous getter reads the value', async () => {
 it('keeps the marks of a long list with gaps short', async () => {
   const prices = await received(z.array(Cents.nullable()), [null, ...Array(5_000).keys()]);
   expect(transformMarksAt(rootPlaceOf(prices))).toEqual({ each: { own: [expect.any(Number)] } });
+});
+
+describe("a handler's input in a payload", () => {
+  async function store(field, sent) {
+    const schema = z.object({ field });
+    const input = await parse(schema, { field: sent });
+    return { schema, input, ...(await encodePayload(schema, input)) };
+  }
+
+  it.each([
+    ['a hash', z.string().transform((text) => hash('sha256', text)), 'secret'],
+    ['a salted hash', z.string().transform((text) => hash('sha256', text + randomUUID())), 'secret'],
+    ['a shortened text', z.string().transform((text) => text.slice(-2)), 'secret'],
+    ['a date', z.string().transform((text) => new Date(text)), '2030/01/02'],
+    ['a moved date', z.coerce.date().transform((at) => new Date(+at + 86_400_000)), '2030-01-02'],
+    ['a sorted list', z.array(Cents).transform((all) => all.toSorted()), [3.5, 2.5]],
+  ])('is stored and read as it was handed over: %s', async (_, field, sent) => {
+    const { schema, input, text } = await store(field, sent);
+
+    expect(text).not.toContain(String(sent));
+    expect((await decodePayload(schema, text)).value).toStrictEqual(input);
+  });
+
+  it.each([
+    ['another type', z.string().transform(Number), '2'],
+    ['a value out of range', z.number().max(10).transform(toCents), 2],
+    ['an instance that parsing would change', z.string().transform((url) => new URL(`${url}/a`)), 'a://b'],
+  ])('is refused if the transform has produced %s', async (_, field, sent) => {
+    expect((await store(field, sent)).problems).toEqual([expect.objectContaining({ field: 'field' })]);
+  });
+
+  it('has a mark that no value can imitate, and that an earlier release cannot read', async () => {
+    const { text } = await store(Cents, 2);
+    expect(() => JSON.parse(text)).toThrow();
+
+    const imitation = await encodePayload(z.any(), text);
+    expect((await decodePayload(z.any(), imitation.text)).value).toBe(text);
+  });
+
+  it("is read by a consumer's schema without the transform, or without the field", async () => {
+    const { text } = await store(Cents, 2);
+    expect((await decodePayload(z.object({ field: z.int() }), text)).value).toEqual({ field: 200 });
+    expect((await decodePayload(z.object({}), text)).value).toEqual({});
+  });
+
+  it('is refused by a call with the same transform, because its argument was not stored', async () => {
+    const { schema, text } = await store(Cents, 2);
+    const { value } = await decodePayload(schema, text);
+    expect((await preparePassedInput(schema, value)).problems[0].message).toContain('twice');
+  });
+});
+
+describe('a call whose transform yields another result each time', () => {
+  it('sends that result, beside the argument of another transform', async () => {
+    const Input = Line.extend({ id: z.string().transform(() => randomUUID()) });
+    const input = await parse(Input, { price: 2, id: '' });
+    expect((await preparePassedInput(Input, input)).value).toEqual({ price: 2, id: input.id });
+  });
+
+  it('sends a time that has passed', async () => {
+    let now = 1;
+    const Input = z.object({}).transform(() => ({ at: now }));
+    const input = await parse(Input, {});
+
+    now = 2;
+    expect((await preparePassedInput(Input, input)).value).toEqual({ at: 1 });
+  });
+
+  it('sends a stored result', async () => {
+    const Input = z.object({}).transform(() => ({ id: randomUUID() }));
+    const value = stored(await received(Input, {}));
+    expect(await preparePassedInput(Input, value)).toEqual({ value });
+  });
 });

@@ -1,0 +1,109 @@
+/**
+ * Stores a transform's result in the payload of an event or a job. A first line names the fields that the
+ * reader keeps as they are stored. No value can produce that line, because it is not JSON. For the same
+ * reason an earlier release fails to read the payload, and does not transform it again.
+ */
+import { restoreParsedDates, validateJson } from '../dates.ts';
+import { firstDifferingField } from '../difference.ts';
+import { toJson } from '../json.ts';
+import { fieldProblemAt, type Schema, type ValidationResult } from '../schema.ts';
+import {
+  changedResultsOf,
+  hasFieldsBeyond,
+  isRepeated,
+  overlapWith,
+  type PassedPlace,
+  parseCopy,
+  passedPlacesOf,
+  refusalOf,
+  yieldsResults,
+} from './passed-values.ts';
+import { pathOf, rootPlaceOf, valueAt, valueAtPath, withValuesAt } from './places.ts';
+import { copyOfPlainData } from './snapshot.ts';
+
+type Paths = readonly (readonly string[])[];
+
+const markPrefix = 'transformed ';
+
+export const payloadMarkOf = (keptPaths: Paths): string =>
+  keptPaths.length === 0 ? '' : `${markPrefix}${JSON.stringify(keptPaths)}\n`;
+
+export function splitPayloadMark(text: string): { keptPaths: Paths; jsonText: string } {
+  if (!text.startsWith(markPrefix)) return { keptPaths: [], jsonText: text };
+
+  const end = text.indexOf('\n');
+  return { keptPaths: JSON.parse(text.slice(markPrefix.length, end)), jsonText: text.slice(end + 1) };
+}
+
+/** Returns a schema that checks all fields as `schema` does, and yields those at these paths unchanged. */
+export function keepingFields<T>(schema: Schema<unknown, T>, keptPaths: Paths): Schema<unknown, T> {
+  if (keptPaths.length === 0) return schema;
+
+  const validate: Schema<unknown, T>['~standard']['validate'] = async (json) => {
+    const parsed = await validateJson(schema, copyOfPlainData(json));
+    if (parsed.problems !== undefined) {
+      return { issues: parsed.problems.map(({ field, message }) => ({ path: [field], message })) };
+    }
+
+    const kept = keptPaths.map((path) => ({
+      path,
+      value: restoreParsedDates(valueAtPath(json, path), valueAtPath(parsed.value, path)),
+    }));
+    return { value: withValuesAt(parsed.value, kept) as T };
+  };
+  return { '~standard': { version: 1, vendor: 'holdfast', validate } };
+}
+
+export interface PassedPayload {
+  /** What was handed over. It never has the argument of a transform, which may be a secret. */
+  readonly handed: unknown;
+  readonly keptPaths: Paths;
+}
+
+/** Finds the results of transforms that parsing the payload would change again. */
+export async function preparePassedPayload(
+  schema: Schema,
+  passed: unknown,
+): Promise<ValidationResult<PassedPayload>> {
+  const places = passedPlacesOf(schema, rootPlaceOf(passed));
+  const results = places.filter(isRepeated);
+  const given = copyOfPlainData(passed);
+  if (yieldsResults(results, given, await parseCopy(schema, given))) {
+    return { value: { handed: given, keptPaths: [] } };
+  }
+
+  const asJson = results.map(({ place }) => ({
+    path: pathOf(place),
+    value: toJson(valueAt(given, place)).json,
+  }));
+  const handed = withValuesAt(given, asJson);
+  const parsed = await validateJson(schema, copyOfPlainData(handed));
+  if (parsed.problems !== undefined) {
+    const explained = parsed.problems.map(({ field, message }) =>
+      fieldProblemAt(
+        [field],
+        `${message} (a payload of transformed values needs a schema for those values)`,
+      ),
+    );
+    return { problems: explained };
+  }
+
+  // Only the fields of a handler's input or of another payload are kept. They have a recorded argument.
+  const changed = await changedResultsOf(results, handed, parsed);
+  const isChanged = overlapWith(changed);
+  const kept = results.filter(({ place, argument }) => argument !== undefined && isChanged(place));
+  const isKept = overlapWith(kept);
+  const isTransformedFurther = overlapWith(places.filter(({ fresh }) => fresh.length > 0));
+
+  const cannotBeKept = ({ place }: PassedPlace): boolean => {
+    const stored = valueAt(handed, place);
+    const reparsed = valueAt(parsed.value, place);
+    const arrived = restoreParsedDates(stored, reparsed);
+    const losesClass = firstDifferingField(arrived, valueAt(given, place), true) !== undefined;
+    return losesClass || hasFieldsBeyond(stored, reparsed) || isTransformedFurther(place);
+  };
+  const refused = changed.find(({ place }) => !isKept(place)) ?? kept.find(cannotBeKept);
+  if (refused !== undefined) return refusalOf(refused);
+
+  return { value: { handed, keptPaths: kept.map(({ place }) => pathOf(place)) } };
+}
