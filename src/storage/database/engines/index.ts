@@ -5,8 +5,8 @@
 export type { DatabaseEngine, TransactionSession } from '../engine.ts';
 export { DatabaseUnavailable, OutcomeUnknownError } from '../errors.ts';
 export { migrationStepsOf } from '../migrations/list.ts';
+export { readMigrationFile } from '../migrations/reading.ts';
 export { splitSqlStatements } from '../migrations/script.ts';
-export { upSectionsOf } from '../migrations/sections.ts';
 export { databaseEngineFactory, openDatabaseOnEngine } from '../open.ts';
 export {
   mapSqlSegments,

@@ -3,6 +3,7 @@ import { mapSqlSegments } from '../sql-text.ts';
 
 /** A one-line comment that has the line to itself, outside any string, quoted body or parentheses. */
 export interface CommentLine {
+  readonly written: string;
   /** As written, but in lower case and with single spaces. Tools match their directives against this. */
   readonly line: string;
   /** The line without the dashes and other decoration around it. */
@@ -29,7 +30,7 @@ export function commentLinesOf(script: string): CommentLine[] {
     if (beginsLine || part.trimEnd() === ternSeparator) {
       const line = part.toLowerCase().replaceAll(/\s+/g, ' ').trim();
       const text = line.replace(/^\/\*(.*)\*\/$/, '$1').replaceAll(/^[-=*# ]+|[-=*# ]+$/g, '');
-      comments.push({ line, text, index });
+      comments.push({ written: part.trim(), line, text, index });
     }
     index += part.length;
     return '';

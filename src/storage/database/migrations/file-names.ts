@@ -19,5 +19,25 @@ export function declaredDirectionOf(name: string): 'up' | 'undo' | undefined {
   return undefined;
 }
 
-/** Holdfast 0.4.0 took every such name for an undo script. */
-export const wasFormerlySkipped = (name: string): boolean => /[._]down\.sql$/i.test(name);
+export const undoWords: readonly string[] = ['down', 'undo', 'rollback', 'revert'];
+
+export interface ScriptName {
+  readonly name: string;
+  /** All leading numbers, such as a whole date. Undefined if the name has none. */
+  readonly version: string | undefined;
+  /** The words between the version and the extension. */
+  readonly words: readonly string[];
+}
+
+const leadingNumbers = /^V?(\d+(?:[-._T ]\d+(?![a-z\d]))*)/;
+
+export function scriptNameOf(name: string): ScriptName {
+  const stem = name.slice(0, -'.sql'.length);
+  const numbers = leadingNumbers.exec(stem)?.[1]?.split(/\D/);
+  const title = stem.replace(leadingNumbers, '').replaceAll(/(?<=[a-z\d])(?=[A-Z])/g, ' ');
+  return {
+    name,
+    version: numbers?.map(BigInt).join('.'),
+    words: title.toLowerCase().match(/[^\s._-]+/g) ?? [],
+  };
+}

@@ -131,7 +131,7 @@ test.each([
 test.each([
   ['1.do.a.sql 2.do.count_down.sql', '1.undo.b.sql 2.undo.sql'],
   ['1_sign_up.sql 2_thumbs_down.sql 3_undo.sql', ''],
-  ['1-a-up.sql 2_b.sql 3_up_c.sql 4_d.sql', '1-a-down.sql 2_b.rollback.sql 3_down_c.sql 4_d_down.sql'],
+  ['2_b.sql 4_d.sql', '2_b.rollback.sql 4_d_down.sql rollback.sql'],
   ['V1__a.sql V1.2__scale_down.sql V1.10__c.sql', 'U1__a.sql'],
   ['1.2.sql 1.10.sql', ''],
   ['V1_1__a.sql V1_2.sql V1_10.sql', ''],

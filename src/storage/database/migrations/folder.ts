@@ -3,10 +3,9 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ternSeparator } from './comments.ts';
-import { wasFormerlySkipped } from './file-names.ts';
 import { decodeFileText } from './file-text.ts';
-import { formerReadingOf } from './former-reading.ts';
 import { migrationFolderLayoutOf } from './layout.ts';
+import { formerReadingOf } from './legacy/former-reading.ts';
 import type {
   AnyTables,
   FormerMigration,
@@ -16,7 +15,7 @@ import type {
   Migrations,
 } from './list.ts';
 import { parseMigrationScript } from './script.ts';
-import { upSectionsOf } from './sections.ts';
+import { hasStatements } from './sections.ts';
 
 /**
  * Reads migrations from a folder of SQL files, as drizzle-kit, Prisma and most other tools write them. A
@@ -33,29 +32,25 @@ export function migrationsIn<Tables = AnyTables>(folder: string | URL): Migratio
   let former: FormerMigration[] | undefined;
   const shared: MigrationFolder = {
     warnings,
+    leftOut: layout.leftOut,
     formerReading: () => (former ??= formerReadingOf(path, layout)),
   };
 
-  return layout.files.map(({ name, file, isWhole, createdAtMs, refusal }): MigrationOptions => {
+  return layout.files.map(({ script = '', ...identity }): MigrationOptions => {
+    const { name, file } = identity;
     const bytes = readFileSync(file);
     const text = decodeFileText(bytes, file);
-    const sections = upSectionsOf(text, isWhole);
 
-    const placeholder = placeholderPatternOf(name, text)?.exec(sections.script)?.[0];
+    const placeholder = placeholderPatternOf(name, text)?.exec(script)?.[0];
     if (placeholder !== undefined) {
       warnings.push(`${file} has the placeholder ${placeholder}, which Holdfast does not fill in.`);
     }
+    if (script !== text && !hasStatements(script) && hasStatements(text)) {
+      warnings.push(`${file} runs nothing, because all its statements are in its down section.`);
+    }
 
-    const origin = {
-      name,
-      file,
-      ...fileHashesOf(bytes),
-      createdAtMs,
-      folder: shared,
-      wasFormerlySkipped: !layout.hasJournal && wasFormerlySkipped(file),
-      refusal: refusal ?? sections.refusal,
-    };
-    return { ...parseMigrationScript(sections, file), origin };
+    const origin = { ...identity, ...fileHashesOf(bytes), folder: shared };
+    return { ...parseMigrationScript({ script, text }, file), origin };
   });
 }
 

@@ -20,7 +20,9 @@ export interface MigrationHistory {
   readonly applied: readonly Applied[];
   /** The sum of the versions of all owners. It changes whenever a migration is applied. */
   readonly total: number;
-  /** The files that Holdfast 0.4.0 has skipped. Undefined until a later release has read the folder. */
+  /** The name of the file at each position, or null. It ends where a release before 0.6.0 took over. */
+  readonly names?: readonly (string | null)[] | undefined;
+  /** The files that earlier releases have skipped. Undefined until 0.5.0 or later has read the folder. */
   readonly skipped?: readonly string[] | undefined;
   /** Whether Drizzle's history in this database is that of another schema's tables. */
   readonly ignoresDrizzle?: boolean | undefined;
@@ -33,6 +35,8 @@ export interface MigrationHistory {
 const skippedFilesPosition = 0;
 /** A row at this position, which earlier releases ignore too, stands for `ignoresDrizzle`. */
 const ignoresDrizzlePosition = -1;
+/** This row has `names` as JSON. A new column would break the INSERT of earlier releases. */
+const fileNamesPosition = -2;
 
 /** The columns of the two tables of the history. */
 export const migrationHistoryTableSql = {
@@ -69,9 +73,14 @@ export async function readMigrationHistory(
   const rows = (await select.execute()) as Applied[];
 
   const applied = rows.filter((each) => each.version > 0 && each.version <= version).sort(byVersion);
-  const skipped = rows.find((each) => each.version === skippedFilesPosition);
+  const listAt = (position: number): string[] | undefined => {
+    const row = rows.find((each) => each.version === position);
+    return row && JSON.parse(row.checksum);
+  };
+  const names = listAt(fileNamesPosition);
+  const skipped = listAt(skippedFilesPosition);
   const ignoresDrizzle = rows.some((each) => each.version === ignoresDrizzlePosition);
-  return { version, applied, total, skipped: skipped && JSON.parse(skipped.checksum), ignoresDrizzle };
+  return { version, applied, total, names, skipped, ignoresDrizzle };
 }
 
 const byVersion = (a: Applied, b: Applied): number => a.version - b.version;
@@ -92,6 +101,10 @@ export function checkMigrationHistory(
     }
     if (step === undefined || matchesChecksum(step, checksum)) continue;
     const moved = steps.find((each) => each.checksum === checksum && checksum !== 'function');
+    if (moved !== undefined && step.origin?.refusal !== undefined) {
+      throw refusal(`${step.origin.file} ${step.origin.refusal}.`);
+    }
+
     const option = step.origin
       ? `add the line: -- holdfast: replaces=${checksum}`
       : `write it as { up, replaces: ['${checksum}'] }.`;
@@ -126,7 +139,7 @@ export async function recordMigrations(
   system: DatabaseEngine['system'],
   owner: string,
   steps: readonly MigrationStep[],
-  { version, skipped, ignoresDrizzle }: Pick<MigrationHistory, 'version' | 'skipped' | 'ignoresDrizzle'>,
+  { version, names, skipped, ignoresDrizzle }: Omit<MigrationHistory, 'applied' | 'total'>,
 ): Promise<void> {
   const tables = await historyTables(tx, system);
   if (!tables.includes('holdfast_migrations')) {
@@ -144,6 +157,7 @@ export async function recordMigrations(
   const rows = steps.map(
     (step) => sql`(${owner}, ${step.version}, ${step.checksum}, ${step.breaking ? 1 : 0})`,
   );
+  if (names !== undefined) rows.push(sql`(${owner}, ${fileNamesPosition}, ${JSON.stringify(names)}, 0)`);
   if (skipped !== undefined)
     rows.push(sql`(${owner}, ${skippedFilesPosition}, ${JSON.stringify(skipped)}, 0)`);
   if (ignoresDrizzle) rows.push(sql`(${owner}, ${ignoresDrizzlePosition}, 'ignores Drizzle', 0)`);

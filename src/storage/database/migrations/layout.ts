@@ -2,27 +2,26 @@
 import { existsSync, globSync, readdirSync, readFileSync, statSync } from 'node:fs';
 import { basename, join, sep } from 'node:path';
 import { HoldfastError } from '../../../foundation/std/index.ts';
-import { type Direction, ScriptDirections } from './directions.ts';
 import { declaredDirectionOf, sortedByKey, versionKeyOf } from './file-names.ts';
 import { decodeFileText, lenientTextOf } from './file-text.ts';
-import { upSectionsOf } from './sections.ts';
+import { earlierNameReaderOf } from './legacy/earlier-readings.ts';
+import { type FileReading, readMigrationFile } from './reading.ts';
+import { nameVerdictOf } from './undo-names.ts';
 
-export interface MigrationFile {
+export interface MigrationFile extends FileReading {
   readonly name: string;
   readonly file: string;
-  /** Whether its tool runs the whole file, so that a heading such as `-- Down` is only a comment. */
-  readonly isWhole: boolean;
   readonly createdAtMs?: number;
-  /** Why the file must not be applied. */
-  readonly refusal?: string | undefined;
 }
 
 export interface MigrationFolderLayout {
   readonly files: readonly MigrationFile[];
+  readonly leftOut: readonly MigrationFile[];
   readonly warnings: readonly string[];
   readonly hasJournal: boolean;
 }
 
+const runs = ({ script }: MigrationFile): boolean => script !== undefined;
 const refusal = (text: string): HoldfastError => new HoldfastError('invalid_argument', text);
 const isFolder = (path: string): boolean =>
   statSync(path, { throwIfNoEntry: false })?.isDirectory() === true;
@@ -40,8 +39,8 @@ export function migrationFolderLayoutOf(folder: string): MigrationFolderLayout {
   const subfolders = names.filter((name) => isFolder(join(folder, name)));
   const scripts = names.filter((name) => isSql(name) && !subfolders.includes(name));
   const nested = subfolders.flatMap((name) => subfolderMigration(folder, name) ?? []);
-  const directions = new ScriptDirections(scripts, upScriptReaderOf(folder));
-  const loose = scripts.flatMap((name) => scriptMigration(folder, name, directions.of(name)) ?? []);
+  const loose = readLooseFiles(folder, scripts);
+  const leftOut = [...nested, ...loose].filter((file) => !runs(file));
 
   const others = names.filter(
     (name) => !scripts.includes(name) && !nested.some((each) => each.name === name),
@@ -52,13 +51,13 @@ export function migrationFolderLayoutOf(folder: string): MigrationFolderLayout {
   }
 
   const isPrisma = names.includes('migration_lock.toml') && nested.length > 0;
-  if (isPrisma) return prismaLayout(nested, loose);
+  if (isPrisma) return { ...prismaLayout(nested.filter(runs), loose.filter(runs)), leftOut };
 
-  const files = inNumberedOrder([...nested, ...loose]);
+  const files = inNumberedOrder([...nested, ...loose].filter(runs));
   const warnings = subfolders.flatMap((name) => subfolderWarningOf(join(folder, name)) ?? []);
   // Warnings are reported with a folder's migrations, so nobody would see those of an empty list.
   if (files.length === 0 && warnings[0] !== undefined) throw refusal(warnings[0]);
-  return { files, warnings, hasJournal: false };
+  return { files, leftOut, warnings, hasJournal: false };
 }
 
 /** Flyway and others search subfolders at any depth. Holdfast does not, because they may be archives. */
@@ -73,36 +72,36 @@ function subfolderWarningOf(subfolder: string): string | undefined {
   );
 }
 
-/** Reads each file once. An undo script is never applied, so it need not be valid text. */
-function upScriptReaderOf(folder: string): (name: string) => string {
-  const scripts = new Map<string, string>();
-  return (name) => {
-    const script =
-      scripts.get(name) ?? upSectionsOf(lenientTextOf(readFileSync(join(folder, name)))).script;
-    scripts.set(name, script);
-    return script;
-  };
-}
+/** An undo script is never applied, so it need not be valid text. */
+const textOf = (file: string): string => lenientTextOf(readFileSync(file));
+
+const readWholeFile = (file: string): FileReading =>
+  readMigrationFile({ text: textOf(file), isWhole: true });
 
 function subfolderMigration(folder: string, name: string): MigrationFile | undefined {
   const file = ['migration.sql', 'up.sql'].map((each) => join(folder, name, each)).find(existsSync);
-  return file === undefined ? undefined : { name, file, isWhole: true };
+  return file === undefined ? undefined : { name, file, ...readWholeFile(file) };
 }
 
-function scriptMigration(folder: string, name: string, direction: Direction): MigrationFile | undefined {
-  if (direction === 'undo') return undefined;
+function readLooseFiles(folder: string, names: readonly string[]): MigrationFile[] {
+  const earlierReadingsOf = earlierNameReaderOf(folder, names);
 
-  const remedy = 'name a pair 1_name.up.sql and 1_name.down.sql, or end the name of a migration in .up.sql';
-  return {
-    name: name.replace(/(\.up)?\.sql$/i, ''),
-    file: join(folder, name),
-    isWhole: declaredDirectionOf(name) === 'up',
-    refusal: direction === 'unclear' ? `may be a migration or may undo one: ${remedy}` : undefined,
-  };
+  return names.map((name) => {
+    const file = join(folder, name);
+    const reading = readMigrationFile({
+      text: textOf(file),
+      isWhole: declaredDirectionOf(name) === 'up',
+      name: { verdict: nameVerdictOf(name, names), earlier: earlierReadingsOf(name) },
+    });
+    return { name: name.replace(/(\.up)?\.sql$/i, ''), file, ...reading };
+  });
 }
 
 /** Prisma applies its subfolders in the order of their names as text, and no file beside them. */
-function prismaLayout(nested: MigrationFile[], loose: MigrationFile[]): MigrationFolderLayout {
+function prismaLayout(
+  nested: MigrationFile[],
+  loose: MigrationFile[],
+): Omit<MigrationFolderLayout, 'leftOut'> {
   const numbered = loose.filter(({ name }) => isNumbered(name));
   const warnings = loose.map(({ file }) => `Prisma does not apply ${file}, which is in no subfolder.`);
   const unplaced = numbered.map((each) => ({
@@ -139,7 +138,6 @@ function drizzleLayout(folder: string, names: readonly string[], journal: string
   const files = journalEntries(journal).map(({ tag, when }) => ({
     name: tag,
     file: join(folder, `${tag}.sql`),
-    isWhole: true,
     createdAtMs: when,
   }));
 
@@ -157,7 +155,13 @@ function drizzleLayout(folder: string, names: readonly string[], journal: string
   }
 
   const warnings = unlisted.map((name) => `${name} is not applied, because ${journal} does not list it.`);
-  return { files, warnings, hasJournal: true };
+  const read = files.map((entry) => ({ ...entry, ...readWholeFile(entry.file) }));
+  return {
+    files: read.filter(runs),
+    leftOut: read.filter((file) => !runs(file)),
+    warnings,
+    hasJournal: true,
+  };
 }
 
 function journalEntries(journal: string): { tag: string; when: number }[] {

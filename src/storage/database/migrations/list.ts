@@ -32,8 +32,9 @@ export interface MigrationFileIdentity {
   readonly lineEndSha256s?: readonly string[];
   readonly file?: string;
   readonly folder?: MigrationFolder;
-  /** Whether Holdfast 0.4.0 took the file for an undo script. */
-  readonly wasFormerlySkipped?: boolean;
+  /** Whether the file has the line `-- holdfast: run`. */
+  readonly isMarkedToRun?: boolean;
+  readonly earlier?: EarlierTreatment;
   /** Why the file must not be applied. A database that has applied it already still opens. */
   readonly refusal?: string | undefined;
 }
@@ -41,8 +42,23 @@ export interface MigrationFileIdentity {
 /** What the migrations of one folder share. */
 export interface MigrationFolder {
   readonly warnings: readonly string[];
+  readonly leftOut: readonly LeftOutFile[];
   /** Returns what Holdfast 0.4.0 applied from the folder, in its order. */
   formerReading(): readonly FormerMigration[];
+}
+
+/** An undo script, or a file with the line `-- holdfast: never-run`. */
+export interface LeftOutFile {
+  readonly name: string;
+  readonly file: string;
+  readonly earlier: EarlierTreatment;
+}
+
+/** What Holdfast 0.4.0 and 0.5.0 did with a file. */
+export interface EarlierTreatment {
+  readonly isSkippedIn040: boolean;
+  readonly isSkippedIn050: boolean;
+  checksumIn050(): string | undefined;
 }
 
 export interface FormerMigration {
@@ -92,6 +108,13 @@ export function migrationStepsOf(owner: string, migrations: Migrations): readonl
     }
     return { ...options, version: index + 1, checksum: migrationChecksumOf(options.up) };
   });
+}
+
+/** Keeps the position of a file that a database has applied, and that the folder now leaves out. */
+export function leftOutStepOf({ name, file }: LeftOutFile, checksum: string): MigrationStep {
+  const refusal =
+    'a new database leaves it out: keep the file, and repair any difference in a new migration';
+  return { up: [], version: 0, checksum, origin: { name, file, sha256: '', refusal } };
 }
 
 export const matchesChecksum = (step: MigrationStep, checksum: string): boolean =>

@@ -1,11 +1,11 @@
+import { isDeepStrictEqual } from 'node:util';
 import { Kysely, sql, type Transaction } from 'kysely';
-import { after } from '../../../foundation/host/index.ts';
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import { bookkeeping } from '../bookkeeping.ts';
 import type { ConnectionOptions } from '../connection.ts';
 import { kyselyPropsOf } from '../dialect.ts';
-import { DatabaseUnavailable, ForeignKeysEnforcedError } from '../errors.ts';
-import { limits } from '../limits.ts';
+import { ForeignKeysEnforcedError } from '../errors.ts';
+import { isLockTimeout, retryWhileLocked } from '../lock-wait.ts';
 import { withRetries } from '../retry.ts';
 import { mapSqlSegments, stripSqlLiteralsAndComments } from '../sql-text.ts';
 import { columnTypePlaceholders, expandTypePlaceholders } from '../values/types.ts';
@@ -25,6 +25,7 @@ import {
 } from './list.ts';
 import {
   areDrizzleTablesOnPath,
+  checkDrizzleConflict,
   checkPrismaConflict,
   isAppliedByDrizzle,
   isAppliedByPrisma,
@@ -44,19 +45,23 @@ interface CheckedHistory {
   readonly plan: MigrationPlan;
 }
 
-/** The skipped files are recorded once, so that a file with such a name that is added later does run. */
-const unrecordedSkipped = ({ history, plan }: CheckedHistory): MigrationPlan['skipped'] =>
-  history.skipped === undefined ? plan.skipped : undefined;
-
-function lacksRecords(checked: CheckedHistory): boolean {
-  const { history, plan } = checked;
-  if (history.version === 0) return false;
-  return unrecordedSkipped(checked) !== undefined || unrecordedMigrations(history, plan.steps).length > 0;
+/** What the history records about the files of a folder, once it has reached `version`. */
+function fileRecordsOf(
+  { steps, skipped }: MigrationPlan,
+  version: number,
+): Pick<MigrationHistory, 'names' | 'skipped'> {
+  const knowsAllFiles = skipped !== undefined && steps.length >= version;
+  if (!knowsAllFiles) return {};
+  return { names: steps.slice(0, version).map(({ origin }) => origin?.name ?? null), skipped };
 }
 
-/** Whether the error is PostgreSQL's `lock_not_available`, which it raises when `lock_timeout` expires. */
-const isLockTimeout = (error: unknown): boolean =>
-  error instanceof DatabaseUnavailable && (error.cause as { code?: unknown })?.code === '55P03';
+function lacksRecords({ history, plan }: CheckedHistory): boolean {
+  if (history.version === 0) return false;
+
+  const { names } = fileRecordsOf(plan, history.version);
+  const lacksNames = names !== undefined && !isDeepStrictEqual(names, history.names);
+  return lacksNames || unrecordedMigrations(history, plan.steps).length > 0;
+}
 
 const identifier = String.raw`(?:"[^"]+"|[\p{L}\d_$]+)`;
 /** Captures the index and its table. */
@@ -149,8 +154,15 @@ export class Migrator {
     const others = await readOtherToolsHistory(selectOn(db), this.#options.engine.system);
     checkPrismaConflict(others, step);
     if (isAppliedByPrisma(others, step)) return 'here';
-    if (!isAppliedByDrizzle(others, step)) return 'none';
-    return (await this.#continuesDrizzle(db, checked, others)) ? 'here' : 'elsewhere';
+    if (isAppliedByDrizzle(others, step)) {
+      return (await this.#continuesDrizzle(db, checked, others)) ? 'here' : 'elsewhere';
+    }
+
+    if (!checked.history.ignoresDrizzle) {
+      const earlier = checked.plan.steps.slice(0, step.version - 1);
+      await checkDrizzleConflict(selectOn(db), this.#options.engine.system, others, { step, earlier });
+    }
+    return 'none';
   }
 
   /** A program still starts if it cannot record checksums: the database or its user may be read-only. */
@@ -160,7 +172,8 @@ export class Migrator {
       if (!lacksRecords(checked)) return;
 
       const steps = unrecordedMigrations(checked.history, checked.plan.steps);
-      const state = { version: checked.history.version, skipped: unrecordedSkipped(checked) };
+      const { version } = checked.history;
+      const state = { version, ...fileRecordsOf(checked.plan, version) };
       await recordMigrations(tx, this.#options.engine.system, this.#owner, steps, state);
     };
     await this.#db('migration')
@@ -172,22 +185,8 @@ export class Migrator {
       });
   }
 
-  /**
-   * A statement that waits for a lock blocks all statements queued behind it, so the migration gives up
-   * early, pauses and retries.
-   */
-  async #whenFree(step: MigrationStep, attempt: () => Promise<unknown>): Promise<void> {
-    const { host, warn } = this.#options;
-    const endMs = host.clock.nowMs() + limits.migrationMsMax;
-    for (;;) {
-      try {
-        return void (await attempt());
-      } catch (error) {
-        if (!isLockTimeout(error) || host.clock.nowMs() >= endMs) throw error;
-      }
-      warn(`${migrationTitleOf(step, this.#owner)} is waiting for a lock, and keeps trying.`);
-      await after(host.clock, limits.migrationPauseMs * (0.5 + host.random.u32() / 2 ** 32));
-    }
+  #whenFree(step: MigrationStep, attempt: () => Promise<unknown>): Promise<unknown> {
+    return retryWhileLocked(this.#options, migrationTitleOf(step, this.#owner), attempt);
   }
 
   async #applyOnce(step: MigrationStep): Promise<void> {
@@ -217,7 +216,7 @@ export class Migrator {
     const { origin } = step;
     const application = await this.#applicationByOtherTool(db, checked, step);
     const ignoresDrizzle = application === 'elsewhere';
-    const state = { version: step.version, skipped: unrecordedSkipped(checked), ignoresDrizzle };
+    const state = { version: step.version, ...fileRecordsOf(checked.plan, step.version), ignoresDrizzle };
     if (application === 'here') {
       await recordMigrations(bookkeeping(tx), system, this.#owner, [step], state);
       return [];

@@ -83,12 +83,65 @@ export function checkPrismaConflict(history: OtherToolsHistory, migration: Migra
   );
 }
 
-export function isAppliedByDrizzle({ drizzle }: OtherToolsHistory, { origin }: MigrationOptions): boolean {
+export function isAppliedByDrizzle(
+  { drizzle }: OtherToolsHistory,
+  { origin, replaces }: MigrationOptions,
+): boolean {
   if (origin === undefined) return false;
+  if (drizzle.some(({ hash }) => replaces?.includes(hash))) return true;
+
   // Drizzle tells migrations apart by their time.
   if (origin.createdAtMs !== undefined)
     return drizzle.some((row) => Number(row.created_at) === origin.createdAtMs);
   return drizzle.some(({ hash }) => hashesOf(origin).includes(hash));
+}
+
+/**
+ * Drizzle skips a file that is older than its newest row, such as a baseline of squashed files. Throws
+ * `failed_precondition` if running it would create a table that exists, and that the service has not created.
+ */
+export async function checkDrizzleConflict(
+  select: Select,
+  system: DatabaseEngine['system'],
+  history: OtherToolsHistory,
+  { step, earlier }: { step: MigrationOptions; earlier: readonly MigrationOptions[] },
+): Promise<void> {
+  const { file, createdAtMs, isMarkedToRun } = step.origin ?? {};
+  const newest = history.drizzle.toSorted((a, b) => Number(a.created_at) - Number(b.created_at)).at(-1);
+  if (newest === undefined || createdAtMs === undefined || isMarkedToRun) return;
+  if (createdAtMs > Number(newest.created_at)) return;
+
+  const own = tablesLeftBy(earlier.filter((each) => !isAppliedByDrizzle(history, each)));
+  const created = tablesLeftBy([step]).filter((name) => !own.includes(name));
+  const existing = await visibleTables(select, system, created);
+  if (existing.length === 0) return;
+
+  const separation =
+    system === 'sqlite' ? 'give the service its own file' : 'add schema=<name> to DATABASE_URL';
+  throw new HoldfastError(
+    'failed_precondition',
+    `${file} is older than Drizzle's newest migration in this database, and creates the existing table ` +
+      `${existing.join(', ')}. For a separate set of tables, ${separation}. To adopt Drizzle's tables ` +
+      `without running the file, add the line: -- holdfast: replaces=${newest.hash}`,
+  );
+}
+
+/** Returns those of the tables that a statement finds by their unqualified names. */
+async function visibleTables(
+  select: Select,
+  system: DatabaseEngine['system'],
+  names: readonly string[],
+): Promise<string[]> {
+  if (names.length === 0) return [];
+
+  const list = names.map(quoteLiteral).join(', ');
+  const rows = await select<{ name: string }>(
+    system === 'sqlite'
+      ? `SELECT name FROM sqlite_master WHERE name IN (${list})`
+      : `SELECT name FROM unnest(ARRAY[${list}]) name
+          WHERE EXISTS (SELECT FROM pg_class WHERE oid = to_regclass(quote_ident(name)))`,
+  );
+  return rows.map(({ name }) => name);
 }
 
 /** Returns those of the migrations that a history on PostgreSQL lists, even if with other SQL. */
@@ -119,15 +172,12 @@ export async function areDrizzleTablesOnPath(
   const tables = tablesLeftBy(applied);
   if (tables.length === 0) return true;
 
-  const names = tables.map((name) => quoteLiteral(quoteIdentifier(name))).join(', ');
-  const missing = await select<{ name: string }>(
-    `SELECT name FROM unnest(ARRAY[${names}]) name
-      WHERE NOT EXISTS (SELECT FROM pg_class WHERE oid = to_regclass(name))`,
-  );
+  const visible = await visibleTables(select, 'postgresql', tables);
+  const missing = tables.filter((name) => !visible.includes(name));
   if (missing.length === 0) return true;
 
   const hasSome = missing.length < tables.length;
-  const lacked = missing.map(({ name }) => name).join(', ');
+  const lacked = missing.map(quoteIdentifier).join(', ');
   warn(
     `Drizzle has applied ${applied[0]?.origin?.name} to this database, but the search path lacks ` +
       `${lacked}. ` +

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { createFolderWith } from '../../../foundation/typescript/testing/index.ts';
-import { foldersAppliedBy040, traceSql } from '../testing/folder-histories.ts';
+import { foldersAppliedBy040, foldersAppliedBy050, traceSql } from '../testing/folder-histories.ts';
 import { newSqlite } from '../testing/index.ts';
 import { openTestDatabaseWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
 import { newPostgres, restoreDump } from '../testing/postgres/index.ts';
@@ -15,17 +15,31 @@ const misreadFiles = {
   last: ['2_thumbs_down.sql'],
   unclear: ['1_b_rollback.sql'],
   prisma: ['20260320_b'],
+  headers: ['1_a.sql', '2_b.sql'],
+  cut: ['1_a.sql'],
+  reverted: ['1_revert_a.sql'],
+  revertedLast: ['1_revert_a.sql'],
+  tornDown: ['5_tear_down.sql'],
+  thumbs: [],
+  pairs: [],
+};
+
+const foldersByRelease = {
+  fe5d7865: foldersAppliedBy040,
+  '85f8d503': { ...foldersAppliedBy040, ...foldersAppliedBy050 },
 };
 
 test.each([
-  ['SQLite', newSqlite],
-  ['PostgreSQL', newPostgres],
-])('continues the folders that release fe5d7865 applied to %s', async (_, newPlace) => {
+  ['fe5d7865', 'SQLite', newSqlite],
+  ['fe5d7865', 'PostgreSQL', newPostgres],
+  ['85f8d503', 'SQLite', newSqlite],
+  ['85f8d503', 'PostgreSQL', newPostgres],
+])('continues the folders that release %s applied to %s', async (release, _, newPlace) => {
   const made = await removeAfterTest(newPlace());
-  await restoreDump(made, new URL('testdata/fe5d7865', import.meta.url));
+  await restoreDump(made, new URL(`testdata/${release}`, import.meta.url));
   const db = await openTestDatabaseWithMigrations(made.place, []);
 
-  for (const [owner, files] of Object.entries(foldersAppliedBy040)) {
+  for (const [owner, files] of Object.entries(foldersByRelease[release])) {
     const runWith = async (more, ...inline) => {
       await selectRows(db, 'DELETE FROM ran');
       db.warnings.length = 0;
@@ -43,6 +57,13 @@ test.each([
     expect(await runWith(appended), owner).toEqual(['x', 'y']);
     expect(await runWith(appended, traceSql('inline')), owner).toEqual(['inline']);
     expect(await runWith({}), owner).toEqual([]);
+
+    for (const line of ['-- holdfast: run', '-- holdfast: never-run']) {
+      const marked = misreadFiles[owner]
+        .filter((name) => name in files)
+        .map((name) => [name, `${line}\n${files[name]}`]);
+      expect(await runWith({ ...appended, ...Object.fromEntries(marked) }), owner).toEqual([]);
+    }
 
     const inserted = { '0_early/migration.sql': traceSql('early') };
     await expect(runWith({ ...appended, ...inserted }), owner).rejects.toThrow(/reordered|edited/);

@@ -1,5 +1,6 @@
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { mapSqlSegments, stripSqlLiteralsAndComments } from '../sql-text.ts';
+import { commentLinesOf, ternSeparator } from './comments.ts';
 import type { MigrationOptions } from './list.ts';
 
 const optionLine = /^--\s*holdfast:(.*)$/gm;
@@ -11,27 +12,38 @@ const psqlGuard = /^\\(un)?restrict \w+$/gm;
 const sessionSet = /^set\s+(?!local\s|transaction\s|constraints\s)(session\s+(?!authorization\s))?/i;
 const sessionSetConfig = /^(select\s+(?:pg_catalog\.)?set_config\s*\(.*,\s*)false(?=\s*\)$)/is;
 
+const noTransactionMarker =
+  /^-- ?(\+goose no transaction|\+migrate up notransaction|migrate:up transaction:false)$/;
 const transactionControl = /^(begin|start|commit|end)( transaction| work)?$/;
 const needsNoTransaction = /^(vacuum\b|(create (unique )?index|drop index|reindex \w+) concurrently )/;
 const needsSession = /^(set|begin|start|lock|create temp(orary)?)\b|\bset_config\b/;
 /** Statements whose body has semicolons between BEGIN and END. */
 const hasBlock = /^\s*create\s+(temp(orary)?\s+|or\s+replace\s+)?(trigger|function|procedure)\b/i;
 
-/** Reads the up sections of an SQL file as one migration. */
+/** Reads `script`, the up sections of a file's `text`, as one migration. */
 export function parseMigrationScript(
-  { script, avoidsTransaction }: { script: string; avoidsTransaction: boolean },
+  { script, text }: { script: string; text: string },
   file: string,
 ): MigrationOptions {
   const written = statementsAsWritten(script);
   const outlines = written.map(stripSqlLiteralsAndComments);
 
   // Outside a transaction each statement has its own connection, unlike in the tool that the file asks.
-  const mayLeave = avoidsTransaction && !outlines.some((each) => needsSession.test(each));
+  const mayLeave = avoidsTransaction(text) && !outlines.some((each) => needsSession.test(each));
   const isOutside = mayLeave || outlines.some((each) => needsNoTransaction.test(each));
   const options = { ...(isOutside && { transaction: false }), ...optionsIn(script, file) };
 
   if (options.transaction === false) refuseSettings(written, file);
   return { up: asMigrationStatements(written), ...options };
+}
+
+/** Whether a file asks its tool to run it outside a transaction. */
+function avoidsTransaction(text: string): boolean {
+  if (commentLinesOf(text).some(({ line }) => noTransactionMarker.test(line))) return true;
+
+  // sqlx reads its marker only at the start of the file, and tern reads its own for each section.
+  const [up = ''] = text.split(ternSeparator);
+  return /^-- no-transaction\s/.test(up) || /^---- tern: disable-tx ----$/m.test(up);
 }
 
 /** The statements that a script runs. Checksums depend on them. */
@@ -102,16 +114,22 @@ export function splitSqlStatements(script: string): string[] {
 }
 
 /** Reads lines such as `-- holdfast: breaking`. */
-function optionsIn(script: string, file: string): Partial<MigrationOptions> {
+export function optionWordsIn(script: string): string[] {
   const code = mapSqlSegments(
     script,
     (part) => part,
     (part) => (part.startsWith('--') ? part : ' '),
   );
-  const words = [...code.matchAll(optionLine)].flatMap(([, line = '']) => line.match(/[^\s,]+/g) ?? []);
-  const unknown = words.find((word) => !/^(breaking|no-transaction|replaces=\S+)$/.test(word));
+  return [...code.matchAll(optionLine)].flatMap(([, line = '']) => line.match(/[^\s,]+/g) ?? []);
+}
+
+function optionsIn(script: string, file: string): Partial<MigrationOptions> {
+  const words = optionWordsIn(script);
+  const unknown = words.find(
+    (word) => !/^(run|never-run|breaking|no-transaction|replaces=\S+)$/.test(word),
+  );
   if (unknown !== undefined) {
-    const known = 'breaking, no-transaction or replaces=<checksum>';
+    const known = 'run, never-run, breaking, no-transaction or replaces=<checksum>';
     throw new HoldfastError('invalid_argument', `${file} has the unknown option ${unknown}: use ${known}.`);
   }
 

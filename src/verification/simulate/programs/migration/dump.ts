@@ -1,7 +1,7 @@
 import {
+  readMigrationFile,
   splitSqlStatements,
   stripSqlLiteralsAndComments,
-  upSectionsOf,
 } from '../../../../storage/database/engines/index.ts';
 import { readInputFile, throwInvalidInputFile } from '../input-file.ts';
 
@@ -37,7 +37,10 @@ export function readDump(file: string): DumpStatement[] {
     return statement;
   });
 
-  const { script, refusal } = upSectionsOf(withoutRows.replace(psqlCommand, ''));
+  const { script = '', refusal } = readMigrationFile({
+    text: withoutRows.replace(psqlCommand, ''),
+    isWhole: false,
+  });
   if (refusal !== undefined) throwInvalidInputFile(file, `${refusal}.`);
 
   return splitSqlStatements(script).map((sql) => {

@@ -1,21 +1,14 @@
 import { expect, test } from 'vitest';
-import { createFolderWith } from '../../../foundation/typescript/testing/index.ts';
-import { newSqlite } from '../testing/index.ts';
-import { openTestDatabaseWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
-import { migrationsIn } from './folder.ts';
+import { ScriptDirections } from './directions.ts';
 
 const create = 'CREATE TABLE t (a int);';
 const drop = 'DROP TABLE t;';
 const other = 'CREATE TABLE u (a int);';
 const update = 'UPDATE t SET a = a / 100;';
 
-const read = (files) => migrationsIn(createFolderWith(files));
-
-function outcomeOf(name, files) {
-  const migration = read(files).find(({ origin }) => origin.file.endsWith(name));
-  if (migration === undefined) return 'left out';
-  return migration.origin.refusal === undefined ? 'applied' : 'refused';
-}
+const outcomes = { up: 'applied', undo: 'left out', unclear: 'refused' };
+const outcomeOf = (name, files) =>
+  outcomes[new ScriptDirections(Object.keys(files), (each) => files[each]).of(name)];
 
 test.each([
   ['2024-02-01-add-sign-up.sql', '2024-06-15-add-drop-down.sql', other, 'applied'],
@@ -64,40 +57,8 @@ test('one proven pair with numbers of their own places the other pairs', () => {
     '3_a_up.sql': update,
     '4_a_down.sql': update,
   };
-  expect(read(files).map(({ origin }) => origin.name)).toEqual(['1_t_up', '3_a_up']);
-});
-
-test.each([
-  ['a refused file', { '1_a.sql': create, '1_a_teardown.sql': drop }, [[create], [drop]]],
-  ['a file that is left out', { '1_a.sql': create, '1_aRollback.sql': drop }, [[create], [drop]]],
-  ['a refused section', { '1_a.sql': `${create}\n-- @down\n${drop}` }, [[create, drop]]],
-  ['a part of a file', { '1_a.sql': `${create}\n-- Down migration: undo\n${update}` }, [[create]]],
-  ['no refused file', { '1_a_up.sql': create, '2_a_down.sql': update }, [[create]]],
-])('a database where 0.4.0 applied %s takes an appended migration', async (_, files, applied) => {
-  const { place } = await removeAfterTest(newSqlite());
-  await openTestDatabaseWithMigrations(place, applied);
-
-  const db = await openTestDatabaseWithMigrations(place, read({ ...files, '3_u.sql': other }));
-  expect(await selectRows(db, 'SELECT * FROM u')).toEqual([]);
-  expect(await db.schemaVersion('test')).toBe(applied.length + 1);
-});
-
-test.each([
-  'old/V2__b.sql',
-  'releases/r2/V2__b.sql',
-  'a/b/c/2_b.SQL',
-  'next/2_b/up.sql',
-  '3_c/more/4_d.sql',
-])('warns that %s is not applied', (path) => {
-  const [{ origin }] = read({
-    'V1__a.sql': create,
-    '3_c/up.sql': '',
-    'seeds/users.sql': '',
-    [path]: other,
-  });
-  expect(origin.folder.warnings).toEqual([expect.stringContaining('are not applied')]);
-});
-
-test('refuses a folder whose only numbered files are in subfolders', () => {
-  expect(() => read({ 'releases/r1/V1__a.sql': create })).toThrow('Move those that are migrations');
+  expect(Object.keys(files).filter((name) => outcomeOf(name, files) === 'applied')).toEqual([
+    '1_t_up.sql',
+    '3_a_up.sql',
+  ]);
 });

@@ -2,8 +2,8 @@
  * Judges whether statements could undo earlier ones, where a name or a comment leaves that open. It reads
  * only the beginnings of statements, so its result never drops a statement without a second sign.
  */
-import { stripSqlLiteralsAndComments } from '../sql-text.ts';
-import { splitSqlStatements } from './script.ts';
+import { stripSqlLiteralsAndComments } from '../../sql-text.ts';
+import { splitSqlStatements } from '../script.ts';
 
 /** From the effect that is least like an undo to the one that is most like it. */
 const effects = ['nothing', 'creates', 'inserts', 'changes', 'removes', 'undoes'] as const;

@@ -1,23 +1,28 @@
 /**
  * How Holdfast 0.4.0 read a folder. It ran some undo scripts, skipped some migrations, and ordered all by
- * number. Nothing is applied this way: it only explains the histories that it wrote, so it must not change.
+ * number. The histories that it wrote depend on this, so it must not change.
  */
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { sortedByKey, versionKeyOf, wasFormerlySkipped } from './file-names.ts';
-import { decodeFileText } from './file-text.ts';
-import type { MigrationFolderLayout } from './layout.ts';
-import { type FormerMigration, migrationChecksumOf } from './list.ts';
-import { migrationStatementsOf } from './script.ts';
+import { sortedByKey, versionKeyOf } from '../file-names.ts';
+import { lenientTextOf } from '../file-text.ts';
+import type { MigrationFolderLayout } from '../layout.ts';
+import { type FormerMigration, migrationChecksumOf } from '../list.ts';
+import { migrationStatementsOf } from '../script.ts';
 import { formerDownMarker } from './sections.ts';
 
 const leadingVersion = /^V?(\d+(?:[._]\d+(?=[._]))*)/;
 
+/** Holdfast 0.4.0 took every such name for an undo script. */
+export const wasFormerlySkipped = (name: string): boolean => /[._]down\.sql$/i.test(name);
+
+export const formerScriptOf = (text: string): string => text.slice(0, formerDownMarker.exec(text)?.index);
+
 export function formerReadingOf(folder: string, layout: MigrationFolderLayout): FormerMigration[] {
   const files = layout.hasJournal ? layout.files : numberedIn(folder);
   return files.map(({ file }) => {
-    const text = decodeFileText(readFileSync(file), file);
-    const statements = migrationStatementsOf(text.slice(0, formerDownMarker.exec(text)?.index));
+    const text = lenientTextOf(readFileSync(file));
+    const statements = migrationStatementsOf(formerScriptOf(text));
     return { file, checksum: migrationChecksumOf(statements) };
   });
 }

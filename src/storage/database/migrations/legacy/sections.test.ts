@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { migrationStatementsOf } from './script.ts';
+import { migrationStatementsOf } from '../script.ts';
 import { upSectionsOf } from './sections.ts';
 
 const create = 'CREATE TABLE t (a int);';

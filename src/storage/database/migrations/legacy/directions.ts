@@ -2,37 +2,24 @@
  * Tells the migrations of a folder from the scripts that undo them. A file is left out if a tool's naming
  * says so, or if it is the counterpart of another. Any other name is weighed against the file's effect.
  */
-import { must } from '../../../foundation/std/index.ts';
+import { must } from '../../../../foundation/std/index.ts';
+import {
+  declaredDirectionOf,
+  type ScriptName as Script,
+  scriptNameOf,
+  sortedByKey,
+  versionKeyOf,
+} from '../file-names.ts';
 import { effectOf, exceeds, type ScriptEffect } from './effects.ts';
-import { declaredDirectionOf, sortedByKey, versionKeyOf, wasFormerlySkipped } from './file-names.ts';
+import { wasFormerlySkipped } from './former-reading.ts';
 
 export type Direction = 'up' | 'undo' | 'unclear';
 
-interface Script {
-  readonly name: string;
-  /** All leading numbers, such as a whole date. Undefined if the name has none. */
-  readonly version: string | undefined;
-  /** The words between the version and the extension. */
-  readonly words: readonly string[];
-}
-
-const leadingNumbers = /^V?(\d+(?:[-._T ]\d+(?![a-z\d]))*)/;
 const upWords = ['up', 'do'];
 const undoWords = ['down', 'undo', 'rollback', 'revert'];
 
 /** These words leave no file out, but make it doubtful beside another file of its version. */
 const doubtfulWords = [...undoWords, 'downgrade', 'reverse'];
-
-function scriptOf(name: string): Script {
-  const stem = name.slice(0, -'.sql'.length);
-  const numbers = leadingNumbers.exec(stem)?.[1]?.split(/\D/);
-  const title = stem.replace(leadingNumbers, '').replaceAll(/(?<=[a-z\d])(?=[A-Z])/g, ' ');
-  return {
-    name,
-    version: numbers?.map(BigInt).join('.'),
-    words: title.toLowerCase().match(/[^\s._-]+/g) ?? [],
-  };
-}
 
 /** Whether two titles differ only in that the first says "down" where the second says "up", or nothing. */
 function isCounterpart({ words }: Script, up: Script): boolean {
@@ -53,7 +40,7 @@ export class ScriptDirections {
 
   /** `names` are the folder's SQL files, and `read` returns the up sections of one. */
   constructor(names: readonly string[], read: (name: string) => string) {
-    this.#scripts = sortedByKey(names.map(scriptOf), orderKeyOf);
+    this.#scripts = sortedByKey(names.map(scriptNameOf), orderKeyOf);
     this.#read = read;
   }
 

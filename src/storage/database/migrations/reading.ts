@@ -1,0 +1,75 @@
+/**
+ * A migration file runs whole, except for its tool's exact undo marker or name. Doubt may refuse a pending
+ * file, and never skips one.
+ */
+import { commentLinesOf } from './comments.ts';
+import {
+  type EarlierNameReadings,
+  earlierReadingsOf,
+  honourEarlierReadings,
+} from './legacy/earlier-readings.ts';
+import type { EarlierTreatment } from './list.ts';
+import { optionWordsIn } from './script.ts';
+import { doubtfulCommentOf, upScriptOf } from './sections.ts';
+import type { NameVerdict } from './undo-names.ts';
+
+export interface FileToRead {
+  readonly text: string;
+  /** Whether its tool runs the whole file, so that a heading such as `-- Down` is only a comment. */
+  readonly isWhole: boolean;
+  /** Absent if a journal or a subfolder shows that the file is a migration. */
+  readonly name?: { readonly verdict: NameVerdict; readonly earlier: EarlierNameReadings };
+}
+
+export interface Reading {
+  /** The text that runs. Undefined if the file is left out. */
+  readonly script: string | undefined;
+  /** Why the file must not be applied. */
+  readonly refusal?: string | undefined;
+}
+
+export interface FileReading extends Reading {
+  readonly isMarkedToRun: boolean;
+  readonly earlier: EarlierTreatment;
+}
+
+export function readMigrationFile(file: FileToRead): FileReading {
+  const options = optionWordsIn(file.text);
+  const isMarkedToRun = options.includes('run');
+  const earlier = earlierReadingsOf(file);
+  const facts = { isMarkedToRun, earlier: earlier.treatment };
+
+  if (options.includes('never-run')) {
+    if (!isMarkedToRun) return { ...facts, script: undefined };
+    return { ...facts, script: file.text, refusal: 'has the options run and never-run: remove one' };
+  }
+
+  const reading: Reading = isMarkedToRun
+    ? { script: upScriptOf(file.text, file.isWhole) }
+    : honourEarlierReadings(file, readByRule(file), earlier);
+  return { ...facts, ...reading, refusal: reading.refusal ?? variablesRefusalOf(reading.script ?? '') };
+}
+
+function readByRule({ text, isWhole, name }: FileToRead): Reading {
+  if (name?.verdict === 'undo') return { script: undefined };
+
+  const script = upScriptOf(text, isWhole);
+  if (name?.verdict === 'doubtful') {
+    const remedy = 'add the line "-- holdfast: run" or the line "-- holdfast: never-run" to it';
+    return { script, refusal: `may be a migration or may undo one: ${remedy}` };
+  }
+
+  const comment = doubtfulCommentOf(script);
+  if (comment === undefined) return { script };
+
+  const refusal =
+    `may undo itself after the comment "${comment.text}": add the line "-- holdfast: run" to run all of ` +
+    'it, or write "-- migrate:down" above the statements that must never run';
+  return { script, refusal };
+}
+
+function variablesRefusalOf(script: string): string | undefined {
+  const substitutes = commentLinesOf(script).some(({ line }) => /^-- ?\+goose envsub on$/.test(line));
+  const hasVariables = substitutes && /\$\{?\w/.test(script);
+  return hasVariables ? "uses goose's ENVSUB: write the values into the file" : undefined;
+}
