@@ -113,5 +113,5 @@ export async function openDatabaseEngine(
   const hasNoMigrations = (serviceMigrations ?? schema?.migrations)?.length === 0;
   const tenant = { service, hasNoMigrations, serviceMigrations };
   const pooling = { statementTimeoutMs, poolSize, connections };
-  return openPostgres(place.url, { clock: host.clock, log, ...pooling, ...tenant }, warn);
+  return openPostgres(place.url, { host, clock: host.clock, log, ...pooling, ...tenant }, warn);
 }

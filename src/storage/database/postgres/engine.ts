@@ -132,10 +132,7 @@ export class PostgresEngine implements DatabaseEngine {
     });
   }
 
-  /**
-   * Lends `work` the session in which `run` would send a statement of a migration, for a service that has no
-   * schema of its own.
-   */
+  /** Lends `work` a session for one statement of a migration. It lacks the service's settings. */
   protected inMigrationSession<T>(
     statement: SqlStatement,
     work: (send: TransactionSession['query']) => Promise<T>,

@@ -16,7 +16,10 @@ import type { PostgresServerHandle } from './server.ts';
 import { PostgresCrossInstanceNotifier } from './signals.ts';
 import { schemaFromUrl, schemaParameterOf } from './url.ts';
 
-export interface PostgresOptions extends PostgresHostGroupOptions, ServiceTableFilter {
+export interface PostgresOptions
+  extends PostgresHostGroupOptions,
+    ServiceTableFilter,
+    Pick<PlacementOptions, 'host'> {
   readonly connections?: ProcessConnections | undefined;
   readonly serviceMigrations?: Migrations | undefined;
 }
@@ -60,9 +63,14 @@ async function openEngine(url: string, options: PostgresOptions, warn: WarnOnce)
     const placement = options.ignoresSchema ? undefined : placementOptionsOf(url, options, warn);
     const place = placement && (await placeService(new PostgresEngine(lease, clock), placement));
     const schema = place?.isOwn ? place : undefined;
-    const isGuarded = placement?.migrations !== undefined && place?.isRecorded && !place.isOwn;
+    const isGuarded = placement?.migrations !== undefined && place?.isRecorded;
     const guard = isGuarded
-      ? { service: placement.service, schema: place.name, rules: new OwnershipRules(place, placement) }
+      ? {
+          service: placement.service,
+          schema: place.name,
+          isOwnSchema: place.isOwn,
+          rules: new OwnershipRules(place, placement),
+        }
       : undefined;
 
     const hasOwnTimeout = connections !== undefined && statementTimeoutMs !== limits.statementTimeoutMs;
@@ -73,7 +81,8 @@ async function openEngine(url: string, options: PostgresOptions, warn: WarnOnce)
       // total size.
       permitsMax: connections !== undefined && poolSize < limits.connectionsMax ? poolSize : undefined,
     });
-    return new PlacedPostgresEngine(lease, clock, scope, { ownSchema: schema?.name, guard });
+    const ownSchema = schema && placement && { name: schema.name, service: placement.service, warn };
+    return new PlacedPostgresEngine(lease, clock, scope, { ownSchema, guard });
   } catch (error) {
     await lease.release();
     throw error;
@@ -105,10 +114,11 @@ function placementOptionsOf(
   options: PostgresOptions,
   warn: WarnOnce,
 ): PlacementOptions | undefined {
-  const { service, hasNoMigrations, connections, serviceMigrations } = options;
+  const { host, service, hasNoMigrations, connections, serviceMigrations } = options;
   if (service === undefined) return undefined;
 
   return {
+    host,
     service,
     hasNoMigrations,
     migrations: serviceMigrations,

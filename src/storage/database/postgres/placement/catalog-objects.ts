@@ -24,6 +24,29 @@ export const tableLabel = (name: string): string => `table ${name}`;
 export const parentLabelOf = ({ parent }: CatalogObject): string | undefined =>
   parent === null ? undefined : `${parent.kind} ${parent.name}`;
 
+/** A statement names these together with their table, so it never drops one by a mere collision of names. */
+export const kindsOnTables: readonly string[] = ['policy', 'trigger', 'rule'];
+
+/** How the record of a service in the schema `home` lists an object with this label. */
+export const recordedLabelOf = (
+  home: string,
+  { schema, label }: Pick<CatalogObject, 'schema' | 'label'>,
+): string => (schema === home ? label : `${label} in schema ${schema}`);
+
+/** Whether the labels of a record include the object or its parent. */
+export function isRecordedIn(labels: readonly string[], home: string, object: CatalogObject): boolean {
+  const candidates = [object.label, parentLabelOf(object)].filter((label) => label !== undefined);
+  return candidates.some((label) =>
+    labels.includes(recordedLabelOf(home, { schema: object.schema, label })),
+  );
+}
+
+/** Leaves out the objects whose parent is in the list too. */
+export function withoutPartsOf(objects: readonly CatalogObject[]): CatalogObject[] {
+  const labels = new Set(objects.map(({ schema, label }) => `${schema} ${label}`));
+  return objects.filter((object) => !labels.has(`${object.schema} ${parentLabelOf(object)}`));
+}
+
 /** The objects that have a name in a schema. An extension stands for its members. */
 const namedSql = `SELECT d.classid, d.objid, nspname,
     CASE WHEN type IN ('view', 'materialized view', 'foreign table') THEN 'table' ELSE type END AS kind,

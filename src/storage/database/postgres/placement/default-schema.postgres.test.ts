@@ -1,8 +1,10 @@
-import { describe, expect, it } from 'vitest';
+import pg from 'pg';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { createFolderWith } from '../../../../foundation/typescript/testing/index.ts';
 import { migrationsIn, sql } from '../../index.ts';
 import { selectRows } from '../../testing/open.ts';
 import { askPostgres } from '../../testing/postgres/index.ts';
+import { migrationLock } from '../transaction.ts';
 import { alone, newDatabase, schemaOf, served } from './testing/services.ts';
 
 const notes = 'CREATE TABLE notes (text TEXT)';
@@ -230,6 +232,25 @@ describe('a first migration that failed', () => {
     expect(await schemaOf(await alone('notes', url, [migration]))).toBe('notes');
   });
 
+  it('is placed anew without blocking the concurrent index build of another migration', async () => {
+    const url = await newDatabase('CREATE TABLE orders (id INT)');
+    await expect(alone('notes', url, ['OOPS'])).rejects.toThrow('syntax');
+
+    const migrating = new pg.Client(url);
+    onTestFinished(() => migrating.end());
+    await migrating.connect();
+    await migrating.query(`SELECT pg_advisory_lock(${migrationLock})`);
+
+    const starting = alone('notes', url, [notes]);
+    const waiters =
+      "SELECT FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'advisory'";
+    await expect.poll(async () => (await migrating.query(waiters)).rowCount).toBe(1);
+    await askPostgres('CREATE INDEX CONCURRENTLY ON orders (id)', url);
+    await migrating.query('SELECT pg_advisory_unlock_all()');
+
+    expect((await starting).warnings).toEqual([expect.stringContaining('is waiting for a lock')]);
+  });
+
   it('keeps it there if a part of it has taken effect', async () => {
     const url = await newDatabase();
     const create = 'CREATE TABLE IF NOT EXISTS notes (text TEXT)';
@@ -251,7 +272,7 @@ describe('the history of another tool', () => {
   };
 
   it('does not make its tables those of a service with other files', async () => {
-    const ofDrizzle = await newDatabase(`${notes}; ${drizzle([99])}`);
+    const ofDrizzle = await newDatabase(`${notes}; ${drizzle([0])}`);
     expect(await schemaOf(await alone('notes', ofDrizzle, drizzleFolder(notes)))).toBe('notes');
 
     const url = await newDatabase(prisma);
@@ -275,6 +296,23 @@ describe('the history of another tool', () => {
     await alone('notes', select(url), drizzleFolder(...scripts));
     expect(await schemasWith('notes', url)).toEqual(['b', 'public']);
     expect(await schemasWith('tags', url)).toEqual(['b', 'public']);
+  });
+
+  it.each([
+    ['alone', alone],
+    ['under serve', served],
+  ])("refuses Drizzle's squashed baseline %s, until it is adopted or separated", async (_, open) => {
+    const url = await newDatabase(`${notes}; INSERT INTO notes VALUES ('old'); ${drizzle([98, 99])}`);
+    await expect(open('notes', url, drizzleFolder(notes))).rejects.toThrow(
+      /schema=.*holdfast: replaces=x$/,
+    );
+
+    const tenant = await open('notes', `${url}?schema=b`, drizzleFolder(notes));
+    expect(await selectRows(tenant, 'TABLE notes')).toEqual([]);
+
+    const adopting = drizzleFolder(`-- holdfast: replaces=x\n${notes}`);
+    expect(await selectRows(await open('notes', url, adopting), 'TABLE notes')).toEqual([{ text: 'old' }]);
+    expect(await selectRows(await open('notes', `${url}?schema=c`, adopting), 'TABLE notes')).toEqual([]);
   });
 
   it("stays Drizzle's if its files have moved their tables to another schema", async () => {

@@ -1,7 +1,12 @@
 import type { SqlStatement, StatementResult, TransactionSession } from '../../engine.ts';
 import { classifyStatement } from '../../operation.ts';
 import { quoteIdentifier } from '../../sql-text.ts';
-import { listCatalogObjects, objectsMissingFrom, ownChangeTestOf } from './catalog-objects.ts';
+import {
+  type CatalogObject,
+  listCatalogObjects,
+  objectsMissingFrom,
+  ownChangeTestOf,
+} from './catalog-objects.ts';
 import {
   announcesRemoval,
   type OwnershipRules,
@@ -15,12 +20,14 @@ type Send = TransactionSession['query'];
 export interface MigrationGuard {
   readonly service: string;
   readonly schema: string;
+  /** The objects in a schema of the service's own need no record. */
+  readonly isOwnSchema: boolean;
   readonly rules: OwnershipRules;
 }
 
 /**
- * Sends the statements of a migration in a shared schema, has their effects judged, and records what they
- * create. Reading the catalog is costly, so only a statement that announces a removal is judged alone.
+ * Sends the statements of a migration, has their effects on shared schemas judged, and records what they
+ * create there. Reading the catalog is costly, so only a statement that announces a removal is judged alone.
  */
 export class GuardedMigration {
   readonly #guard: MigrationGuard;
@@ -109,7 +116,7 @@ export class GuardedMigration {
     if (before === undefined) return;
 
     const labels = before.record.objects;
-    const after = await listCatalogObjects(this.#query, { withoutParts: { schema, labels } });
+    const after = await this.#listObjects(labels);
     const mayHaveChanged = this.#canUndo ? await ownChangeTestOf(this.#query) : () => true;
 
     const inSchema = before.objects.filter((object) => object.schema === schema);
@@ -147,7 +154,7 @@ export class GuardedMigration {
 
   /** Returns undefined if a migration has dropped the whole schema, and the records with it. */
   async #snapshot(): Promise<OwnershipSnapshot | undefined> {
-    const { service, schema } = this.#guard;
+    const { service } = this.#guard;
     if (!(await this.#hasRecords())) return undefined;
 
     const records = await this.#query<ServiceRecord>(`SELECT * FROM ${this.#records}`);
@@ -158,9 +165,14 @@ export class GuardedMigration {
       );
     }
 
-    const withoutParts = { schema, labels: record.objects };
-    const objects = await listCatalogObjects(this.#query, { withoutParts });
+    const objects = await this.#listObjects(record.objects);
     return { objects, record, others: records.filter((each) => each !== record) };
+  }
+
+  #listObjects(labels: readonly string[]): Promise<CatalogObject[]> {
+    const { schema, isOwnSchema } = this.#guard;
+    const filter = isOwnSchema ? { exceptSchema: schema } : { withoutParts: { schema, labels } };
+    return listCatalogObjects(this.#query, filter);
   }
 
   async #hasRecords(): Promise<boolean> {

@@ -3,7 +3,16 @@
  * migration does to everything else.
  */
 import { sqlWordsOf, tablesNamedBy, tablesNamedIn, unquotedName } from '../../named-tables.ts';
-import { type CatalogObject, objectsMissingFrom, parentLabelOf, tableLabel } from './catalog-objects.ts';
+import {
+  type CatalogObject,
+  isRecordedIn,
+  kindsOnTables,
+  objectsMissingFrom,
+  parentLabelOf,
+  recordedLabelOf,
+  tableLabel,
+  withoutPartsOf,
+} from './catalog-objects.ts';
 import type { PlacementOptions, ServicePlace } from './place.ts';
 import type { ServiceRecord } from './survey.ts';
 
@@ -95,27 +104,29 @@ export class OwnershipRules {
     const removed = objectsMissingFrom(after, before.objects).filter(isJudged);
     const created = objectsMissingFrom(before.objects, after).filter(isJudged);
 
-    for (const object of withoutPartsOf(removed)) {
-      if (!this.#owns(before.record, object) && !isRebuilt(object, created))
-        this.#checkRemoval(object, change);
+    // A service with a schema of its own is confined instead.
+    if (!this.#place.isOwn) {
+      for (const object of withoutPartsOf(removed)) {
+        if (!this.#owns(before.record, object) && !isRebuilt(object, created))
+          this.#checkRemoval(object, change);
+      }
+      for (const object of withoutPartsOf(created)) this.#checkCreation(object, change);
     }
-    for (const object of withoutPartsOf(created)) this.#checkCreation(object, change);
 
-    const labelsHere = (objects: readonly CatalogObject[]): string[] =>
-      objects.filter(({ schema }) => schema === this.#place.name).map(({ label }) => label);
+    const labelsOf = (objects: readonly CatalogObject[]): string[] =>
+      objects.map((object) => recordedLabelOf(this.#place.name, object));
     // Overloaded functions share a label.
-    const remaining = new Set(labelsHere(after));
-    const gone = labelsHere(removed).filter((label) => !remaining.has(label));
+    const remaining = new Set(labelsOf(after));
+    const gone = labelsOf(removed).filter((label) => !remaining.has(label));
     const kept = before.record.objects.filter((label) => !gone.includes(label));
-    const gained = withoutPartsOf(created).filter(
-      (object) => !this.#owns(before.record, object) && !isRebuilt(object, removed),
-    );
-    return [...new Set([...kept, ...labelsHere(gained)])];
+    const gained = withoutPartsOf(created)
+      .filter((object) => !this.#owns(before.record, object) && !isRebuilt(object, removed))
+      .filter((object) => object.schema === this.#place.name || isNamedBy(change.statements, object));
+    return [...new Set([...kept, ...labelsOf(gained)])];
   }
 
   #owns({ objects }: ServiceRecord, object: CatalogObject): boolean {
-    if (object.schema !== this.#place.name) return false;
-    return objects.some((label) => label === object.label || label === parentLabelOf(object));
+    return isRecordedIn(objects, this.#place.name, object);
   }
 
   #checkRemoval(object: CatalogObject, { before, statements, canUndo }: CatalogChange): void {
@@ -131,7 +142,8 @@ export class OwnershipRules {
     const isDoubtful = owners.length === 0 && (isRecordPartial || isIntended);
 
     const what = describe(object);
-    if (isDoubtful || namesSchema || !canUndo) {
+    const isDroppedOnTable = removals.some((words) => dropsOnTable(words, object));
+    if (isDoubtful || isDroppedOnTable || namesSchema || !canUndo) {
       warn(`A migration of ${service} drops or renames the ${what}, which is not recorded as its own.`);
       return;
     }
@@ -168,12 +180,6 @@ function describe({ schema, kind, name, parent }: CatalogObject): string {
   return parent === null ? `${kind} ${schema}.${name}` : `${kind} ${name} of ${schema}.${parent.name}`;
 }
 
-/** Leaves out the objects whose parent is in the list too. */
-function withoutPartsOf(objects: readonly CatalogObject[]): CatalogObject[] {
-  const labels = new Set(objects.map(({ schema, label }) => `${schema} ${label}`));
-  return objects.filter((object) => !labels.has(`${object.schema} ${parentLabelOf(object)}`));
-}
-
 /** A change of a column's type creates its indexes and constraints anew. */
 const isRebuilt = (
   { schema, kind, label }: CatalogObject,
@@ -184,6 +190,14 @@ const isRebuilt = (
 
 const isNameOf = (word: string | undefined, { name, parent }: CatalogObject): boolean =>
   word !== undefined && [name, parent?.name].includes(unquotedName(word));
+
+/** Another schema has programs of its own, which may have created an object at the same time. */
+const isNamedBy = (statements: readonly string[], object: CatalogObject): boolean =>
+  statements.flatMap(sqlWordsOf).some((word) => isNameOf(word, object));
+
+/** Whether the statement has `DROP POLICY`, `DROP TRIGGER` or `DROP RULE` for an object of that kind. */
+const dropsOnTable = (words: readonly string[], { kind }: CatalogObject): boolean =>
+  kindsOnTables.includes(kind) && words.some((word, index) => word === 'drop' && words[index + 1] === kind);
 
 /** Whether the statement has `schema.name` for the object or its parent, or is about the schema itself. */
 function namesWithSchema(words: readonly string[], object: CatalogObject): boolean {
@@ -197,8 +211,5 @@ function namesWithSchema(words: readonly string[], object: CatalogObject): boole
 function requiresExistence(words: readonly string[], object: CatalogObject): boolean {
   const index = words.findIndex((word) => isNameOf(word, object));
   if (index < 0 || (words[0] !== 'drop' && words[0] !== 'alter')) return false;
-
-  // In `DROP TRIGGER IF EXISTS name ON table`, the condition is about the trigger.
-  const namesTable = object.parent !== null && words[0] === 'drop' && words.includes('on');
-  return namesTable || !words.slice(0, index).includes('exists');
+  return !words.slice(0, index).includes('exists');
 }

@@ -1,6 +1,8 @@
 import { HoldfastError, must } from '../../../../foundation/std/index.ts';
 import type { DatabaseEngine } from '../../engine.ts';
 import { DatabaseUnavailable } from '../../errors.ts';
+import { limits } from '../../limits.ts';
+import { type LockWaitOptions, retryWhileLocked } from '../../lock-wait.ts';
 import type { Migrations } from '../../migrations/list.ts';
 import { migrationsRecordedByOtherTool } from '../../migrations/other-tools.ts';
 import { tablesLeftBy, tablesNamedBy } from '../../named-tables.ts';
@@ -23,7 +25,9 @@ import {
   versionsIn,
 } from './survey.ts';
 
-export interface PlacementOptions extends Omit<PlacementRequest, 'defaultSchema' | 'isUserSchema'> {
+export interface PlacementOptions
+  extends Omit<PlacementRequest, 'defaultSchema' | 'isUserSchema'>,
+    LockWaitOptions {
   /** Undefined for a script or a status command, which finds the service's place and decides nothing. */
   readonly migrations: Migrations | undefined;
   /** Whether a new service gets a schema of its own even if the default schema has room for it. */
@@ -74,6 +78,13 @@ export async function placeService(
   if (place.isRecorded || options.migrations === undefined || !engine.isReady())
     return { ...place, defaultPath };
 
+  const subject = `The placement of ${options.service}`;
+  const recorded = await retryWhileLocked(options, subject, () => tryToRecord(engine, request));
+  return { ...(recorded ?? place), defaultPath };
+}
+
+/** Returns undefined if the database user may not write the record. */
+async function tryToRecord(engine: DatabaseEngine, request: Request): Promise<Place | undefined> {
   const session = await engine.begin({ isolationLevel: 'read committed' });
   let recorded: Place;
   try {
@@ -85,12 +96,11 @@ export async function placeService(
     await session.rollback();
     // A user that may not write the record cannot create the service's tables either.
     const cause = error instanceof DatabaseUnavailable ? error.cause : error;
-    if (writeRefusals.includes((cause as { code?: unknown } | undefined)?.code))
-      return { ...place, defaultPath };
+    if (writeRefusals.includes((cause as { code?: unknown } | undefined)?.code)) return undefined;
     throw error;
   }
   await session.commit();
-  return { ...recorded, defaultPath };
+  return recorded;
 }
 
 const placeOf = (found: FoundPlace | undefined, { defaultSchema }: Request): Place => ({
@@ -104,6 +114,8 @@ async function decideAndRecord(query: Query, request: Request): Promise<Place> {
   const { service, defaultSchema } = request;
   await query('SET LOCAL statement_timeout = 0');
   await query(`SELECT pg_advisory_xact_lock(${placementLock})`);
+  // The wait above needs no limit, because this one limits how long that lock is held.
+  await query(`SET LOCAL lock_timeout = ${limits.migrationLockMs}`);
   const wasInDefaultSchema = await withdrawProvisionalRecord(query, request);
 
   const schemas = await surveySchemas(query);

@@ -10,7 +10,7 @@ import { classifyStatement } from '../../operation.ts';
 import type { RefCountedConnectionsHandle } from '../../process-connections.ts';
 import { type PostgresConnections, PostgresEngine } from '../engine.ts';
 import type { ServiceSessionSettings } from '../scope.ts';
-import { confinementOf, explainConfinement, sendConfined } from './confined-drop.ts';
+import { ConfinedDrop, confinementOf, type OwnSchema } from './confined-drop.ts';
 import { GuardedMigration, type MigrationGuard } from './guarded-migration.ts';
 import { announcesRemoval } from './ownership.ts';
 import { queryOn } from './survey.ts';
@@ -19,19 +19,22 @@ type Send = TransactionSession['query'];
 
 export interface SchemaBoundary {
   /** Set for a service that has a schema of its own. */
-  readonly ownSchema: string | undefined;
-  /** Set for a service that is recorded in a schema which others may use too. */
+  readonly ownSchema: OwnSchema | undefined;
+  /** Set for a service that has a record, and migrations to apply. */
   readonly guard: MigrationGuard | undefined;
 }
 
 /** PostgreSQL's `active_sql_transaction` and `invalid_transaction_termination`. */
 const transactionRefusals: readonly unknown[] = ['25001', '2D000'];
 
+const refusesTransaction = (error: unknown): boolean =>
+  transactionRefusals.includes((error as { code?: unknown }).code);
+
 /** A service's access to PostgreSQL, which keeps it from dropping or taking over the tables of others. */
 export class PlacedPostgresEngine extends PostgresEngine {
   readonly #scope: ServiceSessionSettings;
   readonly #guard: MigrationGuard | undefined;
-  #ownSchema: string | undefined;
+  #ownSchema: OwnSchema | undefined;
 
   constructor(
     lease: RefCountedConnectionsHandle<PostgresConnections>,
@@ -55,12 +58,8 @@ export class PlacedPostgresEngine extends PostgresEngine {
   }
 
   override run(statement: SqlStatement, kind?: 'migration'): Promise<StatementResult> {
-    if (this.#needsConfinement(statement)) return this.#runConfined(this, statement, kind);
-
-    const guard = this.#guard;
-    if (kind === undefined || guard === undefined) return super.run(statement, kind);
-    if (classifyStatement(statement.sql).kind !== 'other') return super.run(statement, kind);
-    return this.inMigrationSession(statement, (send) => runGuarded(guard, statement, send));
+    if (kind === 'migration') return this.#runInMigration(statement);
+    return this.#needsConfinement(statement) ? this.#runConfined(this, statement) : super.run(statement);
   }
 
   override async reserve(): Promise<DatabaseEngine> {
@@ -79,43 +78,89 @@ export class PlacedPostgresEngine extends PostgresEngine {
   }
 
   #bounded(session: TransactionSession, { kind }: BeginTransactionOptions): TransactionSession {
-    if (kind === 'migration' && this.#guard !== undefined) return guardedSession(this.#guard, session);
-
-    const schema = this.#ownSchema;
-    if (schema === undefined) return session;
-
-    const send: Send = (statement) => session.query(statement);
-    return {
-      query: (statement) =>
-        this.#needsConfinement(statement) ? sendConfined(schema, statement, send) : send(statement),
-      commit: () => session.commit(),
-      rollback: () => session.rollback(),
-    };
+    const confined: TransactionSession =
+      this.#ownSchema === undefined
+        ? session
+        : {
+            query: this.#confining((statement) => session.query(statement)),
+            commit: () => session.commit(),
+            rollback: () => session.rollback(),
+          };
+    return kind === 'migration' && this.#guard !== undefined
+      ? guardedSession(this.#guard, confined)
+      : confined;
   }
 
-  /** Runs a statement in a transaction of its own or, if it refuses one, in a confined session. */
-  async #runConfined(
-    engine: DatabaseEngine,
-    statement: SqlStatement,
-    kind?: 'migration',
-  ): Promise<StatementResult> {
-    const inSession = (): Promise<StatementResult> =>
-      super.run(statement, kind, this.#scope.confined).catch((error: unknown) => {
-        throw explainConfinement(error, this.#ownSchema ?? '');
-      });
-    // A migration without a transaction holds a pooled connection for its lock, and has its own timeouts.
-    if (kind === 'migration') return inSession();
+  /** `send` must be within a transaction. */
+  #confining(send: Send): Send {
+    return (statement) => this.#dropOf(statement, send)?.inTransaction() ?? send(statement);
+  }
 
+  #dropOf(statement: SqlStatement, send: Send): ConfinedDrop | undefined {
+    if (this.#ownSchema === undefined || confinementOf(statement) === undefined) return undefined;
+    return new ConfinedDrop(this.#ownSchema, statement, send);
+  }
+
+  #runWithoutTransaction(statement: SqlStatement, kind?: 'migration'): Promise<StatementResult> {
+    const send: Send = (each) => super.run(each, kind);
+    const sendConfined: Send = (each) => super.run(each, kind, this.#scope.confined);
+    return this.#dropOf(statement, send)?.outsideTransaction(sendConfined) ?? send(statement);
+  }
+
+  /** Runs a statement in a transaction of its own, unless it refuses one. */
+  async #runConfined(engine: DatabaseEngine, statement: SqlStatement): Promise<StatementResult> {
     const session = await engine.begin({ isolationLevel: 'read committed' });
     let result: StatementResult;
     try {
       result = await session.query(statement);
     } catch (error) {
       await session.rollback();
-      if (transactionRefusals.includes((error as { code?: unknown }).code)) return inSession();
+      if (refusesTransaction(error)) return this.#runWithoutTransaction(statement);
       throw error;
     }
     await session.commit();
+    return result;
+  }
+
+  /** In a migration without a transaction, a removal still gets one if it allows that, so it can be undone. */
+  async #runInMigration(statement: SqlStatement): Promise<StatementResult> {
+    const isBounded = this.#guard !== undefined || this.#ownSchema !== undefined;
+    if (!isBounded || classifyStatement(statement.sql).kind !== 'other')
+      return super.run(statement, 'migration');
+
+    if (announcesRemoval(statement.sql)) {
+      try {
+        return await this.inMigrationSession(statement, (send) => this.#runUndoably(statement, send));
+      } catch (error) {
+        if (!refusesTransaction(error)) throw error;
+      }
+    }
+
+    const send: Send = (each) => this.#runWithoutTransaction(each, 'migration');
+    return this.#sendGuarded(statement, send, { canUndo: false });
+  }
+
+  /** The session ends after an error, which rolls the transaction back. */
+  async #runUndoably(statement: SqlStatement, send: Send): Promise<StatementResult> {
+    const query = queryOn(send);
+    await query('BEGIN ISOLATION LEVEL READ COMMITTED');
+    for (const setting of this.#scope.withoutTimeout.inTransaction) await query(setting);
+
+    const result = await this.#sendGuarded(statement, this.#confining(send), { canUndo: true });
+    await query('COMMIT');
+    return result;
+  }
+
+  async #sendGuarded(
+    statement: SqlStatement,
+    send: Send,
+    options: { canUndo: boolean },
+  ): Promise<StatementResult> {
+    if (this.#guard === undefined) return send(statement);
+
+    const migration = new GuardedMigration(this.#guard, send, options);
+    const result = await migration.query(statement);
+    await migration.finish();
     return result;
   }
 }
@@ -135,32 +180,4 @@ function guardedSession(guard: MigrationGuard, session: TransactionSession): Tra
     },
     rollback: () => session.rollback(),
   };
-}
-
-/** In a migration without a transaction, a removal still gets one if it allows that, so it can be undone. */
-async function runGuarded(
-  guard: MigrationGuard,
-  statement: SqlStatement,
-  send: Send,
-): Promise<StatementResult> {
-  const query = queryOn(send);
-  const run = async (canUndo: boolean): Promise<StatementResult> => {
-    const migration = new GuardedMigration(guard, send, { canUndo });
-    const result = await migration.query(statement);
-    await migration.finish();
-    return result;
-  };
-  if (!announcesRemoval(statement.sql)) return run(false);
-
-  await query('BEGIN ISOLATION LEVEL READ COMMITTED');
-  try {
-    const result = await run(true);
-    await query('COMMIT');
-    return result;
-  } catch (error) {
-    // The session ends with this statement, which rolls the transaction back.
-    if (!transactionRefusals.includes((error as { code?: unknown }).code)) throw error;
-    await query('ROLLBACK');
-    return run(false);
-  }
 }

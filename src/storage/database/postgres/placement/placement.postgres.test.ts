@@ -118,7 +118,6 @@ describe("DROP in a service's own schema", () => {
     'DROP SEQUENCE IF EXISTS tickets',
     'DROP TYPE IF EXISTS mood CASCADE',
     'DROP FUNCTION IF EXISTS rate(mood)',
-    'DROP POLICY IF EXISTS own ON sessions',
     'ALTER TABLE IF EXISTS sessions DROP COLUMN note',
     'ALTER TABLE IF EXISTS ONLY sessions DROP CONSTRAINT known',
     'ALTER TABLE IF EXISTS sessions RENAME TO old_sessions',
@@ -147,6 +146,68 @@ describe("DROP in a service's own schema", () => {
     expect(await selectRows(db, 'TABLE sessions')).toEqual([]);
   });
 
+  it('warns with the qualified name of each object that it leaves', async () => {
+    const url = await newDatabase(`${ofHost}; CREATE COLLATION "Plain" FROM "C"`);
+    const cases = [
+      ['DROP TABLE IF EXISTS absent, public.gone, sessions', 'sessions'],
+      ['DROP TYPE IF EXISTS mood', 'mood'],
+      ['DROP FUNCTION IF EXISTS rate(mood)', 'rate'],
+      ['DROP COLLATION IF EXISTS "Plain"', '"Plain"'],
+      ["DO $$ BEGIN EXECUTE 'DROP VIEW IF EXISTS ' || 'recent'; END $$", 'recent'],
+      ['DO $$ BEGIN DROP SEQUENCE IF EXISTS tickets; END $$', 'tickets'],
+    ];
+    const up = cases.map(([statement]) => statement);
+    const warningOf = (name) => expect.stringContaining(`write public.${name}.`);
+    const warnings = cases.map(([, name]) => warningOf(name));
+    const outside = { up: [...up, 'DROP INDEX CONCURRENTLY IF EXISTS by_note'], transaction: false };
+
+    expect((await served('inside', url, [up])).warnings).toEqual(warnings);
+    expect((await served('outside', url, [outside])).warnings).toEqual([...warnings, warningOf('by_note')]);
+  });
+
+  it.each([true, false])(
+    "replaces the policies, triggers and rules of the host's table, with transaction: %s",
+    async (transaction) => {
+      const url =
+        await newDatabase(`${ofHost}; CREATE RULE quiet AS ON DELETE TO sessions DO INSTEAD NOTHING;
+      CREATE TRIGGER same BEFORE UPDATE ON sessions FOR EACH ROW
+        EXECUTE FUNCTION suppress_redundant_updates_trigger()`);
+      const up = [
+        'DROP POLICY IF EXISTS own ON sessions',
+        'DROP RULE quiet ON sessions',
+        'DO $$ BEGIN DROP TRIGGER IF EXISTS same ON sessions; END $$',
+      ];
+      const db = await served('agenda', url, [{ up, transaction }]);
+
+      const remaining = `SELECT polname FROM pg_policy UNION SELECT tgname FROM pg_trigger
+      UNION SELECT rulename FROM pg_rewrite WHERE rulename = 'quiet'`;
+      expect([await askPostgres(remaining, url), db.warnings]).toEqual([[], []]);
+    },
+  );
+
+  it.each([
+    ['its own schema', served, ''],
+    ['a shared schema', alone, '?options=-csearch_path%3Db,public'],
+  ])('drops what a service in %s has created in a later schema', async (_, open, options) => {
+    const url = await newDatabase(`${ofHost}; CREATE SCHEMA b`);
+    const creating = [
+      ['CREATE INDEX mine_a ON sessions (id)', 'CREATE TABLE public.mine_b (id SERIAL PRIMARY KEY)'],
+      { up: 'CREATE INDEX CONCURRENTLY mine_c ON sessions (id)', transaction: false },
+      'ALTER TABLE sessions ADD COLUMN mine_d TEXT NOT NULL DEFAULT 1',
+    ];
+    await open('agenda', url + options, creating);
+
+    const db = await open('agenda', url + options, [
+      ...creating,
+      ['DROP INDEX mine_a', 'DROP TABLE IF EXISTS mine_b', 'ALTER TABLE IF EXISTS sessions DROP mine_d'],
+      { up: 'DROP INDEX CONCURRENTLY IF EXISTS mine_c', transaction: false },
+      ['CREATE INDEX mine_e ON sessions (id)', 'DROP INDEX IF EXISTS mine_e'],
+    ]);
+    const remaining = `SELECT relname FROM pg_class WHERE relname LIKE 'mine%'
+      UNION SELECT attname FROM pg_attribute WHERE attname LIKE 'mine%'`;
+    expect([await askPostgres(remaining, url), db.warnings]).toEqual([[], []]);
+  });
+
   it("leaves the properties of the host's columns and types", async () => {
     const url = await newDatabase(`
       CREATE DOMAIN code AS TEXT NOT NULL DEFAULT '' CONSTRAINT short CHECK (true);
@@ -169,7 +230,6 @@ describe("DROP in a service's own schema", () => {
       'ALTER DOMAIN code DROP DEFAULT',
       'ALTER DOMAIN code DROP CONSTRAINT short',
       "ALTER TYPE mood RENAME VALUE 'ok' TO 'fine'",
-      'DROP RULE quiet ON h',
     ]) {
       await expect(selectRows(db, `DO $$ BEGIN ${statement}; END $$`)).rejects.toThrow('looks only in');
     }

@@ -25,7 +25,7 @@ export interface ServiceRecord {
   readonly service: string;
   /** The default schema of the connection that placed the service. Tenants of one database differ in it. */
   readonly default_schema: string;
-  /** In a shared schema, the labels of what the service's migrations have created or are about to create. */
+  /** The labels of what the service's migrations have created in shared schemas, or are about to create. */
   readonly objects: readonly string[];
   /**
    * - `provisional`: the migrations have created nothing yet. Unless the service has data, it is placed anew.
