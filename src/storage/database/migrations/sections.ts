@@ -21,7 +21,7 @@ const directives: Markers = {
   isDown: ({ line }) => downDirectives.some((directive) => directive.test(line)),
 };
 
-/** The headings of node-pg-migrate and of the sqlite package. People write them too, so they must be paired. */
+/** The headings of node-pg-migrate and of the sqlite package. People write them too, so only pairs count. */
 const headingPairs: readonly Markers[] = [
   {
     isUp: ({ line }) => /^--[- ]*up migration[- ]*$/.test(line),

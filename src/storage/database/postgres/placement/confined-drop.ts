@@ -175,7 +175,8 @@ export class ConfinedDrop {
   }
 
   #advice(): string {
-    return `DROP looks only in the schema ${this.#schema.name}: to reach another, name it, as in public.users.`;
+    const { name } = this.#schema;
+    return `DROP looks only in the schema ${name}: to reach another, name it, as in public.users.`;
   }
 
   #warnOf(targets: readonly DropTarget[]): void {

@@ -1,4 +1,4 @@
-/** Finds what the unqualified names of a DROP or an ALTER refer to, without running it or taking its locks. */
+/** Finds what the unqualified names of a DROP or an ALTER refer to, without taking its locks. */
 import { sqlWordsOf, unquotedName } from '../../named-tables.ts';
 import type { Query } from './survey.ts';
 

@@ -122,7 +122,7 @@ export class PlacedPostgresEngine extends PostgresEngine {
     return result;
   }
 
-  /** In a migration without a transaction, a removal still gets one if it allows that, so it can be undone. */
+  /** In a migration without a transaction, a removal still gets one if possible, so it can be undone. */
   async #runInMigration(statement: SqlStatement): Promise<StatementResult> {
     const isBounded = this.#guard !== undefined || this.#ownSchema !== undefined;
     if (!isBounded || classifyStatement(statement.sql).kind !== 'other')
