@@ -90,18 +90,8 @@ export async function openTypedService(
 
     for (const warning of repeatedTransformWarnings(api, options)) context.log.warn(warning);
 
-    const parts = {
-      ...options,
-      api,
-      context,
-      scope,
-      clients,
-      users,
-      store,
-      notifier,
-      transfers,
-      addresses,
-    };
+    const components = { users, store, notifier, transfers, addresses };
+    const parts = { ...options, api, context, scope, clients, ...components };
     const endpoints = bindings
       .map((each) => operationEndpointOf(each, handlers[each.name] as UntypedOperationHandler, parts))
       .map(hidingForeignErrors);
