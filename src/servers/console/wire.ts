@@ -83,9 +83,14 @@ export interface UpstreamInstanceWarning {
   readonly breaker: 'closed' | 'open' | 'half-open';
   readonly why: string;
   /**
-   * When the caller's circuit breaker for the instance next allows a probe, or null if the breaker is closed.
+   * When the caller's circuit breaker for the instance next allows a probe, or null if it allows calls now.
    */
   readonly probeAtMs: number | null;
+  /**
+   * The ejection has run out, and the caller has had no call to probe with. That says nothing about the
+   * instance's health now.
+   */
+  readonly isExpired: boolean;
 }
 
 export interface ServiceMetricsRow extends Omit<TrafficStats, 'perS'> {

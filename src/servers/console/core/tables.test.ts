@@ -79,7 +79,14 @@ it('shows why callers have ejected an instance, and when they probe it next', ()
   const { instances, edges, services } = buildConsoleTables([row('a-1'), row('b-1'), row('b-2')], looks, 0);
   expect(instances['b-1']).toMatchObject({ doubts: [], inFlight: 1, inFlightMax: 64, latencyMs: 5 });
   expect(instances['b-2']?.doubts).toEqual([
-    { caller: 'a-1', use: 'ejected', breaker: 'open', why: '5 failures in a row', probeAtMs: 5_000 },
+    {
+      caller: 'a-1',
+      use: 'ejected',
+      breaker: 'open',
+      why: '5 failures in a row',
+      probeAtMs: 5_000,
+      isExpired: false,
+    },
   ]);
   // The metrics of calls between services cover the same interval as service metrics, regardless of the load
   // balancers' own statistics.
@@ -87,6 +94,17 @@ it('shows why callers have ejected an instance, and when they probe it next', ()
   // A service without metrics shows the traffic that its callers observe.
   expect(services.b).toMatchObject({ perS: 20, errorsPerS: 2, p99Ms: 49.5, p50Ms: null });
   expect(services.a?.perS).toBe(0);
+});
+
+it.each([
+  { breaker: 'open', inFlight: 0, isExpired: true },
+  { breaker: 'half-open', inFlight: 0, isExpired: true },
+  { breaker: 'half-open', inFlight: 1, isExpired: false },
+])('an ejection that has run out is expired unless a call is in flight: %j', ({ isExpired, ...state }) => {
+  const ejected = endpoint('b-1', { use: 'ejected', nextProbeInMs: 0, ...state });
+  const looks = new Map([['a-1', look([upstream('b', [ejected])])]]);
+  const { instances } = buildConsoleTables([row('a-1'), row('b-1')], looks, 0);
+  expect(instances['b-1']?.doubts).toMatchObject([{ isExpired }]);
 });
 
 it('attributes calls to named instances to their service', () => {

@@ -119,16 +119,19 @@ function instanceRow(
 }
 
 function concernIn({ caller, atMs, endpoint }: CallerView): UpstreamInstanceWarning | undefined {
-  const { use, breaker, why, nextProbeInMs } = endpoint;
+  const { use, breaker, why, nextProbeInMs, inFlight } = endpoint;
   if (use === 'preferred' || use === 'reserve') return undefined;
+  const isExpired = use === 'ejected' && nextProbeInMs === 0 && inFlight === 0;
   // The time is rounded to half a second, so that the row does not change at every poll.
-  const probeAtMs = nextProbeInMs === undefined ? null : Math.round((atMs + nextProbeInMs) / 500) * 500;
+  const probeAtMs =
+    nextProbeInMs === undefined || isExpired ? null : Math.round((atMs + nextProbeInMs) / 500) * 500;
   return {
     caller,
     use,
     breaker,
     why: why.replace(/^gets no new calls: |; (the next probe goes|tried again) in .*$/g, ''),
     probeAtMs,
+    isExpired,
   };
 }
 

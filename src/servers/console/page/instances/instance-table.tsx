@@ -76,7 +76,7 @@ const Row = memo(function Row({ row, isLive, atMs }: RowProps) {
         </small>
         {problem !== null && <small className="wrong">{problem}</small>}
         {concernTexts(concerns, atMs).map((text) => (
-          <small key={text} className="wrong">
+          <small key={text} className={concerns.every(({ isExpired }) => isExpired) ? undefined : 'wrong'}>
             {text}
           </small>
         ))}

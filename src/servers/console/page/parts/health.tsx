@@ -26,8 +26,9 @@ export function instanceHealthOf(
 ): InstanceHealth {
   if (state === 'backing-off') return 'down';
   if (state !== 'ready') return state;
-  if (doubts.some(({ breaker }) => breaker === 'half-open')) return 'half-open';
-  if (doubts.some(({ use }) => use === 'ejected')) return 'avoided';
+  const current = doubts.filter(({ isExpired }) => !isExpired);
+  if (current.some(({ breaker }) => breaker === 'half-open')) return 'half-open';
+  if (current.some(({ use }) => use === 'ejected')) return 'avoided';
   // An instance that has just started does not count as stale, because it has not been scraped yet.
   return isSilent && atMs - Date.parse(since) > limits.oldMs ? 'stale' : 'ready';
 }
