@@ -10,6 +10,7 @@ export interface CommandInvocation extends ConfigAndDataPaths {
     readonly engines?: boolean | undefined;
     readonly watch?: boolean | undefined;
     readonly inspect?: string | undefined;
+    readonly lab?: boolean | undefined;
     readonly verbose?: boolean | undefined;
     readonly check?: boolean | undefined;
     readonly example?: string | undefined;

@@ -9,7 +9,7 @@ const longFiles = [
   '**/*.patroni.*',
   '**/*guide*.e2e.*',
   '**/{swarm,killed}.e2e.*',
-  'src/cli/{simulate,drill,examples-openapi}.e2e.*',
+  'src/cli/{simulate,drill,lab,examples-openapi}.e2e.*',
   'src/cli/console.*',
   'src/verification/simulate/{explore,programs}/*.{e2e,postgres}.*',
   'systems/barbershop/**/*.{e2e,browser}.*',

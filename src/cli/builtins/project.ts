@@ -71,6 +71,7 @@ export const projectCommands: readonly BuiltinCommand[] = [
         '--engines',
         'also run PostgreSQL with two replicas and a Redis Cluster, for services that use them',
       ],
+      ['--lab', "accept the four systems' specified requests without a key or token, on loopback only"],
       ['--no-demo', 'do not add demo data to fresh systems'],
       ['--break <how>', `inject a bug, to see drills fail: ${builtInBugs.join(', ')}, or a system's own`],
     ],

@@ -51,15 +51,17 @@ export function fixtureConfigText(services: string, rest = ''): string {
   ].join('\n');
 }
 
-/** Returns a config for some of the example systems, on free ports. */
+/** Returns a config for some of the example systems, on free ports. `instances` overrides their numbers. */
 export function systemConfigText(
   names: string | readonly string[],
   rest = 'collector: false, console: false,',
+  instances: Readonly<Record<string, number>> = {},
 ): string {
   const all = [names].flat();
   const urls = all.map((name) => new URL(`../../../systems/${name}/system.ts`, import.meta.url).href);
   // echo-a gets two instances here, because its default is one.
-  const more = all.includes('echo') ? "'echo-a': { port: 0, instances: 2 }" : '';
+  const counts = { ...(all.includes('echo') && { 'echo-a': 2 }), ...instances };
+  const more = Object.entries(counts).map(([name, count]) => `'${name}': { port: 0, instances: ${count} }`);
   return `
     import { defineConfig } from '${topology}';
     ${urls.map((url, index) => `import system${index} from '${url}';`).join('\n')}
@@ -67,7 +69,7 @@ export function systemConfigText(
     const services = systems.flatMap((system) => Object.keys(system.services));
     export default defineConfig({
       systems,
-      services: { ...Object.fromEntries(services.map((name) => [name, { port: 0 }])), ${more} },
+      services: { ...Object.fromEntries(services.map((name) => [name, { port: 0 }])), ${more.join()} },
       registry: { port: 0 },
       gateway: { port: 0 },
       ${rest}

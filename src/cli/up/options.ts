@@ -21,6 +21,8 @@ export interface UpCommandOptions
   readonly inspect?: string | undefined;
   /** `--verbose`: routine log lines are shown during the start too. */
   readonly verbose?: boolean | undefined;
+  /** `--lab`: clients of the original specifications need no key or token. */
+  readonly lab?: boolean | undefined;
   /** `--engines`: PostgreSQL and Redis are started for the services that refer to them. */
   readonly engines?: boolean | undefined;
   readonly configFile: string;

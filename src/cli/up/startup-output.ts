@@ -3,6 +3,7 @@ import { describeReadyProcesses, formatDuration } from './core/describe.ts';
 import { suggestedCommands } from './core/proposals.ts';
 import type { DevelopmentMode } from './development.ts';
 import type { ProcessFleet } from './driver/fleet.ts';
+import { labWarning } from './lab.ts';
 import type { UpCommandOptions } from './options.ts';
 
 interface StartupOutputDependencies {
@@ -89,6 +90,7 @@ export class StartupOutput {
     const { development, consoleAddress } = this.#dependencies;
     const address = consoleAddress();
     out.line();
+    if (this.#options.lab) out.line(labWarning);
     out.lines(lines);
     if (address !== null) out.line(`See it all: ${address}`);
     if (development.inspection) out.line(development.inspection.text);

@@ -49,21 +49,20 @@ afterAll(() => {
 });
 
 describe('docs/requirements.md', () => {
-  const codeIn = (cell) => [...cell.matchAll(/`([^`]+)`/g)].map(([, code]) => code);
-  const rows = readFileSync(path.join(root, 'docs/requirements.md'), 'utf8')
-    .split('\n')
-    .filter((line) => line.startsWith('| '))
-    .map((line) => line.split('|'))
-    .map(([, title, commands, output]) => [
-      title.trim(),
-      codeIn(commands.split('Not run here')[0]),
-      codeIn(output),
-    ])
-    .filter(([, commands]) => commands.length > 0);
+  const requirements = readFileSync(path.join(root, 'docs/requirements.md'), 'utf8')
+    .split('\n### ')
+    .slice(1)
+    .filter((section) => section.includes('```sh'))
+    .map((section) => {
+      const [title] = section.split('\n');
+      const [, script, output] = /```sh\n(.*?)\n```\n\nThe output includes ([^\n]+)/s.exec(section);
+      const commands = script.split('\n').filter((line) => !line.startsWith('#'));
+      return [title, commands, [...output.matchAll(/`([^`]+)`/g)].map(([, text]) => text)];
+    });
 
   beforeAll(() => terminal.follow(readGuideShellSteps('requirements')[0]));
 
-  it.each(rows)(
+  it.each(requirements)(
     '%s',
     async (_title, commands, expected) => {
       const output = await runToSuccess(commands.join(' &&\n'));

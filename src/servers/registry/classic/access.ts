@@ -10,6 +10,8 @@ export interface KeylessRegistrationOptions {
   readonly allow: string | undefined;
   /** The address that the registry listens on. */
   readonly listensOn: string;
+  /** `HOLDFAST_LAB=container`: the registry's port is published on loopback, wherever it listens. */
+  readonly isInLabContainer?: boolean;
 }
 
 /**
@@ -26,7 +28,7 @@ export class KeylessRegistrationPolicy {
    * Throws `invalid_argument` for an invalid variable, and `failed_precondition` if `AUTH=lab` is set while
    * the registry listens on a non-loopback address.
    */
-  constructor({ auth, allow, listensOn }: KeylessRegistrationOptions) {
+  constructor({ auth, allow, listensOn, isInLabContainer }: KeylessRegistrationOptions) {
     this.isLab = parseAuth(auth);
     const entries = (allow ?? '').split(',').map((entry) => entry.trim());
     const named = entries.filter((entry) => entry !== '');
@@ -36,7 +38,8 @@ export class KeylessRegistrationPolicy {
     }
     for (const entry of named) this.#allow(entry);
     const listensOnHost = canonicalHost(listensOn);
-    if (this.isLab && (listensOnHost === undefined || !isLoopbackHost(listensOnHost))) {
+    const isLocal = listensOnHost !== undefined && isLoopbackHost(listensOnHost);
+    if (this.isLab && !isLocal && !isInLabContainer) {
       const text =
         `AUTH=lab is for this machine alone, and HOST=${listensOn} lets others in: ` +
         'listen on 127.0.0.1, or start without AUTH=lab.';

@@ -29,6 +29,7 @@ export async function addInstanceRegistrationRoute(
     auth: env.variables.AUTH,
     allow: env.variables.REGISTER_ALLOW,
     listensOn: env.host,
+    isInLabContainer: env.variables.HOLDFAST_LAB === 'container',
   });
   if (access.isLab) log.warn({ error: labWarning });
   const isOpen = access.isLab || env.clusterKey !== undefined;
