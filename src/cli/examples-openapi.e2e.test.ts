@@ -6,8 +6,8 @@ import { systemConfigText, TestFolder } from './testing/harness.ts';
 const system = (file: string) => import(new URL(`../../systems/${file}`, import.meta.url).href);
 
 /** Runs a system. `url` is the address of its gateway. */
-async function start(name: string, env = {}): Promise<{ url: string; folder: TestFolder }> {
-  const folder = new TestFolder(systemConfigText(name));
+async function start(name: string, instances, env = {}): Promise<{ url: string; folder: TestFolder }> {
+  const folder = new TestFolder(systemConfigText(name, undefined, instances));
   onTestFinished(() => folder.close());
   await folder.up(['--no-demo'], env);
   const gateway = (await folder.rows()).find(({ service }) => service === 'gateway');
@@ -16,7 +16,7 @@ async function start(name: string, env = {}): Promise<{ url: string; folder: Tes
 
 it('the toy store sends only responses that its OpenAPI document describes', async () => {
   const { ToystoreApi } = await system('toystore/front-end/contract.ts');
-  const { url } = await start('toystore');
+  const { url } = await start('toystore', { 'toystore-order': 1 });
   const known = [{ name: 'Tux', toy: 'Tux', number: '0', quantity: 1 }];
   const statuses = await checkOpenApiConformance(ToystoreApi, { url, known });
   const [found, all] = [expect.arrayContaining([200, 404]), [200, 400, 404]];
@@ -29,7 +29,11 @@ it('the toy store sends only responses that its OpenAPI document describes', asy
 
 it('the barbershop sends only responses that its OpenAPI document describes', async () => {
   const { services } = (await system('barbershop/system.ts')).default;
-  const { url, folder } = await start('barbershop', { SLEEP_DURATION_S: '0', PASSWORD_MEMORY_KIB: '8' });
+  const instances = { authen: 1, chat: 1, booking: 1 };
+  const { url, folder } = await start('barbershop', instances, {
+    SLEEP_DURATION_S: '0',
+    PASSWORD_MEMORY_KIB: '8',
+  });
   const client = (name: string, headers = {}) =>
     createClient(services[name].api, { baseUrl: url, headers });
   const headers = [];

@@ -3,7 +3,10 @@ import { startTimeoutMs, systemConfigText, TestFolder } from './testing/harness.
 
 /** Each example system end to end, through the gateway of one `holdfast up`. Nothing depends on speed. */
 
-const folder = new TestFolder(systemConfigText(['echo', 'kvs', 'toystore', 'barbershop']));
+const instances = { 'echo-a': 1, 'toystore-order': 1, authen: 1, chat: 1, booking: 1 };
+const folder = new TestFolder(
+  systemConfigText(['echo', 'kvs', 'toystore', 'barbershop'], undefined, instances),
+);
 let gateway = '';
 
 beforeAll(async () => {
@@ -16,7 +19,7 @@ afterAll(() => folder.close(), startTimeoutMs);
 
 async function send(method, path, body, headers = {}) {
   const response = await fetch(gateway + path, { method, headers, body: JSON.stringify(body) });
-  return { status: response.status, ...(await response.json()) };
+  return { ...(await response.json()), status: response.status };
 }
 
 /** A process that has just started on a slow machine may miss the deadline of its first requests. */
