@@ -1,7 +1,13 @@
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { freePort } from '../application/service/testing/index.ts';
 import type { ProcessStatusRow } from '../operations/control/index.ts';
-import { type CliProcess, startTimeoutMs, systemConfigText, TestFolder } from './testing/harness.ts';
+import {
+  type CliProcess,
+  fixtureConfigText,
+  startTimeoutMs,
+  systemConfigText,
+  TestFolder,
+} from './testing/harness.ts';
 
 describe.each([
   ['up --lab', true],
@@ -116,3 +122,19 @@ describe.each([
     );
   });
 });
+
+it(
+  'up --lab stops everything if a service refuses to start',
+  async () => {
+    const folder = new TestFolder(
+      fixtureConfigText("shop: { main: new URL('./shop.mjs', import.meta.url), port: 0 }"),
+    );
+    onTestFinished(() => folder.close());
+    folder.write('shop.mjs', 'process.exit(1);');
+
+    const { code, out } = await folder.run('up', '--lab');
+    expect(out).toContain('shop-1 did not start with --lab: stopping.');
+    expect(code).toBe(1);
+  },
+  startTimeoutMs,
+);

@@ -178,6 +178,11 @@ export class TopologyRun {
     const level = isCrash || report.kind === 'drain-timeout' ? 'warn' : 'info';
     this.#log.own(text, spec, level, shown);
     this.#startupOutput.showSuggestionsIfDue();
+
+    // If one service refuses the lab, the others must not stay open on the same data.
+    if (this.#options.lab && isCrash && !this.#startupOutput.isTableShown) {
+      this.#fail(`${spec.instance} did not start with --lab: stopping.`);
+    }
   }
 
   /**
