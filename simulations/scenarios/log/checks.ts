@@ -7,12 +7,16 @@ import type { SimulatedRaftReplica } from './replica.ts';
 export class RaftInvariantChecks {
   readonly #leaders = new Map<number, number>();
   readonly #committed: { readonly term: number; readonly text: string }[] = [];
+  #latestTerm = 0;
+  /** Whether a leader was elected, or an entry of an earlier term committed, since the last check. */
+  #isLeaderCheckDue = false;
   problem: string | undefined;
 
   /** Checks State Machine Safety. */
   applied(id: number, index: number, term: number, command: Uint8Array | undefined): void {
     const text = command === undefined ? '' : Buffer.from(command).toString();
     const known = this.#committed[index];
+    if (known === undefined && term < this.#latestTerm) this.#isLeaderCheckDue = true;
     if (known === undefined) this.#committed[index] = { term, text };
     else if (known.term !== term || known.text !== text) {
       this.#fail(
@@ -29,14 +33,19 @@ export class RaftInvariantChecks {
       this.#fail(`Election safety: ${known} and ${id} both lead in term ${term}`);
     }
     this.#leaders.set(term, id);
+    this.#latestTerm = Math.max(this.#latestTerm, term);
+    this.#isLeaderCheckDue = true;
   }
 
   /** Checks Leader Completeness for the leader with the latest term. */
   looksAtLeaders(replicas: readonly SimulatedRaftReplica[]): void {
+    if (!this.#isLeaderCheckDue) return;
+    this.#isLeaderCheckDue = false;
+
     for (const { log, id } of replicas) {
       if (log === undefined || log.replica.role !== 'leader') continue;
       const { state } = log.replica;
-      if (this.#leaders.get(state.term) !== id || state.term < Math.max(...this.#leaders.keys())) continue;
+      if (this.#leaders.get(state.term) !== id || state.term < this.#latestTerm) continue;
       for (let index = this.#committed.length - 1; index > state.log.base.index; index--) {
         const known = this.#committed[index];
         if (known === undefined || known.term >= state.term) continue;

@@ -30,9 +30,11 @@ export class ReplicatedListHistory {
     if (input !== undefined && answer !== undefined) this.#added.set(input, answer.output);
   }
 
-  /** Returns the problem with the final list, or undefined if there is none. */
-  broken(texts: readonly string[]): string | undefined {
-    if (new Set(texts).size < texts.length) return 'Something was added twice';
+  /** Returns the problem with the replicas' final lists, or undefined if there is none. */
+  broken(lists: readonly (readonly string[])[]): string | undefined {
+    if (lists.some((list) => new Set(list).size < list.length)) return 'Something was added twice';
+
+    const [texts = []] = lists;
     for (const [text, place] of this.#added) {
       if (texts[place] !== text)
         return `"${text}" was acknowledged at ${place}, where "${texts[place]}" is`;

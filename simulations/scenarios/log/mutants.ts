@@ -44,8 +44,8 @@ export const replicatedLogMutants: readonly ReplicatedLogMutant[] = [
     bug: 'a replica whose disk was wiped or put back votes as if it had never voted',
     foundBy: 'any',
     file: 'core/recovery.ts',
-    from: "if (this.#condition !== 'doubted' && this.#hasForgotten(responses)) {",
-    to: 'if (responses.length < 0) {',
+    from: 'this.#abstain(responses);',
+    to: "if (responses.length >= 0) return 'done';",
   },
   {
     name: 'old-term-committed',

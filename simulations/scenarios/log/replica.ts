@@ -23,6 +23,7 @@ export interface SimulatedRaftReplicaOptions {
   readonly members: readonly Member[];
   readonly open: typeof openReplicatedLog;
   readonly buffers: ReplicatedLogOptions['buffers'];
+  readonly recallPatienceMs: number | undefined;
   readonly applied: (id: number, ...what: Parameters<WatchApplied>) => void;
   readonly leads: (id: number, term: number) => void;
 }
@@ -72,9 +73,7 @@ export class SimulatedRaftReplica {
         machine: this.#list,
         segmentBytes: 32 * 1024,
         buffers,
-        // This scenario wipes disks and restores old copies, so a recovering replica must wait for every peer
-        // that may remember its earlier votes and acknowledgements.
-        recallPatienceMs: Number.POSITIVE_INFINITY,
+        recallPatienceMs: this.#options.recallPatienceMs,
         fatal: (message) => {
           simulation.note(name, 'fatal', message);
           // Defer the crash, since crashing inside the host's own event would let the rest of that event run.

@@ -43,6 +43,16 @@ export function replicatedLogScenario(mutant?: ReplicatedLogMutant): Scenario {
   };
 }
 
+/** Chooses how long a starting replica with an intact disk waits for its peers. */
+function recallPatienceMsFor({ profile }: Simulation, plan: RaftScenarioParameters): number | undefined {
+  // A disk that has lost data can look intact. That is safe only if its replica waits for every peer.
+  const { restoreChance, corruptEveryMs } = profile.schedule;
+  if (restoreChance > 0 || corruptEveryMs > 0) return Number.POSITIVE_INFINITY;
+
+  // Replicas that have consulted their peers elect the best log, which would hide figure 8 of the Raft paper.
+  return plan.leaderLifeMs > 0 ? 0 : undefined;
+}
+
 class LogSubject implements Subject {
   readonly #simulation: Simulation;
   readonly #plan: RaftScenarioParameters;
@@ -68,6 +78,7 @@ class LogSubject implements Subject {
           members,
           open,
           buffers: plan.buffers,
+          recallPatienceMs: recallPatienceMsFor(simulation, plan),
           applied: (...what) => this.#checks.applied(...what),
           leads: (...who) => this.#onLeader(...who),
         }),
@@ -98,7 +109,7 @@ class LogSubject implements Subject {
 
   verdict(): string | undefined {
     for (const client of this.#clients) client.giveUp();
-    return this.#history.broken(must(this.#replicas[0], 'a replica').texts);
+    return this.#history.broken(this.#replicas.map(({ texts }) => texts));
   }
 
   #onLeader(id: number, term: number): void {

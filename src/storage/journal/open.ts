@@ -36,6 +36,11 @@ export interface JournalOptions {
   readonly segmentBytes?: number | undefined;
   /** The number of older snapshots to keep, with their records, as a fallback for a damaged one. */
   readonly olderSnapshots?: 0 | 1 | undefined;
+  /**
+   * Set it if a snapshot can hold state that the records before it lack. Nothing then replaces a damaged
+   * snapshot, and the journal does not open.
+   */
+  readonly requiresLatestSnapshot?: boolean | undefined;
   readonly observe?: Observe<JournalEvent> | undefined;
 }
 

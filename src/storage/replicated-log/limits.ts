@@ -45,6 +45,11 @@ export const limits = {
    */
   recallPatienceMs: 500,
   /**
+   * For this much longer, such a member votes only for the best log that was reported. The wait is bounded,
+   * because the holder of that log may be unable to lead, as on a full disk.
+   */
+  intactFloorMs: 3_000,
+  /**
    * How long a member with an empty disk waits for the remaining members, when a majority has responded and
    * all responders have empty disks too.
    */
@@ -54,14 +59,14 @@ export const limits = {
    * they started their log without it. Peers persist such counts ten times a second.
    */
   promisesHeardMin: 20,
-  /**
-   * A peer's count of durable votes and entries is persisted after this delay, unless another write comes
-   * first.
-   */
+  /** A peer's count of durable votes and entries is persisted after this delay. */
   marksDelayMs: 100,
 
   /** Interval of progress reports to the observer. */
   progressEveryMs: 1_000,
+  /** A problem is reported once it has lasted this long, which an ordinary start or election does not. */
+  stalledMs: 5_000,
+  stalledEveryMs: 60_000,
 
   /** Maximum size of a command. */
   commandBytesMax: 1024 * 1024,

@@ -28,7 +28,7 @@ export type JournalReplayStart =
  * written.
  */
 export function* chooseJournalReplayStart(
-  place: JournalLocation,
+  place: JournalLocation & { readonly requiresLatestSnapshot?: boolean | undefined },
   segments: readonly InspectedJournalSegment[],
   snapshots: readonly number[],
 ): DiskCoroutine<JournalReplayStart> {
@@ -41,6 +41,7 @@ export function* chooseJournalReplayStart(
       beginning = { kind: 'found', position, chunks: verdict.chunks, damage };
       break;
     }
+    if (place.requiresLatestSnapshot === true) return { kind: 'lost', damage: verdict.damage };
     damage.push(verdict.damage);
   }
   const [newest] = damage;

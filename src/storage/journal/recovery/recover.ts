@@ -44,6 +44,7 @@ export interface Replay {
 
 export interface JournalRecoveryOptions extends JournalLocation {
   readonly onDamage: 'stop' | 'truncate';
+  readonly requiresLatestSnapshot?: boolean | undefined;
   /** Called before anything is changed, so that a crash during the repair cannot hide the damage. */
   readonly report: (damage: Damage) => void;
 }

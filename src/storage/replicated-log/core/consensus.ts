@@ -61,6 +61,20 @@ export class RaftRoleMachine {
     return this.#refusing !== undefined;
   }
 
+  get isDiskFull(): boolean {
+    return this.#refusing === 'full';
+  }
+
+  get isSaving(): boolean {
+    return this.#isSaving;
+  }
+
+  /** Whether this replica leads, or has heard from a leader within the election timeout. */
+  get hasLeader(): boolean {
+    if (this.#lead !== undefined) return true;
+    return !this.#isLeaderLost && this.#options.outbox.nowMs - this.#contactMs < limits.electionMs;
+  }
+
   get wakeAtMs(): number {
     return Math.min(this.#options.election.atMs, this.#lead?.wakeAtMs ?? Number.POSITIVE_INFINITY);
   }
@@ -208,8 +222,7 @@ export class RaftRoleMachine {
     const { state, election, outbox, floor } = this.#options;
     const { term, last, isPreVote, isHandover } = request;
     // A replica that has recently heard from a leader refuses to vote for a challenger (thesis, 4.2.3).
-    const hasLeader = !this.#isLeaderLost && outbox.nowMs - this.#contactMs < limits.electionMs;
-    if ((this.#lead !== undefined || hasLeader) && !isHandover) return;
+    if (this.hasLeader && !isHandover) return;
     const isGood = election.isUpToDate(last, floor());
     if (isPreVote) {
       const isGranted = term > state.term && isGood;
@@ -267,13 +280,25 @@ export class RaftRoleMachine {
   #campaign(cause: ElectionCause): void {
     const { state, election, outbox, floor } = this.#options;
     election.postpone(outbox.nowMs);
-    const isAble = state.membership.isVoter(state.id) && election.isUpToDate(state.log.last, floor());
-    if (this.#lead !== undefined || !isAble || this.#isSaving || this.#refusing === 'full') return;
+    const isAble = this.#mayLead() && election.isUpToDate(state.log.last, floor());
+    if (this.#lead !== undefined || !isAble || this.#isSaving || this.isDiskFull) return;
     this.#role = 'candidate';
     this.#leader = undefined;
     this.#isPreVote = cause !== 'handover';
     if (this.#isPreVote) outbox.report({ type: 'election', term: state.term + 1, cause });
     this.#requestVotes(cause === 'handover');
+  }
+
+  /**
+   * A voter may lead until its removal is committed, because its log may be the only one that can win an
+   * election (thesis, 4.2.2). Its own vote does not count then.
+   */
+  #mayLead(): boolean {
+    const { state, applied } = this.#options;
+    const { id, membership } = state;
+    if (membership.isVoter(id)) return true;
+    if (membership.index <= applied.index) return false;
+    return membership.seatsAt(membership.index - 1).some((seat) => seat.id === id && seat.isVoter);
   }
 
   #requestVotes(isHandover: boolean): void {

@@ -10,6 +10,8 @@ export class ReplicaEffectBuffer {
   nowMs = 0;
   /** The addresses of the connected peers. */
   readonly linked = new Set<string>();
+  /** The connected peers to which `announceMark` has sent its message. */
+  readonly #announced = new Set<string>();
   #effects: ReplicaEffect[] = [];
   #state: RaftPersistentState | undefined;
 
@@ -36,6 +38,24 @@ export class ReplicaEffectBuffer {
 
   report(report: Report): void {
     this.#effects.push({ type: 'report', report });
+  }
+
+  unlink(address: string): void {
+    this.linked.delete(address);
+    this.#announced.delete(address);
+  }
+
+  /**
+   * Tells each peer, once per connection, that this replica has durable votes or entries. Followers do not
+   * otherwise talk to each other, and a replica that no peer remembers takes their log for a different one.
+   * Only the header matters: a response of term 0 has no other effect.
+   */
+  announceMark(): void {
+    if (this.#state?.mark === 0) return;
+    for (const address of this.linked) {
+      if (!this.#announced.has(address)) this.send(address, { kind: 'heard', term: 0, round: 0 });
+      this.#announced.add(address);
+    }
   }
 
   send(to: string, message: RaftMessage): void {

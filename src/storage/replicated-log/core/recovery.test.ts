@@ -92,6 +92,9 @@ describe('a replica that has lost its data', () => {
     network.pass(10_000);
     // r3 has no quorum, because a replica that lost its data does not count.
     expect([network.replica('r3').role, isBack(network, 'r1')]).toEqual(['candidate', false]);
+    expect(network.replica('r1').problem).toMatch(
+      /may have lost data, .* waits for replica 2 at r2\. Start/,
+    );
     network.start('r2');
     network.settle();
     expect(network.replica('r1').state.ballot).toEqual({ term: 1, vote: 'nobody' });
@@ -115,6 +118,7 @@ describe('a replica that has lost its data', () => {
     expect(formatRaftLogShorthand(network.replica('r2').state.log)).not.toMatch('y');
     network.pass(5_000);
     expect(network.replica('r2').role).not.toBe('leader');
+    expect(network.replica('r1').problem).toMatch(/lost entries up to 3, .* cannot reach replica 3/);
     network.start('r3');
     network.pass(3_000);
     expect([network.texts('r1'), network.texts('r2')]).toEqual([
@@ -152,6 +156,7 @@ it('a replica absent while its peers started a new log stays out until they adop
   network.start('r3');
   network.pass(5_000);
   expect(network.reports.filter(({ at }) => at === 'r3').at(-1)?.type).toBe('stranger');
+  expect(network.replica('r3').problem).toMatch('Decide which log counts');
   expect([network.texts('r1'), network.texts('r2')]).toEqual([['new'], ['new']]);
   for (const address of ['r1', 'r2']) {
     network.crash(address);
@@ -160,6 +165,116 @@ it('a replica absent while its peers started a new log stays out until they adop
   for (const address of ['r1', 'r2']) network.start(address);
   network.pass(5_000);
   expect(network.texts('r1')).toHaveLength(limits.promisesHeardMin + 1);
+});
+
+describe('a replica restored from a copy, when its peer crashed before recording what the copy lacks', () => {
+  /** Restores r1 to before `work`, which only r3 witnesses. Both start again. */
+  function restoreUnnoticed(network: ManuallySteppedRaftNetwork, work: () => void): void {
+    const { durable } = network.disk('r1');
+    network.isolate('r2');
+    work();
+    network.settle();
+    network.crash('r3');
+    network.crash('r1');
+    network.disk('r1').durable = durable;
+    network.disk('r1').powerCut();
+
+    network.start('r3');
+    network.start('r1');
+    network.settle();
+    expect(doubtsOf(network, 'r1')).toEqual([]);
+  }
+
+  it('does not vote twice in a term', () => {
+    const network = begun();
+    network.crash('r3');
+    network.start('r3');
+    network.settle();
+    restoreUnnoticed(network, () => network.elect('r3'));
+    network.isolate('r3');
+    network.pass(5_000);
+
+    const leaders = network.reports.filter((report) => report.type === 'leader' && report.term === 2);
+    expect(new Set(leaders.map(({ id }) => id))).toEqual(new Set([3]));
+    expect(network.replica('r2').leader).toBeDefined();
+  });
+
+  it('does not elect a candidate that lacks an entry which it had acknowledged', () => {
+    const network = begun();
+    restoreUnnoticed(network, () => network.propose('r3', 'y'));
+    expect(network.answers.get('y')).toMatchObject({ kind: 'applied' });
+    network.elect('r2');
+    network.pass(3_000);
+    for (const address of three) expect(network.texts(address)).toEqual(['x', 'y']);
+  });
+});
+
+describe('a replica that has started behind a peer', () => {
+  /** r3 has an entry that no other replica has, and they hear of it when they start. */
+  function behind({ isDoubted }): ManuallySteppedRaftNetwork {
+    const network = begun();
+    network.isolate('r3');
+    network.propose('r3', 'uncommitted');
+    network.settle();
+    for (const address of three) network.crash(address);
+    for (const address of ['r1', 'r2']) network.disk(address).isDoubted = isDoubted;
+    for (const address of three) network.start(address);
+    network.settle();
+    return network;
+  }
+
+  it('stops waiting for entries that the peer has lost since', () => {
+    const network = behind({ isDoubted: true });
+    network.crash('r3');
+    network.disk('r3').wipe();
+    network.start('r3');
+    network.pass(3_000);
+    expect([network.texts('r1'), network.disk('r1').isDoubted]).toEqual([['x'], false]);
+  });
+
+  it('elects another leader if its own disk is intact and the peer dies', () => {
+    const network = behind({ isDoubted: false });
+    network.crash('r3');
+    network.pass(1_500);
+    expect(network.replica('r1').leader).toBeDefined();
+  });
+
+  it('elects another leader if its own disk is intact and the peer cannot lead', () => {
+    const network = behind({ isDoubted: false });
+    network.do('r3', { type: 'disk', refusing: 'full' });
+    network.pass(limits.intactFloorMs + 2_000);
+    expect(network.replica('r1').leader).toBeDefined();
+    expect(network.replica('r3').problem).toMatch('The disk is full');
+  });
+});
+
+describe('a group whose leader removes itself', () => {
+  it('elects it again if only its log can win, and completes the removal', () => {
+    const network = begun();
+    network.isolate('r3');
+    network.change('r3', { kind: 'remove', id: 3 });
+    network.settle();
+    for (const address of ['r1', 'r3']) network.crash(address);
+    network.disk('r1').wipe();
+    for (const address of ['r3', 'r1']) network.start(address);
+    network.pass(10_000);
+    expect(network.replica('r2').isLeading).toBe(true);
+    expect(network.replica('r1').state.membership.voters.map(({ id }) => id)).toEqual([1, 2]);
+    expect(network.replica('r3').problem).toMatch('not a member');
+  });
+
+  it('takes back a follower that was down meanwhile', () => {
+    const network = begun([...three, 'r4']);
+    for (let at = 0; at < limits.promisesHeardMin; at++) network.propose('r3', `${at}`);
+    network.pass(300);
+    network.crash('r1');
+    network.change('r3', { kind: 'remove', id: 3 });
+    network.pass(3_000);
+    network.crash('r3');
+    network.start('r1');
+    network.pass(3_000);
+    expect(network.texts('r1')).toHaveLength(limits.promisesHeardMin + 1);
+  });
 });
 
 describe('a new group', () => {

@@ -3,7 +3,7 @@ import type { RaftMessage } from '../messages.ts';
 import { compareLogPositions, type LogPosition, type Seat } from './entry.ts';
 import type { RaftPersistentState } from './persistent-state.ts';
 
-export type RecoveryResponse = Extract<RaftMessage, { kind: 'recalled' }>;
+export type RecoveryResponse = Extract<RaftMessage, { kind: 'recalled' }> & { readonly id: number };
 
 /**
  * `doubted`: the disk is damaged, or an earlier process left a recovery marker on it to record a loss of
@@ -26,12 +26,16 @@ export type ReplicaRecoveryStatus =
 /**
  * Raft assumes that disks never lose data. A replica whose disk is torn, corrupt, new or restored from an old
  * copy could vote twice in a term, or help to elect a leader that lacks an entry it had acknowledged. So a
- * starting replica first queries the others. If its disk is intact, and no peer remembers more durable votes
- * and entries of it than it has, it proceeds. Otherwise it waits for every other voter, since those include
- * all holders of its votes and acknowledgements. It then votes only in later terms, and only for a log at
- * least as up to date as the best of theirs (`floor`), until its own log has caught up. Compare Viewstamped
- * Replication Revisited (Liskov and Cowling, 2012, 4.3) and protocol-aware recovery (Alagappan et al., FAST
- * 2018).
+ * starting replica first queries the other voters, who include all holders of its votes and
+ * acknowledgements. It then votes only in later terms, and only for a log at least as up to date as the best
+ * of theirs (`floor`), until its own log has caught up. Compare Viewstamped Replication Revisited (Liskov and
+ * Cowling, 2012, 4.3) and protocol-aware recovery (Alagappan et al., FAST 2018).
+ *
+ * That applies to every start, because a recent copy of a disk can look intact. Evidence of a loss decides
+ * only how long the replica waits: without evidence, both a round of queries and the floor time out.
+ *
+ * Rounds repeat until the log has reached the floor, and may lower it. A peer can lose the entries that it
+ * reported, and a floor that no log reaches would prevent every election.
  *
  * A new group starts the same way: every replica finds that all disks are empty.
  */
@@ -43,8 +47,11 @@ export class ReplicaRecovery {
    * disk.
    */
   readonly #responses = new Map<string, RecoveryResponse>();
+  /** The addresses that have responded in the current round. */
+  readonly #responded = new Set<string>();
   #condition: DiskIntegrityState;
   #sinceMs = 0;
+  #roundSinceMs = 0;
   #requestAtMs = 0;
   /** When the responses were last evaluated. */
   #judgedMs = 0;
@@ -61,12 +68,23 @@ export class ReplicaRecovery {
 
   start(nowMs: number): void {
     this.#sinceMs = nowMs;
+    this.#roundSinceMs = nowMs;
     this.#requestAtMs = nowMs;
   }
 
   /** Whether recovery is still running. Until it ends, the replica neither votes nor acknowledges entries. */
   get isInProgress(): boolean {
     return !this.#isOver;
+  }
+
+  /** Whether the peers are still queried. That lasts until the log has reached the floor. */
+  get isQuerying(): boolean {
+    return !this.#isOver || this.#floor !== undefined;
+  }
+
+  /** The voters that have not responded in the current round. */
+  get awaited(): readonly Seat[] {
+    return this.#others().filter(({ address }) => !this.#responded.has(address));
   }
 
   get condition(): DiskIntegrityState {
@@ -84,7 +102,7 @@ export class ReplicaRecovery {
 
   /** The time to repeat the requests, or to stop waiting. */
   get wakeAtMs(): number {
-    if (this.#isOver) return Number.POSITIVE_INFINITY;
+    if (!this.isQuerying) return Number.POSITIVE_INFINITY;
     // Once the timeout for slow peers has passed, no further wake-up is needed for it.
     const isPatient = this.#enoughAtMs > this.#judgedMs;
     return isPatient ? Math.min(this.#requestAtMs, this.#enoughAtMs) : this.#requestAtMs;
@@ -95,7 +113,7 @@ export class ReplicaRecovery {
    * changed.
    */
   due(nowMs: number): readonly Seat[] {
-    if (this.#isOver || nowMs < this.#requestAtMs) return [];
+    if (!this.isQuerying || nowMs < this.#requestAtMs) return [];
     this.#requestAtMs = nowMs + limits.recallEveryMs;
     return this.#others();
   }
@@ -106,7 +124,9 @@ export class ReplicaRecovery {
   }
 
   answered(from: string, response: RecoveryResponse): void {
-    if (!this.#isOver) this.#responses.set(from, response);
+    if (!this.isQuerying) return;
+    this.#responses.set(from, response);
+    this.#responded.add(from);
   }
 
   noted(): void {
@@ -115,7 +135,11 @@ export class ReplicaRecovery {
 
   judge(nowMs: number): ReplicaRecoveryStatus {
     this.#judgedMs = nowMs;
-    if (this.#isOver) return 'done';
+    if (this.#isOver) {
+      if (this.isQuerying) this.#reviseFloor(nowMs);
+      return 'done';
+    }
+
     if (this.#isBeingNoted) return 'waiting';
     if (this.#isStranger) return 'stranger';
     const responses = [...this.#responses.values()];
@@ -124,10 +148,12 @@ export class ReplicaRecovery {
       this.#isBeingNoted = true;
       return 'forgotten';
     }
-    const isComplete = this.#others().every(({ address }) => this.#responses.has(address));
-    if (!isComplete && !this.#isEnough(nowMs)) return 'waiting';
+    if (!this.#isRoundOver(nowMs)) return 'waiting';
+
     this.#isOver = true;
-    if (this.#condition === 'doubted') this.#learn(responses);
+    this.#abstain(responses);
+    this.#state.countFrom(Math.max(...responses.map(({ mark }) => mark)));
+    this.#endRound(nowMs);
     return 'done';
   }
 
@@ -163,10 +189,11 @@ export class ReplicaRecovery {
   get #enoughAtMs(): number {
     if (this.#condition === 'doubted') return Number.POSITIVE_INFINITY;
     const isNew = this.#condition === 'blank';
-    return this.#sinceMs + (isNew ? limits.firstStartPatienceMs : this.#timeoutMs);
+    return this.#roundSinceMs + (isNew ? limits.firstStartPatienceMs : this.#timeoutMs);
   }
 
-  #isEnough(nowMs: number): boolean {
+  #isRoundOver(nowMs: number): boolean {
+    if (this.awaited.length === 0) return true;
     if (nowMs < this.#enoughAtMs) return false;
     // With an empty disk, a majority must have responded, because only a majority of empty disks proves a new
     // cluster.
@@ -177,27 +204,44 @@ export class ReplicaRecovery {
     );
   }
 
-  #learn(responses: readonly RecoveryResponse[]): void {
-    const { term } = this.#state;
+  /** Gives up the vote in every term in which this replica may have cast one that its disk lacks. */
+  #abstain(responses: readonly RecoveryResponse[]): void {
+    const { term, vote } = this.#state.ballot;
     const highest = Math.max(term, ...responses.map((response) => response.term));
-    this.#state.vote({ term: highest, vote: 'nobody' });
-    this.#state.countFrom(Math.max(...responses.map(({ mark }) => mark)));
-    const lasts = responses.map(({ last }) => last);
-    this.#floor = [this.#state.log.last, ...lasts].reduce((one, other) =>
-      compareLogPositions(one, other) < 0 ? other : one,
-    );
+    const isVoteKnown = highest === term && (vote !== undefined || term === 0);
+    if (this.#condition === 'doubted' || !isVoteKnown) this.#state.vote({ term: highest, vote: 'nobody' });
+  }
+
+  #reviseFloor(nowMs: number): void {
+    const isExpired = nowMs - this.#sinceMs > this.#timeoutMs + limits.intactFloorMs;
+    if (isExpired && this.#condition !== 'doubted') this.#floor = undefined;
+    else if (this.#isRoundOver(nowMs)) this.#endRound(nowMs);
+  }
+
+  /** Sets or lowers the floor to the best log of this round, and begins the next round. */
+  #endRound(nowMs: number): void {
+    let best = this.#state.log.last;
+    for (const { address } of this.#others()) {
+      const response = this.#responded.has(address) ? this.#responses.get(address) : undefined;
+      if (response !== undefined && compareLogPositions(response.last, best) > 0) best = response.last;
+    }
+    if (this.#floor === undefined || compareLogPositions(best, this.#floor) < 0) this.#floor = best;
+
+    this.#responded.clear();
+    this.#roundSinceMs = nowMs;
   }
 
   /**
-   * The other voters, according to the replica with the most up-to-date log. Initially they come from the
-   * configuration.
+   * The other voters, according to the voter with the most up-to-date log. So a leader that has removed
+   * itself counts until another voter has that entry, and with it all that the leader helped to commit.
    */
   #others(): readonly Seat[] {
     const { log, membership, id } = this.#state;
     let last = log.last;
     let seats = membership.seats;
     for (const response of this.#responses.values()) {
-      if (compareLogPositions(response.last, last) <= 0) continue;
+      const isVoter = response.seats.some((seat) => seat.id === response.id && seat.isVoter);
+      if (!isVoter || compareLogPositions(response.last, last) <= 0) continue;
       last = response.last;
       seats = response.seats;
     }

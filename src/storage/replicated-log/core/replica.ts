@@ -9,6 +9,7 @@ import type { Member, Seat } from './entry.ts';
 import type { ReplicaEffect, ReplicaEvent } from './events.ts';
 import { ReplicaEffectBuffer } from './outbox.ts';
 import { RaftPersistentState } from './persistent-state.ts';
+import { describeReplicaProblem } from './problem.ts';
 import { type DiskIntegrityState, ReplicaRecovery } from './recovery.ts';
 
 export interface ReplicaOptions {
@@ -82,6 +83,18 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     return lead !== undefined && this.applied.index >= lead.first;
   }
 
+  /** Why this replica has no leader or takes no part, and what to do. Undefined if all is well. */
+  get problem(): string | undefined {
+    return describeReplicaProblem({
+      state: this.state,
+      recovery: this.#recovery,
+      linked: this.#outbox.linked,
+      isStranger: this.#isStranger,
+      isDiskFull: this.#consensus.isDiskFull,
+      hasLeader: this.#consensus.hasLeader,
+    });
+  }
+
   /** The number of entries that a follower lacks, as far as the leader knows. */
   lagOf(id: number): number | undefined {
     const match = this.#consensus.lead?.matchOf(id);
@@ -124,7 +137,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
         this.#recover();
         break;
       case 'link-down':
-        this.#outbox.linked.delete(event.address);
+        this.#outbox.unlink(event.address);
         consensus.linkDown(event.address);
         break;
       case 'message':
@@ -157,6 +170,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
         break;
       case 'snapshot-saved':
         consensus.saved();
+        this.#endRecovery();
         break;
       case 'doubt-noted':
         this.#recovery?.noted();
@@ -181,18 +195,20 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
       // On a full disk, the peers' counts of votes and entries are not persisted, because those records would
       // only pile up.
       if (this.state.marks.isChanged && !this.#consensus.isRefused) this.state.writeMarks();
+      if (this.#recovery?.isInProgress === false) this.#outbox.announceMark();
     }
-    if (this.#recovery?.isInProgress === true) this.#recover();
-    else this.#consensus.wake();
+    this.#recover();
+    if (this.#recovery?.isInProgress !== true) this.#consensus.wake();
   }
 
-  /** Queries the peers that have not responded, and rejoins once enough of them have. */
+  /** Queries the peers, and rejoins once enough of them have responded. */
   #recover(): void {
     const recovery = this.#recovery;
     const outbox = this.#outbox;
-    if (recovery?.isInProgress !== true) return;
+    if (recovery?.isQuerying !== true) return;
     for (const { address } of recovery.due(outbox.nowMs)) outbox.send(address, { kind: 'recall' });
     const wasBlank = recovery.condition === 'blank';
+    const wasInProgress = recovery.isInProgress;
     const verdict = recovery.judge(outbox.nowMs);
     if (verdict === 'forgotten') {
       outbox.report({ type: 'doubt', why: wasBlank ? 'blank' : 'old-copy' });
@@ -201,17 +217,20 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     if (verdict === 'stranger' && !this.#isStranger) outbox.report({ type: 'stranger' });
     this.#isStranger = verdict === 'stranger';
     if (verdict !== 'done') return;
-    outbox.report({ type: 'recollected', tookMs: outbox.nowMs - recovery.sinceMs });
-    this.state.begin();
-    this.#election.postpone(outbox.nowMs);
-    this.state.whenDurable(() => this.#endRecovery());
+
+    if (wasInProgress) {
+      outbox.report({ type: 'recollected', tookMs: outbox.nowMs - recovery.sinceMs });
+      this.state.begin();
+      this.#election.postpone(outbox.nowMs);
+    }
+    this.#endRecovery();
   }
 
   /** Ends recovery once the disk again has everything that it may have lost. */
   #endRecovery(): void {
-    if (this.state.isAllDurable && this.#recovery?.catchUp() === true) {
-      this.#outbox.push({ type: 'clear-doubt' });
-    }
+    const recovery = this.#recovery;
+    if (recovery === undefined || !this.state.isAllDurable || this.#consensus.isSaving) return;
+    if (recovery.catchUp() && recovery.condition === 'doubted') this.#outbox.push({ type: 'clear-doubt' });
   }
 
   #receive(from: string, kind: number, payload: Uint8Array): void {
@@ -230,7 +249,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     }
     this.state.marks.hear(sender.id, sender.mark);
     if (message.kind === 'recalled') {
-      this.#recovery?.answered(from, message);
+      this.#recovery?.answered(from, { ...message, id: sender.id });
       this.#recover();
     } else if (this.#recovery?.isInProgress === false) {
       // Also accepts a sender that is not a member yet: the entry that adds it may be in this very message.

@@ -16,9 +16,17 @@ function namesIn(cluster: RaftTestCluster, name: string, folder: string): readon
   return names ?? [];
 }
 
-/** Overwrites every segment and snapshot of a journal with `bytes` at offset `at`. */
-function overwrite(cluster: RaftTestCluster, name: string, at: number, bytes: Uint8Array): void {
-  const files = namesIn(cluster, name, '/data/log').filter((file) => file !== 'lock');
+/** Overwrites a journal's files, or those with this suffix, with `bytes` at offset `at`. */
+function overwrite(
+  cluster: RaftTestCluster,
+  name: string,
+  at: number,
+  bytes: Uint8Array,
+  suffix = '',
+): void {
+  const files = namesIn(cluster, name, '/data/log').filter(
+    (file) => file !== 'lock' && file.endsWith(suffix),
+  );
   let left = files.length;
   const { disk } = cluster.host(name);
   for (const file of files) {
@@ -64,6 +72,46 @@ describe('a starting replica', () => {
     expect(cluster.texts(leader)).toEqual(['x']);
     expect(cluster.events.filter(({ type }) => type === 'doubt')).toEqual([]);
     cluster.untilEqual();
+  });
+
+  it.each([
+    ['fetches the state again if a snapshot from the leader is corrupt', 3],
+    ['falls back on its records if it is the only member and its snapshot is corrupt', 1],
+  ])('%s', (_title, size) => {
+    const buffers = { journalBytesMin: 500, trailingEntriesMax: 0 };
+    const cluster = RaftTestCluster.ready(size, { log: { buffers } });
+    const leader = `n${size}`;
+    if (size > 1) cluster.crash('n1');
+    for (let at = 0; at < 60; at++) cluster.propose(leader, `entry ${at}`);
+    cluster.simulation.runFor(1_000);
+    if (size > 1) cluster.restart('n1');
+    cluster.simulation.runFor(2_000);
+    cluster.propose(leader, 'after the snapshot');
+    cluster.untilEqual();
+
+    close(cluster, 'n1');
+    overwrite(cluster, 'n1', 60, Buffer.alloc(8, 0xa5), '.snapshot');
+    cluster.restart('n1');
+    expect(cluster.problem('n1')).toBeUndefined();
+    expect(cluster.eventsOf('n1', 'damage').at(-1)).toMatchObject({ damage: { where: 'snapshot' } });
+    cluster.until(() => cluster.texts('n1').length === 61, 'it has all entries');
+  });
+
+  it('says in its status and once a minute why it has no leader, until it has one', () => {
+    const cluster = RaftTestCluster.ready(3);
+    cluster.crash('n3');
+    cluster.simulation.runFor(10_000);
+    expect(cluster.eventsOf('n1', 'stalled')).toEqual([]);
+
+    cluster.crash('n2');
+    cluster.simulation.runFor(90_000);
+    const { problem } = cluster.log('n1').status();
+    expect(problem).toMatch('cannot reach replica 2 at n2:8111 and replica 3 at n3:8111');
+    expect(cluster.eventsOf('n1', 'stalled').filter((event) => event.problem === problem)).toHaveLength(2);
+
+    cluster.restart('n2');
+    cluster.leader();
+    expect(cluster.log('n1').status()).not.toHaveProperty('problem');
   });
 
   it('refuses the journal of another replica', () => {

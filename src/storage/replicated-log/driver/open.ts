@@ -96,13 +96,15 @@ class Opening {
    * replica does not participate until they have reported their state.
    */
   #open(onDamage: 'stop' | 'truncate'): void {
-    const { host, segmentBytes, fatal, observe = ignore } = this.#options;
+    const { host, members, segmentBytes, fatal, observe = ignore } = this.#options;
     this.#replaying = this.#newReplaying();
     const options = {
       disk: host.disk,
       clock: host.clock,
       folder: this.#journalFolder,
       onDamage,
+      // A snapshot may have come from a leader, and then the records before it do not add up to it.
+      requiresLatestSnapshot: members.length > 1,
       segmentBytes,
       fatal: (failure: { readonly message: string }) => fatal(failure.message),
       observe: (event: JournalEvent) => {

@@ -25,6 +25,8 @@ export type LogEvent =
   | Report
   /** Reported once a second, if something has changed. */
   | { readonly type: 'progress'; readonly status: LogStatus; readonly lags: readonly FollowerLag[] }
+  /** The status has had this `problem` for some seconds. Repeated once a minute. */
+  | { readonly type: 'stalled'; readonly problem: string }
   | { readonly type: 'link'; readonly event: LinkEvent }
   | { readonly type: 'snapshot-failed'; readonly message: string }
   | { readonly type: 'doubt-note-failed'; readonly message: string };
@@ -47,6 +49,8 @@ export interface LogStatus {
   /** The index of the last entry in this replica's log. */
   readonly last: number;
   readonly members: readonly Seat[];
+  /** Why this replica has no leader or takes no part, and what to do. Absent if all is well. */
+  readonly problem?: string;
 }
 
 export type Proposed = ProposalResult;
@@ -79,6 +83,8 @@ export class ReplicatedLog {
   #timerMs = Number.POSITIVE_INFINITY;
   #progressTimer: Timer | undefined;
   #progress = '';
+  /** The current problem, and when to report it next. */
+  #stall: { readonly problem: string; reportAtMs: number } | undefined;
   #isFlushDue = false;
   #isClosed = false;
 
@@ -115,7 +121,7 @@ export class ReplicatedLog {
   }
 
   status(): LogStatus {
-    const { state, applied, role, isLeading, leader } = this.#replica;
+    const { state, applied, role, isLeading, leader, problem } = this.#replica;
     return {
       id: state.id,
       role,
@@ -125,6 +131,7 @@ export class ReplicatedLog {
       applied: applied.index,
       last: state.log.lastIndex,
       members: state.membership.seats,
+      ...(problem !== undefined && { problem }),
     };
   }
 
@@ -264,6 +271,8 @@ export class ReplicatedLog {
   #reportProgress(): void {
     const { host, observe } = this.#parts;
     this.#progressTimer = host.clock.setTimer(limits.progressEveryMs, () => this.#reportProgress());
+    this.#reportStall();
+
     const { state, applied, role } = this.#replica;
     const lags = state.membership.seats.flatMap(({ id }) => {
       const entries = id === state.id ? undefined : this.#replica.lagOf(id);
@@ -274,6 +283,20 @@ export class ReplicatedLog {
     if (progress === this.#progress) return;
     this.#progress = progress;
     observe({ type: 'progress', status: this.status(), lags });
+  }
+
+  #reportStall(): void {
+    const { problem } = this.#replica;
+    if (problem === undefined) {
+      this.#stall = undefined;
+      return;
+    }
+
+    const nowMs = this.#parts.host.clock.nowMs();
+    if (this.#stall?.problem !== problem) this.#stall = { problem, reportAtMs: nowMs + limits.stalledMs };
+    if (nowMs < this.#stall.reportAtMs) return;
+    this.#stall.reportAtMs = nowMs + limits.stalledEveryMs;
+    this.#parts.observe({ type: 'stalled', problem });
   }
 
   #keepLinks(): void {

@@ -117,7 +117,9 @@ export class RaftWalkthrough {
   }
 
   deliver(parcel: MessageInFlight): void {
-    this.tell(this.#lineOf(parcel));
+    const message = decodeMessageInFlight(parcel);
+    const isMarkAnnouncement = message?.kind === 'heard' && message.term === 0;
+    if (!isMarkAnnouncement) this.tell(this.#lineOf(parcel));
     this.network.deliver(parcel);
   }
 

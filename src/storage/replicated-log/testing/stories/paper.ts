@@ -1,3 +1,4 @@
+import { limits } from '../../limits.ts';
 import type { RaftJournalRecord } from '../../records.ts';
 import { ManuallySteppedRaftNetwork } from '../core-network.ts';
 import { parseRaftLogShorthand } from '../entries.ts';
@@ -32,6 +33,15 @@ export function raftFigure7Walkthrough(): string {
     leader: journal(7, '1 1 1 4 4 5 5 6 6 6'),
   };
   const network = ManuallySteppedRaftNetwork.ready(Object.keys(journals), { journals });
+  // Replicas that have only just started would elect nobody but d, so they are paused until that has passed.
+  const pausedMs = 2 * limits.intactFloorMs;
+  network.nowMs += pausedMs;
+  for (const address of network.addresses) {
+    network.do(address, { type: 'paused', pausedMs });
+    network.do(address, { type: 'wake' });
+  }
+  network.settle();
+
   const story = new RaftWalkthrough(network, 'A leader brings every log in line (Raft, figure 7)');
   story.say(
     'The logs of figure 7 in the Raft paper, as they would stand in journals. Each number is an entry:',

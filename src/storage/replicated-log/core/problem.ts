@@ -1,0 +1,73 @@
+import { compareLogPositions, type Member } from './entry.ts';
+import type { RaftPersistentState } from './persistent-state.ts';
+import type { ReplicaRecovery } from './recovery.ts';
+
+interface ReplicaCircumstances {
+  readonly state: RaftPersistentState;
+  readonly recovery: ReplicaRecovery | undefined;
+  /** The addresses of the connected peers. */
+  readonly linked: ReadonlySet<string>;
+  readonly isStranger: boolean;
+  readonly isDiskFull: boolean;
+  readonly hasLeader: boolean;
+}
+
+const reconnect =
+  'Start the missing replicas, or check their addresses, the network and the cluster key. ' +
+  'If a disk is lost for good, start its replica with an empty data folder.';
+
+/** Tells an operator why a replica has no leader or takes no part, and what to do. */
+export function describeReplicaProblem(circumstances: ReplicaCircumstances): string | undefined {
+  const { recovery, isStranger, isDiskFull, hasLeader } = circumstances;
+  if (isStranger) {
+    return (
+      'The other replicas have started a new log without this one, which has entries of its own and ' +
+      'stays out. Decide which log counts, stop the replicas of the other, move their data folders away, ' +
+      'and restart them.'
+    );
+  }
+  if (isDiskFull) return 'The disk is full, so this replica cannot vote or store entries. Free some space.';
+  if (recovery?.isInProgress === true) return describeRecovery(recovery);
+  return hasLeader ? undefined : describeMissingLeader(circumstances);
+}
+
+function describeRecovery({ awaited, condition }: ReplicaRecovery): string {
+  if (awaited.length === 0) {
+    return 'This replica stays out until it has recorded a loss of data. If this lasts, check its disk.';
+  }
+
+  const why = condition === 'doubted' ? 'may have lost data' : 'is starting';
+  return `This replica ${why}, and stays out while it waits for ${listMembers(awaited)}. ${reconnect}`;
+}
+
+function describeMissingLeader({ state, recovery, linked }: ReplicaCircumstances): string {
+  const { id, membership, log } = state;
+  if (membership.seatOf(id) === undefined) {
+    return 'This replica is not a member of the group. Stop it, or add it at the leader.';
+  }
+
+  const isReachable = (voter: Member): boolean => voter.id === id || linked.has(voter.address);
+  const unreachable = membership.voters.filter((voter) => !isReachable(voter));
+  const missing = listMembers(unreachable);
+  if (!membership.isMajority(isReachable)) {
+    return `There is no leader: this replica cannot reach ${missing}, and so has no majority. ${reconnect}`;
+  }
+
+  const floor = recovery?.floor;
+  const isBelowFloor = floor !== undefined && compareLogPositions(log.last, floor) < 0;
+  if (isBelowFloor && unreachable.length > 0) {
+    return (
+      `There is no leader: this replica may have lost entries up to ${floor.index}, votes only for a ` +
+      `replica that has them, and cannot reach ${missing}. ${reconnect}`
+    );
+  }
+
+  return (
+    'This replica reaches a majority, but hears from no leader. If this lasts, read the status of the ' +
+    'others: they may be waiting for a missing replica, or have removed this one.'
+  );
+}
+
+function listMembers(members: readonly Member[]): string {
+  return members.map(({ id, address }) => `replica ${id} at ${address}`).join(' and ');
+}
