@@ -31,6 +31,12 @@ async function covered(ask: () => Promise<ServiceResponse>): Promise<ServiceResp
 
 const uncovered = { error: 'Causal dependencies not satisfied; try again later' };
 
+it('a healthy replica reports its view and no problem', async () => {
+  const { status, body } = await cluster.at(0).ask('GET', '/_holdfast/replica');
+  expect(status).toBe(200);
+  expect(body).toEqual({ view: expect.any(Array) });
+});
+
 describe('a key on several replicas', () => {
   it('a key is created, replaced, read and deleted in causal order on any replica', async () => {
     const created = await covered(() => putKeyValue(cluster.at(0), 'a', { n: 1 }));

@@ -134,11 +134,8 @@ export class SimulatedCausalReplica {
         watch: {
           applying: (record, state) => {
             if (record.kind === 'write') onWrite(record);
-            checker.applying(
-              name,
-              { ...record, content: JSON.stringify(Object.entries(record).sort()) },
-              state,
-            );
+            const { origin, sequence, dependencies } = record;
+            checker.applying(name, { origin, sequence, dependencies, content: contentOf(record) }, state);
           },
           collected: (write) => checker.forgotten({ ...write, version: versionOf(write) }),
         },
@@ -172,6 +169,11 @@ function listen(host: Host, store: CausalStore): void {
       if (!outcome.ok) host.clock.setTimer(retryMs, () => listen(host, store));
     },
   );
+}
+
+/** Describes a record, whatever the order of its fields. */
+function contentOf(record: object): string {
+  return JSON.stringify(Object.entries(record).sort((one, other) => (one[0] < other[0] ? -1 : 1)));
 }
 
 /** Hashes the keys and their winning writes. Tombstones are omitted, since they may be collected. */

@@ -16,6 +16,9 @@ import { CausalClientSession } from './session.ts';
  */
 const lookEvery = 200;
 
+/** After healing, the operator adds the removed replicas again at random intervals of up to this length. */
+const restoreMembersMsMax = 5_000;
+
 /**
  * Runs three to nine production replicas, links and journals included, under network, disk, clock and process
  * faults. Clients move between replicas, and an operator occasionally removes and adds members. During the
@@ -98,6 +101,7 @@ class CausalSubject implements Subject {
   stopLoad(): void {
     this.#isLoaded = false;
     for (const session of this.#sessions) session.stop();
+    this.#restoreMembers();
   }
 
   unsettled(): string | undefined {
@@ -107,7 +111,6 @@ class CausalSubject implements Subject {
   }
 
   #look(): string | undefined {
-    this.#restoreMembers();
     const states = this.#states();
     const [first] = states;
     if (first === undefined || states.length < this.#replicas.length) return 'a replica is not there';
@@ -215,10 +218,13 @@ class CausalSubject implements Subject {
 
   /** At the end, the operator re-adds all replicas, repeating until every member knows. */
   #restoreMembers(): void {
-    if (this.#removed.size === 0 || this.#simulation.prng.chance(0.9)) return;
-    for (const whom of this.#removed) {
-      for (const { store } of this.#replicas) store?.changeView(whom.address, true, () => {});
-    }
+    if (this.#removed.size === 0) return;
+    this.#simulation.after(restoreMembersMsMax * this.#simulation.prng.fraction(), () => {
+      for (const whom of this.#removed) {
+        for (const { store } of this.#replicas) store?.changeView(whom.address, true, () => {});
+      }
+      this.#restoreMembers();
+    });
   }
 }
 

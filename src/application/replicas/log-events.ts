@@ -4,10 +4,6 @@ import type { LogEvent } from '../../storage/replicated-log/index.ts';
 import { logJournalEvents } from './journal-events.ts';
 import { logLinkEvents } from './link-events.ts';
 
-const divergedText =
-  'The other replicas have started a new log without this one, which has entries of its own and stays out. ' +
-  'Decide which log counts, stop the replicas of the other, move their data folders away, and restart them.';
-
 /** Logs the events of a replicated log. */
 export function logRaftEvents(log: Logger): (event: LogEvent | JournalEvent) => void {
   const logLink = logLinkEvents(log);
@@ -35,7 +31,9 @@ export function logRaftEvents(log: Logger): (event: LogEvent | JournalEvent) => 
       case 'recollected':
         return log.info('recovered', { took_ms: Math.round(event.tookMs) });
       case 'stranger':
-        return log.error({ error: divergedText });
+        return log.error({ error: 'The other replicas have started a new log without this one.' });
+      case 'stalled':
+        return log.warn({ status: 'stalled', error: event.problem });
       case 'malformed':
         return log.error({ error: `${event.from} sent a malformed message: ${event.what}` });
       case 'doubt-note-failed':

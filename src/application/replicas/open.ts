@@ -4,10 +4,12 @@ import { linkMagic } from '../../network/link/index.ts';
 import type { CausalStore, CausalStoreOptions } from '../../storage/causal-store/index.ts';
 import { countEvents, watchCausalStore, watchReplicatedLog } from '../../storage/metrics/index.ts';
 import type { ReplicatedLog, ReplicatedLogOptions } from '../../storage/replicated-log/index.ts';
-import type { ServiceContext } from '../service/index.ts';
+import { internalPrefix, type ServiceContext } from '../service/index.ts';
 import { logRaftEvents } from './log-events.ts';
 import { replicaMembershipOf } from './membership.ts';
 import { logCausalStoreEvents } from './store-events.ts';
+
+const statusPath = `${internalPrefix}replica`;
 
 interface FatalOption {
   /** Called when the journal can no longer be trusted. It must end the process, as the default does. */
@@ -48,7 +50,10 @@ export async function openStore(
   );
 
   watchCausalStore(context.meter, store);
-  if (addresses.length > 0) context.acceptConnections(linkMagic, (connection) => store.accept(connection));
+  if (addresses.length > 0) {
+    context.acceptConnections(linkMagic, (connection) => store.accept(connection));
+    app.get(statusPath, { onRequest: context.requireKey }, () => store.status());
+  }
   app.addHook('onClose', () => new Promise<void>((resolve) => store.close(resolve)));
   return store;
 }
@@ -77,6 +82,7 @@ export async function openLog(
 
   watchReplicatedLog(context.meter, log);
   context.acceptConnections(linkMagic, (connection) => log.accept(connection));
+  app.get(statusPath, { onRequest: context.requireKey }, () => log.status());
   app.addHook('onClose', () => new Promise<void>((resolve) => log.close(resolve)));
   return log;
 }

@@ -31,6 +31,8 @@ export function logCausalStoreEvents(log: Logger): (event: StoreEvent | JournalE
         const error = `${event.by} reports that this replica was removed. Add it to the view, or restart it.`;
         return log.warn({ status: 'fenced', error });
       }
+      case 'stalled':
+        return log.warn({ status: 'stalled', error: event.problem });
       case 'quarantined':
         return logError(
           `${event.writes} writes arrived too late to determine whether they had been deleted. They are in ` +

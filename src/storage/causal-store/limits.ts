@@ -67,6 +67,13 @@ export const limits = {
    * An admitted replica requests to join again after finding, for this long, only peers that do not know it.
    */
   lostMs: 10_000,
+  /**
+   * A replica that has other peers waits this long for them to tell it of a node's admission, and then joins
+   * through that node. It is several periods of anti-entropy.
+   */
+  separatedMs: 15_000,
+  /** A replica that no peer admits says so after this long. */
+  stalledMs: 15_000,
 
   /** Maximum records of one incarnation: 8,900 years at a thousand per second. */
   sequenceMax: 2 ** 48,

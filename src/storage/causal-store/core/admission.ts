@@ -8,12 +8,14 @@ import {
 } from '../messages.ts';
 import type { IncomingSnapshot, ReplicaEffect } from './events.ts';
 import type { PeerReplication } from './exchange.ts';
+import { describeExclusion } from './exclusion.ts';
 import { highestPlausibleTimestamp, type JournaledReplicaState } from './ledger.ts';
 import { isMemberExplicitlyBound } from './members.ts';
 import type { RejoiningReplicaIdentity } from './notes.ts';
 import type { PeerState } from './peer.ts';
 import {
   hasLostAcknowledgedRecords,
+  isInSeparateGroup,
   isMembershipOneSided,
   mustReplicaRejoinCluster,
 } from './peer-admission.ts';
@@ -50,6 +52,8 @@ export class ReplicaRejoiner {
   #lastAsked: string | undefined;
   /** The last time at which this replica could exchange records with any peer. */
   #lastOpenMs = 0;
+  /** When to report that no peer admits this replica. Undefined while that is not so. */
+  #stallReportAtMs: number | undefined;
   /** The peers that will get a snapshot, keyed by the sequence of the record that admits them. */
   readonly #admitted = new Map<number, { readonly peer: PeerState; readonly epoch: number }>();
   /** A received snapshot cannot be stored. A journal that is merely busy does not count as full. */
@@ -82,16 +86,19 @@ export class ReplicaRejoiner {
   join(nowMs: number): void {
     const { ledger, exchange, newId, emit, isTrusted } = this.#options;
     if (exchange.hasOpen) this.#lastOpenMs = nowMs;
+    this.#trackSeparation(nowMs);
+    this.#reportStall(nowMs);
     if (this.#incoming !== undefined || this.isDiskFull) return;
     if (this.#joining !== undefined && nowMs - this.#joining.startedAtMs < limits.joinMs) return;
     this.#joining = undefined;
     const aloneMs = nowMs - this.#lastOpenMs;
-    for (const { isUp, verdict, judgement, address: from } of this.#inTurn()) {
+    for (const { isUp, verdict, judgement, separateSinceMs = nowMs, address: from } of this.#inTurn()) {
       if (!isUp || verdict === undefined || !isTrusted(from)) continue;
       const isOutdated = aloneMs > limits.outdatedMs && isMembershipOneSided(judgement, verdict);
       const isLost = aloneMs > limits.lostMs;
-      if (!isOutdated && !mustReplicaRejoinCluster(ledger.state, ledger.own, from, verdict, isLost))
-        continue;
+      const isSeparated = nowMs - separateSinceMs > limits.separatedMs;
+      const isDemanded = mustReplicaRejoinCluster(ledger.state, ledger.own, from, verdict, isLost);
+      if (!isOutdated && !isSeparated && !isDemanded) continue;
       const epoch = ++this.#epochs;
       const node = newId();
       this.#lastAsked = from;
@@ -104,6 +111,30 @@ export class ReplicaRejoiner {
         payload: encodeReplicaJoinRequest({ epoch, node }),
       });
       return;
+    }
+  }
+
+  #reportStall(nowMs: number): void {
+    const problem = describeExclusion(this.#options.exchange);
+    if (problem === undefined) {
+      this.#stallReportAtMs = undefined;
+      return;
+    }
+
+    this.#stallReportAtMs ??= nowMs + limits.stalledMs;
+    if (nowMs < this.#stallReportAtMs) return;
+    this.#stallReportAtMs = nowMs + limits.warnEveryMs;
+    this.#report({ type: 'stalled', problem });
+  }
+
+  /** Times how long each peer has seemed to be in a separate group. A snapshot in transit may end that. */
+  #trackSeparation(nowMs: number): void {
+    const { ledger, exchange } = this.#options;
+    for (const peer of exchange.peers) {
+      const isHeard = peer.isUp && peer.silentSinceMs === undefined;
+      const isSeparate = isHeard && isInSeparateGroup(ledger.state, ledger.own, peer);
+      if (isSeparate && this.#incoming === undefined) peer.separateSinceMs ??= nowMs;
+      else peer.separateSinceMs = undefined;
     }
   }
 
@@ -212,6 +243,7 @@ export class ReplicaRejoiner {
     if (!hasRejoined) return;
     this.#joining = undefined;
     this.#admitted.clear();
+    for (const peer of this.#options.exchange.peers) peer.separateSinceMs = undefined;
   }
 
   /** Whether the snapshot is the response to the last request to its sender. */

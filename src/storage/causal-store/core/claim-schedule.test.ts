@@ -92,6 +92,16 @@ describe('ProgressClaimSchedule', () => {
     expect(claiming.schedule.due(2 * everyMs)).toBeDefined();
   });
 
+  it('echoes a snapshot without keys only while it has tombstones, so that snapshots come to an end', () => {
+    const claiming = new Claiming();
+    claiming.schedule.leapt(0);
+    expect(claiming.next()).toBeUndefined();
+
+    claiming.ledger.state.table.apply(testWriteRecord('b1', { value: undefined }));
+    claiming.schedule.leapt(0);
+    expect(claiming.next()).toMatchObject({ isEcho: true });
+  });
+
   it('claims the records that arrived in a snapshot', () => {
     const claiming = new Claiming();
     claiming.schedule.leapt(1);

@@ -46,12 +46,13 @@ export class ReplicaProgressReportSchedule {
   }
 
   /**
-   * Notes that a snapshot was applied. A snapshot without keys probably holds only progress reports. It does
-   * not trigger another report, which could cause another snapshot when logs are short.
+   * Notes that a snapshot was applied. A snapshot without keys probably holds only progress reports. They
+   * are echoed only while tombstones wait for that, because an echo can cause the next such snapshot.
    */
   leapt(keys: number): void {
+    const hasTombstones = this.#ledger.state.table.tombstones > 0;
     if (keys > 0) this.#since = 'records';
-    else if (this.#since === 'nothing') this.#since = 'claims';
+    else if (hasTombstones && this.#since === 'nothing') this.#since = 'claims';
   }
 
   /**

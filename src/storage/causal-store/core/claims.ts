@@ -92,6 +92,17 @@ export class ReplicaProgressTracker {
     for (const claimer of this.#steps.keys()) if (isOver(claimer)) this.#steps.delete(claimer);
   }
 
+  /**
+   * Whether the vector includes every record that `claimer` has reported. A claim can be applied without
+   * them, because nothing waits for the records of an abandoned incarnation.
+   */
+  isWithin(claimer: string, vector: VersionVector): boolean {
+    for (const [origin, steps] of this.#steps.get(claimer) ?? []) {
+      if ((steps.at(-1)?.covers ?? 0) > versionVectorEntryOf(vector, origin)) return false;
+    }
+    return true;
+  }
+
   latest(claimer: string): number {
     return versionVectorEntryOf(this.#latest, claimer);
   }

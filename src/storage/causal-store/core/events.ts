@@ -144,6 +144,8 @@ export type Report =
   /** The maximum number of members is reached. */
   | { readonly type: 'join-refused'; readonly peer: string; readonly membersMax: number }
   | { readonly type: 'fenced'; readonly by: string }
+  /** This replica reaches peers, but none has admitted it. */
+  | { readonly type: 'stalled'; readonly problem: string }
   | { readonly type: 'snapshot-taken'; readonly from: string; readonly keys: number }
   | { readonly type: 'quarantined'; readonly writes: number }
   | { readonly type: 'collected'; readonly tombstones: number }

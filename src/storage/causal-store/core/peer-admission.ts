@@ -112,6 +112,22 @@ export function isMembershipOneSided(
 }
 
 /**
+ * Whether the peer shares a history with this replica, but was admitted as a node that is unknown here. If
+ * that lasts, the replicas have split into groups between which no record passes, and this one has to join
+ * the peer's. If neither knows the other's node, the one with the higher address joins.
+ */
+export function isInSeparateGroup(state: State, own: ReplicaIdentity, peer: PeerState): boolean {
+  const { greeting, judgement, verdict } = peer;
+  if (greeting === undefined || verdict === undefined || judgement !== 'rejoin') return false;
+
+  const isNodeKnown = state.nodes.current(greeting.node) !== undefined;
+  const hasHeardOfThisAddress = verdict.bindingBy !== undefined && verdict.bindingBy.origin !== '';
+  if (isNodeKnown || !hasHeardOfThisAddress) return false;
+
+  return verdict.judgement === 'open' || (verdict.judgement === 'rejoin' && peer.address < own.address);
+}
+
+/**
  * Whether to obey a peer's demand to rejoin. The demand is ignored if this replica should admit the peer
  * instead, or if the peer has not yet heard that this replica was admitted. With `isLost` it is obeyed
  * anyway: no peer has heard of the admission despite waiting, so the admitting replica may have lost its

@@ -30,6 +30,8 @@ export class PeerState {
    */
   judgement: HandshakeVerdict | undefined;
   verdict: HandshakeVerdictMessage | undefined;
+  /** Since when `isInSeparateGroup` has held for the peer. */
+  separateSinceMs: number | undefined;
 
   /** The receiving side: records are accepted only after a pull, and only if they carry this epoch. */
   epoch = 0;

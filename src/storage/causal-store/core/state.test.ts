@@ -152,3 +152,25 @@ describe('a state', () => {
     expect(bytesAfter(800) / bytesAfter(400)).toBeLessThan(2.1);
   });
 });
+
+it('keeps a tombstone while a member has an older write of an abandoned incarnation that is missing here', () => {
+  const state = new State();
+  const applyAndCollect = (...applied: StoreRecord[]): void => {
+    for (const record of applied) state.apply(record);
+    state.settle();
+    state.table.collect(state.claims.stable);
+  };
+
+  // c rejoins as d, after only b has received c2. The claim of b is applied here without c2.
+  applyAndCollect(
+    ...['a1', 'b1', 'c1'].map((id) => incarnationStartRecord(id)),
+    testWriteRecord('a2', { value: undefined, stamp: 9 }),
+    incarnationStartRecord('d1', { address: 'c:1', after: 'a2', abandons: [testNodeIdFromHexDigit('c')] }),
+    testReplicaProgressRecord('b2', 'a2 c2 d1'),
+    testReplicaProgressRecord('a3', 'b2 d1'),
+    testReplicaProgressRecord('d2', 'a3 b2'),
+    testReplicaProgressRecord('b3', 'a3 d2'),
+  );
+  applyAndCollect(testWriteRecord('c2', { stamp: 5 }));
+  expect(state.table.get('k')).toBeUndefined();
+});

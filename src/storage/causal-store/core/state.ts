@@ -80,13 +80,15 @@ export class State {
   /**
    * Recomputes which records all members are known to have applied (the stable vector), and drops the data
    * that was kept only for lagging members. No record is stable while a member's address has no node bound to
-   * it.
+   * it, or while a member has reported a record that is missing here. That record may be a write that only a
+   * tombstone keeps from taking effect.
    */
   settle(): boolean {
     const speakers: string[] = [];
     for (const { binding } of this.members.present()) {
       const origin = binding.node === undefined ? undefined : this.nodes.current(binding.node);
       if (origin === undefined) return false;
+      if (!this.claims.isWithin(origin, this.applied)) return false;
       speakers.push(origin);
     }
     for (const { presence, binding } of this.members.all()) {

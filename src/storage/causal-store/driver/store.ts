@@ -11,6 +11,7 @@ import type {
   Report,
   ViewChangeResult,
 } from '../core/events.ts';
+import { describeExclusion } from '../core/exclusion.ts';
 import { timestampTicksPerMs } from '../core/ledger.ts';
 import { versionOf } from '../core/record.ts';
 import type { CausalReplicaCore } from '../core/replica.ts';
@@ -236,6 +237,11 @@ export class CausalStore {
   /** The members that this replica considers alive, in join order. */
   view(): string[] {
     return this.#replica.view(this.#parts.host.clock.nowMs());
+  }
+
+  /** The live members. `problem` says why this replica takes no part, if so, and what to do. */
+  status(): { readonly view: readonly string[]; readonly problem: string | undefined } {
+    return { view: this.view(), problem: describeExclusion(this.#replica.exchange) };
   }
 
   /** The number of members, alive or not, which is the maximum number of copies of a write. */

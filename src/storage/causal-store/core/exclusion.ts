@@ -1,0 +1,25 @@
+import type { PeerReplication } from './exchange.ts';
+
+/**
+ * Tells an operator why a replica exchanges records with none of the peers that it reaches, and what to do.
+ * Undefined if it does exchange records, or reaches no peer.
+ */
+export function describeExclusion(exchange: PeerReplication): string | undefined {
+  if (exchange.hasOpen) return undefined;
+  const reached = [...exchange.peers].filter(({ isUp, verdict }) => isUp && verdict !== undefined);
+
+  const fencing = reached.find(({ verdict }) => verdict?.judgement === 'fenced');
+  if (fencing !== undefined) {
+    return `${fencing.address} reports that this replica was removed. Add it to the view, or restart it.`;
+  }
+
+  const refusing = reached.find(({ verdict }) => verdict?.judgement !== 'open');
+  if (refusing === undefined) return undefined;
+  if (refusing.verdict?.judgement === 'foreign') {
+    return `${refusing.address} belongs to another store or protocol version. Check the members' addresses.`;
+  }
+  return (
+    `${refusing.address} accepts no records from this replica until it has joined and copied the data. ` +
+    'If this lasts, check that both have free disk space, and read the log of that replica.'
+  );
+}
