@@ -54,6 +54,12 @@ export const plantedBugScenarios: readonly PlantedBugScenario[] = [
   })),
 ];
 
+/** Returns the scenario or planted bug with this name. */
+export function scenarioNamed(name: string): Scenario | undefined {
+  const all = [...simulationScenarios, ...plantedBugScenarios.map(({ scenario }) => scenario)];
+  return all.find((scenario) => scenario.name === name);
+}
+
 /** The default number of seeds. Short scenarios get more. */
 export function defaultSeedCount({ name }: Scenario): number {
   return { calls: 10_000, causal: 2_000, log: 2_000, toystore: 2_000 }[name] ?? 100;

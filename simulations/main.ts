@@ -8,7 +8,7 @@ import { runSelectedScenarios } from './session.ts';
 const parsed = parseSimulationCliOptions(process.argv.slice(2));
 if (parsed.ok) {
   const print = (line: string): void => console.log(line);
-  const { passed, failed } = runSelectedScenarios({
+  const { passed, failed } = await runSelectedScenarios({
     options: parsed.options,
     regressions: readRegressionSeeds(),
     print,

@@ -3,6 +3,7 @@ import {
   defaultSeedCount,
   plantedBugScenarios,
   plantedBugSuiteName,
+  scenarioNamed,
   simulationScenarios,
 } from './catalog.ts';
 
@@ -11,8 +12,14 @@ export interface SimulationCliOptions {
   readonly scenario: string | undefined;
   /** A single seed to run, with its full trace. */
   readonly seed: number | undefined;
-  /** The number of seeds per scenario, from 1. If undefined, each scenario uses its default. */
+  /** The number of seeds per scenario. If undefined, each scenario uses its default. */
   readonly seeds: number | undefined;
+  /** 1 by default. */
+  readonly firstSeed?: number | undefined;
+  /** Whether a scenario runs its remaining seeds after a failure. */
+  readonly keepGoing?: boolean | undefined;
+  /** The number of threads; one for each core by default. */
+  readonly workers?: number | undefined;
   /** Whether to print the full trace of every run. */
   readonly trace: boolean;
   /** Leaves out the search for the planted bugs. */
@@ -32,6 +39,9 @@ export function parseSimulationCliOptions(
         scenario: { type: 'string' },
         seed: { type: 'string' },
         seeds: { type: 'string' },
+        'first-seed': { type: 'string' },
+        'keep-going': { type: 'boolean' },
+        workers: { type: 'string' },
         trace: { type: 'boolean', default: false },
         quick: { type: 'boolean' },
         help: { type: 'boolean', short: 'h', default: false },
@@ -40,11 +50,15 @@ export function parseSimulationCliOptions(
     if (values.help) return { ok: false, text: simulationHelpText() };
     const options = {
       scenario: readScenario(values.scenario),
-      seed: values.seed === undefined ? undefined : readNumber('--seed', values.seed, 0),
-      seeds: values.seeds === undefined ? undefined : readNumber('--seeds', values.seeds, 1),
+      seed: readNumber('--seed', values.seed, 0),
+      seeds: readNumber('--seeds', values.seeds, 1),
+      firstSeed: readNumber('--first-seed', values['first-seed'], 0),
+      keepGoing: values['keep-going'],
+      workers: readNumber('--workers', values.workers, 1),
       trace: values.trace,
       quick: values.quick,
     };
+    checkSeedRange(options);
     return { ok: true, options };
   } catch (error) {
     return { ok: false, text: `${(error as Error).message}\n\n${simulationHelpText()}` };
@@ -52,14 +66,23 @@ export function parseSimulationCliOptions(
 }
 
 function readScenario(name: string | undefined): string | undefined {
-  const names = [...simulationScenarios, ...plantedBugScenarios.map(({ scenario }) => scenario)].map(
-    (scenario) => scenario.name,
-  );
-  if (name === undefined || name === plantedBugSuiteName || names.includes(name)) return name;
+  if (name === undefined || name === plantedBugSuiteName || scenarioNamed(name) !== undefined) return name;
   throw new Error(`There is no scenario "${name}".`);
 }
 
-function readNumber(option: string, text: string, least: number): number {
+function checkSeedRange({ seed, seeds, firstSeed }: SimulationCliOptions): void {
+  if (firstSeed === undefined) return;
+  if (seed !== undefined) throw new Error('Give --seed for one run or --first-seed for many, not both.');
+
+  const count = seeds ?? Math.max(...simulationScenarios.map(defaultSeedCount));
+  if (firstSeed + count <= 2 ** 32) return;
+  throw new Error(
+    `${count} seeds from ${firstSeed} go beyond ${2 ** 32 - 1}. Choose a lower --first-seed.`,
+  );
+}
+
+function readNumber(option: string, text: string | undefined, least: number): number | undefined {
+  if (text === undefined) return undefined;
   const number = Number(text);
   if (/^\d{1,10}$/.test(text) && number >= least && number < 2 ** 32) return number;
   throw new Error(`${option} takes a whole number from ${least} to ${2 ** 32 - 1}, not "${text}".`);
@@ -72,10 +95,13 @@ export function simulationHelpText(): string {
   const nameWidth = Math.max(...plantedBugScenarios.map(({ scenario }) => scenario.name.length));
   const line = (name: string, text: string): string => `  ${name.padEnd(nameWidth)} ${text}`;
   return [
-    'npm run sim -- [--scenario=NAME] [--seeds=N] [--seed=N] [--trace] [--quick]',
+    'npm run sim -- [options]',
     '',
     line('--scenario=NAME', 'only this one'),
-    line('--seeds=N', `so many runs of each, from seed 1 (${seedsOfEach})`),
+    line('--seeds=N', `so many runs of each (${seedsOfEach})`),
+    line('--first-seed=N', 'the seed that they start from (1)'),
+    line('--keep-going', 'run the remaining seeds after a failure'),
+    line('--workers=N', 'so many threads (one for each core)'),
     line('--seed=N', 'one run with its whole story, twice: the traces must be equal'),
     line('--trace', 'the whole story of every run'),
     line('--quick', 'without the search for the planted bugs'),

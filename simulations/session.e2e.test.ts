@@ -3,12 +3,15 @@ import { plantedBugScenarios, plantedBugSuiteName } from './catalog.ts';
 import { parseSimulationCliOptions, type SimulationCliOptions } from './options.ts';
 import { runSelectedScenarios } from './session.ts';
 
-function run(options: Partial<SimulationCliOptions>, regressions = new Map<string, readonly number[]>()) {
+async function run(
+  options: Partial<SimulationCliOptions>,
+  regressions = new Map<string, readonly number[]>(),
+) {
   const lines: string[] = [];
   const all = { scenario: undefined, seed: undefined, seeds: 3, trace: false, ...options };
   // Two planted bugs are enough here, because `npm test` checks all of them after the tests have passed.
   const planted = plantedBugScenarios.slice(0, 2);
-  const sum = runSelectedScenarios({
+  const sum = await runSelectedScenarios({
     options: all,
     regressions,
     planted,
@@ -18,8 +21,8 @@ function run(options: Partial<SimulationCliOptions>, regressions = new Map<strin
 }
 
 describe('npm run sim', { timeout: 120_000 }, () => {
-  it('runs every scenario, the regressions first, and the canaries', () => {
-    const { passed, failed, lines } = run({ seeds: 1 }, new Map([['registry', [1404]]]));
+  it('runs every scenario, the regressions first, and the canaries', async () => {
+    const { passed, failed, lines } = await run({ seeds: 1 }, new Map([['registry', [1404]]]));
     expect([passed, failed]).toEqual([6, 0]);
     const perScenario = lines.filter((line) => !line.startsWith(' '));
     expect(perScenario[0]).toMatch(
@@ -32,8 +35,8 @@ describe('npm run sim', { timeout: 120_000 }, () => {
     expect(perScenario[5]).toMatch(/^canaries: 2 of 2 planted bugs found: passed$/);
   });
 
-  it('reports a failure with the end of its trace, its cause and a replay command', () => {
-    const { passed, failed, lines } = run({ scenario: 'registry-no-renewal' });
+  it('reports a failure with the end of its trace, its cause and a replay command', async () => {
+    const { passed, failed, lines } = await run({ scenario: 'registry-no-renewal' });
     expect([passed, failed]).toEqual([0, 1]);
     const text = lines.join('\n');
     expect(text).toMatch(/registry-no-renewal fails with seed \d+ after .* s: .+/);
@@ -42,14 +45,22 @@ describe('npm run sim', { timeout: 120_000 }, () => {
     expect(lines.at(-1)).toMatch(/^registry-no-renewal: .*: FAILED$/);
   });
 
-  it('prints the full trace of a single seed deterministically', () => {
-    const first = run({ scenario: 'registry', seed: 7 });
-    const second = run({ scenario: 'registry', seed: 7 });
+  it('runs each seed from the first one once across threads, and goes on after failures', async () => {
+    const range = { scenario: 'registry-no-renewal', firstSeed: 500, seeds: 27, workers: 2 };
+    const { failed, lines } = await run({ ...range, keepGoing: true });
+    expect(failed).toBe(1);
+    expect(lines.at(-2)).toMatch(/: failed seeds: 500 501 .* 524 525 526$/);
+    expect(lines.at(-1)).toMatch(/: 27 seeds from 500, .*: FAILED$/);
+  });
+
+  it('prints the full trace of a single seed deterministically', async () => {
+    const first = await run({ scenario: 'registry', seed: 7 });
+    const second = await run({ scenario: 'registry', seed: 7 });
     expect(first.lines).toEqual(second.lines);
     expect(first.lines.length).toBeGreaterThan(1000);
     expect(first.lines.join('\n')).not.toContain('left out');
     expect(first.lines.at(-1)).toMatch(/^registry: seed 7, .* trace [0-9a-f]{16}, twice the same: passed$/);
-    expect(run({ scenario: 'registry', seed: 8 }).lines.at(-1)).not.toBe(first.lines.at(-1));
+    expect((await run({ scenario: 'registry', seed: 8 })).lines.at(-1)).not.toBe(first.lines.at(-1));
   });
 });
 
@@ -74,6 +85,9 @@ describe('the options of npm run sim', () => {
     [['--seed=x'], /--seed takes a whole number from 0/],
     [['--seeds=0'], /--seeds takes a whole number from 1/],
     [['--seed=4294967296'], /--seed takes a whole number/],
+    [['--workers=0'], /--workers takes a whole number from 1/],
+    [['--first-seed=4294967295', '--seeds=2'], /Choose a lower --first-seed/],
+    [['--first-seed=5', '--seed=2'], /not both/],
     [['--sedes=1'], /--sedes/],
     [['--help'], /^npm run sim/],
   ])('prints the usage for %j', (args, text) => {

@@ -1,11 +1,5 @@
-import {
-  describeFailure,
-  type RunResult,
-  runScenario,
-  runSeeds,
-  type Scenario,
-  simulatorLimits,
-} from 'holdfast/simulator';
+import { availableParallelism } from 'node:os';
+import { describeFailure, runScenario, type Scenario, simulatorLimits } from 'holdfast/simulator';
 import {
   defaultSeedCount,
   type PlantedBugScenario,
@@ -15,10 +9,8 @@ import {
   simulationScenarios,
 } from './catalog.ts';
 import type { SimulationCliOptions } from './options.ts';
+import { runBatch, sweep } from './sweep.ts';
 import { TracePrinter } from './trace-printer.ts';
-
-/** The number of trace lines printed for a failure. */
-const transcriptLines = 40;
 
 /** The first seeds run twice: equal seeds must give equal traces. */
 const seedsTwice = 3;
@@ -32,16 +24,18 @@ export interface SimulationSuiteRun {
 }
 
 /** Runs the selected scenarios, and prints a line for each. */
-export function runSelectedScenarios(session: SimulationSuiteRun): {
+export async function runSelectedScenarios(session: SimulationSuiteRun): Promise<{
   readonly passed: number;
   readonly failed: number;
-} {
+}> {
   const { scenario: name } = session.options;
   const chosen = simulationScenarios.filter((scenario) => name === undefined || scenario.name === name);
   const planted = plantedBugScenarios.filter(({ scenario }) => scenario.name === name);
-  const results = [...chosen, ...planted.map(({ scenario }) => scenario)].map((scenario) =>
-    runOne(session, scenario),
-  );
+  const results: boolean[] = [];
+  for (const scenario of [...chosen, ...planted.map((each) => each.scenario)]) {
+    results.push(await runOne(session, scenario));
+  }
+
   const { seed: oneSeed, quick } = session.options;
   const wantsCanaries =
     name === plantedBugSuiteName || (name === undefined && oneSeed === undefined && !quick);
@@ -50,7 +44,7 @@ export function runSelectedScenarios(session: SimulationSuiteRun): {
   return { passed, failed: results.length - passed };
 }
 
-function runOne(session: SimulationSuiteRun, scenario: Scenario): boolean {
+function runOne(session: SimulationSuiteRun, scenario: Scenario): boolean | Promise<boolean> {
   const { seed } = session.options;
   return seed === undefined ? runMany(session, scenario) : replay(session, scenario, seed);
 }
@@ -71,32 +65,30 @@ function replay({ print }: SimulationSuiteRun, scenario: Scenario, seed: number)
   return ok;
 }
 
-function runMany({ options, regressions, print }: SimulationSuiteRun, scenario: Scenario): boolean {
-  const startedMs = performance.now();
-  const printer = options.trace ? new TracePrinter(scenario, print) : undefined;
-  const known = regressions.get(scenario.name) ?? [];
-  let events = 0;
-  const failed: RunResult[] = [];
-  const onRun = (result: RunResult): void => {
-    events += result.events;
-    printer?.tell();
-    if (result.ok) return;
-    failed.push(result);
-    print(describeFailure(printer === undefined ? result : { ...result, transcript: [] }));
-  };
-  const run = (firstSeed: number, seeds: number, twice: boolean): void => {
-    if (seeds < 1) return;
-    const kept = printer === undefined ? transcriptLines : simulatorLimits.transcriptLinesMax;
-    runSeeds(printer?.scenario ?? scenario, { firstSeed, seeds, twice, transcriptLines: kept, onRun });
-  };
-  for (const seed of known) run(seed, 1, true);
+async function runMany(
+  { options, regressions, print }: SimulationSuiteRun,
+  scenario: Scenario,
+): Promise<boolean> {
+  const { firstSeed = 1, keepGoing = false, workers = availableParallelism(), trace } = options;
   const seeds = options.seeds ?? defaultSeedCount(scenario);
-  run(1, Math.min(seedsTwice, seeds), true);
-  if (failed.length === 0) run(seedsTwice + 1, seeds - seedsTwice, false);
-  const ok = failed.length === 0;
-  const runs = `${known.length > 0 ? `${known.length} regressions and ` : ''}${seeds} seeds`;
+  const startedMs = performance.now();
+
+  const known = (regressions.get(scenario.name) ?? []).map((seed) =>
+    runBatch(scenario, { firstSeed: seed, seeds: 1, twiceBelow: seed + 1, keepGoing, trace }, print),
+  );
+  const range = { firstSeed, seeds, twiceBelow: firstSeed + seedsTwice, keepGoing, trace };
+  const swept = await sweep(scenario, range, workers, print);
+
+  const all = [...known, swept];
+  const failedSeeds = all.flatMap((totals) => totals.failedSeeds);
+  const ok = failedSeeds.length === 0;
+  if (!ok) print(`  ${scenario.name}: failed seeds: ${failedSeeds.join(' ')}`);
+
+  const events = all.reduce((sum, totals) => sum + totals.events, 0);
   const perS = Math.round((events / (performance.now() - startedMs)) * 1000);
-  print(`${scenario.name}: ${runs}, ${events} events, ${perS} events/s: ${verdict(ok)}`);
+  const runs = `${known.length > 0 ? `${known.length} regressions and ` : ''}${swept.runs} seeds`;
+  const from = firstSeed === 1 ? '' : ` from ${firstSeed}`;
+  print(`${scenario.name}: ${runs}${from}, ${events} events, ${perS} events/s: ${verdict(ok)}`);
   return ok;
 }
 

@@ -5,15 +5,14 @@ import { limits } from './limits.ts';
  * too slow.
  */
 export class TraceHash {
-  #high = 0xcbf29ce4;
-  #low = 0x84222325;
+  // Both halves are signed, so that all arithmetic stays in 32-bit integers.
+  #high = 0xcbf29ce4 | 0;
+  #low = 0x84222325 | 0;
 
   word(word: number): void {
-    const low = (this.#low ^ word) >>> 0;
-    // The FNV prime is 2^40 + 435. Its first term adds `low << 8` to the high half of the product.
-    const product = low * 435;
-    this.#low = product >>> 0;
-    this.#high = (Math.imul(this.#high, 435) + Math.floor(product / 0x1_0000_0000) + (low << 8)) >>> 0;
+    const low = this.#low ^ word;
+    this.#high = highHalfOfProduct(this.#high, low);
+    this.#low = Math.imul(low, 435);
   }
 
   text(text: string): void {
@@ -21,10 +20,9 @@ export class TraceHash {
     let high = this.#high;
     let low = this.#low;
     for (let index = 0; index < text.length; index++) {
-      low = (low ^ text.charCodeAt(index)) >>> 0;
-      const product = low * 435;
-      high = (Math.imul(high, 435) + Math.floor(product / 0x1_0000_0000) + (low << 8)) >>> 0;
-      low = product >>> 0;
+      low ^= text.charCodeAt(index);
+      high = highHalfOfProduct(high, low);
+      low = Math.imul(low, 435);
     }
     this.#high = high;
     this.#low = low;
@@ -37,13 +35,19 @@ export class TraceHash {
   }
 
   get low(): number {
-    return this.#low;
+    return this.#low >>> 0;
   }
 
   /** Sixteen hexadecimal digits. */
   hex(): string {
-    return this.#high.toString(16).padStart(8, '0') + this.#low.toString(16).padStart(8, '0');
+    return (this.#high >>> 0).toString(16).padStart(8, '0') + this.low.toString(16).padStart(8, '0');
   }
+}
+
+/** Multiplies by the FNV prime, 2^40 + 435. Its first term adds `low << 8` to the high half. */
+function highHalfOfProduct(high: number, low: number): number {
+  const carry = ((low >>> 16) * 435 + (((low & 0xffff) * 435) >>> 16)) >>> 16;
+  return (Math.imul(high, 435) + carry + (low << 8)) | 0;
 }
 
 /**
