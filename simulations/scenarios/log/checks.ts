@@ -56,6 +56,25 @@ export class RaftInvariantChecks {
     }
   }
 
+  /**
+   * Checks that no replica which lacks a newly committed entry could win an election. That finds a premature
+   * commit without waiting for the election. It holds only with fixed members and disks that lose nothing.
+   */
+  looksAtCandidates(replicas: readonly SimulatedRaftReplica[], index: number, term: number): void {
+    if (this.#committed[index] !== undefined || term >= this.#latestTerm) return;
+
+    const states = replicas.flatMap(({ log }) => log?.replica.state ?? []);
+    for (const { id, log } of states) {
+      if (index <= log.base.index || log.termAt(index) === term) continue;
+      const voters = states.filter(
+        ({ log: { last } }) => (log.last.term - last.term || log.last.index - last.index) >= 0,
+      );
+      if (2 * voters.length > replicas.length) {
+        this.#fail(`Leader completeness: ${id} could be elected without the committed entry at ${index}`);
+      }
+    }
+  }
+
   /** Checks Log Matching: logs with the same term at an index are identical up to it. */
   looksAtPairs(replicas: readonly SimulatedRaftReplica[]): void {
     const logs = replicas.flatMap(({ log, id }) =>

@@ -67,6 +67,11 @@ class LogSubject implements Subject {
   constructor(simulation: Simulation, plan: RaftScenarioParameters, open: typeof openReplicatedLog) {
     this.#simulation = simulation;
     this.#plan = plan;
+    const { wipeChance, restoreChance, corruptEveryMs } = simulation.profile.schedule;
+    const isPlainRaft = [wipeChance, restoreChance, corruptEveryMs, plan.changeEveryMs].every(
+      (rate) => rate === 0,
+    );
+
     const ids = Array.from({ length: plan.size }, (_, index) => index + 1);
     const members = ids.map((id) => ({ id, address: `n${id}:${raftReplicaPort}` }));
     this.#replicas = ids.map(
@@ -79,7 +84,10 @@ class LogSubject implements Subject {
           open,
           buffers: plan.buffers,
           recallPatienceMs: recallPatienceMsFor(simulation, plan),
-          applied: (...what) => this.#checks.applied(...what),
+          applied: (by, index, term, command) => {
+            if (isPlainRaft) this.#checks.looksAtCandidates(this.#replicas, index, term);
+            this.#checks.applied(by, index, term, command);
+          },
           leads: (...who) => this.#onLeader(...who),
         }),
     );
