@@ -153,7 +153,7 @@ describe('a state', () => {
   });
 });
 
-it('keeps a tombstone while a member has an older write of an abandoned incarnation that is missing here', () => {
+it('keeps a tombstone while a member has an older write of an abandoned incarnation, missing here', () => {
   const state = new State();
   const applyAndCollect = (...applied: StoreRecord[]): void => {
     for (const record of applied) state.apply(record);
