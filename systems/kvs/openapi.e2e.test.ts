@@ -161,7 +161,10 @@ it('the OpenAPI document lists exactly the registered routes', async () => {
   });
   const untouched = {} as never;
   addKeyValueRoutes(app, untouched, { isReplicated: true } as never);
-  addMembershipRoutes(app, untouched, { requireKey: (_request, _reply, done) => done() });
+  addMembershipRoutes(app, untouched, {
+    env: { variables: {} },
+    requireKey: (_request, _reply, done) => done(),
+  });
   addStatelessRoutes(app);
   await app.ready();
   expect(openApiDocumentedRoutes().toSorted()).toEqual(found.toSorted());
