@@ -146,9 +146,9 @@ export class Database<Tables> extends Kysely<Tables> {
     await new Migrator(this.#options, owner, migrations).check();
   }
 
-  /** @internal Returns the version that the last migration has here. Rejects as `checkMigrations` does. */
+  /** @internal Returns the version that the last migration has here. Rejects if a migration is refused. */
   async latestSchemaVersion(owner: string, migrations: Migrations): Promise<number> {
-    const { plan } = await new Migrator(this.#options, owner, migrations).check();
+    const { plan } = await new Migrator(this.#options, owner, migrations).checkPending();
     return plan.steps.length;
   }
 

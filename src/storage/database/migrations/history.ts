@@ -101,9 +101,7 @@ export function checkMigrationHistory(
     }
     if (step === undefined || matchesChecksum(step, checksum)) continue;
     const moved = steps.find((each) => each.checksum === checksum && checksum !== 'function');
-    if (moved !== undefined && step.origin?.refusal !== undefined) {
-      throw refusal(`${step.origin.file} ${step.origin.refusal}.`);
-    }
+    if (moved !== undefined) throwIfRefused(step);
 
     const option = step.origin
       ? `add the line: -- holdfast: replaces=${checksum}`
@@ -120,6 +118,10 @@ export function checkMigrationHistory(
 }
 
 const refusal = (text: string): HoldfastError => new HoldfastError('failed_precondition', text);
+
+export function throwIfRefused({ origin }: MigrationStep): void {
+  if (origin?.refusal !== undefined) throw refusal(`${origin.file} ${origin.refusal}.`);
+}
 
 /** Returns the applied migrations whose record is missing, or lacks a `breaking` that was added later. */
 export function unrecordedMigrations(

@@ -14,6 +14,7 @@ import {
   type MigrationHistory,
   readMigrationHistory,
   recordMigrations,
+  throwIfRefused,
   unrecordedMigrations,
 } from './history.ts';
 import {
@@ -92,6 +93,18 @@ export class Migrator {
     const ofFolders = new Set(this.#steps.flatMap(({ origin }) => origin?.folder?.warnings ?? []));
     for (const warning of [...ofFolders, ...plan.warnings]) this.#options.warn(warning);
     return { history, plan };
+  }
+
+  /** Like `check`, and also throws for a pending file that would be refused as doubtful. */
+  async checkPending(): Promise<CheckedHistory> {
+    const checked = await this.check();
+    const pending = checked.plan.steps.slice(checked.history.version);
+
+    for (const step of pending.filter(({ origin }) => origin?.refusal !== undefined)) {
+      const application = await this.#applicationByOtherTool(this.#db(), checked, step);
+      if (application !== 'here') throwIfRefused(step);
+    }
+    return checked;
   }
 
   /** Applies the pending migrations. If there were none, returns the sum of all owners' schema versions. */
@@ -221,9 +234,7 @@ export class Migrator {
       await recordMigrations(bookkeeping(tx), system, this.#owner, [step], state);
       return [];
     }
-    if (origin?.refusal !== undefined) {
-      throw new HoldfastError('failed_precondition', `${origin.file} ${origin.refusal}.`);
-    }
+    throwIfRefused(step);
 
     const remaining: string[] = [];
     if (system === 'postgresql') await this.#prepare(db, step);

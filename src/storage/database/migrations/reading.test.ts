@@ -35,6 +35,8 @@ test.each([
   [['-- holdfast: run', create, '-- Down', drop], 2],
   [[create, '-- Down', '-- migrate:down', drop], 1],
   [['-- holdfast: never-run', create], 'left out'],
+  [[' -- Holdfast never run', drop], 'refused'],
+  [[create, '-- holdfast: never-run', drop], 'refused'],
   [['-- holdfast: run, never-run', create], 'refused'],
   // 0.4.0 and 0.5.0 read the first of these alike, and 0.5.0 ran the second whole.
   [[create, '-- Down migration: remove it', drop], 1],
@@ -73,11 +75,12 @@ test('warns of a file whose statements are all in its down section', () => {
 test('refuses a doubtful file that is added beside an applied one, and never skips it', async () => {
   const { place } = await removeAfterTest(newSqlite());
   const files = { '1_a.sql': create, '2_b.sql': other };
-  await openTestDatabaseWithMigrations(place, read(files));
+  const db = await openTestDatabaseWithMigrations(place, read(files));
 
   for (const name of ['1_revert_a.sql', '2_revert_b.sql', '9_tear_down.sql']) {
     const opening = openTestDatabaseWithMigrations(place, read({ ...files, [name]: drop }));
     await expect(opening).rejects.toThrow(`${name} may be a migration or may undo one`);
+    await expect(db.latestSchemaVersion('test', read({ ...files, [name]: drop }))).rejects.toThrow(name);
   }
 });
 

@@ -10,7 +10,7 @@ import {
 } from './legacy/earlier-readings.ts';
 import type { EarlierTreatment } from './list.ts';
 import { optionWordsIn } from './script.ts';
-import { doubtfulCommentOf, upScriptOf } from './sections.ts';
+import { doubtfulCommentOf, isBetweenStatements, upScriptOf } from './sections.ts';
 import type { NameVerdict } from './undo-names.ts';
 
 export interface FileToRead {
@@ -33,15 +33,24 @@ export interface FileReading extends Reading {
   readonly earlier: EarlierTreatment;
 }
 
+/** A mistyped line must not let an undo script run. */
+const resemblesNeverRun = /^holdfast\b.*\bnever.?run\b/;
+
 export function readMigrationFile(file: FileToRead): FileReading {
   const options = optionWordsIn(file.text);
   const isMarkedToRun = options.includes('run');
   const earlier = earlierReadingsOf(file);
   const facts = { isMarkedToRun, earlier: earlier.treatment };
 
-  if (options.includes('never-run')) {
-    if (!isMarkedToRun) return { ...facts, script: undefined };
-    return { ...facts, script: file.text, refusal: 'has the options run and never-run: remove one' };
+  const neverRun = commentLinesOf(file.text).find(({ text }) => resemblesNeverRun.test(text));
+  if (neverRun !== undefined) {
+    const isExact = options.includes('never-run') && !isMarkedToRun;
+    if (isExact && !isBetweenStatements(file.text, neverRun)) return { ...facts, script: undefined };
+
+    const refusal =
+      `has the unclear line "${neverRun.written}": to leave the whole file out, begin it with exactly ` +
+      '"-- holdfast: never-run", and to leave out its end, write "-- migrate:down" above that';
+    return { ...facts, script: file.text, refusal };
   }
 
   const reading: Reading = isMarkedToRun

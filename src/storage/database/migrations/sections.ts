@@ -71,4 +71,7 @@ function withoutUndoSections(text: string, comments: readonly CommentLine[], mar
 export const doubtfulCommentOf = (script: string): CommentLine | undefined =>
   commentLinesOf(script)
     .filter(({ text }) => opensWithUndoWord.test(text))
-    .find(({ index }) => hasStatements(script.slice(0, index)) && hasStatements(script.slice(index)));
+    .find((comment) => isBetweenStatements(script, comment));
+
+export const isBetweenStatements = (script: string, { index }: CommentLine): boolean =>
+  hasStatements(script.slice(0, index)) && hasStatements(script.slice(index));

@@ -192,7 +192,9 @@ export class ConfinedDrop {
 
 /** A column, a constraint and most other parts are reached through their table. */
 const qualifiableNameOf = ({ kind, name, parent }: CatalogObject): string =>
-  parent === null || ['index', 'table', 'sequence'].includes(kind) ? name : parent.name;
+  parent === null || ['index', 'table', 'sequence', 'statistics object'].includes(kind)
+    ? name
+    : parent.name;
 
 const isTarget = (object: CatalogObject, { schema, name }: DropTarget): boolean =>
   object.schema === schema && qualifiableNameOf(object) === name;

@@ -121,8 +121,21 @@ export class OwnershipRules {
     const kept = before.record.objects.filter((label) => !gone.includes(label));
     const gained = withoutPartsOf(created)
       .filter((object) => !this.#owns(before.record, object) && !isRebuilt(object, removed))
-      .filter((object) => object.schema === this.#place.name || isNamedBy(change.statements, object));
+      .filter((object) => object.schema === this.#place.name || this.#isSurelyCreated(object, change));
     return [...new Set([...kept, ...labelsOf(gained)])];
+  }
+
+  /**
+   * In another schema, an object must be named by the statements, because a program there may have created it
+   * at the same time. It must also not be that program's object renamed, or an overload of its function.
+   */
+  #isSurelyCreated(object: CatalogObject, { before, statements }: CatalogChange): boolean {
+    const isNamed = statements.flatMap(sqlWordsOf).some((word) => isNameOf(word, object));
+    const predecessors = before.objects.filter(
+      ({ id, kind, schema, label }) =>
+        (id === object.id && kind === object.kind) || (schema === object.schema && label === object.label),
+    );
+    return isNamed && predecessors.every((each) => this.#owns(before.record, each));
   }
 
   #owns({ objects }: ServiceRecord, object: CatalogObject): boolean {
@@ -190,10 +203,6 @@ const isRebuilt = (
 
 const isNameOf = (word: string | undefined, { name, parent }: CatalogObject): boolean =>
   word !== undefined && [name, parent?.name].includes(unquotedName(word));
-
-/** Another schema has programs of its own, which may have created an object at the same time. */
-const isNamedBy = (statements: readonly string[], object: CatalogObject): boolean =>
-  statements.flatMap(sqlWordsOf).some((word) => isNameOf(word, object));
 
 /** Whether the statement has `DROP POLICY`, `DROP TRIGGER` or `DROP RULE` for an object of that kind. */
 const dropsOnTable = (words: readonly string[], { kind }: CatalogObject): boolean =>

@@ -208,6 +208,16 @@ describe("DROP in a service's own schema", () => {
     expect([await askPostgres(remaining, url), db.warnings]).toEqual([[], []]);
   });
 
+  it("does not own what it has renamed or overloaded of the host's", async () => {
+    const url = await newDatabase(ofHost);
+    await served('agenda', url, [
+      ['ALTER TABLE sessions RENAME note TO remark', 'ALTER TABLE IF EXISTS sessions DROP remark'],
+      ['ALTER TABLE sessions RENAME TO old_sessions', 'DROP TABLE IF EXISTS old_sessions CASCADE'],
+      ['CREATE FUNCTION public.rate(int, int) RETURNS int RETURN 2', 'DROP FUNCTION IF EXISTS rate(mood)'],
+    ]);
+    expect(await askPostgres("SELECT remark, rate('ok') FROM old_sessions", url)).toEqual([]);
+  });
+
   it("leaves the properties of the host's columns and types", async () => {
     const url = await newDatabase(`
       CREATE DOMAIN code AS TEXT NOT NULL DEFAULT '' CONSTRAINT short CHECK (true);
