@@ -106,9 +106,13 @@ function orderQueryHandler({ book, log, replica }: OrderRoutesOptions, isLab: bo
     let result = await findAsLeader(number);
     if (leaderOnlyParameter in query) return sendOrderResult(reply, result, log);
 
+    // A replica that cannot campaign, as on a full disk, still names a leader that has died.
+    const { leader, problem } = log.status();
+    const mayLackLeader = leader === undefined || problem !== undefined;
+
     // The book has only committed orders, and they never change.
     const order = book.orders.at(number);
-    if (order !== undefined && log.status().leader === undefined) result = { kind: 'found', order };
+    if (order !== undefined && mayLackLeader) result = { kind: 'found', order };
 
     const isFinal = result.kind === 'found' || result.kind === 'unknown';
     return isLab && isFinal ? { data: labOrderOf(order) } : sendOrderResult(reply, result, log);
