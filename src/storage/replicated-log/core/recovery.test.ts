@@ -167,6 +167,23 @@ it('a replica absent while its peers started a new log stays out until they adop
   expect(network.texts('r1')).toHaveLength(limits.promisesHeardMin + 1);
 });
 
+it('a replica with an empty disk waits for the only holder of an entry that it had acknowledged', () => {
+  const network = begun();
+  network.crash('r2');
+  network.propose('r3', 'y');
+  network.pass(300);
+  for (const address of ['r3', 'r1']) network.crash(address);
+  network.disk('r1').wipe();
+
+  for (const address of ['r1', 'r2']) network.start(address);
+  network.pass(30_000);
+  expect(network.replica('r1').problem).toMatch('waits for replica 3');
+
+  network.start('r3');
+  network.pass(3_000);
+  for (const address of three) expect(network.texts(address)).toEqual(['x', 'y']);
+});
+
 describe('a replica restored from a copy, when its peer crashed before recording what the copy lacks', () => {
   /** Restores r1 to before `work`, which only r3 witnesses. Both start again. */
   function restoreUnnoticed(network: ManuallySteppedRaftNetwork, work: () => void): void {
