@@ -54,9 +54,9 @@ class HistoryMatcher {
       const release = step.origin?.earlier?.isSkippedIn040 ? '0.4.0' : '0.5.0';
       this.#remaining.delete(step);
       this.#warnings.push(
-        `${step.origin?.file} is not applied to this database, because Holdfast ${release} took such a file ` +
-          'for an undo script. If it is one, add the line "-- holdfast: never-run". If the database ' +
-          'needs its statements, add them as a new migration.',
+        `${step.origin?.file} is not applied to this database, because Holdfast ${release} took such a ` +
+          'file for an undo script. If it is one, add the line "-- holdfast: never-run". If the ' +
+          'database needs its statements, add them as a new migration.',
       );
     }
 
