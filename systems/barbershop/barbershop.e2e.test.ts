@@ -22,7 +22,7 @@ import {
 } from './testing/stage.ts';
 
 describe('the barbershop behind its gateway', () => {
-  const stage = openBarbershopFixture({ isLab: false });
+  const stage = openBarbershopFixture({ isLab: false, instances: { booking: 1 } });
 
   authenGatewayAcceptance(stage);
   chatGatewayAcceptance(stage);

@@ -4,7 +4,7 @@ import { bookingAcceptance } from './testing/booking-acceptance.ts';
 
 let shop: BarbershopUnderTest;
 beforeAll(async () => {
-  shop = await BarbershopUnderTest.start({ BOOKING_CONFIRM_S: '4' });
+  shop = await BarbershopUnderTest.startSmall({ BOOKING_CONFIRM_S: '4' }, { booking: 2 });
 }, 90_000);
 afterAll(() => shop?.stop(), 30_000);
 

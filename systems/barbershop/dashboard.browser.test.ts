@@ -7,7 +7,7 @@ import { BrowserUser } from './testing/visitor.ts';
 
 /** Set SCREENSHOTS to a folder to save screenshots there. */
 it('an admin compares barbers, and a barber sees only their own statistics', async () => {
-  const [shop, browser] = await Promise.all([BarbershopUnderTest.start(), openBrowser()]);
+  const [shop, browser] = await Promise.all([BarbershopUnderTest.startSmall(), openBrowser()]);
   onTestFinished(() => browser.close().then(() => shop.stop()), 30_000);
   const addressOf = (name: string) =>
     `http://${name === 'gateway' ? shop.gateway : shop.addressOf(`${name}-1`)}`;

@@ -2,9 +2,10 @@ import { ServiceProcess } from 'holdfast/service/testing';
 import { resolveTopology } from 'holdfast/topology';
 import { expect, it, onTestFinished } from 'vitest';
 import barbershop from './system.ts';
+import { singleInstances } from './testing/barbershop.ts';
 import { openBarbershopFixture, signUpAndSignIn } from './testing/stage.ts';
 
-const stage = openBarbershopFixture({ isLab: false });
+const stage = openBarbershopFixture({ isLab: false, instances: singleInstances });
 
 it('trusts a gateway that is added later and sends it revocations', async () => {
   const { shop, anna, carl } = stage();

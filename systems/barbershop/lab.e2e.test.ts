@@ -7,7 +7,7 @@ import { gatewayAndRegistryAcceptance } from './testing/servers-acceptance.ts';
 import { openBarbershopFixture } from './testing/stage.ts';
 
 describe('the barbershop with AUTH=lab, which trusts X-User', () => {
-  const stage = openBarbershopFixture({ isLab: true });
+  const stage = openBarbershopFixture({ isLab: true, instances: { chat: 2, booking: 1 } });
 
   authenGatewayAcceptance(stage);
   chatGatewayAcceptance(stage);

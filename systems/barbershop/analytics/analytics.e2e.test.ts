@@ -5,7 +5,7 @@ import { DuckDBInstance } from '@duckdb/node-api';
 import { parse } from 'csv-parse/sync';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
 import type { DemoClient } from '../demo/guest.ts';
-import { BarbershopUnderTest } from '../testing/barbershop.ts';
+import { BarbershopUnderTest, singleInstances } from '../testing/barbershop.ts';
 import { createBookingTestClient } from '../testing/booking.ts';
 import { signUpAndSignIn } from '../testing/stage.ts';
 import { schemaVersion3FixtureUrl } from '../testing/upgrade-acceptance.ts';
@@ -24,13 +24,14 @@ let admin: DemoClient;
 const { ask, newUser } = createBookingTestClient(() => ({ shop, isLab: false }));
 
 beforeAll(async () => {
-  shop = await BarbershopUnderTest.start({ ETL_INTERVAL_S: '0.5' }, (stopped) => {
+  const prepare = (stopped) => {
     for (const service of ['authen', 'chat'] as const) {
       const { file } = stopped.databaseOf(service);
       mkdirSync(dirname(file), { recursive: true });
       copyFileSync(schemaVersion3FixtureUrl(`${service}.sqlite`), file);
     }
-  });
+  };
+  shop = await BarbershopUnderTest.start({ ETL_INTERVAL_S: '0.5' }, prepare, singleInstances);
   admin = await signUpTestAdmin(shop, 'chief');
 });
 afterAll(() => shop?.stop());

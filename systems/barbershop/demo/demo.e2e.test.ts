@@ -13,7 +13,7 @@ let shop: BarbershopUnderTest;
 let gateway: string;
 
 beforeAll(async () => {
-  shop = await BarbershopUnderTest.start();
+  shop = await BarbershopUnderTest.startSmall();
   gateway = `http://${shop.gateway}`;
 });
 afterAll(() => shop?.stop());

@@ -1,6 +1,7 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { DatabasePlace } from 'holdfast/database';
 import { freePort, ServiceProcess, type ServiceResponse } from 'holdfast/service/testing';
 import { must } from 'holdfast/std';
@@ -8,23 +9,39 @@ import { must } from 'holdfast/std';
 const cli = 'src/cli/bin.mjs';
 const startMs = 60_000;
 
+export type Instances = Readonly<Record<string, number>>;
+export const singleInstances: Instances = { authen: 1, chat: 1, booking: 1 };
+
 /** The barbershop as `holdfast up` runs it, on free ports, accessed through its gateway. */
 export class BarbershopUnderTest {
   readonly #folder: string;
   readonly #gatewayPort: number;
   readonly #up: ServiceProcess;
 
+  /** Starts one instance of each service, except for those in `instances`, with cheap password hashes. */
+  static startSmall(
+    env: Readonly<Record<string, string>> = {},
+    instances: Instances = {},
+  ): Promise<BarbershopUnderTest> {
+    return BarbershopUnderTest.start({ PASSWORD_MEMORY_KIB: '8', ...env }, undefined, {
+      ...singleInstances,
+      ...instances,
+    });
+  }
+
   /** `prepare` runs before any process starts. */
   static async start(
     env: Readonly<Record<string, string>> = {},
     prepare?: (shop: BarbershopUnderTest) => void,
+    instances: Instances = {},
   ): Promise<BarbershopUnderTest> {
     const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-barbershop-'));
     const shop = new BarbershopUnderTest(folder, await freePort());
-    await writeFile(shop.#config, shop.#configText(env));
+    await writeFile(shop.#config, shop.#configText(env, instances));
     try {
       prepare?.(shop);
       await shop.#up.spawn().line(/All \d+ are ready after/, 0, startMs);
+      for (const service of Object.keys(instances)) await shop.#reachable(service);
       return shop;
     } catch (error) {
       await shop.stop();
@@ -101,6 +118,15 @@ export class BarbershopUnderTest {
     await rm(this.#folder, { recursive: true });
   }
 
+  /** The gateway learns of an instance shortly after that is ready. */
+  async #reachable(service: string): Promise<void> {
+    const endMs = performance.now() + startMs;
+    while ((await this.ask('GET', `/${service}/utilities/status`)).status !== 202) {
+      if (performance.now() > endMs) throw new Error(`The gateway does not reach ${service}.`);
+      await sleep(50);
+    }
+  }
+
   async #tell(...args: string[]): Promise<void> {
     const command = new ServiceProcess(cli, { args: ['--config', this.#config, ...args] });
     if ((await command.spawn().ended()) !== 0) throw new Error(command.lines.join('\n'));
@@ -110,14 +136,17 @@ export class BarbershopUnderTest {
     return path.join(this.#folder, 'holdfast.config.ts');
   }
 
-  #configText(env: Readonly<Record<string, string>>): string {
+  #configText(env: Readonly<Record<string, string>>, instances: Instances): string {
     const settings = { port: 0, env };
+    const services = ['authen', 'chat', 'booking', 'analytics'].map((name) => [
+      name,
+      { ...settings, instances: instances[name] },
+    ]);
     return `import { defineConfig } from '${import.meta.resolve('holdfast/topology')}';
       import barbershop from '${new URL('../system.ts', import.meta.url).href}';
       export default defineConfig({
         systems: [barbershop],
-        services: { authen: ${JSON.stringify(settings)}, chat: ${JSON.stringify(settings)},
-          booking: ${JSON.stringify(settings)}, analytics: ${JSON.stringify(settings)} },
+        services: ${JSON.stringify(Object.fromEntries(services))},
         registry: ${JSON.stringify(settings)},
         gateway: ${JSON.stringify({ ...settings, port: this.#gatewayPort })},
         collector: ${JSON.stringify(env.ELASTICSEARCH_URL !== undefined && settings)},

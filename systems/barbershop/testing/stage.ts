@@ -1,6 +1,6 @@
 import { must } from 'holdfast/std';
 import { afterAll, beforeAll, expect } from 'vitest';
-import { BarbershopUnderTest } from './barbershop.ts';
+import { BarbershopUnderTest, type Instances } from './barbershop.ts';
 
 const startMs = 60_000;
 
@@ -35,12 +35,14 @@ export interface BarbershopFixture {
 /** Starts a barbershop once for all tests of the enclosing suite. */
 export function openBarbershopFixture({
   isLab,
-}: Pick<BarbershopFixture, 'isLab'>): () => BarbershopFixture {
+  instances,
+}: Pick<BarbershopFixture, 'isLab'> & { readonly instances?: Instances }): () => BarbershopFixture {
   let shop: BarbershopUnderTest | undefined;
   let stage: BarbershopFixture | undefined;
   beforeAll(async () => {
     // Use the debug level, so that tests see everything that could be logged.
-    shop = await BarbershopUnderTest.start({ LOG_LEVEL: 'debug', ...(isLab ? { AUTH: 'lab' } : {}) });
+    const env = { LOG_LEVEL: 'debug', ...(isLab ? { AUTH: 'lab' } : {}) };
+    shop = await BarbershopUnderTest.start(env, undefined, instances);
     const place = { shop, isLab };
     const anna = await signUpAndSignIn(place, 'anna');
     const ben = await signUpAndSignIn(place, 'ben', { type: 'employee' });
