@@ -28,6 +28,7 @@ FROM base
 RUN npm ci --omit=dev --ignore-scripts && npm cache clean --force
 # The barbershop needs these packages. The library does not, so they are development dependencies.
 COPY --from=pages /app/node_modules/ical-generator node_modules/ical-generator
+COPY --from=pages /app/node_modules/libphonenumber-js node_modules/libphonenumber-js
 COPY --from=pages /app/node_modules/luxon node_modules/luxon
 COPY --from=pages /app/node_modules/nodemailer node_modules/nodemailer
 COPY --from=pages /app/node_modules/@duckdb node_modules/@duckdb

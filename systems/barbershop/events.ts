@@ -24,7 +24,12 @@ export const BarberRated = defineEvent(
   z.object({ ...ofUser, ratingTenths: z.int() }),
   byUser,
 );
-export const UserDeleted = defineEvent('authen.user-deleted', z.object(ofUser), byUser);
+/** With `needsScrub`, the warehouse may have the user's name, and must leave no trace of it in its file. */
+export const UserDeleted = defineEvent(
+  'authen.user-deleted',
+  z.object({ ...ofUser, needsScrub: z.boolean().optional() }),
+  byUser,
+);
 
 export const EmailVerified = defineEvent('authen.email-verified', z.object(ofUser), byUser);
 

@@ -6,7 +6,13 @@ export const limits = {
   followRetryMs: 500,
   /** The longest grace period of an account deletion. */
   graceSMax: 90 * 86_400,
+  /** How long a request that must work while authen is down waits for it. */
+  optionalCallTimeoutMs: 1_000,
   quotaWindowMs: 86_400_000,
   /** How long a mail server may take to accept a connection, and to greet. */
   smtpTimeoutMs: 10_000,
+  /** How long a mail is retried after a refusal that may be about its recipient. */
+  unclearRefusalRetryMs: 86_400_000,
+  failedMailsListedMax: 200,
+  failedMailKeptMs: 30 * 86_400_000,
 } as const;

@@ -21,7 +21,7 @@ let ofBen: DemoClient;
 let barber: BrowserUser;
 
 beforeAll(async () => {
-  [shop, browser] = await Promise.all([BarbershopUnderTest.start(), openBrowser()]);
+  [shop, browser] = await Promise.all([BarbershopUnderTest.startSmall({}, { chat: 3 }), openBrowser()]);
   gateway = `http://${shop.gateway}`;
   await demo({ addressOf: () => gateway, print: () => {} });
   ofBen = await DemoClient.signUp(gateway, testBarberBen);
@@ -197,7 +197,7 @@ it('a barber sets hours and confirms what a customer books, who later cancels an
   await otto.page.getByLabel('Monday').fill('mornings');
   await otto.page.getByLabel('Price').fill('20');
   await press(otto, 'Save working hours');
-  await otto.page.getByText('Write hours as 9:00-12:00, 13:00-17:00.').waitFor();
+  await otto.page.locator('.problem', { hasText: 'Write hours as “7:30-16:00”' }).waitFor();
   await inspect(otto, 'hours');
   await otto.page.getByLabel('Monday').fill('9:00-11:00, 13:00-15:00');
   await press(otto, 'Save working hours');

@@ -1,20 +1,28 @@
 import { hash } from 'node:crypto';
 import { HoldfastError, sql, type Transaction } from 'holdfast';
+import type { OperationRequest } from 'holdfast/api';
+import { addressKey } from 'holdfast/std';
 import { limits } from './limits.ts';
+
+interface DailyQuota {
+  readonly subject: string;
+  readonly countMax: number;
+  /** What this use counts for. The default is 1. */
+  readonly cost?: number;
+}
 
 /** Counts one use of a daily quota. Rejects with `resource_exhausted` beyond `countMax`. */
 export async function spendDailyQuota<Tables>(
   tx: Transaction<Tables>,
-  table: 'authen_quotas' | 'booking_quotas',
-  subject: string,
-  countMax: number,
+  table: 'authen_quotas' | 'booking_quotas' | 'chat_quotas',
+  { subject, countMax, cost = 1 }: DailyQuota,
   nowMs: number,
 ): Promise<void> {
   await sql`DELETE FROM ${sql.id(table)} WHERE ends_at_ms <= ${nowMs}`.execute(tx);
   const { rows } = await sql<{ count: number; ends_at_ms: number }>`
     INSERT INTO ${sql.id(table)} AS quotas (subject, count, ends_at_ms)
-    VALUES (${digestOf(subject)}, 1, ${nowMs + limits.quotaWindowMs})
-    ON CONFLICT (subject) DO UPDATE SET count = quotas.count + 1
+    VALUES (${digestOf(subject)}, ${cost}, ${nowMs + limits.quotaWindowMs})
+    ON CONFLICT (subject) DO UPDATE SET count = quotas.count + excluded.count
     RETURNING count, ends_at_ms`.execute(tx);
 
   const [quota] = rows;
@@ -22,6 +30,9 @@ export async function spendDailyQuota<Tables>(
   const text = 'There were too many requests today. Try again tomorrow, or call the shop.';
   throw new HoldfastError('resource_exhausted', text, { retryAfterMs: quota.ends_at_ms - nowMs });
 }
+
+/** The network address by which a request counts against limits. */
+export const networkOf = ({ clientAddress = '' }: OperationRequest): string => addressKey(clientAddress);
 
 export const digestOf = (text: string): string => hash('sha256', text, 'base64url');
 

@@ -1,13 +1,26 @@
 import { readFile } from 'node:fs/promises';
 import { askPostgres, newPostgres } from 'holdfast/database/testing/postgres';
+import { extract } from 'tar';
 import { it, onTestFinished } from 'vitest';
 import { expectReleasedDataToCarryOn } from './testing/released-data.ts';
+import { expectManagedShopToCarryOn, managedFixture } from './testing/released-shop.ts';
 
 it('carries on the appointments, sagas, reminder and warehouse of 0.4.0 on PostgreSQL', async () => {
   const database = await newPostgres();
   onTestFinished(() => database.remove());
 
   await expectReleasedDataToCarryOn('postgres', async (folder) => {
+    await askPostgres(await readFile(`${folder}/database.sql`, 'utf8'), database.place.url);
+    return database.place.url;
+  });
+}, 120_000);
+
+it('carries on a managed shop of 0.5.0 on PostgreSQL, with its links and its work in flight', async () => {
+  const database = await newPostgres();
+  onTestFinished(() => database.remove());
+
+  await expectManagedShopToCarryOn('postgres', async ({ folder }) => {
+    await extract({ file: `${managedFixture}/data-postgres.tgz`, cwd: folder, preserveOwner: false });
     await askPostgres(await readFile(`${folder}/database.sql`, 'utf8'), database.place.url);
     return database.place.url;
   });

@@ -9,6 +9,9 @@ export const detailErrorBody = ({ message, fields }: ApiErrorResponse) => ({
 export const permissionDeniedError = (): HoldfastError =>
   new HoldfastError('permission_denied', 'You are not allowed to do that.');
 
+export const lastOwnerError = (): HoldfastError =>
+  new HoldfastError('aborted', "This is the shop's last owner. Make somebody else an owner first.");
+
 /** Returns this instance's own address, so that a gateway's clients see which instance responded. */
 export function ownAddressOf({ socket: { localAddress = '', localPort } }: OperationRequest): string {
   const host = localAddress.replace(/^::ffff:/, '');

@@ -64,8 +64,9 @@ export class EtlExtractor {
   }
 
   /** Records that the reports include everything that the source committed up to this time. */
-  complete(asOfMs: number): Promise<void> {
-    return this.#commit(emptyEtlRowBatch(), { asOfMs });
+  async complete(asOfMs: number): Promise<void> {
+    if (this.#checkpoint.needsScrub) await this.#warehouse.scrub();
+    await this.#commit(emptyEtlRowBatch(), { asOfMs, needsScrub: undefined });
   }
 
   async #readEvents(signal: AbortSignal): Promise<void> {
@@ -73,7 +74,7 @@ export class EtlExtractor {
     const start = this.#checkpoint.cursor.position;
     do {
       const [batch, isFull] = this.#newBatch();
-      let { cursor, backfill } = this.#checkpoint;
+      let { cursor, backfill, needsScrub } = this.#checkpoint;
       do {
         const page = await this.#feed.read(cursor, { committed: this.#checkpoint.cursor, signal });
         if (cursor.stream !== '' && page.cursor.stream !== cursor.stream) {
@@ -89,11 +90,12 @@ export class EtlExtractor {
           backfill = this.#beginning.backfill;
         }
         for (const event of page.events) this.source.stage(event, batch);
+        if (page.events.some((event) => this.source.needsScrub?.(event))) needsScrub = true;
         cursor = page.cursor;
       } while (cursor.position < head && !isFull());
       const { stream, position, mark } = this.#checkpoint.cursor;
       if (cursor.position !== position || cursor.stream !== stream || cursor.mark !== mark)
-        await this.#commit(batch, { cursor, backfill });
+        await this.#commit(batch, { cursor, backfill, needsScrub });
       if (backfill.tables.length === 0 && head > start)
         this.share = Math.max(this.share, Math.min(1, (cursor.position - start) / (head - start)));
     } while (this.#checkpoint.cursor.position < head);

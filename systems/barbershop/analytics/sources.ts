@@ -13,6 +13,8 @@ export interface EtlSource<Types extends readonly EventType[] = readonly EventTy
   readonly events: Types;
   /** Converts an event into warehouse rows and adds them to the batch. */
   stage(event: Received<Types>, batch: EtlRowBatch): void;
+  /** Whether the event deletes a name that must not stay in the warehouse's file. */
+  needsScrub?(event: Received<Types>): boolean;
 }
 
 const source = <const Types extends readonly EventType[]>(given: EtlSource<Types>): EtlSource =>
@@ -24,6 +26,7 @@ export const etlSources: readonly EtlSource[] = [
     tables: ['barbers'],
     targets: ['dim_barber'],
     events: authenEvents,
+    needsScrub: ({ name, payload }) => name === 'authen.user-deleted' && payload.needsScrub === true,
     stage({ name, payload }, { barbers }) {
       if (name === 'authen.user-created') {
         const { userId, barber } = payload;

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, rmSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type DuckDBAppender, type DuckDBConnection, DuckDBInstance } from '@duckdb/node-api';
 import { HoldfastError } from 'holdfast';
@@ -14,6 +14,8 @@ export interface EtlCheckpoint {
   readonly backfill: { readonly tables: readonly SourceTableName[]; readonly after: ExportCursor };
   /** Everything that the source committed before this time is loaded. */
   readonly asOfMs?: number | undefined;
+  /** Set from the deletion of a name until the file has been rewritten without it. */
+  readonly needsScrub?: boolean | undefined;
 }
 
 export const readSqlScript = (name: string): string =>
@@ -36,7 +38,7 @@ type Work<Result> = (connection: DuckDBConnection) => Promise<Result>;
 
 /** Runs transactions on one connection, one at a time, which also bounds their memory. */
 class Lane {
-  readonly #connection: DuckDBConnection;
+  #connection: DuckDBConnection;
   #last: Promise<unknown> = Promise.resolve();
 
   constructor(connection: DuckDBConnection) {
@@ -44,8 +46,8 @@ class Lane {
   }
 
   run<Result>(work: Work<Result>): Promise<Result> {
-    const connection = this.#connection;
     const result = this.#last.then(async () => {
+      const connection = this.#connection;
       await connection.run('BEGIN');
       try {
         const value = await work(connection);
@@ -59,6 +61,15 @@ class Lane {
     });
     this.#last = result.catch(() => {});
     return result;
+  }
+
+  /** Closes the connection after the queued work. Later work waits, and then runs on the next instance. */
+  async moveTo(next: Promise<DuckDBInstance>): Promise<void> {
+    const closed = this.close();
+    this.#last = next.then(async (instance) => {
+      this.#connection = await instance.connect();
+    });
+    await closed;
   }
 
   async close(): Promise<void> {
@@ -75,23 +86,15 @@ export class Warehouse {
   readonly reports: Lane;
   readonly exports: Lane;
   readonly #loads: Lane;
-  readonly #instance: DuckDBInstance;
+  readonly #memoryMb: number;
+  #instance: DuckDBInstance;
 
   /** Rejects with `failed_precondition` if another process has the file open, or a later version wrote it. */
   static async open(file: string, memoryMb: number = limits.memoryMb): Promise<Warehouse> {
     mkdirSync(dirname(file), { recursive: true });
-    const instance = await DuckDBInstance.create(file, {
-      memory_limit: `${memoryMb}MiB`,
-      threads: String(limits.threads),
-      autoinstall_known_extensions: 'false',
-    }).catch((cause: unknown) => {
-      const remedy =
-        'If the barbershop runs already on this data, stop it. Run one instance of analytics only';
-      const text = `${file} cannot be opened. ${remedy}: ${describeError(cause)}`;
-      throw new HoldfastError('failed_precondition', text);
-    });
+    const instance = await openInstance(file, memoryMb);
     const lane = async (): Promise<Lane> => new Lane(await instance.connect());
-    const warehouse = new Warehouse(file, instance, [await lane(), await lane(), await lane()]);
+    const warehouse = new Warehouse(file, memoryMb, instance, [await lane(), await lane(), await lane()]);
     const found = await warehouse.#loads.run(async (connection) => {
       if ((await queryRows(connection, 'SHOW TABLES')).length === 0)
         await connection.run(readSqlScript('schema'));
@@ -104,8 +107,14 @@ export class Warehouse {
     throw new HoldfastError('failed_precondition', text);
   }
 
-  private constructor(file: string, instance: DuckDBInstance, lanes: readonly [Lane, Lane, Lane]) {
+  private constructor(
+    file: string,
+    memoryMb: number,
+    instance: DuckDBInstance,
+    lanes: readonly [Lane, Lane, Lane],
+  ) {
     this.file = file;
+    this.#memoryMb = memoryMb;
     this.#instance = instance;
     [this.#loads, this.reports, this.exports] = lanes;
   }
@@ -172,9 +181,50 @@ export class Warehouse {
     });
   }
 
+  /** Replaces the file with a copy of its rows, because DuckDB only marks a deleted row. */
+  async scrub(): Promise<void> {
+    const copy = `${this.file}.copy`;
+    const next = Promise.withResolvers<DuckDBInstance>();
+    await Promise.all([this.#loads, this.reports, this.exports].map((lane) => lane.moveTo(next.promise)));
+
+    try {
+      await copyDatabase(this.#instance, copy).finally(() => this.#instance.closeSync());
+      renameSync(copy, this.file);
+    } finally {
+      next.resolve(openInstance(this.file, this.#memoryMb));
+      this.#instance = await next.promise;
+    }
+  }
+
   async close(): Promise<void> {
     await Promise.all([this.#loads, this.reports, this.exports].map((lane) => lane.close()));
     this.#instance.closeSync();
+  }
+}
+
+function openInstance(file: string, memoryMb: number): Promise<DuckDBInstance> {
+  return DuckDBInstance.create(file, {
+    memory_limit: `${memoryMb}MiB`,
+    threads: String(limits.threads),
+    autoinstall_known_extensions: 'false',
+  }).catch((cause: unknown) => {
+    const remedy =
+      'If the barbershop runs already on this data, stop it. Run one instance of analytics only';
+    const text = `${file} cannot be opened. ${remedy}: ${describeError(cause)}`;
+    throw new HoldfastError('failed_precondition', text);
+  });
+}
+
+/** The checkpoint empties the write-ahead log, which must not be replayed on the copy. */
+async function copyDatabase(instance: DuckDBInstance, file: string): Promise<void> {
+  for (const leftover of [file, `${file}.wal`]) rmSync(leftover, { force: true });
+  const connection = await instance.connect();
+  try {
+    const [current] = await queryRows<{ name: string }>(connection, 'SELECT current_database() AS name');
+    await connection.run(`CHECKPOINT; ATTACH ${sqlStringLiteral(file)} AS scrubbed;
+      COPY FROM DATABASE "${current?.name}" TO scrubbed; CHECKPOINT scrubbed; DETACH scrubbed`);
+  } finally {
+    connection.closeSync();
   }
 }
 

@@ -39,9 +39,10 @@ export class AccountLifecycle {
   }
 
   /** Returns undefined for a wrong username or password. Both take the same time, to hide which it was. */
-  async signIn(username: string, password: string, address: string): Promise<Session | undefined> {
+  async signIn(login: string, password: string, address: string): Promise<Session | undefined> {
     const { users, passwords } = this.#parts;
-    const account = await this.#verifyPassword(normalizeUnicode(username), password, address);
+    const username = await users.usernameFor(normalizeUnicode(login));
+    const account = await this.#verifyPassword(username, password, address);
     if (account === undefined || account.user.isDisabled) return undefined;
     // The plain password is available only now, so this is when it can be rehashed at the current cost.
     if (passwords.isOutdated(account.password)) {
@@ -58,10 +59,14 @@ export class AccountLifecycle {
   }
 
   /** Exchanges a valid token for a new one, until the session reaches its maximum age. */
-  async refresh({ claims, ...user }: SignedInUser): Promise<string> {
-    const beganS = typeof claims.auth_time === 'number' ? claims.auth_time : this.#nowS;
+  async refresh(user: SignedInUser): Promise<string> {
+    const beganS = this.signedInAtS(user);
     if ((this.#nowS - beganS) * 1_000 > limits.sessionMsMax) throw invalidCredentialsError();
     return this.#tokenOf(user, beganS);
+  }
+
+  signedInAtS({ claims }: SignedInUser): number {
+    return typeof claims.auth_time === 'number' ? claims.auth_time : this.#nowS;
   }
 
   /** Changes the password and ends all sessions. Returns false if the current password is wrong. */

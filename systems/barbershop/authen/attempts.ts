@@ -9,6 +9,7 @@ type Row = AuthenTables['sign_in_attempts'];
 
 interface Subject {
   readonly key: string;
+  readonly account: string | null;
   readonly countMax: number;
 }
 
@@ -57,6 +58,14 @@ export class SignInAttemptLimiter {
     });
   }
 
+  /** Forgets the failed attempts on an account, from every address. */
+  async clear(username: string): Promise<void> {
+    await this.#database
+      .deleteFrom('sign_in_attempts')
+      .where('account', '=', accountKeyOf(username))
+      .execute();
+  }
+
   async removeOld(): Promise<void> {
     await this.#database.deleteFrom('sign_in_attempts').where('ends_at_ms', '<=', this.#nowMs).execute();
   }
@@ -69,7 +78,7 @@ export class SignInAttemptLimiter {
     const sum = sql`sign_in_attempts.count + ${change}`;
     return this.#database
       .insertInto('sign_in_attempts')
-      .values(subjects.map(({ key }) => ({ subject: key, ...first })))
+      .values(subjects.map(({ key, account }) => ({ subject: key, account, ...first })))
       .onConflict((conflict) =>
         conflict.column('subject').doUpdateSet({
           count: sql`CASE WHEN ${isOver} THEN excluded.count WHEN ${sum} < 0 THEN 0 ELSE ${sum} END`,
@@ -95,14 +104,20 @@ export class SignInAttemptLimiter {
   }
 }
 
+/** Every spelling of a username reaches the same account, so all share one count. */
+const accountKeyOf = (username: string): string => digest('account', canonicalUsername(username));
+
 /** Returns the rows in a fixed order, so that PostgreSQL cannot deadlock on them. */
 function subjectsOf(username: string, address: string): readonly Subject[] {
-  // Every spelling of a username reaches the same account, so all share one count.
-  const account = canonicalUsername(username);
+  const account = accountKeyOf(username);
   const subjects = [
-    { key: digest('both', address, account), countMax: limits.attemptsAtAccountMax },
-    { key: digest('address', address), countMax: limits.attemptsOfAddressMax },
-    { key: digest('account', account), countMax: limits.attemptsOnAccountMax },
+    {
+      key: digest('both', address, canonicalUsername(username)),
+      account,
+      countMax: limits.attemptsAtAccountMax,
+    },
+    { key: digest('address', address), account: null, countMax: limits.attemptsOfAddressMax },
+    { key: account, account, countMax: limits.attemptsOnAccountMax },
   ];
   return subjects.sort((a, b) => (a.key < b.key ? -1 : 1));
 }

@@ -59,7 +59,10 @@ export async function createAuthenComponents(
   const endUpkeep = keepUp(context, async () => {
     await keys.refresh();
     await attempts.removeOld();
-    await database.deleteFrom('links').where('expires_at_ms', '<=', nowMs()).execute();
+    await database
+      .deleteFrom('links')
+      .where('expires_at_ms', '<=', nowMs() - limits.expiredLinkKeptMs)
+      .execute();
     await users.fillKeys();
   });
   async function close(): Promise<void> {
@@ -71,11 +74,11 @@ export async function createAuthenComponents(
   return {
     users,
     accounts,
+    attempts,
     passwords,
     revocations,
     nowMs,
     identities,
-    gateways,
     keys,
     changes,
     sleepMs: sleepS * 1_000,

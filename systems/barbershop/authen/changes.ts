@@ -5,6 +5,7 @@ import type { ChangedUser } from '../changes/changed-user.ts';
 import { abortableSleep } from '../changes/pause.ts';
 import { limits } from './limits.ts';
 import type { AuthenTables } from './schema.ts';
+import { isManaged } from './shop.ts';
 
 const topic = 'user-changes';
 
@@ -89,8 +90,8 @@ export class UserChangeFeed {
     }
   }
 
-  #since(after: number): Promise<readonly ChangedUser[]> {
-    return this.#database
+  async #since(after: number): Promise<readonly ChangedUser[]> {
+    const changed = await this.#database
       .selectFrom('changes')
       .leftJoin('users', 'users.id', 'changes.user_id')
       .select(['user_id as id', 'session', 'at_ms as at', 'until_ms as untilMs'])
@@ -98,5 +99,9 @@ export class UserChangeFeed {
       .orderBy('at_ms')
       .limit(limits.changesReadMax)
       .execute();
+
+    const hasDeletion = changed.some(({ session }) => session === null);
+    if (!hasDeletion || !(await isManaged(this.#database))) return changed;
+    return changed.map((each) => ({ ...each, needsScrub: each.session === null }));
   }
 }

@@ -1,9 +1,9 @@
 import { HoldfastError } from 'holdfast';
 import type { Clock } from 'holdfast/host';
-import type { Action, ActionContext } from 'holdfast/transactions';
+import type { Action, ActionContext, Guard } from 'holdfast/transactions';
 import { type UserDeletion, userDeletionActionDefaults } from '../deletion/wire.ts';
+import { eraseUser, requireAnotherOwner } from './erasure.ts';
 import type { AuthenTables } from './schema.ts';
-import { eraseUser } from './users.ts';
 
 type Context = ActionContext<UserDeletion, AuthenTables>;
 
@@ -13,19 +13,24 @@ type Context = ActionContext<UserDeletion, AuthenTables>;
  */
 export function authenUserDeletionActions(
   clock: Clock,
+  guard: Guard<AuthenTables>,
   announce: (userId: number) => Promise<void>,
 ): Record<string, Action<UserDeletion, AuthenTables>> {
   const erase = ({ tx, input }: Context): Promise<boolean> => eraseUser(tx, input.userId);
   // This runs after the commit, because the change feed needs an exclusive transaction, and the action's
   // transaction is not exclusive.
   const after = ({ input }: Pick<Context, 'input'>): Promise<void> => announce(input.userId);
+  const prepare = async (context: Context): Promise<void> => {
+    await authorize(context);
+    await requireAnotherOwner(context.tx, context.input.userId, guard);
+  };
   return {
-    'delete-account': { ...userDeletionActionDefaults, prepare: authorize, commit: erase, after },
+    'delete-account': { ...userDeletionActionDefaults, prepare, commit: erase, after },
     deactivate: {
       ...userDeletionActionDefaults,
       async run(context) {
         const { tx, input, transactionId } = context;
-        await authorize(context);
+        await prepare(context);
         const erasesAtMs = Math.round(clock.wallMs() + (input.graceS ?? 0) * 1_000);
         await tx
           .insertInto('deactivations')

@@ -2,10 +2,12 @@ import type { AuthenticationRequest } from 'holdfast/api';
 import { keyCheck } from 'holdfast/service';
 import { abortableSleep } from '../changes/pause.ts';
 import { accountForms, fieldProblemsOf, invalidCredentialsMessage } from '../contracts/account-forms.ts';
+import { networkOf } from '../quotas.ts';
 import { handleStatusRequest, permissionDeniedError } from '../responses.ts';
 import { labModeCaller } from '../tokens.ts';
 import type { SignedInUser } from './accounts.ts';
 import type { AuthenContext, AuthenHandlers } from './authen.ts';
+import { deviceHandlers } from './devices.ts';
 import { linkHandlers } from './link-handlers.ts';
 import { isManaged, readShop } from './shop.ts';
 import { staffHandlers } from './staff-handlers.ts';
@@ -26,6 +28,7 @@ export async function authenticate(
 export const authenApiHandlers: AuthenHandlers = {
   ...linkHandlers,
   ...staffHandlers,
+  ...deviceHandlers,
   async signUp(input, { database, state, fail }) {
     const { mode } = await readShop(database);
     const { data, error } = accountForms[mode].signUp.safeParse(input);
@@ -41,7 +44,7 @@ export const authenApiHandlers: AuthenHandlers = {
     return { detail: 'Successfully registered.' };
   },
   async signIn({ username, password }, { state, request, fail }) {
-    const session = await state.accounts.signIn(username, password, state.gateways.clientOf(request));
+    const session = await state.accounts.signIn(username, password, networkOf(request));
     if (session === undefined) throw fail('wrong', undefined, invalidCredentialsMessage);
     return { user_id: session.user.id, token: session.token };
   },
@@ -51,9 +54,7 @@ export const authenApiHandlers: AuthenHandlers = {
     const { error } = accountForms[mode].changePassword.safeParse({ password: from, new_password: to });
     if (error) throw fail('invalid', fieldProblemsOf(error));
 
-    if (
-      !(await state.accounts.changePassword(user, { from, to, address: state.gateways.clientOf(request) }))
-    )
+    if (!(await state.accounts.changePassword(user, { from, to, address: networkOf(request) })))
       throw fail('wrong', undefined, invalidCredentialsMessage);
   },
   signOut: (_, { state, user }) => state.accounts.signOut(user.id),
@@ -81,9 +82,12 @@ export const authenApiHandlers: AuthenHandlers = {
     if (user.id !== id && user.userType !== 'admin') throw permissionDeniedError();
     if (!(await accounts.remove(id))) throw fail('not_found', undefined, unknownUser);
   },
-  async check({ user_id: id }, { state, fail }) {
+  async check({ user_id: id }, { database, state, user: caller, fail }) {
     const user = await state.users.find(id);
-    if (user === undefined) throw fail('not_found', undefined, unknownUser);
+    const isAnotherCustomer =
+      user?.userType === 'customer' && caller.userType === 'customer' && id !== caller.id;
+    if (user === undefined || (isAnotherCustomer && (await isManaged(database))))
+      throw fail('not_found', undefined, unknownUser);
     return shown(user);
   },
 

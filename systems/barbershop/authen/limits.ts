@@ -17,6 +17,8 @@ export const limits = {
     'sign-in': 86_400_000,
     reset: 3_600_000,
   },
+  /** An expired link stays until the job of its unsent mail has seen it. */
+  expiredLinkKeptMs: 10 * 60_000,
   /** The mails that users can cause in a day. */
   mailsPerMailboxMax: 5,
   mailsPerClientMax: 30,
@@ -44,6 +46,7 @@ export const limits = {
   tokenLifetimeMs: 15 * 60_000,
   /** After this time a user has to sign in again. */
   sessionMsMax: 30 * 24 * 3_600_000,
+  devicesPerUserMax: 20,
 
   /** How often instances load new signing keys, and delete expired keys and sign-in attempt counters. */
   upkeepMs: 60_000,

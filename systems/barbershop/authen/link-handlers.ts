@@ -2,7 +2,7 @@ import { HoldfastError, type Transaction } from 'holdfast';
 import type { OperationRequest } from 'holdfast/api';
 import { EmailVerified } from '../events.ts';
 import { mailIsOffError } from '../mail/send.ts';
-import { mailboxOf, spendDailyQuota } from '../quotas.ts';
+import { mailboxOf, networkOf, spendDailyQuota } from '../quotas.ts';
 import type { AuthenContext, AuthenHandlers } from './authen.ts';
 import { limits } from './limits.ts';
 import { addLink, invalidLinkError, requireLink, spendLink, validLinks } from './links.ts';
@@ -43,7 +43,10 @@ export const linkHandlers = {
       await change(link.user_id ?? 0, { password: hash });
     });
     await state.revocations.delivered();
-    return sessionOf(link.user_id, context);
+
+    const session = await sessionOf(link.user_id, context);
+    await state.attempts.clear(session.username);
+    return session;
   },
 
   async signInByLink({ token }, context) {
@@ -116,14 +119,11 @@ async function withMailQuota(
   if (!(await canSendMail(context))) throw mailIsOffError();
 
   await database.transaction().execute(async (tx) => {
-    await spendDailyQuota(tx, 'authen_quotas', mailboxOf(email), limits.mailsPerMailboxMax, state.nowMs());
-    await spendDailyQuota(
-      tx,
-      'authen_quotas',
-      state.gateways.clientOf(request),
-      limits.mailsPerClientMax,
-      state.nowMs(),
-    );
+    const quotas = [
+      { subject: mailboxOf(email), countMax: limits.mailsPerMailboxMax },
+      { subject: networkOf(request), countMax: limits.mailsPerClientMax },
+    ];
+    for (const quota of quotas) await spendDailyQuota(tx, 'authen_quotas', quota, state.nowMs());
     await work(tx);
   });
 }

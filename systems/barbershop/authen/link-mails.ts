@@ -1,13 +1,20 @@
-import { sendMail } from '../mail/send.ts';
+import { type Composition, MailOutbox } from '../mail/outbox.ts';
 import type { AuthenContext } from './authen.ts';
-import { linkUrlOf, validLinks } from './links.ts';
+import { linkUrlOf } from './links.ts';
 import { canSendMail } from './shop.ts';
 
-/** Mails a link, unless it has been used, replaced or has expired meanwhile. */
-export async function mailLink(id: number, context: AuthenContext): Promise<void> {
-  const { database, config, state, booking, log } = context;
-  const link = await validLinks(database, state.nowMs()).where('id', '=', id).executeTakeFirst();
-  if (link?.email == null || !(await canSendMail(context))) return;
+interface LinkMail {
+  readonly id: number;
+}
+
+export const outboxOf = (context: AuthenContext): MailOutbox<LinkMail> =>
+  new MailOutbox('authen_failed_mails', context, (request) => composeLinkMail(request, context));
+
+async function composeLinkMail({ id }: LinkMail, context: AuthenContext): Promise<Composition> {
+  const { database, config, state, booking } = context;
+  const link = await database.selectFrom('links').selectAll().where('id', '=', id).executeTakeFirst();
+  if (link?.email == null || !(await canSendMail(context))) return 'superseded';
+  if (link.expires_at_ms <= state.nowMs()) return 'late';
 
   const { settings: shop } = await booking.shop();
   let subject = 'Confirm your email address';
@@ -21,6 +28,5 @@ export async function mailLink(id: number, context: AuthenContext): Promise<void
   }
 
   const paragraphs = [request, linkUrlOf(config, link), 'If you did not expect this mail, ignore it.'];
-  const isSent = await sendMail(config, { id: link.token, shop, to: link.email, subject, paragraphs });
-  if (!isSent) log.warn({ error: 'The mail server refused the recipient.', link: id });
+  return { id: link.token, personId: link.user_id, shop, to: link.email, subject, paragraphs };
 }

@@ -1,6 +1,7 @@
 import type { Generated, Migrations } from 'holdfast';
 import type { LinkKind } from '../contracts/access.ts';
 import type { ShopMode } from '../contracts/account-forms.ts';
+import type { FailedMailTable } from '../mail/outbox.ts';
 import type { UserType } from './core/fields.ts';
 
 export interface AuthenTables {
@@ -32,7 +33,11 @@ export interface AuthenTables {
     email: string | null;
     expires_at_ms: number;
   };
-  sign_in_attempts: { subject: string; count: number; ends_at_ms: number };
+  /** `account` is a digest of the username, unless the row counts for all accounts. */
+  sign_in_attempts: { subject: string; count: number; ends_at_ms: number; account: string | null };
+  /** `digest` is that of the device's cookie, which works while `session` is the user's session number. */
+  remembered_devices: { digest: string; user_id: number; session: number; signed_in_at_ms: number };
+  authen_failed_mails: FailedMailTable;
   signing_keys: { id: string; secret: string; created_at_ms: number };
   changes: { user_id: number; at_ms: number; until_ms: Generated<number> };
   deactivations: { user_id: number; transaction_id: string; erases_at_ms: number };
@@ -108,6 +113,27 @@ export const migrations: Migrations<AuthenTables> = [
       subject TEXT PRIMARY KEY,
       count INTEGER NOT NULL,
       ends_at_ms BIGINT NOT NULL
+    )`,
+  ],
+  [
+    'ALTER TABLE sign_in_attempts ADD COLUMN account TEXT',
+    `CREATE TABLE remembered_devices (
+      digest TEXT PRIMARY KEY,
+      user_id INTEGER NOT NULL,
+      session INTEGER NOT NULL,
+      signed_in_at_ms BIGINT NOT NULL
+    )`,
+    'CREATE INDEX remembered_devices_by_user ON remembered_devices (user_id)',
+    `CREATE TABLE authen_failed_mails (
+      id {id},
+      job_id TEXT NOT NULL UNIQUE,
+      request TEXT NOT NULL,
+      person_id INTEGER,
+      address TEXT NOT NULL,
+      subject TEXT NOT NULL,
+      problem TEXT NOT NULL,
+      failed_at_ms BIGINT NOT NULL,
+      state TEXT NOT NULL
     )`,
   ],
 ];

@@ -7,6 +7,7 @@ import { FieldProblems } from '../contracts/account-forms.ts';
 import { AuthenApi } from '../contracts/authen.ts';
 import { BookingApi } from '../contracts/booking.ts';
 import { withTransactionPhaseLogging } from '../deletion/logged.ts';
+import { ScrubJob, scrubDeletedRows } from '../deletion/scrub.ts';
 import { authenEvents, EmailVerified } from '../events.ts';
 import { mailJobOptions } from '../mail/send.ts';
 import { mailVariables } from '../mail/settings.ts';
@@ -22,7 +23,7 @@ import { addBarberExportRoutes } from './export.ts';
 import { Authen } from './gen/authen_pb.js';
 import { authenApiHandlers, authenticate } from './handlers.ts';
 import { limits } from './limits.ts';
-import { mailLink } from './link-mails.ts';
+import { outboxOf } from './link-mails.ts';
 import { LinkMailJob } from './links.ts';
 import { migrations } from './schema.ts';
 import { pendingSetupUrl } from './staff-handlers.ts';
@@ -53,6 +54,9 @@ export function authenService(environment: AuthenEnvironment) {
       passwordLink: isOwner,
       reinstate: isOwner,
       setMode: isOwner,
+      undeliveredMails: isOwner,
+      resendMail: isOwner,
+      dismissMail: isOwner,
     },
     errorBody,
     handlers: authenApiHandlers,
@@ -60,13 +64,14 @@ export function authenService(environment: AuthenEnvironment) {
       mail: {
         on: LinkMailJob,
         ...mailJobOptions,
-        effect: ({ payload }, context) => mailLink(payload.id, context),
+        effect: ({ id, payload }, context) => outboxOf(context).deliver(id, payload),
       },
+      scrub: { on: ScrubJob, effect: (_, { database }) => scrubDeletedRows(database) },
     },
     allow: { actions: ['gateway'] },
-    actions: ({ host, log, state }) =>
+    actions: ({ host, log, guard, state }) =>
       withTransactionPhaseLogging(
-        authenUserDeletionActions(host.clock, (id) => state.accounts.noteErased(id)),
+        authenUserDeletionActions(host.clock, guard, (id) => state.accounts.noteErased(id)),
         log,
       ),
     async http(app, context) {
@@ -81,21 +86,26 @@ export function authenService(environment: AuthenEnvironment) {
       if (setupUrl !== undefined) environment.printSetupUrl?.(setupUrl);
     },
     grpc: ({ env }) => [
-      grpcService(Authen, {
-        async check({ userId }, { headers }) {
-          // If no cluster key is configured, any caller counts as a service, since no gateway routes gRPC
-          // here.
-          if (!keyCheck(env.clusterKey)(headers))
-            throw new HoldfastError('unauthenticated', 'This is for services: send the cluster key.');
-          const user = await must(opened.get(env), 'the users of an instance that listens').find(userId);
-          if (user === undefined) throw new HoldfastError('not_found', 'User not found.');
-          const { firstName, lastName, session } = user;
-          // Nobody can book or start a chat with a barber who has left.
-          const userType = user.isDisabled ? 'disabled' : user.userType;
-          return { firstName, lastName, userType, session };
-        },
-      }),
+      userLookupService(env.clusterKey, () =>
+        must(opened.get(env), 'the users of an instance that listens'),
+      ),
     ],
+  });
+}
+
+function userLookupService(clusterKey: string | undefined, usersOf: () => UserRepository) {
+  return grpcService(Authen, {
+    async check({ userId }, { headers }) {
+      // If no cluster key is configured, any caller counts as a service, since no gateway routes gRPC here.
+      if (!keyCheck(clusterKey)(headers))
+        throw new HoldfastError('unauthenticated', 'This is for services: send the cluster key.');
+      const user = await usersOf().find(userId);
+      if (user === undefined) throw new HoldfastError('not_found', 'User not found.');
+      const { firstName, lastName, session } = user;
+      // Nobody can book or start a chat with a barber who has left.
+      const userType = user.isDisabled ? 'disabled' : user.userType;
+      return { firstName, lastName, userType, session };
+    },
   });
 }
 

@@ -11,7 +11,7 @@ export const readShop = (from: AuthenReader): Promise<AuthenTables['shop']> =>
   from.selectFrom('shop').selectAll().executeTakeFirstOrThrow();
 
 export const isManaged = async (from: AuthenReader): Promise<boolean> =>
-  (await readShop(from)).mode === 'managed';
+  (await from.selectFrom('shop').select('mode').executeTakeFirst())?.mode === 'managed';
 
 export const canSendMail = async ({ database, config }: AuthenContext): Promise<boolean> =>
   mailDeliveryOf(config, (await readShop(database)).is_demo === 1) !== 'off';

@@ -3,6 +3,8 @@ import { BarberRated } from '../events.ts';
 import { newLinkToken } from '../mail/settings.ts';
 import { requireClusterKey } from './admin-route.ts';
 import type { AuthenContext, AuthenHandlers } from './authen.ts';
+import { otherOwnersOf } from './erasure.ts';
+import { outboxOf } from './link-mails.ts';
 import { addLink, linkUrlOf, validLinks } from './links.ts';
 import { isManaged, readRoster, readShop, switchToManaged } from './shop.ts';
 
@@ -53,7 +55,13 @@ export const staffHandlers = {
     else await context.database.updateTable('shop').set({ mode: 'open' }).execute();
   },
 
+  undeliveredMails: (_, context) => outboxOf(context).undelivered(),
+  resendMail: ({ id }, context) => outboxOf(context).resend(id),
+  dismissMail: ({ id }, context) => outboxOf(context).dismiss(id),
+
   roster: (_, { database }) => readRoster(database),
+  mode: async (_, { database }) => (await readShop(database)).mode,
+  isLastOwner: async ({ id }, { database }) => (await otherOwnersOf(database, id))?.length === 0,
 
   async contacts({ ids }, { database }) {
     const users = await database

@@ -10,10 +10,11 @@ import {
 import type { Guard } from 'holdfast/transactions';
 import { noOpDeletionGuard } from '../deletion/unguarded.ts';
 import { userLockKey } from '../deletion/wire.ts';
-import { BarberRated, UserCreated, UserDeleted, UserTypeChanged } from '../events.ts';
+import { BarberRated, UserCreated, UserTypeChanged } from '../events.ts';
 import { firstManagedSession } from '../tokens.ts';
 import type { UserChangeFeed } from './changes.ts';
 import { canonicalUsername, type SignUpDetails, type UserType } from './core/fields.ts';
+import { eraseUser, requireAnotherOwner } from './erasure.ts';
 import { limits } from './limits.ts';
 import type { AuthenTables } from './schema.ts';
 
@@ -175,6 +176,18 @@ export class UserRepository {
     return row && accountIn(row);
   }
 
+  /** An address that exactly one account has verified stands for its username, unless it is a username. */
+  async usernameFor(login: string): Promise<string> {
+    if (!login.includes('@') || (await this.withPassword(login)) !== undefined) return login;
+
+    const [holder, another] = await this.#database
+      .selectFrom('users')
+      .select('username')
+      .where('email', '=', login.trim().toLowerCase())
+      .execute();
+    return holder === undefined || another !== undefined ? login : holder.username;
+  }
+
   /** Stores a new hash of the same password, unless the password has changed meanwhile. */
   async rehash({ user: { id }, password }: UserWithPasswordHash, hash: string): Promise<void> {
     await this.#database
@@ -238,6 +251,7 @@ export class UserRepository {
   async remove(id: number): Promise<boolean> {
     await this.#guard.wait([userLockKey(id)]);
     const wasThere = await this.#database.exclusively(async (tx) => {
+      await requireAnotherOwner(tx, id, this.#guard);
       const isErased = await eraseUser(tx, id);
       if (isErased) await this.#changes.note(tx, id);
       return isErased;
@@ -289,15 +303,6 @@ export class UserRepository {
     this.#changes.noted();
     return changed;
   }
-}
-
-/** Returns false if there was no such user. */
-export async function eraseUser(tx: Transaction<AuthenTables>, id: number): Promise<boolean> {
-  const { numDeletedRows } = await tx.deleteFrom('users').where('id', '=', id).executeTakeFirst();
-  await tx.deleteFrom('deactivations').where('user_id', '=', id).execute();
-  await tx.deleteFrom('links').where('user_id', '=', id).execute();
-  if (numDeletedRows > 0) await tx.publish(UserDeleted, { userId: id });
-  return numDeletedRows > 0;
 }
 
 const keysOf = (users: readonly Pick<User, 'id'>[]): string[] => users.map(({ id }) => userLockKey(id));

@@ -2,9 +2,16 @@ import { type Database, type Selectable, sql, type Transaction } from 'holdfast'
 import type { Visit } from '../contracts/visits.ts';
 import { digestOf } from '../quotas.ts';
 import type { Placement } from './availability.ts';
+import type { ChangeContext } from './context.ts';
 import { AppointmentChanged, AppointmentErased } from './events.ts';
 import type { AppointmentSlot } from './hours.ts';
-import { AppointmentMailJob, type AppointmentMailKind, OfferJob } from './jobs.ts';
+import {
+  AppointmentMailJob,
+  type AppointmentMailKind,
+  type BarberMail,
+  BarberMailJob,
+  OfferJob,
+} from './jobs.ts';
 import { limits } from './limits.ts';
 import { dayMs, minuteMs } from './periods.ts';
 import type { BookingTables } from './schema.ts';
@@ -33,6 +40,10 @@ export interface Appointment extends AppointmentSlot {
   /** Set while the customer has yet to accept it. Such a hold occupies its time, and publishes no event. */
   readonly heldUntilMs: number | null;
   readonly stars: number | null;
+  readonly cancelReason: string;
+  /** Its length and clean-up time before another visit took a part of them. */
+  readonly plannedLengthMs: number | null;
+  readonly plannedCleanupMs: number | null;
 }
 
 export type BookingTransaction = Transaction<BookingTables>;
@@ -56,6 +67,9 @@ const columns = [
   'token',
   'held_until_ms as heldUntilMs',
   'stars',
+  'cancel_reason as cancelReason',
+  'planned_length_ms as plannedLengthMs',
+  'planned_cleanup_ms as plannedCleanupMs',
 ] as const;
 
 export const allAppointments = (from: BookingDatabaseReader) =>
@@ -76,9 +90,10 @@ export const appointmentsOf = (
   from: BookingDatabaseReader,
   userId: number,
   nowMs: number,
+  customerIds: readonly number[] = [userId],
 ): Promise<Appointment[]> =>
   allAppointments(from)
-    .where(involves(userId))
+    .where((eb) => eb('customer_id', 'in', customerIds).or('employee_id', '=', userId))
     .orderBy(sql`ends_at_ms <= ${nowMs}`)
     .orderBy(sql`CASE WHEN ends_at_ms > ${nowMs} THEN starts_at_ms ELSE -starts_at_ms END`)
     .orderBy('id', 'desc')
@@ -104,12 +119,15 @@ export const upcomingAppointments = (from: BookingDatabaseReader, nowMs: number)
 export const appointmentsDuring = (from: BookingDatabaseReader, period: AppointmentSlot) =>
   endingAfter(from, period.startsAtMs).where('starts_at_ms', '<', period.endsAtMs);
 
+export type OccupiedPeriod = AppointmentSlot &
+  Pick<Appointment, 'id' | 'employeeId' | 'customerId' | 'state'>;
+
 /** Lists the times that the barbers' appointments occupy in a period, including their clean-up time. */
 export async function occupiedPeriods(
   from: BookingDatabaseReader,
   employeeIds: readonly number[],
   period: AppointmentSlot,
-): Promise<(AppointmentSlot & Pick<Appointment, 'id' | 'employeeId' | 'customerId'>)[]> {
+): Promise<OccupiedPeriod[]> {
   if (employeeIds.length === 0) return [];
   const freeAtMs = sql<number>`ends_at_ms + cleanup_ms`;
   return from
@@ -120,11 +138,13 @@ export async function occupiedPeriods(
       'customer_id as customerId',
       'starts_at_ms as startsAtMs',
       freeAtMs.as('endsAtMs'),
+      'state',
     ])
     .where('employee_id', 'in', employeeIds)
     .where('ends_at_ms', '>', period.startsAtMs - limits.cleanupMinutesMax * minuteMs)
     .where('ends_at_ms', '<', period.endsAtMs + dayMs)
     .where(freeAtMs, '>', period.startsAtMs)
+    .whereRef('ends_at_ms', '>', 'starts_at_ms')
     .where('starts_at_ms', '<', period.endsAtMs)
     .where('state', 'in', slotOccupyingStates)
     .execute();
@@ -144,9 +164,10 @@ export const findByRequestKey = async (
 
 interface NewAppointment extends Placement {
   readonly customerId: number;
-  readonly note?: string;
-  readonly requestKey?: string | null;
+  readonly note?: string | undefined;
+  readonly requestKey?: string | null | undefined;
   readonly heldBy?: string;
+  readonly bookedFrom?: string | null;
 }
 
 /** Stores an appointment, which the same transaction then has to hold, submit or confirm. */
@@ -166,6 +187,7 @@ export const addAppointment = (tx: BookingTransaction, wanted: NewAppointment): 
       note: wanted.note ?? '',
       request_key: wanted.requestKey ?? null,
       held_by: wanted.heldBy ?? null,
+      booked_from: wanted.bookedFrom ?? null,
       state: 'requested',
       transaction_id: '',
     })
@@ -191,8 +213,13 @@ export async function setAppointmentState(
   tx: BookingTransaction,
   appointment: Appointment,
   state: AppointmentState,
+  reason = '',
 ): Promise<Appointment> {
-  const updated = await updateAppointment(tx, appointment, { state, revision: appointment.revision + 1 });
+  const updated = await updateAppointment(tx, appointment, {
+    state,
+    cancel_reason: reason,
+    revision: appointment.revision + 1,
+  });
 
   const isCorrection = !upcomingAppointmentStates.includes(appointment.state);
   if (state !== 'no_show' && !isCorrection) await enqueueMail(tx, updated, state);
@@ -212,6 +239,17 @@ export async function enqueueMail(
     .executeTakeFirst();
   if (customer?.email)
     await tx.enqueue(AppointmentMailJob, { kind, id, revision, customerId, startsAtMs, endsAtMs });
+}
+
+/** Tells a barber of a change that somebody else has made. */
+export async function enqueueBarberMail(
+  tx: BookingTransaction,
+  { id, employeeId, startsAtMs, endsAtMs }: Appointment,
+  kind: BarberMail['kind'],
+  { config, user }: ChangeContext,
+): Promise<void> {
+  if (config.SMTP_URL !== undefined && user?.id !== employeeId)
+    await tx.enqueue(BarberMailJob, { kind, id, employeeId, startsAtMs, endsAtMs });
 }
 
 /** Call it whenever a time may have become free. */

@@ -1,10 +1,10 @@
-import type { ShopBarber, ShopSettings } from '../contracts/shop.ts';
+import type { ShopSettings } from '../contracts/shop.ts';
 import type { FreeTimes } from '../contracts/visits.ts';
-import { type BookingDatabaseReader, occupiedPeriods } from './appointments.ts';
+import { type BookingDatabaseReader, type OccupiedPeriod, occupiedPeriods } from './appointments.ts';
 import { closedError, invalidError, slotTakenError } from './errors.ts';
 import { type AppointmentSlot, type WorkingHoursConfig, workingPeriodsOnDate } from './hours.ts';
 import { limits } from './limits.ts';
-import type { Order, Terms } from './orders.ts';
+import type { BookableBarber, Order, Terms } from './orders.ts';
 import {
   addDays,
   clipPeriods,
@@ -12,23 +12,23 @@ import {
   dateInZone,
   dayMs,
   joinPeriods,
-  lengthMsOf,
   minuteMs,
   overlaps,
   periodOfDates,
+  totalMsOf,
 } from './periods.ts';
 import { blocksDuring, blocksOfBarber } from './shop/blocks.ts';
 
 /** One barber's time around a period. */
 interface Chair {
-  readonly barber: ShopBarber;
+  readonly barber: BookableBarber;
   readonly terms: Terms;
   readonly ranges: readonly AppointmentSlot[];
   /** The ranges, joined where they touch. */
   readonly open: readonly AppointmentSlot[];
   readonly blocked: readonly AppointmentSlot[];
   /** Appointments with their clean-up time. */
-  readonly occupied: readonly AppointmentSlot[];
+  readonly occupied: readonly OccupiedPeriod[];
 }
 
 /** A free time of one barber. It stays free only within the transaction that found it. */
@@ -60,7 +60,7 @@ export const isWithinHours = (hours: WorkingHoursConfig, slot: AppointmentSlot):
   openPeriodsDuring(hours, slot).some((open) => contains(open, slot));
 
 /** The period in which a customer's booking may start. The horizon includes all of its last day. */
-export function bookablePeriodOf(
+function bookablePeriodOf(
   { time_zone: zone, notice_minutes: notice, horizon_days: horizon }: ShopSettings,
   nowMs: number,
 ): AppointmentSlot {
@@ -81,7 +81,7 @@ export function requireBookableStart(settings: ShopSettings, startsAtMs: number,
 /** Reads all that decides whether the order can start at a time within `starts`. */
 async function readChairs(
   from: BookingDatabaseReader,
-  { options, replacesId }: Order,
+  { options, replacesId, reusesTimeAtMs }: Order,
   starts: AppointmentSlot,
 ): Promise<Chair[]> {
   const longestMs = Math.max(0, ...options.map(({ terms }) => terms.durationMs + terms.cleanupMs));
@@ -101,9 +101,19 @@ async function readChairs(
       ranges,
       open: joinPeriods(ranges),
       blocked: blocksOfBarber(blocks, barber.id),
-      occupied: occupied.filter(({ id, employeeId }) => employeeId === barber.id && id !== replacesId),
+      occupied: occupied
+        .filter(({ id, employeeId }) => employeeId === barber.id && id !== replacesId)
+        .flatMap((each) => firmPartOf(each, reusesTimeAtMs) ?? []),
     };
   });
+}
+
+/** The time that staff cannot give away: none of a no-show's, and the first minute of a completed visit. */
+export function firmPartOf(period: OccupiedPeriod, nowMs: number | undefined): OccupiedPeriod | undefined {
+  const { state, startsAtMs } = period;
+  if (nowMs === undefined || startsAtMs > nowMs) return period;
+  if (state === 'no_show') return undefined;
+  return state === 'completed' ? { ...period, endsAtMs: startsAtMs + minuteMs } : period;
 }
 
 /** Cleaning up may go on after closing time. */
@@ -127,6 +137,25 @@ function startsOf({ barber, ranges, occupied, blocked }: Chair): number[] {
       starts.push(atMs);
   }
   return starts;
+}
+
+/** Returns those of the given slots that a customer can book, and the appointments that this depends on. */
+export async function freeSlotsAmong(
+  from: BookingDatabaseReader,
+  order: Order,
+  slots: readonly AppointmentSlot[],
+  nowMs: number,
+): Promise<{ free: AppointmentSlot[]; occupied: OccupiedPeriod[] }> {
+  const bookable = bookablePeriodOf(order.settings, nowMs);
+  const starts = { startsAtMs: slots[0]?.startsAtMs ?? 0, endsAtMs: slots.at(-1)?.startsAtMs ?? 0 };
+  const chairs = await readChairs(from, order, starts);
+
+  const free = slots
+    .filter(({ startsAtMs }) => includesInstant(bookable, startsAtMs))
+    .filter(({ startsAtMs }) =>
+      chairs.some((chair) => isOpenAt(chair, startsAtMs) && isFreeAt(chair, startsAtMs)),
+    );
+  return { free, occupied: chairs.flatMap(({ occupied }) => occupied) };
 }
 
 /** Lists the free times of consecutive days in the shop's time zone. */
@@ -199,11 +228,9 @@ export async function placeOrder(
   const working = chairs.filter((chair) => isOutsideHoursAllowed || isOpenAt(chair, startsAtMs));
   if (working.length === 0) throw closedError('This time is blocked or outside the working hours.');
 
-  const busyMsOf = ({ occupied }: Chair): number =>
-    occupied.reduce((sum, each) => sum + lengthMsOf(each), 0);
   const [chosen] = working
     .filter((chair) => isFreeAt(chair, startsAtMs))
-    .sort((one, other) => busyMsOf(one) - busyMsOf(other));
+    .sort((one, other) => totalMsOf(one.occupied) - totalMsOf(other.occupied));
   if (chosen === undefined) throw slotTakenError();
 
   const { durationMs, ...terms } = chosen.terms;

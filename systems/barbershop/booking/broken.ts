@@ -8,16 +8,16 @@ import { moveAppointment } from './lifecycle.ts';
 import { orderToMove } from './orders.ts';
 import { fetchRoster, readCatalog } from './shop/catalog.ts';
 
+/** Returns the handlers that replace the real ones while this bug is enabled. */
+export const brokenHandlers = (bug: string | undefined): Partial<BookingHandlers> =>
+  bug === 'overlap' || bug === 'lost-booking' ? { reschedule } : {};
+
 /**
  * With `overlap`, the new time is checked only before the transaction. With `lost-booking`, the old time is
  * given up in a transaction of its own. Both work as long as nothing else happens in between.
  */
-export const rescheduleWithPlantedBugs: BookingHandlers['reschedule'] = async (input, context) => {
-  const {
-    database,
-    env: { broken },
-  } = context;
-  if (broken !== 'overlap' && broken !== 'lost-booking') return customerHandlers.reschedule(input, context);
+const reschedule: BookingHandlers['reschedule'] = async (input, context) => {
+  const { database, env } = context;
 
   const { id } = await customerHandlers.visit(input, context);
   const appointment = must(await findAppointment(database, id), 'the appointment');
@@ -28,7 +28,7 @@ export const rescheduleWithPlantedBugs: BookingHandlers['reschedule'] = async (i
   );
   const checked = await placeOrder(database, order, Date.parse(input.starts_at));
 
-  if (broken === 'overlap')
+  if (env.broken === 'overlap')
     return database.transaction().execute((tx) => moveAppointment(tx, appointment, checked, context));
 
   await database.transaction().execute((tx) => updateAppointment(tx, appointment, { state: 'cancelled' }));

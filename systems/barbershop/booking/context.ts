@@ -5,7 +5,7 @@ import type { UserLookup } from '../chat/people.ts';
 import type { ShopMode } from '../contracts/account-forms.ts';
 import type { AuthenApi } from '../contracts/authen.ts';
 import type { BookingApi } from '../contracts/booking.ts';
-import { mailVariables } from '../mail/settings.ts';
+import { type MailSettings, mailVariables } from '../mail/settings.ts';
 import type { AuthenticatedCaller, IdentityVerifier } from '../tokens.ts';
 import type { RollingUpgradeGate } from '../upgrade/gate.ts';
 import { limits } from './limits.ts';
@@ -42,6 +42,9 @@ export type BookingHandlers = Handlers<
 /** The part of the context that a change of an appointment needs. */
 export interface ChangeContext {
   readonly sagas: BookingSagaClients;
+  readonly config: MailSettings;
+  /** Who makes the change, if they are signed in. */
+  readonly user?: AuthenticatedCaller | undefined;
   readonly host: { readonly clock: Clock };
 }
 

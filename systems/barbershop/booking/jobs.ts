@@ -28,9 +28,17 @@ const AppointmentMail = z.object({
 });
 export type AppointmentMail = z.infer<typeof AppointmentMail>;
 
+/** `reassigned` goes to the barber from whom a booking has moved. */
+const BarberMail = AppointmentMail.pick({ id: true, startsAtMs: true, endsAtMs: true }).extend({
+  kind: z.enum(['requested', 'booked', 'changed', 'cancelled', 'reassigned']),
+  employeeId: z.int(),
+});
+export type BarberMail = z.infer<typeof BarberMail>;
+
 const OfId = z.object({ id: z.int() });
 
 export const AppointmentMailJob = defineJob('mail-appointment', AppointmentMail);
+export const BarberMailJob = defineJob('mail-barber', BarberMail);
 export const WaitingMailJob = defineJob('mail-waiting', OfId);
 export const ExpiryJob = defineJob('expire', OfId.extend({ what: z.enum(['hold', 'request', 'waiting']) }));
 export const OfferJob = defineJob('offer-free-times', z.object({}));

@@ -1,6 +1,9 @@
+import { permissionDeniedError } from '../responses.ts';
+import { isStaff } from '../tokens.ts';
 import {
   type Appointment,
   type BookingTransaction,
+  enqueueBarberMail,
   enqueueMail,
   findAppointment,
   hasAccount,
@@ -10,43 +13,13 @@ import {
 } from './appointments.ts';
 import type { Placement } from './availability.ts';
 import { type BookingContext, type ChangeContext, nowMsOf } from './context.ts';
-import { removeUnusedGuest } from './customers/customers.ts';
 import { wrongStateError } from './errors.ts';
+import { dropHold, voidOffer } from './holds.ts';
 import { ExpiryJob } from './jobs.ts';
-import { limits } from './limits.ts';
 import { cancelReminder, scheduleAppointmentReminder } from './reminders.ts';
 import { appointmentNoticeOf } from './sagas.ts';
 import { readSettings } from './shop/catalog.ts';
 import { type AppointmentTransition, appointmentTransitions, upcomingAppointmentStates } from './states.ts';
-
-/** Holds a new appointment's time until its customer accepts it by a mailed link. */
-export async function holdAppointment(
-  tx: BookingTransaction,
-  appointment: Appointment,
-  kind: 'hold' | 'offer',
-  context: ChangeContext,
-): Promise<Appointment> {
-  await enqueueMail(tx, appointment, kind);
-  // The short deadline begins once the mail is sent, so that a mail server that is down costs no booking.
-  return holdUntil(tx, appointment, nowMsOf(context) + limits.unmailedHoldMs);
-}
-
-export async function holdUntil(
-  tx: BookingTransaction,
-  appointment: Appointment,
-  untilMs: number,
-): Promise<Appointment> {
-  const dueAtMs = Math.min(untilMs, appointment.startsAtMs);
-  await tx.enqueue(ExpiryJob, { what: 'hold', id: appointment.id }, { dueAtMs });
-  return updateAppointment(tx, appointment, { held_until_ms: dueAtMs });
-}
-
-/** A hold was never a booking, so nothing is kept of it. */
-export async function dropHold(tx: BookingTransaction, { id, customerId }: Appointment): Promise<void> {
-  await tx.deleteFrom('appointments').where('id', '=', id).execute();
-  await removeUnusedGuest(tx, customerId);
-  await wakeWaitingList(tx);
-}
 
 /** Passes a customer's new or accepted appointment to the shop, which confirms it or has a barber do so. */
 export async function submitAppointment(
@@ -69,6 +42,7 @@ export async function submitAppointment(
     transaction_id: transactionId,
     held_until_ms: null,
   });
+  await enqueueBarberMail(tx, requested, isAutomatic ? 'booked' : 'requested', context);
   if (isAutomatic) return applyTransition(tx, requested, appointmentTransitions.confirm, context);
 
   if (transactionId === '') await tx.enqueue(ExpiryJob, { what: 'request', id }, { dueAtMs: expiresAtMs });
@@ -80,14 +54,16 @@ export async function submitAppointment(
 export async function applyTransition(
   tx: BookingTransaction,
   appointment: Appointment,
-  { from, to }: AppointmentTransition,
-  { sagas, host }: ChangeContext,
+  { from, to, reason }: AppointmentTransition,
+  context: ChangeContext,
 ): Promise<Appointment> {
+  const { sagas, host, user } = context;
   const { state, transactionId, heldUntilMs } = appointment;
   if (!from.includes(state)) throw wrongStateError(`The appointment is ${state}, and cannot become ${to}.`);
 
   if (heldUntilMs !== null) {
     if (to === 'confirmed') throw wrongStateError('The customer has not accepted this time yet.');
+    if (user !== undefined && isStaff(user)) await voidOffer(tx, appointment, { isOfferedAgain: false });
     await dropHold(tx, appointment);
     return { ...appointment, state: to };
   }
@@ -99,7 +75,9 @@ export async function applyTransition(
 
   if (to === 'confirmed') await scheduleAppointmentReminder(tx, appointment, host.clock);
   else if (state === 'confirmed') await cancelReminder(tx, appointment);
-  return setAppointmentState(tx, appointment, to);
+  if (to === 'cancelled' || to === 'declined')
+    await enqueueBarberMail(tx, appointment, 'cancelled', context);
+  return setAppointmentState(tx, appointment, to, reason);
 }
 
 export function requireMovable({ state, heldUntilMs }: Appointment): void {
@@ -114,8 +92,9 @@ export async function moveAppointment(
   tx: BookingTransaction,
   appointment: Appointment,
   to: Placement,
-  { sagas, host }: ChangeContext,
+  context: ChangeContext,
 ): Promise<void> {
+  const { sagas, host } = context;
   if (to.startsAtMs === appointment.startsAtMs && to.employeeId === appointment.employeeId) return;
 
   const moved = await updateAppointment(tx, appointment, {
@@ -129,28 +108,39 @@ export async function moveAppointment(
   if (moved.state === 'confirmed') await scheduleAppointmentReminder(tx, moved, host.clock);
   if (hasAccount(moved)) await sagas.notice.start(appointmentNoticeOf(moved, 'moved'), { tx });
   await enqueueMail(tx, moved, moved.state === 'confirmed' ? 'moved' : 'requested');
+
+  const hasNewBarber = moved.employeeId !== appointment.employeeId;
+  if (hasNewBarber) await enqueueBarberMail(tx, appointment, 'reassigned', context);
+  await enqueueBarberMail(tx, moved, hasNewBarber ? 'booked' : 'changed', context);
   await wakeWaitingList(tx);
 }
 
-/** Frees the time of a hold that was not accepted, or of a guest's request that no barber answered. */
-export async function expireAppointment(
-  tx: BookingTransaction,
-  what: 'hold' | 'request',
-  id: number,
-): Promise<void> {
+/** Frees the time of a guest's request that no barber answered. */
+export async function expireRequest(tx: BookingTransaction, id: number): Promise<void> {
   const appointment = await findAppointment(tx, id);
-  if (appointment?.state !== 'requested') return;
-  if (what === 'request') await setAppointmentState(tx, appointment, 'expired');
-  else if (appointment.heldUntilMs !== null) await dropHold(tx, appointment);
+  if (appointment?.state === 'requested') await setAppointmentState(tx, appointment, 'expired');
 }
 
-/** In a managed shop, an appointment is completed or missed only once it has begun. */
-export function requireBegun(
-  { startsAtMs }: Appointment,
-  { to }: AppointmentTransition,
+/** Applies a change of state that a person asks for, by whichever route, if they may make it now. */
+export function requestTransition(
+  tx: BookingTransaction,
+  appointment: Appointment,
+  transition: AppointmentTransition,
+  by: 'customer' | 'staff',
   context: BookingContext,
-): void {
-  const isEarly = (to === 'completed' || to === 'no_show') && startsAtMs > nowMsOf(context);
-  if (isEarly && context.state.lastMode === 'managed')
-    throw wrongStateError('The appointment has not begun yet.');
+): Promise<Appointment> {
+  if (by === 'customer' && !transition.isForCustomer) throw permissionDeniedError();
+
+  if (context.state.lastMode === 'managed') {
+    const isOutcome = transition.to === 'completed' || transition.to === 'no_show';
+    if (isOutcome && appointment.startsAtMs > nowMsOf(context))
+      throw wrongStateError('The appointment has not begun yet.');
+    if (by === 'customer') requireNotBegun(appointment, context);
+  }
+  return applyTransition(tx, appointment, transition, context);
+}
+
+export function requireNotBegun({ startsAtMs }: Appointment, context: ChangeContext): void {
+  if (startsAtMs <= nowMsOf(context))
+    throw wrongStateError('The appointment has begun. Please call the shop.');
 }

@@ -14,8 +14,6 @@ export const limits = {
   appointmentsListedMax: 1_000,
   customersListedMax: 50,
   idsPerQueryMax: 500,
-  /** How long a request that must work while authen is down waits for the shop's mode. */
-  modeTimeoutMs: 1_000,
 
   servicesPerVisitMax: 10,
   /** Queries for overlaps rely on this, and on no appointment lasting over a day. */
@@ -28,14 +26,21 @@ export const limits = {
   /** How long a time is held after its mail was sent, and at most while that cannot be sent. */
   holdMs: 30 * 60_000,
   unmailedHoldMs: 86_400_000,
+  /** An offer that would run out in the night lasts until the morning. The hours are the shop's. */
+  nightFromHour: 21,
+  nightUntilHour: 9,
   /** Unconfirmed bookings of guests, in all and for one network address. */
-  holdsMax: 20,
+  holdsMax: 200,
   holdsPerClientMax: 3,
   /** Bookings and waiting list entries in a day. */
   requestsPerMailboxMax: 5,
   requestsPerClientMax: 30,
   /** Upcoming appointments of a guest, unless the owner sets a limit. */
   guestUpcomingMax: 3,
+  /** A household may have as many upcoming appointments as this many people. */
+  householdSize: 4,
+  /** The upcoming time that one household or network address can book online in a managed shop. */
+  bookedHoursMax: 16,
   customerRevisionsMax: 20,
   waitingPerCustomerMax: 5,
   /** The entries at the head of the waiting list to which free times are offered. */

@@ -9,12 +9,16 @@ export interface Terms extends Pick<Appointment, 'price' | 'currency' | 'cleanup
   readonly durationMs: number;
 }
 
+export type BookableBarber = Pick<ShopBarber, 'id' | 'hours'>;
+
 /** What a customer wants, and the barbers who can do it. */
 export interface Order {
   readonly settings: ShopSettings;
-  readonly options: readonly { readonly barber: ShopBarber; readonly terms: Terms }[];
+  readonly options: readonly { readonly barber: BookableBarber; readonly terms: Terms }[];
   /** The appointment that is being moved, whose own time counts as free. */
   readonly replacesId?: number;
+  /** Set for staff, who can give away the time of finished visits that have begun by this time. */
+  readonly reusesTimeAtMs?: number;
 }
 
 /** Rounds away the error of adding binary fractions. */
@@ -22,10 +26,7 @@ export const totalPriceOf = (items: readonly { readonly price: number }[]): numb
   Number(items.reduce((sum, { price }) => sum + price, 0).toFixed(6));
 
 /** In a shop without services, an appointment has the length and the price in its barber's hours. */
-export const plainTermsOf = (
-  hours: ShopBarber['hours'],
-  { isSetUp, currency }: Catalog['settings'],
-): Terms => ({
+const plainTermsOf = (hours: ShopBarber['hours'], { isSetUp, currency }: Catalog['settings']): Terms => ({
   durationMs: hours.slot_minutes * minuteMs,
   cleanupMs: 0,
   price: hours.price,
@@ -33,12 +34,27 @@ export const plainTermsOf = (
   servicesJson: '[]',
 });
 
+/** One slot of one barber, whatever services the shop has. */
+export const slotOrder = (settings: Catalog['settings'], barber: BookableBarber): Order => ({
+  settings,
+  options: [{ barber, terms: plainTermsOf(barber.hours, settings) }],
+});
+
 export function newOrder(
   catalog: Catalog,
   choice: { readonly service_ids: readonly number[]; readonly employee_id?: number | undefined },
 ): Order {
   const { settings } = catalog;
-  const services = choice.service_ids.map((id) => {
+  const services = chosenServices(catalog, choice.service_ids);
+  const options = barbersFor(catalog, services, choice.employee_id).map((barber) => ({
+    barber,
+    terms: services.length > 0 ? termsOfServices(services, settings) : plainTermsOf(barber.hours, settings),
+  }));
+  return { settings, options };
+}
+
+export function chosenServices(catalog: Catalog, ids: readonly number[]): Service[] {
+  const services = ids.map((id) => {
     const service = catalog.services.find((each) => each.id === id);
     if (service === undefined) throw notFoundError('Service');
     return service;
@@ -46,20 +62,23 @@ export function newOrder(
   if (services.length === 0 && catalog.services.length > 0)
     throw invalidError('Choose at least one service.');
 
-  const ofServices = {
+  return services;
+}
+
+export function termsOfServices(
+  services: readonly Service[],
+  { isSetUp, currency }: Catalog['settings'],
+): Terms {
+  const terms = {
+    currency: isSetUp ? currency : null,
     durationMs: services.reduce((sum, { minutes }) => sum + minutes, 0) * minuteMs,
     // The chair is cleaned once, after the last service.
     cleanupMs: Math.max(0, ...services.map((each) => each.cleanup_minutes)) * minuteMs,
     price: totalPriceOf(services),
     servicesJson: JSON.stringify(services.map(({ id, name, price }) => ({ id, name, price }))),
   };
-  if (ofServices.durationMs > dayMs) throw invalidError('These services take more than a day together.');
-
-  const options = barbersFor(catalog, services, choice.employee_id).map((barber) => ({
-    barber,
-    terms: { ...plainTermsOf(barber.hours, settings), ...(services.length > 0 && ofServices) },
-  }));
-  return { settings, options };
+  if (terms.durationMs > dayMs) throw invalidError('These services take more than a day together.');
+  return terms;
 }
 
 /** An appointment keeps its length and price when it moves, and can always stay with its barber. */

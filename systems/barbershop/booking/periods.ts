@@ -12,6 +12,9 @@ export const contains = (outer: Period, inner: Period): boolean =>
 
 export const lengthMsOf = ({ startsAtMs, endsAtMs }: Period): number => endsAtMs - startsAtMs;
 
+export const totalMsOf = (periods: readonly Period[]): number =>
+  periods.reduce((sum, each) => sum + lengthMsOf(each), 0);
+
 /** Sorts periods, and joins those that touch, such as an evening and the night that follows it. */
 export function joinPeriods(periods: readonly Period[]): Period[] {
   const joined: { startsAtMs: number; endsAtMs: number }[] = [];
@@ -36,7 +39,7 @@ export const clipPeriods = (periods: readonly Period[], bounds: Period): Period[
     }));
 
 export const addDays = (date: string, days: number): string =>
-  new Date(Date.parse(date) + days * dayMs).toISOString().slice(0, 10);
+  new Date(Date.parse(date) + days * dayMs).toISOString().slice(0, -'T00:00:00.000Z'.length);
 
 export const dateInZone = (zone: string, atMs: number): string =>
   DateTime.fromMillis(atMs, { zone }).toISODate() ?? '';

@@ -15,7 +15,8 @@ it('reminds once a day before, and not after a cancellation or during or after a
   const database = app.database('booking');
   const write = (_, work) => database.transaction().execute(work);
   const sagas = { booking: { signal() {} }, notice: { start() {} } };
-  const parts = { sagas, host: { clock: { wallMs: Date.now } } };
+  const authen = { mode: async () => 'open' };
+  const parts = { sagas, authen, state: {}, config: {}, host: { clock: { wallMs: Date.now } } };
   const change = (id, transition) =>
     write([], async (tx) => applyTransition(tx, await findAppointment(tx, id), transition, parts));
   for (const id of [1, 2, 3, 4, 5]) {

@@ -1,4 +1,5 @@
 import type { Generated, Migrations } from 'holdfast';
+import type { FailedMailTable } from '../mail/outbox.ts';
 import type { AppointmentState } from './states.ts';
 
 export interface BookingTables {
@@ -25,6 +26,12 @@ export interface BookingTables {
     held_by: string | null;
     stars: number | null;
     request_key: string | null;
+    /** A digest of the network address from which it was booked online, in a managed shop. */
+    booked_from: string | null;
+    cancel_reason: Generated<string>;
+    /** Set once a part of its time has gone to another visit, so that an undo can take that back. */
+    planned_length_ms: number | null;
+    planned_cleanup_ms: number | null;
   };
   customers: {
     /** The id of the account, or a negative number for a guest. */
@@ -37,6 +44,9 @@ export interface BookingTables {
     search: Generated<string>;
     /** 1 for a guest who has not yet opened the link to their address. */
     is_provisional: Generated<number>;
+    /** The account that has booked for this person, and whose address they follow. */
+    guardian_id: number | null;
+    is_blocked: Generated<number>;
   };
   /** Hands out the ids of guests, which are never used again. */
   guest_numbers: { id: Generated<number> };
@@ -65,6 +75,10 @@ export interface BookingTables {
     choice: string;
     token: string;
     is_confirmed: number;
+    /** The hold that is on offer. */
+    offer_id: number | null;
+    /** The start of an offer that staff took back, which is not offered again. */
+    withdrawn_start_ms: number | null;
   };
   /** Each version of a barber's hours, for reports. It is null from their departure on. */
   hours_history: { employee_id: number; from_ms: number; hours: string | null };
@@ -73,6 +87,9 @@ export interface BookingTables {
   ratings: { employee_id: number; sum: number; count: number };
   booking_stops: { user_id: number; transaction_id: string };
   erased_users: { user_id: number };
+  /** Barbers who want no mails about their bookings. */
+  muted_barbers: { employee_id: number };
+  booking_failed_mails: FailedMailTable;
 }
 
 /** Each entry advances the schema by one version. Released entries must not change. */
@@ -165,6 +182,30 @@ export const migrations: Migrations<BookingTables> = [
       subject TEXT PRIMARY KEY,
       count INTEGER NOT NULL,
       ends_at_ms BIGINT NOT NULL
+    )`,
+  ],
+  [
+    'ALTER TABLE appointments ADD COLUMN booked_from TEXT',
+    "ALTER TABLE appointments ADD COLUMN cancel_reason TEXT NOT NULL DEFAULT ''",
+    'ALTER TABLE appointments ADD COLUMN planned_length_ms BIGINT',
+    'ALTER TABLE appointments ADD COLUMN planned_cleanup_ms BIGINT',
+    'ALTER TABLE customers ADD COLUMN guardian_id INTEGER',
+    'ALTER TABLE customers ADD COLUMN is_blocked INTEGER NOT NULL DEFAULT 0',
+    'CREATE INDEX customers_by_guardian ON customers (guardian_id)',
+    'CREATE INDEX customers_by_email ON customers (email)',
+    'ALTER TABLE waiting ADD COLUMN offer_id INTEGER',
+    'ALTER TABLE waiting ADD COLUMN withdrawn_start_ms BIGINT',
+    'CREATE TABLE muted_barbers (employee_id INTEGER PRIMARY KEY)',
+    `CREATE TABLE booking_failed_mails (
+      id {id},
+      job_id TEXT NOT NULL UNIQUE,
+      request TEXT NOT NULL,
+      person_id INTEGER,
+      address TEXT NOT NULL,
+      subject TEXT NOT NULL,
+      problem TEXT NOT NULL,
+      failed_at_ms BIGINT NOT NULL,
+      state TEXT NOT NULL
     )`,
   ],
 ];

@@ -8,7 +8,6 @@ import { BookingApi } from '../contracts/booking.ts';
 import { withTransactionPhaseLogging } from '../deletion/logged.ts';
 import { userLockKey } from '../deletion/wire.ts';
 import { EmailVerified, UserDeleted } from '../events.ts';
-import { mailJobOptions } from '../mail/send.ts';
 import { handleStatusRequest, permissionDeniedError } from '../responses.ts';
 import {
   type AuthenticatedCaller,
@@ -19,22 +18,26 @@ import {
   openIdentityVerifier,
 } from '../tokens.ts';
 import { RollingUpgradeGate } from '../upgrade/gate.ts';
-import { rescheduleWithPlantedBugs } from './broken.ts';
-import { type BookingContext, type BookingState, bookingVariables, calendarTopic } from './context.ts';
+import {
+  type BookingContext,
+  type BookingHandlers,
+  type BookingState,
+  bookingVariables,
+  calendarTopic,
+} from './context.ts';
 import { storeAccount } from './customers/customers.ts';
 import { customerHandlers } from './customers/handlers.ts';
-import { offerFreeTimes, removeEntry, waitingListHandlers } from './customers/waiting-list.ts';
+import { waitingListHandlers } from './customers/waiting-list.ts';
 import { bookingUserDeletionActions, eraseUser, isUserErased } from './deletion.ts';
 import { calendarHandlers } from './desk/calendar.ts';
 import { customerRecordHandlers } from './desk/customer-records.ts';
 import { feedHandlers } from './desk/feeds.ts';
+import { deskVisitHandlers } from './desk/visits.ts';
 import { AppointmentChanged, AppointmentErased } from './events.ts';
 import { addAppointmentExportRoutes } from './export.ts';
-import { AppointmentMailJob, ExpiryJob, OfferJob, RatingJob, WaitingMailJob } from './jobs.ts';
-import { expireAppointment } from './lifecycle.ts';
+import { jobHandlers } from './job-handlers.ts';
 import { limits } from './limits.ts';
-import { mailAppointment, mailWaitingEntry } from './mails.ts';
-import { ReminderJob, sendReminder } from './reminders.ts';
+import { mailHandlers } from './mails/handlers.ts';
 import { bookingSagas } from './sagas.ts';
 import { type BookingTables, migrations } from './schema.ts';
 import { shopHandlers } from './shop/handlers.ts';
@@ -91,116 +94,102 @@ const notifyCalendars: Middleware<BookingContext & MiddlewareContext<Authenticat
   return outcome;
 };
 
+const authorize = {
+  setHours: (user: AuthenticatedCaller) => user.userType === 'employee',
+  book: (user: AuthenticatedCaller) => user.userType === 'customer',
+  calendar: isStaff,
+  changes: isStaff,
+  enter: isStaff,
+  move: isStaff,
+  mark: isStaff,
+  amend: isStaff,
+  deskTimes: isStaff,
+  blocks: isStaff,
+  addBlock: isStaff,
+  removeBlock: isStaff,
+  customers: isStaff,
+  customer: isStaff,
+  saveCustomer: isStaff,
+  report: isStaff,
+  exportReport: isStaff,
+  barberMails: isOwnerOrThatBarber,
+  setBarberMails: isOwnerOrThatBarber,
+  saveHours: isOwnerOrThatBarber,
+  feedAddress: isOwnerOrThatBarber,
+  renewFeed: isOwnerOrThatBarber,
+  revokeFeed: isOwnerOrThatBarber,
+  saveSettings: isOwner,
+  saveService: isOwner,
+  removeService: isOwner,
+  depart: isOwner,
+  testMail: isOwner,
+  exportVisits: isOwner,
+  eraseGuest: isOwner,
+  blockCustomer: isOwner,
+  unblockCustomer: isOwner,
+  undeliveredMails: isOwner,
+  resendMail: isOwner,
+  dismissMail: isOwner,
+};
+
+const handlers: BookingHandlers = {
+  ...slotHandlers,
+  ...shopHandlers,
+  ...reportHandlers,
+  ...customerHandlers,
+  ...waitingListHandlers,
+  ...calendarHandlers,
+  ...customerRecordHandlers,
+  ...feedHandlers,
+  ...deskVisitHandlers,
+  ...mailHandlers,
+  status: handleStatusRequest,
+};
+
 /** Services, working hours, appointments and customers. Several instances share one database. */
-export const booking = implement(BookingApi, {
-  env: bookingVariables,
-  database: { migrations },
-  limits: { bodyBytesMax: limits.bodyBytesMax },
-  uses: { authen: AuthenApi },
-  upstreams: { authen: { idempotent: ['POST /barbershop.authen.v1.Authen/Check'] } },
-  publishes: [AppointmentChanged, AppointmentErased],
-  sagas: bookingSagas,
-  start,
-  stop({ identities, gate }) {
-    identities.close();
-    gate.close();
-  },
-  authenticate,
-  authorize: {
-    setHours: (user) => user.userType === 'employee',
-    book: (user) => user.userType === 'customer',
-    calendar: isStaff,
-    changes: isStaff,
-    enter: isStaff,
-    move: isStaff,
-    mark: isStaff,
-    blocks: isStaff,
-    addBlock: isStaff,
-    removeBlock: isStaff,
-    customers: isStaff,
-    customer: isStaff,
-    saveCustomer: isStaff,
-    report: isStaff,
-    saveHours: isOwnerOrThatBarber,
-    feedAddress: isOwnerOrThatBarber,
-    renewFeed: isOwnerOrThatBarber,
-    revokeFeed: isOwnerOrThatBarber,
-    saveSettings: isOwner,
-    saveService: isOwner,
-    removeService: isOwner,
-    depart: isOwner,
-    testMail: isOwner,
-    exportVisits: isOwner,
-    eraseGuest: isOwner,
-  },
-  middleware: [notifyCalendars],
-  errorBody({ message, fields }) {
-    const problems = fields?.slice(0, 5).map((each) => `${each.field || 'body'}: ${each.message}`);
-    return { detail: problems ? `${problems.join('; ')}.` : message };
-  },
-  handlers: {
-    ...slotHandlers,
-    ...shopHandlers,
-    ...reportHandlers,
-    ...customerHandlers,
-    ...waitingListHandlers,
-    ...calendarHandlers,
-    ...customerRecordHandlers,
-    ...feedHandlers,
-    reschedule: rescheduleWithPlantedBugs,
-    status: handleStatusRequest,
-  },
-  allow: { actions: ['gateway'] },
-  actions: (context) => withTransactionPhaseLogging(bookingUserDeletionActions(context), context.log),
-  jobs: {
-    remind: {
-      on: ReminderJob,
-      handle: ({ payload }, context) => sendReminder(context.tx, payload.id, context),
+export const bookingService = (replaced: Partial<BookingHandlers> = {}) =>
+  implement(BookingApi, {
+    env: bookingVariables,
+    database: { migrations },
+    limits: { bodyBytesMax: limits.bodyBytesMax },
+    uses: { authen: AuthenApi },
+    upstreams: { authen: { idempotent: ['POST /barbershop.authen.v1.Authen/Check'] } },
+    publishes: [AppointmentChanged, AppointmentErased],
+    sagas: bookingSagas,
+    start,
+    stop({ identities, gate }) {
+      identities.close();
+      gate.close();
     },
-    mailAppointment: {
-      on: AppointmentMailJob,
-      ...mailJobOptions,
-      effect: ({ id, payload }, context) => mailAppointment(id, payload, context),
+    authenticate,
+    authorize,
+    middleware: [notifyCalendars],
+    errorBody({ message, fields }) {
+      const problems = fields?.slice(0, 5).map((each) => `${each.field || 'body'}: ${each.message}`);
+      return { detail: problems ? `${problems.join('; ')}.` : message };
     },
-    mailWaitingEntry: {
-      on: WaitingMailJob,
-      ...mailJobOptions,
-      effect: ({ payload }, context) => mailWaitingEntry(payload.id, context),
-    },
-    publishRating: { on: RatingJob, effect: ({ payload }, { authen }) => authen.setMeanRating(payload) },
-    expire: {
-      on: ExpiryJob,
-      async effect({ payload: { what, id } }, { database, notifications }) {
-        await database
-          .transaction()
-          .execute((tx) => (what === 'waiting' ? removeEntry(tx, id) : expireAppointment(tx, what, id)));
-        notifications.notify(calendarTopic);
+    handlers: { ...handlers, ...replaced },
+    allow: { actions: ['gateway'] },
+    actions: (context) => withTransactionPhaseLogging(bookingUserDeletionActions(context), context.log),
+    jobs: jobHandlers,
+    consumers: {
+      // Erases a user who was deleted with `DELETE /authen/users/delete/<id>`, which publishes an event
+      // instead of running a cross-service transaction.
+      'erase-user': {
+        on: UserDeleted,
+        handle: ({ payload }, context) => eraseUser(context.tx, payload.userId, context),
+      },
+      'link-guest-bookings': {
+        on: EmailVerified,
+        async effect({ payload: { userId } }, { authen, guard, state }) {
+          if ((await state.check(userId))?.userType !== 'customer') return;
+          const [contact] = await authen.contacts({ ids: [userId] });
+          if (contact !== undefined)
+            await guard.write([userLockKey(userId)], (tx) => storeAccount(tx, contact));
+        },
       },
     },
-    offer: {
-      on: OfferJob,
-      async effect(_, context) {
-        await offerFreeTimes(context);
-        context.notifications.notify(calendarTopic);
-      },
-    },
-  },
-  consumers: {
-    // Erases a user who was deleted with `DELETE /authen/users/delete/<id>`, which publishes an event instead
-    // of running a cross-service transaction.
-    'erase-user': {
-      on: UserDeleted,
-      handle: ({ payload }, context) => eraseUser(context.tx, payload.userId, context),
-    },
-    'link-guest-bookings': {
-      on: EmailVerified,
-      async effect({ payload: { userId } }, { authen, guard, state }) {
-        if ((await state.check(userId))?.userType !== 'customer') return;
-        const [contact] = await authen.contacts({ ids: [userId] });
-        if (contact !== undefined)
-          await guard.write([userLockKey(userId)], (tx) => storeAccount(tx, contact));
-      },
-    },
-  },
-  http: addAppointmentExportRoutes,
-});
+    http: addAppointmentExportRoutes,
+  });
+
+export const booking = bookingService();

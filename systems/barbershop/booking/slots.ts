@@ -1,29 +1,26 @@
+import { ApiError } from 'holdfast';
 import type { Appointment as AppointmentBody } from '../contracts/booking.ts';
 import { chatMemberLockKeys, userLockKey } from '../deletion/wire.ts';
-import { permissionDeniedError } from '../responses.ts';
 import { invalidCredentialsError } from '../tokens.ts';
 import {
   type Appointment,
-  addAppointment,
   appointmentsOf,
   type BookingDatabaseReader,
   findAppointment,
-  occupiedPeriods,
   wakeWaitingList,
 } from './appointments.ts';
-import { bookablePeriodOf, type Placement, requireBookableStart } from './availability.ts';
+import { freeSlotsAmong, type Placement, placeOrder, requireBookableStart } from './availability.ts';
 import { type BookingContext, type BookingHandlers, nowMsOf } from './context.ts';
-import { requireActiveAccount, requireRoomForVisit, spendClientQuota } from './customers/admission.ts';
-import { addAccount } from './customers/customers.ts';
+import { admitAccount } from './customers/admission.ts';
+import { bookOnline } from './customers/online-booking.ts';
 import { isUserErased, isUserPendingDeletion } from './deletion.ts';
 import { invalidError, notFoundError, slotTakenError } from './errors.ts';
 import { appointmentSlotStartingAt, appointmentSlotsOnDate, type WorkingHoursConfig } from './hours.ts';
-import { applyTransition, requireBegun, submitAppointment } from './lifecycle.ts';
+import { requestTransition } from './lifecycle.ts';
 import { limits } from './limits.ts';
-import { plainTermsOf } from './orders.ts';
-import { overlaps, timestampsOf } from './periods.ts';
-import { blocksDuring, blocksOfBarber } from './shop/blocks.ts';
-import { readSettings } from './shop/catalog.ts';
+import { slotOrder } from './orders.ts';
+import { timestampsOf } from './periods.ts';
+import { fetchMode, readSettings } from './shop/catalog.ts';
 import { storeHours } from './shop/working-time.ts';
 import { type AppointmentTransition, appointmentTransitions } from './states.ts';
 
@@ -45,17 +42,12 @@ export const slotHandlers = {
     const hours = await hoursOf(id, context);
     if (hours === undefined) return [];
 
-    const bookable = bookablePeriodOf(await readSettings(database), nowMsOf(context));
-    const slots = appointmentSlotsOnDate(hours, date).filter(
-      ({ startsAtMs }) => startsAtMs >= bookable.startsAtMs && startsAtMs < bookable.endsAtMs,
+    const order = slotOrder(await readSettings(database), { id, hours });
+    const { free } = await guard.read(
+      () => freeSlotsAmong(database, order, appointmentSlotsOnDate(hours, date), nowMsOf(context)),
+      ({ occupied }) => occupied.flatMap(chatMemberLockKeys),
     );
-    const day = { startsAtMs: slots[0]?.startsAtMs ?? 0, endsAtMs: slots.at(-1)?.endsAtMs ?? 0 };
-    const occupied = await guard.read(
-      () => occupiedPeriods(database, [id], day),
-      (rows) => rows.flatMap(chatMemberLockKeys),
-    );
-    const taken = [...occupied, ...blocksOfBarber(await blocksDuring(database, day), id)];
-    return slots.filter((slot) => !taken.some((each) => overlaps(each, slot))).map(timestampsOf);
+    return free.map(timestampsOf);
   },
 
   async book({ employee_id: employeeId, starts_at: startsAt }, context) {
@@ -69,32 +61,22 @@ export const slotHandlers = {
     ): Promise<Placement> {
       const settings = await readSettings(from);
       requireBookableStart(settings, startsAtMs, nowMsOf(context));
-      const slot = hours && appointmentSlotStartingAt(hours, startsAtMs);
-      if (hours === undefined || slot === undefined)
+      if (hours === undefined || appointmentSlotStartingAt(hours, startsAtMs) === undefined)
         throw invalidError("This time is not one of the barber's slots.");
-
-      const isBlocked = blocksOfBarber(await blocksDuring(from, slot), employeeId).length > 0;
-      if (isBlocked || (await occupiedPeriods(from, [employeeId], slot)).length > 0) throw slotTakenError();
-      return { ...plainTermsOf(hours, settings), ...slot, employeeId, timeZone: hours.time_zone };
+      return placeOrder(from, slotOrder(settings, { id: employeeId, hours }), startsAtMs).catch(
+        blockedAsTaken,
+      );
     }
 
     // Most requests that lose a race for a slot are refused here, without a write lock or a call to authen.
     await place(database, await hoursOf(employeeId, context));
-    await requireBarber(employeeId, context);
+    await Promise.all([requireBarber(employeeId, context), fetchMode(context)]);
 
     const appointment = await guard.write(
       chatMemberLockKeys({ customerId: user.id, employeeId }),
       async (tx) => {
-        await requireActiveAccount(tx, user.id);
         const placement = await place(tx, await bookableHours(tx, employeeId));
-        await addAccount(tx, user.id);
-        await requireRoomForVisit(tx, user.id, nowMsOf(context));
-        await spendClientQuota(tx, context);
-        return submitAppointment(
-          tx,
-          await addAppointment(tx, { ...placement, customerId: user.id }),
-          context,
-        );
+        return bookOnline(tx, { placement, admit: () => admitAccount(tx, user.id, context) }, context);
       },
     );
 
@@ -124,25 +106,25 @@ export const slotHandlers = {
 
 function changeHandler(transition: AppointmentTransition): BookingHandlers['confirm'] {
   return async ({ id }, context) => {
-    const { guard, user, authen, state } = context;
-    if (transition.to === 'completed' || transition.to === 'no_show') {
-      const roster = await authen
-        .roster(undefined, { timeoutMs: limits.modeTimeoutMs })
-        .catch(() => undefined);
-      state.lastMode = roster?.mode ?? state.lastMode;
-    }
+    const { guard, user } = context;
+    const isReply = transition.to === 'confirmed' || transition.to === 'declined';
+    if (!isReply) await fetchMode(context);
 
     return guard.write([], async (tx) => {
       const appointment = await findAppointment(tx, id);
       if (appointment?.customerId !== user.id && appointment?.employeeId !== user.id)
         throw notFoundError('Appointment');
       await guard.check(tx, chatMemberLockKeys(appointment));
-      if (user.id !== appointment.employeeId && !transition.isForCustomer) throw permissionDeniedError();
 
-      requireBegun(appointment, transition, context);
-      return shown(await applyTransition(tx, appointment, transition, context));
+      const by = user.id === appointment.employeeId ? 'staff' : 'customer';
+      return shown(await requestTransition(tx, appointment, transition, by, context));
     });
   };
+}
+
+/** These routes have one refusal for a slot that is not free. */
+function blockedAsTaken(error: unknown): never {
+  throw error instanceof ApiError && error.reason === 'closed' ? slotTakenError() : error;
 }
 
 const shown = (appointment: Appointment): AppointmentBody => ({

@@ -24,6 +24,8 @@ export interface AppointmentTransition {
   readonly from: readonly AppointmentState[];
   readonly to: AppointmentState;
   readonly isForCustomer?: boolean;
+  /** Why staff cancel or decline. */
+  readonly reason?: string | undefined;
 }
 
 export const appointmentTransitions = {

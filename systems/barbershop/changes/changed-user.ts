@@ -7,4 +7,6 @@ export interface ChangedUser {
   readonly at: number;
   /** Tokens issued up to this time are invalid. Milliseconds since 1970. */
   readonly untilMs: number;
+  /** Set for a deleted user of a managed shop, of whom no trace may stay in the files. */
+  readonly needsScrub?: boolean;
 }

@@ -1,4 +1,4 @@
-import type { IncomingHttpHeaders } from 'node:http';
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { HoldfastError } from 'holdfast';
 import { type IdentityVerifier, invalidCredentialsError } from '../tokens.ts';
 import { type Chat, type ChatRepository, isChatMember } from './chats.ts';
@@ -9,6 +9,8 @@ import type { WebSocketTickets } from './tickets.ts';
 export interface AdmittedChatMember {
   readonly chat: Chat;
   readonly person: ChatUser;
+  /** The client's network address. */
+  readonly network: string;
   /** The client already has the messages up to this sequence number. */
   readonly seq: number;
   /** Whether the client wants presence, typing and read events. Older clients do not request them. */
@@ -30,8 +32,9 @@ export async function admitChatMember(
   parts: ChatAdmissionDependencies,
   identifier: string,
   query: URLSearchParams,
-  headers: IncomingHttpHeaders,
+  request: IncomingMessage,
 ): Promise<AdmittedChatMember> {
+  const { headers } = request;
   const ticket = query.get('ticket');
   const chat = await parts.chats.named(identifier);
   const person = await (ticket === null
@@ -43,7 +46,8 @@ export async function admitChatMember(
     throw new HoldfastError('invalid_argument', 'after must be the seq of a message.');
   }
   const seq = Math.min(Number(after ?? chat.lastSeq), chat.lastSeq);
-  return { chat, person, seq, isLive: query.get('live') === '1' };
+  const network = parts.identities.gateways.clientOf(request);
+  return { chat, person, network, seq, isLive: query.get('live') === '1' };
 }
 
 /** Presenting a ticket consumes it, whatever the outcome. */

@@ -11,11 +11,12 @@ import { ChatMemberHandler } from './conversations.ts';
 import type { ChatEnvironment } from './environment.ts';
 import { MessageWriteBatcher } from './inbox.ts';
 import { MessageRepository } from './messages.ts';
-import { listChatOverviews } from './overviews.ts';
+import { listChatOverviews, type OverviewPage } from './overviews.ts';
 import { ChatPeerLinks } from './peers.ts';
 import { createGrpcUserLookup, UserDirectory } from './people.ts';
 import type { ChatUser } from './person.ts';
 import { PresenceTracker } from './presence.ts';
+import { ChatStorageQuota } from './quota.ts';
 import { ReadReceiptStore } from './read-marks.ts';
 import { ChatRoomRegistry } from './rooms.ts';
 import type { ChatTables } from './schema.ts';
@@ -43,6 +44,7 @@ export async function createChatComponents(context: ChatStartContext, environmen
   const chats = new ChatRepository(database, host.random, guard);
   const tickets = new WebSocketTickets(database, host);
   const messages = new MessageRepository(database, host.clock, guard);
+  const quota = new ChatStorageQuota(database, host.clock);
   const rooms = new ChatRoomRegistry(messages, context);
   const presence = new PresenceTracker(rooms);
 
@@ -57,17 +59,14 @@ export async function createChatComponents(context: ChatStartContext, environmen
 
   const changedUsers = new UserChangeRepository(database);
   const place = { redis: environment.userCache, shards: peers.shards };
-  const isCurrent: UserChangeRepository['isCurrent'] = async (person) => {
-    await guard.wait([userLockKey(person.id)]);
-    return changedUsers.isCurrent(person);
-  };
+  const isCurrent = freshnessCheck(changedUsers, guard);
   const userCache = await openUserCache(place, { isCurrent }, context);
   const people: UserDirectory = new UserDirectory(createGrpcUserLookup(context), userCache);
 
   const sessions = new EndedSessionDisconnector(changedUsers);
   let userChanges: UserChangeFollower | undefined;
   const conversations = new ChatMemberHandler(
-    { inbox, readMarks, rooms, presence, peers, sessions },
+    { inbox, quota, readMarks, rooms, presence, peers, sessions },
     context,
   );
   const isDoubling = context.env.broken === 'double-message';
@@ -78,8 +77,9 @@ export async function createChatComponents(context: ChatStartContext, environmen
   return {
     chats,
     messages,
-    listOverviews: (userId: number, offset: number) =>
-      listChatOverviews({ database, people, guard }, userId, offset),
+    quota,
+    listOverviews: (userId: number, page: OverviewPage) =>
+      listChatOverviews({ database, people, guard }, userId, page),
     readMarks,
     tickets,
     people,
@@ -101,3 +101,11 @@ export async function createChatComponents(context: ChatStartContext, environmen
     },
   };
 }
+
+/** Checks a cached user, once any prepared deletion of theirs has been decided. */
+const freshnessCheck =
+  (changedUsers: UserChangeRepository, guard: Guard<ChatTables>): UserChangeRepository['isCurrent'] =>
+  async (person) => {
+    await guard.wait([userLockKey(person.id)]);
+    return changedUsers.isCurrent(person);
+  };

@@ -10,6 +10,7 @@ import { ChatMemberConnection, type ChatSocketConnection } from './member.ts';
 import type { ChatPeerLinks } from './peers.ts';
 import type { ChatUser } from './person.ts';
 import type { PresenceTracker } from './presence.ts';
+import type { ChatStorageQuota } from './quota.ts';
 import type { ReadReceiptStore } from './read-marks.ts';
 import type { ChatRoomRegistry } from './rooms.ts';
 import type { EndedSessionDisconnector } from './sessions.ts';
@@ -23,6 +24,7 @@ import {
 
 export interface ChatMemberHandlerDependencies {
   readonly inbox: MessageWriteBatcher;
+  readonly quota: ChatStorageQuota;
   readonly readMarks: ReadReceiptStore;
   readonly rooms: ChatRoomRegistry;
   readonly presence: PresenceTracker;
@@ -31,11 +33,13 @@ export interface ChatMemberHandlerDependencies {
 }
 
 /** A member's connection and its user. */
-interface Speaker extends Pick<AdmittedChatMember, 'chat'> {
+interface Speaker extends Pick<AdmittedChatMember, 'chat' | 'person' | 'network'> {
   readonly member: ChatMemberConnection;
   /** The display name, such as `John D.` */
   readonly author: string;
   typedAtMs: number;
+  /** The latest check of the quota. Each waits for the one before, which keeps the messages in order. */
+  lastCheck?: Promise<unknown>;
 }
 
 /** Handles members that join, send messages and leave. */
@@ -56,7 +60,7 @@ export class ChatMemberHandler {
     const { rooms, presence, peers, sessions } = this.#parts;
     const { chat, person } = admitted;
     const member = this.#memberAt(connection, admitted);
-    const speaker: Speaker = { chat, member, author: shortNameOf(person), typedAtMs: -Infinity };
+    const speaker: Speaker = { ...admitted, member, author: shortNameOf(person), typedAtMs: -Infinity };
     const forget = sessions.add(person, () =>
       member.close(webSocketCloseCodes.refused, 'Invalid auth. credentials.'),
     );
@@ -123,11 +127,12 @@ export class ChatMemberHandler {
     else member.say(errorFrame(frame.why, frame.id));
   }
 
-  async #post(
-    { chat, member, author }: Speaker,
-    frame: ChatClientFrame & { type: 'message' },
-  ): Promise<void> {
+  async #post(speaker: Speaker, frame: ChatClientFrame & { type: 'message' }): Promise<void> {
+    const { chat, member, author } = speaker;
     const { text, id } = frame;
+    if (this.#parts.quota.appliesTo(speaker.person) && !(await this.#spendQuota(speaker, text)))
+      return member.say(errorFrame('You have written too much today. Please call the shop.', id));
+
     const post = { chatId: chat.id, userId: member.userId, author, text, clientId: id };
     const verdict = await this.#parts.inbox.post(post);
     if (verdict.kind === 'gone') {
@@ -138,6 +143,21 @@ export class ChatMemberHandler {
     // later message reaches the member through normal delivery.
     if (verdict.kind === 'known' && verdict.message.seq <= member.firstSeq) {
       member.say(chatMessageFrame(verdict.message));
+    }
+  }
+
+  /** Resolves to false if there is no room for the text. */
+  async #spendQuota(speaker: Speaker, text: string): Promise<boolean> {
+    const { person, network, lastCheck = Promise.resolve() } = speaker;
+    const bytes = limits.messageCostBytes + Buffer.byteLength(text);
+    const check = lastCheck.then(() => this.#parts.quota.spend(person.id, network, bytes));
+    speaker.lastCheck = check.catch(() => {});
+    try {
+      await check;
+      return true;
+    } catch (error) {
+      if (error instanceof HoldfastError && error.code === 'resource_exhausted') return false;
+      throw error;
     }
   }
 

@@ -1,10 +1,12 @@
 import { ApiError } from 'holdfast';
 import type { AuthenticationRequest, Handlers, OperationRequest } from 'holdfast/api';
 import type { ChatApi } from '../contracts/chat.ts';
+import { networkOf } from '../quotas.ts';
 import { handleStatusRequest, ownAddressOf, permissionDeniedError } from '../responses.ts';
 import { type AuthenticatedCaller, isUnauthenticatedError, labModeCaller } from '../tokens.ts';
 import type { ChatComponents } from './chat.ts';
 import { type Chat, isChatMember } from './chats.ts';
+import { limits } from './limits.ts';
 
 type Context = { readonly name: string; readonly state: ChatComponents };
 
@@ -21,11 +23,12 @@ export async function authenticate(
 }
 
 export const chatApiHandlers: Handlers<typeof ChatApi, Context, unknown, AuthenticatedCaller> = {
-  async start({ employee_id: id }, { state: { people, chats }, user, request, fail }) {
+  async start({ employee_id: id }, { state: { people, chats, quota }, user, request, fail }) {
     // Bypasses the cache, so that no chat is started with a deleted user.
     const employee = await people.fetch(id);
     if (employee !== undefined && employee.userType !== 'employee')
       throw fail('not_found', undefined, 'This is invalid transaction.');
+    if (quota.appliesTo(user)) await quota.spend(user.id, networkOf(request), limits.chatCostBytes);
     const chat = employee && (await chats.start(user.id, id));
     if (chat === undefined) throw fail('not_found', undefined, 'User not found.');
     return connectionTo(chat, request);
@@ -49,11 +52,11 @@ export const chatApiHandlers: Handlers<typeof ChatApi, Context, unknown, Authent
     if (!(await state.chats.remove(id))) throw noSuchChat();
     state.peers.chatDeleted(id);
   },
-  overview: async ({ offset }, { state, user }) =>
-    (await state.listOverviews(user.id, offset)).map(({ chat, other, last, unread }) => ({
+  overview: async (page, { state, user }) =>
+    (await state.listOverviews(user.id, page)).map(({ chat, other, last, unread }) => ({
       ...chat,
       with: other ? { id: other.id, first_name: other.firstName, last_name: other.lastName } : null,
-      last: last ? { seq: chat.lastSeq, user_id: last.userId, text: last.text, at: timeOf(last) } : null,
+      last: last ? { seq: last.seq, user_id: last.userId, text: last.text, at: timeOf(last) } : null,
       unread,
     })),
   async messages({ id, before, limit }, { state, user }) {

@@ -25,6 +25,12 @@ export const limits = {
   /** The idle timeout of a long poll to authen, which always sends data more often than this. */
   authenSilenceMs: 4_000,
 
+  /** What customers of a managed shop may store, and what a chat and a message without text count for. */
+  dailyBytesPerCustomerMax: 100_000,
+  dailyBytesPerNetworkMax: 500_000,
+  chatCostBytes: 5_000,
+  messageCostBytes: 200,
+
   ticketBytes: 32,
   ticketLifetimeMs: 30_000,
 

@@ -9,7 +9,8 @@ export const SystemChatMessage = z.object({ customerId: z.int(), employeeId: z.i
 export type SystemChatMessage = z.infer<typeof SystemChatMessage>;
 
 /** No user has this id. */
-const sender = { user_id: 0, author: 'Barbershop' };
+export const noticeSenderId = 0;
+const sender = { user_id: noticeSenderId, author: 'Barbershop' };
 
 /**
  * Posts a system message in the latest chat of two users, and starts a chat if there is none. It publishes no

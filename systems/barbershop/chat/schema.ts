@@ -92,4 +92,11 @@ export const migrations: Migrations<ChatTables> = [
       PRIMARY KEY (user_id, transaction_id)
     )`,
   ],
+  [
+    `CREATE TABLE chat_quotas (
+      subject TEXT PRIMARY KEY,
+      count INTEGER NOT NULL,
+      ends_at_ms BIGINT NOT NULL
+    )`,
+  ],
 ];

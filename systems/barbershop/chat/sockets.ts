@@ -54,7 +54,7 @@ export class ChatSocketServer {
     }
     this.#server.handleUpgrade(request, socket, head, (opened) => {
       void this.#open({ socket: opened, stream: socket }, () =>
-        admitChatMember(this.#options, identifier, new URLSearchParams(query), request.headers),
+        admitChatMember(this.#options, identifier, new URLSearchParams(query), request),
       );
     });
   };

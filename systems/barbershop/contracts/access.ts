@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { accountForms, Credential, ShopMode } from './account-forms.ts';
+import { mailOperations } from './mails.ts';
 import { Email, Id, LinkToken, Timestamp } from './schemas.ts';
 
 export const SessionBody = z.object({ user_id: z.int(), token: z.string() });
@@ -61,6 +62,15 @@ export const accessOperations = {
   },
   setEmail: { http: 'POST /authen/email', auth: 'required', input: z.object({ email: Email }) },
 
+  rememberDevice: { http: 'POST /authen/device', auth: 'required' },
+  // Declaring the cookie makes the platform refuse this request from any other origin.
+  resumeSession: {
+    http: 'POST /authen/device/token',
+    cookies: z.object({ barbershop_device: z.string().optional() }),
+    output: SessionBody,
+  },
+  ...mailOperations,
+
   team: {
     http: 'GET /staff',
     auth: 'required',
@@ -86,6 +96,8 @@ export const accessOperations = {
   },
 
   roster: { output: Roster, idempotent: true, callers: ['booking'] },
+  mode: { output: ShopMode, idempotent: true, callers: ['booking'] },
+  isLastOwner: { input: OfId, output: z.boolean(), idempotent: true, callers: ['gateway'] },
   contacts: {
     input: z.object({ ids: z.array(Id).min(1) }),
     output: z.array(Contact),

@@ -86,7 +86,10 @@ export const ChatApi = defineApi(
     overview: {
       http: 'GET /chats/overview',
       auth: 'required',
-      input: z.object({ offset: whole('offset', 0).default(0) }),
+      input: z.object({
+        offset: whole('offset', 0).default(0),
+        notices: z.literal('skip').optional().describe('Previews, counts and sorts by what people wrote.'),
+      }),
       output: z.array(ChatOverview),
     },
     messages: {

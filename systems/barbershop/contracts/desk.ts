@@ -7,11 +7,12 @@ import {
   lineOfText,
   notFoundErrorSpec,
   Phone,
+  Price,
   paragraphsOfText,
   RequiredName,
   Timestamp,
 } from './schemas.ts';
-import { bookingErrors, NewVisit, Visit } from './visits.ts';
+import { bookingErrors, CancelReason, Choice, NewVisit, PhoneCall, Visit } from './visits.ts';
 
 const Period = z.object({ starts_at: Timestamp, ends_at: Timestamp });
 const Block = Period.extend({ id: z.int(), employee_id: z.int().nullable(), reason: z.string() });
@@ -22,6 +23,8 @@ const Calendar = z.object({
   visits: z.array(Visit),
   blocks: z.array(Block),
   requests: z.array(Visit).describe('Those of any day that wait for a confirmation by the shop.'),
+  unmailed_holds: z.array(Visit).describe('Those of any day whose link could not be mailed.'),
+  without_barber: z.array(Visit).describe('Upcoming bookings of barbers who have left, or are leaving.'),
   waiting: z.array(z.object({ id: z.int(), date: z.string(), customer_id: z.int(), customer: z.string() })),
 });
 export type Calendar = z.infer<typeof Calendar>;
@@ -32,6 +35,7 @@ const Customer = z.object({
   email: z.string().nullable(),
   phone: z.string(),
   notes: z.string(),
+  is_blocked: z.boolean(),
 });
 export type Customer = z.infer<typeof Customer>;
 
@@ -50,7 +54,7 @@ const Placement = z.object({
     .describe('Allows closed and blocked times, but never an overlap.'),
 });
 
-const StaffAction = z.enum(['confirm', 'decline', 'complete', 'noShow', 'cancel', 'undo']);
+const StaffAction = z.enum(['confirm', 'confirmHold', 'decline', 'complete', 'noShow', 'cancel', 'undo']);
 export type StaffAction = z.infer<typeof StaffAction>;
 
 const write = { auth: 'required', errors: bookingErrors, timeoutMs: 6_000 } as const;
@@ -78,7 +82,35 @@ export const deskOperations = {
     output: Visit,
   },
   move: { http: 'POST /desk/visits/:id/move', ...write, input: Placement.extend({ id: Id }) },
-  mark: { http: 'POST /desk/visits/:id/mark', ...write, input: z.object({ id: Id, action: StaffAction }) },
+  mark: {
+    http: 'POST /desk/visits/:id/mark',
+    ...write,
+    input: z.object({ id: Id, action: StaffAction, reason: CancelReason }),
+  },
+  amend: {
+    http: 'POST /desk/visits/:id/amend',
+    ...write,
+    input: z.object({
+      id: Id,
+      service_ids: Choice.shape.service_ids
+        .unwrap()
+        .optional()
+        .describe('They also set the length and the price.'),
+      minutes: z.int().min(1).max(1_440).optional(),
+      price: Price.optional(),
+    }),
+  },
+  deskTimes: {
+    http: 'GET /desk/times',
+    auth: 'required',
+    input: Choice.extend({
+      employee_id: Id,
+      date: DateText,
+      visit_id: Id.optional().describe('The visit to move.'),
+    }),
+    output: z.array(Timestamp),
+    errors: notFoundErrorSpec,
+  },
   customers: {
     http: 'POST /desk/customers/search',
     auth: 'required',
@@ -90,7 +122,7 @@ export const deskOperations = {
     http: 'GET /desk/customers/:id',
     auth: 'required',
     input: OfCustomer,
-    output: Customer.extend({ visits: z.array(Visit) }),
+    output: Customer.extend({ visits: z.array(Visit), gets_mail: z.boolean() }),
     errors: notFoundErrorSpec,
   },
   saveCustomer: {
@@ -98,5 +130,12 @@ export const deskOperations = {
     ...write,
     input: Details.extend({ ...OfCustomer.shape, notes: paragraphsOfText(4_000) }),
   },
+  blockCustomer: {
+    http: 'POST /desk/customers/:id/block',
+    ...write,
+    input: OfCustomer.extend({ cancel_upcoming: z.boolean().default(true) }),
+    output: z.object({ to_phone: z.array(PhoneCall) }),
+  },
+  unblockCustomer: { http: 'DELETE /desk/customers/:id/block', ...write, input: OfCustomer },
   eraseGuest: { http: 'DELETE /desk/customers/:id', ...write, input: OfCustomer },
 } as const;

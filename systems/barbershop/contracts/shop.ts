@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { NewWorkingHoursConfig, WorkingHoursConfig } from '../booking/hours.ts';
 import { limits } from '../booking/limits.ts';
 import { ShopMode } from './account-forms.ts';
+import { mailOperations } from './mails.ts';
 import {
   DateRange,
   Email,
@@ -11,14 +12,20 @@ import {
   lineOfText,
   notFoundErrorSpec,
   Phone,
+  Price,
   RequiredName,
 } from './schemas.ts';
-import { Visit } from './visits.ts';
+import { CancelReason, PhoneCall, Visit } from './visits.ts';
 
 export const ShopSettings = z.object({
   name: RequiredName,
   address: lineOfText(200),
   phone: Phone,
+  country: z
+    .string()
+    .length(2)
+    .optional()
+    .describe('Such as GB, for phone numbers. If absent, it is unchanged.'),
   time_zone: WorkingHoursConfig.shape.time_zone,
   currency: z.enum(Intl.supportedValuesOf('currency'), 'Choose a currency such as EUR.'),
   notice_minutes: z
@@ -37,7 +44,7 @@ const Service = z.object({
   name: RequiredName,
   minutes: z.int().min(1).max(480),
   cleanup_minutes: z.int().min(0).max(limits.cleanupMinutesMax),
-  price: z.number().min(0).max(1e8),
+  price: Price,
   barber_ids: z.array(Id).max(500).nullable().describe('Null if every barber offers it.'),
 });
 export type Service = z.infer<typeof Service>;
@@ -63,12 +70,17 @@ const Shop = z.object({
 export type Shop = z.infer<typeof Shop>;
 
 /** What to do with each booking that a change collides with. */
-const Resolution = z.object({ keep_ids: z.array(Id).default([]), cancel_ids: z.array(Id).default([]) });
+const Resolution = z.object({
+  keep_ids: z.array(Id).default([]),
+  cancel_ids: z.array(Id).default([]),
+  cancel_reason: CancelReason,
+});
 export type Resolution = z.infer<typeof Resolution>;
 
 const ChangeResult = z.object({
   is_saved: z.boolean().describe('False until every collision is in keep_ids or cancel_ids.'),
   collisions: z.array(Visit),
+  to_phone: z.array(PhoneCall).describe('Among the collisions or, once saved, the cancelled bookings.'),
 });
 export type ChangeResult = z.infer<typeof ChangeResult>;
 
@@ -78,11 +90,21 @@ const change = {
   errors: notFoundErrorSpec,
   timeoutMs: 10_000,
 } as const;
+const csvExport = {
+  auth: 'required',
+  input: DateRange,
+  download: { bytesMax: 200_000_000, types: ['text/csv'] },
+  timeoutMs: 30_000,
+} as const;
 const OfId = z.object({ id: Id });
+const MailChoice = z.object({ is_on: z.boolean() });
 const Feed = z.object({ url: z.string().nullable() });
 
 const Revenue = z.array(z.object({ currency: z.string(), amount: z.number() }));
+const Takings = z.object({ completed: z.int(), cancelled: z.int(), no_shows: z.int(), revenue: Revenue });
 const Report = z.object({
+  total: Takings,
+  days: z.array(z.object({ date: z.string(), revenue: Revenue })),
   services: z.array(z.object({ name: z.string(), booked: z.int(), completed: z.int(), revenue: Revenue })),
   barbers: z.array(
     z.object({
@@ -90,7 +112,7 @@ const Report = z.object({
       name: z.string(),
       open_minutes: z.int(),
       booked_minutes: z.int(),
-      revenue: Revenue,
+      ...Takings.shape,
     }),
   ),
 });
@@ -135,6 +157,14 @@ export const shopOperations = {
     timeoutMs: 60_000,
   },
 
+  ...mailOperations,
+  barberMails: { http: 'GET /barbers/:id/mails', auth: 'required', input: OfId, output: MailChoice },
+  setBarberMails: {
+    http: 'PUT /barbers/:id/mails',
+    auth: 'required',
+    input: MailChoice.extend(OfId.shape),
+  },
+
   feedAddress: { http: 'GET /barbers/:id/feed', auth: 'required', input: OfId, output: Feed },
   renewFeed: { http: 'POST /barbers/:id/feed', auth: 'required', input: OfId, output: Feed },
   revokeFeed: { http: 'DELETE /barbers/:id/feed', auth: 'required', input: OfId },
@@ -146,11 +176,6 @@ export const shopOperations = {
   },
 
   report: { http: 'GET /report', auth: 'required', input: DateRange, output: Report, timeoutMs: 10_000 },
-  exportVisits: {
-    http: 'GET /appointments.csv',
-    auth: 'required',
-    input: DateRange,
-    download: { bytesMax: 200_000_000, types: ['text/csv'] },
-    timeoutMs: 30_000,
-  },
+  exportReport: { http: 'GET /report.csv', ...csvExport },
+  exportVisits: { http: 'GET /appointments.csv', ...csvExport },
 } as const;

@@ -7,6 +7,7 @@ import {
   Id,
   Instant,
   LinkToken,
+  lineOfText,
   notFoundErrorSpec,
   Phone,
   paragraphsOfText,
@@ -30,9 +31,18 @@ export const Visit = z.object({
   state: z.enum(appointmentStates),
   held_until: Timestamp.nullable().describe('Set while the customer has yet to accept it.'),
   note: z.string(),
+  cancel_reason: z.string(),
   stars: z.int().nullable(),
 });
 export type Visit = z.infer<typeof Visit>;
+
+/** A booking whose customer cannot be reached by mail. */
+export const PhoneCall = Visit.pick({ id: true, customer: true, starts_at: true }).extend({
+  phone: z.string(),
+});
+export type PhoneCall = z.infer<typeof PhoneCall>;
+
+export const CancelReason = lineOfText(200).optional().describe('The customer reads it.');
 
 const FreeTimes = z.object({
   days: z.array(z.object({ date: z.string(), is_full: z.boolean(), times: z.array(Timestamp) })),
@@ -58,6 +68,7 @@ export const NewVisit = Choice.extend({
 const Booker = z.object({
   guest: z.object({ name: RequiredName, email: Email }).optional().describe('Needed without an account.'),
   phone: Phone.default(''),
+  for_name: RequiredName.optional().describe('With an account: a child or other person to book for.'),
 });
 export type Booker = z.infer<typeof Booker>;
 

@@ -3,7 +3,8 @@ import { join } from 'node:path';
 import { HoldfastError } from 'holdfast';
 import { limits } from '../limits.ts';
 import { digestOf } from '../quotas.ts';
-import { type MailSettings, publicOriginOf } from './settings.ts';
+import { type MailProblem, mailProblemOf, type SmtpError } from './problems.ts';
+import { type MailSettings, publicOriginOf, readSender } from './settings.ts';
 
 export interface Mail {
   /** The same for every attempt, so that a mailbox can drop a repetition. */
@@ -15,15 +16,6 @@ export interface Mail {
   readonly calendar?: { readonly method: string; readonly content: string } | undefined;
 }
 
-interface SmtpError {
-  readonly code?: string;
-  readonly command?: string;
-  readonly responseCode?: number;
-}
-
-/** RFC 5321, 4.2.3. Other refusals, such as 530 for a missing password, end when the settings are mended. */
-const badRecipientCodes = [501, 550, 551, 553];
-
 /** A mail job outlasts any outage of the mail server. Its handler ends it once the mail is out of date. */
 export const mailJobOptions = {
   attemptsMax: Number.POSITIVE_INFINITY,
@@ -33,19 +25,19 @@ export const mailJobOptions = {
 };
 
 export const senderAddressOf = (settings: MailSettings): string =>
-  settings.MAIL_FROM ?? `no-reply@${new URL(publicOriginOf(settings)).hostname}`;
+  readSender(settings.MAIL_FROM)?.address ?? `no-reply@${new URL(publicOriginOf(settings)).hostname}`;
 
-/**
- * Sends a mail as plain text, or writes it to the demo's folder. Resolves to false if the server refuses the
- * recipient for good, and rejects with `unavailable` if another attempt may succeed.
- */
-export async function sendMail(settings: MailSettings, { shop, ...mail }: Mail): Promise<boolean> {
+/** Sends a mail as plain text, or writes it to the demo's folder. Resolves to the problem, if any. */
+export async function sendMail(
+  settings: MailSettings,
+  { shop, ...mail }: Mail,
+): Promise<MailProblem | undefined> {
   const { createTransport } = await import('nodemailer');
   const id = digestOf(mail.id);
   const signature = [shop.name, shop.address, shop.phone].filter(Boolean).join('\n');
   const message = {
     messageId: `<${id}@${new URL(publicOriginOf(settings)).hostname}>`,
-    from: { name: shop.name, address: senderAddressOf(settings) },
+    from: { name: readSender(settings.MAIL_FROM)?.name || shop.name, address: senderAddressOf(settings) },
     to: { name: '', address: mail.to },
     subject: mail.subject,
     text: [...mail.paragraphs, signature].join('\n\n'),
@@ -62,7 +54,7 @@ export async function sendMail(settings: MailSettings, { shop, ...mail }: Mail):
       join(folder, `mail-${id}.txt`),
       `To: ${mail.to}\nSubject: ${mail.subject}\n\n${message.text}\n`,
     );
-    return true;
+    return undefined;
   }
 
   try {
@@ -73,18 +65,9 @@ export async function sendMail(settings: MailSettings, { shop, ...mail }: Mail):
       greetingTimeout: timeoutMs,
       socketTimeout: 3 * timeoutMs,
     }).sendMail(message);
-    return true;
+    return undefined;
   } catch (error) {
-    const { code, command, responseCode } = error as SmtpError;
-    if (command === 'RCPT TO' && badRecipientCodes.includes(responseCode ?? 0)) return false;
-
-    // The server's own words are left out, because they may name the recipient, and errors are logged.
-    const problem = code === 'EAUTH' ? 'refused the user name or password' : 'did not take the mail';
-    const cause = [code, command, responseCode].filter(Boolean).join(' ');
-    throw new HoldfastError(
-      'unavailable',
-      `The mail server ${problem} (${cause}). Check SMTP_URL and MAIL_FROM.`,
-    );
+    return mailProblemOf(error as SmtpError);
   }
 }
 

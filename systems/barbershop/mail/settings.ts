@@ -6,13 +6,17 @@ const urlWith = (example: string, protocols: readonly string[]) =>
     protocols.includes(URL.parse(text)?.protocol ?? '') ? text : undefined,
   );
 
+/** Reads `shop@example.com` or `Corner Cuts <shop@example.com>`. The name may be in quotes. */
+export function readSender(text = ''): { name: string; address: string } | undefined {
+  const [, name = '', address = text] = /^"?([^<>]*?)"?\s*<([^<>]*)>$/.exec(text.trim()) ?? [];
+  return /^[^\s<>@]+@[^\s<>@]+$/.test(address) ? { name, address } : undefined;
+}
+
 /** The variables of a service that sends mails or makes links. */
 export const mailVariables = {
   SMTP_URL: urlWith('smtps://user:password@host:465', ['smtp:', 'smtps:']).optional(),
   MAIL_FROM: variable
-    .custom('an address such as shop@example.com', (text) =>
-      /^[^\s<>@]+@[^\s<>@]+$/.test(text) ? text : undefined,
-    )
+    .custom('an address such as shop@example.com', (text) => (readSender(text) ? text : undefined))
     .optional(),
   PUBLIC_URL: urlWith('an address such as https://shop.example.com', ['http:', 'https:']).optional(),
   GATEWAY_ADDRESS: variable.address().optional(),

@@ -8,7 +8,7 @@ import { Link } from './link.tsx';
 import { placesByVisitor, privatePageAt, publicPageAt } from './routes.tsx';
 import { getRefreshedSession } from './session/clients.ts';
 import { type Session, sessionStore } from './session/session.ts';
-import { CollisionDialog } from './settings/collisions.tsx';
+import { CollisionDialog, PhoneCallDialog } from './settings/collisions.tsx';
 import { OwnerWarnings } from './settings/warnings.tsx';
 import { Brand, reloadShop, useShopState } from './shop.tsx';
 import { useStore } from './store.ts';
@@ -53,6 +53,7 @@ function SignedIn({
     <Frame visitor={userType}>
       {children}
       <CollisionDialog />
+      <PhoneCallDialog />
     </Frame>
   );
 }

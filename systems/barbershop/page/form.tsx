@@ -102,6 +102,20 @@ export function FormField({ label, hint, ...input }: FieldProps) {
   );
 }
 
+/** For `readTypedPrice`. A number field would drop the comma of "24,50" in English, and store 2450. */
+export const PriceField = ({ currency, ...input }: Partial<FieldProps> & { readonly currency: string }) => (
+  <FormField {...input} label={`Price (${currency})`} name="price" inputMode="decimal" />
+);
+
+export const CancelReasonField = () => (
+  <FormField
+    label="Message to the customer (optional)"
+    name="cancel_reason"
+    maxLength={200}
+    required={false}
+  />
+);
+
 interface SelectProps extends ComponentProps<'select'> {
   readonly label: string;
   readonly options: readonly (readonly [value: string | number, text: string])[];

@@ -12,6 +12,9 @@ export const limits = {
   calendarReconnectMs: 3_000,
   /** Known customers that are suggested while a name is typed. */
   suggestionsMax: 4,
+  /** A typed phone number is looked up from this length on. */
+  phoneLengthMin: 7,
+
   /** The grace period before a deferred deletion erases the account. */
   graceDays: 30,
   /** How often the page checks whether a deletion, or its cancellation, has taken effect. */

@@ -175,6 +175,8 @@ async function workTheDesk(day: Day): Promise<void> {
     customer: { name: 'Caller' },
   });
   await barber.move({ id, employee_id, starts_at: at(wednesday, '08:30') });
+  await barber.deskTimes({ employee_id, date: wednesday, visit_id: id });
+  await barber.amend({ id, minutes: 50, price: 40 });
   await barber.customers({ text: 'caller' });
   await barber.saveCustomer({
     ...(await barber.customer({ id: customer_id })),
@@ -188,6 +190,8 @@ async function workTheDesk(day: Day): Promise<void> {
     cancel_ids: [id],
   });
   for (const block of await barber.blocks()) await barber.removeBlock({ id: block.id });
+  await owner.blockCustomer({ id: customer_id });
+  await owner.unblockCustomer({ id: customer_id });
   await unlessRefused(owner.eraseGuest({ id: customer_id }));
 
   await barber.renewFeed({ id: employee_id });
@@ -205,6 +209,12 @@ async function closeDown({ owner, employee_id, service_ids }: Day): Promise<void
   const range = { from: tuesday, to: thursday };
   await Promise.all([
     owner.report(range),
+    owner.exportReport(range),
+    owner.undeliveredMails(),
+    owner.resendMail({ id: 1 }),
+    owner.dismissMail({ id: 1 }),
+    owner.barberMails({ id: employee_id }),
+    owner.setBarberMails({ id: employee_id, is_on: false }),
     owner.exportVisits(range),
     owner.testMail({ email: 'owner@example.com' }),
   ]);

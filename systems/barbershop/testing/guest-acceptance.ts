@@ -1,55 +1,16 @@
 import { expect, it } from 'vitest';
 import { allDayWorkingHours } from './booking.ts';
 import { password, shopSettings, tokenIn } from './managed-shop.ts';
-
-const minuteMs = 60_000;
-const dayMs = 86_400_000;
-
-const hold = (shop, barber, time, email, more = {}) =>
-  shop.guest.reserve({
-    service_ids: [1],
-    employee_id: barber.id,
-    starts_at: shop.at(time),
-    guest: { name: 'Gus Guest', email },
-    ...more,
-  });
-
-async function book(shop, barber, time, email, more = {}) {
-  await hold(shop, barber, time, email, more);
-  const { access } = await shop.mail.next(email, 'Please confirm');
-  await shop.guest.accept(access);
-  return access;
-}
-
-async function verify({ mail, app }, user, email) {
-  await user.authen.setEmail({ email });
-  await user.authen.verifyEmail((await mail.next(email, 'Confirm your email')).access);
-  await app.delivered();
-}
-
-/** A barber who has one time a day. */
-const newBusyBarber = (shop) =>
-  shop.newBarber({
-    week: Object.fromEntries(
-      Object.keys(allDayWorkingHours.week).map((day) => [day, [['10:00', '10:30']]]),
-    ),
-  });
-
-const joinWaitingList = (shop, barber, email) =>
-  shop.guest.joinWaitingList({
-    service_ids: [1],
-    employee_id: barber.id,
-    date: shop.date(),
-    guest: { name: 'W', email },
-  });
-
-async function storedText({ app }) {
-  const tables = { booking: ['customers', 'appointments', 'waiting'], authen: ['users', 'links'] };
-  const reads = Object.entries(tables).flatMap(([service, names]) =>
-    names.map((name) => app.database(service).selectFrom(name).selectAll().execute()),
-  );
-  return JSON.stringify(await Promise.all(reads));
-}
+import {
+  book,
+  dayMs,
+  hold,
+  joinWaitingList,
+  minuteMs,
+  newBusyBarber,
+  storedText,
+  verify,
+} from './steps.ts';
 
 export function guestAcceptance(shop): void {
   it("mails a guest's booking, move and cancellation as one calendar entry", async () => {
@@ -247,13 +208,6 @@ export function guestAcceptance(shop): void {
       await expect.poll(() => storedText(shop), { timeout: 30_000 }).not.toContain('erased');
     },
   );
-
-  it('tells the customers of a barber who deletes their account', async () => {
-    const barber = await shop.newBarber();
-    await book(shop, barber, '10:00', 'left@example.com');
-    await barber.ask('DELETE', `/accounts/${barber.id}?mode=saga`);
-    expect((await shop.mail.next('left@example.com', 'Cancelled')).event.method).toBe('CANCEL');
-  });
 }
 
 export function waitingListAcceptance(shop): void {
@@ -308,5 +262,30 @@ export function waitingListAcceptance(shop): void {
       keep_ids: [access.id],
     });
     await expect(guest.accept(access)).rejects.toThrow('no longer offers');
+    await shop.pass(31 * minuteMs);
+    expect((await barber.calendar({ from: shop.date() })).waiting).toMatchObject([{ id: wrong.id }]);
+  });
+
+  it('holds an offer overnight, and keeps the place of a person whose offer is taken back', async () => {
+    const { guest, mail, at } = shop;
+    const barber = await newBusyBarber(shop);
+    const booked = await book(shop, barber, '10:00', 'evening@example.com');
+    for (const email of ['asleep@example.com', 'second@example.com']) {
+      await joinWaitingList(shop, barber, email);
+      await guest.confirmWaiting((await mail.next(email, 'Waiting list')).access);
+    }
+    const from = shop.date();
+    const [first] = (await barber.calendar({ from })).waiting;
+
+    await shop.pass(10 * 60 * minuteMs);
+    await guest.withdraw(booked);
+    const offer = await mail.next('asleep@example.com', 'A time has become free');
+    await shop.pass(10 * 60 * minuteMs);
+    expect(offer.text).toMatch(/We hold it until .*09:00/);
+    expect((await guest.visit(offer.access)).held_until).toBe(at('09:00', 0));
+
+    await barber.mark({ id: offer.access.id, action: 'decline' });
+    await mail.next('second@example.com', 'A time has become free');
+    expect((await barber.calendar({ from })).waiting).toEqual([first]);
   });
 }

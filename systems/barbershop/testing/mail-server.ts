@@ -25,6 +25,7 @@ export function parseCalendar(text: string) {
 
 async function parseMail(raw: Buffer) {
   const {
+    messageId,
     to,
     subject = '',
     text = '',
@@ -35,6 +36,7 @@ async function parseMail(raw: Buffer) {
   const file = attachments.find(({ filename }) => filename === 'appointment.ics');
   const access = { id: Number(url.pathname.split('/').at(-1)) || undefined, token: url.hash.slice(1) };
   return {
+    messageId,
     to: to?.[0]?.address,
     subject,
     text,
@@ -48,7 +50,9 @@ async function parseMail(raw: Buffer) {
 /** Starts an SMTP server on a free port of loopback. */
 export async function startMailServer() {
   const unread: Awaited<ReturnType<typeof parseMail>>[] = [];
-  const state = { isDown: false };
+  /** Every mail by its id. Like a mailbox, it drops a repetition. */
+  const received = new Map();
+  const state = { isDown: false, refusals: new Map<string, string>() };
   const server = new SMTPServer({
     disabledCommands: ['STARTTLS'],
     disableReverseLookup: true,
@@ -58,8 +62,14 @@ export async function startMailServer() {
       done(state.isDown ? Object.assign(new Error('Down'), { responseCode: 421 }) : null),
     onAuth: ({ password }, _, done) =>
       done(password === 'p@ss' ? null : new Error('Wrong'), { user: 'shop' }),
+    onRcptTo({ address }, _, done) {
+      const refusal = state.refusals.get(address);
+      done(refusal && Object.assign(new Error(refusal), { responseCode: 550 }));
+    },
     async onData(stream, _, done) {
-      unread.push(await parseMail(await buffer(stream)));
+      const mail = await parseMail(await buffer(stream));
+      unread.push(mail);
+      received.set(mail.messageId, mail);
       done();
     },
   });
@@ -69,6 +79,7 @@ export async function startMailServer() {
   return {
     url: `smtp://shop:p%40ss@127.0.0.1:${server.server.address().port}`,
     state,
+    received,
     unreadBy: (to: string) => unread.filter((mail) => mail.to === to).map(({ subject }) => subject),
     /** Waits for a mail whose subject starts with this text, and marks it as read. */
     next: (to: string, subject: string) =>

@@ -1,5 +1,7 @@
 import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest';
+import { booksAcceptance, chairAcceptance } from './books-acceptance.ts';
 import { guestAcceptance, waitingListAcceptance } from './guest-acceptance.ts';
+import { mailAcceptance } from './mail-acceptance.ts';
 import { startManagedShop } from './managed-shop.ts';
 import {
   accessAcceptance,
@@ -8,6 +10,9 @@ import {
   modeAcceptance,
   overlapAcceptance,
 } from './owner-acceptance.ts';
+import { roleAcceptance } from './roles-acceptance.ts';
+import { sessionAcceptance } from './session-acceptance.ts';
+import { familyAcceptance, visitorLimitAcceptance } from './visitors-acceptance.ts';
 
 /** Tests a managed shop through its gateway, with a real SMTP server. */
 export function managedShopAcceptance(database): void {
@@ -34,6 +39,13 @@ export function managedShopAcceptance(database): void {
     overlapAcceptance,
     changeAcceptance,
     deskAcceptance,
+    visitorLimitAcceptance,
+    familyAcceptance,
+    sessionAcceptance,
+    booksAcceptance,
+    chairAcceptance,
+    mailAcceptance,
+    roleAcceptance,
     modeAcceptance,
   ])
     suite(shop);

@@ -27,10 +27,10 @@ export const shopSettings = {
 };
 
 /** Typed clients for one visitor of the gateway. `headers` is called for each request. */
-export function visitorAt(baseUrl, headers = async () => ({})) {
+export function visitorAt(baseUrl, headers = async () => ({}), fetch = globalThis.fetch) {
   return {
-    ...createClient(BookingApi, { baseUrl, headers }),
-    authen: createClient(AuthenApi, { baseUrl, headers }),
+    ...createClient(BookingApi, { baseUrl, headers, fetch }),
+    authen: createClient(AuthenApi, { baseUrl, headers, fetch }),
     async ask(method, path, json) {
       const response = await fetch(baseUrl + path, {
         method,
@@ -48,29 +48,15 @@ export const inProcessShopEnv = {
   TIMEOUT_MS: '15000',
 };
 
-/** A new shop in this process, as `holdfast serve` runs it, with an owner, two services and a mail server. */
-export async function startManagedShop(database) {
-  const mail = await startMailServer();
-  const env = { ...inProcessShopEnv, SMTP_URL: mail.url, PUBLIC_URL: 'https://shop.example' };
-  const app = await startServices({ systems: [barbershop] }, { env, database });
-  const gateway = app.address('gateway');
-  const guest = visitorAt(gateway);
-  const tokens = new Map();
-  let offsetMs = 0;
-  let count = 0;
+const analytics = { module: new URL('./idle-analytics.ts', import.meta.url) };
+const system = {
+  ...barbershop,
+  serve: { ...barbershop.serve, services: { ...barbershop.serve.services, analytics } },
+};
 
-  function signedIn(username, { user_id: id, token }) {
-    tokens.set(id, token);
-    const headers = async () => {
-      if (!tokens.has(id)) tokens.set(id, (await guest.authen.signIn({ username, password })).token);
-      return { authorization: `Bearer ${tokens.get(id)}` };
-    };
-    return { id, username, ...visitorAt(gateway, headers) };
-  }
-  const join = async (username, link) =>
-    signedIn(username, await guest.authen.join({ ...accountOf(username), token: tokenIn(link) }));
+const from = (address) => ({ 'x-forwarded-for': address });
 
-  const owner = await join('olga', await app.client(AuthenApi).ownerLink({}));
+async function setUp(owner) {
   await owner.saveSettings(shopSettings);
   await owner.saveService({ name: 'Cut', minutes: 30, cleanup_minutes: 10, price: 20.1, barber_ids: null });
   await owner.saveService({
@@ -80,6 +66,38 @@ export async function startManagedShop(database) {
     price: 10.2,
     barber_ids: null,
   });
+}
+
+/** A new shop in this process, as `holdfast serve` runs it, with an owner, two services and a mail server. */
+export async function startManagedShop(database) {
+  const mail = await startMailServer();
+  const env = {
+    ...inProcessShopEnv,
+    SMTP_URL: mail.url,
+    PUBLIC_URL: 'https://shop.example',
+    HOLDFAST_TRUSTED_PEERS: '127.0.0.1',
+  };
+  const app = await startServices({ systems: [system] }, { env, database });
+  const gateway = app.address('gateway');
+  // The test plays the proxy. Each user has a network address, and the guest has a new one each day.
+  const guest = visitorAt(gateway, async () => from(`10.0.${Math.floor(offsetMs / 86_400_000) % 256}.1`));
+  const tokens = new Map();
+  let offsetMs = 0;
+  let count = 0;
+
+  function signedIn(username, { user_id: id, token }, address = `10.1.${id >> 8}.${id % 256}`) {
+    tokens.set(id, token);
+    const headers = async () => {
+      if (!tokens.has(id)) tokens.set(id, (await guest.authen.signIn({ username, password })).token);
+      return { ...from(address), authorization: `Bearer ${tokens.get(id)}` };
+    };
+    return { id, username, headers, ...visitorAt(gateway, headers) };
+  }
+  const join = async (username, link) =>
+    signedIn(username, await guest.authen.join({ ...accountOf(username), token: tokenIn(link) }));
+
+  const owner = await join('olga', await app.client(AuthenApi).ownerLink({}));
+  await setUp(owner);
 
   const date = (days = 3) => new Date(Date.now() + offsetMs + days * 86_400_000).toISOString().slice(0, 10);
   return {
@@ -89,16 +107,17 @@ export async function startManagedShop(database) {
     guest,
     owner,
     date,
+    guestFrom: (address) => visitorAt(gateway, async () => from(address)),
     at: (time, days = 3) => `${date(days)}T${time}:00.000Z`,
     async newBarber(hours = {}) {
       const barber = await join(`barber${++count}`, await owner.authen.invite({}));
       await barber.saveHours({ id: barber.id, hours: { ...allDayWorkingHours, ...hours } });
       return barber;
     },
-    async newUser(more = {}) {
+    async newUser(more = {}, address = undefined) {
       const account = { ...accountOf(`user${++count}`), ...more };
       await guest.authen.signUp(account);
-      return signedIn(account.username, await guest.authen.signIn(account));
+      return signedIn(account.username, await guest.authen.signIn(account), address);
     },
     /** Runs the jobs that are due before and after the time passes. Users sign in again afterwards. */
     async pass(ms, { runsJobsFirst = true } = {}) {

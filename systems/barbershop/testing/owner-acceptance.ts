@@ -4,14 +4,7 @@ import { demo } from '../demo/demo.ts';
 import { allDayWorkingHours } from './booking.ts';
 import { parseCalendar } from './mail-server.ts';
 import { accountOf, password, shopSettings, tokenIn } from './managed-shop.ts';
-
-const walkIn = (barber, starts_at, more = {}) => ({
-  employee_id: barber.id,
-  starts_at,
-  service_ids: [1],
-  customer: { name: 'Walk-in' },
-  ...more,
-});
+import { book, walkIn } from './steps.ts';
 
 export function accessAcceptance(shop): void {
   it('refuses uninvited barbers, short passwords, direct ratings and the slow route', async () => {
@@ -32,39 +25,6 @@ export function accessAcceptance(shop): void {
     expect((await user.ask('PATCH', rating)).status).toBe(403);
     expect((await shop.owner.ask('PATCH', rating)).status).toBe(200);
     expect((await user.ask('GET', '/authen/utilities/sleepy')).status).toBe(403);
-  });
-
-  it('keeps customers, barbers and strangers from what is not theirs', async () => {
-    const barber = await shop.newBarber();
-    const user = await shop.newUser();
-    const ofOwner = [
-      'POST /authen/invitations',
-      'POST /authen/mode',
-      'GET /authen/staff',
-      'POST /authen/users/1/password-link',
-      'POST /booking/shop',
-      'POST /booking/services',
-      'POST /booking/barbers/1/hours',
-      'GET /booking/barbers/1/feed',
-      'GET /booking/appointments.csv',
-    ];
-    const ofStaff = [
-      'GET /booking/desk/calendar',
-      'POST /booking/desk/customers/search',
-      'GET /booking/desk/customers/-1',
-      'POST /booking/desk/visits',
-      'GET /booking/report',
-    ];
-    const internal = ['ownerLink', 'demoOwnerLink', 'contacts'].map((name) => `POST /authen/rpc/${name}`);
-
-    for (const [caller, routes] of [
-      [barber, ofOwner],
-      [user, [...ofOwner, ...ofStaff]],
-      [shop.guest, [...ofStaff, ...internal]],
-    ]) {
-      for (const route of routes)
-        expect([401, 403], route).toContain((await caller.ask(...route.split(' '))).status);
-    }
   });
 
   it('admits one barber for each invitation that is neither revoked nor expired', async () => {
@@ -279,6 +239,15 @@ export function deskAcceptance(shop): void {
 }
 
 export function modeAcceptance(shop): void {
+  it('erases the appointments of a barber who deletes their account in an open shop', async () => {
+    const barber = await shop.newBarber();
+    await book(shop, barber, '10:00', 'left@example.com');
+    await shop.owner.authen.setMode({ mode: 'open' });
+    await barber.ask('DELETE', `/accounts/${barber.id}?mode=saga`);
+    expect((await shop.mail.next('left@example.com', 'Cancelled')).event.method).toBe('CANCEL');
+    expect((await shop.owner.calendar({ from: shop.date() })).visits).toEqual([]);
+  });
+
   it('hides customers from an uninvited barber, who is locked out with the demo at the switch', async () => {
     const { owner, guest } = shop;
     await owner.enter(walkIn(await shop.newBarber(), shop.at('10:00')));

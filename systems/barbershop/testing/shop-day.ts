@@ -8,9 +8,7 @@ import { printedLinkIn, ServedShop } from './served-shop.ts';
 import { BrowserUser } from './visitor.ts';
 
 /** The shop is in a time zone where it is about ten in the morning, whenever the test runs. */
-const zone = Intl.supportedValuesOf('timeZone').find((each) =>
-  [9, 10].includes(DateTime.now().setZone(each).hour),
-);
+const zone = Intl.supportedValuesOf('timeZone').find((each) => DateTime.now().setZone(each).hour === 10);
 const dateIn = (days) => DateTime.now().setZone(zone).plus({ days }).toISODate();
 
 /** A person who presses every control with the keyboard. Set SCREENSHOTS to a folder for pictures. */
@@ -64,7 +62,7 @@ export async function runShopDay(env, { inspects }): Promise<void> {
     MAIL_FROM: 'shop@example.com',
   });
   const [owner, barber, guest] = await Promise.all(
-    [1280, 1280, 390].map(async (width) =>
+    [1280, 390, 390].map(async (width) =>
       personAt(await BrowserUser.come(served.url, browser, width), inspects),
     ),
   );
@@ -78,6 +76,8 @@ export async function runShopDay(env, { inspects }): Promise<void> {
     waitForFullDay,
     openAccount,
     closeTheDay,
+    workOnPhone,
+    mendMail,
     partWithBarber,
   ])
     await part(day);
@@ -97,6 +97,7 @@ async function setUp({ owner, served }) {
   await owner.inspect('setup', 'has at least 8 characters');
   await owner.submit({ Password: password }, 'Create account');
   await owner.choose('Time zone', zone);
+  await owner.choose('Country', 'GB');
   await owner.inspect('details', 'Step 1 of 3');
   await owner.submit(
     { 'Shop name': "Marchetti's", Address: '12 Harbour Street', Phone: '555 0100' },
@@ -147,6 +148,7 @@ async function hire({ owner, barber, mail }) {
   await barber.sees('Use the 24-hour clock');
   await barber.submit(everyDay('9am – 6pm'), 'Save working hours');
   await barber.sees('Saved.');
+  await barber.sees('09:00-18:00 (9 h)');
   await barber.press('Create feed address');
   await barber.inspect('hours', 'Revoke address');
   await barber.follow('Calendar');
@@ -310,6 +312,63 @@ async function closeTheDay({ owner, mail }) {
   expect(readFileSync(await file.path(), 'utf8')).toContain(
     'Rosa Fernandez-Rodriguez,José Silva,jose@example.com,,Haircut,24.5,EUR,completed,4',
   );
+}
+
+async function workOnPhone({ barber }) {
+  const { page } = barber;
+  const minutesAgo = (minutes) => DateTime.now().setZone(zone).minus({ minutes }).toFormat('HH:mm');
+  await barber.follow('Calendar');
+  await barber.press('New booking');
+  await barber.tick('Beard trim');
+  await barber.submit({ Customer: 'Nils Berg', Phone: '07700 900123', Time: minutesAgo(5) }, 'Add booking');
+  await barber.sees('Nils Berg');
+
+  // The phone wakes up with a token that has expired.
+  await page.evaluate(() => {
+    const session = JSON.parse(localStorage.getItem('barbershop.session'));
+    localStorage.setItem('barbershop.session', JSON.stringify({ ...session, token: 'old', endsAtMs: 0 }));
+  });
+  await page.reload();
+  const current = page.getByRole('button', { name: /^Nils Berg/ });
+  const { x, y, width, height } = await current.boundingBox();
+  expect(await page.locator('.day-view h3').allInnerTexts()).toEqual(['Rosa Fernandez-Rodriguez']);
+  await page.mouse.click(x + width / 2, y + height / 2);
+  expect(await page.getByRole('link', { name: '07700' }).getAttribute('href')).toBe('tel:07700900123');
+  await barber.press('Complete');
+
+  await barber.press(/^Nils Berg.*Completed/);
+  await barber.press('Change');
+  await barber.inspect('change', 'Length (min)');
+  await barber.submit({ Price: '12,50' }, 'Save changes');
+  await barber.press('New booking');
+  await barber.tick('Haircut');
+  await page.getByLabel('Phone').fill('+44 7700 900123');
+  await barber.press(/^Use Nils Berg/);
+  await barber.press(/^2:30/);
+  await barber.press('Add booking');
+  await barber.inspect('own-day', /2:30.PM · Haircut/);
+}
+
+async function mendMail({ owner, mail }) {
+  mail.state.refusals.set('tom@example.com', '5.1.1 No such user');
+  await owner.follow('Shop');
+  await owner.follow('Team');
+  await owner.submit({ 'Also mail': 'tom@example.com' }, 'Create invitation');
+
+  await owner.follow('Customers');
+  await owner.follow('Nils Berg');
+  await owner.sees('€12.50');
+  await owner.press('Block customer');
+  await owner.press('Yes, block customer');
+  await owner.inspect('calls', 'Please call these customers');
+  await owner.sees('This customer is blocked');
+
+  await owner.page.reload();
+  await owner.follow('See why');
+  await owner.inspect('undelivered', 'this address does not exist');
+  mail.state.refusals.clear();
+  await owner.press('Send again');
+  await mail.next('tom@example.com', 'Join the team');
 }
 
 async function partWithBarber({ owner, barber, guest }) {

@@ -1,7 +1,13 @@
 import type { LintRule } from '../finding.ts';
 import { isPathInFolder, isTestFile, isWebPageSource } from '../layout.ts';
 
-const exampleDependencies = ['@duckdb/node-api', 'ical-generator', 'luxon', 'nodemailer'];
+const exampleDependencies = [
+  '@duckdb/node-api',
+  'ical-generator',
+  'libphonenumber-js',
+  'luxon',
+  'nodemailer',
+];
 
 /**
  * Shipped code may import only the package's declared dependencies. The acceptance suites are exempt, because

@@ -5,7 +5,7 @@ import type { Booker } from '../../contracts/visits.ts';
 import { userLockKey } from '../../deletion/wire.ts';
 import { mailIsOffError } from '../../mail/send.ts';
 import { mailDeliveryOf } from '../../mail/settings.ts';
-import { digestOf, mailboxOf, spendDailyQuota } from '../../quotas.ts';
+import { digestOf, mailboxOf, networkOf, spendDailyQuota } from '../../quotas.ts';
 import { permissionDeniedError } from '../../responses.ts';
 import { type AuthenticatedCaller, invalidCredentialsError } from '../../tokens.ts';
 import {
@@ -16,28 +16,29 @@ import {
 import { type BookingContext, nowMsOf } from '../context.ts';
 import { isUserErased, isUserPendingDeletion } from '../deletion.ts';
 import { invalidError } from '../errors.ts';
+import type { AppointmentSlot } from '../hours.ts';
 import { limits } from '../limits.ts';
+import { minuteMs, totalMsOf } from '../periods.ts';
 import { readSettings } from '../shop/catalog.ts';
-import { addGuest, requireCustomer, storeAccount } from './customers.ts';
+import { addAccount, addGuest, isSameName, requireCustomer, storeAccount } from './customers.ts';
+import { householdOf, idsOf, storeRelative } from './families.ts';
 
 export type CustomerContext = BookingContext & {
   readonly user: AuthenticatedCaller | undefined;
   readonly request: OperationRequest;
 };
 
-export const clientKeyOf = ({ state, request }: CustomerContext): string =>
-  digestOf(state.identities.gateways.clientOf(request));
+export const clientKeyOf = ({ request }: CustomerContext): string => digestOf(networkOf(request));
 
-/**
- * Prepares to admit an account or a guest. The returned function runs in the booking's transaction: it
- * applies the daily quotas, stores the customer, and resolves to their id.
- */
+/** Runs in a booking's transaction. It applies the quotas, stores the customer, and resolves to their id. */
+export type Admission = (tx: BookingTransaction) => Promise<number>;
+
 export async function prepareAdmission(
-  { guest, phone }: Booker,
+  { guest, phone, for_name: name }: Booker,
   roster: Roster,
   context: CustomerContext,
-): Promise<(tx: BookingTransaction) => Promise<number>> {
-  const { user, authen, config, guard, state } = context;
+): Promise<Admission> {
+  const { user, authen, config, state } = context;
   await state.gate.require('Booking');
 
   if (user !== undefined) {
@@ -45,40 +46,58 @@ export async function prepareAdmission(
     const [contact] = await authen.contacts({ ids: [user.id] });
     if (contact === undefined) throw invalidCredentialsError();
     return async (tx) => {
-      await guard.check(tx, [userLockKey(user.id)]);
-      await requireActiveAccount(tx, user.id);
-      await spendClientQuota(tx, context);
-      await storeAccount(tx, contact, phone);
-      return user.id;
+      await admitAccount(tx, user.id, context);
+      await storeAccount(tx, contact, name === undefined ? phone : '');
+      return name === undefined
+        ? user.id
+        : storeRelative(tx, user.id, { name, email: contact.email, phone });
     };
   }
 
   if (guest === undefined) throw invalidError('Sign in, or give your name and email address.');
   if (mailDeliveryOf(config, roster.is_demo) === 'off') throw mailIsOffError();
   return async (tx) => {
-    await spendDailyQuota(
-      tx,
-      'booking_quotas',
-      mailboxOf(guest.email),
-      limits.requestsPerMailboxMax,
-      nowMsOf(context),
-    );
+    await spendMailboxQuota(tx, guest.email, context);
     await spendClientQuota(tx, context);
-    return addGuest(tx, { ...guest, phone }, { isProvisional: true });
+    const id = await addGuest(tx, { ...guest, phone }, { isProvisional: true });
+    await requireNotBlocked(tx, id);
+    return id;
   };
 }
 
-/** Anybody can sign up, so a shop that limits its customers also counts the bookings of their accounts. */
-export async function spendClientQuota(tx: BookingTransaction, context: CustomerContext): Promise<void> {
-  const isLimited = context.user === undefined || (await readSettings(tx)).upcoming_max !== null;
-  if (isLimited)
-    await spendDailyQuota(
-      tx,
-      'booking_quotas',
-      clientKeyOf(context),
-      limits.requestsPerClientMax,
-      nowMsOf(context),
-    );
+export async function admitAccount(
+  tx: BookingTransaction,
+  id: number,
+  context: CustomerContext,
+): Promise<number> {
+  await context.guard.check(tx, [userLockKey(id)]);
+  await requireActiveAccount(tx, id);
+  await addAccount(tx, id);
+  await requireNotBlocked(tx, id);
+
+  // Anybody can sign up, so a shop that limits its customers also counts the bookings of their accounts.
+  const isLimited = context.state.lastMode === 'managed' || (await readSettings(tx)).upcoming_max !== null;
+  if (isLimited) await spendClientQuota(tx, context);
+  return id;
+}
+
+export function spendMailboxQuota(
+  tx: BookingTransaction,
+  email: string,
+  context: BookingContext,
+): Promise<void> {
+  const quota = { subject: mailboxOf(email), countMax: limits.requestsPerMailboxMax };
+  return spendDailyQuota(tx, 'booking_quotas', quota, nowMsOf(context));
+}
+
+function spendClientQuota(tx: BookingTransaction, context: CustomerContext): Promise<void> {
+  const quota = { subject: clientKeyOf(context), countMax: limits.requestsPerClientMax };
+  return spendDailyQuota(tx, 'booking_quotas', quota, nowMsOf(context));
+}
+
+export async function requireNotBlocked(from: BookingDatabaseReader, id: number): Promise<void> {
+  if ((await householdOf(from, id)).some((member) => member.is_blocked === 1))
+    throw new HoldfastError('permission_denied', 'This cannot be booked online. Please call the shop.');
 }
 
 export async function requireActiveAccount(from: BookingDatabaseReader, id: number): Promise<void> {
@@ -101,31 +120,59 @@ export async function requireRoomForHold(from: BookingDatabaseReader, clientKey:
   throw new HoldfastError('resource_exhausted', text, { retryAfterMs: limits.holdMs });
 }
 
-/** The ids of a customer, and of all others whose mails reach the same mailbox. */
-export async function householdOf(from: BookingDatabaseReader, id: number): Promise<number[]> {
-  const { mailbox } = await requireCustomer(from, id);
-  if (mailbox === null) return [id];
-  const rows = await from.selectFrom('customers').select('id').where('mailbox', '=', mailbox).execute();
-  return rows.map((row) => row.id);
-}
-
 /** For a guest, call it only after they have proved their address, because it reveals their bookings. */
 export async function requireRoomForVisit(
   from: BookingDatabaseReader,
-  customerId: number,
-  nowMs: number,
+  wanted: AppointmentSlot & { readonly customerId: number },
+  context: BookingContext,
 ): Promise<void> {
+  const { customerId } = wanted;
   const { upcoming_max: configured } = await readSettings(from);
   const countMax = configured ?? (customerId < 0 ? limits.guestUpcomingMax : undefined);
-  if (countMax === undefined) return;
+  const isManaged = context.state.lastMode === 'managed';
+  if (countMax === undefined && !isManaged) return;
 
-  const upcoming = await upcomingAppointments(from, nowMs)
-    .where('customer_id', 'in', await householdOf(from, customerId))
+  const household = await householdOf(from, customerId);
+  const upcoming = await upcomingAppointments(from, nowMsOf(context))
+    .where('customer_id', 'in', idsOf(household))
     .where('held_until_ms', 'is', null)
     .execute();
-  if (upcoming.length < countMax) return;
-  throw new HoldfastError(
-    'aborted',
-    `You have reached the limit of ${countMax} upcoming appointments. Cancel one, or call the shop.`,
-  );
+  if (isManaged) requireWithinBookedHours([...upcoming, wanted]);
+  if (countMax === undefined) return;
+
+  const customer = await requireCustomer(from, customerId);
+  const ownIds = idsOf(household.filter((member) => isSameName(member, customer)));
+  const own = upcoming.filter((each) => ownIds.includes(each.customerId));
+  if (own.length >= countMax) throw limitError(`${countMax} upcoming appointments`);
+
+  const householdMax = countMax * limits.householdSize;
+  if (upcoming.length >= householdMax)
+    throw limitError(`${householdMax} upcoming appointments for one family`);
 }
+
+/**
+ * In a managed shop, bounds the upcoming time that is booked from one network address, under whatever names.
+ * Returns the value for the appointment's `booked_from`.
+ */
+export async function claimTimeForClient(
+  from: BookingDatabaseReader,
+  wanted: AppointmentSlot & { readonly id?: number },
+  context: CustomerContext,
+): Promise<string | null> {
+  if (context.state.lastMode !== 'managed') return null;
+
+  const clientKey = clientKeyOf(context);
+  const upcoming = await upcomingAppointments(from, nowMsOf(context))
+    .where('booked_from', '=', clientKey)
+    .execute();
+  requireWithinBookedHours([...upcoming.filter(({ id }) => id !== wanted.id), wanted]);
+  return clientKey;
+}
+
+function requireWithinBookedHours(periods: readonly AppointmentSlot[]): void {
+  if (totalMsOf(periods) > limits.bookedHoursMax * 60 * minuteMs)
+    throw limitError(`${limits.bookedHoursMax} hours of upcoming appointments`);
+}
+
+const limitError = (limit: string): HoldfastError =>
+  new HoldfastError('aborted', `You have reached the limit of ${limit}. Cancel one, or call the shop.`);

@@ -57,10 +57,10 @@ export async function customersOf(
 }
 
 export async function updateCustomer(tx: BookingTransaction, customer: CustomerRow): Promise<void> {
-  const { id, notes, is_provisional } = customer;
+  const { id, notes, is_provisional, is_blocked, guardian_id } = customer;
   await tx
     .updateTable('customers')
-    .set({ ...withKeys(customer), notes, is_provisional })
+    .set({ ...withKeys(customer), notes, is_provisional, is_blocked, guardian_id })
     .where('id', '=', id)
     .execute();
 }
@@ -69,7 +69,7 @@ export async function updateCustomer(tx: BookingTransaction, customer: CustomerR
 export async function addGuest(
   tx: BookingTransaction,
   details: Details,
-  { isProvisional = false } = {},
+  { isProvisional = false, guardianId }: { isProvisional?: boolean; guardianId?: number } = {},
 ): Promise<number> {
   const number = await tx
     .insertInto('guest_numbers')
@@ -78,7 +78,12 @@ export async function addGuest(
     .executeTakeFirstOrThrow();
   await tx
     .insertInto('customers')
-    .values({ id: -number.id, ...withKeys(details), is_provisional: Number(isProvisional) })
+    .values({
+      id: -number.id,
+      ...withKeys(details),
+      is_provisional: Number(isProvisional),
+      guardian_id: guardianId ?? null,
+    })
     .execute();
   return -number.id;
 }
@@ -95,11 +100,19 @@ export async function removeUnusedGuest(tx: BookingTransaction, id: number): Pro
       .executeTakeFirst();
     if (use !== undefined) return;
   }
-  await tx
+  const { numDeletedRows } = await tx
     .deleteFrom('customers')
-    .where('id', '=', id)
+    .where((eb) => eb.and({ id, is_blocked: 0 }))
     .where((eb) => eb.or({ notes: '', is_provisional: 1 }))
-    .execute();
+    .executeTakeFirst();
+  // The owner still sees that a guest never got their link, but not who that was.
+  if (numDeletedRows > 0)
+    await tx
+      .updateTable('booking_failed_mails')
+      .set({ person_id: null, address: '', state: 'failed' })
+      .where('person_id', '=', id)
+      .where('state', '!=', 'closed')
+      .execute();
 }
 
 /** Makes sure that an account has a record. `fillAccountNames` completes it before the staff see it. */
@@ -115,24 +128,26 @@ const recordsAt = (from: BookingDatabaseReader, email: string | null) =>
   from
     .selectFrom('customers')
     .selectAll()
-    .where('mailbox', '=', mailboxOf(email ?? ''))
+
     .where('email', '=', email ?? '')
     .orderBy('id', 'desc');
 
 const customersAt = (from: BookingDatabaseReader, email: string | null): Promise<CustomerRow[]> =>
   recordsAt(from, email).where('is_provisional', '=', 0).execute();
 
-/** A guest has a record for each spelling of their name, and for each unconfirmed request. */
-export const guestsAt = (from: BookingDatabaseReader, email: string | null): Promise<CustomerRow[]> =>
-  recordsAt(from, email).where('id', '<', 0).execute();
+/** A name without letters or digits is the same only as itself. */
+export const isSameName = (one: Pick<Details, 'name'>, other: Pick<Details, 'name'>): boolean =>
+  (searchKeyOf(one.name) || one.name) === (searchKeyOf(other.name) || other.name);
+
+/** A family may share an address, so a person is known by the address and the name together. */
 
 export const findNamesake = async (
   from: BookingDatabaseReader,
   { name, email }: Details,
 ): Promise<CustomerRow | undefined> =>
-  (await customersAt(from, email)).find((each) => searchKeyOf(each.name) === searchKeyOf(name));
+  (await customersAt(from, email)).find((each) => isSameName(each, { name }));
 
-/** Copies an account's name and verified address, and gives it the bookings that guests made with that. */
+/** Copies an account's name and verified address, and joins its holder's records as a guest. */
 export async function storeAccount(tx: BookingTransaction, contact: Contact, phone = ''): Promise<void> {
   const erased = await tx
     .selectFrom('erased_users')
@@ -150,22 +165,27 @@ export async function storeAccount(tx: BookingTransaction, contact: Contact, pho
     phone: phone || known.phone,
   });
   for (const other of await customersAt(tx, contact.email)) {
-    if (other.id < 0) await mergeGuest(tx, other, contact.id);
+    if (other.id < 0 && isSameName(other, contact)) await mergeGuest(tx, other, contact.id);
   }
+
+  if (contact.email === null || contact.email === known.email) return;
+  const dependents = await tx
+    .selectFrom('customers')
+    .selectAll()
+    .where('guardian_id', '=', contact.id)
+    .execute();
+  for (const dependent of dependents) await updateCustomer(tx, { ...dependent, email: contact.email });
 }
 
 /**
- * Notes that a guest has opened a link to their address, and returns their id from now on. They join the
- * account that has verified the address, or else their earlier record. A family may share an address, so that
- * record must have the same name.
+ * Notes that a guest has opened a link to their address, and returns their id from now on. They join an
+ * earlier record with the same address and name.
  */
 export async function verifyGuest(tx: BookingTransaction, id: number): Promise<number> {
   const guest = await requireCustomer(tx, id);
   if (guest.is_provisional === 0) return id;
 
-  const known = (await customersAt(tx, guest.email)).find(
-    (each) => each.id > 0 || searchKeyOf(each.name) === searchKeyOf(guest.name),
-  );
+  const known = await findNamesake(tx, guest);
   if (known === undefined) await updateCustomer(tx, { ...guest, is_provisional: 0 });
   else await mergeGuest(tx, guest, known.id);
   return known?.id ?? id;
@@ -174,7 +194,12 @@ export async function verifyGuest(tx: BookingTransaction, id: number): Promise<n
 async function mergeGuest(tx: BookingTransaction, guest: CustomerRow, intoId: number): Promise<void> {
   const known = await requireCustomer(tx, intoId);
   const notes = [known.notes, guest.notes].filter(Boolean).join('\n');
-  await updateCustomer(tx, { ...known, notes, phone: guest.phone || known.phone });
+  await updateCustomer(tx, {
+    ...known,
+    notes,
+    phone: guest.phone || known.phone,
+    is_blocked: Math.max(known.is_blocked, guest.is_blocked),
+  });
 
   for (const appointment of await allAppointments(tx).where('customer_id', '=', guest.id).execute()) {
     await updateAppointment(tx, appointment, { customer_id: intoId });
@@ -183,6 +208,11 @@ async function mergeGuest(tx: BookingTransaction, guest: CustomerRow, intoId: nu
     .updateTable('waiting')
     .set({ customer_id: intoId })
     .where('customer_id', '=', guest.id)
+    .execute();
+  await tx
+    .updateTable('booking_failed_mails')
+    .set({ person_id: intoId })
+    .where('person_id', '=', guest.id)
     .execute();
   await tx.deleteFrom('customers').where('id', '=', guest.id).execute();
 }

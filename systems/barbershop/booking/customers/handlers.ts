@@ -3,7 +3,6 @@ import { chatMemberLockKeys, userLockKey } from '../../deletion/wire.ts';
 import { digestOf } from '../../quotas.ts';
 import {
   type Appointment,
-  addAppointment,
   appointmentsOf,
   type BookingDatabaseReader,
   type BookingTransaction,
@@ -13,17 +12,17 @@ import {
   requestKeyOf,
   updateAppointment,
 } from '../appointments.ts';
-import { freeWeek, placeOrder, requireBookableStart } from '../availability.ts';
+import { freeWeek } from '../availability.ts';
 import { type BookingHandlers, nowMsOf } from '../context.ts';
-import { eraseGuest } from '../deletion.ts';
+import { eraseGuests } from '../deletion.ts';
 import { notFoundError, wrongStateError } from '../errors.ts';
+import { closeOffer, dropHold } from '../holds.ts';
 import { RatingJob } from '../jobs.ts';
 import {
-  applyTransition,
-  dropHold,
-  holdAppointment,
   moveAppointment,
+  requestTransition,
   requireMovable,
+  requireNotBegun,
   submitAppointment,
 } from '../lifecycle.ts';
 import { limits } from '../limits.ts';
@@ -34,13 +33,15 @@ import { appointmentTransitions } from '../states.ts';
 import { shownVisit, shownVisits } from '../views.ts';
 import {
   type CustomerContext,
-  clientKeyOf,
+  claimTimeForClient,
   prepareAdmission,
   requireActiveAccount,
-  requireRoomForHold,
+  requireNotBlocked,
   requireRoomForVisit,
 } from './admission.ts';
-import { guestsAt, requireCustomer, verifyGuest } from './customers.ts';
+import { verifyGuest } from './customers.ts';
+import { familyOf, idsManagedBy, idsOf } from './families.ts';
+import { bookOnline, placeOnline } from './online-booking.ts';
 import { shownEntry } from './waiting-list.ts';
 
 /** What customers do, signed in or with the link from a mail. */
@@ -61,24 +62,10 @@ export const customerHandlers = {
       const earlier = await findByRequestKey(tx, requestKey);
       if (earlier !== undefined) return shownVisit(tx, earlier, roster);
 
-      const catalog = await readCatalog(tx, roster);
-      requireBookableStart(catalog.settings, startsAtMs, nowMsOf(context));
-      const placement = await placeOrder(tx, newOrder(catalog, input), startsAtMs);
-      await guard.check(tx, [userLockKey(placement.employeeId)]);
-      const wanted = { ...placement, customerId: await admit(tx), note: input.note, requestKey };
-
-      if (user !== undefined) {
-        await requireRoomForVisit(tx, user.id, nowMsOf(context));
-        return shownVisit(
-          tx,
-          await submitAppointment(tx, await addAppointment(tx, wanted), context),
-          roster,
-        );
-      }
-      const heldBy = clientKeyOf(context);
-      await requireRoomForHold(tx, heldBy);
-      const added = await addAppointment(tx, { ...wanted, heldBy });
-      return shownVisit(tx, await holdAppointment(tx, added, 'hold', context), roster);
+      const order = newOrder(await readCatalog(tx, roster), input);
+      const placement = await placeOnline(tx, order, startsAtMs, context);
+      const booked = await bookOnline(tx, { placement, admit, note: input.note, requestKey }, context);
+      return shownVisit(tx, booked, roster);
     });
   },
 
@@ -90,14 +77,16 @@ export const customerHandlers = {
 
   async myVisits(_, context) {
     const { database, guard, user } = context;
+    const customerIds = await idsManagedBy(database, user.id);
     const appointments = await guard.read(
-      () => appointmentsOf(database, user.id, nowMsOf(context)),
+      () => appointmentsOf(database, user.id, nowMsOf(context), customerIds),
       (rows) => rows.flatMap(chatMemberLockKeys),
     );
     const waiting = await database
       .selectFrom('waiting')
       .selectAll()
-      .where('customer_id', '=', user.id)
+      .where('customer_id', 'in', customerIds)
+      .where('offer_id', 'is', null)
       .orderBy('date')
       .execute();
     return {
@@ -131,11 +120,16 @@ export const customerHandlers = {
       if (held.heldUntilMs === null) return;
 
       await requireStillOffered(tx, held, roster, nowMsOf(context));
-      await requireRoomForVisit(tx, held.customerId, nowMsOf(context));
+      await requireNotBlocked(tx, held.customerId);
+      await requireRoomForVisit(tx, held, context);
+      const bookedFrom = await claimTimeForClient(tx, held, context);
+
+      await closeOffer(tx, held);
       const customerId = await verifyGuest(tx, held.customerId);
       await context.guard.check(tx, [userLockKey(customerId)]);
       await requireActiveAccount(tx, customerId);
-      await submitAppointment(tx, await updateAppointment(tx, held, { held_by: null }), context);
+      const accepted = await updateAppointment(tx, held, { held_by: null, booked_from: bookedFrom });
+      await submitAppointment(tx, accepted, context);
     });
   },
 
@@ -150,13 +144,9 @@ export const customerHandlers = {
       if (appointment.revision >= limits.customerRevisionsMax)
         throw wrongStateError('This appointment has been changed too often. Please call the shop.');
 
-      const catalog = await readCatalog(tx, roster);
-      requireBookableStart(catalog.settings, startsAtMs, nowMsOf(context));
-      const placement = await placeOrder(
-        tx,
-        orderToMove(catalog, appointment, input.employee_id),
-        startsAtMs,
-      );
+      await requireNotBlocked(tx, appointment.customerId);
+      const order = orderToMove(await readCatalog(tx, roster), appointment, input.employee_id);
+      const placement = await placeOnline(tx, order, startsAtMs, context);
       await context.guard.check(tx, [userLockKey(placement.employeeId)]);
       await moveAppointment(tx, appointment, placement, context);
     });
@@ -165,7 +155,7 @@ export const customerHandlers = {
   withdraw: (access, context) =>
     changeOwn(access, context, async (tx, appointment) => {
       requireNotBegun(appointment, context);
-      await applyTransition(tx, appointment, appointmentTransitions.cancel, context);
+      await requestTransition(tx, appointment, appointmentTransitions.cancel, 'customer', context);
     }),
 
   rate: ({ stars, ...access }, context) =>
@@ -193,9 +183,8 @@ export const customerHandlers = {
       if (hasAccount(appointment))
         throw wrongStateError('This booking belongs to an account. Sign in to delete that.');
 
-      const { email } = await requireCustomer(tx, appointment.customerId);
-      await eraseGuest(tx, appointment.customerId, context);
-      for (const { id } of await guestsAt(tx, email)) await eraseGuest(tx, id, context);
+      const guests = (await familyOf(tx, appointment.customerId)).filter(({ id }) => id < 0);
+      await eraseGuests(tx, idsOf(guests), context);
     }),
 } satisfies Partial<BookingHandlers>;
 
@@ -211,7 +200,8 @@ async function requireOwn(
   const nowMs = nowMsOf(context);
   const hasToken = token !== undefined && digestOf(token) === digestOf(appointment.token ?? '');
   const hasValidLink = hasToken && nowMs < appointment.endsAtMs + limits.linkKeptMs;
-  const isOwn = hasValidLink || appointment.customerId === context.user?.id;
+  const ownIds = context.user === undefined ? [] : await idsManagedBy(from, context.user.id);
+  const isOwn = hasValidLink || ownIds.includes(appointment.customerId);
   const hasLapsed = appointment.heldUntilMs !== null && appointment.heldUntilMs <= nowMs;
   if (!isOwn || hasLapsed) throw notFoundError('Appointment');
   return appointment;
@@ -227,9 +217,4 @@ function changeOwn(
     await context.guard.check(tx, chatMemberLockKeys(appointment));
     await change(tx, appointment);
   });
-}
-
-function requireNotBegun({ startsAtMs }: Appointment, context: CustomerContext): void {
-  if (startsAtMs <= nowMsOf(context))
-    throw wrongStateError('The appointment has begun. Please call the shop.');
 }

@@ -1,4 +1,5 @@
 import { HoldfastError, type Selectable } from 'holdfast';
+import type { Roster } from '../../contracts/access.ts';
 import type { Access } from '../../contracts/visits.ts';
 import { chatMemberLockKeys } from '../../deletion/wire.ts';
 import { mailIsOffError } from '../../mail/send.ts';
@@ -6,6 +7,7 @@ import { mailDeliveryOf, newLinkToken } from '../../mail/settings.ts';
 import { digestOf } from '../../quotas.ts';
 import {
   addAppointment,
+  allAppointments,
   type BookingDatabaseReader,
   type BookingTransaction,
   wakeWaitingList,
@@ -14,15 +16,17 @@ import { freeDays, placeOrder } from '../availability.ts';
 import { type BookingContext, type BookingHandlers, nowMsOf } from '../context.ts';
 import { isUserPendingDeletion } from '../deletion.ts';
 import { notFoundError, wrongStateError } from '../errors.ts';
+import { holdAppointment, voidOffer } from '../holds.ts';
 import { ExpiryJob, WaitingMailJob } from '../jobs.ts';
-import { holdAppointment } from '../lifecycle.ts';
 import { limits } from '../limits.ts';
 import { newOrder, type Order } from '../orders.ts';
 import { periodOfDates } from '../periods.ts';
 import type { BookingTables } from '../schema.ts';
 import { type Catalog, fetchRoster, readCatalog } from '../shop/catalog.ts';
-import { type CustomerContext, householdOf, prepareAdmission } from './admission.ts';
+import { readConflicts } from '../shop/conflicts.ts';
+import { type CustomerContext, prepareAdmission } from './admission.ts';
 import { removeUnusedGuest, requireCustomer, verifyGuest } from './customers.ts';
+import { householdOf, idsManagedBy, idsOf } from './families.ts';
 
 type Entry = Selectable<BookingTables['waiting']>;
 
@@ -33,7 +37,12 @@ export const shownEntry = ({ id, date, is_confirmed }: Entry) => ({
 });
 
 export const findEntry = (from: BookingDatabaseReader, id: number): Promise<Entry | undefined> =>
-  from.selectFrom('waiting').selectAll().where('id', '=', id).executeTakeFirst();
+  from
+    .selectFrom('waiting')
+    .selectAll()
+    .where('id', '=', id)
+    .where('offer_id', 'is', null)
+    .executeTakeFirst();
 
 export const waitingListHandlers = {
   async joinWaitingList({ date, service_ids, employee_id, ...booker }, context) {
@@ -92,7 +101,7 @@ async function confirmEntry(tx: BookingTransaction, entry: Entry): Promise<Entry
     .selectFrom('waiting')
     .selectAll()
     .where('is_confirmed', '=', 1)
-    .where('customer_id', 'in', await householdOf(tx, customerId))
+    .where('customer_id', 'in', idsOf(await householdOf(tx, customerId)))
     .execute();
   if (others.some((other) => other.date === entry.date && other.customer_id === customerId))
     throw wrongStateError("You are on this day's waiting list already.");
@@ -136,8 +145,8 @@ export async function readdressEntries(
 }
 
 /**
- * Offers free times to those who wait, in the order in which they joined. An offer is a hold that replaces
- * the entry. When it is declined or lapses, this runs again, and offers the time to the next person.
+ * Offers free times to those who wait, in the order in which they joined. An offer is a hold. When it is
+ * declined or lapses, its entry ends, and this runs again to offer the time to the next person.
  */
 export async function offerFreeTimes(context: BookingContext): Promise<void> {
   const { guard, config } = context;
@@ -145,28 +154,41 @@ export async function offerFreeTimes(context: BookingContext): Promise<void> {
   if (mailDeliveryOf(config, roster.is_demo) === 'off') return;
 
   await guard.write([], async (tx) => {
+    await voidUnfitOffers(tx, roster, nowMsOf(context));
     const catalog = await readCatalog(tx, roster);
     const entries = await tx
       .selectFrom('waiting')
       .selectAll()
       .where('is_confirmed', '=', 1)
+      .where('offer_id', 'is', null)
       .orderBy('id')
       .limit(limits.waitingServedMax)
       .execute();
 
-    for (const { id, date, choice, customer_id: customerId } of entries) {
+    for (const { id, date, choice, customer_id: customerId, withdrawn_start_ms: withdrawnMs } of entries) {
       const order = orderIfOffered(catalog, choice);
       if (order === undefined || (await isUserPendingDeletion(tx, customerId))) continue;
       const [day] = await freeDays(tx, order, date, 1, nowMsOf(context));
-      const time = day?.times[0];
+      const time = day?.times.find((each) => Date.parse(each) !== withdrawnMs);
       if (time === undefined) continue;
 
       const wanted = { ...(await placeOrder(tx, order, Date.parse(time))), customerId };
       await guard.check(tx, chatMemberLockKeys(wanted));
-      await holdAppointment(tx, await addAppointment(tx, wanted), 'offer', context);
-      await removeEntry(tx, id);
+      const offer = await holdAppointment(tx, await addAppointment(tx, wanted), 'offer', context);
+      await tx.updateTable('waiting').set({ offer_id: offer.id }).where('id', '=', id).execute();
     }
   });
+}
+
+/** Voids the offers that a change of the shop has made impossible to accept. */
+async function voidUnfitOffers(tx: BookingTransaction, roster: Roster, nowMs: number): Promise<void> {
+  const conflictsOf = await readConflicts(tx, roster, nowMs);
+  const offers = await allAppointments(tx)
+    .where('id', 'in', (eb) => eb.selectFrom('waiting').select('offer_id'))
+    .execute();
+  for (const offer of offers) {
+    if (conflictsOf(offer).length > 0) await voidOffer(tx, offer);
+  }
 }
 
 /** Returns undefined if the chosen service or barber is gone. */
@@ -185,8 +207,10 @@ async function requireOwn(
   { user }: CustomerContext,
 ): Promise<Entry> {
   const entry = await findEntry(from, id);
+  const ownIds = user === undefined ? [] : await idsManagedBy(from, user.id);
   const isOwn =
-    entry !== undefined && (entry.customer_id === user?.id || digestOf(token) === digestOf(entry.token));
+    entry !== undefined &&
+    (ownIds.includes(entry.customer_id) || digestOf(token) === digestOf(entry.token));
   if (!isOwn) throw notFoundError('Waiting list entry');
   return entry;
 }

@@ -1,7 +1,7 @@
 import type { Roster } from '../../contracts/access.ts';
 import { permissionDeniedError } from '../../responses.ts';
 import type { AuthenticatedCaller } from '../../tokens.ts';
-import type { BookingDatabaseReader } from '../appointments.ts';
+import { type Appointment, type BookingDatabaseReader, findAppointment } from '../appointments.ts';
 import type { BookingContext } from '../context.ts';
 import { type CustomerRow, fillAccountNames } from '../customers/customers.ts';
 import { notFoundError } from '../errors.ts';
@@ -32,6 +32,13 @@ export class DeskAccess {
 
   covers(employeeId: number): boolean {
     return this.isTrusted || employeeId === this.#userId;
+  }
+
+  async requireAppointment(from: BookingDatabaseReader, id: number): Promise<Appointment> {
+    const appointment = await findAppointment(from, id);
+    if (appointment === undefined || !this.covers(appointment.employeeId))
+      throw notFoundError('Appointment');
+    return appointment;
   }
 
   customers(from: BookingDatabaseReader) {

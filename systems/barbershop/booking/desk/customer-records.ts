@@ -1,12 +1,24 @@
-import { userLockKey } from '../../deletion/wire.ts';
+import type { Customer } from '../../contracts/desk.ts';
+import { chatMemberLockKeys, userLockKey } from '../../deletion/wire.ts';
 import { permissionDeniedError } from '../../responses.ts';
-import { allAppointments, enqueueMail, upcomingAppointments } from '../appointments.ts';
+import {
+  allAppointments,
+  type BookingDatabaseReader,
+  enqueueMail,
+  upcomingAppointments,
+} from '../appointments.ts';
 import { type BookingHandlers, nowMsOf } from '../context.ts';
-import { requireCustomer, searchKeyOf, updateCustomer } from '../customers/customers.ts';
+import { type CustomerRow, requireCustomer, searchKeyOf, updateCustomer } from '../customers/customers.ts';
+import { familyOf, idsOf } from '../customers/families.ts';
+import { phoneReaderFor } from '../customers/phones.ts';
 import { readdressEntries } from '../customers/waiting-list.ts';
-import { eraseGuest } from '../deletion.ts';
+import { eraseGuests } from '../deletion.ts';
 import { invalidError } from '../errors.ts';
+import { applyTransition } from '../lifecycle.ts';
 import { limits } from '../limits.ts';
+import { phoneCallsFor, readMailReach } from '../mails/reach.ts';
+import { readSettings } from '../shop/catalog.ts';
+import { appointmentTransitions } from '../states.ts';
 import { shownVisits } from '../views.ts';
 import { DeskAccess } from './access.ts';
 
@@ -14,14 +26,11 @@ import { DeskAccess } from './access.ts';
 export const customerRecordHandlers = {
   async customers({ text }, context) {
     const access = await DeskAccess.of(context);
-    let query = access.customers(context.database).where('is_provisional', '=', 0);
-    for (const word of text.split(' ').map(searchKeyOf))
-      query = query.where((eb) => eb(eb.fn<string>('lower', ['search']), 'like', `%${word}%`));
-
-    return context.guard.read(
-      () => query.orderBy('search').limit(limits.customersListedMax).execute(),
+    const found = await context.guard.read(
+      () => searchCustomers(context.database, access, text),
       (rows) => rows.map(({ id }) => userLockKey(id)),
     );
+    return found.map(shownCustomer);
   },
 
   async customer({ id }, context) {
@@ -36,7 +45,12 @@ export const customerRecordHandlers = {
       .limit(limits.appointmentsListedMax)
       .execute();
     const covered = appointments.filter(({ employeeId }) => access.covers(employeeId));
-    return { ...customer, visits: await shownVisits(database, covered, access.roster) };
+    const getsMail = await readMailReach(access.roster, context);
+    return {
+      ...shownCustomer(customer),
+      gets_mail: getsMail(customer),
+      visits: await shownVisits(database, covered, access.roster),
+    };
   },
 
   async saveCustomer(given, context) {
@@ -51,9 +65,14 @@ export const customerRecordHandlers = {
       // The address gets the links to all of the customer's appointments, also those with other barbers.
       if (hasNewAddress && !access.isTrusted) throw permissionDeniedError();
 
-      await updateCustomer(tx, { ...known, ...given });
+      await updateCustomer(tx, { ...known, ...given, ...(hasNewAddress && { guardian_id: null }) });
       if (!hasNewAddress) return;
 
+      await tx
+        .updateTable('booking_failed_mails')
+        .set({ state: 'closed', address: '' })
+        .where((eb) => eb.and({ person_id: id, state: 'failed' }))
+        .execute();
       // The earlier links may have reached a stranger.
       await tx.updateTable('appointments').set({ token: null }).where('customer_id', '=', id).execute();
       for (const appointment of await upcomingAppointments(tx, nowMsOf(context))
@@ -70,10 +89,81 @@ export const customerRecordHandlers = {
     });
   },
 
+  async blockCustomer({ id, cancel_upcoming: cancelsUpcoming }, context) {
+    const { guard } = context;
+    const { roster } = await DeskAccess.of(context);
+
+    const cancelled = await guard.write([userLockKey(id)], async (tx) => {
+      const customer = await requireCustomer(tx, id);
+      await updateCustomer(tx, { ...customer, is_blocked: 1 });
+
+      // Anybody can have typed an unverified address, so its real holder keeps their bookings.
+      const family = await familyOf(tx, id);
+      const familyIds = idsOf(
+        family.filter((member) => customer.is_provisional === 0 || member.is_provisional === 1),
+      );
+      await tx.deleteFrom('waiting').where('customer_id', 'in', familyIds).execute();
+      if (!cancelsUpcoming) return [];
+
+      const upcoming = await upcomingAppointments(tx, nowMsOf(context))
+        .where('customer_id', 'in', familyIds)
+        .execute();
+      await guard.check(tx, upcoming.flatMap(chatMemberLockKeys));
+      for (const each of upcoming) await applyTransition(tx, each, appointmentTransitions.cancel, context);
+      return upcoming;
+    });
+    return { to_phone: await phoneCallsFor(cancelled, roster, context) };
+  },
+
+  unblockCustomer: ({ id }, { guard }) =>
+    guard.write([userLockKey(id)], async (tx) =>
+      updateCustomer(tx, { ...(await requireCustomer(tx, id)), is_blocked: 0 }),
+    ),
+
   eraseGuest: ({ id }, context) =>
     context.guard.write([], async (tx) => {
       if (id > 0) throw invalidError(`This customer has an account: use DELETE /accounts/${id}.`);
       await requireCustomer(tx, id);
-      await eraseGuest(tx, id, context);
+      await eraseGuests(tx, [id], context);
     }),
 } satisfies Partial<BookingHandlers>;
+
+const shownCustomer = (row: CustomerRow): Customer => ({ ...row, is_blocked: row.is_blocked === 1 });
+
+/** Finds those whose phone number equals the text, and then those whose details have all of its words. */
+async function searchCustomers(
+  from: BookingDatabaseReader,
+  access: DeskAccess,
+  text: string,
+): Promise<CustomerRow[]> {
+  const known = access
+    .customers(from)
+    .where((eb) => {
+      const bookings = eb
+        .selectFrom('appointments')
+        .select('appointments.id')
+        .whereRef('customer_id', '=', 'customers.id')
+        .where('held_until_ms', 'is', null);
+      return eb('is_provisional', '=', 0).or('is_blocked', '=', 1).or(eb.exists(bookings));
+    })
+    .orderBy('search');
+  const containing = (words: readonly string[]) =>
+    known.where((eb) =>
+      eb.and(words.map((word) => eb(eb.fn<string>('lower', ['search']), 'like', `%${word}%`))),
+    );
+
+  const byWords = await containing(text.split(' ').map(searchKeyOf))
+    .limit(limits.customersListedMax)
+    .execute();
+  if (!/\d/.test(text)) return byWords;
+
+  const readPhone = await phoneReaderFor((await readSettings(from)).country);
+  const number = readPhone(text);
+  if (number === undefined) return byWords;
+
+  // The spellings of a number differ in their prefixes, and share their last digits.
+  const candidates = await containing([number.slice(-4)]).execute();
+  const byPhone = candidates.filter(({ phone }) => readPhone(phone) === number);
+  const others = byWords.filter(({ id }) => !idsOf(byPhone).includes(id));
+  return [...byPhone, ...others].slice(0, limits.customersListedMax);
+}

@@ -1,5 +1,7 @@
 import type { Roster } from '../../contracts/access.ts';
+import type { ShopMode } from '../../contracts/account-forms.ts';
 import type { Service, ShopBarber, ShopSettings } from '../../contracts/shop.ts';
+import { limits } from '../../limits.ts';
 import type { BookingDatabaseReader } from '../appointments.ts';
 import type { BookingContext } from '../context.ts';
 import type { WorkingHoursConfig } from '../hours.ts';
@@ -64,6 +66,15 @@ export async function fetchRoster({ authen, state }: BookingContext): Promise<Ro
   const roster = await authen.roster();
   state.lastMode = roster.mode;
   return roster;
+}
+
+/** Asks authen for the mode. While authen is down, it returns the last one that this instance has seen. */
+export async function fetchMode({ authen, state }: BookingContext): Promise<ShopMode | undefined> {
+  const mode = await authen
+    .mode(undefined, { timeoutMs: limits.optionalCallTimeoutMs })
+    .catch(() => undefined);
+  state.lastMode = mode ?? state.lastMode;
+  return state.lastMode;
 }
 
 export const offersService = ({ barber_ids: ids }: Service, barberId: number): boolean =>

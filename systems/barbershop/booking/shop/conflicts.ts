@@ -17,14 +17,16 @@ export async function readConflicts(
 
   return (appointment) => {
     const barber = barbers.find(({ id }) => id === appointment.employeeId);
-    if (barber === undefined) return ['barber'];
 
-    const blocking = blocksOfBarber(blocks, barber.id).filter((block) => overlaps(block, appointment));
+    const blocking = blocksOfBarber(blocks, appointment.employeeId).filter((block) =>
+      overlaps(block, appointment),
+    );
     const withdrawn = servicesOf(appointment).filter(
-      ({ id }) => !services.some((each) => each.id === id && offersService(each, barber.id)),
+      ({ id }) => !services.some((each) => each.id === id && offersService(each, appointment.employeeId)),
     );
     return [
-      ...(isWithinHours(barber.hours, appointment) ? [] : ['hours']),
+      ...(barber === undefined ? ['barber'] : []),
+      ...(barber === undefined || isWithinHours(barber.hours, appointment) ? [] : ['hours']),
       ...blocking.map(({ id }) => `block ${id}`),
       ...withdrawn.map(({ id }) => `service ${id}`),
     ];

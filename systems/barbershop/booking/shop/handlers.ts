@@ -1,12 +1,12 @@
-import { describeError } from 'holdfast/std';
 import type { Roster, StaffMember } from '../../contracts/access.ts';
 import { userLockKey } from '../../deletion/wire.ts';
 import { mailIsOffError, sendMail } from '../../mail/send.ts';
 import { mailDeliveryOf, newLinkToken, publicOriginOf } from '../../mail/settings.ts';
 import { permissionDeniedError } from '../../responses.ts';
 import { isOwner } from '../../tokens.ts';
-import { wakeWaitingList } from '../appointments.ts';
+import { type BookingTransaction, wakeWaitingList } from '../appointments.ts';
 import { type BookingHandlers, nowMsOf } from '../context.ts';
+import { requireCountry } from '../customers/phones.ts';
 import { isUserErased } from '../deletion.ts';
 import { invalidError, notFoundError } from '../errors.ts';
 import { fetchRoster, readCatalog, readSettings } from './catalog.ts';
@@ -32,10 +32,11 @@ export const shopHandlers = {
     };
   },
 
-  saveSettings: ({ keep_ids, cancel_ids, ...given }, context) =>
-    changeShop(context, { keep_ids, cancel_ids }, async (tx, roster) => {
+  saveSettings: ({ keep_ids, cancel_ids, cancel_reason, ...given }, context) =>
+    changeShop(context, { keep_ids, cancel_ids, cancel_reason }, async (tx, roster) => {
       const before = await readCatalog(tx, roster);
-      const settings = JSON.stringify(given);
+      if (given.country !== undefined) await requireCountry(given.country);
+      const settings = JSON.stringify({ ...given, country: given.country ?? before.settings.country });
       await tx
         .insertInto('shop_settings')
         .values({ id: 1, settings })
@@ -57,8 +58,8 @@ export const shopHandlers = {
           .execute();
     }),
 
-  saveService: ({ keep_ids, cancel_ids, id, ...service }, context) =>
-    changeShop(context, { keep_ids, cancel_ids }, async (tx) => {
+  saveService: ({ keep_ids, cancel_ids, cancel_reason, id, ...service }, context) =>
+    changeShop(context, { keep_ids, cancel_ids, cancel_reason }, async (tx) => {
       const namesake = await tx
         .selectFrom('services')
         .select('id')
@@ -89,10 +90,11 @@ export const shopHandlers = {
   // If authen fails here, the barber can no longer be booked, and a second attempt disables the account.
   async depart({ id, ...resolution }, context) {
     const member = requireMember(await fetchRoster(context), id);
-    const result = await changeShop(context, resolution, async (tx) => {
+    const leave = async (tx: BookingTransaction): Promise<void> => {
       await removeHours(tx, id, nowMsOf(context));
       await tx.deleteFrom('feeds').where('employee_id', '=', id).execute();
-    });
+    };
+    const result = await changeShop(context, resolution, leave, id);
     if (result.is_saved && !member.is_owner) await context.authen.disableBarber({ id });
     return result;
   },
@@ -142,11 +144,7 @@ export const shopHandlers = {
       subject: 'Test mail',
       paragraphs,
     };
-    try {
-      return { problem: (await sendMail(config, mail)) ? null : 'The mail server refused this recipient.' };
-    } catch (error) {
-      return { problem: describeError(error) };
-    }
+    return { problem: (await sendMail(config, mail))?.text ?? null };
   },
 } satisfies Partial<BookingHandlers>;
 

@@ -1,13 +1,13 @@
 import { toCsvDownload } from '../../analytics/csv.ts';
 import type { Report } from '../../contracts/shop.ts';
-import { isOwner } from '../../tokens.ts';
+import { type AuthenticatedCaller, isOwner } from '../../tokens.ts';
 import {
   type Appointment,
   allAppointments,
   type BookingDatabaseReader,
   servicesOf,
 } from '../appointments.ts';
-import type { BookingHandlers } from '../context.ts';
+import type { BookingContext, BookingHandlers } from '../context.ts';
 import { customersOf, fillAccountNames } from '../customers/customers.ts';
 import { invalidError } from '../errors.ts';
 import { type AppointmentSlot, formatLocalTimeInZone } from '../hours.ts';
@@ -15,7 +15,7 @@ import { limits } from '../limits.ts';
 import { totalPriceOf } from '../orders.ts';
 import { dateInZone, dayMs, lengthMsOf, minuteMs, periodOfDates } from '../periods.ts';
 import { slotOccupyingStates } from '../states.ts';
-import { barberNameOf, serviceNamesOf } from '../views.ts';
+import { barberIdsOf, barberNameOf, serviceNamesOf } from '../views.ts';
 import { fetchRoster, readSettings } from './catalog.ts';
 import { workingMsOf } from './working-time.ts';
 
@@ -36,57 +36,20 @@ const csvColumns = [
   'note',
 ] as const;
 
-/** Figures that need services, hours or names, none of which the warehouse has. */
+const reportColumns = ['barber', 'currency', 'revenue'] as const;
+
+/** The shop's books. Unlike the warehouse they know services, hours, currencies and every barber. */
 export const reportHandlers = {
-  async report({ from, to }, context) {
-    const { database, user } = context;
-    const roster = await fetchRoster(context);
-    const settings = await readSettings(database);
-    const period = periodOfDates(settings.time_zone, from, to);
-    if (lengthMsOf(period) > limits.reportDaysMax * dayMs) throw invalidError('Choose a year or less.');
+  report: readReport,
 
-    const isVisible = (id: number): boolean => isOwner(user) || id === user.id;
-
-    const booked = (await appointmentsStartingIn(database, period)).filter(
-      (each) => isVisible(each.employeeId) && slotOccupyingStates.includes(each.state),
-    );
-
-    const items = booked.flatMap((appointment) => {
-      const services = servicesOf(appointment);
-      const parts =
-        services.length > 0 ? services : [{ name: serviceNamesOf(appointment), price: appointment.price }];
-      return parts.map(({ name, price }) => ({
-        name,
-        price,
-        state: appointment.state,
-        currency: appointment.currency,
-      }));
+  async exportReport(range, context) {
+    const { barbers, total } = await readReport(range, context);
+    const { currency: shopCurrency } = await readSettings(context.database);
+    const rows = [...barbers, { ...total, name: 'Total' }].flatMap(({ name, revenue }) => {
+      const sums = revenue.length > 0 ? revenue : [{ currency: shopCurrency, amount: 0 }];
+      return sums.map(({ currency, amount }) => ({ barber: name, currency, revenue: amount }));
     });
-    const services = [...Map.groupBy(items, ({ name }) => name)].map(([name, same]) => ({
-      name,
-      booked: same.length,
-      completed: same.filter(isCompleted).length,
-      revenue: revenueOf(same, settings.currency),
-    }));
-
-    const rows: Report['barbers'] = [];
-    for (const { id, name } of roster.staff.filter((member) => isVisible(member.id))) {
-      const own = booked.filter(({ employeeId }) => employeeId === id);
-      const firstDay =
-        own[0] && periodOfDates(settings.time_zone, dateInZone(settings.time_zone, own[0].startsAtMs));
-      const openMs = await workingMsOf(database, id, period, firstDay?.startsAtMs);
-      const bookedMs = sumOf(own.map((each) => lengthMsOf(each) + each.cleanupMs));
-      if (openMs + bookedMs === 0) continue;
-
-      rows.push({
-        id,
-        name,
-        open_minutes: Math.round(openMs / minuteMs),
-        booked_minutes: Math.round(bookedMs / minuteMs),
-        revenue: revenueOf(own, settings.currency),
-      });
-    }
-    return { services: services.sort((one, other) => other.booked - one.booked), barbers: rows };
+    return toCsvDownload(context.response, 'revenue', reportColumns, rows);
   },
 
   async exportVisits({ from, to }, context) {
@@ -116,6 +79,79 @@ export const reportHandlers = {
   },
 } satisfies Partial<BookingHandlers>;
 
+async function readReport(
+  { from, to }: { readonly from: string; readonly to: string },
+  context: BookingContext & { readonly user: AuthenticatedCaller },
+): Promise<Report> {
+  const { database, user } = context;
+  const roster = await fetchRoster(context);
+  const { time_zone: zone, currency } = await readSettings(database);
+  const period = periodOfDates(zone, from, to);
+  if (lengthMsOf(period) > limits.reportDaysMax * dayMs) throw invalidError('Choose a year or less.');
+
+  const isVisible = (id: number): boolean => isOwner(user) || id === user.id;
+  const all = (await appointmentsStartingIn(database, period)).filter((each) => isVisible(each.employeeId));
+  const byBarber = Map.groupBy(all, ({ employeeId }) => employeeId);
+
+  const barbers: Report['barbers'] = [];
+  for (const id of barberIdsOf(roster, [...byBarber.keys()]).filter(isVisible)) {
+    const own = byBarber.get(id) ?? [];
+    const booked = own.filter(isBooked);
+    const firstDay = booked[0] && periodOfDates(zone, dateInZone(zone, booked[0].startsAtMs));
+    const openMs = await workingMsOf(database, id, period, firstDay?.startsAtMs);
+    if (openMs === 0 && own.length === 0) continue;
+
+    barbers.push({
+      id,
+      name: barberNameOf(roster, id),
+      open_minutes: Math.round(openMs / minuteMs),
+      booked_minutes: Math.round(sumOf(booked.map((each) => lengthMsOf(each) + each.cleanupMs)) / minuteMs),
+      ...takingsOf(own, currency),
+    });
+  }
+
+  const byDay = Map.groupBy(all.filter(isCompleted), ({ startsAtMs }) => dateInZone(zone, startsAtMs));
+  return {
+    barbers,
+    total: takingsOf(all, currency),
+    days: [...byDay].map(([date, sales]) => ({ date, revenue: revenueOf(sales, currency) })),
+    services: serviceFiguresOf(all.filter(isBooked), currency),
+  };
+}
+
+function takingsOf(sales: readonly Sale[], currency: string): Report['total'] {
+  const countOf = (wanted: Sale['state']): number => sales.filter(({ state }) => state === wanted).length;
+  return {
+    completed: countOf('completed'),
+    cancelled: countOf('cancelled'),
+    no_shows: countOf('no_show'),
+    revenue: revenueOf(sales, currency),
+  };
+}
+
+function serviceFiguresOf(booked: readonly Appointment[], shopCurrency: string): Report['services'] {
+  const items = booked.flatMap((appointment) => {
+    const { state, currency } = appointment;
+    return priceItemsOf(appointment).map(({ name, price }) => ({ name, price, state, currency }));
+  });
+  const services = [...Map.groupBy(items, ({ name }) => name)].map(([name, same]) => ({
+    name,
+    booked: same.length,
+    completed: same.filter(isCompleted).length,
+    revenue: revenueOf(same, shopCurrency),
+  }));
+  return services.sort((one, other) => other.booked - one.booked);
+}
+
+/** The items add up to the appointment's price, also after staff have changed that. */
+function priceItemsOf(appointment: Appointment): { name: string; price: number }[] {
+  const services = servicesOf(appointment);
+  if (services.length === 0) return [{ name: serviceNamesOf(appointment), price: appointment.price }];
+
+  const difference = appointment.price - totalPriceOf(services);
+  return difference === 0 ? services : [...services, { name: 'Price changes', price: difference }];
+}
+
 async function appointmentsStartingIn(
   from: BookingDatabaseReader,
   period: AppointmentSlot,
@@ -139,5 +175,6 @@ function revenueOf(sales: readonly Sale[], shopCurrency: string): Report['servic
   return [...byCurrency].map(([currency, same]) => ({ currency, amount: totalPriceOf(same) }));
 }
 
+const isBooked = ({ state }: Sale): boolean => slotOccupyingStates.includes(state);
 const isCompleted = ({ state }: Sale): boolean => state === 'completed';
 const sumOf = (values: readonly number[]): number => values.reduce((sum, value) => sum + value, 0);

@@ -1,7 +1,7 @@
 import type { BookingDatabaseReader, BookingTransaction } from '../appointments.ts';
 import { openPeriodsDuring } from '../availability.ts';
 import type { AppointmentSlot, WorkingHoursConfig } from '../hours.ts';
-import { clipPeriods, dateInZone, joinPeriods, lengthMsOf, periodOfDates } from '../periods.ts';
+import { clipPeriods, dateInZone, joinPeriods, periodOfDates, totalMsOf } from '../periods.ts';
 import { blocksDuring, blocksOfBarber } from './blocks.ts';
 
 export async function storeHours(
@@ -77,6 +77,3 @@ export async function workingMsOf(
   const blocks = joinPeriods(blocksOfBarber(await blocksDuring(from, period), employeeId));
   return totalMsOf(open) - totalMsOf(blocks.flatMap((block) => clipPeriods(open, block)));
 }
-
-const totalMsOf = (periods: readonly AppointmentSlot[]): number =>
-  periods.reduce((sum, each) => sum + lengthMsOf(each), 0);

@@ -5,7 +5,7 @@ import type { Session } from '../session/session.ts';
 import { useShopState } from '../shop.tsx';
 import { PageHeading } from '../title.tsx';
 import { AccountDeletion } from './deletion.tsx';
-import { EmailAddress } from './email.tsx';
+import { BookingMails, EmailAddress } from './email.tsx';
 
 const types = { customer: 'Customer', employee: 'Barber', admin: 'Owner' } as const;
 
@@ -19,6 +19,7 @@ export function AccountPage({ session }: { readonly session: Session }) {
         {types[session.userType]}
       </p>
       {hasMail && <EmailAddress />}
+      {hasMail && session.userType !== 'customer' && <BookingMails id={session.userId} />}
       <Password />
       <section>
         <h2>Sign out</h2>

@@ -5,9 +5,15 @@ import { limits } from '../limits.ts';
 import { deleteAccount } from '../session/account.ts';
 import { authenApi, gatewayApi } from '../session/clients.ts';
 import type { Session } from '../session/session.ts';
+import { useShopState } from '../shop.tsx';
 import { formatDay, formatTime } from '../times.ts';
 import { useAsyncAction } from '../use-attempt.ts';
 import { useAsyncValue } from '../use-loaded.ts';
+
+const consequences = {
+  open: 'Your account, appointments and conversations are deleted, also for the other side.',
+  managed: 'Your account and conversations are deleted. Past visits stay in the books without your name.',
+};
 
 /** Deletes the account now or after a grace period, during which the deletion can be cancelled. */
 export function AccountDeletion({ session }: { readonly session: Session }) {
@@ -15,6 +21,7 @@ export function AccountDeletion({ session }: { readonly session: Session }) {
   // Polls faster once the request is accepted, because its saga takes effect shortly afterwards.
   const refreshMs = isAccepted ? limits.deletionPollMs : limits.appointmentsRefreshMs;
   const deletions = useAsyncValue(authenApi.deletions, refreshMs).value ?? [];
+  const mode = useShopState().value?.mode ?? 'open';
   const [first] = deletions;
   const [problem, attempt] = useAsyncAction();
   const isPending = first !== undefined;
@@ -40,7 +47,7 @@ export function AccountDeletion({ session }: { readonly session: Session }) {
       <p role="status">
         {isPending
           ? `Your account will be deleted on ${when}. Until then your conversations are hidden.`
-          : 'Your account, appointments and conversations are deleted, also for the other side.'}
+          : consequences[mode]}
         {isAccepted && ' One moment …'}
       </p>
       {isPending && (

@@ -1,5 +1,7 @@
+import { useCallback } from 'react';
+import { ActionButton } from '../actions.tsx';
 import { Form, FormField, SubmitButton } from '../form.tsx';
-import { authenApi } from '../session/clients.ts';
+import { authenApi, bookingApi } from '../session/clients.ts';
 import { useAsyncValue } from '../use-loaded.ts';
 
 export function EmailAddress() {
@@ -17,6 +19,22 @@ export function EmailAddress() {
         <FormField label="Email address" name="email" type="email" autoComplete="email" />
         <SubmitButton>Send confirmation link</SubmitButton>
       </Form>
+    </section>
+  );
+}
+
+export function BookingMails({ id }: { readonly id: number }) {
+  const { value, reload } = useAsyncValue(useCallback(() => bookingApi.barberMails({ id }), [id]));
+  if (value === undefined) return null;
+  return (
+    <section>
+      <h2>Mails about your bookings</h2>
+      <p role="status">
+        {value.is_on ? 'You are told when somebody else books, moves or cancels.' : 'They are off.'}
+      </p>
+      <ActionButton run={() => bookingApi.setBarberMails({ id, is_on: !value.is_on }).then(reload)}>
+        {value.is_on ? 'Turn them off' : 'Turn them on'}
+      </ActionButton>
     </section>
   );
 }

@@ -1,5 +1,6 @@
 import { useCallback, useMemo, useState } from 'react';
 import { ActionButton } from '../actions.tsx';
+import { ShopContact } from '../contact.tsx';
 import { Modal } from '../modal.tsx';
 import { EmptyStateNotice } from '../notice.tsx';
 import { anonymousBookingApi } from '../session/clients.ts';
@@ -19,7 +20,7 @@ interface Wish {
 
 /** The shop's front page: services, a barber and a time. */
 export function BookingPage({ barberId }: { readonly barberId?: number | undefined }) {
-  const { settings, barbers } = useShop();
+  const { barbers } = useShop();
   const [mailed, setMailed] = useState<MailedNotice>();
   // The choice is kept here, so that it outlasts the notice about the mail.
   const [wish, setWish] = useState<Wish>({ serviceIds: [], barberId });
@@ -28,7 +29,9 @@ export function BookingPage({ barberId }: { readonly barberId?: number | undefin
       <div className="sheet narrow stack">
         <PageHeading>Check your mail</PageHeading>
         <p className="card">{mailed.text}</p>
-        <p className="lead">No mail? Look in your spam folder.</p>
+        <p className="lead">
+          No mail? Look in your spam folder, or contact us: <ShopContact />
+        </p>
         <ActionButton
           run={async () => {
             await mailed.release?.();
@@ -49,7 +52,9 @@ export function BookingPage({ barberId }: { readonly barberId?: number | undefin
       <div className="hero">
         <div className="sheet">
           <PageHeading>Book an appointment</PageHeading>
-          <p>{[settings.name, settings.address, settings.phone].filter(Boolean).join(' · ')}</p>
+          <p>
+            <ShopContact />
+          </p>
         </div>
       </div>
       <div className="sheet stack steps">

@@ -24,6 +24,8 @@ interface CheckoutProps {
 /** Staff who try the booking page do so as guests. */
 const hasAccount = (): boolean => sessionStore.value?.userType === 'customer';
 
+const personIn = ({ phone, for_name }: FormValues) => ({ phone, for_name: for_name?.trim() || undefined });
+
 const guestIn = (fields: FormValues) => ({
   name: fields['guest.name'] ?? '',
   email: fields['guest.email'] ?? '',
@@ -52,7 +54,7 @@ export function Checkout({ choice, time, mailed }: CheckoutProps & { readonly ti
     const wanted = {
       ...choice,
       starts_at: time,
-      phone: fields.phone,
+      ...personIn(fields),
       note: fields.note,
       request_id: requestId,
     };
@@ -83,7 +85,7 @@ export function Checkout({ choice, time, mailed }: CheckoutProps & { readonly ti
 
 export function JoinWaitingList({ choice, date, mailed }: CheckoutProps & { readonly date: string }) {
   async function join(fields: FormValues): Promise<void> {
-    const wanted = { ...choice, date, phone: fields.phone };
+    const wanted = { ...choice, date, ...personIn(fields) };
     if (hasAccount()) {
       await bookingApi.joinWaitingList(wanted);
       return navigate('/appointments');
@@ -113,8 +115,23 @@ export function JoinWaitingList({ choice, date, mailed }: CheckoutProps & { read
 function ContactFields() {
   return (
     <>
-      {!hasAccount() && <FormField label="Your name" name="guest.name" autoComplete="name" />}
+      {!hasAccount() && (
+        <FormField
+          label="Your name"
+          name="guest.name"
+          autoComplete="name"
+          hint="If you book for your child, give their name."
+        />
+      )}
       {!hasAccount() && <FormField label="Email" name="guest.email" type="email" autoComplete="email" />}
+      {hasAccount() && (
+        <FormField
+          label="For somebody else (optional)"
+          name="for_name"
+          required={false}
+          hint="Their name, if you book for your child, for example."
+        />
+      )}
       <FormField label="Phone (optional)" name="phone" type="tel" autoComplete="tel" required={false} />
     </>
   );

@@ -10,6 +10,7 @@ import { LoadingPlaceholder } from '../notice.tsx';
 import type { Session } from '../session/session.ts';
 import { BlockButton, BlockDetails } from '../settings/blocks.tsx';
 import { NextStep } from '../settings/warnings.tsx';
+import { useShop } from '../shop.tsx';
 import { dateOf, dayText, inShop, plusDays, shopToday } from '../shop-format.ts';
 import { PageHeading } from '../title.tsx';
 import { DayView } from './day-view.tsx';
@@ -30,10 +31,15 @@ export interface CalendarViewProps {
   readonly select: (selection: Selection) => void;
 }
 
+const isPhone = (): boolean => matchMedia('(max-width: 44rem)').matches;
+
 export function CalendarPage({ session }: { readonly session: Session }) {
-  const [date, setDate] = useState(shopToday);
+  const isBookable = useShop().barbers.some(({ id }) => id === session.userId);
+  // A page that stays open overnight goes on to the new day, unless another date was chosen.
+  const [chosenDate, setDate] = useState<string>();
+  const date = chosenDate ?? shopToday();
   const [unit, setUnit] = useState<'day' | 'week'>('day');
-  const [barberId, setBarberId] = useState(0);
+  const [barberId, setBarberId] = useState(isBookable && isPhone() ? session.userId : 0);
   const [selection, select] = useState<Selection>();
   const days = unit === 'day' ? 1 : 7;
   const from = dateOf(inShop(date).startOf(unit));
@@ -41,21 +47,8 @@ export function CalendarPage({ session }: { readonly session: Session }) {
   const calendar = loaded.value;
 
   return (
-    <div className="sheet wide stack">
-      <div className="heading">
-        <PageHeading>Calendar</PageHeading>
-        <div className="buttons">
-          <BlockButton
-            label="Block time"
-            date={date}
-            barberId={session.userType === 'admin' ? undefined : session.userId}
-            saved={loaded.reload}
-          />
-          <button type="button" className="main" onClick={() => select({ kind: 'new' })}>
-            New booking
-          </button>
-        </div>
-      </div>
+    <div className="sheet wide stack calendar">
+      <PageHeading>Calendar</PageHeading>
       <NextStep session={session} />
       <div className="buttons toolbar">
         <DateStepper
@@ -64,13 +57,14 @@ export function CalendarPage({ session }: { readonly session: Session }) {
           step={(sign) => setDate(plusDays(date, sign * days))}
           goTo={setDate}
         />
-        <button type="button" onClick={() => setDate(shopToday())}>
+        <button type="button" onClick={() => setDate(undefined)}>
           Today
         </button>
-        <button type="button" aria-pressed={unit === 'day'} onClick={() => setUnit('day')}>
-          Day
-        </button>
-        <button type="button" aria-pressed={unit === 'week'} onClick={() => setUnit('week')}>
+        <button
+          type="button"
+          aria-pressed={unit === 'week'}
+          onClick={() => setUnit(unit === 'day' ? 'week' : 'day')}
+        >
           Week
         </button>
         <select
@@ -85,6 +79,19 @@ export function CalendarPage({ session }: { readonly session: Session }) {
             </option>
           ))}
         </select>
+        <BlockButton
+          label="Block time"
+          date={date}
+          barberId={session.userType === 'admin' ? undefined : session.userId}
+          saved={loaded.reload}
+        />
+        <button
+          type="button"
+          className="main"
+          onClick={() => select({ kind: 'new', barberId: barberId || session.userId })}
+        >
+          New booking
+        </button>
       </div>
       {calendar === undefined && <LoadingPlaceholder what="the calendar" loaded={loaded} />}
       {calendar && loaded.hasFailed && <ErrorMessage>No connection: this may be out of date.</ErrorMessage>}
@@ -110,7 +117,8 @@ function Views({
 }: CalendarViewProps & { readonly barberId: number; readonly isWeek: boolean }) {
   const isShown = (id: number | null): boolean => barberId === 0 || id === null || id === barberId;
   const visits = calendar.visits.filter((visit) => isShown(visit.employee_id));
-  const holdsTime = ({ state }: Visit): boolean => slotOccupyingStates.includes(state);
+  const holdsTime = ({ state, starts_at, ends_at }: Visit): boolean =>
+    slotOccupyingStates.includes(state) && ends_at > starts_at;
   const shown = {
     ...calendar,
     barbers: calendar.barbers.filter(({ id }) => isShown(id)),
@@ -120,6 +128,12 @@ function Views({
 
   return (
     <>
+      <VisitList
+        title="Their barber has left: move or cancel"
+        visits={calendar.without_barber}
+        select={select}
+      />
+      <VisitList title="Our mail did not reach them" visits={calendar.unmailed_holds} select={select} />
       <VisitList title="To confirm" visits={calendar.requests} select={select} />
       <h2>
         {isWeek && 'Week of '}
@@ -138,7 +152,11 @@ function Views({
           </li>
         ))}
       </ul>
-      <VisitList title="Cancelled" visits={visits.filter((visit) => !holdsTime(visit))} select={select} />
+      <VisitList
+        title="Cancelled or missed"
+        visits={visits.filter((visit) => !holdsTime(visit))}
+        select={select}
+      />
     </>
   );
 }
@@ -150,7 +168,7 @@ function VisitList({
 }: Pick<CalendarViewProps, 'select'> & { readonly title: string; readonly visits: readonly Visit[] }) {
   if (visits.length === 0) return null;
   return (
-    <section className="stack">
+    <section className="stack listed">
       <h2>{title}</h2>
       <div className="buttons">
         {visits.map((visit) => (
@@ -190,6 +208,7 @@ function Dialogs({
       </Modal>
     );
 
-  const visit = [...calendar.visits, ...calendar.requests].find(({ id }) => id === selection.id);
+  const listed = [calendar.visits, calendar.requests, calendar.unmailed_holds, calendar.without_barber];
+  const visit = listed.flat().find(({ id }) => id === selection.id);
   return visit && <VisitDialog visit={visit} close={close} />;
 }

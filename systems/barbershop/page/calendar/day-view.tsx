@@ -1,8 +1,8 @@
-import type { CSSProperties } from 'react';
+import { type CSSProperties, type RefObject, useLayoutEffect, useRef } from 'react';
 import type { Block, Calendar } from '../../contracts/desk.ts';
 import type { Visit } from '../../contracts/visits.ts';
 import { EmptyStateNotice } from '../notice.tsx';
-import { clockText, inShop, plusDays } from '../shop-format.ts';
+import { clockText, inShop, plusDays, shopToday } from '../shop-format.ts';
 import type { CalendarViewProps } from './calendar.tsx';
 import { BlockEntry, VisitEntry } from './entries.tsx';
 
@@ -59,16 +59,18 @@ function layOut({ from, barbers, visits, blocks }: CalendarViewProps['calendar']
 
 export function DayView({ calendar, select }: CalendarViewProps) {
   const layout = layOut(calendar);
+  const view = useScrollToNow(calendar.from);
   if (layout.cells.length === 0) return <EmptyStateNotice>Nobody works on this day.</EmptyStateNotice>;
 
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it.
-    <section className="day-view" aria-label="Appointments of the day" tabIndex={0}>
+    <section className="day-view" ref={view} aria-label="Appointments of the day" tabIndex={0}>
       <div style={{ gridTemplate: layout.template }}>
         {layout.cells.map((cell) => (
           <small
             key={cell[0]}
             className="hour"
+            data-from-ms={cell[0]}
             style={layout.place(cell, 1)}
             data-now={overlap(cell, [Date.now(), Date.now()]) || undefined}
           >
@@ -81,6 +83,24 @@ export function DayView({ calendar, select }: CalendarViewProps) {
       </div>
     </section>
   );
+}
+
+/** Scrolls to the current time when the day is opened, and when the user comes back to the page. */
+function useScrollToNow(date: string): RefObject<HTMLElement | null> {
+  const view = useRef<HTMLElement>(null);
+  useLayoutEffect(() => {
+    const scroll = (): void => {
+      const element = view.current;
+      if (element === null || date !== shopToday()) return;
+      const hours = [...element.querySelectorAll<HTMLElement>('.hour')];
+      const current = hours.findLast(({ dataset }) => Number(dataset.fromMs) <= Date.now());
+      element.scrollTop = (current?.offsetTop ?? 0) - element.clientHeight / 4;
+    };
+    scroll();
+    document.addEventListener('visibilitychange', scroll);
+    return () => document.removeEventListener('visibilitychange', scroll);
+  }, [date]);
+  return view;
 }
 
 interface ColumnProps extends CalendarViewProps {

@@ -1,4 +1,4 @@
-import { useCallback, useState } from 'react';
+import { useCallback, useMemo, useState } from 'react';
 import type { Customer } from '../../contracts/desk.ts';
 import { ServiceChoice } from '../booking/choices.tsx';
 import { newRequestId } from '../booking/request-id.ts';
@@ -23,10 +23,12 @@ export function NewBookingForm({ date, barberId, startsAt, customer, done }: New
   const [serviceIds, setServiceIds] = useState<number[]>([]);
   const [known, setKnown] = useState(customer);
   const [requestId] = useState(newRequestId);
+  const order = useMemo(() => ({ service_ids: serviceIds }), [serviceIds]);
 
   return (
     <PlacementForm
       action="Add booking"
+      order={order}
       barberId={barberId ?? sessionStore.value?.userId}
       date={date}
       time={timeFieldValueOf(startsAt ? inShop(startsAt) : shopNow())}
@@ -67,10 +69,8 @@ export function NewBookingForm({ date, barberId, startsAt, customer, done }: New
 }
 
 function NewCustomerFields({ pick }: { readonly pick: (customer: Customer) => void }) {
-  const [text, setText] = useState('');
-  const matches = useAsyncValue(
-    useCallback(async () => (text.trim().length < 2 ? [] : bookingApi.customers({ text })), [text]),
-  ).value;
+  const [name, setName] = useState('');
+  const [phone, setPhone] = useState('');
   return (
     <>
       <FormField
@@ -79,18 +79,15 @@ function NewCustomerFields({ pick }: { readonly pick: (customer: Customer) => vo
         placeholder="Walk-in"
         required={false}
         autoComplete="off"
-        onChange={({ target }) => setText(target.value)}
+        onChange={({ target }) => setName(target.value)}
       />
-      {matches?.slice(0, limits.suggestionsMax).map((each) => (
-        <button key={each.id} type="button" className="entry" onClick={() => pick(each)}>
-          <b>Use {each.name}</b> <span>{each.phone || each.email}</span>
-        </button>
-      ))}
+      <KnownCustomers text={name} pick={pick} />
       <div className="pair">
         <FormField
           label="Phone (optional)"
           name="customer.phone"
           type="tel"
+          onChange={({ target }) => setPhone(target.value)}
           required={false}
           autoComplete="off"
         />
@@ -102,6 +99,28 @@ function NewCustomerFields({ pick }: { readonly pick: (customer: Customer) => vo
           autoComplete="off"
         />
       </div>
+      <KnownCustomers text={phone.length < limits.phoneLengthMin ? '' : phone} pick={pick} />
     </>
   );
+}
+
+function KnownCustomers({
+  text,
+  pick,
+}: {
+  readonly text: string;
+  readonly pick: (customer: Customer) => void;
+}) {
+  const matches = useAsyncValue(
+    useCallback(async () => (text.trim().length < 2 ? [] : bookingApi.customers({ text })), [text]),
+  ).value;
+  return matches?.slice(0, limits.suggestionsMax).map((each) => (
+    <button key={each.id} type="button" className="entry" onClick={() => pick(each)}>
+      <b>Use {each.name}</b>{' '}
+      <span>
+        {each.phone || each.email}
+        {each.is_blocked && ' · blocked'}
+      </span>
+    </button>
+  ));
 }

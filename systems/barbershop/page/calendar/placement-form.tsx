@@ -1,15 +1,20 @@
 import { ApiError, HoldfastError } from 'holdfast/client';
 import type { DateTime } from 'luxon';
-import { type ReactNode, useState } from 'react';
+import { type ReactNode, useCallback, useState } from 'react';
 import { Checkbox, Form, FormField, type FormValues, SelectField, SubmitButton } from '../form.tsx';
+import { bookingApi } from '../session/clients.ts';
+import { userFacingErrorMessageOf } from '../session/problems.ts';
 import { useShop } from '../shop.tsx';
-import { instantOf } from '../shop-format.ts';
+import { clockText, inShop, instantOf } from '../shop-format.ts';
+import { useAsyncValue } from '../use-loaded.ts';
 
 interface PlacementFormProps {
   readonly barberId: number | undefined;
   readonly date: string;
   readonly time: string;
   readonly action: string;
+  /** What the free times are for. It must be a stable object. */
+  readonly order: { readonly service_ids?: number[]; readonly visit_id?: number };
   readonly send: (
     placement: { employee_id: number; starts_at: string; outside_hours: boolean },
     fields: FormValues,
@@ -18,8 +23,13 @@ interface PlacementFormProps {
 }
 
 /** Asks for a barber and a time. A closed time is refused once, and can then be allowed. */
-export function PlacementForm({ barberId, date, time, action, send, children }: PlacementFormProps) {
+export function PlacementForm({ order, action, send, children, ...initial }: PlacementFormProps) {
   const { barbers } = useShop();
+  const [barberId, setBarberId] = useState(
+    (barbers.find(({ id }) => id === initial.barberId) ?? barbers[0])?.id ?? 0,
+  );
+  const [date, setDate] = useState(initial.date);
+  const [time, setTime] = useState(initial.time);
   const [wasClosed, setWasClosed] = useState(false);
   if (barbers.length === 0) return <p>No barber has working hours yet. Set them first.</p>;
 
@@ -31,13 +41,8 @@ export function PlacementForm({ barberId, date, time, action, send, children }: 
         fields,
       );
     } catch (error) {
-      const reason = error instanceof ApiError ? error.reason : undefined;
-      if (reason === 'closed') setWasClosed(true);
-      if (reason !== 'taken') throw error;
-      throw new HoldfastError(
-        'aborted',
-        'This overlaps another appointment, counting the clean-up time of both.',
-      );
+      if (error instanceof ApiError && error.reason === 'closed') setWasClosed(true);
+      explainOverlap(error);
     }
   }
 
@@ -47,16 +52,67 @@ export function PlacementForm({ barberId, date, time, action, send, children }: 
       <SelectField
         label="Barber"
         name="barber"
-        defaultValue={barberId}
+        value={barberId}
+        onChange={({ target }) => setBarberId(Number(target.value))}
         options={barbers.map(({ id, name }) => [id, name])}
       />
       <div className="pair">
-        <FormField label="Date" name="date" type="date" defaultValue={date} />
-        <FormField label="Time" name="time" type="time" defaultValue={time} />
+        <FormField
+          label="Date"
+          name="date"
+          type="date"
+          value={date}
+          onChange={({ target }) => setDate(target.value)}
+        />
+        <FormField
+          label="Time"
+          name="time"
+          type="time"
+          value={time}
+          onChange={({ target }) => setTime(target.value)}
+        />
       </div>
+      <FreeTimes {...{ order, barberId, date, time }} choose={setTime} />
       {wasClosed && <Checkbox name="outside_hours">Allow this time anyway</Checkbox>}
       <SubmitButton>{action}</SubmitButton>
     </Form>
+  );
+}
+
+export function explainOverlap(error: unknown): never {
+  if (!(error instanceof ApiError) || error.reason !== 'taken') throw error;
+  throw new HoldfastError(
+    'aborted',
+    'This overlaps another appointment, counting the clean-up time of both.',
+  );
+}
+
+interface FreeTimesProps extends Pick<PlacementFormProps, 'order' | 'date' | 'time'> {
+  readonly barberId: number;
+  readonly choose: (time: string) => void;
+}
+
+function FreeTimes({ order, barberId, date, time, choose }: FreeTimesProps) {
+  const needsService = useShop().services.length > 0 && order.service_ids?.length === 0;
+  const load = useCallback(async () => {
+    if (needsService || date === '') return 'Choose a service and a date to see the free times.';
+    return bookingApi.deskTimes({ ...order, employee_id: barberId, date }).catch(userFacingErrorMessageOf);
+  }, [order, barberId, date, needsService]);
+  const times = useAsyncValue(load).value ?? '';
+
+  if (typeof times === 'string') return <small>{times}</small>;
+  if (times.length === 0) return <small>This barber has no free time left on this day.</small>;
+  return (
+    <fieldset className="slots few" aria-label="Free times">
+      {times.map((each) => {
+        const value = timeFieldValueOf(inShop(each));
+        return (
+          <button key={each} type="button" aria-pressed={value === time} onClick={() => choose(value)}>
+            {clockText(each)}
+          </button>
+        );
+      })}
+    </fieldset>
   );
 }
 

@@ -14,7 +14,9 @@ export const hasChatRefreshFailed: ObservableStore<boolean> = new ObservableStor
 export async function refreshChats(): Promise<void> {
   const userId = sessionStore.value?.userId;
   try {
-    const found = await chatApi.overview({});
+    // Staff have their bookings in the calendar, and the notices about them would bury what customers write.
+    const isCustomer = sessionStore.value?.userType === 'customer';
+    const found = await chatApi.overview(isCustomer ? {} : { notices: 'skip' });
     if (sessionStore.value?.userId !== userId) return;
     chatListStore.set(found);
     hasChatRefreshFailed.set(false);

@@ -1,15 +1,18 @@
 import { useCallback, useState } from 'react';
 import type { Customer } from '../../contracts/desk.ts';
 import type { Visit } from '../../contracts/visits.ts';
-import { ConfirmButton, DialogButton } from '../actions.tsx';
+import { ActionButton, ConfirmButton, DialogButton } from '../actions.tsx';
 import { navigate } from '../address.ts';
 import { NewBookingForm } from '../calendar/new-booking.tsx';
 import { VisitDialog } from '../calendar/visit-dialog.tsx';
-import { Form, FormField, type FormValues, SubmitButton } from '../form.tsx';
+import { PhoneLink } from '../contact.tsx';
+import { Checkbox, Form, FormField, type FormValues, SubmitButton } from '../form.tsx';
 import { LoadingPlaceholder } from '../notice.tsx';
 import { bookingApi, gatewayApi } from '../session/clients.ts';
 import type { Session } from '../session/session.ts';
+import { showPhoneCalls } from '../settings/collisions.tsx';
 import { PasswordLinkButton } from '../settings/team.tsx';
+import { useShop } from '../shop.tsx';
 import { shopToday } from '../shop-format.ts';
 import { PageHeading } from '../title.tsx';
 import { useAsyncValue } from '../use-loaded.ts';
@@ -26,9 +29,6 @@ export function CustomerPage({ id, session }: { readonly id: number; readonly se
       </div>
     );
 
-  const hasAccount = id > 0;
-  const erase = (): Promise<unknown> =>
-    hasAccount ? gatewayApi.deleteAccount({ id }) : bookingApi.eraseGuest({ id });
   return (
     <div className="sheet stack">
       <div className="heading">
@@ -46,6 +46,12 @@ export function CustomerPage({ id, session }: { readonly id: number; readonly se
           )}
         </DialogButton>
       </div>
+      {customer.phone !== '' && (
+        <p>
+          <PhoneLink phone={customer.phone} />
+        </p>
+      )}
+      {customer.is_blocked && <p className="banner">This customer is blocked, and cannot book online.</p>}
       <DetailsForm customer={customer} saved={reload} />
       <h2>Visits</h2>
       <ul className="rows">
@@ -67,15 +73,52 @@ export function CustomerPage({ id, session }: { readonly id: number; readonly se
           }}
         />
       )}
-      {session.userType === 'admin' && (
-        <div className="buttons">
-          {hasAccount && <PasswordLinkButton userId={id} />}
-          <ConfirmButton label="Delete customer" run={() => erase().then(() => navigate('/customers'))}>
-            This deletes their details, notes and visits{hasAccount && ', their account and their chats'}.
-            It cannot be undone.
-          </ConfirmButton>
-        </div>
+      {session.userType === 'admin' && <OwnerActions customer={customer} changed={reload} />}
+    </div>
+  );
+}
+
+function OwnerActions({
+  customer,
+  changed,
+}: {
+  readonly customer: Customer;
+  readonly changed: () => void;
+}) {
+  const { id } = customer;
+  const { mode } = useShop();
+  const hasAccount = id > 0;
+  const lost = hasAccount ? 'account, chats, details and notes' : 'details and notes';
+  const fateOfVisits = mode === 'managed' ? 'stay in the books without a name' : 'are deleted too';
+  const erase = (): Promise<unknown> =>
+    hasAccount ? gatewayApi.deleteAccount({ id }) : bookingApi.eraseGuest({ id });
+  const block = (fields: FormValues): Promise<void> =>
+    bookingApi
+      .blockCustomer({ id, cancel_upcoming: 'cancel' in fields })
+      .then(showPhoneCalls)
+      .then(changed);
+
+  return (
+    <div className="buttons">
+      {hasAccount && <PasswordLinkButton userId={id} />}
+      {customer.is_blocked ? (
+        <ActionButton run={() => bookingApi.unblockCustomer({ id }).then(changed)}>Unblock</ActionButton>
+      ) : (
+        <DialogButton label="Block customer" title="Block customer?" className="grave">
+          {() => (
+            <Form send={block}>
+              <p>Nobody can then book online with their account or email address. Staff still can.</p>
+              <Checkbox name="cancel" defaultChecked>
+                Cancel their upcoming bookings, and those of their family
+              </Checkbox>
+              <SubmitButton>Yes, block customer</SubmitButton>
+            </Form>
+          )}
+        </DialogButton>
       )}
+      <ConfirmButton label="Delete customer" run={() => erase().then(() => navigate('/customers'))}>
+        This deletes their {lost}. Past visits {fateOfVisits}. It cannot be undone.
+      </ConfirmButton>
     </div>
   );
 }

@@ -1,14 +1,11 @@
 import { useCallback, useState } from 'react';
-import type { Customer } from '../../contracts/desk.ts';
+import { CustomerContact } from '../contact.tsx';
 import { FormField } from '../form.tsx';
 import { Link } from '../link.tsx';
 import { EmptyStateNotice, LoadingPlaceholder } from '../notice.tsx';
 import { bookingApi } from '../session/clients.ts';
 import { PageHeading } from '../title.tsx';
 import { useAsyncValue } from '../use-loaded.ts';
-
-export const contactText = ({ phone, email }: Customer): string =>
-  [phone, email].filter(Boolean).join(' · ') || 'No contact details';
 
 export function CustomersPage() {
   const [text, setText] = useState('');
@@ -36,7 +33,10 @@ export function CustomersPage() {
         {loaded.value?.map((each) => (
           <li key={each.id}>
             <Link to={`/customers/${each.id}`}>{each.name}</Link>
-            <small>{contactText(each)}</small>
+            <small>
+              {each.is_blocked && 'Blocked · '}
+              <CustomerContact customer={each} />
+            </small>
           </li>
         ))}
       </ul>

@@ -3,9 +3,11 @@ import type { Report } from '../../contracts/shop.ts';
 import { limits } from '../limits.ts';
 import { LoadingPlaceholder } from '../notice.tsx';
 import { bookingApi } from '../session/clients.ts';
+import { useShop } from '../shop.tsx';
 import { moneyText } from '../shop-format.ts';
 import { useAsyncValue } from '../use-loaded.ts';
 import { unlessGone } from '../visits/end-page.tsx';
+import { RevenueCharts } from './chart.tsx';
 
 const revenueText = (revenue: Report['services'][number]['revenue']): string =>
   revenue.map(({ amount, currency }) => moneyText(amount, currency)).join(' + ') || moneyText(0);
@@ -18,6 +20,7 @@ export function BookingFigures({
 }: {
   readonly range: { readonly from: string; readonly to: string };
 }) {
+  const { mode } = useShop();
   const loaded = useAsyncValue(
     useCallback(() => unlessGone(bookingApi.report(range)), [range]),
     limits.dashboardRefreshMs,
@@ -25,11 +28,13 @@ export function BookingFigures({
   if (loaded.value === undefined || loaded.hasFailed)
     return <LoadingPlaceholder what="the bookings" loaded={loaded} />;
   if (loaded.value === null)
-    return <p className="lead">Choose a year or less to see services and hours.</p>;
+    return <p className="lead">Choose a year or less to see revenue, services and hours.</p>;
 
   const { services, barbers } = loaded.value;
   return (
     <div className="charts figures">
+      {mode === 'managed' && <Takings report={loaded.value} />}
+      {mode === 'managed' && <RevenueCharts report={loaded.value} {...range} />}
       <section className="card stack">
         <h2>How full the hours were</h2>
         {barbers.length === 0 && <p className="lead">Nobody worked on these days.</p>}
@@ -59,6 +64,24 @@ export function BookingFigures({
         ))}
       </section>
     </div>
+  );
+}
+
+function Takings({ report: { barbers, total } }: { readonly report: Report }) {
+  return (
+    <section className="card stack">
+      <h2>Revenue</h2>
+      {[...barbers, { ...total, id: 0, name: 'Total' }].map((row) => (
+        <div key={row.id} className={row.id === 0 ? 'sum' : undefined}>
+          <p className="heading">
+            <span>{row.name}</span> <b>{revenueText(row.revenue)}</b>
+          </p>
+          <small>
+            {row.completed} completed · {row.cancelled} cancelled · {row.no_shows} missed
+          </small>
+        </div>
+      ))}
+    </section>
   );
 }
 

@@ -1,4 +1,6 @@
 import type { BarberReport } from '../../contracts/analytics.ts';
+import type { Report } from '../../contracts/shop.ts';
+import { useShop } from '../shop.tsx';
 import { moneyText } from '../shop-format.ts';
 import { formatAmount, formatDuration } from './columns.ts';
 
@@ -14,14 +16,16 @@ export interface BarberChartSeries {
 
 interface Measure {
   readonly title: string;
+  /** A managed shop takes these figures from its books, and not from the warehouse. */
+  readonly isInBooks?: boolean;
   readonly format: (value: number) => string;
   points(days: Days, fromMs: number, toMs: number): Point[];
 }
 
 /** A report lists only days with activity, so the days on either side of each gap are added as zeros. */
 const perDay =
-  (count: (day: Days[number]) => number): Measure['points'] =>
-  (days, fromMs, toMs) => {
+  <Day extends { readonly date: string }>(count: (day: Day) => number) =>
+  (days: readonly Day[], fromMs: number, toMs: number): Point[] => {
     const values = new Map(days.map((day) => [Date.parse(day.date), count(day)]));
     const times = new Set([
       fromMs,
@@ -34,19 +38,27 @@ const perDay =
       .map((atMs) => [atMs, values.get(atMs) ?? 0]);
   };
 
+function runningTotal(points: readonly Point[]): Point[] {
+  let total = 0;
+  return points.map(([atMs, value]) => {
+    total += value;
+    return [atMs, total];
+  });
+}
+
 const measures: readonly Measure[] = [
   {
     title: 'Revenue, running total',
+    isInBooks: true,
     format: (amount: number) => moneyText(amount),
-    points(...given) {
-      let total = 0;
-      return perDay((day) => day.revenue)(...given).map(([atMs, value]) => {
-        total += value;
-        return [atMs, total];
-      });
-    },
+    points: (...given) => runningTotal(perDay((day: Days[number]) => day.revenue)(...given)),
   },
-  { title: 'Appointments per day', format: formatAmount, points: perDay((day) => day.appointments) },
+  {
+    title: 'Appointments per day',
+    isInBooks: true,
+    format: formatAmount,
+    points: perDay((day) => day.appointments),
+  },
   {
     title: 'Messages per day',
     format: formatAmount,
@@ -68,31 +80,67 @@ interface ChartsProps {
   readonly to: string;
 }
 
-export function BarberMetricCharts(props: ChartsProps) {
+export function BarberMetricCharts({ series, from, to }: ChartsProps) {
+  const { mode } = useShop();
+  const linesOf = (measure: Measure): Line[] =>
+    series.map(({ report, slot }) => ({
+      name: report.first_name,
+      slot,
+      points: measure.points(report.days, Date.parse(from), Date.parse(to)),
+    }));
   return (
     <div className="charts">
-      {measures.map((measure) => (
-        <Chart key={measure.title} measure={measure} {...props} />
-      ))}
+      {measures
+        .filter(({ isInBooks }) => mode === 'open' || !isInBooks)
+        .map((measure) => (
+          <Chart key={measure.title} lines={linesOf(measure)} {...{ measure, from, to }} />
+        ))}
     </div>
   );
 }
 
+/** The running total of the books, with a chart for each currency. */
+export function RevenueCharts({
+  report,
+  from,
+  to,
+}: Omit<ChartsProps, 'series'> & { readonly report: Report }) {
+  return report.total.revenue.map(({ currency }) => {
+    const amountOf = (day: Report['days'][number]): number =>
+      day.revenue.find((each) => each.currency === currency)?.amount ?? 0;
+    const points = runningTotal(perDay(amountOf)(report.days, Date.parse(from), Date.parse(to)));
+    const measure = {
+      title: `Revenue in ${currency}, running total`,
+      format: (amount: number) => moneyText(amount, currency),
+    };
+    return <Chart key={currency} lines={[{ name: 'Total', slot: 0, points }]} {...{ measure, from, to }} />;
+  });
+}
+
+interface Line {
+  readonly name: string;
+  readonly slot: number;
+  readonly points: readonly Point[];
+}
+
+interface ChartProps extends Omit<ChartsProps, 'series'> {
+  readonly measure: Pick<Measure, 'title' | 'format'>;
+  readonly lines: readonly Line[];
+}
+
 const dateFormat = new Intl.DateTimeFormat('en', { month: 'short', day: 'numeric', timeZone: 'UTC' });
 
-function Chart({ measure, series, from, to }: ChartsProps & { readonly measure: Measure }) {
+function Chart({ measure, lines, from, to }: ChartProps) {
   const fromMs = Date.parse(from);
   const toMs = Date.parse(to);
-  const lines = series.map((each) => ({ ...each, points: measure.points(each.report.days, fromMs, toMs) }));
+
   const peakOf = (points: readonly Point[]) => points.reduce((peak, [, value]) => Math.max(peak, value), 0);
   const peak = Math.max(0, ...lines.map(({ points }) => peakOf(points)));
   const unit = measure.format !== formatDuration || peak < 120 ? 1 : peak < 7_200 ? 60 : 3_600;
   const top = 2 * unit * roundUp(peak / unit / 2);
   const place = ([atMs, value]: Point): string =>
     `${toMs === fromMs ? 50 : (100 * (atMs - fromMs)) / (toMs - fromMs)},${100 - (100 * value) / top}`;
-  const peaks = lines.map(
-    ({ report, points }) => `${report.first_name} up to ${measure.format(peakOf(points))}`,
-  );
+  const peaks = lines.map(({ name, points }) => `${name} up to ${measure.format(peakOf(points))}`);
   return (
     <figure className="chart">
       <figcaption>{measure.title}</figcaption>
@@ -104,8 +152,8 @@ function Chart({ measure, series, from, to }: ChartsProps & { readonly measure: 
       <svg viewBox="0 0 100 100" preserveAspectRatio="none" role="img">
         <title>{`${measure.title}: ${peaks.join(', ')}`}</title>
         <path className="grid" d="M0,0H100M0,50H100M0,100H100" />
-        {lines.map(({ report, slot, points }) => (
-          <g key={report.employee_id} data-slot={slot}>
+        {lines.map(({ slot, points }) => (
+          <g key={slot} data-slot={slot}>
             <polyline points={points.map(place).join(' ')} />
             {points.length === 1 && <path className="dot" d={`M${points.map(place)}h0`} />}
           </g>

@@ -1,4 +1,5 @@
 import type { BarberMetrics } from '../../contracts/analytics.ts';
+import { useShop } from '../shop.tsx';
 import { moneyText } from '../shop-format.ts';
 
 const number = new Intl.NumberFormat('en', { maximumFractionDigits: 2 });
@@ -25,7 +26,12 @@ export const metricLabels: Readonly<Record<keyof BarberMetrics, string>> = {
   median_response_s: 'Median response',
 };
 
-export const metricNames = Object.keys(metricLabels) as (keyof BarberMetrics)[];
+const allMetrics = Object.keys(metricLabels) as (keyof BarberMetrics)[];
+const inBooks = ['revenue', 'appointments', 'completed', 'cancelled', 'no_shows'];
+
+/** The warehouse knows neither currencies nor owners, so a managed shop shows its books for those figures. */
+export const useMetricNames = (): (keyof BarberMetrics)[] =>
+  useShop().mode === 'open' ? allMetrics : allMetrics.filter((name) => !inBooks.includes(name));
 
 export function formatMetric(metrics: BarberMetrics, name: keyof BarberMetrics): string {
   const value = metrics[name];

@@ -1,6 +1,6 @@
 import { useState } from 'react';
 import type { BarberMetrics, BarberMetricsRow } from '../../contracts/analytics.ts';
-import { formatMetric, metricLabels, metricNames } from './columns.ts';
+import { formatMetric, metricLabels, useMetricNames } from './columns.ts';
 
 type Column = keyof BarberMetrics | 'name' | 'rating';
 const titles: Readonly<Record<Column, string>> = { name: 'Barber', rating: 'Rating', ...metricLabels };
@@ -20,7 +20,8 @@ interface ComparisonProps {
  * order.
  */
 export function BarberComparison({ barbers, charted, toggle }: ComparisonProps) {
-  const [by, setBy] = useState<Column>('revenue');
+  const metricNames = useMetricNames();
+  const [by, setBy] = useState<Column>(metricNames[0] ?? 'name');
   const [isDescending, setDescending] = useState(true);
   const sortBy = (column: Column): void => {
     setBy(column);
@@ -41,7 +42,7 @@ export function BarberComparison({ barbers, charted, toggle }: ComparisonProps) 
         <caption className="aside">Barbers compared. Tick a barber to show them in the charts.</caption>
         <thead>
           <tr>
-            {(Object.keys(titles) as Column[]).map((column) => (
+            {(['name', 'rating', ...metricNames] as const).map((column) => (
               <th key={column} scope="col" aria-sort={column === by ? direction : undefined}>
                 <button type="button" onClick={() => sortBy(column)}>
                   {titles[column]}

@@ -5,7 +5,7 @@ import { limits } from '../limits.ts';
 import { EmptyStateNotice, LoadingPlaceholder } from '../notice.tsx';
 import { analyticsApi, patientBookingApi } from '../session/clients.ts';
 import type { Session } from '../session/session.ts';
-import { shopSettings } from '../shop.tsx';
+import { shopSettings, useShop } from '../shop.tsx';
 import { plusDays, shopToday } from '../shop-format.ts';
 import { formatDay, formatTime } from '../times.ts';
 import { PageHeading } from '../title.tsx';
@@ -13,7 +13,7 @@ import { useAsyncAction } from '../use-attempt.ts';
 import { type AsyncValueState, useAsyncValue } from '../use-loaded.ts';
 import { BookingFigures } from './bookings.tsx';
 import { type BarberChartSeries, BarberMetricCharts } from './chart.tsx';
-import { formatMetric, metricLabels, metricNames } from './columns.ts';
+import { formatMetric, metricLabels, useMetricNames } from './columns.ts';
 import { BarberComparison, barberNameOf } from './comparison.tsx';
 
 interface Range {
@@ -32,6 +32,11 @@ export function Dashboard({ session }: { readonly session: Session }) {
   const [range, setRange] = useState<Range>({ from: daysAgo(limits.dashboardDays - 1), to: daysAgo(0) });
   const [problem, attempt] = useAsyncAction();
   const isAdmin = session.userType === 'admin';
+  const isManaged = useShop().mode === 'managed';
+  const downloadTable = async (): Promise<void> =>
+    isManaged
+      ? saveCsv(await patientBookingApi.exportReport(range), 'revenue', range)
+      : download(range, isAdmin ? undefined : session.userId);
   const isValid = range.from.length === 10 && range.to.length === 10 && range.from <= range.to;
   return (
     <div className="sheet dashboard">
@@ -47,11 +52,7 @@ export function Dashboard({ session }: { readonly session: Session }) {
             />
           </label>
         ))}
-        <button
-          type="button"
-          disabled={!isValid}
-          onClick={() => attempt(() => download(range, isAdmin ? undefined : session.userId))}
-        >
+        <button type="button" disabled={!isValid} onClick={() => attempt(downloadTable)}>
           Download CSV
         </button>
         {isAdmin && (
@@ -70,7 +71,7 @@ export function Dashboard({ session }: { readonly session: Session }) {
       </div>
       <ErrorMessage>{isValid ? problem : 'Choose two dates, the earlier one first.'}</ErrorMessage>
       {isValid && <BookingFigures range={range} />}
-      <h2>Revenue and chats</h2>
+      <h2>{isManaged ? 'Ratings and chats' : 'Revenue and chats'}</h2>
       {isValid &&
         (isAdmin ? <AllBarbers range={range} /> : <OneBarber id={session.userId} range={range} />)}
     </div>
@@ -126,6 +127,7 @@ function AllBarbers({ range }: { readonly range: Range }) {
 }
 
 function OneBarber({ id, range }: { readonly id: number; readonly range: Range }) {
+  const metricNames = useMetricNames();
   const load = useCallback(async () => {
     const report = await reportOf(id, range);
     return { as_of: report?.as_of ?? null, report, range };

@@ -1,6 +1,6 @@
 import { currentRoute } from '../address.ts';
 import { BarberRatings } from '../barbers/board.tsx';
-import { Form, FormField, SubmitButton } from '../form.tsx';
+import { Checkbox, Form, FormField, SubmitButton } from '../form.tsx';
 import { Link } from '../link.tsx';
 import { BarberPoleSpinner } from '../pole.tsx';
 import { type SignUpFormValues, signIn, signUp } from '../session/account.ts';
@@ -33,7 +33,7 @@ export function SignIn({ reason = 'Sign in to your account.' }: { readonly reaso
   const shop = useShopState().value;
   const why = useStore(signOutReason);
   return (
-    <Form send={({ username = '', password = '' }) => signIn(username, password)}>
+    <Form send={({ username = '', password = '', stay }) => signIn(username, password, stay !== undefined)}>
       <PageHeading>Come in</PageHeading>
       <p className="lead">{why ?? reason}</p>
       {shop?.mode === 'managed' && !shop.has_owner && (
@@ -41,8 +41,11 @@ export function SignIn({ reason = 'Sign in to your account.' }: { readonly reaso
           This shop is not set up yet. If it is yours, open the link that its start printed.
         </p>
       )}
-      <FormField label="Username" name="username" autoComplete="username" autoCapitalize="none" />
+      <FormField label="Username or email" name="username" autoComplete="username" autoCapitalize="none" />
       <FormField label="Password" name="password" type="password" autoComplete="current-password" />
+      <Checkbox name="stay" defaultChecked>
+        Stay signed in for 30 days
+      </Checkbox>
       <SubmitButton>Sign in</SubmitButton>
       <p>
         New here? <Link to="/signup">Sign up</Link> or <Link to="/book">see the free times</Link>

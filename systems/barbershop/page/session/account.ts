@@ -5,19 +5,29 @@ import { dropSession, sessionStore, storeSession } from './session.ts';
 
 /** Operations on the signed-in user's own account. */
 
-export async function signIn(username: string, password: string): Promise<void> {
-  await beginSession({ ...(await anonymousAuthenApi.signIn({ username, password })), username });
+export async function signIn(username: string, password: string, remembers = true): Promise<void> {
+  await beginSession({ ...(await anonymousAuthenApi.signIn({ username, password })), username }, remembers);
 }
 
-export async function beginSession(issued: {
-  user_id: number;
-  token: string;
-  username: string;
-}): Promise<void> {
+export async function beginSession(
+  issued: {
+    user_id: number;
+    token: string;
+    username: string;
+  },
+  remembers = true,
+): Promise<void> {
   const { user_id: userId, token, username } = issued;
   const person = await anonymousAuthenApi.check({ user_id: `${userId}` }, withBearerToken(token));
   const { first_name: firstName, last_name: lastName, user_type: userType } = person;
-  storeSession({ userId, token, username, firstName, lastName, userType });
+  // A link works only once, so a failure here must not cost the session that it has begun.
+  const remember = (): Promise<boolean> =>
+    anonymousAuthenApi.rememberDevice(undefined, withBearerToken(token)).then(
+      () => true,
+      () => false,
+    );
+  const isRemembered = remembers && (await remember());
+  storeSession({ userId, token, isRemembered, username, firstName, lastName, userType });
 }
 
 export type SignUpFormValues = Parameters<typeof anonymousAuthenApi.signUp>[0];
@@ -58,9 +68,9 @@ export async function signOut(): Promise<void> {
 /** Changes the password, which ends all sessions, and signs in again. */
 export async function changePassword(from: string, to: string): Promise<void> {
   // The username is read first, because another tab may notice that the session has ended and clear it.
-  const username = sessionStore.value?.username;
+  const { username, isRemembered = false } = sessionStore.value ?? {};
   await authenApi.changePassword({ password: from, new_password: to }).catch(asFieldProblems);
-  if (username !== undefined) await signIn(username, to);
+  if (username !== undefined) await signIn(username, to, isRemembered);
 }
 
 export async function deleteAccount(): Promise<void> {

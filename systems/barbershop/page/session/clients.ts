@@ -19,8 +19,12 @@ function send(url: string, init: RequestInit): Promise<Response> {
 
 /** Sends a request as the signed-in user. */
 async function sendAsUser(url: string, init: RequestInit, transport = send): Promise<Response> {
-  const token = (await getRefreshedSession())?.token;
-  if (token === undefined) return Response.json({ detail: ended }, { status: 401 });
+  const session = await getRefreshedSession();
+  if (session === undefined) return Response.json({ detail: ended }, { status: 401 });
+  // The refresh has failed for now, as on a phone that has just woken up. An old token would end the session.
+  if (session.endsAtMs <= Date.now()) return Response.json({ detail: 'No connection.' }, { status: 503 });
+
+  const { token } = session;
   const headers = { ...Object.fromEntries(new Headers(init.headers)), ...withBearerToken(token).headers };
   const response = await transport(url, { ...init, headers });
   // Another tab or device may have ended the session. The stored session is cleared, unless a new session has
@@ -37,6 +41,9 @@ export const bookingApi = createClient(BookingApi, { fetch: sendAsUser });
 export const anonymousBookingApi = createClient(BookingApi, { fetch: send });
 /** A client without the page's timeout, for streams and slow requests. */
 export const patientBookingApi = createClient(BookingApi, {
+  fetch: (url, init) => sendAsUser(url, init, fetch),
+});
+export const patientAuthenApi = createClient(AuthenApi, {
   fetch: (url, init) => sendAsUser(url, init, fetch),
 });
 export const analyticsApi = createClient(AnalyticsApi, { fetch: sendAsUser });
@@ -57,10 +64,25 @@ export async function getRefreshedSession(): Promise<Session | undefined> {
 
 async function refresh(current: Session): Promise<void> {
   try {
-    const { token } = await anonymousAuthenApi.refresh(undefined, withBearerToken(current.token));
+    const { token } =
+      (await resume(current)) ??
+      (await anonymousAuthenApi.refresh(undefined, withBearerToken(current.token)));
     if (sessionStore.value?.userId === current.userId) storeSession({ ...sessionStore.value, token });
   } catch (error) {
     // The old token may still be valid for a while, during which the refresh is retried.
     if (errorCodeOf(error) === 'unauthenticated') dropSession(ended);
+  }
+}
+
+/** Gets a token for the cookie. Returns undefined if the browser has no valid cookie of this user. */
+async function resume({ isRemembered, userId }: Session): Promise<{ token: string } | undefined> {
+  if (!isRemembered) return undefined;
+  try {
+    const issued = await anonymousAuthenApi.resumeSession();
+    return issued.user_id === userId ? issued : undefined;
+  } catch (error) {
+    if (errorCodeOf(error) === 'unauthenticated' || errorCodeOf(error) === 'permission_denied')
+      return undefined;
+    throw error;
   }
 }

@@ -10,6 +10,8 @@ export interface Session {
   readonly token: string;
   /** When the token expires by this machine's clock, which may differ from the issuer's by hours. */
   readonly endsAtMs: number;
+  /** Whether this browser has the cookie that gets a new token after this one has expired. */
+  readonly isRemembered?: boolean;
   readonly username: string;
   readonly firstName: string;
   readonly lastName: string;

@@ -1,7 +1,8 @@
 import { HoldfastError } from 'holdfast/client';
 import type { ChangeResult, Resolution } from '../../contracts/shop.ts';
-import type { Visit } from '../../contracts/visits.ts';
-import { Checkbox, Form, SubmitButton } from '../form.tsx';
+import type { PhoneCall, Visit } from '../../contracts/visits.ts';
+import { PhoneCallList } from '../contact.tsx';
+import { CancelReasonField, Checkbox, Form, SubmitButton } from '../form.tsx';
 import { Modal } from '../modal.tsx';
 import { reloadShop } from '../shop.tsx';
 import { whenText } from '../shop-format.ts';
@@ -9,10 +10,27 @@ import { ObservableStore, useStore } from '../store.ts';
 
 interface Question {
   readonly visits: readonly Visit[];
+  readonly calls: readonly PhoneCall[];
   readonly answer: (resolution: Resolution | undefined) => void;
 }
 
 const questionStore = new ObservableStore<Question | undefined>(undefined);
+
+const callStore = new ObservableStore<readonly PhoneCall[]>([]);
+
+export const showPhoneCalls = ({ to_phone: calls }: Pick<ChangeResult, 'to_phone'>): void =>
+  callStore.set(calls);
+
+export function PhoneCallDialog() {
+  const calls = useStore(callStore);
+  if (calls.length === 0) return null;
+  return (
+    <Modal title="Please call these customers" close={() => callStore.set([])}>
+      <p>Their appointments are cancelled, and no mail reaches them now.</p>
+      <PhoneCallList calls={calls} />
+    </Modal>
+  );
+}
 
 /** Saves a change, and asks about the bookings that it collides with. Rejects if the user backs out. */
 export async function saveChange(
@@ -20,14 +38,15 @@ export async function saveChange(
 ): Promise<void> {
   let result = await send({});
   while (!result.is_saved) {
-    const visits = result.collisions;
+    const { collisions: visits, to_phone: calls } = result;
     const resolution = await new Promise<Resolution | undefined>((answer) =>
-      questionStore.set({ visits, answer }),
+      questionStore.set({ visits, calls, answer }),
     );
     questionStore.set(undefined);
     if (resolution === undefined) throw new HoldfastError('aborted', 'Nothing was changed.');
     result = await send(resolution);
   }
+  showPhoneCalls(result);
   await reloadShop();
 }
 
@@ -35,7 +54,7 @@ export function CollisionDialog() {
   const question = useStore(questionStore);
   if (question === undefined) return null;
 
-  const { visits, answer } = question;
+  const { visits, calls, answer } = question;
   const ids = visits.map(({ id }) => id);
   const bookings = visits.filter((visit) => visit.held_until === null);
   const holds = visits.filter((visit) => visit.held_until !== null);
@@ -44,6 +63,7 @@ export function CollisionDialog() {
       <Form
         send={async (ticked) =>
           answer({
+            cancel_reason: ticked.cancel_reason,
             cancel_ids: ids.filter((id) => id in ticked),
             keep_ids: ids.filter((id) => !(id in ticked)),
           })
@@ -57,6 +77,7 @@ export function CollisionDialog() {
         {bookings.map((visit) => (
           <Checkbox key={visit.id} name={`${visit.id}`}>
             Cancel <b>{visit.customer}</b>, {whenText(visit.starts_at)}, with {visit.barber}
+            {calls.some(({ id }) => id === visit.id) && <small> (gets no mail)</small>}
           </Checkbox>
         ))}
         {holds.map((visit) => (
@@ -64,6 +85,7 @@ export function CollisionDialog() {
             <b>{visit.customer}</b> will be unable to confirm the time held on {whenText(visit.starts_at)}.
           </p>
         ))}
+        {bookings.length > 0 && <CancelReasonField />}
         <SubmitButton>Save the change</SubmitButton>
         <button type="button" onClick={() => answer(undefined)}>
           Change nothing

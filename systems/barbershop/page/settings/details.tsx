@@ -1,8 +1,10 @@
+import { useState } from 'react';
 import type { Shop } from '../../contracts/shop.ts';
 import { navigate } from '../address.ts';
 import { Checkbox, Form, FormField, type FormValues, SelectField, SubmitButton } from '../form.tsx';
 import { bookingApi } from '../session/clients.ts';
 import { useShop } from '../shop.tsx';
+import { useAsyncValue } from '../use-loaded.ts';
 import { saveChange } from './collisions.tsx';
 
 export const browserTimeZone = Intl.DateTimeFormat().resolvedOptions().timeZone;
@@ -24,8 +26,31 @@ export function TimeZoneField({ zone }: { readonly zone: string }) {
   );
 }
 
+const countryNames = new Intl.DisplayNames('en', { type: 'region' });
+
+async function loadCountries(): Promise<(readonly [string, string])[]> {
+  const { getCountries } = await import('libphonenumber-js');
+  const countries = getCountries().map((code) => [code, countryNames.of(code) ?? code] as const);
+  return countries.sort(([, one], [, other]) => one.localeCompare(other));
+}
+
+function CountryField({ country }: { readonly country: string | undefined }) {
+  const countries = useAsyncValue(loadCountries).value ?? [];
+  const [chosen, choose] = useState(country ?? '');
+  return (
+    <SelectField
+      label="Country"
+      name="country"
+      value={chosen}
+      onChange={({ target }) => choose(target.value)}
+      options={[['', 'Not set'], ...countries]}
+    />
+  );
+}
+
 const suggestedForNewShop = {
   name: '',
+  country: navigator.language.split('-')[1],
   time_zone: browserTimeZone,
   notice_minutes: 60,
   horizon_days: 60,
@@ -40,6 +65,7 @@ export function ShopDetails() {
 
   async function save(fields: FormValues): Promise<void> {
     const { name = '', address = '', phone = '', time_zone = '', currency = '' } = fields;
+    const country = fields.country || undefined;
     const rules = {
       notice_minutes: Number(fields.notice_minutes),
       horizon_days: Number(fields.horizon_days) || null,
@@ -47,7 +73,16 @@ export function ShopDetails() {
       auto_confirm: 'auto_confirm' in fields,
     };
     await saveChange((resolution) =>
-      bookingApi.saveSettings({ ...resolution, name, address, phone, time_zone, currency, ...rules }),
+      bookingApi.saveSettings({
+        ...resolution,
+        name,
+        address,
+        phone,
+        country,
+        time_zone,
+        currency,
+        ...rules,
+      }),
     );
     if (isNew) navigate('/shop/services');
   }
@@ -57,6 +92,7 @@ export function ShopDetails() {
       <FormField label="Shop name" name="name" defaultValue={settings.name} />
       <FormField label="Address" name="address" required={false} defaultValue={settings.address} />
       <FormField label="Phone" name="phone" type="tel" required={false} defaultValue={settings.phone} />
+      <CountryField country={settings.country} />
       <div className="pair">
         <TimeZoneField zone={settings.time_zone} />
         <SelectField
@@ -105,7 +141,7 @@ function BookingRules({ settings }: Pick<Shop, 'settings'>) {
         max={100}
         required={false}
         defaultValue={settings.upcoming_max ?? ''}
-        hint="Empty: 3 for guests, and no limit for accounts."
+        hint="Empty: 3 for guests, and any number for accounts."
       />
       <Checkbox name="auto_confirm" defaultChecked={settings.auto_confirm}>
         Confirm bookings automatically

@@ -1,16 +1,17 @@
-import { useCallback } from 'react';
+import { useCallback, useState } from 'react';
 import { ActionButton, ConfirmButton, CopyField } from '../actions.tsx';
-import { Form, FormField, type FormValues, SubmitButton } from '../form.tsx';
+import { Form, FormField, type FormValues, PriceField, SubmitButton } from '../form.tsx';
 import { Link } from '../link.tsx';
 import { authenApi, bookingApi } from '../session/clients.ts';
 import type { Session } from '../session/session.ts';
 import { useShop } from '../shop.tsx';
 import { PageHeading } from '../title.tsx';
+import { readTypedPrice } from '../typed-price.ts';
 import { useAsyncValue } from '../use-loaded.ts';
 import { DaysOff } from './blocks.tsx';
 import { saveChange } from './collisions.tsx';
 import { browserTimeZone, TimeZoneField } from './details.tsx';
-import { readTypedRanges } from './typed-ranges.ts';
+import { describeRanges, hoursExample, rangesIn, rangesText, readTypedRanges } from './typed-ranges.ts';
 
 const days = [
   ['mon', 'Monday'],
@@ -33,8 +34,8 @@ export function HoursPage({ barberId, session }: { readonly barberId: number; re
         {session.userType === 'admin' && <Link to="/shop/team">Back to the team</Link>}
         <PageHeading>Working hours</PageHeading>
         <p className="lead">
-          <b>{person && `${person.first_name} ${person.last_name}. `}</b>For example 9:00-12:00,
-          13:00-17:00. Leave a day off empty.
+          <b>{person && `${person.first_name} ${person.last_name}. `}</b>
+          {hoursExample}
         </p>
         <HoursForm barberId={barberId} />
       </div>
@@ -54,7 +55,7 @@ function HoursForm({ barberId }: { readonly barberId: number }) {
     const hours = {
       time_zone: fields.time_zone ?? zone,
       slot_minutes: Number(fields.slot_minutes),
-      price: Number(fields.price ?? stored?.price ?? services[0]?.price),
+      price: 'price' in fields ? readTypedPrice(fields.price) : (stored?.price ?? services[0]?.price ?? 0),
       week: Object.fromEntries(days.map(([day]) => [day, readTypedRanges(`hours.week.${day}`, fields)])),
     };
     return saveChange((resolution) => bookingApi.saveHours({ ...resolution, id: barberId, hours }));
@@ -66,15 +67,11 @@ function HoursForm({ barberId }: { readonly barberId: number }) {
         <p className="banner">These are a suggestion. Nothing can be booked until you save.</p>
       )}
       {days.map(([day, label]) => (
-        <FormField
+        <DayField
           key={day}
           label={label}
           name={`hours.week.${day}`}
-          required={false}
-          placeholder="Day off"
-          defaultValue={
-            stored ? stored.week[day]?.map((range) => range.join('-')).join(', ') : suggestionFor(day)
-          }
+          initial={stored ? rangesText(stored.week[day] ?? []) : suggestionFor(day)}
         />
       ))}
       {(!isSetUp || zone !== settings.time_zone) && <TimeZoneField zone={zone} />}
@@ -88,18 +85,41 @@ function HoursForm({ barberId }: { readonly barberId: number }) {
         hint="Minutes between the times that are offered."
       />
       {services.length === 0 && (
-        <FormField
-          label={`Price (${settings.currency})`}
-          name="price"
-          type="number"
-          min={0}
-          step="any"
+        <PriceField
+          currency={settings.currency}
           defaultValue={stored?.price}
           hint="It applies until the shop lists services."
         />
       )}
       <SubmitButton>Save working hours</SubmitButton>
     </Form>
+  );
+}
+
+/** Says how the text is understood while it is typed, and then rewrites it in that form. */
+function DayField({
+  label,
+  name,
+  initial = '',
+}: {
+  readonly label: string;
+  readonly name: string;
+  readonly initial: string | undefined;
+}) {
+  const [text, setText] = useState(initial);
+  const ranges = rangesIn(text);
+  const isValid = typeof ranges !== 'string';
+  return (
+    <FormField
+      label={label}
+      name={name}
+      required={false}
+      placeholder="Closed"
+      value={text}
+      hint={isValid ? describeRanges(ranges) : 'Not understood yet'}
+      onChange={({ target }) => setText(target.value)}
+      onBlur={() => isValid && setText(rangesText(ranges))}
+    />
   );
 }
 

@@ -5,6 +5,7 @@ import { LoadingPlaceholder } from '../notice.tsx';
 import { authenApi, patientBookingApi } from '../session/clients.ts';
 import { reloadShop, useShop } from '../shop.tsx';
 import { useAsyncValue } from '../use-loaded.ts';
+import { UndeliveredMails } from './undelivered-mails.tsx';
 
 const mailTexts = {
   smtp: 'Mail is on.',
@@ -18,6 +19,7 @@ export function MailAndAccess() {
   const { mail, mode, public_url: publicUrl } = useShop();
   return (
     <>
+      <UndeliveredMails />
       <h2>Mail</h2>
       <p>{mailTexts[mail]}</p>
       {mail !== 'off' && (

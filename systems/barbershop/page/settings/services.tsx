@@ -1,13 +1,13 @@
-import { InvalidInput } from 'holdfast/client';
 import { useState } from 'react';
 import type { StaffMember } from '../../contracts/access.ts';
 import type { Service } from '../../contracts/shop.ts';
 import { ConfirmButton, DialogButton } from '../actions.tsx';
-import { Checkbox, Form, FormField, type FormValues, SubmitButton } from '../form.tsx';
+import { Checkbox, Form, FormField, type FormValues, PriceField, SubmitButton } from '../form.tsx';
 import { EmptyStateNotice, LoadingPlaceholder } from '../notice.tsx';
 import { authenApi, bookingApi } from '../session/clients.ts';
 import { useShop } from '../shop.tsx';
 import { moneyText } from '../shop-format.ts';
+import { readTypedPrice } from '../typed-price.ts';
 import { useAsyncValue } from '../use-loaded.ts';
 import { saveChange } from './collisions.tsx';
 
@@ -87,7 +87,7 @@ function ServiceForm({
       name: fields.name ?? '',
       minutes: Number(fields.minutes),
       cleanup_minutes: Number(fields.cleanup_minutes),
-      price: priceIn(fields.price ?? ''),
+      price: readTypedPrice(fields.price),
       barber_ids: isForAll ? null : staff.map(({ id }) => id).filter((id) => id in fields),
     };
     await saveChange((resolution) => bookingApi.saveService({ ...resolution, ...given }));
@@ -115,10 +115,8 @@ function ServiceForm({
           defaultValue={service?.cleanup_minutes ?? 0}
         />
       </div>
-      <FormField
-        label={`Price (${settings.currency})`}
-        name="price"
-        inputMode="decimal"
+      <PriceField
+        currency={settings.currency}
         defaultValue={service?.price}
         hint="Existing bookings keep their price and length."
       />
@@ -134,12 +132,4 @@ function ServiceForm({
       <SubmitButton>Save service</SubmitButton>
     </Form>
   );
-}
-
-/** A number field would drop the comma of "24,50" in an English browser, and store 2450. */
-function priceIn(text: string): number {
-  if (/^\d+([.,]\d\d?)?$/.test(text.trim())) return Number(text.replace(',', '.'));
-  throw new InvalidInput('The service was not saved.', [
-    { field: 'price', message: 'Write a price as 24 or 24.50.' },
-  ]);
 }

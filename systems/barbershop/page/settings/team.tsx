@@ -6,7 +6,7 @@ import { limits } from '../limits.ts';
 import { Link } from '../link.tsx';
 import { Modal } from '../modal.tsx';
 import { LoadingPlaceholder } from '../notice.tsx';
-import { authenApi, bookingApi } from '../session/clients.ts';
+import { authenApi, bookingApi, gatewayApi } from '../session/clients.ts';
 import { reloadShop, useShop } from '../shop.tsx';
 import { dayText } from '../shop-format.ts';
 import { useAsyncValue } from '../use-loaded.ts';
@@ -52,7 +52,8 @@ export function ShopTeam() {
 
 function Member({ member, changed }: { readonly member: StaffMember; readonly changed: () => void }) {
   const { id, name, is_owner: isOwner } = member;
-  const isBookable = useShop().barbers.some((barber) => barber.id === id);
+  const { barbers, mode } = useShop();
+  const isBookable = barbers.some((barber) => barber.id === id);
   const depart = (): Promise<void> =>
     saveChange((resolution) => bookingApi.depart({ ...resolution, id })).finally(changed);
   if (member.has_left) {
@@ -61,9 +62,19 @@ function Member({ member, changed }: { readonly member: StaffMember; readonly ch
         <p>
           {name} <small>has left</small>
         </p>
-        <ActionButton run={() => authenApi.reinstate({ id }).then(changed).then(reloadShop)}>
-          Bring back
-        </ActionButton>
+        <div className="buttons">
+          <ActionButton run={() => authenApi.reinstate({ id }).then(changed).then(reloadShop)}>
+            Bring back
+          </ActionButton>
+          {mode === 'managed' && (
+            <ConfirmButton
+              label="Delete account"
+              run={() => gatewayApi.deleteAccount({ id }).then(changed)}
+            >
+              This deletes the name, the address and the chats of {name}. Past visits stay in the books.
+            </ConfirmButton>
+          )}
+        </div>
       </li>
     );
   }

@@ -1,34 +1,62 @@
 import { InvalidInput } from 'holdfast/client';
-import { DateTime } from 'luxon';
+import { DateTime, Duration } from 'luxon';
 
 type Range = [from: string, to: string];
 
-/** Reads a day's hours as typed. It refuses a start that may be meant for the afternoon. */
+export const hoursExample = 'Write hours as “7:30-16:00”, “9am to 5pm”, “9-12, 13-17” or “closed”.';
+
+/** Reads a day's hours from a form, or throws the reason for its field. */
 export function readTypedRanges(
   field: string,
   fields: Readonly<Record<string, string | undefined>>,
 ): Range[] {
-  const refusal = (message: string): InvalidInput =>
-    new InvalidInput('The hours were not saved.', [{ field, message }]);
-  const parts = (fields[field] ?? '').replace(/\s/g, '').split(/[,;]/).filter(Boolean);
-
-  return parts.map((part) => {
-    const texts = part.split(/\p{Dash}/u);
-    const [from, to, ...rest] = texts.map(timeIn);
-    if (from === undefined || to === undefined || rest.length > 0)
-      throw refusal('Write hours as 9:00-12:00, 13:00-17:00.');
-
-    if (mayMeanAfternoon(texts[0] ?? '')) {
-      const afternoon = `${Number.parseInt(from, 10) + 12}${from.slice(2)}`;
-      throw refusal(`Write ${afternoon} for the afternoon, or ${from} for the early morning.`);
-    }
-
-    const end = to === '00:00' ? '24:00' : to;
-    if (end <= from)
-      throw refusal('Use the 24-hour clock. For a night, end at 24:00 and start the next day at 0:00.');
-    return [from, end];
-  });
+  const ranges = rangesIn(fields[field] ?? '');
+  if (typeof ranges !== 'string') return ranges;
+  throw new InvalidInput('The hours were not saved.', [{ field, message: ranges }]);
 }
+
+/** Returns the ranges of a day's hours as typed, or else what to write instead. */
+export function rangesIn(typed: string): Range[] | string {
+  const text = typed.toLowerCase().replace(/\s/g, '');
+  if (text === 'closed') return [];
+
+  const ranges: Range[] = [];
+  for (const part of text.split(/[,;]/).filter(Boolean)) {
+    const range = rangeIn(part);
+    if (typeof range === 'string') return range;
+    ranges.push(range);
+  }
+  return ranges;
+}
+
+export const rangesText = (ranges: readonly Range[]): string =>
+  ranges.map((range) => range.join('-')).join(', ');
+
+export function describeRanges(ranges: readonly Range[]): string {
+  if (ranges.length === 0) return 'Closed';
+  const hoursOf = (time: string): number => Duration.fromISOTime(time).as('hours');
+  const hours = ranges.reduce((sum, [from, to]) => sum + hoursOf(to) - hoursOf(from), 0);
+  return `${rangesText(ranges)} (${Number(hours.toFixed(2))} h)`;
+}
+
+function rangeIn(text: string): Range | string {
+  const [fromText = '', toText = '', ...rest] = text.split(/\p{Dash}|to/u);
+  const from = timeIn(fromText);
+  const to = timeIn(toText);
+  if (from === undefined || to === undefined || rest.length > 0) return hoursExample;
+
+  const end = to === '00:00' ? '24:00' : to;
+  const afternoon = `${Number.parseInt(from, 10) + 12}${from.slice(2)}`;
+  // In "1-5pm" and "1-5" the range is also valid with a start in the afternoon. In "7-4pm" it is not.
+  const fitsAfternoon = afternoon < end || (end < '12:00' && !toText.endsWith('am'));
+  if (end <= from)
+    return 'Use the 24-hour clock, as in 9-17. For a night, end at 24:00 and start the next day at 0:00.';
+  if (mayMeanAfternoon(fromText) && fitsAfternoon && !isTwentyFourHourTime(toText))
+    return `Write ${afternoon} for the afternoon, or ${from} for the early morning.`;
+  return [from, end];
+}
+
+const isTwentyFourHourTime = (text: string): boolean => Number.parseInt(text, 10) > 12;
 
 /** An hour from 1 to 7 with neither a leading zero nor "am" or "pm". */
 const mayMeanAfternoon = (text: string): boolean => /^[1-7]([:.]\d\d)?$/.test(text);

@@ -1,6 +1,10 @@
+import { limits } from '../limits.ts';
 import { Link } from '../link.tsx';
 import type { Session } from '../session/session.ts';
 import { useShop, useShopState } from '../shop.tsx';
+import { useStore } from '../store.ts';
+import { useAsyncValue } from '../use-loaded.ts';
+import { reloadUndeliveredMails, undeliveredMailStore } from './undelivered-mails.tsx';
 
 /** Says what is missing before customers can book. */
 export function NextStep({ session }: { readonly session: Session }) {
@@ -40,9 +44,12 @@ const isLocal = (url: string): boolean => ['localhost', '127.0.0.1'].includes(ne
 /** What the owner must know on every page. */
 export function OwnerWarnings() {
   const shop = useShopState().value;
+  const { length: mailCount } = useStore(undeliveredMailStore);
+  useAsyncValue(reloadUndeliveredMails, limits.appointmentsRefreshMs);
   if (shop === undefined) return null;
 
   const warnings = [
+    mailCount > 0 && `${mailCount === 1 ? 'A mail was' : `${mailCount} mails were`} not delivered.`,
     shop.mode === 'open' && 'This shop is open: anybody can sign up as a barber.',
     shop.mail === 'off' && 'Mail is off: guests cannot book, and nobody gets mails.',
     isLocal(shop.public_url) &&
@@ -52,7 +59,7 @@ export function OwnerWarnings() {
   if (warnings.length === 0) return null;
   return (
     <aside className="warnings" aria-label="Warnings">
-      {warnings.join(' ')} <Link to="/shop/access">Change this</Link>
+      {warnings.join(' ')} <Link to="/shop/access">{mailCount > 0 ? 'See why' : 'Change this'}</Link>
     </aside>
   );
 }

@@ -23,7 +23,7 @@ export function MyVisitsPage() {
       {visits?.length === 0 && <EmptyStateNotice>You have no appointments.</EmptyStateNotice>}
       <ul className="rows">
         {waiting.map(({ id, date }) => (
-          <li key={date}>
+          <li key={`waiting ${id}`}>
             <p>You are on the waiting list for {dayText(date)}.</p>
             <ActionButton run={() => bookingApi.leaveWaitingList({ id }).finally(loaded.reload)}>
               Leave the list
@@ -32,7 +32,7 @@ export function MyVisitsPage() {
         ))}
         {visits?.map((visit) => (
           <li key={visit.id}>
-            <VisitSummary visit={visit} />
+            <VisitSummary visit={visit} showsCustomer={visit.customer_id < 0} />
             {isUpcoming(visit) && (
               <Link to={`/visit/${visit.id}`}>
                 {visit.held_until === null ? 'Reschedule or cancel' : 'Take or decline'}

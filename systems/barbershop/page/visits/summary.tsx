@@ -18,7 +18,13 @@ export const stateText = ({ state, held_until }: Visit): string =>
 export const isUpcoming = ({ state, starts_at }: Visit): boolean =>
   (state === 'requested' || state === 'confirmed') && Date.parse(starts_at) > Date.now();
 
-export function VisitSummary({ visit }: { readonly visit: Visit }) {
+export function VisitSummary({
+  visit,
+  showsCustomer,
+}: {
+  readonly visit: Visit;
+  readonly showsCustomer?: boolean;
+}) {
   return (
     <div className="summary">
       <p className="name">
@@ -27,6 +33,8 @@ export function VisitSummary({ visit }: { readonly visit: Visit }) {
       <p>
         {servicesText(visit)} with {visit.barber} · {moneyText(visit.price, visit.currency)}
       </p>
+      {showsCustomer && <p>For {visit.customer}</p>}
+      {visit.cancel_reason !== '' && <p>Reason: {visit.cancel_reason}</p>}
       {visit.note !== '' && <p className="note">“{visit.note}”</p>}
       <p>
         <span className="state" data-state={visit.state}>

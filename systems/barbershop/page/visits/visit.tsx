@@ -3,6 +3,7 @@ import type { Access, Visit } from '../../contracts/visits.ts';
 import { ActionButton, ConfirmButton } from '../actions.tsx';
 import { BarberChoice, barbersOffering } from '../booking/choices.tsx';
 import { TimePicker } from '../booking/time-picker.tsx';
+import { ShopContact } from '../contact.tsx';
 import { Form, SubmitButton } from '../form.tsx';
 import { limits } from '../limits.ts';
 import { Link } from '../link.tsx';
@@ -26,7 +27,6 @@ const apiFor = ({ token }: Access) => (token === undefined ? bookingApi : anonym
 
 /** One appointment, for its signed-in customer or for whoever has its link. Opening it changes nothing. */
 export function VisitPage({ id, token }: Access) {
-  const { settings } = useShop();
   const access = useMemo(() => ({ id, token }), [id, token]);
   const loaded = useAsyncValue(
     useCallback(() => unlessGone(apiFor(access).visit(access)), [access]),
@@ -45,7 +45,7 @@ export function VisitPage({ id, token }: Access) {
   if (visit === null)
     return (
       <EndPage title="This link no longer works">
-        It has expired, or was not copied whole. A time that is not confirmed within 30 minutes is released.
+        It has expired, or was not copied whole. A time that is not confirmed in time is released.
       </EndPage>
     );
 
@@ -55,10 +55,10 @@ export function VisitPage({ id, token }: Access) {
     <div className="sheet narrow stack">
       <PageHeading>{isHeld ? 'Confirm your booking' : 'Your appointment'}</PageHeading>
       <div className="card" role="status">
-        <VisitSummary visit={visit} />
+        <VisitSummary visit={visit} showsCustomer />
       </div>
       <p className="lead">
-        {[settings.name, settings.address, settings.phone].filter(Boolean).join(' · ')}
+        <ShopContact />
       </p>
       {isHeld && (
         <div className="buttons">
@@ -79,13 +79,13 @@ export function VisitPage({ id, token }: Access) {
           <Link className="main" to="/book">
             Book again
           </Link>
-          {visit.customer_id < 0 && (
+          {visit.customer_id < 0 && token !== undefined && (
             <ConfirmButton
               label="Delete my details"
               run={() => api.forgetGuest(access).then(() => setFarewell('Your details are deleted.'))}
             >
-              The shop forgets the names, contact details and visits under your email address. This cannot
-              be undone.
+              The shop forgets the names, contact details and notes under your email address. This cannot be
+              undone.
             </ConfirmButton>
           )}
         </div>

@@ -1,0 +1,59 @@
+import { userLockKey } from '../../deletion/wire.ts';
+import {
+  type Appointment,
+  addAppointment,
+  type BookingDatabaseReader,
+  type BookingTransaction,
+} from '../appointments.ts';
+import { type Placement, placeOrder, requireBookableStart } from '../availability.ts';
+import { nowMsOf } from '../context.ts';
+import { holdAppointment } from '../holds.ts';
+import { submitAppointment } from '../lifecycle.ts';
+import type { Order } from '../orders.ts';
+import {
+  type Admission,
+  type CustomerContext,
+  claimTimeForClient,
+  clientKeyOf,
+  requireRoomForHold,
+  requireRoomForVisit,
+} from './admission.ts';
+
+interface OnlineBooking {
+  readonly placement: Placement;
+  readonly admit: Admission;
+  readonly note?: string;
+  readonly requestKey?: string | null;
+}
+
+/** Places a customer's order, which the notice and the horizon apply to. */
+export async function placeOnline(
+  from: BookingDatabaseReader,
+  order: Order,
+  startsAtMs: number,
+  context: CustomerContext,
+): Promise<Placement> {
+  requireBookableStart(order.settings, startsAtMs, nowMsOf(context));
+  return placeOrder(from, order, startsAtMs);
+}
+
+/** Books for an account, or holds the time for a guest. Every route by which customers book ends here. */
+export async function bookOnline(
+  tx: BookingTransaction,
+  { placement, admit, ...details }: OnlineBooking,
+  context: CustomerContext,
+): Promise<Appointment> {
+  await context.guard.check(tx, [userLockKey(placement.employeeId)]);
+  const customerId = await admit(tx);
+  const bookedFrom = await claimTimeForClient(tx, placement, context);
+  const wanted = { ...placement, ...details, customerId, bookedFrom };
+
+  if (context.user !== undefined) {
+    await requireRoomForVisit(tx, wanted, context);
+    return submitAppointment(tx, await addAppointment(tx, wanted), context);
+  }
+
+  const heldBy = clientKeyOf(context);
+  await requireRoomForHold(tx, heldBy);
+  return holdAppointment(tx, await addAppointment(tx, { ...wanted, heldBy }), 'hold', context);
+}

@@ -1,0 +1,98 @@
+import type { Implementation } from 'holdfast/api';
+import type { AuthenApi } from '../contracts/authen.ts';
+import type { BookingApi } from '../contracts/booking.ts';
+import { ScrubJob, scrubDeletedRows } from '../deletion/scrub.ts';
+import { mailJobOptions } from '../mail/send.ts';
+import {
+  type BookingContext,
+  type BookingState,
+  type bookingVariables,
+  calendarTopic,
+  nowMsOf,
+} from './context.ts';
+import { offerFreeTimes, removeEntry } from './customers/waiting-list.ts';
+import { expireHold } from './holds.ts';
+import {
+  type AppointmentMail,
+  AppointmentMailJob,
+  BarberMailJob,
+  ExpiryJob,
+  OfferJob,
+  RatingJob,
+  WaitingMailJob,
+} from './jobs.ts';
+import { expireRequest } from './lifecycle.ts';
+import { outboxOf } from './mails/handlers.ts';
+import { isAboutHold } from './mails/to-customers.ts';
+import { ReminderJob, sendReminder } from './reminders.ts';
+import type { bookingSagas } from './sagas.ts';
+import type { BookingTables } from './schema.ts';
+
+interface JobTypes {
+  remind: typeof ReminderJob;
+  mailAppointment: typeof AppointmentMailJob;
+  mailBarber: typeof BarberMailJob;
+  mailWaitingEntry: typeof WaitingMailJob;
+  scrub: typeof ScrubJob;
+  publishRating: typeof RatingJob;
+  expire: typeof ExpiryJob;
+  offer: typeof OfferJob;
+}
+
+type BookingImplementation = Implementation<
+  typeof BookingApi,
+  { authen: typeof AuthenApi },
+  BookingTables,
+  typeof bookingVariables,
+  unknown,
+  typeof bookingSagas,
+  JobTypes,
+  BookingState
+>;
+
+export const jobHandlers: NonNullable<BookingImplementation['jobs']> = {
+  remind: {
+    on: ReminderJob,
+    handle: ({ payload }, context) => sendReminder(context.tx, payload.id, context),
+  },
+  mailAppointment: {
+    on: AppointmentMailJob,
+    ...mailJobOptions,
+    effect: ({ id, payload }, context) =>
+      outboxOf(context)
+        .deliver(id, { type: 'appointment', payload })
+        .finally(() => notifyOfHoldMail(payload, context)),
+  },
+  mailBarber: {
+    on: BarberMailJob,
+    ...mailJobOptions,
+    effect: ({ id, payload }, context) => outboxOf(context).deliver(id, { type: 'barber', payload }),
+  },
+  mailWaitingEntry: {
+    on: WaitingMailJob,
+    ...mailJobOptions,
+    effect: ({ id, payload }, context) => outboxOf(context).deliver(id, { type: 'waiting', payload }),
+  },
+  scrub: { on: ScrubJob, effect: (_, { database }) => scrubDeletedRows(database) },
+  publishRating: { on: RatingJob, effect: ({ payload }, { authen }) => authen.setMeanRating(payload) },
+  expire: {
+    on: ExpiryJob,
+    async effect({ payload: { what, id } }, { database, host, notifications }) {
+      const expire = { waiting: removeEntry, request: expireRequest, hold: expireHold }[what];
+      await database.transaction().execute((tx) => expire(tx, id, nowMsOf({ host })));
+      notifications.notify(calendarTopic);
+    },
+  },
+  offer: {
+    on: OfferJob,
+    async effect(_, context) {
+      await offerFreeTimes(context);
+      context.notifications.notify(calendarTopic);
+    },
+  },
+};
+
+/** The calendar shows a hold's deadline, and whether its mail has failed. */
+function notifyOfHoldMail(mail: AppointmentMail, { notifications }: BookingContext): void {
+  if (isAboutHold(mail)) notifications.notify(calendarTopic);
+}

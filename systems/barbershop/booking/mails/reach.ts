@@ -1,0 +1,52 @@
+import type { Roster } from '../../contracts/access.ts';
+import type { PhoneCall } from '../../contracts/visits.ts';
+import { mailDeliveryOf } from '../../mail/settings.ts';
+import type { Appointment, BookingDatabaseReader } from '../appointments.ts';
+import type { BookingContext } from '../context.ts';
+import { type CustomerRow, customersOf, findCustomer } from '../customers/customers.ts';
+import { timestampsOf } from '../periods.ts';
+import { customerNameOf } from '../views.ts';
+
+export const undeliveredMails = (from: BookingDatabaseReader) =>
+  from.selectFrom('booking_failed_mails').where('state', '!=', 'closed');
+
+/**
+ * Returns a test of whether a mail can be expected to reach a customer soon. It errs towards a needless call:
+ * while any mail is being retried, the mail server counts as down.
+ */
+export async function readMailReach(
+  roster: Roster,
+  { database, config }: BookingContext,
+): Promise<(customer: CustomerRow) => boolean> {
+  const failures = await undeliveredMails(database).select(['address', 'state']).execute();
+  const isDown =
+    mailDeliveryOf(config, roster.is_demo) === 'off' || failures.some(({ state }) => state === 'retried');
+  return ({ email }) => !isDown && email !== null && !failures.some(({ address }) => address === email);
+}
+
+/** Lists the bookings whose customers would not hear of a cancellation by mail. */
+export async function phoneCallsFor(
+  appointments: readonly Appointment[],
+  roster: Roster,
+  context: BookingContext,
+): Promise<PhoneCall[]> {
+  const { database } = context;
+  const getsMail = await readMailReach(roster, context);
+  const customers = await customersOf(database, appointments);
+
+  const calls: PhoneCall[] = [];
+  for (const appointment of appointments) {
+    const customer = customers.get(appointment.customerId);
+    if (customer === undefined || appointment.heldUntilMs !== null || getsMail(customer)) continue;
+
+    const guardian =
+      customer.guardian_id === null ? undefined : await findCustomer(database, customer.guardian_id);
+    calls.push({
+      id: appointment.id,
+      customer: customerNameOf(customer),
+      phone: customer.phone || (guardian?.phone ?? ''),
+      starts_at: timestampsOf(appointment).starts_at,
+    });
+  }
+  return calls;
+}

@@ -1,0 +1,68 @@
+import type { Roster } from '../../contracts/access.ts';
+import type { Composition } from '../../mail/outbox.ts';
+import { pageLink } from '../../mail/settings.ts';
+import { type Appointment, type BookingDatabaseReader, findAppointment } from '../appointments.ts';
+import { type BookingContext, nowMsOf } from '../context.ts';
+import { fillAccountNames, findCustomer } from '../customers/customers.ts';
+import type { BarberMail } from '../jobs.ts';
+import { readSettings } from '../shop/catalog.ts';
+import { upcomingAppointmentStates } from '../states.ts';
+import { customerNameOf, serviceNamesOf } from '../views.ts';
+import { whenText } from './to-customers.ts';
+
+const subjects: Readonly<Record<BarberMail['kind'], string>> = {
+  requested: 'New request to confirm',
+  booked: 'New booking',
+  changed: 'Booking changed',
+  cancelled: 'Booking cancelled',
+  reassigned: 'Booking moved to another barber',
+};
+
+export async function wantsMails(from: BookingDatabaseReader, employeeId: number): Promise<boolean> {
+  const muted = await from
+    .selectFrom('muted_barbers')
+    .select('employee_id')
+    .where('employee_id', '=', employeeId)
+    .execute();
+  return muted.length === 0;
+}
+
+/** Delayed mails arrive in any order, so only those that are still true are sent. */
+function isStillTrue(mail: BarberMail, { employeeId, state, startsAtMs }: Appointment): boolean {
+  const isTheirs = employeeId === mail.employeeId && upcomingAppointmentStates.includes(state);
+  const isLoss = mail.kind === 'cancelled' || mail.kind === 'reassigned';
+  return isLoss ? !isTheirs : isTheirs && startsAtMs === mail.startsAtMs;
+}
+
+export async function composeBarberMail(
+  jobId: string,
+  mail: BarberMail,
+  { staff }: Roster,
+  context: BookingContext,
+): Promise<Composition> {
+  const { database, config, authen } = context;
+  const worksHere = staff.some((member) => member.id === mail.employeeId && !member.has_left);
+  if (!worksHere || !(await wantsMails(database, mail.employeeId))) return 'superseded';
+
+  const [barber] = await authen.contacts({ ids: [mail.employeeId] });
+  const appointment = await findAppointment(database, mail.id);
+  if (!barber?.email || appointment === undefined || !isStillTrue(mail, appointment)) return 'superseded';
+  if (nowMsOf(context) >= mail.endsAtMs) return 'late';
+
+  await fillAccountNames(context);
+  const customer = await findCustomer(database, appointment.customerId);
+  const settings = await readSettings(database);
+  const when = whenText(mail.startsAtMs, settings.time_zone);
+  return {
+    id: jobId,
+    personId: barber.id,
+    shop: settings,
+    to: barber.email,
+    subject: `${subjects[mail.kind]}: ${when}`,
+    paragraphs: [
+      `${customerNameOf(customer)}: ${serviceNamesOf(appointment)}\n${when}`,
+      `Your calendar:\n${pageLink(config, '/calendar')}`,
+      'You can turn these mails off under Account.',
+    ],
+  };
+}

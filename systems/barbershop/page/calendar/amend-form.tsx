@@ -1,0 +1,54 @@
+import { useState } from 'react';
+import type { Visit } from '../../contracts/visits.ts';
+import { ServiceChoice } from '../booking/choices.tsx';
+import { Form, FormField, PriceField, SubmitButton } from '../form.tsx';
+import { bookingApi } from '../session/clients.ts';
+import { useShop } from '../shop.tsx';
+import { readTypedPrice } from '../typed-price.ts';
+import { intervalOf } from './entries.tsx';
+import { explainOverlap } from './placement-form.tsx';
+
+/** Changes a visit's services, length and price. Other services suggest their own length and price. */
+export function AmendForm({ visit, done }: { readonly visit: Visit; readonly done: () => void }) {
+  const { services, settings } = useShop();
+  const bookedMinutes = `${Math.round(intervalOf(visit).length('minutes'))}`;
+  const [serviceIds, setServiceIds] = useState<number[]>();
+  const [minutes, setMinutes] = useState(bookedMinutes);
+  const [price, setPrice] = useState(`${visit.price}`);
+
+  function choose(ids: number[]): void {
+    const chosen = services.filter(({ id }) => ids.includes(id));
+    setServiceIds(chosen.map(({ id }) => id));
+    setMinutes(`${chosen.reduce((sum, each) => sum + each.minutes, 0)}`);
+    setPrice(chosen.reduce((sum, each) => sum + each.price, 0).toFixed(2));
+  }
+
+  async function save(): Promise<void> {
+    const change = { service_ids: serviceIds, minutes: Number(minutes), price: readTypedPrice(price) };
+    await bookingApi.amend({ ...change, id: visit.id }).catch(explainOverlap);
+    done();
+  }
+
+  return (
+    <Form send={save}>
+      <ServiceChoice chosen={serviceIds ?? visit.services.map(({ id }) => id)} choose={choose} />
+      <div className="pair">
+        <FormField
+          label="Length (min)"
+          name="minutes"
+          type="number"
+          min={1}
+          max={1_440}
+          value={minutes}
+          onChange={({ target }) => setMinutes(target.value)}
+        />
+        <PriceField
+          currency={serviceIds === undefined ? visit.currency : settings.currency}
+          value={price}
+          onChange={({ target }) => setPrice(target.value)}
+        />
+      </div>
+      <SubmitButton>Save changes</SubmitButton>
+    </Form>
+  );
+}

@@ -1,0 +1,64 @@
+import { HoldfastError } from 'holdfast/client';
+import type { UndeliveredMail } from '../../contracts/mails.ts';
+import { ActionButton } from '../actions.tsx';
+import { Link } from '../link.tsx';
+import { patientAuthenApi, patientBookingApi } from '../session/clients.ts';
+import { whenText } from '../shop-format.ts';
+import { ObservableStore, useStore } from '../store.ts';
+
+const senders = { authen: patientAuthenApi, booking: patientBookingApi };
+type ListedMail = UndeliveredMail & { readonly sender: keyof typeof senders };
+
+export const undeliveredMailStore = new ObservableStore<readonly ListedMail[]>([]);
+
+export async function reloadUndeliveredMails(): Promise<void> {
+  const mailsOf = async (sender: ListedMail['sender']): Promise<ListedMail[]> =>
+    (await senders[sender].undeliveredMails()).map((mail) => ({ ...mail, sender }));
+  const mails = (await Promise.all([mailsOf('authen'), mailsOf('booking')])).flat();
+  undeliveredMailStore.set(mails.sort((one, other) => other.failed_at.localeCompare(one.failed_at)));
+}
+
+async function resend({ sender, id }: ListedMail): Promise<void> {
+  const { problem } = await senders[sender].resendMail({ id });
+  if (problem !== null) throw new HoldfastError('aborted', problem);
+  await reloadUndeliveredMails();
+}
+
+const dismiss = ({ sender, id }: ListedMail): Promise<void> =>
+  senders[sender].dismissMail({ id }).then(reloadUndeliveredMails);
+
+export function UndeliveredMails() {
+  const mails = useStore(undeliveredMailStore);
+  if (mails.length === 0) return null;
+  return (
+    <>
+      <h2>Undelivered mails</h2>
+      <ul className="rows">
+        {mails.map((mail) => (
+          <li key={`${mail.sender} ${mail.id}`}>
+            <div className="summary">
+              <b>{mail.subject}</b>
+              <p>
+                To{' '}
+                {mail.customer_id === undefined ? (
+                  mail.to || 'a guest whose request has lapsed'
+                ) : (
+                  <Link to={`/customers/${mail.customer_id}`}>{mail.to}</Link>
+                )}
+              </p>
+              <p>{mail.problem}</p>
+              <small>
+                First tried on {whenText(mail.failed_at)}. The shop{' '}
+                {mail.is_retried ? 'keeps' : 'has stopped'} trying.
+              </small>
+            </div>
+            <div className="buttons">
+              <ActionButton run={() => resend(mail)}>Send again</ActionButton>
+              <ActionButton run={() => dismiss(mail)}>Discard</ActionButton>
+            </div>
+          </li>
+        ))}
+      </ul>
+    </>
+  );
+}

@@ -1,0 +1,9 @@
+import { InvalidInput } from 'holdfast/client';
+
+/** Reads a price as typed. It refuses "1,200" and "1.200", which each have two readings. */
+export function readTypedPrice(text = ''): number {
+  if (/^\d+([.,]\d\d?)?$/.test(text.trim())) return Number(text.replace(',', '.'));
+  throw new InvalidInput('The price was not saved.', [
+    { field: 'price', message: 'Write a price as 24 or 24.50.' },
+  ]);
+}
