@@ -1,0 +1,82 @@
+import { DateTime } from 'luxon';
+
+export const zone = 'Europe/Berlin';
+export const services = [
+  { id: 1, name: 'Cut', minutes: 30, price: 24.5 },
+  { id: 2, name: 'Colour', minutes: 50, price: 60 },
+];
+const hours = [9, 10, 11, 12, 13, 14, 15, 16];
+
+/** Summer time begins on day 2. */
+export const timeOf = (day, hour) =>
+  DateTime.fromISO('2097-03-29', { zone, locale: 'en' }).plus({ days: day }).set({ hour });
+
+/** What the shop must know and must have said. It shares no code with the shop. */
+export class ShopModel {
+  visits = [];
+  /** The recipient and the subject of every mail. */
+  mails = [];
+
+  /** Every visit begins on the hour, and is over within it. */
+  freePlaces(barbers, days) {
+    const places = barbers.flatMap((barber) =>
+      days.flatMap((day) => hours.map((hour) => ({ barber, day, hour }))),
+    );
+    const booked = this.confirmed();
+    return places.filter(
+      ({ barber, day, hour }) =>
+        !booked.some((each) => each.barber === barber && each.day === day && each.hour === hour),
+    );
+  }
+
+  confirmed() {
+    return this.visits.filter(({ state }) => state === 'confirmed');
+  }
+
+  tell({ email, isDeleted, isMuted }, subject, visit = undefined) {
+    const when = visit && timeOf(visit.day, visit.hour).toFormat('cccc d LLLL yyyy, HH:mm');
+    if (email && !isDeleted && !isMuted) this.mails.push(`${email} ${subject}${when ? `: ${when}` : ''}`);
+  }
+
+  book(visit) {
+    this.visits.push({ ...visit, state: 'confirmed' });
+    this.tell(visit.family, 'Booked', visit);
+    this.tell(visit.barber, 'New booking', visit);
+  }
+
+  move(visit, place) {
+    const hasNewBarber = place.barber !== visit.barber;
+    if (hasNewBarber) this.tell(visit.barber, 'Booking moved to another barber', visit);
+    Object.assign(visit, place);
+    this.tell(visit.family, 'Moved', visit);
+    this.tell(visit.barber, hasNewBarber ? 'New booking' : 'Booking changed', visit);
+  }
+
+  cancel(visit) {
+    visit.state = 'cancelled';
+    this.tell(visit.family, 'Cancelled', visit);
+    this.tell(visit.barber, 'Booking cancelled', visit);
+  }
+
+  finish(visit, state) {
+    visit.state = state;
+    if (state === 'completed') this.tell(visit.family, 'Thank you for your visit', visit);
+  }
+
+  calendar() {
+    return this.visits.map(({ id, barber, family, name, day, hour, price, state }) => ({
+      id,
+      barber: barber.isDeleted ? `Former barber ${barber.id}` : barber.name,
+      customer: family.isDeleted ? 'Deleted customer' : name,
+      starts_at: timeOf(day, hour).toUTC().toISO(),
+      price,
+      state,
+    }));
+  }
+
+  revenue(barberId = undefined) {
+    return this.visits
+      .filter(({ state, barber }) => state === 'completed' && barber.id === (barberId ?? barber.id))
+      .reduce((sum, { price }) => sum + price, 0);
+  }
+}
