@@ -30,7 +30,8 @@ export async function openShop(
   if (isLab && (await isManaged(database))) throw new HoldfastError('failed_precondition', labModeRefusal);
 }
 
-const labModeRefusal = 'A managed shop cannot run with AUTH=lab, which lets anybody in. Remove AUTH.';
+const labModeRefusal =
+  'A managed shop cannot run with AUTH=lab, which lets anybody in. Start it without --lab and AUTH.';
 
 export async function readRoster(from: AuthenReader): Promise<Roster> {
   const { mode, is_demo } = await readShop(from);
