@@ -335,11 +335,19 @@ async function workOnPhone({ barber }) {
   await page.mouse.click(x + width / 2, y + height / 2);
   expect(await page.getByRole('link', { name: '07700' }).getAttribute('href')).toBe('tel:07700900123');
   await barber.press('Complete');
+  await barber.press('New booking');
+  await barber.tick('Haircut');
+  await barber.press('Add booking');
 
   await barber.press(/^Nils Berg.*Completed/);
   await barber.press('Change');
   await barber.inspect('change', 'Length (min)');
   await barber.submit({ Price: '12,50' }, 'Save changes');
+  await barber.press(/^Nils Berg.*Completed/);
+  await barber.press('Undo completion');
+  await barber.sees('overlaps another');
+  await page.goBack();
+
   await barber.press('New booking');
   await barber.tick('Haircut');
   await page.getByLabel('Phone').fill('+44 7700 900123');

@@ -15,6 +15,7 @@ export function AmendForm({ visit, done }: { readonly visit: Visit; readonly don
   const [serviceIds, setServiceIds] = useState<number[]>();
   const [minutes, setMinutes] = useState(bookedMinutes);
   const [price, setPrice] = useState(`${visit.price}`);
+  const keepsLength = serviceIds === undefined && minutes === bookedMinutes;
 
   function choose(ids: number[]): void {
     const chosen = services.filter(({ id }) => ids.includes(id));
@@ -24,7 +25,12 @@ export function AmendForm({ visit, done }: { readonly visit: Visit; readonly don
   }
 
   async function save(): Promise<void> {
-    const change = { service_ids: serviceIds, minutes: Number(minutes), price: readTypedPrice(price) };
+    const change = {
+      service_ids: serviceIds,
+      // A length that is sent replaces the one that an undo gives back to a shortened visit.
+      minutes: keepsLength ? undefined : Number(minutes),
+      price: readTypedPrice(price),
+    };
     await bookingApi.amend({ ...change, id: visit.id }).catch(explainOverlap);
     done();
   }
@@ -37,7 +43,7 @@ export function AmendForm({ visit, done }: { readonly visit: Visit; readonly don
           label="Length (min)"
           name="minutes"
           type="number"
-          min={1}
+          min={keepsLength ? 0 : 1}
           max={1_440}
           value={minutes}
           onChange={({ target }) => setMinutes(target.value)}
