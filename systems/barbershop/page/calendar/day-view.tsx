@@ -95,6 +95,8 @@ function useScrollToNow(date: string): RefObject<HTMLElement | null> {
       const hours = [...element.querySelectorAll<HTMLElement>('.hour')];
       const current = hours.findLast(({ dataset }) => Number(dataset.fromMs) <= Date.now());
       element.scrollTop = (current?.offsetTop ?? 0) - element.clientHeight / 4;
+      // The day's last hours cannot scroll up that far, and lists above the day can push them off the screen.
+      if (current?.dataset.now) current.scrollIntoView({ block: 'nearest' });
     };
     scroll();
     document.addEventListener('visibilitychange', scroll);
