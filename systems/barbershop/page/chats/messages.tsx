@@ -10,6 +10,9 @@ import { groupMessages, type MessageGroup } from './groups.ts';
 import { removeUnsentMessage, type UnsentMessage, unsentMessageStore } from './outbox.ts';
 import type { Chat } from './wire.ts';
 
+/** The sender of the shop's notices about appointments. */
+const noticeSenderId = 0;
+
 export interface ChatMessageListProps {
   readonly chat: Chat;
   readonly session: Session;
@@ -61,8 +64,8 @@ function GroupView({ at, author, beginsDay, messages, isOwn }: MessageGroup & { 
           <span className={isOwn ? 'aside' : undefined}>{isOwn ? 'You' : author}</span>{' '}
           <time dateTime={at.toISOString()}>{formatTime(at)}</time>
         </p>
-        {messages.map(({ seq, text }) => (
-          <p key={seq} className="message">
+        {messages.map(({ seq, text, user_id }) => (
+          <p key={seq} className="message" data-notice={user_id === noticeSenderId || undefined}>
             {text}
           </p>
         ))}
