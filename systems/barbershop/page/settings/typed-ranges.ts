@@ -62,7 +62,7 @@ const isTwentyFourHourTime = (text: string): boolean => Number.parseInt(text, 10
 const mayMeanAfternoon = (text: string): boolean => /^[1-7]([:.]\d\d)?$/.test(text);
 
 function timeIn(text: string): string | undefined {
-  const readings = ['H:mm', 'H.mm', 'H', 'h:mma', 'ha'].map((format) =>
+  const readings = ['H:mm', 'H.mm', 'H', 'h:mma', 'h.mma', 'ha'].map((format) =>
     DateTime.fromFormat(text, format, { zone: 'UTC', locale: 'en-US' }),
   );
   return readings.find((each) => each.isValid)?.toFormat('HH:mm');
