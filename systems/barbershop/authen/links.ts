@@ -64,6 +64,8 @@ export async function spendLink(tx: Transaction<AuthenTables>, { id }: AccessLin
     .where('id', '=', id)
     .returning('id')
     .executeTakeFirstOrThrow(invalidLinkError);
+  // The link has arrived another way. An invitation's mail belongs to no user, so no deletion would find it.
+  await tx.deleteFrom('authen_failed_mails').where('request', '=', JSON.stringify({ id })).execute();
 }
 
 export const invalidLinkError = (): HoldfastError =>

@@ -1,5 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { book, dayMs, hold, minuteMs, verify, walkIn } from './steps.ts';
+import { accountOf, tokenIn } from './managed-shop.ts';
+import { book, dayMs, hold, minuteMs, storedText, verify, walkIn } from './steps.ts';
 
 export function mailAcceptance(shop): void {
   async function undeliveredTo(address, service = shop.owner) {
@@ -91,5 +92,19 @@ export function mailAcceptance(shop): void {
     await owner.mark({ id: own.id, action: 'cancel' });
     await shop.app.runJobs();
     expect(mail.unreadBy('chair@example.com')).toEqual([]);
+  });
+}
+
+export function failedAddressAcceptance(shop): void {
+  it("keeps no address from a deleted barber's undelivered invitation", async () => {
+    const email = 'invited@undelivered.example';
+    shop.mail.state.refusals.set(email, '5.2.1 Mailbox disabled');
+    const token = tokenIn(await shop.owner.authen.invite({ email }));
+    await shop.app.runJobs();
+    expect((await shop.owner.authen.undeliveredMails())[0]).toMatchObject({ to: email });
+
+    const { user_id: id } = await shop.guest.authen.join({ ...accountOf('unmailed'), token });
+    await shop.owner.ask('DELETE', `/accounts/${id}`);
+    expect(await storedText(shop)).not.toContain(email);
   });
 }

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { booksAcceptance, chairAcceptance } from './books-acceptance.ts';
 import { guestAcceptance, waitingListAcceptance } from './guest-acceptance.ts';
-import { mailAcceptance } from './mail-acceptance.ts';
+import { failedAddressAcceptance, mailAcceptance } from './mail-acceptance.ts';
 import { startManagedShop } from './managed-shop.ts';
 import {
   accessAcceptance,
@@ -12,7 +12,7 @@ import {
 } from './owner-acceptance.ts';
 import { roleAcceptance } from './roles-acceptance.ts';
 import { sessionAcceptance } from './session-acceptance.ts';
-import { familyAcceptance, visitorLimitAcceptance } from './visitors-acceptance.ts';
+import { familyAcceptance, phoneAcceptance, visitorLimitAcceptance } from './visitors-acceptance.ts';
 
 /** Tests a managed shop through its gateway, with a real SMTP server. */
 export function managedShopAcceptance(database): void {
@@ -41,10 +41,12 @@ export function managedShopAcceptance(database): void {
     deskAcceptance,
     visitorLimitAcceptance,
     familyAcceptance,
+    phoneAcceptance,
     sessionAcceptance,
     booksAcceptance,
     chairAcceptance,
     mailAcceptance,
+    failedAddressAcceptance,
     roleAcceptance,
     modeAcceptance,
   ])

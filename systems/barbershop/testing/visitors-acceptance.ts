@@ -147,6 +147,20 @@ export function familyAcceptance(shop): void {
     await eva.withdraw({ id: son.id });
   });
 
+  it('keeps a child who first came as a guest with a parent whose address changes', async () => {
+    const [barber, parent] = [await shop.newBarber(), await shop.newUser()];
+    await book(shop, barber, '09:00', 'oldhome@example.com');
+    await verify(shop, parent, 'oldhome@example.com');
+    const order = { employee_id: barber.id, service_ids: [1], starts_at: shop.at('10:00') };
+    const { customer_id: id } = await parent.reserve({ ...order, for_name: 'Gus Guest' });
+
+    await verify(shop, parent, 'newhome@example.com');
+    expect((await parent.myVisits()).visits).toHaveLength(2);
+    expect((await barber.customer({ id })).email).toBe('newhome@example.com');
+  });
+}
+
+export function phoneAcceptance(shop): void {
   it("finds a customer by any spelling of their number in the shop's country", async () => {
     const { owner } = shop;
     await expect(owner.saveSettings({ ...shopSettings, country: 'UK' })).rejects.toThrow('such as GB');

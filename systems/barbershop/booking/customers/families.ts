@@ -52,6 +52,10 @@ export async function storeRelative(
   const known = family.find((member) => isManagedBy(accountId, member) && isSameName(member, details));
   if (known === undefined) return addGuest(tx, details, { guardianId: accountId });
 
-  await updateCustomer(tx, { ...known, phone: details.phone || known.phone });
+  await updateCustomer(tx, {
+    ...known,
+    phone: details.phone || known.phone,
+    guardian_id: known.id === accountId ? null : accountId,
+  });
   return known.id;
 }
