@@ -4,7 +4,7 @@ import { callsScenario } from './scenarios/calls/scenario.ts';
 import { causalCheckFailureTexts, causalStoreMutants } from './scenarios/causal/mutants.ts';
 import { causalStoreScenario } from './scenarios/causal/scenario.ts';
 import { raftCheckFailureTexts, replicatedLogMutants } from './scenarios/log/mutants.ts';
-import { replicatedLogScenario } from './scenarios/log/scenario.ts';
+import { replicatedLogScenario, restoredLogScenario } from './scenarios/log/scenario.ts';
 import { type PlantedRegistryBug, plantedRegistryBugs } from './scenarios/registry/bugs.ts';
 import { registryScenario } from './scenarios/registry/scenario.ts';
 import { toystoreCheckFailureTexts, toystoreMutants } from './scenarios/toystore/mutants.ts';
@@ -25,6 +25,7 @@ export const simulationScenarios: readonly Scenario[] = [
   causalStoreScenario(),
   replicatedLogScenario(),
   toystoreScenario(),
+  restoredLogScenario(),
 ];
 
 export const plantedBugScenarios: readonly PlantedBugScenario[] = [

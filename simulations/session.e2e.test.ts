@@ -23,7 +23,7 @@ async function run(
 describe('npm run sim', { timeout: 120_000 }, () => {
   it('runs every scenario, the regressions first, and the canaries', async () => {
     const { passed, failed, lines } = await run({ seeds: 1 }, new Map([['registry', [1404]]]));
-    expect([passed, failed]).toEqual([6, 0]);
+    expect([passed, failed]).toEqual([7, 0]);
     const perScenario = lines.filter((line) => !line.startsWith(' '));
     expect(perScenario[0]).toMatch(
       /^registry: 1 regressions and 1 seeds, \d+ events, \d+ events\/s: passed$/,
@@ -32,7 +32,8 @@ describe('npm run sim', { timeout: 120_000 }, () => {
     expect(perScenario[2]).toMatch(/^causal: 1 seeds, .*: passed$/);
     expect(perScenario[3]).toMatch(/^log: 1 seeds, .*: passed$/);
     expect(perScenario[4]).toMatch(/^toystore: 1 seeds, .*: passed$/);
-    expect(perScenario[5]).toMatch(/^canaries: 2 of 2 planted bugs found: passed$/);
+    expect(perScenario[5]).toMatch(/^log-restored: 1 seeds, .*: passed$/);
+    expect(perScenario[6]).toMatch(/^canaries: 2 of 2 planted bugs found: passed$/);
   });
 
   it('reports a failure with the end of its trace, its cause and a replay command', async () => {
@@ -51,6 +52,14 @@ describe('npm run sim', { timeout: 120_000 }, () => {
     expect(failed).toBe(1);
     expect(lines.at(-2)).toMatch(/: failed seeds: 500 501 .* 524 525 526$/);
     expect(lines.at(-1)).toMatch(/: 27 seeds from 500, .*: FAILED$/);
+  });
+
+  it('counts the runs that reach a stated limit, and does not fail them', async () => {
+    const { failed, lines } = await run({ scenario: 'log-restored', seeds: 12 });
+    const runsAtLimit = Number(/at a stated limit: (\d+)/.exec(lines.join('\n'))?.[1]);
+    expect(failed).toBe(0);
+    expect(runsAtLimit).toBeGreaterThan(0);
+    expect(runsAtLimit).toBeLessThan(12);
   });
 
   it('prints the full trace of a single seed deterministically', async () => {

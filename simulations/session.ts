@@ -9,6 +9,7 @@ import {
   simulationScenarios,
 } from './catalog.ts';
 import type { SimulationCliOptions } from './options.ts';
+import { hasReachedStatedLimit } from './stated-limit.ts';
 import { runBatch, sweep } from './sweep.ts';
 import { TracePrinter } from './trace-printer.ts';
 
@@ -56,10 +57,12 @@ function replay({ print }: SimulationSuiteRun, scenario: Scenario, seed: number)
   const first = runScenario(printer.scenario, seed, whole);
   printer.tell();
   const second = runScenario(scenario, seed, whole);
-  if (!first.ok) print(describeFailure({ ...first, transcript: [] }));
+  const isAtLimit = hasReachedStatedLimit(first);
+  if (!first.ok) print(isAtLimit ? first.message : describeFailure({ ...first, transcript: [] }));
+
   const same = first.traceHash === second.traceHash;
   const twice = same ? 'twice the same' : `but ${second.traceHash} the second time: not deterministic`;
-  const ok = first.ok && same;
+  const ok = (first.ok || isAtLimit) && same;
   const length = `${first.events} events, ${(first.virtualMs / 1000).toFixed(3)} s`;
   print(`${scenario.name}: seed ${seed}, ${length}, trace ${first.traceHash}, ${twice}: ${verdict(ok)}`);
   return ok;
@@ -83,6 +86,8 @@ async function runMany(
   const failedSeeds = all.flatMap((totals) => totals.failedSeeds);
   const ok = failedSeeds.length === 0;
   if (!ok) print(`  ${scenario.name}: failed seeds: ${failedSeeds.join(' ')}`);
+  if (swept.runsAtLimit > 0)
+    print(`  ${scenario.name}: runs that ended at a stated limit: ${swept.runsAtLimit}`);
 
   const events = all.reduce((sum, totals) => sum + totals.events, 0);
   const perS = Math.round((events / (performance.now() - startedMs)) * 1000);

@@ -7,6 +7,7 @@ import {
   type Scenario,
   simulatorLimits,
 } from 'holdfast/simulator';
+import { hasReachedStatedLimit } from './stated-limit.ts';
 import { TracePrinter } from './trace-printer.ts';
 
 /** The number of trace lines printed for a failure. */
@@ -30,6 +31,7 @@ export interface SeedRange {
 export interface SweepTotals {
   runs: number;
   events: number;
+  runsAtLimit: number;
   readonly failedSeeds: number[];
 }
 
@@ -43,13 +45,17 @@ type Print = (line: string) => void;
 
 /** Runs a range of seeds in this thread, and prints the failures. */
 export function runBatch(scenario: Scenario, range: SeedRange, print: Print): SweepTotals {
-  const totals: SweepTotals = { runs: 0, events: 0, failedSeeds: [] };
+  const totals: SweepTotals = { runs: 0, events: 0, runsAtLimit: 0, failedSeeds: [] };
   const printer = range.trace ? new TracePrinter(scenario, print) : undefined;
   const onRun = (result: RunResult): void => {
     totals.runs++;
     totals.events += result.events;
     printer?.tell();
     if (result.ok) return;
+    if (hasReachedStatedLimit(result)) {
+      totals.runsAtLimit++;
+      return;
+    }
     totals.failedSeeds.push(result.seed);
     print(describeFailure(range.trace ? { ...result, transcript: [] } : result));
   };
@@ -76,7 +82,7 @@ export async function sweep(
 ): Promise<SweepTotals> {
   if (range.trace || range.seeds <= batchSeedsMax) return runBatch(scenario, range, print);
 
-  const totals: SweepTotals = { runs: 0, events: 0, failedSeeds: [] };
+  const totals: SweepTotals = { runs: 0, events: 0, runsAtLimit: 0, failedSeeds: [] };
   const endSeed = range.firstSeed + range.seeds;
   let nextSeed = range.firstSeed;
 
@@ -84,6 +90,7 @@ export async function sweep(
     for (const line of lines) print(line);
     totals.runs += batch.runs;
     totals.events += batch.events;
+    totals.runsAtLimit += batch.runsAtLimit;
     totals.failedSeeds.push(...batch.failedSeeds);
     if (totals.runs % progressEverySeeds === 0 && totals.runs < range.seeds) {
       print(

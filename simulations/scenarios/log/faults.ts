@@ -43,12 +43,15 @@ export function randomReplicatedLogFaults(prng: Prng): FaultProfile {
     };
     return { network, disk, clock, schedule: { ...schedule, ...whole, ...often } };
   }
-  if (die === 3) return oldDisks(all, prng);
+  if (die === 3) return replacedDiskFaults(all, prng);
   return all;
 }
 
 /** Repeatedly restores one disk from a copy or replaces it, while partitioning the other replicas. */
-function oldDisks({ network, disk, clock, schedule }: FaultProfile, prng: Prng): FaultProfile {
+export function replacedDiskFaults(
+  { network, disk, clock, schedule }: FaultProfile,
+  prng: Prng,
+): FaultProfile {
   const often = { crashEveryMs: 500 + prng.below(1_500), powerChance: 1, downMsMax: 300, downHostsMax: 1 };
   const damage = {
     wipeChance: prng.fraction() * 0.4,

@@ -8,6 +8,7 @@ import type {
 } from 'holdfast/replicated-log';
 import type { SimulatedHost, Simulation } from 'holdfast/simulator';
 import { AppendListStateMachine } from './machine.ts';
+import { RestoreLimit } from './restore-limit.ts';
 
 export const raftReplicaPort = 8111;
 
@@ -33,6 +34,7 @@ export class SimulatedRaftReplica {
   readonly id: number;
   readonly name: string;
   readonly #options: SimulatedRaftReplicaOptions;
+  readonly #restoreLimit = new RestoreLimit();
   #log: ReplicatedLog | undefined;
   #list = new AppendListStateMachine();
 
@@ -58,6 +60,11 @@ export class SimulatedRaftReplica {
 
   get texts(): readonly string[] {
     return this.#list.texts;
+  }
+
+  /** Ends the run if this replica has reached the limit on replaced disks. */
+  checkRestoreLimit(): void {
+    this.#restoreLimit.check(this.log?.replica, this.#options.machine.damages.length);
   }
 
   #run(host: Host): void {

@@ -1,10 +1,10 @@
 import type { ReplicatedLog } from 'holdfast/replicated-log';
 import { openReplicatedLog } from 'holdfast/replicated-log';
-import type { Scenario, Simulation, Subject } from 'holdfast/simulator';
+import { type Scenario, type Simulation, type Subject, swarm } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
 import { RaftInvariantChecks } from './checks.ts';
 import { ReplicatedListClient } from './client.ts';
-import { randomReplicatedLogFaults, slowNetworkFaultProfile } from './faults.ts';
+import { randomReplicatedLogFaults, replacedDiskFaults, slowNetworkFaultProfile } from './faults.ts';
 import { ReplicatedListHistory } from './history.ts';
 import { loadMutatedReplicatedLog, type ReplicatedLogMutant } from './mutants.ts';
 import { type RaftScenarioParameters, randomRaftParameters, shortLivedLeaderParameters } from './plan.ts';
@@ -38,7 +38,25 @@ export function replicatedLogScenario(mutant?: ReplicatedLogMutant): Scenario {
         mutant?.needsShortLivedLeaders === true
           ? shortLivedLeaderParameters(prng)
           : randomRaftParameters(prng);
-      return new LogSubject(simulation, plan, must(open, 'the log'));
+      return new LogSubject(simulation, plan, must(open, 'the log'), recallPatienceMsFor(simulation, plan));
+    },
+  };
+}
+
+/**
+ * Replaces disks under the default timeouts, where `log` would wait for every peer. A run that reaches the
+ * guide's limit on restored copies ends there, and is counted.
+ */
+export function restoredLogScenario(): Scenario {
+  return {
+    ...replicatedLogScenario(),
+    name: 'log-restored',
+    summary: 'the replicated log with restored disks, under its default timeouts',
+    faults: (prng) => replacedDiskFaults(swarm(prng), prng),
+    run: (simulation) => {
+      const subject = new LogSubject(simulation, randomRaftParameters(simulation.prng), openReplicatedLog);
+      simulation.afterEachStep(() => subject.checkRestoreLimit());
+      return subject;
     },
   };
 }
@@ -64,7 +82,12 @@ class LogSubject implements Subject {
   #isLoaded = true;
   #lacking: string | undefined = 'not looked at yet';
 
-  constructor(simulation: Simulation, plan: RaftScenarioParameters, open: typeof openReplicatedLog) {
+  constructor(
+    simulation: Simulation,
+    plan: RaftScenarioParameters,
+    open: typeof openReplicatedLog,
+    recallPatienceMs?: number,
+  ) {
     this.#simulation = simulation;
     this.#plan = plan;
     const { wipeChance, restoreChance, corruptEveryMs } = simulation.profile.schedule;
@@ -83,7 +106,7 @@ class LogSubject implements Subject {
           members,
           open,
           buffers: plan.buffers,
-          recallPatienceMs: recallPatienceMsFor(simulation, plan),
+          recallPatienceMs,
           applied: (by, index, term, command) => {
             if (isPlainRaft) this.#checks.looksAtCandidates(this.#replicas, index, term);
             this.#checks.applied(by, index, term, command);
@@ -103,6 +126,10 @@ class LogSubject implements Subject {
     this.#checks.looksAtLeaders(this.#replicas);
     if (++this.#events % lookEvery === 0) this.#checks.looksAtPairs(this.#replicas);
     return this.#checks.problem;
+  }
+
+  checkRestoreLimit(): void {
+    for (const replica of this.#replicas) replica.checkRestoreLimit();
   }
 
   stopLoad(): void {
@@ -155,7 +182,8 @@ class LogSubject implements Subject {
   }
 
   #changeMembersRandomly(): void {
-    const { simulation, plan } = { simulation: this.#simulation, plan: this.#plan };
+    const simulation = this.#simulation;
+    const plan = this.#plan;
     simulation.after(simulation.prng.fraction() * 2 * plan.changeEveryMs, () => {
       if (!this.#isLoaded) return;
       const leader = this.#leader();

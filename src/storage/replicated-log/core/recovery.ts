@@ -59,6 +59,7 @@ export class ReplicaRecovery {
   /** The result of the recovery is being written to disk. */
   #isBeingNoted = false;
   #isOver = false;
+  #hasTimedOut = false;
 
   constructor(state: RaftPersistentState, condition: DiskIntegrityState, timeoutMs: number) {
     this.#state = state;
@@ -85,6 +86,11 @@ export class ReplicaRecovery {
   /** The voters that have not responded in the current round. */
   get awaited(): readonly Seat[] {
     return this.#others().filter(({ address }) => !this.#responded.has(address));
+  }
+
+  /** Whether a silent peer or the floor was given up. That is safe only if the disk is intact. */
+  get hasTimedOut(): boolean {
+    return this.#hasTimedOut;
   }
 
   get condition(): DiskIntegrityState {
@@ -214,8 +220,12 @@ export class ReplicaRecovery {
 
   #reviseFloor(nowMs: number): void {
     const isExpired = nowMs - this.#sinceMs > this.#timeoutMs + limits.intactFloorMs;
-    if (isExpired && this.#condition !== 'doubted') this.#floor = undefined;
-    else if (this.#isRoundOver(nowMs)) this.#endRound(nowMs);
+    if (isExpired && this.#condition !== 'doubted') {
+      this.#floor = undefined;
+      this.#hasTimedOut = true;
+    } else if (this.#isRoundOver(nowMs)) {
+      this.#endRound(nowMs);
+    }
   }
 
   /** Sets or lowers the floor to the best log of this round, and begins the next round. */
@@ -227,6 +237,7 @@ export class ReplicaRecovery {
     }
     if (this.#floor === undefined || compareLogPositions(best, this.#floor) < 0) this.#floor = best;
 
+    this.#hasTimedOut ||= this.awaited.length > 0;
     this.#responded.clear();
     this.#roundSinceMs = nowMs;
   }

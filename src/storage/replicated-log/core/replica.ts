@@ -83,6 +83,11 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     return lead !== undefined && this.applied.index >= lead.first;
   }
 
+  /** See `ReplicaRecovery.hasTimedOut`. */
+  get hasRecoveryTimedOut(): boolean {
+    return this.#recovery?.hasTimedOut === true;
+  }
+
   /** Why this replica has no leader or takes no part, and what to do. Undefined if all is well. */
   get problem(): string | undefined {
     return describeReplicaProblem({
