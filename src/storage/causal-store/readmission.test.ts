@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { limits } from './limits.ts';
 import { CausalStoreTestCluster } from './testing/cluster.ts';
 
@@ -48,4 +48,44 @@ it('keeps its members while a new disk cannot join, and that replica says why it
   cluster.host('r1').setDiskFull(false);
   cluster.untilEqual();
   expect(cluster.store('r1').status().problem).toBeUndefined();
+});
+
+/** Replicas that both request to join compare random ids. These seeds give both orders. */
+const seeds = [1, 2, 3, 4, 5, 6];
+
+it.each(seeds)('admits a new disk at the only replica that has data (seed %i)', (seed) => {
+  const cluster = CausalStoreTestCluster.ready(2, { seed });
+  cluster.put('r1', 'kept', 1);
+  cluster.host('r2').crash('power');
+  cluster.runFor(2 * limits.outdatedMs);
+
+  replaceDisks(cluster, ['r2']);
+  cluster.untilEqual();
+
+  expect(cluster.get('r2', 'kept').kind).toBe('found');
+});
+
+describe.each([
+  ['knows the remaining member', []],
+  ['missed the readmission of the remaining member', ['r1']],
+])('a removed replica that %s', (_title, replaced) => {
+  it.each(seeds)('brings no deleted key back when it returns (seed %i)', (seed) => {
+    const cluster = CausalStoreTestCluster.ready(3, { seed });
+    replaceDisks(cluster, ['r2']);
+    cluster.put('r1', 'deleted', 1);
+    cluster.untilEqual();
+    cluster.host('r2').crash('power');
+    cluster.changeView('r3', 'r2', false);
+    replaceDisks(cluster, replaced);
+
+    cluster.delete('r1', 'deleted');
+    cluster.until(() => cluster.tombstonesOf('r1') === 0, 'the tombstone is collected', 60_000);
+    cluster.host('r3').crash('power');
+    cluster.runFor(2 * limits.lostMs);
+
+    cluster.restart('r2');
+    cluster.untilEqual(['r1', 'r2']);
+
+    for (const name of ['r1', 'r2']) expect(cluster.get(name, 'deleted').kind).toBe('absent');
+  });
 });

@@ -17,6 +17,7 @@ import {
   hasLostAcknowledgedRecords,
   isInSeparateGroup,
   isMembershipOneSided,
+  isPeerKnownStale,
   mustReplicaRejoinCluster,
 } from './peer-admission.ts';
 import type { MemberChange } from './record.ts';
@@ -38,6 +39,8 @@ interface Joining {
   readonly epoch: number;
   readonly node: string;
   readonly startedAtMs: number;
+  /** Whether the request before this one timed out. */
+  readonly isRetry: boolean;
 }
 
 /**
@@ -84,25 +87,24 @@ export class ReplicaRejoiner {
 
   /** Sends a join request to a peer that demands one, and tries the next such peer after a timeout. */
   join(nowMs: number): void {
-    const { ledger, exchange, newId, emit, isTrusted } = this.#options;
+    const { exchange, newId, emit, isTrusted } = this.#options;
     if (exchange.hasOpen) this.#lastOpenMs = nowMs;
     this.#trackSeparation(nowMs);
     this.#reportStall(nowMs);
     if (this.#incoming !== undefined || this.isDiskFull) return;
     if (this.#joining !== undefined && nowMs - this.#joining.startedAtMs < limits.joinMs) return;
+
+    const isRetry = this.#joining !== undefined;
     this.#joining = undefined;
-    const aloneMs = nowMs - this.#lastOpenMs;
-    for (const { isUp, verdict, judgement, separateSinceMs = nowMs, address: from } of this.#inTurn()) {
+    for (const peer of this.#inTurn()) {
+      const { isUp, verdict, address: from } = peer;
       if (!isUp || verdict === undefined || !isTrusted(from)) continue;
-      const isOutdated = aloneMs > limits.outdatedMs && isMembershipOneSided(judgement, verdict);
-      const isLost = aloneMs > limits.lostMs;
-      const isSeparated = nowMs - separateSinceMs > limits.separatedMs;
-      const isDemanded = mustReplicaRejoinCluster(ledger.state, ledger.own, from, verdict, isLost);
-      if (!isOutdated && !isSeparated && !isDemanded) continue;
+      if (!this.#mustJoinThrough(peer, verdict, nowMs)) continue;
+
       const epoch = ++this.#epochs;
       const node = newId();
       this.#lastAsked = from;
-      this.#joining = { from, epoch, node, startedAtMs: nowMs };
+      this.#joining = { from, epoch, node, startedAtMs: nowMs, isRetry };
       this.#report({ type: 'rejoining', through: from, because: verdict.judgement });
       emit({
         type: 'send',
@@ -112,6 +114,19 @@ export class ReplicaRejoiner {
       });
       return;
     }
+  }
+
+  #mustJoinThrough(peer: PeerState, verdict: HandshakeVerdictMessage, nowMs: number): boolean {
+    const { state, own } = this.#options.ledger;
+    const { address, judgement, separateSinceMs = nowMs } = peer;
+
+    // Being alone suggests that this replica is the stale one, unless it knows that the peer is.
+    const aloneMs = isPeerKnownStale(state, peer) ? 0 : nowMs - this.#lastOpenMs;
+    const isOutdated = aloneMs > limits.outdatedMs && isMembershipOneSided(judgement, verdict);
+    const isLost = aloneMs > limits.lostMs;
+    const isSeparated = nowMs - separateSinceMs > limits.separatedMs;
+
+    return isOutdated || isSeparated || mustReplicaRejoinCluster(state, own, address, verdict, isLost);
   }
 
   #reportStall(nowMs: number): void {
@@ -171,9 +186,11 @@ export class ReplicaRejoiner {
 
   /**
    * If all replicas request to join and none admits, the one with the lowest incarnation admits the others.
+   * It may be unable to, so a replica whose request has timed out admits them too.
    */
   #winsTieBreak({ greeting }: PeerState): boolean {
-    return this.#incoming === undefined && (greeting?.origin ?? '') > this.#options.ledger.own.origin;
+    if (this.#incoming !== undefined) return false;
+    return this.#joining?.isRetry === true || (greeting?.origin ?? '') > this.#options.ledger.own.origin;
   }
 
   /** Handles a local membership record that has become durable. */

@@ -112,6 +112,14 @@ export function isMembershipOneSided(
 }
 
 /**
+ * Whether this replica knows the peer's node, and knows that it was removed, replaced or restored. Its
+ * snapshot can have keys whose tombstones were collected since.
+ */
+export function isPeerKnownStale(state: State, { greeting, judgement }: PeerState): boolean {
+  return judgement !== 'open' && greeting !== undefined && state.nodes.current(greeting.node) !== undefined;
+}
+
+/**
  * Whether the peer shares a history with this replica, but was admitted as a node that is unknown here. If
  * that lasts, the replicas have split into groups between which no record passes, and this one has to join
  * the peer's. If neither knows the other's node, the one with the higher address joins.
@@ -120,9 +128,8 @@ export function isInSeparateGroup(state: State, own: ReplicaIdentity, peer: Peer
   const { greeting, judgement, verdict } = peer;
   if (greeting === undefined || verdict === undefined || judgement !== 'rejoin') return false;
 
-  const isNodeKnown = state.nodes.current(greeting.node) !== undefined;
   const hasHeardOfThisAddress = verdict.bindingBy !== undefined && verdict.bindingBy.origin !== '';
-  if (isNodeKnown || !hasHeardOfThisAddress) return false;
+  if (isPeerKnownStale(state, peer) || !hasHeardOfThisAddress) return false;
 
   return verdict.judgement === 'open' || (verdict.judgement === 'rejoin' && peer.address < own.address);
 }
