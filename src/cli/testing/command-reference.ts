@@ -35,7 +35,8 @@ function builtinSection({ name, args, summary, options, examples }: BuiltinComma
     `### ${name}`,
     `\`${usage}\`: ${escaped(summary)}.`,
     ...table('option', options),
-    ...table('example', examples),
+    // A single example only repeats the usage.
+    ...(examples.length > 1 ? table('example', examples) : []),
   ];
 }
 
