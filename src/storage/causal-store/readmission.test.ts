@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { limits } from './limits.ts';
-import { CausalStoreTestCluster } from './testing/cluster.ts';
+import { CausalStoreTestCluster, causalTokenOf } from './testing/cluster.ts';
 
 /** Gives each replica in turn an empty disk, so that it is admitted as a new node. */
 function replaceDisks(cluster: CausalStoreTestCluster, names: readonly string[]): void {
@@ -88,4 +88,24 @@ describe.each([
 
     for (const name of ['r1', 'r2']) expect(cluster.get(name, 'deleted').kind).toBe('absent');
   });
+});
+
+it('does not satisfy the token of a write that a restored disk has lost', () => {
+  const cluster = CausalStoreTestCluster.ready(3);
+  const partition = cluster.isolate('r3');
+  cluster.changeView('r1', 'r3', false);
+  const kept = causalTokenOf(cluster.put('r3', 'key', 'old'));
+  const copy = cluster.host('r3').diskImage();
+  const lost = causalTokenOf(cluster.put('r3', 'key', 'new', kept));
+
+  cluster.host('r3').crash('power');
+  cluster.host('r3').replaceDisk(copy);
+  partition.mend();
+  cluster.restart('r3');
+  cluster.untilEqual();
+
+  for (const name of cluster.names) {
+    expect(cluster.get(name, 'key', kept)).toMatchObject({ value: '"old"' });
+    expect(cluster.get(name, 'key', lost).kind).toBe('uncovered');
+  }
 });

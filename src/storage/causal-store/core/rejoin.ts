@@ -92,25 +92,20 @@ function surplusOf(old: State, covered: ReadonlyMap<string, number>): Write[] {
   return surplus.sort((one, two) => compareVersions(versionOf(one), versionOf(two)));
 }
 
-/** Returns this node's incarnations whose records the other replicas will never receive in full. */
+/**
+ * Returns the incarnations whose every record is accounted for. Among this node's, that is only the running
+ * one: the disk may be a copy that lacks the last records of an earlier one.
+ */
 function abandonedBy(old: State, was: ReplicaIdentity, covered: ReadonlyMap<string, number>): string[] {
   const abandoned = new Set([was.origin]);
   // If the other replicas lack the record that marked an origin as abandoned, it must be marked again.
   for (const [origin, by] of old.nodes.abandoned)
     if (!versionVectorIncludesRecord(covered, by)) abandoned.add(origin);
-  for (const { origin, node } of old.nodes.lives) {
-    if (
-      node === was.node &&
-      versionVectorEntryOf(old.applied, origin) > versionVectorEntryOf(covered, origin)
-    ) {
-      abandoned.add(origin);
-    }
-  }
   return [...abandoned].sort();
 }
 
 /**
- * Returns the other nodes' records that the old state had and all other replicas lack. Those that still
+ * Returns the remaining records that the old state had and all other replicas lack. Those that still
  * decide a key's value are resubmitted, so that no request waits for ever for a record that no replica has.
  */
 function vouchedBy(
