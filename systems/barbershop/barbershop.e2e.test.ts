@@ -129,7 +129,8 @@ describe('the barbershop behind its gateway', () => {
     await expect.poll(async () => (await status())?.status, { timeout: 15_000 }).toBe(202);
     const at = (instance: string, by: TestUser) =>
       new RecordingChatClient(`ws://${shop.addressOf(instance)}/chat/${url.slice(-8)}?live=1`, by.headers);
-    const [dying, other] = [at('chat-2', anna), at('chat-1', ben)];
+    const dying = at('chat-2', anna);
+    const other = at('chat-1', ben);
     const there = () => other.heard.findLast(({ type }) => type === 'presence')?.user_ids;
     await expect.poll(there, { timeout: 5_000 }).toEqual([anna.id, ben.id]);
     await shop.kill('chat-2');

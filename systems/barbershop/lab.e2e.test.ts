@@ -20,7 +20,8 @@ describe('the barbershop with AUTH=lab, which trusts X-User', () => {
 
   it('books for the user in X-User, and lets any caller delete an account', async () => {
     const { newUser, newBarber, book, act, ask, reaches } = createBookingTestClient(stage);
-    const [anna, ben] = [await newUser(), await newBarber()];
+    const anna = await newUser();
+    const ben = await newBarber();
     expect((await ask(undefined, 'GET', '/booking/appointments')).status).toBe(403);
     expect((await act(ben, (await book(anna, ben, bookingTimeAt(10))).body, 'decline')).status).toBe(200);
     expect((await ask(undefined, 'DELETE', `/accounts/${anna.id}`)).status).toBe(204);

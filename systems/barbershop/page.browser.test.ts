@@ -186,10 +186,8 @@ it('a barber sets hours and confirms what a customer books, who later cancels an
     testCustomer('lena', 'Lena', 'Moss'),
   ] as const;
   for (const person of people) await DemoClient.signUp(gateway, person);
-  const [otto, lena] = [
-    await BrowserUser.come(gateway, browser, 800),
-    await BrowserUser.come(gateway, browser, 375),
-  ];
+  const otto = await BrowserUser.come(gateway, browser, 800);
+  const lena = await BrowserUser.come(gateway, browser, 375);
   const press = ({ page }: BrowserUser, name: string | RegExp) =>
     page.getByRole('button', { name }).click();
   await otto.signIn(people[0], '/appointments');

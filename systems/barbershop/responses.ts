@@ -10,7 +10,7 @@ export const permissionDeniedError = (): HoldfastError =>
   new HoldfastError('permission_denied', 'You are not allowed to do that.');
 
 export const lastOwnerError = (): HoldfastError =>
-  new HoldfastError('aborted', "This is the shop's last owner. Make somebody else an owner first.");
+  new HoldfastError('aborted', "This is the shop's last owner. Make another user an owner first.");
 
 /** Returns this instance's own address, so that a gateway's clients see which instance responded. */
 export function ownAddressOf({ socket: { localAddress = '', localPort } }: OperationRequest): string {

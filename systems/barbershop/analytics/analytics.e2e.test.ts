@@ -66,7 +66,9 @@ it("reports the workload's expected statistics after deletions, kills and a rebu
 });
 
 it("shows a barber's statistics only to that barber and to admins", async () => {
-  const [own, other, customer] = [await newUser('employee'), await newUser('employee'), await newUser()];
+  const own = await newUser('employee');
+  const other = await newUser('employee');
+  const customer = await newUser();
   await admin.send('POST', '/analytics/etl/run');
   const statuses = (method: string, path: string) =>
     Promise.all([own, other, customer, undefined].map(async (by) => (await ask(by, method, path)).status));

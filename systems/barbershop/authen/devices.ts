@@ -56,6 +56,10 @@ export const deviceHandlers = {
     if (user?.session !== device.session) throw invalidCredentialsError();
 
     const claims = { auth_time: device.signed_in_at_ms / 1_000 };
-    return { user_id: user.id, token: await state.accounts.refresh({ ...user, claims }) };
+    return {
+      user_id: user.id,
+      username: user.username,
+      token: await state.accounts.refresh({ ...user, claims }),
+    };
   },
 } satisfies Partial<AuthenHandlers>;

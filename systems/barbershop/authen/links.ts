@@ -64,7 +64,11 @@ export async function spendLink(tx: Transaction<AuthenTables>, { id }: AccessLin
     .where('id', '=', id)
     .returning('id')
     .executeTakeFirstOrThrow(invalidLinkError);
-  // The link has arrived another way. An invitation's mail belongs to no user, so no deletion would find it.
+  await forgetMailOf(tx, id);
+}
+
+/** An invitation's mail belongs to no user, so it has to be deleted with its link. */
+export async function forgetMailOf(tx: Transaction<AuthenTables>, id: number): Promise<void> {
   await tx.deleteFrom('authen_failed_mails').where('request', '=', JSON.stringify({ id })).execute();
 }
 

@@ -104,7 +104,7 @@ function userLookupService(clusterKey: string | undefined, usersOf: () => UserRe
       const { firstName, lastName, session } = user;
       // Nobody can book or start a chat with a barber who has left.
       const userType = user.isDisabled ? 'disabled' : user.userType;
-      return { firstName, lastName, userType, session };
+      return { firstName, lastName, userType, session, shopMode: await usersOf().shopMode() };
     },
   });
 }

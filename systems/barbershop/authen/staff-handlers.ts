@@ -5,7 +5,7 @@ import { requireClusterKey } from './admin-route.ts';
 import type { AuthenContext, AuthenHandlers } from './authen.ts';
 import { otherOwnersOf } from './erasure.ts';
 import { outboxOf } from './link-mails.ts';
-import { addLink, linkUrlOf, validLinks } from './links.ts';
+import { addLink, forgetMailOf, linkUrlOf, validLinks } from './links.ts';
 import { isManaged, readRoster, readShop, switchToManaged } from './shop.ts';
 
 const demoOwner = {
@@ -32,10 +32,13 @@ export const staffHandlers = {
   },
   invite: ({ email = null }, context) => issueLink({ kind: 'invitation', email }, context),
   revokeInvitation: ({ id }, { database }) =>
-    database
-      .deleteFrom('links')
-      .where((eb) => eb.and({ id, kind: 'invitation' }))
-      .execute(),
+    database.transaction().execute(async (tx) => {
+      const { numDeletedRows } = await tx
+        .deleteFrom('links')
+        .where((eb) => eb.and({ id, kind: 'invitation' }))
+        .executeTakeFirst();
+      if (numDeletedRows > 0) await forgetMailOf(tx, id);
+    }),
 
   async passwordLink({ id }, context) {
     if ((await context.state.users.find(id)) === undefined)

@@ -8,6 +8,7 @@ import {
   type Transaction,
 } from 'holdfast';
 import type { Guard } from 'holdfast/transactions';
+import type { ShopMode } from '../contracts/account-forms.ts';
 import { noOpDeletionGuard } from '../deletion/unguarded.ts';
 import { userLockKey } from '../deletion/wire.ts';
 import { BarberRated, UserCreated, UserTypeChanged } from '../events.ts';
@@ -277,6 +278,11 @@ export class UserRepository {
       }),
     );
     this.#changes.noted();
+  }
+
+  async shopMode(): Promise<ShopMode> {
+    const shop = await this.#database.replica().selectFrom('shop').select('mode').executeTakeFirstOrThrow();
+    return shop.mode;
   }
 
   /** Adds an erased user to the change feed. */

@@ -241,7 +241,7 @@ export async function enqueueMail(
     await tx.enqueue(AppointmentMailJob, { kind, id, revision, customerId, startsAtMs, endsAtMs });
 }
 
-/** Tells a barber of a change that somebody else has made. */
+/** Tells a barber of a change that another person has made. */
 export async function enqueueBarberMail(
   tx: BookingTransaction,
   { id, employeeId, startsAtMs, endsAtMs }: Appointment,

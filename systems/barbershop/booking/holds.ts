@@ -69,10 +69,14 @@ export async function dropHold(tx: BookingTransaction, hold: Appointment): Promi
 }
 
 /** Frees the time of a hold that was not accepted. */
-export async function expireHold(tx: BookingTransaction, id: number, nowMs: number): Promise<void> {
+export async function expireHold(
+  tx: BookingTransaction,
+  id: number,
+  context: ChangeContext,
+): Promise<void> {
   const hold = await findAppointment(tx, id);
   if (hold?.heldUntilMs == null) return;
-  if (hold.heldUntilMs > nowMs) {
+  if (hold.heldUntilMs > nowMsOf(context)) {
     await holdUntil(tx, hold, hold.heldUntilMs);
     return;
   }

@@ -3,13 +3,7 @@ import type { AuthenApi } from '../contracts/authen.ts';
 import type { BookingApi } from '../contracts/booking.ts';
 import { ScrubJob, scrubDeletedRows } from '../deletion/scrub.ts';
 import { mailJobOptions } from '../mail/send.ts';
-import {
-  type BookingContext,
-  type BookingState,
-  type bookingVariables,
-  calendarTopic,
-  nowMsOf,
-} from './context.ts';
+import { type BookingContext, type BookingState, type bookingVariables, calendarTopic } from './context.ts';
 import { offerFreeTimes, removeEntry } from './customers/waiting-list.ts';
 import { expireHold } from './holds.ts';
 import {
@@ -77,9 +71,10 @@ export const jobHandlers: NonNullable<BookingImplementation['jobs']> = {
   publishRating: { on: RatingJob, effect: ({ payload }, { authen }) => authen.setMeanRating(payload) },
   expire: {
     on: ExpiryJob,
-    async effect({ payload: { what, id } }, { database, host, notifications }) {
+    async effect({ payload: { what, id } }, context) {
+      const { database, notifications } = context;
       const expire = { waiting: removeEntry, request: expireRequest, hold: expireHold }[what];
-      await database.transaction().execute((tx) => expire(tx, id, nowMsOf({ host })));
+      await database.transaction().execute((tx) => expire(tx, id, context));
       notifications.notify(calendarTopic);
     },
   },

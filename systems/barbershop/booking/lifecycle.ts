@@ -16,8 +16,8 @@ import { type BookingContext, type ChangeContext, nowMsOf } from './context.ts';
 import { wrongStateError } from './errors.ts';
 import { dropHold, voidOffer } from './holds.ts';
 import { ExpiryJob } from './jobs.ts';
+import { postNotice } from './notices.ts';
 import { cancelReminder, scheduleAppointmentReminder } from './reminders.ts';
-import { appointmentNoticeOf } from './sagas.ts';
 import { readSettings } from './shop/catalog.ts';
 import { type AppointmentTransition, appointmentTransitions, upcomingAppointmentStates } from './states.ts';
 
@@ -31,7 +31,7 @@ export async function submitAppointment(
   const { auto_confirm: isAutomatic } = await readSettings(tx);
   const expiresAtMs = nowMsOf(context) + Math.round(context.config.BOOKING_CONFIRM_S * 1_000);
 
-  // A guest has no chat, so their booking involves no other service, and needs no saga.
+  // The saga posts in the customer's own chat, which only an account has.
   const transactionId = hasAccount(appointment)
     ? await context.sagas.booking.start(
         { id, customerId, employeeId, startsAtMs, timeZone, expiresAtMs },
@@ -45,7 +45,10 @@ export async function submitAppointment(
   await enqueueBarberMail(tx, requested, isAutomatic ? 'booked' : 'requested', context);
   if (isAutomatic) return applyTransition(tx, requested, appointmentTransitions.confirm, context);
 
-  if (transactionId === '') await tx.enqueue(ExpiryJob, { what: 'request', id }, { dueAtMs: expiresAtMs });
+  if (transactionId === '') {
+    await tx.enqueue(ExpiryJob, { what: 'request', id }, { dueAtMs: expiresAtMs });
+    await postNotice(tx, requested, 'requested', context);
+  }
   await enqueueMail(tx, requested, 'requested');
   return requested;
 }
@@ -69,9 +72,9 @@ export async function applyTransition(
   }
 
   const isSagaWaiting = state === 'requested' && transactionId !== '';
-  const needsNotice = hasAccount(appointment) && (state === 'requested' || to === 'cancelled');
+  const needsNotice = state === 'requested' || to === 'cancelled';
   if (isSagaWaiting) await sagas.booking.signal(transactionId, 'reply', to, { tx });
-  else if (needsNotice) await sagas.notice.start(appointmentNoticeOf(appointment, to), { tx });
+  else if (needsNotice) await postNotice(tx, appointment, to, context);
 
   if (to === 'confirmed') await scheduleAppointmentReminder(tx, appointment, host.clock);
   else if (state === 'confirmed') await cancelReminder(tx, appointment);
@@ -94,7 +97,7 @@ export async function moveAppointment(
   to: Placement,
   context: ChangeContext,
 ): Promise<void> {
-  const { sagas, host } = context;
+  const { host } = context;
   if (to.startsAtMs === appointment.startsAtMs && to.employeeId === appointment.employeeId) return;
 
   const moved = await updateAppointment(tx, appointment, {
@@ -106,7 +109,7 @@ export async function moveAppointment(
   });
   await cancelReminder(tx, moved);
   if (moved.state === 'confirmed') await scheduleAppointmentReminder(tx, moved, host.clock);
-  if (hasAccount(moved)) await sagas.notice.start(appointmentNoticeOf(moved, 'moved'), { tx });
+  await postNotice(tx, moved, 'moved', context);
   await enqueueMail(tx, moved, moved.state === 'confirmed' ? 'moved' : 'requested');
 
   const hasNewBarber = moved.employeeId !== appointment.employeeId;
@@ -116,9 +119,16 @@ export async function moveAppointment(
 }
 
 /** Frees the time of a guest's request that no barber answered. */
-export async function expireRequest(tx: BookingTransaction, id: number): Promise<void> {
+export async function expireRequest(
+  tx: BookingTransaction,
+  id: number,
+  context: ChangeContext,
+): Promise<void> {
   const appointment = await findAppointment(tx, id);
-  if (appointment?.state === 'requested') await setAppointmentState(tx, appointment, 'expired');
+  if (appointment?.state !== 'requested') return;
+
+  await setAppointmentState(tx, appointment, 'expired');
+  await postNotice(tx, appointment, 'expired', context);
 }
 
 /** Applies a change of state that a person asks for, by whichever route, if they may make it now. */

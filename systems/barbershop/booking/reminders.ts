@@ -1,17 +1,11 @@
 import { defineJob } from 'holdfast';
 import type { Clock } from 'holdfast/host';
 import { z } from 'zod';
-import {
-  type Appointment,
-  type BookingTransaction,
-  enqueueMail,
-  findAppointment,
-  hasAccount,
-} from './appointments.ts';
+import { type Appointment, type BookingTransaction, enqueueMail, findAppointment } from './appointments.ts';
 import type { ChangeContext } from './context.ts';
 import { isUserPendingDeletion } from './deletion.ts';
 import { limits } from './limits.ts';
-import { appointmentNoticeOf } from './sagas.ts';
+import { postNotice } from './notices.ts';
 
 export const ReminderJob = defineJob('remind', z.object({ id: z.int() }));
 
@@ -38,8 +32,9 @@ export const cancelReminder = (tx: BookingTransaction, { id }: Appointment): Pro
 export async function sendReminder(
   tx: BookingTransaction,
   id: number,
-  { sagas, host: { clock } }: ChangeContext,
+  context: ChangeContext,
 ): Promise<void> {
+  const { clock } = context.host;
   const appointment = await findAppointment(tx, id);
   if (appointment?.state !== 'confirmed' || appointment.startsAtMs <= clock.wallMs()) return;
 
@@ -50,7 +45,6 @@ export async function sendReminder(
     await tx.enqueue(ReminderJob, { id }, { delayMs: limits.reminderPauseMs, key: `${id}` });
     return;
   }
-  if (hasAccount(appointment))
-    await sagas.notice.start(appointmentNoticeOf(appointment, 'reminder'), { tx });
+  await postNotice(tx, appointment, 'reminder', context);
   await enqueueMail(tx, appointment, 'reminder');
 }

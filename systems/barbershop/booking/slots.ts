@@ -70,7 +70,7 @@ export const slotHandlers = {
 
     // Most requests that lose a race for a slot are refused here, without a write lock or a call to authen.
     await place(database, await hoursOf(employeeId, context));
-    await Promise.all([requireBarber(employeeId, context), fetchMode(context)]);
+    await requireBarber(employeeId, context);
 
     const appointment = await guard.write(
       chatMemberLockKeys({ customerId: user.id, employeeId }),
@@ -148,8 +148,11 @@ async function hoursOf(
   return hours;
 }
 
+/** Also notes the shop's mode, which authen reports in the same response. */
 async function requireBarber(id: number, { state }: BookingContext): Promise<void> {
-  if ((await state.check(id))?.userType !== 'employee') throw notFoundError('Barber');
+  const barber = await state.check(id);
+  state.lastMode = barber?.shopMode ?? state.lastMode;
+  if (barber?.userType !== 'employee') throw notFoundError('Barber');
 }
 
 async function bookableHours(

@@ -7,6 +7,7 @@ import { type AuthenticatedCaller, isUnauthenticatedError, labModeCaller } from 
 import type { ChatComponents } from './chat.ts';
 import { type Chat, isChatMember } from './chats.ts';
 import { limits } from './limits.ts';
+import type { ChatUser } from './person.ts';
 
 type Context = { readonly name: string; readonly state: ChatComponents };
 
@@ -26,7 +27,7 @@ export const chatApiHandlers: Handlers<typeof ChatApi, Context, unknown, Authent
   async start({ employee_id: id }, { state: { people, chats, quota }, user, request, fail }) {
     // Bypasses the cache, so that no chat is started with a deleted user.
     const employee = await people.fetch(id);
-    if (employee !== undefined && employee.userType !== 'employee')
+    if (employee !== undefined && !takesChats(employee))
       throw fail('not_found', undefined, 'This is invalid transaction.');
     if (quota.appliesTo(user)) await quota.spend(user.id, networkOf(request), limits.chatCostBytes);
     const chat = employee && (await chats.start(user.id, id));
@@ -69,6 +70,10 @@ export const chatApiHandlers: Handlers<typeof ChatApi, Context, unknown, Authent
   },
   status: handleStatusRequest,
 };
+
+/** The owner of a managed shop may cut hair too. */
+const takesChats = ({ userType, shopMode }: ChatUser): boolean =>
+  userType === 'employee' || (userType === 'admin' && shopMode === 'managed');
 
 /** The existence of a chat is not revealed to a non-member. */
 async function chatOf(user: AuthenticatedCaller, id: number, { chats }: ChatComponents): Promise<Chat> {

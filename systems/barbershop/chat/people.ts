@@ -2,6 +2,7 @@ import { createClient } from '@connectrpc/connect';
 import { HoldfastError } from 'holdfast';
 import { keyHeaders, type ServiceContext } from 'holdfast/service';
 import { Authen } from '../authen/gen/authen_pb.js';
+import { ShopMode } from '../contracts/account-forms.ts';
 import { limits } from './limits.ts';
 import type { ChatUser } from './person.ts';
 import type { UserCache } from './user-cache/user-cache.ts';
@@ -16,8 +17,18 @@ export function createGrpcUserLookup({ calls, env }: Pick<ServiceContext, 'calls
   return async (id) => {
     try {
       const options = { headers, timeoutMs: limits.checkTimeoutMs };
-      const { firstName, lastName, userType, session } = await client.check({ userId: id }, options);
-      return { id, firstName, lastName, userType, session };
+      const { firstName, lastName, userType, session, shopMode } = await client.check(
+        { userId: id },
+        options,
+      );
+      return {
+        id,
+        firstName,
+        lastName,
+        userType,
+        session,
+        shopMode: ShopMode.options.find((mode) => mode === shopMode),
+      };
     } catch (error) {
       if (error instanceof HoldfastError && error.code === 'not_found') return undefined;
       const text = 'Users cannot be looked up right now: try again in a moment.';

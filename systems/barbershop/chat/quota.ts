@@ -1,11 +1,11 @@
 import type { Database } from 'holdfast';
 import type { Clock } from 'holdfast/host';
 import { spendDailyQuota } from '../quotas.ts';
-import { type AuthenticatedCaller, isOfManagedAccount } from '../tokens.ts';
 import { limits } from './limits.ts';
+import type { ChatUser } from './person.ts';
 import type { ChatTables } from './schema.ts';
 
-/** Bounds what customers who signed up in a managed shop store in a day, by account and network address. */
+/** Bounds what the customers of a managed shop store in a day, by account and network address. */
 export class ChatStorageQuota {
   readonly #database: Database<ChatTables>;
   readonly #clock: Clock;
@@ -15,8 +15,8 @@ export class ChatStorageQuota {
     this.#clock = clock;
   }
 
-  appliesTo(user: AuthenticatedCaller): boolean {
-    return user.userType === 'customer' && isOfManagedAccount(user);
+  appliesTo(user: Pick<ChatUser, 'userType' | 'shopMode'>): boolean {
+    return user.userType === 'customer' && user.shopMode === 'managed';
   }
 
   /** Rejects with `resource_exhausted` if there is no room for these bytes. */

@@ -67,7 +67,7 @@ export const accessOperations = {
   resumeSession: {
     http: 'POST /authen/device/token',
     cookies: z.object({ barbershop_device: z.string().optional() }),
-    output: SessionBody,
+    output: LinkSession,
   },
   ...mailOperations,
 

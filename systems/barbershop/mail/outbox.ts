@@ -114,7 +114,7 @@ export class MailOutbox<Request> {
   }
 
   async #add(jobId: string, request: Request, outcome: Pick<Row, 'problem' | 'state'>): Promise<void> {
-    // An attempt can take long, and must not store the address of somebody who was deleted meanwhile.
+    // An attempt can take long, and must not store the address of a person who was deleted meanwhile.
     const mail = await this.#compose(request, jobId);
     if (typeof mail === 'string') return;
 
@@ -136,6 +136,10 @@ export class MailOutbox<Request> {
       })
       .onConflict((conflict) => conflict.doNothing())
       .execute();
+
+    // A deletion between the check above and the insert has found no row to delete.
+    const isObsolete = typeof (await this.#compose(request, jobId)) === 'string';
+    if (isObsolete) await this.#database.deleteFrom(this.#table).where('job_id', '=', jobId).execute();
   }
 
   async #update(row: Pick<Row, 'id'> | undefined, values: Partial<Row>): Promise<void> {

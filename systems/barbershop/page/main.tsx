@@ -1,4 +1,6 @@
 import { createRoot } from 'react-dom/client';
 import { App } from './app.tsx';
+import { restoreSession } from './session/account.ts';
 
-createRoot(document.getElementById('page') as HTMLElement).render(<App />);
+const root = createRoot(document.getElementById('page') as HTMLElement);
+void restoreSession().then(() => root.render(<App />));

@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { RecordingChatClient } from '../load/chatter.ts';
 import { allDayWorkingHours, bookingDate, bookingTimeAt, createBookingTestClient } from './booking.ts';
 import { type BarbershopFixture, signIn, testPassword } from './stage.ts';
@@ -15,7 +15,7 @@ export function bookingAcceptance(stage: () => Pick<BarbershopFixture, 'shop' | 
   it('books, confirms, cancels and completes, with notices in the chat', { timeout }, () => confirms(shop));
   it('refuses invalid and unauthorized requests', { timeout }, () => refuses(shop));
   it('frees a slot that is declined or not confirmed in time', { timeout }, () => releases(shop));
-  it('gives a slot to one of 200 concurrent requests', { timeout }, () => hasOneWinner(shop));
+  it('gives a slot to one of 200 concurrent requests', { timeout }, () => hasOneWinner(shop, stage()));
   it('deletes an account at once, unless it has upcoming appointments', { timeout }, () =>
     deletesAtOnce(shop),
   );
@@ -133,13 +133,21 @@ async function releases({ newUser, newBarber, book, act, free, get, said, reache
   );
 }
 
-async function hasOneWinner({ newUser, newBarber, book }: Shop): Promise<void> {
+async function hasOneWinner({ newUser, newBarber, book, ask, get }: Shop, place): Promise<void> {
+  // The race can outlast the time that a barber has to confirm, and an expired request frees its slot.
+  const { username } = await newUser();
+  await place.shop.run('admin', username);
+  const owner = await signIn(place, username);
+  const { settings } = await get(owner, '/booking/shop');
+  await ask(owner, 'POST', '/booking/shop', { ...settings, auto_confirm: true });
+  onTestFinished(() => ask(owner, 'POST', '/booking/shop', settings));
+
   const [ben, ...customers] = await Promise.all([newBarber(), newUser(), newUser(), newUser(), newUser()]);
   const responses = await Promise.all(
     customers.flatMap((each) => Array.from({ length: 50 }, () => book(each, ben, bookingTimeAt(10)))),
   );
   const outcomes = responses.map(({ status, body }) => `${status} ${body.detail ?? body.state}`).sort();
-  expect(outcomes).toEqual(['201 requested', ...Array(199).fill('409 This slot is taken.')]);
+  expect(outcomes).toEqual(['201 confirmed', ...Array(199).fill('409 This slot is taken.')]);
 }
 
 async function deletesAtOnce({

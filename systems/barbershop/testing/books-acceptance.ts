@@ -15,7 +15,8 @@ export function booksAcceptance(shop): void {
     'keeps a visit in the books when its customer and its barber go by %s',
     async (path) => {
       const { owner } = shop;
-      const [barber, user] = [await shop.newBarber(), await shop.newUser()];
+      const barber = await shop.newBarber();
+      const user = await shop.newUser();
       await verify(shop, user, `books${user.id}@example.com`);
       const { id } = await completed(shop, barber, '05:00', { customer_id: user.id, note: 'Private' });
       const { total } = await owner.report(today());
@@ -41,7 +42,8 @@ export function booksAcceptance(shop): void {
 
   it.each(deletions.slice(1))('shows the upcoming bookings of a barber who goes by %s', async (path) => {
     const { owner } = shop;
-    const [barber, other] = [await shop.newBarber(), await shop.newBarber()];
+    const barber = await shop.newBarber();
+    const other = await shop.newBarber();
     const { id, starts_at } = await owner.enter(walkIn(barber, shop.at('10:00')));
     expect((await barber.ask('DELETE', `/accounts/${barber.id}`)).status).toBe(409);
     await barber.ask('DELETE', path.replace('#', barber.id));
@@ -146,7 +148,8 @@ export function chairAcceptance(shop): void {
   });
 
   it('applies the same rules to slots: blocked times, and no cancellation after the start', async () => {
-    const [barber, user] = [await shop.newBarber(), await shop.newUser()];
+    const barber = await shop.newBarber();
+    const user = await shop.newUser();
     const employee_id = barber.id;
     await barber.addBlock({ employee_id, starts_at: today('14:30'), ends_at: today('23:59') });
     await expect(user.book({ employee_id, starts_at: today('14:00') })).rejects.toThrow(

@@ -218,7 +218,10 @@ export function waitingListAcceptance(shop): void {
     await expect(join('w0@example.com')).rejects.toThrow('fully booked');
 
     const booked = await book(shop, barber, '10:00', 'first@example.com');
-    const [unconfirmed, slow, unwilling, glad] = [0, 1, 2, 3].map((number) => `w${number}@example.com`);
+    const unconfirmed = 'w0@example.com';
+    const slow = 'w1@example.com';
+    const unwilling = 'w2@example.com';
+    const glad = 'w3@example.com';
     for (const email of [unconfirmed, slow, unwilling, glad]) {
       await join(email);
       const { access } = await mail.next(email, 'Waiting list');

@@ -79,7 +79,8 @@ export function mailAcceptance(shop): void {
 
   it('tells a barber what others do to their bookings, until they turn that off', async () => {
     const { owner, mail, at } = shop;
-    const [barber, other] = [await shop.newBarber(), await shop.newBarber()];
+    const barber = await shop.newBarber();
+    const other = await shop.newBarber();
     await verify(shop, barber, 'chair@example.com');
     const access = await book(shop, barber, '09:00', 'client@example.com');
     expect((await mail.next('chair@example.com', 'New booking')).text).not.toContain(access.token);

@@ -167,7 +167,8 @@ export function changeAcceptance(shop): void {
 export function deskAcceptance(shop): void {
   it('keeps names and notes as text in the search, the CSV file and a revocable feed', async () => {
     const barber = await shop.newBarber();
-    const [name, note] = ['=José; "O\'Neil", <b>', 'one\nEND:VEVENT\nBEGIN:VEVENT'];
+    const name = '=José; "O\'Neil", <b>';
+    const note = 'one\nEND:VEVENT\nBEGIN:VEVENT';
     await barber.enter(
       walkIn(barber, shop.at('10:00'), { customer: { name, phone: '+1 555 01-23' }, note }),
     );

@@ -285,6 +285,9 @@ async function openAccount({ guest, barber, mail }) {
 
   await guest.follow('Barbers');
   await guest.sees('4.0');
+  await guest.press('Talk Olivia');
+  await guest.follow('All chats');
+  await guest.follow('Barbers');
   await guest.press('Talk Rosa');
   await guest.submit({ 'Message to': 'On my way' }, 'Send');
   await guest.page.getByText('Not sent yet').waitFor({ state: 'hidden' });
@@ -371,6 +374,8 @@ async function mendMail({ owner, mail }) {
   await owner.inspect('calls', 'Please call these customers');
   await owner.sees('This customer is blocked');
 
+  // Safari clears local storage after a week, and keeps the cookie.
+  await owner.page.evaluate('localStorage.clear()');
   await owner.page.reload();
   await owner.follow('See why');
   await owner.inspect('undelivered', 'this address does not exist');

@@ -28,6 +28,8 @@ export class BrowserUser {
     page.on('console', (message) => {
       // The browser also logs network failures, which are expected here.
       if (message.type() !== 'error' || /net::|status of 503/.test(message.text())) return;
+      // A page without a session asks whether the browser has the cookie.
+      if (message.location().url.endsWith('/device/token') && message.text().includes('401')) return;
       this.complaints.push(message.text());
     });
   }

@@ -19,7 +19,8 @@ export function visitorLimitAcceptance(shop): void {
       service_ids: Array(8).fill(1),
       starts_at: shop.at('01:00', days),
     });
-    const [first, second] = [await shop.newUser({}, '2001:db8::1'), await shop.newUser({}, '2001:db8::2')];
+    const first = await shop.newUser({}, '2001:db8::1');
+    const second = await shop.newUser({}, '2001:db8::2');
     for (const days of [300, 301, 302, 303]) await first.reserve(long(days));
 
     const elsewhere = { headers: { 'x-forwarded-for': '192.0.2.77' } };
@@ -39,7 +40,12 @@ export function visitorLimitAcceptance(shop): void {
 
   it("bounds a customer's chat for the day, and keeps their messages in order", async () => {
     const barber = await shop.newBarber();
-    const user = await shop.newUser();
+    // The bound also holds for an account from before the shop was managed.
+    const setMode = (mode) => shop.app.database('authen').updateTable('shop').set({ mode }).execute();
+    await setMode('open');
+    const user = await shop.newUser({ last_name: 'Early' });
+    await setMode('managed');
+
     const chatter = await openChat(user, barber);
     for (let index = 0; index < 7; index++) chatter.say(`${index}.`.padEnd(15_000, 'x'), `${index}`);
     await chatter.hears('too much today');
@@ -53,7 +59,8 @@ export function visitorLimitAcceptance(shop): void {
 
   it("lists a customer's message above later notices, if asked to", async () => {
     const barber = await shop.newBarber();
-    const [writer, booker] = [await shop.newUser(), await shop.newUser()];
+    const writer = await shop.newUser();
+    const booker = await shop.newUser();
     const chatter = await openChat(writer, barber);
     chatter.say('Running late');
     await chatter.hears('Running late');
@@ -99,7 +106,9 @@ export function visitorLimitAcceptance(shop): void {
   });
 
   it('tells a customer the names of themselves and the staff only', async () => {
-    const [barber, user, other] = [await shop.newBarber(), await shop.newUser(), await shop.newUser()];
+    const barber = await shop.newBarber();
+    const user = await shop.newUser();
+    const other = await shop.newUser();
     for (const [caller, { id }] of [
       [user, user],
       [user, barber],
@@ -145,10 +154,13 @@ export function familyAcceptance(shop): void {
     await verify(shop, neighbour, 'l.ind@example.com');
     await expect(neighbour.withdraw({ id: son.id })).rejects.toThrow('not found');
     await eva.withdraw({ id: son.id });
+    const lastNotice = async () => (await eva.ask('GET', '/chat/chats/overview')).body[0]?.last?.text;
+    await expect.poll(lastNotice, { timeout: 30_000 }).toContain('Appointment cancelled');
   });
 
   it('keeps a child who first came as a guest with a parent whose address changes', async () => {
-    const [barber, parent] = [await shop.newBarber(), await shop.newUser()];
+    const barber = await shop.newBarber();
+    const parent = await shop.newUser();
     await book(shop, barber, '09:00', 'oldhome@example.com');
     await verify(shop, parent, 'oldhome@example.com');
     const order = { employee_id: barber.id, service_ids: [1], starts_at: shop.at('10:00') };

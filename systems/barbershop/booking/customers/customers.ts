@@ -33,6 +33,12 @@ const withKeys = ({ name, email, phone }: Details) => ({
 export const findCustomer = (from: BookingDatabaseReader, id: number): Promise<CustomerRow | undefined> =>
   from.selectFrom('customers').selectAll().where('id', '=', id).executeTakeFirst();
 
+/** The customer's own account, or the one that books for them. */
+export function accountIdOf(customer: CustomerRow | undefined): number | undefined {
+  if (customer === undefined) return undefined;
+  return customer.id > 0 ? customer.id : (customer.guardian_id ?? undefined);
+}
+
 export async function requireCustomer(from: BookingDatabaseReader, id: number): Promise<CustomerRow> {
   const customer = await findCustomer(from, id);
   if (customer === undefined) throw notFoundError('Customer');
@@ -128,7 +134,6 @@ const recordsAt = (from: BookingDatabaseReader, email: string | null) =>
   from
     .selectFrom('customers')
     .selectAll()
-
     .where('email', '=', email ?? '')
     .orderBy('id', 'desc');
 
@@ -140,7 +145,6 @@ export const isSameName = (one: Pick<Details, 'name'>, other: Pick<Details, 'nam
   (searchKeyOf(one.name) || one.name) === (searchKeyOf(other.name) || other.name);
 
 /** A family may share an address, so a person is known by the address and the name together. */
-
 export const findNamesake = async (
   from: BookingDatabaseReader,
   { name, email }: Details,

@@ -30,7 +30,7 @@ export function BookingMails({ id }: { readonly id: number }) {
     <section>
       <h2>Mails about your bookings</h2>
       <p role="status">
-        {value.is_on ? 'You are told when somebody else books, moves or cancels.' : 'They are off.'}
+        {value.is_on ? 'You are told when another person books, moves or cancels.' : 'They are off.'}
       </p>
       <ActionButton run={() => bookingApi.setBarberMails({ id, is_on: !value.is_on }).then(reload)}>
         {value.is_on ? 'Turn them off' : 'Turn them on'}

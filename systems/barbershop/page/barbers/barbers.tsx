@@ -14,7 +14,7 @@ export function BarbersPage({ session }: { readonly session: Session }) {
     <div className="sheet">
       <PageHeading>Barbers</PageHeading>
       <p className="lead">
-        {isCustomer ? 'Book a time, or ask about a style.' : 'Everybody who cuts hair here.'}
+        {isCustomer ? 'Book a time, or ask about a style.' : 'The barbers of this shop.'}
       </p>
       <BarberList barbers={barbers} actions={(barber) => isCustomer && <BarberActions barber={barber} />} />
     </div>
@@ -28,7 +28,7 @@ function BarberActions({ barber }: { readonly barber: Barber }) {
       <button type="button" onClick={() => navigate(`/book/${barber.id}`)}>
         Book{name}
       </button>
-      {!barber.isOwner && (
+      {!barber.needsBookingToChat && (
         <ActionButton run={async () => navigate(await findOrStartChat(barber.id))}>Talk{name}</ActionButton>
       )}
     </div>

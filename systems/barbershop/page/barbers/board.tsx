@@ -5,8 +5,8 @@ import { anonymousAuthenApi, anonymousBookingApi } from '../session/clients.ts';
 import { type AsyncValueState, useAsyncValue } from '../use-loaded.ts';
 import { StarRating } from './stars.tsx';
 
-/** An owner who cuts hair is listed too. A chat with them starts only with a booking. */
-export type Barber = Employee & { readonly isOwner?: boolean };
+/** An owner who cuts hair is listed too. In an open shop, a chat with them starts only with a booking. */
+export type Barber = Employee & { readonly needsBookingToChat?: boolean };
 
 /** Lists the barbers, best rated first. It needs no sign-in. */
 export async function listBarbers(): Promise<readonly Barber[]> {
@@ -16,7 +16,13 @@ export async function listBarbers(): Promise<readonly Barber[]> {
   ]);
   const owners = (shop?.barbers ?? [])
     .filter(({ id }) => !employees.some((each) => each.id === id))
-    .map(({ id, name, rating }) => ({ id, first_name: name, last_name: '', rating, isOwner: true }));
+    .map(({ id, name, rating }) => ({
+      id,
+      first_name: name,
+      last_name: '',
+      rating,
+      needsBookingToChat: shop?.mode === 'open',
+    }));
   return [...employees, ...owners].toSorted((one, other) => Number(other.rating) - Number(one.rating));
 }
 

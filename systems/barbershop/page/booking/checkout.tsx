@@ -126,7 +126,7 @@ function ContactFields() {
       {!hasAccount() && <FormField label="Email" name="guest.email" type="email" autoComplete="email" />}
       {hasAccount() && (
         <FormField
-          label="For somebody else (optional)"
+          label="For another person (optional)"
           name="for_name"
           required={false}
           hint="Their name, if you book for your child, for example."

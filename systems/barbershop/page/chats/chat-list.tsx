@@ -51,7 +51,7 @@ export function UnreadBadge({ count, max = count }: { readonly count: number; re
 }
 
 export function chatPartnerNameOf({ with: other }: Chat): string {
-  return other === null ? 'Somebody' : `${other.first_name} ${other.last_name}`;
+  return other === null ? 'Unknown user' : `${other.first_name} ${other.last_name}`;
 }
 
 function previewOf({ last }: Chat, { userId }: Session): string {

@@ -1,5 +1,6 @@
 import { ApiError, InvalidInput } from 'holdfast/client';
 import { clearUnsentMessages } from '../chats/outbox.ts';
+import { readLocalStorage } from '../store.ts';
 import { anonymousAuthenApi, authenApi, gatewayApi, withBearerToken } from './clients.ts';
 import { dropSession, sessionStore, storeSession } from './session.ts';
 
@@ -9,17 +10,36 @@ export async function signIn(username: string, password: string, remembers = tru
   await beginSession({ ...(await anonymousAuthenApi.signIn({ username, password })), username }, remembers);
 }
 
-export async function beginSession(
-  issued: {
-    user_id: number;
-    token: string;
-    username: string;
-  },
-  remembers = true,
+interface IssuedSession {
+  readonly user_id: number;
+  readonly token: string;
+  readonly username: string;
+}
+
+/** Set after a sign-out that did not reach the shop, and so has left the cookie valid. */
+const signedOutKey = 'barbershop.signed-out';
+
+async function storeIssued(
+  { user_id: userId, token, username }: IssuedSession,
+  isRemembered: boolean,
 ): Promise<void> {
-  const { user_id: userId, token, username } = issued;
   const person = await anonymousAuthenApi.check({ user_id: `${userId}` }, withBearerToken(token));
   const { first_name: firstName, last_name: lastName, user_type: userType } = person;
+  storeSession({ userId, token, isRemembered, username, firstName, lastName, userType });
+}
+
+/** Signs in by the cookie, which scripts cannot see. It outlasts local storage, which Safari clears. */
+export async function restoreSession(): Promise<void> {
+  if (sessionStore.value !== undefined || readLocalStorage(signedOutKey)) return;
+  try {
+    await storeIssued(await anonymousAuthenApi.resumeSession(), true);
+  } catch {
+    // The visitor stays a guest.
+  }
+}
+
+export async function beginSession(issued: IssuedSession, remembers = true): Promise<void> {
+  const { token } = issued;
   // A link works only once, so a failure here must not cost the session that it has begun.
   const remember = (): Promise<boolean> =>
     anonymousAuthenApi.rememberDevice(undefined, withBearerToken(token)).then(
@@ -27,7 +47,8 @@ export async function beginSession(
       () => false,
     );
   const isRemembered = remembers && (await remember());
-  storeSession({ userId, token, isRemembered, username, firstName, lastName, userType });
+  if (isRemembered) localStorage.removeItem(signedOutKey);
+  await storeIssued(issued, isRemembered);
 }
 
 export type SignUpFormValues = Parameters<typeof anonymousAuthenApi.signUp>[0];
@@ -61,6 +82,7 @@ export async function signOut(): Promise<void> {
     await authenApi.signOut();
     dropSession();
   } catch {
+    localStorage.setItem(signedOutKey, 'true');
     dropSession('You are signed out here. Other devices could not be notified: sign out there as well.');
   }
 }

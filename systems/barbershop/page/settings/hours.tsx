@@ -128,7 +128,7 @@ function CalendarFeed({ id }: { readonly id: number }) {
   return (
     <section className="stack">
       <h2>Calendar feed</h2>
-      <p>Subscribe to it in a calendar app. Whoever has its address sees these appointments.</p>
+      <p>Subscribe to it in a calendar app. Its address gives access to these appointments.</p>
       {value?.url && <CopyField label="Feed address" url={value.url} />}
       <div className="buttons">
         {value?.url === null && (

@@ -25,7 +25,7 @@ interface VisitProps {
 
 const apiFor = ({ token }: Access) => (token === undefined ? bookingApi : anonymousBookingApi);
 
-/** One appointment, for its signed-in customer or for whoever has its link. Opening it changes nothing. */
+/** One appointment, for its signed-in customer or the holder of its link. Opening it changes nothing. */
 export function VisitPage({ id, token }: Access) {
   const access = useMemo(() => ({ id, token }), [id, token]);
   const loaded = useAsyncValue(

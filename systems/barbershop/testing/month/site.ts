@@ -91,8 +91,6 @@ export async function startSite(variables, startMs) {
     PUBLIC_URL: proxy.url,
     HOLDFAST_TRUSTED_PEERS: '127.0.0.1',
     SMTP_URL: mail.url,
-    // The gateway's default of two seconds would make this a test of the machine's speed.
-    TIMEOUT_MS: '15000',
     CLOCK_FILE: clockFile,
     NODE_OPTIONS: `--import=${import.meta.resolve('./clock.ts')}`,
   };
