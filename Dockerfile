@@ -27,6 +27,7 @@ RUN build="node src/cli/bin.mjs node tools/pages/build.mjs" && \
 FROM base
 RUN npm ci --omit=dev --ignore-scripts && npm cache clean --force
 # The barbershop needs these packages. The library does not, so they are development dependencies.
+COPY --from=pages /app/node_modules/csv-stringify node_modules/csv-stringify
 COPY --from=pages /app/node_modules/ical-generator node_modules/ical-generator
 COPY --from=pages /app/node_modules/libphonenumber-js node_modules/libphonenumber-js
 COPY --from=pages /app/node_modules/luxon node_modules/luxon

@@ -8,8 +8,8 @@ import { databaseReadStatsCommand } from './commands/reads.ts';
 import { terminalChatCommand } from './commands/say.ts';
 import { AnalyticsApi } from './contracts/analytics.ts';
 import { AuthenApi } from './contracts/authen.ts';
-import { BookingApi } from './contracts/booking.ts';
 import { ChatApi } from './contracts/chat.ts';
+import { BookingWithTransferApi } from './contracts/transfer.ts';
 import { demo } from './demo/demo.ts';
 
 const retries = {
@@ -70,7 +70,7 @@ export default defineSystem({
     },
     booking: {
       main: new URL('./booking/main.ts', import.meta.url),
-      api: BookingApi,
+      api: BookingWithTransferApi,
       port: 8220,
       instances: 2,
       ...mailingService,

@@ -4,22 +4,29 @@
  */
 export const csvFormulaStartPattern = /^(\s*[=+\-@]|[\t\r\n])/;
 
+/** Some spreadsheets split at any of these separators, which would start a new cell inside a name. */
+export const csvOptions = { record_delimiter: '\r\n', quoted_match: /[,;\t\r\n]/ };
+
+interface DownloadResponse {
+  header(name: string, value: string): void;
+}
+
+export function asCsvDownload(response: DownloadResponse, name: string, text: string): Blob {
+  response.header('content-disposition', `attachment; filename="${name}.csv"`);
+  return new Blob([text], { type: 'text/csv; charset=utf-8' });
+}
+
 /** Sends the rows as a CSV download (RFC 4180) with a header line. Null becomes an empty cell. */
-export function toCsvDownload<Row>(
-  response: { header(name: string, value: string): void },
+export async function toCsvDownload<Row>(
+  response: DownloadResponse,
   name: string,
   columns: readonly (keyof Row & string)[],
   rows: readonly Row[],
-): Blob {
-  response.header('content-disposition', `attachment; filename="${name}.csv"`);
-  const lines = [columns, ...rows.map((row) => columns.map((column) => row[column]))];
-  const texts = lines.map((line) => `${line.map(cell).join(',')}\r\n`);
-  return new Blob([texts.join('')], { type: 'text/csv; charset=utf-8' });
+): Promise<Blob> {
+  const { stringify } = await import('csv-stringify/sync');
+  const lines = [columns, ...rows.map((row) => columns.map((column) => guardFormula(row[column])))];
+  return asCsvDownload(response, name, stringify(lines, csvOptions));
 }
 
-function cell(value: unknown): string {
-  if (typeof value !== 'string') return String(value ?? '');
-  const text = csvFormulaStartPattern.test(value) ? `'${value}` : value;
-  // Some spreadsheets also split at semicolons and tabs, which would start a new cell inside a name.
-  return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
-}
+const guardFormula = (value: unknown): unknown =>
+  typeof value === 'string' && csvFormulaStartPattern.test(value) ? `'${value}` : value;

@@ -32,6 +32,8 @@ export interface BookingTables {
     /** Set once a part of its time has gone to another visit, so that an undo can take that back. */
     planned_length_ms: number | null;
     planned_cleanup_ms: number | null;
+    /** The barber and the time with which it was imported. */
+    import_key: string | null;
   };
   customers: {
     /** The id of the account, or a negative number for a guest. */
@@ -47,7 +49,11 @@ export interface BookingTables {
     /** The account that has booked for this person, and whose address they follow. */
     guardian_id: number | null;
     is_blocked: Generated<number>;
+    /** Their number in an imported file, which is empty if that had none. Null unless they were imported. */
+    imported_number: string | null;
   };
+  /** Barbers of imported visits who have no account. */
+  former_barbers: { id: Generated<number>; name: string };
   /** Hands out the ids of guests, which are never used again. */
   guest_numbers: { id: Generated<number> };
   shop_settings: { id: number; settings: string };
@@ -207,5 +213,10 @@ export const migrations: Migrations<BookingTables> = [
       failed_at_ms BIGINT NOT NULL,
       state TEXT NOT NULL
     )`,
+  ],
+  [
+    'ALTER TABLE appointments ADD COLUMN import_key TEXT',
+    'ALTER TABLE customers ADD COLUMN imported_number TEXT',
+    'CREATE TABLE former_barbers (id {id}, name TEXT NOT NULL)',
   ],
 ];

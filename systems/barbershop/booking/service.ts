@@ -4,7 +4,7 @@ import type { AuthenticationRequest, Middleware, MiddlewareContext } from 'holdf
 import type { ServiceContext } from 'holdfast/service';
 import { createGrpcUserLookup } from '../chat/people.ts';
 import { AuthenApi } from '../contracts/authen.ts';
-import { BookingApi } from '../contracts/booking.ts';
+import { BookingWithTransferApi } from '../contracts/transfer.ts';
 import { withTransactionPhaseLogging } from '../deletion/logged.ts';
 import { userLockKey } from '../deletion/wire.ts';
 import { EmailVerified, UserDeleted } from '../events.ts';
@@ -43,6 +43,8 @@ import { type BookingTables, migrations } from './schema.ts';
 import { shopHandlers } from './shop/handlers.ts';
 import { reportHandlers } from './shop/reports.ts';
 import { slotHandlers } from './slots.ts';
+import { transferHandlers } from './transfer/handlers.ts';
+import { importInProgress } from './transfer/write-pause.ts';
 
 async function start(
   context: ServiceContext<BookingTables> & Pick<BookingContext, 'guard'>,
@@ -84,13 +86,17 @@ const isOwnerOrThatBarber = (
   { id }: Readonly<Record<string, string | undefined>>,
 ): boolean => isOwner(user) || (isStaff(user) && id === `${user.id}`);
 
-const notifyCalendars: Middleware<BookingContext & MiddlewareContext<AuthenticatedCaller>> = async (
-  { request, operation, notifications },
+/** A write waits for an import, and then tells the open calendars. */
+const aroundWrites: Middleware<BookingContext & MiddlewareContext<AuthenticatedCaller>> = async (
+  { request, operation, notifications, state },
   next,
 ) => {
-  const outcome = await next();
   const isRead = request.method === 'GET' || operation.idempotent === true;
-  if (!isRead && outcome.status < 400) notifications.notify(calendarTopic);
+  if (isRead) return next();
+
+  await importInProgress(state);
+  const outcome = await next();
+  if (outcome.status < 400) notifications.notify(calendarTopic);
   return outcome;
 };
 
@@ -130,6 +136,13 @@ const authorize = {
   undeliveredMails: isOwner,
   resendMail: isOwner,
   dismissMail: isOwner,
+  previewImport: isOwner,
+  runImport: isOwner,
+  exportCustomers: isOwner,
+  exportAppointments: isOwner,
+  exportCustomer: isOwner,
+  formerBarbers: isOwner,
+  forgetFormerBarber: isOwner,
 };
 
 const handlers: BookingHandlers = {
@@ -148,7 +161,7 @@ const handlers: BookingHandlers = {
 
 /** Services, working hours, appointments and customers. Several instances share one database. */
 export const bookingService = (replaced: Partial<BookingHandlers> = {}) =>
-  implement(BookingApi, {
+  implement(BookingWithTransferApi, {
     env: bookingVariables,
     database: { migrations },
     limits: { bodyBytesMax: limits.bodyBytesMax },
@@ -163,12 +176,12 @@ export const bookingService = (replaced: Partial<BookingHandlers> = {}) =>
     },
     authenticate,
     authorize,
-    middleware: [notifyCalendars],
+    middleware: [aroundWrites],
     errorBody({ message, fields }) {
       const problems = fields?.slice(0, 5).map((each) => `${each.field || 'body'}: ${each.message}`);
       return { detail: problems ? `${problems.join('; ')}.` : message };
     },
-    handlers: { ...handlers, ...replaced },
+    handlers: { ...handlers, ...transferHandlers, ...replaced },
     allow: { actions: ['gateway'] },
     actions: (context) => withTransactionPhaseLogging(bookingUserDeletionActions(context), context.log),
     jobs: jobHandlers,

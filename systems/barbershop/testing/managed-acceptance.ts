@@ -12,6 +12,7 @@ import {
 } from './owner-acceptance.ts';
 import { roleAcceptance } from './roles-acceptance.ts';
 import { sessionAcceptance } from './session-acceptance.ts';
+import { transferAcceptance } from './transfer/acceptance.ts';
 import { familyAcceptance, phoneAcceptance, visitorLimitAcceptance } from './visitors-acceptance.ts';
 
 /** Tests a managed shop through its gateway, with a real SMTP server. */
@@ -47,6 +48,7 @@ export function managedShopAcceptance(database): void {
     chairAcceptance,
     mailAcceptance,
     failedAddressAcceptance,
+    transferAcceptance,
     roleAcceptance,
     modeAcceptance,
   ])

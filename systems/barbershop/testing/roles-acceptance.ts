@@ -42,7 +42,8 @@ const routesByAudience = {
     analytics: 'runEtl barbers barber',
     booking: `saveSettings saveService removeService saveHours addBlock removeBlock testMail exportVisits
       undeliveredMails resendMail dismissMail barberMails setBarberMails feedAddress renewFeed revokeFeed
-      depart blockCustomer unblockCustomer eraseGuest`,
+      previewImport runImport exportCustomers exportAppointments exportCustomer formerBarbers
+      forgetFormerBarber depart blockCustomer unblockCustomer eraseGuest`,
     chat: 'all remove',
     gateway: 'cancel deleteAccount',
     authen: `users rate team invite revokeInvitation passwordLink reinstate setMode undeliveredMails

@@ -3,6 +3,7 @@ import { isPathInFolder, isTestFile, isWebPageSource } from '../layout.ts';
 
 const exampleDependencies = [
   '@duckdb/node-api',
+  'csv-stringify',
   'ical-generator',
   'libphonenumber-js',
   'luxon',

@@ -101,6 +101,9 @@ function OwnerActions({
   return (
     <div className="buttons">
       {hasAccount && <PasswordLinkButton userId={id} />}
+      <ActionButton run={async () => (await import('../transfer/downloads.ts')).downloadCustomer(id)}>
+        Export data
+      </ActionButton>
       {customer.is_blocked ? (
         <ActionButton run={() => bookingApi.unblockCustomer({ id }).then(changed)}>Unblock</ActionButton>
       ) : (

@@ -59,11 +59,7 @@ export function Dashboard({ session }: { readonly session: Session }) {
           <button
             type="button"
             disabled={!isValid}
-            onClick={() =>
-              attempt(async () =>
-                saveCsv(await patientBookingApi.exportVisits(range), 'appointments', range),
-              )
-            }
+            onClick={() => attempt(async () => (await downloads()).downloadAppointments(range))}
           >
             Export appointments
           </button>
@@ -183,13 +179,7 @@ async function download(range: Range, id: number | undefined): Promise<void> {
   await saveCsv(csv as Response, 'barbershop', range);
 }
 
-async function saveCsv(csv: Response, name: string, range: Range): Promise<void> {
-  // The byte order mark makes spreadsheets read the names as UTF-8.
-  const file = new Blob(['\uFEFF', await csv.text()], { type: 'text/csv' });
-  const link = Object.assign(document.createElement('a'), {
-    href: URL.createObjectURL(file),
-    download: `${name}-${range.from}-${range.to}.csv`,
-  });
-  link.click();
-  URL.revokeObjectURL(link.href);
-}
+const downloads = () => import('../transfer/downloads.ts');
+
+const saveCsv = async (csv: Response, name: string, range: Range): Promise<void> =>
+  (await downloads()).saveReport(csv, `${name}-${range.from}-${range.to}`);

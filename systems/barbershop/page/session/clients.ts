@@ -39,13 +39,11 @@ export const authenApi = createClient(AuthenApi, { fetch: sendAsUser });
 export const chatApi = createClient(ChatApi, { fetch: sendAsUser });
 export const bookingApi = createClient(BookingApi, { fetch: sendAsUser });
 export const anonymousBookingApi = createClient(BookingApi, { fetch: send });
-/** A client without the page's timeout, for streams and slow requests. */
-export const patientBookingApi = createClient(BookingApi, {
-  fetch: (url, init) => sendAsUser(url, init, fetch),
-});
-export const patientAuthenApi = createClient(AuthenApi, {
-  fetch: (url, init) => sendAsUser(url, init, fetch),
-});
+/** Sends without the page's timeout, for streams and slow requests. */
+export const sendPatiently = (url: string, init: RequestInit): Promise<Response> =>
+  sendAsUser(url, init, fetch);
+export const patientBookingApi = createClient(BookingApi, { fetch: sendPatiently });
+export const patientAuthenApi = createClient(AuthenApi, { fetch: sendPatiently });
 export const analyticsApi = createClient(AnalyticsApi, { fetch: sendAsUser });
 export const gatewayApi = createClient(GatewayApi, { fetch: sendAsUser });
 

@@ -1,3 +1,4 @@
+import { lazy, Suspense } from 'react';
 import { currentRoute } from '../address.ts';
 import { Link } from '../link.tsx';
 import type { Session } from '../session/session.ts';
@@ -10,12 +11,15 @@ import { ShopServices } from './services.tsx';
 import { ShopTeam } from './team.tsx';
 import { NextStep } from './warnings.tsx';
 
+const Transfer = lazy(async () => ({ default: (await import('../transfer/transfer.tsx')).Transfer }));
+
 const tabs = [
   { path: '/shop', name: 'Details', Content: ShopDetails },
   { path: '/shop/services', name: 'Services', Content: ShopServices },
   { path: '/shop/team', name: 'Team', Content: ShopTeam },
   { path: '/shop/closed', name: 'Days off', Content: DaysOff },
   { path: '/shop/access', name: 'Mail and access', Content: MailAndAccess },
+  { path: '/shop/data', name: 'Import and export', Content: Transfer },
 ] as const;
 
 /** The owner's settings. */
@@ -33,7 +37,9 @@ export function ShopPage({ session }: { readonly session: Session }) {
         ))}
       </nav>
       <NextStep session={session} />
-      <current.Content />
+      <Suspense>
+        <current.Content />
+      </Suspense>
     </div>
   );
 }

@@ -1,0 +1,40 @@
+import { setImmediate } from 'node:timers/promises';
+import type { ImportOutcome } from '../../contracts/transfer.ts';
+import { limits } from './limits.ts';
+import { problemOf } from './problems.ts';
+
+/** Lets other requests run between the batches, which awaiting SQLite alone would not. */
+export async function* inBatches<Item>(items: readonly Item[]): AsyncGenerator<Item[]> {
+  for (let start = 0; start < items.length; start += limits.batchRows) {
+    yield items.slice(start, start + limits.batchRows);
+    await setImmediate();
+  }
+}
+
+/** Reads a table in pages. `read` gets the id of the last row so far. */
+export async function* inPages<Row extends { readonly id: number }>(
+  read: (lastId: number | undefined) => { limit(count: number): { execute(): Promise<Row[]> } },
+): AsyncGenerator<Row[]> {
+  let page: Row[] = [];
+  do {
+    page = await read(page.at(-1)?.id).limit(limits.pageRows).execute();
+    yield page;
+    await setImmediate();
+  } while (page.length === limits.pageRows);
+}
+
+/** Maps the rows of a file, and adds those with a problem to `rejected`. */
+export function mapOrReject<Row extends { readonly row: number }, Result>(
+  rows: readonly Row[],
+  rejected: ImportOutcome['rejected'],
+  map: (row: Row) => Result | undefined,
+): Result[] {
+  return rows.flatMap((each) => {
+    try {
+      return map(each) ?? [];
+    } catch (error) {
+      rejected.push({ row: each.row, ...problemOf(error) });
+      return [];
+    }
+  });
+}

@@ -1,0 +1,198 @@
+import { sql } from 'holdfast';
+import { must } from 'holdfast/std';
+import { limits as shopLimits } from '../../limits.ts';
+import { mailboxOf } from '../../quotas.ts';
+import type { BookingDatabaseReader, BookingTransaction } from '../appointments.ts';
+import { type CustomerRow, searchKeyOf } from '../customers/customers.ts';
+import { inPages } from './batches.ts';
+import { isSqlite } from './dialect.ts';
+import { ImportError } from './problems.ts';
+import { readNotes } from './reading/cells.ts';
+import type { Person } from './reading/people.ts';
+
+/** A customer of the shop, or one whom the import adds, who has no id until they are saved. */
+export interface DirectoryEntry {
+  id: number | undefined;
+  person: Person;
+}
+
+export type PhoneReader = (text: string) => string | undefined;
+
+/** Returns a function that gives a customer's number in exports. It stays the same from shop to shop. */
+export async function readCustomerNumbering(
+  from: BookingDatabaseReader,
+): Promise<(row: CustomerRow) => string> {
+  const { uid } = await from.selectFrom('shop_identity').select('uid').executeTakeFirstOrThrow();
+  return ({ id, imported_number }) =>
+    imported_number || `C${uid.slice(0, 6)}${id < 0 ? 'G' : 'A'}${Math.abs(id)}`;
+}
+
+/** Accounts come first, and then guests in the order in which they were added. */
+export const customersAfter = (from: BookingDatabaseReader, id: number = shopLimits.idMax) =>
+  from.selectFrom('customers').selectAll().where('id', '<', id).orderBy('id', 'desc');
+
+export async function newGuestIds(tx: BookingTransaction, count: number): Promise<number[]> {
+  const generated = sql.raw(isSqlite(tx) ? '(NULL)' : '(DEFAULT)');
+  const { rows } = await sql<{ id: number }>`
+    INSERT INTO guest_numbers VALUES ${sql.join(Array(count).fill(generated))} RETURNING id`.execute(tx);
+  return rows.map(({ id }) => -id).sort((one, other) => other - one);
+}
+
+const nameKeyOf = ({ name }: Person): string => searchKeyOf(name) || name;
+
+/**
+ * The shop's customers during an import. A person is known by their name together with their number, their
+ * address or, if the row has no address, their phone. Different numbers are different people.
+ */
+export class CustomerDirectory {
+  addedCount = 0;
+  readonly #readPhone: PhoneReader;
+  readonly #ids = new Set<number>();
+  readonly #byName = new Map<string, DirectoryEntry[]>();
+  readonly #byNumber = new Map<string, DirectoryEntry>();
+  readonly #phoneKeys = new Map<string, string>();
+  readonly #unsaved = new Set<DirectoryEntry>();
+
+  static async read(from: BookingDatabaseReader, readPhone: PhoneReader): Promise<CustomerDirectory> {
+    const directory = new CustomerDirectory(readPhone);
+    const numberOf = await readCustomerNumbering(from);
+    for await (const page of inPages((lastId) => customersAfter(from, lastId))) {
+      for (const row of page) {
+        directory.#ids.add(row.id);
+        directory.#index({ id: row.id, person: personOf(row) }, numberOf(row));
+      }
+    }
+    return directory;
+  }
+
+  private constructor(readPhone: PhoneReader) {
+    this.#readPhone = readPhone;
+  }
+
+  isDeleted(id: number): boolean {
+    return !this.#ids.has(id);
+  }
+
+  find(person: Person): DirectoryEntry | undefined {
+    const numberKey = `${nameKeyOf(person)} ${person.number}`;
+    const found =
+      this.#byNumber.get(numberKey) ??
+      this.#namesakesOf(person).find((each) => this.#isSameContact(person, each.person));
+
+    // From here on, a namesake with another number is not taken for this customer.
+    if (found?.person.number === '' && person.number !== '') {
+      found.person = { ...found.person, number: person.number };
+      this.#byNumber.set(numberKey, found);
+    }
+    return found;
+  }
+
+  /** A calendar often has only names, so for a visit a name suffices if just one customer has it. */
+  findVisitor(person: Person): DirectoryEntry | undefined {
+    const found = this.find(person);
+    if (found !== undefined || person.email || person.phone || person.number) return found;
+
+    const namesakes = this.#namesakesOf(person);
+    if (namesakes.length > 1) throw new ImportError('namesakes', { text: person.name });
+    return namesakes[0];
+  }
+
+  add(person: Person): DirectoryEntry {
+    const entry = { id: undefined, person };
+    this.#index(entry, person.number);
+    this.#unsaved.add(entry);
+    this.addedCount++;
+    return entry;
+  }
+
+  /** Adds what a customer's record lacks, and overwrites nothing. Returns whether there was anything. */
+  extend(entry: DirectoryEntry, given: Person): boolean {
+    const known = entry.person;
+    const phone = known.phone || given.phone;
+    const otherPhone = this.#isSamePhone(phone, given.phone) ? '' : given.phone;
+    const otherEmail = given.email === known.email ? '' : (given.email ?? '');
+    const news = [given.notes, otherEmail, otherPhone].filter((text) => !known.notes.includes(text));
+    const additions = {
+      phone,
+      notes: news.length > 0 ? readNotes([known.notes, ...news]) : known.notes,
+      isBlocked: known.isBlocked || given.isBlocked,
+    };
+    if (Object.entries(additions).every(([key, value]) => known[key as keyof Person] === value))
+      return false;
+
+    entry.person = { ...known, ...additions };
+    this.#unsaved.add(entry);
+    return true;
+  }
+
+  /** Stores the changes since the last call, and gives new customers their ids. */
+  async save(tx: BookingTransaction): Promise<void> {
+    const added: DirectoryEntry[] = [];
+    for (const entry of this.#unsaved) {
+      if (entry.id === undefined) added.push(entry);
+      else
+        await tx.updateTable('customers').set(columnsOf(entry.person)).where('id', '=', entry.id).execute();
+    }
+    this.#unsaved.clear();
+    if (added.length === 0) return;
+
+    const ids = await newGuestIds(tx, added.length);
+    for (const [index, entry] of added.entries()) entry.id = ids[index];
+    const rows = added.map(({ id, person }) => ({ id: must(id, 'an id'), ...columnsOf(person) }));
+    await tx.insertInto('customers').values(rows).execute();
+  }
+
+  #index(entry: DirectoryEntry, number: string): void {
+    const nameKey = nameKeyOf(entry.person);
+    const namesakes = this.#byName.get(nameKey) ?? [];
+    namesakes.push(entry);
+    this.#byName.set(nameKey, namesakes);
+    if (number !== '') this.#byNumber.set(`${nameKey} ${number}`, entry);
+  }
+
+  /** Anyone can have typed an unconfirmed address, so such a record never joins a confirmed one. */
+  #namesakesOf(person: Person): DirectoryEntry[] {
+    return (this.#byName.get(nameKeyOf(person)) ?? []).filter(
+      ({ person: { number, isProvisional } }) =>
+        (number === '' || person.number === '') && isProvisional === person.isProvisional,
+    );
+  }
+
+  #isSameContact(given: Person, known: Person): boolean {
+    if (given.email !== null) return given.email === known.email;
+    if (given.phone !== '') return this.#isSamePhone(given.phone, known.phone);
+    return known.email === null && known.phone === '';
+  }
+
+  #isSamePhone(one: string, other: string): boolean {
+    return one === other || this.#phoneKeyOf(one) === this.#phoneKeyOf(other);
+  }
+
+  #phoneKeyOf(text: string): string {
+    const key = this.#phoneKeys.get(text) ?? this.#readPhone(text) ?? searchKeyOf(text);
+    this.#phoneKeys.set(text, key);
+    return key;
+  }
+}
+
+const personOf = (row: CustomerRow): Person => ({
+  name: row.name,
+  email: row.email,
+  phone: row.phone,
+  number: row.imported_number ?? '',
+  notes: row.notes,
+  isBlocked: row.is_blocked === 1,
+  isProvisional: row.is_provisional === 1,
+});
+
+const columnsOf = (person: Person) => ({
+  name: person.name,
+  email: person.email,
+  phone: person.phone,
+  mailbox: person.email === null ? null : mailboxOf(person.email),
+  search: [person.name, person.email ?? '', person.phone].map(searchKeyOf).join(' '),
+  imported_number: person.number,
+  notes: person.notes,
+  is_blocked: Number(person.isBlocked),
+  is_provisional: Number(person.isProvisional),
+});

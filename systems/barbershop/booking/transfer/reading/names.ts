@@ -1,0 +1,113 @@
+import type { StaffMember } from '../../../contracts/access.ts';
+import { RequiredName } from '../../../contracts/schemas.ts';
+import type { Service } from '../../../contracts/shop.ts';
+import type { Question } from '../../../contracts/transfer.ts';
+import { isSameName } from '../../customers/customers.ts';
+import { type AppointmentState, appointmentStates } from '../../states.ts';
+import { ImportError } from '../problems.ts';
+import { splitList } from '../wire.ts';
+import { readLine } from './cells.ts';
+import type { Columns } from './columns.ts';
+import type { Questions } from './questions.ts';
+import type { TableRow } from './table.ts';
+import { stateOfWord } from './vocabulary.ts';
+
+interface Named {
+  readonly id: number;
+  readonly name: string;
+}
+
+/** A barber or a service that the shop does not have keeps only its name. */
+export type Matched<Known extends Named> = Partial<Known> & { readonly name: string };
+
+/** The id of the only one with this name. An exact spelling comes first. */
+function evidentAmong(known: readonly Named[], name: string): string | undefined {
+  const exact = known.filter((each) => each.name === name);
+  const found = exact.length > 0 ? exact : known.filter((each) => isSameName(each, { name }));
+  return found.length === 1 ? `${found[0]?.id}` : undefined;
+}
+
+const optionsOf = (known: readonly Named[], others: readonly string[]): Question['options'] => [
+  ...known.map(({ id, name }) => ({ value: `${id}`, label: name })),
+  ...[...others, 'skip'].map((value) => ({ value })),
+];
+
+/** Matches the barbers, services and states of a file with those of the shop. */
+export class NameMatcher {
+  readonly #columns: Columns;
+  readonly #staff: readonly StaffMember[];
+  readonly #services: readonly Service[];
+  readonly #namesByCell = new Map<string, string[]>();
+  readonly #answers = {
+    barber: new Map<string, string | null>(),
+    service: new Map<string, string | null>(),
+    state: new Map<string, string | null>(),
+  };
+
+  constructor(columns: Columns, staff: readonly StaffMember[], services: readonly Service[]) {
+    this.#columns = columns;
+    this.#staff = staff;
+    this.#services = services;
+  }
+
+  survey(row: TableRow): void {
+    const { barber, service, state } = this.#answers;
+    barber.set(this.#columns.text(row, 'barber'), null);
+    for (const name of this.#serviceNames(row)) service.set(name, null);
+    for (const name of this.#columns.texts(row, 'state')) state.set(name, null);
+  }
+
+  ask(questions: Questions): void {
+    const { barber, service, state } = this.#answers;
+    for (const name of barber.keys()) {
+      const options = optionsOf(this.#staff, name === '' ? [] : ['former']);
+      barber.set(name, questions.ask('barber', name, options, evidentAmong(this.#staff, name)));
+    }
+    for (const name of service.keys()) {
+      const evident = evidentAmong(this.#services, name) ?? 'keep';
+      service.set(name, questions.ask('service', name, optionsOf(this.#services, ['keep']), evident));
+    }
+    for (const name of state.keys())
+      state.set(name, questions.ask('state', name, optionsOf([], appointmentStates), stateOfWord(name)));
+  }
+
+  barberOf(row: TableRow): Matched<StaffMember> {
+    return this.#match('barber', this.#columns.text(row, 'barber'), this.#staff);
+  }
+
+  servicesOf(row: TableRow): Matched<Service>[] {
+    return this.#serviceNames(row).map((name) => this.#match('service', name, this.#services));
+  }
+
+  stateOf(row: TableRow): AppointmentState {
+    const answer = this.#answerTo('state', this.#columns.text(row, 'state'));
+    return appointmentStates.find((state) => state === answer) ?? 'confirmed';
+  }
+
+  #match<Known extends Named>(topic: 'barber' | 'service', text: string, known: readonly Known[]) {
+    const id = Number(this.#answerTo(topic, text));
+    return known.find((each) => each.id === id) ?? { name: readLine(text, RequiredName) };
+  }
+
+  #answerTo(topic: 'barber' | 'service' | 'state', text: string): string | null | undefined {
+    const answer = this.#answers[topic].get(text);
+    if (answer === 'skip') throw new ImportError('skipped', { text });
+    return answer;
+  }
+
+  #serviceNames(row: TableRow): string[] {
+    const isOwnExport = this.#columns.has('service_prices');
+    return this.#columns.texts(row, 'services').flatMap((cell) => {
+      const names = this.#namesByCell.get(cell) ?? (isOwnExport ? splitList(cell) : this.#split(cell));
+      this.#namesByCell.set(cell, names);
+      return names;
+    });
+  }
+
+  /** "Wash, cut" may be one service or two, which the shop's own services decide. */
+  #split(cell: string): string[] {
+    const isKnown = (name: string): boolean => evidentAmong(this.#services, name) !== undefined;
+    const candidates = [[cell], cell.split(/[,;+&/\n]/).map((name) => name.trim())];
+    return candidates.find((names) => names.every(isKnown)) ?? splitList(cell);
+  }
+}

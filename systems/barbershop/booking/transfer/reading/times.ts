@@ -1,0 +1,112 @@
+import { NewWorkingHoursConfig } from '../../hours.ts';
+import { dayMs, minuteMs } from '../../periods.ts';
+import { ImportError } from '../problems.ts';
+import { offsetText, ZoneClock } from '../zone-clock.ts';
+import { readMinutes } from './cells.ts';
+import type { Columns } from './columns.ts';
+import { dateReadings, splitTime } from './dates.ts';
+import { type Questions, type Readings, readingUnder } from './questions.ts';
+import type { TableRow } from './table.ts';
+
+export interface VisitTime {
+  readonly startsAtMs: number;
+  readonly endsAtMs: number;
+  readonly timeZone: string;
+}
+
+/** Reads when visits take place. It surveys all rows and asks its questions before it reads one. */
+export class TimeReader {
+  readonly #columns: Columns;
+  readonly #clock = new ZoneClock();
+  readonly #dates = new Map<string, Readings>();
+  readonly #validZones = new Set<string>();
+  #zonelessExample: string | undefined;
+  #dateOrder: string | null = null;
+  #zone: string;
+
+  constructor(columns: Columns, shopZone: string) {
+    this.#columns = columns;
+    this.#zone = shopZone;
+  }
+
+  survey(row: TableRow): void {
+    for (const text of [this.#startText(row), this.#columns.text(row, 'end')]) {
+      const { date, clockMs, offsetMs } = splitTime(text);
+      if (!this.#dates.has(date)) this.#dates.set(date, dateReadings(date));
+
+      const hasZone = offsetMs !== undefined || this.#columns.text(row, 'time_zone') !== '';
+      if (clockMs !== undefined && !hasZone) this.#zonelessExample ??= text;
+    }
+  }
+
+  ask(questions: Questions): void {
+    const isoDateOf = (atMs: number): string => new Date(atMs).toISOString().slice(0, 10);
+    this.#dateOrder = questions.askConvention('date_order', this.#dates, isoDateOf);
+    if (this.#zonelessExample === undefined) return;
+
+    const zones = new Set([this.#zone, 'UTC', ...Intl.supportedValuesOf('timeZone')]);
+    const options = [...zones].map((value) => ({ value, label: value }));
+    this.#zone = questions.ask('time_zone', this.#zonelessExample, options) ?? this.#zone;
+  }
+
+  /** `usualMinutes` is the length of a visit whose row gives none. */
+  read(row: TableRow, usualMinutes: number | undefined): VisitTime {
+    const timeZone = this.#zoneOf(row);
+    const start = this.#startText(row);
+    const startsAtMs = this.#instantOf(start, timeZone);
+
+    const end = this.#columns.text(row, 'end');
+    if (end === '') {
+      const minutes = readMinutes(this.#columns.text(row, 'minutes'), dayMs / minuteMs) ?? usualMinutes;
+      if (minutes === undefined) throw new ImportError('no_length');
+      return checked({ startsAtMs, endsAtMs: startsAtMs + minutes * minuteMs, timeZone });
+    }
+    return checked({ startsAtMs, endsAtMs: this.#instantOf(end, timeZone, start), timeZone });
+  }
+
+  #startText(row: TableRow): string {
+    const date = this.#columns.text(row, 'date');
+    const start = this.#columns.text(row, 'start');
+    if (date === '' || start === '') return date || start;
+    // A spreadsheet may write midnight after a date.
+    return splitTime(start).date === '' ? `${splitTime(date).date} ${start}` : start;
+  }
+
+  #zoneOf(row: TableRow): string {
+    const text = this.#columns.text(row, 'time_zone');
+    if (text === '') return this.#zone;
+
+    const isValid =
+      this.#validZones.has(text) || NewWorkingHoursConfig.shape.time_zone.safeParse(text).success;
+    if (!isValid) throw new ImportError('bad_time_zone', { text });
+    this.#validZones.add(text);
+    return text;
+  }
+
+  #instantOf(text: string, zone: string, sameDayAs = ''): number {
+    const { date, clockMs, offsetMs } = splitTime(text);
+    const midnightMs = readingUnder(this.#dateOrder, this.#dates.get(date || splitTime(sameDayAs).date));
+    if (clockMs === undefined) throw new ImportError('bad_time', { text });
+    if (midnightMs === undefined) throw new ImportError('bad_date', { text });
+
+    const wallMs = midnightMs + clockMs;
+    if (offsetMs !== undefined) return wallMs - offsetMs;
+
+    const [firstMs, secondMs] = this.#clock.instantsOf(zone, wallMs);
+    if (firstMs === undefined) throw new ImportError('skipped_time', { text, zone });
+    if (secondMs === undefined) return firstMs;
+    throw new ImportError('repeated_time', {
+      text,
+      zone,
+      first: offsetText(wallMs - firstMs),
+      second: offsetText(wallMs - secondMs),
+    });
+  }
+}
+
+/** A no-show whose whole time went to a walk-in has no length left. */
+function checked(time: VisitTime): VisitTime {
+  const lengthMs = time.endsAtMs - time.startsAtMs;
+  if (lengthMs < 0 || lengthMs > dayMs) throw new ImportError('bad_length');
+  return time;
+}

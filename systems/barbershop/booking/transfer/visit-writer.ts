@@ -1,0 +1,116 @@
+import type { Clock } from 'holdfast/host';
+import { must } from 'holdfast/std';
+import type { BookingTransaction } from '../appointments.ts';
+import { AppointmentChanged } from '../events.ts';
+import { RatingJob } from '../jobs.ts';
+import { scheduleAppointmentReminder } from '../reminders.ts';
+import { importKeyOf } from './chairs.ts';
+import { type DirectoryEntry, newGuestIds } from './directory.ts';
+import { addFormerBarber, isFormerBarber } from './former-barbers.ts';
+import type { VisitRow } from './reading/visits.ts';
+
+export interface AcceptedVisit {
+  readonly visit: VisitRow;
+  readonly barberId: number | undefined;
+  readonly customer: DirectoryEntry | undefined;
+}
+
+/** Stores imported visits. Unlike a booking, that sends no mail and posts no notice. */
+export class VisitWriter {
+  readonly #tx: BookingTransaction;
+  readonly #reminderClock: Clock | undefined;
+  readonly #formerBarberIds = new Map<string, number>();
+  readonly #ratings = new Map<number, { sum: number; count: number }>();
+  #deletedCustomerId: number | undefined;
+
+  /** Without a clock it schedules no reminders. */
+  constructor(tx: BookingTransaction, reminderClock: Clock | undefined) {
+    this.#tx = tx;
+    this.#reminderClock = reminderClock;
+  }
+
+  async write(accepted: readonly AcceptedVisit[]): Promise<void> {
+    if (accepted.length === 0) return;
+
+    const rows = [];
+    for (const { visit, barberId, customer } of accepted) {
+      const employeeId = barberId ?? (await this.#formerBarberId(visit.barber.name));
+      rows.push(columnsOf(visit, employeeId, customer?.id ?? (await this.#idWithoutRecord())));
+      if (visit.stars !== null && !isFormerBarber(employeeId)) this.#countRating(employeeId, visit.stars);
+    }
+
+    const stored = await this.#tx
+      .insertInto('appointments')
+      .values(rows)
+      .returning([
+        'id as appointmentId',
+        'employee_id as employeeId',
+        'customer_id as customerId',
+        'starts_at_ms as startsAtMs',
+        'ends_at_ms as endsAtMs',
+        'price',
+        'state',
+      ])
+      .execute();
+    await this.#tx.publish(AppointmentChanged, ...stored);
+
+    if (this.#reminderClock === undefined) return;
+    for (const { appointmentId: id, startsAtMs, state } of stored) {
+      if (state === 'confirmed')
+        await scheduleAppointmentReminder(this.#tx, { id, startsAtMs } as never, this.#reminderClock);
+    }
+  }
+
+  /** Adds the stars of the written visits to their barbers' ratings. */
+  async finish(): Promise<void> {
+    for (const [employeeId, { sum, count }] of this.#ratings) {
+      const totals = await this.#tx
+        .insertInto('ratings')
+        .values({ employee_id: employeeId, sum, count })
+        .onConflict((conflict) =>
+          conflict.column('employee_id').doUpdateSet((eb) => ({
+            sum: eb('ratings.sum', '+', sum),
+            count: eb('ratings.count', '+', count),
+          })),
+        )
+        .returning(['employee_id as id', 'sum', 'count'])
+        .executeTakeFirstOrThrow();
+      await this.#tx.enqueue(RatingJob, totals);
+    }
+  }
+
+  #countRating(employeeId: number, stars: number): void {
+    const { sum = 0, count = 0 } = this.#ratings.get(employeeId) ?? {};
+    this.#ratings.set(employeeId, { sum: sum + stars, count: count + 1 });
+  }
+
+  async #formerBarberId(name: string): Promise<number> {
+    const id = this.#formerBarberIds.get(name) ?? (await addFormerBarber(this.#tx, name));
+    this.#formerBarberIds.set(name, id);
+    return id;
+  }
+
+  /** An id without a record is what a deletion leaves. */
+  async #idWithoutRecord(): Promise<number> {
+    this.#deletedCustomerId ??= must((await newGuestIds(this.#tx, 1))[0], 'an id');
+    return this.#deletedCustomerId;
+  }
+}
+
+const columnsOf = (visit: VisitRow, employeeId: number, customerId: number) => ({
+  employee_id: employeeId,
+  customer_id: customerId,
+  starts_at_ms: visit.startsAtMs,
+  ends_at_ms: visit.endsAtMs,
+  cleanup_ms: visit.cleanupMs,
+  time_zone: visit.timeZone,
+  services: visit.servicesJson,
+  price: visit.price,
+  currency: visit.currency,
+  state: visit.state,
+  note: visit.note,
+  stars: visit.stars,
+  cancel_reason: visit.cancelReason,
+  transaction_id: '',
+  import_key: importKeyOf(employeeId, visit),
+});

@@ -1,0 +1,75 @@
+import { limits } from '../../booking/transfer/limits.ts';
+import {
+  type ImportField,
+  type ImportReport,
+  type ImportRequest,
+  importFields,
+} from '../../contracts/transfer.ts';
+import { SelectField } from '../form.tsx';
+import { fieldLabels, optionText, questionText } from './labels.ts';
+
+interface ChoicesProps {
+  readonly report: ImportReport;
+  readonly request: ImportRequest;
+  readonly change: (choices: Partial<ImportRequest>) => void;
+}
+
+const headerRows = Array.from({ length: limits.headerRowMax }, (_, index) => index + 1);
+
+export function ColumnChoices({ report, request, change }: ChoicesProps) {
+  if (report.header_row === null) return null;
+
+  const chosen = request.columns ?? report.columns.map(({ field }) => field ?? 'ignored');
+  const fields = importFields[request.kind].map((field) => [field, fieldLabels[field]] as const);
+  const filled = [...report.columns.entries()].filter(([, { example }]) => example !== '');
+  return (
+    <>
+      <h3>Columns</h3>
+      <SelectField
+        label="The headings are in"
+        value={request.header_row ?? report.header_row}
+        onChange={({ target }) => change({ header_row: Number(target.value), columns: undefined })}
+        options={[[0, 'No row'], ...headerRows.map((row) => [row, `Row ${row}`] as const)]}
+      />
+      <div className="pair">
+        {filled.map(([index, { heading, example }]) => (
+          <div key={index} className="summary">
+            <SelectField
+              label={heading || `Column ${index + 1}`}
+              value={chosen[index]}
+              onChange={({ target }) =>
+                change({ columns: chosen.with(index, target.value as ImportField) })
+              }
+              options={[['ignored', 'Do not import'], ...fields]}
+            />
+            <small>{example}</small>
+          </div>
+        ))}
+      </div>
+    </>
+  );
+}
+
+export function QuestionChoices({ report: { questions }, request: { answers }, change }: ChoicesProps) {
+  if (questions.length === 0) return null;
+
+  return (
+    <>
+      <h3>Questions</h3>
+      {questions.map((question) => {
+        const answer = answers[question.id] ?? question.answer ?? '';
+        const options = question.options.map((each) => [each.value, optionText(question, each)] as const);
+        return (
+          <SelectField
+            key={question.id}
+            label={questionText(question)}
+            value={answer}
+            aria-invalid={answer === '' || undefined}
+            onChange={({ target }) => change({ answers: { ...answers, [question.id]: target.value } })}
+            options={[['', 'Choose …'], ...options]}
+          />
+        );
+      })}
+    </>
+  );
+}

@@ -1,0 +1,142 @@
+import { useState } from 'react';
+import { limits } from '../../booking/transfer/limits.ts';
+import { ImportError } from '../../booking/transfer/problems.ts';
+import type { ImportKind, ImportOutcome, ImportRequest } from '../../contracts/transfer.ts';
+import { Checkbox, ErrorMessage, Form, FormField, SelectField, SubmitButton } from '../form.tsx';
+import { LoadFailureNotice } from '../notice.tsx';
+import { ColumnChoices, QuestionChoices } from './choices.tsx';
+import { transferApi } from './client.ts';
+import { problemText } from './labels.ts';
+import { Counts, RejectedRows, Sample } from './outcome.tsx';
+import { usePreview } from './use-preview.ts';
+
+const megabytes = limits.fileBytesMax / 1e6;
+const focus = (element: HTMLElement | null): void => element?.focus();
+
+export function Import({ stored }: { readonly stored: () => void }) {
+  const [kind, setKind] = useState<ImportKind>('customers');
+  const [file, setFile] = useState<File>();
+  const [outcome, setOutcome] = useState<ImportOutcome>();
+  const [refusal, setRefusal] = useState('');
+
+  async function choose(chosen: File | undefined): Promise<void> {
+    if (chosen === undefined) return;
+    setOutcome(undefined);
+
+    const isTooLarge = chosen.size > limits.fileBytesMax;
+    const { problem } = new ImportError('too_large', { megabytes });
+    setRefusal(isTooLarge ? problemText(problem) : '');
+    // A copy is sent, because a browser cannot read a file again that has been edited since.
+    if (!isTooLarge) setFile(new File([await chosen.arrayBuffer()], chosen.name));
+  }
+
+  function finish(result: ImportOutcome): void {
+    setFile(undefined);
+    setOutcome(result);
+    stored();
+  }
+
+  return (
+    <>
+      {outcome && (
+        <>
+          <p className="banner" tabIndex={-1} ref={focus}>
+            The import is complete.
+          </p>
+          <Counts outcome={outcome} />
+          <RejectedRows rejected={outcome.rejected} />
+        </>
+      )}
+      <p>Set up your services and your team first. Then import customers, and then appointments.</p>
+      <SelectField
+        label="The file has"
+        value={kind}
+        onChange={({ target }) => setKind(target.value as ImportKind)}
+        options={[
+          ['customers', 'Customers'],
+          ['appointments', 'Appointments'],
+        ]}
+      />
+      {file === undefined ? (
+        <FormField
+          label="CSV file"
+          name="file"
+          type="file"
+          hint={`Up to ${limits.rowsMax.toLocaleString()} rows and ${megabytes} MB. You see a preview first.`}
+          onChange={({ target }) => choose(target.files?.[0])}
+        />
+      ) : (
+        <>
+          <div className="heading summary" tabIndex={-1} ref={focus}>
+            <p className="name">{file.name}</p>
+            <button type="button" onClick={() => setFile(undefined)}>
+              Choose another file
+            </button>
+          </div>
+          <Review key={kind} kind={kind} file={file} finish={finish} />
+        </>
+      )}
+      {refusal !== '' && <ErrorMessage>{refusal}</ErrorMessage>}
+    </>
+  );
+}
+
+interface ReviewProps extends Pick<ImportRequest, 'kind' | 'file'> {
+  readonly finish: (outcome: ImportOutcome) => void;
+}
+
+function Review({ kind, file, finish }: ReviewProps) {
+  const [request, setRequest] = useState<ImportRequest>({
+    kind,
+    file,
+    answers: {},
+    completes_past: false,
+    sends_reminders: false,
+  });
+  const { report, failure, isLoading } = usePreview(request);
+  const change = (choices: Partial<ImportRequest>): void => setRequest({ ...request, ...choices });
+  const current = isLoading || failure !== '' ? undefined : report;
+
+  async function store(sendsReminders: boolean): Promise<void> {
+    const { outcome } = await transferApi.runImport({ ...request, sends_reminders: sendsReminders });
+    // The team or the services have changed since the preview, which now has a new question.
+    if (outcome === null) change({});
+    else finish(outcome);
+  }
+
+  return (
+    <>
+      {report && <ColumnChoices report={report} request={request} change={change} />}
+      {report && <QuestionChoices report={report} request={request} change={change} />}
+      {kind === 'appointments' && report?.outcome && (
+        <Checkbox
+          checked={request.completes_past}
+          onChange={({ target }) => change({ completes_past: target.checked })}
+        >
+          Count past confirmed visits as completed, so that they are revenue
+        </Checkbox>
+      )}
+
+      <h3>Preview</h3>
+      <p role="status">{isLoading ? 'Reading the file …' : 'Nothing is stored yet.'}</p>
+      {current?.refusal && <ErrorMessage>{problemText(current.refusal)}</ErrorMessage>}
+      {failure !== '' && <LoadFailureNotice retry={() => change({})}>{failure}</LoadFailureNotice>}
+      {current?.outcome && (
+        <>
+          <Counts outcome={current.outcome} />
+          <Sample rows={current.outcome.sample} />
+          <RejectedRows rejected={current.outcome.rejected} />
+          {current.outcome.added + current.outcome.extended > 0 && (
+            <Form send={(fields) => store('reminders' in fields)}>
+              {kind === 'appointments' && (
+                <Checkbox name="reminders">Remind customers of their upcoming visits</Checkbox>
+              )}
+              <p>An import sends no mail, and cannot be undone.</p>
+              <SubmitButton>Import now</SubmitButton>
+            </Form>
+          )}
+        </>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,38 @@
+import { ActionButton, ConfirmButton } from '../actions.tsx';
+import { useAsyncValue } from '../use-loaded.ts';
+import { transferApi } from './client.ts';
+import { downloadAppointments, downloadCustomers } from './downloads.ts';
+import { Import } from './import.tsx';
+
+/** The owner moves a shop in or out. */
+export function Transfer() {
+  const { value: formerBarbers = [], reload } = useAsyncValue(transferApi.formerBarbers);
+  return (
+    <>
+      <h2>Import</h2>
+      <Import stored={reload} />
+
+      <h2>Export</h2>
+      <p>These files open in a spreadsheet, and can be imported again.</p>
+      <div className="buttons">
+        <ActionButton run={downloadCustomers}>Export customers</ActionButton>
+        <ActionButton run={() => downloadAppointments()}>Export appointments</ActionButton>
+      </div>
+
+      {formerBarbers.length > 0 && <h2>Former barbers</h2>}
+      <ul className="rows">
+        {formerBarbers.map(({ id, name }) => (
+          <li key={id}>
+            <p>{name}</p>
+            <ConfirmButton
+              label="Delete name"
+              run={() => transferApi.forgetFormerBarber({ id }).then(reload)}
+            >
+              {`The visits of ${name} stay in the books without a name.`}
+            </ConfirmButton>
+          </li>
+        ))}
+      </ul>
+    </>
+  );
+}
