@@ -36,6 +36,8 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   'fan-out': async () => (await import('./transactions/fan-out.ts')).benchWorkflowFanOut(),
   analytics: async () => (await import('./analytics/bench.ts')).benchAnalytics(),
   barbershop: async () => (await import('./barbershop/bench.ts')).benchBarbershop(),
+  'barbershop-import': async () => (await import('./barbershop/import.ts')).benchBarbershopImport(),
+  'barbershop-idle': async () => (await import('./barbershop/idle.ts')).benchIdleBarbershop(),
   programs: async () => (await import('./programs/bench.ts')).benchProgramSimulation(),
   exploration: async () => (await import('./exploration/bench.ts')).benchExploration(),
   simulate: async () => (await import('./simulate/bench.ts')).benchSimulate(),

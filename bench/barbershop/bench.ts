@@ -1,4 +1,4 @@
-import { readFileSync, rmSync } from 'node:fs';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { setTimeout } from 'node:timers/promises';
@@ -8,6 +8,7 @@ import { AuthenApi } from '../../systems/barbershop/contracts/authen.ts';
 import { BookingApi } from '../../systems/barbershop/contracts/booking.ts';
 import { printedLinkIn, ServedShop } from '../../systems/barbershop/testing/served-shop.ts';
 import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { residentMib } from './memory.ts';
 
 const sizes = [20_000, 200_000];
 const barberCount = 20;
@@ -25,9 +26,7 @@ export async function benchBarbershop(): Promise<void> {
   for (const size of sizes) shops.push(await openShop(cleanup.use(new ServedShop()), size));
 
   await setTimeout(idleMs);
-  const idleMib = shops.map(
-    ({ pid }) => Number(/VmRSS:\s*(\d+)/.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]) / 1_024,
-  );
+  const idleMib = shops.map(({ pid }) => residentMib(pid));
   const figures = {
     "a week's free times for any barber": await mediansMs(
       shops.map(

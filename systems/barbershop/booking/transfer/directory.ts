@@ -49,6 +49,8 @@ export class CustomerDirectory {
   readonly #readPhone: PhoneReader;
   readonly #ids = new Set<number>();
   readonly #byName = new Map<string, DirectoryEntry[]>();
+  /** Spares a numbered row the search through thousands of numbered walk-ins with one name. */
+  readonly #unnumberedByName = new Map<string, DirectoryEntry[]>();
   readonly #byNumber = new Map<string, DirectoryEntry>();
   readonly #phoneKeys = new Map<string, string>();
   readonly #unsaved = new Set<DirectoryEntry>();
@@ -144,15 +146,15 @@ export class CustomerDirectory {
 
   #index(entry: DirectoryEntry, number: string): void {
     const nameKey = nameKeyOf(entry.person);
-    const namesakes = this.#byName.get(nameKey) ?? [];
-    namesakes.push(entry);
-    this.#byName.set(nameKey, namesakes);
+    append(this.#byName, nameKey, entry);
+    if (entry.person.number === '') append(this.#unnumberedByName, nameKey, entry);
     if (number !== '') this.#byNumber.set(`${nameKey} ${number}`, entry);
   }
 
   /** Anyone can have typed an unconfirmed address, so such a record never joins a confirmed one. */
   #namesakesOf(person: Person): DirectoryEntry[] {
-    return (this.#byName.get(nameKeyOf(person)) ?? []).filter(
+    const byName = person.number === '' ? this.#byName : this.#unnumberedByName;
+    return (byName.get(nameKeyOf(person)) ?? []).filter(
       ({ person: { number, isProvisional } }) =>
         (number === '' || person.number === '') && isProvisional === person.isProvisional,
     );
@@ -173,6 +175,12 @@ export class CustomerDirectory {
     this.#phoneKeys.set(text, key);
     return key;
   }
+}
+
+function append(lists: Map<string, DirectoryEntry[]>, key: string, entry: DirectoryEntry): void {
+  const list = lists.get(key) ?? [];
+  list.push(entry);
+  lists.set(key, list);
 }
 
 const personOf = (row: CustomerRow): Person => ({

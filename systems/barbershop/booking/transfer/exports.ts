@@ -1,6 +1,5 @@
 import { stringify } from 'csv-stringify/sync';
 import { asCsvDownload, csvOptions } from '../../analytics/csv.ts';
-import type { Roster } from '../../contracts/access.ts';
 import { userLockKey } from '../../deletion/wire.ts';
 import { type Appointment, allAppointments, servicesOf } from '../appointments.ts';
 import type { BookingContext } from '../context.ts';
@@ -12,7 +11,8 @@ import {
 } from '../customers/customers.ts';
 import { minuteMs, periodOfDates } from '../periods.ts';
 import { fetchRoster, readSettings } from '../shop/catalog.ts';
-import { barberNameOf, customerNameOf, shownVisits } from '../views.ts';
+import { customerNameOf, shownVisits } from '../views.ts';
+import { fetchBarberNames } from './barber-names.ts';
 import { inPages } from './batches.ts';
 import { customersAfter, readCustomerNumbering } from './directory.ts';
 import { withFormerBarbers } from './former-barbers.ts';
@@ -68,7 +68,7 @@ export async function exportAppointments(
 ): Promise<Blob> {
   const { database } = context;
   await fillAccountNames(context);
-  const roster = withDistinctNames(await withFormerBarbers(database, await fetchRoster(context)));
+  const barberNames = new Map((await fetchBarberNames(context)).map(({ id, name }) => [id, name]));
   const settings = await readSettings(database);
   const numberOf = await readCustomerNumbering(database);
   const clock = new ZoneClock();
@@ -90,7 +90,7 @@ export async function exportAppointments(
     start: ({ timeZone, startsAtMs }) => clock.format(timeZone, startsAtMs),
     end: ({ timeZone, endsAtMs }) => clock.format(timeZone, endsAtMs),
     time_zone: ({ timeZone }) => guardText(timeZone),
-    barber: ({ employeeId }) => guardText(barberNameOf(roster, employeeId)),
+    barber: ({ employeeId }) => guardText(barberNames.get(employeeId) ?? ''),
     customer: ({ customer }) => customer && guardText(customerNameOf(customer)),
     email: ({ customer }) => guardText(customer?.email ?? ''),
     phone: ({ customer }) => guardText(customer?.phone ?? ''),
@@ -142,17 +142,6 @@ export async function exportCustomer(id: number, context: BookingContext) {
       failed_at: new Date(mail.failed_at_ms).toISOString(),
     })),
   };
-}
-
-/** An import would put two barbers with one name into one chair. */
-function withDistinctNames(roster: Roster): Roster {
-  const staff = roster.staff.map((member) => {
-    const namesakes = roster.staff.filter(({ name }) => name === member.name);
-    return namesakes.length > 1
-      ? { ...member, name: `${member.name} (${namesakes.indexOf(member) + 1})` }
-      : member;
-  });
-  return { ...roster, staff };
 }
 
 /** Writes as many rows as one import takes. If there are more, a header says where the next file begins. */

@@ -4,9 +4,9 @@ import { type BookingContext, nowMsOf } from '../context.ts';
 import { fillAccountNames } from '../customers/customers.ts';
 import { phoneReaderFor } from '../customers/phones.ts';
 import { fetchRoster, readCatalog, readSettings } from '../shop/catalog.ts';
+import { fetchBarberNames } from './barber-names.ts';
 import { inBatches, mapOrReject } from './batches.ts';
 import { CustomerDirectory } from './directory.ts';
-import { withFormerBarbers } from './former-barbers.ts';
 import { limits } from './limits.ts';
 import { type Merge, mergeCustomers, mergeVisits } from './merge.ts';
 import { ImportError, problemOf } from './problems.ts';
@@ -93,10 +93,9 @@ async function readFile(
   if (kind === 'customers')
     return { kind, ...(await readRows(table.rows, (row) => readPersonRow(row, columns))) };
 
-  const roster = await withFormerBarbers(context.database, await fetchRoster(context));
   const readVisit = await visitReaderFor(table.rows, columns, questions, {
-    ...(await readCatalog(context.database, roster)),
-    staff: roster.staff,
+    ...(await readCatalog(context.database, await fetchRoster(context))),
+    barbers: await fetchBarberNames(context),
     completedUntilMs: request.completes_past ? nowMsOf(context) : 0,
   });
   return { kind, ...(await readRows(table.rows, readVisit)) };

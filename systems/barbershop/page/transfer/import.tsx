@@ -2,7 +2,7 @@ import { useState } from 'react';
 import { limits } from '../../booking/transfer/limits.ts';
 import { ImportError } from '../../booking/transfer/problems.ts';
 import type { ImportKind, ImportOutcome, ImportRequest } from '../../contracts/transfer.ts';
-import { Checkbox, ErrorMessage, Form, FormField, SelectField, SubmitButton } from '../form.tsx';
+import { Checkbox, ErrorMessage, Form, FormField, SubmitButton } from '../form.tsx';
 import { LoadFailureNotice } from '../notice.tsx';
 import { ColumnChoices, QuestionChoices } from './choices.tsx';
 import { transferApi } from './client.ts';
@@ -19,8 +19,9 @@ export function Import({ stored }: { readonly stored: () => void }) {
   const [outcome, setOutcome] = useState<ImportOutcome>();
   const [refusal, setRefusal] = useState('');
 
-  async function choose(chosen: File | undefined): Promise<void> {
+  async function choose(chosenKind: ImportKind, chosen: File | undefined): Promise<void> {
     if (chosen === undefined) return;
+    setKind(chosenKind);
     setOutcome(undefined);
 
     const isTooLarge = chosen.size > limits.fileBytesMax;
@@ -48,23 +49,18 @@ export function Import({ stored }: { readonly stored: () => void }) {
         </>
       )}
       <p>Set up your services and your team first. Then import customers, and then appointments.</p>
-      <SelectField
-        label="The file has"
-        value={kind}
-        onChange={({ target }) => setKind(target.value as ImportKind)}
-        options={[
-          ['customers', 'Customers'],
-          ['appointments', 'Appointments'],
-        ]}
-      />
       {file === undefined ? (
-        <FormField
-          label="CSV file"
-          name="file"
-          type="file"
-          hint={`Up to ${limits.rowsMax.toLocaleString()} rows and ${megabytes} MB. You see a preview first.`}
-          onChange={({ target }) => choose(target.files?.[0])}
-        />
+        (['customers', 'appointments'] as const).map((each) => (
+          <FormField
+            key={each}
+            label={each === 'customers' ? 'CSV file of customers' : 'CSV file of appointments'}
+            name={each}
+            type="file"
+            required={false}
+            hint={`Up to ${limits.rowsMax.toLocaleString()} rows. You see a preview first.`}
+            onChange={({ target }) => choose(each, target.files?.[0])}
+          />
+        ))
       ) : (
         <>
           <div className="heading summary" tabIndex={-1} ref={focus}>
@@ -73,7 +69,7 @@ export function Import({ stored }: { readonly stored: () => void }) {
               Choose another file
             </button>
           </div>
-          <Review key={kind} kind={kind} file={file} finish={finish} />
+          <Review kind={kind} file={file} finish={finish} />
         </>
       )}
       {refusal !== '' && <ErrorMessage>{refusal}</ErrorMessage>}

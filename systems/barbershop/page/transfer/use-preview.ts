@@ -1,4 +1,3 @@
-import { HoldfastError } from 'holdfast/client';
 import { useEffect, useState } from 'react';
 import type { ImportReport, ImportRequest } from '../../contracts/transfer.ts';
 import { userFacingErrorMessageOf } from '../session/problems.ts';
@@ -28,7 +27,7 @@ export function usePreview(request: ImportRequest): Preview {
         setReport(loaded);
         setSettled({ request, failure: '' });
       } catch (error) {
-        if (!signal.aborted) setSettled({ request, failure: failureTextOf(error) });
+        if (!signal.aborted) setSettled({ request, failure: userFacingErrorMessageOf(error) });
       }
     }, pauseMs);
 
@@ -41,8 +40,3 @@ export function usePreview(request: ImportRequest): Preview {
   const isLoading = settled?.request !== request;
   return { report, isLoading, failure: isLoading ? '' : settled.failure };
 }
-
-const failureTextOf = (error: unknown): string =>
-  error instanceof HoldfastError && error.httpStatus === 413
-    ? 'Your web server refuses a file of this size. In nginx, set client_max_body_size to 17m.'
-    : userFacingErrorMessageOf(error);

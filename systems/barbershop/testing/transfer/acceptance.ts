@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { password } from '../managed-shop.ts';
+import { roundTrip } from './round-trip.ts';
 import { reasonsOf, transferAt } from './steps.ts';
 
 const header = 'start,customer,email,service,status';
@@ -7,7 +8,7 @@ const withBarber = ({ id }, choices = {}) => ({ answers: { 'barber:': `${id}` },
 
 export function transferAcceptance(shop): void {
   const transfer = () => transferAt(shop.gateway, shop.owner.headers);
-  for (const suite of [customerImports, visitImports, importedData]) suite(shop, transfer);
+  for (const suite of [customerImports, visitImports, importedData, roundTrip]) suite(shop, transfer);
 }
 
 function customerImports(shop, transfer): void {

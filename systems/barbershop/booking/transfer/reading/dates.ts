@@ -40,7 +40,7 @@ export function splitTime(text: string): WrittenTime {
   const offsetMs = durationMsOf(offsetHour, offsetMinute) * (sign === '-' ? -1 : 1);
 
   const isOnClock = half === undefined ? clockMs <= durationMsOf(24) : Number(hour) <= 12;
-  // "09:00-10:00" is far more often a range than a time in Hawaii, which is written with seconds.
+  // "09:00-10:00" is more often a range than a time in Hawaii. At night it names a repeated hour in America.
   const isRange = second === undefined && -offsetMs > clockMs && clockMs >= durationMsOf(5);
   if (!isOnClock || isRange) return { date };
   return { date, clockMs, offsetMs: (utc ?? sign) === undefined ? undefined : offsetMs };

@@ -26,12 +26,11 @@ const headBytes = 1_024;
 /** Converts a text file to UTF-8. A few names do not reveal a legacy encoding, so the owner is asked. */
 export function toUtf8(bytes: Buffer, questions: Questions): Buffer {
   const head = bytes.toString('latin1', 0, headBytes);
-  if (otherFormats.some((start) => head.startsWith(start))) throw new ImportError('not_csv');
+  const isBinary = head.includes('\0\0\0');
+  if (isBinary || otherFormats.some((start) => head.startsWith(start))) throw new ImportError('not_csv');
 
   const encoding = utf16Of(head) ?? (isUtf8(bytes) ? 'utf-8' : askEncoding(bytes, questions));
-  const converted = encoding === 'utf-8' ? bytes : Buffer.from(new TextDecoder(encoding).decode(bytes));
-  if (converted.subarray(0, headBytes).includes(0)) throw new ImportError('not_csv');
-  return converted;
+  return encoding === 'utf-8' ? bytes : Buffer.from(new TextDecoder(encoding).decode(bytes));
 }
 
 function utf16Of(head: string): string | undefined {
@@ -40,8 +39,6 @@ function utf16Of(head: string): string | undefined {
 }
 
 function askEncoding(bytes: Buffer, questions: Questions): string {
-  if (bytes.includes(0)) throw new ImportError('not_csv');
-
   const [first, second, third] = bytes
     .toString('latin1')
     .matchAll(/\w{0,12}[\x80-\xff][\w\x80-\xff]{0,11}/g);

@@ -1,4 +1,3 @@
-import type { StaffMember } from '../../../contracts/access.ts';
 import { RequiredName } from '../../../contracts/schemas.ts';
 import type { Service } from '../../../contracts/shop.ts';
 import type { Question } from '../../../contracts/transfer.ts';
@@ -12,7 +11,7 @@ import type { Questions } from './questions.ts';
 import type { TableRow } from './table.ts';
 import { stateOfWord } from './vocabulary.ts';
 
-interface Named {
+export interface Named {
   readonly id: number;
   readonly name: string;
 }
@@ -35,7 +34,7 @@ const optionsOf = (known: readonly Named[], others: readonly string[]): Question
 /** Matches the barbers, services and states of a file with those of the shop. */
 export class NameMatcher {
   readonly #columns: Columns;
-  readonly #staff: readonly StaffMember[];
+  readonly #barbers: readonly Named[];
   readonly #services: readonly Service[];
   readonly #namesByCell = new Map<string, string[]>();
   readonly #answers = {
@@ -44,9 +43,9 @@ export class NameMatcher {
     state: new Map<string, string | null>(),
   };
 
-  constructor(columns: Columns, staff: readonly StaffMember[], services: readonly Service[]) {
+  constructor(columns: Columns, barbers: readonly Named[], services: readonly Service[]) {
     this.#columns = columns;
-    this.#staff = staff;
+    this.#barbers = barbers;
     this.#services = services;
   }
 
@@ -60,8 +59,8 @@ export class NameMatcher {
   ask(questions: Questions): void {
     const { barber, service, state } = this.#answers;
     for (const name of barber.keys()) {
-      const options = optionsOf(this.#staff, name === '' ? [] : ['former']);
-      barber.set(name, questions.ask('barber', name, options, evidentAmong(this.#staff, name)));
+      const options = optionsOf(this.#barbers, name === '' ? [] : ['former']);
+      barber.set(name, questions.ask('barber', name, options, evidentAmong(this.#barbers, name)));
     }
     for (const name of service.keys()) {
       const evident = evidentAmong(this.#services, name) ?? 'keep';
@@ -71,8 +70,8 @@ export class NameMatcher {
       state.set(name, questions.ask('state', name, optionsOf([], appointmentStates), stateOfWord(name)));
   }
 
-  barberOf(row: TableRow): Matched<StaffMember> {
-    return this.#match('barber', this.#columns.text(row, 'barber'), this.#staff);
+  barberOf(row: TableRow): Matched<Named> {
+    return this.#match('barber', this.#columns.text(row, 'barber'), this.#barbers);
   }
 
   servicesOf(row: TableRow): Matched<Service>[] {

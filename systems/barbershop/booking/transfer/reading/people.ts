@@ -44,7 +44,7 @@ export function readPerson(
     return undefined;
   }
 
-  const isScientificNotation = /^\d([.,]\d+)?e\+?\d+$/i.test(phone);
+  const isScientificNotation = /^\d([.,]\d+)?e\+\d+$/i.test(phone);
   if (isScientificNotation) throw new ImportError('rounded_phone', { text: phone });
 
   return {

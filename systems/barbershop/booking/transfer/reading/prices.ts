@@ -16,10 +16,12 @@ function priceReadings(text: string): Readings {
   const readings = new Map<string, number>();
   if (!/\d/.test(text)) return readings;
 
+  const bare = text.replace(currencyPattern, '').trim();
+  const [exponent = ''] = /e[+-]\d+$/i.exec(bare) ?? [];
   for (const [mark, pattern] of Object.entries(amountPatterns)) {
-    const { whole, fraction = '' } = pattern.exec(text.replace(currencyPattern, '').trim())?.groups ?? {};
+    const { whole, fraction = '' } = pattern.exec(bare.replace(exponent, ''))?.groups ?? {};
     if (whole === undefined) continue;
-    const amount = Number(`${whole.replace(/\D/g, '')}.${fraction.replace('-', '')}`);
+    const amount = Number(`${whole.replace(/\D/g, '')}.${fraction.replace('-', '')}${exponent}`);
     if (Price.safeParse(amount).success) readings.set(mark, amount);
   }
   return readings;
@@ -63,7 +65,8 @@ export class PriceReader {
     const stated = this.#columns.text(row, 'currency');
     const ofColumn = this.#currencyOf(stated, this.#shopCurrency);
     const currency = this.#currencyOf(currencyPattern.exec(text)?.[0] ?? '', ofColumn);
-    if (stated !== '' && currency !== ofColumn) throw new ImportError('bad_currency', { text: stated });
+    if (stated !== '' && currency !== ofColumn)
+      throw new ImportError('two_currencies', { text, currency: ofColumn });
 
     return { total, items: this.#itemTexts(row).map((item) => this.#amountOf(item)), currency };
   }
@@ -85,7 +88,7 @@ export class PriceReader {
 
     const symbols = this.#symbols.get(expected) ?? symbolsOf(expected);
     this.#symbols.set(expected, symbols);
-    if (!symbols.includes(written)) throw new ImportError('bad_currency', { text });
+    if (!symbols.includes(written)) throw new ImportError('bad_currency', { text, currency: expected });
     return expected;
   }
 }

@@ -50,6 +50,7 @@ export class Questions {
 
   requireAnswers(): void {
     const open = this.asked.find(({ answer }) => answer === null);
+    if (open?.id === 'barber:') throw new ImportError('ask_missing_barber');
     if (open !== undefined) throw new ImportError(`ask_${open.topic}`, { text: open.text });
   }
 }

@@ -19,6 +19,9 @@ export interface Table {
 
 const delimiters = [',', ';', '\t', '|'];
 
+/** A rule such as "-----" counts as an empty row. */
+const hasContent = (cell: string): boolean => /[^-=_*`~]/.test(cell);
+
 /** Reads CSV in UTF-8. It leaves out what stands above the header, empty rows, and repeated headers. */
 export async function readTable(
   bytes: Buffer,
@@ -72,7 +75,7 @@ async function forEachRow(bytes: Buffer, options: Options, take: (row: TableRow)
     on_record(record: string[]) {
       row++;
       const cells = record.map((cell) => unguardText(cell.trim()));
-      if (cells.some(Boolean)) take({ row, cells });
+      if (cells.some(hasContent)) take({ row, cells });
       return null;
     },
   });

@@ -29,6 +29,12 @@ export class TimeReader {
     this.#zone = shopZone;
   }
 
+  /** A row without a time, such as a total, is no visit, and must raise no questions. */
+  requireTime(row: TableRow): void {
+    const text = this.#startText(row);
+    if (splitTime(text).clockMs === undefined) throw new ImportError('bad_time', { text });
+  }
+
   survey(row: TableRow): void {
     for (const text of [this.#startText(row), this.#columns.text(row, 'end')]) {
       const { date, clockMs, offsetMs } = splitTime(text);
@@ -86,8 +92,7 @@ export class TimeReader {
   #instantOf(text: string, zone: string, sameDayAs = ''): number {
     const { date, clockMs, offsetMs } = splitTime(text);
     const midnightMs = readingUnder(this.#dateOrder, this.#dates.get(date || splitTime(sameDayAs).date));
-    if (clockMs === undefined) throw new ImportError('bad_time', { text });
-    if (midnightMs === undefined) throw new ImportError('bad_date', { text });
+    if (clockMs === undefined || midnightMs === undefined) throw new ImportError('bad_time', { text });
 
     const wallMs = midnightMs + clockMs;
     if (offsetMs !== undefined) return wallMs - offsetMs;

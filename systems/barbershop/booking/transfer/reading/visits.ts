@@ -1,4 +1,3 @@
-import type { StaffMember } from '../../../contracts/access.ts';
 import type { Service } from '../../../contracts/shop.ts';
 import { CancelReason } from '../../../contracts/visits.ts';
 import type { Appointment } from '../../appointments.ts';
@@ -6,11 +5,11 @@ import { limits } from '../../limits.ts';
 import { totalPriceOf } from '../../orders.ts';
 import { minuteMs } from '../../periods.ts';
 import type { Catalog } from '../../shop/catalog.ts';
-import { inBatches } from '../batches.ts';
+import { inBatches, mapOrReject } from '../batches.ts';
 import { ImportError } from '../problems.ts';
 import { readLine, readMinutes, readNotes, readWholeNumber } from './cells.ts';
 import type { Columns } from './columns.ts';
-import { type Matched, NameMatcher } from './names.ts';
+import { type Matched, type Named, NameMatcher } from './names.ts';
 import { type Person, readPerson } from './people.ts';
 import { PriceReader } from './prices.ts';
 import type { Questions } from './questions.ts';
@@ -26,12 +25,12 @@ export interface VisitRow extends VisitTime, Details {
   readonly row: number;
   /** Undefined for the visit of a deleted customer. */
   readonly person: Person | undefined;
-  readonly barber: Matched<StaffMember>;
+  readonly barber: Matched<Named>;
   readonly currency: string;
 }
 
-interface Shop extends Catalog {
-  readonly staff: readonly StaffMember[];
+interface Shop extends Pick<Catalog, 'settings' | 'services'> {
+  readonly barbers: readonly Named[];
   /** Confirmed visits that have ended by this time count as completed. */
   readonly completedUntilMs: number;
 }
@@ -45,17 +44,24 @@ export async function visitReaderFor(
 ): Promise<(row: TableRow) => VisitRow> {
   const times = new TimeReader(columns, shop.settings.time_zone);
   const prices = new PriceReader(columns, shop.settings.currency);
-  const names = new NameMatcher(columns, shop.staff, shop.services);
-  for (const reader of [times, prices, names]) {
-    for await (const batch of inBatches(rows)) {
-      for (const row of batch) reader.survey(row);
+  const names = new NameMatcher(columns, shop.barbers, shop.services);
+  const readers = [times, prices, names];
+  const requireVisit = (row: TableRow): TableRow => {
+    columns.requireAligned(row);
+    times.requireTime(row);
+    return row;
+  };
+
+  for await (const batch of inBatches(rows)) {
+    for (const row of mapOrReject(batch, [], requireVisit)) {
+      for (const reader of readers) reader.survey(row);
     }
-    reader.ask(questions);
   }
+  for (const reader of readers) reader.ask(questions);
   questions.requireAnswers();
 
   return (row) => {
-    columns.requireAligned(row);
+    requireVisit(row);
     const barber = names.barberOf(row);
     const state = names.stateOf(row);
     const services = names.servicesOf(row);

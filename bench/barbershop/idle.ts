@@ -1,0 +1,75 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempDisposableSync, readFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { createInterface } from 'node:readline';
+import { setTimeout } from 'node:timers/promises';
+import { freePort } from 'holdfast/service/testing';
+import { must } from 'holdfast/std';
+import { printedLinkIn } from '../../systems/barbershop/testing/served-shop.ts';
+import { setUpOwner } from '../../systems/barbershop/testing/transfer/served.ts';
+import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { residentMib } from './memory.ts';
+
+const idleMs = 60_000;
+
+/** Compares an idle shop's memory with that under the installed checkout in `BASELINE`. */
+export async function benchIdleBarbershop(): Promise<void> {
+  const baseline = process.env.BASELINE;
+  if (baseline === undefined)
+    return console.log('Skipped: set BASELINE to an installed checkout of 0.5.0.');
+
+  await using cleanup = new AsyncDisposableStack();
+  const pids: number[] = [];
+  for (const root of [baseline, path.resolve(import.meta.dirname, '../..')]) {
+    const data = cleanup.use(mkdtempDisposableSync(path.join(tmpdir(), 'holdfast-idle-'))).path;
+    const first = await serve(root, data, cleanup);
+    await setUpOwner(first.url, printedLinkIn(first.lines));
+    await stop(first.child);
+    pids.push(must((await serve(root, data, cleanup)).child.pid, 'a process id'));
+  }
+
+  await setTimeout(idleMs);
+  const [baselineMib = 0, ownMib = 0] = pids.map((pid) => Math.round(residentMib(pid)));
+  const ratio = ownMib / baselineMib;
+  const { version } = JSON.parse(readFileSync(path.join(baseline, 'package.json'), 'utf8'));
+  const table = [
+    `| | ${version} | now |`,
+    '|---|---:|---:|',
+    `| idle memory, MiB | ${baselineMib} | ${ownMib} |`,
+  ];
+  const method = [
+    '`BASELINE=<checkout> npm run bench -- barbershop-idle` sets up a shop on SQLite under each checkout.',
+    `Memory is the resident size of \`holdfast serve barbershop\`, ${idleMs / 1_000} s after a restart.`,
+  ];
+  writeBenchmarkReport('barbershop-idle', [
+    { title: 'Results', lines: table },
+    {
+      title: 'Targets',
+      lines: [formatBenchmarkTarget('at most a tenth more', ratio <= 1.1, ratio.toFixed(2))],
+    },
+    { title: 'Method', lines: method },
+  ]);
+}
+
+async function serve(root: string, data: string, cleanup: AsyncDisposableStack) {
+  const port = await freePort();
+  const child = spawn(process.execPath, ['src/cli/bin.mjs', '--data', data, 'serve', 'barbershop'], {
+    cwd: root,
+    env: { ...process.env, HOST: '127.0.0.1', PORT: `${port}` },
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
+  cleanup.adopt(child, stop);
+
+  const lines: string[] = [];
+  for await (const line of createInterface({ input: child.stdout })) {
+    lines.push(line);
+    if (line.includes('listening')) return { child, lines, url: `http://127.0.0.1:${port}` };
+  }
+  throw new Error(`The shop in ${root} ended before it was ready:\n${lines.join('\n')}`);
+}
+
+async function stop(child: ChildProcess): Promise<void> {
+  if (child.kill()) await once(child, 'exit');
+}

@@ -1,0 +1,23 @@
+import type { BookingContext } from '../context.ts';
+import { fetchRoster } from '../shop/catalog.ts';
+import { barberIdsOf, barberNameOf } from '../views.ts';
+import { withFormerBarbers } from './former-barbers.ts';
+import type { Named } from './reading/names.ts';
+
+/** The names in files of the staff, and of deleted barbers with visits. Namesakes are numbered. */
+export async function fetchBarberNames(context: BookingContext): Promise<Named[]> {
+  const roster = await withFormerBarbers(context.database, await fetchRoster(context));
+  const booked = await context.database
+    .selectFrom('appointments')
+    .select('employee_id')
+    .distinct()
+    .execute();
+  const ids = barberIdsOf(
+    roster,
+    booked.map((row) => row.employee_id),
+  );
+
+  return [...Map.groupBy(ids, (id) => barberNameOf(roster, id))].flatMap(([name, namesakes]) =>
+    namesakes.map((id, index) => ({ id, name: namesakes.length > 1 ? `${name} (${index + 1})` : name })),
+  );
+}

@@ -1,0 +1,112 @@
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { guardText, joinList, splitList, unguardText } from '../wire.ts';
+import { Columns } from './columns.ts';
+import { toUtf8 } from './encoding.ts';
+import { readPersonRow } from './people.ts';
+import { Questions } from './questions.ts';
+import { readTable } from './table.ts';
+import { visitReaderFor } from './visits.ts';
+import { fieldOfHeading } from './vocabulary.ts';
+
+const shop = {
+  settings: { time_zone: 'UTC', currency: 'EUR' },
+  barbers: [{ id: 1, name: 'Rosa' }],
+  services: [{ id: 1, name: 'Cut', minutes: 30, price: 20 }],
+  completedUntilMs: 0,
+};
+
+async function read(kind, content, answers = {}) {
+  const questions = new Questions(answers);
+  const table = await readTable(toUtf8(Buffer.from(content), questions), fieldOfHeading, undefined);
+  const columns = new Columns(table, { kind });
+  columns.requireComplete(kind);
+
+  if (kind === 'customers') return table.rows.map((row) => readPersonRow(row, columns).person);
+  return table.rows.map(await visitReaderFor(table.rows, columns, questions, shop));
+}
+
+/** Each row is a start, and may go on with a price and a time zone. */
+function readVisits(rows, answers = {}) {
+  const lines = [
+    'customer;barber;service;start;price;time zone',
+    ...rows.map((row) => `Ann;rosa;Cut;${row}`),
+  ];
+  return read('appointments', lines.join('\n'), { time_zone: 'UTC', ...answers });
+}
+
+it.each([
+  ['a title and empty rows', 'Kunden, 2027;;\r\n;;\r\nVorname;Name;Telefon\r\n\r\nZoë;Groß;0171\r\n---'],
+  ["Excel's separator line", '\uFEFFsep=;\nName;Phone\n"Zoë Groß";0171'],
+  ['tabs in UTF-16', Buffer.from('\uFEFFName\tEmail\tNotes\tPhone\r\n"Zoë Groß"\t\t\t0171', 'utf16le')],
+  ['Mac Roman', Buffer.from('Name,Phone\rZo\x91 Gro\xa7,0171', 'latin1'), { encoding: 'macintosh' }],
+  ['Windows-1252', Buffer.from('Name,Phone\nZoë Groß,0171', 'latin1'), { encoding: 'windows-1252' }],
+  [
+    'the headings of Google',
+    'First Name,Last Name,Phone 1 - Label,Phone 1 - Value\nZoë,Groß,Mobile,0171 ::: 2',
+  ],
+])('reads a file with %s', async (_, content, answers = {}) => {
+  expect(await read('customers', content, answers)).toMatchObject([{ name: 'Zoë Groß', phone: '0171' }]);
+});
+
+it.each([
+  ['ask_encoding', Buffer.from('Name\nZoë', 'latin1')],
+  ['not_csv', 'PK\x03\x04'],
+  ['broken_quotes', 'Name,Notes\nAnn,"Short\nBob,"Long"'],
+  ['extra_cells', 'Name,Phone\nLee, Ann,0171'],
+  ['rounded_phone', 'Name,Phone\nAnn,4.91716E+11'],
+  ['column_twice', 'Name,Customer\nCut,Ann'],
+  ['too_many_rows', `Name${'\nAnn'.repeat(20_001)}`],
+])('refuses customers with %s', async (code, content) => {
+  await expect(read('customers', content)).rejects.toMatchObject({ problem: { code } });
+});
+
+it.each([
+  [['2027-04-03T15:30:00+02:00']],
+  [['2027-04-03 09:30;;America/New_York']],
+  [['Saturday, April 3rd, 2027 at 1:30 PM']],
+  [['3. Apr. 2027 13.30 Uhr']],
+  [['03/04/2027 13:30', '13/04/2027 13:30']],
+  [['4/3/27 1:30 pm'], { date_order: 'mdy' }],
+])('reads the start of %j', async (rows, answers = {}) => {
+  const [{ startsAtMs }] = await readVisits(rows, answers);
+  expect(new Date(startsAtMs).toISOString()).toBe('2027-04-03T13:30:00.000Z');
+});
+
+it.each(['1234.5', '1.234,50 €', 'EUR 1,234.50', '1 234,5', '1.2345E+03'])(
+  'reads the price %s',
+  async (text) => {
+    expect(await readVisits([`2027-04-03 09:00;${text}`])).toMatchObject([
+      { price: 1234.5, currency: 'EUR' },
+    ]);
+  },
+);
+
+it.each([
+  ['ask_date_order', ['03/04/2027 09:00']],
+  ['ask_date_order', ['03/04/2027 09:00', '13/04/2027 09:00', '04/13/2027 09:00']],
+  ['ask_time_zone', ['2027-04-03 09:00'], { time_zone: undefined }],
+  ['ask_decimal_mark', ['2027-04-03 09:00;1.200']],
+  ['bad_currency', ['2027-04-03 09:00;$20']],
+  ['bad_price', ['2027-04-03 09:00;-20']],
+  ['bad_time', ['2027-02-30 09:00']],
+  ['bad_time', ['2027-04-03 09:00-10:00']],
+  ['skipped_time', ['2027-03-28 02:30;;Europe/Berlin']],
+  ['repeated_time', ['2027-10-31 02:30;;Europe/Berlin']],
+])('stops with %s for %j', async (code, rows, answers = {}) => {
+  await expect(readVisits(rows, answers)).rejects.toMatchObject({ problem: { code } });
+});
+
+it('gives back any names from a guarded list, which starts like no formula or number', () => {
+  const name = fc
+    .string({ unit: fc.constantFrom(..."'=+ 0a") })
+    .map((text) => text.trim())
+    .filter(Boolean);
+  fc.assert(
+    fc.property(fc.array(name), (names) => {
+      const cell = guardText(joinList(names));
+      expect(cell).not.toMatch(/^[=+0]/);
+      expect(splitList(unguardText(cell))).toEqual(names);
+    }),
+  );
+});
