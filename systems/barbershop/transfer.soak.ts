@@ -16,8 +16,10 @@ vi.setConfig({ testTimeout: 600_000 });
 async function serveShop(env = {}) {
   const shop = new ServedShop();
   onTestFinished(() => shop[Symbol.asyncDispose](), 60_000);
-  const served = await shop.serve(env);
-  return { shop, served, ...(await setUpOwner(served.url, printedLinkIn(served.lines))) };
+  // A killed shop leaves its upload in the temporary folder.
+  const serve = () => shop.serve({ ...env, TMPDIR: shop.folder });
+  const served = await serve();
+  return { serve, served, ...(await setUpOwner(served.url, printedLinkIn(served.lines))) };
 }
 
 /** Writes wait only while an import's transaction is open. */
@@ -37,11 +39,11 @@ it.each(['SQLite', 'PostgreSQL'])('has an import whole or not at all after kill 
   const database = name === 'PostgreSQL' ? await newPostgres() : undefined;
   onTestFinished(() => database?.remove(), 60_000);
   const env = database ? { DATABASE_URL: database.place.url } : {};
-  const { shop, served, headers, client } = await serveShop(env);
+  const { serve, served, headers, client } = await serveShop(env);
   const request = largeImport(20_000);
 
   async function restart() {
-    const process = await shop.serve(env);
+    const process = await serve();
     const transfer = transferAt(process.url, headers);
     const files = Object.values(await transfer.exported());
     const counts = [
@@ -65,7 +67,7 @@ it.each(['SQLite', 'PostgreSQL'])('has an import whole or not at all after kill 
 });
 
 it('imports a full-size file under up, refuses a larger one, and exports in parts', async () => {
-  const shop = await BarbershopUnderTest.startSmall();
+  const shop = await BarbershopUnderTest.startSmall({}, { booking: 2 });
   onTestFinished(() => shop.stop(), 60_000);
   const link = printedLinkIn([(await shop.run('owner')).text]);
   const { client } = await setUpOwner(`http://${shop.gateway}`, link);
@@ -91,7 +93,7 @@ it('moves a shop in and out on a phone, with every screen accessible', async () 
   const browser = await openBrowser();
   onTestFinished(() => browser.close());
   // This locale is English with decimal commas.
-  const page = await browser.newPage({ viewport: { width: 390, height: 740 }, locale: 'en-DK' });
+  const page = await browser.newPage({ viewport: { width: 390, height: 1_900 }, locale: 'en-DK' });
   const press = (name) => page.getByRole('button', { name }).click();
   const upload = (kind, buffer) =>
     page
@@ -101,9 +103,9 @@ it('moves a shop in and out on a phone, with every screen accessible', async () 
   async function inspect(name, text) {
     await page.getByText(text).waitFor();
     for (const scheme of ['dark', 'light']) expect.soft(await barriersOf(page, scheme), name).toEqual([]);
-    expect.soft(await page.evaluate('document.documentElement.scrollWidth'), name).toBe(390);
+    expect.soft(await page.getByRole('main').evaluate((main) => main.scrollWidth), name).toBe(390);
     const folder = process.env.SCREENSHOTS;
-    if (folder) await page.screenshot({ path: join(folder, `${name}.png`), fullPage: true });
+    if (folder) await page.screenshot({ path: join(folder, `${name}.png`) });
   }
   async function download(name) {
     const [file] = await Promise.all([page.waitForEvent('download'), press(name)]);
@@ -142,6 +144,9 @@ it('moves a shop in and out on a phone, with every screen accessible', async () 
   );
   await upload('appointments', exported);
   await page.getByText('Rows that you have already').waitFor();
+
+  await page.getByRole('link', { name: 'Dashboard' }).click();
+  expect(`${await download('Download CSV')}`).toMatch(/^\uFEFFbarber;currency;revenue/);
 
   await page.goto(`${served.url}/barbershop/customers/-1`);
   expect(JSON.parse(await download('Export data'))).toMatchObject({

@@ -32,6 +32,7 @@ const messages = {
   rounded_phone: 'A spreadsheet has turned the phone number into "{text}". Type it again as text.',
   bad_yes_no: '"{text}" is neither yes nor no. Write one of them.',
   bad_number: '"{text}" is not a whole number from {min} to {max}.',
+  no_start: 'The row has no start. Enter a date and a time.',
   bad_time: '"{text}" is not a date with a time of day. Write or format it as 2027-03-28 09:30.',
   bad_time_zone: '"{text}" is not a time zone. Name one such as Europe/London.',
   skipped_time: '"{text}" does not exist in {zone}, because the clocks go forward. Correct the time.',

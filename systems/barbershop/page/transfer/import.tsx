@@ -63,7 +63,7 @@ export function Import({ stored }: { readonly stored: () => void }) {
         ))
       ) : (
         <>
-          <div className="heading summary" tabIndex={-1} ref={focus}>
+          <div className="card summary" tabIndex={-1} ref={focus}>
             <p className="name">{file.name}</p>
             <button type="button" onClick={() => setFile(undefined)}>
               Choose another file

@@ -6,7 +6,7 @@ import { stateText } from '../visits/summary.tsx';
 export const problemText = ({ message }: Problem): string => message;
 
 export const fieldLabels: Readonly<Record<ImportField, string>> = {
-  name: "Customer's name",
+  name: 'Customer',
   first_name: 'First name',
   middle_name: 'Middle name',
   last_name: 'Last name',

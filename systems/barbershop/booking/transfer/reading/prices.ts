@@ -20,7 +20,8 @@ function priceReadings(text: string): Readings {
   const [exponent = ''] = /e[+-]\d+$/i.exec(bare) ?? [];
   for (const [mark, pattern] of Object.entries(amountPatterns)) {
     const { whole, fraction = '' } = pattern.exec(bare.replace(exponent, ''))?.groups ?? {};
-    if (whole === undefined) continue;
+    // Scientific notation has one digit before the decimal mark.
+    if (whole === undefined || (exponent !== '' && whole.length > 1)) continue;
     const amount = Number(`${whole.replace(/\D/g, '')}.${fraction.replace('-', '')}${exponent}`);
     if (Price.safeParse(amount).success) readings.set(mark, amount);
   }

@@ -32,6 +32,7 @@ export class TimeReader {
   /** A row without a time, such as a total, is no visit, and must raise no questions. */
   requireTime(row: TableRow): void {
     const text = this.#startText(row);
+    if (text === '') throw new ImportError('no_start');
     if (splitTime(text).clockMs === undefined) throw new ImportError('bad_time', { text });
   }
 
