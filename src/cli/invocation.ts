@@ -49,6 +49,7 @@ export interface CommandInvocation extends ConfigAndDataPaths {
     readonly accept?: string | undefined;
     readonly only?: string | undefined;
     readonly strict?: boolean | undefined;
+    readonly update?: boolean | undefined;
     readonly junit?: string | undefined;
     /** True if `--postgres` is given without a URL. */
     readonly postgres?: string | true | undefined;

@@ -52,9 +52,8 @@ it('generates calls that the shop passes, with the settings of its scenario', as
   edit('app/scenario.ts', /settleMs:/, "faults: ['delay'], $&");
   const aimed = ['--generated', '--only', 'payments.refund', '--strict'];
   const { code, out } = await folder.run('simulate', ...aimed, '--seeds', '5', '--workers', '1');
-  expect(out).toMatch(
-    /mail\.inbox.*orders\.place.*payments\.refund.*Explored 4 of 4.*Faults: delay \d+\.\n5 seeds passed/s,
-  );
+  expect(out).toMatch(/mail\.inbox.*orders\.place.*payments\.refund.*Faults: delay \d+\.\n5 seeds passed/s);
+  expect(out).toMatch(/Explored [0-3] of 4 operations.* ran only undisturbed/);
   expect(code).toBe(0);
 }, 120_000);
 
@@ -83,6 +82,7 @@ it('reports a finding as JSON and JUnit, with a command that replays it', async 
 it.each([
   [['--budget', '2m'], '--budget must be a whole number from 1, not "2m".'],
   [['--seeds', 'many'], '--seeds must be a whole number from 1, not "many".'],
+  [['--update'], '--update needs --accept, the file to write.'],
   [['nope.ts'], 'There is no system and no file nope.ts.'],
   [['--postgres'], '--postgres needs a URL, or DATABASE_URL.'],
 ])('refuses %j', async (args, message) => {

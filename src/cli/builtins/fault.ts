@@ -40,6 +40,8 @@ export const faultCommands: readonly BuiltinCommand[] = [
       ['--no-explore', 'run only the random seeds'],
       ['--replay <finding>', 'explore until the finding with this id'],
       ['--only <operation>', 'disturb only this operation, such as "POST /orders"'],
+      ['--accept <file>', 'do not fail for the findings in this JSON file'],
+      ['--update', "with --accept: add today's findings to the file"],
       ['--strict', 'fail if something could not be tested; use it in CI'],
       ['--budget <seconds>', 'begin no further trial or seed after this time'],
       ['--junit <file>', 'also write the results as JUnit XML'],

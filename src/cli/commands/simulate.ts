@@ -12,6 +12,7 @@ import {
 } from '../invocation.ts';
 import { limits } from '../limits.ts';
 import { ownCommand } from '../own-command.ts';
+import { readAcceptList, unreviewedReason, updateAcceptList } from '../simulate/accept-list.ts';
 import { hasSuiteFailed, printSimulationSuiteResult } from '../simulate/output.ts';
 import { programSimulationTaskOf, shellQuote } from '../simulate/program.ts';
 import { toRolloutSimulationTasks } from '../simulate/rollout.ts';
@@ -26,6 +27,8 @@ const timerMsMax = 2 ** 31 - 1;
 /** `holdfast simulate [scenario]`, which needs only the config, or `--program`. */
 export const runSimulateCommand: CliCommandHandler = async (invocation) => {
   const schedule = scheduleOf(invocation);
+  const accept = readAcceptList(invocation);
+  const acceptAs = invocation.options.update ? unreviewedReason : undefined;
   const ofProgram = programSimulationTaskOf(invocation);
   const planned = ofProgram ? [ofProgram] : tasksOf(invocation, await requireProject(invocation));
   const tasks = toRolloutSimulationTasks(invocation, planned);
@@ -34,10 +37,11 @@ export const runSimulateCommand: CliCommandHandler = async (invocation) => {
     const results: SuiteResult[] = [];
     for (const task of tasks) {
       const share = { ...schedule, budgetMs: schedule.budgetMs / tasks.length };
-      const result = await simulate(invocation, task, share, interrupted);
+      const result = await simulate(invocation, { ...task, accept, acceptAs }, share, interrupted);
       results.push(result);
       printSimulationSuiteResult(invocation, result);
       writeJunit(invocation, results);
+      updateAcceptList(invocation, result);
 
       if (interrupted.aborted) return exitCodes.interrupted;
       if (hasSuiteFailed(result)) return exitCodes.failed;
@@ -88,6 +92,7 @@ function tasksOf(
       options.config && `--config ${options.config}`,
       options.generated && '--generated',
       options.only && `--only ${shellQuote(options.only)}`,
+      options.accept && `--accept ${shellQuote(options.accept)}`,
       options.break && `--break ${options.break}`,
       postgres && (options.postgres === true ? '--postgres' : '--postgres <url>'),
     ];

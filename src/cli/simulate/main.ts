@@ -78,6 +78,7 @@ async function obey(simulation: Simulation, warning: string | undefined): Promis
       type: 'explored',
       exploration: await simulation.explore({
         ...order,
+        acceptAs: task.acceptAs,
         isOutOfTime,
         onFailure: (line) => tell({ type: 'finding', line }),
         onActivity: activityReporter(),
@@ -99,18 +100,28 @@ async function scenarioIn(config: string | undefined): Promise<ScenarioSource | 
     : undefined;
 }
 
-/** The flags describe the program `app`, or else the scenario's program with the same main file. */
+/** The flags describe the program `app`, or else the one with the same main file, or else the only one. */
 function withProgramFlags(
   programs: Readonly<Record<string, ProgramOptions>> = {},
-  flags: ProgramOptions,
+  flags: Partial<ProgramOptions>,
 ): Record<string, ProgramOptions> {
-  const sameMain = Object.entries(programs).find(
-    ([, { main }]) => normalize(String(main)) === normalize(String(flags.main)),
+  const entries = Object.entries(programs);
+  const meant = entries.find(([, { main }]) =>
+    flags.main === undefined
+      ? entries.length === 1
+      : normalize(String(main)) === normalize(String(flags.main)),
   );
-  const name = 'app' in programs ? 'app' : (sameMain?.[0] ?? 'app');
+  const name = 'app' in programs ? 'app' : (meant?.[0] ?? 'app');
+  const main = flags.main ?? programs[name]?.main;
+  if (main === undefined) {
+    const text =
+      'The scenario has no single program that the flags could describe. Name its file with --program.';
+    throw new HoldfastError('invalid_argument', text);
+  }
+
   const replacesCalls = (flags.requests ?? flags.openapi) !== undefined;
   const calls = replacesCalls && { requests: flags.requests, openapi: flags.openapi };
-  return { ...programs, [name]: { ...programs[name], ...flags, ...calls } };
+  return { ...programs, [name]: { ...programs[name], ...flags, ...calls, main } };
 }
 
 async function simulate(source: ScenarioSource | undefined, warning?: string): Promise<void> {
@@ -124,6 +135,7 @@ async function simulate(source: ScenarioSource | undefined, warning?: string): P
 
   const scenario = {
     ...given,
+    accept: { ...task.accept, ...given.accept },
     ...(task.program && { programs: withProgramFlags(given.programs, task.program) }),
     ...(task.isGenerated && { workload: undefined as never, invariant: undefined as never }),
   };

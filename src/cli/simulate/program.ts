@@ -24,7 +24,7 @@ export function programSimulationTaskOf({
     existsSync(resolve(folder, scenario));
   if (given.length === 0 && !isScenarioAlone) return undefined;
 
-  if (main === undefined && given.length > 0)
+  if (main === undefined && scenario === undefined)
     throw new UsageError(`--${given[0]} needs --program, the file that starts the application.`);
   if ((scenario ?? openapi ?? requests) === undefined) {
     throw new UsageError(
@@ -40,11 +40,15 @@ export function programSimulationTaskOf({
     scenario && shellQuote(scenario),
     ...given.map((flag) => `--${flag} ${shellQuote(options[flag] ?? '')}`),
     options.only && `--only ${shellQuote(options.only)}`,
+    options.accept && `--accept ${shellQuote(options.accept)}`,
     postgres && '--postgres <url>',
   ];
   return {
     folder,
-    program: main === undefined ? undefined : { main, migrate, schema, openapi, requests },
+    program:
+      given.length === 0
+        ? undefined
+        : { ...(main !== undefined && { main }), migrate, schema, openapi, requests },
     hasPrograms: true,
     configFile: undefined,
     systems: undefined,

@@ -12,7 +12,10 @@ export interface SimulationWorkerTask {
   readonly configFile: string | undefined;
   /** In a simulated rollout, the config of the old release, with which each run starts. */
   readonly olderConfig?: string | undefined;
-  readonly program?: ProgramOptions | undefined;
+  readonly program?: Partial<ProgramOptions> | undefined;
+  /** The entries of `--accept`, and the reason with which `--update` accepts further findings. */
+  readonly accept?: Readonly<Record<string, string>>;
+  readonly acceptAs?: string | undefined;
   /** Whether the workers run programs that know nothing of Holdfast, and so are confined. */
   readonly hasPrograms: boolean;
   readonly systems: readonly string[] | undefined;

@@ -1,54 +1,116 @@
 import type { VirtualProcess, VirtualTimeout } from '../virtual-node/index.ts';
 import { limits } from './limits.ts';
-import { timerCallSite } from './points.ts';
+import { applicationSiteOf, timerCallFrames } from './points.ts';
+import { packageNameOf } from './programs/package-sites.ts';
+
+/** A place in an application or in one of its packages that sets an interval, or a timeout without a call. */
+export interface ApplicationTimer {
+  /** For example `the timer of orders`, or `the timer 2 of pg-boss in orders`. */
+  readonly name: string;
+  readonly service: string;
+  readonly packageName: string | undefined;
+  readonly periodMs: number;
+  /** Whether it was ever pending between two calls, which a timeout that guards some work is not. */
+  isStanding: boolean;
+  /** Set for a package's timer that has touched no state when it ran, such as that of a connection pool. */
+  isInert: boolean;
+}
+
+/** The timers that the runs of one exploration have set, by the code that sets them. */
+export type ApplicationTimerCatalog = Map<string, ApplicationTimer>;
+
+/** Whether a timer is too slow to expire in each trial. */
+export const isSlowTimer = ({ periodMs }: Pick<ApplicationTimer, 'periodMs'>): boolean =>
+  periodMs > limits.longTimerMs;
+
+const locationOf = (frame: string): string => frame.slice(frame.lastIndexOf('/') + 1).replace(')', '');
 
 /**
- * The application's own periodic timers that are too long to expire during a trial (one run of the calls
- * under test). These are its intervals, and the timeouts that it sets at startup and then re-arms from the
- * same source line.
+ * Lets the explorer pause and fire the timers of one run. Slow ones are paused unless a trial waits for
+ * them, because they would otherwise strike a trial now and then.
  */
 export class ApplicationTimers {
-  isStarting = true;
+  catalog: ApplicationTimerCatalog = new Map();
+  hasBeenCalled = false;
   readonly #serviceOf: (process: VirtualProcess) => string;
-  /** The name of each timer, by its service and source line. */
-  readonly #names = new Map<string, string>();
-  readonly #timers = new Map<string, { readonly service: string; timeouts: VirtualTimeout[] }>();
+  readonly #timeouts = new Map<ApplicationTimer, VirtualTimeout[]>();
+  readonly #byCallback = new WeakMap<object, ApplicationTimer>();
+  readonly #pauses = new Set<symbol>();
+  #waitCount = 0;
 
   constructor(serviceOf: (process: VirtualProcess) => string) {
     this.#serviceOf = serviceOf;
   }
 
-  /** For example `the timer of orders`. */
-  get names(): string[] {
-    return [...this.#timers.keys()];
+  get arePaused(): boolean {
+    return this.#pauses.size > 0 && this.#waitCount === 0;
+  }
+
+  /** Returns the timers that may do background work. Call it between two calls. */
+  list(): ApplicationTimer[] {
+    for (const [timer, timeouts] of this.#timeouts)
+      timer.isStanding ||= timeouts.some((each) => each.isPending());
+    return [...this.#timeouts.keys()].filter(({ isStanding, isInert }) => isStanding && !isInert);
+  }
+
+  /** Keeps all timers from expiring by themselves, until the returned function is called. */
+  pause(): () => void {
+    const pause = Symbol();
+    this.#pauses.add(pause);
+    return () => void this.#pauses.delete(pause);
+  }
+
+  /** Lets all timers expire by themselves during a wait. */
+  async runDuring(wait: Promise<void>): Promise<void> {
+    this.#waitCount += 1;
+    await wait;
+    this.#waitCount -= 1;
+  }
+
+  pending(timer: ApplicationTimer, process: VirtualProcess | undefined): VirtualTimeout[] {
+    return this.#timeouts.get(timer)?.filter((each) => each.process === process && each.isPending()) ?? [];
   }
 
   /** Must be called while the timeout is created, because it reads the stack. */
   watch(timeout: VirtualTimeout): void {
-    const site = timeout.delayMs > limits.longTimerMs ? timerCallSite() : undefined;
-    if (site === undefined) return;
+    const { delayMs, callback } = timeout;
+    if (delayMs < limits.timerMsMin) return;
 
-    const service = this.#serviceOf(timeout.process);
-    const knownName = this.#names.get(`${service} ${site}`);
-    if (knownName === undefined && !this.isStarting && !timeout.isRepeating) return;
+    const known = timeout.isRepeating ? undefined : this.#byCallback.get(callback);
+    const timer = known ?? this.#timerOnStack(timeout);
+    if (timer === undefined) return;
 
-    const name = knownName ?? this.#nextName(service);
-    const pending = this.#timers.get(name)?.timeouts.filter((each) => each.isPending()) ?? [];
-    this.#names.set(`${service} ${site}`, name);
-    this.#timers.set(name, { service, timeouts: [...pending, timeout] });
+    const pending = this.#timeouts.get(timer)?.filter((each) => each.isPending()) ?? [];
+    this.#timeouts.set(timer, [...pending, timeout]);
+    this.#byCallback.set(callback, timer);
+    timeout.mayFire = () => {
+      if (!timer.isStanding || timer.isInert || this.#waitCount > 0) return true;
+      return !this.arePaused && !isSlowTimer({ periodMs: delayMs });
+    };
   }
 
-  /** Returns the pending timeouts of this name in the process that `instanceOf` chooses. */
-  pending(name: string, instanceOf: (service: string) => VirtualProcess | undefined): VirtualTimeout[] {
-    const timer = this.#timers.get(name);
-    const process = timer && instanceOf(timer.service);
-    return timer?.timeouts.filter((each) => each.process === process && each.isPending()) ?? [];
-  }
+  #timerOnStack({ process, delayMs: periodMs, isRepeating }: VirtualTimeout): ApplicationTimer | undefined {
+    const [frame = '', caller = ''] = timerCallFrames();
+    const packageName = packageNameOf(frame);
+    const ownSite = applicationSiteOf(frame);
+    if (ownSite === undefined && (packageName === undefined || packageName === 'holdfast'))
+      return undefined;
 
-  #nextName(service: string): string {
-    const count = [...this.#timers.values()].filter((timer) => timer.service === service).length;
-    return count === 0 ? `the timer of ${service}` : `the timer ${count + 1} of ${service}`;
+    // Findings are accepted by these names, so the application's slow timers keep a series of their own.
+    const service = this.#serviceOf(process);
+    const isSlow = isSlowTimer({ periodMs });
+    const noun = isSlow || packageName !== undefined ? 'the timer' : 'the short timer';
+    const owner = packageName === undefined ? service : `${packageName} in ${service}`;
+    const series = `${noun} of ${owner}:`;
+
+    const site = (isSlow && ownSite) || `${locationOf(frame)} ${locationOf(caller)}`;
+    const key = `${series} ${site}`;
+    if (this.catalog.has(key) || (this.hasBeenCalled && !isRepeating)) return this.catalog.get(key);
+
+    const count = [...this.catalog.keys()].filter((each) => each.startsWith(series)).length;
+    const name = count === 0 ? `${noun} of ${owner}` : `${noun} ${count + 1} of ${owner}`;
+    const timer = { name, service, packageName, periodMs, isStanding: false, isInert: false };
+    this.catalog.set(key, timer);
+    return timer;
   }
 }
-
-export const isApplicationTimerName = (name: string): boolean => name.startsWith('the timer ');

@@ -36,8 +36,8 @@ export {
 export { BaselineReleaseFailedError } from './rollout/rollouts.ts';
 export { defineScenario, type Scenario, type Simulated } from './scenario.ts';
 export type { PassingSeedResult } from './seeds/result.ts';
+export type { ReplayTarget } from './settings.ts';
 export {
-  type ReplayTarget,
   Simulation,
   virtualizeNodeAndPlatform,
 } from './simulation.ts';

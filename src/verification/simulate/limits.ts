@@ -33,6 +33,8 @@ export const limits = {
   jobTurnMsMax: 200,
   /** An application timer that is longer than this fires only when the explorer triggers it. */
   longTimerMs: 12_000,
+  /** A shorter timeout only yields to other work, and is never paused. */
+  timerMsMin: 50,
   /** How long a generated call waits for the first item of a stream. */
   streamWaitMs: 200,
   /** The part of a time budget that exploration may use. */

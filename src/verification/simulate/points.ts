@@ -24,6 +24,8 @@ export interface FaultPoint {
   readonly access?: TableAccess | undefined;
   /** Whether this `read` point follows a write whose transaction is still open, and holds its locks. */
   readonly isUncommitted?: boolean | undefined;
+  /** Whether another connection of the process was idle in a transaction meanwhile. */
+  readonly isBesideTransaction?: boolean | undefined;
   /** The key of a Redis command, unless the command only sets its expiry. */
   readonly key?: string | undefined;
   /** Whether a Redis command found nothing. */
@@ -66,7 +68,7 @@ export const isPlatformTable = (table: string): boolean =>
 
 const platformFolder = new URL('../../', import.meta.url).pathname;
 const framesMax = 60;
-const timerFramesMax = 14;
+const timerFramesMax = 20;
 
 function stackFrames(countMax: number): string[] {
   const { stackTraceLimit } = Error;
@@ -82,11 +84,16 @@ export function applicationSiteOf(frame: string): string | undefined {
   return /([^/\\]+:\d+):\d+\)?$/.exec(frame)?.[1];
 }
 
-/** Returns the line that is calling `setTimeout` or `setInterval`, if it is the application's own. */
-export function timerCallSite(): string | undefined {
+/** Returns the frame that is calling `setTimeout` or `setInterval`, and the frame that has called that. */
+export function timerCallFrames(): string[] {
   const frames = stackFrames(timerFramesMax);
   const index = frames.findLastIndex((frame) => /set(Timeout|Interval) \(node:timers/.test(frame));
-  return index < 0 ? undefined : applicationSiteOf(frames[index + 1] ?? '');
+  if (index < 0) return [];
+
+  const [own = '', ...callers] = frames.slice(index + 1);
+  // A `sleep` function has two frames of its own, with that of its promise between them.
+  const [caller = ''] = callers[0]?.includes('new Promise') ? callers.slice(2) : callers;
+  return [own, caller];
 }
 
 /**

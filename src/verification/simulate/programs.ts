@@ -1,6 +1,6 @@
 import type { Api } from '../../application/api/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
-import type { ProcessEnvironment, VirtualProcess } from '../virtual-node/index.ts';
+import { type ProcessEnvironment, type VirtualProcess, virtualEpochMs } from '../virtual-node/index.ts';
 import type { HttpOperationWithSchema, SimulatedCallSource } from './calls/call.ts';
 import type { SimulatedDiscovery } from './directory.ts';
 import type { DatabaseSchemaSource } from './programs/migration/schema.ts';
@@ -52,6 +52,13 @@ export interface SimulationPlan {
    * installed.
    */
   startServer(kind: 'postgres' | 'redis'): Promise<StartedServer | undefined>;
+}
+
+/** The wall clock at the start of each run. A recording's signatures are valid only at its date. */
+export function startTimeOf({ calls = [] }: SimulationPlan): number {
+  const recordedAtMs = Array.isArray(calls) ? undefined : calls.recordedAtMs;
+  // A whole minute keeps the first trials within one window of a rate limiter.
+  return Math.ceil((recordedAtMs ?? virtualEpochMs) / 60_000) * 60_000;
 }
 
 /** Starts the programs, and restarts each after a crash. Resolves when all are ready and registered. */

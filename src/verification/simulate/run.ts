@@ -14,7 +14,7 @@ import {
   type VirtualCluster,
   type VirtualProcess,
 } from '../virtual-node/index.ts';
-import { ApplicationTimers } from './application-timers.ts';
+import { type ApplicationTimerCatalog, ApplicationTimers } from './application-timers.ts';
 import type { CallReply, SimulatedCall } from './calls/call.ts';
 import { createScenarioClient } from './client.ts';
 import { SimulatedDatabases } from './databases.ts';
@@ -25,7 +25,12 @@ import { limits } from './limits.ts';
 import { CallOutcomeCounter } from './outcomes.ts';
 import { PostgresServerUnusableError } from './postgres/errors.ts';
 import type { SimulatedServers, SimulatedServersState } from './programs/servers.ts';
-import { type SimulatedProgram, type SimulationPlan, startSimulatedPrograms } from './programs.ts';
+import {
+  type SimulatedProgram,
+  type SimulationPlan,
+  startSimulatedPrograms,
+  startTimeOf,
+} from './programs.ts';
 import type { ScenarioSettings, Simulated } from './scenario.ts';
 import { PlatformBackgroundWorkInspector } from './tables/platform-work.ts';
 import { SnapshottableSqlStore } from './tables/sql-store.ts';
@@ -79,6 +84,7 @@ export class SimulationRun {
     this.world = world;
     this.plan = plan;
     this.#servers = servers;
+    world.universe.epochMs = startTimeOf(plan);
     this.databases = new SimulatedDatabases(world);
     this.jobs = new JobSequencer(world);
     this.client = world.universe.spawn({ name: 'client', env: { ...process.env } });
@@ -95,8 +101,9 @@ export class SimulationRun {
   }
 
   /** Puts the jobs and the application's timers under the explorer's control. Call it before `start`. */
-  controlBackgroundWork(): void {
+  controlBackgroundWork(timers: ApplicationTimerCatalog): void {
     const { world } = this;
+    this.applicationTimers.catalog = timers;
     world.isExplored = true;
     world.universe.adaptService = <Definition>(definition: Definition) =>
       this.jobs.control(definition as ServiceDefinition) as Definition;
@@ -124,8 +131,9 @@ export class SimulationRun {
       () => this.#start(served),
       limits.startMsMax,
     );
-    this.applicationTimers.isStarting = false;
+    this.applicationTimers.hasBeenCalled = setup !== undefined;
     const given = setup && (await this.inClient('The setup', () => setup(simulated)));
+    this.applicationTimers.hasBeenCalled = false;
     this.#simulated = { ...simulated, given };
     world.story.splice(0, Number.POSITIVE_INFINITY, ...world.story.filter(({ type }) => type === 'note'));
   }
@@ -174,6 +182,7 @@ export class SimulationRun {
       return program ? originOf(program) : this.simulated.address(service);
     };
     this.lastCall = call;
+    this.applicationTimers.hasBeenCalled = true;
     try {
       return await call.operation.send(call, { run: this, isDirect, address });
     } catch (error) {
@@ -209,6 +218,11 @@ export class SimulationRun {
       {},
       ...(await Promise.all(this.stores.map((store) => store.snapshot(this.expiringState)))),
     );
+  }
+
+  /** From now on, a request to a host without a stand-in is refused, and does not end the simulation. */
+  refuseUnknownHosts(): void {
+    this.#servers.refuseUnknownHosts(this.world);
   }
 
   get usesRedis(): boolean {

@@ -1,6 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { virtualizeNode } from '../virtual-node/index.ts';
+import type { ApplicationTimerCatalog } from './application-timers.ts';
 import { callSourceOf } from './call-source.ts';
 import type { SimulatedCallSource } from './calls/call.ts';
 import { renamedAcceptedIds } from './calls/former-ids.ts';
@@ -9,7 +10,7 @@ import { mapJsonLeaves } from './calls/values.ts';
 import { WorkloadRecorder } from './calls/workload.ts';
 import { unfinishedWorkName } from './explore/checks/check.ts';
 import { StateExplorer, type StateExplorerOptions } from './explore/explorer.ts';
-import { type ExplorationShard, writingOperationsOf } from './explore/shards.ts';
+import { writingOperationsOf } from './explore/shards.ts';
 import { runScenarioAtEachFaultPoint } from './explore/with-invariant.ts';
 import {
   backgroundWorkInvariant,
@@ -35,41 +36,8 @@ import { MigratedSqliteFileCache } from './seeds/migrated-files.ts';
 import { runScenarioOnce, type ScenarioRunResult } from './seeds/play.ts';
 import { minimizeFaultsOfFailingRun } from './seeds/reduce.ts';
 import type { PassingSeedResult } from './seeds/result.ts';
+import type { ExplorationRunOptions, SimulationSettings } from './settings.ts';
 import { faultKinds, SimulationRunContext } from './world.ts';
-
-/** What is to be replayed: a random seed, or a finding of the exploration with that seed. */
-export interface ReplayTarget {
-  readonly seed: number;
-  readonly finding?: string | undefined;
-  /** Whether exploration runs for this scenario by default. */
-  readonly exploresByDefault: boolean;
-}
-
-export interface SimulationSettings {
-  /** The URL of a PostgreSQL server. Without it the services use SQLite. */
-  readonly postgres?: string | undefined;
-  /** The folder to which the HTML report of a failure is written. */
-  readonly reportFolder: string;
-  /** Returns the sentence that says how to replay a failure. */
-  replay(replayed: ReplayTarget): string;
-}
-
-export interface ExplorationRunOptions {
-  readonly seed: number;
-  /** The default is to explore unless the scenario has an invariant. */
-  readonly explore?: boolean | undefined;
-  /** The id of the one finding to look for. */
-  readonly replay?: string | undefined;
-  /** The one operation to disturb. */
-  readonly only?: string | undefined;
-  /** The part of the operations to disturb, if other workers take the rest. */
-  readonly shard?: ExplorationShard | undefined;
-  isOutOfTime(): boolean;
-  /** Gets what the search is doing, before each trial. */
-  onActivity?(activity: string, trials: number): void;
-  /** Gets a line for each failure as soon as it is confirmed. */
-  onFailure?(line: string): void;
-}
 
 /** Virtualizes Node and patches the platform, until the result is disposed of. */
 export const virtualizeNodeAndPlatform = (): Disposable => virtualizeNode(patchPlatformForSimulation);
@@ -141,8 +109,6 @@ export class Simulation {
 
     const world = new SimulationRunContext(0, []);
     const listener = world.scheduler.failOnAbort(signal);
-    // The clock is set back, so that leases from this start have expired when a seed begins.
-    world.universe.epochMs -= 60_000;
     let isStarted = false;
     // A test runner may load modules in its own way, which takes real time.
     const waitForModules = (): Promise<void> | undefined => {
@@ -153,6 +119,8 @@ export class Simulation {
     world.scheduler.after(500, waitForModules);
 
     const run = new SimulationRun(world, this.#plan, this.#servers);
+    // The clock is set back, so that leases from this start have expired when a seed begins.
+    world.universe.epochMs -= 60_000;
     try {
       await run.start({ externals: this.#given.externals });
       isStarted = true;
@@ -177,16 +145,8 @@ export class Simulation {
   }
 
   /** Resolves to undefined if the scenario is not to be explored. Findings do not make it reject. */
-  async explore({
-    seed,
-    explore,
-    replay,
-    only,
-    shard,
-    isOutOfTime,
-    onActivity,
-    onFailure,
-  }: ExplorationRunOptions): Promise<Exploration | undefined> {
+  async explore(order: ExplorationRunOptions): Promise<Exploration | undefined> {
+    const { seed, explore, replay, only, shard, acceptAs, isOutOfTime, onActivity, onFailure } = order;
     const { invariant, faults = faultKinds, ignore = [], accept = {} } = this.#given;
     this.#checkAim({ explore, replay, only });
     if (this.#rollouts !== undefined) return undefined;
@@ -205,13 +165,17 @@ export class Simulation {
       onFinding: (evidence) => {
         const { id, harm, title } = evidence;
         const line = `Found ${id}: ${this.#redact(harm ?? title)}`;
-        if (findingSeverityOf(evidence, judging) === 'failure' && replay === undefined) onFailure?.(line);
+        if (findingSeverityOf(evidence, judging) !== 'failure' || replay !== undefined) return;
+
+        onFailure?.(line);
+        if (acceptAs !== undefined) judging.accept[id] = acceptAs;
       },
     };
     const playOnce = (prepare: (world: SimulationRunContext) => void): Promise<ScenarioRunResult> => {
       const run = this.#newRun(new SimulationRunContext(seed, []));
       return runScenarioOnce(run, this.#scenario, { isPatient: false, prepare: () => prepare(run.world) });
     };
+    const timers: ApplicationTimerCatalog = new Map();
     const explorer =
       source &&
       new StateExplorer({
@@ -219,7 +183,7 @@ export class Simulation {
         source,
         shard,
         isSlowToStart: this.#isSlowToStart,
-        start: (each) => this.#startForExploration(each),
+        start: (each) => this.#startForExploration(each, timers),
         ...judging,
         ...listeners,
       });
@@ -312,9 +276,12 @@ export class Simulation {
     return new SimulationRun(world, this.#plan, this.#servers);
   }
 
-  async #startForExploration(seed: number): Promise<SimulationRun> {
+  async #startForExploration(
+    seed: number,
+    timers: ApplicationTimerCatalog = new Map(),
+  ): Promise<SimulationRun> {
     const run = this.#newRun(new SimulationRunContext(seed, []));
-    run.controlBackgroundWork();
+    run.controlBackgroundWork(timers);
     try {
       await run.start(this.#given);
       await run.inClient('The preparation', () => run.findAuthenticators().then(() => run.openStores()));

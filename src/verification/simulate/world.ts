@@ -42,6 +42,14 @@ export interface RunLogEvent {
   readonly isReplacement?: boolean | undefined;
 }
 
+/** A connection of a simulated process to PostgreSQL. */
+export interface DatabaseConnection {
+  readonly client: VirtualProcess;
+  readonly blockedSinceMs: number | undefined;
+  /** For how long its open transaction has waited for the next statement, if it does. */
+  readonly idleInTransactionMs: number | undefined;
+}
+
 /** The injected faults and the event log (`story`) of one run. */
 export class SimulationRunContext {
   readonly universe: VirtualCluster;
@@ -62,6 +70,9 @@ export class SimulationRunContext {
   isExplored = false;
   /** What PostgreSQL reported for the latest run of each statement, by `<process> <sql>`. */
   readonly tableAccess = new Map<string, TableAccess>();
+  readonly connections = new Set<DatabaseConnection>();
+  /** Lets the explorer keep a program's statement from running until the promise resolves. */
+  beforeStatement: (() => Promise<void> | undefined) | undefined;
   /** How many responses the services have begun to send to the client. */
   responseCount = 0;
   /** Lets the explorer observe each fault point, and pause the work there until the promise resolves. */

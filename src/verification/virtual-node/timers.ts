@@ -3,6 +3,7 @@ import { clearImmediate, clearTimeout, setTimeout } from 'node:timers';
 import { limits } from './limits.ts';
 import type { AnyFunction, MonkeyPatchSet } from './patch.ts';
 import { captureAsyncContext, type VirtualThread } from './process.ts';
+import type { VirtualTimeout } from './universe.ts';
 
 // Timers are intercepted as Node creates them, not by replacing `setTimeout`. This also covers Node's
 // internal timers, such as those of sockets and of `AbortSignal.timeout`, and timers set by code that kept a
@@ -78,8 +79,10 @@ export function virtualizeTimeout(resource: object, thread: VirtualThread): void
   let armings = 0;
   let isArmed = false;
   const isPending = (): boolean => isArmed && timeout[arm] === own && Boolean(timeout._onTimeout);
-  const fire = (arming: number): void => {
+  const fire = (arming: number, isForced = false): void => {
     if (arming !== armings || !isPending()) return;
+    if (!isForced && !virtual.mayFire()) return void own();
+
     isArmed = false;
     if (timeout._repeat !== null) own();
     inContext(() => timeout._onTimeout(...(timeout._timerArgs ?? [])));
@@ -92,13 +95,17 @@ export function virtualizeTimeout(resource: object, thread: VirtualThread): void
 
   timeout[arm] = own;
   own();
-  process.universe.onTimeout?.({
+  const virtual: VirtualTimeout = {
     process,
     delayMs,
     isRepeating: timeout._repeat !== null,
+    dueMs: process.wallMs() + delayMs,
+    callback: timeout._onTimeout,
+    mayFire: () => true,
     isPending,
-    expire: () => process.after(0, () => fire(armings), thread),
-  });
+    expire: () => process.after(0, () => fire(armings, true), thread),
+  };
+  process.universe.onTimeout?.(virtual);
 }
 
 export function virtualizeImmediate(resource: object, thread: VirtualThread): void {

@@ -9,6 +9,11 @@ export interface VirtualTimeout {
   readonly process: VirtualProcess;
   readonly delayMs: number;
   readonly isRepeating: boolean;
+  /** The wall clock of its process at which it is first due. */
+  readonly dueMs: number;
+  readonly callback: object;
+  /** May be replaced. If it returns false when the timeout is due, the delay begins again. */
+  mayFire: () => boolean;
   isPending(): boolean;
   /** Runs the callback now, instead of when it is next due. */
   expire(): void;

@@ -1,5 +1,6 @@
 import type { JsonSchema } from '../../../application/api/schemas/index.ts';
 import type { Prng } from '../../../foundation/std/index.ts';
+import type { ApplicationTimer } from '../application-timers.ts';
 import type { SimulationRun } from '../run.ts';
 import type { RowsByTable } from '../tables/store.ts';
 import { stringifyLeniently } from './values.ts';
@@ -50,6 +51,8 @@ export interface CallableOperation {
   readonly isIdempotent?: boolean | undefined;
   /** Whether this is a pseudo-operation that moves the clock, so that delayed work becomes due. */
   readonly isTimer?: boolean | undefined;
+  /** The timer of the application that this pseudo-operation fires. */
+  readonly timer?: ApplicationTimer | undefined;
   /**
    * Whether this pseudo-operation advances the wall clocks, which only a restart of the whole simulated
    * system can undo.
@@ -148,6 +151,8 @@ export interface SimulatedCallSource {
   readonly operations: readonly CallableOperation[];
   /** Set if the calls are a fixed sequence. `propose` then returns only its next call. */
   readonly script?: CallScript | undefined;
+  /** When the first call was recorded, if that is known. */
+  readonly recordedAtMs?: number | undefined;
   /** Reports a server error as a warning if it also happens without faults. */
   readonly toleratesServerErrors?: boolean | undefined;
   /** The operations that version 0.4.0 knew under another name. */

@@ -85,6 +85,25 @@ export function candidateCallOf(
   };
 }
 
+/**
+ * Returns the points of the work that a call leaves to the background: its jobs, or whatever else writes
+ * after its response. Sagas and transactional consumers are left out, because they cannot be kept waiting.
+ */
+export function backgroundPointsOf({ points }: TrialObservation): VisitedFaultPoint[] {
+  const usesPlatform = points.some(
+    (point) => isBackgroundWorkCommit(point) && point.tables.some(isPlatformTable),
+  );
+  if (usesPlatform) return points.filter(({ job }) => job !== undefined);
+
+  const late = points.filter(
+    (point) => point.isAfterResponse && !isBackgroundWorkCommit(point) && !touchesOnlyPlatformTables(point),
+  );
+  return late.slice(0, late.findLastIndex(({ kind, phase }) => kind !== 'read' && phase === 'after') + 1);
+}
+
+export const backgroundWorkNameAt = ({ job, service }: VisitedFaultPoint): string =>
+  job ?? `the background work of ${service}`;
+
 export const isClockAdvancingCall = ({ operation }: SimulatedCall): boolean =>
   operation.movesClock === true;
 

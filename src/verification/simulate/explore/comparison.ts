@@ -23,6 +23,8 @@ export interface ObservedSideEffect {
   readonly cells: readonly string[];
   /** The same values by column. Those of a JSON column are joined. */
   readonly columns: ReadonlyMap<string, string>;
+  /** The same values by their paths, such as `data.owner.name`. Those of a list are joined. */
+  readonly fields: ReadonlyMap<string, string>;
 }
 
 export const formatSideEffectLine = ({ sign, table, cells }: ObservedSideEffect): string =>
@@ -163,9 +165,10 @@ export class TrialComparator {
     row: unknown,
     observation: TrialObservation,
     scope: ComparisonScope,
-  ): { cells: string[]; columns: Map<string, string> } {
+  ): { cells: string[]; columns: Map<string, string>; fields: Map<string, string> } {
     const cells: string[] = [];
     const columns = new Map<string, string>();
+    const byPath = new Map<string, string>();
 
     for (const leaf of jsonLeavesOf(row, [table])) {
       const [, ...fields] = fieldNamesInJsonPath(leaf);
@@ -179,8 +182,11 @@ export class TrialComparator {
 
       const part = nested.length === 0 ? value : `${nested.join('.')}=${value}`;
       columns.set(name, columns.has(name) ? `${columns.get(name)} ${part}` : part);
+
+      const path = fields.join('.');
+      byPath.set(path, byPath.has(path) ? `${byPath.get(path)}, ${value}` : value);
     }
-    return { cells, columns };
+    return { cells, columns, fields: byPath };
   }
 
   #isSetAside(scope: ComparisonScope, table: string, column?: string): boolean {

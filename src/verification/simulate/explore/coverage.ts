@@ -1,3 +1,4 @@
+import type { ApplicationTimer } from '../application-timers.ts';
 import {
   type CallableOperation,
   type CallReply,
@@ -7,7 +8,13 @@ import {
 import { addOutcomeCounts, type OutcomeCounts } from '../outcomes.ts';
 import { touchesOnlyPlatformTables } from '../points.ts';
 import type { UnreachedOperation, UntestedPart } from '../report/finding.ts';
-import { type CandidateCall, interleavingPointsOf, tablesAtFaultPoints } from './candidate.ts';
+import {
+  backgroundPointsOf,
+  backgroundWorkNameAt,
+  type CandidateCall,
+  interleavingPointsOf,
+  tablesAtFaultPoints,
+} from './candidate.ts';
 import { limits } from './limits.ts';
 import type { VisitedFaultPoint } from './observation.ts';
 
@@ -16,6 +23,11 @@ export class ExplorationCoverage {
   readonly outcomes: OutcomeCounts = {};
   readonly pairs = new Set<string>();
   readonly points = new Set<string>();
+  /** The operations that have overlapped other work, and those that were stalled or got a fault. */
+  readonly raced = new Set<string>();
+  readonly interrupted = new Set<string>();
+  readonly timers = new Set<ApplicationTimer>();
+  readonly exploredTimers = new Set<ApplicationTimer>();
   /**
    * The operations whose result depends on an instance's in-memory state, so that the system must be
    * restarted for each trial.
@@ -76,7 +88,7 @@ export class ExplorationCoverage {
     return this.#tables.get(operation) ?? new Set();
   }
 
-  /** The tables that the jobs of any call of the operation have used. */
+  /** The tables that the background work of any call of the operation has used. */
   jobTablesOf(operation: string): ReadonlySet<string> {
     return this.#jobTables.get(operation) ?? new Set();
   }
@@ -90,7 +102,10 @@ export class ExplorationCoverage {
 
   noteCall({ call, alone, isWriter }: CandidateCall): void {
     const { name, isTimer } = call.operation;
-    for (const subject of [name, ...alone.points.flatMap(({ service, job }) => [service, job ?? service])])
+    for (const subject of [
+      name,
+      ...alone.points.flatMap((point) => [point.service, backgroundWorkNameAt(point)]),
+    ])
       this.subjects.add(subject);
     if (isWriter && interleavingPointsOf(alone).length + alone.uncommitted.length > 0)
       this.holdable.add(name);
@@ -102,7 +117,7 @@ export class ExplorationCoverage {
       );
 
     this.#tables.set(name, new Set([...this.tablesOf(name), ...tablesAtFaultPoints(alone.points)]));
-    const inJobs = tablesAtFaultPoints(alone.points.filter(({ job }) => job !== undefined));
+    const inJobs = tablesAtFaultPoints(backgroundPointsOf(alone));
     this.#jobTables.set(name, new Set([...this.jobTablesOf(name), ...inJobs]));
 
     const onlyWaited = !isTimer && alone.points.length === 0 && alone.durationMs > limits.slowCallMs;
@@ -119,7 +134,13 @@ export class ExplorationCoverage {
   /** Records that a call was disturbed at a point, and that `other` ran meanwhile. */
   notePoint(call: SimulatedCall, point: VisitedFaultPoint, other: SimulatedCall | undefined): void {
     this.points.add(pointKeyOf(call, point));
-    if (other !== undefined) this.pairs.add(`${call.operation.name} ${other.operation.name}`);
+    if (other === undefined) {
+      this.interrupted.add(call.operation.name);
+      return;
+    }
+
+    this.pairs.add(`${call.operation.name} ${other.operation.name}`);
+    this.raced.add(call.operation.name).add(other.operation.name);
   }
 
   /** Records a point that a trial failed to disturb. It is reported unless another trial succeeds. */

@@ -1,10 +1,10 @@
 import { mapJsonLeaves, parseIfJson } from '../calls/values.ts';
 import { describeCall, describeReply, describeValue, shortenIds } from '../report/describe.ts';
 import type { FindingEvidence, ReportDiffLine } from '../report/finding.ts';
-import type { CheckViolation } from './checks/check.ts';
-import { formatSideEffectLine } from './comparison.ts';
+import { checkNeedsFault } from '../report/ranking.ts';
+import { formatSideEffectLine, type TrialComparator } from './comparison.ts';
 import { describeHarm } from './judgement/harm.ts';
-import { verdictOn } from './judgement/verdict.ts';
+import type { Verdict } from './judgement/verdict.ts';
 import type { TrialObservation } from './observation.ts';
 import type { ExploredSystemState } from './state.ts';
 
@@ -15,43 +15,14 @@ const lineLengthMax = 400;
  * Describes a violation for the report. It uses the ids of the failing run, so that they match its event log.
  */
 export function violationEvidenceOf(
-  violation: CheckViolation,
+  verdict: Verdict,
   { comparison, history }: ExploredSystemState,
 ): FindingEvidence {
-  const { check, subject, title, found, allowed } = violation;
+  const { id, shortId, differsIn, doubt, noise, check, subject, rank } = verdict;
+  const { title, found, allowed, race } = verdict.violation;
   const { aliases, calls } = found;
-  const verdict = verdictOn(violation, comparison);
-  const harm = describeHarm(violation, verdict, comparison);
-  const changesOf = (observation: TrialObservation): string[] => [
-    ...comparison.changes(observation, verdict.isNoise ? 'all' : 'work').map(formatSideEffectLine),
-    ...(check === 'crash' ? observation.timers.map((timer) => `due later: ${timer}`) : []),
-  ];
-
-  const linesOf = (observation: TrialObservation, other: TrialObservation): ReportDiffLine[] => {
-    const changes = changesOf(observation);
-    const shown = withRequests(changes, observation);
-    const unmatched = Map.groupBy(changesOf(other), String);
-    const isDiffering = changes.map((line) => unmatched.get(line)?.pop() === undefined);
-    const responses = aliases.toActual(observation.replies).map(describeReply);
-    const lines = [
-      {
-        text: `responses: ${responses.join(', then ') || 'none'}`,
-        differs: false,
-      },
-      ...[false, true].flatMap((differs) =>
-        shown
-          .filter((_, index) => isDiffering[index] === differs)
-          .slice(0, linesMax)
-          .map((text) => ({ text, differs })),
-      ),
-      ...describeStuckRows(observation).map((text) => ({ text, differs: true })),
-      ...(changes.length === 0 ? [{ text: 'no row changed', differs: false }] : []),
-    ];
-    return lines.map((line) => ({
-      ...line,
-      text: shortenIds(aliases.toActual(line.text)).slice(0, lineLengthMax),
-    }));
-  };
+  const harm = describeHarm(verdict, comparison);
+  const linesOf = resultListerOf(verdict, comparison);
 
   const textOf = (observation: TrialObservation): string =>
     linesOf(observation, observation)
@@ -63,13 +34,15 @@ export function violationEvidenceOf(
   let requestCount = 0;
 
   return {
-    id: verdict.id,
-    shortId: verdict.shortId,
-    differsIn: verdict.differsIn,
-    doubt: verdict.doubt,
-    noise: verdict.noise,
+    id,
+    shortId,
+    differsIn,
+    doubt,
+    noise,
     isDisturbed: found.struck !== undefined,
     harm: harm && shortenIds(aliases.toActual(harm)),
+    rank,
+    needsFault: race ? race.stallMs > 0 : checkNeedsFault(check, found.struck !== undefined),
     check,
     subject,
     title,
@@ -102,4 +75,45 @@ function withRequests(lines: readonly string[], { outside }: TrialObservation): 
     const [effect] = index < 0 ? [] : masked.splice(index, 1);
     return effect ? line.replace('request=*', () => `request="${effect.request}"`) : line;
   });
+}
+
+/** Returns the function that lists a trial's result, and marks the lines that another trial lacks. */
+function resultListerOf(
+  verdict: Verdict,
+  comparison: TrialComparator,
+): (observation: TrialObservation, other: TrialObservation) => ReportDiffLine[] {
+  const { check } = verdict;
+  const { aliases } = verdict.violation.found;
+  const changesOf = (observation: TrialObservation): string[] => [
+    ...comparison
+      .changes(observation, verdict.excusedAs === 'noise' ? 'all' : 'work')
+      .map(formatSideEffectLine),
+    ...(check === 'crash' ? observation.timers.map((timer) => `due later: ${timer}`) : []),
+  ];
+
+  return (observation, other) => {
+    const changes = changesOf(observation);
+    const shown = withRequests(changes, observation);
+    const unmatched = Map.groupBy(changesOf(other), String);
+    const isDiffering = changes.map((line) => unmatched.get(line)?.pop() === undefined);
+    const responses = aliases.toActual(observation.replies).map(describeReply);
+    const lines = [
+      {
+        text: `responses: ${responses.join(', then ') || 'none'}`,
+        differs: false,
+      },
+      ...[false, true].flatMap((differs) =>
+        shown
+          .filter((_, index) => isDiffering[index] === differs)
+          .slice(0, linesMax)
+          .map((text) => ({ text, differs })),
+      ),
+      ...describeStuckRows(observation).map((text) => ({ text, differs: true })),
+      ...(changes.length === 0 ? [{ text: 'no row changed', differs: false }] : []),
+    ];
+    return lines.map((line) => ({
+      ...line,
+      text: shortenIds(aliases.toActual(line.text)).slice(0, lineLengthMax),
+    }));
+  };
 }

@@ -63,6 +63,7 @@ export class StateExplorer {
       findings: new FindingCollector(options),
       budget: new ExplorationBudget(sessions, source, isAimedAt),
       postponed: [],
+      requeued: [],
       isAimedAt,
       isOver: () => this.#isOver(),
       announce: (activity) => {
@@ -84,12 +85,16 @@ export class StateExplorer {
     }
 
     const operations = source.operations.filter(({ isPreparation }) => !isPreparation);
+    const names = operations.map(({ name }) => name);
     const isComplete = !this.#isOver();
     const untested = this.#untested(isComplete);
     return {
-      evidence: [...findings.confirmed.values()],
+      evidence: findings.reported,
       subjects: [...coverage.subjects],
-      reached: operations.map(({ name }) => name).filter((name) => coverage.hasSucceeded(name)),
+      reached: names.filter((name) => coverage.hasSucceeded(name)),
+      raced: names.filter((name) => coverage.raced.has(name)),
+      interrupted: names.filter((name) => coverage.interrupted.has(name)),
+      excused: findings.excused,
       unreached: coverage.unreached(operations, isComplete),
       outcomes: coverage.outcomes,
       pairs: coverage.pairs.size,
@@ -124,6 +129,7 @@ export class StateExplorer {
         remedy: "Create what leads to it in the scenario's setup.",
       })),
       ...coverage.untested,
+      ...this.#untestedTimers(),
       ...findings.unconfirmed,
       ...[...budget.exhausted].map((subject) => ({
         subject,
@@ -131,6 +137,19 @@ export class StateExplorer {
         remedy: 'Give it the whole budget with --only, or try another seed.',
       })),
     ];
+  }
+
+  #untestedTimers(): UntestedPart[] {
+    const { coverage, isAimedAt } = this.#search;
+    const left = [...coverage.timers].filter(
+      (timer) => isAimedAt(timer.name) && !coverage.exploredTimers.has(timer),
+    );
+    const [first] = left;
+    if (first === undefined || this.#stopReason === 'finding') return [];
+
+    const others = left.length > 1 ? ` and ${left.length - 1} more` : '';
+    const cause = `The exploration ended before it had tried ${first.name}${others}.`;
+    return [{ subject: first.name, cause, remedy: 'Give it more time.' }];
   }
 
   #isOver(): boolean {

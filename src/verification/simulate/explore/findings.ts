@@ -1,18 +1,36 @@
-import type { UntestedPart } from '../report/finding.ts';
-import { type ExplorationCheckName, type FindingEvidence, isWarningLevelCheck } from '../report/finding.ts';
+import type { ExcusedDifference, UntestedPart } from '../report/finding.ts';
+import {
+  type ExplorationCheckName,
+  excuseKeyOf,
+  type FindingEvidence,
+  isWarningLevelCheck,
+} from '../report/finding.ts';
 import { acceptingEntriesOf, isReplayOf, shortIdOf } from '../report/identity.ts';
 import { findingSeverityOf, type SeverityPolicy } from '../report/publish.ts';
-import type { CheckViolation, ExplorationCheck } from './checks/check.ts';
+import { compareFindings, usualRank } from '../report/ranking.ts';
+import type { ExplorationCheck } from './checks/check.ts';
+import { historiesToConfirm, type Repetition, restartsFor, study } from './confirmation.ts';
 import { violationEvidenceOf } from './evidence.ts';
-import { type Verdict, verdictOn } from './judgement/verdict.ts';
+import { judge, type Verdict, verdictOn } from './judgement/verdict.ts';
 import { limits } from './limits.ts';
-import type { TrialExecutionOptions } from './sessions.ts';
 import type { ExploredSystemState } from './state.ts';
+import type { CheckViolation } from './violation.ts';
 
 export interface FindingPolicy extends SeverityPolicy {
   /** The id of a finding at which to stop. */
   readonly until: string | undefined;
   onFinding(evidence: FindingEvidence): void;
+}
+
+const overlapChecks: readonly ExplorationCheckName[] = ['race', 'stall', 'batch'];
+
+/** Whether known findings, none of which is milder, already show each place in which a result differs. */
+function addsNothing(
+  { differsIn, rank = usualRank }: Pick<FindingEvidence, 'differsIn' | 'rank'>,
+  known: readonly FindingEvidence[],
+): boolean {
+  const places = known.filter((each) => (each.rank ?? usualRank) <= rank).flatMap((each) => each.differsIn);
+  return differsIn.length > 0 && differsIn.every((place) => places.includes(place));
 }
 
 /** Runs checks, and keeps each distinct violation that can be reproduced after restarting the system. */
@@ -28,9 +46,24 @@ export class FindingCollector {
     string,
     { check: ExplorationCheck; state: ExploredSystemState; violation: CheckViolation }
   >();
+  readonly #excused = new Map<string, ExcusedDifference>();
 
   constructor(policy: FindingPolicy) {
     this.#policy = policy;
+  }
+
+  get excused(): ExcusedDifference[] {
+    return [...this.#excused.values()];
+  }
+
+  /** The confirmed findings, without the failures that a later one includes. */
+  get reported(): FindingEvidence[] {
+    const all = [...this.confirmed.values()];
+    const includes = (later: FindingEvidence, each: FindingEvidence): boolean =>
+      [later, each].every((finding) => this.#isFailure(finding)) &&
+      later.shortId === each.shortId &&
+      addsNothing(each, [later]);
+    return all.filter((each, index) => !all.slice(index + 1).some((later) => includes(later, each)));
   }
 
   get unconfirmed(): UntestedPart[] {
@@ -62,6 +95,10 @@ export class FindingCollector {
     );
   }
 
+  hasFailed(subject: string): boolean {
+    return [...this.confirmed.values()].some((each) => each.subject === subject && this.#isFailure(each));
+  }
+
   /** Whether a check has nothing more to say about a subject. Noise and accepted findings settle nothing. */
   has(check: ExplorationCheckName, subject: string): boolean {
     return [...this.confirmed.values()].some(
@@ -85,11 +122,12 @@ export class FindingCollector {
 
   /** Resolves to whether the check shows a confirmed failure, new or not. */
   async run(check: ExplorationCheck, state: ExploredSystemState): Promise<boolean> {
-    const suspected = await check(state);
-    if (suspected === undefined) return false;
+    const verdict = await judge(check(state), state.comparison, (each) =>
+      this.#excused.set(excuseKeyOf(each), each),
+    );
+    if (verdict === undefined) return false;
 
-    const verdict = verdictOn(suspected, state.comparison);
-    const finding = this.#covering(verdict) ?? (await this.#examine(check, suspected, state));
+    const finding = this.#covering(verdict) ?? (await this.#examine(check, verdict, state));
     if (finding === undefined) return false;
     if (!this.#isAccepted(finding) || finding.check !== 'crash') return this.#isFailure(finding);
 
@@ -103,7 +141,7 @@ export class FindingCollector {
   /** Checks again what passed for noise, if later calls have shown that the application depends on it. */
   async reviewNoise(): Promise<void> {
     for (const [id, { check, state, violation }] of [...this.#noisy]) {
-      if (!verdictOn(violation, state.comparison).isNoise && this.confirmed.get(id)?.doubt)
+      if (!verdictOn(violation, state.comparison).excusedAs && this.confirmed.get(id)?.doubt)
         await this.run(check, state);
     }
   }
@@ -123,10 +161,24 @@ export class FindingCollector {
       (id) => id === until || Object.hasOwn(accept, id),
     );
 
+    // A stall, a race and a batch often show one overlap in three ways.
+    const isAlike = ({ check }: FindingEvidence): boolean =>
+      check === verdict.check || [check, verdict.check].every((each) => overlapChecks.includes(each));
+    const failures = [...this.confirmed.values()].filter(
+      (each) => each.subject === verdict.subject && isAlike(each) && this.#isFailure(each),
+    );
+    const isReplayed = until !== undefined && isReplayOf(until, verdict);
+    if (!verdict.isWarning && !isAskedFor && !isReplayed && addsNothing(verdict, failures))
+      return failures[0];
+
     return [...this.confirmed.values()].find((each) => {
       if (each.check !== verdict.check || each.subject !== verdict.subject) return false;
       if (each.doubt !== undefined && verdict.doubt === undefined) return false;
-      if (this.#isFailure(each)) return each.shortId === verdict.shortId && !verdict.isWarning;
+      if (this.#isFailure(each)) {
+        const isSame =
+          each.id === verdict.id || (each.shortId === verdict.shortId && verdict.differsIn.length === 0);
+        return isSame && !verdict.isWarning && (each.rank ?? usualRank) <= verdict.rank;
+      }
       if (each.shortId !== verdict.shortId && isAskedFor) return false;
       if (isWarningLevelCheck(each.check)) return true;
 
@@ -142,11 +194,10 @@ export class FindingCollector {
 
   async #examine(
     check: ExplorationCheck,
-    suspected: CheckViolation,
+    verdict: Verdict,
     state: ExploredSystemState,
   ): Promise<FindingEvidence | undefined> {
-    const verdict = verdictOn(suspected, state.comparison);
-    const { id } = verdict;
+    const { id, violation } = verdict;
     const count = this.#investigations.get(id) ?? 0;
     if (count >= limits.investigationsMax) return undefined;
     this.#investigations.set(id, count + 1);
@@ -154,109 +205,53 @@ export class FindingCollector {
     // A finding that cannot fail the run for lack of evidence is not worth the fresh starts.
     const isDoubtful = verdict.doubt !== undefined;
     const evidence = isDoubtful
-      ? violationEvidenceOf(suspected, state)
-      : await this.#confirm(check, suspected, state);
-    if (verdict.isNoise) this.#noisy.set(id, { check, state, violation: suspected });
+      ? violationEvidenceOf(verdict, state)
+      : await this.#confirm(check, verdict, state);
+    if (verdict.excusedAs === 'noise') this.#noisy.set(id, { check, state, violation });
     if (evidence === undefined) return undefined;
 
     const known = this.confirmed.get(evidence.id);
-    if (known === undefined || !this.#isFailure(known)) this.add(evidence);
+    const isWorse =
+      known !== undefined && this.#isFailure(evidence) && compareFindings(evidence, known) < 0;
+    if (known === undefined || !this.#isFailure(known) || isWorse) this.add(evidence);
     return evidence;
   }
 
   async #confirm(
     check: ExplorationCheck,
-    suspected: CheckViolation,
+    first: Verdict,
     state: ExploredSystemState,
   ): Promise<FindingEvidence | undefined> {
     const { accept } = this.#policy;
-    const first = verdictOn(suspected, state.comparison);
     const isAccepted = (verdict: Verdict): boolean => acceptingEntriesOf(accept, verdict).length > 0;
-    const repeat = async (from: ExploredSystemState): Promise<CheckViolation | undefined> => {
-      const violation = await check(from);
-      const verdict = violation && verdictOn(violation, from.comparison);
+    const repeat: Repetition = async (from) => {
+      const verdict = await judge(check(from), from.comparison);
       const isSame =
         verdict?.shortId === first.shortId &&
         verdict.doubt === undefined &&
         (isAccepted(first) || !isAccepted(verdict));
-      return isSame && this.#covering(verdict) === undefined ? violation : undefined;
+      return isSame && this.#covering(verdict) === undefined ? verdict : undefined;
     };
 
     if (!first.isWarning && !isAccepted(first)) this.#doubts.set(first.id, first);
-    const studied = await study(suspected, state, repeat);
+    const studied = await study(first, state, repeat);
     if (studied === 'explained') this.#doubts.delete(first.id);
     if (typeof studied === 'string') return undefined;
 
     for await (const history of historiesToConfirm(studied, repeat)) {
       // Waiting for deferred writes also lets a short reservation expire, so a race for it looks serial.
-      for (const isCareful of suspected.check === 'race' ? [true, false] : [true]) {
+      for (const isCareful of first.check === 'race' ? [true, false] : [true]) {
         const final = state.with(
-          { isFresh: true, restarts: restartsFor(suspected), hasSites: true, isCareful },
+          { isFresh: true, restarts: restartsFor(first), hasSites: true, isCareful },
           history,
         );
-        const violation = await repeat(final);
-        if (violation === undefined) continue;
+        const verdict = await repeat(final);
+        if (verdict === undefined) continue;
 
         this.#doubts.delete(first.id);
-        return violationEvidenceOf(violation, final);
+        return violationEvidenceOf(verdict, final);
       }
     }
     return undefined;
   }
-}
-
-/**
- * Repeats trials to learn which values are random. Resolves to a state in which the violation remains, if
- * there is one.
- */
-async function study(
-  { check, allowed }: CheckViolation,
-  state: ExploredSystemState,
-  repeat: ExplorationCheck,
-): Promise<ExploredSystemState | 'explained' | 'unrepeatable'> {
-  if (allowed.length === 0) return state;
-
-  // Restoring tables does not reset in-memory state, so some trials are reproducible only after a restart.
-  const needsFresh = state.mode.isFresh || check === 'instances';
-  for (const isFresh of needsFresh ? [true] : [false, true]) {
-    const studied = state.with({ ...state.mode, isFresh, isHasty: check !== 'residue' });
-    if (!(await repeat(studied))) return 'explained';
-    if (await studied.study()) return (await repeat(studied)) ? studied : 'explained';
-  }
-  return 'unrepeatable';
-}
-
-/** A failure is confirmed after a restart. Its baselines need one only if no fault is involved. */
-function restartsFor({ check, found }: CheckViolation): TrialExecutionOptions['restarts'] {
-  if (isWarningLevelCheck(check)) return undefined;
-  return found.struck === undefined || check === 'stale' ? 'all' : 'disturbed';
-}
-
-/** Yields the shortest history that shows a violation, if starts are cheap, and then the whole. */
-async function* historiesToConfirm(
-  state: ExploredSystemState,
-  repeat: ExplorationCheck,
-): AsyncGenerator<ExploredSystemState['history']> {
-  const shortest = state.isSlowToStart ? state.history : await shrink(state, repeat);
-
-  // Shrinking tries many call sequences, so one of them may fail by chance.
-  const isShorter = shortest !== state.history;
-  if (isShorter && (await repeat(state.with({ ...state.mode, isFresh: true }, shortest)))) yield shortest;
-  yield state.history;
-}
-
-/** Takes calls out of the history, in ever smaller groups, while the violation remains (Zeller's ddmin). */
-async function shrink(
-  state: ExploredSystemState,
-  repeat: ExplorationCheck,
-): Promise<ExploredSystemState['history']> {
-  let { history } = state;
-  let runs = 0;
-  for (let size = Math.ceil(history.length / 3); size > 0; size = Math.floor(size / 2)) {
-    for (let end = history.length; end > 0 && runs++ < limits.shrinkRunsMax; end -= size) {
-      const shorter = [...history.slice(0, Math.max(0, end - size)), ...history.slice(end)];
-      if (await repeat(state.with(state.mode, shorter))) history = shorter;
-    }
-  }
-  return history;
 }

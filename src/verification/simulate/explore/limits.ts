@@ -105,6 +105,12 @@ export const limits = {
   slowCallsMax: 3,
   slowCallMs: 4_000,
   shrinkRunsMax: 30,
+  /** How many calls are sent at once to fill a connection pool. Most pools have 10 or 20 connections. */
+  poolBurst: 30,
+  /** How often the timers are tried after each operation. */
+  timerSamples: 3,
+  /** How long a timer that the explorer has fired runs before the next one. */
+  timerTurnMs: 200,
 
   /**
    * The age at which a running system is restarted, because its rows expire and finished timers accumulate.

@@ -160,7 +160,7 @@ export class ExplorationSession {
     const tables = this.#isDirty ? await run.snapshot() : this.#tables;
     const timers = await run.timers();
     const hasSkippedTime = run.world.universe.epochMs !== epochMs;
-    this.#agedMs += hasSkippedTime ? Infinity : Date.now() - startMs;
+    this.#agedMs += hasSkippedTime || trial.needsRestart ? Infinity : Date.now() - startMs;
 
     const ownOf = (changes: RowsByTable): RowsByTable =>
       this.#incidentalKeys.omitFrom(withoutPeriodicChanges(changes, trial));
@@ -217,18 +217,16 @@ export class ExplorationSession {
     run.world.story.length = 0;
     for (const server of run.externals.values()) server.accepted.length = 0;
 
-    const quietMs = timing.quietMs(isCareful);
     const trial = new ExplorationTrial(run, {
       aliases,
       incidentalKeys: this.#incidentalKeys,
-      quietMs,
-      pollMs: timing.pollMs,
-      isPeriodic: timing.isPeriodic,
+      timing,
+      isCareful,
     });
     await script(trial);
     const replies = await Promise.all(trial.replies);
     run.world.onPoint = undefined;
-    if (trial.calls.length > 0) timing.noteDeferred(trial.deferredMs);
+    if (trial.needsRestart) this.#origin = undefined;
 
     const outside = [...run.externals].flatMap(([origin, server]) =>
       externalEffectsOf(new URL(origin).host, server),

@@ -1,4 +1,5 @@
 import { crc32 } from 'node:zlib';
+import type { ApplicationTimer } from '../application-timers.ts';
 import { type ExecutedCall, isSuccessReply, type SimulatedCall } from '../calls/call.ts';
 import type { SimulationRun } from '../run.ts';
 import type { RowsByTable } from '../tables/store.ts';
@@ -160,16 +161,21 @@ export class ExplorationSessionProvider {
     }
   }
 
-  async stateAfter(
-    history: readonly ExecutedCall[],
-  ): Promise<{ given: unknown; tables: RowsByTable; timers: string[]; scheduleCount: number }> {
+  async stateAfter(history: readonly ExecutedCall[]): Promise<{
+    given: unknown;
+    tables: RowsByTable;
+    timers: string[];
+    applicationTimers: ApplicationTimer[];
+    scheduleCount: number;
+  }> {
     const { run, tables, deadlines } = await this.#sessionAfter(history, 'restore');
     return run.inClient('A query', async () => {
       const timers = [...new Set(await run.timers())];
       return {
         given: this.#initial?.given,
         tables,
-        timers: [...timers, ...run.applicationTimers.names, ...deadlines()],
+        timers: [...timers, ...deadlines()],
+        applicationTimers: run.applicationTimers.list(),
         scheduleCount: timers.length === 0 ? 0 : (await run.scheduleTimes()).length,
       };
     });

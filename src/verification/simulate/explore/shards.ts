@@ -1,7 +1,8 @@
 // Several workers can explore one recording. Each makes all control runs, and disturbs its own operations.
 import type { SimulatedCallSource } from '../calls/call.ts';
-import type { Exploration, Finding } from '../report/finding.ts';
+import { type Exploration, excuseKeyOf, type Finding } from '../report/finding.ts';
 import { isUnusedAcceptanceNote } from '../report/publish.ts';
+import { compareFindings } from '../report/ranking.ts';
 
 export interface ExplorationShard {
   readonly index: number;
@@ -31,16 +32,21 @@ const gravestOf = (findings: readonly Finding[]): Finding | Finding[] =>
 
 export function mergeExplorations(one: Exploration, other: Exploration): Exploration {
   const reached = [...new Set([...one.reached, ...other.reached])];
-  // The findings follow the order of the recording, whichever worker has found them.
+  // Findings of one rank follow the order of the recording, whichever worker has found them.
   const findings = [...one.findings, ...other.findings]
     .filter(({ check }) => check !== 'unreached' || reached.length === 0)
-    .sort((a, b) => reached.indexOf(a.subject) - reached.indexOf(b.subject));
+    .sort((a, b) => compareFindings(a, b) || reached.indexOf(a.subject) - reached.indexOf(b.subject));
   const untested = new Map([...one.untested, ...other.untested].map((part) => [part.cause, part]));
   const isTrueOfBoth = (note: string): boolean =>
     !isUnusedAcceptanceNote(note) || (one.notes.includes(note) && other.notes.includes(note));
 
   return {
     findings: [...Map.groupBy(findings, ({ id }) => id).values()].flatMap(gravestOf),
+    excused: [
+      ...new Map([...one.excused, ...other.excused].map((each) => [excuseKeyOf(each), each])).values(),
+    ],
+    raced: [...new Set([...one.raced, ...other.raced])],
+    interrupted: [...new Set([...one.interrupted, ...other.interrupted])],
     reached,
     unreached: one.unreached.filter(({ operation }) => !reached.includes(operation)),
     outcomes: { ...other.outcomes, ...one.outcomes },

@@ -97,11 +97,15 @@ export class ExploredSystemState {
 
   /**
    * Runs calls again, at a later time and with other ids, to learn which values vary. Resolves to whether the
-   * result is repeatable.
+   * result is repeatable. `from` is another way to reach this state.
    */
-  async repeat(actions: readonly SequentialTrialStep[], round = 0): Promise<boolean> {
+  async repeat(
+    actions: readonly SequentialTrialStep[],
+    round = 0,
+    from: ExploredSystemState = this,
+  ): Promise<boolean> {
     const first = await this.serial(...actions);
-    const again = await this.observe(async (trial) => {
+    const again = await from.observe(async (trial) => {
       if (round === 0 && !this.mode.isPrompt) await trial.sleep(limits.stallMs);
       await trial.run.skipIds(100 + round);
       await perform(trial, actions);

@@ -1,9 +1,8 @@
 // Pseudo-calls that let time pass, so that timers and deadlines are explored like any call.
 
 import type { VirtualTimeout } from '../../virtual-node/index.ts';
-import { isApplicationTimerName } from '../application-timers.ts';
+import type { ApplicationTimer } from '../application-timers.ts';
 import type { CallableOperation, SimulatedCall } from '../calls/call.ts';
-import { limits as runLimits } from '../limits.ts';
 import { nameHas, nameIs } from '../names.ts';
 import { bareTableName } from '../points.ts';
 import type { SimulationRun } from '../run.ts';
@@ -34,7 +33,6 @@ function pseudoCall(
  * of this name.
  */
 export function pseudoCallToFireTimer(name: string): SimulatedCall {
-  if (isApplicationTimerName(name)) return applicationTimerCall(name);
   const isDeadline = name.startsWith(deadlinePrefix);
 
   return pseudoCall(name, isDeadline || name === clockAdvanceTimerName, async (run) => {
@@ -45,41 +43,77 @@ export function pseudoCallToFireTimer(name: string): SimulatedCall {
   });
 }
 
-/** Returns the pending timeouts of an application's timer in the instance of this number, from 0. */
-export function pendingTimeoutsOf(run: SimulationRun, name: string, instance: number): VirtualTimeout[] {
-  return run.applicationTimers.pending(name, (service) => {
-    const process = run.instanceOf(service, instance);
-    const exists = instance === 0 || process !== run.instanceOf(service, 0);
-    return exists ? process : undefined;
-  });
+/** Lets a timer of the application expire in the instance of this number, from 0, if there is one. */
+export async function expireTimer(
+  run: SimulationRun,
+  timer: ApplicationTimer,
+  instance: number,
+): Promise<void> {
+  const process = run.instanceOf(timer.service, instance);
+  if (instance > 0 && process === run.instanceOf(timer.service, 0)) return;
+
+  // A package may report to its makers once a day, for which no scenario has a stand-in.
+  if (timer.packageName !== undefined) run.refuseUnknownHosts();
+
+  const pending = (): VirtualTimeout[] => run.applicationTimers.pending(timer, process);
+  for (const timeout of pending()) {
+    const others = pending();
+    if (await expire(run, timeout)) continue;
+
+    // A scheduler that follows the calendar only sets its timeout again, unless the time is right.
+    const next = pending().find((each) => !others.includes(each));
+    if (next !== undefined) await expire(run, next, next.dueMs - next.process.wallMs());
+  }
 }
 
-/** Moves the clocks, and lets a timer of the application expire in the first instance. */
-function applicationTimerCall(name: string): SimulatedCall {
+/** Runs a timeout's callback, which sees a clock that is `aheadMs` ahead. Says whether it sent anything. */
+async function expire(
+  { world, client }: SimulationRun,
+  timeout: VirtualTimeout,
+  aheadMs = 0,
+): Promise<boolean> {
+  const { process } = timeout;
+  const startMs = world.nowMs;
+
+  process.clockErrorMs += aheadMs;
+  timeout.expire();
+  await client.sleep(1);
+  process.clockErrorMs -= aheadMs;
+
+  await client.sleep(limits.timerTurnMs);
+  return process.lastSentMs >= startMs;
+}
+
+/** Returns a pseudo-call that runs a timer of the application once. It leaves the clocks as they are. */
+export function pseudoCallToRunTimer(timer: ApplicationTimer, instance = 0): SimulatedCall {
+  const name = instance === 0 ? timer.name : `${timer.name} in a second instance`;
+  const call = pseudoCall(name, false, async (run) => {
+    const text = `${timer.name} expires in instance ${instance + 1}`;
+    run.world.tell({ type: 'note', from: run.client.name, text });
+    await Promise.all([expireTimer(run, timer, instance), run.client.sleep(limits.stallMs)]);
+  });
+  return { ...call, operation: { ...call.operation, timer } };
+}
+
+/**
+ * Returns a step that moves the clocks by some milliseconds, or past the deadlines of a name. The timers stay
+ * paused from then on, so that each trial finds their work undone.
+ */
+export function pseudoCallToMoveClock(target: number | string): SimulatedCall {
+  const isDelay = typeof target === 'number';
+  const name = isDelay ? `the time ${Math.round(target / 60_000)} minutes later` : target;
+
   return pseudoCall(name, true, async (run) => {
-    const delaysMs = pendingTimeoutsOf(run, name, 0).map(({ delayMs }) => delayMs);
-    run.simulated.skip(Math.max(runLimits.scheduleSkipMs, ...delaysMs));
-    await expireTimer(run, name, 0);
+    run.applicationTimers.pause();
+    await run.client.sleep(limits.blockedMs);
+    if (isDelay) run.simulated.skip(target);
+    else skipTo(run, deadlinesByColumn(run, await run.snapshot()).get(target) ?? 0);
+    await run.client.sleep(limits.stallMs);
   });
-}
-
-/** Returns a pseudo-call that fires the same timer in the second instance, without advancing the clocks. */
-export function pseudoCallToFireTimerOnPeer({ operation: { name } }: SimulatedCall): SimulatedCall {
-  return pseudoCall(`${name} in a second instance`, true, (run) => expireTimer(run, name, 1));
-}
-
-async function expireTimer(run: SimulationRun, name: string, instance: number): Promise<void> {
-  run.world.tell({
-    type: 'note',
-    from: run.client.name,
-    text: `${name} expires in instance ${instance + 1}`,
-  });
-  for (const timeout of pendingTimeoutsOf(run, name, instance)) timeout.expire();
-  await run.client.sleep(limits.stallMs);
 }
 
 export const isApplicationTimerCall = ({ operation }: SimulatedCall): boolean =>
-  operation.isTimer === true && isApplicationTimerName(operation.name);
+  operation.timer !== undefined;
 
 export const isDeadlineExpiryCall = ({ operation }: SimulatedCall): boolean =>
   operation.name.startsWith(deadlinePrefix);
@@ -112,7 +146,7 @@ export function deadlinesByColumn(run: SimulationRun, tables: RowsByTable): Map<
 
       // Also explore a time shortly before the deadline, because a timer that sends reminders acts only then.
       const earlierMs = latestMs - limits.deadlineLeadMs;
-      const hasTimers = run.applicationTimers.names.length > 0;
+      const hasTimers = run.applicationTimers.list().some(({ packageName }) => packageName === undefined);
       if (hasTimers && earlierMs > soonMs) deadlines.set(`${name}, less an hour,`, earlierMs);
     }
   }

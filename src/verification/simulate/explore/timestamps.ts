@@ -2,6 +2,9 @@ import { virtualEpochMs } from '../../virtual-node/index.ts';
 
 const hourMs = 3_600_000;
 
+export const isNearVirtualEpoch = (timeMs: number): boolean =>
+  Math.abs(timeMs - virtualEpochMs) < 10 * 365 * 24 * hourMs;
+
 /**
  * Parses a timestamp. A number is read as Unix time in seconds or milliseconds, provided that it is within
  * some years of the simulated time.
@@ -13,7 +16,7 @@ export function parseTimestamp(value: unknown): number | undefined {
     return day === undefined ? undefined : Date.parse(`${day}T${time}Z`) || undefined;
   }
   if (typeof value !== 'number') return undefined;
-  return [value, 1_000 * value].find((ms) => Math.abs(ms - virtualEpochMs) < 10 * 365 * 24 * hourMs);
+  return [value, 1_000 * value].find(isNearVirtualEpoch);
 }
 
 /**

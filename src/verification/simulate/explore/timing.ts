@@ -1,13 +1,13 @@
+import type { SimulatedCall } from '../calls/call.ts';
 import { describeFaultPoint, type FaultPoint, touchesOnlyPlatformTables } from '../points.ts';
 import { limits } from './limits.ts';
 import type { TrialObservation } from './observation.ts';
 
-/** Identifies a point by its first statement, without the values and the result. */
-function statementOf(point: FaultPoint): string {
-  const { detail = '' } = point;
-  const text = detail.replace(/ -- .*|\n\d+ rows?$/s, '').replace(/[\w-]*\d[\w-]*/g, '');
-  return `${describeFaultPoint(point)} ${text}`;
-}
+/** Returns a point's first statement, without the values and the result. */
+const textOf = ({ detail = '' }: FaultPoint): string =>
+  detail.replace(/ -- .*|\n\d+ rows?$/s, '').replace(/[\w-]*\d[\w-]*/g, '');
+
+const statementOf = (point: FaultPoint): string => `${describeFaultPoint(point)} ${textOf(point)}`;
 
 /** Tracks the work that the application does on its own timers, without being called. */
 export class TimerDrivenWriteTracker {
@@ -20,6 +20,10 @@ export class TimerDrivenWriteTracker {
   readonly #shared = new Set<string>();
   /** The periodic reads that find rows even in the idle system. */
   readonly #neverEmpty = new Set<string>();
+  /** The period of each poll, by its text. */
+  readonly #periodsMs = new Map<string, number>();
+  /** For each read, the longest wait after which it had left nothing to do, or -1 if it ever has. */
+  readonly #quietReads = new Map<string, number>();
   #quietMs: number = limits.quietMs;
   #carefulQuietMs: number = limits.carefulQuietMs;
 
@@ -36,11 +40,12 @@ export class TimerDrivenWriteTracker {
     for (const point of own) if (point.hasRows) this.#neverEmpty.add(statementOf(point));
 
     const reads = points.filter(({ kind }) => kind === 'read');
-    for (const { length } of Map.groupBy(reads, statementOf).values()) {
+    for (const [text, { length }] of Map.groupBy(reads, textOf)) {
       // Wait at least one polling period, because a poller such as an outbox relay may act on what a call
       // wrote. The factor 2 accounts for the two instances that poll.
       const periodMs = Math.min(limits.idleMs, (2 * limits.idleMs) / length);
       this.#carefulQuietMs = Math.max(this.#carefulQuietMs, periodMs);
+      this.#periodsMs.set(text, periodMs);
       this.pollMs = Math.max(this.pollMs, periodMs);
     }
   }
@@ -53,10 +58,31 @@ export class TimerDrivenWriteTracker {
     return shared.length > 0;
   }
 
-  /** Learns that the system went on writing after it had seemed idle for this long. */
-  noteDeferred(delayMs: number): void {
+  /** Whether a read needs no wait for background work, because a run with that wait has shown none. */
+  endsWithResponse({ operation }: SimulatedCall): boolean {
+    return (this.#quietReads.get(operation.name) ?? 0) >= this.#quietMs;
+  }
+
+  /** Learns from the points that were passed during a wait after a call's response. */
+  noteAftermath(
+    { operation: { name, method } }: SimulatedCall,
+    waitedMs: number,
+    points: readonly FaultPoint[],
+  ): void {
+    const knownMs = this.#quietReads.get(name) ?? 0;
+    if (method !== 'GET' || knownMs < 0) return;
+
+    const hasWritten = points.some(({ kind }) => kind !== 'read');
+    this.#quietReads.set(name, hasWritten ? -1 : Math.max(knownMs, waitedMs));
+  }
+
+  /** Learns that the system went on writing after it had seemed idle for this long, beginning at `first`. */
+  noteDeferred(delayMs: number, first: FaultPoint): void {
+    const periodMs = this.#periodsMs.get(textOf(first));
+    if (periodMs === undefined && delayMs < limits.quietMs) return;
+
     // If a poller did the work, the next call may just miss it, and then waits for a whole period.
-    const neededMs = delayMs > 0 ? Math.max(2 * delayMs, this.pollMs) : 0;
+    const neededMs = Math.max(2 * delayMs, periodMs === undefined ? this.pollMs : 2 * periodMs);
     this.#quietMs = Math.max(this.#quietMs, Math.min(neededMs, this.#carefulQuietMs));
   }
 

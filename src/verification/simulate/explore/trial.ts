@@ -1,4 +1,5 @@
 import type { VirtualProcess } from '../../virtual-node/index.ts';
+import { isSlowTimer } from '../application-timers.ts';
 import type { ReplayIdTranslator } from '../calls/aliases.ts';
 import type { CallReply, SimulatedCall } from '../calls/call.ts';
 import { describeFaultPoint, type FaultPoint, touchesOnlyPlatformTables } from '../points.ts';
@@ -6,7 +7,8 @@ import type { SimulationRun } from '../run.ts';
 import type { IncidentalKeys } from './incidental-keys.ts';
 import { limits } from './limits.ts';
 import type { VisitedFaultPoint } from './observation.ts';
-import { pendingTimeoutsOf } from './timers.ts';
+import { expireTimer, isApplicationTimerCall } from './timers.ts';
+import type { TimerDrivenWriteTracker } from './timing.ts';
 
 /** The fault to inject at a point. The paused work continues when the promise resolves. */
 export type FaultInjector = (
@@ -17,10 +19,9 @@ export type FaultInjector = (
 export interface TrialSettings {
   readonly aliases: ReplayIdTranslator;
   readonly incidentalKeys: IncidentalKeys;
-  readonly quietMs: number;
-  readonly pollMs: number;
-  /** Whether a fault point belongs to the application's periodic work, as opposed to the calls under test. */
-  isPeriodic(point: FaultPoint, isCallInFlight: boolean): boolean;
+  readonly timing: TimerDrivenWriteTracker;
+  /** Whether to wait for deferred writes, even if none are known. */
+  readonly isCareful: boolean;
 }
 
 /**
@@ -39,14 +40,18 @@ export class ExplorationTrial {
   intended: VisitedFaultPoint | undefined;
   struck: VisitedFaultPoint | undefined;
   unfinished: readonly string[] = [];
-  /** The longest time that the system seemed idle before it went on writing. */
-  deferredMs = 0;
+  /** Set by a trial that leaves the instances unfit for another. */
+  needsRestart = false;
+  /** How long nothing must have been written for a write's background work to be over. */
+  readonly quietMs: number;
   readonly #settings: TrialSettings;
   readonly #visits = new Map<string, number>();
   #planned: { readonly at: VisitedFaultPoint; readonly disturb: FaultInjector } | undefined;
   #holding: Promise<void> | undefined;
   #activeMs = 0;
   #isIdle = false;
+  /** The first point since the last write that was passed while the system seemed idle. */
+  #awakening: FaultPoint | undefined;
   #inFlightCount = 0;
   /** The run's count of responses when the last call was sent. */
   #responseCount = 0;
@@ -54,12 +59,34 @@ export class ExplorationTrial {
   constructor(run: SimulationRun, settings: TrialSettings) {
     this.run = run;
     this.#settings = settings;
+    this.quietMs = settings.timing.quietMs(settings.isCareful);
     run.world.onPoint = (process, point) => this.#pass(process, point);
   }
 
   /** How long a stall must last for the application's own pollers to run meanwhile. */
   get stallMs(): number {
-    return Math.max(limits.stallMs, this.#settings.pollMs);
+    return Math.max(limits.stallMs, this.#settings.timing.pollMs);
+  }
+
+  get isCallInFlight(): boolean {
+    return this.#inFlightCount > 0 && !this.calls.at(-1)?.operation.isTimer;
+  }
+
+  get #isAfterResponse(): boolean {
+    return this.run.world.responseCount - this.#responseCount >= this.#inFlightCount;
+  }
+
+  /** Keeps jobs, timers and statements outside a request waiting, until the returned function is called. */
+  holdBackgroundWork(): () => void {
+    const { world, jobs, applicationTimers } = this.run;
+    const gate = Promise.withResolvers<void>();
+    const releases = [jobs.keepQueued(), applicationTimers.pause(), gate.resolve];
+    world.beforeStatement = () => (this.#isAfterResponse ? gate.promise : undefined);
+
+    return () => {
+      world.beforeStatement = undefined;
+      for (const release of releases) release();
+    };
   }
 
   /** Schedules a fault for the next call, at a point that the call passed when it ran alone. */
@@ -86,8 +113,13 @@ export class ExplorationTrial {
 
   /** Sends a call, and waits for all the work that it causes. */
   async call(call: SimulatedCall, instance = 0): Promise<CallReply> {
+    const { timing, isCareful } = this.#settings;
     const reply = await this.send(call, instance);
-    await this.settle();
+    const pointCount = this.points.length;
+
+    const maySkipWait = !isCareful && this.intended === undefined && timing.endsWithResponse(call);
+    await this.settle(maySkipWait ? limits.quietMs : this.quietMs);
+    if (!maySkipWait) timing.noteAftermath(call, this.quietMs, this.points.slice(pointCount));
     this.#planned = undefined;
     return reply;
   }
@@ -96,15 +128,17 @@ export class ExplorationTrial {
     return this.run.client.sleep(delayMs);
   }
 
+  /** Like `sleep`, but if the time is long, even the slow timers run meanwhile. */
+  passTime(delayMs: number): Promise<void> {
+    const sleeping = this.sleep(delayMs);
+    return delayMs > limits.idleMs ? this.run.applicationTimers.runDuring(sleeping) : sleeping;
+  }
+
   /** Lets time pass. Most of a long time is skipped, because idle services are costly to run. */
   async wait(delayMs: number): Promise<void> {
     if (delayMs === 0) return;
-    const isLong = delayMs > limits.sessionMsMax;
-    if (isLong) {
-      this.run.simulated.skip(delayMs);
-      await this.#expireApplicationTimers();
-    }
-    await this.sleep(isLong ? limits.carefulQuietMs : delayMs);
+    if (delayMs > limits.sessionMsMax) await this.#skip(delayMs);
+    else await this.passTime(delayMs);
     await this.settle();
   }
 
@@ -119,52 +153,62 @@ export class ExplorationTrial {
     this.run.world.tell({ type: 'fault', from: name, text });
   }
 
-  async settle(): Promise<void> {
+  async settle(quietMs = this.quietMs): Promise<void> {
     const { world } = this.run;
-    const endMs = world.nowMs + limits.settleMsMax;
+    const startMs = world.nowMs;
+    const endMs = startMs + limits.settleMsMax;
     this.#activeMs = world.nowMs;
 
     for (let pauseMs: number = limits.quietMs; ; pauseMs = Math.min(1.5 * pauseMs, 1_000)) {
-      await this.sleep(pauseMs);
+      const pause = this.sleep(pauseMs);
+      const isOverdue = this.unfinished.length > 0 && world.nowMs - startMs > limits.idleMs;
+      await (isOverdue ? this.run.applicationTimers.runDuring(pause) : pause);
       await this.#holding;
       await Promise.all(this.replies);
       this.unfinished = await this.run.unfinished();
 
       this.#isIdle = this.unfinished.length === 0 && world.restarting.size === 0 && !this.#holding;
-      const isQuiet = world.nowMs - this.#activeMs >= this.#settings.quietMs - 1;
+      const isQuiet = world.nowMs - this.#activeMs >= quietMs - 1;
       if ((this.#isIdle && isQuiet) || world.nowMs >= endMs) break;
     }
     this.#isIdle = false;
   }
 
-  /** Fires the application's own timers, such as cleanup tasks, in one instance after the other. */
-  async #expireApplicationTimers(): Promise<void> {
+  /** Moves the clocks, and runs each timer in one instance after the other. */
+  async #skip(delayMs: number): Promise<void> {
     const { run } = this;
-    for (const name of run.applicationTimers.names) {
-      for (const instance of [0, 1]) {
-        for (const timeout of pendingTimeoutsOf(run, name, instance)) timeout.expire();
-        await this.sleep(limits.blockedMs);
-      }
+    const { applicationTimers } = run;
+    run.simulated.skip(delayMs);
+
+    // A slow timer may put back work for a quick one.
+    const timers = applicationTimers.list().sort((a, b) => b.periodMs - a.periodMs);
+    for (const timer of timers.filter((each) => applicationTimers.arePaused || isSlowTimer(each))) {
+      for (const instance of [0, 1]) await expireTimer(run, timer, instance);
     }
+    await this.sleep(Math.max(limits.carefulQuietMs, this.stallMs));
   }
 
   #pass(process: VirtualProcess, point: FaultPoint): Promise<void> | undefined {
     if (this.#settings.incidentalKeys.has(point.key)) return undefined;
 
     const { world, client } = this.run;
-    const isCallInFlight = this.#inFlightCount > 0 && !this.calls.at(-1)?.operation.isTimer;
-    if (this.#settings.isPeriodic(point, isCallInFlight)) {
+    const { timing } = this.#settings;
+    const { isCallInFlight } = this;
+    const isFired = this.run.applicationTimers.arePaused && this.calls.some(isApplicationTimerCall);
+    if (!isFired && timing.isPeriodic(point, isCallInFlight)) {
       this.periodic.push(point);
       if (isCallInFlight) this.ambiguous.push(point);
       return undefined;
     }
 
+    if (this.#isIdle) this.#awakening ??= point;
     if (point.kind !== 'read') {
       // A poller that claims a row shows itself only after its commit, since it tries that all the time.
       const mayBeClaim = point.kind === 'commit' && this.periodic.length > 0;
       const beginsWrite = (point.phase === 'before' || mayBeClaim) && !touchesOnlyPlatformTables(point);
-      const isDeferred = beginsWrite && this.#isIdle && this.struck === undefined;
-      if (isDeferred) this.deferredMs = Math.max(this.deferredMs, world.nowMs - this.#activeMs);
+      const isDeferred = beginsWrite && this.#isIdle && this.struck === undefined && this.calls.length > 0;
+      if (isDeferred) timing.noteDeferred(world.nowMs - this.#activeMs, this.#awakening ?? point);
+      this.#awakening = undefined;
       this.#activeMs = world.nowMs;
     }
 
@@ -176,7 +220,7 @@ export class ExplorationTrial {
     const moment = {
       callCount: this.replies.length,
       isDuringHold: this.#holding !== undefined,
-      isAfterResponse: world.responseCount - this.#responseCount >= this.#inFlightCount,
+      isAfterResponse: this.#isAfterResponse,
     };
     const passed = { ...point, ...moment, service, label, visit, job };
     (point.isUncommitted ? this.uncommitted : this.points).push(passed);

@@ -64,6 +64,7 @@ export class RealPostgresDatabases {
   /** Counts the changes to each table. A table that no run has changed need not be restored. */
   readonly versions = new Map<string, number>();
   readonly #url: string;
+  readonly #startMs: number;
   #prefix = '';
   #hasSnapshot = false;
   readonly #databases = new Map<string, RealDatabase>();
@@ -71,7 +72,8 @@ export class RealPostgresDatabases {
   readonly #backends: PostgresBackendConnection[] = [];
   #admin!: pg.Client;
 
-  constructor(url: string) {
+  constructor(url: string, startMs: number) {
+    this.#startMs = startMs;
     this.#url = url;
   }
 
@@ -228,7 +230,7 @@ export class RealPostgresDatabases {
     this.#databases.set(database, real);
 
     await admin.query('SET synchronous_commit = off');
-    await admin.query(createVirtualTimeFunctionsSql);
+    await admin.query(createVirtualTimeFunctionsSql(this.#startMs));
     await admin.query(createTableAccessFunctionsSql);
     // This setting keeps triggers from firing during a restore, and needs a superuser.
     real.skipsTriggers = await admin.query('SET session_replication_role = replica').then(

@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
-import type { VirtualEndpoint } from '../../virtual-node/index.ts';
+import { type VirtualEndpoint, virtualEpochMs } from '../../virtual-node/index.ts';
 import type { SimulationRunContext } from '../world.ts';
 import { RealPostgresDatabases } from './databases.ts';
 import { IdlePollResponseCache } from './polls.ts';
@@ -20,13 +20,13 @@ export class LockstepPostgres {
   readonly isPrivate: boolean;
   readonly #polls = new Map<string, IdlePollResponseCache>();
 
-  private constructor(url: string, isPrivate: boolean) {
-    this.databases = new RealPostgresDatabases(url);
+  private constructor(url: string, isPrivate: boolean, startMs: number) {
+    this.databases = new RealPostgresDatabases(url, startMs);
     this.isPrivate = isPrivate;
   }
 
-  static async open(url: string, isPrivate: boolean): Promise<LockstepPostgres> {
-    const lockstep = new LockstepPostgres(url, isPrivate);
+  static async open(url: string, isPrivate: boolean, startMs = virtualEpochMs): Promise<LockstepPostgres> {
+    const lockstep = new LockstepPostgres(url, isPrivate, startMs);
     await lockstep.databases.open();
     return lockstep;
   }

@@ -132,7 +132,11 @@ export class FaultPointReporter {
   }
 
   #reach(point: FaultPoint): Promise<void> | undefined {
-    return this.#world.reach(this.#client.process, { ...point, site: this.#client.site });
+    const { process, site } = this.#client;
+    const isBesideTransaction = [...this.#world.connections].some(
+      ({ client, idleInTransactionMs }) => client === process && idleInTransactionMs !== undefined,
+    );
+    return this.#world.reach(process, { ...point, site, isBesideTransaction });
   }
 
   #resume(held: Promise<void> | undefined, work: () => void): void {

@@ -2,7 +2,7 @@ import { must } from '../../../foundation/std/index.ts';
 import type { VirtualEndpoint, VirtualProcess } from '../../virtual-node/index.ts';
 import { limits } from '../limits.ts';
 import { mergeTableAccess } from '../points.ts';
-import type { SimulationRunContext } from '../world.ts';
+import type { DatabaseConnection, SimulationRunContext } from '../world.ts';
 import { enginePostgresApplicationName } from './address.ts';
 import { sandboxSqlStatement } from './confinement.ts';
 import type { LockstepPostgres } from './lockstep.ts';
@@ -43,13 +43,13 @@ const idleTooLong = encodePostgresFatalError(
  * One simulated connection. A statement that would wait for a lock is issued again when another transaction
  * has ended. Timeouts and deadlock detection run on virtual time.
  */
-export class PostgresSession {
+export class PostgresSession implements DatabaseConnection {
   readonly database: string;
+  readonly client: VirtualProcess;
   blockedSinceMs: number | undefined;
   readonly #lockstep: LockstepPostgres;
   readonly #world: SimulationRunContext;
   readonly #endpoint: VirtualEndpoint;
-  readonly #client: VirtualProcess;
   readonly #reader: PostgresStatementReader;
   readonly #points: FaultPointReporter | undefined;
   readonly #timeouts = new PostgresSessionTimeouts();
@@ -66,6 +66,7 @@ export class PostgresSession {
    * current one.
    */
   #endedCount = 0;
+  #respondedMs = 0;
 
   constructor(
     lockstep: LockstepPostgres,
@@ -77,15 +78,15 @@ export class PostgresSession {
     this.#lockstep = lockstep;
     this.#world = world;
     this.#endpoint = endpoint;
-    this.#client = endpoint.peer.process;
+    this.client = endpoint.peer.process;
 
     const isHoldfastEngine = settings.get('application_name') === enginePostgresApplicationName;
-    const hasPoints = world.fallible.has(this.#client) && !isHoldfastEngine;
+    const hasPoints = world.fallible.has(this.client) && !isHoldfastEngine;
     this.#points = hasPoints
       ? new FaultPointReporter(world, endpoint.peer, lockstep.databases.writingFunctions)
       : undefined;
 
-    const isProgram = this.#client.options.machine !== undefined;
+    const isProgram = this.client.options.machine !== undefined;
     this.#reader = new PostgresStatementReader((sql) =>
       isProgram ? sandboxSqlStatement(sql, lockstep.isPrivate) : sql,
     );
@@ -96,6 +97,7 @@ export class PostgresSession {
       else this.#settings.set(name, value);
     }
 
+    world.connections.add(this);
     const close = (): void => world.scheduler.after(0, () => this.close());
     endpoint.attach({ data: (bytes) => this.#receive(bytes), end: close, reset: close });
   }
@@ -103,6 +105,11 @@ export class PostgresSession {
   /** Whether its blocked statements keep the locks that they have taken so far, as on a real server. */
   get keepsLocks(): boolean {
     return this.#world.isExplored;
+  }
+
+  get idleInTransactionMs(): number | undefined {
+    const isWaitingForClient = !this.#isIdle && this.#statements.length === 0;
+    return isWaitingForClient ? this.#world.nowMs - this.#respondedMs : undefined;
   }
 
   /** The process id of its real connection. */
@@ -115,6 +122,7 @@ export class PostgresSession {
     this.#isClosed = true;
     this.#endpoint.close(how);
     this.#lockstep.sessions.delete(this);
+    this.#world.connections.delete(this);
 
     if (this.#runner === undefined) return;
     await this.#lockstep.databases.release(this.#runner.backend);
@@ -183,6 +191,12 @@ export class PostgresSession {
       return;
     }
 
+    const gate = this.#isIdle ? this.#world.beforeStatement?.() : undefined;
+    if (gate !== undefined) {
+      void gate.then(() => this.#later(0, async () => this.#next()));
+      return;
+    }
+
     this.#points.before(this.#statement, this.#isIdle, (isConnectionLost) => {
       if (isConnectionLost) this.#disconnect();
       else this.#begin();
@@ -209,7 +223,7 @@ export class PostgresSession {
     const backend = await this.#lockstep.databases.acquire(this.database);
     this.#runner = new PostgresStatementRunner(backend);
 
-    const seed = this.#client.random('postgres').fraction();
+    const seed = this.client.random('postgres').fraction();
     await backend.command(sessionSetupSql(this.#settings, seed));
     return this.#runner;
   }
@@ -224,7 +238,7 @@ export class PostgresSession {
 
     const runner = await this.#connect();
     const wallMs = this.#world.universe.epochMs + this.#world.nowMs;
-    const isObserved = this.#world.isExplored && this.#world.fallible.has(this.#client);
+    const isObserved = this.#world.isExplored && this.#world.fallible.has(this.client);
     const attempt = () => runner.attempt(isObserved ? withReadProbe(statement) : statement, wallMs);
     const mayUnlock = statement.sql.includes('advisory_unlock');
     const mayCloseCycle = isObserved && !wasIdle && !statement.isControl && !mayUnlock;
@@ -258,7 +272,7 @@ export class PostgresSession {
   /** Makes the real server raise the error, so that its transaction is aborted as the client expects. */
   async #raise(reason: keyof typeof waitErrors): Promise<void> {
     const [code, text] = waitErrors[reason];
-    this.#world.tell({ type: 'note', from: this.#client.name, text: `${text}: ${this.#statement.sql}` });
+    this.#world.tell({ type: 'note', from: this.client.name, text: `${text}: ${this.#statement.sql}` });
 
     const { backend } = await this.#connect();
     const raise = encodeQueryMessage(`DO $$ BEGIN RAISE '${text}' USING ERRCODE = '${code}'; END $$`);
@@ -280,7 +294,7 @@ export class PostgresSession {
 
     const { isExplored, tableAccess } = this.#world;
     for (const { command } of isExplored ? this.#statement.executions : [])
-      tableAccess.set(`${this.#client.name} ${command.sql}`, access);
+      tableAccess.set(`${this.client.name} ${command.sql}`, access);
 
     this.#endedCount += 1;
     this.#isRunning = false;
@@ -310,6 +324,7 @@ export class PostgresSession {
     const visible = response.filter((_, index) => index !== hiddenIndex);
     this.#endpoint.write(Buffer.concat(visible.map(undoSqlVirtualization)));
 
+    this.#respondedMs = this.#world.nowMs;
     this.#statements.shift();
     this.#next();
   }

@@ -1,5 +1,4 @@
 import { mapSqlSegments } from '../../../storage/database/engines/index.ts';
-import { virtualEpochMs } from '../../virtual-node/index.ts';
 import {
   encodeDataRowMessage,
   type PostgresMessage,
@@ -13,11 +12,12 @@ import {
 // statement is rewritten, migrations too, so that covers column defaults, views and triggers.
 const schema = 'holdfast_sim';
 
-/** The virtual time that migrations see, in seconds: two minutes before the simulation starts. */
-const migratedS = virtualEpochMs / 1_000 - 120;
+/** Migrations see a time this long before the start of the simulation. */
+const migrationLeadS = 120;
 
 const timeIn = (setting: string): string =>
-  `to_timestamp(coalesce(nullif(current_setting('holdfast.${setting}', true), '')::float8, ${migratedS}))`;
+  `to_timestamp(coalesce(nullif(current_setting('holdfast.${setting}', true), '')::float8, ` +
+  `${schema}.migrated()))`;
 const transactionTime = timeIn('transaction_time');
 const statementTime = timeIn('statement_time');
 
@@ -57,15 +57,17 @@ const define = (signature: string, type: string, value: string): string =>
     LANGUAGE sql AS $$ SELECT (${value})::${type} $$`;
 
 /** Creates the functions in a new database. */
-export const createVirtualTimeFunctionsSql = [
-  `CREATE SCHEMA ${schema}`,
-  `GRANT USAGE ON SCHEMA ${schema} TO PUBLIC`,
-  define('now_text()', 'text', transactionTime),
-  ...Object.entries(functions).map(([name, [type, value]]) => define(`${name}()`, type, value)),
-  ...Object.entries(keywords).map(([name, type]) =>
-    define(`"${name}"(int = 6)`, type, `pg_catalog.timestamptz(${transactionTime}, $1)`),
-  ),
-].join(';');
+export const createVirtualTimeFunctionsSql = (startMs: number): string =>
+  [
+    `CREATE SCHEMA ${schema}`,
+    `GRANT USAGE ON SCHEMA ${schema} TO PUBLIC`,
+    define('migrated()', 'float8', String(startMs / 1_000 - migrationLeadS)),
+    define('now_text()', 'text', transactionTime),
+    ...Object.entries(functions).map(([name, [type, value]]) => define(`${name}()`, type, value)),
+    ...Object.entries(keywords).map(([name, type]) =>
+      define(`"${name}"(int = 6)`, type, `pg_catalog.timestamptz(${transactionTime}, $1)`),
+    ),
+  ].join(';');
 
 /** Returns the statements that set the clock for the next statement. */
 export function setVirtualClockSql(wallMs: number, startsTransaction: boolean): string {

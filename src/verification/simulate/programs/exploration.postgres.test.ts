@@ -21,6 +21,9 @@ it.each([
   ['operations that were recorded on different rows', 6, []],
   ['claim that a poller abandons', 902, ['crash']],
   ['claim that a timer abandons', 6, ['crash']],
+  ['recall that a poller overwrites', 6, []],
+  ['recall that a loop in a package overwrites later', 6, []],
+  ['session that outlives its sign-out', 6, []],
 ])('finds the %s in disguise %i, and passes its correction', (name, seed, faults) =>
   expectResultToSurvive(name, seed, { faults }),
 );

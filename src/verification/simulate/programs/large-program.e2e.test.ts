@@ -53,8 +53,8 @@ it.each(['1', '2'])(
   'finds both races of a program that is slow to start with --workers %s',
   async (workers) => {
     expect(await explore(workers, program)).toMatchObject({
-      findings: [{ id: 'race:POST-/carts-carts:carts.number' }, { id: 'race:POST-/pay-carts:payments' }],
-      pairs: 2,
+      findings: [{ id: 'race:POST-/pay-carts:payments' }, { id: 'race:POST-/carts-carts:carts.number' }],
+      pairs: 4,
       untested: [],
     });
   },

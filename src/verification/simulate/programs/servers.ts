@@ -2,7 +2,12 @@ import { HoldfastError } from '../../../foundation/std/index.ts';
 import { SimulationEscapeError } from '../../virtual-node/index.ts';
 import { sealRealFiles } from '../confinement/files.ts';
 import type { LockstepPostgres } from '../postgres/lockstep.ts';
-import type { SimulatedProgram, SimulationPlan, StartedServer } from '../programs.ts';
+import {
+  type SimulatedProgram,
+  type SimulationPlan,
+  type StartedServer,
+  startTimeOf,
+} from '../programs.ts';
 import { SimulatedRedis } from '../redis/server.ts';
 import { SnapshottableRedisStore } from '../redis/store.ts';
 import type { UntestedPart } from '../report/finding.ts';
@@ -76,7 +81,7 @@ export class SimulatedServers {
     const { LockstepPostgres } = await import('../postgres/lockstep.ts');
     const { createDatabaseSchema } = await import('./migration/schema.ts');
 
-    this.#postgres = await LockstepPostgres.open(url, needsPrivate);
+    this.#postgres = await LockstepPostgres.open(url, needsPrivate, startTimeOf(this.#plan));
     for (const schema of schemas)
       this.omissions.push(...(await createDatabaseSchema(this.#postgres, schema, signal)));
   }
@@ -92,14 +97,7 @@ export class SimulatedServers {
 
     // With OpenAPI every operation is called. An operation that needs an unreachable external API only causes
     // a warning, so that the other operations still run.
-    if (Array.isArray(this.#plan.calls)) {
-      world.universe.network.onRefusal = (subject, cause) =>
-        this.notices.leaveOut({
-          subject,
-          cause,
-          remedy: 'What follows that request is tested once it has a stand-in.',
-        });
-    }
+    if (Array.isArray(this.#plan.calls)) this.refuseUnknownHosts(world);
 
     interceptConnections(world, {
       postgres(endpoint, refuse) {
@@ -123,6 +121,11 @@ export class SimulatedServers {
       if (postgres !== undefined && standalone !== undefined) databases.set(service, standalone.database);
     }
     return { mails, redis: new SnapshottableRedisStore(redis), databases };
+  }
+
+  refuseUnknownHosts({ universe }: SimulationRunContext): void {
+    const remedy = 'What follows that request is tested once it has a stand-in.';
+    universe.network.onRefusal = (subject, cause) => this.notices.leaveOut({ subject, cause, remedy });
   }
 
   /** Closes the connections of a run that has ended. */

@@ -5,6 +5,7 @@ import { shortIdOf } from './identity.ts';
 import { describeUntested } from './untested.ts';
 
 const causeLengthMax = 400;
+const headlineLengthMax = 150;
 
 export const failingFindingsOf = (exploration: Exploration | undefined): Finding[] =>
   exploration?.findings.filter(({ severity }) => severity === 'failure') ?? [];
@@ -46,11 +47,23 @@ export function describeExplorationCoverage({
   points,
   trials,
   findings,
+  raced,
+  interrupted,
+  excused,
 }: Exploration): string[] {
   const accepted = findings.filter(({ severity }) => severity === 'accepted');
+  const disturbed = new Set([...raced, ...interrupted]);
+  const undisturbed = reached.filter((name) => !disturbed.has(name));
+  const places = [...new Set(excused.map(({ place }) => place))].sort().join(', ');
+
   return [
-    `Explored ${reached.length} of ${counted(reached.length + unreached.length, 'operation')}: ` +
-      `${counted(pairs, 'pair')} and ${counted(points, 'point')} in ${counted(trials, 'trial')}.`,
+    `Explored ${disturbed.size} of ${counted(reached.length + unreached.length, 'operation')}: ` +
+      `${raced.length} raced and ${interrupted.length} interrupted, with ` +
+      `${counted(pairs, 'pair')} and ${counted(points, 'point')} in ${counted(trials, 'trial')}.` +
+      (undisturbed.length > 0 ? ` ${undisturbed.length} ran only undisturbed.` : ''),
+    ...(excused.length > 0
+      ? [`Excused ${counted(excused.length, 'difference')} in ${places}; --json has the evidence.`]
+      : []),
     ...accepted.flatMap(describeAccepted),
   ];
 }
@@ -114,13 +127,19 @@ export function explorationWarningsOf(
   ];
 }
 
+function headlineOf({ harm, title }: Finding): string {
+  const text = (harm ?? title).replace(/\p{Cc}+/gu, ' ');
+  return text.length > headlineLengthMax ? `${text.slice(0, headlineLengthMax)}…` : text;
+}
+
 /** The message of an exploration that has failures. */
 export function describeExplorationFailures(exploration: Exploration): string {
   const failures = failingFindingsOf(exploration);
   const summary = [
     ...describeExplorationCoverage(exploration),
     ...explorationWarningsOf(exploration).map((warning) => `Warning: ${warning}`),
-    `${counted(failures.length, 'finding')}: ${failures.map(({ id }) => id).join(', ')}`,
+    `${counted(failures.length, 'finding')}${failures.length > 1 ? ', the worst first' : ''}:`,
+    ...failures.map((finding, index) => `  ${index + 1}. ${headlineOf(finding)}\n     ${finding.id}`),
   ];
   return [...failures.map(describeFinding), summary.join('\n')].join('\n\n');
 }

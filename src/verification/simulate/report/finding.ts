@@ -34,6 +34,7 @@ const failures = {
     'in the transaction that applies it.',
   'event-order': 'Store the time or the sequence number of the last event, and ignore an older one.',
   clock: 'Order writes by a version or a counter in the database, not by the clocks of instances.',
+  pool: "Send the statement on the transaction's own connection, or before the transaction begins.",
   error: 'Handle this case, and refuse it with a declared failure or a status below 500.',
   background: 'Make the work succeed for this input, also when it runs a second time.',
   exception: 'Await the promise or catch the error, so that it cannot end the process.',
@@ -67,10 +68,33 @@ export interface ReportDiffLine {
   readonly differs: boolean;
 }
 
+/**
+ * 1: an acknowledged write is lost, or two calls succeed where every serial order refuses one. 2: another
+ * wrong result. 3: an error that changed nothing, or a leftover row of a failed call.
+ */
+export type FindingRank = 1 | 2 | 3;
+
+/** A difference from the undisturbed runs that does not fail the run. */
+export interface ExcusedDifference {
+  /** The operation, job or timer that was disturbed. */
+  readonly subject: string;
+  /** The table, column or host. */
+  readonly place: string;
+  /** One of the rows that differed there. */
+  readonly row: string;
+  readonly evidence: string;
+}
+
+export const excuseKeyOf = ({ subject, place, evidence }: ExcusedDifference): string =>
+  `${subject} ${place} ${evidence}`;
+
 /** The description of a violation, from which a finding is reported. */
 export interface FindingEvidence extends FindingIdentity {
   /** What is wrong with the result, such as "`cards.cents` is -1000; in any serial order it is 2000". */
   readonly harm?: string | undefined;
+  readonly rank?: FindingRank | undefined;
+  /** Whether it takes more than overlapping calls, such as a crash or a long stall. */
+  readonly needsFault?: boolean | undefined;
   /** What led to it. */
   readonly title: string;
   /** Why this is only a warning, although its check usually fails a simulation. */
@@ -128,7 +152,12 @@ export type ExplorationStopReason = 'finding' | 'work' | 'time';
 
 /** What exploration has tried and found. */
 export interface Exploration {
+  /** The worst comes first. */
   readonly findings: readonly Finding[];
+  readonly excused: readonly ExcusedDifference[];
+  /** The operations that have overlapped other work, and those that were stalled or got a fault. */
+  readonly raced: readonly string[];
+  readonly interrupted: readonly string[];
   /** The operations that succeeded at least once. */
   readonly reached: readonly string[];
   readonly unreached: readonly UnreachedOperation[];

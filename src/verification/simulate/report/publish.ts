@@ -1,7 +1,7 @@
 import { mapJsonLeaves } from '../calls/values.ts';
 import { redactOutcomeCounts } from '../outcomes.ts';
 import type { FaultKind } from '../world.ts';
-import { hasDeadlock } from './describe.ts';
+import { hasDeadlock, shortenIds } from './describe.ts';
 import {
   type Exploration,
   type Finding,
@@ -13,6 +13,7 @@ import {
 } from './finding.ts';
 import { acceptingEntriesOf, findingIdentityOf, isIdAbout, isReplayOf } from './identity.ts';
 import { renderFindingHtml, writeHtmlReport } from './page.ts';
+import { compareFindings } from './ranking.ts';
 import { describeUntested, replayObstacleOf, untestedPartsOf } from './untested.ts';
 
 const logLinesMax = 3;
@@ -58,7 +59,9 @@ export function writeExplorationReports(raw: RawExplorationResult, publishing: P
   const moved = evidence.filter(
     (each) => until !== undefined && isIdAbout(until, each.check, each.subject),
   );
-  const findings = (wanted.length > 0 ? wanted : moved).map((each) => publish(each, publishing));
+  const findings = (wanted.length > 0 ? wanted : moved)
+    .sort(compareFindings)
+    .map((each) => publish(each, publishing));
 
   const obstacle =
     until !== undefined &&
@@ -97,7 +100,8 @@ export function writeExplorationReports(raw: RawExplorationResult, publishing: P
   ];
   const outcomes = redactOutcomeCounts(raw.outcomes, redact);
   const unreached = raw.unreached.map((each) => ({ ...each, refusal: redact(each.refusal) }));
-  return { ...explored, outcomes, unreached, findings, untested, notes };
+  const excused = raw.excused.map((each) => ({ ...each, row: shortenIds(redact(each.row)) }));
+  return { ...explored, excused, outcomes, unreached, findings, untested, notes };
 }
 
 function publish(evidence: FindingEvidence, publishing: Publishing, remedy = remedyFor(evidence)): Finding {

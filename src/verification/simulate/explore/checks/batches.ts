@@ -15,13 +15,8 @@ import {
   pseudoCallToAdvanceToSchedule,
   pseudoCallToRunSchedule,
 } from '../timers.ts';
-import {
-  type AllowedTrialResults,
-  callDisplayName,
-  describeFaultLocation,
-  differingTables,
-  type ExplorationCheck,
-} from './check.ts';
+import type { AllowedTrialResults } from '../violation.ts';
+import { callDisplayName, describeFaultLocation, differingTables, type ExplorationCheck } from './check.ts';
 
 /**
  * A race between a call and a batch: a schedule or an export that processes the rows that such calls write.
@@ -50,7 +45,8 @@ function mayExport({ call, alone }: CandidateCall, writer: CandidateCall): boole
   const read = tablesAtFaultPoints(alone.points.filter(({ kind }) => kind === 'read'));
   const sources = writtenTablesOf(writer.alone);
   const hasCursor = [...writtenTablesOf(alone)].some((table) => read.has(table) && !sources.has(table));
-  return !call.operation.isTimer && hasCursor && !writer.alone.points.some(isBackgroundWorkCommit);
+  const canRunNow = !call.operation.isTimer || isApplicationTimerCall(call);
+  return canRunNow && hasCursor && !writer.alone.points.some(isBackgroundWorkCommit);
 }
 
 /**
@@ -63,10 +59,7 @@ export function raceChecksAgainstBatchCall(
   scheduleCount: number,
 ): BatchCallRaceCheck[] {
   const { call: held, alone } = writer;
-  const isSchedule =
-    isClockAdvancingCall(other.call) &&
-    !isDeadlineExpiryCall(other.call) &&
-    !isApplicationTimerCall(other.call);
+  const isSchedule = isClockAdvancingCall(other.call) && !isDeadlineExpiryCall(other.call);
   if (held.operation.isTimer || !(isSchedule || mayExport(other, writer))) return [];
 
   const commits = alone.points.filter(isApplicationCommit);

@@ -1,39 +1,14 @@
 import type { SimulatedCall } from '../../calls/call.ts';
-import type { ExplorationCheckName } from '../../report/finding.ts';
 import { type ComparisonScope, symmetricDifferenceOf, type TrialComparator } from '../comparison.ts';
-import type { ResultDifference } from '../judgement/differences.ts';
-import type { Disturbance } from '../judgement/noise.ts';
 import type { TrialObservation, VisitedFaultPoint } from '../observation.ts';
 import type { ExploredSystemState } from '../state.ts';
-
-/** The acceptable results: those of runs without faults, each with a label for the report. */
-export type AllowedTrialResults = readonly (readonly [label: string, observation: TrialObservation])[];
-
-export interface CheckViolation {
-  readonly check: ExplorationCheckName;
-  /** The operation, job or timer that the finding is about. */
-  readonly subject: string;
-  /** The tables at which the subject of a race was held. */
-  readonly heldAt?: readonly string[] | undefined;
-  /** Set if the violation consists in differing rows, which may turn out to be noise. */
-  readonly disturbance?: Disturbance | undefined;
-  /** The differences in outside requests that the check has judged in another way. */
-  readonly excusedRequests?: readonly ResultDifference['kind'][] | undefined;
-  /** Set if the violation consists in how requests to these hosts were handled. */
-  readonly hosts?: readonly string[] | undefined;
-  /** Set if only the meaning of a name could tell whether this is a bug. That makes it a warning. */
-  readonly doubt?: string | undefined;
-  readonly title: string;
-  readonly calls: readonly SimulatedCall[];
-  readonly found: TrialObservation;
-  readonly allowed: AllowedTrialResults;
-}
+import type { AllowedTrialResults, CheckResult, CheckViolation } from '../violation.ts';
 
 /**
  * A check runs trials (single runs of the calls under test) from a system state. It is run again from other
  * states, to confirm a finding and to minimize the call sequence that leads to it.
  */
-export type ExplorationCheck = (state: ExploredSystemState) => Promise<CheckViolation | undefined>;
+export type ExplorationCheck = (state: ExploredSystemState) => CheckResult;
 
 export const callDisplayName = ({ operation }: SimulatedCall): string =>
   operation.isTimer ? operation.name : `\`${operation.name}\``;

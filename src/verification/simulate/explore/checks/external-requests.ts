@@ -2,7 +2,7 @@ import { jsonLeavesOf, stringifyLeniently } from '../../calls/values.ts';
 import { nameEndsWith, nameHas, nameIs } from '../../names.ts';
 import type { TrialComparator } from '../comparison.ts';
 import type { ExternalApiEffect, TrialObservation } from '../observation.ts';
-import type { AllowedTrialResults, CheckViolation } from './check.ts';
+import type { AllowedTrialResults, CheckViolation } from '../violation.ts';
 
 /** The last segment of the path of a POST, such as `charges`. */
 const resourceOf = (request: string): string =>

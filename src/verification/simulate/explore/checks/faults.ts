@@ -7,11 +7,9 @@ import {
   type ComparisonScope,
   formatSideEffectLine,
   type ObservedSideEffect,
-  symmetricDifferenceOf,
   type TrialComparator,
   wildcardValue,
 } from '../comparison.ts';
-import { verdictOn } from '../judgement/verdict.ts';
 import { limits } from '../limits.ts';
 import {
   multisetDifference,
@@ -21,9 +19,8 @@ import {
 } from '../observation.ts';
 import type { ExploredSystemState } from '../state.ts';
 import type { ExplorationTrial, FaultInjector } from '../trial.ts';
+import type { AllowedTrialResults, CheckViolation } from '../violation.ts';
 import {
-  type AllowedTrialResults,
-  type CheckViolation,
   callDisplayName,
   describeFaultLocation,
   differingTables,
@@ -104,49 +101,34 @@ const faultTexts = {
  */
 export const faultRecoveryCheck =
   (interruption: CallInterruptionFault): ExplorationCheck =>
-  async (state) => {
-    const { comparison } = state;
-    let first: CheckViolation | undefined;
-    let last: CheckViolation | undefined;
+  (state) =>
+    recover(state, interruption, state.mode.isHasty ? [0] : limits.patienceMs);
 
-    for (const waitMs of state.mode.isHasty ? [0] : limits.patienceMs) {
-      last = await interrupt(state, interruption, waitMs);
-      if (last !== undefined && interruption.mayBeUnavoidable)
-        last = {
-          ...last,
-          doubt: 'A token that a provider has just exchanged can be lost, which may be unavoidable',
-        };
-      first ??= last;
-      if (last === undefined || verdictOn(last, comparison).isWarning) return last;
-      if (last.check === 'background' || last.check === 'duplicate-effect') return last;
-    }
-    if (first === undefined || last === undefined) return undefined;
+async function* recover(
+  state: ExploredSystemState,
+  interruption: CallInterruptionFault,
+  [waitMs = 0, ...longerMs]: readonly number[],
+  beforeWait?: CheckViolation,
+): AsyncIterable<CheckViolation> {
+  for (const violation of await interrupt(state, interruption, waitMs)) {
+    if (violation === undefined) continue;
 
-    return wasSwept(comparison, first, last) ? { ...last, check: 'residue' } : first;
-  };
-
-/**
- * Whether a cleanup job has handled the leftover rows and no row is missing. If so, the application recovers
- * from this failure by design.
- */
-function wasSwept(comparison: TrialComparator, early: CheckViolation, late: CheckViolation): boolean {
-  const earlyRows = comparison.rows(early.found, 'core');
-  const lateRows = comparison.rows(late.found, 'core');
-  const once = late.allowed[0]?.[1];
-  const missing = once
-    ? multisetDifference(comparison.rows(once, 'core'), lateRows, formatSideEffectLine)
-    : [];
-
-  const hasWrittenMore = writeCountOf(late) > writeCountOf(early);
-  return missing.length === 0 && hasWrittenMore && symmetricDifferenceOf(earlyRows, lateRows).length > 0;
+    const mayHeal = longerMs.length > 0 && !['background', 'duplicate-effect'].includes(violation.check);
+    yield {
+      ...violation,
+      beforeWait,
+      waitLonger: mayHeal
+        ? () => recover(state, interruption, longerMs, beforeWait ?? violation)
+        : undefined,
+      doubt: interruption.mayBeUnavoidable
+        ? 'A token that a provider has just exchanged can be lost, which may be unavoidable'
+        : violation.doubt,
+    };
+  }
 }
 
 const writesOf = (points: readonly VisitedFaultPoint[]): VisitedFaultPoint[] =>
   points.filter(isApplicationCommit);
-
-/** How many more writes the trial with an injected fault had than one run of the call without faults. */
-const writeCountOf = ({ found, allowed }: CheckViolation): number =>
-  writesOf(found.points).length - writesOf(allowed[0]?.[1].points ?? []).length;
 
 export function disturbanceOf(
   trial: ExplorationTrial,
@@ -171,7 +153,7 @@ async function interrupt(
   state: ExploredSystemState,
   interruption: CallInterruptionFault,
   waitMs: number,
-): Promise<CheckViolation | undefined> {
+): Promise<(CheckViolation | undefined)[]> {
   const { comparison } = state;
   const { call, point, fault } = interruption;
   const found = await state.observe(async (trial) => {
@@ -180,7 +162,7 @@ async function interrupt(
     await trial.wait(waitMs);
     if (isReplyOutcomeUnknown(reply)) await trial.call(call, 1);
   });
-  if (found.struck === undefined) return undefined;
+  if (found.struck === undefined) return [];
 
   const isRetried = found.replies.length > 1;
   const isOutside = fault === 'lost' || fault === '500';
@@ -190,7 +172,7 @@ async function interrupt(
   const retry = isRetried ? ', and was sent again' : '';
   const title = `${callDisplayName(call)} ${faultTexts[fault]} ${place}${retry}`;
   const calls = isRetried ? [call, call] : [call];
-  if (found.unfinished.length > 0) return unfinishedWorkViolation(found, calls, title);
+  if (found.unfinished.length > 0) return [unfinishedWorkViolation(found, calls, title)];
 
   const once = await state.serial(call, waitMs);
   const allowed: AllowedTrialResults[number][] = [['running it once', once]];
@@ -202,20 +184,21 @@ async function interrupt(
   let misjudged: CheckViolation | undefined;
   if (fault === 'lost') misjudged = await takenForRefusal(state, failure);
   if (fault === '500') misjudged = takenForSuccess(comparison, failure);
-  if (misjudged !== undefined && misjudged.doubt === undefined) return misjudged;
+  if (misjudged !== undefined && misjudged.doubt === undefined) return [misjudged];
 
   const differsIn = (scope: ComparisonScope): boolean =>
     differingTables(comparison, found, allowed, scope, 'rows').length > 0;
   if (isOutside && differsIn('core')) {
-    return fault === '500' ? abandonedWrites(comparison, failure, await state.serial()) : misjudged;
+    return [fault === '500' ? abandonedWrites(comparison, failure, await state.serial()) : misjudged];
   }
 
   // A caller that was told that the call failed or is pending does not expect its full effect.
-  if (!isRetried && comparison.response(call, found) !== comparison.response(call, once)) return misjudged;
+  if (!isRetried && comparison.response(call, found) !== comparison.response(call, once))
+    return [misjudged];
 
   if (!isOutside && differsIn('work'))
     allowed.push(...(await restartControls(state, interruption, found, waitMs)));
-  return judgeRecovery(comparison, interruption, violation, once) ?? misjudged;
+  return [...differencesAfterRecovery(comparison, interruption, violation, once), misjudged];
 }
 
 /** Control runs that restart an instance before or after the completed call, if its start may write. */
@@ -253,27 +236,23 @@ async function restartControls(
   return controls;
 }
 
-/**
- * Judges the rows and the requests of a call that has recovered. A failure takes precedence over a warning.
- */
-function judgeRecovery(
+/** Compares the rows and the requests of a call that has recovered. */
+function differencesAfterRecovery(
   comparison: TrialComparator,
   { fault }: CallInterruptionFault,
   violation: Omit<CheckViolation, 'check'>,
   once: TrialObservation,
-): CheckViolation | undefined {
+): (CheckViolation | undefined)[] {
   const { found, allowed } = violation;
   const isOutside = fault === 'lost' || fault === '500';
   const matchesIn = (scope: ComparisonScope): AllowedTrialResults =>
     allowed.filter((each) => differingTables(comparison, found, [each], scope, 'rows').length === 0);
   const matches = matchesIn('core');
-  const crash = { ...violation, check: 'crash', excusedRequests: ['extra'] } as const;
+  const crash = { ...violation, check: 'crash', separateRequests: ['extra'] } as const;
 
   const losses = matches.map(([, other]) => lostWorkOf(comparison, found, other, once));
   if (losses.every((loss) => loss === 'job' || loss === 'request')) {
-    return isOutside
-      ? undefined
-      : { ...crash, disturbance: losses.includes('job') ? undefined : 'attempt' };
+    return isOutside ? [] : [{ ...crash, disturbance: losses.includes('job') ? undefined : 'attempt' }];
   }
 
   // If there was no retry and no earlier commit, only a rerun of the transaction can have repeated the
@@ -284,16 +263,14 @@ function judgeRecovery(
   const repeated =
     repeatedRequestViolation(comparison, violation, matches, isInTransaction) ??
     presumedRepeatViolation(violation);
-  if (isOutside || repeated?.check === 'duplicate-effect') return repeated;
+  if (isOutside) return [repeated];
+  if (matchesIn('all').length === 0)
+    return [repeated, { ...crash, disturbance: 'attempt', separateRequests: ['extra', 'missing'] }];
 
-  if (matchesIn('all').length === 0) {
-    const rest = { ...crash, disturbance: 'attempt', excusedRequests: ['extra', 'missing'] } as const;
-    return verdictOn(rest, comparison).isNoise ? (repeated ?? rest) : rest;
-  }
   const doubt = 'A crash can lose a message that no job sends, which is right only if it is best effort';
   return losses.includes(undefined)
-    ? repeated
-    : { ...crash, doubt, hosts: once.outside.map(({ host }) => host) };
+    ? [repeated]
+    : [repeated, { ...crash, doubt, hosts: once.outside.map(({ host }) => host) }];
 }
 
 /**

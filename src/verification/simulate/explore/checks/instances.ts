@@ -5,13 +5,9 @@ import { formatSideEffectLine } from '../comparison.ts';
 import { limits } from '../limits.ts';
 import { multisetDifference, type TrialObservation, type VisitedFaultPoint } from '../observation.ts';
 import type { SequentialTrialStep } from '../state.ts';
+import type { CheckViolation } from '../violation.ts';
 import { isThrottledReply } from '../wear.ts';
-import {
-  type CheckViolation,
-  callDisplayName,
-  describeFaultLocation,
-  type ExplorationCheck,
-} from './check.ts';
+import { callDisplayName, describeFaultLocation, type ExplorationCheck } from './check.ts';
 import { isPaymentOrNotification } from './external-requests.ts';
 
 /** Whether a value looks like a random id, which may legitimately differ between instances. */

@@ -7,7 +7,7 @@ import { describeFaultPoint, isApplicationCommit } from '../../points.ts';
 import { symmetricDifferenceOf, type TrialComparator } from '../comparison.ts';
 import { pointsAroundFault, type TrialObservation, type VisitedFaultPoint } from '../observation.ts';
 import type { ExploredSystemState } from '../state.ts';
-import type { CheckViolation } from './check.ts';
+import type { CheckViolation } from '../violation.ts';
 import { isPaymentRequest } from './external-requests.ts';
 
 /** A trial in which an outside request of `call` failed at `point`, and the same call without that fault. */

@@ -1,11 +1,14 @@
-// Checks of a call that arrives while the jobs of the previous call are queued or running.
+// Checks of a call that arrives while the background work of the previous call is queued or running. That
+// work is called a job here, whether a queue, a poller or an unawaited promise does it.
 
 import { ReplayIdTranslator } from '../../calls/aliases.ts';
 import { type CallReply, type ExecutedCall, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
-import { nameHas, nameIs } from '../../names.ts';
+import { nameIs } from '../../names.ts';
 import { touchesOnlyPlatformTables } from '../../points.ts';
 import type { RowsByTable } from '../../tables/store.ts';
+import { backgroundPointsOf, backgroundWorkNameAt } from '../candidate.ts';
 import type { ObservedSideEffect, TrialComparator } from '../comparison.ts';
+import { mayBeNoise } from '../judgement/noise.ts';
 import { limits } from '../limits.ts';
 import {
   multisetDifference,
@@ -16,8 +19,8 @@ import {
 import type { TrialScript } from '../session.ts';
 import type { ExploredSystemState } from '../state.ts';
 import type { ExplorationTrial } from '../trial.ts';
+import type { AllowedTrialResults } from '../violation.ts';
 import {
-  type AllowedTrialResults,
   callDisplayName,
   describeFaultLocation,
   differingTables,
@@ -59,6 +62,12 @@ const cellsOf = (changes: readonly ObservedSideEffect[], wanted: ObservedSideEff
 
 const columnOf = (cell: string): string => cell.slice(0, cell.indexOf('='));
 
+/** Whether a cell may only keep a record of the work, such as a count of attempts. */
+function isRecord({ usage }: TrialComparator, cell: string): boolean {
+  const [table = '', column = ''] = columnOf(cell).split(' ');
+  return mayBeNoise(usage, table, column) || usage.isAfterthought(table);
+}
+
 /** A call that enqueues jobs, and a second call that may use its response. Trials begin before the first. */
 export class JobEnqueueAndFollowUpCalls {
   readonly #first: ExecutedCall;
@@ -71,7 +80,7 @@ export class JobEnqueueAndFollowUpCalls {
 
   /** Runs the second call while the jobs are queued, and then the jobs. */
   readonly whileQueued: TrialScript = async (trial) => {
-    const release = trial.run.jobs.keepQueued();
+    const release = trial.holdBackgroundWork();
     trial.send(this.#first.call, 0);
     await this.#sendSecond(trial);
     release();
@@ -87,7 +96,7 @@ export class JobEnqueueAndFollowUpCalls {
   async checks(
     state: ExploredSystemState,
   ): Promise<{ point: VisitedFaultPoint; check: ExplorationCheck }[]> {
-    const inJobs = (await state.serial(this.#first.call)).points.filter(({ job }) => job !== undefined);
+    const inJobs = backgroundPointsOf(await state.serial(this.#first.call));
     const gaps = inJobs
       .slice(0, -1)
       .filter(({ phase, isExclusive, visit }) => phase === 'after' && !isExclusive && visit <= 3);
@@ -96,7 +105,9 @@ export class JobEnqueueAndFollowUpCalls {
     const later = queued.points.filter((point) => point.callCount > 1 && !touchesOnlyPlatformTables(point));
     const firstWrite = later.findIndex(({ kind }) => kind !== 'read');
     const reads = isAccepted(queued) ? later.slice(0, Math.max(0, firstWrite)) : [];
-    const lastRead = reads.findLast(({ isExclusive, job }) => !isExclusive && job === undefined);
+    const lastRead = reads.findLast(
+      (point) => !point.isExclusive && !point.isAfterResponse && point.job === undefined,
+    );
     const visit = reads.filter(({ label }) => label === lastRead?.label).length;
 
     return [
@@ -118,25 +129,29 @@ export class JobEnqueueAndFollowUpCalls {
    * the rows need not match a serial order.
    */
   #holdsJob(point: VisitedFaultPoint): ExplorationCheck {
+    const job = backgroundWorkNameAt(point);
+
     return async (state) => {
       const snapshots: RowsByTable[] = [];
       const found = await state.observe(async (trial) => {
         // A trial runs again if the system turns out to be worn.
         snapshots.length = 0;
-        trial.plan(point, async (process, { label, job }) => {
+        trial.plan(point, async (process, { label }) => {
+          const resume = trial.run.applicationTimers.pause();
           trial.tell(process, `holds ${job} ${label}`);
           snapshots.push(await trial.run.snapshot());
           await this.#sendSecond(trial);
           await trial.sleep(limits.blockedMs / 2);
           snapshots.push(await trial.run.snapshot());
           trial.tell(process, `lets ${job} go on`);
+          resume();
         });
         await trial.call(this.#first.call);
         snapshots.push(await trial.run.snapshot());
       });
-      if (found.struck?.job === undefined || !isAccepted(found)) return undefined;
+      if (found.struck === undefined || found.struck.job !== point.job || !isAccepted(found))
+        return undefined;
 
-      const { job, tables } = found.struck;
       const calls = this.#callsOf(found);
       const place = describeFaultLocation(found, false);
       const title = `${callDisplayName(this.#second)} ran while ${job} was held ${place}`;
@@ -151,21 +166,24 @@ export class JobEnqueueAndFollowUpCalls {
         byJob: writtenCells(state.comparison, found, released, ended),
       };
       const ignored = ignoredCellsOf(state.comparison, found, serial, writes);
-      if (ignored.length === 0) return undefined;
+      const allowed = ordersOf(serial);
+      const differs = differingTables(state.comparison, found, allowed, 'work', 'rows').length > 0;
+      if (ignored.length === 0 && !differs) return undefined;
 
       const isCertain = ignored.some(
-        ({ cell, isLasting }) => isLasting && !nameHas(columnOf(cell).split(' ').at(-1) ?? '', 'attempt'),
+        ({ cell, isLasting }) => isLasting && !isRecord(state.comparison, cell),
       );
-      const doubt = isCertain ? undefined : 'A job overwrites a value that may be meant to be temporary';
       return {
         check: 'race',
         subject: job,
-        heldAt: tables,
+        heldAt: point.tables,
         title,
         calls,
         found,
-        allowed: ordersOf(serial),
-        doubt,
+        allowed,
+        ignoredCells: ignored.map(({ cell }) => cell),
+        disturbance: ignored.length === 0 ? 'attempt' : undefined,
+        doubt: isCertain ? undefined : 'A job overwrites a value that may be meant to be temporary',
       };
     };
   }
@@ -176,13 +194,16 @@ export class JobEnqueueAndFollowUpCalls {
       const { name } = this.#second.operation;
       let haveJobsEnded = false;
       const found = await state.observe(async (trial) => {
-        const release = trial.run.jobs.keepQueued();
+        const release = trial.holdBackgroundWork();
         await Promise.race([trial.send(this.#first.call, 0), trial.sleep(limits.blockedMs)]);
         trial.plan(point, async (process, { label }) => {
           trial.tell(process, `holds ${name} ${label}`);
           release();
-          await trial.sleep(limits.stallMs);
-          haveJobsEnded = (await trial.run.unfinished()).length === 0;
+          await trial.sleep(Math.max(limits.stallMs, trial.quietMs));
+          const isBlocked = [...trial.run.world.connections].some(
+            (each) => each.blockedSinceMs !== undefined,
+          );
+          haveJobsEnded = !isBlocked && (await trial.run.unfinished()).length === 0;
           trial.tell(process, `lets ${name} go on`);
         });
         await this.#sendSecond(trial);
@@ -194,7 +215,7 @@ export class JobEnqueueAndFollowUpCalls {
       const serial = await this.#serialResults(state);
       if (serial === undefined || found.unfinished.length > 0) return undefined;
 
-      const jobs = new Set(serial.alone.points.flatMap(({ job }) => job ?? []));
+      const jobs = new Set(backgroundPointsOf(serial.alone).map(backgroundWorkNameAt));
       const allowed = ordersOf(serial);
       if (differingTables(state.comparison, found, allowed, 'work', 'rows').length === 0) return undefined;
       return {
@@ -234,7 +255,11 @@ export class JobEnqueueAndFollowUpCalls {
   /** Sends the second call, unless the response to the first is waiting for the jobs. */
   async #sendSecond(trial: ExplorationTrial): Promise<void> {
     const reply = await Promise.race([trial.replies[0], trial.sleep(limits.blockedMs)]);
-    if (reply) await Promise.race([trial.send(this.#secondAfter(reply), 1), trial.sleep(limits.blockedMs)]);
+    if (!reply) return;
+
+    // Work that begins at once must come to its halt first.
+    await trial.sleep(limits.quietMs);
+    await Promise.race([trial.send(this.#secondAfter(reply), 1), trial.sleep(limits.blockedMs)]);
   }
 
   /**

@@ -2,13 +2,19 @@ import { isReplyOutcomeUnknown, isSuccessReply } from '../../calls/call.ts';
 import { nameHas } from '../../names.ts';
 import { isBackgroundWorkCommit, isPlatformTable } from '../../points.ts';
 import { hasDeadlock } from '../../report/describe.ts';
-import { verdictOn } from '../judgement/verdict.ts';
+import { backgroundPointsOf } from '../candidate.ts';
+import { gaveWay, haveBothWon, respondSerially, wouldBeSignedOut } from '../judgement/race-outcomes.ts';
 import { limits } from '../limits.ts';
 import type { TrialObservation } from '../observation.ts';
 import type { ExploredSystemState } from '../state.ts';
+import { isApplicationTimerCall } from '../timers.ts';
+import type {
+  AllowedTrialResults,
+  CheckViolation,
+  ConcurrentCallPair,
+  SerialResults,
+} from '../violation.ts';
 import {
-  type AllowedTrialResults,
-  type CheckViolation,
   callDisplayName,
   describeFaultLocation,
   differingTables,
@@ -16,17 +22,6 @@ import {
   unfinishedWorkViolation,
 } from './check.ts';
 import { presumedRepeatViolation } from './external-requests.ts';
-import {
-  type ConcurrentCallPair,
-  gaveWay,
-  hasAdapted,
-  hasCompensated,
-  hasSpoiled,
-  haveBothWon,
-  respondSerially,
-  type SerialResults,
-  wouldBeSignedOut,
-} from './race-outcomes.ts';
 
 /** A stall that outlasts typical Redis locks, which commonly expire within 30 s. */
 const redisLockStallMs = 31_000;
@@ -44,9 +39,8 @@ function isBroken(order: TrialObservation): boolean {
 }
 
 /** Checks that two overlapping calls leave the tables as some serial order would, or that one is refused. */
-export const serializabilityCheck =
-  (race: ConcurrentCallPair): ExplorationCheck =>
-  async (state) => {
+export const serializabilityCheck = (race: ConcurrentCallPair): ExplorationCheck =>
+  async function* (state) {
     const { held, other } = race;
     const waitMs = race.outlastsDeadline ? limits.shortLifeMs : 0;
     const serial = {
@@ -55,24 +49,22 @@ export const serializabilityCheck =
       heldFirst: await state.serial(held, waitMs, [other, 1]),
       otherFirst: await state.serial(waitMs, other, [held, 1]),
     };
-    if (Object.values(serial).some(isBroken)) return undefined;
-    if (waitMs > 0) return judge(state, race, serial, await overlap(state, race, serial, waitMs), waitMs);
+    if (Object.values(serial).some(isBroken)) return;
 
-    const found = await overlap(state, race, serial, 0);
-    let violation = await judge(state, race, serial, found, 0);
-    for (let attempt = 1; attempt < race.attempts && violation === undefined; attempt++)
-      violation = await judge(state, race, serial, await overlap(state, race, serial, 0), 0);
+    const found = await overlap(state, race, serial, waitMs);
+    yield* violationsIn(state, race, serial, found, waitMs);
+    if (waitMs > 0) return;
+
+    for (let attempt = 1; attempt < race.attempts; attempt++)
+      yield* violationsIn(state, race, serial, await overlap(state, race, serial, 0), 0);
 
     const wasLockedOut =
       !found.replies.every(isSuccessReply) && serial.heldFirst.replies.every(isSuccessReply);
     const hasPolledLock = redisPoints(found) > redisPoints(serial.heldFirst);
-    const hasFailed = violation !== undefined && !verdictOn(violation, state.comparison).isWarning;
-    if (hasFailed || !(wasLockedOut || hasPolledLock) || !race.mayStall) return violation;
+    if (!(wasLockedOut || hasPolledLock) || !race.mayStall) return;
 
     const stallMs = redisPoints(found) > 0 ? redisLockStallMs : limits.leaseStallMs;
-    return (
-      (await judge(state, race, serial, await overlap(state, race, serial, stallMs), stallMs)) ?? violation
-    );
+    yield* violationsIn(state, race, serial, await overlap(state, race, serial, stallMs), stallMs);
   };
 
 function overlap(
@@ -83,6 +75,8 @@ function overlap(
 ): Promise<TrialObservation> {
   const { held, other, point, instance } = race;
   const hasBackground = other.operation.isTimer || otherAlone.points.some(isBackgroundWorkCommit);
+  const areBothInBackground =
+    point.isAfterResponse && point.kind === 'read' && backgroundPointsOf(otherAlone).length > 0;
 
   return state.observe((trial) => {
     trial.plan(point, async (process, { label }) => {
@@ -90,24 +84,25 @@ function overlap(
       // transaction that began late.
       if (point.kind === 'commit' && point.phase === 'before') trial.run.world.forcedFailure = 'rollback';
       trial.tell(process, `holds ${held.operation.name} ${label}`);
-      await trial.sleep(stallMs);
+      await trial.passTime(stallMs);
       const reply = trial.send(other, instance);
       await (other.operation.isTimer ? reply : Promise.race([reply, trial.sleep(limits.blockedMs)]));
       if (hasBackground) await trial.sleep(limits.blockedMs / 2);
+      else if (areBothInBackground) await trial.sleep(trial.quietMs);
       trial.tell(process, `lets ${held.operation.name} go on`);
     });
     return trial.call(held);
   });
 }
 
-async function judge(
+async function* violationsIn(
   state: ExploredSystemState,
   race: ConcurrentCallPair,
   serial: SerialResults,
   found: TrialObservation,
   stallMs: number,
-): Promise<CheckViolation | undefined> {
-  if (found.struck === undefined) return undefined;
+): AsyncIterable<CheckViolation | undefined> {
+  if (found.struck === undefined) return;
   const { comparison } = state;
   const { held, other } = race;
   const calls = [held, other];
@@ -124,32 +119,29 @@ async function judge(
   // A timeout may have been caused by pausing the call, and not by a bug.
   const failed = calls.find((_, index) => found.replies[index]?.status === 500);
   const mayHaveTimedOut = stallMs > 0 || race.point.kind === 'request';
-  if (found.replies.some(isReplyOutcomeUnknown) && (failed === undefined || mayHaveTimedOut))
-    return undefined;
-  if (found.unfinished.length > 0) return unfinishedWorkViolation(found, calls, title);
+  if (found.replies.some(isReplyOutcomeUnknown) && (failed === undefined || mayHaveTimedOut)) return;
 
-  const ofRows = await judgeRows(state, race, serial, violation, stallMs);
-  if (ofRows === 'excused') return undefined;
-  if (ofRows !== undefined && !verdictOn(ofRows, comparison).isNoise) return ofRows;
+  yield unfinishedWorkViolation(found, calls, title);
+  yield await differingRows(state, race, serial, violation, stallMs);
 
   const isUsualRefusal = [serial.heldFirst, serial.otherFirst].some(didOnlySecondCallReturn500);
   if (failed !== undefined && !isUsualRefusal) {
     const harm = hasDeadlock(found.story) ? 'deadlocked and responded with 500' : 'responded with 500';
     const text = `${callDisplayName(failed)} ${harm} when ${title}`;
-    return { ...violation, check: 'error', subject: failed.operation.name, title: text };
+    yield { ...violation, check: 'error', subject: failed.operation.name, title: text };
   }
-  if (wouldBeSignedOut(race, serial) || respondSerially(comparison, race, serial, found))
-    return ofRows ?? presumedRepeatViolation(violation);
-  return { ...violation, check: 'responses', title: `${title}, and the responses fit no serial order` };
+  if (!wouldBeSignedOut(race, serial) && !respondSerially(comparison, race, serial, found))
+    yield { ...violation, check: 'responses', title: `${title}, and the responses fit no serial order` };
+  yield presumedRepeatViolation(violation);
 }
 
-async function judgeRows(
+async function differingRows(
   state: ExploredSystemState,
   race: ConcurrentCallPair,
   serial: SerialResults,
   violation: Omit<CheckViolation, 'check'>,
   stallMs: number,
-): Promise<CheckViolation | 'excused' | undefined> {
+): Promise<CheckViolation | undefined> {
   const { comparison } = state;
   const { held, other, point } = race;
   const { found } = violation;
@@ -157,39 +149,50 @@ async function judgeRows(
   const heldGaveWay = gaveWay(comparison, held, found, 0, serial.heldAlone, serial.otherFirst);
   const otherGaveWay = gaveWay(comparison, other, found, 1, serial.otherAlone, serial.heldFirst);
   const allowed = [...violation.allowed];
-  if (otherGaveWay) allowed.push(['only the held call', serial.heldAlone]);
+  const maySkipRun =
+    isApplicationTimerCall(other) &&
+    !found.points.some((each) => each.isDuringHold && each.kind === 'commit' && each.phase === 'after');
+  if (otherGaveWay || maySkipRun) allowed.push(['only the held call', serial.heldAlone]);
   if (heldGaveWay) allowed.push(['only the other call', serial.otherAlone]);
   if (heldGaveWay && otherGaveWay) allowed.push(['neither call', await state.serial()]);
 
-  // After a long stall, requests to external APIs are not compared, because no lease can stop its stalled
-  // holder from sending such a request.
-  const part = stallMs > 0 ? 'rows' : 'changes';
-  const tables = differingTables(comparison, found, allowed, 'all', part);
+  const differs = (): boolean => differingTables(comparison, found, allowed, 'all').length > 0;
+  if (held.operation.movesClock && differs())
+    allowed.push([
+      'the clock, the other call, then the work that is due',
+      await runBeforeDueWork(state, race),
+    ]);
+
   const hasTwoWinners = haveBothWon(comparison, race, serial, found);
-  if (tables.length === 0 && !hasTwoWinners) return undefined;
+  if (!differs() && !hasTwoWinners) return undefined;
 
   const hasLoser = heldGaveWay || otherGaveWay;
+  const winner = heldGaveWay ? serial.otherAlone : serial.heldAlone;
   const isSignedOut = wouldBeSignedOut(race, serial);
   const disturbance = hasLoser || isSignedOut ? 'attempt' : 'overlap';
-  const raced: CheckViolation = {
+  const isSignOut = isSignedOut && nameHas(held.operation.name, 'signOut');
+  return {
     ...violation,
     check: 'race',
     allowed,
     // Holdfast's own tables in a consumer's commit differ between SQLite and PostgreSQL.
     heldAt: point.tables.filter((table) => !(point.phase === 'before' && isPlatformTable(table))),
     disturbance: hasTwoWinners ? undefined : disturbance,
-    excusedRequests: stallMs > 0 ? ['extra', 'missing'] : [],
+    race: { ...race, serial, stallMs, winner: hasLoser ? winner : undefined },
+    doubt: isSignOut ? 'Two sign-outs with one credential can both finish' : undefined,
   };
-  if (verdictOn(raced, comparison).isNoise) return raced;
-  if (hasAdapted(comparison, race, serial, found)) return 'excused';
+}
 
-  // Credentials are checked when a request arrives, so it may finish although they are revoked meanwhile. But
-  // an operation that uses up its own credentials, as a refresh does, must not succeed twice.
-  if (isSignedOut && held.operation.name !== other.operation.name) return 'excused';
-  if (isSignedOut && nameHas(held.operation.name, 'signOut'))
-    return { ...raced, doubt: 'Two sign-outs with one credential can both finish' };
-
-  const winner = heldGaveWay ? serial.otherAlone : serial.heldAlone;
-  const hasCleanedUp = hasLoser && hasCompensated(found, allowed) && !hasSpoiled(found, winner, tables);
-  return hasCleanedUp ? { ...violation, check: 'residue' } : raced;
+/** The serial order in which the other call already sees the later clock. */
+function runBeforeDueWork(
+  state: ExploredSystemState,
+  { held, other }: ConcurrentCallPair,
+): Promise<TrialObservation> {
+  return state.observe(async (trial) => {
+    const release = trial.holdBackgroundWork();
+    await trial.send(held, 0);
+    await Promise.race([trial.send(other, 1), trial.sleep(limits.blockedMs)]);
+    release();
+    await trial.wait(trial.stallMs);
+  });
 }

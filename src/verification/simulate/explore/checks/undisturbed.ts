@@ -28,7 +28,7 @@ export const noServerErrorCheck =
 
 /** Checks that a call that is declared idempotent does not change the tables again on each delivery. */
 export const idempotencyCheck =
-  (call: SimulatedCall): ExplorationCheck =>
+  (call: SimulatedCall, doubt?: string): ExplorationCheck =>
   async (state) => {
     const allowed = [['two deliveries', await state.serial(call, call)]] as const;
     const found = await state.serial(call, call, call);
@@ -40,13 +40,14 @@ export const idempotencyCheck =
       `${describeCall(call)} may be delivered twice, ` + `but each delivery changes the table ${names}`;
     return {
       check: 'repeat',
+      doubt,
       subject: call.operation.name,
       title,
       calls: [call, call, call],
       found,
       allowed: [['one delivery', await state.serial(call)]],
       disturbance: 'delivery',
-      excusedRequests: ['extra'],
+      separateRequests: ['extra'],
     };
   };
 

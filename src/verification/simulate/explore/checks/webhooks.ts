@@ -1,5 +1,5 @@
 import { type HttpOperationWithSchema, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
-import { stringifyLeniently } from '../../calls/values.ts';
+import { jsonLeavesOf, stringifyLeniently } from '../../calls/values.ts';
 import { isWebhook } from '../../calls/webhooks.ts';
 import { nameEndsWith, nameHas, nameIs } from '../../names.ts';
 import { formatSideEffectLine, type ObservedSideEffect } from '../comparison.ts';
@@ -47,18 +47,31 @@ export function mayDeliverEvent(call: SimulatedCall, { oldValues }: TrialObserva
   return isWebhook(operation) || Object.entries(bodyOf(call)).some(isOwnId);
 }
 
+/** Whether a derived event contradicts another: a provider's new id, such as a payment's, has one content. */
+export function contradictsEvent(
+  derived: SimulatedCall,
+  event: SimulatedCall,
+  { oldValues }: TrialObservation,
+): boolean {
+  if (derived.operation.name !== event.operation.name || !isWebhook(event.operation)) return false;
+
+  const valuesOf = (call: SimulatedCall): string[] =>
+    jsonLeavesOf(call.input).map(({ value }) => String(value));
+  const isNewId = (value: string): boolean => providerId.test(value) && !oldValues.has(value);
+  const { kept = [], changed = [] } = Object.groupBy(valuesOf(event), (value) =>
+    valuesOf(derived).includes(value) ? 'kept' : 'changed',
+  );
+  return kept.some(isNewId) && !changed.every(isNewId);
+}
+
 const doubtAbout = (call: SimulatedCall): string | undefined =>
   isWebhook(call.operation) && hasEventId(call)
     ? undefined
     : 'If this is a webhook, its provider may repeat and reorder events';
 
 /** Providers deliver events at least once, so a repeated delivery must not change the tables again. */
-export const webhookDuplicateCheck =
-  (call: SimulatedCall): ExplorationCheck =>
-  async (state) => {
-    const violation = await idempotencyCheck(call)(state);
-    return violation && { ...violation, doubt: doubtAbout(call) };
-  };
+export const webhookDuplicateCheck = (call: SimulatedCall): ExplorationCheck =>
+  idempotencyCheck(call, doubtAbout(call));
 
 /** Returns a later time or sequence number of the same form. */
 function laterThan(value: unknown): unknown {

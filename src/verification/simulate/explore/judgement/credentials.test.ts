@@ -1,6 +1,6 @@
 import { hash } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { tablesHolding } from './credentials.ts';
+import { fieldsHolding } from './credentials.ts';
 
 const secret = 'q8w7e6r5t4z3u2i1o0';
 const tenant = 'tenant-0123456789';
@@ -14,5 +14,5 @@ it.each([
   ['the session of a JWT', jwtOf({ sessionId: secret }), secret],
 ])('finds the table that holds %s, and not that of the tenant', (_, credential, stored) => {
   const written = { grants: [{ stored }], memberships: [{ tenant }] };
-  expect(tablesHolding([credential], { written })).toEqual(['grants']);
+  expect(fieldsHolding([credential], { written })).toEqual([{ table: 'grants', field: 'stored' }]);
 });

@@ -2,7 +2,7 @@
 import { hash } from 'node:crypto';
 import { decodeJwt } from 'jose';
 import { type ExecutedCall, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
-import { jsonLeavesOf } from '../../calls/values.ts';
+import { fieldNamesInJsonPath, jsonLeavesOf } from '../../calls/values.ts';
 import { nameHas, nameIs } from '../../names.ts';
 
 const credentialLengthMin = 12;
@@ -52,8 +52,11 @@ function sessionClaimsOf(credential: string): string[] {
   }
 }
 
-/** The tables in which a call has stored a credential, the id inside a signed one, or its SHA-256 hash. */
-export function tablesHolding(credentials: readonly string[], { written }: ExecutedCall): string[] {
+/** The fields in which a call has stored a credential, the id inside a signed one, or its SHA-256 hash. */
+export function fieldsHolding(
+  credentials: readonly string[],
+  { written }: ExecutedCall,
+): { table: string; field: string }[] {
   const hashes = [...credentials, ...credentials.flatMap(partsOf)].flatMap((text) => [
     hash('sha256', text, 'base64'),
     hash('sha256', text, 'base64url'),
@@ -64,7 +67,9 @@ export function tablesHolding(credentials: readonly string[], { written }: Execu
   const isCredential = (text: string): boolean =>
     text.length >= credentialLengthMin && forms.some((form) => form.includes(text) || text.endsWith(form));
 
-  return Object.keys(written).filter((table) =>
-    textsIn(written[table]).map(withoutPrefix).some(isCredential),
+  return Object.entries(written).flatMap(([table, rows]) =>
+    jsonLeavesOf(rows)
+      .filter(({ value }) => typeof value === 'string' && isCredential(withoutPrefix(value)))
+      .map((leaf) => ({ table, field: fieldNamesInJsonPath(leaf).join('.') })),
   );
 }

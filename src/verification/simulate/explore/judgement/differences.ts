@@ -8,6 +8,8 @@ export type ResultDifference =
       readonly kind: 'value';
       readonly row: ObservedSideEffect;
       readonly column: string;
+      /** The column, or the path of a value inside it. */
+      readonly field: string;
       readonly found: string;
       readonly expected: string;
     };
@@ -21,12 +23,19 @@ export function placeOf(difference: ResultDifference): string {
 }
 
 function differingValues(row: ObservedSideEffect, other: ObservedSideEffect): ResultDifference[] {
-  return [...new Set([...row.columns.keys(), ...other.columns.keys()])].flatMap((column) => {
-    const found = row.columns.get(column) ?? 'empty';
-    const expected = other.columns.get(column) ?? 'empty';
-    return found === expected ? [] : { kind: 'value', row, column, found, expected };
+  return [...new Set([...row.fields.keys(), ...other.fields.keys()])].flatMap((field) => {
+    const found = row.fields.get(field) ?? 'empty';
+    const expected = other.fields.get(field) ?? 'empty';
+    const column = field.split('.', 1).join();
+    return found === expected ? [] : { kind: 'value', row, column, field, found, expected };
   });
 }
+
+/** Counts a JSON column once, however many of its values differ. */
+export const countOfDifferences = (differences: readonly ResultDifference[]): number =>
+  [...Map.groupBy(differences, ({ row }) => row).values()].flatMap((ofRow) => [
+    ...new Set(ofRow.map(placeOf)),
+  ]).length;
 
 /** Compares the changes of two trials from one state. Each row is paired with the most similar one. */
 export function differencesBetween(
@@ -47,7 +56,7 @@ export function differencesBetween(
     const [nearest] = missing
       .filter(({ table, sign }) => table === row.table && sign !== '>')
       .map((other) => ({ other, values: differingValues(row, other) }))
-      .sort((a, b) => a.values.length - b.values.length);
+      .sort((a, b) => countOfDifferences(a.values) - countOfDifferences(b.values));
     if (nearest === undefined) return [{ kind: 'extra', row }];
 
     missing.splice(missing.indexOf(nearest.other), 1);

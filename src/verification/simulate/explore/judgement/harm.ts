@@ -1,11 +1,8 @@
-import { isSuccessReply } from '../../calls/call.ts';
-import { nameHas } from '../../names.ts';
-import { bareTableName } from '../../points.ts';
 import { describeReply } from '../../report/describe.ts';
-import type { CheckViolation } from '../checks/check.ts';
 import { type ObservedSideEffect, type TrialComparator, wildcardValue } from '../comparison.ts';
 import { multisetDifference } from '../observation.ts';
 import { differencesBetween, placeOf, type ResultDifference } from './differences.ts';
+import { hasTwoWinners } from './rank.ts';
 import { shortenValue, summarizeRow } from './row-summary.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -13,10 +10,6 @@ const differencesMax = 3;
 
 const describeCell = (value: string): string =>
   value === wildcardValue ? 'a new value' : shortenValue(value);
-
-/** A second payment says more about the harm than the history entry or the job that comes with it. */
-const isNamedLikeRecord = ({ row }: ResultDifference): boolean =>
-  nameHas(bareTableName(row.table), 'log', 'deliveryLog', 'queue');
 
 /** Several rows with the same wrong value get one sentence, which says how many there are. */
 function withoutRepeats(differences: readonly ResultDifference[]): ResultDifference[] {
@@ -42,11 +35,12 @@ function describeDifference(
       (each) =>
         each.sign === '+' &&
         each.table === difference.row.table &&
-        each.columns.get(difference.column) === difference.found,
+        each.fields.get(difference.field) === difference.found,
     );
     const spread = alike.length > 1 ? ` in ${alike.length} rows` : '';
     const example = cells.length > 1 ? ` (row ${row})` : '';
-    return `${place} is ${found}${spread}; ${baseline} it is ${expected}${example}`;
+    const path = difference.field.slice(difference.column.length);
+    return `\`${placeOf(difference)}${path}\` is ${found}${spread}; ${baseline} it is ${expected}${example}`;
   }
 
   const thing = sign === '>' ? 'request' : 'row';
@@ -56,11 +50,8 @@ function describeDifference(
 }
 
 /** Says what is wrong with the result. Returns undefined if the violation's title says that already. */
-export function describeHarm(
-  violation: CheckViolation,
-  verdict: Verdict,
-  comparison: TrialComparator,
-): string | undefined {
+export function describeHarm(verdict: Verdict, comparison: TrialComparator): string | undefined {
+  const { violation } = verdict;
   const { check, found, allowed, hosts } = violation;
   const first = allowed[0]?.[1];
   if (first === undefined || hosts !== undefined || check === 'error' || check === 'responses')
@@ -83,26 +74,24 @@ export function describeHarm(
   };
 
   const sentences = withoutRepeats(verdict.differences)
-    .toSorted((a, b) => Number(isNamedLikeRecord(a)) - Number(isNamedLikeRecord(b)))
     .slice(0, differencesMax)
     .map((each) => describeDifference(each, baselineOf(each), comparison.changes(found)));
 
   // A retry may rightly repeat a call, so the harm of a half-repeated call is what the second run lacks.
   const [label, twice] = allowed[1] ?? [];
-  if (check === 'crash' && twice !== undefined && !verdict.isNoise) {
+  if (check === 'crash' && twice !== undefined && verdict.excusedAs === undefined) {
     const lacking = differencesFrom(twice).filter((each) => !verdict.differsIn.includes(placeOf(each)));
     sentences.push(...lacking.slice(0, 1).map((each) => describeDifference(each, `after ${label}`)));
   }
+  if (hasTwoWinners(violation))
+    sentences.splice(1, 0, 'Both calls succeeded; in any serial order one is refused');
   if (sentences.length > 0) return [...new Set(sentences)].join('. ');
 
   if (check === 'crash') {
     const [lost] = allowed.flatMap(([, { timers }]) => multisetDifference(timers, found.timers));
     return lost && `Work that is due later was lost: ${lost}`;
   }
-  if (check === 'race')
-    return first.replies.every(isSuccessReply)
-      ? undefined
-      : 'Both calls succeeded; in any serial order one is refused';
+  if (check === 'race') return undefined;
 
   const got = describeReply(found.replies.at(-1) ?? { status: 0 });
   const expected = describeReply(first.replies.at(-1) ?? { status: 0 });

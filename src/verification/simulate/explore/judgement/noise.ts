@@ -1,14 +1,12 @@
+// Recognizes the records that applications keep beside their work. `excuses.ts` says when they may differ.
+
+import { splitIntoSingularWords } from '../../calls/values.ts';
 import { nameEndsWith, nameHas, nameIs } from '../../names.ts';
 import { bareTableName } from '../../points.ts';
 import type { ObservedSideEffect } from '../comparison.ts';
+import type { TrialObservation } from '../observation.ts';
 import type { ResultDifference } from './differences.ts';
 import type { TableUsage } from './table-usage.ts';
-
-/**
- * What happened to the calls. An `attempt` was interrupted or refused, a `delivery` was repeated, and in an
- * `overlap` all calls ran to their end, so that a counter has no excuse for being wrong.
- */
-export type Disturbance = 'attempt' | 'delivery' | 'overlap';
 
 /** A counter of attempts is off by no more than this. */
 const attemptsMax = 2;
@@ -32,43 +30,11 @@ export function mayBeNoise(usage: TableUsage, table: string, column?: string): b
   );
 }
 
-/** Returns the evidence that a difference is noise, or undefined if there is none. */
-export function noiseEvidenceFor(
-  usage: TableUsage,
-  difference: ResultDifference,
-  disturbance: Disturbance,
-): string | undefined {
-  const { table, sign } = difference.row;
-  if (sign === '>') {
-    const isTracking = nameHas(`${table} ${difference.row.columns.get('request')}`, 'tracking');
-    return isTracking && !usage.has(table, 'followed by a commit')
-      ? 'it gets tracking requests that no write waits for'
-      : undefined;
-  }
-  if (usage.isRequestLog(table)) return 'it records each request, and no write depends on it';
-
-  if (disturbance === 'delivery' && isDeliveryRecord(usage, difference))
-    return 'it records each delivery, while the other tables change once';
-
-  // A further row after two overlapping calls shows that some work was done twice.
-  const isDuplicate = disturbance === 'overlap' && difference.kind === 'extra';
-  const asLog =
-    usage.isAppendOnly(table) && !isDuplicate ? logEvidenceFor(usage, difference.row) : undefined;
-  if (asLog !== undefined) return asLog;
-  if (isLastRequestMark(usage, difference)) return 'every request overwrites it, so the last one wins';
-  if (isBlindTally(usage, difference)) return 'it counts how requests went, and no write depends on it';
-  if (disturbance === 'overlap') return undefined;
-
-  return difference.kind === 'value'
-    ? valueEvidenceFor(usage, difference)
-    : rowEvidenceFor(usage, difference);
-}
-
 /**
  * Whether a counter is raised without being read, as one of cache misses is. It cannot lose an update, so it
  * differs only because the calls took other paths.
  */
-function isBlindTally(usage: TableUsage, difference: ResultDifference): boolean {
+export function isBlindTally(usage: TableUsage, difference: ResultDifference): boolean {
   const { table, columns } = difference.row;
   if (usage.has(table, 'read by a writer')) return false;
 
@@ -83,7 +49,7 @@ function isBlindTally(usage: TableUsage, difference: ResultDifference): boolean 
 }
 
 /** Whether a value is one like the last address of a user. A number is not, because it may be a sum. */
-function isLastRequestMark(usage: TableUsage, difference: ResultDifference): boolean {
+export function isLastRequestMark(usage: TableUsage, difference: ResultDifference): boolean {
   if (difference.kind !== 'value' || Number.isFinite(Number(difference.expected))) return false;
 
   const { row, column } = difference;
@@ -141,27 +107,32 @@ function isRefreshedTime(usage: TableUsage, table: string, column: string): bool
 }
 
 /** A handler may read its record of deliveries, to recognize a duplicate. */
-function isDeliveryRecord(usage: TableUsage, { kind, row: { table, columns } }: ResultDifference): boolean {
+export function isDeliveryRecord(
+  usage: TableUsage,
+  { kind, row: { table, columns } }: ResultDifference,
+): boolean {
   const name = bareTableName(table);
   const mayBeLedger =
     [...columns.keys()].some((column) => nameHas(column, 'quantity')) && !nameHas(name, 'webhook');
   return kind === 'extra' && !usage.has(table, 'rewritten') && nameHas(name, 'deliveryLog') && !mayBeLedger;
 }
 
-function logEvidenceFor(usage: TableUsage, row: ObservedSideEffect): string | undefined {
+export function isLateRow(usage: TableUsage, { row }: ResultDifference): boolean {
   const { table } = row;
-  const name = bareTableName(table);
-  const mayBeLedger =
-    usage.has(table, 'read') || [...row.columns.keys()].some((column) => nameHas(column, 'quantity'));
-  if (usage.isAfterthought(table) && (!mayBeLedger || nameHas(name, 'log')))
-    return 'its rows are added after the response, and no write depends on them';
-
-  const awaitsWork = [...row.columns.values()].some((value) => nameIs(value, 'pending'));
-  const isLog = nameHas(name, 'log') || (isUsedLikeLog(usage, table) && !awaitsWork);
-  return isLog && isDescriptive(usage, row)
-    ? 'its rows describe what happened, hold no amount, and no write depends on them'
-    : undefined;
+  const mayBeLedger = usage.has(table, 'read') || hasAmountColumn(row);
+  const isLate = usage.isAppendOnly(table) && usage.isAfterthought(table);
+  return isLate && (!mayBeLedger || nameHas(bareTableName(table), 'log'));
 }
+
+export function isActivityRow(usage: TableUsage, { row }: ResultDifference): boolean {
+  const { table } = row;
+  const awaitsWork = [...row.columns.values()].some((value) => nameIs(value, 'pending'));
+  const isLog = nameHas(bareTableName(table), 'log') || (isUsedLikeLog(usage, table) && !awaitsWork);
+  return usage.isAppendOnly(table) && isLog && isDescriptive(usage, row);
+}
+
+const hasAmountColumn = ({ columns }: ObservedSideEffect): boolean =>
+  [...columns.keys()].some((column) => nameHas(column, 'quantity'));
 
 /** Whether a row says something about something: it has a text or a time, and no amount. */
 function isDescriptive(usage: TableUsage, { table, columns }: ObservedSideEffect): boolean {
@@ -179,79 +150,128 @@ function isDescriptive(usage: TableUsage, { table, columns }: ObservedSideEffect
 const isTime = (value: string): boolean => value.startsWith('<');
 const isFutureTime = (value: string): boolean => isTime(value) && value !== '<now>';
 
-function valueEvidenceFor(
-  usage: TableUsage,
-  { row: { table }, column, found, expected }: Extract<ResultDifference, { kind: 'value' }>,
-): string | undefined {
-  const excess = Number(found) - Number(expected);
-  const isCount = Number.isInteger(excess) && Math.abs(excess) <= attemptsMax;
-  const isUnused = !usage.has(table, 'read by a writer');
-  const name = `${bareTableName(table)} ${column}`;
-  const isTraffic =
-    nameHas(name, 'traffic') || (usage.isBestEffort(table, column) && nameHas(name, 'statistics'));
-  const isStamp = usage.columns.holdsTime(table, column) && ![found, expected].some(isFutureTime);
+/** By how much a count is too high, or undefined if the difference is not that of a few attempts. */
+function excessOf(difference: ResultDifference): number | undefined {
+  if (difference.kind !== 'value') return undefined;
 
-  if (isCount && usage.isChangedInPassing(table, column) && (isUnused || isTraffic))
-    return 'it also counts reads or refused calls';
-
-  const isAside =
-    isUnused ||
-    usage.isBestEffort(table, column) ||
-    usage.has(table, 'changed when a credential is issued');
-  if (isCount && (countsRequests(usage, table, column) || (isTraffic && isAside)))
-    return 'it counts requests, and is off by the interrupted one';
-
-  // A count that is too low would let a user try more often, so it has no such excuse.
-  if (isCount && excess > 0 && usage.columns.countsRefusals(table, column))
-    return 'it counts refused calls, and has counted one more';
-
-  const isSessionTime = usage.holdsSessions(table) && [found, expected].every(isTime);
-  if (isSessionTime || (isStamp && isRefreshedTime(usage, table, column)))
-    return 'it is a time that requests set in passing';
-
-  const recordsAttempt =
-    (isCount && excess > 0) || (expected === 'null' && !Number.isFinite(Number(found)));
-  return recordsAttempt && nameHas(column, 'attempt') ? 'it has recorded one more attempt' : undefined;
+  const excess = Number(difference.found) - Number(difference.expected);
+  return Number.isInteger(excess) && Math.abs(excess) <= attemptsMax ? excess : undefined;
 }
 
-function rowEvidenceFor(usage: TableUsage, { kind, row }: ResultDifference): string | undefined {
-  const { table, sign, columns } = row;
+export function isRequestCount(usage: TableUsage, difference: ResultDifference): boolean {
+  if (difference.kind !== 'value') return beginsRequestCount(usage, difference.row);
+  if (excessOf(difference) === undefined) return false;
+
+  const { table } = difference.row;
+  const { column } = difference;
+  const name = `${bareTableName(table)} ${column}`;
+  const isUnused = !usage.has(table, 'read by a writer');
+  const isBestEffort = usage.isBestEffort(table, column);
+  const isTraffic = nameHas(name, 'traffic') || (isBestEffort && nameHas(name, 'statistics'));
+  if (usage.isChangedInPassing(table, column) && (isUnused || isTraffic)) return true;
+
+  const isAside = isUnused || isBestEffort || usage.has(table, 'changed when a credential is issued');
+  return countsRequests(usage, table, column) || (isTraffic && isAside);
+}
+
+function beginsRequestCount(usage: TableUsage, { table, sign, columns }: ObservedSideEffect): boolean {
+  if (sign !== '+') return false;
+
   const name = bareTableName(table);
-  if (sign !== '+') return undefined;
-
-  const isFailureRecord = usage.isAppendOnly(table) && !usage.has(table, 'written without a fault');
-  const hasAmount = [...columns.keys()].some((column) => nameHas(column, 'quantity'));
-  if (kind === 'extra' && isFailureRecord && !hasAmount)
-    return 'only failures add to it, and no write depends on it';
-
-  const isNamedSession =
-    usage.has(table, 'changed when a credential is issued') && nameEndsWith(name, 'session');
-  if (isNamedSession || usage.holdsSessions(table))
-    return 'it holds sessions, and a user can sign in again';
-
   const isAside = usage.isChangedInPassing(table) || usage.isBestEffort(table);
-  const counters = [...columns.keys()].filter(
-    (column) => columns.get(column) === '1' && !nameEndsWith(column, 'identifier'),
-  );
   const isTraffic = nameHas(name, 'traffic') || (isAside && nameHas(name, 'statistics'));
-  const startsCounter = counters.some((column) => isTraffic || usage.isChangedInPassing(table, column));
-  const isUnusedCounter =
-    startsCounter && usage.has(table, 'rewritten') && !usage.has(table, 'read by a writer');
-  if (isUnusedCounter || counters.some((column) => countsRequests(usage, table, column)))
-    return 'it counts requests, and is off by the interrupted one';
+  const isUnused = usage.has(table, 'rewritten') && !usage.has(table, 'read by a writer');
+  const isCounter = (column: string): boolean =>
+    countsRequests(usage, table, column) ||
+    (isUnused && (isTraffic || usage.isChangedInPassing(table, column)));
 
-  const isLastSeenRow = [...columns].some(
-    ([column, value]) => isTime(value) && usage.isChangedInPassing(table, column),
+  return [...columns].some(
+    ([column, value]) => value === '1' && !nameEndsWith(column, 'identifier') && isCounter(column),
   );
-  if (
-    isLastSeenRow &&
-    !usage.has(table, 'read by a writer') &&
-    !usage.has(table, 'holds the only copy of an input')
-  )
-    return 'it holds a time that requests set in passing';
+}
 
-  const countsRefusals = isAside || usage.has(table, 'changed by a refusal');
-  return kind === 'extra' && countsRefusals && nameHas(name, 'attempt', 'traffic')
-    ? 'it has recorded one more attempt'
-    : undefined;
+/** A count that is too low would let a user try more often, so it is no such record. */
+export function isRecordOfAttempt(usage: TableUsage, difference: ResultDifference): boolean {
+  const { table, sign } = difference.row;
+  if (difference.kind !== 'value') {
+    const isAside =
+      usage.isChangedInPassing(table) ||
+      usage.isBestEffort(table) ||
+      usage.has(table, 'changed by a refusal');
+    const isAdded = difference.kind === 'extra' && sign === '+';
+    return isAdded && isAside && nameHas(bareTableName(table), 'attempt', 'traffic');
+  }
+
+  const { column, found, expected } = difference;
+  const isTooHigh = (excessOf(difference) ?? 0) > 0;
+  const isNote = ['null', 'empty'].includes(expected) && !Number.isFinite(Number(found));
+  if (isTooHigh && usage.columns.countsRefusals(table, column)) return true;
+  return (isTooHigh || isNote) && nameHas(column, 'attempt');
+}
+
+export function isLastSeenTime(usage: TableUsage, difference: ResultDifference): boolean {
+  const { table, sign, columns, fields } = difference.row;
+  if (difference.kind !== 'value') {
+    const hasTime = [...columns].some(
+      ([column, value]) => isTime(value) && usage.isChangedInPassing(table, column),
+    );
+    const isNeeded =
+      usage.has(table, 'read by a writer') || usage.has(table, 'holds the only copy of an input');
+    return sign === '+' && hasTime && !isNeeded;
+  }
+
+  const { column, found, expected } = difference;
+  const isStamp = usage.columns.holdsTime(table, column) && ![found, expected].some(isFutureTime);
+  const isSessionTime = usage.isSession(table, fields) && [found, expected].every(isTime);
+  return isSessionTime || (isStamp && isRefreshedTime(usage, table, column));
+}
+
+/** Whether a new row has copied a time from another row just before, or just after, a call set it. */
+export function isCopyOfTime(
+  usage: TableUsage,
+  difference: ResultDifference,
+  { removed }: TrialObservation,
+): boolean {
+  if (difference.kind !== 'value') return false;
+
+  const { row, field, found, expected } = difference;
+  if (![found, expected].every((value) => ['null', 'empty', '<now>'].includes(value))) return false;
+  if (row.table in removed) return false;
+
+  const wordsOf = (name: string): string => splitIntoSingularWords(name.split('.').at(-1) ?? '').join();
+  return Object.entries(removed).some(([table, [source = {}]]) =>
+    Object.keys(source).some(
+      (column) =>
+        usage.columns.holdsTime(table, column) &&
+        (wordsOf(column) === wordsOf(field) || isRefreshedTime(usage, table, column)),
+    ),
+  );
+}
+
+export function isRecordOfFailure(usage: TableUsage, { kind, row }: ResultDifference): boolean {
+  const isOnlyForFailures =
+    usage.isAppendOnly(row.table) && !usage.has(row.table, 'written without a fault');
+  return kind === 'extra' && row.sign === '+' && isOnlyForFailures && !hasAmountColumn(row);
+}
+
+/** A row that no call looks up may carry a credential to its user, so its loss is not that of a session. */
+export function isSessionRow(
+  usage: TableUsage,
+  { kind, row: { table, sign, fields } }: ResultDifference,
+): boolean {
+  if (kind === 'value' || sign !== '+') return false;
+
+  const isNamed =
+    usage.has(table, 'changed when a credential is issued') &&
+    nameEndsWith(bareTableName(table), 'session');
+  const isLookedUp = usage.has(table, 'read') && !usage.has(table, 'polled');
+  return isNamed || (usage.isSession(table, fields) && (kind === 'extra' || isLookedUp));
+}
+
+export function isTrackingRequest(
+  usage: TableUsage,
+  { row: { table, sign, columns } }: ResultDifference,
+): boolean {
+  const isNamed = nameHas(`${table} ${columns.get('request')}`, 'tracking');
+  return sign === '>' && isNamed && !usage.has(table, 'followed by a commit');
 }

@@ -9,7 +9,7 @@ import { bareTableName, isBackgroundWorkCommit, tablesChangedAt, tablesUsedAt } 
 import type { TrialObservation, VisitedFaultPoint } from '../observation.ts';
 import { parseTimestamp } from '../timestamps.ts';
 import { ColumnUsage } from './column-usage.ts';
-import { credentialsIssuedBy, tablesHolding, textsIn } from './credentials.ts';
+import { credentialsIssuedBy, fieldsHolding, textsIn } from './credentials.ts';
 
 /** A shorter word may occur in a random id by chance. */
 const wordLengthMin = 4;
@@ -43,6 +43,7 @@ export class TableUsage {
   /** The operations that issue a credential, and those that store new input. A sign-up does both. */
   readonly #issuers = new Set<string>();
   readonly #creators = new Set<string>();
+  readonly #credentialFields = new Set<string>();
   /** The tables and columns whose failed writes the application ignores. */
   readonly #losable = new Set<string>();
   /** The tables that every call has changed, if it changed any. */
@@ -99,6 +100,14 @@ export class TableUsage {
   /** Whether the table holds credentials, and nothing that a user would miss after another sign-in. */
   holdsSessions(table: string): boolean {
     return this.has(table, 'holds a credential') && !this.has(table, 'holds the only copy of an input');
+  }
+
+  /** Whether this row of such a table has a value where a credential was seen. */
+  isSession(table: string, fields: ReadonlyMap<string, string>): boolean {
+    const hasCredential = [...fields].some(
+      ([field, value]) => value !== 'null' && this.#credentialFields.has(`${table}.${field}`),
+    );
+    return hasCredential && this.holdsSessions(table);
   }
 
   /** Notes what a failed commit has cost, although its call succeeded. Without a column, that is a row. */
@@ -183,7 +192,10 @@ export class TableUsage {
 
     this.#issuers.add(step.call.operation.name);
     this.#note(Object.keys(step.written).map(bareTableName), 'changed when a credential is issued');
-    this.#note(tablesHolding(credentials, step).map(bareTableName), 'holds a credential');
+    for (const { table, field } of fieldsHolding(credentials, step)) {
+      this.#note([bareTableName(table)], 'holds a credential');
+      this.#credentialFields.add(`${table}.${field}`);
+    }
   }
 
   #learnNewRows(

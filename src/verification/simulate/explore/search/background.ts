@@ -1,31 +1,11 @@
 import { isSuccessReply } from '../../calls/call.ts';
-import { type CandidateCall, interleavingPointsOf, sharedFieldsOf } from '../candidate.ts';
-import { timerDuplicationCheck } from '../checks/instances.ts';
+import { sharedFieldsOf } from '../candidate.ts';
 import { JobEnqueueAndFollowUpCalls } from '../checks/pending-jobs.ts';
-import { serializabilityCheck } from '../checks/race.ts';
 import { limits } from '../limits.ts';
-import { pseudoCallToFireTimerOnPeer } from '../timers.ts';
 import { sharedIdFieldsOf } from './conflicts.ts';
 import { Stage } from './stage.ts';
 
-/**
- * Fires an application timer in two instances: first in sequence, and then with the second instance running
- * while the first is paused at each of its interleaving points.
- */
-export async function raceTimerInstances(
-  stage: Stage,
-  { call: held, alone }: CandidateCall,
-): Promise<void> {
-  const other = pseudoCallToFireTimerOnPeer(held);
-  if (await stage.run(timerDuplicationCheck(held, other), held)) return;
-
-  for (const point of interleavingPointsOf(alone).filter(({ job, visit }) => !job && visit <= 2)) {
-    const race = { held, other, point, instance: 1, mayStall: false, attempts: 1 };
-    if (await stage.disturb(serializabilityCheck(race), point, held, other)) return;
-  }
-}
-
-/** Replays the previous call, and sends each candidate before the jobs that it enqueued have finished. */
+/** Replays the previous call, and sends each candidate before its background work has finished. */
 export async function overtakeJobs(stage: Stage): Promise<void> {
   const { coverage, budget, isOver, isAimedAt } = stage.search;
   const previous = stage.history.at(-1);
@@ -55,7 +35,7 @@ export async function overtakeJobs(stage: Stage): Promise<void> {
       if (await before.run(followUp.jobsEndCheck, previous.call, call)) return;
 
       for (const { point, check } of await followUp.checks(state)) {
-        if (await before.disturb(check, point, previous.call, call)) return;
+        await before.disturb(check, point, previous.call, call);
       }
     });
   }

@@ -8,6 +8,7 @@ import {
   cacheRaceCheck,
   crossInstanceConsistencyCheck,
 } from '../checks/instances.ts';
+import { judge } from '../judgement/verdict.ts';
 import { limits } from '../limits.ts';
 import { sharedIdFieldsOf } from './conflicts.ts';
 
@@ -34,7 +35,9 @@ export async function compareInstances(
   const { longTrials } = stage.restored;
   const agree = crossInstanceConsistencyCheck(call, writer.call);
   const state = stage.stateFor(call, writer.call);
-  const isSuspected = state.mode.isFresh || (await agree(state.with({ isHasty: true }))) !== undefined;
+  const isSuspected =
+    state.mode.isFresh ||
+    (await judge(agree(state.with({ isHasty: true })), state.comparison)) !== undefined;
   if (isSuspected && (await stage.search.findings.run(agree, stage.fresh))) return;
 
   const hasWaited = (): boolean => stage.restored.longTrials > longTrials;

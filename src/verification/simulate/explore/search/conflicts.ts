@@ -1,7 +1,7 @@
 import type { SimulatedCall } from '../../calls/call.ts';
 import { nameEndsWith } from '../../names.ts';
 import { type CandidateCall, mayAffectPoints, sharedFieldsOf } from '../candidate.ts';
-import { isApplicationTimerCall, isDeadlineExpiryCall } from '../timers.ts';
+import { isDeadlineExpiryCall } from '../timers.ts';
 
 /** Returns those fields shared by two calls that identify a row or a user. */
 export const sharedIdFieldsOf = (one: SimulatedCall, other: SimulatedCall): string[] =>
@@ -11,8 +11,6 @@ export const sharedIdFieldsOf = (one: SimulatedCall, other: SimulatedCall): stri
 export function mayCallsConflictOnTables(first: CandidateCall, second: CandidateCall): boolean {
   const { isTimer, method } = second.call.operation;
   if ((first.call.operation.isTimer && isTimer) || isDeadlineExpiryCall(second.call)) return false;
-  // Firing an application timer skips time, and no call lasts long enough to overlap that skip.
-  if (isApplicationTimerCall(second.call)) return false;
   if (!second.isWriter && (method === 'GET' || sharedFieldsOf(first.call, second.call).length === 0))
     return false;
 

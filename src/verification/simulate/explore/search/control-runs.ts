@@ -4,6 +4,7 @@ import { isReplyOutcomeUnknown, isSuccessReply, type SimulatedCall } from '../..
 import { isApplicationCommit, isBackgroundWorkCommit } from '../../points.ts';
 import { redisKeyPrefixOf } from '../../redis/commands.ts';
 import {
+  backgroundPointsOf,
   type CandidateCall,
   candidateCallOf,
   isClockAdvancingCall,
@@ -15,13 +16,17 @@ import { differencesBetween } from '../judgement/differences.ts';
 import { limits } from '../limits.ts';
 import type { TrialObservation, VisitedFaultPoint } from '../observation.ts';
 import type { TrialScript } from '../session.ts';
-import { isDeadlineExpiryCall } from '../timers.ts';
+import { isApplicationTimerCall, isDeadlineExpiryCall } from '../timers.ts';
 import type { Stage } from './stage.ts';
 
-/** Runs each call alone, and adds those that end without a server error to the stage's candidates. */
+/**
+ * Runs each call alone, and adds those that end without a server error to the stage's candidates. A call that
+ * `isKnown` has had its own checks at another stage, and only serves as a rival here.
+ */
 export async function addCandidates(
   stage: Stage,
   calls: readonly SimulatedCall[],
+  { isKnown = false } = {},
 ): Promise<CandidateCall[]> {
   const { coverage, isOver } = stage.search;
   const added: CandidateCall[] = [];
@@ -39,7 +44,7 @@ export async function addCandidates(
       if (!coverage.isDue(`${name} after ${stage.history.at(-1)?.call.operation.name}`, timesMax)) continue;
     }
 
-    const candidate = await tryAlone(stage, call);
+    const candidate = await tryAlone(stage, call, isKnown);
     if (candidate !== undefined) added.push(candidate);
   }
 
@@ -47,11 +52,15 @@ export async function addCandidates(
   return added;
 }
 
-async function tryAlone(stage: Stage, call: SimulatedCall): Promise<CandidateCall | undefined> {
+async function tryAlone(
+  stage: Stage,
+  call: SimulatedCall,
+  isKnown: boolean,
+): Promise<CandidateCall | undefined> {
   const { coverage, comparison } = stage.search;
   const runAlone = async (): Promise<CandidateCall> =>
     candidateCallOf(call, await stage.stateFor(call).serial(call), comparison.usage);
-  const isOriginal = call.variation === undefined;
+  const isOriginal = call.variation === undefined && !isKnown;
 
   const first = await runAlone();
   coverage.noteCall(first);
@@ -63,10 +72,10 @@ async function tryAlone(stage: Stage, call: SimulatedCall): Promise<CandidateCal
   }
 
   const isPlainRefusal = !first.isWriter && !first.alone.replies.every(isSuccessReply);
-  // Each further run of it would cost a restart.
-  const isUneventfulDeadline = stage.isBroadFirst && isDeadlineExpiryCall(call) && !first.isWriter;
-  if (coverage.isNew(`alone ${first.behaviour}`) && !isPlainRefusal && !isUneventfulDeadline)
-    await study(stage, first);
+  const isCostlyTimer = isApplicationTimerCall(call) || (stage.isBroadFirst && isDeadlineExpiryCall(call));
+  const isUneventful = isCostlyTimer && !first.isWriter;
+  if (coverage.isNew(`alone ${first.behaviour}`) && !isPlainRefusal && !isUneventful)
+    await study(stage, first, isKnown);
   if (isOriginal) await stage.run(rowOwnershipCheck(call), call);
   return runAlone();
 }
@@ -75,7 +84,11 @@ const readCountOf = ({ points }: TrialObservation, callCount: number): number =>
   points.filter((point) => point.kind === 'read' && point.callCount === callCount).length;
 
 /** Learns which of a call's values vary, and whether it depends on a cache, on memory or on a deadline. */
-async function study(stage: Stage, { call, alone, behaviour }: CandidateCall): Promise<void> {
+async function study(
+  stage: Stage,
+  { call, alone, behaviour }: CandidateCall,
+  isKnown: boolean,
+): Promise<void> {
   const { coverage, comparison, sessions } = stage.search;
   const { name, method, isTimer } = call.operation;
   const state = stage.stateFor(call);
@@ -112,10 +125,14 @@ async function study(stage: Stage, { call, alone, behaviour }: CandidateCall): P
     }
   }
 
+  // A worker may sign its work with a name that it draws when it starts.
+  const hasWorker = isApplicationTimerCall(call) || backgroundPointsOf(again).length > 0;
+  if (hasWorker && !sessions.isSlowToStart) await stage.stateFor(call).repeat([call], 1, stage.fresh);
+
   // If instances respond differently before any write, the response describes the instance itself, which is
   // not a bug.
   const isAboutInstance = alone.points.length === 0 && state.history.length === 0;
-  if (!isTimer && !isAboutInstance) await stage.run(crossInstanceConsistencyCheck(call), call);
+  if (!isTimer && !isKnown && !isAboutInstance) await stage.run(crossInstanceConsistencyCheck(call), call);
 }
 
 /** Learns whether a call succeeds only for some seconds, as the purchase of a reserved seat does. */

@@ -7,7 +7,6 @@ import {
   injectableFaultsOf,
   interleavingPointsOf,
 } from '../candidate.ts';
-import { abandonedClaimCheck } from '../checks/abandoned-claims.ts';
 import { faultRecoveryCheck, stalledCallCheck } from '../checks/faults.ts';
 import { idempotencyCheck } from '../checks/undisturbed.ts';
 import { mayDeliverEvent, webhookDuplicateCheck } from '../checks/webhooks.ts';
@@ -20,20 +19,19 @@ export async function stall(stage: Stage, { call, alone }: CandidateCall): Promi
   // Requests to external APIs are not stalled, because a slow external API may legitimately trigger the
   // application's own timeout.
   const points = gaps.filter(({ kind }) => kind !== 'request');
-  const stallAt = async (some: readonly VisitedFaultPoint[]): Promise<boolean> => {
-    for (const point of some)
-      if (await stage.disturb(stalledCallCheck(call, point), point, call)) return true;
-    return false;
+  const stallAt = async (some: readonly VisitedFaultPoint[]): Promise<void> => {
+    for (const point of some) await stage.disturb(stalledCallCheck(call, point), point, call);
   };
 
   const first = points.filter(({ kind }) => !stage.isBroadFirst || kind === 'commit');
   const rest = points.filter((point) => !first.includes(point));
-  if (!(await stallAt(first)) && rest.length > 0) stage.postpone(() => stallAt(rest));
+  await stallAt(first);
+  if (rest.length > 0) stage.postpone(() => stallAt(rest));
 }
 
 export async function interrupt(stage: Stage, candidate: CandidateCall): Promise<void> {
   const { call, alone } = candidate;
-  const { name, isIdempotent, method } = call.operation;
+  const { isIdempotent, method } = call.operation;
   const isAcceptedWrite = method !== 'GET' && alone.replies.every(isSuccessReply);
   if (isAcceptedWrite && isIdempotent) await stage.run(idempotencyCheck(call), call);
   else if (isAcceptedWrite && mayDeliverEvent(call, alone))
@@ -42,16 +40,7 @@ export async function interrupt(stage: Stage, candidate: CandidateCall): Promise
   if (stage.allows('crash') || stage.allows('commit')) await detectBestEffortWrites(stage, candidate);
   for (const interruption of injectableFaultsOf(candidate)) {
     const kind = faultKindOfInterruption[interruption.fault];
-    const isKnown = kind !== 'external' && stage.search.findings.has('crash', name);
-    if (isKnown || !stage.allows(kind) || stage.search.isOver()) continue;
+    if (!stage.allows(kind)) continue;
     await stage.disturb(faultRecoveryCheck(interruption), interruption.point, call);
-  }
-}
-
-/** Crashes an application's timer between its first commits. */
-export async function interruptTimer(stage: Stage, { call, alone }: CandidateCall): Promise<void> {
-  const gaps = stage.allows('crash') ? interleavingPointsOf(alone) : [];
-  for (const point of gaps.filter(({ kind, visit, job }) => kind === 'commit' && visit === 1 && !job)) {
-    if (await stage.disturb(abandonedClaimCheck(call, point), point, call)) return;
   }
 }

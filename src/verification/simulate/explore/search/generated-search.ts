@@ -120,6 +120,10 @@ export class GeneratedCallSearch {
       await this.#tryBoundaries(stage);
       for (const candidate of walk.branchesOf(candidates))
         this.#frontier.offer({ walk: index, history: stage.history, candidate });
+      for (const later of stage.timerStages) {
+        for (const candidate of later.targets.filter(({ call }) => call.operation.isTimer))
+          this.#frontier.offer({ walk: index, history: later.history, candidate });
+      }
 
       const next = walk.choose(candidates);
       if (proposed.length === 0 || isOver()) return;

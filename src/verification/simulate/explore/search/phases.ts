@@ -1,13 +1,15 @@
 import type { ExecutedCall } from '../../calls/call.ts';
 import { isBackgroundWorkCommit } from '../../points.ts';
 import type { CandidateCall } from '../candidate.ts';
-import { deadlineTableOf, isApplicationTimerCall } from '../timers.ts';
-import { overtakeJobs, raceTimerInstances } from './background.ts';
+import { poolExhaustionCheck, secondConnectionPointOf } from '../checks/pool.ts';
+import { deadlineTableOf } from '../timers.ts';
+import { overtakeJobs } from './background.ts';
 import { compareCachedReads, compareInstances } from './caches.ts';
 import { addCandidates } from './control-runs.ts';
-import { interrupt, interruptTimer, stall } from './faults.ts';
+import { interrupt, stall } from './faults.ts';
 import { overlapBatch, racePair } from './races.ts';
 import type { Stage } from './stage.ts';
+import { exploreTimers } from './timers.ts';
 
 interface SearchPhase {
   readonly activity: string;
@@ -23,6 +25,7 @@ export const searchPhases: readonly SearchPhase[] = [
   { activity: 'racing the writes against each other', run: raceWithOthers },
   { activity: 'interrupting each write', run: interruptEach },
   { activity: 'checking stalls, caches and background work', run: checkTheRest },
+  { activity: 'racing and interrupting the timers', run: exploreTimers },
 ];
 
 async function stallOnce(stage: Stage, writer: CandidateCall): Promise<void> {
@@ -48,10 +51,6 @@ async function raceWithThemselves(stage: Stage, writers: readonly CandidateCall[
     )
       await stallOnce(stage, writer);
 
-    const isNewTimer =
-      isApplicationTimerCall(writer.call) && stage.search.coverage.isNew(`timers ${writer.behaviour}`);
-    if (isNewTimer) await raceTimerInstances(stage, writer);
-
     const compare = (): Promise<void> => compareInstances(stage, writer, writer);
     if (stage.isBroadFirst) stage.postpone(compare);
     else await stage.spendOn(writer.call, compare);
@@ -76,9 +75,9 @@ async function addWaitingRivals(stage: Stage): Promise<void> {
 }
 
 async function raceWithOthers(stage: Stage, step?: ExecutedCall): Promise<void> {
+  const leading = leadingCallsOf(stage, step);
   await addWaitingRivals(stage);
 
-  const leading = leadingCallsOf(stage, step);
   await raceWithThemselves(
     stage,
     stage.targets.filter((writer) => !leading.includes(writer)),
@@ -96,12 +95,19 @@ async function raceWithOthers(stage: Stage, step?: ExecutedCall): Promise<void> 
  */
 async function interruptEach(stage: Stage): Promise<void> {
   for (const writer of stage.targets) {
-    const inject = isApplicationTimerCall(writer.call) ? interruptTimer : interrupt;
-    if (stage.search.coverage.isNew(`faults ${writer.behaviour}`)) await inject(stage, writer);
+    if (stage.search.coverage.isNew(`faults ${writer.behaviour}`)) await interrupt(stage, writer);
   }
 }
 
 async function checkTheRest(stage: Stage): Promise<void> {
+  for (const { call, alone, behaviour } of stage.usable) {
+    const { name, isTimer } = call.operation;
+    const isSuspect =
+      !isTimer && stage.search.isAimedAt(name) && secondConnectionPointOf(alone) !== undefined;
+    if (isSuspect && stage.search.coverage.isDue(`pool ${behaviour}`, 1))
+      await stage.run(poolExhaustionCheck(call), call);
+  }
+
   await compareCachedReads(stage, stage.usable);
 
   for (const writer of stage.targets) {

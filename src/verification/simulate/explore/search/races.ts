@@ -53,12 +53,9 @@ async function racePairNow(stage: Stage, first: CandidateCall, second: Candidate
   const { coverage } = stage.search;
   const held = first.call;
   const other = second.call;
-  // Further races of an operation mostly show its first bug again, and each costs a restart.
-  if (stage.isBroadFirst && stage.search.findings.has('race', held.operation.name)) return;
 
   if (coverage.perishable.has(held.operation.name)) await racePastDeadline(stage, first, second);
-  if (!mayCallsConflictOnTables(first, second) || stage.search.findings.has('stall', held.operation.name))
-    return;
+  if (!mayCallsConflictOnTables(first, second)) return;
 
   const kind = pairKindOf(first, second);
   if (second.isWriter && first !== second && coverage.isAnyDue(`order ${kind}`, ['', ...second.labels]))
@@ -74,8 +71,8 @@ async function racePairNow(stage: Stage, first: CandidateCall, second: Candidate
 
   const early = stage.isBroadFirst ? promisingPointsOf(stage, held, second, points) : points;
   const late = points.filter((point) => !early.includes(point));
-  const hasFailed = await race(stage, first, second, early, interaction);
-  if (!hasFailed && late.length > 0) stage.postpone(() => race(stage, first, second, late, interaction));
+  await race(stage, first, second, early, interaction);
+  if (late.length > 0) stage.postpone(() => race(stage, first, second, late, interaction));
 }
 
 /** Returns the points of expected findings, and a sample of those at tables that the other call writes. */
@@ -169,25 +166,22 @@ export async function overlapBatch(
   batch: CandidateCall,
   scheduleCount: number,
 ): Promise<void> {
-  // A call that loses a race against itself would lose it here too, whatever the batch does.
-  if (stage.search.findings.has('race', writer.call.operation.name)) return;
-
   for (const { key, point, check } of raceChecksAgainstBatchCall(writer, batch, scheduleCount)) {
     if (!stage.search.coverage.isDue(`batch ${writer.behaviour} ${key}`, 1)) continue;
-    if (await stage.disturb(check, point, writer.call, batch.call)) return;
+    await stage.disturb(check, point, writer.call, batch.call);
   }
 }
 
-/** Pauses the first call at each fault point in turn and runs the second. Resolves to true at a failure. */
+/** Pauses the first call at each fault point in turn and runs the second. */
 async function race(
   stage: Stage,
   { call: held }: CandidateCall,
   { call: other }: CandidateCall,
   points: readonly VisitedFaultPoint[],
   { key, commutes }: Interaction,
-): Promise<boolean> {
+): Promise<void> {
   const { coverage } = stage.search;
-  const mayStall = stage.allows('pause');
+  const mayStall = stage.allows('pause') && held.operation.timer === undefined;
 
   // Two calls of one operation are also raced on the same instance, because they may share an in-memory
   // variable.
@@ -200,10 +194,9 @@ async function race(
 
     for (const instance of sharesInstance && !isInConsumer && !point.isUncommitted ? [1, 0] : [1]) {
       const race = { held, other, point, instance, mayStall: mayStall && !point.isUncommitted, attempts };
-      if (await stage.disturb(serializabilityCheck(race), point, held, other)) return true;
+      await stage.disturb(serializabilityCheck(race), point, held, other);
     }
   }
-  return false;
 }
 
 async function reorder(
@@ -238,7 +231,7 @@ async function racePastDeadline(stage: Stage, first: CandidateCall, second: Cand
 
   for (const point of interleavingPointsOf(first.alone).toReversed()) {
     const pair = { held, other, point, instance: 1, mayStall: false, attempts: 1, outlastsDeadline: true };
-    if (await stage.disturb(serializabilityCheck(pair), point, held, other)) return;
+    await stage.disturb(serializabilityCheck(pair), point, held, other);
   }
 }
 

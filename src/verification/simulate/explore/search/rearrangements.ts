@@ -1,5 +1,6 @@
 // A recording shows one user doing one thing at a time. These searches vary, reorder and repeat its calls, so
 // that two users or two entities meet at the same stage.
+
 import {
   type CallReply,
   type CallScript,
@@ -18,14 +19,15 @@ import {
   withReferencesSwapped,
 } from '../../calls/variations.ts';
 import { type CandidateCall, interleavingPointsOf, mayAffectPoints } from '../candidate.ts';
+import { contradictsEvent } from '../checks/webhooks.ts';
 import { limits } from '../limits.ts';
 import { addCandidates } from './control-runs.ts';
 import { racePair } from './races.ts';
 import { type SearchContext, Stage } from './stage.ts';
 
-/** Whether calls of an operation can be held, and have not lost a race yet. */
-const isWorthRacing = ({ coverage, findings, isAimedAt, isOver }: SearchContext, name: string): boolean =>
-  coverage.holdable.has(name) && isAimedAt(name) && !findings.has('race', name) && !isOver();
+/** Whether calls of an operation can be held. */
+const isWorthRacing = ({ coverage, isAimedAt, isOver }: SearchContext, name: string): boolean =>
+  coverage.holdable.has(name) && isAimedAt(name) && !isOver();
 
 /** Holds `call` while each of its rivals runs. */
 async function raceAgainst(
@@ -39,7 +41,8 @@ async function raceAgainst(
   const [held] = await addCandidates(stage, [call]);
   if (held === undefined || !stage.targets.includes(held)) return;
 
-  for (const rival of await addCandidates(stage, distinctCalls(rivals))) {
+  const plausible = distinctCalls(rivals).filter((rival) => !contradictsEvent(rival, call, held.alone));
+  for (const rival of await addCandidates(stage, plausible)) {
     if (stage.usable.includes(rival) && isWorthRacing(stage.search, call.operation.name))
       await racePair(stage, held, rival);
   }

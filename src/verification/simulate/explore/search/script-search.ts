@@ -12,7 +12,7 @@ import { isThrottledReply } from '../wear.ts';
 import { addCandidates, detectDeadline, detectIncidentalKeys } from './control-runs.ts';
 import { searchPhases } from './phases.ts';
 import { raceAtQuota, raceReordered, raceTwins, raceVariations } from './rearrangements.ts';
-import { type SearchContext, Stage } from './stage.ts';
+import { type SearchContext, Stage, type WaitingChecks } from './stage.ts';
 
 /** Explores a recording or a workload breadth first: each phase visits every step before the next begins. */
 export async function searchScript(search: SearchContext, script: CallScript): Promise<void> {
@@ -30,6 +30,7 @@ export async function searchScript(search: SearchContext, script: CallScript): P
       search.announce(step ? `${activity}, at ${step.call.operation.name}` : activity);
       if (!search.isOver()) await search.guard(stage.history, () => run(stage, step));
     }
+    await runRequeued(search);
   };
 
   for (const { activity, run } of searchPhases) await atEachStage(activity, run);
@@ -41,9 +42,20 @@ export async function searchScript(search: SearchContext, script: CallScript): P
   await atEachStage('repeating each write up to its quota', raceAtQuota);
 
   search.announce('trying the remaining pairs and points');
-  for (const { history, checks } of search.postponed) {
+  await runWaiting(search, search.postponed);
+  await runRequeued(search);
+}
+
+function runRequeued(search: SearchContext): Promise<void> {
+  search.announce('looking further at the operations that have failed');
+  return runWaiting(search, search.requeued);
+}
+
+async function runWaiting(search: SearchContext, queue: WaitingChecks[]): Promise<void> {
+  for (const { history, checks } of queue) {
     if (!search.isOver()) await search.guard(history, checks);
   }
+  queue.length = 0;
 }
 
 const unroutedStatuses = [401, 403, 404, 405];
@@ -124,9 +136,11 @@ async function replay(search: SearchContext, script: CallScript): Promise<Execut
   return history;
 }
 
-/** Makes the control runs of each step and, unless trials are costly, of the steps that will meet it. */
+/** Makes the control runs of each write and, unless trials are costly, of the reads and of all rivals. */
 async function survey(search: SearchContext, script: CallScript, history: ExecutedCall[]): Promise<Survey> {
   const stages: Stage[] = [];
+  // One read shows what any request writes in passing.
+  const sampleRead = history.findLast(({ call }) => call.operation.method === 'GET');
 
   for (let index = 0; index <= history.length && !search.isOver(); index++) {
     const stage = new Stage(search, history.slice(0, index));
@@ -147,7 +161,9 @@ async function survey(search: SearchContext, script: CallScript, history: Execut
         (rival): SimulatedCall | [] => script.callAt(rival, replies, state) ?? [],
       );
       const calls = distinctCalls([...(step ? [step.call] : []), ...rivals, ...state.timers]);
-      const first = stage.isBroadFirst ? calls.filter((call) => call === step?.call) : calls;
+      const isUrgent = (call: SimulatedCall): boolean =>
+        call === step?.call && (call.operation.method !== 'GET' || step === sampleRead);
+      const first = stage.isBroadFirst ? calls.filter(isUrgent) : calls;
       stage.waitingRivals.push(...calls.filter((call) => !first.includes(call)));
       await addCandidates(stage, first);
     });

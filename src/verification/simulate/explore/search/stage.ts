@@ -1,3 +1,4 @@
+import type { ApplicationTimer } from '../../application-timers.ts';
 import type { ExecutedCall, SimulatedCall, SimulatedCallSource } from '../../calls/call.ts';
 import type { RowsByTable } from '../../tables/store.ts';
 import type { FaultKind } from '../../world.ts';
@@ -12,6 +13,11 @@ import type { ExplorationSessionProvider } from '../sessions.ts';
 import { ExploredSystemState } from '../state.ts';
 import { pseudoCallToFireTimer } from '../timers.ts';
 
+export interface WaitingChecks {
+  readonly history: readonly ExecutedCall[];
+  checks(): Promise<unknown>;
+}
+
 /** What all parts of one exploration share. */
 export interface SearchContext {
   readonly source: SimulatedCallSource;
@@ -21,7 +27,10 @@ export interface SearchContext {
   readonly findings: FindingCollector;
   readonly budget: ExplorationBudget;
   readonly faults: readonly FaultKind[];
-  readonly postponed: { readonly history: readonly ExecutedCall[]; checks(): Promise<unknown> }[];
+  /** The checks of a script that wait until all phases have ended. */
+  readonly postponed: WaitingChecks[];
+  /** The checks of operations that have a failure. They wait until the others have had this phase. */
+  readonly requeued: WaitingChecks[];
   /** Whether an operation is to be disturbed. The others still lead to its states, and race against it. */
   isAimedAt(operation: string): boolean;
   isOver(): boolean;
@@ -44,6 +53,11 @@ export class Stage {
   readonly waitingRivals: SimulatedCall[] = [];
   /** Known once the stage has been inspected. */
   scheduleCount = 0;
+  applicationTimers: readonly ApplicationTimer[] = [];
+  /** The pseudo-calls that make delayed work due, or pass deadlines. */
+  clockCalls: readonly SimulatedCall[] = [];
+  /** The stages at which this one's timers have work to do. */
+  readonly timerStages: Stage[] = [];
   readonly #prompt: ExploredSystemState;
 
   constructor(search: SearchContext, history: readonly ExecutedCall[]) {
@@ -90,9 +104,14 @@ export class Stage {
 
   /** Returns what calls can be made from, and the pseudo-calls that make this state's timers due. */
   async inspect(): Promise<{ given: unknown; tables: RowsByTable; timers: SimulatedCall[] }> {
-    const { scheduleCount, timers, ...known } = await this.search.sessions.stateAfter(this.history);
+    const { scheduleCount, timers, applicationTimers, ...known } = await this.search.sessions.stateAfter(
+      this.history,
+    );
     this.scheduleCount = scheduleCount;
-    return { ...known, timers: timers.map(pseudoCallToFireTimer) };
+    this.applicationTimers = applicationTimers;
+    this.clockCalls = timers.map(pseudoCallToFireTimer);
+    for (const timer of applicationTimers) this.search.coverage.timers.add(timer);
+    return { ...known, timers: [...this.clockCalls] };
   }
 
   allows(fault: FaultKind): boolean {
@@ -127,16 +146,21 @@ export class Stage {
     point: VisitedFaultPoint,
     call: SimulatedCall,
     other?: SimulatedCall,
-  ): Promise<boolean> {
-    const { sessions, coverage } = this.search;
-    if (this.search.isOver()) return false;
+  ): Promise<void> {
+    const { sessions, coverage, findings, source, requeued } = this.search;
+    const checks = async (): Promise<void> => {
+      if (this.search.isOver()) return;
 
-    const { disturbedTrials } = sessions;
-    sessions.obstacle = undefined;
-    const hasFailed = await this.run(check, call, other ?? call);
+      const { disturbedTrials } = sessions;
+      sessions.obstacle = undefined;
+      await this.run(check, call, other ?? call);
 
-    if (sessions.disturbedTrials > disturbedTrials) coverage.notePoint(call, point, other);
-    else coverage.noteMiss(call, point, sessions.obstacle ?? 'the calls fail even one at a time');
-    return hasFailed;
+      if (sessions.disturbedTrials > disturbedTrials) coverage.notePoint(call, point, other);
+      else coverage.noteMiss(call, point, sessions.obstacle ?? 'the calls fail even one at a time');
+    };
+
+    const mayWait = source.script !== undefined && findings.hasFailed(call.operation.name);
+    if (mayWait) requeued.push({ history: this.history, checks });
+    else await checks();
   }
 }

@@ -19,6 +19,7 @@ export interface RecordedHttpRequest {
 export interface RecordedHttpExchange {
   readonly request: RecordedHttpRequest;
   readonly reply: CallReply;
+  readonly sentAtMs?: number | undefined;
 }
 
 /** One call of an operation. A request that is a batch holds several. */

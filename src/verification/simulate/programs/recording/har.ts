@@ -6,6 +6,7 @@ import { parseCookie } from 'cookie';
 import { z } from 'zod';
 import { parseCookieHeaders, parseResponseBody } from '../../calls/http.ts';
 import { parseIfJson } from '../../calls/values.ts';
+import { isNearVirtualEpoch } from '../../explore/timestamps.ts';
 import { readInputFile, throwInvalidInputFile } from '../input-file.ts';
 import { limits } from '../limits.ts';
 import { reusableHeadersOf } from '../request.ts';
@@ -21,6 +22,7 @@ const Pairs = z
 const Content = z.object({ mimeType: text, text, encoding: text, params: Pairs, _file: text }).nullish();
 const Entry = z.object({
   _resourceType: text,
+  startedDateTime: text.catch(undefined),
   request: z.object({
     method: z.string(),
     url: z.string(),
@@ -66,10 +68,19 @@ export function readHar(file: string): RecordedHttpExchange[] {
     );
   }
 
-  const exchanges = own.map((entry) => exchangeOf(entry, dirname(file)));
+  const exchanges = own.map((entry) => ({
+    ...exchangeOf(entry, dirname(file)),
+    sentAtMs: sendingTimeOf(entry),
+  }));
   if (isDeeperThan(limits.nestingMax, exchanges))
     throwInvalidInputFile(file, `has a body that is nested more than ${limits.nestingMax} levels deep.`);
   return exchanges;
+}
+
+/** Some tools write a placeholder, such as the year 1970, where they have no date. */
+function sendingTimeOf({ startedDateTime }: Entry): number | undefined {
+  const timeMs = Date.parse(startedDateTime ?? '');
+  return isNearVirtualEpoch(timeMs) ? timeMs : undefined;
 }
 
 function isDeeperThan(depth: number, value: unknown): boolean {

@@ -32,6 +32,7 @@ interface RecordedRequest extends ProtocolCall {
 /** Repeats the requests of a HAR file, with the ids, tokens and cookies of the new responses. */
 export class RecordedCallSource implements SimulatedCallSource {
   readonly script: CallScript;
+  readonly recordedAtMs: number | undefined;
   readonly toleratesServerErrors = true;
   readonly redact: (text: string) => string;
   /** The doubts about each call, from its first replay. Later ones are the explorer's rearrangements. */
@@ -42,7 +43,9 @@ export class RecordedCallSource implements SimulatedCallSource {
   readonly #isSanitized: boolean;
 
   constructor(file: string, service: string, redactEnvironment: (text: string) => string = String) {
-    const exchanges = protocolCallsOf(readHar(file));
+    const recorded = readHar(file);
+    const exchanges = protocolCallsOf(recorded);
+    this.recordedAtMs = recorded[0]?.sentAtMs;
     this.redact = createRedactor(exchanges);
     this.#links = new RecordedResponseValueIndex(exchanges);
     this.#requests = exchanges.map((exchange, index) => {

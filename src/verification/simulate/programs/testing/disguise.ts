@@ -48,6 +48,10 @@ require('http').createServer(async (request, response) => {
 }).listen(3000);
 `;
 
+const loopPackage = `module.exports = async (work, periodMs) => {
+  for (;;) await work().then(() => require('timers/promises').setTimeout(periodMs));
+};`;
+
 /** What everyday servers do besides their work. Each is given the program's tables. */
 const noises = {
   limiter: () => ({ routes: 'let served = 0; middleware.push(() => ++served > 12 && 429);' }),
@@ -90,7 +94,7 @@ function renamerOf({ names, seed = 0 }) {
   };
 }
 
-/** Returns the files of a program: `main.js`, `schema.sql` and `use.har`. */
+/** Returns the files of a program, among them `main.js`, `schema.sql` and `use.har`. */
 export function filesOfProgram(program, isFixed, disguise = {}) {
   const { hasViews = false, noise = [] } = disguise;
   const tables = program.schema.match(/(?<=CREATE TABLE )#\w+/g) ?? [];
@@ -100,10 +104,14 @@ export function filesOfProgram(program, isFixed, disguise = {}) {
   const rename = renamerOf(disguise);
   const named = (text) => text.replace(/#([a-z]+)/g, (_, name) => rename(name));
   const routes = parts.map((part) => part.routes ?? '').join('\n');
-  const entries = program.requests.map((request) => harEntry(...request));
+  const entries = program.requests.map((request) => ({
+    ...harEntry(...request),
+    startedDateTime: program.date,
+  }));
   return {
     'schema.sql': named(parts.flatMap(({ schema }) => schema ?? []).join(';\n')),
     'main.js': `const FIXED = ${isFixed};${server}${named(routes.replaceAll('@', hasViews ? 'all_#' : '#'))}`,
+    'node_modules/loop/index.js': loopPackage,
     'use.har': named(JSON.stringify(harDocumentOf(...entries))),
   };
 }

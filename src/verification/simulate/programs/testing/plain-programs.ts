@@ -16,6 +16,24 @@ const workerWithClaim = (periodMs) => ({
     setInterval(() => work().catch(() => {}), ${periodMs});`,
 });
 
+/** A parcel can be recalled at any time, and is dispatched once it has waited for `age`. */
+const workerWithRecall = (schedule, age = '0 min') => ({
+  check: 'race',
+  schema: 'CREATE TABLE #parcels (id serial, #state text, #since timestamptz DEFAULT now())',
+  requests: [['POST /#parcels', { reply: { id: 57 } }], ['POST /#parcels/57/#recall']],
+  routes: `route('POST /#parcels', async () =>
+      (await query("INSERT INTO #parcels (#state) VALUES ('#fresh') RETURNING id"))[0]);
+    route('POST /#parcels/:id/#recall', ({ id }) =>
+      query("UPDATE #parcels SET #state = '#back' WHERE id = $1", id));
+    async function dispatch() {
+      const due = "#state = '#fresh' AND #since < now() - interval '${age}'";
+      for (const { id } of await query('SELECT id FROM @parcels WHERE ' + due))
+        await query("UPDATE #parcels SET #state = '#gone' WHERE id = $1 AND " + (FIXED ? due : true), id);
+    }
+    const work = () => dispatch().catch(() => {});
+    ${schedule};`,
+});
+
 export const plainPrograms = {
   'double spend': {
     check: 'race',
@@ -147,6 +165,45 @@ export const plainPrograms = {
 
   'claim that a poller abandons': workerWithClaim(2_000),
   'claim that a timer abandons': workerWithClaim(600_000),
+
+  'recall that a poller overwrites': workerWithRecall('setInterval(work, 3000)'),
+  'recall that a timer overwrites': workerWithRecall('setInterval(work, 90000)'),
+  'recall that a loop in a package overwrites later': workerWithRecall(
+    "require('loop')(work, 3000)",
+    '10 min',
+  ),
+
+  'timer that pays twice after a crash': {
+    check: 'crash',
+    schema: 'CREATE TABLE #claims (id serial, #done boolean); CREATE TABLE #credits (#cents int)',
+    requests: [['POST /#claims']],
+    routes: `route('POST /#claims', () => query('INSERT INTO #claims (#done) VALUES (false)'));
+      setInterval(() => transactionIf(FIXED, async (query) => {
+        for (const { id } of await query('SELECT id FROM #claims WHERE NOT #done FOR UPDATE')) {
+          await query('INSERT INTO #credits VALUES (500)');
+          await query('UPDATE #claims SET #done = true WHERE id = $1', id);
+        }
+      }).catch(() => {}), 90000);`,
+  },
+
+  'session that outlives its sign-out': {
+    check: 'race',
+    schema: 'CREATE TABLE #sessions (#pass text PRIMARY KEY, #theme int)',
+    requests: [
+      ['POST /#enter', { reply: { token: 'Token0123456789abcdef' } }],
+      ['POST /#theme', { headers: { authorization: 'Token0123456789abcdef' } }],
+      ['POST /#leave', { headers: { authorization: 'Token0123456789abcdef' } }],
+    ],
+    routes: `route('POST /#enter', async () =>
+        (await query('INSERT INTO #sessions VALUES (gen_random_uuid()) RETURNING #pass AS token'))[0]);
+      route('POST /#leave', ({ headers }) =>
+        query('DELETE FROM #sessions WHERE #pass = $1', headers.authorization));
+      route('POST /#theme', async ({ headers: { authorization } }) => {
+        if (!(await query('SELECT FROM @sessions WHERE #pass = $1', authorization)).length) return 401;
+        const save = 'INSERT INTO #sessions VALUES ($1, 7) ON CONFLICT (#pass) DO UPDATE SET #theme = 7';
+        await query(FIXED ? 'UPDATE #sessions SET #theme = 7 WHERE #pass = $1' : save, authorization);
+      });`,
+  },
 
   quota: {
     check: 'race',

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { hasCompensated } from './race-outcomes.ts';
+import { compensatedPlacesOf } from './race-outcomes.ts';
 
 const trialSetting = (value) => ({
   outside: [],
@@ -13,5 +13,7 @@ it.each([
   ["'refunded'", "'paid'", true],
   ['a + 1', 'a - 1', true],
 ])('takes a write of %s in place of %s for a compensation: %s', (found, usual, expected) => {
-  expect(hasCompensated(trialSetting(found), [['serial', trialSetting(usual)]])).toBe(expected);
+  expect(compensatedPlacesOf(trialSetting(found), [['serial', trialSetting(usual)]])).toEqual(
+    expected ? ['t'] : [],
+  );
 });

@@ -10,37 +10,10 @@ import {
   touchesOnlyPlatformTables,
 } from '../../points.ts';
 import { type ObservedSideEffect, type TrialComparator, wildcardValue } from '../comparison.ts';
-import { textsIn } from '../judgement/credentials.ts';
-import { differencesBetween } from '../judgement/differences.ts';
-import {
-  multisetDifference,
-  subtractTableRows,
-  type TrialObservation,
-  type VisitedFaultPoint,
-} from '../observation.ts';
-import { isApplicationTimerCall } from '../timers.ts';
-import type { AllowedTrialResults } from './check.ts';
-
-export interface ConcurrentCallPair {
-  readonly held: SimulatedCall;
-  readonly other: SimulatedCall;
-  readonly point: VisitedFaultPoint;
-  /** The instance that gets the concurrent call. The paused call runs on instance 0. */
-  readonly instance: number;
-  /** Whether a paused call that blocks the concurrent call is also stalled for longer than a lease lasts. */
-  readonly mayStall: boolean;
-  /** How often the race is tried, when it depends on chance whether the calls conflict. */
-  readonly attempts: number;
-  /** Whether the held call relies on something that expires while it is held, such as a reservation. */
-  readonly outlastsDeadline?: boolean;
-}
-
-export interface SerialResults {
-  readonly heldAlone: TrialObservation;
-  readonly otherAlone: TrialObservation;
-  readonly heldFirst: TrialObservation;
-  readonly otherFirst: TrialObservation;
-}
+import { multisetDifference, subtractTableRows, type TrialObservation } from '../observation.ts';
+import type { AllowedTrialResults, ConcurrentCallPair, ObservedRace, SerialResults } from '../violation.ts';
+import { textsIn } from './credentials.ts';
+import { differencesBetween, type ResultDifference } from './differences.ts';
 
 export function respondSerially(
   comparison: TrialComparator,
@@ -149,7 +122,9 @@ export function hasAdapted(
     ({ label, visit }) => label === race.point.label && visit === race.point.visit,
   );
   const isInBackground =
-    isApplicationTimerCall(race.held) || points.slice(0, index + 1).some(isBackgroundWorkCommit);
+    race.held.operation.isTimer ||
+    race.point.isAfterResponse ||
+    points.slice(0, index + 1).some(isBackgroundWorkCommit);
   if (!isInBackground) return false;
 
   const later = points
@@ -190,16 +165,52 @@ const withoutGeneratedValues = (statements: string): string =>
   statements.replace(/ -- .*/g, '').replace(/'[^']*'/g, (literal) => (/\d/.test(literal) ? '?' : literal));
 
 /**
- * Whether the trial ran a statement or request that occurs in no serial order, such as a compensating action
- * by the call that lost the race.
+ * Returns the tables and hosts of the statements and requests that occur in no serial order, such as a
+ * compensating action by the call that lost the race.
  */
-export function hasCompensated(found: TrialObservation, allowed: AllowedTrialResults): boolean {
-  const actionsOf = ({ points, outside }: TrialObservation): string[] => [
-    ...outside.map(({ request }) => request.replace(/[^/]*\d[^/]*/g, '')),
+export function compensatedPlacesOf(found: TrialObservation, allowed: AllowedTrialResults): string[] {
+  const actionsOf = ({ points, outside }: TrialObservation): { text: string; places: string[] }[] => [
+    ...outside.map(({ request, host }) => ({ text: request.replace(/[^/]*\d[^/]*/g, ''), places: [host] })),
     ...points
       .filter((point) => isApplicationCommit(point) && point.phase === 'after')
-      .map(({ detail = '' }) => withoutGeneratedValues(detail)),
+      .map((point) => ({
+        text: withoutGeneratedValues(point.detail ?? ''),
+        places: tablesChangedAt(point),
+      })),
   ];
-  const usual = new Set(allowed.flatMap(([, observation]) => actionsOf(observation)));
-  return actionsOf(found).some((action) => !usual.has(action));
+  const usual = new Set(
+    allowed.flatMap(([, observation]) => actionsOf(observation)).map(({ text }) => text),
+  );
+  return actionsOf(found).flatMap(({ text, places }) => (usual.has(text) ? [] : places));
+}
+
+/** Whether the held call has undone an acknowledged change of the other, which both serial orders keep. */
+export function undoesOtherCall(
+  comparison: TrialComparator,
+  { serial }: ObservedRace,
+  { replies: [, reply] }: TrialObservation,
+  difference: ResultDifference,
+): boolean {
+  if (reply === undefined || !isSuccessReply(reply)) return false;
+
+  const { row } = difference;
+  const gainOf = (trial: TrialObservation, field: string, value: string): number =>
+    comparison
+      .rows(trial)
+      .filter(({ table, fields }) => table === row.table && fields.get(field) === value)
+      .reduce((sum, { sign }) => sum + (sign === '+' ? 1 : -1), 0);
+  const withOther = [serial.otherAlone, serial.heldFirst, serial.otherFirst];
+
+  if (difference.kind === 'value') {
+    const { field, found, expected } = difference;
+    const isOfHeldCall =
+      gainOf(serial.otherAlone, field, found) < 0 || gainOf(serial.heldAlone, field, found) > 0;
+    return isOfHeldCall && withOther.every((trial) => gainOf(trial, field, expected) > 0);
+  }
+
+  // A row is back if the other call deletes from its table, and the held call on its own adds nothing there.
+  const growthOf = ({ added, removed }: TrialObservation): number =>
+    (added[row.table]?.length ?? 0) - (removed[row.table]?.length ?? 0);
+  const isDeleted = withOther.every((trial) => growthOf(trial) < 0);
+  return difference.kind === 'extra' && isDeleted && growthOf(serial.heldAlone) === 0;
 }

@@ -1,0 +1,51 @@
+// A JSON file of finding ids with their reasons, which adds to a scenario's `accept`.
+
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { z } from 'zod';
+import { describeError } from '../../foundation/std/index.ts';
+import type { SuiteResult } from '../../verification/simulate/index.ts';
+import { type CommandInvocation, commandError, UsageError } from '../invocation.ts';
+
+export const unreviewedReason = 'Known, and not reviewed yet.';
+
+const AcceptList = z.record(z.string().includes(':'), z.string().trim().min(1));
+
+export function readAcceptList({ options, folder }: CommandInvocation): Record<string, string> {
+  const { accept: name, update } = options;
+  if (name === undefined && update) throw new UsageError('--update needs --accept, the file to write.');
+  if (name === undefined) return {};
+
+  const file = resolve(folder, name);
+  if (!existsSync(file) && update) return {};
+  if (!existsSync(file)) throw new UsageError(`There is no accept list ${name}. Add --update to write it.`);
+
+  try {
+    return AcceptList.parse(JSON.parse(readFileSync(file, 'utf8')));
+  } catch {
+    throw new UsageError(`${name} must be a JSON object that maps the ids of findings to reasons.`);
+  }
+}
+
+/** Adds the failures of a run to the list. Its entries stay, because a run may not have reached them. */
+export function updateAcceptList(invocation: CommandInvocation, { summary }: SuiteResult): void {
+  const { options, folder, out, err } = invocation;
+  if (!options.update || options.accept === undefined) return;
+
+  const list = readAcceptList(invocation);
+  const added = (summary.exploration?.findings ?? []).filter(
+    ({ id, acceptedBy, reason }) =>
+      acceptedBy?.includes(id) && reason === unreviewedReason && !Object.hasOwn(list, id),
+  );
+  for (const { id } of added) list[id] = unreviewedReason;
+
+  try {
+    writeFileSync(resolve(folder, options.accept), `${JSON.stringify(list, undefined, 2)}\n`);
+  } catch (error) {
+    throw commandError(`The accept list cannot be written to ${options.accept}: ${describeError(error)}`);
+  }
+  const count = added.length === 1 ? '1 finding' : `${added.length} findings`;
+  (options.json ? err : out).line(
+    `Added ${count} to ${options.accept}. Without --update, only new ones fail.`,
+  );
+}

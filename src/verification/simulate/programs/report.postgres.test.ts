@@ -1,0 +1,90 @@
+import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { expect, it, vi } from 'vitest';
+import { postgresUrl } from '../../../storage/database/testing/postgres/index.ts';
+import { filesOfProgram } from './testing/disguise.ts';
+import { exploreProgram } from './testing/explore.ts';
+import { temporaryProject } from './testing/project.ts';
+
+vi.setConfig({ testTimeout: 180_000 });
+
+/** The race that is met first only causes an error. The other one loses a vote. */
+const poll = {
+  schema: `CREATE TABLE polls (data jsonb); INSERT INTO polls VALUES ('{"title": "Lunch", "votes": 40}');
+    CREATE TABLE topics (name text PRIMARY KEY)`,
+  requests: [['POST /topics'], ['POST /votes'], ['GET /health']],
+  routes: `route('GET /health', () => ({}));
+    route('POST /topics', async () => {
+      if (!(await query('SELECT FROM topics')).length) await query("INSERT INTO topics VALUES ('food')");
+    });
+    route('POST /votes', async () => {
+      const [{ data }] = await query('SELECT data FROM polls');
+      await query('UPDATE polls SET data = $1', { ...data, votes: data.votes + 1 });
+    });`,
+};
+
+it('writes the findings to an accept list, the worst first, and then fails only for a new one', async () => {
+  const cwd = temporaryProject({
+    ...filesOfProgram(poll, false),
+    'settings.mjs': "export default { faults: [], programs: { polls: { main: 'main.js' } } };",
+  });
+  const flags =
+    'settings.mjs --schema schema.sql --requests use.har --seeds 0 --accept known.json --update';
+  const command = [join(import.meta.dirname, '../../../cli/bin.mjs'), 'simulate', ...flags.split(' ')];
+  await promisify(execFile)(process.execPath, [...command, '--postgres', postgresUrl], { cwd });
+
+  const entries = Object.entries(JSON.parse(readFileSync(join(cwd, 'known.json'), 'utf8')));
+  expect(entries.map(([id]) => id)).toEqual([
+    'race:POST-/votes-polls:polls.data',
+    'error:POST-/topics:racing-itself',
+  ]);
+
+  const { message } = await exploreProgram(poll, {
+    faults: [],
+    accept: Object.fromEntries(entries.slice(1)),
+  });
+  expect(message).toContain('Explored 2 of 3 operations: 2 raced and 0 interrupted');
+  expect(message).toContain('1 finding:\n  1. `polls.data.votes` is 41; in any serial order it is 42');
+});
+
+it('fails a transaction that waits for its own pool, but not for another pool', async () => {
+  const program = {
+    schema: 'CREATE TABLE flags (name text)',
+    requests: [['GET /own'], ['GET /other']],
+    routes: `const other = queryOn(new (require('pg').Pool)({ ...pool.options, max: 2 }));
+      route('GET /own', () => transactionIf(true, () => query('SELECT FROM flags')));
+      route('GET /other', () => transactionIf(true, () => other('SELECT FROM flags')));`,
+  };
+  const { exploration } = await exploreProgram(program, { faults: [] });
+  expect(exploration.findings).toMatchObject([{ id: 'pool:GET-/own', severity: 'failure' }]);
+});
+
+it('replays a recording at its date, in the program and in the database', async () => {
+  const program = {
+    date: '2025-03-04T10:20:30Z',
+    schema: 'CREATE TABLE offers AS SELECT now() AS since',
+    requests: [['GET /offers']],
+    routes: `route('GET /offers', async () => {
+      const [{ since, at }] = await query('SELECT since, now() AS at FROM offers');
+      return [since, at, new Date()].every((time) => time.toJSON().startsWith('2025-03-04T10')) ? {} : 410;
+    });`,
+  };
+  expect(await exploreProgram(program, { faults: [] })).toMatchObject({ result: 'passed' });
+});
+
+it('lists an excused difference, and still judges the other one in the same trial', async () => {
+  const program = {
+    schema: `CREATE TABLE sales (id int PRIMARY KEY); CREATE TABLE dues (cents int);
+      CREATE TABLE audit (id serial, what text)`,
+    requests: [['POST /sales']],
+    routes: `route('POST /sales', async () => {
+      if (!(await query('INSERT INTO sales VALUES (1) ON CONFLICT DO NOTHING RETURNING id')).length) return;
+      await query("INSERT INTO audit (what) VALUES ('sold'); INSERT INTO dues VALUES (900)");
+    });`,
+  };
+  const { failures, exploration } = await exploreProgram(program, { faults: ['crash'] });
+  expect(failures).toMatchObject([{ differsIn: ['dues'] }]);
+  expect(exploration.excused).toMatchObject([{ place: 'audit', row: 'id=* what="sold"' }]);
+});
