@@ -26,7 +26,7 @@ export async function benchBarbershop(): Promise<void> {
   for (const size of sizes) shops.push(await openShop(cleanup.use(new ServedShop()), size));
 
   await setTimeout(idleMs);
-  const idleMib = shops.map(({ pid }) => residentMib(pid));
+  const idleMib = shops.map((shop) => residentMib(shop));
   const figures = {
     "a week's free times for any barber": await mediansMs(
       shops.map(

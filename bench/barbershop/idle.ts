@@ -6,7 +6,6 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout } from 'node:timers/promises';
 import { freePort } from 'holdfast/service/testing';
-import { must } from 'holdfast/std';
 import { printedLinkIn } from '../../systems/barbershop/testing/served-shop.ts';
 import { setUpOwner } from '../../systems/barbershop/testing/transfer/served.ts';
 import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
@@ -21,17 +20,17 @@ export async function benchIdleBarbershop(): Promise<void> {
     return console.log('Skipped: set BASELINE to an installed checkout of 0.5.0.');
 
   await using cleanup = new AsyncDisposableStack();
-  const pids: number[] = [];
+  const shops: ChildProcess[] = [];
   for (const root of [baseline, path.resolve(import.meta.dirname, '../..')]) {
     const data = cleanup.use(mkdtempDisposableSync(path.join(tmpdir(), 'holdfast-idle-'))).path;
     const first = await serve(root, data, cleanup);
     await setUpOwner(first.url, printedLinkIn(first.lines));
     await stop(first.child);
-    pids.push(must((await serve(root, data, cleanup)).child.pid, 'a process id'));
+    shops.push((await serve(root, data, cleanup)).child);
   }
 
   await setTimeout(idleMs);
-  const [baselineMib = 0, ownMib = 0] = pids.map((pid) => Math.round(residentMib(pid)));
+  const [baselineMib = 0, ownMib = 0] = shops.map((shop) => Math.round(residentMib(shop)));
   const ratio = ownMib / baselineMib;
   const { version } = JSON.parse(readFileSync(path.join(baseline, 'package.json'), 'utf8'));
   const table = [

@@ -56,8 +56,8 @@ async function measure(database: string, rows: number) {
   const postgres =
     database === 'PostgreSQL' ? cleanup.adopt(await newPostgres(), (each) => each.remove()) : undefined;
   const env = postgres && 'url' in postgres.place ? { DATABASE_URL: postgres.place.url } : {};
-  const { url, pid, lines } = await cleanup.use(new ServedShop()).serve(env);
-  const { id, client } = await setUpOwner(url, printedLinkIn(lines));
+  const served = await cleanup.use(new ServedShop()).serve(env);
+  const { id, client } = await setUpOwner(served.url, printedLinkIn(served.lines));
 
   let hour = Math.ceil(Date.now() / hourMs);
   const read = () => client.calendar({ from: '2020-01-02' });
@@ -71,8 +71,8 @@ async function measure(database: string, rows: number) {
   await Promise.all([read(), book(), client.previewImport(largeImport(200))]);
 
   const request = largeImport(rows);
-  const beforeMib = residentMib(pid);
-  resetPeak(pid);
+  const beforeMib = residentMib(served);
+  resetPeak(served);
   const done = new AbortController();
   const others = Promise.all([repeat(read, done.signal), repeat(book, done.signal)]);
 
@@ -82,7 +82,7 @@ async function measure(database: string, rows: number) {
   assert.equal(outcome?.added, rows);
 
   const [reads, bookings] = await others;
-  return { rows, importMs, beforeMib, peakMib: residentMib(pid, 'VmHWM'), reads, bookings };
+  return { rows, importMs, beforeMib, peakMib: residentMib(served, 'VmHWM'), reads, bookings };
 }
 
 async function repeat(send: () => Promise<unknown>, signal: AbortSignal): Promise<Latencies> {
