@@ -29,6 +29,9 @@ RUN npm ci --omit=dev --ignore-scripts && npm cache clean --force
 # The barbershop needs these packages. The library does not, so they are development dependencies.
 COPY --from=pages /app/node_modules/csv-stringify node_modules/csv-stringify
 COPY --from=pages /app/node_modules/ical-generator node_modules/ical-generator
+COPY --from=pages /app/node_modules/colord node_modules/colord
+COPY --from=pages /app/node_modules/intl-messageformat node_modules/intl-messageformat
+COPY --from=pages /app/node_modules/@formatjs node_modules/@formatjs
 COPY --from=pages /app/node_modules/libphonenumber-js node_modules/libphonenumber-js
 COPY --from=pages /app/node_modules/luxon node_modules/luxon
 COPY --from=pages /app/node_modules/nodemailer node_modules/nodemailer

@@ -32,7 +32,8 @@ export async function spendDailyQuota<Tables>(
 }
 
 /** The network address by which a request counts against limits. */
-export const networkOf = ({ clientAddress = '' }: OperationRequest): string => addressKey(clientAddress);
+export const networkOf = ({ clientAddress = '' }: Pick<OperationRequest, 'clientAddress'>): string =>
+  addressKey(clientAddress);
 
 export const digestOf = (text: string): string => hash('sha256', text, 'base64url');
 

@@ -12,7 +12,10 @@ import { say, Trouble } from './trouble.mjs';
 
 /** For each page's folder: the path at which it is served, and the other folders that it imports from. */
 const pages = {
-  'systems/barbershop/page': { base: '/barbershop/', others: ['systems/barbershop/contracts'] },
+  'systems/barbershop/page': {
+    base: '/barbershop/',
+    others: ['systems/barbershop/contracts', 'systems/barbershop/languages'],
+  },
   'src/servers/console/page': { base: '/', others: ['src/servers/console/core'] },
 };
 

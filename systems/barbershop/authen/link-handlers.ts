@@ -104,10 +104,16 @@ export const linkHandlers = {
     return { verified: stored?.email ?? null, pending: link?.email ?? null };
   },
 
-  setEmail: ({ email }, context) =>
-    withMailQuota(email, context, (tx) =>
-      addLink(tx, { kind: 'email', user_id: context.user.id, email }, context.state.nowMs()),
-    ),
+  setEmail: ({ email, language }, context) =>
+    withMailQuota(email, context, async (tx) => {
+      const { user, state } = context;
+      if (language !== undefined)
+        await tx.updateTable('users').set({ language }).where('id', '=', user.id).execute();
+      await addLink(tx, { kind: 'email', user_id: user.id, email }, state.nowMs());
+    }),
+
+  setLanguage: ({ language }, { database, user }) =>
+    database.updateTable('users').set({ language }).where('id', '=', user.id).execute(),
 } satisfies Partial<AuthenHandlers>;
 
 async function withMailQuota(

@@ -23,6 +23,8 @@ export interface AuthenTables {
     is_approved: Generated<number>;
     /** The number of rated visits behind the last mean rating. */
     rating_count: Generated<number>;
+    /** The language of their mails. */
+    language: string | null;
   };
   shop: { id: number; mode: ShopMode; is_demo: number };
   links: {
@@ -136,4 +138,5 @@ export const migrations: Migrations<AuthenTables> = [
       state TEXT NOT NULL
     )`,
   ],
+  ['ALTER TABLE users ADD COLUMN language TEXT'],
 ];

@@ -44,6 +44,8 @@ export interface Appointment extends AppointmentSlot {
   /** Its length and clean-up time before another visit took a part of them. */
   readonly plannedLengthMs: number | null;
   readonly plannedCleanupMs: number | null;
+  /** The id of the visit that began its series. */
+  readonly seriesId: number | null;
 }
 
 export type BookingTransaction = Transaction<BookingTables>;
@@ -70,6 +72,7 @@ const columns = [
   'cancel_reason as cancelReason',
   'planned_length_ms as plannedLengthMs',
   'planned_cleanup_ms as plannedCleanupMs',
+  'series_id as seriesId',
 ] as const;
 
 export const allAppointments = (from: BookingDatabaseReader) =>
@@ -167,6 +170,7 @@ interface NewAppointment extends Placement {
   readonly note?: string | undefined;
   readonly requestKey?: string | null | undefined;
   readonly heldBy?: string;
+  readonly seriesId?: number;
   readonly bookedFrom?: string | null;
 }
 
@@ -188,6 +192,7 @@ export const addAppointment = (tx: BookingTransaction, wanted: NewAppointment): 
       request_key: wanted.requestKey ?? null,
       held_by: wanted.heldBy ?? null,
       booked_from: wanted.bookedFrom ?? null,
+      series_id: wanted.seriesId ?? null,
       state: 'requested',
       transaction_id: '',
     })

@@ -12,6 +12,8 @@ import {
   setAppointmentState,
 } from './appointments.ts';
 import { type BookingContext, type ChangeContext, nowMsOf } from './context.ts';
+import { keepBlock } from './customers/blocking.ts';
+import { revokeDevices } from './customers/devices.ts';
 import { familyOf } from './customers/families.ts';
 import { dropHold, voidOffer } from './holds.ts';
 import type { BookingTables } from './schema.ts';
@@ -151,6 +153,8 @@ const eraseKeepingBooks: Erasure = async (tx, id, context) => {
 };
 
 async function removeRecords(tx: BookingTransaction, id: number): Promise<void> {
+  await keepBlock(tx, id);
+  await revokeDevices(tx, [id]);
   await tx.deleteFrom('customers').where('id', '=', id).execute();
   await tx.deleteFrom('waiting').where('customer_id', '=', id).execute();
   await tx.deleteFrom('booking_failed_mails').where('person_id', '=', id).execute();

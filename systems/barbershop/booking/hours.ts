@@ -20,6 +20,10 @@ export const WorkingHoursConfig = z.object({
   slot_minutes: z.int().min(1).max(1_440),
   price: z.number().min(0).max(1e9),
   week: z.partialRecord(z.enum(weekdays), Day),
+  dates: z
+    .record(z.iso.date(), Day)
+    .optional()
+    .describe('Hours that replace those of the weekday. If absent, they are unchanged.'),
 });
 export type WorkingHoursConfig = z.infer<typeof WorkingHoursConfig>;
 
@@ -56,11 +60,12 @@ export function appointmentSlotsOnDate(hours: WorkingHoursConfig, date: string):
 }
 
 export function workingPeriodsOnDate(
-  { time_zone: zone, week }: WorkingHoursConfig,
+  { time_zone: zone, week, dates }: WorkingHoursConfig,
   date: string,
 ): AppointmentSlot[] {
   const midnightMs = Date.parse(date);
-  const ranges = week[weekdays[new Date(midnightMs).getUTCDay()] as keyof typeof week] ?? [];
+  const ranges =
+    dates?.[date] ?? week[weekdays[new Date(midnightMs).getUTCDay()] as keyof typeof week] ?? [];
   return ranges.map(([from, to]) => ({
     startsAtMs: instantOf(zone, midnightMs + clockMs(from)),
     endsAtMs: instantOf(zone, midnightMs + clockMs(to)),

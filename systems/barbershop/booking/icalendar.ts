@@ -57,3 +57,15 @@ export async function calendarFile(
   // The last line ends like all others (RFC 5545, 3.4), which the library leaves out.
   return `${calendar}\r\n`;
 }
+
+/** The attachment of a mail. Calendars are often shared, so the entry must have no link. */
+export async function invitationFile(
+  entry: Omit<CalendarEntry, 'status'>,
+  settings: ShopSettings,
+  invitation: NonNullable<CalendarOptions['invitation']>,
+  context: BookingContext,
+): Promise<{ method: string; content: string }> {
+  const { method } = invitation;
+  const status = method === 'CANCEL' ? 'CANCELLED' : 'CONFIRMED';
+  return { method, content: await calendarFile([{ ...entry, status }], { settings, invitation }, context) };
+}

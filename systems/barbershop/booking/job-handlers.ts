@@ -4,6 +4,7 @@ import type { BookingApi } from '../contracts/booking.ts';
 import { ScrubJob, scrubDeletedRows } from '../deletion/scrub.ts';
 import { mailJobOptions } from '../mail/send.ts';
 import { type BookingContext, type BookingState, type bookingVariables, calendarTopic } from './context.ts';
+import { expireKeptBlock } from './customers/blocking.ts';
 import { offerFreeTimes, removeEntry } from './customers/waiting-list.ts';
 import { expireHold } from './holds.ts';
 import {
@@ -73,7 +74,12 @@ export const jobHandlers: NonNullable<BookingImplementation['jobs']> = {
     on: ExpiryJob,
     async effect({ payload: { what, id } }, context) {
       const { database, notifications } = context;
-      const expire = { waiting: removeEntry, request: expireRequest, hold: expireHold }[what];
+      const expire = {
+        waiting: removeEntry,
+        request: expireRequest,
+        hold: expireHold,
+        block: expireKeptBlock,
+      }[what];
       await database.transaction().execute((tx) => expire(tx, id, context));
       notifications.notify(calendarTopic);
     },

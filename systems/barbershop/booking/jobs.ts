@@ -40,6 +40,9 @@ const OfId = z.object({ id: z.int() });
 export const AppointmentMailJob = defineJob('mail-appointment', AppointmentMail);
 export const BarberMailJob = defineJob('mail-barber', BarberMail);
 export const WaitingMailJob = defineJob('mail-waiting', OfId);
-export const ExpiryJob = defineJob('expire', OfId.extend({ what: z.enum(['hold', 'request', 'waiting']) }));
+export const ExpiryJob = defineJob(
+  'expire',
+  OfId.extend({ what: z.enum(['hold', 'request', 'waiting', 'block']) }),
+);
 export const OfferJob = defineJob('offer-free-times', z.object({}));
 export const RatingJob = defineJob('publish-rating', OfId.extend({ sum: z.int(), count: z.int() }));

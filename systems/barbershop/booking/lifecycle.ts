@@ -13,6 +13,7 @@ import {
 } from './appointments.ts';
 import type { Placement } from './availability.ts';
 import { type BookingContext, type ChangeContext, nowMsOf } from './context.ts';
+import { applyCutoffRule } from './customers/house-rules.ts';
 import { wrongStateError } from './errors.ts';
 import { dropHold, voidOffer } from './holds.ts';
 import { ExpiryJob } from './jobs.ts';
@@ -132,7 +133,7 @@ export async function expireRequest(
 }
 
 /** Applies a change of state that a person asks for, by whichever route, if they may make it now. */
-export function requestTransition(
+export async function requestTransition(
   tx: BookingTransaction,
   appointment: Appointment,
   transition: AppointmentTransition,
@@ -147,6 +148,7 @@ export function requestTransition(
       throw wrongStateError('The appointment has not begun yet.');
     if (by === 'customer') requireNotBegun(appointment, context);
   }
+  if (by === 'customer') await applyCutoffRule(tx, appointment, nowMsOf(context));
   return applyTransition(tx, appointment, transition, context);
 }
 

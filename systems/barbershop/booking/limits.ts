@@ -48,6 +48,17 @@ export const limits = {
   /** How long after an appointment its link works. */
   linkKeptMs: 30 * 86_400_000,
 
+  /** How long the address of a blocked customer stays blocked after their deletion. */
+  blockKeptMs: 365 * 86_400_000,
+  /** How long a guest's device is remembered, and how many of their devices. */
+  deviceKeptMs: 365 * 86_400_000,
+  devicesPerGuestMax: 5,
+  phoneDigitsMin: 5,
+
+  seriesWeeksMax: 26,
+  seriesVisitsMax: 26,
+  logoBytesMax: 500_000,
+
   feedPastMs: 30 * 86_400_000,
   feedEntriesMax: 5_000,
   reportDaysMax: 370,

@@ -15,7 +15,7 @@ export const ReminderJob = defineJob('remind', z.object({ id: z.int() }));
  */
 export async function scheduleAppointmentReminder(
   tx: BookingTransaction,
-  { id, startsAtMs }: Appointment,
+  { id, startsAtMs }: Pick<Appointment, 'id' | 'startsAtMs'>,
   clock: Clock,
 ): Promise<void> {
   const dueAtMs = startsAtMs - limits.reminderMs;

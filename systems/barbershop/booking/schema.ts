@@ -32,6 +32,7 @@ export interface BookingTables {
     /** Set once a part of its time has gone to another visit, so that an undo can take that back. */
     planned_length_ms: number | null;
     planned_cleanup_ms: number | null;
+    series_id: number | null;
     /** The barber and the time with which it was imported. */
     import_key: string | null;
   };
@@ -49,6 +50,8 @@ export interface BookingTables {
     /** The account that has booked for this person, and whose address they follow. */
     guardian_id: number | null;
     is_blocked: Generated<number>;
+    /** The language in which they last booked, or which they chose since. An account's own comes first. */
+    language: string | null;
     /** Their number in an imported file, which is empty if that had none. Null unless they were imported. */
     imported_number: string | null;
   };
@@ -66,6 +69,8 @@ export interface BookingTables {
     cleanup_minutes: number;
     price: number;
     barber_ids: string;
+    description: Generated<string>;
+    position: Generated<number>;
   };
   blocks: {
     id: Generated<number>;
@@ -96,6 +101,20 @@ export interface BookingTables {
   /** Barbers who want no mails about their bookings. */
   muted_barbers: { employee_id: number };
   booking_failed_mails: FailedMailTable;
+  /** One row. The colour is JSON, and the logo is base64. */
+  shop_face: {
+    id: number;
+    title: string;
+    colour: string;
+    logo_version: string | null;
+    privacy: string;
+    imprint: string;
+    logo: string;
+  };
+  /** `digest` is that of the device's cookie. */
+  guest_devices: { digest: string; customer_id: number; ends_at_ms: number };
+  /** `digest` is that of the mailbox of a customer who was blocked when they were deleted. */
+  kept_blocks: { id: Generated<number>; digest: string };
 }
 
 /** Each entry advances the schema by one version. Released entries must not change. */
@@ -218,5 +237,28 @@ export const migrations: Migrations<BookingTables> = [
     'ALTER TABLE appointments ADD COLUMN import_key TEXT',
     'ALTER TABLE customers ADD COLUMN imported_number TEXT',
     'CREATE TABLE former_barbers (id {id}, name TEXT NOT NULL)',
+  ],
+  [
+    'ALTER TABLE appointments ADD COLUMN series_id INTEGER',
+    'ALTER TABLE customers ADD COLUMN language TEXT',
+    "ALTER TABLE services ADD COLUMN description TEXT NOT NULL DEFAULT ''",
+    'ALTER TABLE services ADD COLUMN position INTEGER NOT NULL DEFAULT 0',
+    `CREATE TABLE shop_face (
+      id INTEGER PRIMARY KEY,
+      title TEXT NOT NULL DEFAULT '',
+      colour TEXT NOT NULL DEFAULT 'null',
+      logo_version TEXT,
+      privacy TEXT NOT NULL DEFAULT '',
+      imprint TEXT NOT NULL DEFAULT '',
+      logo TEXT NOT NULL DEFAULT ''
+    )`,
+    'INSERT INTO shop_face (id) VALUES (1)',
+    `CREATE TABLE guest_devices (
+      digest TEXT PRIMARY KEY,
+      customer_id INTEGER NOT NULL,
+      ends_at_ms BIGINT NOT NULL
+    )`,
+    'CREATE INDEX guest_devices_by_customer ON guest_devices (customer_id)',
+    'CREATE TABLE kept_blocks (id {id}, digest TEXT NOT NULL)',
   ],
 ];

@@ -27,11 +27,13 @@ import {
 } from './context.ts';
 import { storeAccount } from './customers/customers.ts';
 import { customerHandlers } from './customers/handlers.ts';
+import { regularHandlers } from './customers/regulars.ts';
 import { waitingListHandlers } from './customers/waiting-list.ts';
 import { bookingUserDeletionActions, eraseUser, isUserErased } from './deletion.ts';
 import { calendarHandlers } from './desk/calendar.ts';
 import { customerRecordHandlers } from './desk/customer-records.ts';
 import { feedHandlers } from './desk/feeds.ts';
+import { seriesHandlers } from './desk/series.ts';
 import { deskVisitHandlers } from './desk/visits.ts';
 import { AppointmentChanged, AppointmentErased } from './events.ts';
 import { addAppointmentExportRoutes } from './export.ts';
@@ -40,6 +42,7 @@ import { limits } from './limits.ts';
 import { mailHandlers } from './mails/handlers.ts';
 import { bookingSagas } from './sagas.ts';
 import { type BookingTables, migrations } from './schema.ts';
+import { faceHandlers } from './shop/face.ts';
 import { shopHandlers } from './shop/handlers.ts';
 import { reportHandlers } from './shop/reports.ts';
 import { slotHandlers } from './slots.ts';
@@ -110,6 +113,9 @@ const authorize = {
   mark: isStaff,
   amend: isStaff,
   deskTimes: isStaff,
+  seriesDates: isStaff,
+  bookSeries: isStaff,
+  cancelSeries: isStaff,
   blocks: isStaff,
   addBlock: isStaff,
   removeBlock: isStaff,
@@ -125,6 +131,10 @@ const authorize = {
   renewFeed: isOwnerOrThatBarber,
   revokeFeed: isOwnerOrThatBarber,
   saveSettings: isOwner,
+  saveFace: isOwner,
+  saveLogo: isOwner,
+  removeLogo: isOwner,
+  orderServices: isOwner,
   saveService: isOwner,
   removeService: isOwner,
   depart: isOwner,
@@ -155,6 +165,9 @@ const handlers: BookingHandlers = {
   ...customerRecordHandlers,
   ...feedHandlers,
   ...deskVisitHandlers,
+  ...seriesHandlers,
+  ...regularHandlers,
+  ...faceHandlers,
   ...mailHandlers,
   status: handleStatusRequest,
 };

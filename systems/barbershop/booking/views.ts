@@ -17,10 +17,10 @@ export const barberIdsOf = ({ staff }: Roster, employeeIds: readonly number[]): 
 export const customerNameOf = (customer: CustomerRow | undefined): string =>
   customer === undefined ? 'Deleted customer' : customer.name || 'A customer';
 
-export const serviceNamesOf = (appointment: Appointment): string =>
+export const serviceNamesOf = (appointment: Appointment, withoutServices = 'Appointment'): string =>
   servicesOf(appointment)
     .map(({ name }) => name)
-    .join(' + ') || 'Appointment';
+    .join(' + ') || withoutServices;
 
 export async function shownVisits(
   from: BookingDatabaseReader,
@@ -46,6 +46,7 @@ export async function shownVisits(
     note: each.note,
     cancel_reason: each.cancelReason,
     stars: each.stars,
+    series_id: each.seriesId,
   }));
 }
 

@@ -1,7 +1,7 @@
 import { z } from 'zod';
 import { accountForms, Credential, ShopMode } from './account-forms.ts';
 import { mailOperations } from './mails.ts';
-import { Email, Id, LinkToken, Timestamp } from './schemas.ts';
+import { Email, Id, Language, LinkToken, Timestamp } from './schemas.ts';
 
 export const SessionBody = z.object({ user_id: z.int(), token: z.string() });
 const LinkSession = SessionBody.extend({ username: z.string() });
@@ -25,7 +25,12 @@ export type StaffMember = z.infer<typeof StaffMember>;
 const Roster = z.object({ mode: ShopMode, is_demo: z.boolean(), staff: z.array(StaffMember) });
 export type Roster = z.infer<typeof Roster>;
 
-const Contact = z.object({ id: z.int(), name: z.string(), email: z.string().nullable() });
+const Contact = z.object({
+  id: z.int(),
+  name: z.string(),
+  email: z.string().nullable(),
+  language: z.string().nullish(),
+});
 export type Contact = z.infer<typeof Contact>;
 
 const Invitation = LinkBody.extend({ id: z.int(), email: z.string().nullable(), expires_at: Timestamp });
@@ -60,7 +65,12 @@ export const accessOperations = {
     auth: 'required',
     output: z.object({ verified: z.string().nullable(), pending: z.string().nullable() }),
   },
-  setEmail: { http: 'POST /authen/email', auth: 'required', input: z.object({ email: Email }) },
+  setEmail: {
+    http: 'POST /authen/email',
+    auth: 'required',
+    input: z.object({ email: Email, language: Language.optional() }),
+  },
+  setLanguage: { http: 'PUT /authen/language', auth: 'required', input: z.object({ language: Language }) },
 
   rememberDevice: { http: 'POST /authen/device', auth: 'required' },
   // Declaring the cookie makes the platform refuse this request from any other origin.

@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import { limits } from '../booking/limits.ts';
 import {
   DateText,
   Email,
@@ -57,6 +58,19 @@ const Placement = z.object({
 const StaffAction = z.enum(['confirm', 'confirmHold', 'decline', 'complete', 'noShow', 'cancel', 'undo']);
 export type StaffAction = z.infer<typeof StaffAction>;
 
+const Repetition = z.object({
+  id: Id,
+  every_weeks: z.int().min(1).max(limits.seriesWeeksMax),
+  count: z.int().min(1).max(limits.seriesVisitsMax).describe('The visits that follow this one.'),
+});
+export type Repetition = z.infer<typeof Repetition>;
+
+const SeriesDate = z.object({
+  starts_at: Timestamp,
+  collision: z.enum(['taken', 'closed', 'past']).nullable(),
+});
+export type SeriesDate = z.infer<typeof SeriesDate>;
+
 const write = { auth: 'required', errors: bookingErrors, timeoutMs: 6_000 } as const;
 
 /** The operations of barbers and the owner at the front desk. */
@@ -99,6 +113,30 @@ export const deskOperations = {
       minutes: z.int().min(1).max(1_440).optional(),
       price: Price.optional(),
     }),
+  },
+  seriesDates: {
+    http: 'GET /desk/visits/:id/series',
+    ...write,
+    input: Repetition,
+    output: z.array(SeriesDate),
+  },
+  bookSeries: {
+    http: 'POST /desk/visits/:id/series',
+    status: 201,
+    ...write,
+    input: Repetition.extend({
+      skip: z
+        .array(Instant)
+        .max(limits.seriesVisitsMax)
+        .default([])
+        .describe('If any other date collides, nothing is booked.'),
+    }),
+    output: z.array(Visit),
+  },
+  cancelSeries: {
+    http: 'POST /desk/visits/:id/series/cancel',
+    ...write,
+    input: z.object({ id: Id, reason: CancelReason }),
   },
   deskTimes: {
     http: 'GET /desk/times',

@@ -59,6 +59,7 @@ export const paragraphsOfText = (lengthMax: number) =>
 /** It has room for a first and a last name of 64 characters each. */
 export const RequiredName = lineOfText(130).min(1, 'Enter a name.');
 export const Phone = lineOfText(40);
+export const Language = z.string().regex(/^[a-z]{2,3}$/, 'must be a language code such as de');
 export const Price = z.number().min(0).max(1e8);
 
 const hasUsualYear = (text: string): boolean => text >= '1970' && text < '3000';

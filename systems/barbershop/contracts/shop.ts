@@ -2,12 +2,14 @@ import { z } from 'zod';
 import { NewWorkingHoursConfig, WorkingHoursConfig } from '../booking/hours.ts';
 import { limits } from '../booking/limits.ts';
 import { ShopMode } from './account-forms.ts';
+import { faceOperations, ShopFace } from './face.ts';
 import { mailOperations } from './mails.ts';
 import {
   DateRange,
   Email,
   Id,
   Instant,
+  Language,
   LinkToken,
   lineOfText,
   notFoundErrorSpec,
@@ -17,6 +19,7 @@ import {
 } from './schemas.ts';
 import { CancelReason, PhoneCall, Visit } from './visits.ts';
 
+/** An optional setting that a request leaves out stays as it is. */
 export const ShopSettings = z.object({
   name: RequiredName,
   address: lineOfText(200),
@@ -36,12 +39,21 @@ export const ShopSettings = z.object({
   horizon_days: z.int().min(1).max(3_650).nullable().describe('How far ahead a time can be booked.'),
   upcoming_max: z.int().min(1).max(100).nullable().describe('Upcoming appointments of one customer.'),
   auto_confirm: z.boolean(),
+  language: Language.optional().describe('For those who have chosen none. If absent, it is unchanged.'),
+  phone_required: z.boolean().optional().describe('For online bookings. If absent, it is unchanged.'),
+  cutoff_hours: z
+    .int()
+    .min(0)
+    .max(720)
+    .optional()
+    .describe("How long before its start a customer's changes end. If absent, it is unchanged."),
 });
 export type ShopSettings = z.infer<typeof ShopSettings>;
 
 const Service = z.object({
   id: Id,
   name: RequiredName,
+  description: lineOfText(300),
   minutes: z.int().min(1).max(480),
   cleanup_minutes: z.int().min(0).max(limits.cleanupMinutesMax),
   price: Price,
@@ -59,6 +71,7 @@ export type ShopBarber = z.infer<typeof ShopBarber>;
 
 const Shop = z.object({
   settings: ShopSettings,
+  face: ShopFace,
   is_set_up: z.boolean(),
   has_owner: z.boolean(),
   mode: ShopMode,
@@ -128,8 +141,13 @@ export const shopOperations = {
   },
   saveService: {
     http: 'POST /services',
-    input: Resolution.extend(Service.partial({ id: true }).shape),
+    input: Resolution.extend(Service.partial({ id: true, description: true }).shape),
     ...change,
+  },
+  orderServices: {
+    http: 'PUT /services/order',
+    auth: 'required',
+    input: z.object({ ids: z.array(Id).max(1_000).describe('Any other services follow these.') }),
   },
   removeService: { http: 'POST /services/:id/remove', input: Resolution.extend(OfId.shape), ...change },
   saveHours: {
@@ -157,6 +175,7 @@ export const shopOperations = {
     timeoutMs: 60_000,
   },
 
+  ...faceOperations,
   ...mailOperations,
   barberMails: { http: 'GET /barbers/:id/mails', auth: 'required', input: OfId, output: MailChoice },
   setBarberMails: {

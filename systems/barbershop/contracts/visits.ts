@@ -6,6 +6,7 @@ import {
   Email,
   Id,
   Instant,
+  Language,
   LinkToken,
   lineOfText,
   notFoundErrorSpec,
@@ -33,6 +34,7 @@ export const Visit = z.object({
   note: z.string(),
   cancel_reason: z.string(),
   stars: z.int().nullable(),
+  series_id: z.int().nullable().describe('The same for visits that staff have booked as a series.'),
 });
 export type Visit = z.infer<typeof Visit>;
 
@@ -68,6 +70,7 @@ export const NewVisit = Choice.extend({
 const Booker = z.object({
   guest: z.object({ name: RequiredName, email: Email }).optional().describe('Needed without an account.'),
   phone: Phone.default(''),
+  language: Language.optional().describe("For the customer's mails."),
   for_name: RequiredName.optional().describe('With an account: a child or other person to book for.'),
 });
 export type Booker = z.infer<typeof Booker>;
@@ -85,6 +88,18 @@ export const bookingErrors = {
   wrong_state: { status: 409 },
 } as const;
 const own = { auth: 'optional', input: Access, errors: bookingErrors, timeoutMs: 6_000 } as const;
+
+/** A remembered guest, with the services and the barber of their latest visit. */
+const Regular = z.object({
+  name: z.string(),
+  has_phone: z.boolean(),
+  service_ids: z.array(z.int()),
+  employee_id: z.int().optional(),
+});
+export type Regular = z.infer<typeof Regular>;
+
+// Declaring the cookie makes the platform refuse a write from any other origin.
+const byDevice = { cookies: z.object({ barbershop_regular: z.string().optional() }) } as const;
 
 /** The operations of customers. Reads with a token are POSTs, which keeps the token out of URLs. */
 export const visitOperations = {
@@ -125,6 +140,23 @@ export const visitOperations = {
   withdraw: { http: 'POST /visits/:id/cancel', ...own },
   rate: { http: 'POST /visits/:id/rating', ...own, input: Access.extend({ stars: z.int().min(1).max(5) }) },
   forgetGuest: { http: 'POST /visits/:id/forget', ...own },
+  setGuestLanguage: {
+    http: 'POST /visits/:id/language',
+    ...own,
+    input: Access.extend({ language: Language }),
+  },
+
+  rememberGuest: { http: 'POST /visits/:id/remember', ...own, ...byDevice },
+  regular: { http: 'GET /regular', ...byDevice, output: z.object({ regular: Regular.nullable() }) },
+  reserveAsRegular: {
+    http: 'POST /regular/visits',
+    status: 201,
+    ...own,
+    ...byDevice,
+    input: NewVisit.extend(Booker.pick({ phone: true, language: true }).shape),
+    output: Visit,
+  },
+  forgetDevice: { http: 'DELETE /regular', ...byDevice },
 
   joinWaitingList: {
     http: 'POST /waiting',

@@ -24,21 +24,29 @@ const authenticationRequired = 530;
 export function mailProblemOf({ code, command, response = '', responseCode }: SmtpError): MailProblem {
   const status = /^\d{3}[ -]([45]\.\d+\.\d+)/.exec(response)?.[1];
   const codes = [responseCode ?? code, status].filter(Boolean).join(' ');
-  const problem = (cause: string, remedy: string, retryMs = Number.POSITIVE_INFINITY): MailProblem => ({
-    text: `The mail server ${cause} (${codes}). ${remedy}`,
-    retryMs,
-  });
+  const problem = (text: string, retryMs = Number.POSITIVE_INFINITY): MailProblem => ({ text, retryMs });
 
   if (code === 'EAUTH' || responseCode === authenticationRequired)
-    return problem('refused the user name or password', 'Check SMTP_URL.');
-  if (responseCode === undefined) return problem('cannot be reached', 'Check SMTP_URL and the connection.');
-  if (responseCode < 500) return problem('did not take the mail for now', 'It may be down or busy.');
-  if (command === 'MAIL FROM') return problem('refused the sender', 'Check MAIL_FROM.');
+    return problem(`The mail server refused the user name or password (${codes}). Check SMTP_URL.`);
+  if (responseCode === undefined)
+    return problem(`The mail server cannot be reached (${codes}). Check SMTP_URL and the connection.`);
+  if (responseCode < 500)
+    return problem(`The mail server did not take the mail for now (${codes}). It may be down or busy.`);
+  if (command === 'MAIL FROM')
+    return problem(`The mail server refused the sender (${codes}). Check MAIL_FROM.`);
   if (badRecipientStatuses.includes(status ?? ''))
-    return problem('says that this address does not exist', 'Correct the address.', 0);
+    return problem(
+      `The mail server says that this address does not exist (${codes}). Correct the address.`,
+      0,
+    );
   if (command === 'RCPT TO' && status === undefined)
-    return problem('refused this recipient', 'Check the address.', limits.unclearRefusalRetryMs);
-  return problem('refused the mail', "Check your provider's sending limit, and that it allows MAIL_FROM.");
+    return problem(
+      `The mail server refused this recipient (${codes}). Check the address.`,
+      limits.unclearRefusalRetryMs,
+    );
+  return problem(
+    `The mail server refused the mail (${codes}). Check your provider's sending limit, and MAIL_FROM.`,
+  );
 }
 
 /** Fails a mail's job, so that it runs again. */

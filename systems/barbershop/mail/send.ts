@@ -3,16 +3,14 @@ import { join } from 'node:path';
 import { HoldfastError } from 'holdfast';
 import { limits } from '../limits.ts';
 import { digestOf } from '../quotas.ts';
+import { type Letter, letterAsHtml, letterAsText } from './letter.ts';
 import { type MailProblem, mailProblemOf, type SmtpError } from './problems.ts';
 import { type MailSettings, publicOriginOf, readSender } from './settings.ts';
 
-export interface Mail {
+export interface Mail extends Letter {
   /** The same for every attempt, so that a mailbox can drop a repetition. */
   readonly id: string;
-  readonly shop: { readonly name: string; readonly address: string; readonly phone: string };
   readonly to: string;
-  readonly subject: string;
-  readonly paragraphs: readonly string[];
   readonly calendar?: { readonly method: string; readonly content: string } | undefined;
 }
 
@@ -27,20 +25,20 @@ export const mailJobOptions = {
 export const senderAddressOf = (settings: MailSettings): string =>
   readSender(settings.MAIL_FROM)?.address ?? `no-reply@${new URL(publicOriginOf(settings)).hostname}`;
 
-/** Sends a mail as plain text, or writes it to the demo's folder. Resolves to the problem, if any. */
-export async function sendMail(
-  settings: MailSettings,
-  { shop, ...mail }: Mail,
-): Promise<MailProblem | undefined> {
+/** Sends a mail, or writes it to the demo's folder. Resolves to the problem, if any. */
+export async function sendMail(settings: MailSettings, mail: Mail): Promise<MailProblem | undefined> {
   const { createTransport } = await import('nodemailer');
   const id = digestOf(mail.id);
-  const signature = [shop.name, shop.address, shop.phone].filter(Boolean).join('\n');
   const message = {
     messageId: `<${id}@${new URL(publicOriginOf(settings)).hostname}>`,
-    from: { name: readSender(settings.MAIL_FROM)?.name || shop.name, address: senderAddressOf(settings) },
+    from: {
+      name: readSender(settings.MAIL_FROM)?.name || mail.shop.settings.name,
+      address: senderAddressOf(settings),
+    },
     to: { name: '', address: mail.to },
     subject: mail.subject,
-    text: [...mail.paragraphs, signature].join('\n\n'),
+    text: letterAsText(mail, settings),
+    html: letterAsHtml(mail, settings),
     ...(mail.calendar && { icalEvent: { ...mail.calendar, filename: 'appointment.ics' } }),
   };
 

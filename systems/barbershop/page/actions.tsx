@@ -1,5 +1,6 @@
 import { type ReactNode, useState } from 'react';
 import { ErrorMessage, FormField } from './form.tsx';
+import { t } from './language.ts';
 import { Modal } from './modal.tsx';
 import { useAsyncAction } from './use-attempt.ts';
 
@@ -47,19 +48,25 @@ export function DialogButton({ label, title, className, children }: DialogButton
   );
 }
 
+interface ConfirmButtonProps extends ActionButtonProps {
+  readonly label: string;
+  /** The label of the button that goes ahead. */
+  readonly yes?: string;
+}
+
 /** A button that asks first. Its children explain what will happen. */
-export function ConfirmButton({ label, run, children }: ActionButtonProps & { readonly label: string }) {
+export function ConfirmButton({ label, yes = label, run, children }: ConfirmButtonProps) {
   return (
-    <DialogButton label={label} title={`${label}?`} className="grave">
+    <DialogButton label={label} title={t('{action}?', { action: label })} className="grave">
       {(close) => (
         <>
           <p>{children}</p>
           <div className="buttons">
             <button type="button" onClick={close}>
-              Go back
+              {t('Go back')}
             </button>
             <ActionButton className="grave" run={() => run().then(close)}>
-              Yes, {label.toLowerCase()}
+              {yes}
             </ActionButton>
           </div>
         </>
@@ -75,7 +82,7 @@ export function CopyField({ label, url }: { readonly label: string; readonly url
       <FormField label={label} name="url" value={url} readOnly onFocus={({ target }) => target.select()} />
       {isSecureContext && (
         <button type="button" onClick={() => navigator.clipboard.writeText(url).then(() => setCopied(url))}>
-          {copied === url ? 'Copied' : 'Copy'}
+          {copied === url ? t('Copied') : t('Copy')}
         </button>
       )}
     </div>

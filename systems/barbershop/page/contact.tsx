@@ -1,5 +1,6 @@
 import type { Customer } from '../contracts/desk.ts';
 import type { PhoneCall } from '../contracts/visits.ts';
+import { t } from './language.ts';
 import { useShop } from './shop.tsx';
 import { whenText } from './shop-format.ts';
 
@@ -16,7 +17,7 @@ export function PhoneLink({ phone }: { readonly phone: string }) {
 }
 
 export function CustomerContact({ customer: { phone, email } }: { readonly customer: Customer }) {
-  if (phone === '') return email ?? 'No contact details';
+  if (phone === '') return email ?? t('No contact details');
   return (
     <>
       <PhoneLink phone={phone} />
@@ -46,7 +47,7 @@ export function PhoneCallList({ calls }: { readonly calls: readonly PhoneCall[] 
             <br />
             <small>{whenText(startsAt)}</small>
           </p>
-          {phone === '' ? 'No phone number' : <PhoneLink phone={phone} />}
+          {phone === '' ? t('No phone number') : <PhoneLink phone={phone} />}
         </li>
       ))}
     </ul>

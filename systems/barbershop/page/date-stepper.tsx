@@ -1,4 +1,5 @@
 import { useState } from 'react';
+import { t } from './language.ts';
 
 interface DateStepperProps {
   readonly date: string;
@@ -12,12 +13,16 @@ export function DateStepper({ date, unit, step, goTo }: DateStepperProps) {
   const [typed, setTyped] = useState<string>();
   return (
     <div className="stepper">
-      <button type="button" aria-label={`Previous ${unit}`} onClick={() => step(-1)}>
+      <button
+        type="button"
+        aria-label={unit === 'day' ? t('Previous day') : t('Previous week')}
+        onClick={() => step(-1)}
+      >
         ‹
       </button>
       <input
         type="date"
-        aria-label="Go to date"
+        aria-label={t('Go to date')}
         min="2000-01-01"
         max="2999-01-01"
         required
@@ -28,7 +33,11 @@ export function DateStepper({ date, unit, step, goTo }: DateStepperProps) {
           if (target.validity.valid) goTo(target.value);
         }}
       />
-      <button type="button" aria-label={`Next ${unit}`} onClick={() => step(1)}>
+      <button
+        type="button"
+        aria-label={unit === 'day' ? t('Next day') : t('Next week')}
+        onClick={() => step(1)}
+      >
         ›
       </button>
     </div>

@@ -8,6 +8,7 @@ import {
   useId,
   useState,
 } from 'react';
+import { t, translated } from './language.ts';
 import { userFacingErrorMessageOf } from './session/problems.ts';
 
 interface FormState {
@@ -51,7 +52,7 @@ export function Form({ send, savedText, children }: FormProps) {
         fields,
         problem:
           first instanceof HTMLInputElement
-            ? 'Please correct the marked fields.'
+            ? t('Please correct the marked fields.')
             : userFacingErrorMessageOf(error),
       });
       first?.focus();
@@ -95,7 +96,7 @@ export function FormField({ label, hint, ...input }: FieldProps) {
       {hint !== undefined && problem === undefined && <small id={`${id}-hint`}>{hint}</small>}
       {problem !== undefined && (
         <p className="problem" id={`${id}-problem`}>
-          {problem}
+          {translated(problem)}
         </p>
       )}
     </div>
@@ -104,12 +105,12 @@ export function FormField({ label, hint, ...input }: FieldProps) {
 
 /** For `readTypedPrice`. A number field would drop the comma of "24,50" in English, and store 2450. */
 export const PriceField = ({ currency, ...input }: Partial<FieldProps> & { readonly currency: string }) => (
-  <FormField {...input} label={`Price (${currency})`} name="price" inputMode="decimal" />
+  <FormField {...input} label={t('Price ({currency})', { currency })} name="price" inputMode="decimal" />
 );
 
 export const CancelReasonField = () => (
   <FormField
-    label="Message to the customer (optional)"
+    label={t('Message to the customer (optional)')}
     name="cancel_reason"
     maxLength={200}
     required={false}
@@ -133,6 +134,16 @@ export function SelectField({ label, options, ...select }: SelectProps) {
           </option>
         ))}
       </select>
+    </div>
+  );
+}
+
+export function TextArea({ label, ...area }: ComponentProps<'textarea'> & { readonly label: string }) {
+  const id = useId();
+  return (
+    <div className="field">
+      <label htmlFor={id}>{label}</label>
+      <textarea {...area} id={id} />
     </div>
   );
 }

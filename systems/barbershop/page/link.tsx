@@ -1,4 +1,4 @@
-import type { ComponentProps, MouseEvent } from 'react';
+import type { ComponentProps, MouseEvent, ReactNode } from 'react';
 import { hrefOf, navigate } from './address.ts';
 
 /** A client-side navigation link. It does not reload the page, unless the user opens it in another tab. */
@@ -10,3 +10,6 @@ export function Link({ to, ...others }: { readonly to: string } & Omit<Component
   };
   return <a {...others} href={hrefOf(to)} onClick={follow} />;
 }
+
+/** Renders a tag of a translated message as a link. */
+export const linkTo = (to: string) => (children: ReactNode) => <Link to={to}>{children}</Link>;

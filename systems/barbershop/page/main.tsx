@@ -1,6 +1,15 @@
 import { createRoot } from 'react-dom/client';
+import { sourceLanguage } from '../languages/source.ts';
 import { App } from './app.tsx';
+import { preferredLanguage, showLanguage } from './language.ts';
 import { restoreSession } from './session/account.ts';
+import { reloadShop, shopSettings } from './shop.tsx';
+
+async function loadLanguage(): Promise<void> {
+  const preferred = preferredLanguage();
+  if (preferred === undefined) await reloadShop();
+  await showLanguage(preferred ?? shopSettings()?.language ?? sourceLanguage);
+}
 
 const root = createRoot(document.getElementById('page') as HTMLElement);
-void restoreSession().then(() => root.render(<App />));
+void Promise.allSettled([restoreSession(), loadLanguage()]).then(() => root.render(<App />));

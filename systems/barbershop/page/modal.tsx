@@ -1,5 +1,6 @@
 import { type ReactNode, useId, useLayoutEffect, useRef } from 'react';
 import { closeOnBack } from './dialog-history.ts';
+import { t } from './language.ts';
 
 interface ModalProps {
   readonly title: string;
@@ -17,7 +18,8 @@ export function Modal({ title, close, children }: ModalProps) {
   useLayoutEffect(() => {
     const element = dialog.current;
     element?.showModal();
-    element?.querySelector<HTMLElement>('input, select')?.focus();
+    // A phone's keyboard would cover the button of a form in which nothing has to be typed.
+    if (element?.querySelector(':required')) element.querySelector<HTMLElement>('input, select')?.focus();
     return () => element?.close();
   }, []);
   useLayoutEffect(() => closeOnBack(() => dialog.current?.close()), []);
@@ -31,7 +33,7 @@ export function Modal({ title, close, children }: ModalProps) {
     >
       <div className="heading">
         <h2 id={id}>{title}</h2>
-        <button type="button" className="quiet" aria-label="Close" onClick={close}>
+        <button type="button" className="quiet" aria-label={t('Close')} onClick={close}>
           ×
         </button>
       </div>

@@ -1,4 +1,5 @@
 import type { ReactNode } from 'react';
+import { t } from './language.ts';
 import { BarberPoleSpinner } from './pole.tsx';
 import type { AsyncValueState } from './use-loaded.ts';
 
@@ -30,20 +31,14 @@ export function LoadFailureNotice({
     <EmptyStateNotice>
       <p>{children}</p>
       <button type="button" onClick={retry}>
-        Try again
+        {t('Try again')}
       </button>
     </EmptyStateNotice>
   );
 }
 
 /** A placeholder for content that is not loaded yet. */
-export function LoadingPlaceholder({
-  what,
-  loaded,
-}: {
-  readonly what: string;
-  readonly loaded: AsyncValueState<unknown>;
-}) {
-  if (!loaded.hasFailed) return <EmptyStateNotice waits>Loading {what} …</EmptyStateNotice>;
-  return <LoadFailureNotice retry={loaded.reload}>Could not load {what}.</LoadFailureNotice>;
+export function LoadingPlaceholder({ loaded }: { readonly loaded: AsyncValueState<unknown> }) {
+  if (!loaded.hasFailed) return <EmptyStateNotice waits>{t('Loading …')}</EmptyStateNotice>;
+  return <LoadFailureNotice retry={loaded.reload}>{t('This could not be loaded.')}</LoadFailureNotice>;
 }

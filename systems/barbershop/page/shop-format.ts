@@ -1,6 +1,8 @@
 import { HoldfastError } from 'holdfast/client';
 import { DateTime } from 'luxon';
 import type { Visit } from '../contracts/visits.ts';
+import { translatable } from '../languages/source.ts';
+import { currentLocale, t, translated } from './language.ts';
 import { shopSettings } from './shop.tsx';
 
 /** Reads a timestamp, a date or a local time. Appointments are always shown in the shop's time zone. */
@@ -35,10 +37,34 @@ export const spanText = ({ starts_at, ends_at }: Pick<Visit, 'starts_at' | 'ends
   `${clockText(starts_at)} – ${clockText(ends_at)}`;
 
 export const moneyText = (amount: number, currency = shopSettings()?.currency ?? 'EUR'): string =>
-  amount.toLocaleString(undefined, { style: 'currency', currency, trailingZeroDisplay: 'stripIfInteger' });
+  amount.toLocaleString(currentLocale(), {
+    style: 'currency',
+    currency,
+    trailingZeroDisplay: 'stripIfInteger',
+  });
 
 export const servicesText = ({ services }: Pick<Visit, 'services'>): string =>
-  services.map(({ name }) => name).join(' + ') || 'Appointment';
+  services.map(({ name }) => name).join(' + ') || t('Appointment');
+
+const standInNames = [
+  translatable('Deleted customer'),
+  translatable('A customer'),
+  translatable('Appointment'),
+  translatable('Price changes'),
+];
+const formerBarber = translatable('Former barber {0}');
+
+/** Translates the words that the API has in place of a missing name. A real name stays as it is. */
+export function nameText(name: string): string {
+  const isStandIn = standInNames.includes(name) || name.replace(/\d+$/, '{0}') === formerBarber;
+  return isStandIn ? translated(name) : name;
+}
+
+export const numberText = (value: number, maximumFractionDigits = 2): string =>
+  value.toLocaleString(currentLocale(), { maximumFractionDigits });
+
+export const ratingText = (rating: string): string =>
+  Number(rating).toLocaleString(currentLocale(), { minimumFractionDigits: 1 });
 
 /** Turns the values of a date and a time field into a timestamp. */
 export function instantOf(date: string, time: string): string {
@@ -46,6 +72,6 @@ export function instantOf(date: string, time: string): string {
   if (at.toISO()?.slice(11, 16) === time) return at.toISO() ?? '';
   throw new HoldfastError(
     'invalid_argument',
-    `There is no ${time} on ${date}. Check the date and the time.`,
+    t('There is no {time} on {date}. Check the date and the time.', { time, date: dayText(date) }),
   );
 }

@@ -13,7 +13,21 @@ const shopStore = new ObservableStore<{ readonly value: Shop | undefined; readon
 /** Loads the shop's settings, services and barbers. After a failure the earlier ones stay. */
 export async function reloadShop(): Promise<void> {
   const value = await anonymousBookingApi.shop().catch(() => undefined);
+  if (value !== undefined) applyFace(value.face);
   shopStore.set({ value: value ?? shopStore.value.value, hasFailed: value === undefined });
+}
+
+const icon = document.querySelector('link[rel=icon]') as HTMLLinkElement;
+const defaultIcon = icon.href;
+
+function applyFace({ colour, logo_path: logoPath }: Shop['face']): void {
+  const root = document.documentElement;
+  root.toggleAttribute('data-coloured', colour !== null);
+  root.style.setProperty('--dark-shade', colour?.dark ?? null);
+  root.style.setProperty('--light-shade', colour?.light ?? null);
+
+  const iconUrl = new URL(logoPath ?? defaultIcon, location.href).href;
+  if (icon.href !== iconUrl) icon.href = iconUrl;
 }
 
 export const useShopState = () => useStore(shopStore);
@@ -28,15 +42,17 @@ export function WithShop({ children }: { readonly children: ReactNode }) {
   if (state.value !== undefined) return children;
   return (
     <div className="sheet">
-      <LoadingPlaceholder what="the shop" loaded={{ ...state, reload: reloadShop }} />
+      <LoadingPlaceholder loaded={{ ...state, reload: reloadShop }} />
     </div>
   );
 }
 
 export function Brand() {
+  const shop = useShopState().value;
   return (
     <p className="brand">
-      <BarberPoleSpinner /> {useShopState().value?.settings.name ?? 'Barbershop'}
+      {shop?.face.logo_path ? <img src={shop.face.logo_path} alt="" /> : <BarberPoleSpinner />}{' '}
+      {shop?.settings.name ?? 'Barbershop'}
     </p>
   );
 }

@@ -7,9 +7,13 @@ const attemptsMax = 100;
 
 /** A typed client of booking that sends each request until it gets a definite response. */
 export function persistentBookingClient(baseUrl: string, token?: string) {
+  let cookie = '';
+
   async function send(url: string, init: RequestInit): Promise<Response> {
     for (let attempt = 1; attempt < attemptsMax; attempt++) {
-      const response = await receiveWhole(url, init).catch(() => undefined);
+      const headers = { ...Object.fromEntries(new Headers(init.headers)), ...(cookie && { cookie }) };
+      const response = await receiveWhole(url, { ...init, headers }).catch(() => undefined);
+      cookie = response?.headers.get('set-cookie')?.split(';')[0] ?? cookie;
       assert.notEqual(response?.status, 500, `${init.method} ${url} got status 500.`);
       if (response !== undefined && response.status < 500) return response;
       await sleep(500);

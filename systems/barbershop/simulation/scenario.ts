@@ -67,6 +67,8 @@ export async function playShopDay(
     bookAndWaitAsGuests(day),
     bookSlots(day),
     workTheDesk(day),
+    bookSeries(day),
+    changeFace(day),
   ]);
   await closeDown(day);
   return expected;
@@ -138,6 +140,12 @@ async function bookAndWaitAsGuests(day: Day): Promise<void> {
   const offer = await mailedAccess(world, 'waits@example.com', 'A time has become free');
   await guest.accept(offer);
   assert.equal((await guest.visit(offer)).starts_at, wanted.starts_at);
+
+  await guest.setGuestLanguage({ ...offer, language: 'de' });
+  await guest.rememberGuest(offer);
+  await guest.regular();
+  await unlessRefused(guest.reserveAsRegular(requestFor(day, at(tuesday, '18:00'))));
+  await guest.forgetDevice();
 }
 
 async function mailedAccess({ mails, sleep }: Simulated, to: string, subject: string): Promise<Access> {
@@ -166,6 +174,27 @@ async function bookSlots(day: Day): Promise<void> {
     if (outcome === 'complete') await unlessRefused(customer.rate({ id, stars: 4 }));
   }
   await customer.myVisits();
+}
+
+async function bookSeries(day: Day): Promise<void> {
+  const { barber, owner } = day;
+  const { id } = await barber.enter({
+    ...requestFor(day, at(tuesday, '20:00')),
+    customer: { name: 'Regular' },
+  });
+  const series = { id, every_weeks: 1, count: 2 };
+  await barber.seriesDates(series);
+  await Promise.all([barber, owner].map((staff) => unlessRefused(staff.bookSeries(series))));
+  await unlessRefused(barber.cancelSeries({ id }));
+}
+
+async function changeFace({ owner, service_ids }: Day): Promise<void> {
+  await owner.saveFace({ title: 'Shop', colour: '#7a1f2b', privacy: '', imprint: '' });
+  await owner.legalTexts();
+  await owner.orderServices({ ids: service_ids });
+  await owner.saveLogo(undefined, { file: new Blob(['RIFF0000WEBP'], { type: 'image/webp' }) });
+  await owner.logo({});
+  await owner.removeLogo();
 }
 
 async function workTheDesk(day: Day): Promise<void> {

@@ -25,7 +25,7 @@ export function guestAcceptance(shop): void {
     const booked = await mail.next('a@example.com', 'Booked');
     expect(booked).toMatchObject({
       url: expect.stringMatching(/^https:\/\/shop.example\//),
-      html: undefined,
+      html: expect.stringContaining('>Reschedule or cancel</a>'),
     });
 
     await hold(shop, barber, '12:00', 'other@example.com');

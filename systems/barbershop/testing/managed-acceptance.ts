@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, beforeEach, expect, it, vi } from 'vitest';
 import { booksAcceptance, chairAcceptance } from './books-acceptance.ts';
+import { faceAcceptance, languageAcceptance } from './face-acceptance.ts';
 import { guestAcceptance, waitingListAcceptance } from './guest-acceptance.ts';
 import { failedAddressAcceptance, mailAcceptance } from './mail-acceptance.ts';
 import { startManagedShop } from './managed-shop.ts';
@@ -10,6 +11,7 @@ import {
   modeAcceptance,
   overlapAcceptance,
 } from './owner-acceptance.ts';
+import { houseRuleAcceptance, regularAcceptance, seriesAcceptance } from './regulars-acceptance.ts';
 import { roleAcceptance } from './roles-acceptance.ts';
 import { sessionAcceptance } from './session-acceptance.ts';
 import { transferAcceptance } from './transfer/acceptance.ts';
@@ -49,6 +51,11 @@ export function managedShopAcceptance(database): void {
     mailAcceptance,
     failedAddressAcceptance,
     transferAcceptance,
+    languageAcceptance,
+    faceAcceptance,
+    regularAcceptance,
+    seriesAcceptance,
+    houseRuleAcceptance,
     roleAcceptance,
     modeAcceptance,
   ])

@@ -1,19 +1,19 @@
 import { expect, it } from 'vitest';
 import { GatewayApi } from '../contracts/gateway.ts';
 import barbershop from '../system.ts';
-import { joinWaitingList, newBusyBarber } from './steps.ts';
+import { joinWaitingList, logo, newBusyBarber } from './steps.ts';
 
 const roles = ['stranger', 'customer', 'barber', 'owner'];
 
 /**
- * Who gets past each route's check of access in a managed shop. Every id in a request is that of somebody
- * else's record, so a route for one's own records is listed under `nobody`.
+ * Who gets past each route's check of access in a managed shop. Every id in a request is that of another
+ * person's record, so a route for one's own records is listed under `nobody`.
  */
 const routesByAudience = {
-  everybody: {
+  all: {
     authen: `signUp signIn barbers barbersAlias readLink join resetPassword signInByLink forgotPassword
       status keys`,
-    booking: 'shop times releaseHold status',
+    booking: 'shop legalTexts logo times releaseHold regular forgetDevice status',
     chat: 'status',
     analytics: 'status',
   },
@@ -21,20 +21,22 @@ const routesByAudience = {
   customer: { booking: 'book', chat: 'start' },
   barber: { booking: 'setHours' },
   'customer barber owner': {
-    authen: 'refresh changePassword deletions verifyEmail email setEmail rememberDevice signOut',
+    authen:
+      'refresh changePassword deletions verifyEmail email setEmail setLanguage rememberDevice signOut',
     booking: 'hours slots appointments myVisits',
     chat: 'mine connect overview',
   },
   'barber owner': {
     authen: 'check',
     booking: `calendar changes blocks deskTimes enter move mark amend customers customer saveCustomer
-      report exportReport`,
+      seriesDates bookSeries cancelSeries report exportReport`,
   },
   nobody: {
     authen: `sleep resumeSession roster mode isLastOwner contacts disableBarber setMeanRating ownerLink
       demoOwnerLink`,
     booking: `confirm decline complete noShow cancel visit otherTimes accept reschedule withdraw rate
-      forgetGuest waitingEntry confirmWaiting leaveWaitingList feed`,
+      forgetGuest waitingEntry confirmWaiting leaveWaitingList feed setGuestLanguage rememberGuest
+      reserveAsRegular`,
     chat: 'ticket messages markRead',
   },
   // These come last, because some of them remove the records.
@@ -43,7 +45,8 @@ const routesByAudience = {
     booking: `saveSettings saveService removeService saveHours addBlock removeBlock testMail exportVisits
       undeliveredMails resendMail dismissMail barberMails setBarberMails feedAddress renewFeed revokeFeed
       previewImport runImport exportCustomers exportAppointments exportCustomer formerBarbers
-      forgetFormerBarber depart blockCustomer unblockCustomer eraseGuest`,
+      forgetFormerBarber saveFace saveLogo removeLogo orderServices
+      depart blockCustomer unblockCustomer eraseGuest`,
     chat: 'all remove',
     gateway: 'cancel deleteAccount',
     authen: `users rate team invite revokeInvitation passwordLink reinstate setMode undeliveredMails
@@ -57,7 +60,7 @@ const listed = Object.entries(routesByAudience).flatMap(([audience, services]) =
       .split(/\s+/)
       .map((name) => [
         `${service}.${name}`,
-        roles.filter((role) => audience === 'everybody' || audience.includes(role)),
+        roles.filter((role) => audience === 'all' || audience.includes(role)),
       ]),
   ),
 );
@@ -75,7 +78,8 @@ const served = new Map(
 /** Makes records that belong to none of the roles, and returns the id and the input for a route. */
 async function othersRecords(shop) {
   const barber = await newBusyBarber(shop);
-  const [user, leaver] = [await shop.newUser(), await shop.newUser()];
+  const user = await shop.newUser();
+  const leaver = await shop.newUser();
   const order = { employee_id: barber.id, service_ids: [1], starts_at: shop.at('10:00') };
   const visit = await user.reserve(order);
   const entry = await joinWaitingList(shop, barber, 'roles@example.com');
@@ -84,6 +88,8 @@ async function othersRecords(shop) {
   await barber.addBlock({ employee_id: barber.id, starts_at: shop.at('01:00'), ends_at: shop.at('02:00') });
   const block = (await barber.blocks()).find((each) => each.employee_id === barber.id);
   const { body: deletion } = await leaver.ask('DELETE', `/accounts/${leaver.id}?mode=saga&grace_s=600`);
+
+  await shop.owner.saveLogo(undefined, { file: logo });
 
   const ids = {
     '/chats/': chat.id,
@@ -104,6 +110,7 @@ async function othersRecords(shop) {
     from: shop.date(),
     date: shop.date(),
     stars: 1,
+    language: 'en',
     seq: 0,
     user_id: user.id,
   };

@@ -4,49 +4,14 @@ import { DateTime, Info } from 'luxon';
 import { expect, onTestFinished } from 'vitest';
 import { startMailServer } from './mail-server.ts';
 import { password } from './managed-shop.ts';
+import { personAt } from './person.ts';
+import { becomeRegular, giveFace, keepSeries } from './regular-day.ts';
 import { printedLinkIn, ServedShop } from './served-shop.ts';
 import { BrowserUser } from './visitor.ts';
 
 /** The shop is in a time zone where it is about ten in the morning, whenever the test runs. */
 const zone = Intl.supportedValuesOf('timeZone').find((each) => DateTime.now().setZone(each).hour === 10);
 const dateIn = (days) => DateTime.now().setZone(zone).plus({ days }).toISODate();
-
-/** A person who presses every control with the keyboard. Set SCREENSHOTS to a folder for pictures. */
-function personAt(visitor, inspects) {
-  const { page } = visitor;
-  const scope = page.locator('dialog[open]:not(:has(dialog[open])), body:not(:has(dialog[open]))').last();
-  const exactly = (name) => ({ name, exact: true });
-  return {
-    page,
-    complaints: visitor.complaints,
-    press: (name) => scope.getByRole('button', exactly(name)).first().press('Enter'),
-    follow: (name) => scope.getByRole('link', exactly(name)).first().press('Enter'),
-    tick: (name) => scope.getByLabel(name).first().press('Space'),
-    choose: (name, option) => scope.getByLabel(name, { exact: true }).selectOption(option),
-    sees: (text) => page.getByText(text).filter({ visible: true }).first().waitFor(),
-    async submit(fields, button) {
-      for (const [label, text] of Object.entries(fields))
-        await scope.getByLabel(new RegExp(`^${label}`)).fill(text);
-      await this.press(button);
-    },
-    async inspect(name, text) {
-      await this.sees(text);
-      if (!inspects) return;
-      const own = page.viewportSize();
-      expect.soft(await visitor.barriers('light'), name).toEqual([]);
-      for (const width of [390, 1280]) {
-        await page.setViewportSize({ width, height: 844 });
-        const overflows =
-          "[...document.querySelectorAll('html, main, dialog')]" +
-          '.some((box) => box.scrollWidth > box.clientWidth)';
-        expect.soft(await page.evaluate(overflows), `${name} at ${width}`).toBe(false);
-        if (process.env.SCREENSHOTS)
-          await page.screenshot({ path: `${process.env.SCREENSHOTS}/${name}-${width}.png` });
-      }
-      await page.setViewportSize(own);
-    },
-  };
-}
 
 /** One day of a shop under `holdfast serve`, from its set-up to the dashboard. */
 export async function runShopDay(env, { inspects }): Promise<void> {
@@ -67,7 +32,9 @@ export async function runShopDay(env, { inspects }): Promise<void> {
     ),
   );
 
-  const day = { owner, barber, guest, mail, served };
+  const regular = personAt(await BrowserUser.come(served.url, browser, 390, 'de-DE'), inspects);
+
+  const day = { owner, barber, guest, regular, dateIn, mail, served };
   for (const part of [
     setUp,
     hire,
@@ -78,10 +45,13 @@ export async function runShopDay(env, { inspects }): Promise<void> {
     closeTheDay,
     workOnPhone,
     mendMail,
+    giveFace,
+    becomeRegular,
+    keepSeries,
     partWithBarber,
   ])
     await part(day);
-  const complaints = [owner, barber, guest].flatMap((each) => each.complaints);
+  const complaints = [owner, barber, guest, regular].flatMap((each) => each.complaints);
   expect(
     complaints.filter((text) => !/status of 40[049]/.test(text)),
     served.lines.join('\n'),
@@ -285,7 +255,7 @@ async function openAccount({ guest, barber, mail }) {
 
   await guest.follow('Barbers');
   await guest.sees('4.0');
-  await guest.press('Talk Olivia');
+  await guest.press('Talk Olivia Marchetti');
   await guest.follow('All chats');
   await guest.follow('Barbers');
   await guest.press('Talk Rosa');

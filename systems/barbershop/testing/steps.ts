@@ -43,7 +43,7 @@ export const joinWaitingList = (shop, barber, email) =>
 
 export async function storedText({ app }) {
   const tables = {
-    booking: ['customers', 'appointments', 'waiting', 'booking_failed_mails'],
+    booking: ['customers', 'appointments', 'waiting', 'kept_blocks', 'booking_failed_mails'],
     authen: ['users', 'links', 'authen_failed_mails'],
   };
   const reads = Object.entries(tables).flatMap(([service, names]) =>
@@ -66,3 +66,7 @@ export async function completed(shop, barber, time, more = {}) {
   await shop.owner.mark({ id: visit.id, action: 'complete' });
   return visit;
 }
+
+const onePixelPng =
+  'iVBORw0KGgoAAAANSUhEUgAAAAEAAAABCAYAAAAfFcSJAAAADUlEQVR42mNk+M9QDwADhgGAWjR9awAAAABJRU5ErkJggg==';
+export const logo = new Blob([Buffer.from(onePixelPng, 'base64')], { type: 'image/png' });

@@ -14,8 +14,13 @@ export class BrowserUser {
   /** The gateway's URL, such as `http://127.0.0.1:8000`. */
   readonly #gateway: string;
 
-  static async come(gateway: string, browser: Browser, width = 1280): Promise<BrowserUser> {
-    const context = await browser.newContext({ viewport: { width, height: 740 } });
+  static async come(
+    gateway: string,
+    browser: Browser,
+    width = 1280,
+    locale = 'en-US',
+  ): Promise<BrowserUser> {
+    const context = await browser.newContext({ viewport: { width, height: 740 }, locale });
     context.setDefaultTimeout(pageMs);
     return new BrowserUser(gateway, context, await context.newPage());
   }

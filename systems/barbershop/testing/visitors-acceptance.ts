@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { RecordingChatClient } from '../load/chatter.ts';
 import { shopSettings } from './managed-shop.ts';
-import { book, completed, dayMs, hold, verify } from './steps.ts';
+import { book, completed, dayMs, hold, storedText, verify } from './steps.ts';
 
 async function openChat(user, barber) {
   const { body } = await user.ask('POST', `/chat/chats/start?employee_id=${barber.id}`);
@@ -105,6 +105,29 @@ export function visitorLimitAcceptance(shop): void {
     await user.book(order('13:00'));
   });
 
+  it.each(['the owner lifts it', 'a year has passed'])(
+    'keeps a block after a deletion until %s',
+    async (end) => {
+      const barber = await shop.newBarber();
+      const email = `gone${barber.id}@example.com`;
+      const access = await book(shop, barber, '09:00', email);
+      await shop.owner.blockCustomer({ id: (await shop.guest.visit(access)).customer_id });
+      await shop.guest.forgetGuest(access);
+      await expect(hold(shop, barber, '10:00', email)).rejects.toThrow('cannot be booked online');
+      expect(await storedText(shop)).not.toContain(email);
+
+      if (end === 'a year has passed') await shop.pass(366 * dayMs);
+      else {
+        const { customer_id: id } = await completed(shop, barber, '08:00', {
+          customer: { name: 'G', email },
+        });
+        expect((await shop.owner.customer({ id })).is_blocked).toBe(true);
+        await shop.owner.unblockCustomer({ id });
+      }
+      await book(shop, barber, '10:00', email);
+    },
+  );
+
   it('tells a customer the names of themselves and the staff only', async () => {
     const barber = await shop.newBarber();
     const user = await shop.newUser();
@@ -154,6 +177,7 @@ export function familyAcceptance(shop): void {
     await verify(shop, neighbour, 'l.ind@example.com');
     await expect(neighbour.withdraw({ id: son.id })).rejects.toThrow('not found');
     await eva.withdraw({ id: son.id });
+    expect((await shop.mail.next(email, 'Cancelled')).text).toMatch(/^Hello Eva Lind,.*For Max Lind/s);
     const lastNotice = async () => (await eva.ask('GET', '/chat/chats/overview')).body[0]?.last?.text;
     await expect.poll(lastNotice, { timeout: 30_000 }).toContain('Appointment cancelled');
   });

@@ -3,8 +3,10 @@ import { isPathInFolder, isTestFile, isWebPageSource } from '../layout.ts';
 
 const exampleDependencies = [
   '@duckdb/node-api',
+  'colord',
   'csv-stringify',
   'ical-generator',
+  'intl-messageformat',
   'libphonenumber-js',
   'luxon',
   'nodemailer',

@@ -20,12 +20,13 @@ import type { AppointmentSlot } from '../hours.ts';
 import { limits } from '../limits.ts';
 import { minuteMs, totalMsOf } from '../periods.ts';
 import { readSettings } from '../shop/catalog.ts';
+import { requireNotBlocked } from './blocking.ts';
 import { addAccount, addGuest, isSameName, requireCustomer, storeAccount } from './customers.ts';
 import { householdOf, idsOf, storeRelative } from './families.ts';
 
 export type CustomerContext = BookingContext & {
   readonly user: AuthenticatedCaller | undefined;
-  readonly request: OperationRequest;
+  readonly request: Pick<OperationRequest, 'clientAddress'>;
 };
 
 export const clientKeyOf = ({ request }: CustomerContext): string => digestOf(networkOf(request));
@@ -34,6 +35,21 @@ export const clientKeyOf = ({ request }: CustomerContext): string => digestOf(ne
 export type Admission = (tx: BookingTransaction) => Promise<number>;
 
 export async function prepareAdmission(
+  booker: Booker,
+  roster: Roster,
+  context: CustomerContext,
+): Promise<Admission> {
+  const { language } = booker;
+  const admit = await admissionOfCaller(booker, roster, context);
+  return async (tx) => {
+    const id = await admit(tx);
+    if (language !== undefined)
+      await tx.updateTable('customers').set({ language }).where('id', '=', id).execute();
+    return id;
+  };
+}
+
+async function admissionOfCaller(
   { guest, phone, for_name: name }: Booker,
   roster: Roster,
   context: CustomerContext,
@@ -90,14 +106,9 @@ export function spendMailboxQuota(
   return spendDailyQuota(tx, 'booking_quotas', quota, nowMsOf(context));
 }
 
-function spendClientQuota(tx: BookingTransaction, context: CustomerContext): Promise<void> {
+export function spendClientQuota(tx: BookingTransaction, context: CustomerContext): Promise<void> {
   const quota = { subject: clientKeyOf(context), countMax: limits.requestsPerClientMax };
   return spendDailyQuota(tx, 'booking_quotas', quota, nowMsOf(context));
-}
-
-export async function requireNotBlocked(from: BookingDatabaseReader, id: number): Promise<void> {
-  if ((await householdOf(from, id)).some((member) => member.is_blocked === 1))
-    throw new HoldfastError('permission_denied', 'This cannot be booked online. Please call the shop.');
 }
 
 export async function requireActiveAccount(from: BookingDatabaseReader, id: number): Promise<void> {
@@ -136,6 +147,8 @@ export async function requireRoomForVisit(
   const upcoming = await upcomingAppointments(from, nowMsOf(context))
     .where('customer_id', 'in', idsOf(household))
     .where('held_until_ms', 'is', null)
+    // Staff have booked a series, so it does not use up what the customer may book.
+    .where('series_id', 'is', null)
     .execute();
   if (isManaged) requireWithinBookedHours([...upcoming, wanted]);
   if (countMax === undefined) return;
@@ -143,11 +156,12 @@ export async function requireRoomForVisit(
   const customer = await requireCustomer(from, customerId);
   const ownIds = idsOf(household.filter((member) => isSameName(member, customer)));
   const own = upcoming.filter((each) => ownIds.includes(each.customerId));
-  if (own.length >= countMax) throw limitError(`${countMax} upcoming appointments`);
+  if (own.length >= countMax)
+    throw limitError(`You have reached the limit of ${countMax} upcoming appointments.`);
 
   const householdMax = countMax * limits.householdSize;
   if (upcoming.length >= householdMax)
-    throw limitError(`${householdMax} upcoming appointments for one family`);
+    throw limitError(`You have reached the limit of ${householdMax} upcoming appointments for one family.`);
 }
 
 /**
@@ -171,8 +185,10 @@ export async function claimTimeForClient(
 
 function requireWithinBookedHours(periods: readonly AppointmentSlot[]): void {
   if (totalMsOf(periods) > limits.bookedHoursMax * 60 * minuteMs)
-    throw limitError(`${limits.bookedHoursMax} hours of upcoming appointments`);
+    throw limitError(
+      `You have reached the limit of ${limits.bookedHoursMax} hours of upcoming appointments.`,
+    );
 }
 
-const limitError = (limit: string): HoldfastError =>
-  new HoldfastError('aborted', `You have reached the limit of ${limit}. Cancel one, or call the shop.`);
+const limitError = (sentence: string): HoldfastError =>
+  new HoldfastError('aborted', `${sentence} Cancel one, or call the shop.`);

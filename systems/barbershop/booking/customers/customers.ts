@@ -11,6 +11,7 @@ import type { BookingContext } from '../context.ts';
 import { notFoundError } from '../errors.ts';
 import { limits } from '../limits.ts';
 import type { BookingTables } from '../schema.ts';
+import { revokeDevices } from './devices.ts';
 
 export type CustomerRow = Selectable<BookingTables['customers']>;
 type Details = Pick<CustomerRow, 'name' | 'email' | 'phone'>;
@@ -22,7 +23,7 @@ export const searchKeyOf = (text: string): string =>
     .toLowerCase()
     .replace(/[^\p{L}\p{N}]/gu, '');
 
-const withKeys = ({ name, email, phone }: Details) => ({
+export const withKeys = ({ name, email, phone }: Details) => ({
   name,
   email,
   phone,
@@ -63,10 +64,10 @@ export async function customersOf(
 }
 
 export async function updateCustomer(tx: BookingTransaction, customer: CustomerRow): Promise<void> {
-  const { id, notes, is_provisional, is_blocked, guardian_id } = customer;
+  const { id, notes, is_provisional, is_blocked, guardian_id, language } = customer;
   await tx
     .updateTable('customers')
-    .set({ ...withKeys(customer), notes, is_provisional, is_blocked, guardian_id })
+    .set({ ...withKeys(customer), notes, is_provisional, is_blocked, guardian_id, language })
     .where('id', '=', id)
     .execute();
 }
@@ -94,7 +95,7 @@ export async function addGuest(
   return -number.id;
 }
 
-/** Removes a guest who has no appointment, waits for none, and about whom the staff have noted nothing. */
+/** Removes a guest who has no appointment, waits for none, was not imported, and has no notes. */
 export async function removeUnusedGuest(tx: BookingTransaction, id: number): Promise<void> {
   if (id > 0) return;
   for (const table of ['appointments', 'waiting'] as const) {
@@ -108,7 +109,7 @@ export async function removeUnusedGuest(tx: BookingTransaction, id: number): Pro
   }
   const { numDeletedRows } = await tx
     .deleteFrom('customers')
-    .where((eb) => eb.and({ id, is_blocked: 0 }))
+    .where((eb) => eb.and({ id, is_blocked: 0, imported_number: null }))
     .where((eb) => eb.or({ notes: '', is_provisional: 1 }))
     .executeTakeFirst();
   // The owner still sees that a guest never got their link, but not who that was.
@@ -179,6 +180,10 @@ export async function storeAccount(tx: BookingTransaction, contact: Contact, pho
     .where('guardian_id', '=', contact.id)
     .execute();
   for (const dependent of dependents) await updateCustomer(tx, { ...dependent, email: contact.email });
+  await revokeDevices(
+    tx,
+    dependents.map(({ id }) => id),
+  );
 }
 
 /**
@@ -202,6 +207,7 @@ async function mergeGuest(tx: BookingTransaction, guest: CustomerRow, intoId: nu
     ...known,
     notes,
     phone: guest.phone || known.phone,
+    language: guest.language ?? known.language,
     is_blocked: Math.max(known.is_blocked, guest.is_blocked),
   });
 
@@ -218,6 +224,7 @@ async function mergeGuest(tx: BookingTransaction, guest: CustomerRow, intoId: nu
     .set({ person_id: intoId })
     .where('person_id', '=', guest.id)
     .execute();
+  await revokeDevices(tx, [guest.id]);
   await tx.deleteFrom('customers').where('id', '=', guest.id).execute();
 }
 

@@ -36,11 +36,12 @@ import {
   claimTimeForClient,
   prepareAdmission,
   requireActiveAccount,
-  requireNotBlocked,
   requireRoomForVisit,
 } from './admission.ts';
+import { requireNotBlocked } from './blocking.ts';
 import { verifyGuest } from './customers.ts';
 import { familyOf, idsManagedBy, idsOf } from './families.ts';
+import { applyCutoffRule } from './house-rules.ts';
 import { bookOnline, placeOnline } from './online-booking.ts';
 import { shownEntry } from './waiting-list.ts';
 
@@ -145,6 +146,7 @@ export const customerHandlers = {
         throw wrongStateError('This appointment has been changed too often. Please call the shop.');
 
       await requireNotBlocked(tx, appointment.customerId);
+      await applyCutoffRule(tx, appointment, nowMsOf(context));
       const order = orderToMove(await readCatalog(tx, roster), appointment, input.employee_id);
       const placement = await placeOnline(tx, order, startsAtMs, context);
       await context.guard.check(tx, [userLockKey(placement.employeeId)]);
@@ -178,6 +180,11 @@ export const customerHandlers = {
       await tx.enqueue(RatingJob, totals);
     }),
 
+  setGuestLanguage: ({ language, ...access }, context) =>
+    changeOwn(access, context, async (tx, { customerId }) => {
+      await tx.updateTable('customers').set({ language }).where('id', '=', customerId).execute();
+    }),
+
   forgetGuest: (access, context) =>
     changeOwn(access, context, async (tx, appointment) => {
       if (hasAccount(appointment))
@@ -207,14 +214,14 @@ async function requireOwn(
   return appointment;
 }
 
-function changeOwn(
+export function changeOwn<Result>(
   access: Access,
   context: CustomerContext,
-  change: (tx: BookingTransaction, appointment: Appointment) => Promise<void>,
-): Promise<void> {
+  change: (tx: BookingTransaction, appointment: Appointment) => Promise<Result>,
+): Promise<Result> {
   return context.guard.write([], async (tx) => {
     const appointment = await requireOwn(tx, access, context);
     await context.guard.check(tx, chatMemberLockKeys(appointment));
-    await change(tx, appointment);
+    return change(tx, appointment);
   });
 }

@@ -18,10 +18,13 @@ import {
   requireRoomForHold,
   requireRoomForVisit,
 } from './admission.ts';
+import { applyPhoneRule } from './house-rules.ts';
 
 interface OnlineBooking {
   readonly placement: Placement;
   readonly admit: Admission;
+  /** Whether the customer has proved who they are. By default only an account has. */
+  readonly isVerified?: boolean;
   readonly note?: string;
   readonly requestKey?: string | null;
 }
@@ -37,18 +40,19 @@ export async function placeOnline(
   return placeOrder(from, order, startsAtMs);
 }
 
-/** Books for an account, or holds the time for a guest. Every route by which customers book ends here. */
+/** Books, or holds the time for an unverified guest. Every route by which customers book ends here. */
 export async function bookOnline(
   tx: BookingTransaction,
-  { placement, admit, ...details }: OnlineBooking,
+  { placement, admit, isVerified, ...details }: OnlineBooking,
   context: CustomerContext,
 ): Promise<Appointment> {
   await context.guard.check(tx, [userLockKey(placement.employeeId)]);
   const customerId = await admit(tx);
+  await applyPhoneRule(tx, customerId);
   const bookedFrom = await claimTimeForClient(tx, placement, context);
   const wanted = { ...placement, ...details, customerId, bookedFrom };
 
-  if (context.user !== undefined) {
+  if (isVerified ?? context.user !== undefined) {
     await requireRoomForVisit(tx, wanted, context);
     return submitAppointment(tx, await addAppointment(tx, wanted), context);
   }

@@ -27,6 +27,7 @@ import { readConflicts } from '../shop/conflicts.ts';
 import { type CustomerContext, prepareAdmission } from './admission.ts';
 import { removeUnusedGuest, requireCustomer, verifyGuest } from './customers.ts';
 import { householdOf, idsManagedBy, idsOf } from './families.ts';
+import { applyPhoneRule } from './house-rules.ts';
 
 type Entry = Selectable<BookingTables['waiting']>;
 
@@ -57,6 +58,7 @@ export const waitingListHandlers = {
       if (!day?.is_full) throw wrongStateError('Only a fully booked day has a waiting list.');
 
       const customer = await requireCustomer(tx, await admit(tx));
+      await applyPhoneRule(tx, customer.id);
       if (customer.email === null)
         throw wrongStateError('Offers come by mail. Add your email address under Account first.');
 

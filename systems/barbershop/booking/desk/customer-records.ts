@@ -8,7 +8,9 @@ import {
   upcomingAppointments,
 } from '../appointments.ts';
 import { type BookingHandlers, nowMsOf } from '../context.ts';
+import { hasKeptBlock, liftKeptBlock } from '../customers/blocking.ts';
 import { type CustomerRow, requireCustomer, searchKeyOf, updateCustomer } from '../customers/customers.ts';
+import { revokeDevices } from '../customers/devices.ts';
 import { familyOf, idsOf } from '../customers/families.ts';
 import { phoneReaderFor } from '../customers/phones.ts';
 import { readdressEntries } from '../customers/waiting-list.ts';
@@ -48,6 +50,7 @@ export const customerRecordHandlers = {
     const getsMail = await readMailReach(access.roster, context);
     return {
       ...shownCustomer(customer),
+      is_blocked: customer.is_blocked === 1 || (await hasKeptBlock(database, customer)),
       gets_mail: getsMail(customer),
       visits: await shownVisits(database, covered, access.roster),
     };
@@ -74,6 +77,7 @@ export const customerRecordHandlers = {
         .where((eb) => eb.and({ person_id: id, state: 'failed' }))
         .execute();
       // The earlier links may have reached a stranger.
+      await revokeDevices(tx, [id]);
       await tx.updateTable('appointments').set({ token: null }).where('customer_id', '=', id).execute();
       for (const appointment of await upcomingAppointments(tx, nowMsOf(context))
         .where('customer_id', '=', id)
@@ -103,6 +107,7 @@ export const customerRecordHandlers = {
         family.filter((member) => customer.is_provisional === 0 || member.is_provisional === 1),
       );
       await tx.deleteFrom('waiting').where('customer_id', 'in', familyIds).execute();
+      await revokeDevices(tx, familyIds);
       if (!cancelsUpcoming) return [];
 
       const upcoming = await upcomingAppointments(tx, nowMsOf(context))
@@ -116,9 +121,11 @@ export const customerRecordHandlers = {
   },
 
   unblockCustomer: ({ id }, { guard }) =>
-    guard.write([userLockKey(id)], async (tx) =>
-      updateCustomer(tx, { ...(await requireCustomer(tx, id)), is_blocked: 0 }),
-    ),
+    guard.write([userLockKey(id)], async (tx) => {
+      const customer = await requireCustomer(tx, id);
+      await updateCustomer(tx, { ...customer, is_blocked: 0 });
+      await liftKeptBlock(tx, customer);
+    }),
 
   eraseGuest: ({ id }, context) =>
     context.guard.write([], async (tx) => {

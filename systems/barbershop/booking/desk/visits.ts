@@ -12,7 +12,7 @@ import {
 import { freeDays, type Placement, placeOrder } from '../availability.ts';
 import { type BookingContext, type BookingHandlers, nowMsOf } from '../context.ts';
 import { spendMailboxQuota } from '../customers/admission.ts';
-import { addGuest, findNamesake, updateCustomer } from '../customers/customers.ts';
+import { addGuest, type CustomerRow, findNamesake, updateCustomer } from '../customers/customers.ts';
 import { isUserPendingDeletion } from '../deletion.ts';
 import { closedError, invalidError, wrongStateError } from '../errors.ts';
 import { closeOffer } from '../holds.ts';
@@ -58,10 +58,7 @@ export const deskVisitHandlers = {
           await spendMailboxQuota(tx, customer.email, context);
         return addGuest(tx, customer);
       }
-      await context.guard.check(tx, [userLockKey(knownId)]);
-      if (await isUserPendingDeletion(tx, knownId))
-        throw wrongStateError("This customer's account is being deleted.");
-      const known = await access.requireCustomer(tx, knownId);
+      const known = await requireBookableCustomer(tx, knownId, access, context);
       if (customer?.phone) await updateCustomer(tx, { ...known, phone: customer.phone });
       return known.id;
     }
@@ -116,13 +113,25 @@ export const deskVisitHandlers = {
   },
 } satisfies Partial<BookingHandlers>;
 
-async function confirmAtDesk(
+export async function confirmAtDesk(
   tx: BookingTransaction,
   appointment: Appointment,
   context: BookingContext,
 ): Promise<Appointment> {
   await enqueueBarberMail(tx, appointment, 'booked', context);
   return applyTransition(tx, appointment, appointmentTransitions.confirm, context);
+}
+
+export async function requireBookableCustomer(
+  tx: BookingTransaction,
+  id: number,
+  access: DeskAccess,
+  { guard }: BookingContext,
+): Promise<CustomerRow> {
+  await guard.check(tx, [userLockKey(id)]);
+  if (await isUserPendingDeletion(tx, id))
+    throw wrongStateError("This customer's account is being deleted.");
+  return access.requireCustomer(tx, id);
 }
 
 /** Nobody has opened the link, so a guest's address stays unverified, and their record joins no other. */
@@ -164,7 +173,7 @@ async function placeAtDesk(
   return placement;
 }
 
-async function requireCovered(
+export async function requireCovered(
   tx: BookingTransaction,
   id: number,
   access: DeskAccess,

@@ -1,21 +1,23 @@
 import type { Roster } from '../../contracts/access.ts';
+import { loadMessages } from '../../languages/files.ts';
+import { translatable } from '../../languages/source.ts';
 import type { Composition } from '../../mail/outbox.ts';
 import { pageLink } from '../../mail/settings.ts';
 import { type Appointment, type BookingDatabaseReader, findAppointment } from '../appointments.ts';
 import { type BookingContext, nowMsOf } from '../context.ts';
 import { fillAccountNames, findCustomer } from '../customers/customers.ts';
 import type { BarberMail } from '../jobs.ts';
-import { readSettings } from '../shop/catalog.ts';
+import { readLetterhead } from '../shop/face.ts';
 import { upcomingAppointmentStates } from '../states.ts';
-import { customerNameOf, serviceNamesOf } from '../views.ts';
-import { whenText } from './to-customers.ts';
+import { serviceNamesOf } from '../views.ts';
+import { whenText } from './wordings.ts';
 
 const subjects: Readonly<Record<BarberMail['kind'], string>> = {
-  requested: 'New request to confirm',
-  booked: 'New booking',
-  changed: 'Booking changed',
-  cancelled: 'Booking cancelled',
-  reassigned: 'Booking moved to another barber',
+  requested: translatable('New request to confirm'),
+  booked: translatable('New booking'),
+  changed: translatable('Booking changed'),
+  cancelled: translatable('Booking cancelled'),
+  reassigned: translatable('Booking moved to another barber'),
 };
 
 export async function wantsMails(from: BookingDatabaseReader, employeeId: number): Promise<boolean> {
@@ -51,18 +53,21 @@ export async function composeBarberMail(
 
   await fillAccountNames(context);
   const customer = await findCustomer(database, appointment.customerId);
-  const settings = await readSettings(database);
-  const when = whenText(mail.startsAtMs, settings.time_zone);
+  const shop = await readLetterhead(database);
+  const messages = await loadMessages(barber.language, shop.settings);
+  const { t } = messages;
+  const when = whenText(mail.startsAtMs, shop.settings.time_zone, messages);
+  const customerName = customer?.name ?? t('Deleted customer');
   return {
     id: jobId,
     personId: barber.id,
-    shop: settings,
+    shop,
+    messages,
     to: barber.email,
-    subject: `${subjects[mail.kind]}: ${when}`,
-    paragraphs: [
-      `${customerNameOf(customer)}: ${serviceNamesOf(appointment)}\n${when}`,
-      `Your calendar:\n${pageLink(config, '/calendar')}`,
-      'You can turn these mails off under Account.',
-    ],
+    recipientName: barber.name,
+    subject: `${t(subjects[mail.kind])}: ${when}`,
+    paragraphs: [`${customerName}: ${serviceNamesOf(appointment, t('Appointment'))}\n${when}`],
+    action: { label: t('Open the calendar'), url: pageLink(config, '/calendar') },
+    closing: t('You can turn these mails off under Account.'),
   };
 }

@@ -1,81 +1,20 @@
 import { DateTime } from 'luxon';
 import type { Roster } from '../../contracts/access.ts';
+import { loadMessages } from '../../languages/files.ts';
+import type { MessageCatalog } from '../../languages/messages.ts';
 import type { Composition } from '../../mail/outbox.ts';
 import { newLinkToken, pageLink } from '../../mail/settings.ts';
 import { type Appointment, findAppointment } from '../appointments.ts';
 import { type BookingContext, nowMsOf } from '../context.ts';
-import { findCustomer } from '../customers/customers.ts';
+import { accountIdOf, type CustomerRow, findCustomer } from '../customers/customers.ts';
 import { findEntry } from '../customers/waiting-list.ts';
 import { holdUntil, offerDeadlineMs } from '../holds.ts';
-import { calendarFile } from '../icalendar.ts';
-import type { AppointmentMail, AppointmentMailKind } from '../jobs.ts';
+import { invitationFile } from '../icalendar.ts';
+import type { AppointmentMail } from '../jobs.ts';
 import { limits } from '../limits.ts';
-import { readSettings } from '../shop/catalog.ts';
-import { barberNameOf, serviceNamesOf } from '../views.ts';
-
-interface Wording {
-  readonly subject: string;
-  readonly opening: string;
-  /** Introduces the link. */
-  readonly action: string;
-  readonly method?: 'REQUEST' | 'CANCEL';
-}
-
-const manage = 'Reschedule or cancel:';
-const rebook = 'Book another time, or delete your details:';
-
-// No mail repeats what a guest has typed, so nobody can use the shop to send their own words to a stranger.
-const wordings: Readonly<Record<AppointmentMailKind, Wording>> = {
-  hold: {
-    subject: 'Please confirm your booking',
-    opening: 'This time is not booked until you confirm it.',
-    action: 'Confirm it here, or ignore this mail if you did not ask for it:',
-  },
-  offer: {
-    subject: 'A time has become free',
-    opening: 'It is your turn on the waiting list. This time is free.',
-    action: 'Take it, or pass it on:',
-  },
-  requested: {
-    subject: 'Request received',
-    opening: 'We will write again when your barber has answered.',
-    action: manage,
-  },
-  confirmed: {
-    subject: 'Booked',
-    opening: 'Your appointment is confirmed.',
-    action: manage,
-    method: 'REQUEST',
-  },
-  moved: {
-    subject: 'Moved',
-    opening: 'Your appointment has changed. It is now:',
-    action: manage,
-    method: 'REQUEST',
-  },
-  reminder: { subject: 'Reminder', opening: 'We look forward to seeing you.', action: manage },
-  cancelled: {
-    subject: 'Cancelled',
-    opening: 'This appointment is cancelled.',
-    action: rebook,
-    method: 'CANCEL',
-  },
-  declined: {
-    subject: 'Not available',
-    opening: 'We are sorry that we cannot take this booking.',
-    action: rebook,
-  },
-  expired: {
-    subject: 'Not confirmed',
-    opening: 'We are sorry that we did not confirm this booking in time.',
-    action: rebook,
-  },
-  completed: { subject: 'Thank you for your visit', opening: 'How was it?', action: 'Rate your visit:' },
-};
-
-const dateFormat = 'cccc d LLLL yyyy';
-export const whenText = (atMs: number, zone: string): string =>
-  DateTime.fromMillis(atMs, { zone, locale: 'en' }).toFormat(`${dateFormat}, HH:mm`);
+import { readLetterhead } from '../shop/face.ts';
+import { serviceNamesOf } from '../views.ts';
+import { dateText, whenText, wordings } from './wordings.ts';
 
 export const isAboutHold = ({ kind }: AppointmentMail): boolean => kind === 'hold' || kind === 'offer';
 
@@ -115,58 +54,84 @@ export async function composeAppointmentMail(
   if (nowMsOf(context) >= usefulUntilMs) return 'late';
 
   const to = customer.email;
-  const settings = await readSettings(database);
-  const { subject, opening, action, method } = wordings[mail.kind];
-  const when = whenText(mail.startsAtMs, settings.time_zone);
-  const facts = [`${when} (${settings.time_zone})`];
-  let link = `Book another time:\n${pageLink(config, '/book')}`;
-  if (appointment?.token) {
-    const price = appointment.price.toLocaleString('en', {
-      style: 'currency',
-      currency: appointment.currency ?? settings.currency,
-    });
-    facts.push(
-      `${serviceNamesOf(appointment)} with ${barberNameOf(roster, appointment.employeeId)}`,
-      price,
-    );
-    link = `${action}\n${pageLink(config, `/visit/${mail.id}`, appointment.token)}`;
-  }
+  const shop = await readLetterhead(database);
+  const { settings } = shop;
+  const reader = await readerOf(customer, context);
+  const messages = await loadMessages(reader.language, settings);
+  const { t } = messages;
 
-  // Calendars are often shared, so the entry has no link.
+  const { subject, opening, action, method } = wordings[mail.kind];
+  const isTrusted = isBarberTrusted(appointment, roster);
+  const isNamed = customer.is_provisional === 0 && (isTrusted || accountIdOf(customer) !== undefined);
+  const when = whenText(mail.startsAtMs, settings.time_zone, messages);
+  const facts = [`${when} (${settings.time_zone})`];
+  if (isNamed && reader.name !== customer.name) facts.push(t('For {name}', { name: customer.name }));
+  if (appointment !== undefined) facts.push(...termsOf(appointment, roster, settings.currency, messages));
+
   const entry = {
     ...mail,
-    summary: `Appointment at ${settings.name}`,
+    summary: t('Appointment at {shop}', { shop: settings.name }),
     description: facts.join('\n'),
-    status: method === 'CANCEL' ? 'CANCELLED' : 'CONFIRMED',
-  } as const;
-  const calendar = method && {
-    method,
-    content: await calendarFile([entry], { settings, invitation: { method, to } }, context),
   };
+  const calendar = method && (await invitationFile(entry, settings, { method, to }, context));
 
   const deadlineMs = deadlineMsOf(mail, settings.time_zone, nowMsOf(context));
-  const remark = isAboutHold(mail)
-    ? `We hold it until ${whenText(deadlineMs, settings.time_zone)}.`
-    : reasonOf(appointment, roster);
+  const paragraphs = [t(opening), facts.join('\n')];
+  if (isAboutHold(mail))
+    paragraphs.push(
+      t('We hold it until {when}.', { when: whenText(deadlineMs, settings.time_zone, messages) }),
+    );
+  if (isTrusted && appointment?.cancelReason)
+    paragraphs.push(t('Reason: {reason}', { reason: appointment.cancelReason }));
+
   return {
     id: jobId,
     personId: customer.id,
-    shop: settings,
+    shop,
+    messages,
     to,
-    subject: `${subject}: ${when}`,
-    paragraphs: [opening, facts.join('\n'), remark, link].filter(Boolean),
+    recipientName: isNamed ? reader.name : undefined,
+    subject: `${t(subject)}: ${when}`,
+    paragraphs,
+    action: appointment?.token
+      ? { label: t(action), url: pageLink(config, `/visit/${mail.id}`, appointment.token) }
+      : { label: t('Book another time'), url: pageLink(config, '/book') },
+    closing: mail.kind === 'hold' ? t('If you did not expect this mail, ignore it.') : undefined,
     calendar,
     ...(isAboutHold(mail) && { afterwards: () => startHoldDeadline(mail.id, deadlineMs, context) }),
   };
 }
 
-/** In an open shop anybody can be a barber, so the words of an uninvited one are not mailed. */
-function reasonOf(appointment: Appointment | undefined, { mode, staff }: Roster): string {
-  if (!appointment?.cancelReason) return '';
-  const isTrusted =
-    mode === 'managed' || staff.some((each) => each.id === appointment.employeeId && each.is_trusted);
-  return isTrusted ? `Reason: ${appointment.cancelReason}` : '';
+/** A child's mails are read by the holder of the account that books for them. */
+async function readerOf(
+  customer: CustomerRow,
+  { authen }: BookingContext,
+): Promise<Pick<CustomerRow, 'name' | 'language'>> {
+  const accountId = accountIdOf(customer);
+  const [account] = accountId === undefined ? [] : await authen.contacts({ ids: [accountId] });
+  return { name: account?.name ?? customer.name, language: account?.language ?? customer.language };
 }
+
+function termsOf(
+  appointment: Appointment,
+  roster: Roster,
+  shopCurrency: string,
+  { t, locale }: MessageCatalog,
+): string[] {
+  const services = serviceNamesOf(appointment, t('Appointment'));
+  const barber = roster.staff.find(({ id }) => id === appointment.employeeId)?.name;
+  return [
+    barber === undefined ? services : t('{services} with {barber}', { services, barber }),
+    appointment.price.toLocaleString(locale, {
+      style: 'currency',
+      currency: appointment.currency ?? shopCurrency,
+    }),
+  ];
+}
+
+/** In an open shop any user can be a barber, so what an uninvited one has typed is not mailed. */
+const isBarberTrusted = (appointment: Appointment | undefined, { mode, staff }: Roster): boolean =>
+  mode === 'managed' || staff.some((each) => each.id === appointment?.employeeId && each.is_trusted);
 
 const deadlineMsOf = ({ kind, startsAtMs }: AppointmentMail, zone: string, nowMs: number): number =>
   Math.min(startsAtMs, kind === 'offer' ? offerDeadlineMs(zone, nowMs) : nowMs + limits.holdMs);
@@ -178,26 +143,26 @@ function startHoldDeadline(id: number, deadlineMs: number, { database }: Booking
   });
 }
 
-export async function composeWaitingMail(
-  id: number,
-  { database, config }: BookingContext,
-): Promise<Composition> {
+export async function composeWaitingMail(id: number, context: BookingContext): Promise<Composition> {
+  const { database, config } = context;
   const entry = await findEntry(database, id);
   if (entry === undefined) return 'late';
-  const to = (await findCustomer(database, entry.customer_id))?.email;
-  if (!to) return 'superseded';
+  const customer = await findCustomer(database, entry.customer_id);
+  if (!customer?.email) return 'superseded';
 
-  const day = DateTime.fromISO(entry.date, { locale: 'en' }).toFormat(dateFormat);
+  const shop = await readLetterhead(database);
+  const messages = await loadMessages((await readerOf(customer, context)).language, shop.settings);
+  const { t } = messages;
+  const day = dateText(DateTime.fromISO(entry.date), messages);
   return {
     id: entry.token,
     personId: entry.customer_id,
-    shop: await readSettings(database),
-    to,
-    subject: `Waiting list: ${day}`,
-    paragraphs: [
-      `Confirm that you want to hear from us if a time becomes free on ${day}:`,
-      pageLink(config, `/waiting/${id}`, entry.token),
-      'The same link takes you off the list. If you did not ask for this, ignore this mail.',
-    ],
+    shop,
+    messages,
+    to: customer.email,
+    subject: `${t('Waiting list')}: ${day}`,
+    paragraphs: [t('Confirm that you want to hear from us if a time becomes free on {day}.', { day })],
+    action: { label: t('Join the waiting list'), url: pageLink(config, `/waiting/${id}`, entry.token) },
+    closing: t('The same link takes you off the list. If you did not ask for this, ignore this mail.'),
   };
 }

@@ -5,6 +5,7 @@ import { limits } from '../../limits.ts';
 import type { BookingDatabaseReader } from '../appointments.ts';
 import type { BookingContext } from '../context.ts';
 import type { WorkingHoursConfig } from '../hours.ts';
+import { withFormerBarbers } from '../transfer/former-barbers.ts';
 
 /** What can be booked, with whom, and by which rules. */
 export interface Catalog {
@@ -43,7 +44,12 @@ export async function readSettings(from: BookingDatabaseReader): Promise<StoredS
 
 export async function readCatalog(from: BookingDatabaseReader, { staff }: Roster): Promise<Catalog> {
   const settings = await readSettings(from);
-  const serviceRows = await from.selectFrom('services').selectAll().orderBy('id').execute();
+  const serviceRows = await from
+    .selectFrom('services')
+    .selectAll()
+    .orderBy('position')
+    .orderBy('id')
+    .execute();
   const services = serviceRows.map((row) => ({ ...row, barber_ids: JSON.parse(row.barber_ids) }));
 
   const hourRows = await from
@@ -62,10 +68,10 @@ export async function readCatalog(from: BookingDatabaseReader, { staff }: Roster
 }
 
 /** Asks authen who works here. Call it before a transaction, not in one. */
-export async function fetchRoster({ authen, state }: BookingContext): Promise<Roster> {
+export async function fetchRoster({ authen, database, state }: BookingContext): Promise<Roster> {
   const roster = await authen.roster();
   state.lastMode = roster.mode;
-  return roster;
+  return withFormerBarbers(database, roster);
 }
 
 /** Asks authen for the mode. While authen is down, it returns the last one that this instance has seen. */

@@ -1,7 +1,9 @@
+import { sql } from 'holdfast';
 import type { Roster, StaffMember } from '../../contracts/access.ts';
 import { userLockKey } from '../../deletion/wire.ts';
+import { loadMessages, readTranslations } from '../../languages/files.ts';
 import { mailIsOffError, sendMail } from '../../mail/send.ts';
-import { mailDeliveryOf, newLinkToken, publicOriginOf } from '../../mail/settings.ts';
+import { mailDeliveryOf, newLinkToken, pageLink, publicOriginOf } from '../../mail/settings.ts';
 import { permissionDeniedError } from '../../responses.ts';
 import { isOwner } from '../../tokens.ts';
 import { type BookingTransaction, wakeWaitingList } from '../appointments.ts';
@@ -9,8 +11,9 @@ import { type BookingHandlers, nowMsOf } from '../context.ts';
 import { requireCountry } from '../customers/phones.ts';
 import { isUserErased } from '../deletion.ts';
 import { invalidError, notFoundError } from '../errors.ts';
-import { fetchRoster, readCatalog, readSettings } from './catalog.ts';
+import { fetchRoster, readCatalog } from './catalog.ts';
 import { changeShop } from './collisions.ts';
+import { readFace, readLetterhead } from './face.ts';
 import { removeHours, storeHours } from './working-time.ts';
 
 /** The shop's settings, services, hours and closed times. */
@@ -24,6 +27,7 @@ export const shopHandlers = {
     );
     return {
       ...catalog,
+      face: await readFace(database),
       is_set_up: catalog.settings.isSetUp,
       has_owner: roster.staff.some((member) => member.is_owner),
       mode: roster.mode,
@@ -36,7 +40,11 @@ export const shopHandlers = {
     changeShop(context, { keep_ids, cancel_ids, cancel_reason }, async (tx, roster) => {
       const before = await readCatalog(tx, roster);
       if (given.country !== undefined) await requireCountry(given.country);
-      const settings = JSON.stringify({ ...given, country: given.country ?? before.settings.country });
+      if (given.language !== undefined && (await readTranslations(given.language)) === undefined)
+        throw invalidError(`The shop has no translation for ${given.language}.`);
+
+      const { isSetUp: _, ...kept } = before.settings;
+      const settings = JSON.stringify({ ...kept, ...given });
       await tx
         .insertInto('shop_settings')
         .values({ id: 1, settings })
@@ -69,13 +77,25 @@ export const shopHandlers = {
         throw invalidError('A service has this name already.');
 
       const row = { ...service, barber_ids: JSON.stringify(service.barber_ids) };
-      if (id === undefined) return tx.insertInto('services').values(row).execute();
+      const position = sql<number>`(SELECT COALESCE(MAX(position), 0) FROM services)`;
+      if (id === undefined)
+        return tx
+          .insertInto('services')
+          .values({ ...row, position })
+          .execute();
       return tx
         .updateTable('services')
         .set(row)
         .where('id', '=', id)
         .returning('id')
         .executeTakeFirstOrThrow(() => notFoundError('Service'));
+    }),
+
+  orderServices: ({ ids }, { database }) =>
+    database.transaction().execute(async (tx) => {
+      await tx.updateTable('services').set({ position: ids.length }).execute();
+      for (const [position, id] of ids.entries())
+        await tx.updateTable('services').set({ position }).where('id', '=', id).execute();
     }),
 
   removeService: (input, context) =>
@@ -136,13 +156,17 @@ export const shopHandlers = {
     const { database, config } = context;
     if (mailDeliveryOf(config, (await fetchRoster(context)).is_demo) === 'off') throw mailIsOffError();
 
-    const paragraphs = [`Your shop can send mail. Its links lead to ${publicOriginOf(config)}`];
+    const shop = await readLetterhead(database);
+    const messages = await loadMessages(undefined, shop.settings);
+    const { t } = messages;
     const mail = {
       id: newLinkToken(),
-      shop: await readSettings(database),
+      shop,
+      messages,
       to: email,
-      subject: 'Test mail',
-      paragraphs,
+      subject: t('Test mail'),
+      paragraphs: [t('Your shop can send mail. Its links lead to {url}', { url: publicOriginOf(config) })],
+      action: { label: t('Go to the shop'), url: pageLink(config, '/book') },
     };
     return { problem: (await sendMail(config, mail))?.text ?? null };
   },

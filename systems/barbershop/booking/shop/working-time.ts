@@ -10,7 +10,13 @@ export async function storeHours(
   given: WorkingHoursConfig,
   nowMs: number,
 ): Promise<void> {
-  const hours = JSON.stringify(given);
+  const stored = await tx
+    .selectFrom('working_hours')
+    .select('hours')
+    .where('employee_id', '=', employeeId)
+    .executeTakeFirst();
+  const dates = given.dates ?? (stored && JSON.parse(stored.hours).dates);
+  const hours = JSON.stringify({ ...given, dates });
   await tx
     .insertInto('working_hours')
     .values({ employee_id: employeeId, hours })

@@ -1,5 +1,7 @@
 import { useState } from 'react';
+import { translatable } from '../../languages/source.ts';
 import { Form, FormField, SubmitButton } from '../form.tsx';
+import { richText, t } from '../language.ts';
 import { changePassword, signOut } from '../session/account.ts';
 import type { Session } from '../session/session.ts';
 import { useShopState } from '../shop.tsx';
@@ -7,25 +9,32 @@ import { PageHeading } from '../title.tsx';
 import { AccountDeletion } from './deletion.tsx';
 import { BookingMails, EmailAddress } from './email.tsx';
 
-const types = { customer: 'Customer', employee: 'Barber', admin: 'Owner' } as const;
+const types = {
+  customer: translatable('Customer'),
+  employee: translatable('Barber'),
+  admin: translatable('Owner'),
+} as const;
 
 export function AccountPage({ session }: { readonly session: Session }) {
   const hasMail = (useShopState().value?.mail ?? 'off') !== 'off';
   return (
     <div className="sheet account">
-      <PageHeading>Account</PageHeading>
+      <PageHeading>{t('Account')}</PageHeading>
       <p className="lead">
-        {session.firstName} {session.lastName}, signed in as <strong>{session.username}</strong> ·{' '}
-        {types[session.userType]}
+        {richText('{name}, signed in as {username}', {
+          name: `${session.firstName} ${session.lastName}`,
+          username: <strong>{session.username}</strong>,
+        })}{' '}
+        · {t(types[session.userType])}
       </p>
       {hasMail && <EmailAddress />}
       {hasMail && session.userType !== 'customer' && <BookingMails id={session.userId} />}
       <Password />
       <section>
-        <h2>Sign out</h2>
-        <p>On this and on all other devices.</p>
+        <h2>{t('Sign out')}</h2>
+        <p>{t('On this and on all other devices.')}</p>
         <button type="button" onClick={signOut}>
-          Sign out
+          {t('Sign out')}
         </button>
       </section>
       <AccountDeletion session={session} />
@@ -42,17 +51,22 @@ function Password() {
   };
   return (
     <section>
-      <h2>Password</h2>
+      <h2>{t('Password')}</h2>
       <Form send={change}>
         <FormField
-          label="Current password"
+          label={t('Current password')}
           name="password"
           type="password"
           autoComplete="current-password"
         />
-        <FormField label="New password" name="new_password" type="password" autoComplete="new-password" />
-        <SubmitButton>Change password</SubmitButton>
-        <p role="status">{isChanged && 'Changed. Other devices have to sign in again.'}</p>
+        <FormField
+          label={t('New password')}
+          name="new_password"
+          type="password"
+          autoComplete="new-password"
+        />
+        <SubmitButton>{t('Change password')}</SubmitButton>
+        <p role="status">{isChanged && t('Changed. Other devices have to sign in again.')}</p>
       </Form>
     </section>
   );

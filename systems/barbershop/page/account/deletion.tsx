@@ -1,6 +1,8 @@
 import { useEffect, useState } from 'react';
+import { translatable } from '../../languages/source.ts';
 import { DialogButton } from '../actions.tsx';
 import { ErrorMessage } from '../form.tsx';
+import { t } from '../language.ts';
 import { limits } from '../limits.ts';
 import { deleteAccount } from '../session/account.ts';
 import { authenApi, gatewayApi } from '../session/clients.ts';
@@ -11,8 +13,10 @@ import { useAsyncAction } from '../use-attempt.ts';
 import { useAsyncValue } from '../use-loaded.ts';
 
 const consequences = {
-  open: 'Your account, appointments and conversations are deleted, also for the other side.',
-  managed: 'Your account and conversations are deleted. Past visits stay in the books without your name.',
+  open: translatable('Your account, appointments and conversations are deleted, also for the other side.'),
+  managed: translatable(
+    'Your account and conversations are deleted. Past visits stay in the books without your name.',
+  ),
 };
 
 /** Deletes the account now or after a grace period, during which the deletion can be cancelled. */
@@ -40,23 +44,26 @@ export function AccountDeletion({ session }: { readonly session: Session }) {
     setAccepted(true);
   };
   const at = new Date(first?.erases_at ?? 0);
-  const when = `${formatDay(at)} at ${formatTime(at)}`;
+  const when = { day: formatDay(at), time: formatTime(at) };
   return (
     <section>
-      <h2>Delete account</h2>
+      <h2>{t('Delete account')}</h2>
       <p role="status">
         {isPending
-          ? `Your account will be deleted on ${when}. Until then your conversations are hidden.`
-          : consequences[mode]}
-        {isAccepted && ' One moment …'}
+          ? t(
+              'Your account will be deleted on {day} at {time}. Until then your conversations are hidden.',
+              when,
+            )
+          : t(consequences[mode])}
+        {isAccepted && ` ${t('One moment …')}`}
       </p>
       {isPending && (
         <button type="button" className="main" onClick={() => attempt(keep)}>
-          Keep my account
+          {t('Keep my account')}
         </button>
       )}
       {problem !== '' && <ErrorMessage>{problem}</ErrorMessage>}
-      <DialogButton label="Delete account" title="Delete your account?" className="grave">
+      <DialogButton label={t('Delete account')} title={t('Delete your account?')} className="grave">
         {(close) => (
           <Confirmation schedule={isPending || isAccepted ? undefined : schedule} close={close} />
         )}
@@ -74,20 +81,26 @@ function Confirmation({ schedule, close }: ConfirmationProps) {
   const [problem, attempt] = useAsyncAction();
   return (
     <>
-      <p>Deleting it now cannot be undone, and you must cancel upcoming appointments first.</p>
-      {schedule && <p>If you delete it in {limits.graceDays} days, you can change your mind until then.</p>}
+      <p>{t('Deleting it now cannot be undone, and you must cancel upcoming appointments first.')}</p>
+      {schedule && (
+        <p>
+          {t('If you delete it in {days} days, you can change your mind until then.', {
+            days: limits.graceDays,
+          })}
+        </p>
+      )}
       <ErrorMessage>{problem}</ErrorMessage>
       <div className="buttons">
         <button type="button" onClick={close}>
-          Keep it
+          {t('Keep it')}
         </button>
         {schedule && (
           <button type="button" onClick={() => attempt(() => schedule().then(close))}>
-            In {limits.graceDays} days
+            {t('In {days} days', { days: limits.graceDays })}
           </button>
         )}
         <button type="button" className="grave" onClick={() => attempt(deleteAccount)}>
-          Delete it now
+          {t('Delete it now')}
         </button>
       </div>
     </>

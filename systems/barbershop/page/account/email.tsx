@@ -1,6 +1,7 @@
 import { useCallback } from 'react';
 import { ActionButton } from '../actions.tsx';
 import { Form, FormField, SubmitButton } from '../form.tsx';
+import { currentLanguage, t } from '../language.ts';
 import { authenApi, bookingApi } from '../session/clients.ts';
 import { useAsyncValue } from '../use-loaded.ts';
 
@@ -8,16 +9,18 @@ export function EmailAddress() {
   const { value, reload } = useAsyncValue(authenApi.email);
   return (
     <section>
-      <h2>Email</h2>
+      <h2>{t('Email')}</h2>
       <p role="status">
         {value?.verified
-          ? `Your address is ${value.verified}.`
-          : 'You get no mails until you confirm an address.'}
-        {value?.pending && ` Open the link that we sent to ${value.pending}.`}
+          ? t('Your address is {email}.', { email: value.verified })
+          : t('You get no mails until you confirm an address.')}{' '}
+        {value?.pending && t('Open the link that we sent to {email}.', { email: value.pending })}
       </p>
-      <Form send={({ email = '' }) => authenApi.setEmail({ email }).then(reload)}>
-        <FormField label="Email address" name="email" type="email" autoComplete="email" />
-        <SubmitButton>Send confirmation link</SubmitButton>
+      <Form
+        send={({ email = '' }) => authenApi.setEmail({ email, language: currentLanguage() }).then(reload)}
+      >
+        <FormField label={t('Email address')} name="email" type="email" autoComplete="email" />
+        <SubmitButton>{t('Send confirmation link')}</SubmitButton>
       </Form>
     </section>
   );
@@ -28,12 +31,12 @@ export function BookingMails({ id }: { readonly id: number }) {
   if (value === undefined) return null;
   return (
     <section>
-      <h2>Mails about your bookings</h2>
+      <h2>{t('Mails about your bookings')}</h2>
       <p role="status">
-        {value.is_on ? 'You are told when another person books, moves or cancels.' : 'They are off.'}
+        {value.is_on ? t('You are told when another person books, moves or cancels.') : t('They are off.')}
       </p>
       <ActionButton run={() => bookingApi.setBarberMails({ id, is_on: !value.is_on }).then(reload)}>
-        {value.is_on ? 'Turn them off' : 'Turn them on'}
+        {value.is_on ? t('Turn them off') : t('Turn them on')}
       </ActionButton>
     </section>
   );

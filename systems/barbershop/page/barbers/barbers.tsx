@@ -1,6 +1,7 @@
 import { ActionButton } from '../actions.tsx';
 import { navigate } from '../address.ts';
 import { findOrStartChat } from '../chats/chats.ts';
+import { t } from '../language.ts';
 import type { Session } from '../session/session.ts';
 import { PageHeading } from '../title.tsx';
 import { useAsyncValue } from '../use-loaded.ts';
@@ -12,9 +13,9 @@ export function BarbersPage({ session }: { readonly session: Session }) {
   const isCustomer = session.userType === 'customer';
   return (
     <div className="sheet">
-      <PageHeading>Barbers</PageHeading>
+      <PageHeading>{t('Barbers')}</PageHeading>
       <p className="lead">
-        {isCustomer ? 'Book a time, or ask about a style.' : 'The barbers of this shop.'}
+        {isCustomer ? t('Book a time, or ask about a style.') : t('The barbers of this shop.')}
       </p>
       <BarberList barbers={barbers} actions={(barber) => isCustomer && <BarberActions barber={barber} />} />
     </div>
@@ -26,10 +27,14 @@ function BarberActions({ barber }: { readonly barber: Barber }) {
   return (
     <div className="actions">
       <button type="button" onClick={() => navigate(`/book/${barber.id}`)}>
-        Book{name}
+        {t('Book')}
+        {name}
       </button>
       {!barber.needsBookingToChat && (
-        <ActionButton run={async () => navigate(await findOrStartChat(barber.id))}>Talk{name}</ActionButton>
+        <ActionButton run={async () => navigate(await findOrStartChat(barber.id))}>
+          {t('Talk')}
+          {name}
+        </ActionButton>
       )}
     </div>
   );

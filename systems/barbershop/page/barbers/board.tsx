@@ -1,5 +1,6 @@
 import type { ReactNode } from 'react';
 import type { Barber as Employee } from '../../contracts/authen.ts';
+import { t } from '../language.ts';
 import { EmptyStateNotice, LoadFailureNotice } from '../notice.tsx';
 import { anonymousAuthenApi, anonymousBookingApi } from '../session/clients.ts';
 import { type AsyncValueState, useAsyncValue } from '../use-loaded.ts';
@@ -30,7 +31,7 @@ export async function listBarbers(): Promise<readonly Barber[]> {
 export function BarberRatings() {
   return (
     <section className="board">
-      <h2>Our barbers</h2>
+      <h2>{t('Our barbers')}</h2>
       <BarberList barbers={useAsyncValue(listBarbers)} />
     </section>
   );
@@ -44,12 +45,14 @@ interface BarberListProps {
 
 export function BarberList({ barbers: { value, hasFailed, reload }, actions }: BarberListProps) {
   if (value === undefined) {
-    if (!hasFailed) return <EmptyStateNotice waits>Looking who is in …</EmptyStateNotice>;
+    if (!hasFailed) return <EmptyStateNotice waits>{t('Looking who is in …')}</EmptyStateNotice>;
     return (
-      <LoadFailureNotice retry={reload}>The list of barbers cannot be loaded right now.</LoadFailureNotice>
+      <LoadFailureNotice retry={reload}>
+        {t('The list of barbers cannot be loaded right now.')}
+      </LoadFailureNotice>
     );
   }
-  if (value.length === 0) return <EmptyStateNotice>No barber has signed up yet.</EmptyStateNotice>;
+  if (value.length === 0) return <EmptyStateNotice>{t('No barber has signed up yet.')}</EmptyStateNotice>;
   return (
     <ul className="barbers">
       {value.map((barber) => (

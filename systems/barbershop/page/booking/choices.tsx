@@ -1,6 +1,7 @@
 import type { Shop, ShopBarber } from '../../contracts/shop.ts';
+import { t } from '../language.ts';
 import { useShop } from '../shop.tsx';
-import { moneyText } from '../shop-format.ts';
+import { moneyText, ratingText } from '../shop-format.ts';
 
 export const barbersOffering = ({ barbers, services }: Shop, serviceIds: readonly number[]): ShopBarber[] =>
   barbers.filter((barber) =>
@@ -10,18 +11,19 @@ export const barbersOffering = ({ barbers, services }: Shop, serviceIds: readonl
   );
 
 interface ServiceChoiceProps {
+  readonly isDescribed?: boolean;
   readonly chosen: readonly number[];
   readonly choose: (ids: number[]) => void;
 }
 
-export function ServiceChoice({ chosen, choose }: ServiceChoiceProps) {
+export function ServiceChoice({ chosen, choose, isDescribed }: ServiceChoiceProps) {
   const shop = useShop();
   if (shop.services.length === 0) return null;
   const services = shop.services.filter(({ id }) => barbersOffering(shop, [id]).length > 0);
   return (
     <fieldset className="options">
-      <legend>Services</legend>
-      {services.map(({ id, name, minutes, price }) => (
+      <legend>{t('Services')}</legend>
+      {services.map(({ id, name, description, minutes, price }) => (
         <label key={id}>
           <input
             type="checkbox"
@@ -31,7 +33,11 @@ export function ServiceChoice({ chosen, choose }: ServiceChoiceProps) {
             }
           />
           <span>
-            {name} <small>{minutes} min</small>
+            {name}{' '}
+            <small>
+              {t('{minutes} min', { minutes })}
+              {isDescribed && description && ` · ${description}`}
+            </small>
           </span>
           <b>{moneyText(price)}</b>
         </label>
@@ -49,12 +55,12 @@ interface BarberChoiceProps {
 export function BarberChoice({ barbers, chosen, choose }: BarberChoiceProps) {
   return (
     <fieldset className="options chips">
-      <legend>Barber</legend>
-      {[{ id: undefined, name: 'Anyone', rating: '0' }, ...barbers].map(({ id, name, rating }) => (
+      <legend>{t('Barber')}</legend>
+      {[{ id: undefined, name: t('Anyone'), rating: '0' }, ...barbers].map(({ id, name, rating }) => (
         <label key={id ?? 0}>
           <input type="radio" name="barber" checked={id === chosen} onChange={() => choose(id)} />
           <span>{name}</span>
-          {Number(rating) > 0 && <small>★ {rating}</small>}
+          {Number(rating) > 0 && <small>★ {ratingText(rating)}</small>}
         </label>
       ))}
     </fieldset>

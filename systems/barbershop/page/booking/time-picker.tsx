@@ -2,6 +2,7 @@ import { type ReactNode, useCallback, useState } from 'react';
 import type { FreeTimes } from '../../contracts/visits.ts';
 import { DateStepper } from '../date-stepper.tsx';
 import { ErrorMessage } from '../form.tsx';
+import { richText, t } from '../language.ts';
 import { limits } from '../limits.ts';
 import { LoadingPlaceholder } from '../notice.tsx';
 import { shopSettings } from '../shop.tsx';
@@ -30,8 +31,9 @@ export function TimePicker({ load, confirm, whenFull, firstDate = '' }: TimePick
   const { days = [], next_date: nextDate } = loaded.value ?? {};
   const day =
     days.find(({ date }) => date === chosenDate) ?? days.find(({ date }) => date === nextDate) ?? days[0];
-  if (day === undefined) return <LoadingPlaceholder what="the free times" loaded={loaded} />;
+  if (day === undefined) return <LoadingPlaceholder loaded={loaded} />;
 
+  const zone = shopSettings()?.time_zone.replaceAll('_', ' ') ?? '';
   const showFrom = (date: string): void => setFrom(date < shopToday() ? shopToday() : date);
   const goTo = (date: string): void => {
     showFrom(date);
@@ -45,7 +47,7 @@ export function TimePicker({ load, confirm, whenFull, firstDate = '' }: TimePick
   return (
     <section className="stack">
       <div className="heading">
-        <h2>Time</h2>
+        <h2>{t('Time')}</h2>
         <DateStepper
           date={day.date}
           unit="week"
@@ -55,12 +57,11 @@ export function TimePicker({ load, confirm, whenFull, firstDate = '' }: TimePick
       </div>
       <DayStrip days={days} chosen={day.date} choose={setChosenDate} />
       <p role="status">
-        <b>{dayText(day.date)}</b>
-        {day.times.length === 0 && (day.is_full ? ' is fully booked.' : ' has no times to book.')}
+        <DayStatus day={day} />
       </p>
-      {loaded.hasFailed && <ErrorMessage>The free times could not be refreshed.</ErrorMessage>}
+      {loaded.hasFailed && <ErrorMessage>{t('The free times could not be refreshed.')}</ErrorMessage>}
       {day.times.length > 0 ? (
-        <fieldset className="slots" aria-label="Free times">
+        <fieldset className="slots" aria-label={t('Free times')}>
           {day.times.map((each) => (
             <button key={each} type="button" onClick={() => setTime(each)}>
               {clockText(each)}
@@ -72,15 +73,23 @@ export function TimePicker({ load, confirm, whenFull, firstDate = '' }: TimePick
           {day.is_full && whenFull?.(day.date)}
           {nextDate && (
             <button type="button" onClick={() => goTo(nextDate)}>
-              Free on {dayText(nextDate, 'short')}
+              {t('Free on {day}', { day: dayText(nextDate, 'short') })}
             </button>
           )}
         </div>
       )}
-      <small>Times are those of the shop ({shopSettings()?.time_zone.replaceAll('_', ' ')}).</small>
+      <small>{t('Times are those of the shop ({zone}).', { zone })}</small>
       {time !== undefined && confirm(time, close)}
     </section>
   );
+}
+
+function DayStatus({ day: { date, times, is_full: isFull } }: { readonly day: FreeTimes['days'][number] }) {
+  const day = <b>{dayText(date)}</b>;
+  if (times.length > 0) return day;
+  return isFull
+    ? richText('{day} is fully booked.', { day })
+    : richText('{day} has no times to book.', { day });
 }
 
 function DayStrip({
@@ -93,7 +102,7 @@ function DayStrip({
   readonly choose: (date: string) => void;
 }) {
   return (
-    <fieldset className="days" aria-label="Days">
+    <fieldset className="days" aria-label={t('Days')}>
       {days.map(({ date, times, is_full: isFull }) => (
         <button
           key={date}
@@ -103,7 +112,7 @@ function DayStrip({
           onClick={() => choose(date)}
         >
           <span>{inShop(date).weekdayShort}</span> <b>{inShop(date).day}</b>{' '}
-          <span>{isFull ? 'full' : inShop(date).monthShort}</span>
+          <span>{isFull ? t('full') : inShop(date).monthShort}</span>
         </button>
       ))}
     </fieldset>

@@ -2,6 +2,7 @@ import { useState } from 'react';
 import type { Visit } from '../../contracts/visits.ts';
 import { ServiceChoice } from '../booking/choices.tsx';
 import { Form, FormField, PriceField, SubmitButton } from '../form.tsx';
+import { t } from '../language.ts';
 import { bookingApi } from '../session/clients.ts';
 import { useShop } from '../shop.tsx';
 import { readTypedPrice } from '../typed-price.ts';
@@ -40,7 +41,7 @@ export function AmendForm({ visit, done }: { readonly visit: Visit; readonly don
       <ServiceChoice chosen={serviceIds ?? visit.services.map(({ id }) => id)} choose={choose} />
       <div className="pair">
         <FormField
-          label="Length (min)"
+          label={t('Length (min)')}
           name="minutes"
           type="number"
           min={keepsLength ? 0 : 1}
@@ -54,7 +55,7 @@ export function AmendForm({ visit, done }: { readonly visit: Visit; readonly don
           onChange={({ target }) => setPrice(target.value)}
         />
       </div>
-      <SubmitButton>Save changes</SubmitButton>
+      <SubmitButton>{t('Save changes')}</SubmitButton>
     </Form>
   );
 }

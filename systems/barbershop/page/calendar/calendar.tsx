@@ -4,6 +4,7 @@ import type { Block, Calendar } from '../../contracts/desk.ts';
 import type { Visit } from '../../contracts/visits.ts';
 import { DateStepper } from '../date-stepper.tsx';
 import { ErrorMessage } from '../form.tsx';
+import { t } from '../language.ts';
 import { Link } from '../link.tsx';
 import { Modal } from '../modal.tsx';
 import { LoadingPlaceholder } from '../notice.tsx';
@@ -11,7 +12,7 @@ import type { Session } from '../session/session.ts';
 import { BlockButton, BlockDetails } from '../settings/blocks.tsx';
 import { NextStep } from '../settings/warnings.tsx';
 import { useShop } from '../shop.tsx';
-import { dateOf, dayText, inShop, plusDays, shopToday } from '../shop-format.ts';
+import { dateOf, dayText, inShop, nameText, plusDays, shopToday } from '../shop-format.ts';
 import { PageHeading } from '../title.tsx';
 import { DayView } from './day-view.tsx';
 import { VisitEntry } from './entries.tsx';
@@ -48,7 +49,7 @@ export function CalendarPage({ session }: { readonly session: Session }) {
 
   return (
     <div className="sheet wide stack calendar">
-      <PageHeading>Calendar</PageHeading>
+      <PageHeading>{t('Calendar')}</PageHeading>
       <NextStep session={session} />
       <div className="buttons toolbar">
         <DateStepper
@@ -58,29 +59,29 @@ export function CalendarPage({ session }: { readonly session: Session }) {
           goTo={setDate}
         />
         <button type="button" onClick={() => setDate(undefined)}>
-          Today
+          {t('Today')}
         </button>
         <button
           type="button"
           aria-pressed={unit === 'week'}
           onClick={() => setUnit(unit === 'day' ? 'week' : 'day')}
         >
-          Week
+          {t('Week')}
         </button>
         <select
-          aria-label="Show"
+          aria-label={t('Show')}
           value={barberId}
           onChange={({ target }) => setBarberId(Number(target.value))}
         >
-          <option value={0}>All barbers</option>
+          <option value={0}>{t('All barbers')}</option>
           {calendar?.barbers.map(({ id, name }) => (
             <option key={id} value={id}>
-              {name}
+              {nameText(name)}
             </option>
           ))}
         </select>
         <BlockButton
-          label="Block time"
+          label={t('Block time')}
           date={date}
           barberId={session.userType === 'admin' ? undefined : session.userId}
           saved={loaded.reload}
@@ -90,11 +91,13 @@ export function CalendarPage({ session }: { readonly session: Session }) {
           className="main"
           onClick={() => select({ kind: 'new', barberId: barberId || session.userId })}
         >
-          New booking
+          {t('New booking')}
         </button>
       </div>
-      {calendar === undefined && <LoadingPlaceholder what="the calendar" loaded={loaded} />}
-      {calendar && loaded.hasFailed && <ErrorMessage>No connection: this may be out of date.</ErrorMessage>}
+      {calendar === undefined && <LoadingPlaceholder loaded={loaded} />}
+      {calendar && loaded.hasFailed && (
+        <ErrorMessage>{t('No connection: this may be out of date.')}</ErrorMessage>
+      )}
       {calendar && <Views {...{ calendar, barberId, select }} isWeek={calendar.days > 1} />}
       {calendar && selection && (
         <Dialogs
@@ -129,22 +132,23 @@ function Views({
   return (
     <>
       <VisitList
-        title="Their barber has left: move or cancel"
+        title={t('Their barber has left: move or cancel')}
         visits={calendar.without_barber}
         select={select}
       />
-      <VisitList title="Our mail did not reach them" visits={calendar.unmailed_holds} select={select} />
-      <VisitList title="To confirm" visits={calendar.requests} select={select} />
-      <h2>
-        {isWeek && 'Week of '}
-        {dayText(calendar.from)}
-      </h2>
+      <VisitList
+        title={t('Our mail did not reach them')}
+        visits={calendar.unmailed_holds}
+        select={select}
+      />
+      <VisitList title={t('To confirm')} visits={calendar.requests} select={select} />
+      <h2>{isWeek ? t('Week of {day}', { day: dayText(calendar.from) }) : dayText(calendar.from)}</h2>
       {isWeek ? (
         <WeekView calendar={shown} select={select} />
       ) : (
         <DayView calendar={shown} select={select} />
       )}
-      {calendar.waiting.length > 0 && <h2>Waiting list</h2>}
+      {calendar.waiting.length > 0 && <h2>{t('Waiting list')}</h2>}
       <ul className="rows">
         {calendar.waiting.map(({ id, date, customer, customer_id: customerId }) => (
           <li key={id}>
@@ -153,7 +157,7 @@ function Views({
         ))}
       </ul>
       <VisitList
-        title="Cancelled or missed"
+        title={t('Cancelled or missed')}
         visits={visits.filter((visit) => !holdsTime(visit))}
         select={select}
       />
@@ -176,7 +180,7 @@ function VisitList({
             key={visit.id}
             visit={visit}
             select={select}
-            detail={`${dayText(visit.starts_at, 'short')} · ${visit.barber}`}
+            detail={`${dayText(visit.starts_at, 'short')} · ${nameText(visit.barber)}`}
           />
         ))}
       </div>
@@ -197,13 +201,13 @@ function Dialogs({
 }) {
   if (selection.kind === 'new')
     return (
-      <Modal title="New booking" close={close}>
+      <Modal title={t('New booking')} close={close}>
         <NewBookingForm {...selection} date={date} done={close} />
       </Modal>
     );
   if (selection.kind === 'block')
     return (
-      <Modal title="Blocked time" close={close}>
+      <Modal title={t('Blocked time')} close={close}>
         <BlockDetails block={selection.block} removed={close} />
       </Modal>
     );

@@ -1,8 +1,9 @@
 import { type CSSProperties, type RefObject, useLayoutEffect, useRef } from 'react';
 import type { Block, Calendar } from '../../contracts/desk.ts';
 import type { Visit } from '../../contracts/visits.ts';
+import { t } from '../language.ts';
 import { EmptyStateNotice } from '../notice.tsx';
-import { clockText, inShop, plusDays, shopToday } from '../shop-format.ts';
+import { clockText, inShop, nameText, plusDays, shopToday } from '../shop-format.ts';
 import type { CalendarViewProps } from './calendar.tsx';
 import { BlockEntry, VisitEntry } from './entries.tsx';
 
@@ -60,11 +61,12 @@ function layOut({ from, barbers, visits, blocks }: CalendarViewProps['calendar']
 export function DayView({ calendar, select }: CalendarViewProps) {
   const layout = layOut(calendar);
   const view = useScrollToNow(calendar.from);
-  if (layout.cells.length === 0) return <EmptyStateNotice>Nobody works on this day.</EmptyStateNotice>;
+  if (layout.cells.length === 0)
+    return <EmptyStateNotice>{t('Nobody works on this day.')}</EmptyStateNotice>;
 
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it.
-    <section className="day-view" ref={view} aria-label="Appointments of the day" tabIndex={0}>
+    <section className="day-view" ref={view} aria-label={t('Appointments of the day')} tabIndex={0}>
       <div style={{ gridTemplate: layout.template }}>
         {layout.cells.map((cell) => (
           <small
@@ -118,7 +120,7 @@ function Column({ calendar, select, barber, layout: { cells, shown, place }, col
   );
   return (
     <>
-      <h3 style={{ gridColumn: column }}>{barber.name}</h3>
+      <h3 style={{ gridColumn: column }}>{nameText(barber.name)}</h3>
       {/* A shortcut for the pointer. With the keyboard, "New booking" does the same. */}
       {cells.map((cell) => (
         <div
@@ -136,7 +138,7 @@ function Column({ calendar, select, barber, layout: { cells, shown, place }, col
           <div
             key={visit.id}
             className="cleanup"
-            title="Clean-up"
+            title={t('Clean-up')}
             style={place(cleanupOf(visit), column)}
           />
         ))}

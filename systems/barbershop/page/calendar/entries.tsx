@@ -2,8 +2,9 @@ import { Interval } from 'luxon';
 import type { CSSProperties } from 'react';
 import type { Block } from '../../contracts/desk.ts';
 import type { Visit } from '../../contracts/visits.ts';
+import { t } from '../language.ts';
 import { blockTimeText } from '../settings/blocks.tsx';
-import { clockText, inShop, plusDays, servicesText } from '../shop-format.ts';
+import { clockText, inShop, nameText, plusDays, servicesText } from '../shop-format.ts';
 import { stateText } from '../visits/summary.tsx';
 import type { CalendarViewProps } from './calendar.tsx';
 
@@ -21,12 +22,12 @@ export function VisitEntry({ visit, select, detail, style }: EntryProps & { read
       style={style}
       onClick={() => select({ kind: 'visit', id: visit.id })}
     >
-      <b>{visit.customer}</b>{' '}
+      <b>{nameText(visit.customer)}</b>{' '}
       <span>
         {clockText(visit.starts_at)} · {servicesText(visit)}
         {visit.state !== 'confirmed' && ` · ${stateText(visit)}`}
       </span>{' '}
-      <span className={detail === undefined ? 'aside' : undefined}>{detail ?? visit.barber}</span>
+      <span className={detail === undefined ? 'aside' : undefined}>{nameText(detail ?? visit.barber)}</span>
     </button>
   );
 }
@@ -39,7 +40,7 @@ export function BlockEntry({ block, select, detail, style }: EntryProps & { read
       style={style}
       onClick={() => select({ kind: 'block', block })}
     >
-      <b>{block.reason || (block.employee_id === null ? 'Closed' : 'Blocked')}</b>{' '}
+      <b>{block.reason || (block.employee_id === null ? t('Closed') : t('Blocked'))}</b>{' '}
       <span>{blockTimeText(block)}</span> <span>{detail}</span>
     </button>
   );

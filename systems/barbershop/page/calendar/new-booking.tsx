@@ -3,6 +3,7 @@ import type { Customer } from '../../contracts/desk.ts';
 import { ServiceChoice } from '../booking/choices.tsx';
 import { newRequestId } from '../booking/request-id.ts';
 import { FormField } from '../form.tsx';
+import { t } from '../language.ts';
 import { limits } from '../limits.ts';
 import { bookingApi } from '../session/clients.ts';
 import { sessionStore } from '../session/session.ts';
@@ -27,14 +28,14 @@ export function NewBookingForm({ date, barberId, startsAt, customer, done }: New
 
   return (
     <PlacementForm
-      action="Add booking"
+      action={t('Add booking')}
       order={order}
       barberId={barberId ?? sessionStore.value?.userId}
       date={date}
       time={timeFieldValueOf(startsAt ? inShop(startsAt) : shopNow())}
       send={(placement, fields) => {
         const details = {
-          name: fields['customer.name']?.trim() || 'Walk-in',
+          name: fields['customer.name']?.trim() || t('Walk-in'),
           email: fields['customer.email'] || null,
           phone: fields['customer.phone'],
         };
@@ -58,12 +59,12 @@ export function NewBookingForm({ date, barberId, startsAt, customer, done }: New
             <b>{known.name}</b> {known.phone}
           </p>
           <button type="button" onClick={() => setKnown(undefined)}>
-            Someone else
+            {t('Another person')}
           </button>
         </div>
       )}
       <ServiceChoice chosen={serviceIds} choose={setServiceIds} />
-      <FormField label="Note (optional; the customer sees it)" name="note" required={false} />
+      <FormField label={t('Note (optional; the customer sees it)')} name="note" required={false} />
     </PlacementForm>
   );
 }
@@ -74,9 +75,9 @@ function NewCustomerFields({ pick }: { readonly pick: (customer: Customer) => vo
   return (
     <>
       <FormField
-        label="Customer"
+        label={t('Customer')}
         name="customer.name"
-        placeholder="Walk-in"
+        placeholder={t('Walk-in')}
         required={false}
         autoComplete="off"
         onChange={({ target }) => setName(target.value)}
@@ -84,7 +85,7 @@ function NewCustomerFields({ pick }: { readonly pick: (customer: Customer) => vo
       <KnownCustomers text={name} pick={pick} />
       <div className="pair">
         <FormField
-          label="Phone (optional)"
+          label={t('Phone (optional)')}
           name="customer.phone"
           type="tel"
           onChange={({ target }) => setPhone(target.value)}
@@ -92,7 +93,7 @@ function NewCustomerFields({ pick }: { readonly pick: (customer: Customer) => vo
           autoComplete="off"
         />
         <FormField
-          label="Email (optional)"
+          label={t('Email (optional)')}
           name="customer.email"
           type="email"
           required={false}
@@ -116,10 +117,10 @@ function KnownCustomers({
   ).value;
   return matches?.slice(0, limits.suggestionsMax).map((each) => (
     <button key={each.id} type="button" className="entry" onClick={() => pick(each)}>
-      <b>Use {each.name}</b>{' '}
+      <b>{t('Use {name}', { name: each.name })}</b>{' '}
       <span>
         {each.phone || each.email}
-        {each.is_blocked && ' · blocked'}
+        {each.is_blocked && ` · ${t('Blocked')}`}
       </span>
     </button>
   ));

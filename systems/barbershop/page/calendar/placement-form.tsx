@@ -2,6 +2,7 @@ import { ApiError, HoldfastError } from 'holdfast/client';
 import type { DateTime } from 'luxon';
 import { type ReactNode, useCallback, useState } from 'react';
 import { Checkbox, Form, FormField, type FormValues, SelectField, SubmitButton } from '../form.tsx';
+import { t } from '../language.ts';
 import { bookingApi } from '../session/clients.ts';
 import { userFacingErrorMessageOf } from '../session/problems.ts';
 import { useShop } from '../shop.tsx';
@@ -31,7 +32,7 @@ export function PlacementForm({ order, action, send, children, ...initial }: Pla
   const [date, setDate] = useState(initial.date);
   const [time, setTime] = useState(initial.time);
   const [wasClosed, setWasClosed] = useState(false);
-  if (barbers.length === 0) return <p>No barber has working hours yet. Set them first.</p>;
+  if (barbers.length === 0) return <p>{t('No barber has working hours yet. Set them first.')}</p>;
 
   async function submit(fields: FormValues): Promise<void> {
     const starts_at = instantOf(fields.date ?? '', fields.time ?? '');
@@ -50,7 +51,7 @@ export function PlacementForm({ order, action, send, children, ...initial }: Pla
     <Form send={submit}>
       {children}
       <SelectField
-        label="Barber"
+        label={t('Barber')}
         name="barber"
         value={barberId}
         onChange={({ target }) => setBarberId(Number(target.value))}
@@ -58,14 +59,14 @@ export function PlacementForm({ order, action, send, children, ...initial }: Pla
       />
       <div className="pair">
         <FormField
-          label="Date"
+          label={t('Date')}
           name="date"
           type="date"
           value={date}
           onChange={({ target }) => setDate(target.value)}
         />
         <FormField
-          label="Time"
+          label={t('Time')}
           name="time"
           type="time"
           value={time}
@@ -73,7 +74,7 @@ export function PlacementForm({ order, action, send, children, ...initial }: Pla
         />
       </div>
       <FreeTimes {...{ order, barberId, date, time }} choose={setTime} />
-      {wasClosed && <Checkbox name="outside_hours">Allow this time anyway</Checkbox>}
+      {wasClosed && <Checkbox name="outside_hours">{t('Allow this time anyway')}</Checkbox>}
       <SubmitButton>{action}</SubmitButton>
     </Form>
   );
@@ -83,7 +84,7 @@ export function explainOverlap(error: unknown): never {
   if (!(error instanceof ApiError) || error.reason !== 'taken') throw error;
   throw new HoldfastError(
     'aborted',
-    'This overlaps another appointment, counting the clean-up time of both.',
+    t('This overlaps another appointment, counting the clean-up time of both.'),
   );
 }
 
@@ -95,15 +96,15 @@ interface FreeTimesProps extends Pick<PlacementFormProps, 'order' | 'date' | 'ti
 function FreeTimes({ order, barberId, date, time, choose }: FreeTimesProps) {
   const needsService = useShop().services.length > 0 && order.service_ids?.length === 0;
   const load = useCallback(async () => {
-    if (needsService || date === '') return 'Choose a service and a date to see the free times.';
+    if (needsService || date === '') return t('Choose a service and a date to see the free times.');
     return bookingApi.deskTimes({ ...order, employee_id: barberId, date }).catch(userFacingErrorMessageOf);
   }, [order, barberId, date, needsService]);
   const times = useAsyncValue(load).value ?? '';
 
   if (typeof times === 'string') return <small>{times}</small>;
-  if (times.length === 0) return <small>This barber has no free time left on this day.</small>;
+  if (times.length === 0) return <small>{t('This barber has no free time left on this day.')}</small>;
   return (
-    <fieldset className="slots few" aria-label="Free times">
+    <fieldset className="slots few" aria-label={t('Free times')}>
       {times.map((each) => {
         const value = timeFieldValueOf(inShop(each));
         return (

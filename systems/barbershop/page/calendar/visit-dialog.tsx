@@ -2,26 +2,29 @@ import { type ReactNode, useCallback, useMemo, useState } from 'react';
 import { slotOccupyingStates, upcomingAppointmentStates } from '../../booking/states.ts';
 import type { StaffAction } from '../../contracts/desk.ts';
 import type { Visit } from '../../contracts/visits.ts';
+import { translatable } from '../../languages/source.ts';
 import { ActionButton, DialogButton } from '../actions.tsx';
 import { CustomerContact, PhoneLink } from '../contact.tsx';
-import { CancelReasonField, Form, SubmitButton } from '../form.tsx';
+import { CancelReasonField, Checkbox, Form, type FormValues, SubmitButton } from '../form.tsx';
+import { richText, t } from '../language.ts';
 import { Link } from '../link.tsx';
 import { Modal } from '../modal.tsx';
 import { bookingApi } from '../session/clients.ts';
-import { dateOf, inShop, whenText } from '../shop-format.ts';
+import { dateOf, inShop, nameText, whenText } from '../shop-format.ts';
 import { useAsyncValue } from '../use-loaded.ts';
 import { VisitSummary } from '../visits/summary.tsx';
 import { AmendForm } from './amend-form.tsx';
 import { explainOverlap, PlacementForm, timeFieldValueOf } from './placement-form.tsx';
+import { SeriesForm } from './series-form.tsx';
 
 const actionsByState: Partial<Record<Visit['state'], readonly (readonly [StaffAction, string])[]>> = {
-  requested: [['confirm', 'Confirm']],
+  requested: [['confirm', translatable('Confirm')]],
   confirmed: [
-    ['complete', 'Complete'],
-    ['noShow', 'No-show'],
+    ['complete', translatable('Complete')],
+    ['noShow', translatable('No-show')],
   ],
-  completed: [['undo', 'Undo completion']],
-  no_show: [['undo', 'Undo no-show']],
+  completed: [['undo', translatable('Undo completion')]],
+  no_show: [['undo', translatable('Undo no-show')]],
 };
 
 interface VisitDialogProps {
@@ -29,7 +32,7 @@ interface VisitDialogProps {
   readonly close: () => void;
 }
 
-type Task = 'move' | 'amend';
+type Task = 'move' | 'amend' | 'repeat';
 
 /** An appointment as the staff see it. */
 export function VisitDialog({ visit, close }: VisitDialogProps) {
@@ -43,29 +46,30 @@ export function VisitDialog({ visit, close }: VisitDialogProps) {
   const start = inShop(visit.starts_at);
   const getsMail = customer?.gets_mail && visit.held_until === null;
   const telling = getsMail ? (
-    <p>The customer gets a mail.</p>
+    <p>{t('The customer gets a mail.')}</p>
   ) : (
     <p>
-      The customer gets no mail now.
-      {customer?.phone && (
-        <>
-          {' '}
-          Call <PhoneLink phone={customer.phone} />.
-        </>
-      )}
+      {t('The customer gets no mail now.')}{' '}
+      {customer?.phone && richText('Call {phone}.', { phone: <PhoneLink phone={customer.phone} /> })}
     </p>
   );
 
   return (
-    <Modal title={visit.customer} close={close}>
+    <Modal title={nameText(visit.customer)} close={close}>
       <VisitSummary visit={visit} />
-      {visit.cleanup_minutes > 0 && <small>Then {visit.cleanup_minutes} minutes of clean-up.</small>}
-      {visit.held_until && <p>The customer can confirm until {whenText(visit.held_until)}.</p>}
+      {visit.cleanup_minutes > 0 && (
+        <small>{t('Then {minutes} minutes of clean-up.', { minutes: visit.cleanup_minutes })}</small>
+      )}
+      {visit.held_until && (
+        <p>{t('The customer can confirm until {when}.', { when: whenText(visit.held_until) })}</p>
+      )}
+      {visit.series_id !== null && <small>{t('Part of a series.')}</small>}
       {task === undefined && <Actions {...{ visit, close, begin, telling }} />}
       {task === 'amend' && <AmendForm visit={visit} done={close} />}
+      {task === 'repeat' && <SeriesForm id={id} done={close} />}
       {task === 'move' && (
         <PlacementForm
-          action="Move appointment"
+          action={t('Move appointment')}
           order={order}
           barberId={visit.employee_id}
           date={dateOf(start)}
@@ -78,7 +82,7 @@ export function VisitDialog({ visit, close }: VisitDialogProps) {
       {customer && (
         <p>
           <CustomerContact customer={customer} /> ·{' '}
-          <Link to={`/customers/${customerId}`}>Customer details</Link>
+          <Link to={`/customers/${customerId}`}>{t('Customer details')}</Link>
         </p>
       )}
       {customer?.notes && <p className="banner note">{customer.notes}</p>}
@@ -92,40 +96,56 @@ interface ActionsProps extends VisitDialogProps {
   readonly telling: ReactNode;
 }
 
-function Actions({ visit: { id, state, held_until: heldUntil }, close, begin, telling }: ActionsProps) {
+function Actions({ visit, close, begin, telling }: ActionsProps) {
+  const { id, state, held_until: heldUntil } = visit;
   const mark = (action: StaffAction, reason?: string): Promise<void> =>
     bookingApi.mark({ id, action, reason }).then(close, explainOverlap);
   const isHeld = heldUntil !== null;
   const isOpen = upcomingAppointmentStates.includes(state);
-  const actions = isHeld ? ([['confirmHold', 'Confirm for the customer']] as const) : actionsByState[state];
-  const refusal = state === 'requested' ? 'Decline' : 'Cancel appointment';
+  const actions = isHeld
+    ? ([['confirmHold', translatable('Confirm for the customer')]] as const)
+    : actionsByState[state];
+  const refusal = state === 'requested' ? t('Decline') : t('Cancel appointment');
+
+  function refuse({ cancel_reason: reason, following }: FormValues): Promise<void> {
+    if (following !== undefined) return bookingApi.cancelSeries({ id, reason }).then(close);
+    return mark(state === 'requested' ? 'decline' : 'cancel', reason);
+  }
 
   return (
     <div className="buttons">
       {actions?.map(([action, label], index) => (
         <ActionButton key={action} className={index === 0 ? 'main' : ''} run={() => mark(action)}>
-          {label}
+          {t(label)}
         </ActionButton>
       ))}
       {isOpen && !isHeld && (
         <button type="button" onClick={() => begin('move')}>
-          Move
+          {t('Move')}
         </button>
       )}
       {slotOccupyingStates.includes(state) && !isHeld && (
         <button type="button" onClick={() => begin('amend')}>
-          Change
+          {t('Change')}
+        </button>
+      )}
+      {slotOccupyingStates.includes(state) && state !== 'requested' && (
+        <button type="button" onClick={() => begin('repeat')}>
+          {t('Repeat')}
         </button>
       )}
       {isOpen && (
-        <DialogButton label={refusal} title={`${refusal}?`} className="grave">
+        <DialogButton label={refusal} title={t('{action}?', { action: refusal })} className="grave">
           {() => (
-            <Form
-              send={(fields) => mark(state === 'requested' ? 'decline' : 'cancel', fields.cancel_reason)}
-            >
+            <Form send={refuse}>
               {telling}
+              {visit.series_id !== null && (
+                <Checkbox name="following">{t('Also cancel all later visits of this series')}</Checkbox>
+              )}
               {!isHeld && <CancelReasonField />}
-              <SubmitButton>{`Yes, ${refusal.toLowerCase()}`}</SubmitButton>
+              <SubmitButton>
+                {state === 'requested' ? t('Yes, decline') : t('Yes, cancel appointment')}
+              </SubmitButton>
             </Form>
           )}
         </DialogButton>

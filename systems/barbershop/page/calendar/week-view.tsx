@@ -1,3 +1,4 @@
+import { t } from '../language.ts';
 import { dayText, plusDays, shopToday } from '../shop-format.ts';
 import type { CalendarViewProps } from './calendar.tsx';
 import { BlockEntry, intervalOf, intervalOfDay, VisitEntry } from './entries.tsx';
@@ -17,7 +18,7 @@ export function WeekView({ calendar: { from, barbers, visits, blocks }, select }
         return (
           <section key={date} aria-current={date === shopToday() ? 'date' : undefined}>
             <h3>{dayText(date, 'short')}</h3>
-            {entries.length === 0 && <small>No bookings</small>}
+            {entries.length === 0 && <small>{t('No bookings')}</small>}
             {entries.map((each) =>
               'reason' in each ? (
                 <BlockEntry

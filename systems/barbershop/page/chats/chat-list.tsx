@@ -1,7 +1,9 @@
+import { t } from '../language.ts';
 import { Link } from '../link.tsx';
 import { EmptyStateNotice } from '../notice.tsx';
 import type { Session } from '../session/session.ts';
 import { formatTimeOrDay } from '../times.ts';
+import { messageTextOf } from './notices.ts';
 import type { Chat } from './wire.ts';
 
 interface ChatListProps {
@@ -14,13 +16,13 @@ export function ChatList({ chats, open, session }: ChatListProps) {
   if (chats.length === 0) {
     return session.userType === 'customer' ? (
       <EmptyStateNotice>
-        <p>You have not talked to anybody yet.</p>
+        <p>{t('You have not talked to anybody yet.')}</p>
         <Link to="/barbers" className="main">
-          Pick a barber
+          {t('Pick a barber')}
         </Link>
       </EmptyStateNotice>
     ) : (
-      <EmptyStateNotice>No customer has written yet. New chats appear here.</EmptyStateNotice>
+      <EmptyStateNotice>{t('No customer has written yet. New chats appear here.')}</EmptyStateNotice>
     );
   }
   return (
@@ -45,16 +47,16 @@ export function UnreadBadge({ count, max = count }: { readonly count: number; re
   return (
     <span className="count">
       {count > max ? `${max}+` : count}
-      <span className="aside"> unread</span>
+      <span className="aside"> {t('unread')}</span>
     </span>
   );
 }
 
 export function chatPartnerNameOf({ with: other }: Chat): string {
-  return other === null ? 'Unknown user' : `${other.first_name} ${other.last_name}`;
+  return other === null ? t('Unknown user') : `${other.first_name} ${other.last_name}`;
 }
 
 function previewOf({ last }: Chat, { userId }: Session): string {
-  if (last === null) return 'Nothing said yet';
-  return last.user_id === userId ? `You: ${last.text}` : last.text;
+  if (last === null) return t('Nothing said yet');
+  return last.user_id === userId ? t('You: {text}', { text: last.text }) : messageTextOf(last);
 }

@@ -1,3 +1,4 @@
+import { t } from '../language.ts';
 import { Link } from '../link.tsx';
 import { EmptyStateNotice, LoadFailureNotice } from '../notice.tsx';
 import type { Session } from '../session/session.ts';
@@ -20,17 +21,17 @@ export function ChatsView({ session, identifier }: ChatsViewProps) {
   const open = known?.find((chat) => chat.identifier === identifier);
   return (
     <div className="chats" data-open={identifier !== undefined || undefined}>
-      <section className="list" aria-label="Chats">
-        {identifier === undefined ? <PageHeading>Chats</PageHeading> : <h2>Chats</h2>}
+      <section className="list" aria-label={t('Chats')}>
+        {identifier === undefined ? <PageHeading>{t('Chats')}</PageHeading> : <h2>{t('Chats')}</h2>}
         {known !== undefined && <ChatList {...{ chats: known, open, session }} />}
         {known === undefined && !hasFailed && (
-          <EmptyStateNotice waits>Looking for your chats …</EmptyStateNotice>
+          <EmptyStateNotice waits>{t('Looking for your chats …')}</EmptyStateNotice>
         )}
         {hasFailed && (
           <LoadFailureNotice retry={refreshChats}>
             {known === undefined
-              ? 'Your chats cannot be loaded right now.'
-              : 'This list may be out of date: the barbershop does not respond.'}
+              ? t('Your chats cannot be loaded right now.')
+              : t('This list may be out of date: the barbershop does not respond.')}
           </LoadFailureNotice>
         )}
       </section>
@@ -39,14 +40,14 @@ export function ChatsView({ session, identifier }: ChatsViewProps) {
         <section className="talk nothing">
           {identifier !== undefined && known !== undefined && (
             <EmptyStateNotice>
-              <PageHeading>There is no such chat</PageHeading>
+              <PageHeading>{t('There is no such chat')}</PageHeading>
               <p>
-                It may have been deleted. <Link to="/chats">See all chats</Link>
+                {t('It may have been deleted.')} <Link to="/chats">{t('See all chats')}</Link>
               </p>
             </EmptyStateNotice>
           )}
           {identifier === undefined && !!known?.length && (
-            <EmptyStateNotice>Pick a chat to go on talking.</EmptyStateNotice>
+            <EmptyStateNotice>{t('Pick a chat to go on talking.')}</EmptyStateNotice>
           )}
         </section>
       )}

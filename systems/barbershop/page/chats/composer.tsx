@@ -1,4 +1,5 @@
 import { type FormEvent, type KeyboardEvent, useState } from 'react';
+import { t } from '../language.ts';
 import { limits } from '../limits.ts';
 import type { Conversation } from './conversation.ts';
 
@@ -25,8 +26,8 @@ export function MessageComposer({ conversation, name }: ComposerProps) {
   return (
     <form className="composer" onSubmit={send}>
       <textarea
-        aria-label={`Message to ${name}`}
-        placeholder="Write a message"
+        aria-label={t('Message to {name}', { name })}
+        placeholder={t('Write a message')}
         rows={1}
         maxLength={limits.messageLengthMax}
         enterKeyHint="enter"
@@ -38,7 +39,7 @@ export function MessageComposer({ conversation, name }: ComposerProps) {
         }}
       />
       <button type="submit" className="main">
-        Send
+        {t('Send')}
       </button>
     </form>
   );

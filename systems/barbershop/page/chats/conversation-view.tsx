@@ -1,4 +1,5 @@
 import { type ReactNode, useEffect, useState } from 'react';
+import { t } from '../language.ts';
 import { Link } from '../link.tsx';
 import { BarberPoleSpinner } from '../pole.tsx';
 import { useStore } from '../store.ts';
@@ -19,7 +20,7 @@ export function ConversationView({ chat, session }: Omit<ChatMessageListProps, '
     return () => leaveConversation(entered);
   }, [chat.id]);
   return (
-    <section className="talk" aria-label="Conversation">
+    <section className="talk" aria-label={t('Conversation')}>
       {conversation !== undefined && <Open {...{ chat, session, conversation }} />}
     </section>
   );
@@ -31,12 +32,12 @@ function Open({ chat, session, conversation }: ChatMessageListProps) {
   return (
     <>
       <header>
-        <Link to="/chats" className="back" aria-label="All chats">
+        <Link to="/chats" className="back" aria-label={t('All chats')}>
           ‹
         </Link>
         <PageHeading>{name}</PageHeading>
         <p className="presence" data-there={talk.isThere || undefined}>
-          {talk.isTyping ? 'is typing …' : talk.isThere ? 'is here' : ''}
+          {talk.isTyping ? t('is typing …') : talk.isThere ? t('is here') : ''}
         </p>
       </header>
       <ChatMessageList {...{ chat, session, conversation }} />
@@ -60,10 +61,11 @@ function Condition({
     <div className="condition" role="status">
       {state === 'lost' && (
         <p>
-          <BarberPoleSpinner turns /> No connection. Go on writing: it is sent as soon as you are back.
+          <BarberPoleSpinner turns />{' '}
+          {t('No connection. Go on writing: it is sent as soon as you are back.')}
         </p>
       )}
-      {state === 'ended' ? <p>This chat has been deleted.</p> : children}
+      {state === 'ended' ? <p>{t('This chat has been deleted.')}</p> : children}
     </div>
   );
 }

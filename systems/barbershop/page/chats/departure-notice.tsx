@@ -1,3 +1,4 @@
+import { t } from '../language.ts';
 import { anonymousAuthenApi } from '../session/clients.ts';
 import { useShopState } from '../shop.tsx';
 import { useAsyncValue } from '../use-loaded.ts';
@@ -12,6 +13,6 @@ export function DepartureNotice({ barberId }: { readonly barberId: number | unde
 
   const isOnStaff = [...employees, ...shop.barbers].some(({ id }) => id === barberId);
   return isOnStaff ? null : (
-    <p>This barber no longer takes appointments here, and may not read your messages.</p>
+    <p>{t('This barber no longer takes appointments here, and may not read your messages.')}</p>
   );
 }

@@ -1,4 +1,5 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'react';
+import { t, translated } from '../language.ts';
 import { limits } from '../limits.ts';
 import { EmptyStateNotice, LoadFailureNotice } from '../notice.tsx';
 import type { Session } from '../session/session.ts';
@@ -7,11 +8,9 @@ import { formatDay, formatTime } from '../times.ts';
 import { markChatRead } from './chats.ts';
 import type { Conversation, ConversationState } from './conversation.ts';
 import { groupMessages, type MessageGroup } from './groups.ts';
+import { messageTextOf, noticeSenderId } from './notices.ts';
 import { removeUnsentMessage, type UnsentMessage, unsentMessageStore } from './outbox.ts';
 import type { Chat } from './wire.ts';
-
-/** The sender of the shop's notices about appointments. */
-const noticeSenderId = 0;
 
 export interface ChatMessageListProps {
   readonly chat: Chat;
@@ -30,26 +29,30 @@ export function ChatMessageList({ chat, session, conversation }: ChatMessageList
   return (
     <section
       className="messages"
-      aria-label="Messages"
+      aria-label={t('Messages')}
       ref={box}
       onScroll={onScroll}
       // biome-ignore lint/a11y/noNoninteractiveTabindex: keyboard users need to scroll it.
       tabIndex={0}
     >
-      {talk.state === 'loading' && <EmptyStateNotice waits>Fetching what was said …</EmptyStateNotice>}
+      {talk.state === 'loading' && (
+        <EmptyStateNotice waits>{t('Fetching what was said …')}</EmptyStateNotice>
+      )}
       {talk.state === 'failed' && (
         <LoadFailureNotice retry={() => conversation.load()}>
-          The messages cannot be loaded right now.
+          {t('The messages cannot be loaded right now.')}
         </LoadFailureNotice>
       )}
-      {isEmpty && waiting.length === 0 && <EmptyStateNotice>Nothing said yet. Say hello.</EmptyStateNotice>}
+      {isEmpty && waiting.length === 0 && (
+        <EmptyStateNotice>{t('Nothing said yet. Say hello.')}</EmptyStateNotice>
+      )}
       {groupMessages(talk.messages).map((group) => (
         <GroupView key={group.messages[0]?.seq} {...group} isOwn={group.userId === session.userId} />
       ))}
       {waiting.map((each) => (
         <WaitingView key={each.id} {...each} sendAgain={() => conversation.sayAgain(each)} />
       ))}
-      {isRead && waiting.length === 0 && <p className="read">Read</p>}
+      {isRead && waiting.length === 0 && <p className="read">{t('Read')}</p>}
       <Announcements talk={talk} userId={session.userId} />
     </section>
   );
@@ -61,12 +64,12 @@ function GroupView({ at, author, beginsDay, messages, isOwn }: MessageGroup & { 
       {beginsDay && <h2 className="day">{formatDay(at)}</h2>}
       <div className="group" data-own={isOwn || undefined}>
         <p className="by">
-          <span className={isOwn ? 'aside' : undefined}>{isOwn ? 'You' : author}</span>{' '}
+          <span className={isOwn ? 'aside' : undefined}>{isOwn ? t('You') : author}</span>{' '}
           <time dateTime={at.toISOString()}>{formatTime(at)}</time>
         </p>
         {messages.map(({ seq, text, user_id }) => (
           <p key={seq} className="message" data-notice={user_id === noticeSenderId || undefined}>
-            {text}
+            {messageTextOf({ text, user_id })}
           </p>
         ))}
       </div>
@@ -79,15 +82,15 @@ function WaitingView({ id, text, problem, sendAgain }: UnsentMessage & { readonl
     <div className="group waiting" data-own>
       <p className="message">{text}</p>
       {problem === undefined ? (
-        <p className="by">Not sent yet</p>
+        <p className="by">{t('Not sent yet')}</p>
       ) : (
         <p className="by problem">
-          {problem}{' '}
+          {translated(problem)}{' '}
           <button type="button" onClick={sendAgain}>
-            Send again
+            {t('Send again')}
           </button>{' '}
           <button type="button" onClick={() => removeUnsentMessage(id)}>
-            Remove
+            {t('Remove')}
           </button>
         </p>
       )}
@@ -111,10 +114,10 @@ function Announcements({
   const unannounced =
     from === undefined ? [] : messages.filter(({ seq, user_id }) => seq > from && user_id !== userId);
   return (
-    <div className="aside" role="log" aria-label="New messages">
-      {unannounced.slice(-3).map(({ seq, author, text }) => (
+    <div className="aside" role="log" aria-label={t('New messages')}>
+      {unannounced.slice(-3).map(({ seq, author, ...message }) => (
         <p key={seq}>
-          {author}: {text}
+          {author}: {messageTextOf(message)}
         </p>
       ))}
     </div>

@@ -6,7 +6,8 @@ import { navigate } from '../address.ts';
 import { NewBookingForm } from '../calendar/new-booking.tsx';
 import { VisitDialog } from '../calendar/visit-dialog.tsx';
 import { PhoneLink } from '../contact.tsx';
-import { Checkbox, Form, FormField, type FormValues, SubmitButton } from '../form.tsx';
+import { Checkbox, Form, FormField, type FormValues, SubmitButton, TextArea } from '../form.tsx';
+import { t } from '../language.ts';
 import { LoadingPlaceholder } from '../notice.tsx';
 import { bookingApi, gatewayApi } from '../session/clients.ts';
 import type { Session } from '../session/session.ts';
@@ -25,7 +26,7 @@ export function CustomerPage({ id, session }: { readonly id: number; readonly se
   if (customer === undefined)
     return (
       <div className="sheet">
-        <LoadingPlaceholder what="this customer" loaded={loaded} />
+        <LoadingPlaceholder loaded={loaded} />
       </div>
     );
 
@@ -33,7 +34,7 @@ export function CustomerPage({ id, session }: { readonly id: number; readonly se
     <div className="sheet stack">
       <div className="heading">
         <PageHeading>{customer.name}</PageHeading>
-        <DialogButton label="New booking" title="New booking" className="main">
+        <DialogButton label={t('New booking')} title={t('New booking')} className="main">
           {(close) => (
             <NewBookingForm
               date={shopToday()}
@@ -51,15 +52,17 @@ export function CustomerPage({ id, session }: { readonly id: number; readonly se
           <PhoneLink phone={customer.phone} />
         </p>
       )}
-      {customer.is_blocked && <p className="banner">This customer is blocked, and cannot book online.</p>}
+      {customer.is_blocked && (
+        <p className="banner">{t('This customer is blocked, and cannot book online.')}</p>
+      )}
       <DetailsForm customer={customer} saved={reload} />
-      <h2>Visits</h2>
+      <h2>{t('Visits')}</h2>
       <ul className="rows">
         {customer.visits.map((visit) => (
           <li key={visit.id}>
             <VisitSummary visit={visit} />
             <button type="button" onClick={() => setOpened(visit)}>
-              Open
+              {t('Open')}
             </button>
           </li>
         ))}
@@ -88,8 +91,13 @@ function OwnerActions({
   const { id } = customer;
   const { mode } = useShop();
   const hasAccount = id > 0;
-  const lost = hasAccount ? 'account, chats, details and notes' : 'details and notes';
-  const fateOfVisits = mode === 'managed' ? 'stay in the books without a name' : 'are deleted too';
+  const lost = hasAccount
+    ? t('This deletes their account, chats, details and notes.')
+    : t('This deletes their details and notes.');
+  const fateOfVisits =
+    mode === 'managed'
+      ? t('Past visits stay in the books without a name.')
+      : t('Past visits are deleted too.');
   const erase = (): Promise<unknown> =>
     hasAccount ? gatewayApi.deleteAccount({ id }) : bookingApi.eraseGuest({ id });
   const block = (fields: FormValues): Promise<void> =>
@@ -102,25 +110,33 @@ function OwnerActions({
     <div className="buttons">
       {hasAccount && <PasswordLinkButton userId={id} />}
       <ActionButton run={async () => (await import('../transfer/downloads.ts')).downloadCustomer(id)}>
-        Export data
+        {t('Export data')}
       </ActionButton>
       {customer.is_blocked ? (
-        <ActionButton run={() => bookingApi.unblockCustomer({ id }).then(changed)}>Unblock</ActionButton>
+        <ActionButton run={() => bookingApi.unblockCustomer({ id }).then(changed)}>
+          {t('Unblock')}
+        </ActionButton>
       ) : (
-        <DialogButton label="Block customer" title="Block customer?" className="grave">
+        <DialogButton label={t('Block customer')} title={t('Block customer?')} className="grave">
           {() => (
             <Form send={block}>
-              <p>Nobody can then book online with their account or email address. Staff still can.</p>
+              <p>
+                {t('Nobody can then book online with their account or email address. Staff still can.')}
+              </p>
               <Checkbox name="cancel" defaultChecked>
-                Cancel their upcoming bookings, and those of their family
+                {t('Cancel their upcoming bookings, and those of their family')}
               </Checkbox>
-              <SubmitButton>Yes, block customer</SubmitButton>
+              <SubmitButton>{t('Yes, block customer')}</SubmitButton>
             </Form>
           )}
         </DialogButton>
       )}
-      <ConfirmButton label="Delete customer" run={() => erase().then(() => navigate('/customers'))}>
-        This deletes their {lost}. Past visits {fateOfVisits}. It cannot be undone.
+      <ConfirmButton
+        label={t('Delete customer')}
+        yes={t('Yes, delete customer')}
+        run={() => erase().then(() => navigate('/customers'))}
+      >
+        {lost} {fateOfVisits} {t('This cannot be undone.')}
       </ConfirmButton>
     </div>
   );
@@ -131,18 +147,24 @@ function DetailsForm({ customer, saved }: { readonly customer: Customer; readonl
   const save = ({ name = '', email, phone, notes = '' }: FormValues): Promise<void> =>
     bookingApi.saveCustomer({ id: customer.id, name, email: email || null, phone, notes }).then(saved);
   return (
-    <Form send={save} savedText="Saved.">
+    <Form send={save} savedText={t('Saved.')}>
       <FormField
-        label="Name"
+        label={t('Name')}
         name="name"
         defaultValue={customer.name}
         readOnly={hasAccount}
-        hint={hasAccount ? 'The name and the email address come from their account.' : undefined}
+        hint={hasAccount ? t('The name and the email address come from their account.') : undefined}
       />
       <div className="pair">
-        <FormField label="Phone" name="phone" type="tel" required={false} defaultValue={customer.phone} />
         <FormField
-          label="Email"
+          label={t('Phone')}
+          name="phone"
+          type="tel"
+          required={false}
+          defaultValue={customer.phone}
+        />
+        <FormField
+          label={t('Email')}
           name="email"
           type="email"
           required={false}
@@ -150,11 +172,13 @@ function DetailsForm({ customer, saved }: { readonly customer: Customer; readonl
           readOnly={hasAccount}
         />
       </div>
-      <div className="field">
-        <label htmlFor="notes">Notes (only staff see them)</label>
-        <textarea id="notes" name="notes" rows={3} defaultValue={customer.notes} />
-      </div>
-      <SubmitButton>Save customer</SubmitButton>
+      <TextArea
+        label={t('Notes (only staff see them)')}
+        name="notes"
+        rows={3}
+        defaultValue={customer.notes}
+      />
+      <SubmitButton>{t('Save customer')}</SubmitButton>
     </Form>
   );
 }

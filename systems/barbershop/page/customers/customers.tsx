@@ -1,6 +1,7 @@
 import { useCallback, useState } from 'react';
 import { CustomerContact } from '../contact.tsx';
 import { FormField } from '../form.tsx';
+import { t } from '../language.ts';
 import { Link } from '../link.tsx';
 import { EmptyStateNotice, LoadingPlaceholder } from '../notice.tsx';
 import { bookingApi } from '../session/clients.ts';
@@ -12,21 +13,19 @@ export function CustomersPage() {
   const loaded = useAsyncValue(useCallback(() => bookingApi.customers({ text }), [text]));
   return (
     <div className="sheet stack">
-      <PageHeading>Customers</PageHeading>
+      <PageHeading>{t('Customers')}</PageHeading>
       <FormField
-        label="Search by name, phone or email"
+        label={t('Search by name, phone or email')}
         name="text"
         type="search"
         required={false}
-        hint="The first 50 matches are shown."
+        hint={t('The first 50 matches are shown.')}
         onChange={({ target }) => setText(target.value)}
       />
-      {(loaded.value === undefined || loaded.hasFailed) && (
-        <LoadingPlaceholder what="the customers" loaded={loaded} />
-      )}
+      {(loaded.value === undefined || loaded.hasFailed) && <LoadingPlaceholder loaded={loaded} />}
       {loaded.value?.length === 0 && (
         <EmptyStateNotice>
-          {text === '' ? 'Customers appear here with their first booking.' : 'No customer matches.'}
+          {text === '' ? t('Customers appear here with their first booking.') : t('No customer matches.')}
         </EmptyStateNotice>
       )}
       <ul className="rows">
@@ -34,7 +33,7 @@ export function CustomersPage() {
           <li key={each.id}>
             <Link to={`/customers/${each.id}`}>{each.name}</Link>
             <small>
-              {each.is_blocked && 'Blocked · '}
+              {each.is_blocked && `${t('Blocked')} · `}
               <CustomerContact customer={each} />
             </small>
           </li>

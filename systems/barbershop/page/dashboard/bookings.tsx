@@ -1,18 +1,18 @@
 import { type ReactNode, useCallback } from 'react';
 import type { Report } from '../../contracts/shop.ts';
+import { t } from '../language.ts';
 import { limits } from '../limits.ts';
 import { LoadingPlaceholder } from '../notice.tsx';
 import { bookingApi } from '../session/clients.ts';
 import { useShop } from '../shop.tsx';
-import { moneyText } from '../shop-format.ts';
+import { moneyText, nameText, numberText } from '../shop-format.ts';
 import { useAsyncValue } from '../use-loaded.ts';
 import { unlessGone } from '../visits/end-page.tsx';
 import { RevenueCharts } from './chart.tsx';
 
 const revenueText = (revenue: Report['services'][number]['revenue']): string =>
   revenue.map(({ amount, currency }) => moneyText(amount, currency)).join(' + ') || moneyText(0);
-const hoursText = (minutes: number): string =>
-  (minutes / 60).toLocaleString(undefined, { maximumFractionDigits: 1 });
+const hoursText = (minutes: number): string => numberText(minutes / 60, 1);
 
 /** Services, and how full the barbers' hours were, straight from the calendar. */
 export function BookingFigures({
@@ -25,10 +25,9 @@ export function BookingFigures({
     useCallback(() => unlessGone(bookingApi.report(range)), [range]),
     limits.dashboardRefreshMs,
   );
-  if (loaded.value === undefined || loaded.hasFailed)
-    return <LoadingPlaceholder what="the bookings" loaded={loaded} />;
+  if (loaded.value === undefined || loaded.hasFailed) return <LoadingPlaceholder loaded={loaded} />;
   if (loaded.value === null)
-    return <p className="lead">Choose a year or less to see revenue, services and hours.</p>;
+    return <p className="lead">{t('Choose a year or less to see revenue, services and hours.')}</p>;
 
   const { services, barbers } = loaded.value;
   return (
@@ -36,8 +35,8 @@ export function BookingFigures({
       {mode === 'managed' && <Takings report={loaded.value} />}
       {mode === 'managed' && <RevenueCharts report={loaded.value} {...range} />}
       <section className="card stack">
-        <h2>How full the hours were</h2>
-        {barbers.length === 0 && <p className="lead">Nobody worked on these days.</p>}
+        <h2>{t('How full the hours were')}</h2>
+        {barbers.length === 0 && <p className="lead">{t('Nobody worked on these days.')}</p>}
         {barbers.map(({ id, name, booked_minutes: booked, open_minutes: open, revenue }) => (
           <Bar
             key={id}
@@ -45,13 +44,14 @@ export function BookingFigures({
             share={booked / open}
             figure={open > 0 ? `${Math.round((100 * booked) / open)} %` : '–'}
           >
-            {hoursText(booked)} of {hoursText(open)} hours · {revenueText(revenue)}
+            {t('{booked} of {open} hours', { booked: hoursText(booked), open: hoursText(open) })} ·{' '}
+            {revenueText(revenue)}
           </Bar>
         ))}
       </section>
       <section className="card stack">
-        <h2>Services</h2>
-        {services.length === 0 && <p className="lead">Nothing was booked for these days.</p>}
+        <h2>{t('Services')}</h2>
+        {services.length === 0 && <p className="lead">{t('Nothing was booked for these days.')}</p>}
         {services.map(({ name, booked, completed, revenue }) => (
           <Bar
             key={name}
@@ -59,7 +59,7 @@ export function BookingFigures({
             share={booked / (services[0]?.booked ?? 1)}
             figure={revenueText(revenue)}
           >
-            {booked} booked · {completed} completed
+            {t('{booked} booked · {completed} completed', { booked, completed })}
           </Bar>
         ))}
       </section>
@@ -70,14 +70,18 @@ export function BookingFigures({
 function Takings({ report: { barbers, total } }: { readonly report: Report }) {
   return (
     <section className="card stack">
-      <h2>Revenue</h2>
-      {[...barbers, { ...total, id: 0, name: 'Total' }].map((row) => (
+      <h2>{t('Revenue')}</h2>
+      {[...barbers, { ...total, id: 0, name: t('Total') }].map((row) => (
         <div key={row.id} className={row.id === 0 ? 'sum' : undefined}>
           <p className="heading">
-            <span>{row.name}</span> <b>{revenueText(row.revenue)}</b>
+            <span>{nameText(row.name)}</span> <b>{revenueText(row.revenue)}</b>
           </p>
           <small>
-            {row.completed} completed · {row.cancelled} cancelled · {row.no_shows} missed
+            {t('{completed} completed · {cancelled} cancelled · {missed} missed', {
+              completed: row.completed,
+              cancelled: row.cancelled,
+              missed: row.no_shows,
+            })}
           </small>
         </div>
       ))}
@@ -99,7 +103,7 @@ function Bar({
   return (
     <div>
       <p className="heading">
-        <span>{name}</span> <b>{figure}</b>
+        <span>{nameText(name)}</span> <b>{figure}</b>
       </p>
       <div className="bar">
         <div style={{ width: `${Number.isFinite(share) ? Math.min(100, 100 * share) : 0}%` }} />

@@ -1,8 +1,10 @@
 import type { BarberReport } from '../../contracts/analytics.ts';
 import type { Report } from '../../contracts/shop.ts';
+import { translatable } from '../../languages/source.ts';
+import { currentLocale, t } from '../language.ts';
 import { useShop } from '../shop.tsx';
-import { moneyText } from '../shop-format.ts';
-import { formatAmount, formatDuration } from './columns.ts';
+import { moneyText, numberText } from '../shop-format.ts';
+import { formatDuration } from './columns.ts';
 
 const dayMs = 86_400_000;
 type Point = readonly [atMs: number, value: number];
@@ -48,24 +50,24 @@ function runningTotal(points: readonly Point[]): Point[] {
 
 const measures: readonly Measure[] = [
   {
-    title: 'Revenue, running total',
+    title: translatable('Revenue, running total'),
     isInBooks: true,
     format: (amount: number) => moneyText(amount),
     points: (...given) => runningTotal(perDay((day: Days[number]) => day.revenue)(...given)),
   },
   {
-    title: 'Appointments per day',
+    title: translatable('Appointments per day'),
     isInBooks: true,
-    format: formatAmount,
+    format: numberText,
     points: perDay((day) => day.appointments),
   },
   {
-    title: 'Messages per day',
-    format: formatAmount,
+    title: translatable('Messages per day'),
+    format: numberText,
     points: perDay((day) => day.messages_sent + day.messages_received),
   },
   {
-    title: 'Median response',
+    title: translatable('Median response'),
     format: formatDuration,
     points: (days) =>
       days.flatMap(({ date, median_response_s: value }): Point[] =>
@@ -93,7 +95,12 @@ export function BarberMetricCharts({ series, from, to }: ChartsProps) {
       {measures
         .filter(({ isInBooks }) => mode === 'open' || !isInBooks)
         .map((measure) => (
-          <Chart key={measure.title} lines={linesOf(measure)} {...{ measure, from, to }} />
+          <Chart
+            key={measure.title}
+            lines={linesOf(measure)}
+            measure={{ ...measure, title: t(measure.title) }}
+            {...{ from, to }}
+          />
         ))}
     </div>
   );
@@ -110,10 +117,12 @@ export function RevenueCharts({
       day.revenue.find((each) => each.currency === currency)?.amount ?? 0;
     const points = runningTotal(perDay(amountOf)(report.days, Date.parse(from), Date.parse(to)));
     const measure = {
-      title: `Revenue in ${currency}, running total`,
+      title: t('Revenue in {currency}, running total', { currency }),
       format: (amount: number) => moneyText(amount, currency),
     };
-    return <Chart key={currency} lines={[{ name: 'Total', slot: 0, points }]} {...{ measure, from, to }} />;
+    return (
+      <Chart key={currency} lines={[{ name: t('Total'), slot: 0, points }]} {...{ measure, from, to }} />
+    );
   });
 }
 
@@ -128,7 +137,8 @@ interface ChartProps extends Omit<ChartsProps, 'series'> {
   readonly lines: readonly Line[];
 }
 
-const dateFormat = new Intl.DateTimeFormat('en', { month: 'short', day: 'numeric', timeZone: 'UTC' });
+const dateText = (atMs: number): string =>
+  new Date(atMs).toLocaleDateString(currentLocale(), { month: 'short', day: 'numeric', timeZone: 'UTC' });
 
 function Chart({ measure, lines, from, to }: ChartProps) {
   const fromMs = Date.parse(from);
@@ -140,7 +150,9 @@ function Chart({ measure, lines, from, to }: ChartProps) {
   const top = 2 * unit * roundUp(peak / unit / 2);
   const place = ([atMs, value]: Point): string =>
     `${toMs === fromMs ? 50 : (100 * (atMs - fromMs)) / (toMs - fromMs)},${100 - (100 * value) / top}`;
-  const peaks = lines.map(({ name, points }) => `${name} up to ${measure.format(peakOf(points))}`);
+  const peaks = lines.map(({ name, points }) =>
+    t('{name} up to {peak}', { name, peak: measure.format(peakOf(points)) }),
+  );
   return (
     <figure className="chart">
       <figcaption>{measure.title}</figcaption>
@@ -160,8 +172,8 @@ function Chart({ measure, lines, from, to }: ChartProps) {
         ))}
       </svg>
       <div className="dates" aria-hidden="true">
-        <span>{dateFormat.format(fromMs)}</span>
-        <span>{dateFormat.format(toMs)}</span>
+        <span>{dateText(fromMs)}</span>
+        <span>{dateText(toMs)}</span>
       </div>
     </figure>
   );

@@ -1,29 +1,24 @@
 import type { BarberMetrics } from '../../contracts/analytics.ts';
+import { translatable } from '../../languages/source.ts';
 import { useShop } from '../shop.tsx';
-import { moneyText } from '../shop-format.ts';
-
-const number = new Intl.NumberFormat('en', { maximumFractionDigits: 2 });
-
-export const formatAmount = (value: number): string => number.format(value);
+import { moneyText, numberText } from '../shop-format.ts';
 
 export function formatDuration(seconds: number): string {
-  if (seconds < 120) return `${Number(seconds.toFixed(seconds < 10 ? 1 : 0))} s`;
-  return seconds < 7_200
-    ? `${Number((seconds / 60).toFixed(1))} min`
-    : `${Number((seconds / 3_600).toFixed(1))} h`;
+  if (seconds < 120) return `${numberText(seconds, seconds < 10 ? 1 : 0)} s`;
+  return seconds < 7_200 ? `${numberText(seconds / 60, 1)} min` : `${numberText(seconds / 3_600, 1)} h`;
 }
 
 export const metricLabels: Readonly<Record<keyof BarberMetrics, string>> = {
-  revenue: 'Revenue',
-  appointments: 'Appointments',
-  completed: 'Completed',
-  cancelled: 'Cancelled',
-  no_shows: 'No-shows',
-  customers: 'Customers',
-  chats: 'New chats',
-  messages_sent: 'Messages sent',
-  messages_received: 'Messages received',
-  median_response_s: 'Median response',
+  revenue: translatable('Revenue'),
+  appointments: translatable('Appointments'),
+  completed: translatable('Completed'),
+  cancelled: translatable('Cancelled'),
+  no_shows: translatable('No-shows'),
+  customers: translatable('Customers'),
+  chats: translatable('New chats'),
+  messages_sent: translatable('Messages sent'),
+  messages_received: translatable('Messages received'),
+  median_response_s: translatable('Median response'),
 };
 
 const allMetrics = Object.keys(metricLabels) as (keyof BarberMetrics)[];
@@ -37,5 +32,5 @@ export function formatMetric(metrics: BarberMetrics, name: keyof BarberMetrics):
   const value = metrics[name];
   if (value === null) return '–';
   if (name === 'revenue') return moneyText(value);
-  return name === 'median_response_s' ? formatDuration(value) : formatAmount(value);
+  return name === 'median_response_s' ? formatDuration(value) : numberText(value);
 }

@@ -1,9 +1,16 @@
 import { useState } from 'react';
 import type { BarberMetrics, BarberMetricsRow } from '../../contracts/analytics.ts';
+import { translatable } from '../../languages/source.ts';
+import { t } from '../language.ts';
+import { ratingText } from '../shop-format.ts';
 import { formatMetric, metricLabels, useMetricNames } from './columns.ts';
 
 type Column = keyof BarberMetrics | 'name' | 'rating';
-const titles: Readonly<Record<Column, string>> = { name: 'Barber', rating: 'Rating', ...metricLabels };
+const titles: Readonly<Record<Column, string>> = {
+  name: translatable('Barber'),
+  rating: translatable('Rating'),
+  ...metricLabels,
+};
 
 export const barberNameOf = (barber: BarberMetricsRow): string =>
   `${barber.first_name} ${barber.last_name}`;
@@ -39,13 +46,15 @@ export function BarberComparison({ barbers, charted, toggle }: ComparisonProps) 
   return (
     <div className="comparison">
       <table>
-        <caption className="aside">Barbers compared. Tick a barber to show them in the charts.</caption>
+        <caption className="aside">
+          {t('Barbers compared. Tick a barber to show them in the charts.')}
+        </caption>
         <thead>
           <tr>
             {(['name', 'rating', ...metricNames] as const).map((column) => (
               <th key={column} scope="col" aria-sort={column === by ? direction : undefined}>
                 <button type="button" onClick={() => sortBy(column)}>
-                  {titles[column]}
+                  {t(titles[column])}
                 </button>
               </th>
             ))}
@@ -67,7 +76,7 @@ export function BarberComparison({ barbers, charted, toggle }: ComparisonProps) 
                     {barberNameOf(barber)}
                   </label>
                 </th>
-                <td>{Number(barber.rating) > 0 ? barber.rating : '–'}</td>
+                <td>{Number(barber.rating) > 0 ? ratingText(barber.rating) : '–'}</td>
                 {metricNames.map((name) => (
                   <td key={name}>{formatMetric(barber, name)}</td>
                 ))}

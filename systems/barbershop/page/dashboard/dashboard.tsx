@@ -1,6 +1,7 @@
 import { useCallback, useState } from 'react';
 import type { BarberReport, BarbersReport } from '../../contracts/analytics.ts';
 import { ErrorMessage } from '../form.tsx';
+import { t } from '../language.ts';
 import { limits } from '../limits.ts';
 import { EmptyStateNotice, LoadingPlaceholder } from '../notice.tsx';
 import { analyticsApi, patientBookingApi } from '../session/clients.ts';
@@ -40,11 +41,11 @@ export function Dashboard({ session }: { readonly session: Session }) {
   const isValid = range.from.length === 10 && range.to.length === 10 && range.from <= range.to;
   return (
     <div className="sheet dashboard">
-      <PageHeading>{isAdmin ? 'Dashboard' : 'Your statistics'}</PageHeading>
+      <PageHeading>{isAdmin ? t('Dashboard') : t('Your statistics')}</PageHeading>
       <div className="range">
         {(['from', 'to'] as const).map((end) => (
           <label key={end}>
-            {end === 'from' ? 'From' : 'To'}
+            {end === 'from' ? t('From') : t('To')}
             <input
               type="date"
               value={range[end]}
@@ -53,7 +54,7 @@ export function Dashboard({ session }: { readonly session: Session }) {
           </label>
         ))}
         <button type="button" disabled={!isValid} onClick={() => attempt(downloadTable)}>
-          Download CSV
+          {t('Download CSV')}
         </button>
         {isAdmin && (
           <button
@@ -61,13 +62,13 @@ export function Dashboard({ session }: { readonly session: Session }) {
             disabled={!isValid}
             onClick={() => attempt(async () => (await downloads()).downloadAppointments(range))}
           >
-            Export appointments
+            {t('Export appointments')}
           </button>
         )}
       </div>
-      <ErrorMessage>{isValid ? problem : 'Choose two dates, the earlier one first.'}</ErrorMessage>
+      <ErrorMessage>{isValid ? problem : t('Choose two dates, the earlier one first.')}</ErrorMessage>
       {isValid && <BookingFigures range={range} />}
-      <h2>{isManaged ? 'Ratings and chats' : 'Revenue and chats'}</h2>
+      <h2>{isManaged ? t('Ratings and chats') : t('Revenue and chats')}</h2>
       {isValid &&
         (isAdmin ? <AllBarbers range={range} /> : <OneBarber id={session.userId} range={range} />)}
     </div>
@@ -88,7 +89,7 @@ function AllBarbers({ range }: { readonly range: Range }) {
     return { ...report, range, charted, series };
   }, [range, chosen]);
   const loaded = useAsyncValue(load, limits.dashboardRefreshMs);
-  if (loaded.value === undefined) return <LoadingPlaceholder what="the statistics" loaded={loaded} />;
+  if (loaded.value === undefined) return <LoadingPlaceholder loaded={loaded} />;
   const { barbers, series } = loaded.value;
   const charted = (chosen ?? loaded.value.charted).map((id) =>
     barbers.some((each) => each.employee_id === id) ? id : undefined,
@@ -103,7 +104,7 @@ function AllBarbers({ range }: { readonly range: Range }) {
     <>
       <AsOf loaded={loaded} />
       {barbers.length === 0 ? (
-        <EmptyStateNotice>There are no barbers yet.</EmptyStateNotice>
+        <EmptyStateNotice>{t('There are no barbers yet.')}</EmptyStateNotice>
       ) : (
         <BarberComparison {...{ barbers, charted, toggle }} />
       )}
@@ -129,17 +130,17 @@ function OneBarber({ id, range }: { readonly id: number; readonly range: Range }
     return { as_of: report?.as_of ?? null, report, range };
   }, [id, range]);
   const loaded = useAsyncValue(load, limits.dashboardRefreshMs);
-  if (loaded.value === undefined) return <LoadingPlaceholder what="your statistics" loaded={loaded} />;
+  if (loaded.value === undefined) return <LoadingPlaceholder loaded={loaded} />;
   const { report } = loaded.value;
   if (report === null)
-    return <EmptyStateNotice>Your statistics will be here in a moment.</EmptyStateNotice>;
+    return <EmptyStateNotice>{t('Your statistics will be here in a moment.')}</EmptyStateNotice>;
   return (
     <>
       <AsOf loaded={loaded} />
       <dl className="totals">
         {metricNames.map((name) => (
           <div key={name}>
-            <dt>{metricLabels[name]}</dt>
+            <dt>{t(metricLabels[name])}</dt>
             <dd>{formatMetric(report, name)}</dd>
           </div>
         ))}
@@ -152,13 +153,13 @@ function OneBarber({ id, range }: { readonly id: number; readonly range: Range }
 function AsOf({ loaded }: { readonly loaded: AsyncValueState<Pick<BarbersReport, 'as_of'>> }) {
   const at = loaded.value?.as_of == null ? undefined : new Date(loaded.value.as_of);
   const updated = at
-    ? `Updated: ${formatDay(at)}, ${formatTime(at)}.`
-    : 'Earlier data is still being loaded.';
+    ? t('Updated: {day}, {time}.', { day: formatDay(at), time: formatTime(at) })
+    : t('Earlier data is still being loaded.');
   return (
     <p className="lead">
       {updated}{' '}
       <span className="problem" role="alert">
-        {loaded.hasFailed && 'These statistics could not be refreshed, and may be for other dates.'}
+        {loaded.hasFailed && t('These statistics could not be refreshed, and may be for other dates.')}
       </span>
     </p>
   );

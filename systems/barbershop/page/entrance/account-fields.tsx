@@ -1,4 +1,5 @@
 import { FormField } from '../form.tsx';
+import { t } from '../language.ts';
 import { useShopState } from '../shop.tsx';
 
 /** No field has a `maxLength`, which would cut a name silently. The server says what is too long. */
@@ -7,26 +8,26 @@ export function AccountFields({ email }: { readonly email?: string | undefined }
   return (
     <>
       <div className="pair">
-        <FormField label="First name" name="first_name" autoComplete="given-name" />
-        <FormField label="Last name" name="last_name" autoComplete="family-name" />
+        <FormField label={t('First name')} name="first_name" autoComplete="given-name" />
+        <FormField label={t('Last name')} name="last_name" autoComplete="family-name" />
       </div>
-      <FormField label="Username" name="username" autoComplete="username" autoCapitalize="none" />
+      <FormField label={t('Username')} name="username" autoComplete="username" autoCapitalize="none" />
       <FormField
-        label="Password"
+        label={t('Password')}
         name="password"
         type="password"
         autoComplete="new-password"
-        hint={shop?.mode === 'managed' ? 'At least 8 characters.' : undefined}
+        hint={shop?.mode === 'managed' ? t('At least 8 characters.') : undefined}
       />
       {shop !== undefined && shop.mail !== 'off' && (
         <FormField
-          label="Email (optional)"
+          label={t('Email (optional)')}
           name="email"
           type="email"
           autoComplete="email"
           required={false}
           defaultValue={email}
-          hint="We mail you a link to confirm it. It lets you back in if you are locked out."
+          hint={t('We mail you a link to confirm it. It lets you back in if you are locked out.')}
         />
       )}
     </>

@@ -1,7 +1,9 @@
 import { currentRoute } from '../address.ts';
 import { BarberRatings } from '../barbers/board.tsx';
+import { Footer } from '../footer.tsx';
 import { Checkbox, Form, FormField, SubmitButton } from '../form.tsx';
-import { Link } from '../link.tsx';
+import { richText, t, translated } from '../language.ts';
+import { Link, linkTo } from '../link.tsx';
 import { BarberPoleSpinner } from '../pole.tsx';
 import { type SignUpFormValues, signIn, signUp } from '../session/account.ts';
 import { anonymousAuthenApi } from '../session/clients.ts';
@@ -20,6 +22,7 @@ export function SignedOutPage() {
       <main>
         <Brand />
         <Content />
+        <Footer />
       </main>
       <BarberPoleSpinner />
       <aside>
@@ -29,28 +32,36 @@ export function SignedOutPage() {
   );
 }
 
-export function SignIn({ reason = 'Sign in to your account.' }: { readonly reason?: string }) {
+export function SignIn({ reason = t('Sign in to your account.') }: { readonly reason?: string }) {
   const shop = useShopState().value;
   const why = useStore(signOutReason);
   return (
     <Form send={({ username = '', password = '', stay }) => signIn(username, password, stay !== undefined)}>
-      <PageHeading>Come in</PageHeading>
-      <p className="lead">{why ?? reason}</p>
+      <PageHeading>{t('Come in')}</PageHeading>
+      <p className="lead">{why === undefined ? reason : translated(why)}</p>
       {shop?.mode === 'managed' && !shop.has_owner && (
         <p className="banner">
-          This shop is not set up yet. If it is yours, open the link that its start printed.
+          {t('This shop is not set up yet. If it is yours, open the link that its start printed.')}
         </p>
       )}
-      <FormField label="Username or email" name="username" autoComplete="username" autoCapitalize="none" />
-      <FormField label="Password" name="password" type="password" autoComplete="current-password" />
+      <FormField
+        label={t('Username or email')}
+        name="username"
+        autoComplete="username"
+        autoCapitalize="none"
+      />
+      <FormField label={t('Password')} name="password" type="password" autoComplete="current-password" />
       <Checkbox name="stay" defaultChecked>
-        Stay signed in for 30 days
+        {t('Stay signed in for 30 days')}
       </Checkbox>
-      <SubmitButton>Sign in</SubmitButton>
+      <SubmitButton>{t('Sign in')}</SubmitButton>
       <p>
-        New here? <Link to="/signup">Sign up</Link> or <Link to="/book">see the free times</Link>
+        {richText('New here? <join>Sign up</join> or <book>see the free times</book>', {
+          join: linkTo('/signup'),
+          book: linkTo('/book'),
+        })}
       </p>
-      <Link to="/forgot">Forgot your password?</Link>
+      <Link to="/forgot">{t('Forgot your password?')}</Link>
     </Form>
   );
 }
@@ -59,23 +70,23 @@ function SignUp() {
   const isOpen = useShopState().value?.mode !== 'managed';
   return (
     <Form send={(fields) => signUp(fields as unknown as SignUpFormValues)}>
-      <PageHeading>Take a seat</PageHeading>
-      <p className="lead">An account takes less than a minute.</p>
+      <PageHeading>{t('Take a seat')}</PageHeading>
+      <p className="lead">{t('An account takes less than a minute.')}</p>
       {isOpen && (
         <fieldset className="choice">
-          <legend>I am here</legend>
+          <legend>{t('I am here')}</legend>
           <label>
-            <input type="radio" name="user_type" value="customer" defaultChecked /> for a haircut
+            <input type="radio" name="user_type" value="customer" defaultChecked /> {t('for a haircut')}
           </label>
           <label>
-            <input type="radio" name="user_type" value="employee" /> to cut hair
+            <input type="radio" name="user_type" value="employee" /> {t('to cut hair')}
           </label>
         </fieldset>
       )}
       <AccountFields />
-      <SubmitButton>Sign up</SubmitButton>
+      <SubmitButton>{t('Sign up')}</SubmitButton>
       <p>
-        Been here before? <Link to="/signin">Sign in</Link>
+        {t('Been here before?')} <Link to="/signin">{t('Sign in')}</Link>
       </p>
     </Form>
   );
@@ -86,13 +97,13 @@ function ForgotPassword() {
   return (
     <Form
       send={({ email = '' }) => anonymousAuthenApi.forgotPassword({ email })}
-      savedText="If an account has confirmed this address, a link is on its way."
+      savedText={t('If an account has confirmed this address, a link is on its way.')}
     >
-      <PageHeading>Forgot your password?</PageHeading>
-      {hasMail && <FormField label="Email" name="email" type="email" autoComplete="email" />}
-      {hasMail && <SubmitButton>Send me a link</SubmitButton>}
-      <p>The shop's owner can {hasMail && 'also '}give you a link to choose a new one.</p>
-      <Link to="/signin">Back to sign in</Link>
+      <PageHeading>{t('Forgot your password?')}</PageHeading>
+      {hasMail && <FormField label={t('Email')} name="email" type="email" autoComplete="email" />}
+      {hasMail && <SubmitButton>{t('Send me a link')}</SubmitButton>}
+      <p>{t("The shop's owner can give you a link to choose a new one.")}</p>
+      <Link to="/signin">{t('Back to sign in')}</Link>
     </Form>
   );
 }

@@ -1,6 +1,7 @@
 import { useCallback } from 'react';
 import { navigate } from '../address.ts';
 import { Form, FormField, type FormValues, SubmitButton } from '../form.tsx';
+import { richText, t } from '../language.ts';
 import { LoadingPlaceholder } from '../notice.tsx';
 import { asFieldProblems, beginSession, offerEmail } from '../session/account.ts';
 import { anonymousAuthenApi, authenApi } from '../session/clients.ts';
@@ -20,22 +21,23 @@ export function LinkPage({ token }: { readonly token: string }) {
   const link = loaded.value;
   if (link === null)
     return (
-      <EndPage title="This link no longer works">
-        It has expired, was used already, or was not copied whole. Sign in, or ask for a new one.
+      <EndPage title={t('This link no longer works')}>
+        {t('It has expired, was used already, or was not copied whole.')}{' '}
+        {t('Sign in, or ask for a new one.')}
       </EndPage>
     );
 
   return (
     <div className="sheet narrow">
-      {link === undefined && <LoadingPlaceholder what="your link" loaded={loaded} />}
+      {link === undefined && <LoadingPlaceholder loaded={loaded} />}
       {link?.kind === 'setup' && (
-        <Join token={token} title="Set up your shop" next="/shop">
-          First create your own account as the owner.
+        <Join token={token} title={t('Set up your shop')} next="/shop">
+          {t('First create your own account as the owner.')}
         </Join>
       )}
       {link?.kind === 'invitation' && (
-        <Join token={token} email={link.email ?? undefined} title="Join the team" next="/hours">
-          Create your account, and then set your working hours.
+        <Join token={token} email={link.email ?? undefined} title={t('Join the team')} next="/hours">
+          {t('Create your account, and then set your working hours.')}
         </Join>
       )}
       {link?.kind === 'email' && <ConfirmEmail token={token} email={link.email} />}
@@ -45,24 +47,22 @@ export function LinkPage({ token }: { readonly token: string }) {
             enter(await anonymousAuthenApi.resetPassword({ token, password }))
           }
         >
-          <PageHeading>Choose a new password</PageHeading>
-          <p>
-            Your username is <b>{link.username}</b>.
-          </p>
+          <PageHeading>{t('Choose a new password')}</PageHeading>
+          <p>{richText('Your username is {username}.', { username: <b>{link.username}</b> })}</p>
           <FormField
-            label="New password"
+            label={t('New password')}
             name="password"
             type="password"
             autoComplete="new-password"
-            hint="At least 8 characters."
+            hint={t('At least 8 characters.')}
           />
-          <SubmitButton>Save and sign in</SubmitButton>
+          <SubmitButton>{t('Save and sign in')}</SubmitButton>
         </Form>
       )}
       {link?.kind === 'sign-in' && (
         <Form send={async () => enter(await anonymousAuthenApi.signInByLink({ token }))}>
-          <PageHeading>Try the shop as its owner</PageHeading>
-          <SubmitButton>Sign in as the owner</SubmitButton>
+          <PageHeading>{t('Try the shop as its owner')}</PageHeading>
+          <SubmitButton>{t('Sign in as the owner')}</SubmitButton>
         </Form>
       )}
     </div>
@@ -103,19 +103,23 @@ function Join({ token, email, title, next, children }: JoinProps) {
       <PageHeading>{title}</PageHeading>
       <p className="lead">{children}</p>
       <AccountFields email={email} />
-      <SubmitButton>Create account</SubmitButton>
+      <SubmitButton>{t('Create account')}</SubmitButton>
     </Form>
   );
 }
 
 function ConfirmEmail({ token, email }: { readonly token: string; readonly email: string | null }) {
   if (useStore(sessionStore) === undefined)
-    return <SignIn reason="Sign in to confirm your email address." />;
+    return <SignIn reason={t('Sign in to confirm your email address.')} />;
   return (
     <Form send={() => authenApi.verifyEmail({ token }).then(() => navigate('/account', { replace: true }))}>
-      <PageHeading>Confirm your email address</PageHeading>
-      <p>{email} is added to your account, with any bookings that you made with it as a guest.</p>
-      <SubmitButton>Confirm address</SubmitButton>
+      <PageHeading>{t('Confirm your email address')}</PageHeading>
+      <p>
+        {t('{email} is added to your account, with any bookings that you made with it as a guest.', {
+          email: email ?? '',
+        })}
+      </p>
+      <SubmitButton>{t('Confirm address')}</SubmitButton>
     </Form>
   );
 }

@@ -1,5 +1,6 @@
 import { ApiError, InvalidInput } from 'holdfast/client';
 import { clearUnsentMessages } from '../chats/outbox.ts';
+import { chosenLanguage, currentLanguage, t } from '../language.ts';
 import { readLocalStorage } from '../store.ts';
 import { anonymousAuthenApi, authenApi, gatewayApi, withBearerToken } from './clients.ts';
 import { dropSession, sessionStore, storeSession } from './session.ts';
@@ -49,6 +50,9 @@ export async function beginSession(issued: IssuedSession, remembers = true): Pro
   const isRemembered = remembers && (await remember());
   if (isRemembered) localStorage.removeItem(signedOutKey);
   await storeIssued(issued, isRemembered);
+
+  const language = chosenLanguage.value;
+  if (language !== undefined) void authenApi.setLanguage({ language }).catch(() => {});
 }
 
 export type SignUpFormValues = Parameters<typeof anonymousAuthenApi.signUp>[0];
@@ -64,7 +68,7 @@ export async function signUp({
 
 /** The new account exists whether or not this succeeds. Its page says if it has no address. */
 export async function offerEmail(email: string | undefined): Promise<void> {
-  if (email) await authenApi.setEmail({ email }).catch(() => {});
+  if (email) await authenApi.setEmail({ email, language: currentLanguage() }).catch(() => {});
 }
 
 /** Rethrows the refusal of an account form so that the form marks its fields. */
@@ -83,7 +87,7 @@ export async function signOut(): Promise<void> {
     dropSession();
   } catch {
     localStorage.setItem(signedOutKey, 'true');
-    dropSession('You are signed out here. Other devices could not be notified: sign out there as well.');
+    dropSession(t('You are signed out here. Other devices could not be notified: sign out there as well.'));
   }
 }
 
@@ -98,5 +102,5 @@ export async function changePassword(from: string, to: string): Promise<void> {
 export async function deleteAccount(): Promise<void> {
   await gatewayApi.deleteAccount({ id: sessionStore.value?.userId ?? 0 });
   clearUnsentMessages();
-  dropSession('Your account is deleted, and your conversations with it.');
+  dropSession(t('Your account is deleted, and your conversations with it.'));
 }

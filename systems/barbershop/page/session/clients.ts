@@ -4,11 +4,13 @@ import { AuthenApi } from '../../contracts/authen.ts';
 import { BookingApi } from '../../contracts/booking.ts';
 import { ChatApi } from '../../contracts/chat.ts';
 import { GatewayApi } from '../../contracts/gateway.ts';
+import { translatable } from '../../languages/source.ts';
+import { t } from '../language.ts';
 import { limits } from '../limits.ts';
 import { errorCodeOf } from './problems.ts';
 import { dropSession, type Session, sessionStore, storeSession } from './session.ts';
 
-const ended = 'Your session has ended. Sign in to go on where you were.';
+const ended = translatable('Your session has ended. Sign in to go on where you were.');
 
 export const withBearerToken = (token: string) => ({ headers: { authorization: `Bearer ${token}` } });
 
@@ -22,7 +24,8 @@ async function sendAsUser(url: string, init: RequestInit, transport = send): Pro
   const session = await getRefreshedSession();
   if (session === undefined) return Response.json({ detail: ended }, { status: 401 });
   // The refresh has failed for now, as on a phone that has just woken up. An old token would end the session.
-  if (session.endsAtMs <= Date.now()) return Response.json({ detail: 'No connection.' }, { status: 503 });
+  if (session.endsAtMs <= Date.now())
+    return Response.json({ detail: t('No connection.') }, { status: 503 });
 
   const { token } = session;
   const headers = { ...Object.fromEntries(new Headers(init.headers)), ...withBearerToken(token).headers };

@@ -1,4 +1,9 @@
 import { HoldfastError, InvalidInput } from 'holdfast/client';
+import { translatable } from '../../languages/source.ts';
+import { t, translated } from '../language.ts';
+
+/** The gateway's refusal. */
+const tooManyRequests = translatable('Too many requests.');
 
 export const errorCodeOf = (error: unknown): HoldfastError['code'] | undefined =>
   error instanceof HoldfastError ? error.code : undefined;
@@ -6,6 +11,11 @@ export const errorCodeOf = (error: unknown): HoldfastError['code'] | undefined =
 /** What to tell the user about a failed request. Any other error is a bug, and is thrown again. */
 export function userFacingErrorMessageOf(error: unknown): string {
   if (!(error instanceof HoldfastError)) throw error;
-  if (error.httpStatus >= 500) return 'The barbershop cannot be reached right now. Try again in a moment.';
-  return error instanceof InvalidInput ? error.message.replace(/^Invalid input: /, '') : error.message;
+  if (error.httpStatus >= 500)
+    return t('The barbershop cannot be reached right now. Try again in a moment.');
+  if (error.message === tooManyRequests) return t(tooManyRequests);
+  if (!(error instanceof InvalidInput) || error.fields.length === 0) return translated(error.message);
+  return error.fields
+    .map(({ field, message }) => (message.endsWith('.') ? translated(message) : `${field}: ${message}.`))
+    .join(' ');
 }

@@ -2,6 +2,7 @@ import { useState } from 'react';
 import type { Block } from '../../contracts/desk.ts';
 import { ActionButton, DialogButton } from '../actions.tsx';
 import { Checkbox, Form, FormField, type FormValues, SelectField, SubmitButton } from '../form.tsx';
+import { t } from '../language.ts';
 import { LoadingPlaceholder } from '../notice.tsx';
 import { bookingApi } from '../session/clients.ts';
 import { sessionStore } from '../session/session.ts';
@@ -63,25 +64,35 @@ function BlockForm({ barberId, date, saved }: BlockFormProps) {
     <Form send={save}>
       {barberId === undefined && (
         <SelectField
-          label="Who"
+          label={t('Who')}
           name="who"
-          options={[['shop', 'The whole shop'], ...barbers.map(({ id, name }) => [id, name] as const)]}
+          options={[['shop', t('The whole shop')], ...barbers.map(({ id, name }) => [id, name] as const)]}
         />
       )}
       <Checkbox checked={isWholeDays} onChange={({ target }) => setWholeDays(target.checked)}>
-        Whole days
+        {t('Whole days')}
       </Checkbox>
-      <FormField label={isWholeDays ? 'First day' : 'Date'} name="first" type="date" defaultValue={date} />
+      <FormField
+        label={isWholeDays ? t('First day') : t('Date')}
+        name="first"
+        type="date"
+        defaultValue={date}
+      />
       {isWholeDays ? (
-        <FormField label="Last day (optional)" name="last" type="date" required={false} />
+        <FormField label={t('Last day (optional)')} name="last" type="date" required={false} />
       ) : (
         <div className="pair">
-          <FormField label="From" name="from" type="time" />
-          <FormField label="Until" name="until" type="time" />
+          <FormField label={t('From')} name="from" type="time" />
+          <FormField label={t('Until')} name="until" type="time" />
         </div>
       )}
-      <FormField label="Reason (optional)" name="reason" required={false} hint="Only staff see it." />
-      <SubmitButton>Block this time</SubmitButton>
+      <FormField
+        label={t('Reason (optional)')}
+        name="reason"
+        required={false}
+        hint={t('Only staff see it.')}
+      />
+      <SubmitButton>{t('Block this time')}</SubmitButton>
     </Form>
   );
 }
@@ -91,7 +102,7 @@ export function BlockDetails({ block, removed }: { readonly block: Block; readon
   const session = useStore(sessionStore);
   const who =
     block.employee_id === null
-      ? 'The whole shop'
+      ? t('The whole shop')
       : barbers.find(({ id }) => id === block.employee_id)?.name;
   const mayRemove = session?.userType === 'admin' || session?.userId === block.employee_id;
   return (
@@ -103,7 +114,7 @@ export function BlockDetails({ block, removed }: { readonly block: Block; readon
       </p>
       {mayRemove && (
         <ActionButton run={() => bookingApi.removeBlock({ id: block.id }).then(removed)}>
-          Unblock
+          {t('Unblock')}
         </ActionButton>
       )}
     </>
@@ -118,11 +129,11 @@ export function DaysOff({ barberId }: { readonly barberId?: number }) {
   return (
     <section className="stack">
       <div className="heading">
-        <h2>Days off and closed days</h2>
-        <BlockButton label="Add days off" barberId={barberId} saved={loaded.reload} />
+        <h2>{t('Days off and closed days')}</h2>
+        <BlockButton label={t('Add days off')} barberId={barberId} saved={loaded.reload} />
       </div>
-      {blocks === undefined && <LoadingPlaceholder what="the days off" loaded={loaded} />}
-      {blocks?.length === 0 && <p className="lead">None are planned.</p>}
+      {blocks === undefined && <LoadingPlaceholder loaded={loaded} />}
+      {blocks?.length === 0 && <p className="lead">{t('None are planned.')}</p>}
       <ul className="rows">
         {blocks?.map((block) => (
           <li key={block.id}>

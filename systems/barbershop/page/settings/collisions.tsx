@@ -3,9 +3,10 @@ import type { ChangeResult, Resolution } from '../../contracts/shop.ts';
 import type { PhoneCall, Visit } from '../../contracts/visits.ts';
 import { PhoneCallList } from '../contact.tsx';
 import { CancelReasonField, Checkbox, Form, SubmitButton } from '../form.tsx';
+import { richText, t } from '../language.ts';
 import { Modal } from '../modal.tsx';
 import { reloadShop } from '../shop.tsx';
-import { whenText } from '../shop-format.ts';
+import { nameText, whenText } from '../shop-format.ts';
 import { ObservableStore, useStore } from '../store.ts';
 
 interface Question {
@@ -25,8 +26,8 @@ export function PhoneCallDialog() {
   const calls = useStore(callStore);
   if (calls.length === 0) return null;
   return (
-    <Modal title="Please call these customers" close={() => callStore.set([])}>
-      <p>Their appointments are cancelled, and no mail reaches them now.</p>
+    <Modal title={t('Please call these customers')} close={() => callStore.set([])}>
+      <p>{t('Their appointments are cancelled, and no mail reaches them now.')}</p>
       <PhoneCallList calls={calls} />
     </Modal>
   );
@@ -43,7 +44,7 @@ export async function saveChange(
       questionStore.set({ visits, calls, answer }),
     );
     questionStore.set(undefined);
-    if (resolution === undefined) throw new HoldfastError('aborted', 'Nothing was changed.');
+    if (resolution === undefined) throw new HoldfastError('aborted', t('Nothing was changed.'));
     result = await send(resolution);
   }
   showPhoneCalls(result);
@@ -59,7 +60,7 @@ export function CollisionDialog() {
   const bookings = visits.filter((visit) => visit.held_until === null);
   const holds = visits.filter((visit) => visit.held_until !== null);
   return (
-    <Modal title="This change affects bookings" close={() => answer(undefined)}>
+    <Modal title={t('This change affects bookings')} close={() => answer(undefined)}>
       <Form
         send={async (ticked) =>
           answer({
@@ -70,25 +71,32 @@ export function CollisionDialog() {
         }
       >
         <p>
-          Nothing is saved yet.
+          {t('Nothing is saved yet.')}{' '}
           {bookings.length > 0 &&
-            ' Tick those to cancel. The others stay in the calendar, where you can move them.'}
+            t('Tick those to cancel. The others stay in the calendar, where you can move them.')}
         </p>
         {bookings.map((visit) => (
           <Checkbox key={visit.id} name={`${visit.id}`}>
-            Cancel <b>{visit.customer}</b>, {whenText(visit.starts_at)}, with {visit.barber}
-            {calls.some(({ id }) => id === visit.id) && <small> (gets no mail)</small>}
+            {richText('Cancel {name}, {when}, with {barber}', {
+              name: <b>{visit.customer}</b>,
+              when: whenText(visit.starts_at),
+              barber: nameText(visit.barber),
+            })}
+            {calls.some(({ id }) => id === visit.id) && <small> {t('(gets no mail)')}</small>}
           </Checkbox>
         ))}
         {holds.map((visit) => (
           <p key={visit.id}>
-            <b>{visit.customer}</b> will be unable to confirm the time held on {whenText(visit.starts_at)}.
+            {richText('{name} will be unable to confirm the time held on {when}.', {
+              name: <b>{visit.customer}</b>,
+              when: whenText(visit.starts_at),
+            })}
           </p>
         ))}
         {bookings.length > 0 && <CancelReasonField />}
-        <SubmitButton>Save the change</SubmitButton>
+        <SubmitButton>{t('Save the change')}</SubmitButton>
         <button type="button" onClick={() => answer(undefined)}>
-          Change nothing
+          {t('Change nothing')}
         </button>
       </Form>
     </Modal>

@@ -1,7 +1,10 @@
 import { useState } from 'react';
 import type { Shop } from '../../contracts/shop.ts';
+import { sourceLanguage } from '../../languages/source.ts';
 import { navigate } from '../address.ts';
+import { languageOptions } from '../footer.tsx';
 import { Checkbox, Form, FormField, type FormValues, SelectField, SubmitButton } from '../form.tsx';
+import { currentLanguage, currentLocale, t } from '../language.ts';
 import { bookingApi } from '../session/clients.ts';
 import { useShop } from '../shop.tsx';
 import { useAsyncValue } from '../use-loaded.ts';
@@ -9,16 +12,16 @@ import { saveChange } from './collisions.tsx';
 
 export const browserTimeZone = Intl.DateTimeFormat().resolvedOptions().timeZone;
 
-const currencyNames = new Intl.DisplayNames('en', { type: 'currency' });
-const currencies = Intl.supportedValuesOf('currency').map(
-  (code) => [code, `${code} – ${currencyNames.of(code)}`] as const,
-);
+function currencyOptions(): [string, string][] {
+  const names = new Intl.DisplayNames(currentLocale(), { type: 'currency' });
+  return Intl.supportedValuesOf('currency').map((code) => [code, `${code} – ${names.of(code)}`]);
+}
 
 export function TimeZoneField({ zone }: { readonly zone: string }) {
   const zones = [...new Set([...Intl.supportedValuesOf('timeZone'), 'UTC', zone])];
   return (
     <SelectField
-      label="Time zone"
+      label={t('Time zone')}
       name="time_zone"
       defaultValue={zone}
       options={zones.map((each) => [each, each.replaceAll('_', ' ')])}
@@ -26,24 +29,24 @@ export function TimeZoneField({ zone }: { readonly zone: string }) {
   );
 }
 
-const countryNames = new Intl.DisplayNames('en', { type: 'region' });
-
-async function loadCountries(): Promise<(readonly [string, string])[]> {
+async function loadCountries(): Promise<string[]> {
   const { getCountries } = await import('libphonenumber-js');
-  const countries = getCountries().map((code) => [code, countryNames.of(code) ?? code] as const);
-  return countries.sort(([, one], [, other]) => one.localeCompare(other));
+  return getCountries();
 }
 
 function CountryField({ country }: { readonly country: string | undefined }) {
-  const countries = useAsyncValue(loadCountries).value ?? [];
+  const names = new Intl.DisplayNames(currentLocale(), { type: 'region' });
+  const countries = (useAsyncValue(loadCountries).value ?? [])
+    .map((code) => [code, names.of(code) ?? code] as const)
+    .sort(([, one], [, other]) => one.localeCompare(other));
   const [chosen, choose] = useState(country ?? '');
   return (
     <SelectField
-      label="Country"
+      label={t('Country')}
       name="country"
       value={chosen}
       onChange={({ target }) => choose(target.value)}
-      options={[['', 'Not set'], ...countries]}
+      options={[['', t('Not set')], ...countries]}
     />
   );
 }
@@ -71,6 +74,8 @@ export function ShopDetails() {
       horizon_days: Number(fields.horizon_days) || null,
       upcoming_max: Number(fields.upcoming_max) || null,
       auto_confirm: 'auto_confirm' in fields,
+      phone_required: 'phone_required' in fields,
+      cutoff_hours: Number(fields.cutoff_hours),
     };
     await saveChange((resolution) =>
       bookingApi.saveSettings({
@@ -81,6 +86,7 @@ export function ShopDetails() {
         country,
         time_zone,
         currency,
+        language: fields.language,
         ...rules,
       }),
     );
@@ -88,22 +94,36 @@ export function ShopDetails() {
   }
 
   return (
-    <Form send={save} savedText="Saved.">
-      <FormField label="Shop name" name="name" defaultValue={settings.name} />
-      <FormField label="Address" name="address" required={false} defaultValue={settings.address} />
-      <FormField label="Phone" name="phone" type="tel" required={false} defaultValue={settings.phone} />
-      <CountryField country={settings.country} />
+    <Form send={save} savedText={t('Saved.')}>
+      <FormField label={t('Shop name')} name="name" defaultValue={settings.name} />
+      <FormField label={t('Address')} name="address" required={false} defaultValue={settings.address} />
+      <FormField
+        label={t('Phone')}
+        name="phone"
+        type="tel"
+        required={false}
+        defaultValue={settings.phone}
+      />
+      <div className="pair">
+        <CountryField country={settings.country} />
+        <SelectField
+          label={t('Default language')}
+          name="language"
+          defaultValue={settings.language ?? (isNew ? currentLanguage() : sourceLanguage)}
+          options={languageOptions}
+        />
+      </div>
       <div className="pair">
         <TimeZoneField zone={settings.time_zone} />
         <SelectField
-          label="Currency"
+          label={t('Currency')}
           name="currency"
           defaultValue={settings.currency}
-          options={currencies}
+          options={currencyOptions()}
         />
       </div>
       <BookingRules settings={settings} />
-      <SubmitButton>Save shop</SubmitButton>
+      <SubmitButton>{t('Save shop')}</SubmitButton>
     </Form>
   );
 }
@@ -111,40 +131,53 @@ export function ShopDetails() {
 function BookingRules({ settings }: Pick<Shop, 'settings'>) {
   return (
     <>
-      <h2>Online booking</h2>
+      <h2>{t('Online booking')}</h2>
       <div className="pair">
         <FormField
-          label="Notice (minutes)"
+          label={t('Notice (minutes)')}
           name="notice_minutes"
           type="number"
           min={0}
           max={43_200}
           defaultValue={settings.notice_minutes}
-          hint="How late a time can be booked."
+          hint={t('How late a time can be booked.')}
         />
         <FormField
-          label="Horizon (days)"
+          label={t('Horizon (days)')}
           name="horizon_days"
           type="number"
           min={1}
           max={3_650}
           required={false}
           defaultValue={settings.horizon_days ?? ''}
-          hint="How far ahead. Empty: no limit."
+          hint={t('How far ahead. Empty: no limit.')}
         />
       </div>
       <FormField
-        label="Upcoming appointments per customer"
+        label={t('Upcoming appointments per customer')}
         name="upcoming_max"
         type="number"
         min={1}
         max={100}
         required={false}
         defaultValue={settings.upcoming_max ?? ''}
-        hint="Empty: 3 for guests, and any number for accounts."
+        hint={t('Empty: 3 for guests, and any number for accounts.')}
       />
+      <FormField
+        label={t('Cut-off for changes (hours)')}
+        name="cutoff_hours"
+        type="number"
+        min={0}
+        max={720}
+        required={false}
+        defaultValue={settings.cutoff_hours || ''}
+        hint={t('Closer to the start, customers must call to move or cancel. Empty: none.')}
+      />
+      <Checkbox name="phone_required" defaultChecked={settings.phone_required}>
+        {t('Require a phone number')}
+      </Checkbox>
       <Checkbox name="auto_confirm" defaultChecked={settings.auto_confirm}>
-        Confirm bookings automatically
+        {t('Confirm bookings automatically')}
       </Checkbox>
     </>
   );

@@ -1,6 +1,8 @@
-import { useCallback, useState } from 'react';
+import { Info } from 'luxon';
+import { useCallback } from 'react';
 import { ActionButton, ConfirmButton, CopyField } from '../actions.tsx';
 import { Form, FormField, type FormValues, PriceField, SubmitButton } from '../form.tsx';
+import { t } from '../language.ts';
 import { Link } from '../link.tsx';
 import { authenApi, bookingApi } from '../session/clients.ts';
 import type { Session } from '../session/session.ts';
@@ -10,18 +12,12 @@ import { readTypedPrice } from '../typed-price.ts';
 import { useAsyncValue } from '../use-loaded.ts';
 import { DaysOff } from './blocks.tsx';
 import { saveChange } from './collisions.tsx';
+import { DayField } from './day-field.tsx';
 import { browserTimeZone, TimeZoneField } from './details.tsx';
-import { describeRanges, hoursExample, rangesIn, rangesText, readTypedRanges } from './typed-ranges.ts';
+import { OtherHours } from './other-hours.tsx';
+import { hoursExample, rangesText, readTypedRanges } from './typed-ranges.ts';
 
-const days = [
-  ['mon', 'Monday'],
-  ['tue', 'Tuesday'],
-  ['wed', 'Wednesday'],
-  ['thu', 'Thursday'],
-  ['fri', 'Friday'],
-  ['sat', 'Saturday'],
-  ['sun', 'Sunday'],
-] as const;
+const days = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'] as const;
 
 /** A barber's week, days off and calendar feed, for that barber or the owner. */
 export function HoursPage({ barberId, session }: { readonly barberId: number; readonly session: Session }) {
@@ -31,14 +27,15 @@ export function HoursPage({ barberId, session }: { readonly barberId: number; re
   return (
     <div className="sheet narrow stack steps">
       <div className="stack hours">
-        {session.userType === 'admin' && <Link to="/shop/team">Back to the team</Link>}
-        <PageHeading>Working hours</PageHeading>
+        {session.userType === 'admin' && <Link to="/shop/team">{t('Back to the team')}</Link>}
+        <PageHeading>{t('Working hours')}</PageHeading>
         <p className="lead">
           <b>{person && `${person.first_name} ${person.last_name}. `}</b>
-          {hoursExample}
+          {t(hoursExample)}
         </p>
         <HoursForm barberId={barberId} />
       </div>
+      <OtherHours barberId={barberId} />
       <DaysOff barberId={barberId} />
       <CalendarFeed id={barberId} />
     </div>
@@ -56,70 +53,43 @@ function HoursForm({ barberId }: { readonly barberId: number }) {
       time_zone: fields.time_zone ?? zone,
       slot_minutes: Number(fields.slot_minutes),
       price: 'price' in fields ? readTypedPrice(fields.price) : (stored?.price ?? services[0]?.price ?? 0),
-      week: Object.fromEntries(days.map(([day]) => [day, readTypedRanges(`hours.week.${day}`, fields)])),
+      week: Object.fromEntries(days.map((day) => [day, readTypedRanges(`hours.week.${day}`, fields)])),
     };
     return saveChange((resolution) => bookingApi.saveHours({ ...resolution, id: barberId, hours }));
   }
 
   return (
-    <Form send={save} savedText="Saved. Customers can book these hours.">
+    <Form send={save} savedText={t('Saved. Customers can book these hours.')}>
       {stored === undefined && (
-        <p className="banner">These are a suggestion. Nothing can be booked until you save.</p>
+        <p className="banner">{t('These are a suggestion. Nothing can be booked until you save.')}</p>
       )}
-      {days.map(([day, label]) => (
+      {days.map((day, index) => (
         <DayField
           key={day}
-          label={label}
+          label={Info.weekdays()[index] ?? day}
           name={`hours.week.${day}`}
           initial={stored ? rangesText(stored.week[day] ?? []) : suggestionFor(day)}
         />
       ))}
       {(!isSetUp || zone !== settings.time_zone) && <TimeZoneField zone={zone} />}
       <FormField
-        label="Interval"
+        label={t('Interval')}
         name="slot_minutes"
         type="number"
         min={1}
         max={1440}
         defaultValue={stored?.slot_minutes ?? 30}
-        hint="Minutes between the times that are offered."
+        hint={t('Minutes between the times that are offered.')}
       />
       {services.length === 0 && (
         <PriceField
           currency={settings.currency}
           defaultValue={stored?.price}
-          hint="It applies until the shop lists services."
+          hint={t('It applies until the shop lists services.')}
         />
       )}
-      <SubmitButton>Save working hours</SubmitButton>
+      <SubmitButton>{t('Save working hours')}</SubmitButton>
     </Form>
-  );
-}
-
-/** Says how the text is understood while it is typed, and then rewrites it in that form. */
-function DayField({
-  label,
-  name,
-  initial = '',
-}: {
-  readonly label: string;
-  readonly name: string;
-  readonly initial: string | undefined;
-}) {
-  const [text, setText] = useState(initial);
-  const ranges = rangesIn(text);
-  const isValid = typeof ranges !== 'string';
-  return (
-    <FormField
-      label={label}
-      name={name}
-      required={false}
-      placeholder="Closed"
-      value={text}
-      hint={isValid ? describeRanges(ranges) : 'Not understood yet'}
-      onChange={({ target }) => setText(target.value)}
-      onBlur={() => isValid && setText(rangesText(ranges))}
-    />
   );
 }
 
@@ -127,18 +97,22 @@ function CalendarFeed({ id }: { readonly id: number }) {
   const { value, reload } = useAsyncValue(useCallback(() => bookingApi.feedAddress({ id }), [id]));
   return (
     <section className="stack">
-      <h2>Calendar feed</h2>
-      <p>Subscribe to it in a calendar app. Its address gives access to these appointments.</p>
-      {value?.url && <CopyField label="Feed address" url={value.url} />}
+      <h2>{t('Calendar feed')}</h2>
+      <p>{t('Subscribe to it in a calendar app. Its address gives access to these appointments.')}</p>
+      {value?.url && <CopyField label={t('Feed address')} url={value.url} />}
       <div className="buttons">
         {value?.url === null && (
           <ActionButton run={() => bookingApi.renewFeed({ id }).then(reload)}>
-            Create feed address
+            {t('Create feed address')}
           </ActionButton>
         )}
         {value?.url && (
-          <ConfirmButton label="Revoke address" run={() => bookingApi.revokeFeed({ id }).then(reload)}>
-            It stops working at once. You can create a new one.
+          <ConfirmButton
+            label={t('Revoke address')}
+            yes={t('Yes, revoke address')}
+            run={() => bookingApi.revokeFeed({ id }).then(reload)}
+          >
+            {t('It stops working at once. You can create a new one.')}
           </ConfirmButton>
         )}
       </div>

@@ -1,6 +1,8 @@
 import { HoldfastError } from 'holdfast/client';
-import { ConfirmButton, CopyField } from '../actions.tsx';
+import { translatable } from '../../languages/source.ts';
+import { ConfirmButton } from '../actions.tsx';
 import { Checkbox, Form, FormField, type FormValues, SubmitButton } from '../form.tsx';
+import { t } from '../language.ts';
 import { LoadingPlaceholder } from '../notice.tsx';
 import { authenApi, patientBookingApi } from '../session/clients.ts';
 import { reloadShop, useShop } from '../shop.tsx';
@@ -8,11 +10,13 @@ import { useAsyncValue } from '../use-loaded.ts';
 import { UndeliveredMails } from './undelivered-mails.tsx';
 
 const mailTexts = {
-  smtp: 'Mail is on.',
-  folder: 'The demo sends no mails. It writes them to the folder "mail" in its data folder, .holdfast.',
-  off:
-    'Mail is off, and with it guest booking, confirmations, mailed reminders, the waiting list ' +
-    'and forgotten passwords. To turn it on, start the shop with SMTP_URL and MAIL_FROM.',
+  smtp: translatable('Mail is on.'),
+  folder: translatable(
+    'The demo sends no mails. It writes them to the folder "mail" in its data folder, .holdfast.',
+  ),
+  off: translatable(
+    'Mail is off, so guests cannot book. To turn it on, start the shop with SMTP_URL and MAIL_FROM.',
+  ),
 };
 
 export function MailAndAccess() {
@@ -20,31 +24,33 @@ export function MailAndAccess() {
   return (
     <>
       <UndeliveredMails />
-      <h2>Mail</h2>
-      <p>{mailTexts[mail]}</p>
+      <h2>{t('Mail')}</h2>
+      <p>{t(mailTexts[mail])}</p>
       {mail !== 'off' && (
-        <Form send={sendTestMail} savedText="The test mail is on its way.">
-          <FormField label="Send a test mail to" name="email" type="email" />
-          <SubmitButton>Send test mail</SubmitButton>
+        <Form send={sendTestMail} savedText={t('The test mail is on its way.')}>
+          <FormField label={t('Send a test mail to')} name="email" type="email" />
+          <SubmitButton>{t('Send test mail')}</SubmitButton>
         </Form>
       )}
-      <h2>Address</h2>
-      <CopyField label="Your booking page" url={`${publicUrl}/barbershop/book`} />
+      <h2>{t('Address')}</h2>
       <p>
-        Every link in a mail or an invitation starts with {publicUrl}. If customers reach you elsewhere,
-        start the shop with PUBLIC_URL.
+        {t('Every link starts with {url}. If customers reach you elsewhere, set PUBLIC_URL.', {
+          url: publicUrl,
+        })}
       </p>
-      <h2>The shop is {mode}</h2>
+      <h2>{mode === 'open' ? t('The shop is open') : t('The shop is managed')}</h2>
       {mode === 'open' ? (
         <SwitchToManaged />
       ) : (
         <div className="heading">
-          <p>Barbers join only by your invitation.</p>
+          <p>{t('Barbers join only by your invitation.')}</p>
           <ConfirmButton
-            label="Switch to open"
+            label={t('Switch to open')}
+            yes={t('Yes, switch to open')}
             run={() => authenApi.setMode({ mode: 'open' }).then(reloadShop)}
           >
-            Anybody can then sign up as a barber and overwrite ratings. This is meant for demonstrations.
+            {t('Anybody can then sign up as a barber and overwrite ratings.')}{' '}
+            {t('This is meant for demonstrations.')}
           </ConfirmButton>
         </div>
       )}
@@ -59,7 +65,7 @@ async function sendTestMail({ email = '' }: FormValues): Promise<void> {
 
 function SwitchToManaged() {
   const loaded = useAsyncValue(authenApi.team);
-  if (loaded.value === undefined) return <LoadingPlaceholder what="the team" loaded={loaded} />;
+  if (loaded.value === undefined) return <LoadingPlaceholder loaded={loaded} />;
 
   const barbers = loaded.value.staff.filter((member) => !member.is_owner && !member.has_left);
   return (
@@ -70,16 +76,18 @@ function SwitchToManaged() {
           .then(reloadShop)
       }
     >
+      <p>{t('In a managed shop barbers join only by your invitation.')} </p>
       <p>
-        In a managed shop barbers join only by your invitation. Tick those who work for you. The others, and
-        the demo's users, can no longer sign in or be booked. Their bookings stay in the calendar.
+        {t('Tick those who work for you.')}{' '}
+        {t("The others, and the demo's users, can no longer sign in or be booked.")}{' '}
+        {t('Their bookings stay in the calendar.')}
       </p>
       {barbers.map(({ id, name, is_trusted: isTrusted }) => (
         <Checkbox key={id} name={`${id}`} defaultChecked={isTrusted}>
           {name}
         </Checkbox>
       ))}
-      <SubmitButton>Switch to managed</SubmitButton>
+      <SubmitButton>{t('Switch to managed')}</SubmitButton>
     </Form>
   );
 }

@@ -1,11 +1,12 @@
 import { useState } from 'react';
 import type { StaffMember } from '../../contracts/access.ts';
 import type { Service } from '../../contracts/shop.ts';
-import { ConfirmButton, DialogButton } from '../actions.tsx';
+import { ActionButton, ConfirmButton, DialogButton } from '../actions.tsx';
 import { Checkbox, Form, FormField, type FormValues, PriceField, SubmitButton } from '../form.tsx';
+import { t } from '../language.ts';
 import { EmptyStateNotice, LoadingPlaceholder } from '../notice.tsx';
 import { authenApi, bookingApi } from '../session/clients.ts';
-import { useShop } from '../shop.tsx';
+import { reloadShop, useShop } from '../shop.tsx';
 import { moneyText } from '../shop-format.ts';
 import { readTypedPrice } from '../typed-price.ts';
 import { useAsyncValue } from '../use-loaded.ts';
@@ -14,29 +15,29 @@ import { saveChange } from './collisions.tsx';
 export function ShopServices() {
   const { services } = useShop();
   const loaded = useAsyncValue(authenApi.team);
-  if (loaded.value === undefined) return <LoadingPlaceholder what="the services" loaded={loaded} />;
+  if (loaded.value === undefined) return <LoadingPlaceholder loaded={loaded} />;
 
   const staff = loaded.value.staff.filter((member) => !member.has_left);
   const namesOf = (ids: Service['barber_ids']): string =>
     ids === null
-      ? 'Every barber'
+      ? t('Every barber')
       : staff
           .filter(({ id }) => ids.includes(id))
           .map(({ name }) => name)
-          .join(', ') || 'Nobody';
+          .join(', ') || t('Nobody');
   return (
     <>
       <div className="heading">
-        <h2>Services</h2>
-        <DialogButton label="Add service" title="Add service" className="main">
+        <h2>{t('Services')}</h2>
+        <DialogButton label={t('Add service')} title={t('Add service')} className="main">
           {(close) => <ServiceForm staff={staff} saved={close} />}
         </DialogButton>
       </div>
       {services.length === 0 && (
-        <EmptyStateNotice>Add what customers can book, such as a haircut.</EmptyStateNotice>
+        <EmptyStateNotice>{t('Add what customers can book, such as a haircut.')}</EmptyStateNotice>
       )}
       <ul className="rows">
-        {services.map((service) => (
+        {services.map((service, index) => (
           <li key={service.id}>
             <p>
               <b>
@@ -44,23 +45,25 @@ export function ShopServices() {
               </b>
               <br />
               <small>
-                {service.minutes} min
-                {service.cleanup_minutes > 0 && ` + ${service.cleanup_minutes} min clean-up`} ·{' '}
-                {namesOf(service.barber_ids)}
+                {durationText(service)} · {namesOf(service.barber_ids)}
               </small>
             </p>
             <div className="buttons">
-              <DialogButton label="Edit" title={service.name}>
+              <DialogButton label={t('Edit')} title={service.name}>
                 {(close) => <ServiceForm service={service} staff={staff} saved={close} />}
               </DialogButton>
               <ConfirmButton
-                label="Remove"
+                label={t('Remove')}
+                yes={t('Yes, remove')}
                 run={() =>
                   saveChange((resolution) => bookingApi.removeService({ ...resolution, id: service.id }))
                 }
               >
-                {service.name} can no longer be booked. Past visits keep it.
+                {t('{name} can no longer be booked. Past visits keep it.', { name: service.name })}
               </ConfirmButton>
+              {index > 0 && (
+                <ActionButton run={() => moveUp(services, service)}>{t('Move up')}</ActionButton>
+              )}
             </div>
           </li>
         ))}
@@ -69,15 +72,25 @@ export function ShopServices() {
   );
 }
 
-function ServiceForm({
-  service,
-  staff,
-  saved,
-}: {
+const durationText = ({ minutes, cleanup_minutes: cleanup }: Service): string =>
+  cleanup > 0
+    ? t('{minutes} min + {cleanup} min clean-up', { minutes, cleanup })
+    : t('{minutes} min', { minutes });
+
+function moveUp(services: readonly Service[], service: Service): Promise<void> {
+  const ordered = services
+    .filter((each) => each !== service)
+    .toSpliced(services.indexOf(service) - 1, 0, service);
+  return bookingApi.orderServices({ ids: ordered.map(({ id }) => id) }).then(reloadShop);
+}
+
+interface ServiceFormProps {
   readonly service?: Service;
   readonly staff: readonly StaffMember[];
   readonly saved: () => void;
-}) {
+}
+
+function ServiceForm({ service, staff, saved }: ServiceFormProps) {
   const { settings } = useShop();
   const [isForAll, setForAll] = useState(service?.barber_ids == null);
 
@@ -85,6 +98,7 @@ function ServiceForm({
     const given = {
       id: service?.id,
       name: fields.name ?? '',
+      description: fields.description,
       minutes: Number(fields.minutes),
       cleanup_minutes: Number(fields.cleanup_minutes),
       price: readTypedPrice(fields.price),
@@ -96,10 +110,16 @@ function ServiceForm({
 
   return (
     <Form send={save}>
-      <FormField label="Name" name="name" defaultValue={service?.name} />
+      <FormField label={t('Name')} name="name" defaultValue={service?.name} />
+      <FormField
+        label={t('Description (optional)')}
+        name="description"
+        required={false}
+        defaultValue={service?.description}
+      />
       <div className="pair">
         <FormField
-          label="Duration (min)"
+          label={t('Duration (min)')}
           name="minutes"
           type="number"
           min={1}
@@ -107,7 +127,7 @@ function ServiceForm({
           defaultValue={service?.minutes ?? 30}
         />
         <FormField
-          label="Clean-up (min)"
+          label={t('Clean-up (min)')}
           name="cleanup_minutes"
           type="number"
           min={0}
@@ -118,10 +138,10 @@ function ServiceForm({
       <PriceField
         currency={settings.currency}
         defaultValue={service?.price}
-        hint="Existing bookings keep their price and length."
+        hint={t('Existing bookings keep their price and length.')}
       />
       <Checkbox checked={isForAll} onChange={({ target }) => setForAll(target.checked)}>
-        Every barber offers it
+        {t('Every barber offers it')}
       </Checkbox>
       {!isForAll &&
         staff.map(({ id, name }) => (
@@ -129,7 +149,7 @@ function ServiceForm({
             {name}
           </Checkbox>
         ))}
-      <SubmitButton>Save service</SubmitButton>
+      <SubmitButton>{t('Save service')}</SubmitButton>
     </Form>
   );
 }

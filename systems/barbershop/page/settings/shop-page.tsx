@@ -1,11 +1,15 @@
 import { lazy, Suspense } from 'react';
+import { translatable } from '../../languages/source.ts';
 import { currentRoute } from '../address.ts';
+import { t } from '../language.ts';
 import { Link } from '../link.tsx';
 import type { Session } from '../session/session.ts';
 import { useStore } from '../store.ts';
 import { PageHeading } from '../title.tsx';
 import { DaysOff } from './blocks.tsx';
 import { ShopDetails } from './details.tsx';
+import { ShopLinks } from './links.tsx';
+import { ShopLook } from './look.tsx';
 import { MailAndAccess } from './mail-and-access.tsx';
 import { ShopServices } from './services.tsx';
 import { ShopTeam } from './team.tsx';
@@ -14,12 +18,14 @@ import { NextStep } from './warnings.tsx';
 const Transfer = lazy(async () => ({ default: (await import('../transfer/transfer.tsx')).Transfer }));
 
 const tabs = [
-  { path: '/shop', name: 'Details', Content: ShopDetails },
-  { path: '/shop/services', name: 'Services', Content: ShopServices },
-  { path: '/shop/team', name: 'Team', Content: ShopTeam },
-  { path: '/shop/closed', name: 'Days off', Content: DaysOff },
-  { path: '/shop/access', name: 'Mail and access', Content: MailAndAccess },
-  { path: '/shop/data', name: 'Import and export', Content: Transfer },
+  { path: '/shop', name: translatable('Details'), Content: ShopDetails },
+  { path: '/shop/services', name: translatable('Services'), Content: ShopServices },
+  { path: '/shop/team', name: translatable('Team'), Content: ShopTeam },
+  { path: '/shop/closed', name: translatable('Days off'), Content: DaysOff },
+  { path: '/shop/look', name: translatable('Look and legal'), Content: ShopLook },
+  { path: '/shop/links', name: translatable('Links'), Content: ShopLinks },
+  { path: '/shop/access', name: translatable('Mail and access'), Content: MailAndAccess },
+  { path: '/shop/data', name: translatable('Import and export'), Content: Transfer },
 ] as const;
 
 /** The owner's settings. */
@@ -28,11 +34,11 @@ export function ShopPage({ session }: { readonly session: Session }) {
   const current = tabs.find(({ path }) => path === route) ?? tabs[0];
   return (
     <div className="sheet stack">
-      <PageHeading>Your shop</PageHeading>
-      <nav className="tabs" aria-label="Settings">
+      <PageHeading>{t('Your shop')}</PageHeading>
+      <nav className="tabs" aria-label={t('Settings')}>
         {tabs.map(({ path, name }) => (
           <Link key={path} to={path} aria-current={path === current.path ? 'page' : undefined}>
-            {name}
+            {t(name)}
           </Link>
         ))}
       </nav>

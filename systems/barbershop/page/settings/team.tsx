@@ -2,6 +2,7 @@ import { useState } from 'react';
 import type { StaffMember } from '../../contracts/access.ts';
 import { ActionButton, ConfirmButton, CopyField } from '../actions.tsx';
 import { Form, FormField, SubmitButton } from '../form.tsx';
+import { t } from '../language.ts';
 import { limits } from '../limits.ts';
 import { Link } from '../link.tsx';
 import { Modal } from '../modal.tsx';
@@ -16,33 +17,35 @@ export function ShopTeam() {
   const { mail } = useShop();
   const loaded = useAsyncValue(authenApi.team, limits.appointmentsRefreshMs);
   const { value: team, reload } = loaded;
-  if (team === undefined) return <LoadingPlaceholder what="the team" loaded={loaded} />;
+  if (team === undefined) return <LoadingPlaceholder loaded={loaded} />;
 
   return (
     <>
-      <h2>Team</h2>
+      <h2>{t('Team')}</h2>
       <ul className="rows">
         {team.staff.map((member) => (
           <Member key={member.id} member={member} changed={reload} />
         ))}
       </ul>
-      <h2>Invite a barber</h2>
+      <h2>{t('Invite a barber')}</h2>
       <Form send={({ email }) => authenApi.invite({ email: email || undefined }).then(reload)}>
-        <p>An invitation is a link for one person, which you can copy and send.</p>
+        <p>{t('An invitation is a link for one person, which you can copy and send.')}</p>
         {mail !== 'off' && (
-          <FormField label="Also mail it to (optional)" name="email" type="email" required={false} />
+          <FormField label={t('Also mail it to (optional)')} name="email" type="email" required={false} />
         )}
-        <SubmitButton>Create invitation</SubmitButton>
+        <SubmitButton>{t('Create invitation')}</SubmitButton>
       </Form>
       <ul className="rows">
         {team.invitations.map(({ id, email, url, expires_at: expiresAt }) => (
           <li key={id}>
             <CopyField
-              label={email === null ? 'Invitation link' : `Invitation link for ${email}`}
+              label={email === null ? t('Invitation link') : t('Invitation link for {email}', { email })}
               url={url}
             />
-            <small>Works until {dayText(expiresAt)}</small>
-            <ActionButton run={() => authenApi.revokeInvitation({ id }).then(reload)}>Revoke</ActionButton>
+            <small>{t('Works until {day}', { day: dayText(expiresAt) })}</small>
+            <ActionButton run={() => authenApi.revokeInvitation({ id }).then(reload)}>
+              {t('Revoke')}
+            </ActionButton>
           </li>
         ))}
       </ul>
@@ -60,18 +63,20 @@ function Member({ member, changed }: { readonly member: StaffMember; readonly ch
     return (
       <li>
         <p>
-          {name} <small>has left</small>
+          {name} <small>{t('has left')}</small>
         </p>
         <div className="buttons">
           <ActionButton run={() => authenApi.reinstate({ id }).then(changed).then(reloadShop)}>
-            Bring back
+            {t('Bring back')}
           </ActionButton>
           {mode === 'managed' && (
             <ConfirmButton
-              label="Delete account"
+              label={t('Delete account')}
+              yes={t('Yes, delete account')}
               run={() => gatewayApi.deleteAccount({ id }).then(changed)}
             >
-              This deletes the name, the address and the chats of {name}. Past visits stay in the books.
+              {t('This deletes the name, the address and the chats of {name}.', { name })}{' '}
+              {t('Past visits stay in the books without a name.')}
             </ConfirmButton>
           )}
         </div>
@@ -85,23 +90,24 @@ function Member({ member, changed }: { readonly member: StaffMember; readonly ch
         <b>{name}</b>
         <br />
         <small>
-          {isOwner ? 'Owner' : 'Barber'} · {isBookable ? 'can be booked' : 'no working hours'}
+          {isOwner ? t('Owner') : t('Barber')} · {isBookable ? t('can be booked') : t('no working hours')}
         </small>
       </p>
       <div className="buttons">
         <Link to={`/hours/${id}`}>
-          Working hours<span className="aside"> of {name}</span>
+          {t('Working hours')}
+          <span className="aside"> {t('of {name}', { name })}</span>
         </Link>
         {!isOwner && <PasswordLinkButton userId={id} />}
         {!isOwner && (
-          <ConfirmButton label="Remove" run={depart}>
-            {name} can no longer sign in or be booked. Past visits stay, and you decide about upcoming ones
-            next.
+          <ConfirmButton label={t('Remove')} yes={t('Yes, remove')} run={depart}>
+            {t('{name} can no longer sign in or be booked.', { name })}{' '}
+            {t('Past visits stay, and you decide about upcoming ones next.')}
           </ConfirmButton>
         )}
         {isOwner && isBookable && (
-          <ConfirmButton label="Stop bookings" run={depart}>
-            {name} stays the owner, and can no longer be booked.
+          <ConfirmButton label={t('Stop bookings')} yes={t('Yes, stop bookings')} run={depart}>
+            {t('{name} stays the owner, and can no longer be booked.', { name })}
           </ConfirmButton>
         )}
       </div>
@@ -114,12 +120,12 @@ export function PasswordLinkButton({ userId }: { readonly userId: number }) {
   return (
     <>
       <ActionButton run={async () => setUrl((await authenApi.passwordLink({ id: userId })).url)}>
-        Password link
+        {t('Password link')}
       </ActionButton>
       {url !== undefined && (
-        <Modal title="Password link" close={() => setUrl(undefined)}>
-          <p>With this link they choose a new password. It works once, for an hour.</p>
-          <CopyField label="Link" url={url} />
+        <Modal title={t('Password link')} close={() => setUrl(undefined)}>
+          <p>{t('With this link they choose a new password. It works once, for an hour.')}</p>
+          <CopyField label={t('Link')} url={url} />
         </Modal>
       )}
     </>

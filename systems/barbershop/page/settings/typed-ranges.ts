@@ -33,7 +33,7 @@ export const rangesText = (ranges: readonly Range[]): string =>
   ranges.map((range) => range.join('-')).join(', ');
 
 export function describeRanges(ranges: readonly Range[]): string {
-  if (ranges.length === 0) return 'Closed';
+  if (ranges.length === 0) return '';
   const hoursOf = (time: string): number => Duration.fromISOTime(time).as('hours');
   const hours = ranges.reduce((sum, [from, to]) => sum + hoursOf(to) - hoursOf(from), 0);
   return `${rangesText(ranges)} (${Number(hours.toFixed(2))} h)`;

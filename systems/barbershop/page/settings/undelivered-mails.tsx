@@ -1,6 +1,7 @@
 import { HoldfastError } from 'holdfast/client';
 import type { UndeliveredMail } from '../../contracts/mails.ts';
 import { ActionButton } from '../actions.tsx';
+import { t, translated } from '../language.ts';
 import { Link } from '../link.tsx';
 import { patientAuthenApi, patientBookingApi } from '../session/clients.ts';
 import { whenText } from '../shop-format.ts';
@@ -32,29 +33,29 @@ export function UndeliveredMails() {
   if (mails.length === 0) return null;
   return (
     <>
-      <h2>Undelivered mails</h2>
+      <h2>{t('Undelivered mails')}</h2>
       <ul className="rows">
         {mails.map((mail) => (
           <li key={`${mail.sender} ${mail.id}`}>
             <div className="summary">
               <b>{mail.subject}</b>
               <p>
-                To{' '}
+                {t('Recipient:')}{' '}
                 {mail.customer_id === undefined ? (
-                  mail.to || 'a guest whose request has lapsed'
+                  mail.to || t('a guest whose request has lapsed')
                 ) : (
                   <Link to={`/customers/${mail.customer_id}`}>{mail.to}</Link>
                 )}
               </p>
-              <p>{mail.problem}</p>
+              <p>{translated(mail.problem)}</p>
               <small>
-                First tried on {whenText(mail.failed_at)}. The shop{' '}
-                {mail.is_retried ? 'keeps' : 'has stopped'} trying.
+                {t('First tried on {when}.', { when: whenText(mail.failed_at) })}{' '}
+                {mail.is_retried ? t('The shop keeps trying.') : t('The shop has stopped trying.')}
               </small>
             </div>
             <div className="buttons">
-              <ActionButton run={() => resend(mail)}>Send again</ActionButton>
-              <ActionButton run={() => dismiss(mail)}>Discard</ActionButton>
+              <ActionButton run={() => resend(mail)}>{t('Send again')}</ActionButton>
+              <ActionButton run={() => dismiss(mail)}>{t('Discard')}</ActionButton>
             </div>
           </li>
         ))}

@@ -1,5 +1,6 @@
+import { richText, t } from '../language.ts';
 import { limits } from '../limits.ts';
-import { Link } from '../link.tsx';
+import { Link, linkTo } from '../link.tsx';
 import type { Session } from '../session/session.ts';
 import { useShop, useShopState } from '../shop.tsx';
 import { useStore } from '../store.ts';
@@ -13,7 +14,7 @@ export function NextStep({ session }: { readonly session: Session }) {
     if (barbers.some(({ id }) => id === session.userId)) return null;
     return (
       <p className="banner">
-        Customers cannot book you yet. <Link to="/hours">Set your working hours</Link>
+        {t('Customers cannot book you yet.')} <Link to="/hours">{t('Set your working hours')}</Link>
       </p>
     );
   }
@@ -21,20 +22,22 @@ export function NextStep({ session }: { readonly session: Session }) {
   if (!isSetUp)
     return (
       <p className="banner">
-        Step 1 of 3: <Link to="/shop">describe your shop</Link>.
+        {richText('Step 1 of 3: <link>describe your shop</link>.', { link: linkTo('/shop') })}
       </p>
     );
   if (services.length === 0)
     return (
       <p className="banner">
-        Step 2 of 3: <Link to="/shop/services">list what you offer</Link>.
+        {richText('Step 2 of 3: <link>list what you offer</link>.', { link: linkTo('/shop/services') })}
       </p>
     );
   if (barbers.length > 0) return null;
   return (
     <p className="banner">
-      Step 3 of 3: <Link to="/shop/team">invite your barbers</Link>, or{' '}
-      <Link to="/hours">set your own hours</Link> if you cut hair too.
+      {richText(
+        'Step 3 of 3: <team>invite your barbers</team>, or <own>set your own hours</own> if you cut hair.',
+        { team: linkTo('/shop/team'), own: linkTo('/hours') },
+      )}
     </p>
   );
 }
@@ -49,17 +52,18 @@ export function OwnerWarnings() {
   if (shop === undefined) return null;
 
   const warnings = [
-    mailCount > 0 && `${mailCount === 1 ? 'A mail was' : `${mailCount} mails were`} not delivered.`,
-    shop.mode === 'open' && 'This shop is open: anybody can sign up as a barber.',
-    shop.mail === 'off' && 'Mail is off: guests cannot book, and nobody gets mails.',
+    mailCount > 0 &&
+      t('{count, plural, one {A mail was} other {# mails were}} not delivered.', { count: mailCount }),
+    shop.mode === 'open' && t('This shop is open: anybody can sign up as a barber.'),
+    shop.mail === 'off' && t('Mail is off: guests cannot book, and nobody gets mails.'),
     isLocal(shop.public_url) &&
       !isLocal(location.origin) &&
-      `Your links lead to ${shop.public_url}, which customers cannot reach.`,
+      t('Your links lead to {url}, which customers cannot reach.', { url: shop.public_url }),
   ].filter(Boolean);
   if (warnings.length === 0) return null;
   return (
-    <aside className="warnings" aria-label="Warnings">
-      {warnings.join(' ')} <Link to="/shop/access">{mailCount > 0 ? 'See why' : 'Change this'}</Link>
+    <aside className="warnings" aria-label={t('Warnings')}>
+      {warnings.join(' ')} <Link to="/shop/access">{mailCount > 0 ? t('See why') : t('Change this')}</Link>
     </aside>
   );
 }

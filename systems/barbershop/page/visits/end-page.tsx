@@ -1,4 +1,5 @@
 import type { ReactNode } from 'react';
+import { t } from '../language.ts';
 import { Link } from '../link.tsx';
 import { errorCodeOf } from '../session/problems.ts';
 import { PageHeading } from '../title.tsx';
@@ -18,7 +19,7 @@ export function EndPage({ title, children }: { readonly title: string; readonly 
       <p>{children}</p>
       <p>
         <Link className="main" to="/">
-          Go to the shop
+          {t('Go to the shop')}
         </Link>
       </p>
     </div>

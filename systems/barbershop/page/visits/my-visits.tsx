@@ -1,4 +1,5 @@
 import { ActionButton } from '../actions.tsx';
+import { t } from '../language.ts';
 import { limits } from '../limits.ts';
 import { Link } from '../link.tsx';
 import { EmptyStateNotice, LoadingPlaceholder } from '../notice.tsx';
@@ -14,19 +15,19 @@ export function MyVisitsPage() {
   return (
     <div className="sheet stack">
       <div className="heading">
-        <PageHeading>Appointments</PageHeading>
+        <PageHeading>{t('Appointments')}</PageHeading>
         <Link className="main" to="/book">
-          Book an appointment
+          {t('Book an appointment')}
         </Link>
       </div>
-      {visits === undefined && <LoadingPlaceholder what="your appointments" loaded={loaded} />}
-      {visits?.length === 0 && <EmptyStateNotice>You have no appointments.</EmptyStateNotice>}
+      {visits === undefined && <LoadingPlaceholder loaded={loaded} />}
+      {visits?.length === 0 && <EmptyStateNotice>{t('You have no appointments.')}</EmptyStateNotice>}
       <ul className="rows">
         {waiting.map(({ id, date }) => (
           <li key={`waiting ${id}`}>
-            <p>You are on the waiting list for {dayText(date)}.</p>
+            <p>{t('You are on the waiting list for {day}.', { day: dayText(date) })}</p>
             <ActionButton run={() => bookingApi.leaveWaitingList({ id }).finally(loaded.reload)}>
-              Leave the list
+              {t('Leave the list')}
             </ActionButton>
           </li>
         ))}
@@ -35,11 +36,11 @@ export function MyVisitsPage() {
             <VisitSummary visit={visit} showsCustomer={visit.customer_id < 0} />
             {isUpcoming(visit) && (
               <Link to={`/visit/${visit.id}`}>
-                {visit.held_until === null ? 'Reschedule or cancel' : 'Take or decline'}
+                {visit.held_until === null ? t('Reschedule or cancel') : t('Take or decline')}
               </Link>
             )}
             {visit.state === 'completed' && visit.stars === null && (
-              <Link to={`/visit/${visit.id}`}>Rate this visit</Link>
+              <Link to={`/visit/${visit.id}`}>{t('Rate this visit')}</Link>
             )}
           </li>
         ))}

@@ -1,19 +1,21 @@
 import type { Visit } from '../../contracts/visits.ts';
+import { translatable } from '../../languages/source.ts';
 import { StarRating } from '../barbers/stars.tsx';
-import { dayText, moneyText, servicesText, spanText } from '../shop-format.ts';
+import { t } from '../language.ts';
+import { dayText, moneyText, nameText, servicesText, spanText } from '../shop-format.ts';
 
 const stateLabels: Readonly<Record<Visit['state'], string>> = {
-  requested: 'Not confirmed yet',
-  confirmed: 'Confirmed',
-  declined: 'Declined',
-  expired: 'Not confirmed in time',
-  cancelled: 'Cancelled',
-  completed: 'Completed',
-  no_show: 'No-show',
+  requested: translatable('Not confirmed yet'),
+  confirmed: translatable('Confirmed'),
+  declined: translatable('Declined'),
+  expired: translatable('Not confirmed in time'),
+  cancelled: translatable('Cancelled'),
+  completed: translatable('Completed'),
+  no_show: translatable('No-show'),
 };
 
 export const stateText = ({ state, held_until }: Visit): string =>
-  held_until === null ? stateLabels[state] : 'Held, not booked yet';
+  held_until === null ? t(stateLabels[state]) : t('Held, not booked yet');
 
 export const isUpcoming = ({ state, starts_at }: Visit): boolean =>
   (state === 'requested' || state === 'confirmed') && Date.parse(starts_at) > Date.now();
@@ -25,16 +27,18 @@ export function VisitSummary({
   readonly visit: Visit;
   readonly showsCustomer?: boolean;
 }) {
+  const barber = nameText(visit.barber);
   return (
     <div className="summary">
       <p className="name">
         {dayText(visit.starts_at)}, <span>{spanText(visit)}</span>
       </p>
       <p>
-        {servicesText(visit)} with {visit.barber} · {moneyText(visit.price, visit.currency)}
+        {t('{services} with {barber}', { services: servicesText(visit), barber })} ·{' '}
+        {moneyText(visit.price, visit.currency)}
       </p>
-      {showsCustomer && <p>For {visit.customer}</p>}
-      {visit.cancel_reason !== '' && <p>Reason: {visit.cancel_reason}</p>}
+      {showsCustomer && <p>{t('For {name}', { name: visit.customer })}</p>}
+      {visit.cancel_reason !== '' && <p>{t('Reason: {reason}', { reason: visit.cancel_reason })}</p>}
       {visit.note !== '' && <p className="note">“{visit.note}”</p>}
       <p>
         <span className="state" data-state={visit.state}>

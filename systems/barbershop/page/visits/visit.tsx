@@ -1,10 +1,12 @@
-import { useCallback, useMemo, useState } from 'react';
+import { useCallback, useEffect, useMemo, useState } from 'react';
 import type { Access, Visit } from '../../contracts/visits.ts';
 import { ActionButton, ConfirmButton } from '../actions.tsx';
 import { BarberChoice, barbersOffering } from '../booking/choices.tsx';
+import { RememberDevice } from '../booking/regular.tsx';
 import { TimePicker } from '../booking/time-picker.tsx';
 import { ShopContact } from '../contact.tsx';
 import { Form, SubmitButton } from '../form.tsx';
+import { chosenLanguage, currentLanguage, t } from '../language.ts';
 import { limits } from '../limits.ts';
 import { Link } from '../link.tsx';
 import { Modal } from '../modal.tsx';
@@ -34,18 +36,20 @@ export function VisitPage({ id, token }: Access) {
   );
   const [farewell, setFarewell] = useState<string>();
   const { value: visit, reload: changed } = loaded;
+  useLanguageForMails(access);
 
-  if (farewell !== undefined) return <EndPage title="Done">{farewell}</EndPage>;
+  if (farewell !== undefined) return <EndPage title={t('Done')}>{farewell}</EndPage>;
   if (visit === undefined)
     return (
       <div className="sheet">
-        <LoadingPlaceholder what="your appointment" loaded={loaded} />
+        <LoadingPlaceholder loaded={loaded} />
       </div>
     );
   if (visit === null)
     return (
-      <EndPage title="This link no longer works">
-        It has expired, or was not copied whole. A time that is not confirmed in time is released.
+      <EndPage title={t('This link no longer works')}>
+        {t('It has expired, or was not copied whole.')}{' '}
+        {t('A time that is not confirmed in time is released.')}
       </EndPage>
     );
 
@@ -53,7 +57,7 @@ export function VisitPage({ id, token }: Access) {
   const isHeld = visit.held_until !== null;
   return (
     <div className="sheet narrow stack">
-      <PageHeading>{isHeld ? 'Confirm your booking' : 'Your appointment'}</PageHeading>
+      <PageHeading>{isHeld ? t('Confirm your booking') : t('Your appointment')}</PageHeading>
       <div className="card" role="status">
         <VisitSummary visit={visit} showsCustomer />
       </div>
@@ -63,10 +67,12 @@ export function VisitPage({ id, token }: Access) {
       {isHeld && (
         <div className="buttons">
           <ActionButton className="main" run={() => api.accept(access).finally(changed)}>
-            Confirm booking
+            {t('Confirm booking')}
           </ActionButton>
-          <ActionButton run={() => api.withdraw(access).then(() => setFarewell('The time is released.'))}>
-            No, thanks
+          <ActionButton
+            run={() => api.withdraw(access).then(() => setFarewell(t('The time is released.')))}
+          >
+            {t('No, thanks')}
           </ActionButton>
         </div>
       )}
@@ -75,20 +81,44 @@ export function VisitPage({ id, token }: Access) {
       )}
       {visit.state === 'completed' && <Rating {...{ visit, access, changed }} />}
       {!isUpcoming(visit) && (
-        <div className="buttons">
-          <Link className="main" to="/book">
-            Book again
-          </Link>
-          {visit.customer_id < 0 && token !== undefined && (
-            <ConfirmButton
-              label="Delete my details"
-              run={() => api.forgetGuest(access).then(() => setFarewell('Your details are deleted.'))}
-            >
-              The shop forgets the names, contact details and notes under your email address. This cannot be
-              undone.
-            </ConfirmButton>
-          )}
-        </div>
+        <Afterwards {...{ visit, access }} changed={() => setFarewell(t('Your details are deleted.'))} />
+      )}
+      {!isHeld && isGuestsLink(visit, access) && <RememberDevice access={access} name={visit.customer} />}
+    </div>
+  );
+}
+
+const isGuestsLink = (visit: Visit, { token }: Access): boolean =>
+  visit.customer_id < 0 && token !== undefined;
+
+/** A language that is picked on the page of a mailed link also holds for the later mails. */
+function useLanguageForMails(access: Access): void {
+  useEffect(
+    () =>
+      chosenLanguage.subscribe(() => {
+        void apiFor(access)
+          .setGuestLanguage({ ...access, language: currentLanguage() })
+          .catch(() => {});
+      }),
+    [access],
+  );
+}
+
+function Afterwards({ visit, access, changed }: VisitProps) {
+  return (
+    <div className="buttons">
+      <Link className="main" to="/book">
+        {t('Book again')}
+      </Link>
+      {isGuestsLink(visit, access) && (
+        <ConfirmButton
+          label={t('Delete my details')}
+          yes={t('Yes, delete my details')}
+          run={() => anonymousBookingApi.forgetGuest(access).then(changed)}
+        >
+          {t('The shop forgets the names, contact details and notes under your email address.')}{' '}
+          {t('This cannot be undone.')}
+        </ConfirmButton>
       )}
     </div>
   );
@@ -109,14 +139,26 @@ function Changes({ visit, access, changed }: VisitProps) {
     [api, access, employee_id],
   );
 
+  const cutoff = inShop(visit.starts_at).minus({ hours: shop.settings.cutoff_hours ?? 0 });
+  if (visit.state === 'confirmed' && cutoff.toMillis() < Date.now())
+    return (
+      <p className="banner">
+        {t('It is too late to change this appointment online. Please call the shop.')}
+      </p>
+    );
+
   return (
     <>
       <div className="buttons">
         <button type="button" aria-expanded={isMoving} onClick={() => setMoving(!isMoving)}>
-          Reschedule
+          {t('Reschedule')}
         </button>
-        <ConfirmButton label="Cancel appointment" run={() => api.withdraw(access).finally(changed)}>
-          {whenText(visit.starts_at)} becomes free for others.
+        <ConfirmButton
+          label={t('Cancel appointment')}
+          yes={t('Yes, cancel appointment')}
+          run={() => api.withdraw(access).finally(changed)}
+        >
+          {t('{when} becomes free for others.', { when: whenText(visit.starts_at) })}
         </ConfirmButton>
       </div>
       {isMoving && <BarberChoice barbers={barbers} chosen={employee_id} choose={setBarberId} />}
@@ -126,7 +168,7 @@ function Changes({ visit, access, changed }: VisitProps) {
           firstDate={dateOf(inShop(visit.starts_at))}
           confirm={(starts_at, close) => (
             <Modal title={whenText(starts_at)} close={close}>
-              <p>This replaces {whenText(visit.starts_at)}.</p>
+              <p>{t('This replaces {when}.', { when: whenText(visit.starts_at) })}</p>
               <ActionButton
                 className="main"
                 run={() =>
@@ -136,7 +178,7 @@ function Changes({ visit, access, changed }: VisitProps) {
                     .finally(changed)
                 }
               >
-                Move to this time
+                {t('Move to this time')}
               </ActionButton>
             </Modal>
           )}
@@ -147,7 +189,7 @@ function Changes({ visit, access, changed }: VisitProps) {
 }
 
 function Rating({ visit, access, changed }: VisitProps) {
-  if (visit.stars !== null) return <p>Thank you for your rating.</p>;
+  if (visit.stars !== null) return <p>{t('Thank you for your rating.')}</p>;
   return (
     <Form
       send={({ stars }) =>
@@ -157,15 +199,21 @@ function Rating({ visit, access, changed }: VisitProps) {
       }
     >
       <fieldset className="options chips">
-        <legend>How was it?</legend>
+        <legend>{t('How was it?')}</legend>
         {[1, 2, 3, 4, 5].map((stars) => (
           <label key={stars}>
-            <input type="radio" name="stars" value={stars} aria-label={`${stars} of 5 stars`} required />{' '}
+            <input
+              type="radio"
+              name="stars"
+              value={stars}
+              aria-label={t('{stars, number} of 5 stars', { stars })}
+              required
+            />{' '}
             {stars} ★
           </label>
         ))}
       </fieldset>
-      <SubmitButton>Send rating</SubmitButton>
+      <SubmitButton>{t('Send rating')}</SubmitButton>
     </Form>
   );
 }

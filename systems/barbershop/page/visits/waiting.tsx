@@ -1,6 +1,7 @@
 import { useCallback } from 'react';
 import type { Access } from '../../contracts/visits.ts';
 import { ActionButton } from '../actions.tsx';
+import { t } from '../language.ts';
 import { LoadingPlaceholder } from '../notice.tsx';
 import { anonymousBookingApi } from '../session/clients.ts';
 import { dayText } from '../shop-format.ts';
@@ -17,23 +18,25 @@ export function WaitingPage({ id, token }: Access) {
   if (entry === undefined)
     return (
       <div className="sheet">
-        <LoadingPlaceholder what="the waiting list" loaded={loaded} />
+        <LoadingPlaceholder loaded={loaded} />
       </div>
     );
   if (entry === null)
     return (
-      <EndPage title="You are off this list">
-        You have left it, the day has passed, or we have mailed you an offer.
+      <EndPage title={t('You are off this list')}>
+        {t('You have left it, the day has passed, or we have mailed you an offer.')}
       </EndPage>
     );
 
   return (
     <div className="sheet narrow stack">
       <PageHeading>
-        {entry.is_confirmed ? 'You are on the waiting list' : 'Join the waiting list'}
+        {entry.is_confirmed ? t('You are on the waiting list') : t('Join the waiting list')}
       </PageHeading>
       <p className="card">
-        If a time becomes free on {dayText(entry.date)} and it is your turn, we mail you an offer.
+        {t('If a time becomes free on {day} and it is your turn, we mail you an offer.', {
+          day: dayText(entry.date),
+        })}
       </p>
       <div className="buttons">
         {!entry.is_confirmed && (
@@ -41,11 +44,11 @@ export function WaitingPage({ id, token }: Access) {
             className="main"
             run={() => anonymousBookingApi.confirmWaiting({ id, token }).finally(reload)}
           >
-            Confirm
+            {t('Confirm')}
           </ActionButton>
         )}
         <ActionButton run={() => anonymousBookingApi.leaveWaitingList({ id, token }).finally(reload)}>
-          Leave the list
+          {t('Leave the list')}
         </ActionButton>
       </div>
     </div>

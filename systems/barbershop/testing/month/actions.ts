@@ -7,7 +7,7 @@ import { services, timeOf } from './model.ts';
 // Each action does something to the shop, and tells the model.
 
 const patience = { timeout: 60_000, interval: 20 };
-const placementOf = ({ barber, day, hour }) => ({
+export const placementOf = ({ barber, day, hour }) => ({
   employee_id: barber.id,
   starts_at: timeOf(day, hour).toISO(),
 });
@@ -74,7 +74,7 @@ async function chat({ site, barbers }, { browser, surname }) {
   socket.close();
 }
 
-async function bookOnline(month, family, firstName) {
+export async function bookOnline(month, family, firstName) {
   const { site, model, owner } = month;
   const { browser, email, phone } = family;
   const name = `${firstName} ${family.surname}`;
@@ -101,6 +101,7 @@ async function bookOnline(month, family, firstName) {
     await browser.accept(access);
   }
   model.book({ ...place, id, family, name, access, price: service.price });
+  return model.visits.at(-1);
 }
 
 /** A guest whose hold was confirmed by staff gets their link once the mail server is back. */

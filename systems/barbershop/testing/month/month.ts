@@ -19,6 +19,7 @@ import {
   welcome,
 } from './actions.ts';
 import { ShopModel, services, timeOf, zone } from './model.ts';
+import { moveIn } from './regulars.ts';
 import { startSite } from './site.ts';
 
 interface MonthPlan {
@@ -42,6 +43,8 @@ export async function runMonth(plan: MonthPlan, databaseUrl?: string): Promise<v
   const month = { plan, site, pick, model: new ShopModel(), families: [], barbers: [], day: 0 };
 
   await setUp(month);
+  await moveIn(month);
+  await expectMails(month);
   for (; month.day < plan.visitors.length; month.day++) await runDay(month);
   await expectDeletedToBeGone(month, databaseUrl);
 }
@@ -107,7 +110,7 @@ async function runDay(month) {
 }
 
 async function expectBooks({ owner, model, day }) {
-  const lastDay = day + 4;
+  const lastDay = Math.max(day, ...model.visits.map((visit) => visit.day));
   const visits = [];
   for (let first = 0; first <= lastDay; first += 7)
     visits.push(...(await owner.calendar({ from: timeOf(first, 0).toISODate(), days: 7 })).visits);

@@ -9,11 +9,12 @@ import { onTestFinished, vi } from 'vitest';
 import { startMailServer } from '../mail-server.ts';
 import { visitorAt } from '../managed-shop.ts';
 import { printedLinkIn, ServedShop } from '../served-shop.ts';
+import { transferAt } from '../transfer/steps.ts';
 
 const guide = new URL('../../../../docs/guides/barbershop-owner.md', import.meta.url);
 
 /** Runs nginx with the guide's configuration, in which only the ports and the certificate are replaced. */
-async function startNginx(folder, shopPort) {
+export async function startNginx(folder, shopPort) {
   const port = await freePort();
   const site = /```nginx\n(.*?)```/s
     .exec(readFileSync(guide, 'utf8'))[1]
@@ -46,7 +47,12 @@ async function startNginx(folder, shopPort) {
 function browserAt({ url, ca }, localAddress, nowMs) {
   const dispatcher = new Agent({ connect: { ca, localAddress }, localAddress });
   onTestFinished(() => dispatcher.destroy());
-  const send = (target, init) => fetch(target, { ...init, dispatcher });
+  async function send(target, init) {
+    // The package's fetch does not know Node's own FormData, so the body is encoded first.
+    const request = new Request(target, init);
+    const body = request.body && (await request.bytes());
+    return fetch(target, { ...init, headers: [...request.headers], body, dispatcher });
+  }
   const post = (path, headers) =>
     send(`${url}/authen/authen${path}`, { method: 'POST', headers: { origin: url, ...headers } });
   const session = {};
@@ -65,6 +71,7 @@ function browserAt({ url, ca }, localAddress, nowMs) {
   return {
     ...visitorAt(url, headers, send),
     headers,
+    transfer: transferAt(url, headers, send),
     async staySignedIn({ user_id: id, token }) {
       const response = await post('/device', { authorization: `Bearer ${token}` });
       session.cookie = response.headers.get('set-cookie').split(';')[0];

@@ -1,0 +1,120 @@
+import { ApiError } from 'holdfast';
+import { DateTime } from 'luxon';
+import type { Repetition, SeriesDate } from '../../contracts/desk.ts';
+import { chatMemberLockKeys } from '../../deletion/wire.ts';
+import {
+  type Appointment,
+  addAppointment,
+  type BookingDatabaseReader,
+  upcomingAppointments,
+} from '../appointments.ts';
+import { type Placement, placeOrder } from '../availability.ts';
+import { type BookingHandlers, nowMsOf } from '../context.ts';
+import { wrongStateError } from '../errors.ts';
+import { applyTransition } from '../lifecycle.ts';
+import { orderToMove } from '../orders.ts';
+import { lengthMsOf } from '../periods.ts';
+import { readCatalog } from '../shop/catalog.ts';
+import { appointmentTransitions, slotOccupyingStates } from '../states.ts';
+import { shownVisits } from '../views.ts';
+import { DeskAccess } from './access.ts';
+import { confirmAtDesk, requireBookableCustomer, requireCovered } from './visits.ts';
+
+type PlannedDate = SeriesDate & { readonly placement?: Placement };
+
+/** A series is a number of ordinary appointments that share a `series_id`. */
+export const seriesHandlers = {
+  async seriesDates(repetition, context) {
+    const access = await DeskAccess.of(context);
+    const first = await access.requireAppointment(context.database, repetition.id);
+    return planSeries(context.database, first, repetition, access, nowMsOf(context));
+  },
+
+  async bookSeries({ skip, ...repetition }, context) {
+    const access = await DeskAccess.of(context);
+    const skippedMs = skip.map(Date.parse);
+
+    return context.guard.write([], async (tx) => {
+      const first = await requireCovered(tx, repetition.id, access, context);
+      const { id: customerId } = await requireBookableCustomer(tx, first.customerId, access, context);
+      const seriesId = first.seriesId ?? first.id;
+      const dates = await planSeries(tx, first, repetition, access, nowMsOf(context));
+
+      const booked: Appointment[] = [];
+      for (const { starts_at: startsAt, placement } of dates) {
+        if (skippedMs.includes(Date.parse(startsAt))) continue;
+        if (placement === undefined)
+          throw wrongStateError('One of these dates is not free. Nothing was booked.');
+        const added = await addAppointment(tx, { ...placement, customerId, seriesId });
+        booked.push(await confirmAtDesk(tx, added, context));
+      }
+
+      if (booked.length > 0)
+        await tx
+          .updateTable('appointments')
+          .set({ series_id: seriesId })
+          .where('id', '=', first.id)
+          .execute();
+      return shownVisits(tx, booked, access.roster);
+    });
+  },
+
+  async cancelSeries({ id, reason }, context) {
+    const access = await DeskAccess.of(context);
+    await context.guard.write([], async (tx) => {
+      const first = await requireCovered(tx, id, access, context);
+      const later = await upcomingAppointments(tx, nowMsOf(context))
+        .where('series_id', '=', first.seriesId ?? id)
+        .where('starts_at_ms', '>', first.startsAtMs)
+        .execute();
+      const cancelled = [first, ...later.filter(({ employeeId }) => access.covers(employeeId))];
+
+      await context.guard.check(tx, cancelled.flatMap(chatMemberLockKeys));
+      for (const each of cancelled)
+        await applyTransition(tx, each, { ...appointmentTransitions.cancel, reason }, context);
+    });
+  },
+} satisfies Partial<BookingHandlers>;
+
+/** The visits keep the first one's barber, terms and time of day, also across a change of the clocks. */
+async function planSeries(
+  from: BookingDatabaseReader,
+  first: Appointment,
+  { every_weeks: weeks, count }: Repetition,
+  { roster }: DeskAccess,
+  nowMs: number,
+): Promise<PlannedDate[]> {
+  if (first.state === 'requested' || !slotOccupyingStates.includes(first.state))
+    throw wrongStateError('Only a confirmed visit can be repeated.');
+
+  const unshortened = {
+    ...first,
+    endsAtMs: first.startsAtMs + (first.plannedLengthMs ?? lengthMsOf(first)),
+    cleanupMs: first.plannedCleanupMs ?? first.cleanupMs,
+  };
+  const { settings, options } = orderToMove(await readCatalog(from, roster), unshortened, first.employeeId);
+  const start = DateTime.fromMillis(first.startsAtMs, {
+    zone: options[0]?.barber.hours.time_zone ?? first.timeZone,
+  });
+
+  const dates: PlannedDate[] = [];
+  for (let number = 1; number <= count; number++) {
+    const startsAtMs = start.plus({ weeks: number * weeks }).toMillis();
+    const starts_at = new Date(startsAtMs).toISOString();
+    const found =
+      startsAtMs <= nowMs
+        ? 'past'
+        : await placeOrder(from, { settings, options }, startsAtMs).catch(collisionOf);
+    dates.push(
+      typeof found === 'string'
+        ? { starts_at, collision: found }
+        : { starts_at, collision: null, placement: found },
+    );
+  }
+  return dates;
+}
+
+function collisionOf(error: unknown): 'taken' | 'closed' {
+  if (!(error instanceof ApiError)) throw error;
+  return error.reason === 'taken' ? 'taken' : 'closed';
+}

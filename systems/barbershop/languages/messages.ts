@@ -1,0 +1,27 @@
+import { IntlMessageFormat } from 'intl-messageformat';
+
+/** Maps English messages to their translations. Both are in ICU MessageFormat. */
+export type Translations = Readonly<Record<string, string>>;
+
+/** The messages of one language. A message without a translation stays English. */
+export class MessageCatalog {
+  readonly locale: string;
+  readonly translations: ReadonlyMap<string, string>;
+  readonly #formats = new Map<string, IntlMessageFormat>();
+
+  constructor(locale: string, translations: Translations) {
+    this.locale = locale;
+    this.translations = new Map(Object.entries(translations));
+  }
+
+  formatOf(message: string): IntlMessageFormat {
+    const format =
+      this.#formats.get(message) ??
+      new IntlMessageFormat(this.translations.get(message) ?? message, this.locale);
+    this.#formats.set(message, format);
+    return format;
+  }
+
+  readonly t = (message: string, values?: Readonly<Record<string, string | number>>): string =>
+    String(this.formatOf(message).format(values));
+}

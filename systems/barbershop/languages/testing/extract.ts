@@ -1,0 +1,55 @@
+import { globSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseAst } from 'rolldown/parseAst';
+
+const root = join(import.meta.dirname, '../..');
+const translators = ['t', 'richText', 'translatable'];
+const shownAttributes = ['label', 'title', 'hint', 'placeholder', 'aria-label', 'alt', 'savedText', 'yes'];
+
+/** Each sentence in these files can reach the page, which translates it with `translateSentence`. */
+const sentenceSources = [
+  '{booking,mail,page}/**/*.ts',
+  'authen/{attempts,handlers,link-handlers,links,shop}.ts',
+  'chat/conversations.ts',
+  'contracts/{account-forms,schemas}.ts',
+  '{quotas,responses}.ts',
+];
+
+const filesAt = (patterns) =>
+  globSync(patterns, {
+    cwd: root,
+    exclude: ['**/testing/**', '**/sagas.ts', '**/transfer/**', '**/*.{test,soak,d}.ts'],
+  }).sort();
+
+function* walk(node, parent) {
+  yield { node, parent };
+  for (const child of Object.values(node).flat()) if (child?.type !== undefined) yield* walk(child, node);
+}
+
+function textOf(node) {
+  if (node.type !== 'TemplateLiteral') return typeof node.value === 'string' ? node.value : '';
+  return node.quasis.map(({ value, tail }, index) => value.cooked + (tail ? '' : `{${index}}`)).join('');
+}
+
+/** Lists the messages of the source code, and the words on a page that bypass translation. */
+export function extractMessages() {
+  const messages = new Set<string>();
+  const bypassing: string[] = [];
+  const withSentences = filesAt(sentenceSources);
+
+  for (const file of filesAt([...sentenceSources, 'authen/link-mails.ts', 'page/**/*.tsx'])) {
+    const program = parseAst(readFileSync(join(root, file), 'utf8'), { lang: file.split('.').at(-1) });
+    for (const { node, parent } of walk(program)) {
+      const text = textOf(node);
+      const callee = parent?.callee?.name ?? parent?.callee?.property?.name;
+      const isForDevelopers = callee === 'describe' || parent?.callee?.type === 'Super';
+      const isSentence = /^[A-Z{“"].* .*[.?]$/.test(text) && /[a-z]/.test(text) && !isForDevelopers;
+      const isShown = node.type === 'JSXText' || shownAttributes.includes(parent?.name?.name);
+
+      if (text !== '' && translators.includes(callee)) messages.add(text);
+      else if (isSentence && withSentences.includes(file)) messages.add(text);
+      else if (isSentence || (isShown && /\p{L}/u.test(text))) bypassing.push(`${file}: ${text.trim()}`);
+    }
+  }
+  return { messages: [...messages], bypassing };
+}

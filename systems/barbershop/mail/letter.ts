@@ -1,0 +1,89 @@
+import type { Shop } from '../contracts/shop.ts';
+import type { MessageCatalog } from '../languages/messages.ts';
+import { type MailSettings, pageLink, publicOriginOf } from './settings.ts';
+
+interface LabelledLink {
+  readonly label: string;
+  readonly url: string;
+}
+
+/** What a mail says. */
+export interface Letter {
+  readonly shop: Pick<Shop, 'settings' | 'face'>;
+  readonly messages: MessageCatalog;
+  readonly subject: string;
+  /** Left out until the address is verified, so that the shop cannot carry typed words to a stranger. */
+  readonly recipientName?: string | undefined;
+  readonly paragraphs: readonly string[];
+  readonly action: LabelledLink;
+  readonly closing?: string | undefined;
+}
+
+const defaultColour = '#12463e';
+
+export function letterAsText(letter: Letter, settings: MailSettings): string {
+  const linkText = ({ label, url }: LabelledLink): string => `${label}:\n${url}`;
+  const parts = [
+    greetingOf(letter),
+    ...letter.paragraphs,
+    linkText(letter.action),
+    letter.closing,
+    signatureOf(letter),
+    ...legalLinksOf(letter, settings).map(linkText),
+  ];
+  return parts.filter(Boolean).join('\n\n');
+}
+
+/** The styles are inline, because many mail programs drop a style sheet. */
+export function letterAsHtml(letter: Letter, settings: MailSettings): string {
+  const { face } = letter.shop;
+  const colour = face.colour?.dark ?? defaultColour;
+  const logoUrl = face.logo_path && publicOriginOf(settings) + face.logo_path;
+  const buttonStyle = `display:inline-block;padding:12px 20px;border-radius:8px;background:${colour};
+    color:#fff;font-weight:bold;text-decoration:none`;
+  const legalLinks = legalLinksOf(letter, settings).map((link) => anchor(link, `color:${colour}`));
+
+  return `<!doctype html>
+<html lang="${letter.messages.locale}">
+<head>
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>${escaped(letter.subject)}</title>
+</head>
+<body style="margin:0;background:#fff;color:#1c1c1c">
+<div role="main" style="max-width:520px;margin:auto;padding:20px;font:16px/1.5 Arial,sans-serif">
+${logoUrl ? `<img src="${escaped(logoUrl)}" alt="" height="56" style="max-width:100%">` : ''}
+<h1 style="font-size:20px;color:${colour}">${escaped(letter.shop.settings.name)}</h1>
+${[greetingOf(letter), ...letter.paragraphs].map(paragraph).join('\n')}
+<p>${anchor(letter.action, buttonStyle)}</p>
+${paragraph(letter.closing)}
+<div style="border-top:1px solid #ddd;font-size:14px;color:#555">
+${paragraph(signatureOf(letter))}
+<p>${legalLinks.join(' &middot; ')}</p>
+</div>
+</div>
+</body>
+</html>`;
+}
+
+const greetingOf = ({ recipientName: name, messages: { t } }: Letter): string =>
+  name ? t('Hello {name},', { name }) : t('Hello,');
+
+const signatureOf = ({ shop: { settings } }: Letter): string =>
+  [settings.name, settings.address, settings.phone].filter(Boolean).join('\n');
+
+function legalLinksOf({ shop: { face }, messages: { t } }: Letter, settings: MailSettings): LabelledLink[] {
+  const links: LabelledLink[] = [];
+  if (face.has_privacy) links.push({ label: t('Privacy notice'), url: pageLink(settings, '/privacy') });
+  if (face.has_imprint) links.push({ label: t('Imprint'), url: pageLink(settings, '/imprint') });
+  return links;
+}
+
+const escaped = (text: string): string =>
+  text.replace(/[&<>"]/g, (character) => `&#${character.charCodeAt(0)};`);
+
+const paragraph = (text: string | undefined): string =>
+  text ? `<p>${escaped(text).replaceAll('\n', '<br>')}</p>` : '';
+
+const anchor = ({ label, url }: LabelledLink, style: string): string =>
+  `<a href="${escaped(url)}" style="${style}">${escaped(label)}</a>`;

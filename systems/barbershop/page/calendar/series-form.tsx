@@ -1,0 +1,80 @@
+import { useCallback, useState } from 'react';
+import { limits } from '../../booking/limits.ts';
+import { translatable } from '../../languages/source.ts';
+import { ErrorMessage, Form, SelectField, SubmitButton } from '../form.tsx';
+import { t } from '../language.ts';
+import { bookingApi } from '../session/clients.ts';
+import { userFacingErrorMessageOf } from '../session/problems.ts';
+import { clockText, dayText } from '../shop-format.ts';
+import { useAsyncValue } from '../use-loaded.ts';
+
+const collisions = {
+  taken: translatable('Taken'),
+  closed: translatable('Outside the hours, or blocked'),
+  past: translatable('In the past'),
+};
+
+const numbersUpTo = (length: number): number[] => Array.from({ length }, (_, index) => index + 1);
+
+/** Repeats a visit. It books the dates that it shows as free, and no others. */
+export function SeriesForm({ id, done }: { readonly id: number; readonly done: () => void }) {
+  const [wanted, setWanted] = useState({ id, every_weeks: 4, count: 6 });
+  const { value: plan = '', reload } = useAsyncValue(
+    useCallback(
+      () => bookingApi.seriesDates(wanted).then((dates) => ({ wanted, dates }), userFacingErrorMessageOf),
+      [wanted],
+    ),
+  );
+  const dates = typeof plan === 'string' || plan.wanted !== wanted ? [] : plan.dates;
+  const skip = dates.filter(({ collision }) => collision !== null).map(({ starts_at }) => starts_at);
+  const count = dates.length - skip.length;
+
+  return (
+    <Form
+      send={() =>
+        bookingApi
+          .bookSeries({ ...wanted, skip })
+          .then(done)
+          .finally(reload)
+      }
+    >
+      <div className="pair">
+        <SelectField
+          label={t('How often')}
+          value={wanted.every_weeks}
+          onChange={({ target }) => setWanted({ ...wanted, every_weeks: Number(target.value) })}
+          options={numbersUpTo(limits.seriesWeeksMax).map((weeks) => [
+            weeks,
+            t('{weeks, plural, one {Every week} other {Every # weeks}}', { weeks }),
+          ])}
+        />
+        <SelectField
+          label={t('Further visits')}
+          value={wanted.count}
+          onChange={({ target }) => setWanted({ ...wanted, count: Number(target.value) })}
+          options={numbersUpTo(limits.seriesVisitsMax).map((each) => [each, `${each}`])}
+        />
+      </div>
+      {typeof plan === 'string' && <ErrorMessage>{plan}</ErrorMessage>}
+      <ul>
+        {dates.map(({ starts_at: startsAt, collision }) => (
+          <li key={startsAt} className="heading">
+            <span>
+              {dayText(startsAt, 'short')}, {clockText(startsAt)}
+            </span>
+            {collision === null ? (
+              <small>{t('Free')}</small>
+            ) : (
+              <b className="problem">{t(collisions[collision])}</b>
+            )}
+          </li>
+        ))}
+      </ul>
+      {count > 0 && (
+        <SubmitButton>
+          {t('Book {count, plural, one {# free date} other {# free dates}}', { count })}
+        </SubmitButton>
+      )}
+    </Form>
+  );
+}

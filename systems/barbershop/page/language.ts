@@ -1,0 +1,69 @@
+import { Settings } from 'luxon';
+import { createElement, Fragment, type ReactNode } from 'react';
+import { MessageCatalog, type Translations } from '../languages/messages.ts';
+import { translateSentence } from '../languages/sentences.ts';
+import { sourceLanguage } from '../languages/source.ts';
+import { ObservableStore, readLocalStorage } from './store.ts';
+
+const files = import.meta.glob<Translations>('./*.json', { base: '../languages', import: 'default' });
+const storageKey = 'barbershop.language';
+
+export const languages: readonly string[] = [
+  sourceLanguage,
+  ...Object.keys(files).map((file) => file.slice('./'.length, -'.json'.length)),
+];
+
+/** The language that the visitor has picked on this device, if any. */
+export const chosenLanguage = new ObservableStore<string | undefined>(readLocalStorage(storageKey));
+
+export const messageStore = new ObservableStore(new MessageCatalog(sourceLanguage, {}));
+
+const languageOf = (tag: string): string => tag.split('-')[0] ?? '';
+
+export const currentLocale = (): string => messageStore.value.locale;
+export const currentLanguage = (): string => languageOf(currentLocale());
+
+/** The visitor's choice, or else the first of the browser's languages that the shop has. */
+export const preferredLanguage = (): string | undefined =>
+  [chosenLanguage.value ?? '', ...navigator.languages.map(languageOf)].find((each) =>
+    languages.includes(each),
+  );
+
+/** Loads a language. Dates and prices follow it, with the browser's region if it names one for it. */
+export async function showLanguage(language: string): Promise<void> {
+  const translations = (await files[`./${language}.json`]?.()) ?? {};
+  const locale =
+    navigator.languages.find((tag) => languageOf(tag) === language && isLocale(tag)) ?? language;
+  Settings.defaultLocale = locale;
+  document.documentElement.lang = language;
+  messageStore.set(new MessageCatalog(locale, translations));
+}
+
+/** A browser on Linux may report a tag such as `en-US@posix`. */
+function isLocale(tag: string): boolean {
+  try {
+    return Intl.getCanonicalLocales(tag).length > 0;
+  } catch {
+    return false;
+  }
+}
+
+export async function chooseLanguage(language: string): Promise<void> {
+  await showLanguage(language);
+  localStorage.setItem(storageKey, JSON.stringify(language));
+  chosenLanguage.set(language);
+}
+
+/** Translates a message in ICU MessageFormat. Call it while rendering, because the language can change. */
+export const t: MessageCatalog['t'] = (message, values) => messageStore.value.t(message, values);
+
+type RichValues = Readonly<Record<string, ReactNode | ((children: ReactNode[]) => ReactNode)>>;
+
+/** Like `t`, for a message with elements as values, or with tags such as `<link>`. */
+export function richText(message: string, values: RichValues): ReactNode {
+  const parts = messageStore.value.formatOf(message).format<ReactNode>(values);
+  return createElement(Fragment, null, ...[parts].flat());
+}
+
+/** Translates a sentence that the API has sent in English. */
+export const translated = (sentence: string): string => translateSentence(messageStore.value, sentence);
