@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { limits } from '../limits.ts';
 import {
   encodeHandshakeMessage,
@@ -209,4 +209,28 @@ it('a join in progress does not undo a concurrent removal by an operator', () =>
   });
   network.do(here, { type: 'message', from: there, kind: replicaMessageKinds.greet, payload: greeting });
   expect(peer()?.judgement).toBe('fenced');
+});
+
+it('a replica repeats its handshake each time that it regains a record which a peer reported lost', () => {
+  const holders = ['c:1', 'd:1'];
+  const network = new ManuallySteppedReplicaNetwork([here, there, ...holders]);
+  network.link(here, there);
+  network.settle();
+  // From now on the peer ignores all messages, among them the join requests.
+  network.do(there, { type: 'peer-down', address: here });
+  const deliver = vi.spyOn(network, 'deliver');
+
+  for (const holder of holders) {
+    const forgotten = { origin: network.replica(holder).ledger.own.origin, sequence: 1 };
+    const payload = encodeHandshakeVerdict({ ...restored, listed: true, forgotten });
+    network.do(here, { type: 'message', from: there, kind: replicaMessageKinds.verdict, payload });
+    deliver.mockClear();
+    network.link(here, holder);
+    network.settle();
+
+    network.wait(limits.joinMs);
+    network.settle();
+    const sent = deliver.mock.calls.flat().filter(({ to }) => to === there);
+    expect(sent.filter(({ kind }) => kind === replicaMessageKinds.greet)).toHaveLength(1);
+  }
 });

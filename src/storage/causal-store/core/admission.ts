@@ -71,15 +71,8 @@ export class ReplicaRejoiner {
   }
 
   onVerdict(peer: PeerState, verdict: HandshakeVerdictMessage, nowMs: number): void {
-    const { ledger, exchange } = this.#options;
     const { judgement } = verdict;
-    // The peer based its decision on an outdated handshake message: this replica does have the record that
-    // the peer believes it lacks.
-    const isOutOfDate = judgement === 'restored' && !hasLostAcknowledgedRecords(ledger.state, verdict);
-    if (isOutOfDate && !peer.isGreetedAgain) {
-      peer.isGreetedAgain = true;
-      exchange.greet(peer);
-    }
+    peer.isGreetedAgain = false;
     if (judgement === 'fenced' && peer.isReportDue('fenced', nowMs))
       this.#report({ type: 'fenced', by: peer.address });
     this.join(nowMs);
@@ -89,6 +82,7 @@ export class ReplicaRejoiner {
   join(nowMs: number): void {
     const { exchange, newId, emit, isTrusted } = this.#options;
     if (exchange.hasOpen) this.#lastOpenMs = nowMs;
+    this.#repeatOutdatedHandshakes();
     this.#trackSeparation(nowMs);
     this.#reportStall(nowMs);
     if (this.#incoming !== undefined || this.isDiskFull) return;
@@ -113,6 +107,19 @@ export class ReplicaRejoiner {
         payload: encodeReplicaJoinRequest({ epoch, node }),
       });
       return;
+    }
+  }
+
+  /** Tells each peer that refuses this replica for a lost record once the replica does have that record. */
+  #repeatOutdatedHandshakes(): void {
+    const { ledger, exchange } = this.#options;
+    for (const peer of exchange.peers) {
+      const { isUp, isGreetedAgain, verdict } = peer;
+      if (!isUp || isGreetedAgain || verdict?.judgement !== 'restored') continue;
+      if (hasLostAcknowledgedRecords(ledger.state, verdict)) continue;
+
+      peer.isGreetedAgain = true;
+      exchange.greet(peer);
     }
   }
 

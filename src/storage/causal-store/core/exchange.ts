@@ -81,7 +81,6 @@ export class PeerReplication {
     peer.verdict = undefined;
     peer.outgoing = undefined;
     peer.wantsAck = false;
-    peer.isGreetedAgain = false;
     peer.stopTaking();
     this.greet(peer);
     this.#contact(peer, nowMs);

@@ -21,7 +21,7 @@ export class PeerState {
   forgotten: CausalRecordId | undefined;
   /**
    * Whether the handshake message was resent because the peer based its decision on an outdated one. This
-   * happens at most once per connection.
+   * happens at most once for each verdict.
    */
   isGreetedAgain = false;
   /**
