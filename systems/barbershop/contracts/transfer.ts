@@ -19,7 +19,7 @@ const personFields = [
 
 /** What a column can mean in each kind of file. */
 export const importFields = {
-  customers: [...personFields, 'notes', 'blocked'],
+  customers: [...personFields, 'notes', 'language', 'blocked'],
   appointments: [
     'date',
     'start',
@@ -118,6 +118,7 @@ const CustomerData = z.object({
   email: z.string().nullable(),
   phone: z.string(),
   notes: z.string(),
+  language: z.string().nullable(),
   customer_number: z.string(),
   is_blocked: z.boolean(),
   visits: z.array(Visit),

@@ -1,12 +1,11 @@
 import type { BookingContext } from '../context.ts';
 import { fetchRoster } from '../shop/catalog.ts';
 import { barberIdsOf, barberNameOf } from '../views.ts';
-import { withFormerBarbers } from './former-barbers.ts';
 import type { Named } from './reading/names.ts';
 
 /** The names in files of the staff, and of deleted barbers with visits. Namesakes are numbered. */
 export async function fetchBarberNames(context: BookingContext): Promise<Named[]> {
-  const roster = await withFormerBarbers(context.database, await fetchRoster(context));
+  const roster = await fetchRoster(context);
   const booked = await context.database
     .selectFrom('appointments')
     .select('employee_id')

@@ -1,9 +1,8 @@
 import { sql } from 'holdfast';
 import { must } from 'holdfast/std';
 import { limits as shopLimits } from '../../limits.ts';
-import { mailboxOf } from '../../quotas.ts';
 import type { BookingDatabaseReader, BookingTransaction } from '../appointments.ts';
-import { type CustomerRow, searchKeyOf } from '../customers/customers.ts';
+import { type CustomerRow, searchKeyOf, withKeys } from '../customers/customers.ts';
 import { inPages } from './batches.ts';
 import { isSqlite } from './dialect.ts';
 import { ImportError } from './problems.ts';
@@ -117,6 +116,7 @@ export class CustomerDirectory {
     const additions = {
       phone,
       notes: news.length > 0 ? readNotes([known.notes, ...news]) : known.notes,
+      language: known.language ?? given.language,
       isBlocked: known.isBlocked || given.isBlocked,
     };
     if (Object.entries(additions).every(([key, value]) => known[key as keyof Person] === value))
@@ -189,18 +189,16 @@ const personOf = (row: CustomerRow): Person => ({
   phone: row.phone,
   number: row.imported_number ?? '',
   notes: row.notes,
+  language: row.language,
   isBlocked: row.is_blocked === 1,
   isProvisional: row.is_provisional === 1,
 });
 
 const columnsOf = (person: Person) => ({
-  name: person.name,
-  email: person.email,
-  phone: person.phone,
-  mailbox: person.email === null ? null : mailboxOf(person.email),
-  search: [person.name, person.email ?? '', person.phone].map(searchKeyOf).join(' '),
+  ...withKeys(person),
   imported_number: person.number,
   notes: person.notes,
+  language: person.language,
   is_blocked: Number(person.isBlocked),
   is_provisional: Number(person.isProvisional),
 });

@@ -15,7 +15,6 @@ import { customerNameOf, shownVisits } from '../views.ts';
 import { fetchBarberNames } from './barber-names.ts';
 import { inPages } from './batches.ts';
 import { customersAfter, readCustomerNumbering } from './directory.ts';
-import { withFormerBarbers } from './former-barbers.ts';
 import { limits } from './limits.ts';
 import { guardText, joinList } from './wire.ts';
 import { ZoneClock } from './zone-clock.ts';
@@ -52,6 +51,7 @@ export async function exportCustomers(after: number | undefined, context: Downlo
     email: ({ email }) => guardText(email ?? ''),
     phone: ({ phone }) => guardText(phone),
     notes: ({ notes }) => guardText(notes),
+    language: ({ language }) => language,
     blocked: ({ is_blocked }) => flagOf(is_blocked),
     email_unconfirmed: ({ is_provisional }) => flagOf(is_provisional),
     customer_number: (customer) => guardText(numberOf(customer)),
@@ -113,7 +113,7 @@ export async function exportCustomer(id: number, context: BookingContext) {
   const { database, guard } = context;
   await guard.wait([userLockKey(id)]);
   await fillAccountNames(context);
-  const roster = await withFormerBarbers(database, await fetchRoster(context));
+  const roster = await fetchRoster(context);
   const numberOf = await readCustomerNumbering(database);
 
   const customer = await requireCustomer(database, id);

@@ -23,7 +23,7 @@ export async function readFormerBarbers(from: BookingDatabaseReader): Promise<St
 
 export const withFormerBarbers = async (from: BookingDatabaseReader, roster: Roster): Promise<Roster> => ({
   ...roster,
-  staff: [...roster.staff.filter(({ id }) => !isFormerBarber(id)), ...(await readFormerBarbers(from))],
+  staff: [...roster.staff, ...(await readFormerBarbers(from))],
 });
 
 export async function addFormerBarber(tx: BookingTransaction, name: string): Promise<number> {

@@ -30,6 +30,7 @@ const messages = {
   bad_characters: '"{text}" has a control character or a damaged letter. Type it again.',
   bad_email: '"{text}" is not an email address. Correct or remove it.',
   rounded_phone: 'A spreadsheet has turned the phone number into "{text}". Type it again as text.',
+  bad_language: '"{text}" is not a language code such as de. Correct it, or ignore its column.',
   bad_yes_no: '"{text}" is neither yes nor no. Write one of them.',
   bad_number: '"{text}" is not a whole number from {min} to {max}.',
   no_start: 'The row has no start. Enter a date and a time.',

@@ -57,7 +57,7 @@ export class VisitWriter {
     if (this.#reminderClock === undefined) return;
     for (const { appointmentId: id, startsAtMs, state } of stored) {
       if (state === 'confirmed')
-        await scheduleAppointmentReminder(this.#tx, { id, startsAtMs } as never, this.#reminderClock);
+        await scheduleAppointmentReminder(this.#tx, { id, startsAtMs }, this.#reminderClock);
     }
   }
 

@@ -15,6 +15,7 @@ export const fieldLabels: Readonly<Record<ImportField, string>> = {
   customer_number: 'Customer number',
   email_unconfirmed: 'Address is unconfirmed',
   notes: 'Notes',
+  language: 'Language',
   blocked: 'Blocked',
   date: 'Date',
   start: 'Start',

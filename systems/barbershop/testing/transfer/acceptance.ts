@@ -132,9 +132,12 @@ function importedData(shop, transfer): void {
       answers: { 'barber:Xavier Gone': 'former' },
       completes_past: true,
     });
+    await transfer().store('customers', ['name,email,language', 'Wilma Tansy,tansy@example.com,Deutsch']);
     const visit = await visitOf('wilma');
+    expect(visit.barber).toBe('Xavier Gone');
     expect(await transfer().exportCustomer({ id: visit.customer_id })).toMatchObject({
       name: 'Wilma Tansy',
+      language: 'de',
       customer_number: 'tansy-1',
       visits: [{ barber: 'Xavier Gone', price: 31, note: 'Tansy note' }],
     });

@@ -42,6 +42,7 @@ async function addAwkwardVisits(shop, transfer): Promise<void> {
   const rows = appointmentStates.map((state, index) => `2025-01-0${index + 1} 09:00Z,,Cut,${state}`);
   const answers = { 'barber:': `${barber.id}` };
   await transfer.store('appointments', ['start,customer,service,state', ...rows], { answers });
+  await transfer.store('customers', ['name,language,blocked', 'Never came,pt-BR,yes']);
   await owner.depart({ id: barber.id });
   await owner.removeService({ id: wash.id });
 }
@@ -51,6 +52,7 @@ export function roundTrip(shop, transfer): void {
   it('exports the same files after they were imported into a new shop', async () => {
     await addAwkwardVisits(shop, transfer());
     const files = await transfer().exported();
+    expect(files.customers).toContain('Never came,,,,pt,yes,');
     const visits = parse(files.appointments, { columns: true });
     expect(new Set(visits.map(({ state }) => state))).toEqual(new Set(appointmentStates));
     expect(visits.filter(({ note }) => note === "'-2 cm")).toMatchObject([

@@ -1,8 +1,9 @@
-import { Email, lineOfText, Phone, RequiredName } from '../../../contracts/schemas.ts';
+import { Email, Language, lineOfText, Phone, RequiredName } from '../../../contracts/schemas.ts';
 import { ImportError } from '../problems.ts';
 import { readFlag, readLine, readNotes } from './cells.ts';
 import type { Columns } from './columns.ts';
 import type { TableRow } from './table.ts';
+import { languageOfName } from './vocabulary.ts';
 
 export interface Person {
   readonly name: string;
@@ -11,6 +12,7 @@ export interface Person {
   /** Their number in the system that the file is from, or empty. It tells namesakes apart. */
   readonly number: string;
   readonly notes: string;
+  readonly language: string | null;
   readonly isBlocked: boolean;
   readonly isProvisional: boolean;
 }
@@ -53,6 +55,7 @@ export function readPerson(
     phone: readLine(phone, Phone),
     number: readLine(number, CustomerNumber),
     notes: readNotes([...notes, ...otherEmails, ...otherPhones]),
+    language: readLanguage(columns.text(row, 'language')),
     isBlocked: readFlag(columns.text(row, 'blocked')),
     isProvisional: readFlag(columns.text(row, 'email_unconfirmed')),
   };
@@ -73,6 +76,15 @@ function nameOf(row: TableRow, columns: Columns): string {
   const isWhole = hasBothParts || name.startsWith(`${first} `) || name.endsWith(` ${last}`);
   if (name !== '' && isWhole) return name;
   return [first, columns.text(row, 'middle_name'), name, last].filter(Boolean).join(' ');
+}
+
+function readLanguage(text: string): string | null {
+  if (text === '') return null;
+
+  const [withoutRegion = ''] = text.toLowerCase().split(/[-_]/);
+  const language = languageOfName(withoutRegion) ?? Language.safeParse(withoutRegion).data;
+  if (language === undefined) throw new ImportError('bad_language', { text });
+  return language;
 }
 
 function readEmail(text: string): string {

@@ -27,6 +27,7 @@ const fieldOf = vocabulary<ImportField>({
   customer_number: 'customer id, client id, Kundennummer',
   email_unconfirmed: '',
   notes: 'note, comment, comments, Notiz, Notizen, Bemerkung, nota, notas, remarques, observações',
+  language: 'Sprache, idioma, langue',
   blocked: '',
   date: 'start date, appointment date, Datum, fecha, data',
   start:
@@ -59,6 +60,14 @@ export const stateOfWord = vocabulary<AppointmentState>({
   cancelled: 'canceled, storniert, abgesagt, cancelada, cancelado, annulé',
   completed: 'complete, done, erledigt, abgeschlossen, completada, terminé, concluído',
   no_show: 'nicht erschienen',
+});
+
+export const languageOfName = vocabulary({
+  en: 'English, Englisch, inglés, anglais',
+  de: 'German, Deutsch, alemán, allemand, alemão',
+  es: 'Spanish, Spanisch, español, espagnol, espanhol',
+  fr: 'French, Französisch, francés, français',
+  pt: 'Portuguese, Portugiesisch, portugués, portugais',
 });
 
 export const yesOrNo = vocabulary({
