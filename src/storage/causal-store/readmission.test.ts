@@ -109,3 +109,27 @@ it('does not satisfy the token of a write that a restored disk has lost', () => 
     expect(cluster.get(name, 'key', lost).kind).toBe('uncovered');
   }
 });
+
+it('admits no empty disk at a replica that a peer has reported as restored', () => {
+  const cluster = CausalStoreTestCluster.ready(3);
+  cluster.put('r1', 'deleted', 1);
+  cluster.untilEqual();
+  const copy = cluster.host('r2').diskImage();
+  cluster.delete('r1', 'deleted');
+  cluster.until(() => cluster.tombstonesOf('r1') === 0, 'the tombstone is collected', 60_000);
+
+  // The only current replica can admit neither of the others while its disk is full.
+  for (const name of ['r2', 'r3']) cluster.host(name).crash('power');
+  cluster.host('r1').setDiskFull(true);
+  cluster.put('r1', 'large', 'x'.repeat(500_000));
+  cluster.host('r2').replaceDisk(copy);
+  cluster.restart('r2');
+  cluster.runFor(1_000);
+  replaceDisks(cluster, ['r3']);
+  cluster.runFor(limits.separatedMs);
+
+  cluster.host('r1').setDiskFull(false);
+  cluster.runFor(2 * limits.separatedMs);
+  cluster.untilEqual();
+  for (const name of cluster.names) expect(cluster.get(name, 'deleted').kind).toBe('absent');
+});

@@ -18,6 +18,7 @@ import {
   isInSeparateGroup,
   isMembershipOneSided,
   isPeerKnownStale,
+  isReportedStaleBy,
   mustReplicaRejoinCluster,
 } from './peer-admission.ts';
 import type { MemberChange } from './record.ts';
@@ -168,15 +169,15 @@ export class ReplicaRejoiner {
   }
 
   /**
-   * Handles a peer's join request. A replica cannot admit the peer if the other replicas say that it is not a
-   * member itself, if it is about to catch up by snapshot, or if it cannot send its whole state now; the peer
+   * Handles a peer's join request. A replica cannot admit the peer if the other replicas say that it is
+   * stale itself, if it is about to catch up by snapshot, or if it cannot send its whole state now; the peer
    * then retries. If this replica joined while the peer was offline, it readmits that peer, which does not
    * know this replica yet.
    */
   onJoin(peer: PeerState, { node, epoch }: ReplicaJoinRequest): void {
     const { ledger, exchange, letIn } = this.#options;
     if (ledger.isPublishing || this.isDiskFull || !exchange.canSendSnapshot(peer)) return;
-    for (const { isUp, verdict } of exchange.peers) if (isUp && verdict?.judgement === 'fenced') return;
+    if ([...exchange.peers].some((other) => isReportedStaleBy(ledger.state, other))) return;
     if (this.#joining !== undefined && !this.#winsTieBreak(peer)) return;
     const { members } = ledger.state;
     const own = members.get(ledger.own.address);

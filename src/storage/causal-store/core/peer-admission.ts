@@ -119,6 +119,15 @@ export function isPeerKnownStale(state: State, { greeting, judgement }: PeerStat
   return judgement !== 'open' && greeting !== undefined && state.nodes.current(greeting.node) !== undefined;
 }
 
+/** Whether a connected peer says that this replica was removed, or a member says that it was restored. */
+export function isReportedStaleBy(state: State, { isUp, judgement, verdict }: PeerState): boolean {
+  if (!isUp || verdict === undefined) return false;
+  if (verdict.judgement === 'fenced') return true;
+  return (
+    judgement === 'open' && verdict.judgement === 'restored' && hasLostAcknowledgedRecords(state, verdict)
+  );
+}
+
 /**
  * Whether the peer shares a history with this replica, but was admitted as a node that is unknown here. If
  * that lasts, the replicas have split into groups between which no record passes, and this one has to join
