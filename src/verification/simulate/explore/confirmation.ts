@@ -1,7 +1,7 @@
 // The steps by which a suspected violation becomes a finding.
 
 import { isWarningLevelCheck } from '../report/finding.ts';
-import type { Verdict } from './judgement/verdict.ts';
+import { type Verdict, verdictOn } from './judgement/verdict.ts';
 import { limits } from './limits.ts';
 import type { TrialExecutionOptions } from './sessions.ts';
 import type { ExploredSystemState } from './state.ts';
@@ -14,11 +14,18 @@ export type Repetition = (state: ExploredSystemState) => Promise<Verdict | undef
  * there is one.
  */
 export async function study(
-  { check, violation: { allowed } }: Verdict,
+  { check, violation }: Verdict,
   state: ExploredSystemState,
   repeat: Repetition,
 ): Promise<ExploredSystemState | 'explained' | 'unrepeatable'> {
+  const allowed = violation.allowed.map(([, observation]) => observation);
   if (allowed.length === 0) return state;
+
+  // Where trials are costly, one repeat is enough if rows still differ. The confirmation is a second one.
+  if (state.isSlowToStart && (await state.repeatEach(allowed))) {
+    const { differences, isWarning } = verdictOn(violation, state.comparison);
+    if (differences.length > 0 && !isWarning) return state;
+  }
 
   // Restoring tables does not reset in-memory state, so some trials are reproducible only after a restart.
   const needsFresh = state.mode.isFresh || check === 'instances';

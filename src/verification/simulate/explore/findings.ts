@@ -22,6 +22,10 @@ export interface FindingPolicy extends SeverityPolicy {
   onFinding(evidence: FindingEvidence): void;
 }
 
+const callsKeyOf = ({ violation }: Verdict): string =>
+  violation.calls.map(({ operation, variation }) => `${operation.name} ${variation}`).join();
+
+/** These checks often show one overlap in three ways. */
 const overlapChecks: readonly ExplorationCheckName[] = ['race', 'stall', 'batch'];
 
 /** Whether known findings, none of which is milder, already show each place in which a result differs. */
@@ -46,6 +50,8 @@ export class FindingCollector {
     string,
     { check: ExplorationCheck; state: ExploredSystemState; violation: CheckViolation }
   >();
+  /** The id of each finding, with each kind of calls that has shown it. */
+  readonly #sightings = new Set<string>();
   readonly #excused = new Map<string, ExcusedDifference>();
 
   constructor(policy: FindingPolicy) {
@@ -56,11 +62,12 @@ export class FindingCollector {
     return [...this.#excused.values()];
   }
 
-  /** The confirmed findings, without the failures that a later one includes. */
+  /** The confirmed findings, without the crashes whose differences a later crash includes. */
   get reported(): FindingEvidence[] {
     const all = [...this.confirmed.values()];
     const includes = (later: FindingEvidence, each: FindingEvidence): boolean =>
       [later, each].every((finding) => this.#isFailure(finding)) &&
+      each.check === 'crash' &&
       later.shortId === each.shortId &&
       addsNothing(each, [later]);
     return all.filter((each, index) => !all.slice(index + 1).some((later) => includes(later, each)));
@@ -120,15 +127,31 @@ export class FindingCollector {
     this.#policy.onFinding(evidence);
   }
 
-  /** Resolves to whether the check shows a confirmed failure, new or not. */
-  async run(check: ExplorationCheck, state: ExploredSystemState): Promise<boolean> {
+  /**
+   * Resolves to whether the check shows a confirmed failure, new or not. If `postpone` is given, it gets the
+   * work of confirming a warning.
+   */
+  async run(
+    check: ExplorationCheck,
+    state: ExploredSystemState,
+    postpone?: (work: () => Promise<unknown>) => void,
+  ): Promise<boolean> {
     const verdict = await judge(check(state), state.comparison, (each) =>
       this.#excused.set(excuseKeyOf(each), each),
     );
     if (verdict === undefined) return false;
 
-    const finding = this.#covering(verdict) ?? (await this.#examine(check, verdict, state));
+    const examine = async (): Promise<FindingEvidence | undefined> =>
+      this.#covering(verdict) ?? this.#examine(check, verdict, state);
+    if (postpone !== undefined && isWarningLevelCheck(verdict.check)) {
+      postpone(examine);
+      return false;
+    }
+
+    const finding = await examine();
     if (finding === undefined) return false;
+
+    this.#sightings.add(`${finding.id} ${callsKeyOf(verdict)}`);
     if (!this.#isAccepted(finding) || finding.check !== 'crash') return this.#isFailure(finding);
 
     // The accepted rows may have kept the check from judging the outside requests of the same trial.
@@ -154,6 +177,18 @@ export class FindingCollector {
     return findingSeverityOf(evidence, this.#policy) === 'accepted';
   }
 
+  /** The failures that may be the same bug: at the same point, with the same calls, or in another check. */
+  #failuresLike(verdict: Verdict): FindingEvidence[] {
+    const isAlike = ({ id, shortId, check }: FindingEvidence): boolean =>
+      check === verdict.check
+        ? shortId === verdict.shortId || this.#sightings.has(`${id} ${callsKeyOf(verdict)}`)
+        : [check, verdict.check].every((each) => overlapChecks.includes(each));
+
+    return [...this.confirmed.values()].filter(
+      (each) => each.subject === verdict.subject && isAlike(each) && this.#isFailure(each),
+    );
+  }
+
   /** Returns the confirmed finding that leaves nothing to report about a violation. */
   #covering(verdict: Verdict): FindingEvidence | undefined {
     const { accept, until } = this.#policy;
@@ -161,15 +196,10 @@ export class FindingCollector {
       (id) => id === until || Object.hasOwn(accept, id),
     );
 
-    // A stall, a race and a batch often show one overlap in three ways.
-    const isAlike = ({ check }: FindingEvidence): boolean =>
-      check === verdict.check || [check, verdict.check].every((each) => overlapChecks.includes(each));
-    const failures = [...this.confirmed.values()].filter(
-      (each) => each.subject === verdict.subject && isAlike(each) && this.#isFailure(each),
-    );
+    const failures = this.#failuresLike(verdict);
     const isReplayed = until !== undefined && isReplayOf(until, verdict);
     if (!verdict.isWarning && !isAskedFor && !isReplayed && addsNothing(verdict, failures))
-      return failures[0];
+      return failures.find(({ shortId }) => shortId === verdict.shortId) ?? failures[0];
 
     return [...this.confirmed.values()].find((each) => {
       if (each.check !== verdict.check || each.subject !== verdict.subject) return false;

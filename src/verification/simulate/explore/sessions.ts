@@ -235,6 +235,8 @@ export class ExplorationSessionProvider {
     session.run.world.needsSites = false;
 
     return session.run.inClient('The replay of earlier calls', async () => {
+      // A large program spreads tasks over its first seconds, which would pass for the work of a call.
+      if (this.isSlowToStart && !session.isWarm) await session.run.client.sleep(limits.idleMs);
       this.#initial = await session.begin(this.#initial);
       if (this.isSlowToStart && !session.isWarm) await session.markOrigin();
       for (const step of history) await session.advance(step.call, step);

@@ -115,6 +115,17 @@ export class ExploredSystemState {
     return this.comparison.learn(calls, first, again) && this.comparison.isSame(first, again);
   }
 
+  /** Repeats some results of `serial` once, after a replay. Resolves to whether all were repeatable. */
+  async repeatEach(observations: readonly TrialObservation[]): Promise<boolean> {
+    const replayed = this.with({ ...this.mode, isFresh: true });
+
+    for (const wanted of new Set(observations)) {
+      const known = [...this.#serial.values()].find(({ observation }) => observation === wanted);
+      if (known === undefined || !(await this.repeat(known.actions, 0, replayed))) return false;
+    }
+    return true;
+  }
+
   /** Repeats the trials without faults. Resolves to whether they are repeatable enough to compare against. */
   async study(): Promise<boolean> {
     for (const { actions, observation } of [...this.#serial.values()]) {

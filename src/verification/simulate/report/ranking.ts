@@ -8,9 +8,10 @@ const onlyOverlap: readonly ExplorationCheckName[] = ['race', 'batch', 'stale', 
 export const checkNeedsFault = (check: ExplorationCheckName, isDisturbed: boolean): boolean =>
   check === 'clock' || (isDisturbed && !onlyOverlap.includes(check));
 
-type Ranked = Pick<FindingEvidence, 'rank' | 'needsFault'>;
+type Ranked = Pick<FindingEvidence, 'rank' | 'needsFault' | 'differsIn'>;
 
-/** Sorts the worst first. Within a rank, that is what needs no fault. */
+/** Sorts by rank, then puts first what needs no fault, and then what differs in more places. */
 export const compareFindings = (one: Ranked, other: Ranked): number =>
   (one.rank ?? usualRank) - (other.rank ?? usualRank) ||
-  Number(one.needsFault ?? false) - Number(other.needsFault ?? false);
+  Number(one.needsFault ?? false) - Number(other.needsFault ?? false) ||
+  other.differsIn.length - one.differsIn.length;

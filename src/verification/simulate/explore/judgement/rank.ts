@@ -46,11 +46,20 @@ export function worstFirst(
 ): ResultDifference[] {
   const positionOf = (difference: ResultDifference): number => {
     const { kind, row } = difference;
-    if (isLostWrite(difference, violation, comparison)) return 0;
-    if (row.sign !== '>' && nameHas(bareTableName(row.table), 'log', 'deliveryLog', 'queue')) return 3;
+    const isRecord = nameHas(bareTableName(row.table), 'log', 'deliveryLog', 'queue');
+    const columns = kind === 'value' ? [difference.column] : [...row.columns.keys()];
+    const hasAmount = columns.some((column) => nameHas(column, 'quantity'));
+    const isLost = isLostWrite(difference, violation, comparison);
 
-    const hasAmount = [...row.columns.keys()].some((column) => nameHas(column, 'quantity'));
-    return kind === 'extra' && row.sign !== '>' && !hasAmount ? 2 : 1;
+    const fromWorst = [
+      isLost && hasAmount,
+      row.sign === '>' || (hasAmount && !isRecord),
+      isLost,
+      kind !== 'extra' && !isRecord,
+      !isRecord,
+      true,
+    ];
+    return fromWorst.indexOf(true);
   };
   return differences
     .map((difference) => ({ difference, position: positionOf(difference) }))

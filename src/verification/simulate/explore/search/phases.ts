@@ -33,9 +33,12 @@ async function stallOnce(stage: Stage, writer: CandidateCall): Promise<void> {
     await stage.spendOn(writer.call, () => stall(stage, writer));
 }
 
-/** In a script, the calls of other steps wait until each step has raced in its own place. */
+/** In a script, reads and the calls of other steps wait until each write has raced in its own place. */
 const leadingCallsOf = ({ search, targets }: Stage, step: ExecutedCall | undefined): CandidateCall[] =>
-  targets.filter(({ call }) => search.source.script === undefined || call === step?.call);
+  targets.filter(
+    ({ call }) =>
+      search.source.script === undefined || (call === step?.call && call.operation.method !== 'GET'),
+  );
 
 async function raceLeadingCalls(stage: Stage, step?: ExecutedCall): Promise<void> {
   await raceWithThemselves(stage, leadingCallsOf(stage, step));
@@ -44,12 +47,10 @@ async function raceLeadingCalls(stage: Stage, step?: ExecutedCall): Promise<void
 async function raceWithThemselves(stage: Stage, writers: readonly CandidateCall[]): Promise<void> {
   for (const writer of writers) {
     // A call that its own job overtakes would seem to lose every race, so that cause is ruled out first.
-    if (
-      writer.alone.points.some(
-        (point) => isBackgroundWorkCommit(point) || (point.isAfterResponse && point.hasRows),
-      )
-    )
-      await stallOnce(stage, writer);
+    const startsWork = writer.alone.points.some(
+      (point) => isBackgroundWorkCommit(point) || (point.isAfterResponse && point.hasRows),
+    );
+    if (startsWork && !stage.isBroadFirst) await stallOnce(stage, writer);
 
     const compare = (): Promise<void> => compareInstances(stage, writer, writer);
     if (stage.isBroadFirst) stage.postpone(compare);
@@ -75,9 +76,9 @@ async function addWaitingRivals(stage: Stage): Promise<void> {
 }
 
 async function raceWithOthers(stage: Stage, step?: ExecutedCall): Promise<void> {
-  const leading = leadingCallsOf(stage, step);
   await addWaitingRivals(stage);
 
+  const leading = leadingCallsOf(stage, step);
   await raceWithThemselves(
     stage,
     stage.targets.filter((writer) => !leading.includes(writer)),

@@ -42,8 +42,10 @@ export async function searchScript(search: SearchContext, script: CallScript): P
   await atEachStage('repeating each write up to its quota', raceAtQuota);
 
   search.announce('trying the remaining pairs and points');
-  await runWaiting(search, search.postponed);
-  await runRequeued(search);
+  while (search.postponed.length + search.requeued.length > 0) {
+    await runWaiting(search, search.postponed);
+    await runRequeued(search);
+  }
 }
 
 function runRequeued(search: SearchContext): Promise<void> {
@@ -165,6 +167,7 @@ async function survey(search: SearchContext, script: CallScript, history: Execut
         call === step?.call && (call.operation.method !== 'GET' || step === sampleRead);
       const first = stage.isBroadFirst ? calls.filter(isUrgent) : calls;
       stage.waitingRivals.push(...calls.filter((call) => !first.includes(call)));
+      if (step && !first.includes(step.call)) search.coverage.noteReply(step.call, step.reply);
       await addCandidates(stage, first);
     });
   }

@@ -137,7 +137,8 @@ export class Stage {
 
   /** Resolves to whether the check shows a failure. */
   async run(check: ExplorationCheck, ...calls: SimulatedCall[]): Promise<boolean> {
-    return !this.search.isOver() && this.search.findings.run(check, this.stateFor(...calls));
+    const postpone = this.isBroadFirst ? this.postpone.bind(this) : undefined;
+    return !this.search.isOver() && this.search.findings.run(check, this.stateFor(...calls), postpone);
   }
 
   /** Like `run`, for a check that disturbs `call` at `point`. It counts as coverage only if that happened. */
