@@ -122,6 +122,7 @@ const CustomerData = z.object({
   customer_number: z.string(),
   is_blocked: z.boolean(),
   visits: z.array(Visit),
+  devices_remembered_until: z.array(Timestamp),
   waiting_for: z.array(z.string()),
   undelivered_mails: z.array(z.object({ address: z.string(), subject: z.string(), failed_at: Timestamp })),
 });

@@ -51,11 +51,11 @@ export function DialogButton({ label, title, className, children }: DialogButton
 interface ConfirmButtonProps extends ActionButtonProps {
   readonly label: string;
   /** The label of the button that goes ahead. */
-  readonly yes?: string;
+  readonly yes: string;
 }
 
 /** A button that asks first. Its children explain what will happen. */
-export function ConfirmButton({ label, yes = label, run, children }: ConfirmButtonProps) {
+export function ConfirmButton({ label, yes, run, children }: ConfirmButtonProps) {
   return (
     <DialogButton label={label} title={t('{action}?', { action: label })} className="grave">
       {(close) => (

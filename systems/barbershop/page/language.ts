@@ -1,3 +1,4 @@
+import { HoldfastError } from 'holdfast/client';
 import { Settings } from 'luxon';
 import { createElement, Fragment, type ReactNode } from 'react';
 import { MessageCatalog, type Translations } from '../languages/messages.ts';
@@ -49,7 +50,9 @@ function isLocale(tag: string): boolean {
 }
 
 export async function chooseLanguage(language: string): Promise<void> {
-  await showLanguage(language);
+  await showLanguage(language).catch((cause: unknown) => {
+    throw new HoldfastError('unavailable', 'No connection.', { cause });
+  });
   localStorage.setItem(storageKey, JSON.stringify(language));
   chosenLanguage.set(language);
 }

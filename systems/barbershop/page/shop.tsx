@@ -49,10 +49,10 @@ export function WithShop({ children }: { readonly children: ReactNode }) {
 
 export function Brand() {
   const shop = useShopState().value;
+  const name = shop?.settings.name ?? 'Barbershop';
   return (
     <p className="brand">
-      {shop?.face.logo_path ? <img src={shop.face.logo_path} alt="" /> : <BarberPoleSpinner />}{' '}
-      {shop?.settings.name ?? 'Barbershop'}
+      {shop?.face.logo_path ? <img src={shop.face.logo_path} alt="" /> : <BarberPoleSpinner />} {name}
     </p>
   );
 }

@@ -1,4 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
+import { loadMessages } from '../languages/files.ts';
+import { MailOutbox } from '../mail/outbox.ts';
 import { accountOf, tokenIn } from './managed-shop.ts';
 import { book, dayMs, hold, minuteMs, storedText, verify, walkIn } from './steps.ts';
 
@@ -97,6 +99,32 @@ export function mailAcceptance(shop): void {
 }
 
 export function failedAddressAcceptance(shop): void {
+  it('keeps no address of a link that is used while its failure is being stored', async () => {
+    const to = 'raced@example.com';
+    shop.mail.state.refusals.set(to, '5.1.1 No such user');
+    const about = await shop.guest.shop();
+    const mail = {
+      id: 'raced',
+      personId: null,
+      to,
+      shop: about,
+      messages: await loadMessages('en', about.settings),
+      subject: 'Join',
+      paragraphs: [],
+      action: { label: 'Join', url: about.public_url },
+    };
+    // Each check before the insert still finds the link.
+    const compose = async () => ((await storedText(shop)).includes(to) ? 'superseded' : mail);
+    const context = {
+      database: shop.app.database('authen'),
+      config: { SMTP_URL: shop.mail.url },
+      host: { clock: { wallMs: Date.now } },
+    };
+
+    await new MailOutbox('authen_failed_mails', context, compose).deliver('raced', { id: 0 });
+    expect(await storedText(shop)).not.toContain(to);
+  });
+
   it("keeps no address from a deleted barber's undelivered invitation", async () => {
     const email = 'invited@undelivered.example';
     shop.mail.state.refusals.set(email, '5.2.1 Mailbox disabled');

@@ -2,6 +2,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { allDayWorkingHours } from './booking.ts';
 import { shopSettings, visitorAt } from './managed-shop.ts';
 import { book, dayMs, hold, walkIn } from './steps.ts';
+import { transferAt } from './transfer/steps.ts';
 
 export function regularAcceptance(shop): void {
   async function newRegular() {
@@ -46,6 +47,18 @@ export function regularAcceptance(shop): void {
     await expect(again('11:00', { headers })).rejects.toMatchObject({ httpStatus: 403 });
     await again('11:00');
     await expect(again('12:00')).rejects.toThrow('limit of 3');
+  });
+
+  it("exports a customer's language, devices and series", async () => {
+    const { id, barber, access } = await newRegular();
+    await shop.guest.setGuestLanguage({ ...access, language: 'pt' });
+    await barber.bookSeries({ id: access.id, every_weeks: 1, count: 1 });
+
+    expect(await transferAt(shop.gateway, shop.owner.headers).exportCustomer({ id })).toMatchObject({
+      language: 'pt',
+      devices_remembered_until: [expect.stringContaining(shop.date(365))],
+      visits: [{ series_id: access.id }, { series_id: access.id }],
+    });
   });
 
   it('remembers no guest who has not confirmed', async () => {

@@ -3,6 +3,7 @@ import { asCsvDownload, csvOptions } from '../../analytics/csv.ts';
 import { userLockKey } from '../../deletion/wire.ts';
 import { type Appointment, allAppointments, servicesOf } from '../appointments.ts';
 import type { BookingContext } from '../context.ts';
+import { hasKeptBlock } from '../customers/blocking.ts';
 import {
   type CustomerRow,
   customersOf,
@@ -131,10 +132,19 @@ export async function exportCustomer(id: number, context: BookingContext) {
     .selectAll()
     .where('person_id', '=', id)
     .execute();
+  const devices = await database
+    .selectFrom('guest_devices')
+    .select('ends_at_ms')
+    .where('customer_id', '=', id)
+    .execute();
+  const [account] = id > 0 ? await context.authen.contacts({ ids: [id] }) : [];
+
   return {
     ...customer,
     customer_number: numberOf(customer),
-    is_blocked: customer.is_blocked === 1,
+    language: account?.language ?? customer.language,
+    devices_remembered_until: devices.map((device) => new Date(device.ends_at_ms).toISOString()),
+    is_blocked: customer.is_blocked === 1 || (await hasKeptBlock(database, customer)),
     visits: await shownVisits(database, visits, roster),
     waiting_for: waiting.map(({ date }) => date),
     undelivered_mails: mails.map((mail) => ({

@@ -1,7 +1,7 @@
 import type { Problem } from '../../contracts/transfer.ts';
 import { limits } from './limits.ts';
 
-const messages = {
+export const problemMessages = {
   // Why a file is refused.
   too_large: 'The file is larger than {megabytes} MB. Split it into several files.',
   too_many_rows: 'The file has more than {max} rows. Split it into several files.',
@@ -51,8 +51,8 @@ const messages = {
   overlaps_visit: 'It overlaps the visit that {barber} has at {time}.',
 } as const;
 
-type ProblemCode = keyof typeof messages;
-export const problemCodes = Object.keys(messages) as [ProblemCode, ...ProblemCode[]];
+type ProblemCode = keyof typeof problemMessages;
+export const problemCodes = Object.keys(problemMessages) as [ProblemCode, ...ProblemCode[]];
 
 export const shortened = (text: string): string =>
   text.length > limits.quotedLengthMax ? `${text.slice(0, limits.quotedLengthMax).toWellFormed()}…` : text;
@@ -63,7 +63,7 @@ export class ImportError extends Error {
 
   constructor(code: ProblemCode, given: Problem['values'] = {}) {
     const values = typeof given.text === 'string' ? { ...given, text: shortened(given.text) } : given;
-    super(messages[code].replace(/\{(\w+)\}/g, (_, name: string) => `${values[name]}`));
+    super(problemMessages[code].replace(/\{(\w+)\}/g, (_, name: string) => `${values[name]}`));
     this.problem = { code, values, message: this.message };
   }
 }

@@ -18,12 +18,18 @@ const sentenceSources = [
 const filesAt = (patterns) =>
   globSync(patterns, {
     cwd: root,
-    exclude: ['**/testing/**', '**/sagas.ts', '**/transfer/**', '**/*.{test,soak,d}.ts'],
+    exclude: ['**/testing/**', '**/sagas.ts', '**/*.{test,soak,d}.ts'],
   }).sort();
+
+/** These pass on the value of a child, so its text ends up wherever they stand. */
+const transparentTypes = ['ConditionalExpression', 'LogicalExpression', 'JSXExpressionContainer'];
 
 function* walk(node, parent) {
   yield { node, parent };
-  for (const child of Object.values(node).flat()) if (child?.type !== undefined) yield* walk(child, node);
+  const children = Object.values(node)
+    .flat()
+    .filter((child) => child?.type !== undefined);
+  for (const child of children) yield* walk(child, transparentTypes.includes(node.type) ? parent : node);
 }
 
 function textOf(node) {
@@ -44,7 +50,9 @@ export function extractMessages() {
       const callee = parent?.callee?.name ?? parent?.callee?.property?.name;
       const isForDevelopers = callee === 'describe' || parent?.callee?.type === 'Super';
       const isSentence = /^[A-Z{“"].* .*[.?]$/.test(text) && /[a-z]/.test(text) && !isForDevelopers;
-      const isShown = node.type === 'JSXText' || shownAttributes.includes(parent?.name?.name);
+      const isShown =
+        ['JSXElement', 'JSXFragment'].includes(parent?.type) ||
+        shownAttributes.includes(parent?.name?.name);
 
       if (text !== '' && translators.includes(callee)) messages.add(text);
       else if (isSentence && withSentences.includes(file)) messages.add(text);

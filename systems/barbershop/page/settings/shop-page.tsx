@@ -1,7 +1,7 @@
-import { lazy, Suspense } from 'react';
 import { translatable } from '../../languages/source.ts';
 import { currentRoute } from '../address.ts';
 import { t } from '../language.ts';
+import { lazyComponent } from '../lazy.tsx';
 import { Link } from '../link.tsx';
 import type { Session } from '../session/session.ts';
 import { useStore } from '../store.ts';
@@ -15,7 +15,9 @@ import { ShopServices } from './services.tsx';
 import { ShopTeam } from './team.tsx';
 import { NextStep } from './warnings.tsx';
 
-const Transfer = lazy(async () => ({ default: (await import('../transfer/transfer.tsx')).Transfer }));
+const Transfer = lazyComponent<object>(() =>
+  import('../transfer/transfer.tsx').then((page) => page.Transfer),
+);
 
 const tabs = [
   { path: '/shop', name: translatable('Details'), Content: ShopDetails },
@@ -43,9 +45,7 @@ export function ShopPage({ session }: { readonly session: Session }) {
         ))}
       </nav>
       <NextStep session={session} />
-      <Suspense>
-        <current.Content />
-      </Suspense>
+      <current.Content />
     </div>
   );
 }

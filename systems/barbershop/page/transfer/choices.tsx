@@ -6,6 +6,7 @@ import {
   importFields,
 } from '../../contracts/transfer.ts';
 import { SelectField } from '../form.tsx';
+import { t } from '../language.ts';
 import { fieldLabels, optionText, questionText } from './labels.ts';
 
 interface ChoicesProps {
@@ -20,27 +21,27 @@ export function ColumnChoices({ report, request, change }: ChoicesProps) {
   if (report.header_row === null) return null;
 
   const chosen = request.columns ?? report.columns.map(({ field }) => field ?? 'ignored');
-  const fields = importFields[request.kind].map((field) => [field, fieldLabels[field]] as const);
+  const fields = importFields[request.kind].map((field) => [field, t(fieldLabels[field])] as const);
   const filled = [...report.columns.entries()].filter(([, { example }]) => example !== '');
   return (
     <>
-      <h3>Columns</h3>
+      <h3>{t('Columns')}</h3>
       <SelectField
-        label="The headings are in"
+        label={t('The headings are in')}
         value={request.header_row ?? report.header_row}
         onChange={({ target }) => change({ header_row: Number(target.value), columns: undefined })}
-        options={[[0, 'No row'], ...headerRows.map((row) => [row, `Row ${row}`] as const)]}
+        options={[[0, t('No row')], ...headerRows.map((row) => [row, t('Row {row}', { row })] as const)]}
       />
       <div className="pair">
         {filled.map(([index, { heading, example }]) => (
           <div key={index} className="summary">
             <SelectField
-              label={heading || `Column ${index + 1}`}
+              label={heading || t('Column {column}', { column: index + 1 })}
               value={chosen[index]}
               onChange={({ target }) =>
                 change({ columns: chosen.with(index, target.value as ImportField) })
               }
-              options={[['ignored', 'Do not import'], ...fields]}
+              options={[['ignored', t('Do not import')], ...fields]}
             />
             <small>{example}</small>
           </div>
@@ -55,7 +56,7 @@ export function QuestionChoices({ report: { questions }, request: { answers }, c
 
   return (
     <>
-      <h3>Questions</h3>
+      <h3>{t('Questions')}</h3>
       {questions.map((question) => {
         const answer = answers[question.id] ?? question.answer ?? '';
         const options = question.options.map((each) => [each.value, optionText(question, each)] as const);
@@ -66,7 +67,7 @@ export function QuestionChoices({ report: { questions }, request: { answers }, c
             value={answer}
             aria-invalid={answer === '' || undefined}
             onChange={({ target }) => change({ answers: { ...answers, [question.id]: target.value } })}
-            options={[['', 'Choose …'], ...options]}
+            options={[['', t('Choose …')], ...options]}
           />
         );
       })}

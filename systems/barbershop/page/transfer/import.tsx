@@ -3,6 +3,7 @@ import { limits } from '../../booking/transfer/limits.ts';
 import { ImportError } from '../../booking/transfer/problems.ts';
 import type { ImportKind, ImportOutcome, ImportRequest } from '../../contracts/transfer.ts';
 import { Checkbox, ErrorMessage, Form, FormField, SubmitButton } from '../form.tsx';
+import { t } from '../language.ts';
 import { LoadFailureNotice } from '../notice.tsx';
 import { ColumnChoices, QuestionChoices } from './choices.tsx';
 import { transferApi } from './client.ts';
@@ -42,22 +43,22 @@ export function Import({ stored }: { readonly stored: () => void }) {
       {outcome && (
         <>
           <p className="banner" tabIndex={-1} ref={focus}>
-            The import is complete.
+            {t('The import is complete.')}
           </p>
           <Counts outcome={outcome} />
           <RejectedRows rejected={outcome.rejected} />
         </>
       )}
-      <p>Set up your services and your team first. Then import customers, and then appointments.</p>
+      <p>{t('Set up your services and your team first. Then import customers, and then appointments.')}</p>
       {file === undefined ? (
         (['customers', 'appointments'] as const).map((each) => (
           <FormField
             key={each}
-            label={each === 'customers' ? 'CSV file of customers' : 'CSV file of appointments'}
+            label={each === 'customers' ? t('CSV file of customers') : t('CSV file of appointments')}
             name={each}
             type="file"
             required={false}
-            hint={`Up to ${limits.rowsMax.toLocaleString()} rows. You see a preview first.`}
+            hint={t('Up to {count, number} rows. You see a preview first.', { count: limits.rowsMax })}
             onChange={({ target }) => choose(each, target.files?.[0])}
           />
         ))
@@ -66,7 +67,7 @@ export function Import({ stored }: { readonly stored: () => void }) {
           <div className="card summary" tabIndex={-1} ref={focus}>
             <p className="name">{file.name}</p>
             <button type="button" onClick={() => setFile(undefined)}>
-              Choose another file
+              {t('Choose another file')}
             </button>
           </div>
           <Review kind={kind} file={file} finish={finish} />
@@ -109,12 +110,12 @@ function Review({ kind, file, finish }: ReviewProps) {
           checked={request.completes_past}
           onChange={({ target }) => change({ completes_past: target.checked })}
         >
-          Count past confirmed visits as completed, so that they are revenue
+          {t('Count past confirmed visits as completed, so that they are revenue')}
         </Checkbox>
       )}
 
-      <h3>Preview</h3>
-      <p role="status">{isLoading ? 'Reading the file …' : 'Nothing is stored yet.'}</p>
+      <h3>{t('Preview')}</h3>
+      <p role="status">{isLoading ? t('Reading the file …') : t('Nothing is stored yet.')}</p>
       {current?.refusal && <ErrorMessage>{problemText(current.refusal)}</ErrorMessage>}
       {failure !== '' && <LoadFailureNotice retry={() => change({})}>{failure}</LoadFailureNotice>}
       {current?.outcome && (
@@ -125,10 +126,10 @@ function Review({ kind, file, finish }: ReviewProps) {
           {current.outcome.added + current.outcome.extended > 0 && (
             <Form send={(fields) => store('reminders' in fields)}>
               {kind === 'appointments' && (
-                <Checkbox name="reminders">Remind customers of their upcoming visits</Checkbox>
+                <Checkbox name="reminders">{t('Remind customers of their upcoming visits')}</Checkbox>
               )}
-              <p>An import sends no mail, and cannot be undone.</p>
-              <SubmitButton>Import now</SubmitButton>
+              <p>{t('An import sends no mail, and cannot be undone.')}</p>
+              <SubmitButton>{t('Import now')}</SubmitButton>
             </Form>
           )}
         </>

@@ -1,60 +1,64 @@
+import { problemMessages } from '../../booking/transfer/problems.ts';
 import type { ImportField, Problem, Question } from '../../contracts/transfer.ts';
 import type { Visit } from '../../contracts/visits.ts';
+import { translatable } from '../../languages/source.ts';
+import { currentLocale, t } from '../language.ts';
 import { inShop } from '../shop-format.ts';
 import { stateText } from '../visits/summary.tsx';
 
-export const problemText = ({ message }: Problem): string => message;
+export const problemText = ({ code, values }: Problem): string => t(problemMessages[code], values);
 
 export const fieldLabels: Readonly<Record<ImportField, string>> = {
-  name: 'Customer',
-  first_name: 'First name',
-  middle_name: 'Middle name',
-  last_name: 'Last name',
-  email: 'Email address',
-  phone: 'Phone',
-  customer_number: 'Customer number',
-  email_unconfirmed: 'Address is unconfirmed',
-  notes: 'Notes',
-  language: 'Language',
-  blocked: 'Blocked',
-  date: 'Date',
-  start: 'Start',
-  end: 'End',
-  minutes: 'Duration (min)',
-  time_zone: 'Time zone',
-  barber: 'Barber',
-  services: 'Services',
-  price: 'Price',
-  currency: 'Currency',
-  state: 'State',
-  stars: 'Rating',
-  cancel_reason: 'Reason for cancelling',
-  service_prices: 'Price of each service',
-  cleanup_minutes: 'Clean-up (min)',
+  name: translatable('Customer'),
+  first_name: translatable('First name'),
+  middle_name: translatable('Middle name'),
+  last_name: translatable('Last name'),
+  email: translatable('Email address'),
+  phone: translatable('Phone'),
+  customer_number: translatable('Customer number'),
+  email_unconfirmed: translatable('Address is unconfirmed'),
+  notes: translatable('Notes'),
+  language: translatable('Language'),
+  blocked: translatable('Blocked'),
+  date: translatable('Date'),
+  start: translatable('Start'),
+  end: translatable('End'),
+  minutes: translatable('Duration (min)'),
+  time_zone: translatable('Time zone'),
+  barber: translatable('Barber'),
+  services: translatable('Services'),
+  price: translatable('Price'),
+  currency: translatable('Currency'),
+  state: translatable('State'),
+  stars: translatable('Rating'),
+  cancel_reason: translatable('Reason for cancelling'),
+  service_prices: translatable('Price of each service'),
+  cleanup_minutes: translatable('Clean-up (min)'),
 };
 
 export function questionText({ topic, text }: Question): string {
   return {
-    encoding: 'Which spelling is right?',
-    date_order: `Which day is ${text}?`,
-    decimal_mark: `How much is ${text}?`,
-    time_zone: `In which time zone is ${text}?`,
-    barber: text === '' ? 'Rows without a barber' : `Barber “${text}”`,
-    service: `Service “${text}”`,
-    state: `State “${text}”`,
+    encoding: t('Which spelling is right?'),
+    date_order: t('Which day is {text}?', { text }),
+    decimal_mark: t('How much is {text}?', { text }),
+    time_zone: t('In which time zone is {text}?', { text }),
+    barber: text === '' ? t('Rows without a barber') : t('Barber “{text}”', { text }),
+    service: t('Service “{text}”', { text }),
+    state: t('State “{text}”', { text }),
   }[topic];
 }
 
 export const stateLabel = (state: string): string => stateText({ state, held_until: null } as Visit);
 
 const answerLabels: Readonly<Record<string, string>> = {
-  former: 'A former barber',
-  keep: 'None of ours: keep the name',
-  skip: 'Leave these rows out',
+  former: translatable('A former barber'),
+  keep: translatable('None of ours: keep the name'),
+  skip: translatable('Leave these rows out'),
 };
 
 export function optionText({ topic }: Question, { value, label }: Question['options'][number]): string {
-  if (label === undefined) return answerLabels[value] ?? stateLabel(value);
-  if (topic === 'decimal_mark') return Number(label).toLocaleString(undefined, { useGrouping: false });
+  if (label === undefined) return answerLabels[value] ? t(answerLabels[value]) : stateLabel(value);
+  if (topic === 'decimal_mark')
+    return Number(label).toLocaleString(currentLocale(), { useGrouping: false });
   return topic === 'date_order' ? inShop(label).toLocaleString({ dateStyle: 'long' }) : label;
 }

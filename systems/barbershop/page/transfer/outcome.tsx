@@ -1,6 +1,7 @@
 import { guardText } from '../../booking/transfer/wire.ts';
 import type { ImportOutcome, SampleRow } from '../../contracts/transfer.ts';
-import { dayText, moneyText, servicesText, spanText } from '../shop-format.ts';
+import { t } from '../language.ts';
+import { dayText, moneyText, numberText, servicesText, spanText } from '../shop-format.ts';
 import { saveTable } from './downloads.ts';
 import { problemText, stateLabel } from './labels.ts';
 
@@ -8,11 +9,11 @@ const rejectedShownMax = 20;
 
 export function Counts({ outcome }: { readonly outcome: ImportOutcome }) {
   const counts = [
-    ['New rows', outcome.added],
-    ['New customers', outcome.new_customers],
-    ['Rows that add to a known customer', outcome.extended],
-    ['Rows that you have already', outcome.known],
-    ['Rows that cannot be taken', outcome.rejected.length],
+    [t('New rows'), outcome.added],
+    [t('New customers'), outcome.new_customers],
+    [t('Rows that add to a known customer'), outcome.extended],
+    [t('Rows that you have already'), outcome.known],
+    [t('Rows that cannot be taken'), outcome.rejected.length],
   ] as const;
   return (
     <dl className="card">
@@ -22,7 +23,7 @@ export function Counts({ outcome }: { readonly outcome: ImportOutcome }) {
           <div key={label} className="heading">
             <dt>{label}</dt>
             <dd>
-              <b>{count.toLocaleString()}</b>
+              <b>{numberText(count)}</b>
             </dd>
           </div>
         ))}
@@ -35,12 +36,12 @@ export function Sample({ rows }: { readonly rows: readonly SampleRow[] }) {
 
   return (
     <>
-      <h3>The first new rows</h3>
+      <h3>{t('The first new rows')}</h3>
       <ul className="rows">
         {rows.map(({ row, name, email, phone, notes, visit }) => (
           <li key={row}>
             <div className="summary">
-              <p className="name">{name || 'Deleted customer'}</p>
+              <p className="name">{name || t('Deleted customer')}</p>
               <p>{[email, phone].filter(Boolean).join(' · ')}</p>
               {visit && (
                 <p>
@@ -73,13 +74,13 @@ export function RejectedRows({ rejected }: Pick<ImportOutcome, 'rejected'>) {
     ]);
   return (
     <>
-      <h3>Rows that cannot be taken</h3>
-      <p>You can correct them, and import the whole file again.</p>
+      <h3>{t('Rows that cannot be taken')}</h3>
+      <p>{t('You can correct them, and import the whole file again.')}</p>
       <ul className="rows">
         {rejected.slice(0, rejectedShownMax).map((each) => (
           <li key={each.row}>
             <p>
-              <b>{`Row ${each.row}`}</b>
+              <b>{t('Row {row}', { row: each.row })}</b>
               <br />
               {problemText(each)}
             </p>
@@ -88,7 +89,7 @@ export function RejectedRows({ rejected }: Pick<ImportOutcome, 'rejected'>) {
       </ul>
       <div className="buttons">
         <button type="button" onClick={save}>
-          Download the whole list
+          {t('Download the whole list')}
         </button>
       </div>
     </>

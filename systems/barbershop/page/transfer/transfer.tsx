@@ -1,4 +1,5 @@
 import { ActionButton, ConfirmButton } from '../actions.tsx';
+import { t } from '../language.ts';
 import { useAsyncValue } from '../use-loaded.ts';
 import { transferApi } from './client.ts';
 import { downloadAppointments, downloadCustomers } from './downloads.ts';
@@ -9,26 +10,27 @@ export function Transfer() {
   const { value: formerBarbers = [], reload } = useAsyncValue(transferApi.formerBarbers);
   return (
     <>
-      <h2>Import</h2>
+      <h2>{t('Import')}</h2>
       <Import stored={reload} />
 
-      <h2>Export</h2>
-      <p>These files open in a spreadsheet, and can be imported again.</p>
+      <h2>{t('Export')}</h2>
+      <p>{t('These files open in a spreadsheet, and can be imported again.')}</p>
       <div className="buttons">
-        <ActionButton run={downloadCustomers}>Export customers</ActionButton>
-        <ActionButton run={() => downloadAppointments()}>Export appointments</ActionButton>
+        <ActionButton run={downloadCustomers}>{t('Export customers')}</ActionButton>
+        <ActionButton run={() => downloadAppointments()}>{t('Export appointments')}</ActionButton>
       </div>
 
-      {formerBarbers.length > 0 && <h2>Former barbers</h2>}
+      {formerBarbers.length > 0 && <h2>{t('Former barbers')}</h2>}
       <ul className="rows">
         {formerBarbers.map(({ id, name }) => (
           <li key={id}>
             <p>{name}</p>
             <ConfirmButton
-              label="Delete name"
+              label={t('Delete name')}
+              yes={t('Yes, delete name')}
               run={() => transferApi.forgetFormerBarber({ id }).then(reload)}
             >
-              {`The visits of ${name} stay in the books without a name.`}
+              {t('The visits of {name} stay in the books without a name.', { name })}
             </ConfirmButton>
           </li>
         ))}
