@@ -73,7 +73,9 @@ export function dateReadings(text: string): Readings {
 
   const readings = new Map<string, number>();
   for (const order of orders) {
-    const [year = '', month = '', day = ''] = [...'ymd'].map((letter) => parts[order.indexOf(letter)]);
+    const year = parts[order.indexOf('y')] ?? '';
+    const month = parts[order.indexOf('m')] ?? '';
+    const day = parts[order.indexOf('d')] ?? '';
     const midnightMs = midnightMsOf(year, Number(month) || monthOf(month), Number(day));
     if (midnightMs !== undefined) readings.set(order, midnightMs);
   }
