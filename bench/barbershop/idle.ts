@@ -11,7 +11,8 @@ import { setUpOwner } from '../../systems/barbershop/testing/transfer/served.ts'
 import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
 import { residentMib } from './memory.ts';
 
-const idleMs = 60_000;
+/** V8 returns the memory of the start only after up to 150 s. */
+const idleMs = 180_000;
 
 /** Compares an idle shop's memory with that under the installed checkout in `BASELINE`. */
 export async function benchIdleBarbershop(): Promise<void> {
