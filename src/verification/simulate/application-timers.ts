@@ -61,7 +61,7 @@ export class ApplicationTimers {
   }
 
   /** Lets all timers expire by themselves during a wait. */
-  async runDuring(wait: Promise<void>): Promise<void> {
+  async runDuring(wait: Promise<unknown>): Promise<void> {
     this.#waitCount += 1;
     await wait;
     this.#waitCount -= 1;

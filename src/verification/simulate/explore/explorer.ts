@@ -145,7 +145,8 @@ export class StateExplorer {
       (timer) => isAimedAt(timer.name) && !coverage.exploredTimers.has(timer),
     );
     const [first] = left;
-    if (first === undefined || this.#stopReason === 'finding') return [];
+    const isOverBudget = this.#stopReason === 'time' || this.#stopReason === 'work';
+    if (first === undefined || !isOverBudget) return [];
 
     const others = left.length > 1 ? ` and ${left.length - 1} more` : '';
     const cause = `The exploration ended before it had tried ${first.name}${others}.`;

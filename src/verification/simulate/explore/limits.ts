@@ -150,8 +150,10 @@ export const limits = {
   deadlineMsMax: 400 * 24 * 3_600_000,
   /** Where the application has timers, the clock is also moved to this long before a deadline. */
   deadlineLeadMs: 3_600_000,
-  /** How long a timer may take to reclaim the work of one that has crashed. */
-  reclaimMs: 25 * 3_600_000,
+  /** How long background work may take to reclaim what a crashed instance had begun. */
+  reclaimMs: 50 * 3_600_000,
+  /** During a longer wait, the timers run once in each such time. */
+  skipMsMax: 25 * 3_600_000,
   clockErrorMs: 5_000,
   /** The successive waits that let leases and caches expire, and cleanup jobs run. */
   patienceMs: [0, 35_000, 50 * 60_000],

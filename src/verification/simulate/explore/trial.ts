@@ -1,5 +1,4 @@
 import type { VirtualProcess } from '../../virtual-node/index.ts';
-import { isSlowTimer } from '../application-timers.ts';
 import type { ReplayIdTranslator } from '../calls/aliases.ts';
 import type { CallReply, SimulatedCall } from '../calls/call.ts';
 import { describeFaultPoint, type FaultPoint, touchesOnlyPlatformTables } from '../points.ts';
@@ -100,6 +99,8 @@ export class ExplorationTrial {
   send(call: SimulatedCall, instance: number): Promise<CallReply> {
     const sending = this.run.send(this.#settings.aliases.actualCall(call), instance);
     const reply = Promise.race([sending, this.sleep(limits.callMsMax).then(() => ({ status: 0 }))]);
+    // A call that takes this long may be waiting for a slow timer.
+    void this.sleep(limits.idleMs).then(() => this.run.applicationTimers.runDuring(reply));
     this.calls.push(call);
     this.replies.push(reply);
 
@@ -137,9 +138,12 @@ export class ExplorationTrial {
   /** Lets time pass. Most of a long time is skipped, because idle services are costly to run. */
   async wait(delayMs: number): Promise<void> {
     if (delayMs === 0) return;
-    if (delayMs > limits.sessionMsMax) await this.#skip(delayMs);
-    else await this.passTime(delayMs);
+
+    const stepMs = Math.min(delayMs, limits.skipMsMax);
+    if (stepMs > limits.sessionMsMax) await this.#skip(stepMs);
+    else await this.passTime(stepMs);
     await this.settle();
+    await this.wait(delayMs - stepMs);
   }
 
   /** Restarts the first instance of a service while no call is in flight. */
@@ -182,7 +186,7 @@ export class ExplorationTrial {
 
     // A slow timer may put back work for a quick one.
     const timers = applicationTimers.list().sort((a, b) => b.periodMs - a.periodMs);
-    for (const timer of timers.filter((each) => applicationTimers.arePaused || isSlowTimer(each))) {
+    for (const timer of timers) {
       for (const instance of [0, 1]) await expireTimer(run, timer, instance);
     }
     await this.sleep(Math.max(limits.carefulQuietMs, this.stallMs));

@@ -101,8 +101,13 @@ const faultTexts = {
  */
 export const faultRecoveryCheck =
   (interruption: CallInterruptionFault): ExplorationCheck =>
-  (state) =>
-    recover(state, interruption, state.mode.isHasty ? [0] : limits.patienceMs);
+  (state) => {
+    // No caller waits for background work, so it gets as long as a timer does.
+    const waitsMs = interruption.point.isAfterResponse
+      ? [...limits.patienceMs, limits.reclaimMs]
+      : limits.patienceMs;
+    return recover(state, interruption, state.mode.isHasty ? [0] : waitsMs);
+  };
 
 async function* recover(
   state: ExploredSystemState,

@@ -12,7 +12,6 @@ import { disturbanceOf } from './faults.ts';
 export const timerRecoveryCheck = (timer: SimulatedCall, point: VisitedFaultPoint): ExplorationCheck =>
   async function* (state) {
     const { comparison } = state;
-    const waitsMs = [limits.reclaimMs, limits.reclaimMs];
     const once = await state.serial(timer);
     const found = await state.observe(async (trial) => {
       trial.plan(
@@ -20,14 +19,14 @@ export const timerRecoveryCheck = (timer: SimulatedCall, point: VisitedFaultPoin
         disturbanceOf(trial, { call: timer, point, fault: 'crash', mayBeUnavoidable: false }),
       );
       await trial.call(timer);
-      for (const delayMs of waitsMs) await trial.wait(delayMs);
+      await trial.wait(limits.reclaimMs);
     });
     if (found.struck === undefined) return;
 
-    const finished = await state.serial(timer, ...waitsMs);
+    const finished = await state.serial(timer, limits.reclaimMs);
     const allowed: AllowedTrialResults[number][] = [['running it once', finished]];
     const differs = (): boolean => differingTables(comparison, found, allowed, 'work', 'rows').length > 0;
-    if (differs()) allowed.push(['running it later', await state.serial(...waitsMs)]);
+    if (differs()) allowed.push(['running it later', await state.serial(limits.reclaimMs)]);
 
     const cause = `${callDisplayName(timer)} crashed ${describeFaultLocation(found)}`;
     const violation = { subject: timer.operation.name, title: cause, calls: [timer], found, allowed };

@@ -182,7 +182,7 @@ export const excuses: readonly Excuse[] = [
     evidence: 'a later cleanup has handled what the fault left',
     kind: 'residue',
     holds: wasSwept,
-    covers: ({ kind, row }) => kind !== 'missing' || row.sign !== '>',
+    covers: isLeftByCleanup,
   },
 ];
 
@@ -194,11 +194,25 @@ function isLeftByCompensation(
   return kind === 'extra' || compensatedPlacesOf(found, allowed).includes(bareTableName(row.table));
 }
 
+/** A cleanup changes what the fault left, and may add rows of its own. It does not repeat the call's work. */
+function isLeftByCleanup(
+  { kind, row }: ResultDifference,
+  { comparison, beforeWait }: JudgedTrial,
+): boolean {
+  const once = beforeWait?.allowed[0]?.[1];
+  if (beforeWait === undefined || once === undefined || row.sign === '>') return false;
+
+  const usual = comparison.rows(once);
+  const left = symmetricDifferenceOf(comparison.rows(beforeWait.found), usual);
+  const isOwnRow = kind === 'extra' && !usual.map(formatSideEffectLine).includes(formatSideEffectLine(row));
+  return isOwnRow || left.some(({ table }) => table === row.table);
+}
+
 /** Whether the application has changed the leftover rows during the wait, and no row is missing. */
 function wasSwept(late: JudgedTrial): boolean {
   const { comparison, beforeWait: early } = late;
   const once = late.allowed[0]?.[1];
-  if (early === undefined || once === undefined || late.waitLonger !== undefined) return false;
+  if (early === undefined || once === undefined || !late.found.hasSkippedTime) return false;
 
   const lateRows = comparison.rows(late.found, 'core');
   const missing = multisetDifference(comparison.rows(once, 'core'), lateRows, formatSideEffectLine);

@@ -31,7 +31,7 @@ function isLostWrite(
     comparison
       .rows(trial)
       .filter((each) => each.table === row.table && each.sign === sign)
-      .map(({ fields }) => fields.get(field));
+      .map(({ fields }) => fields.get(field) ?? 'empty');
   const { heldAlone, otherAlone } = race.serial;
   const before = valuesIn(otherAlone, '-');
   const isUpdatedByOther = before.length > 0 && String(before) !== String(valuesIn(otherAlone, '+'));

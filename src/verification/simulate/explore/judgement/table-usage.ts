@@ -19,6 +19,7 @@ type TableFact =
   | 'read'
   | 'read by a writer'
   | 'polled'
+  | 'used when idle'
   | 'written without a fault'
   | 'holds a time'
   | 'rewritten'
@@ -120,6 +121,7 @@ export class TableUsage {
     const swept = new Set(points.flatMap(tablesChangedAt));
     const polled = points.flatMap(tablesUsedAt).filter((table) => !swept.has(table));
     this.#note(polled, 'polled');
+    this.#note(points.flatMap(tablesUsedAt), 'used when idle');
   }
 
   /** Whether the table records or counts each request, whatever the request does. */
@@ -263,8 +265,11 @@ export class TableUsage {
         .filter((table) => !this.isRequestLog(table)),
     );
     // Work that a queue takes over, or that looks something up first, is more than a note of what happened.
+    const isClaim = (point: VisitedFaultPoint): boolean =>
+      tablesChangedAt(point).some((table) => early.has(table) && this.has(table, 'used when idle'));
     const isPromised = points.some(
-      (point) => isBackgroundWorkCommit(point) || (point.isAfterResponse && point.hasRows),
+      (point) =>
+        isBackgroundWorkCommit(point) || (point.isAfterResponse && (point.hasRows || isClaim(point))),
     );
 
     for (const [index, point] of changes.entries()) {

@@ -43,9 +43,13 @@ export async function judge(
     }
     if (violation.waitLonger === undefined) return verdict;
 
-    // If the failure lasts, the trial without the wait shows it more plainly.
     const later = await judge(violation.waitLonger(), comparison, onExcused);
-    return later?.check === verdict.check && !later.isWarning ? verdict : later;
+    if (later?.check !== verdict.check || later.isWarning) return later;
+
+    // A failure that lasts is plainer without the wait. But the recovery may do harm of its own.
+    const isNewHarm =
+      verdict.differsIn.length > 0 && !later.differsIn.some((place) => verdict.differsIn.includes(place));
+    return isNewHarm ? later : verdict;
   }
   return warnings.find(({ excusedAs }) => excusedAs !== 'noise') ?? warnings[0];
 }

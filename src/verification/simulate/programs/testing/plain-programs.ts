@@ -1,14 +1,14 @@
 // Small programs on `pg`, each with one bug that `FIXED` corrects. A name is written `#name`, so that a
 // disguise can replace it, and a table that may be read through a view is written `@name`.
 
-/** The correction takes a row up again once its claim is ten minutes old. */
+/** The correction takes a row up again once its claim is four hours old. */
 const workerWithClaim = (periodMs) => ({
   check: 'crash',
   schema: 'CREATE TABLE #tasks (id serial, #state text, #since timestamptz)',
   requests: [['POST /#tasks']],
   routes: `route('POST /#tasks', () => query("INSERT INTO #tasks (#state) VALUES ('#fresh')"));
     async function work() {
-      const stale = FIXED ? " OR #state = '#busy' AND #since < now() - interval '10 min'" : '';
+      const stale = FIXED ? " OR #state = '#busy' AND #since < now() - interval '4 hours'" : '';
       const claim = "UPDATE #tasks SET #state = '#busy', #since = now() WHERE #state = '#fresh'" + stale;
       for (const { id } of await query(claim + ' RETURNING id'))
         await query("UPDATE #tasks SET #state = '#done' WHERE id = $1", id);
@@ -184,6 +184,22 @@ export const plainPrograms = {
           await query('UPDATE #claims SET #done = true WHERE id = $1', id);
         }
       }).catch(() => {}), 90000);`,
+  },
+
+  'job that pays twice when it is taken over': {
+    check: 'crash',
+    schema: `CREATE TABLE #tasks (id serial, #due timestamptz DEFAULT now());
+      CREATE TABLE #purse (#cents int); INSERT INTO #purse VALUES (0)`,
+    requests: [['POST /#tasks']],
+    routes: `route('POST /#tasks', () => query('INSERT INTO #tasks DEFAULT VALUES'));
+      async function work() {
+        const claim = "UPDATE #tasks SET #due = now() + interval '15 min' WHERE #due <= now() RETURNING id";
+        for (const { id } of await query(claim)) await transactionIf(FIXED, async (query) => {
+          await query('UPDATE #purse SET #cents = #cents + 500');
+          await query('DELETE FROM #tasks WHERE id = $1', id);
+        });
+      }
+      setInterval(() => work().catch(() => {}), 3000);`,
   },
 
   'session that outlives its sign-out': {
