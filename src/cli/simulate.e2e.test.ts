@@ -53,7 +53,7 @@ it('generates calls that the shop passes, with the settings of its scenario', as
   const aimed = ['--generated', '--only', 'payments.refund', '--strict'];
   const { code, out } = await folder.run('simulate', ...aimed, '--seeds', '5', '--workers', '1');
   expect(out).toMatch(/mail\.inbox.*orders\.place.*payments\.refund.*Faults: delay \d+\.\n5 seeds passed/s);
-  expect(out).toMatch(/Explored [0-3] of 4 operations.* ran only undisturbed/);
+  expect(out).toMatch(/Explored 4 of 4 operations.* ran only undisturbed/);
   expect(code).toBe(0);
 }, 120_000);
 

@@ -1,7 +1,7 @@
 // A JSON file of finding ids with their reasons, which adds to a scenario's `accept`.
 
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { resolve } from 'node:path';
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
 import { describeError } from '../../foundation/std/index.ts';
 import type { SuiteResult } from '../../verification/simulate/index.ts';
@@ -21,9 +21,12 @@ export function readAcceptList({ options, folder }: CommandInvocation): Record<s
   if (!existsSync(file)) throw new UsageError(`There is no accept list ${name}. Add --update to write it.`);
 
   try {
-    return AcceptList.parse(JSON.parse(readFileSync(file, 'utf8')));
-  } catch {
-    throw new UsageError(`${name} must be a JSON object that maps the ids of findings to reasons.`);
+    return AcceptList.parse(JSON.parse(readFileSync(file, 'utf8').trim()));
+  } catch (error) {
+    const problem = error instanceof z.ZodError ? z.prettifyError(error) : describeError(error);
+    throw new UsageError(
+      `${name} must be a JSON object that maps the ids of findings to reasons.\n${problem}`,
+    );
   }
 }
 
@@ -39,8 +42,10 @@ export function updateAcceptList(invocation: CommandInvocation, { summary }: Sui
   );
   for (const { id } of added) list[id] = unreviewedReason;
 
+  const file = resolve(folder, options.accept);
   try {
-    writeFileSync(resolve(folder, options.accept), `${JSON.stringify(list, undefined, 2)}\n`);
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, `${JSON.stringify(list, undefined, 2)}\n`);
   } catch (error) {
     throw commandError(`The accept list cannot be written to ${options.accept}: ${describeError(error)}`);
   }

@@ -157,6 +157,7 @@ export class Simulation {
     const renamed = Object.fromEntries([...renamedIds].map(([id, entry]) => [id, accept[entry] ?? '']));
     const judging = {
       accept: { ...accept, ...renamed },
+      operations: source?.operations.map(({ name }) => name) ?? [],
       toleratesServerErrors: source?.toleratesServerErrors === true,
     };
     const options = { seed, faults, ignore, only, until: replay, isOutOfTime };
@@ -165,9 +166,9 @@ export class Simulation {
       onFinding: (evidence) => {
         const { id, harm, title } = evidence;
         const line = `Found ${id}: ${this.#redact(harm ?? title)}`;
-        if (findingSeverityOf(evidence, judging) !== 'failure' || replay !== undefined) return;
+        if (findingSeverityOf(evidence, judging) !== 'failure') return;
 
-        onFailure?.(line);
+        if (replay === undefined) onFailure?.(line);
         if (acceptAs !== undefined) judging.accept[id] = acceptAs;
       },
     };

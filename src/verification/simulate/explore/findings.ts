@@ -82,7 +82,7 @@ export class FindingCollector {
       .map(({ id, subject }) => ({
         subject,
         cause: `A suspected ${id} was not confirmed from a fresh start.`,
-        remedy: 'It may depend on chance or on memory: try another seed.',
+        remedy: 'Unless the time ran out, it may depend on chance or on memory: try another seed.',
       }));
   }
 
@@ -243,7 +243,8 @@ export class FindingCollector {
     const known = this.confirmed.get(evidence.id);
     const isWorse =
       known !== undefined && this.#isFailure(evidence) && compareFindings(evidence, known) < 0;
-    if (known === undefined || !this.#isFailure(known) || isWorse) this.add(evidence);
+    if (known === undefined || !this.#isFailure(known)) this.add(evidence);
+    else if (isWorse) this.confirmed.set(evidence.id, evidence);
     return evidence;
   }
 
@@ -252,8 +253,9 @@ export class FindingCollector {
     first: Verdict,
     state: ExploredSystemState,
   ): Promise<FindingEvidence | undefined> {
-    const { accept } = this.#policy;
-    const isAccepted = (verdict: Verdict): boolean => acceptingEntriesOf(accept, verdict).length > 0;
+    const { accept, operations } = this.#policy;
+    const isAccepted = (verdict: Verdict): boolean =>
+      acceptingEntriesOf(accept, verdict, operations).length > 0;
     const repeat: Repetition = async (from) => {
       const verdict = await judge(check(from), from.comparison);
       const isSame =

@@ -45,7 +45,7 @@ it('writes the findings to an accept list, the worst first, and then fails only 
     faults: [],
     accept: Object.fromEntries(entries.slice(1)),
   });
-  expect(message).toContain('Explored 2 of 3 operations: 2 raced and 0 interrupted');
+  expect(message).toMatch(/3 operations: 2 raced and 0 interrupted.* 1 ran only undisturbed/);
   expect(message).toContain('1 finding:\n  1. `polls.data.votes` is 41; in any serial order it is 42');
 });
 

@@ -50,14 +50,21 @@ export function describeExplorationCoverage({
   raced,
   interrupted,
   excused,
+  isComplete,
+  untested,
 }: Exploration): string[] {
   const accepted = findings.filter(({ severity }) => severity === 'accepted');
   const disturbed = new Set([...raced, ...interrupted]);
   const undisturbed = reached.filter((name) => !disturbed.has(name));
+  // Only a search that has run to its end knows that an operation has nothing to disturb.
+  const settled = undisturbed.filter(
+    (name) => isComplete && !untested.some(({ subject }) => subject === name),
+  );
+  const exploredCount = disturbed.size + settled.length;
   const places = [...new Set(excused.map(({ place }) => place))].sort().join(', ');
 
   return [
-    `Explored ${disturbed.size} of ${counted(reached.length + unreached.length, 'operation')}: ` +
+    `Explored ${exploredCount} of ${counted(reached.length + unreached.length, 'operation')}: ` +
       `${raced.length} raced and ${interrupted.length} interrupted, with ` +
       `${counted(pairs, 'pair')} and ${counted(points, 'point')} in ${counted(trials, 'trial')}.` +
       (undisturbed.length > 0 ? ` ${undisturbed.length} ran only undisturbed.` : ''),

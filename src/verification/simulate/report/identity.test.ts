@@ -14,7 +14,10 @@ it.each([
   [['race:POST-/pay-users'], false],
   [['crash:POST-/pay:bills+cards.cents'], false],
   [['race:POST-/payouts-cards:bills+cards.cents'], false],
+  [['race:POST-/pay-later-cards:bills+cards.cents'], false],
 ])('%j accepts a race that differs in two places: %s', (ids, isAccepted) => {
   const accept = Object.fromEntries(ids.map((id) => [id, 'It is known.']));
-  expect(acceptingEntriesOf(accept, finding)).toEqual(isAccepted ? ids : []);
+  expect(acceptingEntriesOf(accept, finding, ['POST /pay', 'POST /pay-later'])).toEqual(
+    isAccepted ? ids : [],
+  );
 });

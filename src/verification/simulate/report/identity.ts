@@ -50,13 +50,23 @@ export function isIdAbout(id: string, check: ExplorationCheckName, subject: stri
 export function acceptingEntriesOf(
   accept: Readonly<Record<string, string>>,
   { id, shortId, check, subject }: FindingIdentity,
+  operations: readonly string[] = [],
 ): string[] {
   const exact = [id, shortId].filter((entry) => Object.hasOwn(accept, entry));
   if (exact.length > 0) return [...new Set(exact)];
 
+  // The id of a race of `POST /buy-gift` begins like that of a race of `POST /buy`.
+  const start = `${findingId(check, subject)}-`;
+  const longer = operations
+    .map((name) => `${findingId(check, name)}-`)
+    .filter((each) => each.length > start.length);
+  const isOwn = (entry: string): boolean =>
+    shortIdOf(entry) === shortId ||
+    (isIdAbout(entry, check, subject) && !longer.some((each) => entry.startsWith(each)));
+
   const places = placesIn(id);
   const entries = Object.keys(accept).filter(
-    (entry) => isIdAbout(entry, check, subject) && placesIn(entry).some((place) => places.includes(place)),
+    (entry) => isOwn(entry) && placesIn(entry).some((place) => places.includes(place)),
   );
   const covered = entries.flatMap(placesIn);
   return places.every((place) => covered.includes(place)) ? entries : [];

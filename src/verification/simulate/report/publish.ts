@@ -23,6 +23,7 @@ export const isUnusedAcceptanceNote = (note: string): boolean => note.endsWith(u
 
 export interface SeverityPolicy {
   readonly accept: Readonly<Record<string, string>>;
+  readonly operations: readonly string[];
   readonly toleratesServerErrors: boolean;
 }
 
@@ -42,7 +43,7 @@ interface Publishing extends SeverityPolicy {
 
 export function findingSeverityOf(evidence: FindingEvidence, policy: SeverityPolicy): Finding['severity'] {
   const { check, doubt, isDisturbed } = evidence;
-  if (acceptingEntriesOf(policy.accept, evidence).length > 0) return 'accepted';
+  if (acceptingEntriesOf(policy.accept, evidence, policy.operations).length > 0) return 'accepted';
 
   const isTolerated = policy.toleratesServerErrors && check === 'error' && !isDisturbed;
   return isWarningLevelCheck(check) || isTolerated || doubt !== undefined ? 'warning' : 'failure';
@@ -112,7 +113,9 @@ function publish(evidence: FindingEvidence, publishing: Publishing, remedy = rem
   const logged = story.filter(
     ({ type, from, text }) => type === 'note' && from !== 'client' && text !== 'restarts',
   );
-  const acceptedBy = acceptingEntriesOf(accept, evidence).map((id) => publishing.renamedIds.get(id) ?? id);
+  const acceptedBy = acceptingEntriesOf(accept, evidence, publishing.operations).map(
+    (id) => publishing.renamedIds.get(id) ?? id,
+  );
 
   // A finding that was asked for by its short id is reported under that id.
   const id = until === evidence.shortId && evidence.doubt === undefined ? until : evidence.id;

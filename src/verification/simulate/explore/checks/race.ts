@@ -3,7 +3,13 @@ import { nameHas } from '../../names.ts';
 import { isBackgroundWorkCommit, isPlatformTable } from '../../points.ts';
 import { hasDeadlock } from '../../report/describe.ts';
 import { backgroundPointsOf } from '../candidate.ts';
-import { gaveWay, haveBothWon, respondSerially, wouldBeSignedOut } from '../judgement/race-outcomes.ts';
+import {
+  gaveWay,
+  hasLostOtherCall,
+  haveBothWon,
+  respondSerially,
+  wouldBeSignedOut,
+} from '../judgement/race-outcomes.ts';
 import { limits } from '../limits.ts';
 import type { TrialObservation } from '../observation.ts';
 import type { ExploredSystemState } from '../state.ts';
@@ -148,7 +154,8 @@ async function differingRows(
 
   const heldGaveWay = gaveWay(comparison, held, found, 0, serial.heldAlone, serial.otherFirst);
   const otherGaveWay = gaveWay(comparison, other, found, 1, serial.otherAlone, serial.heldFirst);
-  const allowed = [...violation.allowed];
+  const isOtherLost = hasLostOtherCall(comparison, serial, found);
+  const allowed = violation.allowed.filter(([, order]) => !(isOtherLost && order === serial.heldFirst));
   const maySkipRun =
     isApplicationTimerCall(other) &&
     !found.points.some((each) => each.isDuringHold && each.kind === 'commit' && each.phase === 'after');

@@ -18,6 +18,7 @@ import {
   isRequestCount,
   isSessionRow,
   isTrackingRequest,
+  standsAlone,
 } from './noise.ts';
 import {
   compensatedPlacesOf,
@@ -141,9 +142,9 @@ export const excuses: readonly Excuse[] = [
     covers: rowsThat(isRecordOfAttempt),
   },
   {
-    evidence: 'every run of the timer adds to it, and a crash cuts one run short',
+    evidence: 'the row only records a run of the timer, which a crash has cut short',
     kind: 'noise',
-    covers: ({ row }, { growingTables = [] }) => growingTables.includes(row.table),
+    covers: ({ row }, { growingTables = [] }) => growingTables.includes(row.table) && standsAlone(row),
   },
   {
     evidence: 'no lease can keep its stalled holder from sending a request',

@@ -1,7 +1,7 @@
 // Recognizes the records that applications keep beside their work. `excuses.ts` says when they may differ.
 
 import { splitIntoSingularWords } from '../../calls/values.ts';
-import { nameEndsWith, nameHas, nameIs } from '../../names.ts';
+import { entityIdentifiedBy, nameEndsWith, nameHas, nameIs } from '../../names.ts';
 import { bareTableName } from '../../points.ts';
 import type { ObservedSideEffect } from '../comparison.ts';
 import type { TrialObservation } from '../observation.ts';
@@ -275,3 +275,7 @@ export function isTrackingRequest(
   const isNamed = nameHas(`${table} ${columns.get('request')}`, 'tracking');
   return sign === '>' && isNamed && !usage.has(table, 'followed by a commit');
 }
+
+/** Whether a row has no amount, and refers to no other row. */
+export const standsAlone = (row: ObservedSideEffect): boolean =>
+  !hasAmountColumn(row) && ![...row.columns.keys()].some((column) => entityIdentifiedBy(column));

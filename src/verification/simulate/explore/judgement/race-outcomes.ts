@@ -9,11 +9,18 @@ import {
   tablesChangedAt,
   touchesOnlyPlatformTables,
 } from '../../points.ts';
-import { type ObservedSideEffect, type TrialComparator, wildcardValue } from '../comparison.ts';
+import {
+  formatSideEffectLine,
+  type ObservedSideEffect,
+  type TrialComparator,
+  wildcardValue,
+} from '../comparison.ts';
 import { multisetDifference, subtractTableRows, type TrialObservation } from '../observation.ts';
 import type { AllowedTrialResults, ConcurrentCallPair, ObservedRace, SerialResults } from '../violation.ts';
 import { textsIn } from './credentials.ts';
 import { differencesBetween, type ResultDifference } from './differences.ts';
+
+export const allSucceed = ({ replies }: TrialObservation): boolean => replies.every(isSuccessReply);
 
 export function respondSerially(
   comparison: TrialComparator,
@@ -41,7 +48,6 @@ export function haveBothWon(
   found: TrialObservation,
 ): boolean {
   const { heldAlone, otherAlone, heldFirst, otherFirst } = serial;
-  const allSucceed = ({ replies }: TrialObservation): boolean => replies.every(isSuccessReply);
   const commitsOf = ({ points }: TrialObservation): number =>
     points.filter((point) => isApplicationCommit(point) && point.phase === 'after').length;
 
@@ -61,6 +67,24 @@ export function haveBothWon(
     (handsOut(call, found.replies[index]) || takesContent(call, alone)) &&
     comparison.response(call, found, index) === comparison.response(call, alone);
   return receives(race.held, 0, heldAlone) && receives(race.other, 1, otherAlone);
+}
+
+/**
+ * Whether the other call succeeded and wrote, while the tables are those of the order that refuses it. That
+ * order cannot explain the trial then.
+ */
+export function hasLostOtherCall(
+  comparison: TrialComparator,
+  { heldFirst, otherFirst }: SerialResults,
+  found: TrialObservation,
+): boolean {
+  const hasWritten = found.points.some(
+    (point) => point.isDuringHold && point.phase === 'after' && isApplicationCommit(point),
+  );
+  const isAcceptedOnlyFirst = allSucceed(otherFirst) && !allSucceed(heldFirst);
+  if (!hasWritten || !allSucceed(found) || !isAcceptedOnlyFirst) return false;
+
+  return comparison.isSame(found, heldFirst, 'core') && !comparison.isSame(found, otherFirst, 'core');
 }
 
 /** Whether a call responds with stored content that it removes. A deletion may echo what it has deleted. */
@@ -114,7 +138,7 @@ export function gaveWay(
 export function hasAdapted(
   comparison: TrialComparator,
   race: ConcurrentCallPair,
-  { heldAlone }: SerialResults,
+  { heldAlone, otherFirst }: SerialResults,
   found: TrialObservation,
 ): boolean {
   const { points } = heldAlone;
@@ -126,6 +150,16 @@ export function hasAdapted(
     race.point.isAfterResponse ||
     points.slice(0, index + 1).some(isBackgroundWorkCommit);
   if (!isInBackground) return false;
+
+  // Before its first commit, work may skip rows, but must insert none that the other call has ruled out.
+  const insertedBy = (trial: TrialObservation): string[] =>
+    comparison
+      .rows(trial, 'core')
+      .filter(({ table }) => !(table in trial.removed))
+      .map(formatSideEffectLine);
+  const ruledOut = multisetDifference(insertedBy(found), insertedBy(otherFirst));
+  const hasBegun = points.slice(0, index + 1).some(({ kind }) => kind !== 'read');
+  if (!hasBegun && ruledOut.some((row) => insertedBy(heldAlone).includes(row))) return false;
 
   const later = points
     .slice(index + 1)

@@ -1,6 +1,5 @@
 // Orders differences and findings by what was observed. A rank changes no exit code.
 
-import { isSuccessReply } from '../../calls/call.ts';
 import { nameHas } from '../../names.ts';
 import { bareTableName } from '../../points.ts';
 import type { FindingRank } from '../../report/finding.ts';
@@ -8,8 +7,7 @@ import type { TrialComparator } from '../comparison.ts';
 import type { TrialObservation } from '../observation.ts';
 import type { CheckViolation } from '../violation.ts';
 import type { ResultDifference } from './differences.ts';
-
-const allSucceed = ({ replies }: TrialObservation): boolean => replies.every(isSuccessReply);
+import { allSucceed } from './race-outcomes.ts';
 
 /** Whether two calls have succeeded where every serial order refuses one. */
 export const hasTwoWinners = ({ check, found, allowed }: CheckViolation): boolean =>

@@ -64,7 +64,7 @@ function isWorthRunning(
 ): boolean {
   const { coverage } = search;
   const last = history.at(-1);
-  if (isInert || !search.isAimedAt(name)) return false;
+  if (isInert) return false;
 
   const tables = coverage.tablesOf(name);
   const written = Object.keys({ ...last?.written, ...next?.written }).map(bareTableName);
@@ -95,12 +95,14 @@ async function disturbTimers(
   origin: Stage,
   timers: readonly ApplicationTimer[],
 ): Promise<void> {
-  const { coverage, comparison } = stage.search;
+  const { coverage, comparison, isAimedAt } = stage.search;
   await addCandidates(
     stage,
     timers.map((timer) => pseudoCallToRunTimer(timer)),
   );
-  const runs = stage.targets.filter(({ alone }) => comparison.changes(alone).length > 0);
+  const runs = stage.usable.filter(
+    ({ alone, isWriter }) => isWriter && comparison.changes(alone).length > 0,
+  );
   if (runs.length > 0) origin.timerStages.push(stage);
 
   const used = new Set(runs.flatMap(({ call }) => [...coverage.tablesOf(call.operation.name)]));
@@ -109,6 +111,7 @@ async function disturbTimers(
       ({ call, isWriter }) => !call.operation.isTimer && (isWriter || call.operation.method !== 'GET'),
     )
     .map(({ call }) => call)
+    .filter(({ operation }) => isAimedAt(operation.name))
     .filter(({ operation }) => [...coverage.tablesOf(operation.name)].some((table) => used.has(table)));
   await addCandidates(stage, calls, { isKnown: true });
 
@@ -117,7 +120,7 @@ async function disturbTimers(
     const isHeldAlready = origin.targets.some(
       (each) => isDeadlineExpiryCall(each.call) && writesAnyTable(each, writtenTablesOf(run.alone)),
     );
-    const isNew = coverage.isNew(`timers ${run.behaviour}`);
+    const isNew = isAimedAt(run.call.operation.name) && coverage.isNew(`timers ${run.behaviour}`);
     if (isNew) await raceInstances(stage, run);
 
     for (const rival of stage.usable.filter(({ call }) => !call.operation.isTimer)) {

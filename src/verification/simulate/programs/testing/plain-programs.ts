@@ -16,15 +16,17 @@ const workerWithClaim = (periodMs) => ({
     setInterval(() => work().catch(() => {}), ${periodMs});`,
 });
 
-/** A parcel can be recalled at any time, and is dispatched once it has waited for `age`. */
-const workerWithRecall = (schedule, age = '0 min') => ({
+/** A parcel can be recalled while `condition` holds, and is dispatched once it has waited for `age`. */
+const workerWithRecall = (schedule, { age = '0 min', condition = "#state = '#fresh'" } = {}) => ({
   check: 'race',
   schema: 'CREATE TABLE #parcels (id serial, #state text, #since timestamptz DEFAULT now())',
   requests: [['POST /#parcels', { reply: { id: 57 } }], ['POST /#parcels/57/#recall']],
   routes: `route('POST /#parcels', async () =>
       (await query("INSERT INTO #parcels (#state) VALUES ('#fresh') RETURNING id"))[0]);
-    route('POST /#parcels/:id/#recall', ({ id }) =>
-      query("UPDATE #parcels SET #state = '#back' WHERE id = $1", id));
+    route('POST /#parcels/:id/#recall', async ({ id }) => {
+      const recall = "UPDATE #parcels SET #state = '#back' WHERE id = $1 AND ${condition} RETURNING id";
+      return (await query(recall, id))[0] ?? 409;
+    });
     async function dispatch() {
       const due = "#state = '#fresh' AND #since < now() - interval '${age}'";
       for (const { id } of await query('SELECT id FROM @parcels WHERE ' + due))
@@ -166,12 +168,11 @@ export const plainPrograms = {
   'claim that a poller abandons': workerWithClaim(2_000),
   'claim that a timer abandons': workerWithClaim(600_000),
 
-  'recall that a poller overwrites': workerWithRecall('setInterval(work, 3000)'),
+  'recall that a poller overwrites': workerWithRecall('setInterval(work, 3000)', { condition: true }),
   'recall that a timer overwrites': workerWithRecall('setInterval(work, 90000)'),
-  'recall that a loop in a package overwrites later': workerWithRecall(
-    "require('loop')(work, 3000)",
-    '10 min',
-  ),
+  'recall that a loop in a package overwrites later': workerWithRecall("require('loop')(work, 3000)", {
+    age: '10 min',
+  }),
 
   'timer that pays twice after a crash': {
     check: 'crash',
