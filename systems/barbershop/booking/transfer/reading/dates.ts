@@ -53,6 +53,9 @@ const fillers = ['st', 'nd', 'rd', 'th', 'of', 'at', 'de', 'um', 'er', 'feira'];
 const orders = ['dmy', 'mdy', 'ymd'];
 
 function monthOf(word: string): number | undefined {
+  // German Excel's abbreviation of March is not the start of its name.
+  if (word === 'mrz') return 3;
+
   const months = new Set(
     monthNames.flatMap((name, index) => (name.startsWith(word) ? (index % 12) + 1 : [])),
   );

@@ -22,6 +22,8 @@ const legacyEncodings = [
 /** Workbooks in ZIP and in Excel's older format, PDF, vCard, iCalendar, HTML and XML. */
 const otherFormats = ['PK\x03\x04', '\xd0\xcf\x11\xe0', '%PDF', 'BEGIN:V', '<!', '<?xml', '<html'];
 const headBytes = 1_024;
+const shownWordsMax = 3;
+const wordBytesMax = 24;
 
 /** Converts a text file to UTF-8. A few names do not reveal a legacy encoding, so the owner is asked. */
 export function toUtf8(bytes: Buffer, questions: Questions): Buffer {
@@ -38,17 +40,34 @@ function utf16Of(head: string): string | undefined {
   return head.startsWith('\xfe\xff') || head[0] === '\0' ? 'utf-16be' : undefined;
 }
 
+/** Offers each different reading once, with the words on which the encodings disagree most. */
 function askEncoding(bytes: Buffer, questions: Questions): string {
-  const [first, second, third] = bytes
-    .toString('latin1')
-    .matchAll(/\w{0,12}[\x80-\xff][\w\x80-\xff]{0,11}/g);
-  const example = Buffer.from([first, second, third].join(' ').trim(), 'latin1');
-  const options = legacyEncodings.map((value) => ({
-    value,
-    label: `${new TextDecoder(value).decode(example)} (${value})`,
-  }));
+  const decoders = legacyEncodings.map((encoding) => new TextDecoder(encoding));
+  const countReadings = (word: Buffer): number => new Set(decoders.map((each) => each.decode(word))).size;
+  const words = sampleWordsOf(bytes).sort((one, other) => countReadings(other) - countReadings(one));
 
-  const answer = questions.ask('encoding', '', options);
+  const optionsByReading = new Map<string, { value: string; label: string }>();
+  for (const decoder of decoders) {
+    const decoded = words.map((word) => decoder.decode(word));
+    const reading = decoded.join(' ');
+    const label = `${decoded.slice(0, shownWordsMax).join(' ')} (${decoder.encoding})`;
+    if (!optionsByReading.has(reading)) optionsByReading.set(reading, { value: decoder.encoding, label });
+  }
+
+  const answer = questions.ask('encoding', '', [...optionsByReading.values()]);
   if (answer === null) throw new ImportError('ask_encoding');
   return answer;
+}
+
+/** For each byte outside ASCII, the first word that has it. */
+function sampleWordsOf(bytes: Buffer): Buffer[] {
+  const words = new Set<string>();
+  for (let byte = 0x80; byte <= 0xff; byte++) {
+    const at = bytes.indexOf(byte);
+    if (at < 0) continue;
+
+    const nearby = bytes.toString('latin1', Math.max(0, at - wordBytesMax), at + wordBytesMax);
+    words.add(nearby.split(/[\t\r\n ,;"]/).find((word) => word.includes(String.fromCharCode(byte))) ?? '');
+  }
+  return [...words].map((word) => Buffer.from(word, 'latin1'));
 }

@@ -50,6 +50,25 @@ it.each([
 });
 
 it.each([
+  ['Jürgen Müller,Jörg Groß', 'windows-1252', /^[\wäöüß ()-]+$/],
+  ['Jürgen Müller,Jörg Groß,Ali Y\xfdlmaz', 'windows-1254', /Yılmaz/],
+])('offers one encoding with the right spelling of %s', (names, encoding, spelling) => {
+  const questions = new Questions({ encoding });
+  toUtf8(Buffer.from(names, 'latin1'), questions);
+
+  const [{ options }] = questions.asked;
+  expect(options.filter(({ label }) => spelling.test(label))).toMatchObject([{ value: encoding }]);
+});
+
+it('reads the abbreviations of a German spreadsheet', async () => {
+  const [person] = await read('customers', 'Kd.-Nr.;Name;Tel.-Nr.\n7;Ann;0171');
+  const [visit] = await readVisits(['03. Mrz 27 09:00']);
+
+  expect(person).toMatchObject({ number: '7', phone: '0171' });
+  expect(visit.startsAtMs).toBe(Date.parse('2027-03-03T09:00Z'));
+});
+
+it.each([
   ['ask_encoding', Buffer.from('Name\nZoë', 'latin1')],
   ['not_csv', 'PK\x03\x04'],
   ['broken_quotes', 'Name,Notes\nAnn,"Short\nBob,"Long"'],
