@@ -73,6 +73,11 @@ export function regularAcceptance(shop): void {
       'a deletion': ({ access }) => shop.guest.withdraw(access).then(() => shop.guest.forgetGuest(access)),
       'a block': ({ id }) =>
         shop.owner.blockCustomer({ id }).then(() => shop.owner.unblockCustomer({ id })),
+      'an imported block': ({ email }) =>
+        transferAt(shop.gateway, shop.owner.headers).store('customers', [
+          'name,email,blocked',
+          `Gus Guest,${email},yes`,
+        ]),
       'a corrected address': ({ id }) =>
         shop.owner.saveCustomer({ id, name: 'G', email: 'fixed@example.com', notes: '' }),
     }),

@@ -147,8 +147,9 @@ export async function requireRoomForVisit(
   const upcoming = await upcomingAppointments(from, nowMsOf(context))
     .where('customer_id', 'in', idsOf(household))
     .where('held_until_ms', 'is', null)
-    // Staff have booked a series, so it does not use up what the customer may book.
+    // Series and imports come from staff, so they do not use up what the customer may book.
     .where('series_id', 'is', null)
+    .where('import_key', 'is', null)
     .execute();
   if (isManaged) requireWithinBookedHours([...upcoming, wanted]);
   if (countMax === undefined) return;

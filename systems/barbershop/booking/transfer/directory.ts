@@ -2,7 +2,8 @@ import { sql } from 'holdfast';
 import { must } from 'holdfast/std';
 import { limits as shopLimits } from '../../limits.ts';
 import type { BookingDatabaseReader, BookingTransaction } from '../appointments.ts';
-import { type CustomerRow, searchKeyOf, withKeys } from '../customers/customers.ts';
+import { accountIdOf, type CustomerRow, searchKeyOf, withKeys } from '../customers/customers.ts';
+import { revokeDevices } from '../customers/devices.ts';
 import { inPages } from './batches.ts';
 import { isSqlite } from './dialect.ts';
 import { ImportError } from './problems.ts';
@@ -13,6 +14,8 @@ import type { Person } from './reading/people.ts';
 export interface DirectoryEntry {
   id: number | undefined;
   person: Person;
+  /** Set for an account and those for whom it books, whose address only that account can give. */
+  readonly hasAccount?: boolean;
 }
 
 export type PhoneReader = (text: string) => string | undefined;
@@ -39,9 +42,12 @@ export async function newGuestIds(tx: BookingTransaction, count: number): Promis
 
 const nameKeyOf = ({ name }: Person): string => searchKeyOf(name) || name;
 
+const takesAddress = ({ person, hasAccount }: DirectoryEntry): boolean =>
+  person.email === null && !hasAccount;
+
 /**
  * The shop's customers during an import. A person is known by their name together with their number, their
- * address or, if the row has no address, their phone. Different numbers are different people.
+ * address or, if the row or the record has none, their phone. Different numbers are different people.
  */
 export class CustomerDirectory {
   addedCount = 0;
@@ -60,7 +66,8 @@ export class CustomerDirectory {
     for await (const page of inPages((lastId) => customersAfter(from, lastId))) {
       for (const row of page) {
         directory.#ids.add(row.id);
-        directory.#index({ id: row.id, person: personOf(row) }, numberOf(row));
+        const hasAccount = accountIdOf(row) !== undefined;
+        directory.#index({ id: row.id, person: personOf(row), hasAccount }, numberOf(row));
       }
     }
     return directory;
@@ -76,9 +83,7 @@ export class CustomerDirectory {
 
   find(person: Person): DirectoryEntry | undefined {
     const numberKey = `${nameKeyOf(person)} ${person.number}`;
-    const found =
-      this.#byNumber.get(numberKey) ??
-      this.#namesakesOf(person).find((each) => this.#isSameContact(person, each.person));
+    const found = this.#byNumber.get(numberKey) ?? this.#findByContact(person);
 
     // From here on, a namesake with another number is not taken for this customer.
     if (found?.person.number === '' && person.number !== '') {
@@ -111,9 +116,11 @@ export class CustomerDirectory {
     const known = entry.person;
     const phone = known.phone || given.phone;
     const otherPhone = this.#isSamePhone(phone, given.phone) ? '' : given.phone;
-    const otherEmail = given.email === known.email ? '' : (given.email ?? '');
+    const email = takesAddress(entry) ? given.email : known.email;
+    const otherEmail = given.email === email ? '' : (given.email ?? '');
     const news = [given.notes, otherEmail, otherPhone].filter((text) => !known.notes.includes(text));
     const additions = {
+      email,
       phone,
       notes: news.length > 0 ? readNotes([known.notes, ...news]) : known.notes,
       language: known.language ?? given.language,
@@ -127,13 +134,20 @@ export class CustomerDirectory {
     return true;
   }
 
+  /** A visit's row adds only a missing address, which its reminder needs. */
+  addAddress(entry: DirectoryEntry, email: string | null): void {
+    if (takesAddress(entry)) this.extend(entry, { ...entry.person, email });
+  }
+
   /** Stores the changes since the last call, and gives new customers their ids. */
   async save(tx: BookingTransaction): Promise<void> {
     const added: DirectoryEntry[] = [];
     for (const entry of this.#unsaved) {
       if (entry.id === undefined) added.push(entry);
-      else
+      else {
         await tx.updateTable('customers').set(columnsOf(entry.person)).where('id', '=', entry.id).execute();
+        if (entry.person.isBlocked) await revokeDevices(tx, [entry.id]);
+      }
     }
     this.#unsaved.clear();
     if (added.length === 0) return;
@@ -158,6 +172,16 @@ export class CustomerDirectory {
       ({ person: { number, isProvisional } }) =>
         (number === '' || person.number === '') && isProvisional === person.isProvisional,
     );
+  }
+
+  #findByContact(person: Person): DirectoryEntry | undefined {
+    const namesakes = this.#namesakesOf(person);
+    const found = namesakes.find((each) => this.#isSameContact(person, each.person));
+    if (found !== undefined || person.phone === '') return found;
+
+    return namesakes
+      .filter(takesAddress)
+      .find((each) => this.#isSamePhone(person.phone, each.person.phone));
   }
 
   #isSameContact(given: Person, known: Person): boolean {

@@ -63,6 +63,7 @@ export async function mergeVisits(
     }
 
     chairs.occupy(chairOf(visit), visit);
+    if (known && person) directory.addAddress(known, person.email);
     if (outcome.added++ < limits.sampleRows) outcome.sample.push(sampleOf(visit));
     return { visit, barberId: barberIdOf(visit), customer: known ?? (person && directory.add(person)) };
   }

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { password } from '../managed-shop.ts';
+import { book, walkIn } from '../steps.ts';
 import { roundTrip } from './round-trip.ts';
 import { reasonsOf, transferAt } from './steps.ts';
 
@@ -8,7 +9,8 @@ const withBarber = ({ id }, choices = {}) => ({ answers: { 'barber:': `${id}` },
 
 export function transferAcceptance(shop): void {
   const transfer = () => transferAt(shop.gateway, shop.owner.headers);
-  for (const suite of [customerImports, visitImports, importedData, roundTrip]) suite(shop, transfer);
+  for (const suite of [customerImports, visitImports, importedData, importedRegulars, roundTrip])
+    suite(shop, transfer);
 }
 
 function customerImports(shop, transfer): void {
@@ -93,6 +95,38 @@ function visitImports(shop, transfer): void {
     await shop.pass(2 * 86_400_000);
     await shop.mail.next('reminded@example.com', 'Reminder');
     expect(subjects('unreminded')).toEqual([]);
+  });
+}
+
+function importedRegulars(shop, transfer): void {
+  it('gives the address in a later file to a customer who is known by phone', async () => {
+    await transfer().store('customers', ['name,phone', 'Al Sorrel,301', 'Bo Sorrel,302']);
+    await transfer().store('customers', ['name,phone,email', 'Al Sorrel,301,al@example.com']);
+    const visits = [`${header},phone`, `${shop.at('09:00')},Bo Sorrel,bo@example.com,Cut,,302`];
+    await transfer().store('appointments', visits, withBarber(await shop.newBarber()));
+
+    expect(await shop.owner.customers({ text: 'sorrel' })).toMatchObject([
+      { email: 'al@example.com', notes: '' },
+      { email: 'bo@example.com', notes: '' },
+    ]);
+  });
+
+  it('gives no address to an account with the same name and phone', async () => {
+    const user = await shop.newUser();
+    await user.reserve(walkIn(await shop.newBarber(), shop.at('09:00'), { phone: '303' }));
+    const { name } = await shop.owner.customer({ id: user.id });
+    await transfer().store('customers', ['name,phone,email', `${name},303,other@example.com`]);
+
+    expect((await shop.owner.customer({ id: user.id })).email).toBeNull();
+  });
+
+  it('leaves a customer with imported appointments free to book online', async () => {
+    const barber = await shop.newBarber();
+    const rows = [7, 14, 21].map((day) => `${shop.at('09:00', day)},Gus Guest,standing@example.com,Cut,`);
+    await transfer().store('appointments', [header, ...rows], withBarber(barber));
+
+    const extra = await book(shop, barber, '11:00', 'standing@example.com');
+    expect((await shop.guest.visit(extra)).state).toBe('confirmed');
   });
 }
 
