@@ -16,6 +16,10 @@ export function DayField({
   const [text, setText] = useState(initial);
   const ranges = rangesIn(text);
   const isValid = typeof ranges !== 'string';
+  // An empty field means closed, and shows that word in the page's language.
+  const change = (typed: string): void =>
+    setText(typed.trim().toLowerCase() === t('Closed').toLowerCase() ? '' : typed);
+
   return (
     <FormField
       label={label}
@@ -24,7 +28,7 @@ export function DayField({
       placeholder={t('Closed')}
       value={text}
       hint={isValid ? describeRanges(ranges) || t('Closed') : t('Not understood yet')}
-      onChange={({ target }) => setText(target.value)}
+      onChange={({ target }) => change(target.value)}
       onBlur={() => isValid && setText(rangesText(ranges))}
     />
   );
