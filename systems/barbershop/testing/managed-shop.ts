@@ -101,6 +101,7 @@ export async function startManagedShop(database) {
 
   const date = (days = 3) => new Date(Date.now() + offsetMs + days * 86_400_000).toISOString().slice(0, 10);
   return {
+    newDatabase: database,
     app,
     mail,
     gateway,

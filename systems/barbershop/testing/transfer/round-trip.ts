@@ -1,5 +1,4 @@
 import { parse } from 'csv-parse/sync';
-import { newSqlite } from 'holdfast/testing';
 import { expect, it, onTestFinished } from 'vitest';
 import { appointmentStates } from '../../booking/states.ts';
 import { startManagedShop } from '../managed-shop.ts';
@@ -62,7 +61,7 @@ export function roundTrip(shop, transfer): void {
       { customer: 'Walk-in' },
     ]);
 
-    const next = await startManagedShop(newSqlite);
+    const next = await startManagedShop(shop.newDatabase);
     onTestFinished(next.stop);
     const arrival = transferAt(next.gateway, next.owner.headers);
     const { questions } = await arrival.preview('appointments', files.appointments);
