@@ -10,12 +10,18 @@ import {
   type AppointmentMailKind,
   type BarberMail,
   BarberMailJob,
+  type MailedVisit,
   OfferJob,
 } from './jobs.ts';
 import { limits } from './limits.ts';
 import { dayMs, minuteMs } from './periods.ts';
 import type { BookingTables } from './schema.ts';
-import { type AppointmentState, slotOccupyingStates, upcomingAppointmentStates } from './states.ts';
+import {
+  type AppointmentState,
+  type AppointmentTransition,
+  slotOccupyingStates,
+  upcomingAppointmentStates,
+} from './states.ts';
 
 export interface Appointment extends AppointmentSlot {
   readonly id: number;
@@ -218,7 +224,7 @@ export async function setAppointmentState(
   tx: BookingTransaction,
   appointment: Appointment,
   state: AppointmentState,
-  reason = '',
+  { reason = '', skipsMails }: Pick<AppointmentTransition, 'reason' | 'skipsMails'> = {},
 ): Promise<Appointment> {
   const updated = await updateAppointment(tx, appointment, {
     state,
@@ -227,7 +233,7 @@ export async function setAppointmentState(
   });
 
   const isCorrection = !upcomingAppointmentStates.includes(appointment.state);
-  if (state !== 'no_show' && !isCorrection) await enqueueMail(tx, updated, state);
+  if (state !== 'no_show' && !isCorrection && !skipsMails) await enqueueMail(tx, updated, state);
   if (!slotOccupyingStates.includes(state)) await wakeWaitingList(tx);
   return updated;
 }
@@ -236,6 +242,7 @@ export async function enqueueMail(
   tx: BookingTransaction,
   { id, revision, customerId, startsAtMs, endsAtMs }: Appointment,
   kind: AppointmentMailKind,
+  series?: MailedVisit[],
 ): Promise<void> {
   const customer = await tx
     .selectFrom('customers')
@@ -243,7 +250,7 @@ export async function enqueueMail(
     .where('id', '=', customerId)
     .executeTakeFirst();
   if (customer?.email)
-    await tx.enqueue(AppointmentMailJob, { kind, id, revision, customerId, startsAtMs, endsAtMs });
+    await tx.enqueue(AppointmentMailJob, { kind, id, revision, customerId, startsAtMs, endsAtMs, series });
 }
 
 /** Tells a barber of a change that another person has made. */
@@ -252,9 +259,10 @@ export async function enqueueBarberMail(
   { id, employeeId, startsAtMs, endsAtMs }: Appointment,
   kind: BarberMail['kind'],
   { config, user }: ChangeContext,
+  series?: MailedVisit[],
 ): Promise<void> {
   if (config.SMTP_URL !== undefined && user?.id !== employeeId)
-    await tx.enqueue(BarberMailJob, { kind, id, employeeId, startsAtMs, endsAtMs });
+    await tx.enqueue(BarberMailJob, { kind, id, employeeId, startsAtMs, endsAtMs, series });
 }
 
 /** Call it whenever a time may have become free. */

@@ -17,19 +17,25 @@ const AppointmentMailKind = z.enum([
 ]);
 export type AppointmentMailKind = z.infer<typeof AppointmentMailKind>;
 
+const MailedVisit = z.object({ id: z.int(), revision: z.int(), startsAtMs: z.int(), endsAtMs: z.int() });
+export type MailedVisit = z.infer<typeof MailedVisit>;
+
 /** It has the times, because a cancellation is also sent for an appointment erased with its barber. */
-const AppointmentMail = z.object({
+const AppointmentMail = MailedVisit.extend({
   kind: AppointmentMailKind,
-  id: z.int(),
-  revision: z.int(),
   customerId: z.int(),
-  startsAtMs: z.int(),
-  endsAtMs: z.int(),
+  /** All the visits of a series that this one mail is about. */
+  series: z.array(MailedVisit).optional(),
 });
 export type AppointmentMail = z.infer<typeof AppointmentMail>;
 
 /** `reassigned` goes to the barber from whom a booking has moved. */
-const BarberMail = AppointmentMail.pick({ id: true, startsAtMs: true, endsAtMs: true }).extend({
+const BarberMail = AppointmentMail.pick({
+  id: true,
+  startsAtMs: true,
+  endsAtMs: true,
+  series: true,
+}).extend({
   kind: z.enum(['requested', 'booked', 'changed', 'cancelled', 'reassigned']),
   employeeId: z.int(),
 });

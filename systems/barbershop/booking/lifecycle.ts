@@ -58,7 +58,7 @@ export async function submitAppointment(
 export async function applyTransition(
   tx: BookingTransaction,
   appointment: Appointment,
-  { from, to, reason }: AppointmentTransition,
+  { from, to, ...options }: AppointmentTransition,
   context: ChangeContext,
 ): Promise<Appointment> {
   const { sagas, host, user } = context;
@@ -79,9 +79,10 @@ export async function applyTransition(
 
   if (to === 'confirmed') await scheduleAppointmentReminder(tx, appointment, host.clock);
   else if (state === 'confirmed') await cancelReminder(tx, appointment);
-  if (to === 'cancelled' || to === 'declined')
-    await enqueueBarberMail(tx, appointment, 'cancelled', context);
-  return setAppointmentState(tx, appointment, to, reason);
+
+  const isLoss = to === 'cancelled' || to === 'declined';
+  if (isLoss && !options.skipsMails) await enqueueBarberMail(tx, appointment, 'cancelled', context);
+  return setAppointmentState(tx, appointment, to, options);
 }
 
 export function requireMovable({ state, heldUntilMs }: Appointment): void {

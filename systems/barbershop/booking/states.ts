@@ -26,6 +26,8 @@ export interface AppointmentTransition {
   readonly isForCustomer?: boolean;
   /** Why staff cancel or decline. */
   readonly reason?: string | undefined;
+  /** Set if the caller sends one mail about several appointments. */
+  readonly skipsMails?: boolean;
 }
 
 export const appointmentTransitions = {

@@ -16,6 +16,7 @@ export interface Letter {
   readonly recipientName?: string | undefined;
   readonly paragraphs: readonly string[];
   readonly action: LabelledLink;
+  readonly list?: { readonly heading: string; readonly links: readonly LabelledLink[] };
   readonly closing?: string | undefined;
 }
 
@@ -27,6 +28,8 @@ export function letterAsText(letter: Letter, settings: MailSettings): string {
     greetingOf(letter),
     ...letter.paragraphs,
     linkText(letter.action),
+    letter.list?.heading,
+    ...(letter.list?.links ?? []).map(linkText),
     letter.closing,
     signatureOf(letter),
     ...legalLinksOf(letter, settings).map(linkText),
@@ -41,6 +44,7 @@ export function letterAsHtml(letter: Letter, settings: MailSettings): string {
   const logoUrl = face.logo_path && publicOriginOf(settings) + face.logo_path;
   const buttonStyle = `display:inline-block;padding:12px 20px;border-radius:8px;background:${colour};
     color:#fff;font-weight:bold;text-decoration:none`;
+  const listed = (letter.list?.links ?? []).map((link) => `<p>${anchor(link, `color:${colour}`)}</p>`);
   const legalLinks = legalLinksOf(letter, settings).map((link) => anchor(link, `color:${colour}`));
 
   return `<!doctype html>
@@ -56,6 +60,8 @@ ${logoUrl ? `<img src="${escaped(logoUrl)}" alt="" height="56" style="max-width:
 <h1 style="font-size:20px;color:${colour}">${escaped(letter.shop.settings.name)}</h1>
 ${[greetingOf(letter), ...letter.paragraphs].map(paragraph).join('\n')}
 <p>${anchor(letter.action, buttonStyle)}</p>
+${paragraph(letter.list?.heading)}
+${listed.join('\n')}
 ${paragraph(letter.closing)}
 <div style="border-top:1px solid #ddd;font-size:14px;color:#555">
 ${paragraph(signatureOf(letter))}

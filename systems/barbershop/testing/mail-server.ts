@@ -34,6 +34,7 @@ async function parseMail(raw: Buffer) {
   } = await PostalMime.parse(raw, { attachmentEncoding: 'utf8' });
   const url = new URL(/^http\S+$/m.exec(text)?.[0] ?? 'about:blank');
   const file = attachments.find(({ filename }) => filename === 'appointment.ics');
+  const events = file ? parseCalendar(String(file.content)) : [];
   const access = { id: Number(url.pathname.split('/').at(-1)) || undefined, token: url.hash.slice(1) };
   return {
     messageId,
@@ -43,7 +44,8 @@ async function parseMail(raw: Buffer) {
     html,
     url: url.href,
     access,
-    event: file && parseCalendar(String(file.content))[0],
+    events,
+    event: events[0],
   };
 }
 

@@ -11,7 +11,12 @@ import {
   modeAcceptance,
   overlapAcceptance,
 } from './owner-acceptance.ts';
-import { houseRuleAcceptance, regularAcceptance, seriesAcceptance } from './regulars-acceptance.ts';
+import {
+  houseRuleAcceptance,
+  regularAcceptance,
+  seriesAcceptance,
+  seriesCustomerAcceptance,
+} from './regulars-acceptance.ts';
 import { roleAcceptance } from './roles-acceptance.ts';
 import { sessionAcceptance } from './session-acceptance.ts';
 import { transferAcceptance } from './transfer/acceptance.ts';
@@ -55,6 +60,7 @@ export function managedShopAcceptance(database): void {
     faceAcceptance,
     regularAcceptance,
     seriesAcceptance,
+    seriesCustomerAcceptance,
     houseRuleAcceptance,
     roleAcceptance,
     modeAcceptance,

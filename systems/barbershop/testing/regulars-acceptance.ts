@@ -1,7 +1,7 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { allDayWorkingHours } from './booking.ts';
 import { shopSettings, visitorAt } from './managed-shop.ts';
-import { book, dayMs, hold, walkIn } from './steps.ts';
+import { book, dayMs, hold, minuteMs, verify, walkIn } from './steps.ts';
 import { transferAt } from './transfer/steps.ts';
 
 export function regularAcceptance(shop): void {
@@ -125,6 +125,46 @@ export function seriesAcceptance(shop): void {
     await barber.mark({ id: booked[0].id, action: 'cancel' });
     await barber.cancelSeries({ id: booked[2].id });
     expect(await states()).toEqual(['confirmed', 'cancelled', 'confirmed', 'cancelled', 'cancelled']);
+  });
+}
+
+export function seriesCustomerAcceptance(shop): void {
+  it('mails a series once, with a link and a calendar entry for each visit', async () => {
+    const barber = await shop.newBarber();
+    await verify(shop, barber, 'shears@example.com');
+    const { id } = await book(shop, barber, '09:00', 'often@example.com');
+    const visits = await shop.owner.bookSeries({ id, every_weeks: 1, count: 3 });
+
+    const booked = await shop.mail.next('often@example.com', 'Series booked');
+    const links = [...booked.html.matchAll(/visit\/(\d+)#([\w-]+)/g)];
+    const opened = links.map(([, id, token]) => shop.guest.visit({ id: Number(id), token }));
+    expect(await Promise.all(opened)).toEqual(visits);
+    await shop.mail.next('shears@example.com', 'Series booked');
+
+    await shop.owner.cancelSeries({ id: visits[0].id, reason: 'Moving away' });
+    const cancelled = await shop.mail.next('often@example.com', 'Series cancelled');
+    expect(cancelled.text).toContain('Moving away');
+    expect(booked.events).toHaveLength(3);
+    expect(cancelled.events).toMatchObject(booked.events.map(({ uid }) => ({ uid, status: 'CANCELLED' })));
+    await shop.mail.next('shears@example.com', 'Series cancelled');
+
+    await shop.app.runJobs();
+    expect(shop.mail.unreadBy('often@example.com')).toEqual([expect.stringMatching(/^Booked/)]);
+    expect(shop.mail.unreadBy('shears@example.com')).toEqual([expect.stringMatching(/^New booking/)]);
+  });
+
+  it("leaves a visit that was cancelled during an outage out of its series' mail", async () => {
+    const barber = await shop.newBarber();
+    const { id } = await book(shop, barber, '09:00', 'patient@example.com');
+    shop.mail.state.isDown = true;
+    const [first, ...kept] = await barber.bookSeries({ id, every_weeks: 1, count: 3 });
+    await barber.mark({ id: first.id, action: 'cancel' });
+    await shop.app.runJobs();
+    shop.mail.state.isDown = false;
+    await shop.pass(5 * minuteMs);
+
+    const { events } = await shop.mail.next('patient@example.com', 'Series booked');
+    expect(events.map(({ start }) => start)).toEqual(kept.map(({ starts_at }) => starts_at));
   });
 
   it('leaves a customer with a series free to book online', async () => {

@@ -6,11 +6,15 @@ import {
   type Appointment,
   addAppointment,
   type BookingDatabaseReader,
+  type BookingTransaction,
+  enqueueBarberMail,
+  enqueueMail,
   upcomingAppointments,
 } from '../appointments.ts';
 import { type Placement, placeOrder } from '../availability.ts';
-import { type BookingHandlers, nowMsOf } from '../context.ts';
+import { type BookingContext, type BookingHandlers, nowMsOf } from '../context.ts';
 import { wrongStateError } from '../errors.ts';
+import type { MailedVisit } from '../jobs.ts';
 import { applyTransition } from '../lifecycle.ts';
 import { orderToMove } from '../orders.ts';
 import { lengthMsOf } from '../periods.ts';
@@ -18,7 +22,7 @@ import { readCatalog } from '../shop/catalog.ts';
 import { appointmentTransitions, slotOccupyingStates } from '../states.ts';
 import { shownVisits } from '../views.ts';
 import { DeskAccess } from './access.ts';
-import { confirmAtDesk, requireBookableCustomer, requireCovered } from './visits.ts';
+import { requireBookableCustomer, requireCovered } from './visits.ts';
 
 type PlannedDate = SeriesDate & { readonly placement?: Placement };
 
@@ -40,14 +44,16 @@ export const seriesHandlers = {
       const seriesId = first.seriesId ?? first.id;
       const dates = await planSeries(tx, first, repetition, access, nowMsOf(context));
 
+      const confirmation = { ...appointmentTransitions.confirm, skipsMails: true };
       const booked: Appointment[] = [];
       for (const { starts_at: startsAt, placement } of dates) {
         if (skippedMs.includes(Date.parse(startsAt))) continue;
         if (placement === undefined)
           throw wrongStateError('One of these dates is not free. Nothing was booked.');
         const added = await addAppointment(tx, { ...placement, customerId, seriesId });
-        booked.push(await confirmAtDesk(tx, added, context));
+        booked.push(await applyTransition(tx, added, confirmation, context));
       }
+      await enqueueSeriesMails(tx, booked, 'confirmed', context);
 
       if (booked.length > 0)
         await tx
@@ -67,14 +73,38 @@ export const seriesHandlers = {
         .where('series_id', '=', first.seriesId ?? id)
         .where('starts_at_ms', '>', first.startsAtMs)
         .execute();
-      const cancelled = [first, ...later.filter(({ employeeId }) => access.covers(employeeId))];
+      const chosen = [first, ...later.filter(({ employeeId }) => access.covers(employeeId))];
+      await context.guard.check(tx, chosen.flatMap(chatMemberLockKeys));
 
-      await context.guard.check(tx, cancelled.flatMap(chatMemberLockKeys));
-      for (const each of cancelled)
-        await applyTransition(tx, each, { ...appointmentTransitions.cancel, reason }, context);
+      const cancellation = { ...appointmentTransitions.cancel, reason, skipsMails: true };
+      const cancelled: Appointment[] = [];
+      for (const each of chosen) cancelled.push(await applyTransition(tx, each, cancellation, context));
+      if (first.heldUntilMs === null) await enqueueSeriesMails(tx, cancelled, 'cancelled', context);
     });
   },
 } satisfies Partial<BookingHandlers>;
+
+/** The customer and each barber get one mail, however many visits there are. */
+async function enqueueSeriesMails(
+  tx: BookingTransaction,
+  visits: readonly Appointment[],
+  kind: 'confirmed' | 'cancelled',
+  context: BookingContext,
+): Promise<void> {
+  if (visits[0]) await enqueueMail(tx, visits[0], kind, visits.map(mailedVisitOf));
+
+  const barberKind = kind === 'confirmed' ? 'booked' : kind;
+  for (const own of Map.groupBy(visits, ({ employeeId }) => employeeId).values()) {
+    if (own[0]) await enqueueBarberMail(tx, own[0], barberKind, context, own.map(mailedVisitOf));
+  }
+}
+
+const mailedVisitOf = ({ id, revision, startsAtMs, endsAtMs }: Appointment): MailedVisit => ({
+  id,
+  revision,
+  startsAtMs,
+  endsAtMs,
+});
 
 /** The visits keep the first one's barber, terms and time of day, also across a change of the clocks. */
 async function planSeries(

@@ -113,7 +113,7 @@ export const deskVisitHandlers = {
   },
 } satisfies Partial<BookingHandlers>;
 
-export async function confirmAtDesk(
+async function confirmAtDesk(
   tx: BookingTransaction,
   appointment: Appointment,
   context: BookingContext,

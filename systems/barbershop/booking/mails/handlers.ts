@@ -1,8 +1,9 @@
 import { type Composition, MailOutbox } from '../../mail/outbox.ts';
 import { mailDeliveryOf } from '../../mail/settings.ts';
 import type { BookingContext, BookingHandlers } from '../context.ts';
-import type { AppointmentMail, BarberMail } from '../jobs.ts';
+import type { AppointmentMail, BarberMail, MailedVisit } from '../jobs.ts';
 import { fetchRoster } from '../shop/catalog.ts';
+import { composeSeriesMail } from './series.ts';
 import { composeBarberMail, wantsMails } from './to-barbers.ts';
 import { composeAppointmentMail, composeWaitingMail } from './to-customers.ts';
 
@@ -22,10 +23,14 @@ async function compose(
 ): Promise<Composition> {
   const roster = await fetchRoster(context);
   if (mailDeliveryOf(context.config, roster.is_demo) === 'off') return 'late';
+  if (type === 'waiting') return composeWaitingMail(payload.id, context);
 
-  if (type === 'appointment') return composeAppointmentMail(jobId, payload, roster, context);
-  if (type === 'barber') return composeBarberMail(jobId, payload, roster, context);
-  return composeWaitingMail(payload.id, context);
+  const composeOne = (visit?: MailedVisit): Promise<Composition> =>
+    type === 'barber'
+      ? composeBarberMail(jobId, { ...payload, ...visit }, roster, context)
+      : composeAppointmentMail(jobId, { ...payload, ...visit }, roster, context);
+  const { kind, series } = payload;
+  return series === undefined ? composeOne() : composeSeriesMail({ kind, series }, composeOne, context);
 }
 
 export const mailHandlers = {

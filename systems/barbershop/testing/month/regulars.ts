@@ -37,17 +37,25 @@ async function bookSeries(month, family, { id: customer_id, name }) {
   const first = { barber: month.barbers[1], day: 1, hour: 9 };
   const { id } = await owner.enter({ ...placementOf(first), service_ids: [1], customer_id });
   const later = await owner.bookSeries({ id, every_weeks: 1, count: 4 });
-  for (const [week, visit] of [{ id }, ...later].entries())
-    model.book({
-      ...first,
-      day: first.day + 7 * week,
-      id: visit.id,
-      family,
-      name,
-      price: services[0].price,
-    });
+  const [visit, ...repeated] = [{ id }, ...later].map((each, week) => ({
+    ...first,
+    day: first.day + 7 * week,
+    id: each.id,
+    family,
+    name,
+    price: services[0].price,
+    state: 'confirmed',
+  }));
+  model.book(visit);
+  model.visits.push(...repeated);
+  for (const person of [family, first.barber]) model.tell(person, 'Series booked', repeated[0]);
   await expectMails(month);
 
+  const { text } = await month.site.mail.next(family.email, 'Series booked');
+  for (const each of repeated)
+    each.access = { id: each.id, token: text.match(`/visit/${each.id}#(\\S+)`)[1] };
+
   await owner.cancelSeries({ id: later[2].id });
-  for (const visit of model.visits.slice(-2)) model.cancel(visit);
+  for (const each of repeated.slice(2)) each.state = 'cancelled';
+  for (const person of [family, first.barber]) model.tell(person, 'Series cancelled', repeated[2]);
 }

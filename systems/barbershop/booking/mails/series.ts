@@ -1,0 +1,59 @@
+import type { ComposedMail, Composition } from '../../mail/outbox.ts';
+import type { BookingContext } from '../context.ts';
+import { calendarFile } from '../icalendar.ts';
+import type { AppointmentMail, BarberMail, MailedVisit } from '../jobs.ts';
+import { whenText } from './wordings.ts';
+
+interface Part {
+  readonly visit: MailedVisit;
+  readonly mail: ComposedMail;
+}
+
+/** Joins the mails about the visits of a series into one. It leaves out those that are out of date. */
+export async function composeSeriesMail(
+  {
+    kind,
+    series,
+  }: { readonly kind: (AppointmentMail | BarberMail)['kind']; readonly series: readonly MailedVisit[] },
+  composeOne: (visit: MailedVisit) => Promise<Composition>,
+  context: BookingContext,
+): Promise<Composition> {
+  const parts: Part[] = [];
+  let isLate = false;
+  for (const visit of series) {
+    const mail = await composeOne(visit);
+    if (typeof mail !== 'string') parts.push({ visit, mail });
+    isLate ||= mail === 'late';
+  }
+
+  const [first, ...later] = parts;
+  if (first === undefined) return isLate ? 'late' : 'superseded';
+  if (later.length === 0) return first.mail;
+
+  const { shop, messages, calendar } = first.mail;
+  const { t } = messages;
+  const isCancelled = kind === 'cancelled';
+  const whenOf = ({ visit }: Part): string => whenText(visit.startsAtMs, shop.settings.time_zone, messages);
+  const joined = {
+    ...first.mail,
+    subject: `${isCancelled ? t('Series cancelled') : t('Series booked')}: ${whenOf(first)}`,
+    list: {
+      heading: isCancelled ? t('Also cancelled:') : t('Also booked:'),
+      links: later.map((part) => ({ label: whenOf(part), url: part.mail.action.url })),
+    },
+  };
+  if (calendar === undefined) return joined;
+
+  // An invitation is about one event, so several are published instead (RFC 5546, 3.2).
+  const entries = parts.map(({ visit }) => ({
+    ...visit,
+    summary: t('Appointment at {shop}', { shop: shop.settings.name }),
+    description: '',
+    status: isCancelled ? ('CANCELLED' as const) : ('CONFIRMED' as const),
+  }));
+  return {
+    ...joined,
+    calendar: { method: 'PUBLISH', content: await calendarFile(entries, shop, context) },
+    closing: isCancelled ? t('Please remove these dates from your calendar.') : undefined,
+  };
+}
