@@ -33,6 +33,7 @@ export function packageJsonFor(
   const isOfPage = (name: string): boolean => page !== undefined && name.startsWith(`${page}/`);
   const runtime = importsOf(files, (name) => !isOfPage(name));
   const ofPage = page === undefined ? [] : ['vite', ...importsOf(files, isOfPage)];
+  const onlyOfPage = ofPage.filter((name) => !runtime.includes(name));
   const types = ['node', ...runtime, ...ofPage].map((name) => `@types/${name}`);
   return {
     name:
@@ -49,7 +50,7 @@ export function packageJsonFor(
       ...(page !== undefined && { build: buildCommand(page) }),
     },
     dependencies: { holdfast: source, ...pinned(runtime) },
-    devDependencies: pinned(['typescript', ...types, ...ofPage]),
+    devDependencies: pinned(['typescript', ...types, ...onlyOfPage]),
   };
 }
 
@@ -63,7 +64,7 @@ function buildCommand(page: string): string {
 }
 
 function importsOf(files: ProjectFiles, isChosen: (name: string) => boolean): string[] {
-  const packageName = /(?:from |import[ (]|url\()['"]((?:@[\w-]+\/)?[\w-]+)[/'"]/g;
+  const packageName = /(?:from |import |import\(\s*|url\()['"]((?:@[\w-]+\/)?[\w-]+)[/'"]/g;
   return [...files]
     .filter(([name]) => /\.(tsx?|js|css)$/.test(name) && !name.includes('/dist/') && isChosen(name))
     .flatMap(([, content]) => [...String(content).matchAll(packageName)].map(([, name = '']) => name));
