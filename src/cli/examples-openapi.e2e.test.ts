@@ -65,5 +65,5 @@ it('the barbershop sends only responses that its OpenAPI document describes', as
   await check('authen', (operation) => !endsSession(operation));
   await check('authen', endsSession);
   if (openApiConformanceSeed === 1)
-    expect([...seen].sort()).toEqual([200, 201, 202, 204, 400, 401, 403, 404, 409]);
+    expect([...seen].sort()).toEqual([200, 201, 202, 204, 400, 401, 403, 404, 409, 415]);
 }, 300_000);
