@@ -13,7 +13,7 @@ beforeAll(async () => {
   const builder =
     '#!/bin/sh\ngrep -q "<p>" "$2/index.html" || { echo "no text"; exit 1; }\ncp -r "$2" "$4"\n';
   fs.writeFileSync(path.join(project.root, 'node_modules/.bin/node'), builder);
-  for (const folder of [page, 'systems/barbershop/contracts'])
+  for (const folder of [page, 'systems/barbershop/contracts', 'systems/barbershop/languages'])
     fs.mkdirSync(path.join(project.root, folder), { recursive: true });
 });
 

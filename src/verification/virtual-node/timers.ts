@@ -100,7 +100,10 @@ export function virtualizeTimeout(resource: object, thread: VirtualThread): void
     delayMs,
     isRepeating: timeout._repeat !== null,
     dueMs: process.wallMs() + delayMs,
-    callback: timeout._onTimeout,
+    // A copy would keep the callback and all that it refers to alive after the timeout is cleared.
+    get callback() {
+      return timeout._onTimeout;
+    },
     mayFire: () => true,
     isPending,
     expire: () => process.after(0, () => fire(armings, true), thread),
