@@ -37,7 +37,7 @@ async function bookSeries(month, family, { id: customer_id, name }) {
   const first = { barber: month.barbers[1], day: 1, hour: 9 };
   const { id } = await owner.enter({ ...placementOf(first), service_ids: [1], customer_id });
   const later = await owner.bookSeries({ id, every_weeks: 1, count: 4 });
-  const [visit, ...repeated] = [{ id }, ...later].map((each, week) => ({
+  const visits = [{ id }, ...later].map((each, week) => ({
     ...first,
     day: first.day + 7 * week,
     id: each.id,
@@ -46,7 +46,9 @@ async function bookSeries(month, family, { id: customer_id, name }) {
     price: services[0].price,
     state: 'confirmed',
   }));
-  model.book(visit);
+  const repeated = visits.slice(1);
+
+  model.book(visits[0]);
   model.visits.push(...repeated);
   for (const person of [family, first.barber]) model.tell(person, 'Series booked', repeated[0]);
   await expectMails(month);
