@@ -36,6 +36,7 @@ export class ApplicationTimers {
   readonly #timeouts = new Map<ApplicationTimer, VirtualTimeout[]>();
   readonly #byCallback = new WeakMap<object, ApplicationTimer>();
   readonly #pauses = new Set<symbol>();
+  readonly #turns = new Map<ApplicationTimer, { process: VirtualProcess; endMs: number }>();
   #waitCount = 0;
 
   constructor(serviceOf: (process: VirtualProcess) => string) {
@@ -83,10 +84,27 @@ export class ApplicationTimers {
     const pending = this.#timeouts.get(timer)?.filter((each) => each.isPending()) ?? [];
     this.#timeouts.set(timer, [...pending, timeout]);
     this.#byCallback.set(callback, timer);
-    timeout.mayFire = () => {
-      if (!timer.isStanding || timer.isInert || this.#waitCount > 0) return true;
-      return !this.arePaused && !isSlowTimer({ periodMs: delayMs });
+    timeout.postponementMs = () => {
+      if (!timer.isStanding || timer.isInert) return 0;
+
+      const isHeldBack = this.#waitCount === 0 && (this.arePaused || isSlowTimer({ periodMs: delayMs }));
+      return isHeldBack ? delayMs : this.#takeTurn(timer, timeout);
     };
+  }
+
+  /**
+   * Returns how long a due timeout must wait for another instance's turn to end. Instances start together,
+   * so their timers would otherwise race even in a control run, and the result would pass for a right one.
+   */
+  #takeTurn(timer: ApplicationTimer, { process, delayMs }: VirtualTimeout): number {
+    const { nowMs } = process.universe.scheduler;
+    const turn = this.#turns.get(timer);
+    if (turn !== undefined && turn.endMs > nowMs) return turn.process === process ? 0 : turn.endMs - nowMs;
+
+    const instanceCount = new Set(this.#timeouts.get(timer)?.map((each) => each.process)).size;
+    const turnMs = Math.min(limits.timerTurnMsMax, delayMs / Math.max(2, instanceCount));
+    this.#turns.set(timer, { process, endMs: nowMs + turnMs });
+    return 0;
   }
 
   #timerOnStack({ process, delayMs: periodMs, isRepeating }: VirtualTimeout): ApplicationTimer | undefined {

@@ -104,3 +104,9 @@ export const nameIs = matcher((words, phrase) => words === phrase);
 export function entityIdentifiedBy(column: string): string | undefined {
   return nameEndsWith(column, 'id') ? spaced(column).trim().split(' ').at(-2) : undefined;
 }
+
+/** The last segment of the path of a POST, such as `charges`. */
+export const resourceOf = (request: string): string =>
+  request.startsWith('POST ') ? (request.split('?', 1).join().split('/').at(-1) ?? '') : '';
+
+export const isPaymentRequest = (request: string): boolean => nameIs(resourceOf(request), 'payment');

@@ -81,7 +81,9 @@ export function virtualizeTimeout(resource: object, thread: VirtualThread): void
   const isPending = (): boolean => isArmed && timeout[arm] === own && Boolean(timeout._onTimeout);
   const fire = (arming: number, isForced = false): void => {
     if (arming !== armings || !isPending()) return;
-    if (!isForced && !virtual.mayFire()) return void own();
+
+    const postponementMs = isForced ? 0 : virtual.postponementMs();
+    if (postponementMs > 0) return void process.after(postponementMs, () => fire(arming), thread);
 
     isArmed = false;
     if (timeout._repeat !== null) own();
@@ -104,7 +106,7 @@ export function virtualizeTimeout(resource: object, thread: VirtualThread): void
     get callback() {
       return timeout._onTimeout;
     },
-    mayFire: () => true,
+    postponementMs: () => 0,
     isPending,
     expire: () => process.after(0, () => fire(armings, true), thread),
   };

@@ -12,8 +12,8 @@ export interface VirtualTimeout {
   /** The wall clock of its process at which it is first due. */
   readonly dueMs: number;
   readonly callback: object;
-  /** May be replaced. If it returns false when the timeout is due, the delay begins again. */
-  mayFire: () => boolean;
+  /** May be replaced. When the timeout is due, it waits for this much longer, and then asks again. */
+  postponementMs: () => number;
   isPending(): boolean;
   /** Runs the callback now, instead of when it is next due. */
   expire(): void;

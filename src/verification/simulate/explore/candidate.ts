@@ -1,6 +1,5 @@
 import { isSuccessReply, replyOutcomeOf, type SimulatedCall } from '../calls/call.ts';
 import { fieldNamesInJsonPath, jsonLeavesOf } from '../calls/values.ts';
-import { nameEndsWith } from '../names.ts';
 import {
   isBackgroundWorkCommit,
   isPlatformTable,
@@ -175,23 +174,16 @@ export function consumerStartFaultPoints({ points }: TrialObservation): VisitedF
   return [...Map.groupBy(writes, ({ service }) => service).values()].flatMap((own) => own.slice(0, 1));
 }
 
-/**
- * Whether a fault point lies between a provider's issuing of a new token and the commit that stores it. The
- * provider has revoked the old token by then, so no application could recover from a fault there.
- */
-function losesToken(
+/** Returns the requests to an outside host, if a point lies between its response and the next commit. */
+function unstoredRequestsAt(
   { outside }: TrialObservation,
   points: readonly VisitedFaultPoint[],
   index: number,
-): boolean {
+): string[] {
   const last = points.slice(0, index + 1).findLast(({ phase }) => phase === 'after');
-  return (
-    last?.kind === 'request' &&
-    outside.some(
-      ({ host, request }) =>
-        last.tables.includes(host) && nameEndsWith(request.split('?', 1).join(), 'tokenExchange'),
-    )
-  );
+  if (last?.kind !== 'request') return [];
+
+  return outside.filter(({ host }) => last.tables.includes(host)).map(({ request }) => request);
 }
 
 /**
@@ -214,7 +206,7 @@ export function injectableFaultsOf({ call, alone }: CandidateCall): CallInterrup
       call,
       point,
       fault,
-      mayBeUnavoidable: losesToken(alone, writes, index),
+      unstoredRequests: unstoredRequestsAt(alone, writes, index),
     }));
   });
 }

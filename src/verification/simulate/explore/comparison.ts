@@ -1,10 +1,16 @@
 import { type CallReply, isSuccessReply, replyOutcomeOf, type SimulatedCall } from '../calls/call.ts';
 import { fieldNamesInJsonPath, type JsonLeaf, jsonLeavesOf, stringifyLeniently } from '../calls/values.ts';
+import { isApplicationCommit } from '../points.ts';
 import type { RowsByTable } from '../tables/store.ts';
 import { IdleDrift } from './judgement/idle-drift.ts';
 import { mayBeNoise } from './judgement/noise.ts';
 import { TableUsage } from './judgement/table-usage.ts';
-import { columnValueLookupKey, multisetDifference, type TrialObservation } from './observation.ts';
+import {
+  columnValueLookupKey,
+  multisetDifference,
+  pointsAroundFault,
+  type TrialObservation,
+} from './observation.ts';
 import { describeTime, parseTimestamp } from './timestamps.ts';
 
 /**
@@ -95,6 +101,13 @@ export class TrialComparator {
 
   isSame(one: TrialObservation, other: TrialObservation, scope?: ComparisonScope): boolean {
     return symmetricDifferenceOf(this.changes(one, scope), this.changes(other, scope)).length === 0;
+  }
+
+  hasWrittenSinceFault(observation: TrialObservation): boolean {
+    return pointsAroundFault(observation).later.some(
+      (point) =>
+        isApplicationCommit(point) && !point.tables.every((table) => this.usage.isRequestLog(table)),
+    );
   }
 
   /** Formats the response with this index for comparison. The order of lists is ignored. */

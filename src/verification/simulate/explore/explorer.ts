@@ -114,7 +114,7 @@ export class StateExplorer {
 
     if (!(await this.#watchIdle())) return;
     if (script !== undefined) await searchScript(search, script);
-    else if (await new GeneratedCallSearch(search, this.#options.seed).run()) this.#stopReason = 'finding';
+    else await new GeneratedCallSearch(search, this.#options.seed).run();
     await search.findings.reviewNoise();
   }
 

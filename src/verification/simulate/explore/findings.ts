@@ -96,12 +96,6 @@ export class FindingCollector {
     return [...this.confirmed.values()].some((each) => isReplayOf(until, each) && isFinal(each));
   }
 
-  get hasFailureToReport(): boolean {
-    return (
-      this.#policy.until === undefined && [...this.confirmed.values()].some((each) => this.#isFailure(each))
-    );
-  }
-
   hasFailed(subject: string): boolean {
     return [...this.confirmed.values()].some((each) => each.subject === subject && this.#isFailure(each));
   }

@@ -25,8 +25,6 @@ export const limits = {
    */
   trialsMin: 500,
   idleWalksOfSmallService: 15,
-  /** After a failure, no further walk begins once there have been this many trials for each operation. */
-  trialsPerOperationIfFailed: 70,
   /** The base number of calls in a random walk. One call is added for each operation that may write. */
   depthBase: 6,
   depthMax: 30,

@@ -41,6 +41,14 @@ export interface ObservedRace extends ConcurrentCallPair {
 /** The acceptable results: those of runs without faults, each with a label for the report. */
 export type AllowedTrialResults = readonly (readonly [label: string, observation: TrialObservation])[];
 
+export interface IgnoredCell {
+  readonly table: string;
+  readonly field: string;
+  readonly value: string;
+  /** Whether the other call sets this value only while the work runs, and is refused before it. */
+  readonly isSetOnlyMeanwhile: boolean;
+}
+
 export interface CheckViolation {
   readonly check: ExplorationCheckName;
   /** The operation, job or timer that the finding is about. */
@@ -53,17 +61,21 @@ export interface CheckViolation {
   readonly separateRequests?: readonly ('extra' | 'missing')[] | undefined;
   /** Set if the violation consists in how requests to these hosts were handled. */
   readonly hosts?: readonly string[] | undefined;
-  /** Set if only the meaning of a name could tell whether this is a bug. That makes it a warning. */
-  readonly doubt?: string | undefined;
   readonly title: string;
   readonly calls: readonly SimulatedCall[];
   readonly found: TrialObservation;
   readonly allowed: AllowedTrialResults;
   readonly race?: ObservedRace | undefined;
   /** For background work that was held: the cells that it wrote as if the other call had not run. */
-  readonly ignoredCells?: readonly string[] | undefined;
+  readonly ignoredCells?: readonly IgnoredCell[] | undefined;
   /** For a timer that crashed: the tables to which each of its runs adds rows. */
   readonly growingTables?: readonly string[] | undefined;
+  /** For a crash that left the right rows: the outside requests that were never sent. */
+  readonly lostRequests?: readonly string[] | undefined;
+  /** For a fault: the outside requests whose results the call had not yet stored. */
+  readonly unstoredRequests?: readonly string[] | undefined;
+  /** For a burst of calls: whether some of them hung. */
+  readonly hasHung?: boolean | undefined;
   /** Repeats the trial, and gives the system more time to recover. */
   readonly waitLonger?: (() => CheckResult) | undefined;
   /** For such a repeat: the violation before any wait. */

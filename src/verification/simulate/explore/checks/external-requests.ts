@@ -1,14 +1,8 @@
 import { jsonLeavesOf, stringifyLeniently } from '../../calls/values.ts';
-import { nameEndsWith, nameHas, nameIs } from '../../names.ts';
+import { isPaymentRequest, nameEndsWith, nameHas, nameIs, resourceOf } from '../../names.ts';
 import type { TrialComparator } from '../comparison.ts';
 import type { ExternalApiEffect, TrialObservation } from '../observation.ts';
 import type { AllowedTrialResults, CheckViolation } from '../violation.ts';
-
-/** The last segment of the path of a POST, such as `charges`. */
-const resourceOf = (request: string): string =>
-  request.startsWith('POST ') ? (request.split('?', 1).join().split('/').at(-1) ?? '') : '';
-
-export const isPaymentRequest = (request: string): boolean => nameIs(resourceOf(request), 'payment');
 
 /**
  * Whether repeats of a POST have created two resources at an external API, and the application has stored the

@@ -28,7 +28,7 @@ import {
   unfinishedWorkViolation,
 } from './check.ts';
 import { presumedRepeatViolation, repeatedRequestViolation } from './external-requests.ts';
-import { abandonedWrites, takenForRefusal, takenForSuccess } from './outside-failures.ts';
+import { abandonedWrites, misjudgedOutcome } from './outside-failures.ts';
 
 /** Checks that a briefly stalled call has its usual effect, unless it reports a failure to its caller. */
 export const stalledCallCheck =
@@ -83,8 +83,7 @@ export interface CallInterruptionFault {
    * service.
    */
   readonly fault: 'crash' | 'caller' | 'rollback' | 'lost' | '500';
-  /** Whether the fault seems to strike where no application could recover from it. */
-  readonly mayBeUnavoidable: boolean;
+  readonly unstoredRequests: readonly string[];
 }
 
 const faultTexts = {
@@ -94,6 +93,18 @@ const faultTexts = {
   lost: 'lost the response',
   500: 'was refused with 500',
 } as const;
+
+export const isOutsideFault = (fault: CallInterruptionFault['fault']): boolean =>
+  fault === 'lost' || fault === '500';
+
+export function describeInterruption(
+  { call, fault }: CallInterruptionFault,
+  found: TrialObservation,
+): string {
+  const location = describeFaultLocation(found);
+  const place = isOutsideFault(fault) ? location.replace(/^\w+/, 'in') : location;
+  return `${callDisplayName(call)} ${faultTexts[fault]} ${place}`;
+}
 
 /**
  * Checks that after a fault, recovery and a retry, the tables match those from running the call once or
@@ -125,9 +136,7 @@ async function* recover(
       waitLonger: mayHeal
         ? () => recover(state, interruption, longerMs, beforeWait ?? violation)
         : undefined,
-      doubt: interruption.mayBeUnavoidable
-        ? 'A token that a provider has just exchanged can be lost, which may be unavoidable'
-        : violation.doubt,
+      unstoredRequests: interruption.unstoredRequests,
     };
   }
 }
@@ -170,12 +179,9 @@ async function interrupt(
   if (found.struck === undefined) return [];
 
   const isRetried = found.replies.length > 1;
-  const isOutside = fault === 'lost' || fault === '500';
-  const place = isOutside
-    ? describeFaultLocation(found).replace(/^\w+/, 'in')
-    : describeFaultLocation(found);
+  const isOutside = isOutsideFault(fault);
   const retry = isRetried ? ', and was sent again' : '';
-  const title = `${callDisplayName(call)} ${faultTexts[fault]} ${place}${retry}`;
+  const title = `${describeInterruption(interruption, found)}${retry}`;
   const calls = isRetried ? [call, call] : [call];
   if (found.unfinished.length > 0) return [unfinishedWorkViolation(found, calls, title)];
 
@@ -185,11 +191,8 @@ async function interrupt(
   if (isRetried && waitMs > 0) allowed.push(['running it later', await state.serial(waitMs, call)]);
   const violation = { subject: call.operation.name, title, calls, found, allowed };
 
-  const failure = { call, point, waitMs, once, violation };
-  let misjudged: CheckViolation | undefined;
-  if (fault === 'lost') misjudged = await takenForRefusal(state, failure);
-  if (fault === '500') misjudged = takenForSuccess(comparison, failure);
-  if (misjudged !== undefined && misjudged.doubt === undefined) return [misjudged];
+  const failure = { ...interruption, waitMs, once, violation };
+  const misjudged = await misjudgedOutcome(state, failure);
 
   const differsIn = (scope: ComparisonScope): boolean =>
     differingTables(comparison, found, allowed, scope, 'rows').length > 0;
@@ -249,7 +252,7 @@ function differencesAfterRecovery(
   once: TrialObservation,
 ): (CheckViolation | undefined)[] {
   const { found, allowed } = violation;
-  const isOutside = fault === 'lost' || fault === '500';
+  const isOutside = isOutsideFault(fault);
   const matchesIn = (scope: ComparisonScope): AllowedTrialResults =>
     allowed.filter((each) => differingTables(comparison, found, [each], scope, 'rows').length === 0);
   const matches = matchesIn('core');
@@ -272,10 +275,8 @@ function differencesAfterRecovery(
   if (matchesIn('all').length === 0)
     return [repeated, { ...crash, disturbance: 'attempt', separateRequests: ['extra', 'missing'] }];
 
-  const doubt = 'A crash can lose a message that no job sends, which is right only if it is best effort';
-  return losses.includes(undefined)
-    ? [repeated]
-    : [repeated, { ...crash, doubt, hosts: once.outside.map(({ host }) => host) }];
+  if (losses.includes(undefined)) return [repeated];
+  return [repeated, { ...crash, hosts: once.outside.map(({ host }) => host) }];
 }
 
 /**

@@ -1,10 +1,9 @@
 import { isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
 import { stringifyLeniently } from '../../calls/values.ts';
-import { nameHas } from '../../names.ts';
 import { formatSideEffectLine } from '../comparison.ts';
 import { limits } from '../limits.ts';
 import { multisetDifference, type TrialObservation, type VisitedFaultPoint } from '../observation.ts';
-import type { SequentialTrialStep } from '../state.ts';
+import type { ExploredSystemState, SequentialTrialStep } from '../state.ts';
 import type { CheckViolation } from '../violation.ts';
 import { isThrottledReply } from '../wear.ts';
 import { callDisplayName, describeFaultLocation, type ExplorationCheck } from './check.ts';
@@ -30,39 +29,39 @@ const expiryWaitsMs = [limits.sessionMsMax, 2 * 3_600_000];
 /** Checks that a call has the same result on both instances, even after `change` has run on the first. */
 export const crossInstanceConsistencyCheck =
   (call: SimulatedCall, change?: SimulatedCall): ExplorationCheck =>
-  async (state) => {
-    const { comparison } = state;
-    const calls = change ? [call, change, call] : [call];
-    let violation: CheckViolation | undefined;
+  (state) =>
+    compareAfterWait(state, call, change, state.mode.isHasty ? [0] : cachePatienceMs);
 
-    for (const waitMs of state.mode.isHasty ? [0] : cachePatienceMs) {
-      const on = (instance: number): SequentialTrialStep[] =>
-        change ? [[call, instance], change, waitMs, [call, instance]] : [waitMs, [call, instance]];
-      const found = await state.serial(...on(1));
-      const same = await state.serial(...on(0));
-      if (change === undefined) comparison.learn(calls, found, same, looksGenerated);
+async function compareAfterWait(
+  state: ExploredSystemState,
+  call: SimulatedCall,
+  change: SimulatedCall | undefined,
+  [waitMs = 0, ...longerMs]: readonly number[],
+): Promise<CheckViolation | undefined> {
+  const { comparison } = state;
+  const calls = change ? [call, change, call] : [call];
+  const on = (instance: number): SequentialTrialStep[] =>
+    change ? [[call, instance], change, waitMs, [call, instance]] : [waitMs, [call, instance]];
 
-      const respondAlike = comparison.response(call, found, -1) === comparison.response(call, same, -1);
-      const agree = respondAlike && comparison.isSame(found, same);
-      if (agree || [found, same].some(isThrottled)) return undefined;
-      const after = change ? ` after ${callDisplayName(change)} ran on the first` : '';
-      const isSelfReport =
-        same.points.every(({ kind }) => kind !== 'read') && nameHas(call.operation.name, 'selfReport');
-      violation ??= {
-        check: 'instances',
-        doubt: isSelfReport
-          ? 'A response that reads no table seems to describe its own instance'
-          : undefined,
-        subject: call.operation.name,
-        title: `${callDisplayName(call)} has another result on a second instance${after}`,
-        calls,
-        found,
-        allowed: [['all calls on one instance', same]],
-      };
-      if (isSelfReport) break;
-    }
-    return violation;
+  const found = await state.serial(...on(1));
+  const same = await state.serial(...on(0));
+  if (change === undefined) comparison.learn(calls, found, same, looksGenerated);
+
+  const respondAlike = comparison.response(call, found, -1) === comparison.response(call, same, -1);
+  const agree = respondAlike && comparison.isSame(found, same);
+  if (agree || [found, same].some(isThrottled)) return undefined;
+
+  const after = change ? ` after ${callDisplayName(change)} ran on the first` : '';
+  return {
+    check: 'instances',
+    subject: call.operation.name,
+    title: `${callDisplayName(call)} has another result on a second instance${after}`,
+    calls,
+    found,
+    allowed: [['all calls on one instance', same]],
+    waitLonger: longerMs.length > 0 ? () => compareAfterWait(state, call, change, longerMs) : undefined,
   };
+}
 
 /** Checks that a cache does not serve a read with the result for another user or input. */
 export const cacheIsolationCheck =

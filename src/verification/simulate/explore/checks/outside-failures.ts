@@ -1,28 +1,21 @@
 // Checks of how a call understands an outside request that failed, or whose response was lost.
 
 import { isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
-import { jsonLeavesOf } from '../../calls/values.ts';
-import { nameHas } from '../../names.ts';
-import { describeFaultPoint, isApplicationCommit } from '../../points.ts';
+import { describeFaultPoint } from '../../points.ts';
 import { symmetricDifferenceOf, type TrialComparator } from '../comparison.ts';
-import { pointsAroundFault, type TrialObservation, type VisitedFaultPoint } from '../observation.ts';
+import type { TrialObservation, VisitedFaultPoint } from '../observation.ts';
 import type { ExploredSystemState } from '../state.ts';
 import type { CheckViolation } from '../violation.ts';
-import { isPaymentRequest } from './external-requests.ts';
 
 /** A trial in which an outside request of `call` failed at `point`, and the same call without that fault. */
 export interface OutsideFailure {
   readonly call: SimulatedCall;
   readonly point: VisitedFaultPoint;
+  readonly fault: string;
   readonly waitMs: number;
   readonly once: TrialObservation;
   readonly violation: Omit<CheckViolation, 'check'>;
 }
-
-const textIn = (data: unknown): string =>
-  jsonLeavesOf(data)
-    .map(({ value }) => value)
-    .join();
 
 const looksLike = (
   comparison: TrialComparator,
@@ -32,18 +25,17 @@ const looksLike = (
   comparison.response(call, found) === comparison.response(call, other) &&
   symmetricDifferenceOf(comparison.rows(found, 'core'), comparison.rows(other, 'core')).length === 0;
 
-function hasWrittenSince({ usage }: TrialComparator, found: TrialObservation): boolean {
-  const { later } = pointsAroundFault(found);
-  return later.some(
-    (point) => isApplicationCommit(point) && !point.tables.every((table) => usage.isRequestLog(table)),
-  );
+/** Reports that the application has taken an outside request's failure for its success, or the reverse. */
+export async function misjudgedOutcome(
+  state: ExploredSystemState,
+  failure: OutsideFailure,
+): Promise<CheckViolation | undefined> {
+  if (failure.fault === 'lost') return takenForRefusal(state, failure);
+  return failure.fault === '500' ? takenForSuccess(state.comparison, failure) : undefined;
 }
 
 /** Reports a request that failed, while the application behaves exactly as if it had succeeded. */
-export function takenForSuccess(
-  comparison: TrialComparator,
-  failure: OutsideFailure,
-): CheckViolation | undefined {
+function takenForSuccess(comparison: TrialComparator, failure: OutsideFailure): CheckViolation | undefined {
   const { point, once, violation } = failure;
   const { found } = violation;
   const isLost =
@@ -52,25 +44,17 @@ export function takenForSuccess(
   const hasNoticed = symmetricDifferenceOf(comparison.rows(found), comparison.rows(once)).length > 0;
   if (!isLost || hasNoticed || !looksLike(comparison, failure, once)) return undefined;
 
-  // An application may leave both outcomes pending, for a webhook or a later job to resolve.
-  const stored = textIn(once.added);
-  const claimsSuccess =
-    nameHas(stored, 'done') || (hasWrittenSince(comparison, found) && !nameHas(stored, 'pending'));
-  const isCertain = isPaymentRequest(point.detail ?? '') && claimsSuccess;
   return {
     ...violation,
     check: 'outside',
     title: `${violation.title}, and took that for a success`,
     allowed: [],
     hosts: point.tables,
-    doubt: isCertain
-      ? undefined
-      : `A failed request to ${point.tables} goes unnoticed, which is right only if it may be lost`,
   };
 }
 
 /** Reports a request that was carried out, while the application behaves as if it was declined. */
-export async function takenForRefusal(
+async function takenForRefusal(
   state: ExploredSystemState,
   failure: OutsideFailure,
 ): Promise<CheckViolation | undefined> {
@@ -92,15 +76,11 @@ export async function takenForRefusal(
   });
   if (!looksLike(state.comparison, failure, declined)) return undefined;
 
-  const isCertain = isPaymentRequest(request) && nameHas(textIn([found.replies, found.added]), 'failed');
   return {
     ...violation,
     check: 'unknown-outcome',
     title: `${violation.title}, and took that for a refusal`,
     hosts: point.tables,
-    doubt: isCertain
-      ? undefined
-      : `A lost response from ${point.tables} is treated like a refusal, so something must resolve it later`,
   };
 }
 
@@ -112,7 +92,7 @@ export function abandonedWrites(
 ): CheckViolation | undefined {
   const { found } = violation;
   const isRefused = found.replies.length === 1 && !found.replies.some(isSuccessReply);
-  if (!isRefused || hasWrittenSince(comparison, found) || comparison.rows(found).length === 0)
+  if (!isRefused || comparison.hasWrittenSinceFault(found) || comparison.rows(found).length === 0)
     return undefined;
 
   const allowed = [...violation.allowed, ['not running it', untouched] as const];

@@ -3,12 +3,10 @@
 
 import { ReplayIdTranslator } from '../../calls/aliases.ts';
 import { type CallReply, type ExecutedCall, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
-import { nameIs } from '../../names.ts';
 import { touchesOnlyPlatformTables } from '../../points.ts';
 import type { RowsByTable } from '../../tables/store.ts';
 import { backgroundPointsOf, backgroundWorkNameAt } from '../candidate.ts';
 import type { ObservedSideEffect, TrialComparator } from '../comparison.ts';
-import { mayBeNoise } from '../judgement/noise.ts';
 import { limits } from '../limits.ts';
 import {
   multisetDifference,
@@ -19,7 +17,7 @@ import {
 import type { TrialScript } from '../session.ts';
 import type { ExploredSystemState } from '../state.ts';
 import type { ExplorationTrial } from '../trial.ts';
-import type { AllowedTrialResults } from '../violation.ts';
+import type { AllowedTrialResults, IgnoredCell } from '../violation.ts';
 import {
   callDisplayName,
   describeFaultLocation,
@@ -62,10 +60,10 @@ const cellsOf = (changes: readonly ObservedSideEffect[], wanted: ObservedSideEff
 
 const columnOf = (cell: string): string => cell.slice(0, cell.indexOf('='));
 
-/** Whether a cell may only keep a record of the work, such as a count of attempts. */
-function isRecord({ usage }: TrialComparator, cell: string): boolean {
-  const [table = '', column = ''] = columnOf(cell).split(' ');
-  return mayBeNoise(usage, table, column) || usage.isAfterthought(table);
+function ignoredCellOf(cell: string, isSetOnlyMeanwhile: boolean): IgnoredCell {
+  const column = columnOf(cell);
+  const [table = '', field = ''] = column.split(' ');
+  return { table, field, value: cell.slice(column.length + 1), isSetOnlyMeanwhile };
 }
 
 /** A call that enqueues jobs, and a second call that may use its response. Trials begin before the first. */
@@ -170,9 +168,6 @@ export class JobEnqueueAndFollowUpCalls {
       const differs = differingTables(state.comparison, found, allowed, 'work', 'rows').length > 0;
       if (ignored.length === 0 && !differs) return undefined;
 
-      const isCertain = ignored.some(
-        ({ cell, isLasting }) => isLasting && !isRecord(state.comparison, cell),
-      );
       return {
         check: 'race',
         subject: job,
@@ -181,9 +176,8 @@ export class JobEnqueueAndFollowUpCalls {
         calls,
         found,
         allowed,
-        ignoredCells: ignored.map(({ cell }) => cell),
+        ignoredCells: ignored,
         disturbance: ignored.length === 0 ? 'attempt' : undefined,
-        doubt: isCertain ? undefined : 'A job overwrites a value that may be meant to be temporary',
       };
     };
   }
@@ -301,7 +295,7 @@ function ignoredCellsOf(
   found: TrialObservation,
   { alone, jobsFirst, jobsLast }: SerialResults,
   { byCall, byJob }: OverlapWrites,
-): { cell: string; isLasting: boolean }[] {
+): IgnoredCell[] {
   const cellsAfter = (trial: TrialObservation): string[] => cellsOf(comparison.rows(trial), '+');
   const hasMore = (one: TrialObservation, other: TrialObservation, cell: string): boolean =>
     multisetDifference(cellsAfter(one), cellsAfter(other)).includes(cell);
@@ -317,10 +311,8 @@ function ignoredCellsOf(
       (isAccepted(jobsLast) || !cellsAfter(found).includes(cell)) &&
       accepting.every((order) => hasMore(order, found, cell)),
   );
-  const isLasting = (cell: string): boolean =>
-    isAccepted(jobsLast) || nameIs(cell.slice(columnOf(cell).length), 'ended');
   return [
-    ...stray.map((cell) => ({ cell, isLasting: true })),
-    ...overwritten.map((cell) => ({ cell, isLasting: isLasting(cell) })),
+    ...stray.map((cell) => ignoredCellOf(cell, false)),
+    ...overwritten.map((cell) => ignoredCellOf(cell, !isAccepted(jobsLast))),
   ];
 }

@@ -52,9 +52,7 @@ export const poolExhaustionCheck =
       title: isExhausted
         ? `${failedCount} of ${limits.poolBurst} simultaneous calls hang or fail, because ${cause}`
         : cause,
-      doubt: isExhausted
-        ? undefined
-        : 'A transaction that waits for a connection of its own pool hangs once that pool is full',
+      hasHung: isExhausted,
       calls: [call],
       found: alone,
       allowed: [],

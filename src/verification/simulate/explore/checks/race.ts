@@ -1,5 +1,4 @@
 import { isReplyOutcomeUnknown, isSuccessReply } from '../../calls/call.ts';
-import { nameHas } from '../../names.ts';
 import { isBackgroundWorkCommit, isPlatformTable } from '../../points.ts';
 import { hasDeadlock } from '../../report/describe.ts';
 import { backgroundPointsOf } from '../candidate.ts';
@@ -177,7 +176,6 @@ async function differingRows(
   const winner = heldGaveWay ? serial.otherAlone : serial.heldAlone;
   const isSignedOut = wouldBeSignedOut(race, serial);
   const disturbance = hasLoser || isSignedOut ? 'attempt' : 'overlap';
-  const isSignOut = isSignedOut && nameHas(held.operation.name, 'signOut');
   return {
     ...violation,
     check: 'race',
@@ -186,7 +184,6 @@ async function differingRows(
     heldAt: point.tables.filter((table) => !(point.phase === 'before' && isPlatformTable(table))),
     disturbance: hasTwoWinners ? undefined : disturbance,
     race: { ...race, serial, stallMs, winner: hasLoser ? winner : undefined },
-    doubt: isSignOut ? 'Two sign-outs with one credential can both finish' : undefined,
   };
 }
 

@@ -1,50 +1,106 @@
 // Checks of a timer's run. A run may be skipped or cut short, so each result is taken after a later run.
 
 import { isReplyOutcomeUnknown, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
+import type { TrialComparator } from '../comparison.ts';
 import { limits } from '../limits.ts';
-import type { TrialObservation, VisitedFaultPoint } from '../observation.ts';
+import {
+  type ExternalApiEffect,
+  multisetDifference,
+  type TrialObservation,
+  type VisitedFaultPoint,
+} from '../observation.ts';
 import type { AllowedTrialResults } from '../violation.ts';
 import { callDisplayName, describeFaultLocation, differingTables, type ExplorationCheck } from './check.ts';
 import { repeatedRequestViolation } from './external-requests.ts';
-import { disturbanceOf } from './faults.ts';
+import {
+  type CallInterruptionFault,
+  describeInterruption,
+  disturbanceOf,
+  isOutsideFault,
+} from './faults.ts';
+import { misjudgedOutcome } from './outside-failures.ts';
 
-/** Checks that the runs of the next two days finish the work of a run that has crashed, and do it once. */
-export const timerRecoveryCheck = (timer: SimulatedCall, point: VisitedFaultPoint): ExplorationCheck =>
+/** Checks that the runs of the next two days finish the work of an interrupted run, and do it once. */
+export const timerRecoveryCheck = (interruption: CallInterruptionFault): ExplorationCheck =>
   async function* (state) {
     const { comparison } = state;
-    const once = await state.serial(timer);
+    const { call: timer, point, fault, unstoredRequests } = interruption;
+    const waitMs = limits.reclaimMs;
+
+    const firstRun = await state.serial(timer);
     const found = await state.observe(async (trial) => {
-      trial.plan(
-        point,
-        disturbanceOf(trial, { call: timer, point, fault: 'crash', mayBeUnavoidable: false }),
-      );
+      trial.plan(point, disturbanceOf(trial, interruption));
       await trial.call(timer);
-      await trial.wait(limits.reclaimMs);
+      await trial.wait(waitMs);
     });
     if (found.struck === undefined) return;
 
-    const finished = await state.serial(timer, limits.reclaimMs);
-    const allowed: AllowedTrialResults[number][] = [['running it once', finished]];
-    const differs = (): boolean => differingTables(comparison, found, allowed, 'work', 'rows').length > 0;
-    if (differs()) allowed.push(['running it later', await state.serial(limits.reclaimMs)]);
+    const once = await state.serial(timer, waitMs);
+    const allowed: AllowedTrialResults[number][] = [['running it once', once]];
+    const title = describeInterruption(interruption, found);
+    const violation = {
+      subject: timer.operation.name,
+      title,
+      calls: [timer],
+      found,
+      allowed,
+      unstoredRequests,
+    };
 
-    const cause = `${callDisplayName(timer)} crashed ${describeFaultLocation(found)}`;
-    const violation = { subject: timer.operation.name, title: cause, calls: [timer], found, allowed };
+    if (isOutsideFault(fault)) {
+      yield await misjudgedOutcome(state, { ...interruption, waitMs, once, violation });
+      yield repeatedRequestViolation(comparison, violation, allowed, false);
+      return;
+    }
+
+    const differs = (): boolean => differingTables(comparison, found, allowed, 'work', 'rows').length > 0;
+    if (differs()) allowed.push(['running it later', await state.serial(waitMs)]);
+
+    const crash = {
+      ...violation,
+      check: 'crash',
+      title: `${title}, and no later run put that right`,
+    } as const;
     if (differs()) {
-      const sizeOf = ({ added }: TrialObservation, table: string): number => added[table]?.length ?? 0;
       yield {
-        ...violation,
-        check: 'crash',
-        title: `${cause}, and no later run put that right`,
+        ...crash,
         disturbance: 'attempt',
         separateRequests: ['extra', 'missing'],
-        growingTables: Object.keys(finished.added).filter(
-          (table) => !(table in finished.removed) && sizeOf(finished, table) > sizeOf(once, table),
-        ),
+        growingTables: growingTablesOf(firstRun, once),
       };
     }
     yield repeatedRequestViolation(comparison, violation, allowed, false);
+
+    const lost = lostRequestsOf(comparison, found, firstRun);
+    if (lost.length > 0)
+      yield {
+        ...crash,
+        hosts: lost.map(({ host }) => host),
+        lostRequests: lost.map(({ request }) => request),
+      };
   };
+
+function growingTablesOf(firstRun: TrialObservation, allRuns: TrialObservation): string[] {
+  const sizeOf = ({ added }: TrialObservation, table: string): number => added[table]?.length ?? 0;
+
+  return Object.keys(allRuns.added).filter(
+    (table) => !(table in allRuns.removed) && sizeOf(allRuns, table) > sizeOf(firstRun, table),
+  );
+}
+
+/** Returns the requests of one undisturbed run to each host that got fewer in the whole trial. */
+function lostRequestsOf(
+  comparison: TrialComparator,
+  found: TrialObservation,
+  firstRun: TrialObservation,
+): ExternalApiEffect[] {
+  const hostsOf = (trial: TrialObservation): string[] =>
+    comparison.requests(trial).map(({ table }) => table);
+  const lacking = multisetDifference(hostsOf(firstRun), hostsOf(found));
+
+  const unsent = multisetDifference(firstRun.outside, found.outside, ({ request }) => request);
+  return unsent.filter(({ host }) => lacking.includes(host));
+}
 
 /** Checks that a call does not act on what it read before a timer ran, and that the timer spares its rows. */
 export const timerDuringCallCheck =

@@ -26,9 +26,9 @@ export const noServerErrorCheck =
     return { check: 'error', subject: call.operation.name, title, calls, found, allowed: [] };
   };
 
-/** Checks that a call that is declared idempotent does not change the tables again on each delivery. */
+/** Checks that an idempotent call or a provider's event does not change the tables again on each delivery. */
 export const idempotencyCheck =
-  (call: SimulatedCall, doubt?: string): ExplorationCheck =>
+  (call: SimulatedCall): ExplorationCheck =>
   async (state) => {
     const allowed = [['two deliveries', await state.serial(call, call)]] as const;
     const found = await state.serial(call, call, call);
@@ -40,7 +40,6 @@ export const idempotencyCheck =
       `${describeCall(call)} may be delivered twice, ` + `but each delivery changes the table ${names}`;
     return {
       check: 'repeat',
-      doubt,
       subject: call.operation.name,
       title,
       calls: [call, call, call],

@@ -1,37 +1,19 @@
-import { type HttpOperationWithSchema, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
+import { isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
 import { jsonLeavesOf, stringifyLeniently } from '../../calls/values.ts';
-import { isWebhook } from '../../calls/webhooks.ts';
-import { nameEndsWith, nameHas, nameIs } from '../../names.ts';
+import { bodyOf, idFieldOf, isWebhook } from '../../calls/webhooks.ts';
+import { nameHas } from '../../names.ts';
 import { formatSideEffectLine, type ObservedSideEffect } from '../comparison.ts';
 import { multisetDifference, type TrialObservation } from '../observation.ts';
 import { callDisplayName, type ExplorationCheck } from './check.ts';
-import { idempotencyCheck } from './undisturbed.ts';
 
 /** Matches an id as providers write them, such as `evt_1Nq`. */
 const providerId = /^[a-z]{2,6}_[a-z]*\d\w*$/i;
 const minuteMs = 60_000;
 
-/**
- * Returns the request body. For a program that does not use Holdfast, the body is in the input's `body`
- * field.
- */
-const bodyOf = ({ input }: SimulatedCall): Record<string, unknown> => Object(Object(input).body ?? input);
-
 function withBody(call: SimulatedCall, fields: Record<string, unknown>): SimulatedCall {
   const body = { ...bodyOf(call), ...fields };
   return { ...call, input: Object(call.input).body ? { ...Object(call.input), body } : body };
 }
-
-function idFieldOf(call: SimulatedCall, meaning: 'eventId' | 'eventSubjectId'): string | undefined {
-  const { path = '' } = call.operation as Partial<HttpOperationWithSchema>;
-  return Object.keys(bodyOf(call)).find((field) => nameIs(field, meaning) && !path.includes(`:${field}`));
-}
-
-const hasEventId = (call: SimulatedCall): boolean =>
-  (idFieldOf(call, 'eventId') ?? idFieldOf(call, 'eventSubjectId')) !== undefined ||
-  Object.keys({ ...call.headers, ...call.caller?.headers }).some((name) =>
-    nameEndsWith(name, 'eventIdHeader'),
-  );
 
 /** Whether a call may deliver a provider's event: a POST of no user, which carries an id of its own. */
 export function mayDeliverEvent(call: SimulatedCall, { oldValues }: TrialObservation): boolean {
@@ -63,15 +45,6 @@ export function contradictsEvent(
   );
   return kept.some(isNewId) && !changed.every(isNewId);
 }
-
-const doubtAbout = (call: SimulatedCall): string | undefined =>
-  isWebhook(call.operation) && hasEventId(call)
-    ? undefined
-    : 'If this is a webhook, its provider may repeat and reorder events';
-
-/** Providers deliver events at least once, so a repeated delivery must not change the tables again. */
-export const webhookDuplicateCheck = (call: SimulatedCall): ExplorationCheck =>
-  idempotencyCheck(call, doubtAbout(call));
 
 /** Returns a later time or sequence number of the same form. */
 function laterThan(value: unknown): unknown {
@@ -139,7 +112,6 @@ export const webhookOrderCheck =
 
     return {
       check: 'event-order',
-      doubt: doubtAbout(older),
       subject: older.operation.name,
       title: `${callDisplayName(older)} let an older event that arrived late overwrite a newer one`,
       calls: [newer, older],

@@ -23,7 +23,7 @@ function isLostWrite(
 
   const { row, field } = difference;
   if (race === undefined)
-    return ignoredCells?.some((cell) => cell.startsWith(`${row.table} ${field}=`)) === true;
+    return ignoredCells?.some((cell) => cell.table === row.table && cell.field === field) === true;
 
   const valuesIn = (trial: TrialObservation, sign: '+' | '-'): unknown[] =>
     comparison

@@ -4,6 +4,7 @@ import { type FindingIdentity, findingIdentityOf } from '../../report/identity.t
 import type { TrialComparator } from '../comparison.ts';
 import type { CheckResult, CheckViolation } from '../violation.ts';
 import { countOfDifferences, differencesBetween, placeOf, type ResultDifference } from './differences.ts';
+import { doubtAbout } from './doubts.ts';
 import { type Excuse, excuses } from './excuses.ts';
 import { rankOf, worstFirst } from './rank.ts';
 import { summarizeRow } from './row-summary.ts';
@@ -106,7 +107,7 @@ export function verdictOn(violation: CheckViolation, comparison: TrialComparator
   const excusedAs = (['residue', 'inherent', 'noise'] as const).find((kind) => kinds.includes(kind));
   const reasons = covered.map(({ place, excuse }) => `\`${place}\` may differ: ${excuse.evidence}`);
   const noise = excusedAs === 'noise' ? [...new Set(reasons)].sort() : undefined;
-  const doubt = noise?.join('. ') ?? violation.doubt;
+  const doubt = noise?.join('. ') ?? doubtAbout(violation, comparison);
 
   const { subject, hosts } = violation;
   const named = excusedAs === 'residue' ? { check: excusedAs, subject } : violation;

@@ -9,7 +9,7 @@ import {
 } from '../candidate.ts';
 import { faultRecoveryCheck, stalledCallCheck } from '../checks/faults.ts';
 import { idempotencyCheck } from '../checks/undisturbed.ts';
-import { mayDeliverEvent, webhookDuplicateCheck } from '../checks/webhooks.ts';
+import { mayDeliverEvent } from '../checks/webhooks.ts';
 import type { VisitedFaultPoint } from '../observation.ts';
 import { detectBestEffortWrites } from './control-runs.ts';
 import type { Stage } from './stage.ts';
@@ -33,9 +33,8 @@ export async function interrupt(stage: Stage, candidate: CandidateCall): Promise
   const { call, alone } = candidate;
   const { isIdempotent, method } = call.operation;
   const isAcceptedWrite = method !== 'GET' && alone.replies.every(isSuccessReply);
-  if (isAcceptedWrite && isIdempotent) await stage.run(idempotencyCheck(call), call);
-  else if (isAcceptedWrite && mayDeliverEvent(call, alone))
-    await stage.run(webhookDuplicateCheck(call), call);
+  const mayBeRepeated = isIdempotent || mayDeliverEvent(call, alone);
+  if (isAcceptedWrite && mayBeRepeated) await stage.run(idempotencyCheck(call), call);
 
   if (stage.allows('crash') || stage.allows('commit')) await detectBestEffortWrites(stage, candidate);
   for (const interruption of injectableFaultsOf(candidate)) {

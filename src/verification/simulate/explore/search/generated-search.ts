@@ -26,8 +26,7 @@ export class GeneratedCallSearch {
     this.#random = new Prng(seed);
   }
 
-  /** Resolves to whether it ended early, because it had a failure to report and had tried every operation. */
-  async run(): Promise<boolean> {
+  async run(): Promise<void> {
     const { source, coverage } = this.#search;
 
     for (let index = 0, idleWalks = 0; !this.#search.isOver(); index++) {
@@ -39,24 +38,14 @@ export class GeneratedCallSearch {
 
       const hasReachedAll = source.operations.every(({ name }) => coverage.hasSucceeded(name));
       const isExhausted = idleWalks >= this.#idleWalksAllowed(hasReachedAll) && !this.#frontier.next;
-      if (isExhausted) break;
-      if (this.#hasEnoughToReport() && (hasReachedAll || idleWalks > 0)) return true;
+      if (isExhausted) return;
     }
-    return false;
-  }
-
-  #hasEnoughToReport(): boolean {
-    const { source, findings, sessions } = this.#search;
-    return (
-      findings.hasFailureToReport &&
-      sessions.trials > limits.trialsPerOperationIfFailed * source.operations.length
-    );
   }
 
   async #followBranches(): Promise<void> {
     for (let count = 0; count < limits.branchesPerWalk; count++) {
       const branch = this.#frontier.next;
-      if (branch === undefined || this.#search.isOver() || this.#hasEnoughToReport()) return;
+      if (branch === undefined || this.#search.isOver()) return;
       await this.#walk(branch.walk, branch);
     }
   }
@@ -128,7 +117,6 @@ export class GeneratedCallSearch {
       const next = walk.choose(candidates);
       if (proposed.length === 0 || isOver()) return;
       if (next !== undefined) history.push(await stage.advance(next));
-      if (this.#hasEnoughToReport()) walk.shorten();
     }
   }
 

@@ -7,6 +7,8 @@ import { limits as runLimits } from '../../limits.ts';
 import { bareTableName } from '../../points.ts';
 import {
   type CandidateCall,
+  faultKindOfInterruption,
+  injectableFaultsOf,
   interleavingPointsOf,
   mayAffectPoints,
   writesAnyTable,
@@ -129,7 +131,7 @@ async function disturbTimers(
         if (rival.isWriter) await runDuringCall(stage, run, rival);
       });
     }
-    if (isNew && !isHeldAlready && stage.allows('crash')) await crash(stage, run);
+    if (isNew && !isHeldAlready) await interruptRun(stage, run);
   }
 }
 
@@ -156,9 +158,17 @@ async function runDuringCall(stage: Stage, run: CandidateCall, writer: Candidate
   await overlapBatch(stage, writer, run, 0);
 }
 
-async function crash(stage: Stage, { call, alone }: CandidateCall): Promise<void> {
-  const points = interleavingPointsOf(alone).filter(
-    ({ kind, visit, job }) => kind !== 'read' && visit === 1 && !job,
+/** Gives a run the faults that a call gets. The jobs that it starts are interrupted as jobs. */
+async function interruptRun(stage: Stage, run: CandidateCall): Promise<void> {
+  const interruptions = injectableFaultsOf(run).filter(
+    ({ point, fault }) => point.visit === 1 && !point.job && stage.allows(faultKindOfInterruption[fault]),
   );
-  for (const point of points) await stage.disturb(timerRecoveryCheck(call, point), point, call);
+
+  // A crash before a commit leaves what one after the previous point leaves. The other faults come last,
+  // because an error that the timer does not catch ends its checks.
+  const crashes = interruptions.filter(({ fault, point }) => fault === 'crash' && point.phase === 'after');
+  const others = interruptions.filter(({ fault }) => fault !== 'crash');
+
+  for (const interruption of [...crashes, ...others])
+    await stage.disturb(timerRecoveryCheck(interruption), interruption.point, run.call);
 }

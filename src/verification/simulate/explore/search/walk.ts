@@ -119,13 +119,6 @@ export class RandomWalk {
     return this.#stepsLeft <= 0 && this.#burst === undefined;
   }
 
-  /** Cancels the extra calls that the random walk may make beyond its normal length. */
-  shorten(): void {
-    this.#stepsLeft -= this.#newStepCount;
-    this.#newStepCount = 0;
-    this.#burst = undefined;
-  }
-
   /** The calls that change the state, and that a later walk could therefore begin with. */
   branchesOf(candidates: readonly CandidateCall[]): CandidateCall[] {
     return this.#isEntering
