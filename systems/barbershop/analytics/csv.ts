@@ -7,7 +7,7 @@ export const csvFormulaStartPattern = /^(\s*[=+\-@]|[\t\r\n])/;
 /** Some spreadsheets split at any of these separators, which would start a new cell inside a name. */
 export const csvOptions = { record_delimiter: '\r\n', quoted_match: /[,;\t\r\n]/ };
 
-interface DownloadResponse {
+export interface DownloadResponse {
   header(name: string, value: string): void;
 }
 

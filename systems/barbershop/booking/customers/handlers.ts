@@ -17,7 +17,6 @@ import { type BookingHandlers, nowMsOf } from '../context.ts';
 import { eraseGuests } from '../deletion.ts';
 import { notFoundError, wrongStateError } from '../errors.ts';
 import { closeOffer, dropHold } from '../holds.ts';
-import { RatingJob } from '../jobs.ts';
 import {
   moveAppointment,
   requestTransition,
@@ -27,6 +26,7 @@ import {
 } from '../lifecycle.ts';
 import { limits } from '../limits.ts';
 import { newOrder, orderToMove } from '../orders.ts';
+import { addRatings } from '../ratings.ts';
 import { fetchRoster, readCatalog } from '../shop/catalog.ts';
 import { requireStillOffered } from '../shop/conflicts.ts';
 import { appointmentTransitions } from '../states.ts';
@@ -166,18 +166,7 @@ export const customerHandlers = {
       if (given !== null) throw wrongStateError('You have rated this visit already.');
 
       await tx.updateTable('appointments').set({ stars }).where('id', '=', id).execute();
-      const totals = await tx
-        .insertInto('ratings')
-        .values({ employee_id: employeeId, sum: stars, count: 1 })
-        .onConflict((conflict) =>
-          conflict.column('employee_id').doUpdateSet((eb) => ({
-            sum: eb('ratings.sum', '+', stars),
-            count: eb('ratings.count', '+', 1),
-          })),
-        )
-        .returning(['employee_id as id', 'sum', 'count'])
-        .executeTakeFirstOrThrow();
-      await tx.enqueue(RatingJob, totals);
+      await addRatings(tx, employeeId, { sum: stars, count: 1 });
     }),
 
   setGuestLanguage: ({ language, ...access }, context) =>

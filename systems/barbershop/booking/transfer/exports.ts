@@ -1,5 +1,5 @@
 import { stringify } from 'csv-stringify/sync';
-import { asCsvDownload, csvOptions } from '../../analytics/csv.ts';
+import { asCsvDownload, csvOptions, type DownloadResponse } from '../../analytics/csv.ts';
 import { userLockKey } from '../../deletion/wire.ts';
 import { type Appointment, allAppointments, servicesOf } from '../appointments.ts';
 import type { BookingContext } from '../context.ts';
@@ -20,9 +20,7 @@ import { limits } from './limits.ts';
 import { guardText, joinList } from './wire.ts';
 import { ZoneClock } from './zone-clock.ts';
 
-type DownloadContext = BookingContext & {
-  readonly response: { header(name: string, value: string): void };
-};
+type DownloadContext = BookingContext & { readonly response: DownloadResponse };
 
 /** The cell of a row under each heading. */
 type Layout<Row> = Readonly<Record<string, (row: Row) => string | number | null | undefined>>;

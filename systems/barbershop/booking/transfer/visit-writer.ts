@@ -2,7 +2,7 @@ import type { Clock } from 'holdfast/host';
 import { must } from 'holdfast/std';
 import type { BookingTransaction } from '../appointments.ts';
 import { AppointmentChanged } from '../events.ts';
-import { RatingJob } from '../jobs.ts';
+import { addRatings } from '../ratings.ts';
 import { scheduleAppointmentReminder } from '../reminders.ts';
 import { importKeyOf } from './chairs.ts';
 import { type DirectoryEntry, newGuestIds } from './directory.ts';
@@ -63,20 +63,7 @@ export class VisitWriter {
 
   /** Adds the stars of the written visits to their barbers' ratings. */
   async finish(): Promise<void> {
-    for (const [employeeId, { sum, count }] of this.#ratings) {
-      const totals = await this.#tx
-        .insertInto('ratings')
-        .values({ employee_id: employeeId, sum, count })
-        .onConflict((conflict) =>
-          conflict.column('employee_id').doUpdateSet((eb) => ({
-            sum: eb('ratings.sum', '+', sum),
-            count: eb('ratings.count', '+', count),
-          })),
-        )
-        .returning(['employee_id as id', 'sum', 'count'])
-        .executeTakeFirstOrThrow();
-      await this.#tx.enqueue(RatingJob, totals);
-    }
+    for (const [employeeId, ratings] of this.#ratings) await addRatings(this.#tx, employeeId, ratings);
   }
 
   #countRating(employeeId: number, stars: number): void {
