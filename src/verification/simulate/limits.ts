@@ -5,6 +5,8 @@ export const limits = {
   programSeeds: 5,
   /** Instances that evaluate more modules than this, all together, are restarted as seldom as possible. */
   quickStartModulesMax: 2_000,
+  /** A cache of facts about SQL texts is emptied at this size. */
+  cachedStatementsMax: 2_000,
   instances: 2,
   instancesMax: 8,
   /** Faults are injected for this long after the workload has started. */

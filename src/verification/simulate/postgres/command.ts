@@ -2,6 +2,7 @@ import {
   stripSqlLiteralsAndComments,
   usesPlatformTables,
 } from '../../../storage/database/engines/index.ts';
+import { limits } from '../limits.ts';
 import { labelsOfCommand } from '../sql-labels.ts';
 import { type PostgresTimeoutChange, parsePostgresTimeoutMs } from './timeouts.ts';
 import { virtualizeSql } from './virtual-sql.ts';
@@ -26,7 +27,9 @@ export interface SqlCommand {
   readonly commits: boolean;
   readonly listens: boolean;
   readonly copiesFromClient: boolean;
-  /** Whether it is a read issued by Holdfast itself whose result depends only on the tables' contents. */
+  /** Whether its text only reads: it locks no row, and uses neither the clock nor an unknown function. */
+  readonly isPureRead: boolean;
+  /** Whether it is a pure read issued by Holdfast itself. */
   readonly isPoll: boolean;
   /** The names in its text, which label its fault points. `TableAccess` has what it really used. */
   readonly readTables: readonly string[];
@@ -42,11 +45,10 @@ const control = /(^|; ?)(begin|start|commit|end|rollback|abort|savepoint|release
 const pure = /\b(select|from|join|on|where|and|or|not|in|exists|as|min|max|count|sum|coalesce|cast) ?\(/g;
 const impure = /\w ?\(|;|\b(for|into|current_\w+|localtime\w*|pg_\w+)\b/;
 
-const cacheSizeMax = 2_000;
 const cache = new Map<string, SqlCommand>();
 
 export function analyzeSql(sql: string): SqlCommand {
-  if (cache.size >= cacheSizeMax) cache.clear();
+  if (cache.size >= limits.cachedStatementsMax) cache.clear();
   const command = cache.get(sql) ?? readCommand(sql);
   cache.set(sql, command);
   return command;
@@ -70,7 +72,8 @@ function readCommand(sql: string): SqlCommand {
     });
 
   const outline = stripSqlLiteralsAndComments(sql);
-  const isPureRead = outline.startsWith('select') && !impure.test(outline.replace(pure, ' '));
+  const isPureRead =
+    rewritten === sql && outline.startsWith('select') && !impure.test(outline.replace(pure, ' '));
 
   return {
     sql,
@@ -85,6 +88,7 @@ function readCommand(sql: string): SqlCommand {
     commits: /(^|; ?)(commit|end)\b/.test(outline),
     listens: /(^|; ?)listen\b/.test(outline),
     copiesFromClient: /^copy\b.*\bfrom stdin\b/.test(outline),
+    isPureRead,
     isPoll: isPureRead && usesPlatformTables(sql),
     ...labelsOfCommand(sql, outline),
   };

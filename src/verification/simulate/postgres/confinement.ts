@@ -1,5 +1,6 @@
 import { mapSqlSegments, stripSqlLiteralsAndComments } from '../../../storage/database/engines/index.ts';
 import { SimulationEscapeError } from '../../virtual-node/index.ts';
+import { limits } from '../limits.ts';
 
 const ownDatabase = /^(create|drop) database [^;]*;?$/;
 const otherServers = new RegExp(
@@ -19,6 +20,9 @@ const wholeServer = new RegExp(
   ].join('|'),
 );
 
+/** The statements that have been found safe on any server. */
+const harmless = new Set<string>();
+
 /** Like `stripSqlLiteralsAndComments`, but it also includes the code in dollar-quoted function bodies. */
 function deepOutlineOf(sql: string): string {
   const open = (text: string): string => text.replace(/^(\$\w*\$)([\s\S]*)\1$/, ';$2;');
@@ -31,6 +35,8 @@ function deepOutlineOf(sql: string): string {
  * itself.
  */
 export function sandboxSqlStatement(sql: string, isPrivateServer: boolean): string {
+  if (harmless.has(sql)) return sql;
+
   const outline = deepOutlineOf(sql);
   // CREATE and DROP DATABASE become no-ops: the program gets the simulation's database under any name.
   if (ownDatabase.test(outline)) return 'DO $$ BEGIN END $$';
@@ -43,10 +49,13 @@ export function sandboxSqlStatement(sql: string, isPrivateServer: boolean): stri
     );
   }
 
-  const global = isPrivateServer ? undefined : wholeServer.exec(outline)?.[0];
-  if (global !== undefined) {
+  const global = wholeServer.exec(outline)?.[0];
+  if (global !== undefined && !isPrivateServer) {
     const what = `ran SQL that changes the whole server (${global})`;
     throw new SimulationEscapeError(what, 'leave out `postgres`, so that a private server is used');
   }
+
+  if (harmless.size >= limits.cachedStatementsMax) harmless.clear();
+  if (global === undefined) harmless.add(sql);
   return sql;
 }

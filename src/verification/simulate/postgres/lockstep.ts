@@ -3,6 +3,7 @@ import { type VirtualEndpoint, virtualEpochMs } from '../../virtual-node/index.t
 import type { SimulationRunContext } from '../world.ts';
 import { RealPostgresDatabases } from './databases.ts';
 import { IdlePollResponseCache } from './polls.ts';
+import { ReadLockCache } from './read-locks.ts';
 import { PostgresSession } from './session.ts';
 import { encodePostgresStartupResponse, readStartupPacket } from './startup.ts';
 
@@ -19,6 +20,7 @@ export class LockstepPostgres {
   /** Whether the simulation started the server itself, in which case the server holds no real data. */
   readonly isPrivate: boolean;
   readonly #polls = new Map<string, IdlePollResponseCache>();
+  readonly #readLocks = new Map<string, ReadLockCache>();
 
   private constructor(url: string, isPrivate: boolean, startMs: number) {
     this.databases = new RealPostgresDatabases(url, startMs);
@@ -62,6 +64,12 @@ export class LockstepPostgres {
     const polls = this.#polls.get(database) ?? new IdlePollResponseCache();
     this.#polls.set(database, polls);
     return polls;
+  }
+
+  readLocksOf(database: string): ReadLockCache {
+    const locks = this.#readLocks.get(database) ?? new ReadLockCache();
+    this.#readLocks.set(database, locks);
+    return locks;
   }
 
   async deliverNotifications(database: string): Promise<void> {

@@ -32,24 +32,24 @@ export class PostgresStatementRunner {
 
   /**
    * Runs a statement once. After the result `blocked` it can be tried again. After `commit blocked` its
-   * transaction has been lost.
+   * transaction has been lost. `wallMs` is undefined for a statement that cannot read the clock.
    */
   async attempt(
     statement: PostgresWireStatement,
-    wallMs: number,
+    wallMs: number | undefined,
   ): Promise<PostgresMessage[] | 'blocked' | 'commit blocked'> {
     const { backend } = this;
     const { status } = backend;
     const isInTransaction = status === transactionStatus.open;
     const isGuarded = isInTransaction && !statement.isControl;
 
-    const preparations = [setVirtualClockSql(wallMs, !isInTransaction)];
+    const preparations = wallMs === undefined ? [] : [setVirtualClockSql(wallMs, !isInTransaction)];
     if (isGuarded && this.#hasSavepoint) preparations.push(`RELEASE ${savepoint}`);
     if (isGuarded) preparations.push(`SAVEPOINT ${savepoint}`);
     this.#hasSavepoint = isGuarded;
 
-    const prepared =
-      status === transactionStatus.failed ? undefined : backend.command(preparations.join(';'));
+    const needsPreparation = preparations.length > 0 && status !== transactionStatus.failed;
+    const prepared = needsPreparation ? backend.command(preparations.join(';')) : undefined;
     const [response] = await Promise.all([backend.send(statement.messages), prepared]);
 
     if (!isLockTimeout(response)) return response;

@@ -7,6 +7,7 @@ import { enginePostgresApplicationName } from './address.ts';
 import { sandboxSqlStatement } from './confinement.ts';
 import type { LockstepPostgres } from './lockstep.ts';
 import { FaultPointReporter } from './points.ts';
+import type { PlainLocks } from './read-locks.ts';
 import { type FindBlockingBackends, PostgresStatementRunner } from './runner.ts';
 import { type StartupMessage, sessionSetupSql } from './startup.ts';
 import { PostgresStatementReader, type PostgresWireStatement } from './statement.ts';
@@ -22,6 +23,7 @@ import {
   encodePostgresFatalError,
   encodeQueryMessage,
   type PostgresMessage,
+  postgresErrorField,
   postgresMessageTypeOf,
   transactionStatus,
 } from './wire.ts';
@@ -58,6 +60,8 @@ export class PostgresSession implements DatabaseConnection {
   readonly #statements: PostgresWireStatement[] = [];
   readonly #changedTables = new Set<string>();
   #runner: PostgresStatementRunner | undefined;
+  /** What the open transaction has locked so far. */
+  #locks: PlainLocks = [];
   #isRunning = false;
   #isListening = false;
   #isClosed = false;
@@ -155,6 +159,10 @@ export class PostgresSession implements DatabaseConnection {
     return this.#runner === undefined || this.#runner.backend.status === transactionStatus.idle;
   }
 
+  get #isObserved(): boolean {
+    return this.#world.isExplored && this.#world.fallible.has(this.client);
+  }
+
   #receive(bytes: Buffer): boolean {
     for (const statement of this.#reader.read(bytes)) {
       this.#statements.push(statement);
@@ -238,10 +246,19 @@ export class PostgresSession implements DatabaseConnection {
 
     const runner = await this.#connect();
     const wallMs = this.#world.universe.epochMs + this.#world.nowMs;
-    const isObserved = this.#world.isExplored && this.#world.fallible.has(this.client);
-    const attempt = () => runner.attempt(isObserved ? withReadProbe(statement) : statement, wallMs);
+    const isObserved = this.#isObserved;
+    const readLocks = this.#lockstep.readLocksOf(this.database);
+    const knownLocks = isObserved ? readLocks.recall(statement, this.#locks) : undefined;
+    // A plain read of tables that its transaction has already locked cannot wait, so it needs no savepoint.
+    const mayWait = knownLocks === undefined || knownLocks.length !== this.#locks?.length;
+    const attempt = () => {
+      if (!mayWait) return runner.backend.send(statement.messages);
+      if (knownLocks !== undefined) return runner.attempt(statement, undefined);
+      return runner.attempt(isObserved ? withReadProbe(statement) : statement, wallMs);
+    };
+
     const mayUnlock = statement.sql.includes('advisory_unlock');
-    const mayCloseCycle = isObserved && !wasIdle && !statement.isControl && !mayUnlock;
+    const mayCloseCycle = isObserved && mayWait && !wasIdle && !statement.isControl && !mayUnlock;
     const response = await (mayCloseCycle ? this.#lockstep.whileOthersWait(this, attempt) : attempt());
     if (response === 'commit blocked') return this.#raise('blockedCommit');
     if (response === 'blocked') return this.#block();
@@ -256,7 +273,8 @@ export class PostgresSession implements DatabaseConnection {
     const mayHaveEndedTransaction = statement.isControl && !wasIdle;
     if (mayHaveEndedTransaction || mayUnlock) this.#lockstep.wake(this.database);
 
-    return this.#end(response);
+    const hasFailed = postgresErrorField(response, 'code') !== undefined;
+    return this.#end(response, hasFailed ? undefined : knownLocks);
   }
 
   #block(): void {
@@ -282,10 +300,14 @@ export class PostgresSession implements DatabaseConnection {
     return this.#end(response);
   }
 
-  #end(messages: readonly PostgresMessage[]): void {
-    const { response, access: reported } = extractTableAccess(messages);
+  #end(messages: readonly PostgresMessage[], knownLocks?: PlainLocks): void {
+    const { response, access: reported, locks = knownLocks } = extractTableAccess(messages);
     const mayReadAnything = this.#statement.executions.some(({ command }) => command.isProcedural);
-    const access = { ...reported, mayReadAnything };
+    const access = { ...reported, read: locks ?? reported.read, mayReadAnything };
+
+    if (this.#isObserved)
+      this.#lockstep.readLocksOf(this.database).remember(this.#statement, this.#locks, locks);
+    this.#locks = this.#isIdle ? [] : locks;
 
     // Changes are noted again until their transaction has ended, because others see them only then.
     for (const table of access.changed) this.#changedTables.add(table);

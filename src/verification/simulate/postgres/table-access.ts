@@ -2,6 +2,7 @@
 // names those in which it changed a row. Both answers arrive as notices in the statement's own response, so
 // they cost no round trip.
 import type { TableAccess } from '../points.ts';
+import type { PlainLocks } from './read-locks.ts';
 import type { PostgresWireStatement } from './statement.ts';
 import {
   postgresClientMessageTypes as client,
@@ -20,14 +21,16 @@ const firstUserOid = 16_384;
 
 export const createTableAccessFunctionsSql = `
   CREATE PROCEDURE holdfast_sim.report_reads() LANGUAGE plpgsql AS $$ BEGIN
-    RAISE INFO USING ERRCODE = '${readCode}', MESSAGE = to_json(ARRAY(
-      SELECT relname FROM pg_class WHERE relkind IN ('r', 'p', 'm') AND oid = ANY (ARRAY(
+    RAISE INFO USING ERRCODE = '${readCode}', MESSAGE = (
+      SELECT json_build_object(
+        'tables', coalesce(json_agg(relname ORDER BY relname) FILTER (WHERE relkind <> 'v'), '[]'),
+        'arePlain', bool_and(relkind = 'r' AND NOT relhassubclass AND NOT relrowsecurity))
+      FROM pg_class WHERE relkind IN ('r', 'p', 'm', 'v') AND oid = ANY (ARRAY(
         SELECT relation FROM pg_locks
-        WHERE pid = pg_backend_pid() AND relation >= ${firstUserOid} AND mode <> 'SIReadLock'))
-      ORDER BY 1));
+        WHERE pid = pg_backend_pid() AND relation >= ${firstUserOid} AND mode <> 'SIReadLock')));
   END $$;
   CREATE FUNCTION holdfast_sim.report_change() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
-    RAISE INFO USING ERRCODE = '${changedCode}', MESSAGE = json_build_array(TG_TABLE_NAME);
+    RAISE INFO USING ERRCODE = '${changedCode}', MESSAGE = json_build_object('tables', ARRAY[TG_TABLE_NAME]);
     RETURN NULL;
   END $$`;
 
@@ -75,7 +78,13 @@ export function withReadProbe(statement: PostgresWireStatement): PostgresWireSta
   return { ...statement, messages: [...messages.slice(0, -1), ...ending] };
 }
 
-function reportedTables(message: PostgresMessage, code: string): string[] | undefined {
+interface TableReport {
+  readonly tables: readonly string[];
+  /** Whether no view, partition or policy is involved, through which a statement may reach further tables. */
+  readonly arePlain?: boolean | null;
+}
+
+function reportIn(message: PostgresMessage, code: string): TableReport | undefined {
   if (postgresMessageTypeOf(message) !== server.notice) return undefined;
 
   const fields = postgresMessageStringsOf(message);
@@ -87,20 +96,21 @@ function reportedTables(message: PostgresMessage, code: string): string[] | unde
 export function extractTableAccess(messages: readonly PostgresMessage[]): {
   response: PostgresMessage[];
   access: TableAccess;
+  locks: PlainLocks;
 } {
   const response: PostgresMessage[] = [];
   const changed = new Set<string>();
-  let read: string[] | undefined;
+  let read: TableReport | undefined;
 
   for (const message of messages) {
-    const changedTables = reportedTables(message, changedCode);
-    const lockedTables = reportedTables(message, readCode);
+    const change = reportIn(message, changedCode);
+    const locked = reportIn(message, readCode);
     const endsProbe = read !== undefined && postgresMessageTypeOf(message) === server.commandComplete;
 
-    if (changedTables !== undefined) {
-      for (const table of changedTables) changed.add(table);
-    } else if (lockedTables !== undefined) {
-      read = lockedTables;
+    if (change !== undefined) {
+      for (const table of change.tables) changed.add(table);
+    } else if (locked !== undefined) {
+      read = locked;
       const previous = response.at(-1);
       // In the extended protocol, the probe has its own ParseComplete and BindComplete.
       if (previous && postgresMessageTypeOf(previous) === server.bindComplete) response.splice(-2);
@@ -108,5 +118,7 @@ export function extractTableAccess(messages: readonly PostgresMessage[]): {
       response.push(message);
     }
   }
-  return { response, access: { read: read ?? [], changed: [...changed] } };
+
+  const access = { read: read?.tables ?? [], changed: [...changed] };
+  return { response, access, locks: read?.arePlain ? read.tables : undefined };
 }
