@@ -70,7 +70,7 @@ const platformFolder = new URL('../../', import.meta.url).pathname;
 const framesMax = 60;
 const timerFramesMax = 20;
 
-function stackFrames(countMax: number): string[] {
+export function stackFrames(countMax = framesMax): string[] {
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = countMax;
   const { stack = '' } = new Error();
@@ -99,11 +99,15 @@ export function timerCallFrames(): string[] {
 /**
  * Returns the innermost file and line of the application on the current stack, including awaiting callers.
  */
-export const applicationCallSite = (): string | undefined => callSiteAmong(applicationSiteOf);
+export const applicationCallSite = (): string | undefined =>
+  callSiteAmong(stackFrames(), applicationSiteOf);
 
 /** Returns the innermost of the frames for which `siteOf` gives a file and a line. */
-export function callSiteAmong(siteOf: (frame: string) => string | undefined): string | undefined {
-  const [inner, ...outer] = stackFrames(framesMax).flatMap((frame) => siteOf(frame) ?? []);
+export function callSiteAmong(
+  frames: readonly string[],
+  siteOf: (frame: string) => string | undefined,
+): string | undefined {
+  const [inner, ...outer] = frames.flatMap((frame) => siteOf(frame) ?? []);
   // Also name a caller, because the innermost line may be in a function that all queries share.
   const inOtherFile = outer.find((site) => site.split(':')[0] !== inner?.split(':')[0]);
   const caller = inOtherFile ?? outer.find((site) => site !== inner);

@@ -84,11 +84,14 @@ export class ExploredSystemState {
     );
 
     const restarts = this.mode.restarts === 'all' ? 'all' : undefined;
+    // Only the disturbed trial is reported with its lines.
+    const hasSites = this.mode.hasSites && this.mode.restarts !== 'disturbed';
     const observation =
       this.#serial.get(key)?.observation ??
       (await this.#sessions.observe(this.history, (trial) => perform(trial, actions), {
         ...this.mode,
         restarts,
+        hasSites,
       }));
     if (!this.#serial.has(key)) this.comparison.usage.learn(observation, this.history);
     this.#serial.set(key, { actions, observation });

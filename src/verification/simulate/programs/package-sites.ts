@@ -1,7 +1,7 @@
 // A product such as a CMS is installed as a package, so the lines that a finding names are in node_modules.
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { applicationSiteOf, callSiteAmong } from '../points.ts';
+import { applicationSiteOf, callSiteAmong, stackFrames } from '../points.ts';
 import { sourceFrameFinder } from './source-frames.ts';
 
 type SiteOfFrame = (frame: string) => string | undefined;
@@ -60,9 +60,13 @@ export function programSiteFinder(
   const ownSiteOf = cachedByFrame((frame) => applicationSiteOf(sourceOf(frame) ?? frame));
   const packageSiteOf = cachedByFrame(siteOf);
 
-  return (known) =>
-    callSiteAmong(ownSiteOf) ??
-    (known === undefined || isPackageSite(known) ? callSiteAmong(packageSiteOf) : undefined);
+  return (known) => {
+    const frames = stackFrames();
+    const hasOwnSite = known !== undefined && !isPackageSite(known);
+    return (
+      callSiteAmong(frames, ownSiteOf) ?? (hasOwnSite ? undefined : callSiteAmong(frames, packageSiteOf))
+    );
+  };
 }
 
 /** Most frames recur in every statement's stack, and the size of the program bounds their number. */
