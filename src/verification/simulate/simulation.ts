@@ -118,14 +118,18 @@ export class Simulation {
     };
     world.scheduler.after(500, waitForModules);
 
-    const run = new SimulationRun(world, this.#plan, this.#servers);
+    // A program's further instances would only load the same modules, and find the tables ready.
+    const all = this.#plan.programs;
+    const firsts = all.filter((each) => each === all.find(({ service }) => service === each.service));
+    const programs = this.#hasOnlyPrograms ? firsts : all;
+    const run = new SimulationRun(world, { ...this.#plan, programs }, this.#servers);
     // The clock is set back, so that leases from this start have expired when a seed begins.
     world.universe.epochMs -= 60_000;
     try {
       await run.start({ externals: this.#given.externals });
       isStarted = true;
-      this.#isSlowToStart =
-        this.#hasOnlyPrograms && world.universe.moduleCount > limits.quickStartModulesMax;
+      const moduleCount = (world.universe.moduleCount * all.length) / programs.length;
+      this.#isSlowToStart = this.#hasOnlyPrograms && moduleCount > limits.quickStartModulesMax;
       await run.inClient('The start of the services', () => run.client.sleep(limits.quietMs));
     } finally {
       listener?.[Symbol.dispose]();
