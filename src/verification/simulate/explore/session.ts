@@ -110,10 +110,10 @@ export class ExplorationSession {
   }
 
   /** Runs a call and appends it to the history. `recorded` is its result in an earlier session. */
-  async advance(call: SimulatedCall, recorded?: ExecutedCall): Promise<ExecutedCall> {
+  async advance(call: SimulatedCall, recorded?: ExecutedCall, isCareful = false): Promise<ExecutedCall> {
     const { mails } = this.run.simulated;
     const mailCount = mails().length;
-    const { replies, outside, trial } = await this.#play((each) => each.call(call), false);
+    const { replies, outside, trial } = await this.#play((each) => each.call(call), isCareful);
     this.expiring.learn(call, trial.points);
 
     const tables = await this.run.snapshot();

@@ -146,13 +146,13 @@ export class ExplorationSessionProvider {
   async advance(
     history: readonly ExecutedCall[],
     call: SimulatedCall,
-    isFresh: boolean,
+    { isFresh, isCareful }: Pick<TrialExecutionOptions, 'isFresh' | 'isCareful'>,
   ): Promise<ExecutedCall> {
     let reset: Reset = isFresh ? 'replay' : 'restore';
 
     for (;;) {
       const session: ExplorationSession = await this.#sessionAfter(history, reset);
-      const step = await session.run.inClient('A call', () => session.advance(call));
+      const step = await session.run.inClient('A call', () => session.advance(call, undefined, isCareful));
       const mayBeWorn = session.isPristine
         ? session.isWarm && isThrottledReply(step.reply)
         : !isSuccessReply(step.reply);

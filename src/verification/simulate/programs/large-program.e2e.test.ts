@@ -61,6 +61,25 @@ it.each(['1', '2'])(
   240_000,
 );
 
+it('lets the deferred work of the last call end before it restores the tables', async () => {
+  const { findings, raced } = await explore('1', {
+    schema: `CREATE TABLE notes (id serial PRIMARY KEY, is_new boolean DEFAULT true);
+      CREATE TABLE stamps (note_id int REFERENCES notes)`,
+    requests: [['POST /notes']],
+    routes: `route('POST /notes', async () => {
+        await query('SELECT FROM notes');
+        await query('INSERT INTO notes DEFAULT VALUES');
+        poll();
+      });
+      async function poll() {
+        const notes = await query('UPDATE notes SET is_new = false WHERE is_new RETURNING id');
+        await require('timers/promises').setTimeout(300);
+        for (const { id } of notes) await query('INSERT INTO stamps VALUES ($1)', id);
+      }`,
+  });
+  expect({ findings, raced }).toEqual({ findings: [], raced: ['POST /notes'] });
+}, 240_000);
+
 it('races two different writes of a program that is slow to start', async () => {
   const { findings, stderr } = await explore('1', {
     schema: "CREATE TABLE users (name text, city text); INSERT INTO users VALUES ('', '')",

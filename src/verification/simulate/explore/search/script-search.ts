@@ -94,13 +94,16 @@ interface Survey {
   readonly stages: Stage[];
 }
 
-async function surveyUntilSettled(search: SearchContext, script: CallScript): Promise<Survey> {
-  const { timing } = search.sessions;
-  const successCountOf = (history: readonly ExecutedCall[]): number =>
-    history.filter(({ reply }) => isSuccessReply(reply)).length;
+const successCountOf = (steps: readonly Pick<ExecutedCall, 'reply'>[]): number =>
+  steps.filter(({ reply }) => isSuccessReply(reply)).length;
 
-  const quietMs = timing.quietMs(false);
-  let history = await replay(search, script);
+async function surveyUntilSettled(search: SearchContext, script: CallScript): Promise<Survey> {
+  const { timing, isSlowToStart } = search.sessions;
+
+  let quietMs = timing.quietMs(false);
+  let history = await (isSlowToStart ? replayAtBestPace : replay)(search, script);
+  if (isSlowToStart) quietMs = timing.quietMs(false);
+
   if (await search.sessions.includeExpiringState()) history = await replay(search, script);
   if (search.sessions.run?.usesRedis) await observeFirstRead(search, history);
   let result = await survey(search, script, history);
@@ -119,8 +122,29 @@ async function surveyUntilSettled(search: SearchContext, script: CallScript): Pr
   return result;
 }
 
+/**
+ * Learns of deferred work before the survey. That saves a second survey, and keeps the tables from being
+ * restored under instances that are still busy with the last call.
+ */
+async function replayAtBestPace(search: SearchContext, script: CallScript): Promise<ExecutedCall[]> {
+  const { sessions } = search;
+  const patient = await replay(search, script, { waitsAfterWrites: true });
+  if (successCountOf(patient) >= successCountOf(script.steps)) return patient;
+
+  sessions.timing.isHurried = true;
+  const hurried = await replay(search, script);
+  await sessions.close();
+
+  sessions.timing.isHurried = successCountOf(patient) < successCountOf(hurried);
+  return sessions.timing.isHurried ? hurried : patient;
+}
+
 /** Makes the calls in their order, with no trial between them. */
-async function replay(search: SearchContext, script: CallScript): Promise<ExecutedCall[]> {
+async function replay(
+  search: SearchContext,
+  script: CallScript,
+  { waitsAfterWrites = false } = {},
+): Promise<ExecutedCall[]> {
   const history: ExecutedCall[] = [];
 
   await search.guard(history, async () => {
@@ -132,7 +156,9 @@ async function replay(search: SearchContext, script: CallScript): Promise<Execut
         await stage.inspect(),
       );
       if (call === undefined) return;
-      history.push(await search.sessions.advance(history, call, false));
+
+      const isCareful = waitsAfterWrites && call.operation.method !== 'GET';
+      history.push(await search.sessions.advance(history, call, { isCareful }));
     }
   });
   return history;

@@ -120,7 +120,7 @@ export class Stage {
 
   /** Runs a call, and returns it as the next step of the history. */
   advance(call: SimulatedCall): Promise<ExecutedCall> {
-    return this.search.sessions.advance(this.history, call, this.stateFor(call).mode.isFresh === true);
+    return this.search.sessions.advance(this.history, call, this.stateFor(call).mode);
   }
 
   /** Runs checks within an operation's share of the budget. */
