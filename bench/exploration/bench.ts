@@ -8,8 +8,6 @@ import { unusedRowCount, writeGiftCardProject } from './gift-cards.ts';
 const current = join(import.meta.dirname, '../..');
 const released = process.env.HOLDFAST_BENCH_RELEASED;
 const rounds = 2;
-/** The release does not finish beside the unused rows, so it is stopped. */
-const releasedBudgetS = 20;
 
 const correct = ['--program', 'correct.js', '--schema', 'small.sql'];
 const buggy = ['--program', 'buggy.js', '--schema', 'small.sql'];
@@ -27,25 +25,25 @@ export function benchExploration(): void {
 }
 
 function compare(folder: string): void {
-  const lines = ['| | CPU, s | CPU of 0.4.0, s |', '|---|---:|---:|'];
-  const measure = (name: string, flags: string[], releasedFlags = flags) => {
-    const runs = Array.from({ length: rounds }, () => simulate(folder, current, flags));
-    const ownS = Math.min(...runs.map(({ cpuS }) => cpuS));
-    const old = released === undefined ? undefined : simulate(folder, resolve(released), releasedFlags);
-    const oldText = old && `${old.isStopped ? 'over ' : ''}${old.cpuS.toFixed(1)}`;
-    lines.push(`| ${name} | ${ownS.toFixed(1)} | ${oldText ?? 'not measured'} |`);
-    return { ownS, releasedS: old?.cpuS };
+  const lines = ['| | CPU, s | CPU of 0.5.0, s |', '|---|---:|---:|'];
+  const measure = (name: string, flags: string[]) => {
+    const ownRuns: number[] = [];
+    const releasedRuns: number[] = [];
+    for (let round = 0; round < rounds; round++) {
+      ownRuns.push(cpuSecondsOf(folder, current, flags));
+      if (released !== undefined) releasedRuns.push(cpuSecondsOf(folder, resolve(released), flags));
+    }
+
+    const ownS = Math.min(...ownRuns);
+    const releasedS = released === undefined ? undefined : Math.min(...releasedRuns);
+    lines.push(`| ${name} | ${ownS.toFixed(1)} | ${releasedS?.toFixed(1) ?? 'not measured'} |`);
+    return { ownS, releasedS };
   };
 
-  if (released !== undefined) simulate(folder, resolve(released), [...correct, '--seeds', '0']);
   const passing = measure('the correct program', correct);
   measure('the correct program, without random seeds', [...correct, '--seeds', '0']);
   const small = measure('the program with its bug', buggy);
-  const large = measure('the bug beside unused rows', withRows, [
-    ...withRows,
-    '--budget',
-    String(releasedBudgetS),
-  ]);
+  const large = measure('the bug beside unused rows', withRows);
 
   const targets = [
     atMost(
@@ -56,7 +54,7 @@ function compare(folder: string): void {
   ];
   if (passing.releasedS !== undefined)
     targets.push(
-      atMost('CPU for the correct program / that of 0.4.0', passing.ownS / passing.releasedS, 0.5),
+      atMost('CPU for the correct program / that of 0.5.0', passing.ownS / passing.releasedS, 1.25),
     );
 
   writeBenchmarkReport('exploration', [
@@ -69,7 +67,7 @@ function compare(folder: string): void {
 const atMost = (name: string, ratio: number, ratioMax: number): string =>
   formatBenchmarkTarget(`${name} at most ${ratioMax}`, ratio <= ratioMax, ratio.toFixed(2));
 
-function simulate(folder: string, checkout: string, flags: string[]): { cpuS: number; isStopped: boolean } {
+function cpuSecondsOf(folder: string, checkout: string, flags: string[]): number {
   const command = [process.execPath, join(checkout, 'src/cli/bin.mjs'), 'simulate', ...flags];
   const { stdout, stderr } = spawnSync(
     'bash',
@@ -87,19 +85,17 @@ function simulate(folder: string, checkout: string, flags: string[]): { cpuS: nu
   );
 
   const { passed, exploration } = JSON.parse(stdout || '{}');
-  const isStopped = flags.includes('--budget') && !exploration?.isComplete;
   const hasRace = exploration?.findings.some(({ check }: { check: string }) => check === 'race');
   const isRight = flags.includes('correct.js') ? passed : hasRace;
-  if (!isRight && !isStopped) throw new Error(`${command.join(' ')} gave the wrong result: ${stderr}`);
+  if (!isRight) throw new Error(`${command.join(' ')} gave the wrong result: ${stderr}`);
 
   const times = stderr.trim().split('\n').at(-1) ?? '';
-  return { cpuS: times.split(' ').reduce((sum, text) => sum + Number(text), 0), isStopped };
+  return times.split(' ').reduce((sum, text) => sum + Number(text), 0);
 }
 
 const method = [
   '`npm run bench -- exploration`. The command runs with its defaults, which are 5 random seeds after a',
-  'passing exploration, and 100 in 0.4.0. CPU time includes the workers and their PostgreSQL servers.',
-  `This version has the best of ${rounds} runs, the first of which fills its compile cache.`,
-  '`HOLDFAST_BENCH_RELEASED` names an installed checkout of 0.4.0, which runs once with a warm cache,',
-  `and beside the unused rows with a budget of ${releasedBudgetS} s.`,
+  'passing exploration. CPU time includes the workers and their PostgreSQL servers.',
+  '`HOLDFAST_BENCH_RELEASED` names an installed checkout of 0.5.0. The versions take turns, and each has',
+  `the best of ${rounds} runs, the first of which fills its compile cache.`,
 ];
