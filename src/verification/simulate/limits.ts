@@ -38,7 +38,7 @@ export const limits = {
   /** A shorter timeout only yields to other work, and is never paused. */
   timerMsMin: 50,
   /** After a timer has expired in one instance, it waits for this long in the others. */
-  timerTurnMsMax: 200,
+  timerTurnMsMax: 800,
   /** How long a generated call waits for the first item of a stream. */
   streamWaitMs: 200,
   /** The part of a time budget that exploration may use. */

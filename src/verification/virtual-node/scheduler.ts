@@ -90,6 +90,9 @@ export class VirtualTimeScheduler {
       this.#goal = { isReached: () => isSettled, endMs: this.nowMs + timeoutMs, end };
       this.#continue();
     });
+
+    // Node reports unhandled rejections only when a turn of the event loop ends.
+    await new Promise((resolve) => setImmediate(resolve));
     this.throwIfFailed();
     return isSettled ? { value: await promise } : undefined;
   }

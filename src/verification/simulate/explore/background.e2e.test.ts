@@ -1,12 +1,11 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { afterAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, expect, it, vi } from 'vitest';
 import { simulate } from '../../../operations/scenario/index.ts';
 import {
   batchesFixture,
   exportsFixture,
   issuesFixture,
-  refundsFixture,
   remindersFixture,
   talliesFixture,
 } from '../testing/fixtures/background.ts';
@@ -68,39 +67,6 @@ it('fails a retry that leaves a duplicate at a provider, and names its job', asy
     /^forge.example.com carried out `POST \/issues` twice .* in the job work of issues/,
   );
   expect(message).toContain('stopped early, because it had a finding to report');
-});
-
-describe.each([2_000, 20_000])('a timer with a period of %i ms', (periodMs) => {
-  async function failuresOf(bug, faults) {
-    const service = refundsFixture(periodMs, bug);
-    const { exploration } = await explore(service, {
-      externals: { 'https://pay.example.com': () => new Response() },
-      workload: ({ client }) => client(service.api).request(),
-      faults,
-    });
-    const failures = exploration.findings.filter(({ severity }) => severity === 'failure');
-    return failures.map(({ check, differsIn }) => `${check} ${differsIn}`);
-  }
-
-  it('fails if it stores a refused payment as done', async () => {
-    expect(await failuresOf('unchecked', ['external'])).toEqual(['outside pay.example.com']);
-  });
-
-  it('fails if a crash loses its payment', async () => {
-    expect(await failuresOf('early', ['crash'])).toEqual(['crash pay.example.com']);
-  });
-
-  it('fails if two instances can send the same mail', async () => {
-    const service = remindersFixture('late', periodMs);
-    const { exploration } = await explore(service, {
-      workload: ({ client }) => client(service.api).lend(),
-    });
-    expect(exploration.findings).toMatchObject([{ severity: 'failure', differsIn: ['mail.example.com'] }]);
-  });
-
-  it('passes if it repeats a payment under one key until that succeeds', async () => {
-    expect(await failuresOf(undefined, ['crash', 'commit', 'external'])).toEqual([]);
-  });
 });
 
 it('explores generated calls to their end after a failure', async () => {

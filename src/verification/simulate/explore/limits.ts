@@ -109,6 +109,9 @@ export const limits = {
   timerSamples: 3,
   /** How long a timer that the explorer has fired runs before the next one. */
   timerTurnMs: 200,
+  /** How many timeouts in a row are followed to a scheduler's next run, and how long each must be. */
+  rearmingsMax: 40,
+  dividedWaitMsMin: 3_600_000,
 
   /**
    * The age at which a running system is restarted, because its rows expire and finished timers accumulate.

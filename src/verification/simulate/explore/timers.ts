@@ -60,9 +60,13 @@ export async function expireTimer(
     const others = pending();
     if (await expire(run, timeout)) continue;
 
-    // A scheduler that follows the calendar only sets its timeout again, unless the time is right.
-    const next = pending().find((each) => !others.includes(each));
-    if (next !== undefined) await expire(run, next, next.dueMs - next.process.wallMs());
+    // A scheduler that follows the calendar only sets its timeout again, unless the time is right. It may
+    // divide a long wait into several timeouts.
+    for (let count = 0; count < limits.rearmingsMax; count++) {
+      const next = pending().find((each) => !others.includes(each));
+      if (next === undefined || (await expire(run, next, next.dueMs - next.process.wallMs()))) break;
+      if (next.delayMs < limits.dividedWaitMsMin) break;
+    }
   }
 }
 

@@ -7,7 +7,7 @@ import type { TrialObservation } from './observation.ts';
 const textOf = ({ detail = '' }: FaultPoint): string =>
   detail.replace(/ -- .*|\n\d+ rows?$/s, '').replace(/[\w-]*\d[\w-]*/g, '');
 
-const statementOf = (point: FaultPoint): string => `${describeFaultPoint(point)} ${textOf(point)}`;
+export const statementOf = (point: FaultPoint): string => `${describeFaultPoint(point)} ${textOf(point)}`;
 
 /** Tracks the work that the application does on its own timers, without being called. */
 export class TimerDrivenWriteTracker {

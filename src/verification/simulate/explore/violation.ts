@@ -2,7 +2,7 @@
 
 import type { SimulatedCall } from '../calls/call.ts';
 import type { ExplorationCheckName } from '../report/finding.ts';
-import type { TrialObservation, VisitedFaultPoint } from './observation.ts';
+import type { ExternalApiEffect, TrialObservation, VisitedFaultPoint } from './observation.ts';
 
 /**
  * What happened to the calls. An `attempt` was interrupted or refused, a `delivery` was repeated, and in an
@@ -70,8 +70,10 @@ export interface CheckViolation {
   readonly ignoredCells?: readonly IgnoredCell[] | undefined;
   /** For a timer that crashed: the tables to which each of its runs adds rows. */
   readonly growingTables?: readonly string[] | undefined;
-  /** For a crash that left the right rows: the outside requests that were never sent. */
-  readonly lostRequests?: readonly string[] | undefined;
+  /** Set if the violation consists in these requests, which were never sent. */
+  readonly lostRequests?: readonly ExternalApiEffect[] | undefined;
+  /** Whether the clock has made the work due, and not a call. */
+  readonly isDueLater?: boolean | undefined;
   /** For a fault: the outside requests whose results the call had not yet stored. */
   readonly unstoredRequests?: readonly string[] | undefined;
   /** For a burst of calls: whether some of them hung. */

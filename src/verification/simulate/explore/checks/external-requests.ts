@@ -2,6 +2,7 @@ import { jsonLeavesOf, stringifyLeniently } from '../../calls/values.ts';
 import { isPaymentRequest, nameEndsWith, nameHas, nameIs, resourceOf } from '../../names.ts';
 import type { TrialComparator } from '../comparison.ts';
 import type { ExternalApiEffect, TrialObservation } from '../observation.ts';
+import { multisetDifference } from '../observation.ts';
 import type { AllowedTrialResults, CheckViolation } from '../violation.ts';
 
 /**
@@ -95,4 +96,22 @@ export function presumedRepeatViolation(
 
   const title = `${effect.host} got \`${effect.request}\` twice, with the same body, when ${violation.title}`;
   return { ...violation, title, hosts: [effect.host], check: 'repeated-request' };
+}
+
+/** Equal for requests with one host, method and path, apart from the ids in it. */
+export const requestKindOf = ({ host, request }: Pick<ExternalApiEffect, 'host' | 'request'>): string =>
+  `${host} ${request
+    .split('?', 1)
+    .join()
+    .replace(/[^/]*\d[^/]*/g, '')}`;
+
+/** Returns the requests of an undisturbed trial for which the disturbed one has none of the same kind. */
+export function lostRequestsOf(
+  comparison: TrialComparator,
+  found: TrialObservation,
+  usual: TrialObservation,
+): ExternalApiEffect[] {
+  const hosts = comparison.requests(usual).map(({ table }) => table);
+  const compared = usual.outside.filter(({ host }) => hosts.includes(host));
+  return multisetDifference(compared, found.outside, requestKindOf);
 }

@@ -18,6 +18,7 @@ import {
   type VisitedFaultPoint,
 } from '../observation.ts';
 import type { ExploredSystemState } from '../state.ts';
+import { isDeadlineExpiryCall } from '../timers.ts';
 import type { ExplorationTrial, FaultInjector } from '../trial.ts';
 import type { AllowedTrialResults, CheckViolation } from '../violation.ts';
 import {
@@ -27,7 +28,7 @@ import {
   type ExplorationCheck,
   unfinishedWorkViolation,
 } from './check.ts';
-import { presumedRepeatViolation, repeatedRequestViolation } from './external-requests.ts';
+import { lostRequestsOf, presumedRepeatViolation, repeatedRequestViolation } from './external-requests.ts';
 import { abandonedWrites, misjudgedOutcome } from './outside-failures.ts';
 
 /** Checks that a briefly stalled call has its usual effect, unless it reports a failure to its caller. */
@@ -247,7 +248,7 @@ async function restartControls(
 /** Compares the rows and the requests of a call that has recovered. */
 function differencesAfterRecovery(
   comparison: TrialComparator,
-  { fault }: CallInterruptionFault,
+  { call, fault }: CallInterruptionFault,
   violation: Omit<CheckViolation, 'check'>,
   once: TrialObservation,
 ): (CheckViolation | undefined)[] {
@@ -260,7 +261,11 @@ function differencesAfterRecovery(
 
   const losses = matches.map(([, other]) => lostWorkOf(comparison, found, other, once));
   if (losses.every((loss) => loss === 'job' || loss === 'request')) {
-    return isOutside ? [] : [{ ...crash, disturbance: losses.includes('job') ? undefined : 'attempt' }];
+    if (isOutside) return [];
+    if (losses.includes('job')) return [crash];
+
+    const lostRequests = matches.flatMap(([, other]) => lostRequestsOf(comparison, found, other));
+    return [{ ...crash, disturbance: 'attempt', lostRequests, isDueLater: isDeadlineExpiryCall(call) }];
   }
 
   // If there was no retry and no earlier commit, only a rerun of the transaction can have repeated the

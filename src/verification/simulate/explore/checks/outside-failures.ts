@@ -6,6 +6,7 @@ import { symmetricDifferenceOf, type TrialComparator } from '../comparison.ts';
 import type { TrialObservation, VisitedFaultPoint } from '../observation.ts';
 import type { ExploredSystemState } from '../state.ts';
 import type { CheckViolation } from '../violation.ts';
+import { lostRequestsOf, requestKindOf } from './external-requests.ts';
 
 /** A trial in which an outside request of `call` failed at `point`, and the same call without that fault. */
 export interface OutsideFailure {
@@ -38,8 +39,9 @@ export async function misjudgedOutcome(
 function takenForSuccess(comparison: TrialComparator, failure: OutsideFailure): CheckViolation | undefined {
   const { point, once, violation } = failure;
   const { found } = violation;
+  const failedKind = requestKindOf({ host: point.tables.join(), request: point.detail ?? '' });
   const isLost =
-    comparison.requests(found).length < comparison.requests(once).length &&
+    lostRequestsOf(comparison, found, once).map(requestKindOf).includes(failedKind) &&
     found.timers.length <= once.timers.length;
   const hasNoticed = symmetricDifferenceOf(comparison.rows(found), comparison.rows(once)).length > 0;
   if (!isLost || hasNoticed || !looksLike(comparison, failure, once)) return undefined;

@@ -1,4 +1,4 @@
-import { isReplyOutcomeUnknown, isSuccessReply } from '../../calls/call.ts';
+import { isReplyOutcomeUnknown, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
 import { isBackgroundWorkCommit, isPlatformTable } from '../../points.ts';
 import { hasDeadlock } from '../../report/describe.ts';
 import { backgroundPointsOf } from '../candidate.ts';
@@ -57,7 +57,11 @@ export const serializabilityCheck = (race: ConcurrentCallPair): ExplorationCheck
     if (Object.values(serial).some(isBroken)) return;
 
     const found = await overlap(state, race, serial, waitMs);
-    yield* violationsIn(state, race, serial, found, waitMs);
+    const waitLonger = isApplicationTimerCall(held)
+      ? () => raceBeforeNextRun(state, race, serial)
+      : undefined;
+    for await (const violation of violationsIn(state, race, serial, found, waitMs))
+      yield violation?.check === 'race' ? { ...violation, waitLonger } : violation;
     if (waitMs > 0) return;
 
     for (let attempt = 1; attempt < race.attempts; attempt++)
@@ -72,18 +76,35 @@ export const serializabilityCheck = (race: ConcurrentCallPair): ExplorationCheck
     yield* violationsIn(state, race, serial, await overlap(state, race, serial, stallMs), stallMs);
   };
 
+/** Repeats the race of a timer, whose next run may finish what the held run has missed. */
+async function* raceBeforeNextRun(
+  state: ExploredSystemState,
+  race: ConcurrentCallPair,
+  { otherAlone }: SerialResults,
+): AsyncIterable<CheckViolation | undefined> {
+  const { held, other } = race;
+  const serial = {
+    heldAlone: await state.serial(held, held),
+    otherAlone,
+    heldFirst: await state.serial(held, [other, 1], held),
+    otherFirst: await state.serial(other, [held, 1], held),
+  };
+  yield* violationsIn(state, race, serial, await overlap(state, race, serial, 0, held), 0);
+}
+
 function overlap(
   state: ExploredSystemState,
   race: ConcurrentCallPair,
   { otherAlone }: SerialResults,
   stallMs: number,
+  afterwards?: SimulatedCall,
 ): Promise<TrialObservation> {
   const { held, other, point, instance } = race;
   const hasBackground = other.operation.isTimer || otherAlone.points.some(isBackgroundWorkCommit);
   const areBothInBackground =
     point.isAfterResponse && point.kind === 'read' && backgroundPointsOf(otherAlone).length > 0;
 
-  return state.observe((trial) => {
+  return state.observe(async (trial) => {
     trial.plan(point, async (process, { label }) => {
       // Roll the transaction back before pausing it, so that it holds no locks. Its retry then acts like a
       // transaction that began late.
@@ -96,7 +117,11 @@ function overlap(
       else if (areBothInBackground) await trial.sleep(trial.quietMs);
       trial.tell(process, `lets ${held.operation.name} go on`);
     });
-    return trial.call(held);
+    await trial.call(held);
+
+    // No response shows the end of a timer's run, so its rest gets as long as a whole run does.
+    if (isApplicationTimerCall(held)) await trial.wait(limits.stallMs);
+    if (afterwards !== undefined) await trial.call(afterwards);
   });
 }
 

@@ -1,17 +1,12 @@
 // Checks of a timer's run. A run may be skipped or cut short, so each result is taken after a later run.
 
 import { isReplyOutcomeUnknown, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
-import type { TrialComparator } from '../comparison.ts';
+import type { ComparisonScope } from '../comparison.ts';
 import { limits } from '../limits.ts';
-import {
-  type ExternalApiEffect,
-  multisetDifference,
-  type TrialObservation,
-  type VisitedFaultPoint,
-} from '../observation.ts';
-import type { AllowedTrialResults } from '../violation.ts';
+import type { TrialObservation, VisitedFaultPoint } from '../observation.ts';
+import type { AllowedTrialResults, CheckViolation } from '../violation.ts';
 import { callDisplayName, describeFaultLocation, differingTables, type ExplorationCheck } from './check.ts';
-import { repeatedRequestViolation } from './external-requests.ts';
+import { lostRequestsOf, repeatedRequestViolation } from './external-requests.ts';
 import {
   type CallInterruptionFault,
   describeInterruption,
@@ -53,31 +48,27 @@ export const timerRecoveryCheck = (interruption: CallInterruptionFault): Explora
       return;
     }
 
-    const differs = (): boolean => differingTables(comparison, found, allowed, 'work', 'rows').length > 0;
-    if (differs()) allowed.push(['running it later', await state.serial(waitMs)]);
+    const differsIn = (scope: ComparisonScope): boolean =>
+      differingTables(comparison, found, allowed, scope, 'rows').length > 0;
+    if (differsIn('work')) allowed.push(['running it later', await state.serial(waitMs)]);
 
-    const crash = {
+    const crash: CheckViolation = {
       ...violation,
       check: 'crash',
       title: `${title}, and no later run put that right`,
-    } as const;
-    if (differs()) {
-      yield {
-        ...crash,
-        disturbance: 'attempt',
-        separateRequests: ['extra', 'missing'],
-        growingTables: growingTablesOf(firstRun, once),
-      };
-    }
+      disturbance: 'attempt',
+      growingTables: growingTablesOf(firstRun, once),
+    };
+    const inRows: CheckViolation = { ...crash, separateRequests: ['extra', 'missing'] };
+    if (differsIn('core')) yield inRows;
     yield repeatedRequestViolation(comparison, violation, allowed, false);
 
-    const lost = lostRequestsOf(comparison, found, firstRun);
-    if (lost.length > 0)
-      yield {
-        ...crash,
-        hosts: lost.map(({ host }) => host),
-        lostRequests: lost.map(({ request }) => request),
-      };
+    const lostRequests = lostRequestsOf(comparison, found, firstRun);
+    const isDueLater = state.history.some(({ call }) => call.operation.movesClock);
+    if (lostRequests.length > 0)
+      yield { ...crash, hosts: lostRequests.map(({ host }) => host), lostRequests, isDueLater };
+
+    if (differsIn('work')) yield inRows;
   };
 
 function growingTablesOf(firstRun: TrialObservation, allRuns: TrialObservation): string[] {
@@ -86,20 +77,6 @@ function growingTablesOf(firstRun: TrialObservation, allRuns: TrialObservation):
   return Object.keys(allRuns.added).filter(
     (table) => !(table in allRuns.removed) && sizeOf(allRuns, table) > sizeOf(firstRun, table),
   );
-}
-
-/** Returns the requests of one undisturbed run to each host that got fewer in the whole trial. */
-function lostRequestsOf(
-  comparison: TrialComparator,
-  found: TrialObservation,
-  firstRun: TrialObservation,
-): ExternalApiEffect[] {
-  const hostsOf = (trial: TrialObservation): string[] =>
-    comparison.requests(trial).map(({ table }) => table);
-  const lacking = multisetDifference(hostsOf(firstRun), hostsOf(found));
-
-  const unsent = multisetDifference(firstRun.outside, found.outside, ({ request }) => request);
-  return unsent.filter(({ host }) => lacking.includes(host));
 }
 
 /** Checks that a call does not act on what it read before a timer ran, and that the timer spares its rows. */

@@ -24,8 +24,16 @@ const lostToken: Doubt = ({ unstoredRequests = [] }) => {
   return 'A token that a provider has just exchanged can be lost, which may be unavoidable';
 };
 
-const lostMessage: Doubt = ({ check, hosts, lostRequests = [] }) => {
-  if (check !== 'crash' || hosts === undefined || lostRequests.some(isPaymentRequest)) return undefined;
+const lostReminder: Doubt = ({ isDueLater, lostRequests = [] }) => {
+  const losesPayment = lostRequests.some(({ request }) => isPaymentRequest(request));
+  if (!isDueLater || lostRequests.length === 0 || losesPayment) return undefined;
+
+  return 'A crash can lose a request that is due at a certain time, which is right only if it is best effort';
+};
+
+/** The retry of the call has sent its own message. */
+const lostMessage: Doubt = ({ check, hosts, lostRequests }) => {
+  if (check !== 'crash' || hosts === undefined || lostRequests !== undefined) return undefined;
 
   return 'A crash can lose a message that no job sends, which is right only if it is best effort';
 };
@@ -91,6 +99,7 @@ const largePool: Doubt = ({ check, hasHung }) => {
 
 const doubts: readonly Doubt[] = [
   lostToken,
+  lostReminder,
   lostMessage,
   unnoticedFailure,
   unresolvedOutcome,

@@ -20,6 +20,8 @@ import type { AllowedTrialResults, ConcurrentCallPair, ObservedRace, SerialResul
 import { textsIn } from './credentials.ts';
 import { differencesBetween, type ResultDifference } from './differences.ts';
 
+const roundingErrorMax = 1e-9;
+
 export const allSucceed = ({ replies }: TrialObservation): boolean => replies.every(isSuccessReply);
 
 export function respondSerially(
@@ -138,9 +140,10 @@ export function gaveWay(
 export function hasAdapted(
   comparison: TrialComparator,
   race: ConcurrentCallPair,
-  { heldAlone, otherFirst }: SerialResults,
+  serial: SerialResults,
   found: TrialObservation,
 ): boolean {
+  const { heldAlone, otherFirst } = serial;
   const { points } = heldAlone;
   const index = points.findIndex(
     ({ label, visit }) => label === race.point.label && visit === race.point.visit,
@@ -151,7 +154,7 @@ export function hasAdapted(
     points.slice(0, index + 1).some(isBackgroundWorkCommit);
   if (!isInBackground) return false;
 
-  // Before its first commit, work may skip rows, but must insert none that the other call has ruled out.
+  // Before its first commit, work may skip rows, but must add nothing that the other call has ruled out.
   const insertedBy = (trial: TrialObservation): string[] =>
     comparison
       .rows(trial, 'core')
@@ -160,6 +163,7 @@ export function hasAdapted(
   const ruledOut = multisetDifference(insertedBy(found), insertedBy(otherFirst));
   const hasBegun = points.slice(0, index + 1).some(({ kind }) => kind !== 'read');
   if (!hasBegun && ruledOut.some((row) => insertedBy(heldAlone).includes(row))) return false;
+  if (!hasBegun && hasAddedRuledOutAmount(comparison, serial, found)) return false;
 
   const later = points
     .slice(index + 1)
@@ -176,6 +180,31 @@ export function hasAdapted(
   const written = multisetDifference(cellsOf(usual, false), cellsOf(usual, true));
   return multisetDifference(written, cellsOf(comparison.changes(found), false)).length > 0;
 }
+
+/** Whether the held work has added its usual amount to a number, as it does not after the other call. */
+function hasAddedRuledOutAmount(
+  comparison: TrialComparator,
+  { heldAlone, otherAlone, otherFirst }: SerialResults,
+  found: TrialObservation,
+): boolean {
+  return differencesBetween(comparison.rows(found), comparison.rows(otherFirst)).some((difference) => {
+    if (difference.kind !== 'value') return false;
+
+    const gainOf = (trial: TrialObservation): number =>
+      comparison
+        .rows(trial)
+        .filter(({ table }) => table === difference.row.table)
+        .reduce(
+          (sum, { sign, fields }) => sum + (sign === '+' ? 1 : -1) * amountIn(fields.get(difference.field)),
+          0,
+        );
+    const remainder = gainOf(found) - gainOf(otherAlone) - gainOf(heldAlone);
+    return gainOf(heldAlone) !== 0 && Math.abs(remainder) < roundingErrorMax;
+  });
+}
+
+/** A decimal may be observed as text. Any other text gives NaN. */
+const amountIn = (value = ''): number => Number(value.replaceAll('"', ''));
 
 /**
  * Whether the loser of a race damaged the winner's result: it had nothing to undo, and its only write changed

@@ -24,6 +24,7 @@ import {
   pseudoCallToMoveClock,
   pseudoCallToRunTimer,
 } from '../timers.ts';
+import { statementOf } from '../timing.ts';
 import { addCandidates } from './control-runs.ts';
 import { overlapBatch, racePair } from './races.ts';
 import { Stage } from './stage.ts';
@@ -158,11 +159,13 @@ async function runDuringCall(stage: Stage, run: CandidateCall, writer: Candidate
   await overlapBatch(stage, writer, run, 0);
 }
 
-/** Gives a run the faults that a call gets. The jobs that it starts are interrupted as jobs. */
+/** Gives a run the faults that a call gets, in the first round of each loop. Its jobs are left alone. */
 async function interruptRun(stage: Stage, run: CandidateCall): Promise<void> {
-  const interruptions = injectableFaultsOf(run).filter(
-    ({ point, fault }) => point.visit === 1 && !point.job && stage.allows(faultKindOfInterruption[fault]),
+  const all = injectableFaultsOf(run).filter(
+    ({ point, fault }) => !point.job && stage.allows(faultKindOfInterruption[fault]),
   );
+  const alike = Map.groupBy(all, ({ point, fault }) => `${fault} ${statementOf(point)}`);
+  const interruptions = [...alike.values()].flatMap((group) => group.slice(0, 1));
 
   // A crash before a commit leaves what one after the previous point leaves. The other faults come last,
   // because an error that the timer does not catch ends its checks.
