@@ -93,3 +93,19 @@ it('races two different writes of a program that is slow to start', async () => 
   expect(findings).toMatchObject([{ id: 'race:POST-/name-users:users.city' }]);
   expect(stderr).toContain('Found race:POST-/name-users:users.city: `users.city` is');
 }, 240_000);
+
+it('does not wait for deferred work that would undo a recorded call', async () => {
+  const { reached } = await explore('1', {
+    schema: 'CREATE TABLE seats (state text)',
+    requests: [['POST /hold'], ['POST /buy']],
+    routes: `route('POST /hold', async () => {
+        await query("INSERT INTO seats VALUES ('held')");
+        setTimeout(() => query("DELETE FROM seats WHERE state = 'held'"), 2000);
+      });
+      route('POST /buy', async () => {
+        const sold = await query("UPDATE seats SET state = 'sold' WHERE state = 'held' RETURNING 1");
+        if (sold.length === 0) return 409;
+      });`,
+  });
+  expect(reached).toEqual(['POST /hold', 'POST /buy']);
+}, 240_000);

@@ -88,3 +88,31 @@ it('lists an excused difference, and still judges the other one in the same tria
   expect(failures).toMatchObject([{ differsIn: ['dues'] }]);
   expect(exploration.excused).toMatchObject([{ place: 'audit', row: 'id=* what="sold"' }]);
 });
+
+/** In a race, the second checkout takes a path that no serial order has. */
+const checkoutEndingIn = (ending) => ({
+  schema: `CREATE TABLE carts (open boolean, note text); INSERT INTO carts VALUES (true);
+    CREATE TABLE orders (number int, state text)`,
+  requests: [['POST /checkout']],
+  routes: `route('POST /checkout', async () => {
+    if (!(await query('SELECT FROM carts WHERE open')).length) return 409;
+    const [{ number }] = await query('INSERT INTO orders SELECT count(*) FROM orders RETURNING number');
+    if (number > 0) { ${ending} }
+    await query('UPDATE carts SET open = false');
+    return { number };
+  });`,
+});
+
+it('does not take a second successful order for the residue of a cleanup', async () => {
+  const program = checkoutEndingIn(`await query("UPDATE carts SET note = 'returning'");`);
+  const { failures } = await exploreProgram(program, { faults: [] });
+  expect(failures[0]).toMatchObject({ check: 'race', rank: 1 });
+});
+
+it('only warns of the order that a refused call has cancelled', async () => {
+  const program = checkoutEndingIn(
+    `await query("UPDATE orders SET state = 'void' WHERE number > 0"); return 409;`,
+  );
+  const { exploration } = await exploreProgram(program, { faults: [] });
+  expect(exploration.findings).toMatchObject([{ check: 'residue', severity: 'warning' }]);
+});

@@ -27,6 +27,7 @@ import {
   undoesOtherCall,
   wouldBeSignedOut,
 } from './race-outcomes.ts';
+import { hasTwoWinners } from './rank.ts';
 import type { TableUsage } from './table-usage.ts';
 
 interface JudgedTrial extends CheckViolation {
@@ -174,10 +175,8 @@ export const excuses: readonly Excuse[] = [
   {
     evidence: 'the call that lost the race has cleaned up',
     kind: 'residue',
-    holds: ({ race, found, allowed }) =>
-      race?.winner !== undefined && compensatedPlacesOf(found, allowed).length > 0,
+    holds: (trial) => !hasTwoWinners(trial) && compensatedPlacesOf(trial.found, trial.allowed).length > 0,
     covers: isLeftByCompensation,
-    coversOutcome: true,
   },
   {
     evidence: 'a later cleanup has handled what the fault left',
