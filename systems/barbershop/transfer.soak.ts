@@ -120,7 +120,7 @@ it('moves a shop in and out on a phone, with every screen accessible', async () 
     'customers',
     Buffer.from('Who;Phone;E-mail\nZoë Groß;0171;\nAnn;;ann(at)example.com', 'latin1'),
   );
-  await page.getByLabel('Which spelling').selectOption('Zoë Groß (windows-1252)');
+  await page.getByLabel('Which spelling').selectOption('Groß Zoë (windows-1252)');
   await page.getByLabel('Who').selectOption('name');
   await inspect('customers', 'is not an email address');
   await press('Import now');
