@@ -20,6 +20,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   'kvs-visibility': async () => (await import('./kvs/visibility.ts')).benchKvsReplicationLag(),
   'kvs-million': async () => (await import('./kvs/million.ts')).benchKvsMillionKeys(),
   log: async () => (await import('./log/bench.ts')).benchReplicatedLog(),
+  'stores-release': async () => (await import('./log/release.ts')).benchStoresAgainstRelease(),
   toystore: async () => (await import('./toystore/bench.ts')).benchToystore(),
   collector: async () => (await import('./collector/bench.ts')).benchCollector(),
   console: async () => (await import('./console/bench.ts')).benchConsole(),

@@ -33,12 +33,13 @@ export async function benchReplicatedLog(): Promise<void> {
     const candidates = await replicatedLogCandidates(log, etcd);
     await fillBoth(log.store, etcd);
     // An unmeasured round lets the JIT compile the hot paths.
-    for (const candidate of candidates) await measure(candidate, Math.max(...logBenchConcurrencyLevels));
+    for (const candidate of candidates)
+      await measureLogWrites(candidate, Math.max(...logBenchConcurrencyLevels));
     const contests = new Map<number, LoadMetricsByCandidate>();
     for (const inFlight of logBenchConcurrencyLevels) {
       console.log(`${inFlight} in flight`);
       const run = (name: string): Promise<LoadRunMetrics> =>
-        measure(candidates.find((each) => each.name === name) as ReplicatedLogCandidate, inFlight);
+        measureLogWrites(candidates.find((each) => each.name === name) as ReplicatedLogCandidate, inFlight);
       contests.set(
         inFlight,
         await runBenchmarkRounds(
@@ -68,7 +69,10 @@ async function fillBoth(log: StoreServerCluster, etcd: StoreServerCluster): Prom
   );
 }
 
-async function measure({ store, put }: ReplicatedLogCandidate, inFlight: number): Promise<LoadRunMetrics> {
+export async function measureLogWrites(
+  { store, put }: ReplicatedLogCandidate,
+  inFlight: number,
+): Promise<LoadRunMetrics> {
   let beforeUs = 0;
   const result = await put(inFlight, () => {
     beforeUs = store.cpuUs();

@@ -26,32 +26,30 @@ export const replicatedLogCandidateNames = {
   etcdHttp: ['etcd, HTTP', 'etcd, HTTP, leader'],
 } as const;
 
-export async function replicatedLogCandidates(
-  { store: log, linkAddresses }: ReplicatedLogCluster,
-  etcd: StoreServerCluster,
-): Promise<readonly ReplicatedLogCandidate[]> {
-  const etcdLeader = [await etcdLeaderOf(etcd)];
-  const over =
-    (
-      protocol: StoreLoadTarget['protocol'],
-      addresses: readonly string[],
-      sharesConnections = false,
-    ): ReplicatedLogCandidate['put'] =>
-    (inFlight, measuring) =>
-      generateKeyValueLoad(
-        { protocol, addresses },
-        {
-          operation: 'put',
-          keys: logBenchKeyCount,
-          valueBytes: logBenchValueBytes,
-          inFlight,
-          seconds: logBenchRunSeconds,
-          sharesConnections,
-        },
-        measuring,
-      );
-  const [grpc, grpcShared, grpcLeader, grpcLeaderShared] = replicatedLogCandidateNames.grpc;
-  const [http, httpLeader] = replicatedLogCandidateNames.etcdHttp;
+const over =
+  (
+    protocol: StoreLoadTarget['protocol'],
+    addresses: readonly string[],
+    sharesConnections = false,
+  ): ReplicatedLogCandidate['put'] =>
+  (inFlight, measuring) =>
+    generateKeyValueLoad(
+      { protocol, addresses },
+      {
+        operation: 'put',
+        keys: logBenchKeyCount,
+        valueBytes: logBenchValueBytes,
+        inFlight,
+        seconds: logBenchRunSeconds,
+        sharesConnections,
+      },
+      measuring,
+    );
+
+export function ownLogCandidates({
+  store: log,
+  linkAddresses,
+}: ReplicatedLogCluster): ReplicatedLogCandidate[] {
   return [
     {
       name: replicatedLogCandidateNames.link,
@@ -70,6 +68,18 @@ export async function replicatedLogCandidates(
         return over('kvs', [to])(inFlight, measuring);
       },
     },
+  ];
+}
+
+export async function replicatedLogCandidates(
+  log: ReplicatedLogCluster,
+  etcd: StoreServerCluster,
+): Promise<readonly ReplicatedLogCandidate[]> {
+  const etcdLeader = [await etcdLeaderOf(etcd)];
+  const [grpc, grpcShared, grpcLeader, grpcLeaderShared] = replicatedLogCandidateNames.grpc;
+  const [http, httpLeader] = replicatedLogCandidateNames.etcdHttp;
+  return [
+    ...ownLogCandidates(log),
     { name: grpc, store: etcd, put: over('etcd-grpc', etcd.addresses) },
     { name: grpcShared, store: etcd, put: over('etcd-grpc', etcd.addresses, true) },
     { name: grpcLeader, store: etcd, put: over('etcd-grpc', etcdLeader) },
