@@ -27,6 +27,7 @@ export interface SimulatedRaftReplicaOptions {
   readonly recallPatienceMs: number | undefined;
   readonly applied: (id: number, ...what: Parameters<WatchApplied>) => void;
   readonly leads: (id: number, term: number) => void;
+  readonly losesMajority: () => void;
 }
 
 /** One replica of the log on its machine, across all its incarnations. */
@@ -92,6 +93,8 @@ export class SimulatedRaftReplica {
         observe: (event) => {
           if (event.type === 'committed' || event.type === 'progress') return;
           if (event.type === 'leader' && event.id === id) leads(id, event.term);
+          if (event.type === 'stepped-down' && event.why === 'no majority has been heard')
+            this.#options.losesMajority();
           simulation.note(name, event.type, JSON.stringify(event));
         },
         watch: (index, term, command) => applied(id, index, term, command),

@@ -2,6 +2,7 @@ import type { ReplicatedLog } from 'holdfast/replicated-log';
 import { openReplicatedLog } from 'holdfast/replicated-log';
 import { type Scenario, type Simulation, type Subject, swarm } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
+import { StatedLimitReached } from '../../stated-limit.ts';
 import { RaftInvariantChecks } from './checks.ts';
 import { ReplicatedListClient } from './client.ts';
 import { randomReplicatedLogFaults, replacedDiskFaults, slowNetworkFaultProfile } from './faults.ts';
@@ -9,9 +10,11 @@ import { ReplicatedListHistory } from './history.ts';
 import { loadMutatedReplicatedLog, type ReplicatedLogMutant } from './mutants.ts';
 import { type RaftScenarioParameters, randomRaftParameters, shortLivedLeaderParameters } from './plan.ts';
 import { raftReplicaPort, SimulatedRaftReplica } from './replica.ts';
+import { SlowDiskLimit } from './slow-disk-limit.ts';
 
 /** Logs are compared only once per this many simulation events, because comparing them is slow. */
 const lookEvery = 200;
+const convergenceMs = 60_000;
 
 /**
  * Runs replicas of the log under all faults, with clients that append to a list and read its length. Raft's
@@ -31,7 +34,7 @@ export function replicatedLogScenario(mutant?: ReplicatedLogMutant): Scenario {
         : randomReplicatedLogFaults(prng);
     },
     safetyMs: 15_000,
-    convergenceMs: 60_000,
+    convergenceMs,
     run: (simulation) => {
       const { prng } = simulation;
       const plan =
@@ -78,6 +81,7 @@ class LogSubject implements Subject {
   readonly #history = new ReplicatedListHistory();
   readonly #replicas: readonly SimulatedRaftReplica[];
   readonly #clients: readonly ReplicatedListClient[];
+  readonly #slowDiskLimit: SlowDiskLimit;
   #events = 0;
   #isLoaded = true;
   #lacking: string | undefined = 'not looked at yet';
@@ -90,6 +94,7 @@ class LogSubject implements Subject {
   ) {
     this.#simulation = simulation;
     this.#plan = plan;
+    this.#slowDiskLimit = new SlowDiskLimit(simulation, convergenceMs);
     const { wipeChance, restoreChance, corruptEveryMs } = simulation.profile.schedule;
     const isPlainRaft = [wipeChance, restoreChance, corruptEveryMs, plan.changeEveryMs].every(
       (rate) => rate === 0,
@@ -112,6 +117,7 @@ class LogSubject implements Subject {
             this.#checks.applied(by, index, term, command);
           },
           leads: (...who) => this.#onLeader(...who),
+          losesMajority: () => this.#slowDiskLimit.noteMajorityLost(),
         }),
     );
     const options = { simulation, plan, replicas: this.#replicas, history: this.#history };
@@ -134,12 +140,17 @@ class LogSubject implements Subject {
 
   stopLoad(): void {
     this.#isLoaded = false;
+    this.#slowDiskLimit.noteHealed();
     for (const client of this.#clients) client.stop();
   }
 
   unsettled(): string | undefined {
     if (this.#events % lookEvery === 0) this.#lacking = this.#look();
-    return this.#lacking;
+    if (this.#lacking === undefined || !this.#slowDiskLimit.isReached) return this.#lacking;
+
+    const broken = this.verdict();
+    if (broken !== undefined) return broken;
+    throw new StatedLimitReached('the disks are too slow for a leader to keep its majority');
   }
 
   verdict(): string | undefined {
