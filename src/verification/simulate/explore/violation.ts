@@ -45,8 +45,8 @@ export interface IgnoredCell {
   readonly table: string;
   readonly field: string;
   readonly value: string;
-  /** Whether the other call sets this value only while the work runs, and is refused before it. */
-  readonly isSetOnlyMeanwhile: boolean;
+  /** A call may set a value only `meanwhile`, if it is refused before the work has begun. */
+  readonly setBy: 'the work' | 'the call' | 'the call, meanwhile';
 }
 
 export interface CheckViolation {

@@ -60,10 +60,10 @@ const cellsOf = (changes: readonly ObservedSideEffect[], wanted: ObservedSideEff
 
 const columnOf = (cell: string): string => cell.slice(0, cell.indexOf('='));
 
-function ignoredCellOf(cell: string, isSetOnlyMeanwhile: boolean): IgnoredCell {
+function ignoredCellOf(cell: string, setBy: IgnoredCell['setBy']): IgnoredCell {
   const column = columnOf(cell);
   const [table = '', field = ''] = column.split(' ');
-  return { table, field, value: cell.slice(column.length + 1), isSetOnlyMeanwhile };
+  return { table, field, value: cell.slice(column.length + 1), setBy };
 }
 
 /** A call that enqueues jobs, and a second call that may use its response. Trials begin before the first. */
@@ -312,7 +312,9 @@ function ignoredCellsOf(
       accepting.every((order) => hasMore(order, found, cell)),
   );
   return [
-    ...stray.map((cell) => ignoredCellOf(cell, false)),
-    ...overwritten.map((cell) => ignoredCellOf(cell, !isAccepted(jobsLast))),
+    ...stray.map((cell) => ignoredCellOf(cell, 'the work')),
+    ...overwritten.map((cell) =>
+      ignoredCellOf(cell, isAccepted(jobsLast) ? 'the call' : 'the call, meanwhile'),
+    ),
   ];
 }

@@ -76,10 +76,11 @@ const selfReport: Doubt = ({ check, subject, allowed }) => {
 };
 
 const temporaryValue: Doubt = ({ ignoredCells }, { usage }) => {
-  const mayBeTemporary = ({ table, field, value, isSetOnlyMeanwhile }: IgnoredCell): boolean =>
-    (isSetOnlyMeanwhile && !nameIs(value, 'ended')) ||
-    mayBeNoise(usage, table, field) ||
-    usage.isAfterthought(table);
+  const mayBeTemporary = ({ table, field, value, setBy }: IgnoredCell): boolean => {
+    if (usage.isAfterthought(table) || usage.isChangedInPassing(table, field)) return true;
+    if (setBy === 'the work') return mayBeNoise(usage, table, field);
+    return setBy === 'the call, meanwhile' && !nameIs(value, 'ended');
+  };
   if (!ignoredCells?.every(mayBeTemporary)) return undefined;
 
   return 'A job overwrites a value that may be meant to be temporary';

@@ -86,7 +86,9 @@ export function hasLostOtherCall(
   const isAcceptedOnlyFirst = allSucceed(otherFirst) && !allSucceed(heldFirst);
   if (!hasWritten || !allSucceed(found) || !isAcceptedOnlyFirst) return false;
 
-  return comparison.isSame(found, heldFirst, 'core') && !comparison.isSame(found, otherFirst, 'core');
+  // What may be noise is set aside, unless the orders differ in nothing else.
+  const scope = comparison.isSame(heldFirst, otherFirst, 'core') ? 'work' : 'core';
+  return comparison.isSame(found, heldFirst, scope) && !comparison.isSame(found, otherFirst, scope);
 }
 
 /** Whether a call responds with stored content that it removes. A deletion may echo what it has deleted. */
