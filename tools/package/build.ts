@@ -3,13 +3,14 @@
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
+import { removeUnreachableDeclarations } from './declarations.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
 const [src, dist] = [path.join(root, 'src'), path.join(root, 'dist')];
 
 fs.rmSync(dist, { recursive: true, force: true });
 const tsc = path.join(root, 'node_modules/typescript/bin/tsc');
-execFileSync(process.execPath, [tsc, '-p', import.meta.dirname], { stdio: 'inherit' });
+execFileSync(process.execPath, [tsc, '--checkers', '1', '-p', import.meta.dirname], { stdio: 'inherit' });
 
 for (const folder of fs.globSync(['**/gen', 'servers/*/page/dist'], {
   cwd: src,
@@ -17,6 +18,8 @@ for (const folder of fs.globSync(['**/gen', 'servers/*/page/dist'], {
 })) {
   fs.cpSync(path.join(src, folder), path.join(dist, folder), { recursive: true });
 }
+
+removeUnreachableDeclarations(root, tsc);
 
 // tsc rewrites the extension in imports, but not in the URLs that workers and processes are started from.
 const moduleUrl = /(?<=new URL\(')([^']+)\.ts(?=', import\.meta\.url\))/g;
