@@ -58,6 +58,15 @@ describe.each([
     expect(await statusOf(service, method, path, body)).toBe(isLab ? 200 : 401);
   });
 
+  it("a lab client's request ids do not meet those of the order service", async () => {
+    const take = { request_id: 1, name: 'Pen', quantity: 5, settled_below: Number.MAX_SAFE_INTEGER };
+    for (const _ of ['first', 'repeated'])
+      expect(await statusOf('toystore-catalog', 'POST', '/orders', take)).toBe(isLab ? 200 : 401);
+
+    expect(await statusOf('toystore', 'POST', '/orders', { name: 'Pen', quantity: 1 })).toBe(200);
+    expect((await send('toystore', 'GET', '/products/Pen')).body.data.quantity).toBe(isLab ? 94 : 99);
+  });
+
   it('kvs changes its view without the key only in a lab', async () => {
     const replica = { 'socket-address': `127.0.0.1:${await freePort()}` };
     expect(await statusOf('kvs', 'PUT', '/view', replica)).toBe(isLab ? 201 : 401);
@@ -121,6 +130,21 @@ describe.each([
       isLab ? 403 : 401,
     );
   });
+
+  it(
+    'chat trusts no caller before it has reached authen, which may have refused the lab',
+    async () => {
+      const listChats = () => statusOf('chat', 'GET', '/chats/list/all');
+      expect(await listChats()).toBe(isLab ? 200 : 401);
+      await folder.run('stop', 'authen');
+      expect(await listChats()).toBe(isLab ? 200 : 401);
+
+      await folder.run('restart', 'chat');
+      rows = await folder.rows();
+      expect(await listChats()).toBe(isLab ? 503 : 401);
+    },
+    startTimeoutMs,
+  );
 });
 
 it(

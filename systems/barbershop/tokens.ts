@@ -1,7 +1,7 @@
 import type { IncomingHttpHeaders } from 'node:http';
 import { HoldfastError } from 'holdfast';
 import { Credentials, Gateways, type Identity, identityHeader, type PublicKeys } from 'holdfast/identity';
-import { isLabMode, type ServiceContext } from 'holdfast/service';
+import { admitsLabClients, isLabMode, type ServiceContext } from 'holdfast/service';
 import { parseId } from './contracts/schemas.ts';
 
 /** The `iss` and `aud` claims of users' tokens. */
@@ -62,10 +62,22 @@ export function openIdentityVerifier<Who extends AuthenticatedCaller>(
   const keys = directory.keys ?? (() => keysAt(calls));
   const tokens = { issuer: issuerName, audience: tokenAudience, keys };
   const credentials = new Credentials({ service, gateways, tokens, clock: host.clock });
+  let isWaitingForAuthen = admitsLabClients(env);
+
+  /**
+   * Only authen knows whether the shop is managed, and then it refuses to start under `--lab`. So no caller
+   * is trusted until authen has responded once.
+   */
+  async function admitLabCaller(): Promise<AuthenticatedCaller> {
+    if (isWaitingForAuthen) await keys();
+    isWaitingForAuthen = false;
+    return labModeCaller;
+  }
 
   /** Rejects with `unauthenticated` if the request has no valid identity. */
   async function identify(headers: IncomingHttpHeaders): Promise<Who & Pick<Identity, 'claims'>> {
     const claimedId = isLab ? parseId(String(headers['x-user'])) : 0;
+    if (claimedId !== 0) await admitLabCaller();
     const claimed = claimedId === 0 ? undefined : await directory.claimed?.(claimedId);
     if (claimed !== undefined) return { ...claimed, claims: {} };
     const identity = await credentials.identify(headers).catch((error: unknown) => {
@@ -84,7 +96,7 @@ export function openIdentityVerifier<Who extends AuthenticatedCaller>(
     return { ...user, claims };
   }
 
-  return { isLab, gateways, identify, close: gateways.close };
+  return { isLab, gateways, admitLabCaller, identify, close: gateways.close };
 }
 
 export const isUnauthenticatedError = (error: unknown): boolean =>

@@ -1,4 +1,4 @@
-import type { ServiceContext } from '../../application/service/index.ts';
+import { admitsLabClients, type ServiceContext } from '../../application/service/index.ts';
 import type { Logger } from '../../foundation/telemetry/index.ts';
 import {
   EmbeddedStore,
@@ -48,7 +48,11 @@ export async function openRegistryStore(
     return { store: new EmbeddedStore({ ...settings, host, observe }), enrolments: undefined };
   }
   const prefix = env.variables.HOLDFAST_REDIS_PREFIX?.trim() ?? '';
-  const address = redisAddress(url, prefix === '' ? undefined : prefix, variable);
+  const configured = redisAddress(url, prefix === '' ? undefined : prefix, variable);
+  // What was registered without the key under `--lab` must get no passwords after it.
+  const address = admitsLabClients(env)
+    ? { ...configured, prefix: `${configured.prefix}lab:` }
+    : configured;
   if (variable !== ownVariable) {
     const problem = `The registry keeps its leases in ${address.shown}, because REDIS_URL is set.`;
     log.warn({

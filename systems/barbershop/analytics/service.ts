@@ -4,12 +4,7 @@ import type { ServiceContext } from 'holdfast/service';
 import { createGrpcUserLookup } from '../chat/people.ts';
 import { AnalyticsApi, BarberMetrics, BarberMetricsRow } from '../contracts/analytics.ts';
 import { detailErrorBody, handleStatusRequest } from '../responses.ts';
-import {
-  type AuthenticatedCaller,
-  isOfManagedAccount,
-  labModeCaller,
-  openIdentityVerifier,
-} from '../tokens.ts';
+import { type AuthenticatedCaller, isOfManagedAccount, openIdentityVerifier } from '../tokens.ts';
 import { RollingUpgradeGate } from '../upgrade/gate.ts';
 import { toCsvDownload } from './csv.ts';
 import { EtlPipeline } from './etl.ts';
@@ -37,11 +32,8 @@ export function analyticsService({ intervalMs }: { readonly intervalMs: number }
       gate.close();
       await warehouse.close();
     },
-    authenticate: (
-      { headers },
-      { state: { identities } },
-    ): AuthenticatedCaller | Promise<AuthenticatedCaller> =>
-      identities.isLab ? labModeCaller : identities.identify(headers),
+    authenticate: ({ headers }, { state: { identities } }): Promise<AuthenticatedCaller> =>
+      identities.isLab ? identities.admitLabCaller() : identities.identify(headers),
     authorize: {
       barbers: (user) => user.userType === 'admin',
       barber: (user, { id }) =>

@@ -17,7 +17,7 @@ export async function authenticate(
   { headers, operation }: AuthenticationRequest,
   { state: { identities } }: Context,
 ): Promise<AuthenticatedCaller> {
-  if (identities.isLab && openInLab.includes(operation.name)) return labModeCaller;
+  if (identities.isLab && openInLab.includes(operation.name)) return identities.admitLabCaller();
   return identities.identify(headers).catch((error: unknown) => {
     throw identities.isLab && isUnauthenticatedError(error) ? permissionDeniedError() : error;
   });

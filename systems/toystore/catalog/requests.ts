@@ -36,6 +36,11 @@ export function parseTake(url: string, body: unknown): Order | ProductQuantity {
   return { id: requestIdOf(request_id), ...pieces, settledBelow: settled_below };
 }
 
+/** Numeric ids and their settlement belong to the order service, so a lab client's ids are kept apart. */
+export function asLabReservation(order: Order): Order {
+  return { ...order, id: typeof order.id === 'number' ? `lab:${order.id}` : order.id, settledBelow: 0 };
+}
+
 function piecesOf(name: unknown, quantity: unknown): ProductQuantity {
   if (typeof name !== 'string') throw wrong('name must be a text');
   if (typeof quantity !== 'number' || !Number.isInteger(quantity) || quantity < 1) {

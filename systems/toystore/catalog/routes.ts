@@ -1,5 +1,5 @@
-import type { FastifyInstance, FastifyReply } from 'fastify';
-import { guardUnlessLab, type ServiceContext } from 'holdfast/service';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { admitsLabClients, guardUnlessLab, type ServiceContext } from 'holdfast/service';
 import { unreachable } from 'holdfast/std';
 import { purchaseRefusalResponses, sendError } from '../errors.ts';
 import { priceHeader } from '../wire.ts';
@@ -8,7 +8,7 @@ import type { ProductQuantity } from './core/entries.ts';
 import { quantityLeft, type Stock, type StockedProduct } from './core/stock.ts';
 import { limits } from './limits.ts';
 import { productsToCsv } from './products-file.ts';
-import { parseTake, productNameFromUrl, requestIdOf } from './requests.ts';
+import { asLabReservation, parseTake, productNameFromUrl, requestIdOf } from './requests.ts';
 
 /**
  * The errors for a failed disk write. Nothing was changed, except perhaps after a timeout; a retry with the
@@ -54,12 +54,20 @@ export function addStockLedgerRoutes(
 ): void {
   const guard = { onRequest: context.requireCaller('toystore-order') };
   const labGuard = { onRequest: guardUnlessLab(context.env, guard.onRequest) };
+  const isLab = admitsLabClients(context.env);
+  const lacksKey = (request: FastifyRequest, reply: FastifyReply): Promise<boolean> =>
+    new Promise((resolve) =>
+      guard.onRequest.call(app, request, reply, (error) => resolve(error !== undefined)),
+    );
+
   for (const end of ends) {
-    app.post(`/orders${end}`, labGuard, async ({ url, body }, reply) => {
+    app.post(`/orders${end}`, labGuard, async (request, reply) => {
+      const { url, body } = request;
       const take = parseTake(url, body);
       if (!('id' in take)) return withdraw(catalog, take, reply);
 
-      const result = await new Promise<StockReservationResult>((resolve) => catalog.take(take, resolve));
+      const order = isLab && (await lacksKey(request, reply)) ? asLabReservation(take) : take;
+      const result = await new Promise<StockReservationResult>((resolve) => catalog.take(order, resolve));
       if (result.kind !== 'taken') return sendRefusal(reply, result);
 
       // Echo the id as it was sent, since a number may have arrived as a string.

@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
+import { expectLabRegistrationsApart } from './testing/lab-acceptance.ts';
 import { testWithProcesses } from './testing/process-stage.ts';
 
 const patience = { timeout: 20_000, interval: 20 };
@@ -19,6 +20,13 @@ describe('a registry process', { timeout: 90_000, concurrent: true }, () => {
         patience,
       );
     }),
+  );
+
+  it(
+    'keeps the registrations of a lab apart',
+    testWithProcesses((stage) =>
+      expectLabRegistrationsApart(stage, { HOLDFAST_DATA: join(stage.folder, 'data') }),
+    ),
   );
 
   it(

@@ -6,6 +6,7 @@ import {
   uniqueKeyPrefix,
 } from '../testing/redis-under-test.ts';
 import type { FakeHealthProbeTarget } from './testing/classic-under-test.ts';
+import { expectLabRegistrationsApart } from './testing/lab-acceptance.ts';
 import { type ProcessFixture, testWithProcesses } from './testing/process-stage.ts';
 import type { SpawnedRegistry } from './testing/spawned-registry.ts';
 
@@ -43,6 +44,8 @@ describe('registry processes on one Redis', { timeout: 90_000, concurrent: true 
         await deleteRedisKeysWithPrefix(prefix);
       }
     });
+
+  it('keep the registrations of a lab apart', shared(expectLabRegistrationsApart));
 
   it(
     'another registry keeps probing the instances of a killed one until they are deregistered',

@@ -1,5 +1,6 @@
+import { join } from 'node:path';
 import type { FastifyInstance, FastifyReply, FastifyRequest, onSendHookHandler } from 'fastify';
-import { checkClaim, type ServiceContext } from '../../../application/service/index.ts';
+import { admitsLabClients, checkClaim, type ServiceContext } from '../../../application/service/index.ts';
 import { HoldfastError, keyHeader } from '../../../foundation/std/index.ts';
 import {
   type ProbesHeld,
@@ -72,7 +73,10 @@ const labWarning =
 
 async function openEnrolments({ env, host, log }: ServiceContext): Promise<RegistrationStore> {
   if (env.dataFolder === undefined) return new LocalRegistrationStore();
-  return LocalRegistrationStore.open(host, env.dataFolder, ({ file, keptAs }) => {
+
+  // What was registered without the key under `--lab` must get no passwords after it.
+  const folder = admitsLabClients(env) ? join(env.dataFolder, 'lab') : env.dataFolder;
+  return LocalRegistrationStore.open(host, folder, ({ file, keptAs }) => {
     const error = `${file} is damaged: what was registered in the classic form has to register again.`;
     log.error({ error, kept_as: keptAs });
   });
