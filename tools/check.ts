@@ -9,12 +9,13 @@ const root = path.resolve(import.meta.dirname, '..');
 // Biome's colour detection is wrong here, because its output goes through this process.
 const colors = `--colors=${process.stdout.isTTY ? 'force' : 'off'}`;
 const level = ['--error-on-warnings', '--diagnostic-level=warn'];
-const tsc = 'node_modules/typescript/bin/tsc';
+// Parallel type checkers repeat each other's work, which doubles the CPU time.
+const tsc = ['node_modules/typescript/bin/tsc', '--singleThreaded'];
 const pages = globSync('{systems,src/servers}/*/page/tsconfig.json', { cwd: root }).map(path.dirname);
 const parts: Readonly<Record<string, readonly string[]>> = {
   'format and lint': ['node_modules/@biomejs/biome/bin/biome', 'check', ...level, colors, '.'],
-  types: [tsc, '-p', '.'],
-  ...Object.fromEntries(pages.map((folder) => [`types of ${folder}`, [tsc, '-p', folder]])),
+  types: [...tsc, '-p', '.'],
+  ...Object.fromEntries(pages.map((folder) => [`types of ${folder}`, [...tsc, '-p', folder]])),
   tidy: ['tools/tidy/main.ts'],
   'dead code': ['node_modules/knip/bin/knip.js', '--no-progress', '--no-config-hints'],
 };

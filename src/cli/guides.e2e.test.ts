@@ -63,7 +63,8 @@ it(
       for (const [name, code] of exampleOf(guide).files) folder.write(join(guide, name), code);
     }
 
-    const compiled = await folder.run('node', join(root, 'node_modules/typescript/bin/tsc'));
+    const tsc = join(root, 'node_modules/typescript/bin/tsc');
+    const compiled = await folder.run('node', tsc, '--singleThreaded');
     expect(compiled).toMatchObject({ code: 0, out: '' });
   },
   startTimeoutMs,

@@ -8,7 +8,7 @@ let place: TestPlace;
 let shop: BarbershopUnderTest;
 beforeAll(async () => {
   place = await newPostgres();
-  shop = await BarbershopUnderTest.start({ BOOKING_CONFIRM_S: '4', ...place.env });
+  shop = await BarbershopUnderTest.startSmall({ BOOKING_CONFIRM_S: '4', ...place.env }, { booking: 2 });
 }, 90_000);
 afterAll(async () => {
   await shop?.stop();

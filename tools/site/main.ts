@@ -33,8 +33,6 @@ function install(): void {
   execFileSync('npm', ['ci', '--ignore-scripts', '--no-audit', '--no-fund'], options);
 }
 
-// Silences Node's warning that type stripping, which `readRepositoryTree` uses, is experimental.
-process.removeAllListeners('warning');
 const tree = readRepositoryTree(root);
 // VitePress checks links to pages, but not those to headings or to source files.
 failOn([...brokenLinksRule.check(tree)].map((finding) => formatLintFinding(brokenLinksRule, finding)));

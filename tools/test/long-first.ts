@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-/** Test files that run whole systems, installations or explorations. */
+/** Test files that run whole systems, installations or explorations, or that wait for leases. */
 const longFiles = [
   'tools/package/*',
   'tools/start/*',
@@ -11,8 +11,12 @@ const longFiles = [
   '**/{swarm,killed}.e2e.*',
   'src/cli/{simulate,drill,lab,examples-openapi}.e2e.*',
   'src/cli/console.*',
+  'src/cli/systems.*',
+  'src/cli/serve/*.postgres.*',
+  'src/application/{jobs/jobs,events/events}.*',
   'src/verification/simulate/{explore,programs}/*.{e2e,postgres}.*',
-  'systems/barbershop/**/*.{e2e,browser}.*',
+  'systems/barbershop/**/*.{e2e,postgres,browser}.*',
+  'simulations/*/**/*.{e2e,postgres}.*',
 ];
 
 /**

@@ -7,7 +7,7 @@ import { type ParsedSourceFile, parseSource } from './source.ts';
 /** The input of a rule: every file of the repository, read once. Paths are relative, with `/`. */
 export interface RepositoryTree {
   readonly files: ReadonlyMap<string, TextFile>;
-  /** Code that was written by hand. */
+  /** Code that was written by hand. It is parsed on first use, which takes seconds. */
   readonly sources: readonly ParsedSourceFile[];
   readonly manifest: PackageManifest;
   /** True for any file or folder of the repository, also one whose text is not read. */
@@ -46,11 +46,15 @@ export function readRepositoryTree(root: string): RepositoryTree {
   const code = [...files.values()].filter(
     (file) => /\.(ts|mjs|js)$/.test(file.path) && !isGeneratedFile(file.path),
   );
+  let sources: ParsedSourceFile[] | undefined;
   return {
     files,
     folders,
     manifest,
-    sources: code.map((file) => parseSource(file, manifest)),
+    get sources() {
+      sources ??= code.map((file) => parseSource(file, manifest));
+      return sources;
+    },
     has: (name) => files.has(name) || others.has(name) || folders.has(name),
   };
 }

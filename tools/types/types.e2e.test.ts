@@ -7,5 +7,6 @@ const run = (command: string, ...args: string[]) => spawnSync(command, args, { e
 // Tests are not type-checked, so assertions about types belong in the fixtures.
 it('compiles the fixtures with exactly the expected errors', { timeout: 120_000 }, () => {
   const tsc = fileURLToPath(new URL('../../node_modules/typescript/bin/tsc', import.meta.url));
-  expect(run(process.execPath, tsc, '-p', import.meta.dirname)).toMatchObject({ stdout: '', status: 0 });
+  const result = run(process.execPath, tsc, '--singleThreaded', '-p', import.meta.dirname);
+  expect(result).toMatchObject({ stdout: '', status: 0 });
 });

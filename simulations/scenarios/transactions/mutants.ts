@@ -4,8 +4,8 @@ import type { TransactionsLibrary } from './services.ts';
 export interface TransactionsMutant extends SourceMutant {
   /** The pattern that the failure must match. */
   readonly foundBy: RegExp;
-  /** The first seed to try. It is set if an earlier seed fails with a different symptom of the bug. */
-  readonly firstSeed?: number;
+  /** The first seed to try. It is one that finds the bug, which saves the search. */
+  readonly firstSeed: number;
 }
 
 export const transactionsMutants: readonly TransactionsMutant[] = [
@@ -16,6 +16,7 @@ export const transactionsMutants: readonly TransactionsMutant[] = [
     from: '    return { prepared: steps.length };',
     to: "    await this.#announce('commit');\n    return { prepared: steps.length };",
     foundBy: /All or nothing: 2pc|Atomic visibility/,
+    firstSeed: 22,
   },
   {
     name: 'unknown-not-compensated',
@@ -24,6 +25,7 @@ export const transactionsMutants: readonly TransactionsMutant[] = [
     from: "if (step.kind === 'step' || step.kind === 'remote') step.hasEffect = true;",
     to: '',
     foundBy: /All or nothing: saga/,
+    firstSeed: 4,
   },
   {
     name: 'late-action',
@@ -32,6 +34,7 @@ export const transactionsMutants: readonly TransactionsMutant[] = [
     from: 'compensated: late',
     to: "compensated: apply('done')",
     foundBy: /(All or nothing|Each effect once): saga/,
+    firstSeed: 24,
   },
   {
     name: 'no-fencing',
@@ -49,8 +52,7 @@ export const transactionsMutants: readonly TransactionsMutant[] = [
       },
     ],
     foundBy: /All or nothing|Each effect once/,
-    // Seed 45 fails with a different symptom: the stale write loses a saga's signal.
-    firstSeed: 46,
+    firstSeed: 95,
   },
   {
     name: 'no-guard',
@@ -59,6 +61,7 @@ export const transactionsMutants: readonly TransactionsMutant[] = [
     from: 'if (blocking.length === 0) return result;',
     to: 'return result;',
     foundBy: /Atomic visibility/,
+    firstSeed: 51,
   },
 ];
 

@@ -1,8 +1,8 @@
 import { setTimeout as pass } from 'node:timers/promises';
-import { afterEach, beforeEach, expect, it } from 'vitest';
+import { expect, it, type TestContext } from 'vitest';
 import type { DrillEvent, ProcessStatusRow } from '../../operations/control/index.ts';
 import type { Check, Clients, DrillContext, ResolvedSystem } from '../../operations/topology/index.ts';
-import { type DrillControlServerFixture, startDrillControlFixture } from '../testing/drill-control.ts';
+import { startDrillControlFixture } from '../testing/drill-control.ts';
 import type { SupervisorControlClient } from '../up/driver/control-client.ts';
 import { limits } from './limits.ts';
 import { type DrillOptions, runDrill } from './run.ts';
@@ -10,40 +10,42 @@ import type { DrillTarget } from './target.ts';
 
 /** Uses a drill that injects no faults, to test how the runner handles other failures. */
 
-let control: DrillControlServerFixture;
-let told: DrillEvent[];
-let processes: readonly Partial<ProcessStatusRow>[];
-beforeEach(async () => {
-  processes = [];
-  control = await startDrillControlFixture();
-  told = [];
-});
-afterEach(() => control.close());
-
 const clients: Clients = {
   stop: async () => {},
   check: async () => [{ name: 'satisfied', counterExample: [] }],
 };
 
-function optionsWith(
-  startClients: (context: DrillContext) => Promise<Clients>,
-  drills = control.client,
-): DrillOptions {
-  const drill = { clients: async () => ({ startClients }) };
-  return {
-    drill: { name: 'calm', summary: '', isSpared: false, isFor: () => true, run: async () => {} },
-    system: { name: 'shop', services: [], drill } as unknown as ResolvedSystem,
-    client: { drills, list: async () => ({ processes, events: [] }) } as unknown as SupervisorControlClient,
-    context: {} as never,
-    rows: [],
-    cut: [],
-    interrupted: new AbortController().signal,
-    onEvent: (event) => told.push(event),
-    keep: async () => {},
-  };
+/** Each test has its own control server and mostly waits, so they run concurrently. */
+async function setUp({ onTestFinished }: TestContext, processes: Partial<ProcessStatusRow>[] = []) {
+  const control = await startDrillControlFixture();
+  onTestFinished(() => control.close());
+  const told: DrillEvent[] = [];
+
+  function optionsWith(
+    startClients: (context: DrillContext) => Promise<Clients>,
+    drills = control.client,
+  ): DrillOptions {
+    const drill = { clients: async () => ({ startClients }) };
+    return {
+      drill: { name: 'calm', summary: '', isSpared: false, isFor: () => true, run: async () => {} },
+      system: { name: 'shop', services: [], drill } as unknown as ResolvedSystem,
+      client: {
+        drills,
+        list: async () => ({ processes, events: [] }),
+      } as unknown as SupervisorControlClient,
+      context: {} as never,
+      rows: [],
+      cut: [],
+      interrupted: new AbortController().signal,
+      onEvent: (event) => told.push(event),
+      keep: async () => {},
+    };
+  }
+  return { control, told, optionsWith };
 }
 
-it('does not stop the next drill when it learns late that its own was stopped', async () => {
+it.concurrent('does not stop the next drill when it learns late that its own was stopped', async (test) => {
+  const { control, optionsWith } = await setUp(test);
   const { client } = control;
   const next = Promise.withResolvers<void>();
   const stopLate = async () => {
@@ -64,7 +66,8 @@ it('does not stop the next drill when it learns late that its own was stopped', 
   await client.tell({ type: 'phase', atMs: 1, phase: 'breaking' });
 });
 
-it('can be stopped while its clients are starting, and still cleans them up', async () => {
+it.concurrent('can be stopped while its clients are starting, and still cleans them up', async (test) => {
+  const { control, optionsWith } = await setUp(test);
   const begun = Promise.withResolvers<void>();
   const arrived = Promise.withResolvers<Clients>();
   const start = (): Promise<Clients> => {
@@ -85,7 +88,8 @@ it('can be stopped while its clients are starting, and still cleans them up', as
   expect(await drill).toEqual({ kind: 'lost', leftBehind: undefined });
 });
 
-it('cleans up once when interrupted during the checks, and reports a failed clean-up', async () => {
+it.concurrent('cleans up once if its checks are interrupted, and reports a failed clean-up', async (test) => {
+  const { optionsWith } = await setUp(test);
   const done: string[] = [];
   const isChecking = Promise.withResolvers<void>();
   const start = async (): Promise<Clients> => ({
@@ -108,18 +112,19 @@ it('cleans up once when interrupted during the checks, and reports a failed clea
   expect(done).toEqual(['stop', 'check', 'clean up']);
 });
 
-it('does not report a manually ejected instance as ready', async () => {
-  processes = [
+it.concurrent('does not report a manually ejected instance as ready', async (test) => {
+  const { told, optionsWith } = await setUp(test, [
     { instance: 'shop-1', state: 'ready' },
     { instance: 'shop-2', state: 'ejected' },
-  ];
+  ]);
   await runDrill(optionsWith(async () => clients));
   expect(told.flatMap((event) => (event.type === 'healed' ? event.text : []))).toEqual([
     'healed: all are ready but shop-2, ejected by hand',
   ]);
 });
 
-it('applies the timeout to each step, not to the whole drill', async () => {
+it.concurrent('applies the timeout to each step, not to the whole drill', async (test) => {
+  const { control, told, optionsWith } = await setUp(test);
   const steps = ['one', 'two', 'three', 'four', 'five'];
   const run = async (target: DrillTarget): Promise<void> => {
     for (const step of steps) {
@@ -145,7 +150,8 @@ it('applies the timeout to each step, not to the whole drill', async () => {
   await drill;
 });
 
-it('counts operations during the drill, but only failed ones during the checks', async () => {
+it.concurrent('counts operations during the drill, but only failed ones during the checks', async (test) => {
+  const { told, optionsWith } = await setUp(test);
   const start = async ({ record }: DrillContext): Promise<Clients> => {
     record({ client: 'ada', startMs: performance.now() });
     return {
@@ -168,7 +174,8 @@ it('counts operations during the drill, but only failed ones during the checks',
   expect(report?.figures.reduce((sum, { operations }) => sum + operations, 0)).toBe(1);
 });
 
-it('keeps sending heartbeats to up while the clients run their checks', async () => {
+it.concurrent('keeps sending heartbeats to up while the clients run their checks', async (test) => {
+  const { control, optionsWith } = await setUp(test);
   const isTold = Promise.withResolvers<void>();
   let count = 0;
   const tell: typeof control.client.tell = (event) => {
@@ -183,7 +190,8 @@ it('keeps sending heartbeats to up while the clients run their checks', async ()
   expect(await runDrill(optionsWith(start, { ...control.client, tell }))).toMatchObject({ kind: 'judged' });
 }, 30_000);
 
-it('reports why the clients could not start', async () => {
+it.concurrent('reports why the clients could not start', async (test) => {
+  const { told, optionsWith } = await setUp(test);
   await runDrill(optionsWith(async () => Promise.reject(new Error('The shop is closed.'))));
   expect(told.at(-1)).toMatchObject({
     type: 'verdict',
@@ -194,7 +202,8 @@ it('reports why the clients could not start', async () => {
   });
 });
 
-it('delivers a verdict even when an error message is 1 MB long', async () => {
+it.concurrent('delivers a verdict even when an error message is 1 MB long', async (test) => {
+  const { control, optionsWith } = await setUp(test);
   const page = `<html>${'x'.repeat(1_000_000)}`;
   await runDrill(optionsWith(async () => Promise.reject(new Error(page))));
   expect(control.said.at(-1)).toBe('The drill calm of shop is over.');

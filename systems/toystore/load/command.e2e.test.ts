@@ -1,17 +1,23 @@
 import path from 'node:path';
-import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { limits } from './limits.ts';
 import type { LatencySummary } from './samples.ts';
 import { runLoadTestCommand } from './testing/shop-visit.ts';
 import { FakeToystore, type FakeToystoreFault } from './testing/store.ts';
 
-let store: FakeToystore;
-afterEach(() => store.close());
+const stores: FakeToystore[] = [];
+afterAll(() => Promise.all(stores.map((store) => store.close())));
+
+async function startStore(...args): Promise<FakeToystore> {
+  const store = await FakeToystore.start(...args);
+  stores.push(store);
+  return store;
+}
 
 const few = { prob: '0.5', requests: '40', clients: '5' } as const;
 
 it('reports a table, plots and JSON results, and verifies all orders', async () => {
-  store = await FakeToystore.start();
+  const store = await startStore();
   const { code, out, err, files } = await runLoadTestCommand(store, { ...few, prob: '0,0.5' });
   expect([code, err]).toEqual([0, '']);
   expect(out).toMatch(/p {2}cache +count +avg ms +p50 ms +p99 ms\n/);
@@ -42,7 +48,7 @@ it('reports a table, plots and JSON results, and verifies all orders', async () 
 });
 
 it('orders only toys in stock, with the given probability', async () => {
-  store = await FakeToystore.start();
+  const store = await startStore();
   const { code, out } = await runLoadTestCommand(store, { ...few, prob: '1', requests: '100' });
   expect(code).toBe(0);
   expect(store.orders.some(({ name }) => name === 'Sold out')).toBe(false);
@@ -53,7 +59,7 @@ it('orders only toys in stock, with the given probability', async () => {
 });
 
 it('passes when the store already has orders', async () => {
-  store = await FakeToystore.start();
+  const store = await startStore();
   expect((await runLoadTestCommand(store, few)).code).toBe(0);
   expect((await runLoadTestCommand(store, few)).code).toBe(0);
 });
@@ -72,10 +78,10 @@ const faults: readonly (readonly [FakeToystoreFault, RegExp])[] = [
 ];
 
 describe('the load command against a store with an intermittent order fault', () => {
-  it.each(faults)(
+  it.concurrent.each(faults)(
     'exits with code 1 when the store %s',
     async (fault, expected) => {
-      store = await FakeToystore.start(fault);
+      const store = await startStore(fault);
       const { code, err, files } = await runLoadTestCommand(store, few);
       expect(code).toBe(1);
       expect(err).toMatch(expected);
@@ -88,7 +94,7 @@ describe('the load command against a store with an intermittent order fault', ()
 
 describe('the load command with --kill', () => {
   it('kills replicas in turn and reports which were the leader', async () => {
-    store = await FakeToystore.start();
+    const store = await startStore();
     const { code, out, killed, files } = await runLoadTestCommand(store, {
       prob: '0.5',
       seconds: '4',
@@ -109,20 +115,20 @@ describe('the load command with --kill', () => {
   });
 
   it('refuses to run unless three replicas are running', async () => {
-    store = await FakeToystore.start();
+    const store = await startStore();
     const running = runLoadTestCommand(store, { ...few, kill: '5' }, { running: false });
     await expect(running).rejects.toThrow('3 order replicas have to run, not 0. See: npx holdfast ps');
   });
 
   it('warns when the run ends before the first kill', async () => {
-    store = await FakeToystore.start();
+    const store = await startStore();
     const { code, err } = await runLoadTestCommand(store, { ...few, kill: '60' });
     expect([code, err]).toEqual([0, expect.stringMatching(/^It ended before a replica was killed/)]);
   });
 });
 
 it('checks an external store using only what its clients observe', async () => {
-  store = await FakeToystore.start('gives its number twice');
+  const store = await startStore('gives its number twice');
   const elsewhere = { ...few, port: `${store.port}` };
   const { code, out, err } = await runLoadTestCommand(store, elsewhere, { running: false });
   expect([code, out]).toEqual([1, expect.stringMatching(/ 0\.5 {2}as it is /)]);
@@ -130,14 +136,14 @@ it('checks an external store using only what its clients observe', async () => {
 });
 
 it('explains how to start the store when it is unreachable', async () => {
-  store = await FakeToystore.start();
+  const store = await startStore();
   await expect(
     runLoadTestCommand(store, { host: '127.0.0.1', port: '1' }, { running: false }),
   ).rejects.toThrow(/127\.0\.0\.1:1 did not list its toys \(ECONNREFUSED\)\. Nothing runs here: start it/);
 });
 
 it('measures latency from the scheduled start, avoiding coordinated omission', async () => {
-  store = await FakeToystore.start();
+  const store = await startStore();
   const running = runLoadTestCommand(store, { prob: '0', seconds: '2', rate: '200', clients: '2' });
   await expect.poll(() => store.asked, { interval: 5 }).toBeGreaterThan(limits.warmUpLookups + 100);
   store.delayMs = 500;
@@ -154,7 +160,7 @@ it('ends each part of a timed run at its share of the lookups that fit in memory
   const { lookupsMax } = limits;
   Object.assign(limits, { lookupsMax: 300 });
   onTestFinished(() => void Object.assign(limits, { lookupsMax }));
-  store = await FakeToystore.start();
+  const store = await startStore();
 
   const { code, err, files } = await runLoadTestCommand(store, { prob: '0,0.5', seconds: '3600' });
 
@@ -165,7 +171,7 @@ it('ends each part of a timed run at its share of the lookups that fit in memory
 });
 
 it('reports partial results when it is interrupted', async () => {
-  store = await FakeToystore.start();
+  const store = await startStore();
   const interruption = new AbortController();
   const running = runLoadTestCommand(
     store,
@@ -180,7 +186,7 @@ it('reports partial results when it is interrupted', async () => {
 });
 
 it('fails before sending load when the output folder cannot be created', async () => {
-  store = await FakeToystore.start();
+  const store = await startStore();
   await expect(
     runLoadTestCommand(store, { ...few, out: path.join(import.meta.filename, 'x') }),
   ).rejects.toThrow(/ENOTDIR/);

@@ -12,12 +12,19 @@ export function openBrowser(): Promise<Browser> {
   });
 }
 
+const axeOptions: axe.RunOptions = {
+  runOnly: ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'],
+  // Otherwise axe also computes a selector for each element that passes.
+  resultTypes: ['violations'],
+};
+
 /** Returns the web page's accessibility violations (WCAG 2.2, AA) and the elements where they occur. */
 export async function barriersOf(page: Page, colorScheme: 'light' | 'dark'): Promise<string[]> {
   await page.emulateMedia({ colorScheme });
-  const rules = ['wcag2a', 'wcag2aa', 'wcag21a', 'wcag21aa', 'wcag22aa', 'best-practice'];
-  return page.evaluate<string[]>(`${axe.source};
-    axe.run({ runOnly: ${JSON.stringify(rules)} }).then(({ violations }) =>
+  if ((await page.evaluate('globalThis.axe?.version')) !== axe.version) await page.evaluate(axe.source);
+
+  return page.evaluate<string[]>(`
+    axe.run(${JSON.stringify(axeOptions)}).then(({ violations }) =>
       violations.flatMap(({ id, nodes }) => nodes.map(({ target }) => id + ': ' + target)))`);
 }
 
