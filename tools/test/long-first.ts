@@ -11,7 +11,6 @@ const longFiles = [
   '**/{swarm,killed}.e2e.*',
   'src/cli/{simulate,drill,lab,examples-openapi}.e2e.*',
   'src/cli/console.*',
-  'src/cli/systems.*',
   'src/cli/serve/*.postgres.*',
   'src/application/{jobs/jobs,events/events}.*',
   'src/verification/simulate/{explore,programs}/*.{e2e,postgres}.*',
@@ -19,8 +18,11 @@ const longFiles = [
   'simulations/*/**/*.{e2e,postgres}.*',
 ];
 
+/** Most short files wait more than they compute, so they leave the CPU to a long file in the other worker. */
+const shortFilesPerLongFile = 2;
+
 /**
- * Starts the long files first, so that no worker is left alone with one at the end. In a new checkout vitest
+ * Starts the long files early, so that no worker is left alone with one at the end. In a new checkout vitest
  * knows no durations, and goes by the size of a file.
  */
 export class LongFirstSequencer extends BaseSequencer {
@@ -29,6 +31,7 @@ export class LongFirstSequencer extends BaseSequencer {
       const file = path.relative(this.ctx.config.root, moduleId);
       return longFiles.some((pattern) => path.matchesGlob(file, pattern)) ? 'long' : 'other';
     });
-    return [...long, ...other];
+    const early = long.flatMap((file) => [file, ...other.splice(0, shortFilesPerLongFile)]);
+    return [...early, ...other];
   }
 }
