@@ -4,6 +4,7 @@ import type { Action, ActionContext, Guard } from 'holdfast/transactions';
 import { type UserDeletion, userDeletionActionDefaults } from '../deletion/wire.ts';
 import { eraseUser, requireAnotherOwner } from './erasure.ts';
 import type { AuthenTables } from './schema.ts';
+import { isManaged } from './shop.ts';
 
 type Context = ActionContext<UserDeletion, AuthenTables>;
 
@@ -49,12 +50,14 @@ export function authenUserDeletionActions(
 
 /**
  * Checks the caller's session, because a gateway that has just started may not know yet that the session has
- * ended.
+ * ended. Nor does a gateway in lab mode know that the shop is managed.
  */
 async function authorize({ tx, input: { userId, by } }: Context): Promise<void> {
   const sessionOf = async (id: number): Promise<number | undefined> =>
     (await tx.selectFrom('users').select('session').where('id', '=', id).executeTakeFirst())?.session;
   if ((await sessionOf(userId)) === undefined) throw new HoldfastError('not_found', 'User not found.');
+  if (by === undefined && (await isManaged(tx)))
+    throw new HoldfastError('permission_denied', 'A managed shop deletes no account without a token.');
   if (by !== undefined && (await sessionOf(by.id)) !== by.session)
     throw new HoldfastError('permission_denied', 'Your session has ended: sign in again.');
 }

@@ -240,6 +240,25 @@ export function deskAcceptance(shop): void {
 }
 
 export function modeAcceptance(shop): void {
+  it('refuses a deletion that a gateway in lab mode has accepted without a token', async () => {
+    const user = await shop.newUser();
+    const id = 'a'.repeat(32);
+    const step = {
+      coordinator: 'test',
+      log: id,
+      id,
+      step: 'authen',
+      action: 'delete-account',
+      phase: 'prepare',
+    };
+    const response = await fetch(`${shop.app.address('authen')}/_holdfast/participant/v1`, {
+      method: 'POST',
+      headers: { 'x-holdfast-key': shop.app.clusterKey },
+      body: JSON.stringify({ ...step, input: { userId: user.id }, mayRefuse: true }),
+    });
+    expect(await response.text()).toMatch(/refused.*deletes no account without a token/);
+  });
+
   it('erases the appointments of a barber who deletes their account in an open shop', async () => {
     const barber = await shop.newBarber();
     await book(shop, barber, '10:00', 'left@example.com');
