@@ -6,6 +6,12 @@ import { parseCalendar } from './mail-server.ts';
 import { accountOf, password, shopSettings, tokenIn } from './managed-shop.ts';
 import { book, walkIn } from './steps.ts';
 
+/** Selects one barber's appointments, because the series of earlier tests reach into the same days. */
+async function visitsOf(barber, viewer, date) {
+  const { visits } = await viewer.calendar({ from: date });
+  return visits.filter(({ employee_id }) => employee_id === barber.id);
+}
+
 export function accessAcceptance(shop): void {
   it('refuses uninvited barbers, short passwords, direct ratings and the slow route', async () => {
     const barber = await shop.newBarber();
@@ -125,7 +131,7 @@ export function changeAcceptance(shop): void {
         (await owner[operation]({ ...change, cancel_ids: [first], keep_ids: [second] })).is_saved,
       ).toBe(true);
 
-      expect((await owner.calendar({ from: shop.date() })).visits).toMatchObject([
+      expect(await visitsOf(barber, owner, shop.date())).toMatchObject([
         { state: 'cancelled' },
         { state: 'confirmed', price: 5 },
       ]);
@@ -261,16 +267,19 @@ export function modeAcceptance(shop): void {
 
   it('erases the appointments of a barber who deletes their account in an open shop', async () => {
     const barber = await shop.newBarber();
+    const calendar = async () => (await shop.owner.calendar({ from: shop.date() })).visits;
+    const ofOtherBarbers = await calendar();
     await book(shop, barber, '10:00', 'left@example.com');
     await shop.owner.authen.setMode({ mode: 'open' });
     await barber.ask('DELETE', `/accounts/${barber.id}?mode=saga`);
     expect((await shop.mail.next('left@example.com', 'Cancelled')).event.method).toBe('CANCEL');
-    expect((await shop.owner.calendar({ from: shop.date() })).visits).toEqual([]);
+    expect(await calendar()).toEqual(ofOtherBarbers);
   });
 
   it('hides customers from an uninvited barber, who is locked out with the demo at the switch', async () => {
     const { owner, guest } = shop;
-    await owner.enter(walkIn(await shop.newBarber(), shop.at('10:00')));
+    const barber = await shop.newBarber();
+    const { id } = await owner.enter(walkIn(barber, shop.at('10:00')));
     await owner.authen.setMode({ mode: 'open' });
     const open = { last_name: 'Short', user_type: 'employee' };
     const stranger = await shop.newUser(open);
@@ -288,7 +297,7 @@ export function modeAcceptance(shop): void {
       'Invalid',
     );
     expect(await guest.authen.barbers({})).toMatchObject([{ id: kept.id }]);
-    expect((await kept.calendar({ from: shop.date() })).visits).toHaveLength(1);
+    expect(await visitsOf(barber, kept, shop.date())).toMatchObject([{ id }]);
 
     const printed = [];
     await demo({ addressOf: () => shop.gateway, print: (line) => printed.push(line) });
