@@ -221,11 +221,12 @@ describe('a journal on a nearly full disk', () => {
       const profile = { ...calm, disk: { ...calm.disk, roomBytes, latencyMsMax: 2 } };
       const simulation = createSimulation({ seed, profile });
       const { prng } = simulation;
+      const olderSnapshots = seed % 3 === 0 ? 1 : 0;
       let lengthMax = 250;
       const subject: JournalUnderTest = new JournalUnderTest({
         simulation,
         segmentBytes,
-        olderSnapshots: seed % 3 === 0 ? 1 : 0,
+        olderSnapshots,
         rots: false,
         work: (journal, host) => {
           const turn = (): void => {
@@ -246,10 +247,12 @@ describe('a journal on a nearly full disk', () => {
       simulation.runUntil(() => subject.journal !== undefined, 10_000);
       expect([subject.problem, subject.journal === undefined], `seed ${seed}`).toEqual([undefined, false]);
       snapshots += subject.snapshots;
+
       // Unless an older snapshot must be kept, the journal can always make progress.
+      if (olderSnapshots > 0) continue;
       lengthMax = 400;
       const goesOn = simulation.runUntil(() => subject.history.durable === lengthMax, 60_000);
-      expect(goesOn || seed % 3 === 0, `seed ${seed}`).toBe(true);
+      expect(goesOn, `seed ${seed}`).toBe(true);
     }
     expect(snapshots).toBeGreaterThan(10);
   });
