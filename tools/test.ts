@@ -7,6 +7,7 @@ import { formatTestSummaryLine, sumTestRunOutcomes, type TestRunOutcome } from '
 import { excludeTestsWithoutServer, testServerDependencies } from './test/servers.ts';
 import { runAllSimulationScenarios } from './test/simulation.ts';
 import { runVitest } from './test/vitest.ts';
+import { findWaitingTestFiles } from './test/waiting-files.ts';
 
 const root = path.resolve(import.meta.dirname, '..');
 const isE2e = process.argv.includes('--e2e');
@@ -25,23 +26,31 @@ process.on('SIGINT', () => {
 const e2eEndings = ['e2e', 'solo', ...testServerDependencies.map(({ name }) => name)].map(
   (name) => `.${name}.test.ts`,
 );
+const waitingFiles = everything && isE2e ? findWaitingTestFiles(root, e2eEndings) : [];
 const tier = isE2e
-  ? [...e2eEndings, '--exclude=**/*.solo.*']
+  ? [...e2eEndings, '--exclude=**/*.solo.*', ...waitingFiles.map((file) => `--exclude=${file}`)]
   : e2eEndings.map((ending) => `--exclude=**/*${ending}`);
 // A test that is named on the command line runs even if the server that it needs is missing, so that it shows
 // why it cannot pass.
 const leftOut =
   everything && isE2e ? await excludeTestsWithoutServer(root, isCi) : { args: [], remarks: [] };
+const oneWorker = ['--maxWorkers=1', '--passWithNoTests', ...leftOut.args];
+
 const tests = runVitest(root, everything ? [...tier, ...leftOut.args] : args, { strict });
 const simulation = everything ? runAllSimulationScenarios(root, simulationOptions, tests) : undefined;
-const outcomes: TestRunOutcome[] = [await tests, { passed: 0, failed: 0, remarks: leftOut.remarks }];
+const outcomes: TestRunOutcome[] = [];
+if (waitingFiles.length > 0) {
+  // These tests need little CPU, so they get an additional worker.
+  outcomes.push(await runVitest(root, [...waitingFiles, ...oneWorker], { strict, printAfter: tests }));
+}
+outcomes.push(await tests, { passed: 0, failed: 0, remarks: leftOut.remarks });
 const simulated = await simulation;
 if (simulated !== undefined && !interrupted) outcomes.push(simulated);
 if (everything && isE2e && !interrupted) {
   // These tests have real deadlines, which they would miss if other tests shared the cores.
-  const solo = ['.solo.', '--maxWorkers=1', '--passWithNoTests', ...leftOut.args];
-  outcomes.push(await runVitest(root, solo, { strict }));
+  outcomes.push(await runVitest(root, ['.solo.', ...oneWorker], { strict }));
 }
+
 if (interrupted) outcomes.push({ passed: 0, failed: 1, remarks: ['Interrupted: not everything ran.'] });
 const outcome = sumTestRunOutcomes(outcomes);
 console.log('');

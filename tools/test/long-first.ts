@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
-/** Test files that run whole systems, installations or explorations, or that wait for leases. */
+/** Test files that run whole systems, installations or explorations. */
 const longFiles = [
   'tools/package/*',
   'tools/start/*',
@@ -9,10 +9,9 @@ const longFiles = [
   '**/*.patroni.*',
   '**/*guide*.e2e.*',
   '**/{swarm,killed}.e2e.*',
-  'src/cli/{simulate,drill,lab,examples-openapi}.e2e.*',
+  'src/cli/{simulate,lab,examples-openapi}.e2e.*',
   'src/cli/console.*',
   'src/cli/serve/*.postgres.*',
-  'src/application/{jobs/jobs,events/events}.*',
   'src/verification/simulate/{explore,programs}/*.{e2e,postgres}.*',
   'systems/barbershop/**/*.{e2e,postgres,browser}.*',
   'simulations/*/**/*.{e2e,postgres}.*',

@@ -25,7 +25,7 @@ export async function runAllSimulationScenarios(
     { cwd: root, stdio: ['ignore', 'pipe', 'inherit'] },
     ({ pid, stdout }) => {
       if (pid === undefined || stdout === null) return;
-      os.setPriority(pid, os.constants.priority.PRIORITY_BELOW_NORMAL);
+      os.setPriority(pid, os.constants.priority.PRIORITY_LOW);
       createInterface({ input: stdout }).on('line', (line) => {
         sum = /^(\d+) passed, (\d+) failed$/.exec(line.trim()) ?? undefined;
         // The prefix distinguishes this line from the grand total that ends the run.

@@ -63,6 +63,25 @@ describe('npm test', () => {
     expect(npmTest(['--e2e']).end).toEqual(['5 passed, 0 failed']);
   });
 
+  it('runs a test that mostly waits once, and shows its output and its failure', () => {
+    const passing = "import { it } from 'vitest';\nit('works', () => {});";
+    write('src/slow.e2e.test.ts', passing);
+    write('src/network/calls/quick.test.ts', passing);
+    write('src/network/calls/tight.solo.test.ts', passing);
+    write(
+      'src/network/calls/wait.e2e.test.ts',
+      "import { it } from 'vitest';\nit('waits', () => { console.log('Waiting.'); throw new Error('no'); });",
+    );
+
+    const { status, end, all } = npmTest(['--e2e']);
+    expect(end).toEqual([
+      expect.stringMatching(/^Failed: src\/network\/calls\/wait.e2e.test.ts > waits/),
+      '5 passed, 1 failed',
+    ]);
+    expect(all).toContain('Waiting.\n');
+    expect(status).toBe(1);
+  });
+
   it('prints the total of tests and scenarios last', () => {
     const { status, end, all } = npmTest();
     expect(end).toEqual(['5 passed, 0 failed']);
