@@ -12,7 +12,8 @@ import { RedisStore } from './redis-store.ts';
 const holdMs = 3_000;
 const recoverMs = 1_000;
 
-// Uses the Redis at 127.0.0.1:6379, with a unique key prefix.
+// Uses the Redis at 127.0.0.1:6379, with a unique key prefix. Runs alone, because it renews leases of one
+// second in real time.
 defineRegistryStoreTests('Redis', async (options = {}) => {
   (await connectToRedis()).destroy();
   const address = isolatedRedisAddress();
