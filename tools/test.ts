@@ -19,9 +19,11 @@ const isCi = process.env.CI === 'true';
 const strict = everything && isCi;
 
 let interrupted = false;
-process.on('SIGINT', () => {
-  interrupted = true;
-});
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
+  process.on(signal, () => {
+    interrupted = true;
+  });
+}
 
 const e2eEndings = ['e2e', 'solo', ...testServerDependencies.map(({ name }) => name)].map(
   (name) => `.${name}.test.ts`,

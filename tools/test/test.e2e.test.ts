@@ -82,6 +82,16 @@ describe('npm test', () => {
     expect(status).toBe(1);
   });
 
+  it('starts no further tests after SIGTERM', () => {
+    write('src/tight.solo.test.ts', "import { it } from 'vitest';\nit('runs alone', () => {});");
+    write('simulations/main.ts', "process.kill(process.ppid, 'SIGTERM');");
+
+    const { status, end, all } = npmTest(['--e2e']);
+    expect(end).toContain('Interrupted: not everything ran.');
+    expect(all).not.toContain('tight.solo');
+    expect(status).toBe(1);
+  });
+
   it('prints the total of tests and scenarios last', () => {
     const { status, end, all } = npmTest();
     expect(end).toEqual(['5 passed, 0 failed']);
