@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { parse } from 'csv-parse/sync';
 import { expect, it, onTestFinished } from 'vitest';
 import { demo } from '../demo/demo.ts';
@@ -246,17 +247,13 @@ export function deskAcceptance(shop): void {
 }
 
 export function modeAcceptance(shop): void {
-  it('refuses a deletion that a gateway in lab mode has accepted without a token', async () => {
+  it.each([
+    ['delete-account', 'prepare'],
+    ['deactivate', 'run'],
+  ])('refuses a step %s that a gateway in lab mode sends without a token', async (action, phase) => {
     const user = await shop.newUser();
-    const id = 'a'.repeat(32);
-    const step = {
-      coordinator: 'test',
-      log: id,
-      id,
-      step: 'authen',
-      action: 'delete-account',
-      phase: 'prepare',
-    };
+    const id = randomBytes(16).toString('hex');
+    const step = { coordinator: 'test', log: id, id, step: 'authen', action, phase };
     const response = await fetch(`${shop.app.address('authen')}/_holdfast/participant/v1`, {
       method: 'POST',
       headers: { 'x-holdfast-key': shop.app.clusterKey },
