@@ -32,11 +32,12 @@ async function reads(): Promise<number[]> {
   );
 }
 
-it('at least 90 % of the reads go to the replicas, split evenly', async () => {
+it('at least 90 % of the reads go to the replicas, split evenly', { timeout: 60_000 }, async () => {
   const before = await reads();
   const client = async () => {
-    for (let round = 1; round <= 100; round++) {
-      if (round % 20 === 0) await rate(`${round / 20}`);
+    // A replica that lags once is skipped for half a second, which must be a small part of the run.
+    for (let round = 1; round <= 400; round++) {
+      if (round % 20 === 0) await rate(`${1 + ((round / 20) % 5)}`);
       const path = round % 2 === 0 ? '/users/list/employee' : `/utilities/check?user_id=${ben.id}`;
       expect((await authen.ask('GET', path, { headers: anna.headers })).status).toBe(200);
     }
@@ -45,7 +46,7 @@ it('at least 90 % of the reads go to the replicas, split evenly', async () => {
   const [one = 0, two = 0, primary = 0] = (await reads()).map(
     (count, index) => count - (before[index] ?? 0),
   );
-  expect(one + two).toBeGreaterThan(800);
+  expect(one + two).toBeGreaterThan(3_200);
   expect((one + two) / (one + two + primary)).toBeGreaterThanOrEqual(0.9);
   expect(one / (one + two)).toBeCloseTo(0.5, 1);
 });
