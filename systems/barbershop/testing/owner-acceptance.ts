@@ -132,7 +132,7 @@ export function changeAcceptance(shop): void {
         (await owner[operation]({ ...change, cancel_ids: [first], keep_ids: [second] })).is_saved,
       ).toBe(true);
 
-      expect(await visitsOf(barber, owner, shop.date())).toMatchObject([
+      expect((await owner.calendar({ from: shop.date() })).visits).toMatchObject([
         { state: 'cancelled' },
         { state: 'confirmed', price: 5 },
       ]);

@@ -125,7 +125,7 @@ describe("DROP in a service's own schema", () => {
     "DO $$ BEGIN EXECUTE 'DROP VIEW IF EXISTS ' || 'recent'; END $$",
   ];
 
-  it("leaves the host's objects, in a migration and in a handler", { timeout: 60_000 }, async () => {
+  it("leaves the host's objects, in a migration and in a handler", async () => {
     const url = await newDatabase(ofHost);
     const concurrently = 'DROP INDEX CONCURRENTLY IF EXISTS by_note';
     const built = (tx) => tx.schema.dropTable('sessions').ifExists().cascade().execute();
