@@ -7,6 +7,7 @@ import { Shop, shopWithPricedWork } from './testing/priced-work.ts';
 describe.each([
   ['fe5d7865', false],
   ['85f8d503', true],
+  ['a15ae080', true],
 ])('the event, job and child sagas that release %s left in flight', (release, passesParsed) => {
   it.each([
     ['SQLite', newSqlite],

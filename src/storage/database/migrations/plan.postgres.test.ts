@@ -1,6 +1,11 @@
 import { expect, test } from 'vitest';
 import { createFolderWith } from '../../../foundation/typescript/testing/index.ts';
-import { foldersAppliedBy040, foldersAppliedBy050, traceSql } from '../testing/folder-histories.ts';
+import {
+  foldersAppliedBy040,
+  foldersAppliedBy050,
+  foldersAppliedBy060,
+  traceSql,
+} from '../testing/folder-histories.ts';
 import { newSqlite } from '../testing/index.ts';
 import { openTestDatabaseWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
 import { newPostgres, restoreDump } from '../testing/postgres/index.ts';
@@ -22,11 +27,18 @@ const misreadFiles = {
   tornDown: ['5_tear_down.sql'],
   thumbs: [],
   pairs: [],
+  named: [],
+  markedHeadings: [],
+  markedName: [],
+  downgradeHeading: [],
+  downgradeName: [],
+  splitName: [],
 };
 
 const foldersByRelease = {
   fe5d7865: foldersAppliedBy040,
   '85f8d503': { ...foldersAppliedBy040, ...foldersAppliedBy050 },
+  a15ae080: foldersAppliedBy060,
 };
 
 test.each([
@@ -34,6 +46,8 @@ test.each([
   ['fe5d7865', 'PostgreSQL', newPostgres],
   ['85f8d503', 'SQLite', newSqlite],
   ['85f8d503', 'PostgreSQL', newPostgres],
+  ['a15ae080', 'SQLite', newSqlite],
+  ['a15ae080', 'PostgreSQL', newPostgres],
 ])('continues the folders that release %s applied to %s', async (release, _, newPlace) => {
   const made = await removeAfterTest(newPlace());
   await restoreDump(made, new URL(`testdata/${release}`, import.meta.url));

@@ -42,3 +42,13 @@ export const foldersAppliedBy050: Record<string, Record<string, string>> = {
   thumbs: { '1_a.sql': traceSql('a'), '2_thumbs_down.sql': traceSql('b') },
   pairs: { '1_a.sql': traceSql('a'), '1_a_down.sql': traceSql('undo a') },
 };
+
+/** Release a15ae080 applied these to a new database, and recorded the name of each file. */
+export const foldersAppliedBy060: Record<string, Record<string, string>> = {
+  named: { '1_a.sql': `-- Up\n${traceSql('a')}\n-- Down\n${traceSql('undo a')}`, '2_b.sql': traceSql('b') },
+  markedHeadings: { '1_a.sql': `-- holdfast: run\n-- up\n${traceSql('a')}\n-- down\n${traceSql('b')}` },
+  markedName: { '1_a.sql': traceSql('a'), '1_a_down.sql': `-- holdfast: run\n${traceSql('b')}` },
+  downgradeHeading: { '1_a.sql': `${traceSql('a')}\n-- Downgrade\n${traceSql('b')}` },
+  downgradeName: { '1_a.sql': traceSql('a'), '1_a_downgrade.sql': traceSql('b'), '2_c.sql': traceSql('c') },
+  splitName: { '1_a.sql': traceSql('a'), '1_a_roll_back.sql': traceSql('b'), '2_c.sql': traceSql('c') },
+};
