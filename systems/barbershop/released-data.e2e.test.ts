@@ -1,22 +1,32 @@
 import { extract } from 'tar';
 import { expect, it } from 'vitest';
 import { expectReleasedDataToCarryOn } from './testing/released-data.ts';
-import { expectManagedShopToCarryOn, managedFixture } from './testing/released-shop.ts';
+import { expectManagedShopToCarryOn, fixtureOf, managedReleases } from './testing/released-shop.ts';
 
 it('carries on the appointments, sagas, reminder and warehouse of 0.4.0 on SQLite', async () => {
   await expectReleasedDataToCarryOn('sqlite');
 }, 120_000);
 
-it('carries on a managed shop of 0.5.0 on SQLite, with its links and its work in flight', async () => {
-  await expectManagedShopToCarryOn('sqlite', async ({ folder }) => {
-    await extract({ file: `${managedFixture}/data-sqlite.tgz`, cwd: folder, preserveOwner: false });
-  });
-}, 120_000);
-
-it('restores a backup of 0.5.0', async () => {
-  await expectManagedShopToCarryOn('sqlite', async (shop) => {
-    expect(await shop.run(['restore', `${managedFixture}/backup-sqlite.tgz`, '--yes'])).toMatchObject({
-      code: 0,
+it.each(managedReleases)(
+  'carries on a managed shop of %s on SQLite, with its links and its work in flight',
+  async (release) => {
+    await expectManagedShopToCarryOn(release, 'sqlite', async ({ folder }) => {
+      await extract({ file: `${fixtureOf(release)}/data-sqlite.tgz`, cwd: folder, preserveOwner: false });
     });
-  });
-}, 120_000);
+  },
+  120_000,
+);
+
+it.each(managedReleases)(
+  'restores a backup of %s',
+  async (release) => {
+    await expectManagedShopToCarryOn(release, 'sqlite', async (shop) => {
+      expect(await shop.run(['restore', `${fixtureOf(release)}/backup-sqlite.tgz`, '--yes'])).toMatchObject(
+        {
+          code: 0,
+        },
+      );
+    });
+  },
+  120_000,
+);

@@ -3,7 +3,7 @@ import { askPostgres, newPostgres } from 'holdfast/database/testing/postgres';
 import { extract } from 'tar';
 import { it, onTestFinished } from 'vitest';
 import { expectReleasedDataToCarryOn } from './testing/released-data.ts';
-import { expectManagedShopToCarryOn, managedFixture } from './testing/released-shop.ts';
+import { expectManagedShopToCarryOn, fixtureOf, managedReleases } from './testing/released-shop.ts';
 
 it('carries on the appointments, sagas, reminder and warehouse of 0.4.0 on PostgreSQL', async () => {
   const database = await newPostgres();
@@ -15,13 +15,17 @@ it('carries on the appointments, sagas, reminder and warehouse of 0.4.0 on Postg
   });
 }, 120_000);
 
-it('carries on a managed shop of 0.5.0 on PostgreSQL, with its links and its work in flight', async () => {
-  const database = await newPostgres();
-  onTestFinished(() => database.remove());
+it.each(managedReleases)(
+  'carries on a managed shop of %s on PostgreSQL, with its links and its work in flight',
+  async (release) => {
+    const database = await newPostgres();
+    onTestFinished(() => database.remove());
 
-  await expectManagedShopToCarryOn('postgres', async ({ folder }) => {
-    await extract({ file: `${managedFixture}/data-postgres.tgz`, cwd: folder, preserveOwner: false });
-    await askPostgres(await readFile(`${folder}/database.sql`, 'utf8'), database.place.url);
-    return database.place.url;
-  });
-}, 120_000);
+    await expectManagedShopToCarryOn(release, 'postgres', async ({ folder }) => {
+      await extract({ file: `${fixtureOf(release)}/data-postgres.tgz`, cwd: folder, preserveOwner: false });
+      await askPostgres(await readFile(`${folder}/database.sql`, 'utf8'), database.place.url);
+      return database.place.url;
+    });
+  },
+  120_000,
+);

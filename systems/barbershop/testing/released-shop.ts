@@ -1,19 +1,22 @@
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:http';
+import { parse } from 'csv-parse/sync';
 import { serve } from 'holdfast/serve';
 import { expect, onTestFinished, vi } from 'vitest';
 import barbershop from '../system.ts';
 import { startMailServer } from './mail-server.ts';
 import { accountOf, inProcessShopEnv, password, visitorAt } from './managed-shop.ts';
 import { ServedShop } from './served-shop.ts';
+import { transferAt } from './transfer/steps.ts';
 
-export const managedFixture = `${import.meta.dirname}/../testdata/0.5.0`;
+export const managedReleases = ['0.5.0', '0.6.0'];
+export const fixtureOf = (release) => `${import.meta.dirname}/../testdata/${release}`;
 const patience = { timeout: 30_000 };
 
 /** `load` fills the shop's data folder, and returns the URL of its database server, if it has one. */
-export async function expectManagedShopToCarryOn(engine, load) {
-  const released = JSON.parse(readFileSync(`${managedFixture}/responses-${engine}.json`, 'utf8'));
+export async function expectManagedShopToCarryOn(release, engine, load) {
+  const released = JSON.parse(readFileSync(`${fixtureOf(release)}/responses-${engine}.json`, 'utf8'));
   await using shop = new ServedShop();
   const mail = await startMailServer();
   onTestFinished(mail.close);
@@ -40,6 +43,7 @@ export async function expectManagedShopToCarryOn(engine, load) {
 
   const owner = await signIn();
   await expectSameRecords(owner, released);
+  if (released.cookies !== undefined) await useCookiesAndExports(gateway, released);
   await mail.next('una@example.com', 'Booked');
   await mail.next('new@example.com', 'Join the team');
   await useLinks(guest, mail, released.links);
@@ -75,4 +79,18 @@ async function useLinks(guest, mail, { booked, held, waiting, full, reset, invit
   expect((await guest.authen.resetPassword({ token: reset, password })).username).toBe('anna');
   await guest.authen.join({ ...accountOf('nina'), token: invitation });
   expect(await (await guest.feed({ token: feed })).text()).toContain('Gus Guest');
+}
+
+async function useCookiesAndExports(gateway, { cookies, exports }) {
+  const deviceWith = (cookie) => visitorAt(gateway, async () => ({ cookie }));
+  expect((await deviceWith(cookies.regular).regular()).regular.name).toBe('Gus Guest');
+
+  const { token } = await deviceWith(cookies.device).authen.resumeSession();
+  const transfer = transferAt(gateway, async () => ({ authorization: `Bearer ${token}` }));
+  const exported = await transfer.exported();
+  const rowsOf = (text) => parse(text, { bom: true, columns: true });
+  for (const [kind, file] of Object.entries(exports)) {
+    expect(rowsOf(exported[kind])).toMatchObject(rowsOf(file));
+    expect(await transfer.store(kind, file)).toMatchObject({ known: rowsOf(file).length, added: 0 });
+  }
 }
