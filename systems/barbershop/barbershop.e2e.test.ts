@@ -1,18 +1,18 @@
 import { describe, expect, it } from 'vitest';
-import { badTokens } from './authen/testing/bad-tokens.ts';
-import { RecordingChatClient } from './load/chatter.ts';
-import { RetryingChatSender } from './load/persistent.ts';
-import { authenGatewayAcceptance } from './testing/authen-acceptance.ts';
-import { userChangeGatewayAcceptance } from './testing/changes-acceptance.ts';
+import { authenGatewayAcceptance } from './acceptance/testing/authen.ts';
+import { userChangeGatewayAcceptance } from './acceptance/testing/changes.ts';
 import {
   chatGatewayAcceptance,
   collectRejectedWebSocketFrames,
   startTestChat,
-} from './testing/chat-acceptance.ts';
+} from './acceptance/testing/chat.ts';
+import { upstreamOutageAcceptance } from './acceptance/testing/refusal.ts';
+import { gatewayAndRegistryAcceptance } from './acceptance/testing/servers.ts';
+import { badTokens } from './authen/testing/bad-tokens.ts';
+import { RecordingChatClient } from './load/chatter.ts';
+import { RetryingChatSender } from './load/persistent.ts';
 import { ConcurrentChatUsers } from './testing/crowd.ts';
-import { upstreamOutageAcceptance } from './testing/refusal-acceptance.ts';
 import { expectedBadTokenResponse, expectResponses } from './testing/rows.ts';
-import { gatewayAndRegistryAcceptance } from './testing/servers-acceptance.ts';
 import {
   openBarbershopFixture,
   signIn,

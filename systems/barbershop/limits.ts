@@ -8,6 +8,10 @@ export const limits = {
   graceSMax: 90 * 86_400,
   /** How long a request that must work while authen is down waits for it. */
   optionalCallTimeoutMs: 1_000,
+  /** Timeout for looking up a user at authen. */
+  checkTimeoutMs: 1_500,
+  /** Rows in one response of an export endpoint. Reading them blocks a SQLite source. */
+  pageRowsMax: 5_000,
   quotaWindowMs: 86_400_000,
   /** How long a mail server may take to accept a connection, and to greet. */
   smtpTimeoutMs: 10_000,

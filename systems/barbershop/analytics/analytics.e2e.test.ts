@@ -4,11 +4,11 @@ import { DatabaseSync } from 'node:sqlite';
 import { DuckDBInstance } from '@duckdb/node-api';
 import { parse } from 'csv-parse/sync';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { schemaVersion3FixtureUrl } from '../acceptance/testing/upgrade.ts';
 import type { DemoClient } from '../demo/guest.ts';
 import { BarbershopUnderTest, singleInstances } from '../testing/barbershop.ts';
 import { createBookingTestClient } from '../testing/booking.ts';
 import { signUpAndSignIn } from '../testing/stage.ts';
-import { schemaVersion3FixtureUrl } from '../testing/upgrade-acceptance.ts';
 import {
   expectExactBarberMetrics,
   runWorkloadWithProcessKills,

@@ -14,7 +14,7 @@ import {
   exportedTables,
   exportFormats,
   tableExportUrlPrefix,
-} from './wire.ts';
+} from '../contracts/warehouse.ts';
 
 export const etlCommand: SystemCommand = {
   name: 'etl',

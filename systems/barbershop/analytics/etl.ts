@@ -1,11 +1,11 @@
 import { HoldfastError } from 'holdfast';
 import { describeError } from 'holdfast/std';
+import type { EtlRunResult } from '../contracts/warehouse.ts';
 import type { RollingUpgradeGate } from '../upgrade/gate.ts';
 import { EtlExtractor, type ExtractorContext } from './extractor.ts';
 import { warehouseDataAsOfTime } from './reports.ts';
 import { etlSources } from './sources.ts';
 import type { EtlCheckpoint, Warehouse } from './warehouse.ts';
-import type { EtlRunResult } from './wire.ts';
 
 export interface EtlDependencies {
   readonly warehouse: Warehouse;

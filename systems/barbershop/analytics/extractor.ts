@@ -1,9 +1,6 @@
 import { HoldfastError } from 'holdfast';
 import { type EventFeed, openFeed } from 'holdfast/events';
 import { keyHeaders, type ServiceContext } from 'holdfast/service';
-import { limits } from './limits.ts';
-import type { EtlSource } from './sources.ts';
-import { type EtlCheckpoint, sqlStringLiteral, type Warehouse } from './warehouse.ts';
 import {
   type EtlRowBatch,
   type ExportCursor,
@@ -12,7 +9,10 @@ import {
   rowCountOf,
   type SourceTableName,
   tableExportUrlPrefix,
-} from './wire.ts';
+} from '../contracts/warehouse.ts';
+import { limits } from './limits.ts';
+import type { EtlSource } from './sources.ts';
+import { type EtlCheckpoint, sqlStringLiteral, type Warehouse } from './warehouse.ts';
 
 export type ExtractorContext = Pick<ServiceContext, 'name' | 'calls' | 'env' | 'host' | 'log'>;
 

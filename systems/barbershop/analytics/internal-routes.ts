@@ -7,11 +7,8 @@ import { HoldfastError } from 'holdfast';
 import type { ServiceContext } from 'holdfast/service';
 import { describeError } from 'holdfast/std';
 import { z } from 'zod';
-import { appointmentStates } from '../booking/states.ts';
-import { csvFormulaStartPattern } from './csv.ts';
-import type { EtlPipeline } from './etl.ts';
-import { limits } from './limits.ts';
-import { sqlStringLiteral, type Warehouse } from './warehouse.ts';
+import { csvFormulaStartPattern } from '../contracts/files/csv.ts';
+import { appointmentStates } from '../contracts/states.ts';
 import {
   type EtlProgressLine,
   etlUrlPrefix,
@@ -19,7 +16,10 @@ import {
   exportFormats,
   rowCountOf,
   tableExportUrlPrefix,
-} from './wire.ts';
+} from '../contracts/warehouse.ts';
+import type { EtlPipeline } from './etl.ts';
+import { limits } from './limits.ts';
+import { sqlStringLiteral, type Warehouse } from './warehouse.ts';
 
 /** The id of an imported fact. It is negative, so that it cannot collide with the ids of the services. */
 const Imported = z.int32().negative();

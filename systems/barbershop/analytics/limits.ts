@@ -10,8 +10,6 @@ export const limits = {
   batchMs: 2_000,
   /** The average number of messages in one chunk of a rebuild of the report tables. */
   rebuildRowsMax: 200_000,
-  /** Rows in one response of an export endpoint. Reading them blocks a SQLite source. */
-  pageRowsMax: 5_000,
   pageTimeoutMs: 5_000,
   /** How often a run reports its progress to the command line. */
   progressMs: 200,

@@ -1,12 +1,12 @@
 import { join } from 'node:path';
 import { implement, variable } from 'holdfast';
 import type { ServiceContext } from 'holdfast/service';
-import { createGrpcUserLookup } from '../chat/people.ts';
 import { AnalyticsApi, BarberMetrics, BarberMetricsRow } from '../contracts/analytics.ts';
+import { toCsvDownload } from '../contracts/files/csv.ts';
 import { detailErrorBody, handleStatusRequest } from '../responses.ts';
 import { type AuthenticatedCaller, isOfManagedAccount, openIdentityVerifier } from '../tokens.ts';
 import { RollingUpgradeGate } from '../upgrade/gate.ts';
-import { toCsvDownload } from './csv.ts';
+import { createGrpcUserLookup } from '../user-lookup.ts';
 import { EtlPipeline } from './etl.ts';
 import { addEtlAdminRoutes } from './internal-routes.ts';
 import { limits } from './limits.ts';

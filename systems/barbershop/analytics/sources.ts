@@ -1,7 +1,13 @@
 import type { EventType, Received } from 'holdfast/events';
-import { AppointmentChanged, AppointmentErased } from '../booking/events.ts';
-import { authenEvents, ChatErased, ChatStarted, MessageSent } from '../events.ts';
-import type { EtlRowBatch, SourceTableName } from './wire.ts';
+import type { EtlRowBatch, SourceTableName } from '../contracts/warehouse.ts';
+import {
+  AppointmentChanged,
+  AppointmentErased,
+  authenEvents,
+  ChatErased,
+  ChatStarted,
+  MessageSent,
+} from '../events.ts';
 
 /** A service that the warehouse extracts from. */
 export interface EtlSource<Types extends readonly EventType[] = readonly EventType[]> {

@@ -3,12 +3,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Prng } from 'holdfast/std';
 import { expect, it, onTestFinished } from 'vitest';
-import { appointmentStates } from '../booking/states.ts';
+import { appointmentStates } from '../contracts/states.ts';
+import { type EtlRowBatch, emptyEtlRowBatch } from '../contracts/warehouse.ts';
 import { queryBarberReport } from './reports.ts';
 import { expectedBarberMetrics } from './testing/ledger.ts';
 import { generateSampleChats } from './testing/seed.ts';
 import { Warehouse } from './warehouse.ts';
-import { type EtlRowBatch, emptyEtlRowBatch } from './wire.ts';
 
 async function open() {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-warehouse-'));

@@ -4,8 +4,8 @@ import { type DuckDBAppender, type DuckDBConnection, DuckDBInstance } from '@duc
 import { HoldfastError } from 'holdfast';
 import type { FeedCursor } from 'holdfast/events';
 import { describeError } from 'holdfast/std';
+import type { EtlRowBatch, ExportCursor, SourceTableName } from '../contracts/warehouse.ts';
 import { limits } from './limits.ts';
-import type { EtlRowBatch, ExportCursor, SourceTableName } from './wire.ts';
 
 /** How far a source has been loaded. */
 export interface EtlCheckpoint {

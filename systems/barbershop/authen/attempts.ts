@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { type Database, HoldfastError, isOutcomeUnknown, sql } from 'holdfast';
 import type { Clock } from 'holdfast/host';
-import { canonicalUsername } from './core/fields.ts';
+import { canonicalUsername } from '../contracts/usernames.ts';
 import { limits } from './limits.ts';
 import type { AuthenTables } from './schema.ts';
 

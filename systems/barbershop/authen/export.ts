@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import { type Selectable, sql } from 'holdfast';
 import type { ServiceContext } from 'holdfast/service';
-import { addTableExportRoute } from '../analytics/export-route.ts';
+import { addTableExportRoute } from '../table-export.ts';
 import type { AuthenTables } from './schema.ts';
 
 /** Exports the barbers, and no other users, for the warehouse's backfill. */

@@ -1,15 +1,12 @@
+import { accountLimits } from '../contracts/limits.ts';
+
 /** Limits and timeouts of the authen service. */
 export const limits = {
+  ...accountLimits,
   port: 8200,
   /** The body limit, which fits the longest sign-up with a margin. */
   bodyBytesMax: 16 * 1024,
 
-  /** Maximum lengths in characters, not UTF-16 code units. */
-  usernameLengthMax: 32,
-  passwordLengthMax: 128,
-  nameLengthMax: 16,
-  managedNameLengthMax: 64,
-  managedPasswordLengthMin: 8,
   linkLifetimeMs: {
     setup: 7 * 86_400_000,
     invitation: 7 * 86_400_000,

@@ -6,7 +6,7 @@ import { newSqlite, type TestPlace } from 'holdfast/database/testing';
 import { nodeHost } from 'holdfast/host/node';
 import { createSigningKey, identityHeader, KeySet, TokenIssuer } from 'holdfast/identity';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { Authen } from './gen/authen_pb.js';
+import { Authen } from '../contracts/gen/authen_pb.js';
 import { badTokens, forgedToken } from './testing/bad-tokens.ts';
 import { AuthenInstances, clusterKey, type SignedInTestUser } from './testing/instances.ts';
 

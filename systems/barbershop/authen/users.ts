@@ -9,12 +9,13 @@ import {
 } from 'holdfast';
 import type { Guard } from 'holdfast/transactions';
 import type { ShopMode } from '../contracts/account-forms.ts';
+import { canonicalUsername } from '../contracts/usernames.ts';
 import { noOpDeletionGuard } from '../deletion/unguarded.ts';
 import { userLockKey } from '../deletion/wire.ts';
 import { BarberRated, UserCreated, UserTypeChanged } from '../events.ts';
 import { firstManagedSession } from '../tokens.ts';
 import type { UserChangeFeed } from './changes.ts';
-import { canonicalUsername, type SignUpDetails, type UserType } from './core/fields.ts';
+import type { SignUpDetails, UserType } from './core/fields.ts';
 import { eraseUser, requireAnotherOwner } from './erasure.ts';
 import { limits } from './limits.ts';
 import type { AuthenTables } from './schema.ts';

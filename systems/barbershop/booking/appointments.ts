@@ -1,10 +1,16 @@
 import { type Database, type Selectable, sql, type Transaction } from 'holdfast';
+import type { AppointmentSlot } from '../contracts/hours.ts';
+import {
+  type AppointmentState,
+  type AppointmentTransition,
+  slotOccupyingStates,
+  upcomingAppointmentStates,
+} from '../contracts/states.ts';
 import type { Visit } from '../contracts/visits.ts';
+import { AppointmentChanged, AppointmentErased } from '../events.ts';
 import { digestOf } from '../quotas.ts';
 import type { Placement } from './availability.ts';
 import type { ChangeContext } from './context.ts';
-import { AppointmentChanged, AppointmentErased } from './events.ts';
-import type { AppointmentSlot } from './hours.ts';
 import {
   AppointmentMailJob,
   type AppointmentMailKind,
@@ -16,12 +22,6 @@ import {
 import { limits } from './limits.ts';
 import { dayMs, minuteMs } from './periods.ts';
 import type { BookingTables } from './schema.ts';
-import {
-  type AppointmentState,
-  type AppointmentTransition,
-  slotOccupyingStates,
-  upcomingAppointmentStates,
-} from './states.ts';
 
 export interface Appointment extends AppointmentSlot {
   readonly id: number;

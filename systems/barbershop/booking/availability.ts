@@ -1,8 +1,8 @@
+import { type AppointmentSlot, type WorkingHoursConfig, workingPeriodsOnDate } from '../contracts/hours.ts';
 import type { ShopSettings } from '../contracts/shop.ts';
 import type { FreeTimes } from '../contracts/visits.ts';
 import { type BookingDatabaseReader, type OccupiedPeriod, occupiedPeriods } from './appointments.ts';
 import { closedError, invalidError, slotTakenError } from './errors.ts';
-import { type AppointmentSlot, type WorkingHoursConfig, workingPeriodsOnDate } from './hours.ts';
 import { limits } from './limits.ts';
 import type { BookableBarber, Order, Terms } from './orders.ts';
 import {

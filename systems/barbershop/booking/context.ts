@@ -1,13 +1,13 @@
 import { type Scope, variable } from 'holdfast';
 import type { Handlers } from 'holdfast/api';
 import type { Clock } from 'holdfast/host';
-import type { UserLookup } from '../chat/people.ts';
 import type { ShopMode } from '../contracts/account-forms.ts';
 import type { AuthenApi } from '../contracts/authen.ts';
 import type { BookingApi } from '../contracts/booking.ts';
 import { type MailSettings, mailVariables } from '../mail/settings.ts';
 import type { AuthenticatedCaller, IdentityVerifier } from '../tokens.ts';
 import type { RollingUpgradeGate } from '../upgrade/gate.ts';
+import type { UserLookup } from '../user-lookup.ts';
 import { limits } from './limits.ts';
 import type { BookingSagaClients, bookingSagas } from './sagas.ts';
 import type { BookingTables } from './schema.ts';

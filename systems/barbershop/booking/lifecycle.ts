@@ -1,3 +1,8 @@
+import {
+  type AppointmentTransition,
+  appointmentTransitions,
+  upcomingAppointmentStates,
+} from '../contracts/states.ts';
 import { permissionDeniedError } from '../responses.ts';
 import { isStaff } from '../tokens.ts';
 import {
@@ -20,7 +25,6 @@ import { ExpiryJob } from './jobs.ts';
 import { postNotice } from './notices.ts';
 import { cancelReminder, scheduleAppointmentReminder } from './reminders.ts';
 import { readSettings } from './shop/catalog.ts';
-import { type AppointmentTransition, appointmentTransitions, upcomingAppointmentStates } from './states.ts';
 
 /** Passes a customer's new or accepted appointment to the shop, which confirms it or has a barber do so. */
 export async function submitAppointment(

@@ -1,5 +1,8 @@
+import { bookingLimits } from '../contracts/limits.ts';
+
 /** Limits and defaults of the booking service. */
 export const limits = {
+  ...bookingLimits,
   port: 8220,
   bodyBytesMax: 64 * 1024,
   /** How long a barber has to confirm. */
@@ -15,9 +18,6 @@ export const limits = {
   customersListedMax: 50,
   idsPerQueryMax: 500,
 
-  servicesPerVisitMax: 10,
-  /** Queries for overlaps rely on this, and on no appointment lasting over a day. */
-  cleanupMinutesMax: 120,
   /** The time that is offered after another appointment is rounded up to a multiple of this. */
   offeredStepMs: 5 * 60_000,
   /** How far the next free time is searched for. */
@@ -54,10 +54,6 @@ export const limits = {
   deviceKeptMs: 365 * 86_400_000,
   devicesPerGuestMax: 5,
   phoneDigitsMin: 5,
-
-  seriesWeeksMax: 26,
-  seriesVisitsMax: 26,
-  logoBytesMax: 500_000,
 
   feedPastMs: 30 * 86_400_000,
   feedEntriesMax: 5_000,

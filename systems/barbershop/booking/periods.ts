@@ -1,5 +1,5 @@
 import { DateTime } from 'luxon';
-import type { AppointmentSlot as Period } from './hours.ts';
+import type { AppointmentSlot as Period } from '../contracts/hours.ts';
 
 export const minuteMs = 60_000;
 export const dayMs = 86_400_000;

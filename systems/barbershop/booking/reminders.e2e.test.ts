@@ -1,11 +1,11 @@
 import { startServices } from 'holdfast/api/testing';
 import { defineService } from 'holdfast/service';
 import { expect, it } from 'vitest';
+import { appointmentTransitions } from '../contracts/states.ts';
 import { findAppointment } from './appointments.ts';
 import { eraseUser } from './deletion.ts';
 import { applyTransition } from './lifecycle.ts';
 import { booking } from './service.ts';
-import { appointmentTransitions } from './states.ts';
 
 const hourMs = 3_600_000;
 

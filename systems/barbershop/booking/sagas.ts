@@ -2,16 +2,16 @@ import { defineSaga, HoldfastError } from 'holdfast';
 import type { ServiceContext } from 'holdfast/service';
 import type { TransactionClients } from 'holdfast/transactions';
 import { z } from 'zod';
-import type { SystemChatMessage } from '../chat/notices.ts';
+import type { SystemChatMessage } from '../contracts/chat.ts';
+import { formatLocalTimeInZone } from '../contracts/hours.ts';
+import { type AppointmentState, appointmentStates } from '../contracts/states.ts';
 import {
   type Appointment,
   type BookingTransaction,
   findAppointment,
   setAppointmentState,
 } from './appointments.ts';
-import { formatLocalTimeInZone } from './hours.ts';
 import type { BookingTables } from './schema.ts';
-import { type AppointmentState, appointmentStates } from './states.ts';
 
 const Booking = z.object({
   id: z.int(),

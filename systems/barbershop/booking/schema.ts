@@ -1,6 +1,6 @@
 import type { Generated, Migrations } from 'holdfast';
+import type { AppointmentState } from '../contracts/states.ts';
 import type { FailedMailTable } from '../mail/outbox.ts';
-import type { AppointmentState } from './states.ts';
 
 export interface BookingTables {
   working_hours: { employee_id: number; hours: string };

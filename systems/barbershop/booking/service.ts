@@ -2,12 +2,11 @@ import { randomUUID } from 'node:crypto';
 import { implement } from 'holdfast';
 import type { AuthenticationRequest, Middleware, MiddlewareContext } from 'holdfast/api';
 import type { ServiceContext } from 'holdfast/service';
-import { createGrpcUserLookup } from '../chat/people.ts';
 import { AuthenApi } from '../contracts/authen.ts';
 import { BookingWithTransferApi } from '../contracts/transfer.ts';
 import { withTransactionPhaseLogging } from '../deletion/logged.ts';
 import { userLockKey } from '../deletion/wire.ts';
-import { EmailVerified, UserDeleted } from '../events.ts';
+import { AppointmentChanged, AppointmentErased, EmailVerified, UserDeleted } from '../events.ts';
 import { handleStatusRequest, permissionDeniedError } from '../responses.ts';
 import {
   type AuthenticatedCaller,
@@ -18,6 +17,7 @@ import {
   openIdentityVerifier,
 } from '../tokens.ts';
 import { RollingUpgradeGate } from '../upgrade/gate.ts';
+import { createGrpcUserLookup } from '../user-lookup.ts';
 import {
   type BookingContext,
   type BookingHandlers,
@@ -35,7 +35,6 @@ import { customerRecordHandlers } from './desk/customer-records.ts';
 import { feedHandlers } from './desk/feeds.ts';
 import { seriesHandlers } from './desk/series.ts';
 import { deskVisitHandlers } from './desk/visits.ts';
-import { AppointmentChanged, AppointmentErased } from './events.ts';
 import { addAppointmentExportRoutes } from './export.ts';
 import { jobHandlers } from './job-handlers.ts';
 import { limits } from './limits.ts';

@@ -1,5 +1,11 @@
 import { ApiError } from 'holdfast';
 import type { Appointment as AppointmentBody } from '../contracts/booking.ts';
+import {
+  appointmentSlotStartingAt,
+  appointmentSlotsOnDate,
+  type WorkingHoursConfig,
+} from '../contracts/hours.ts';
+import { type AppointmentTransition, appointmentTransitions } from '../contracts/states.ts';
 import { chatMemberLockKeys, userLockKey } from '../deletion/wire.ts';
 import { invalidCredentialsError } from '../tokens.ts';
 import {
@@ -15,14 +21,12 @@ import { admitAccount } from './customers/admission.ts';
 import { bookOnline } from './customers/online-booking.ts';
 import { isUserErased, isUserPendingDeletion } from './deletion.ts';
 import { invalidError, notFoundError, slotTakenError } from './errors.ts';
-import { appointmentSlotStartingAt, appointmentSlotsOnDate, type WorkingHoursConfig } from './hours.ts';
 import { requestTransition } from './lifecycle.ts';
 import { limits } from './limits.ts';
 import { slotOrder } from './orders.ts';
 import { timestampsOf } from './periods.ts';
 import { fetchMode, readSettings } from './shop/catalog.ts';
 import { storeHours } from './shop/working-time.ts';
-import { type AppointmentTransition, appointmentTransitions } from './states.ts';
 
 /** Booking by fixed slots of one barber, without services. It shares the calendar and the shop's rules. */
 export const slotHandlers = {

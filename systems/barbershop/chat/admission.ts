@@ -1,9 +1,9 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { HoldfastError } from 'holdfast';
 import { type IdentityVerifier, invalidCredentialsError } from '../tokens.ts';
+import type { ChatUser } from '../user-lookup.ts';
 import { type Chat, type ChatRepository, isChatMember } from './chats.ts';
 import type { UserDirectory } from './people.ts';
-import type { ChatUser } from './person.ts';
 import type { WebSocketTickets } from './tickets.ts';
 
 export interface AdmittedChatMember {

@@ -1,7 +1,7 @@
 import { type Database, sql } from 'holdfast';
 import type { ChangedUser } from '../changes/changed-user.ts';
+import type { ChatUser } from '../user-lookup.ts';
 import { eraseUser } from './deletion.ts';
-import type { ChatUser } from './person.ts';
 import type { ChatTables } from './schema.ts';
 
 /**

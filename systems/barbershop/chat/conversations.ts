@@ -1,6 +1,7 @@
 import { HoldfastError, isOutcomeUnknown } from 'holdfast';
 import type { ServiceContext } from 'holdfast/service';
 import type { WebSocket } from 'ws';
+import type { ChatUser } from '../user-lookup.ts';
 import type { AdmittedChatMember } from './admission.ts';
 import { WebSocketMessageRateLimiter } from './core/allowance.ts';
 import { type ChatClientFrame, parseChatClientFrame } from './core/client-frame.ts';
@@ -8,7 +9,6 @@ import type { MessageWriteBatcher } from './inbox.ts';
 import { limits } from './limits.ts';
 import { ChatMemberConnection, type ChatSocketConnection } from './member.ts';
 import type { ChatPeerLinks } from './peers.ts';
-import type { ChatUser } from './person.ts';
 import type { PresenceTracker } from './presence.ts';
 import type { ChatStorageQuota } from './quota.ts';
 import type { ReadReceiptStore } from './read-marks.ts';

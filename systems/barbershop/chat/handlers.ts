@@ -4,10 +4,10 @@ import type { ChatApi } from '../contracts/chat.ts';
 import { networkOf } from '../quotas.ts';
 import { handleStatusRequest, ownAddressOf, permissionDeniedError } from '../responses.ts';
 import { type AuthenticatedCaller, isUnauthenticatedError, labModeCaller } from '../tokens.ts';
+import type { ChatUser } from '../user-lookup.ts';
 import type { ChatComponents } from './chat.ts';
 import { type Chat, isChatMember } from './chats.ts';
 import { limits } from './limits.ts';
-import type { ChatUser } from './person.ts';
 
 type Context = { readonly name: string; readonly state: ChatComponents };
 

@@ -1,5 +1,8 @@
+import { chatLimits } from '../contracts/limits.ts';
+
 /** Limits and timeouts of the chat service. */
 export const limits = {
+  ...chatLimits,
   port: 8210,
   /** The body limit is small, because no request needs a body. */
   bodyBytesMax: 16 * 1024,
@@ -8,16 +11,9 @@ export const limits = {
   /** Chats in one overview (`?offset=` returns the next page), and the length of a message preview. */
   overviewsMax: 100,
   previewLengthMax: 200,
-  /** Messages in one response: the default and the maximum. */
-  historyCount: 50,
-  historyCountMax: 200,
-  /** The highest sequence number of a message. */
-  seqMax: 2_147_483_647,
   /** The maximum number of attempts to generate a random chat identifier that is not in use. */
   identifierTriesMax: 5,
 
-  /** Timeout for looking up a user at authen. */
-  checkTimeoutMs: 1_500,
   /** How long a user is cached, unless the user changes. */
   userKeptMs: 3_600_000,
   /** Maximum number of Redis URLs in USER_CACHE. */

@@ -1,12 +1,9 @@
 import type { Host } from 'holdfast/host';
 import type { Action } from 'holdfast/transactions';
-import { z } from 'zod';
+import { SystemChatMessage } from '../contracts/chat.ts';
 import { chatMemberLockKeys } from '../deletion/wire.ts';
 import { addChat } from './chats.ts';
 import type { ChatTables } from './schema.ts';
-
-export const SystemChatMessage = z.object({ customerId: z.int(), employeeId: z.int(), text: z.string() });
-export type SystemChatMessage = z.infer<typeof SystemChatMessage>;
 
 /** No user has this id. */
 export const noticeSenderId = 0;

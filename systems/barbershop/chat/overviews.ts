@@ -1,11 +1,11 @@
 import { type Database, sql } from 'holdfast';
 import type { Guard } from 'holdfast/transactions';
 import { chatMemberLockKeys } from '../deletion/wire.ts';
+import type { ChatUser } from '../user-lookup.ts';
 import { type Chat, chatColumns, chatHasMemberSql, isChatVisibleSql } from './chats.ts';
 import { limits } from './limits.ts';
 import { noticeSenderId } from './notices.ts';
 import type { UserDirectory } from './people.ts';
-import type { ChatUser } from './person.ts';
 import type { ChatTables } from './schema.ts';
 
 /** A chat as one of its members sees it in a list. */

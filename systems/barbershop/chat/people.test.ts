@@ -4,8 +4,8 @@ import { nodeHost } from 'holdfast/host/node';
 import { parseEnvironment } from 'holdfast/service';
 import { startUnderTest } from 'holdfast/service/testing';
 import { expect, it } from 'vitest';
-import { Authen } from '../authen/gen/authen_pb.js';
-import { createGrpcUserLookup } from './people.ts';
+import { Authen } from '../contracts/gen/authen_pb.js';
+import { createGrpcUserLookup } from '../user-lookup.ts';
 
 it('a user lookup uses another authen instance when the first one hangs', async () => {
   const ada = { firstName: 'Ada', lastName: 'L.', userType: 'customer', session: 1 };

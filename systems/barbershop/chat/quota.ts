@@ -1,8 +1,8 @@
 import type { Database } from 'holdfast';
 import type { Clock } from 'holdfast/host';
 import { spendDailyQuota } from '../quotas.ts';
+import type { ChatUser } from '../user-lookup.ts';
 import { limits } from './limits.ts';
-import type { ChatUser } from './person.ts';
 import type { ChatTables } from './schema.ts';
 
 /** Bounds what the customers of a managed shop store in a day, by account and network address. */

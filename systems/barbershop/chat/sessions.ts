@@ -1,5 +1,5 @@
+import type { ChatUser } from '../user-lookup.ts';
 import type { UserChangeRepository } from './changed-users.ts';
-import type { ChatUser } from './person.ts';
 
 interface Connected {
   readonly session: number;

@@ -1,6 +1,6 @@
 import { z } from 'zod';
-import { canonicalUsername } from '../authen/core/fields.ts';
-import { limits } from '../authen/limits.ts';
+import { accountLimits } from './limits.ts';
+import { canonicalUsername } from './usernames.ts';
 
 export const ShopMode = z.enum(['open', 'managed']);
 export type ShopMode = z.infer<typeof ShopMode>;
@@ -32,7 +32,7 @@ const field = (text: z.ZodString, lengthMax: number) =>
       error: `Ensure this field has no more than ${lengthMax} characters.`,
     })
     .meta({ maxLength: lengthMax });
-const NewPassword = field(Text, limits.passwordLengthMax);
+const NewPassword = field(Text, accountLimits.passwordLengthMax);
 
 /** The user types that can sign up. Only an operator can create an admin. */
 const OpenType = z.enum(['customer', 'employee'], {
@@ -48,8 +48,8 @@ export const Credential = z
   .refine((text) => !/[\0\p{Cs}]/u.test(text), invalidCredentialsMessage);
 
 const LongPassword = NewPassword.refine(
-  (text) => [...text].length >= limits.managedPasswordLengthMin,
-  `Ensure this field has at least ${limits.managedPasswordLengthMin} characters.`,
+  (text) => [...text].length >= accountLimits.managedPasswordLengthMin,
+  `Ensure this field has at least ${accountLimits.managedPasswordLengthMin} characters.`,
 );
 const CustomerType = OpenType.refine(
   (type): boolean => type === 'customer',
@@ -58,7 +58,7 @@ const CustomerType = OpenType.refine(
 
 function formsWith(nameLengthMax: number, Password: z.ZodString, UserType: typeof OpenType) {
   const account = z.object({
-    username: field(Name, limits.usernameLengthMax),
+    username: field(Name, accountLimits.usernameLengthMax),
     password: Password,
     first_name: field(Name, nameLengthMax),
     last_name: field(Name, nameLengthMax),
@@ -71,8 +71,8 @@ function formsWith(nameLengthMax: number, Password: z.ZodString, UserType: typeo
 }
 
 export const accountForms = {
-  open: formsWith(limits.nameLengthMax, NewPassword, OpenType),
-  managed: formsWith(limits.managedNameLengthMax, LongPassword, CustomerType),
+  open: formsWith(accountLimits.nameLengthMax, NewPassword, OpenType),
+  managed: formsWith(accountLimits.managedNameLengthMax, LongPassword, CustomerType),
 };
 
 /**
@@ -84,7 +84,7 @@ function checkedByHandler<Form extends z.ZodType>(schema: Form): z.ZodType<unkno
   return z.unknown().meta(description) as z.ZodType<unknown, z.input<Form>>;
 }
 
-const widestForms = formsWith(limits.managedNameLengthMax, NewPassword, OpenType);
+const widestForms = formsWith(accountLimits.managedNameLengthMax, NewPassword, OpenType);
 export const SignUpInput = checkedByHandler(widestForms.signUp);
 export const ChangePasswordInput = widestForms.changePassword;
 

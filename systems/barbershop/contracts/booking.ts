@@ -1,8 +1,7 @@
 import { defineApi } from 'holdfast';
 import { z } from 'zod';
-import { NewWorkingHoursConfig, WorkingHoursConfig } from '../booking/hours.ts';
-import { appointmentStates } from '../booking/states.ts';
 import { deskOperations } from './desk.ts';
+import { NewWorkingHoursConfig, WorkingHoursConfig } from './hours.ts';
 import {
   ErrorDetailBody,
   IdParameter,
@@ -12,6 +11,7 @@ import {
   Timestamp,
 } from './schemas.ts';
 import { shopOperations } from './shop.ts';
+import { appointmentStates } from './states.ts';
 import { visitOperations } from './visits.ts';
 
 const integer = 'must be an integer';

@@ -1,6 +1,6 @@
 import { defineApi } from 'holdfast';
 import { z } from 'zod';
-import { limits } from '../chat/limits.ts';
+import { chatLimits } from './limits.ts';
 import {
   ErrorDetailBody,
   FirstAndLastNameSchema,
@@ -15,7 +15,7 @@ import {
 
 function whole(name: string, min: number, max?: number) {
   const error = `${name} must be a whole number from ${min} ${max === undefined ? 'on' : `to ${max}`}.`;
-  const inRange = (value: number): boolean => value >= min && value <= (max ?? limits.seqMax);
+  const inRange = (value: number): boolean => value >= min && value <= (max ?? chatLimits.seqMax);
   // The pattern accepts an empty string, which the range check then refuses. Otherwise an empty parameter
   // would be treated as absent.
   const Digits = z.string().regex(/^\d{0,10}$/, error);
@@ -96,8 +96,8 @@ export const ChatApi = defineApi(
       http: 'GET /chats/messages',
       auth: 'required',
       input: z.object({
-        before: whole('before', 1).default(limits.seqMax),
-        limit: whole('limit', 1, limits.historyCountMax).default(limits.historyCount),
+        before: whole('before', 1).default(chatLimits.seqMax),
+        limit: whole('limit', 1, chatLimits.historyCountMax).default(chatLimits.historyCount),
         id: whole('id', 1),
       }),
       output: z.array(Message),
@@ -114,3 +114,7 @@ export const ChatApi = defineApi(
   },
   { prefix: '/chat', errorBody: ErrorDetailBody },
 );
+
+export const SystemChatMessage = z.object({ customerId: z.int(), employeeId: z.int(), text: z.string() });
+
+export type SystemChatMessage = z.infer<typeof SystemChatMessage>;

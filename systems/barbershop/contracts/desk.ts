@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { limits } from '../booking/limits.ts';
+import { bookingLimits } from './limits.ts';
 import {
   DateText,
   Email,
@@ -60,8 +60,8 @@ export type StaffAction = z.infer<typeof StaffAction>;
 
 const Repetition = z.object({
   id: Id,
-  every_weeks: z.int().min(1).max(limits.seriesWeeksMax),
-  count: z.int().min(1).max(limits.seriesVisitsMax).describe('The visits that follow this one.'),
+  every_weeks: z.int().min(1).max(bookingLimits.seriesWeeksMax),
+  count: z.int().min(1).max(bookingLimits.seriesVisitsMax).describe('The visits that follow this one.'),
 });
 export type Repetition = z.infer<typeof Repetition>;
 
@@ -127,7 +127,7 @@ export const deskOperations = {
     input: Repetition.extend({
       skip: z
         .array(Instant)
-        .max(limits.seriesVisitsMax)
+        .max(bookingLimits.seriesVisitsMax)
         .default([])
         .describe('If any other date collides, nothing is booked.'),
     }),

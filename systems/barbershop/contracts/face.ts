@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { limits } from '../booking/limits.ts';
+import { bookingLimits } from './limits.ts';
 import { lineOfText, notFoundErrorSpec, paragraphsOfText } from './schemas.ts';
 
 /** What makes the pages and mails the shop's own. */
@@ -17,7 +17,10 @@ export type ShopFace = z.infer<typeof ShopFace>;
 
 const LegalTexts = z.object({ privacy: paragraphsOfText(40_000), imprint: paragraphsOfText(5_000) });
 
-export const logoFile = { bytesMax: limits.logoBytesMax, types: ['image/png', 'image/jpeg', 'image/webp'] };
+export const logoFile = {
+  bytesMax: bookingLimits.logoBytesMax,
+  types: ['image/png', 'image/jpeg', 'image/webp'],
+};
 
 export const faceOperations = {
   saveFace: {

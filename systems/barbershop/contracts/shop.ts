@@ -1,8 +1,8 @@
 import { z } from 'zod';
-import { NewWorkingHoursConfig, WorkingHoursConfig } from '../booking/hours.ts';
-import { limits } from '../booking/limits.ts';
 import { ShopMode } from './account-forms.ts';
 import { faceOperations, ShopFace } from './face.ts';
+import { NewWorkingHoursConfig, WorkingHoursConfig } from './hours.ts';
+import { bookingLimits } from './limits.ts';
 import { mailOperations } from './mails.ts';
 import {
   DateRange,
@@ -55,7 +55,7 @@ const Service = z.object({
   name: RequiredName,
   description: lineOfText(300),
   minutes: z.int().min(1).max(480),
-  cleanup_minutes: z.int().min(0).max(limits.cleanupMinutesMax),
+  cleanup_minutes: z.int().min(0).max(bookingLimits.cleanupMinutesMax),
   price: Price,
   barber_ids: z.array(Id).max(500).nullable().describe('Null if every barber offers it.'),
 });

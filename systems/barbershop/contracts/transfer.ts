@@ -1,8 +1,8 @@
 import { defineApi } from 'holdfast';
 import { z } from 'zod';
-import { limits } from '../booking/transfer/limits.ts';
-import { problemCodes } from '../booking/transfer/problems.ts';
 import { BookingApi } from './booking.ts';
+import { limits } from './files/limits.ts';
+import { problemCodes } from './files/problems.ts';
 import { DateText, ErrorDetailBody, Id, notFoundErrorSpec, Timestamp } from './schemas.ts';
 import { Visit } from './visits.ts';
 

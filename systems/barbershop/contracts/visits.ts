@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import { limits } from '../booking/limits.ts';
-import { appointmentStates } from '../booking/states.ts';
+import { bookingLimits } from './limits.ts';
 import {
   DateText,
   Email,
@@ -15,6 +14,7 @@ import {
   RequiredName,
   Timestamp,
 } from './schemas.ts';
+import { appointmentStates } from './states.ts';
 
 /** An appointment with all that a page shows of it. */
 export const Visit = z.object({
@@ -53,7 +53,7 @@ const FreeTimes = z.object({
 export type FreeTimes = z.infer<typeof FreeTimes>;
 
 export const Choice = z.object({
-  service_ids: z.array(Id).max(limits.servicesPerVisitMax).default([]),
+  service_ids: z.array(Id).max(bookingLimits.servicesPerVisitMax).default([]),
   employee_id: Id.optional().describe('Without it, any barber.'),
 });
 export const NewVisit = Choice.extend({

@@ -1,6 +1,6 @@
 import { keyHeader, Prng } from 'holdfast/std';
 import type { DemoContext } from 'holdfast/topology';
-import { type EtlRowBatch, emptyEtlRowBatch, etlUrlPrefix } from '../analytics/wire.ts';
+import { type EtlRowBatch, emptyEtlRowBatch, etlUrlPrefix } from '../contracts/warehouse.ts';
 import { limits } from './limits.ts';
 import { retryTransient } from './persist.ts';
 import { sendJsonRequest } from './request.ts';

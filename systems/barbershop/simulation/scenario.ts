@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { must } from 'holdfast/std';
 import type { Simulated } from 'holdfast/testing';
-import type { WorkingHoursConfig } from '../booking/hours.ts';
-import { slotOccupyingStates } from '../booking/states.ts';
+import type { WorkingHoursConfig } from '../contracts/hours.ts';
+import { slotOccupyingStates } from '../contracts/states.ts';
 import type { Access } from '../contracts/visits.ts';
 import { type PersistentBookingClient, persistentBookingClient, unlessRefused } from './client.ts';
 

@@ -1,6 +1,6 @@
 import { DateTime } from 'luxon';
 import type { BarberMetrics } from '../../contracts/analytics.ts';
-import type { EtlRowBatch } from '../wire.ts';
+import type { EtlRowBatch } from '../../contracts/warehouse.ts';
 
 type Range = { readonly from?: string; readonly to?: string; readonly time_zone?: string };
 

@@ -1,6 +1,6 @@
 import { DatabaseSync } from 'node:sqlite';
 import { Prng } from 'holdfast/std';
-import type { ExportedRows } from '../wire.ts';
+import type { ExportedRows } from '../../contracts/warehouse.ts';
 
 export const messagesPerChat = 40;
 const dayMs = 86_400_000;

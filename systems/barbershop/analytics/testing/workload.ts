@@ -1,9 +1,9 @@
 import { HoldfastError, must, Prng } from 'holdfast/std';
-import type { AppointmentState } from '../../booking/states.ts';
+import type { AppointmentState } from '../../contracts/states.ts';
+import { type ExportedRows, emptyEtlRowBatch } from '../../contracts/warehouse.ts';
 import { DemoClient } from '../../demo/guest.ts';
 import { retryTransient } from '../../demo/persist.ts';
 import { allDayWorkingHours, bookingDate } from '../../testing/booking.ts';
-import { type ExportedRows, emptyEtlRowBatch } from '../wire.ts';
 import { expectedBarberMetrics } from './ledger.ts';
 
 /** Neither string may appear in the warehouse. */

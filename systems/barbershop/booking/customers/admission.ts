@@ -1,6 +1,7 @@
 import { HoldfastError } from 'holdfast';
 import type { OperationRequest } from 'holdfast/api';
 import type { Roster } from '../../contracts/access.ts';
+import type { AppointmentSlot } from '../../contracts/hours.ts';
 import type { Booker } from '../../contracts/visits.ts';
 import { userLockKey } from '../../deletion/wire.ts';
 import { mailIsOffError } from '../../mail/send.ts';
@@ -16,7 +17,6 @@ import {
 import { type BookingContext, nowMsOf } from '../context.ts';
 import { isUserErased, isUserPendingDeletion } from '../deletion.ts';
 import { invalidError } from '../errors.ts';
-import type { AppointmentSlot } from '../hours.ts';
 import { limits } from '../limits.ts';
 import { minuteMs, totalMsOf } from '../periods.ts';
 import { readSettings } from '../shop/catalog.ts';

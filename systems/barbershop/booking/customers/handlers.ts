@@ -1,3 +1,4 @@
+import { appointmentTransitions } from '../../contracts/states.ts';
 import type { Access } from '../../contracts/visits.ts';
 import { chatMemberLockKeys, userLockKey } from '../../deletion/wire.ts';
 import { digestOf } from '../../quotas.ts';
@@ -29,7 +30,6 @@ import { newOrder, orderToMove } from '../orders.ts';
 import { addRatings } from '../ratings.ts';
 import { fetchRoster, readCatalog } from '../shop/catalog.ts';
 import { requireStillOffered } from '../shop/conflicts.ts';
-import { appointmentTransitions } from '../states.ts';
 import { shownVisit, shownVisits } from '../views.ts';
 import {
   type CustomerContext,

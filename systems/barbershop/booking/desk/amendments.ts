@@ -1,4 +1,5 @@
 import { must } from 'holdfast/std';
+import { slotOccupyingStates, upcomingAppointmentStates } from '../../contracts/states.ts';
 import {
   type Appointment,
   type BookingTransaction,
@@ -15,7 +16,6 @@ import { invalidError, slotTakenError, wrongStateError } from '../errors.ts';
 import { chosenServices, termsOfServices } from '../orders.ts';
 import { lengthMsOf, minuteMs, overlaps } from '../periods.ts';
 import type { Catalog } from '../shop/catalog.ts';
-import { slotOccupyingStates, upcomingAppointmentStates } from '../states.ts';
 
 interface ChairTime extends Pick<Appointment, 'employeeId' | 'startsAtMs' | 'endsAtMs' | 'cleanupMs'> {
   /** The appointment that takes the time, unless it is new. */

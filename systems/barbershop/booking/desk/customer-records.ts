@@ -1,4 +1,5 @@
 import type { Customer } from '../../contracts/desk.ts';
+import { appointmentTransitions } from '../../contracts/states.ts';
 import { chatMemberLockKeys, userLockKey } from '../../deletion/wire.ts';
 import { permissionDeniedError } from '../../responses.ts';
 import {
@@ -20,7 +21,6 @@ import { applyTransition } from '../lifecycle.ts';
 import { limits } from '../limits.ts';
 import { phoneCallsFor, readMailReach } from '../mails/reach.ts';
 import { readSettings } from '../shop/catalog.ts';
-import { appointmentTransitions } from '../states.ts';
 import { shownVisits } from '../views.ts';
 import { DeskAccess } from './access.ts';
 

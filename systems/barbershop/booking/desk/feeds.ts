@@ -1,3 +1,4 @@
+import { slotOccupyingStates } from '../../contracts/states.ts';
 import { type MailSettings, newLinkToken, publicOriginOf } from '../../mail/settings.ts';
 import { allAppointments } from '../appointments.ts';
 import { type BookingHandlers, nowMsOf } from '../context.ts';
@@ -6,7 +7,6 @@ import { notFoundError } from '../errors.ts';
 import { calendarFile } from '../icalendar.ts';
 import { limits } from '../limits.ts';
 import { fetchRoster, readSettings } from '../shop/catalog.ts';
-import { slotOccupyingStates } from '../states.ts';
 import { serviceNamesOf } from '../views.ts';
 
 const feedUrlOf = (settings: MailSettings, token: string): string =>

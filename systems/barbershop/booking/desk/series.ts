@@ -1,6 +1,7 @@
 import { ApiError } from 'holdfast';
 import { DateTime } from 'luxon';
 import type { Repetition, SeriesDate } from '../../contracts/desk.ts';
+import { appointmentTransitions, slotOccupyingStates } from '../../contracts/states.ts';
 import { chatMemberLockKeys } from '../../deletion/wire.ts';
 import {
   type Appointment,
@@ -19,7 +20,6 @@ import { applyTransition } from '../lifecycle.ts';
 import { orderToMove } from '../orders.ts';
 import { lengthMsOf } from '../periods.ts';
 import { readCatalog } from '../shop/catalog.ts';
-import { appointmentTransitions, slotOccupyingStates } from '../states.ts';
 import { shownVisits } from '../views.ts';
 import { DeskAccess } from './access.ts';
 import { requireBookableCustomer, requireCovered } from './visits.ts';

@@ -1,3 +1,4 @@
+import { appointmentTransitions } from '../../contracts/states.ts';
 import { chatMemberLockKeys, userLockKey } from '../../deletion/wire.ts';
 import { permissionDeniedError } from '../../responses.ts';
 import {
@@ -21,7 +22,6 @@ import { newOrder, type Order, orderToMove } from '../orders.ts';
 import { dayMs } from '../periods.ts';
 import { readCatalog } from '../shop/catalog.ts';
 import { requireStillOffered } from '../shop/conflicts.ts';
-import { appointmentTransitions } from '../states.ts';
 import { shownVisit } from '../views.ts';
 import { DeskAccess } from './access.ts';
 import { amendAppointment, restorePlannedTime, takeChairTime } from './amendments.ts';

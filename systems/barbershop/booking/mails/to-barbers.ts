@@ -1,4 +1,5 @@
 import type { Roster } from '../../contracts/access.ts';
+import { upcomingAppointmentStates } from '../../contracts/states.ts';
 import { loadMessages } from '../../languages/files.ts';
 import { translatable } from '../../languages/source.ts';
 import type { Composition } from '../../mail/outbox.ts';
@@ -8,7 +9,6 @@ import { type BookingContext, nowMsOf } from '../context.ts';
 import { fillAccountNames, findCustomer } from '../customers/customers.ts';
 import type { BarberMail } from '../jobs.ts';
 import { readLetterhead } from '../shop/face.ts';
-import { upcomingAppointmentStates } from '../states.ts';
 import { serviceNamesOf } from '../views.ts';
 import { whenText } from './wordings.ts';
 

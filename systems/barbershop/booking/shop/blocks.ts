@@ -1,6 +1,6 @@
 import type { Block } from '../../contracts/desk.ts';
+import type { AppointmentSlot } from '../../contracts/hours.ts';
 import type { BookingDatabaseReader } from '../appointments.ts';
-import type { AppointmentSlot } from '../hours.ts';
 import { timestampsOf } from '../periods.ts';
 
 /** A break or days off of one barber or, without `employeeId`, a time when the shop is closed. */

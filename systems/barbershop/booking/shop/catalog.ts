@@ -1,10 +1,10 @@
 import type { Roster } from '../../contracts/access.ts';
 import type { ShopMode } from '../../contracts/account-forms.ts';
+import type { WorkingHoursConfig } from '../../contracts/hours.ts';
 import type { Service, ShopBarber, ShopSettings } from '../../contracts/shop.ts';
 import { limits } from '../../limits.ts';
 import type { BookingDatabaseReader } from '../appointments.ts';
 import type { BookingContext } from '../context.ts';
-import type { WorkingHoursConfig } from '../hours.ts';
 import { withFormerBarbers } from '../transfer/former-barbers.ts';
 
 /** What can be booked, with whom, and by which rules. */

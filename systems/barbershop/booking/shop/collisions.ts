@@ -1,5 +1,6 @@
 import type { Roster } from '../../contracts/access.ts';
 import type { ChangeResult, Resolution } from '../../contracts/shop.ts';
+import { appointmentTransitions } from '../../contracts/states.ts';
 import { chatMemberLockKeys } from '../../deletion/wire.ts';
 import {
   type Appointment,
@@ -11,7 +12,6 @@ import { type BookingContext, nowMsOf } from '../context.ts';
 import { fillAccountNames } from '../customers/customers.ts';
 import { applyTransition } from '../lifecycle.ts';
 import { phoneCallsFor } from '../mails/reach.ts';
-import { appointmentTransitions } from '../states.ts';
 import { shownVisits } from '../views.ts';
 import { fetchRoster } from './catalog.ts';
 import { readConflicts } from './conflicts.ts';

@@ -1,5 +1,7 @@
-import { toCsvDownload } from '../../analytics/csv.ts';
+import { toCsvDownload } from '../../contracts/files/csv.ts';
+import { type AppointmentSlot, formatLocalTimeInZone } from '../../contracts/hours.ts';
 import type { Report } from '../../contracts/shop.ts';
+import { slotOccupyingStates } from '../../contracts/states.ts';
 import { type AuthenticatedCaller, isOwner } from '../../tokens.ts';
 import {
   type Appointment,
@@ -10,11 +12,9 @@ import {
 import type { BookingContext, BookingHandlers } from '../context.ts';
 import { customersOf, fillAccountNames } from '../customers/customers.ts';
 import { invalidError } from '../errors.ts';
-import { type AppointmentSlot, formatLocalTimeInZone } from '../hours.ts';
 import { limits } from '../limits.ts';
 import { totalPriceOf } from '../orders.ts';
 import { dateInZone, dayMs, lengthMsOf, minuteMs, periodOfDates } from '../periods.ts';
-import { slotOccupyingStates } from '../states.ts';
 import { barberIdsOf, barberNameOf, serviceNamesOf } from '../views.ts';
 import { fetchRoster, readSettings } from './catalog.ts';
 import { workingMsOf } from './working-time.ts';

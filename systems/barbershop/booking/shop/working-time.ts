@@ -1,6 +1,6 @@
+import type { AppointmentSlot, WorkingHoursConfig } from '../../contracts/hours.ts';
 import type { BookingDatabaseReader, BookingTransaction } from '../appointments.ts';
 import { openPeriodsDuring } from '../availability.ts';
-import type { AppointmentSlot, WorkingHoursConfig } from '../hours.ts';
 import { clipPeriods, dateInZone, joinPeriods, periodOfDates, totalMsOf } from '../periods.ts';
 import { blocksDuring, blocksOfBarber } from './blocks.ts';
 

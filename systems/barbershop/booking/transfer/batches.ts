@@ -1,7 +1,7 @@
 import { setImmediate } from 'node:timers/promises';
+import { limits } from '../../contracts/files/limits.ts';
+import { problemOf } from '../../contracts/files/problems.ts';
 import type { ImportOutcome } from '../../contracts/transfer.ts';
-import { limits } from './limits.ts';
-import { problemOf } from './problems.ts';
 
 /** Lets other requests run between the batches, which awaiting SQLite alone would not. */
 export async function* inBatches<Item>(items: readonly Item[]): AsyncGenerator<Item[]> {

@@ -1,9 +1,9 @@
+import { ImportError } from '../../contracts/files/problems.ts';
+import { type AppointmentSlot, formatLocalTimeInZone } from '../../contracts/hours.ts';
+import { slotOccupyingStates } from '../../contracts/states.ts';
 import { type Appointment, allAppointments, type BookingDatabaseReader } from '../appointments.ts';
-import { type AppointmentSlot, formatLocalTimeInZone } from '../hours.ts';
 import { dayMs, overlaps } from '../periods.ts';
-import { slotOccupyingStates } from '../states.ts';
 import { inPages } from './batches.ts';
-import { ImportError } from './problems.ts';
 import type { VisitRow } from './reading/visits.ts';
 
 type Timed = Pick<Appointment, 'startsAtMs' | 'endsAtMs' | 'cleanupMs' | 'state'>;

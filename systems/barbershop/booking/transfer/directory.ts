@@ -1,12 +1,12 @@
 import { sql } from 'holdfast';
 import { must } from 'holdfast/std';
+import { ImportError } from '../../contracts/files/problems.ts';
 import { limits as shopLimits } from '../../limits.ts';
 import type { BookingDatabaseReader, BookingTransaction } from '../appointments.ts';
 import { accountIdOf, type CustomerRow, searchKeyOf, withKeys } from '../customers/customers.ts';
 import { revokeDevices } from '../customers/devices.ts';
 import { inPages } from './batches.ts';
 import { isSqlite } from './dialect.ts';
-import { ImportError } from './problems.ts';
 import { readNotes } from './reading/cells.ts';
 import type { Person } from './reading/people.ts';
 

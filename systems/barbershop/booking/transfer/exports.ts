@@ -1,5 +1,7 @@
 import { stringify } from 'csv-stringify/sync';
-import { asCsvDownload, csvOptions, type DownloadResponse } from '../../analytics/csv.ts';
+import { asCsvDownload, csvOptions, type DownloadResponse } from '../../contracts/files/csv.ts';
+import { limits } from '../../contracts/files/limits.ts';
+import { guardText, joinList } from '../../contracts/files/wire.ts';
 import { userLockKey } from '../../deletion/wire.ts';
 import { type Appointment, allAppointments, servicesOf } from '../appointments.ts';
 import type { BookingContext } from '../context.ts';
@@ -16,8 +18,6 @@ import { customerNameOf, shownVisits } from '../views.ts';
 import { fetchBarberNames } from './barber-names.ts';
 import { inPages } from './batches.ts';
 import { customersAfter, readCustomerNumbering } from './directory.ts';
-import { limits } from './limits.ts';
-import { guardText, joinList } from './wire.ts';
 import { ZoneClock } from './zone-clock.ts';
 
 type DownloadContext = BookingContext & { readonly response: DownloadResponse };

@@ -1,3 +1,5 @@
+import { limits } from '../../contracts/files/limits.ts';
+import { ImportError, problemOf } from '../../contracts/files/problems.ts';
 import type { ImportOutcome, ImportReport, ImportRequest } from '../../contracts/transfer.ts';
 import type { BookingTransaction } from '../appointments.ts';
 import { type BookingContext, nowMsOf } from '../context.ts';
@@ -7,9 +9,7 @@ import { fetchRoster, readCatalog, readSettings } from '../shop/catalog.ts';
 import { fetchBarberNames } from './barber-names.ts';
 import { inBatches, mapOrReject } from './batches.ts';
 import { CustomerDirectory } from './directory.ts';
-import { limits } from './limits.ts';
 import { type Merge, mergeCustomers, mergeVisits } from './merge.ts';
-import { ImportError, problemOf } from './problems.ts';
 import { Columns } from './reading/columns.ts';
 import { toUtf8 } from './reading/encoding.ts';
 import { type PersonRow, readPersonRow } from './reading/people.ts';

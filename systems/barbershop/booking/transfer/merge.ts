@@ -1,3 +1,4 @@
+import { limits } from '../../contracts/files/limits.ts';
 import type { ImportOutcome, SampleRow } from '../../contracts/transfer.ts';
 import { userLockKey } from '../../deletion/wire.ts';
 import type { BookingTransaction } from '../appointments.ts';
@@ -7,7 +8,6 @@ import { inBatches, mapOrReject } from './batches.ts';
 import { Chairs } from './chairs.ts';
 import type { CustomerDirectory } from './directory.ts';
 import { readFormerBarbers } from './former-barbers.ts';
-import { limits } from './limits.ts';
 import type { PersonRow } from './reading/people.ts';
 import type { VisitRow } from './reading/visits.ts';
 import { type AcceptedVisit, VisitWriter } from './visit-writer.ts';

@@ -1,7 +1,7 @@
 import type { Clock } from 'holdfast/host';
 import { must } from 'holdfast/std';
+import { AppointmentChanged } from '../../events.ts';
 import type { BookingTransaction } from '../appointments.ts';
-import { AppointmentChanged } from '../events.ts';
 import { addRatings } from '../ratings.ts';
 import { scheduleAppointmentReminder } from '../reminders.ts';
 import { importKeyOf } from './chairs.ts';

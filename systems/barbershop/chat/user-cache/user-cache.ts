@@ -1,8 +1,8 @@
 import { DistributedCache, type DistributedCacheOptions } from 'holdfast/cache';
 import type { ServiceContext } from 'holdfast/service';
+import type { ChatUser } from '../../user-lookup.ts';
 import type { UserChangeRepository } from '../changed-users.ts';
 import { limits } from '../limits.ts';
-import type { ChatUser } from '../person.ts';
 
 export type UserCache = DistributedCache<ChatUser>;
 

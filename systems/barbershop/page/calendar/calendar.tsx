@@ -1,6 +1,6 @@
 import { useState } from 'react';
-import { slotOccupyingStates } from '../../booking/states.ts';
 import type { Block, Calendar } from '../../contracts/desk.ts';
+import { slotOccupyingStates } from '../../contracts/states.ts';
 import type { Visit } from '../../contracts/visits.ts';
 import { DateStepper } from '../date-stepper.tsx';
 import { ErrorMessage } from '../form.tsx';

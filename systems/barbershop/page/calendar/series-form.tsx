@@ -1,5 +1,5 @@
 import { useCallback, useState } from 'react';
-import { limits } from '../../booking/limits.ts';
+import { bookingLimits } from '../../contracts/limits.ts';
 import { translatable } from '../../languages/source.ts';
 import { ErrorMessage, Form, SelectField, SubmitButton } from '../form.tsx';
 import { t } from '../language.ts';
@@ -43,7 +43,7 @@ export function SeriesForm({ id, done }: { readonly id: number; readonly done: (
           label={t('How often')}
           value={wanted.every_weeks}
           onChange={({ target }) => setWanted({ ...wanted, every_weeks: Number(target.value) })}
-          options={numbersUpTo(limits.seriesWeeksMax).map((weeks) => [
+          options={numbersUpTo(bookingLimits.seriesWeeksMax).map((weeks) => [
             weeks,
             t('{weeks, plural, one {Every week} other {Every # weeks}}', { weeks }),
           ])}
@@ -52,7 +52,7 @@ export function SeriesForm({ id, done }: { readonly id: number; readonly done: (
           label={t('Further visits')}
           value={wanted.count}
           onChange={({ target }) => setWanted({ ...wanted, count: Number(target.value) })}
-          options={numbersUpTo(limits.seriesVisitsMax).map((each) => [each, `${each}`])}
+          options={numbersUpTo(bookingLimits.seriesVisitsMax).map((each) => [each, `${each}`])}
         />
       </div>
       {typeof plan === 'string' && <ErrorMessage>{plan}</ErrorMessage>}

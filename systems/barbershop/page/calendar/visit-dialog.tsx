@@ -1,6 +1,6 @@
 import { type ReactNode, useCallback, useMemo, useState } from 'react';
-import { slotOccupyingStates, upcomingAppointmentStates } from '../../booking/states.ts';
 import type { StaffAction } from '../../contracts/desk.ts';
+import { slotOccupyingStates, upcomingAppointmentStates } from '../../contracts/states.ts';
 import type { Visit } from '../../contracts/visits.ts';
 import { translatable } from '../../languages/source.ts';
 import { ActionButton, DialogButton } from '../actions.tsx';

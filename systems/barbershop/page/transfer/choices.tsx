@@ -1,4 +1,4 @@
-import { limits } from '../../booking/transfer/limits.ts';
+import { limits } from '../../contracts/files/limits.ts';
 import {
   type ImportField,
   type ImportReport,

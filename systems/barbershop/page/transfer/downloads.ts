@@ -1,7 +1,7 @@
 import { parse } from 'csv-parse/browser/esm/sync';
 import { stringify } from 'csv-stringify/browser/esm/sync';
-import { csvOptions } from '../../analytics/csv.ts';
-import { guardText, unguardText } from '../../booking/transfer/wire.ts';
+import { csvOptions } from '../../contracts/files/csv.ts';
+import { guardText, unguardText } from '../../contracts/files/wire.ts';
 import { transferApi } from './client.ts';
 
 /** The columns of the dashboard's reports that have text. */

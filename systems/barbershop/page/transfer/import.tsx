@@ -1,6 +1,6 @@
 import { useState } from 'react';
-import { limits } from '../../booking/transfer/limits.ts';
-import { ImportError } from '../../booking/transfer/problems.ts';
+import { limits } from '../../contracts/files/limits.ts';
+import { ImportError } from '../../contracts/files/problems.ts';
 import type { ImportKind, ImportOutcome, ImportRequest } from '../../contracts/transfer.ts';
 import { Checkbox, ErrorMessage, Form, FormField, SubmitButton } from '../form.tsx';
 import { t } from '../language.ts';

@@ -1,4 +1,4 @@
-import { problemMessages } from '../../booking/transfer/problems.ts';
+import { problemMessages } from '../../contracts/files/problems.ts';
 import type { ImportField, Problem, Question } from '../../contracts/transfer.ts';
 import type { Visit } from '../../contracts/visits.ts';
 import { translatable } from '../../languages/source.ts';

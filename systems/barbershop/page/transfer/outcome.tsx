@@ -1,4 +1,4 @@
-import { guardText } from '../../booking/transfer/wire.ts';
+import { guardText } from '../../contracts/files/wire.ts';
 import type { ImportOutcome, SampleRow } from '../../contracts/transfer.ts';
 import { t } from '../language.ts';
 import { dayText, moneyText, numberText, servicesText, spanText } from '../shop-format.ts';

@@ -1,7 +1,7 @@
 import type { z } from 'zod';
+import { limits } from '../../../contracts/files/limits.ts';
+import { ImportError } from '../../../contracts/files/problems.ts';
 import { paragraphsOfText } from '../../../contracts/schemas.ts';
-import { limits } from '../limits.ts';
-import { ImportError } from '../problems.ts';
 import { yesOrNo } from './vocabulary.ts';
 
 const Notes = paragraphsOfText(limits.notesLengthMax);

@@ -1,3 +1,4 @@
+import { ImportError, shortened } from '../../../contracts/files/problems.ts';
 import {
   type ImportField,
   type ImportKind,
@@ -5,7 +6,6 @@ import {
   type ImportRequest,
   importFields,
 } from '../../../contracts/transfer.ts';
-import { ImportError, shortened } from '../problems.ts';
 import type { Table, TableRow } from './table.ts';
 import { fieldOfHeading } from './vocabulary.ts';
 

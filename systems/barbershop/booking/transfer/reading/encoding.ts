@@ -1,5 +1,5 @@
 import { isUtf8 } from 'node:buffer';
-import { ImportError } from '../problems.ts';
+import { ImportError } from '../../../contracts/files/problems.ts';
 import type { Questions } from './questions.ts';
 
 /** What Excel and Numbers write in different countries, unless they are told to write Unicode. */

@@ -1,10 +1,10 @@
+import { ImportError } from '../../../contracts/files/problems.ts';
+import { splitList } from '../../../contracts/files/wire.ts';
 import { RequiredName } from '../../../contracts/schemas.ts';
 import type { Service } from '../../../contracts/shop.ts';
+import { type AppointmentState, appointmentStates } from '../../../contracts/states.ts';
 import type { Question } from '../../../contracts/transfer.ts';
 import { isSameName } from '../../customers/customers.ts';
-import { type AppointmentState, appointmentStates } from '../../states.ts';
-import { ImportError } from '../problems.ts';
-import { splitList } from '../wire.ts';
 import { readLine } from './cells.ts';
 import type { Columns } from './columns.ts';
 import type { Questions } from './questions.ts';

@@ -1,5 +1,5 @@
+import { ImportError } from '../../../contracts/files/problems.ts';
 import { Email, Language, lineOfText, Phone, RequiredName } from '../../../contracts/schemas.ts';
-import { ImportError } from '../problems.ts';
 import { readFlag, readLine, readNotes } from './cells.ts';
 import type { Columns } from './columns.ts';
 import type { TableRow } from './table.ts';

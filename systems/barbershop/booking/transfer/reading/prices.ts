@@ -1,6 +1,6 @@
+import { ImportError } from '../../../contracts/files/problems.ts';
+import { splitList } from '../../../contracts/files/wire.ts';
 import { Price } from '../../../contracts/schemas.ts';
-import { ImportError } from '../problems.ts';
-import { splitList } from '../wire.ts';
 import type { Columns } from './columns.ts';
 import { type Questions, type Readings, readingUnder } from './questions.ts';
 import type { TableRow } from './table.ts';

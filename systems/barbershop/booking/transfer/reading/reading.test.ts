@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { guardText, joinList, splitList, unguardText } from '../wire.ts';
+import { guardText, joinList, splitList, unguardText } from '../../../contracts/files/wire.ts';
 import { Columns } from './columns.ts';
 import { toUtf8 } from './encoding.ts';
 import { readPersonRow } from './people.ts';

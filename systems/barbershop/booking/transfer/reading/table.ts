@@ -1,9 +1,9 @@
 import { pipeline } from 'node:stream/promises';
 import { setImmediate } from 'node:timers/promises';
 import { CsvError, type Options, parse } from 'csv-parse';
-import { limits } from '../limits.ts';
-import { ImportError } from '../problems.ts';
-import { unguardText } from '../wire.ts';
+import { limits } from '../../../contracts/files/limits.ts';
+import { ImportError } from '../../../contracts/files/problems.ts';
+import { unguardText } from '../../../contracts/files/wire.ts';
 
 export interface TableRow {
   /** Its number in a spreadsheet, where empty rows count, and line breaks within a cell do not. */

@@ -1,6 +1,6 @@
-import { NewWorkingHoursConfig } from '../../hours.ts';
+import { ImportError } from '../../../contracts/files/problems.ts';
+import { NewWorkingHoursConfig } from '../../../contracts/hours.ts';
 import { dayMs, minuteMs } from '../../periods.ts';
-import { ImportError } from '../problems.ts';
 import { offsetText, ZoneClock } from '../zone-clock.ts';
 import { readMinutes } from './cells.ts';
 import type { Columns } from './columns.ts';

@@ -1,3 +1,4 @@
+import { ImportError } from '../../../contracts/files/problems.ts';
 import type { Service } from '../../../contracts/shop.ts';
 import { CancelReason } from '../../../contracts/visits.ts';
 import type { Appointment } from '../../appointments.ts';
@@ -6,7 +7,6 @@ import { totalPriceOf } from '../../orders.ts';
 import { minuteMs } from '../../periods.ts';
 import type { Catalog } from '../../shop/catalog.ts';
 import { inBatches, mapOrReject } from '../batches.ts';
-import { ImportError } from '../problems.ts';
 import { readLine, readMinutes, readNotes, readWholeNumber } from './cells.ts';
 import type { Columns } from './columns.ts';
 import { type Matched, type Named, NameMatcher } from './names.ts';

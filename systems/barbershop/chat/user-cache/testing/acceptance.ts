@@ -1,11 +1,10 @@
-import type { Database } from 'holdfast/database';
-import { openDatabase } from 'holdfast/database';
+import { type Database, openDatabase } from 'holdfast/database';
 import { nodeHost } from 'holdfast/host/node';
 import { createLogger } from 'holdfast/telemetry';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import type { ChatUser } from '../../../user-lookup.ts';
 import { UserChangeRepository } from '../../changed-users.ts';
 import { UserDirectory } from '../../people.ts';
-import type { ChatUser } from '../../person.ts';
 import { type ChatTables, migrations } from '../../schema.ts';
 import { openUserCache, type UserCache } from '../user-cache.ts';
 

@@ -1,0 +1,11 @@
+import { afterAll, beforeAll } from 'vitest';
+import { BarbershopUnderTest } from '../testing/barbershop.ts';
+import { bookingAcceptance } from './testing/booking.ts';
+
+let shop: BarbershopUnderTest;
+beforeAll(async () => {
+  shop = await BarbershopUnderTest.startSmall({ BOOKING_CONFIRM_S: '4' }, { booking: 2 });
+}, 90_000);
+afterAll(() => shop?.stop(), 30_000);
+
+bookingAcceptance(() => ({ shop, isLab: false }));

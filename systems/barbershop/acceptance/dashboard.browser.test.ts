@@ -1,0 +1,43 @@
+import { readFileSync } from 'node:fs';
+import { openBrowser } from 'holdfast/service/testing/browser';
+import { expect, it, onTestFinished } from 'vitest';
+import { demo } from '../demo/demo.ts';
+import { BarbershopUnderTest } from '../testing/barbershop.ts';
+import { BrowserUser } from '../testing/visitor.ts';
+
+/** Set SCREENSHOTS to a folder to save screenshots there. */
+it('an admin compares barbers, and a barber sees only their own statistics', async () => {
+  const [shop, browser] = await Promise.all([BarbershopUnderTest.startSmall(), openBrowser()]);
+  onTestFinished(() => browser.close().then(() => shop.stop()), 30_000);
+  const addressOf = (name: string) =>
+    `http://${name === 'gateway' ? shop.gateway : shop.addressOf(`${name}-1`)}`;
+  await demo({ addressOf, clusterKey: await shop.clusterKey(), print() {} });
+  await shop.run('admin', 'carl');
+  const visit = async (username: string, width: number) => {
+    const visitor = await BrowserUser.come(addressOf('gateway'), browser, width);
+    await visitor.page.setViewportSize({ width, height: 1_150 });
+    await visitor.signIn({ username, password: 'barbershop' }, '/dashboard');
+    await visitor.page.getByRole('img', { name: /^Revenue.*Rosa up to €[1-9]/ }).waitFor();
+    if (process.env.SCREENSHOTS)
+      await visitor.page.screenshot({ path: `${process.env.SCREENSHOTS}/${username}.png` });
+    expect([await visitor.barriers('light'), visitor.complaints]).toEqual([[], []]);
+    return visitor.page;
+  };
+
+  const admin = await visit('carl', 1_280);
+  const firstRow = admin.getByRole('rowheader').first();
+  expect(await firstRow.innerText()).toBe('Rosa Marchetti');
+  await admin.getByRole('button', { name: 'Barber', exact: true }).click();
+  await expect.poll(() => firstRow.innerText()).toBe('Amara Okafor');
+  const [file] = await Promise.all([
+    admin.waitForEvent('download'),
+    admin.getByText('Download CSV').click(),
+  ]);
+  expect(readFileSync(await file.path(), 'utf8')).toMatch(/employee_id,first_name.*Rosa,Marchetti,4\.8/s);
+  await admin.getByLabel('From').fill('2020-01-01');
+  await admin.getByLabel('To', { exact: true }).fill('2020-01-31');
+  await admin.getByRole('img', { name: /^Revenue.*Rosa up to €0/ }).waitFor();
+
+  const rosa = await visit('rosa', 375);
+  expect(await rosa.getByRole('main').innerText()).not.toMatch(/Theo|Amara/);
+}, 120_000);

@@ -1,0 +1,4 @@
+import { newSqlite } from 'holdfast/testing';
+import { managedShopAcceptance } from './testing/managed.ts';
+
+managedShopAcceptance(newSqlite);

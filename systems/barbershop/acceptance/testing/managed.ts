@@ -1,0 +1,67 @@
+import { afterAll, beforeAll, beforeEach, describe, vi } from 'vitest';
+import { startManagedShop } from '../../testing/managed-shop.ts';
+import { booksAcceptance, chairAcceptance } from './books.ts';
+import { faceAcceptance, languageAcceptance } from './face.ts';
+import { guestAcceptance, waitingListAcceptance } from './guest.ts';
+import { failedAddressAcceptance, mailAcceptance } from './mail.ts';
+import {
+  accessAcceptance,
+  changeAcceptance,
+  deskAcceptance,
+  modeAcceptance,
+  overlapAcceptance,
+} from './owner.ts';
+import {
+  houseRuleAcceptance,
+  regularAcceptance,
+  seriesAcceptance,
+  seriesCustomerAcceptance,
+} from './regulars.ts';
+import { roleAcceptance } from './roles.ts';
+import { sessionAcceptance } from './session.ts';
+import { transferAcceptance } from './transfer.ts';
+import { familyAcceptance, phoneAcceptance, visitorLimitAcceptance } from './visitors.ts';
+
+const suites = [
+  guestAcceptance,
+  waitingListAcceptance,
+  accessAcceptance,
+  overlapAcceptance,
+  changeAcceptance,
+  deskAcceptance,
+  visitorLimitAcceptance,
+  familyAcceptance,
+  phoneAcceptance,
+  sessionAcceptance,
+  booksAcceptance,
+  chairAcceptance,
+  mailAcceptance,
+  failedAddressAcceptance,
+  transferAcceptance,
+  languageAcceptance,
+  faceAcceptance,
+  regularAcceptance,
+  seriesAcceptance,
+  seriesCustomerAcceptance,
+  houseRuleAcceptance,
+  roleAcceptance,
+  modeAcceptance,
+];
+
+/** Tests a managed shop through its gateway, with a real SMTP server. Each suite gets a new shop. */
+export function managedShopAcceptance(database): void {
+  vi.setConfig({ testTimeout: 60_000, hookTimeout: 90_000 });
+  beforeAll(() => void vi.stubEnv('PASSWORD_MEMORY_KIB', '8'));
+  afterAll(() => void vi.unstubAllEnvs());
+
+  for (const suite of suites) {
+    describe(suite.name, () => {
+      const shop = {};
+      beforeAll(async () => void Object.assign(shop, await startManagedShop(database)));
+      beforeEach(() => shop.nextDay());
+      afterAll(() => shop.stop?.());
+
+      suite(shop);
+    });
+  }
+}

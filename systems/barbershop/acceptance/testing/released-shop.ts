@@ -1,0 +1,96 @@
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { parse } from 'csv-parse/sync';
+import { serve } from 'holdfast/serve';
+import { expect, onTestFinished, vi } from 'vitest';
+import barbershop from '../../system.ts';
+import { startMailServer } from '../../testing/mail-server.ts';
+import { accountOf, inProcessShopEnv, password, visitorAt } from '../../testing/managed-shop.ts';
+import { ServedShop } from '../../testing/served-shop.ts';
+import { transferAt } from '../../testing/transfer/steps.ts';
+
+export const managedReleases = ['0.5.0', '0.6.0'];
+export const fixtureOf = (release) => `${import.meta.dirname}/../../testdata/${release}`;
+const patience = { timeout: 30_000 };
+
+/** `load` fills the shop's data folder, and returns the URL of its database server, if it has one. */
+export async function expectManagedShopToCarryOn(release, engine, load) {
+  const released = JSON.parse(readFileSync(`${fixtureOf(release)}/responses-${engine}.json`, 'utf8'));
+  await using shop = new ServedShop();
+  const mail = await startMailServer();
+  onTestFinished(mail.close);
+  const env = { ...inProcessShopEnv, SMTP_URL: mail.url, DATABASE_URL: await load(shop) };
+
+  const { now } = Date;
+  let offsetMs = released.writtenAtMs + 60_000 - now();
+  const clock = vi.spyOn(Date, 'now').mockImplementation(() => now() + offsetMs);
+  onTestFinished(() => clock.mockRestore());
+
+  await using served = await serve({ systems: [barbershop] }, { dataFolder: shop.folder, env });
+  await using server = createServer(served.listener).listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const gateway = `http://127.0.0.1:${server.address().port}`;
+  const guest = visitorAt(gateway);
+  const signIn = async () => {
+    const { token } = await guest.authen.signIn({ username: 'olga', password });
+    return visitorAt(gateway, async () => ({ authorization: `Bearer ${token}` }));
+  };
+  const reaches = ({ transaction_id: id }, state) =>
+    expect
+      .poll(async () => (await guest.ask('GET', `/transactions/${id}`)).body.state, patience)
+      .toBe(state);
+
+  const owner = await signIn();
+  await expectSameRecords(owner, released);
+  if (released.cookies !== undefined) await useCookiesAndExports(gateway, released);
+  await mail.next('una@example.com', 'Booked');
+  await mail.next('new@example.com', 'Join the team');
+  await useLinks(guest, mail, released.links);
+  await owner.mark({ id: released.request.id, action: 'confirm' });
+  await reaches(released.request, 'committed');
+
+  offsetMs = Date.parse(released.request.starts_at) - 20 * 3_600_000 - now();
+  await mail.next('gus@example.com', 'Reminder');
+  await reaches(released.deletion, 'committed');
+  const { visits } = await (await signIn()).calendar(released.range);
+  expect(visits).toMatchObject([
+    { customer: 'Paul Past' },
+    { customer: 'Deleted customer', state: 'completed' },
+  ]);
+}
+
+async function expectSameRecords(owner, { range, visits, customers, report, csv, barbers }) {
+  expect((await owner.shop()).mode).toBe('managed');
+  expect((await owner.calendar({ ...range, days: 7 })).visits).toMatchObject(visits);
+  expect(await owner.customers({})).toMatchObject(customers);
+  expect(await owner.report(range)).toMatchObject(report);
+  expect(await (await owner.exportVisits(range)).text()).toBe(csv);
+  await owner.ask('POST', '/analytics/etl/run');
+  expect((await owner.ask('GET', '/analytics/barbers')).body.barbers).toEqual(barbers);
+}
+
+async function useLinks(guest, mail, { booked, held, waiting, full, reset, invitation, feed }) {
+  expect((await guest.visit(booked)).state).toBe('confirmed');
+  await guest.accept(held);
+  expect((await guest.waitingEntry(waiting)).is_confirmed).toBe(true);
+  await guest.withdraw(full);
+  await mail.next('wes@example.com', 'A time has become free');
+  expect((await guest.authen.resetPassword({ token: reset, password })).username).toBe('anna');
+  await guest.authen.join({ ...accountOf('nina'), token: invitation });
+  expect(await (await guest.feed({ token: feed })).text()).toContain('Gus Guest');
+}
+
+async function useCookiesAndExports(gateway, { cookies, exports }) {
+  const deviceWith = (cookie) => visitorAt(gateway, async () => ({ cookie }));
+  expect((await deviceWith(cookies.regular).regular()).regular.name).toBe('Gus Guest');
+
+  const { token } = await deviceWith(cookies.device).authen.resumeSession();
+  const transfer = transferAt(gateway, async () => ({ authorization: `Bearer ${token}` }));
+  const exported = await transfer.exported();
+  const rowsOf = (text) => parse(text, { bom: true, columns: true });
+  for (const [kind, file] of Object.entries(exports)) {
+    expect(rowsOf(exported[kind])).toMatchObject(rowsOf(file));
+    expect(await transfer.store(kind, file)).toMatchObject({ known: rowsOf(file).length, added: 0 });
+  }
+}

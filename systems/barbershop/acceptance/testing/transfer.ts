@@ -1,0 +1,186 @@
+import { expect, it } from 'vitest';
+import { password } from '../../testing/managed-shop.ts';
+import { book, walkIn } from '../../testing/steps.ts';
+import { reasonsOf, transferAt } from '../../testing/transfer/steps.ts';
+import { roundTrip } from './round-trip.ts';
+
+const header = 'start,customer,email,service,status';
+const withBarber = ({ id }, choices = {}) => ({ answers: { 'barber:': `${id}` }, ...choices });
+
+export function transferAcceptance(shop): void {
+  const transfer = () => transferAt(shop.gateway, shop.owner.headers);
+  for (const suite of [customerImports, visitImports, importedData, importedRegulars, roundTrip])
+    suite(shop, transfer);
+}
+
+function customerImports(shop, transfer): void {
+  it('stores nothing for a preview, and imports each member of a family once', async () => {
+    const file = [
+      'Name,Email,Phone,Notes',
+      'Inés Quill,quill@example.com,0171 555,Short',
+      'Tom Quill,quill@example.com,,Afraid of clippers',
+      'ines quill,QUILL@example.com,,Short',
+      'Uma Quill,quill at example.com,,',
+    ];
+    const { outcome } = await transfer().preview('customers', file);
+    expect(outcome).toMatchObject({ added: 2, known: 1, rejected: [{ row: 5, code: 'bad_email' }] });
+    expect(await shop.owner.customers({ text: 'quill' })).toEqual([]);
+
+    const twice = await Promise.all([1, 2].map(() => transfer().store('customers', file)));
+    expect(twice.map(({ added }) => added).sort()).toEqual([0, 2]);
+    expect(await shop.owner.customers({ text: 'quill' })).toMatchObject([
+      { name: 'Inés Quill', phone: '0171 555', notes: 'Short' },
+      { name: 'Tom Quill', phone: '', notes: 'Afraid of clippers' },
+    ]);
+  });
+
+  it("adds to a known customer's record, and overwrites nothing", async () => {
+    await transfer().store('customers', ['name,email,phone,notes', 'Vic Yarrow,vic@example.com,111,Fade']);
+    const file = ['name,email,phone,notes', 'Vic Yarrow,vic@example.com,222,Pays cash'];
+
+    expect(await transfer().store('customers', file)).toMatchObject({ added: 0, extended: 1 });
+    expect(await transfer().store('customers', file)).toMatchObject({ extended: 0, known: 1 });
+    expect(await shop.owner.customers({ text: 'yarrow' })).toMatchObject([
+      { phone: '111', notes: 'Fade\nPays cash\n222' },
+    ]);
+  });
+
+  it('gives an account nothing for an imported address that it has not verified', async () => {
+    const user = await shop.newUser();
+    await user.authen.setEmail({ email: 'claimed@example.com', password });
+    const row = `${shop.at('10:00')},${user.username} Fernandez-Rodriguez,claimed@example.com,Cut,`;
+    await transfer().store('appointments', [header, row], withBarber(await shop.newBarber()));
+
+    expect((await user.myVisits()).visits).toEqual([]);
+  });
+}
+
+function visitImports(shop, transfer): void {
+  it('checks overlaps again when it stores, and lets cancelled visits overlap', async () => {
+    const barber = await shop.newBarber();
+    const file = [
+      header,
+      `${shop.at('09:00')},Early,,Cut,`,
+      `${shop.at('09:15')},Overlapping,,Cut,`,
+      `${shop.at('09:15')},Called off,,Cut,canceled`,
+      `${shop.at('09:30')},Adjacent,,Cut,`,
+      `${shop.at('11:35')},Overtaken,,Cut,`,
+    ];
+    const { outcome } = await transfer().preview('appointments', file, withBarber(barber));
+    expect(reasonsOf(outcome)).toEqual(['3 overlaps_row']);
+
+    const order = { employee_id: barber.id, service_ids: [1], customer: { name: 'Caller' } };
+    await barber.enter({ ...order, starts_at: shop.at('11:00') });
+    const stored = await transfer().store('appointments', file, withBarber(barber));
+
+    expect(reasonsOf(stored)).toEqual(['3 overlaps_row', '6 overlaps_visit']);
+    expect(stored).toMatchObject({ added: 3, new_customers: 3 });
+    await expect(barber.enter({ ...order, starts_at: shop.at('09:30') })).rejects.toThrow('taken');
+  });
+
+  it('sends no mail, and reminds only if the owner asks', async () => {
+    const barber = await shop.newBarber();
+    const subjects = (name) => shop.mail.unreadBy(`${name}@example.com`);
+    const fileOf = (name, time) => [header, `${shop.at(time)},${name},${name}@example.com,Cut,`];
+    await transfer().store('appointments', fileOf('unreminded', '09:00'), withBarber(barber));
+    await transfer().store(
+      'appointments',
+      fileOf('reminded', '10:00'),
+      withBarber(barber, { sends_reminders: true }),
+    );
+
+    await shop.app.runJobs();
+    expect(subjects('reminded')).toEqual([]);
+
+    await shop.pass(2 * 86_400_000);
+    await shop.mail.next('reminded@example.com', 'Reminder');
+    expect(subjects('unreminded')).toEqual([]);
+  });
+}
+
+function importedRegulars(shop, transfer): void {
+  it('gives the address in a later file to a customer who is known by phone', async () => {
+    await transfer().store('customers', ['name,phone', 'Al Sorrel,301', 'Bo Sorrel,302']);
+    await transfer().store('customers', ['name,phone,email', 'Al Sorrel,301,al@example.com']);
+    const visits = [`${header},phone`, `${shop.at('09:00')},Bo Sorrel,bo@example.com,Cut,,302`];
+    await transfer().store('appointments', visits, withBarber(await shop.newBarber()));
+
+    expect(await shop.owner.customers({ text: 'sorrel' })).toMatchObject([
+      { email: 'al@example.com', notes: '' },
+      { email: 'bo@example.com', notes: '' },
+    ]);
+  });
+
+  it('gives no address to an account with the same name and phone', async () => {
+    const user = await shop.newUser();
+    await user.reserve(walkIn(await shop.newBarber(), shop.at('09:00'), { phone: '303' }));
+    const { name } = await shop.owner.customer({ id: user.id });
+    await transfer().store('customers', ['name,phone,email', `${name},303,other@example.com`]);
+
+    expect((await shop.owner.customer({ id: user.id })).email).toBeNull();
+  });
+
+  it('leaves a customer with imported appointments free to book online', async () => {
+    const barber = await shop.newBarber();
+    const rows = [7, 14, 21].map((day) => `${shop.at('09:00', day)},Gus Guest,standing@example.com,Cut,`);
+    await transfer().store('appointments', [header, ...rows], withBarber(barber));
+
+    const extra = await book(shop, barber, '11:00', 'standing@example.com');
+    expect((await shop.guest.visit(extra)).state).toBe('confirmed');
+  });
+}
+
+function importedData(shop, transfer): void {
+  const visitOf = async (text) => {
+    const [{ id }] = await shop.owner.customers({ text });
+    return (await shop.owner.customer({ id })).visits[0];
+  };
+
+  it('adds nothing for the same file after a move, a cancellation and a deletion', async () => {
+    const barber = await shop.newBarber();
+    const file = [
+      header,
+      `${shop.at('09:00')},Mo Zinnia,,Cut,`,
+      `${shop.at('10:00')},Cy Zinnia,,Cut,`,
+      `${shop.at('10:00', -9)},Del Zinnia,del@example.com,Cut,done`,
+    ];
+    await transfer().store('appointments', file, withBarber(barber));
+
+    await barber.move({ ...(await visitOf('mo zinnia')), starts_at: shop.at('09:00', 30) });
+    await barber.mark({ ...(await visitOf('cy zinnia')), action: 'cancel' });
+    await shop.owner.eraseGuest({ id: (await visitOf('del zinnia')).customer_id });
+
+    expect(await transfer().store('appointments', file, withBarber(barber))).toMatchObject({
+      known: 3,
+      new_customers: 0,
+    });
+  });
+
+  it("exports one person's data, and keeps only the books when imported people are deleted", async () => {
+    const file = [
+      'start,barber,customer,email,customer id,service,price,note',
+      `${shop.at('10:00', -400)},Xavier Gone,Wilma Tansy,tansy@example.com,tansy-1,Cut,31,Tansy note`,
+      `${shop.at('11:00', -400)},Xavier Gone,Her Son,tansy@example.com,tansy-2,Cut,12,`,
+    ];
+    await transfer().store('appointments', file, {
+      answers: { 'barber:Xavier Gone': 'former' },
+      completes_past: true,
+    });
+    await transfer().store('customers', ['name,email,language', 'Wilma Tansy,tansy@example.com,Deutsch']);
+    const visit = await visitOf('wilma');
+    expect(visit.barber).toBe('Xavier Gone');
+    expect(await transfer().exportCustomer({ id: visit.customer_id })).toMatchObject({
+      name: 'Wilma Tansy',
+      language: 'de',
+      customer_number: 'tansy-1',
+      visits: [{ barber: 'Xavier Gone', price: 31, note: 'Tansy note' }],
+    });
+
+    for (const { id } of await shop.owner.customers({ text: 'tansy' })) await shop.owner.eraseGuest({ id });
+    await transfer().forgetFormerBarber({ id: visit.employee_id });
+
+    expect(JSON.stringify(await transfer().exported())).not.toMatch(/tansy|xavier/i);
+    const { total } = await shop.owner.report({ from: shop.date(-400), to: shop.date(-400) });
+    expect(total.revenue).toEqual([{ currency: 'EUR', amount: 43 }]);
+  });
+}

@@ -1,0 +1,27 @@
+// The limits that clients see in the contracts. Each service adds its own.
+
+export const accountLimits = {
+  /** Maximum lengths in characters, not UTF-16 code units. */
+  usernameLengthMax: 32,
+  passwordLengthMax: 128,
+  nameLengthMax: 16,
+  managedNameLengthMax: 64,
+  managedPasswordLengthMin: 8,
+} as const;
+
+export const chatLimits = {
+  /** Messages in one response: the default and the maximum. */
+  historyCount: 50,
+  historyCountMax: 200,
+  /** The highest sequence number of a message. */
+  seqMax: 2_147_483_647,
+} as const;
+
+export const bookingLimits = {
+  servicesPerVisitMax: 10,
+  /** Queries for overlaps rely on this, and on no appointment lasting over a day. */
+  cleanupMinutesMax: 120,
+  seriesWeeksMax: 26,
+  seriesVisitsMax: 26,
+  logoBytesMax: 500_000,
+} as const;
