@@ -1,8 +1,10 @@
 import { hash } from 'node:crypto';
-import { HoldfastError, sql, type Transaction } from 'holdfast';
+import { sql, type Transaction } from 'holdfast';
 import type { OperationRequest } from 'holdfast/api';
 import { addressKey } from 'holdfast/std';
+import { Refusal } from './contracts/refusals.ts';
 import { limits } from './limits.ts';
+import { errorOfRefusal } from './responses.ts';
 
 interface DailyQuota {
   readonly subject: string;
@@ -27,8 +29,7 @@ export async function spendDailyQuota<Tables>(
 
   const [quota] = rows;
   if (quota === undefined || quota.count <= countMax) return;
-  const text = 'There were too many requests today. Try again tomorrow, or call the shop.';
-  throw new HoldfastError('resource_exhausted', text, { retryAfterMs: quota.ends_at_ms - nowMs });
+  throw errorOfRefusal(new Refusal('daily_quota'), { retryAfterMs: quota.ends_at_ms - nowMs });
 }
 
 /** The network address by which a request counts against limits. */

@@ -1,16 +1,15 @@
-import { HoldfastError } from 'holdfast';
+import { ApiError, HoldfastError } from 'holdfast';
 import type { ApiErrorResponse, OperationRequest } from 'holdfast/api';
+import { Refusal, type RefusalCode, refusals } from './contracts/refusals.ts';
 
 /** Builds the barbershop's error body. For invalid input it reports the first problem. */
 export const detailErrorBody = ({ message, fields }: ApiErrorResponse) => ({
   detail: fields?.[0]?.message ?? message,
 });
 
-export const permissionDeniedError = (): HoldfastError =>
-  new HoldfastError('permission_denied', 'You are not allowed to do that.');
+export const permissionDeniedError = (): HoldfastError => refusalError('not_allowed');
 
-export const lastOwnerError = (): HoldfastError =>
-  new HoldfastError('aborted', "This is the shop's last owner. Make another user an owner first.");
+export const lastOwnerError = (): HoldfastError => refusalError('last_owner');
 
 /** Returns this instance's own address, so that a gateway's clients see which instance responded. */
 export function ownAddressOf({ socket: { localAddress = '', localPort } }: OperationRequest): string {
@@ -25,3 +24,27 @@ export const handleStatusRequest = (
 ) => ({
   message: `The instance of ${name}Service running on ${ownAddressOf(request)} is alive!`,
 });
+
+/** Turns a refusal into an error with its English message. Typed clients also get its code and values. */
+export function errorOfRefusal(
+  { code, values }: Refusal,
+  options: { retryAfterMs?: number } = {},
+): HoldfastError {
+  const entry = refusals[code];
+  const message = entry.message.replace(/\{(\d)\}/g, (_, index: string) => `${values[Number(index)]}`);
+  const details = { code, values };
+  if ('error' in entry)
+    return new HoldfastError(entry.error, message, { ...options, publicDetails: details });
+  return new ApiError(entry.failure, undefined, message, undefined, details);
+}
+
+export const refusalError = (code: RefusalCode, ...values: Refusal['values']): HoldfastError =>
+  errorOfRefusal(new Refusal(code, ...values));
+
+export const notFoundError = (what: string): HoldfastError => refusalError('not_found', what);
+
+/** Returns a rule's result, or throws its refusal. */
+export function enforce<Result>(outcome: Result | Refusal): Result {
+  if (outcome instanceof Refusal) throw errorOfRefusal(outcome);
+  return outcome;
+}

@@ -24,8 +24,9 @@ export class ApiError<Reason extends string = string, Data = unknown> extends Ho
     data: Data,
     message = `The operation failed: ${reason}.`,
     code: ErrorCode = defaultCodeOf(reason),
+    publicDetails?: unknown,
   ) {
-    super(code, message, { answered: true, retryable: false, mayHaveExecuted: false });
+    super(code, message, { answered: true, retryable: false, mayHaveExecuted: false, publicDetails });
     this.reason = reason;
     this.data = data;
   }
@@ -78,7 +79,14 @@ export async function errorFromResponse(
   body: unknown,
   { status, headers }: Partial<ApiClientResponse> = {},
 ): Promise<HoldfastError> {
-  const { code = '', message, fields, reason, data } = (body as Partial<ErrorEnvelope> | null)?.error ?? {};
+  const {
+    code = '',
+    message,
+    fields,
+    reason,
+    data,
+    details,
+  } = (body as Partial<ErrorEnvelope> | null)?.error ?? {};
   // A gateway route with `errors: 'detail'` sends its message as `{ detail }`.
   const text =
     message ??
@@ -88,7 +96,7 @@ export async function errorFromResponse(
 
   if (reason !== undefined) {
     const schema = failureDataSchemaOf(operation, reason);
-    const error = new ApiError(reason, await decodeOutput(schema, data), text, known);
+    const error = new ApiError(reason, await decodeOutput(schema, data), text, known, details);
     receivedErrorSchemas.set(error, schema);
     return error;
   }
@@ -98,5 +106,9 @@ export async function errorFromResponse(
   const fallbackCode = status === 502 ? 'unavailable' : 'unknown';
   const retryAfterS = Number(headers?.['retry-after']);
   const retryAfter = retryAfterS >= 0 ? { retryAfterMs: retryAfterS * 1_000 } : {};
-  return new HoldfastError(known ?? fallbackCode, text, { answered: true, ...retryAfter });
+  return new HoldfastError(known ?? fallbackCode, text, {
+    answered: true,
+    publicDetails: details,
+    ...retryAfter,
+  });
 }

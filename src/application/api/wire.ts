@@ -13,6 +13,8 @@ export interface ErrorEnvelope {
     /** Set for a declared failure. */
     readonly reason?: string | undefined;
     readonly data?: unknown;
+    /** The error's `publicDetails`. */
+    readonly details?: unknown;
   };
 }
 

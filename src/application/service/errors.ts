@@ -9,6 +9,8 @@ export interface ErrorResponse {
   readonly code: ErrorCode;
   /** One sentence that says what is wrong and what to do. */
   readonly message: string;
+  /** The error's `publicDetails`. */
+  readonly details?: unknown;
   readonly retryAfterS?: number | undefined;
   /** The methods a path does have, for status 405. */
   readonly allow?: string | undefined;
@@ -17,7 +19,9 @@ export interface ErrorResponse {
 /** Formats the body of an error response. */
 export type ErrorBody = (error: ErrorResponse) => unknown;
 
-export const defaultErrorBody: ErrorBody = ({ code, message }) => ({ error: { code, message } });
+export const defaultErrorBody: ErrorBody = ({ code, message, details }) => ({
+  error: details === undefined ? { code, message } : { code, message, details },
+});
 
 /** @internal Whether a request comes from a typed client, which reads only the default format. */
 export const wantsEnvelope = ({ accept }: IncomingHttpHeaders): boolean =>
@@ -56,9 +60,9 @@ export function refusal(status: number, message: string): ErrorResponse {
  */
 export function toErrorResponse(error: unknown): ErrorResponse {
   if (error instanceof HoldfastError) {
-    const { code, message, retryAfterMs } = error;
+    const { code, message, retryAfterMs, publicDetails: details } = error;
     const retryAfterS = retryAfterMs === undefined ? undefined : Math.ceil(retryAfterMs / 1_000);
-    return { status: error.httpStatus, code, message, retryAfterS };
+    return { status: error.httpStatus, code, message, details, retryAfterS };
   }
   const status = (error as { statusCode?: unknown } | null | undefined)?.statusCode;
   if (typeof status === 'number' && status >= 400 && status < 500) {

@@ -83,6 +83,8 @@ export interface ErrorOptions {
   readonly answered?: boolean;
   /** The delay before a retry, for `unavailable` and `resource_exhausted`. */
   readonly retryAfterMs?: number;
+  /** JSON that HTTP clients get with the message, such as the code by which a page translates it. */
+  readonly publicDetails?: unknown;
 }
 
 /**
@@ -98,6 +100,7 @@ export class HoldfastError extends Error {
   readonly mayHaveExecuted: boolean;
   readonly answered: boolean;
   readonly retryAfterMs: number | undefined;
+  declare readonly publicDetails?: unknown;
 
   constructor(code: ErrorCode, message: string, options: ErrorOptions = {}) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
@@ -106,6 +109,7 @@ export class HoldfastError extends Error {
     this.mayHaveExecuted = options.mayHaveExecuted ?? errorCodes[code].mayHaveExecuted;
     this.answered = options.answered ?? false;
     this.retryAfterMs = options.retryAfterMs;
+    if (options.publicDetails !== undefined) this.publicDetails = options.publicDetails;
   }
 
   get httpStatus(): number {

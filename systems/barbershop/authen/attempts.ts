@@ -1,7 +1,9 @@
 import { createHash } from 'node:crypto';
-import { type Database, HoldfastError, isOutcomeUnknown, sql } from 'holdfast';
+import { type Database, isOutcomeUnknown, sql } from 'holdfast';
 import type { Clock } from 'holdfast/host';
+import { Refusal } from '../contracts/refusals.ts';
 import { canonicalUsername } from '../contracts/usernames.ts';
+import { errorOfRefusal } from '../responses.ts';
 import { limits } from './limits.ts';
 import type { AuthenTables } from './schema.ts';
 
@@ -94,8 +96,9 @@ export class SignInAttemptLimiter {
       const leftMs = endsAtMs - this.#nowMs;
       const countMax = subjects.find(({ key }) => key === subject)?.countMax ?? 0;
       if (leftMs <= 0 || count - own < countMax) continue;
-      const text = `Too many failed attempts: try again in ${Math.ceil(leftMs / 60_000)} min.`;
-      throw new HoldfastError('resource_exhausted', text, { retryAfterMs: leftMs });
+      throw errorOfRefusal(new Refusal('too_many_attempts', Math.ceil(leftMs / 60_000)), {
+        retryAfterMs: leftMs,
+      });
     }
   }
 

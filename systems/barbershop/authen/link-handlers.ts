@@ -1,8 +1,9 @@
-import { HoldfastError, type Transaction } from 'holdfast';
+import type { Transaction } from 'holdfast';
 import type { OperationRequest } from 'holdfast/api';
 import { EmailVerified } from '../events.ts';
 import { mailIsOffError } from '../mail/send.ts';
 import { mailboxOf, networkOf, spendDailyQuota } from '../quotas.ts';
+import { refusalError } from '../responses.ts';
 import type { AuthenContext, AuthenHandlers } from './authen.ts';
 import { limits } from './limits.ts';
 import { addLink, invalidLinkError, requireLink, spendLink, validLinks } from './links.ts';
@@ -60,19 +61,14 @@ export const linkHandlers = {
     database.exclusively(async (tx) => {
       const link = await requireLink(tx, token, state.nowMs(), ['email']);
       // Otherwise a guest who opens a stranger's link would give their bookings to that stranger's account.
-      if (link.user_id !== user.id)
-        throw new HoldfastError(
-          'permission_denied',
-          'This link is for another account. Sign in with that one.',
-        );
+      if (link.user_id !== user.id) throw refusalError('link_of_another_account');
 
       const holder = await tx
         .selectFrom('users')
         .select('id')
         .where('email', '=', link.email)
         .executeTakeFirst();
-      if (holder !== undefined && holder.id !== user.id)
-        throw new HoldfastError('already_exists', 'Another account has this address already.');
+      if (holder !== undefined && holder.id !== user.id) throw refusalError('email_taken');
 
       // This also ends the password links that went to the former address.
       await tx.deleteFrom('links').where('user_id', '=', user.id).execute();

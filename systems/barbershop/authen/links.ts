@@ -1,7 +1,8 @@
-import { type Database, defineJob, HoldfastError, type Selectable, type Transaction } from 'holdfast';
+import { type Database, defineJob, type HoldfastError, type Selectable, type Transaction } from 'holdfast';
 import { z } from 'zod';
 import type { LinkKind } from '../contracts/access.ts';
 import { type MailSettings, newLinkToken, pageLink } from '../mail/settings.ts';
+import { refusalError } from '../responses.ts';
 import { limits } from './limits.ts';
 import type { AuthenTables } from './schema.ts';
 
@@ -72,5 +73,4 @@ export async function forgetMailOf(tx: Transaction<AuthenTables>, id: number): P
   await tx.deleteFrom('authen_failed_mails').where('request', '=', JSON.stringify({ id })).execute();
 }
 
-export const invalidLinkError = (): HoldfastError =>
-  new HoldfastError('not_found', 'This link has expired or was used already. Ask for a new one.');
+export const invalidLinkError = (): HoldfastError => refusalError('link_expired');

@@ -3,6 +3,7 @@ import type { Roster } from '../contracts/access.ts';
 import type { ShopMode } from '../contracts/account-forms.ts';
 import { demoPassword, demoUsernames } from '../demo/logins.ts';
 import { mailDeliveryOf, newLinkToken } from '../mail/settings.ts';
+import { refusalError } from '../responses.ts';
 import type { AuthenContext } from './authen.ts';
 import type { AuthenReader } from './links.ts';
 import type { AuthenTables } from './schema.ts';
@@ -67,8 +68,7 @@ export async function switchToManaged(
     const account = await users.withPassword(username);
     if (account && (await passwords.isRight(demoPassword, account.password))) demoIds.push(account.user.id);
   }
-  if (demoIds.includes(ownerId))
-    throw new HoldfastError('aborted', "You have the demo's public password. Change it first.");
+  if (demoIds.includes(ownerId)) throw refusalError('demo_password');
 
   const unknownPassword = await passwords.hash(newLinkToken());
   await users.changeAll(async (tx, change) => {

@@ -1,8 +1,8 @@
 import { type AppointmentSlot, type WorkingHoursConfig, workingPeriodsOnDate } from '../contracts/hours.ts';
 import type { ShopSettings } from '../contracts/shop.ts';
 import type { FreeTimes } from '../contracts/visits.ts';
+import { refusalError } from '../responses.ts';
 import { type BookingDatabaseReader, type OccupiedPeriod, occupiedPeriods } from './appointments.ts';
-import { closedError, invalidError, slotTakenError } from './errors.ts';
 import { limits } from './limits.ts';
 import type { BookableBarber, Order, Terms } from './orders.ts';
 import {
@@ -71,11 +71,9 @@ function bookablePeriodOf(
 
 export function requireBookableStart(settings: ShopSettings, startsAtMs: number, nowMs: number): void {
   const bookable = bookablePeriodOf(settings, nowMs);
-  if (startsAtMs <= nowMs) throw invalidError('This time is in the past.');
-  if (startsAtMs < bookable.startsAtMs)
-    throw invalidError(`Book at least ${settings.notice_minutes} minutes ahead.`);
-  if (startsAtMs >= bookable.endsAtMs)
-    throw invalidError(`Book at most ${settings.horizon_days} days ahead.`);
+  if (startsAtMs <= nowMs) throw refusalError('in_past');
+  if (startsAtMs < bookable.startsAtMs) throw refusalError('too_soon', settings.notice_minutes);
+  if (startsAtMs >= bookable.endsAtMs) throw refusalError('too_far_ahead', settings.horizon_days);
 }
 
 /** Reads all that decides whether the order can start at a time within `starts`. */
@@ -226,12 +224,12 @@ export async function placeOrder(
     endsAtMs: startsAtMs + marginMs,
   });
   const working = chairs.filter((chair) => isOutsideHoursAllowed || isOpenAt(chair, startsAtMs));
-  if (working.length === 0) throw closedError('This time is blocked or outside the working hours.');
+  if (working.length === 0) throw refusalError('outside_hours');
 
   const [chosen] = working
     .filter((chair) => isFreeAt(chair, startsAtMs))
     .sort((one, other) => totalMsOf(one.occupied) - totalMsOf(other.occupied));
-  if (chosen === undefined) throw slotTakenError();
+  if (chosen === undefined) throw refusalError('taken');
 
   const { durationMs, ...terms } = chosen.terms;
   return {

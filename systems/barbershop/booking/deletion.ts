@@ -1,7 +1,9 @@
 import { HoldfastError } from 'holdfast';
 import type { Action } from 'holdfast/transactions';
+import type { RefusalCode } from '../contracts/refusals.ts';
 import { ScrubJob, scrubJobOptions } from '../deletion/scrub.ts';
 import { type UserDeletion, userDeletionActionDefaults } from '../deletion/wire.ts';
+import { refusalError } from '../responses.ts';
 import {
   type Appointment,
   type BookingDatabaseReader,
@@ -27,8 +29,7 @@ export function bookingUserDeletionActions(
   return {
     'delete-account': {
       ...userDeletionActionDefaults,
-      prepare: ({ tx, input }) =>
-        requireNothingUpcoming(tx, input.userId, parts, 'The user has upcoming appointments.'),
+      prepare: ({ tx, input }) => requireNothingUpcoming(tx, input.userId, parts, 'user_has_bookings'),
       commit: ({ tx, input }) => eraseUser(tx, input.userId, parts),
     },
     'stop-bookings': {
@@ -87,7 +88,7 @@ export async function eraseGuests(
 ): Promise<void> {
   const erase = await erasureOfMode(context);
   for (const id of ids) {
-    await requireNothingUpcoming(tx, id, context, 'There are upcoming appointments. Cancel them first.');
+    await requireNothingUpcoming(tx, id, context, 'guest_has_bookings');
     await erase(tx, id, context);
   }
 }
@@ -96,9 +97,9 @@ async function requireNothingUpcoming(
   tx: BookingTransaction,
   id: number,
   context: ChangeContext,
-  refusal: string,
+  refusal: RefusalCode,
 ): Promise<void> {
-  if (await hasUpcomingBooking(tx, id, context)) throw new HoldfastError('aborted', refusal);
+  if (await hasUpcomingBooking(tx, id, context)) throw refusalError(refusal);
 }
 
 async function hasUpcomingBooking(

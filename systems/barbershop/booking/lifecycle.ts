@@ -3,7 +3,7 @@ import {
   appointmentTransitions,
   upcomingAppointmentStates,
 } from '../contracts/states.ts';
-import { permissionDeniedError } from '../responses.ts';
+import { permissionDeniedError, refusalError } from '../responses.ts';
 import { isStaff } from '../tokens.ts';
 import {
   type Appointment,
@@ -19,7 +19,6 @@ import {
 import type { Placement } from './availability.ts';
 import { type BookingContext, type ChangeContext, nowMsOf } from './context.ts';
 import { applyCutoffRule } from './customers/house-rules.ts';
-import { wrongStateError } from './errors.ts';
 import { dropHold, voidOffer } from './holds.ts';
 import { ExpiryJob } from './jobs.ts';
 import { postNotice } from './notices.ts';
@@ -67,10 +66,10 @@ export async function applyTransition(
 ): Promise<Appointment> {
   const { sagas, host, user } = context;
   const { state, transactionId, heldUntilMs } = appointment;
-  if (!from.includes(state)) throw wrongStateError(`The appointment is ${state}, and cannot become ${to}.`);
+  if (!from.includes(state)) throw refusalError('wrong_transition', state, to);
 
   if (heldUntilMs !== null) {
-    if (to === 'confirmed') throw wrongStateError('The customer has not accepted this time yet.');
+    if (to === 'confirmed') throw refusalError('hold_not_accepted');
     if (user !== undefined && isStaff(user)) await voidOffer(tx, appointment, { isOfferedAgain: false });
     await dropHold(tx, appointment);
     return { ...appointment, state: to };
@@ -90,10 +89,8 @@ export async function applyTransition(
 }
 
 export function requireMovable({ state, heldUntilMs }: Appointment): void {
-  if (heldUntilMs !== null)
-    throw wrongStateError('This time has not been accepted yet, and cannot be moved.');
-  if (!upcomingAppointmentStates.includes(state))
-    throw wrongStateError(`The appointment is ${state}, and cannot be moved.`);
+  if (heldUntilMs !== null) throw refusalError('hold_not_movable');
+  if (!upcomingAppointmentStates.includes(state)) throw refusalError('not_movable', state);
 }
 
 /** One row changes and keeps its state, so a customer never has both times or neither. */
@@ -149,8 +146,7 @@ export async function requestTransition(
 
   if (context.state.lastMode === 'managed') {
     const isOutcome = transition.to === 'completed' || transition.to === 'no_show';
-    if (isOutcome && appointment.startsAtMs > nowMsOf(context))
-      throw wrongStateError('The appointment has not begun yet.');
+    if (isOutcome && appointment.startsAtMs > nowMsOf(context)) throw refusalError('not_begun');
     if (by === 'customer') requireNotBegun(appointment, context);
   }
   if (by === 'customer') await applyCutoffRule(tx, appointment, nowMsOf(context));
@@ -158,6 +154,5 @@ export async function requestTransition(
 }
 
 export function requireNotBegun({ startsAtMs }: Appointment, context: ChangeContext): void {
-  if (startsAtMs <= nowMsOf(context))
-    throw wrongStateError('The appointment has begun. Please call the shop.');
+  if (startsAtMs <= nowMsOf(context)) throw refusalError('has_begun');
 }

@@ -1,6 +1,6 @@
 import type { Service, ShopBarber, ShopSettings } from '../contracts/shop.ts';
+import { notFoundError, refusalError } from '../responses.ts';
 import { type Appointment, servicesOf } from './appointments.ts';
-import { invalidError, notFoundError } from './errors.ts';
 import { dayMs, lengthMsOf, minuteMs } from './periods.ts';
 import { type Catalog, offersService } from './shop/catalog.ts';
 
@@ -59,8 +59,7 @@ export function chosenServices(catalog: Catalog, ids: readonly number[]): Servic
     if (service === undefined) throw notFoundError('Service');
     return service;
   });
-  if (services.length === 0 && catalog.services.length > 0)
-    throw invalidError('Choose at least one service.');
+  if (services.length === 0 && catalog.services.length > 0) throw refusalError('no_service');
 
   return services;
 }
@@ -77,7 +76,7 @@ export function termsOfServices(
     price: totalPriceOf(services),
     servicesJson: JSON.stringify(services.map(({ id, name, price }) => ({ id, name, price }))),
   };
-  if (terms.durationMs > dayMs) throw invalidError('These services take more than a day together.');
+  if (terms.durationMs > dayMs) throw refusalError('longer_than_a_day');
   return terms;
 }
 
@@ -110,6 +109,6 @@ function barbersFor(
   const barber = barbers.find(({ id }) => id === employeeId);
   if (barber === undefined) throw notFoundError('Barber');
   const missing = services.find((service) => !offersService(service, employeeId));
-  if (missing !== undefined) throw invalidError(`${barber.name} does not offer ${missing.name}.`);
+  if (missing !== undefined) throw refusalError('service_not_offered', barber.name, missing.name);
   return [barber];
 }

@@ -7,6 +7,7 @@ import {
 } from '../contracts/hours.ts';
 import { type AppointmentTransition, appointmentTransitions } from '../contracts/states.ts';
 import { chatMemberLockKeys, userLockKey } from '../deletion/wire.ts';
+import { notFoundError, refusalError } from '../responses.ts';
 import { invalidCredentialsError } from '../tokens.ts';
 import {
   type Appointment,
@@ -20,7 +21,6 @@ import { type BookingContext, type BookingHandlers, nowMsOf } from './context.ts
 import { admitAccount } from './customers/admission.ts';
 import { bookOnline } from './customers/online-booking.ts';
 import { isUserErased, isUserPendingDeletion } from './deletion.ts';
-import { invalidError, notFoundError, slotTakenError } from './errors.ts';
 import { requestTransition } from './lifecycle.ts';
 import { limits } from './limits.ts';
 import { slotOrder } from './orders.ts';
@@ -66,7 +66,7 @@ export const slotHandlers = {
       const settings = await readSettings(from);
       requireBookableStart(settings, startsAtMs, nowMsOf(context));
       if (hours === undefined || appointmentSlotStartingAt(hours, startsAtMs) === undefined)
-        throw invalidError("This time is not one of the barber's slots.");
+        throw refusalError('not_a_slot');
       return placeOrder(from, slotOrder(settings, { id: employeeId, hours }), startsAtMs).catch(
         blockedAsTaken,
       );
@@ -128,7 +128,7 @@ function changeHandler(transition: AppointmentTransition): BookingHandlers['conf
 
 /** These routes have one refusal for a slot that is not free. */
 function blockedAsTaken(error: unknown): never {
-  throw error instanceof ApiError && error.reason === 'closed' ? slotTakenError() : error;
+  throw error instanceof ApiError && error.reason === 'closed' ? refusalError('taken') : error;
 }
 
 const shown = (appointment: Appointment): AppointmentBody => ({

@@ -2,8 +2,10 @@ import { globSync } from 'node:fs';
 import { basename } from 'node:path';
 import { IntlMessageFormat } from 'intl-messageformat';
 import { describe, expect, it } from 'vitest';
+import { refusalIn, refusals } from '../contracts/refusals.ts';
+import { refusalError } from '../responses.ts';
 import { loadMessages, readTranslations } from './files.ts';
-import { translateSentence } from './sentences.ts';
+import { translateRefusal, translateSentence } from './sentences.ts';
 import { extractMessages } from './testing/extract.ts';
 
 const { messages, bypassing } = extractMessages();
@@ -52,4 +54,20 @@ it.each([
   ['An {unknown} sentence.', 'An {unknown} sentence.'],
 ])('translates the sentence "%s" of the API', async (sentence, german) => {
   expect(translateSentence(await loadMessages('de', {}), sentence)).toBe(german);
+});
+
+it('translates a refusal by its code, whatever its values contain', async () => {
+  const { publicDetails: details } = refusalError('service_not_offered', 'Al', 'Bo does not offer {0}');
+  expect(translateRefusal(await loadMessages('de', {}), refusalIn(details))).toBe(
+    'Al bietet Bo does not offer {0} nicht an.',
+  );
+  expect(refusalIn({ code: 'of_a_later_release' })).toBeUndefined();
+});
+
+it("shows every refusal in English as the API's message has it", async () => {
+  const english = await loadMessages('en', {});
+  for (const code of Object.keys(refusals)) {
+    const { publicDetails: details, message } = refusalError(code, 'one', 2_000);
+    expect(translateRefusal(english, refusalIn(details))).toBe(message);
+  }
 });

@@ -1,8 +1,9 @@
+import { type Refusal, refusals } from '../contracts/refusals.ts';
 import type { MessageCatalog } from './messages.ts';
 
 /**
- * Translates a finished English sentence. The API's messages are a contract and have no codes, so the
- * sentence is looked up by its text. In the catalog, `{0}`, `{1}` and so on stand for its variable parts.
+ * Translates an English sentence that has no code: a form field's problem, a stored mail problem, or an error
+ * that the gateway reports. In the catalog, `{0}`, `{1}` and so on stand for its variable parts.
  */
 export function translateSentence(catalog: MessageCatalog, sentence: string): string {
   const exact = catalog.translations.get(sentence);
@@ -14,8 +15,7 @@ export function translateSentence(catalog: MessageCatalog, sentence: string): st
     const parts = patternOf(template).exec(sentence)?.slice(1);
     if (parts === undefined) continue;
 
-    const values = parts.map((part) => (part.endsWith('.') ? translateSentence(catalog, part) : part));
-    return catalog.t(template, Object.fromEntries(values.entries()));
+    return catalog.t(template, Object.fromEntries(parts.entries()));
   }
   return sentence;
 }
@@ -24,3 +24,6 @@ function patternOf(template: string): RegExp {
   const literals = template.split(/\{\d\}/).map((text) => text.replace(/[^\w\s]/g, '\\$&'));
   return new RegExp(`^${literals.join('(.*)')}$`, 's');
 }
+
+export const translateRefusal = (catalog: MessageCatalog, { code, values }: Refusal): string =>
+  catalog.t(refusals[code].message, Object.fromEntries(values.entries()));

@@ -1,8 +1,9 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { HoldfastError } from 'holdfast';
+import type { HoldfastError } from 'holdfast';
 import { limits } from '../limits.ts';
 import { digestOf } from '../quotas.ts';
+import { refusalError } from '../responses.ts';
 import { type Letter, letterAsHtml, letterAsText } from './letter.ts';
 import { type MailProblem, mailProblemOf, type SmtpError } from './problems.ts';
 import { type MailSettings, publicOriginOf, readSender } from './settings.ts';
@@ -69,5 +70,4 @@ export async function sendMail(settings: MailSettings, mail: Mail): Promise<Mail
   }
 }
 
-export const mailIsOffError = (): HoldfastError =>
-  new HoldfastError('aborted', 'This needs email, which the shop has not set up. Please contact the shop.');
+export const mailIsOffError = (): HoldfastError => refusalError('mail_off');

@@ -45,7 +45,7 @@ export async function declaredFailureResponse(binding: Binding, error: unknown):
     const data = schema && (await validatedOutput(isParsed ? undefined : schema, error.data, what, root));
 
     const { status, code } = failureStatusAndCodeOf(operation, reason);
-    return errorResponse(status, { code, message, reason, data });
+    return errorResponse(status, { code, message, reason, data, details: error.publicDetails });
   }
 
   const isUpstream401 =

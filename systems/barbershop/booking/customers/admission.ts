@@ -1,13 +1,13 @@
-import { HoldfastError } from 'holdfast';
 import type { OperationRequest } from 'holdfast/api';
 import type { Roster } from '../../contracts/access.ts';
 import type { AppointmentSlot } from '../../contracts/hours.ts';
+import { Refusal } from '../../contracts/refusals.ts';
 import type { Booker } from '../../contracts/visits.ts';
 import { userLockKey } from '../../deletion/wire.ts';
 import { mailIsOffError } from '../../mail/send.ts';
 import { mailDeliveryOf } from '../../mail/settings.ts';
 import { digestOf, mailboxOf, networkOf, spendDailyQuota } from '../../quotas.ts';
-import { permissionDeniedError } from '../../responses.ts';
+import { errorOfRefusal, permissionDeniedError, refusalError } from '../../responses.ts';
 import { type AuthenticatedCaller, invalidCredentialsError } from '../../tokens.ts';
 import {
   type BookingDatabaseReader,
@@ -16,7 +16,6 @@ import {
 } from '../appointments.ts';
 import { type BookingContext, nowMsOf } from '../context.ts';
 import { isUserErased, isUserPendingDeletion } from '../deletion.ts';
-import { invalidError } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { minuteMs, totalMsOf } from '../periods.ts';
 import { readSettings } from '../shop/catalog.ts';
@@ -70,7 +69,7 @@ async function admissionOfCaller(
     };
   }
 
-  if (guest === undefined) throw invalidError('Sign in, or give your name and email address.');
+  if (guest === undefined) throw refusalError('no_contact');
   if (mailDeliveryOf(config, roster.is_demo) === 'off') throw mailIsOffError();
   return async (tx) => {
     await spendMailboxQuota(tx, guest.email, context);
@@ -113,8 +112,7 @@ export function spendClientQuota(tx: BookingTransaction, context: CustomerContex
 
 export async function requireActiveAccount(from: BookingDatabaseReader, id: number): Promise<void> {
   if (await isUserErased(from, id)) throw invalidCredentialsError();
-  if (await isUserPendingDeletion(from, id))
-    throw new HoldfastError('permission_denied', 'Your account is being deleted.');
+  if (await isUserPendingDeletion(from, id)) throw refusalError('own_account_leaving');
 }
 
 /** Bounds the time that unverified guests can hold, for each client and in all. */
@@ -127,8 +125,7 @@ export async function requireRoomForHold(from: BookingDatabaseReader, clientKey:
   const ownCount = holds.filter((hold) => hold.held_by === clientKey).length;
   if (holds.length < limits.holdsMax && ownCount < limits.holdsPerClientMax) return;
 
-  const text = 'Too many bookings are unconfirmed. Open the link in your mail first, or try again later.';
-  throw new HoldfastError('resource_exhausted', text, { retryAfterMs: limits.holdMs });
+  throw errorOfRefusal(new Refusal('too_many_holds'), { retryAfterMs: limits.holdMs });
 }
 
 /** For a guest, call it only after they have proved their address, because it reveals their bookings. */
@@ -157,12 +154,10 @@ export async function requireRoomForVisit(
   const customer = await requireCustomer(from, customerId);
   const ownIds = idsOf(household.filter((member) => isSameName(member, customer)));
   const own = upcoming.filter((each) => ownIds.includes(each.customerId));
-  if (own.length >= countMax)
-    throw limitError(`You have reached the limit of ${countMax} upcoming appointments.`);
+  if (own.length >= countMax) throw refusalError('too_many_visits', countMax);
 
   const householdMax = countMax * limits.householdSize;
-  if (upcoming.length >= householdMax)
-    throw limitError(`You have reached the limit of ${householdMax} upcoming appointments for one family.`);
+  if (upcoming.length >= householdMax) throw refusalError('too_many_family_visits', householdMax);
 }
 
 /**
@@ -186,10 +181,5 @@ export async function claimTimeForClient(
 
 function requireWithinBookedHours(periods: readonly AppointmentSlot[]): void {
   if (totalMsOf(periods) > limits.bookedHoursMax * 60 * minuteMs)
-    throw limitError(
-      `You have reached the limit of ${limits.bookedHoursMax} hours of upcoming appointments.`,
-    );
+    throw refusalError('too_many_hours', limits.bookedHoursMax);
 }
-
-const limitError = (sentence: string): HoldfastError =>
-  new HoldfastError('aborted', `${sentence} Cancel one, or call the shop.`);

@@ -1,5 +1,5 @@
-import { HoldfastError } from 'holdfast';
 import { digestOf } from '../../quotas.ts';
+import { refusalError } from '../../responses.ts';
 import type { BookingDatabaseReader, BookingTransaction } from '../appointments.ts';
 import { ExpiryJob } from '../jobs.ts';
 import { limits } from '../limits.ts';
@@ -14,8 +14,7 @@ export async function requireNotBlocked(from: BookingDatabaseReader, id: number)
       from,
       household.find((member) => member.id === id),
     ));
-  if (isBlocked)
-    throw new HoldfastError('permission_denied', 'This cannot be booked online. Please call the shop.');
+  if (isBlocked) throw refusalError('blocked');
 }
 
 /** Call it before a record is deleted. Its block stays for a while, as a digest of the mailbox. */

@@ -1,6 +1,7 @@
 import type { Selectable } from 'holdfast';
 import type { Contact } from '../../contracts/access.ts';
 import { mailboxOf } from '../../quotas.ts';
+import { notFoundError } from '../../responses.ts';
 import {
   allAppointments,
   type BookingDatabaseReader,
@@ -8,7 +9,6 @@ import {
   updateAppointment,
 } from '../appointments.ts';
 import type { BookingContext } from '../context.ts';
-import { notFoundError } from '../errors.ts';
 import { limits } from '../limits.ts';
 import type { BookingTables } from '../schema.ts';
 import { revokeDevices } from './devices.ts';

@@ -2,6 +2,7 @@ import { appointmentTransitions } from '../../contracts/states.ts';
 import type { Access } from '../../contracts/visits.ts';
 import { chatMemberLockKeys, userLockKey } from '../../deletion/wire.ts';
 import { digestOf } from '../../quotas.ts';
+import { notFoundError, refusalError } from '../../responses.ts';
 import {
   type Appointment,
   appointmentsOf,
@@ -16,7 +17,6 @@ import {
 import { freeWeek } from '../availability.ts';
 import { type BookingHandlers, nowMsOf } from '../context.ts';
 import { eraseGuests } from '../deletion.ts';
-import { notFoundError, wrongStateError } from '../errors.ts';
 import { closeOffer, dropHold } from '../holds.ts';
 import {
   moveAppointment,
@@ -142,8 +142,7 @@ export const customerHandlers = {
       requireMovable(appointment);
       requireNotBegun(appointment, context);
       if (startsAtMs === appointment.startsAtMs && input.employee_id === undefined) return;
-      if (appointment.revision >= limits.customerRevisionsMax)
-        throw wrongStateError('This appointment has been changed too often. Please call the shop.');
+      if (appointment.revision >= limits.customerRevisionsMax) throw refusalError('moved_too_often');
 
       await requireNotBlocked(tx, appointment.customerId);
       await applyCutoffRule(tx, appointment, nowMsOf(context));
@@ -162,8 +161,8 @@ export const customerHandlers = {
 
   rate: ({ stars, ...access }, context) =>
     changeOwn(access, context, async (tx, { id, state, employeeId, stars: given }) => {
-      if (state !== 'completed') throw wrongStateError('Only a completed visit can be rated.');
-      if (given !== null) throw wrongStateError('You have rated this visit already.');
+      if (state !== 'completed') throw refusalError('not_completed');
+      if (given !== null) throw refusalError('rated_already');
 
       await tx.updateTable('appointments').set({ stars }).where('id', '=', id).execute();
       await addRatings(tx, employeeId, { sum: stars, count: 1 });
@@ -176,8 +175,7 @@ export const customerHandlers = {
 
   forgetGuest: (access, context) =>
     changeOwn(access, context, async (tx, appointment) => {
-      if (hasAccount(appointment))
-        throw wrongStateError('This booking belongs to an account. Sign in to delete that.');
+      if (hasAccount(appointment)) throw refusalError('sign_in_to_delete');
 
       const guests = (await familyOf(tx, appointment.customerId)).filter(({ id }) => id < 0);
       await eraseGuests(tx, idsOf(guests), context);

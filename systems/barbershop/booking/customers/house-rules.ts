@@ -1,5 +1,5 @@
+import { refusalError } from '../../responses.ts';
 import type { Appointment, BookingDatabaseReader } from '../appointments.ts';
-import { invalidError, wrongStateError } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { minuteMs } from '../periods.ts';
 import { readSettings } from '../shop/catalog.ts';
@@ -15,7 +15,7 @@ export async function applyPhoneRule(from: BookingDatabaseReader, customerId: nu
   const customer = await requireCustomer(from, customerId);
   const guardian =
     customer.guardian_id === null ? undefined : await findCustomer(from, customer.guardian_id);
-  if (!hasPhone(customer) && !hasPhone(guardian)) throw invalidError('Please give your phone number.');
+  if (!hasPhone(customer) && !hasPhone(guardian)) throw refusalError('phone_required');
 }
 
 /** The cut-off binds a customer only once the shop has confirmed. */
@@ -26,6 +26,5 @@ export async function applyCutoffRule(
 ): Promise<void> {
   const { cutoff_hours: hours } = await readSettings(from);
   if (!hours || state !== 'confirmed') return;
-  if (startsAtMs - nowMs < hours * 60 * minuteMs)
-    throw wrongStateError('It is too late to change this appointment online. Please call the shop.');
+  if (startsAtMs - nowMs < hours * 60 * minuteMs) throw refusalError('past_cutoff');
 }

@@ -1,11 +1,11 @@
 import type { CountryCode } from 'libphonenumber-js';
-import { invalidError } from '../errors.ts';
+import { refusalError } from '../../responses.ts';
 
 // The library is loaded on first use, because its numbering plans would add to an idle shop's memory.
 
 export async function requireCountry(code: string): Promise<void> {
   const { isSupportedCountry } = await import('libphonenumber-js');
-  if (!isSupportedCountry(code)) throw invalidError(`${code} is not a country. Use a code such as GB.`);
+  if (!isSupportedCountry(code)) throw refusalError('unknown_country', code);
 }
 
 /** Returns a function that gives all spellings of a number its E.164 form, and any other text undefined. */

@@ -1,11 +1,9 @@
-import { HoldfastError } from 'holdfast';
 import { mailIsOffError } from '../../mail/send.ts';
 import { mailDeliveryOf, publicOriginOf } from '../../mail/settings.ts';
 import { digestOf } from '../../quotas.ts';
-import { permissionDeniedError } from '../../responses.ts';
+import { permissionDeniedError, refusalError } from '../../responses.ts';
 import { allAppointments, findByRequestKey, requestKeyOf, servicesOf } from '../appointments.ts';
 import { type BookingHandlers, nowMsOf } from '../context.ts';
-import { wrongStateError } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { newOrder } from '../orders.ts';
 import { fetchRoster, readCatalog } from '../shop/catalog.ts';
@@ -29,11 +27,11 @@ export const regularHandlers = {
     if (context.user !== undefined) throw permissionDeniedError();
 
     const secret = await changeOwn(access, context, async (tx, appointment) => {
-      if (appointment.heldUntilMs !== null) throw wrongStateError('Confirm your booking first.');
+      if (appointment.heldUntilMs !== null) throw refusalError('confirm_first');
       await requireNotBlocked(tx, appointment.customerId);
 
       const customerId = await verifyGuest(tx, appointment.customerId);
-      if (customerId > 0) throw wrongStateError('This booking belongs to an account. Sign in instead.');
+      if (customerId > 0) throw refusalError('sign_in_instead');
       return addDevice(tx, customerId, nowMsOf(context));
     });
 
@@ -74,11 +72,7 @@ export const regularHandlers = {
 
     return guard.write([], async (tx) => {
       const guest = await findGuestOfDevice(tx, request.cookies[cookieName], nowMsOf(context));
-      if (guest === undefined)
-        throw new HoldfastError(
-          'permission_denied',
-          'This device is no longer remembered. Give your name and email address.',
-        );
+      if (guest === undefined) throw refusalError('device_forgotten');
 
       const requestKey = requestKeyOf(input, guest.id);
       const earlier = await findByRequestKey(tx, requestKey);

@@ -5,6 +5,7 @@ import { chatMemberLockKeys } from '../../deletion/wire.ts';
 import { mailIsOffError } from '../../mail/send.ts';
 import { mailDeliveryOf, newLinkToken } from '../../mail/settings.ts';
 import { digestOf } from '../../quotas.ts';
+import { notFoundError, refusalError } from '../../responses.ts';
 import {
   addAppointment,
   allAppointments,
@@ -15,7 +16,6 @@ import {
 import { freeDays, placeOrder } from '../availability.ts';
 import { type BookingContext, type BookingHandlers, nowMsOf } from '../context.ts';
 import { isUserPendingDeletion } from '../deletion.ts';
-import { notFoundError, wrongStateError } from '../errors.ts';
 import { holdAppointment, voidOffer } from '../holds.ts';
 import { ExpiryJob, WaitingMailJob } from '../jobs.ts';
 import { limits } from '../limits.ts';
@@ -55,12 +55,11 @@ export const waitingListHandlers = {
     return context.guard.write([], async (tx) => {
       const catalog = await readCatalog(tx, roster);
       const [day] = await freeDays(tx, newOrder(catalog, choice), date, 1, nowMsOf(context));
-      if (!day?.is_full) throw wrongStateError('Only a fully booked day has a waiting list.');
+      if (!day?.is_full) throw refusalError('day_not_full');
 
       const customer = await requireCustomer(tx, await admit(tx));
       await applyPhoneRule(tx, customer.id);
-      if (customer.email === null)
-        throw wrongStateError('Offers come by mail. Add your email address under Account first.');
+      if (customer.email === null) throw refusalError('offers_need_email');
 
       const entry = await tx
         .insertInto('waiting')
@@ -106,9 +105,9 @@ async function confirmEntry(tx: BookingTransaction, entry: Entry): Promise<Entry
     .where('customer_id', 'in', idsOf(await householdOf(tx, customerId)))
     .execute();
   if (others.some((other) => other.date === entry.date && other.customer_id === customerId))
-    throw wrongStateError("You are on this day's waiting list already.");
+    throw refusalError('waiting_already');
   if (others.length >= limits.waitingPerCustomerMax)
-    throw wrongStateError(`You are on ${others.length} waiting lists already. Leave one first.`);
+    throw refusalError('too_many_waiting_lists', others.length);
 
   await tx.updateTable('waiting').set({ is_confirmed: 1 }).where('id', '=', entry.id).execute();
   await wakeWaitingList(tx);

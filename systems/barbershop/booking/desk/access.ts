@@ -1,10 +1,9 @@
 import type { Roster } from '../../contracts/access.ts';
-import { permissionDeniedError } from '../../responses.ts';
+import { notFoundError, permissionDeniedError } from '../../responses.ts';
 import type { AuthenticatedCaller } from '../../tokens.ts';
 import { type Appointment, type BookingDatabaseReader, findAppointment } from '../appointments.ts';
 import type { BookingContext } from '../context.ts';
 import { type CustomerRow, fillAccountNames } from '../customers/customers.ts';
-import { notFoundError } from '../errors.ts';
 import { fetchRoster } from '../shop/catalog.ts';
 
 /**

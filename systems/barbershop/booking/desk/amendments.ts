@@ -1,5 +1,6 @@
 import { must } from 'holdfast/std';
 import { slotOccupyingStates, upcomingAppointmentStates } from '../../contracts/states.ts';
+import { refusalError } from '../../responses.ts';
 import {
   type Appointment,
   type BookingTransaction,
@@ -12,7 +13,6 @@ import {
 } from '../appointments.ts';
 import { firmPartOf } from '../availability.ts';
 import { type ChangeContext, nowMsOf } from '../context.ts';
-import { invalidError, slotTakenError, wrongStateError } from '../errors.ts';
 import { chosenServices, termsOfServices } from '../orders.ts';
 import { lengthMsOf, minuteMs, overlaps } from '../periods.ts';
 import type { Catalog } from '../shop/catalog.ts';
@@ -40,7 +40,7 @@ export async function takeChairTime(
   for (const other of await occupiedPeriods(tx, [wanted.employeeId], period)) {
     if (other.id === wanted.id) continue;
     const firm = firmPartOf(other, nowMs);
-    if (firm !== undefined && overlaps(firm, period)) throw slotTakenError();
+    if (firm !== undefined && overlaps(firm, period)) throw refusalError('taken');
     await shorten(tx, must(await findAppointment(tx, other.id), 'the finished visit'), period.startsAtMs);
   }
 }
@@ -79,8 +79,8 @@ export async function amendAppointment(
   context: ChangeContext,
 ): Promise<void> {
   if (visit.heldUntilMs !== null || !slotOccupyingStates.includes(visit.state))
-    throw wrongStateError('This appointment is not booked, and cannot be changed.');
-  if (serviceIds?.length === 0) throw invalidError('Choose at least one service.');
+    throw refusalError('not_booked');
+  if (serviceIds?.length === 0) throw refusalError('no_service');
 
   const terms =
     serviceIds === undefined

@@ -1,7 +1,7 @@
 import type { Customer } from '../../contracts/desk.ts';
 import { appointmentTransitions } from '../../contracts/states.ts';
 import { chatMemberLockKeys, userLockKey } from '../../deletion/wire.ts';
-import { permissionDeniedError } from '../../responses.ts';
+import { permissionDeniedError, refusalError } from '../../responses.ts';
 import {
   allAppointments,
   type BookingDatabaseReader,
@@ -16,7 +16,6 @@ import { familyOf, idsOf } from '../customers/families.ts';
 import { phoneReaderFor } from '../customers/phones.ts';
 import { readdressEntries } from '../customers/waiting-list.ts';
 import { eraseGuests } from '../deletion.ts';
-import { invalidError } from '../errors.ts';
 import { applyTransition } from '../lifecycle.ts';
 import { limits } from '../limits.ts';
 import { phoneCallsFor, readMailReach } from '../mails/reach.ts';
@@ -63,8 +62,7 @@ export const customerRecordHandlers = {
     await context.guard.write([userLockKey(id)], async (tx) => {
       const known = await access.requireCustomer(tx, id);
       const hasNewAddress = given.email !== known.email;
-      if (id > 0 && (hasNewAddress || given.name !== known.name))
-        throw invalidError("The name and the email address belong to the customer's account.");
+      if (id > 0 && (hasNewAddress || given.name !== known.name)) throw refusalError('details_of_account');
       // The address gets the links to all of the customer's appointments, also those with other barbers.
       if (hasNewAddress && !access.isTrusted) throw permissionDeniedError();
 
@@ -129,7 +127,7 @@ export const customerRecordHandlers = {
 
   eraseGuest: ({ id }, context) =>
     context.guard.write([], async (tx) => {
-      if (id > 0) throw invalidError(`This customer has an account: use DELETE /accounts/${id}.`);
+      if (id > 0) throw refusalError('has_account', id);
       await requireCustomer(tx, id);
       await eraseGuests(tx, [id], context);
     }),

@@ -1,9 +1,9 @@
 import { slotOccupyingStates } from '../../contracts/states.ts';
 import { type MailSettings, newLinkToken, publicOriginOf } from '../../mail/settings.ts';
+import { notFoundError } from '../../responses.ts';
 import { allAppointments } from '../appointments.ts';
 import { type BookingHandlers, nowMsOf } from '../context.ts';
 import { customersOf, fillAccountNames } from '../customers/customers.ts';
-import { notFoundError } from '../errors.ts';
 import { calendarFile } from '../icalendar.ts';
 import { limits } from '../limits.ts';
 import { fetchRoster, readSettings } from '../shop/catalog.ts';

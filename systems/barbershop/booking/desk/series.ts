@@ -3,6 +3,7 @@ import { DateTime } from 'luxon';
 import type { Repetition, SeriesDate } from '../../contracts/desk.ts';
 import { appointmentTransitions, slotOccupyingStates } from '../../contracts/states.ts';
 import { chatMemberLockKeys } from '../../deletion/wire.ts';
+import { refusalError } from '../../responses.ts';
 import {
   type Appointment,
   addAppointment,
@@ -14,7 +15,6 @@ import {
 } from '../appointments.ts';
 import { type Placement, placeOrder } from '../availability.ts';
 import { type BookingContext, type BookingHandlers, nowMsOf } from '../context.ts';
-import { wrongStateError } from '../errors.ts';
 import type { MailedVisit } from '../jobs.ts';
 import { applyTransition } from '../lifecycle.ts';
 import { orderToMove } from '../orders.ts';
@@ -48,8 +48,7 @@ export const seriesHandlers = {
       const booked: Appointment[] = [];
       for (const { starts_at: startsAt, placement } of dates) {
         if (skippedMs.includes(Date.parse(startsAt))) continue;
-        if (placement === undefined)
-          throw wrongStateError('One of these dates is not free. Nothing was booked.');
+        if (placement === undefined) throw refusalError('series_collides');
         const added = await addAppointment(tx, { ...placement, customerId, seriesId });
         booked.push(await applyTransition(tx, added, confirmation, context));
       }
@@ -115,7 +114,7 @@ async function planSeries(
   nowMs: number,
 ): Promise<PlannedDate[]> {
   if (first.state === 'requested' || !slotOccupyingStates.includes(first.state))
-    throw wrongStateError('Only a confirmed visit can be repeated.');
+    throw refusalError('not_repeatable');
 
   const unshortened = {
     ...first,

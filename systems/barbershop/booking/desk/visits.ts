@@ -1,6 +1,6 @@
 import { appointmentTransitions } from '../../contracts/states.ts';
 import { chatMemberLockKeys, userLockKey } from '../../deletion/wire.ts';
-import { permissionDeniedError } from '../../responses.ts';
+import { permissionDeniedError, refusalError } from '../../responses.ts';
 import {
   type Appointment,
   addAppointment,
@@ -15,7 +15,6 @@ import { type BookingContext, type BookingHandlers, nowMsOf } from '../context.t
 import { spendMailboxQuota } from '../customers/admission.ts';
 import { addGuest, type CustomerRow, findNamesake, updateCustomer } from '../customers/customers.ts';
 import { isUserPendingDeletion } from '../deletion.ts';
-import { closedError, invalidError, wrongStateError } from '../errors.ts';
 import { closeOffer } from '../holds.ts';
 import { applyTransition, moveAppointment, requestTransition, requireMovable } from '../lifecycle.ts';
 import { newOrder, type Order, orderToMove } from '../orders.ts';
@@ -53,7 +52,7 @@ export const deskVisitHandlers = {
       const namesake = customer && access.isTrusted ? await findNamesake(tx, customer) : undefined;
       const knownId = input.customer_id ?? namesake?.id;
       if (knownId === undefined) {
-        if (customer === undefined) throw invalidError('Choose a customer, or give the name of a new one.');
+        if (customer === undefined) throw refusalError('no_customer');
         if (customer.email !== null && !access.isTrusted)
           await spendMailboxQuota(tx, customer.email, context);
         return addGuest(tx, customer);
@@ -94,8 +93,7 @@ export const deskVisitHandlers = {
     await context.guard.write([], async (tx) => {
       const appointment = await requireCovered(tx, id, access, context);
       if (action === 'confirmHold') return confirmHold(tx, appointment, access, context);
-      if (appointment.stars !== null)
-        throw wrongStateError('The customer has rated this visit, so it stays completed.');
+      if (appointment.stars !== null) throw refusalError('rated_visit');
 
       if (action === 'undo') await restorePlannedTime(tx, appointment);
       const isRefusal = action === 'cancel' || action === 'decline';
@@ -129,8 +127,7 @@ export async function requireBookableCustomer(
   { guard }: BookingContext,
 ): Promise<CustomerRow> {
   await guard.check(tx, [userLockKey(id)]);
-  if (await isUserPendingDeletion(tx, id))
-    throw wrongStateError("This customer's account is being deleted.");
+  if (await isUserPendingDeletion(tx, id)) throw refusalError('customer_leaving');
   return access.requireCustomer(tx, id);
 }
 
@@ -141,8 +138,7 @@ async function confirmHold(
   { roster }: DeskAccess,
   context: BookingContext,
 ): Promise<Appointment> {
-  if (hold.heldUntilMs === null)
-    throw wrongStateError(`The appointment is ${hold.state}, and is not a hold.`);
+  if (hold.heldUntilMs === null) throw refusalError('not_a_hold', hold.state);
   await requireStillOffered(tx, hold, roster, nowMsOf(context));
   await closeOffer(tx, hold);
   return confirmAtDesk(
@@ -162,8 +158,7 @@ async function placeAtDesk(
 ): Promise<Placement> {
   if (!access.covers(wanted.employee_id)) throw permissionDeniedError();
   const startsAtMs = Date.parse(wanted.starts_at);
-  if (!wanted.outside_hours && startsAtMs < nowMsOf(context) - dayMs)
-    throw closedError('This time is more than a day ago.');
+  if (!wanted.outside_hours && startsAtMs < nowMsOf(context) - dayMs) throw refusalError('long_ago');
 
   const nowMs = nowMsOf(context);
   const placement = await placeOrder(tx, { ...order, reusesTimeAtMs: nowMs }, startsAtMs, {

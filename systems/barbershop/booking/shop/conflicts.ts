@@ -1,7 +1,7 @@
 import type { Roster } from '../../contracts/access.ts';
+import { refusalError } from '../../responses.ts';
 import { type Appointment, type BookingDatabaseReader, servicesOf } from '../appointments.ts';
 import { isWithinHours } from '../availability.ts';
-import { closedError } from '../errors.ts';
 import { overlaps } from '../periods.ts';
 import { blocksAfter, blocksOfBarber } from './blocks.ts';
 import { offersService, readCatalog } from './catalog.ts';
@@ -41,6 +41,5 @@ export async function requireStillOffered(
   nowMs: number,
 ): Promise<void> {
   const conflictsOf = await readConflicts(from, roster, nowMs);
-  if (conflictsOf(hold).length > 0)
-    throw closedError('We are sorry: the shop no longer offers this time. Please book another.');
+  if (conflictsOf(hold).length > 0) throw refusalError('no_longer_offered');
 }

@@ -2,9 +2,9 @@ import type { Selectable } from 'holdfast';
 import type { ShopFace } from '../../contracts/face.ts';
 import type { Mail } from '../../mail/send.ts';
 import { digestOf } from '../../quotas.ts';
+import { notFoundError, refusalError } from '../../responses.ts';
 import type { BookingDatabaseReader } from '../appointments.ts';
 import type { BookingContext, BookingHandlers } from '../context.ts';
-import { invalidError, notFoundError } from '../errors.ts';
 import type { BookingTables } from '../schema.ts';
 import { readSettings } from './catalog.ts';
 
@@ -19,7 +19,7 @@ export const faceHandlers = {
 
   async saveLogo(_, context) {
     const bytes = Buffer.from(await context.file.bytes());
-    if (imageTypeOf(bytes) === undefined) throw invalidError('Choose a PNG, JPEG or WebP image.');
+    if (imageTypeOf(bytes) === undefined) throw refusalError('not_an_image');
 
     const logo = bytes.toString('base64');
     await updateFace(context, { logo, logo_version: digestOf(logo) });

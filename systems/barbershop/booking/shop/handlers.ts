@@ -4,13 +4,12 @@ import { userLockKey } from '../../deletion/wire.ts';
 import { loadMessages, readTranslations } from '../../languages/files.ts';
 import { mailIsOffError, sendMail } from '../../mail/send.ts';
 import { mailDeliveryOf, newLinkToken, pageLink, publicOriginOf } from '../../mail/settings.ts';
-import { permissionDeniedError } from '../../responses.ts';
+import { notFoundError, permissionDeniedError, refusalError } from '../../responses.ts';
 import { isOwner } from '../../tokens.ts';
 import { type BookingTransaction, wakeWaitingList } from '../appointments.ts';
 import { type BookingHandlers, nowMsOf } from '../context.ts';
 import { requireCountry } from '../customers/phones.ts';
 import { isUserErased } from '../deletion.ts';
-import { invalidError, notFoundError } from '../errors.ts';
 import { fetchRoster, readCatalog } from './catalog.ts';
 import { changeShop } from './collisions.ts';
 import { readFace, readLetterhead } from './face.ts';
@@ -41,7 +40,7 @@ export const shopHandlers = {
       const before = await readCatalog(tx, roster);
       if (given.country !== undefined) await requireCountry(given.country);
       if (given.language !== undefined && (await readTranslations(given.language)) === undefined)
-        throw invalidError(`The shop has no translation for ${given.language}.`);
+        throw refusalError('unknown_language', given.language);
 
       const { isSetUp: _, ...kept } = before.settings;
       const settings = JSON.stringify({ ...kept, ...given });
@@ -73,8 +72,7 @@ export const shopHandlers = {
         .select('id')
         .where('name', '=', service.name)
         .executeTakeFirst();
-      if (namesake !== undefined && namesake.id !== id)
-        throw invalidError('A service has this name already.');
+      if (namesake !== undefined && namesake.id !== id) throw refusalError('service_name_taken');
 
       const row = { ...service, barber_ids: JSON.stringify(service.barber_ids) };
       const position = sql<number>`(SELECT COALESCE(MAX(position), 0) FROM services)`;
@@ -127,7 +125,7 @@ export const shopHandlers = {
       ends_at_ms: Date.parse(ends_at),
       reason,
     };
-    if (row.ends_at_ms <= row.starts_at_ms) throw invalidError('The end must be after the start.');
+    if (row.ends_at_ms <= row.starts_at_ms) throw refusalError('ends_before_start');
 
     return changeShop(context, resolution, async (tx, roster) => {
       if (employee_id !== null) requireMember(roster, employee_id);

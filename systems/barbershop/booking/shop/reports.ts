@@ -2,6 +2,7 @@ import { toCsvDownload } from '../../contracts/files/csv.ts';
 import { type AppointmentSlot, formatLocalTimeInZone } from '../../contracts/hours.ts';
 import type { Report } from '../../contracts/shop.ts';
 import { slotOccupyingStates } from '../../contracts/states.ts';
+import { refusalError } from '../../responses.ts';
 import { type AuthenticatedCaller, isOwner } from '../../tokens.ts';
 import {
   type Appointment,
@@ -11,7 +12,6 @@ import {
 } from '../appointments.ts';
 import type { BookingContext, BookingHandlers } from '../context.ts';
 import { customersOf, fillAccountNames } from '../customers/customers.ts';
-import { invalidError } from '../errors.ts';
 import { limits } from '../limits.ts';
 import { totalPriceOf } from '../orders.ts';
 import { dateInZone, dayMs, lengthMsOf, minuteMs, periodOfDates } from '../periods.ts';
@@ -87,7 +87,7 @@ async function readReport(
   const roster = await fetchRoster(context);
   const { time_zone: zone, currency } = await readSettings(database);
   const period = periodOfDates(zone, from, to);
-  if (lengthMsOf(period) > limits.reportDaysMax * dayMs) throw invalidError('Choose a year or less.');
+  if (lengthMsOf(period) > limits.reportDaysMax * dayMs) throw refusalError('report_too_long');
 
   const isVisible = (id: number): boolean => isOwner(user) || id === user.id;
   const all = (await appointmentsStartingIn(database, period)).filter((each) => isVisible(each.employeeId));
@@ -163,8 +163,7 @@ async function appointmentsStartingIn(
     .orderBy('starts_at_ms')
     .limit(limits.reportRowsMax + 1)
     .execute();
-  if (rows.length > limits.reportRowsMax)
-    throw invalidError(`These days have over ${limits.reportRowsMax} appointments. Choose fewer days.`);
+  if (rows.length > limits.reportRowsMax) throw refusalError('report_too_large', limits.reportRowsMax);
   return rows;
 }
 

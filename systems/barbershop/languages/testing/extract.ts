@@ -11,7 +11,7 @@ const sentenceSources = [
   '{booking,mail,page}/**/*.ts',
   'authen/{attempts,handlers,link-handlers,links,shop}.ts',
   'chat/conversations.ts',
-  'contracts/{account-forms,files/problems,schemas}.ts',
+  'contracts/{account-forms,files/problems,refusals,schemas}.ts',
   '{quotas,responses}.ts',
 ];
 

@@ -1,6 +1,8 @@
 import { HoldfastError, InvalidInput } from 'holdfast/client';
+import { refusalIn } from '../../contracts/refusals.ts';
+import { translateRefusal } from '../../languages/sentences.ts';
 import { translatable } from '../../languages/source.ts';
-import { t, translated } from '../language.ts';
+import { messageStore, t, translated } from '../language.ts';
 
 /** The gateway's refusal. */
 const tooManyRequests = translatable('Too many requests.');
@@ -13,6 +15,9 @@ export function userFacingErrorMessageOf(error: unknown): string {
   if (!(error instanceof HoldfastError)) throw error;
   if (error.httpStatus >= 500)
     return t('The barbershop cannot be reached right now. Try again in a moment.');
+
+  const refusal = refusalIn(error.publicDetails);
+  if (refusal !== undefined) return translateRefusal(messageStore.value, refusal);
   if (error.message === tooManyRequests) return t(tooManyRequests);
   if (!(error instanceof InvalidInput) || error.fields.length === 0) return translated(error.message);
   return error.fields
