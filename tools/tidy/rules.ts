@@ -1,5 +1,6 @@
 import type { LintRule } from './finding.ts';
 import { architectureDocRule } from './rules/architecture.ts';
+import { barbershopLayersRule, bookingSqlRule } from './rules/barbershop.ts';
 import { declaredDependenciesRule } from './rules/dependencies.ts';
 import { importDirectionRule } from './rules/direction.ts';
 import { importViaIndexRule } from './rules/entry.ts';
@@ -26,6 +27,8 @@ export const lintRules: readonly LintRule[] = [
     realHostImportRule,
     noVerificationImportsRule,
     exampleSystemImportsRule,
+    barbershopLayersRule,
+    bookingSqlRule,
     declaredDependenciesRule,
     deterministicCoreRule,
   ],

@@ -1,12 +1,15 @@
 // Deliberate bugs, which show that the simulation can fail. `HOLDFAST_BREAK` enables one where faults are on.
 import { must } from 'holdfast/std';
-import { findAppointment, updateAppointment } from './appointments.ts';
-import { placeOrder } from './availability.ts';
-import type { BookingHandlers } from './context.ts';
-import { customerHandlers } from './customers/handlers.ts';
-import { moveAppointment } from './lifecycle.ts';
-import { orderToMove } from './orders.ts';
-import { fetchRoster, readCatalog } from './shop/catalog.ts';
+import { enforce } from '../responses.ts';
+import { placeOrder } from './actions/availability.ts';
+import { updateAppointment } from './actions/changes.ts';
+import type { BookingHandlers } from './actions/context.ts';
+import { moveAppointment } from './actions/move.ts';
+import { fetchRoster } from './actions/roster.ts';
+import { orderToMove } from './core/orders.ts';
+import { customerHandlers } from './routes/customers/visits.ts';
+import { findAppointment } from './store/appointments.ts';
+import { readCatalog } from './store/catalog.ts';
 
 /** Returns the handlers that replace the real ones while this bug is enabled. */
 export const brokenHandlers = (bug: string | undefined): Partial<BookingHandlers> =>
@@ -21,10 +24,8 @@ const reschedule: BookingHandlers['reschedule'] = async (input, context) => {
 
   const { id } = await customerHandlers.visit(input, context);
   const appointment = must(await findAppointment(database, id), 'the appointment');
-  const order = orderToMove(
-    await readCatalog(database, await fetchRoster(context)),
-    appointment,
-    input.employee_id,
+  const order = enforce(
+    orderToMove(await readCatalog(database, await fetchRoster(context)), appointment, input.employee_id),
   );
   const checked = await placeOrder(database, order, Date.parse(input.starts_at));
 

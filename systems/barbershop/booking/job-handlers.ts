@@ -3,10 +3,17 @@ import type { AuthenApi } from '../contracts/authen.ts';
 import type { BookingApi } from '../contracts/booking.ts';
 import { ScrubJob, scrubDeletedRows } from '../deletion/scrub.ts';
 import { mailJobOptions } from '../mail/send.ts';
-import { type BookingContext, type BookingState, type bookingVariables, calendarTopic } from './context.ts';
-import { expireKeptBlock } from './customers/blocking.ts';
-import { offerFreeTimes, removeEntry } from './customers/waiting-list.ts';
-import { expireHold } from './holds.ts';
+import {
+  type BookingContext,
+  type BookingState,
+  type bookingVariables,
+  calendarTopic,
+} from './actions/context.ts';
+import { expireHold } from './actions/holds.ts';
+import { expireRequest } from './actions/lifecycle.ts';
+import { sendReminder } from './actions/reminders.ts';
+import type { bookingSagas } from './actions/sagas.ts';
+import { offerFreeTimes, removeEntry } from './actions/waiting-list.ts';
 import {
   type AppointmentMail,
   AppointmentMailJob,
@@ -14,14 +21,13 @@ import {
   ExpiryJob,
   OfferJob,
   RatingJob,
+  ReminderJob,
   WaitingMailJob,
 } from './jobs.ts';
-import { expireRequest } from './lifecycle.ts';
-import { outboxOf } from './mails/handlers.ts';
+import { outboxOf } from './mails/outbox.ts';
 import { isAboutHold } from './mails/to-customers.ts';
-import { ReminderJob, sendReminder } from './reminders.ts';
-import type { bookingSagas } from './sagas.ts';
-import type { BookingTables } from './schema.ts';
+import { expireKeptBlock } from './store/kept-blocks.ts';
+import type { BookingTables } from './store/schema.ts';
 
 interface JobTypes {
   remind: typeof ReminderJob;

@@ -52,3 +52,5 @@ export const ExpiryJob = defineJob(
 );
 export const OfferJob = defineJob('offer-free-times', z.object({}));
 export const RatingJob = defineJob('publish-rating', OfId.extend({ sum: z.int(), count: z.int() }));
+
+export const ReminderJob = defineJob('remind', z.object({ id: z.int() }));

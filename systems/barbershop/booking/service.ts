@@ -1,4 +1,3 @@
-import { randomUUID } from 'node:crypto';
 import { implement } from 'holdfast';
 import type { AuthenticationRequest, Middleware, MiddlewareContext } from 'holdfast/api';
 import type { ServiceContext } from 'holdfast/service';
@@ -11,52 +10,49 @@ import { handleStatusRequest, permissionDeniedError } from '../responses.ts';
 import {
   type AuthenticatedCaller,
   isOfManagedAccount,
-  isOwner,
-  isStaff,
   isUnauthenticatedError,
   openIdentityVerifier,
 } from '../tokens.ts';
 import { RollingUpgradeGate } from '../upgrade/gate.ts';
 import { createGrpcUserLookup } from '../user-lookup.ts';
+import { storeAccount } from './actions/accounts.ts';
 import {
   type BookingContext,
   type BookingHandlers,
   type BookingState,
   bookingVariables,
   calendarTopic,
-} from './context.ts';
-import { storeAccount } from './customers/customers.ts';
-import { customerHandlers } from './customers/handlers.ts';
-import { regularHandlers } from './customers/regulars.ts';
-import { waitingListHandlers } from './customers/waiting-list.ts';
-import { bookingUserDeletionActions, eraseUser, isUserErased } from './deletion.ts';
-import { calendarHandlers } from './desk/calendar.ts';
-import { customerRecordHandlers } from './desk/customer-records.ts';
-import { feedHandlers } from './desk/feeds.ts';
-import { seriesHandlers } from './desk/series.ts';
-import { deskVisitHandlers } from './desk/visits.ts';
-import { addAppointmentExportRoutes } from './export.ts';
+} from './actions/context.ts';
+import { bookingUserDeletionActions, eraseUser } from './actions/erase.ts';
+import { bookingSagas } from './actions/sagas.ts';
 import { jobHandlers } from './job-handlers.ts';
 import { limits } from './limits.ts';
-import { mailHandlers } from './mails/handlers.ts';
-import { bookingSagas } from './sagas.ts';
-import { type BookingTables, migrations } from './schema.ts';
-import { faceHandlers } from './shop/face.ts';
-import { shopHandlers } from './shop/handlers.ts';
-import { reportHandlers } from './shop/reports.ts';
-import { slotHandlers } from './slots.ts';
-import { transferHandlers } from './transfer/handlers.ts';
+import { regularHandlers } from './routes/customers/regulars.ts';
+import { customerHandlers } from './routes/customers/visits.ts';
+import { waitingListHandlers } from './routes/customers/waiting-list.ts';
+import { calendarHandlers } from './routes/desk/calendar.ts';
+import { customerRecordHandlers } from './routes/desk/customer-records.ts';
+import { feedHandlers } from './routes/desk/feeds.ts';
+import { seriesHandlers } from './routes/desk/series.ts';
+import { deskVisitHandlers } from './routes/desk/visits.ts';
+import { mailHandlers } from './routes/mails.ts';
+import { authorize } from './routes/roles.ts';
+import { faceHandlers } from './routes/shop/face.ts';
+import { reportHandlers } from './routes/shop/reports.ts';
+import { shopHandlers } from './routes/shop/settings.ts';
+import { slotHandlers } from './routes/slots.ts';
+import { transferHandlers } from './routes/transfer.ts';
+import { isUserErased } from './store/deletions.ts';
+import { type BookingTables, migrations } from './store/schema.ts';
+import { ensureShopIdentity } from './store/shop.ts';
+import { addAppointmentExportRoutes } from './store/warehouse-export.ts';
 import { importInProgress } from './transfer/write-pause.ts';
 
 async function start(
   context: ServiceContext<BookingTables> & Pick<BookingContext, 'guard'>,
 ): Promise<BookingState> {
   const { database, guard, discovery } = context;
-  await database
-    .insertInto('shop_identity')
-    .values({ id: 1, uid: randomUUID() })
-    .onConflict((conflict) => conflict.doNothing())
-    .execute();
+  await ensureShopIdentity(database);
 
   const check = createGrpcUserLookup(context);
   const identities = openIdentityVerifier<AuthenticatedCaller>(context, {
@@ -67,7 +63,7 @@ async function start(
       return isDirect || isOfManagedAccount(token) ? check(token.id) : token;
     },
   });
-  return { check, identities, gate: new RollingUpgradeGate(discovery), lastMode: undefined };
+  return { check, identities, gate: new RollingUpgradeGate(discovery), fallbackMode: undefined };
 }
 
 async function authenticate(
@@ -83,11 +79,6 @@ async function authenticate(
   }
 }
 
-const isOwnerOrThatBarber = (
-  user: AuthenticatedCaller,
-  { id }: Readonly<Record<string, string | undefined>>,
-): boolean => isOwner(user) || (isStaff(user) && id === `${user.id}`);
-
 /** A write waits for an import, and then tells the open calendars. */
 const aroundWrites: Middleware<BookingContext & MiddlewareContext<AuthenticatedCaller>> = async (
   { request, operation, notifications, state },
@@ -100,58 +91,6 @@ const aroundWrites: Middleware<BookingContext & MiddlewareContext<AuthenticatedC
   const outcome = await next();
   if (outcome.status < 400) notifications.notify(calendarTopic);
   return outcome;
-};
-
-const authorize = {
-  setHours: (user: AuthenticatedCaller) => user.userType === 'employee',
-  book: (user: AuthenticatedCaller) => user.userType === 'customer',
-  calendar: isStaff,
-  changes: isStaff,
-  enter: isStaff,
-  move: isStaff,
-  mark: isStaff,
-  amend: isStaff,
-  deskTimes: isStaff,
-  seriesDates: isStaff,
-  bookSeries: isStaff,
-  cancelSeries: isStaff,
-  blocks: isStaff,
-  addBlock: isStaff,
-  removeBlock: isStaff,
-  customers: isStaff,
-  customer: isStaff,
-  saveCustomer: isStaff,
-  report: isStaff,
-  exportReport: isStaff,
-  barberMails: isOwnerOrThatBarber,
-  setBarberMails: isOwnerOrThatBarber,
-  saveHours: isOwnerOrThatBarber,
-  feedAddress: isOwnerOrThatBarber,
-  renewFeed: isOwnerOrThatBarber,
-  revokeFeed: isOwnerOrThatBarber,
-  saveSettings: isOwner,
-  saveFace: isOwner,
-  saveLogo: isOwner,
-  removeLogo: isOwner,
-  orderServices: isOwner,
-  saveService: isOwner,
-  removeService: isOwner,
-  depart: isOwner,
-  testMail: isOwner,
-  exportVisits: isOwner,
-  eraseGuest: isOwner,
-  blockCustomer: isOwner,
-  unblockCustomer: isOwner,
-  undeliveredMails: isOwner,
-  resendMail: isOwner,
-  dismissMail: isOwner,
-  previewImport: isOwner,
-  runImport: isOwner,
-  exportCustomers: isOwner,
-  exportAppointments: isOwner,
-  exportCustomer: isOwner,
-  formerBarbers: isOwner,
-  forgetFormerBarber: isOwner,
 };
 
 const handlers: BookingHandlers = {

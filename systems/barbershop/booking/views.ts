@@ -1,10 +1,15 @@
 import { must } from 'holdfast/std';
 import type { Roster } from '../contracts/access.ts';
+import type { Block } from '../contracts/desk.ts';
 import type { Visit } from '../contracts/visits.ts';
-import { type Appointment, type BookingDatabaseReader, servicesOf } from './appointments.ts';
-import { type CustomerRow, customersOf } from './customers/customers.ts';
-import { minuteMs, timestampsOf } from './periods.ts';
-import { readSettings } from './shop/catalog.ts';
+import { type Appointment, isHold, servicesOf } from './core/appointment.ts';
+import type { BlockedTime } from './core/free-times.ts';
+import { minuteMs } from './core/periods.ts';
+import { timestampsOf } from './dates.ts';
+import { readSettings } from './store/catalog.ts';
+import { type CustomerRow, customersOf } from './store/customers.ts';
+import type { BookingDatabaseReader } from './store/database.ts';
+import type { Entry } from './store/waiting.ts';
 
 export const barberNameOf = ({ staff }: Roster, id: number): string =>
   staff.find((member) => member.id === id)?.name ?? `Former barber ${id}`;
@@ -16,11 +21,6 @@ export const barberIdsOf = ({ staff }: Roster, employeeIds: readonly number[]): 
 
 export const customerNameOf = (customer: CustomerRow | undefined): string =>
   customer === undefined ? 'Deleted customer' : customer.name || 'A customer';
-
-export const serviceNamesOf = (appointment: Appointment, withoutServices = 'Appointment'): string =>
-  servicesOf(appointment)
-    .map(({ name }) => name)
-    .join(' + ') || withoutServices;
 
 export async function shownVisits(
   from: BookingDatabaseReader,
@@ -42,7 +42,7 @@ export async function shownVisits(
     price: each.price,
     currency: each.currency ?? currency,
     state: each.state,
-    held_until: each.heldUntilMs === null ? null : new Date(each.heldUntilMs).toISOString(),
+    held_until: isHold(each) ? new Date(each.heldUntilMs).toISOString() : null,
     note: each.note,
     cancel_reason: each.cancelReason,
     stars: each.stars,
@@ -55,3 +55,16 @@ export const shownVisit = async (
   appointment: Appointment,
   roster: Roster,
 ): Promise<Visit> => must((await shownVisits(from, [appointment], roster))[0], 'the visit');
+
+export const shownEntry = ({ id, date, is_confirmed }: Entry) => ({
+  id,
+  date,
+  is_confirmed: is_confirmed === 1,
+});
+
+export const shownBlock = (block: BlockedTime): Block => ({
+  id: block.id,
+  employee_id: block.employeeId,
+  reason: block.reason,
+  ...timestampsOf(block),
+});

@@ -1,6 +1,6 @@
 /**
- * Why the shop refuses a request. A `failure` is one that the operation declares, and an `error` is one of the
- * platform's codes. In a message, `{0}` and `{1}` stand for the refusal's values.
+ * Why the shop refuses a request. A `failure` is one that the operation declares, and an `error` is one of
+ * the platform's codes. In a message, `{0}` and `{1}` stand for the refusal's values.
  */
 export const refusals = {
   too_many_visits: {

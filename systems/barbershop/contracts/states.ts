@@ -20,21 +20,5 @@ export const slotOccupyingStates: readonly AppointmentState[] = [
 /** An appointment in one of these states is still to take place. */
 export const upcomingAppointmentStates: readonly AppointmentState[] = ['requested', 'confirmed'];
 
-export interface AppointmentTransition {
-  readonly from: readonly AppointmentState[];
-  readonly to: AppointmentState;
-  readonly isForCustomer?: boolean;
-  /** Why staff cancel or decline. */
-  readonly reason?: string | undefined;
-  /** Set if the caller sends one mail about several appointments. */
-  readonly skipsMails?: boolean;
-}
-
-export const appointmentTransitions = {
-  confirm: { from: ['requested'], to: 'confirmed' },
-  decline: { from: ['requested'], to: 'declined' },
-  complete: { from: ['confirmed'], to: 'completed' },
-  noShow: { from: ['confirmed'], to: 'no_show' },
-  undo: { from: ['no_show', 'completed'], to: 'confirmed' },
-  cancel: { from: upcomingAppointmentStates, to: 'cancelled', isForCustomer: true },
-} satisfies Record<string, AppointmentTransition>;
+/** A guest is a customer without an account. The ids of accounts are positive. */
+export const isGuest = (customerId: number): boolean => customerId < 0;

@@ -1,14 +1,12 @@
 import type { Roster } from '../../contracts/access.ts';
 import type { PhoneCall } from '../../contracts/visits.ts';
 import { mailDeliveryOf } from '../../mail/settings.ts';
-import type { Appointment, BookingDatabaseReader } from '../appointments.ts';
-import type { BookingContext } from '../context.ts';
-import { type CustomerRow, customersOf, findCustomer } from '../customers/customers.ts';
-import { timestampsOf } from '../periods.ts';
+import type { BookingContext } from '../actions/context.ts';
+import { type Appointment, isHold } from '../core/appointment.ts';
+import { timestampsOf } from '../dates.ts';
+import { type CustomerRow, customersOf, findCustomer } from '../store/customers.ts';
+import { undeliveredAddresses } from '../store/failed-mails.ts';
 import { customerNameOf } from '../views.ts';
-
-export const undeliveredMails = (from: BookingDatabaseReader) =>
-  from.selectFrom('booking_failed_mails').where('state', '!=', 'closed');
 
 /**
  * Returns a test of whether a mail can be expected to reach a customer soon. It errs towards a needless call:
@@ -18,7 +16,7 @@ export async function readMailReach(
   roster: Roster,
   { database, config }: BookingContext,
 ): Promise<(customer: CustomerRow) => boolean> {
-  const failures = await undeliveredMails(database).select(['address', 'state']).execute();
+  const failures = await undeliveredAddresses(database);
   const isDown =
     mailDeliveryOf(config, roster.is_demo) === 'off' || failures.some(({ state }) => state === 'retried');
   return ({ email }) => !isDown && email !== null && !failures.some(({ address }) => address === email);
@@ -37,7 +35,7 @@ export async function phoneCallsFor(
   const calls: PhoneCall[] = [];
   for (const appointment of appointments) {
     const customer = customers.get(appointment.customerId);
-    if (customer === undefined || appointment.heldUntilMs !== null || getsMail(customer)) continue;
+    if (customer === undefined || isHold(appointment) || getsMail(customer)) continue;
 
     const guardian =
       customer.guardian_id === null ? undefined : await findCustomer(database, customer.guardian_id);

@@ -1,7 +1,7 @@
 import type { ComposedMail, Composition } from '../../mail/outbox.ts';
-import type { BookingContext } from '../context.ts';
-import { calendarFile } from '../icalendar.ts';
+import type { BookingContext } from '../actions/context.ts';
 import type { AppointmentMail, BarberMail, MailedVisit } from '../jobs.ts';
+import { calendarFile } from './icalendar.ts';
 import { whenText } from './wordings.ts';
 
 interface Part {

@@ -4,12 +4,14 @@ import { loadMessages } from '../../languages/files.ts';
 import { translatable } from '../../languages/source.ts';
 import type { Composition } from '../../mail/outbox.ts';
 import { pageLink } from '../../mail/settings.ts';
-import { type Appointment, type BookingDatabaseReader, findAppointment } from '../appointments.ts';
-import { type BookingContext, nowMsOf } from '../context.ts';
-import { fillAccountNames, findCustomer } from '../customers/customers.ts';
+import { fillAccountNames } from '../actions/accounts.ts';
+import { type BookingContext, nowMsOf } from '../actions/context.ts';
+import { type Appointment, serviceNamesOf } from '../core/appointment.ts';
 import type { BarberMail } from '../jobs.ts';
-import { readLetterhead } from '../shop/face.ts';
-import { serviceNamesOf } from '../views.ts';
+import { findAppointment } from '../store/appointments.ts';
+import { wantsMails } from '../store/barbers.ts';
+import { findCustomer } from '../store/customers.ts';
+import { readLetterhead } from '../store/shop.ts';
 import { whenText } from './wordings.ts';
 
 const subjects: Readonly<Record<BarberMail['kind'], string>> = {
@@ -19,15 +21,6 @@ const subjects: Readonly<Record<BarberMail['kind'], string>> = {
   cancelled: translatable('Booking cancelled'),
   reassigned: translatable('Booking moved to another barber'),
 };
-
-export async function wantsMails(from: BookingDatabaseReader, employeeId: number): Promise<boolean> {
-  const muted = await from
-    .selectFrom('muted_barbers')
-    .select('employee_id')
-    .where('employee_id', '=', employeeId)
-    .execute();
-  return muted.length === 0;
-}
 
 /** Delayed mails arrive in any order, so only those that are still true are sent. */
 function isStillTrue(mail: BarberMail, { employeeId, state, startsAtMs }: Appointment): boolean {

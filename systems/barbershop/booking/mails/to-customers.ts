@@ -3,17 +3,20 @@ import type { Roster } from '../../contracts/access.ts';
 import { loadMessages } from '../../languages/files.ts';
 import type { MessageCatalog } from '../../languages/messages.ts';
 import type { Composition } from '../../mail/outbox.ts';
-import { newLinkToken, pageLink } from '../../mail/settings.ts';
-import { type Appointment, findAppointment } from '../appointments.ts';
-import { type BookingContext, nowMsOf } from '../context.ts';
-import { accountIdOf, type CustomerRow, findCustomer } from '../customers/customers.ts';
-import { findEntry } from '../customers/waiting-list.ts';
-import { holdUntil, offerDeadlineMs } from '../holds.ts';
-import { invitationFile } from '../icalendar.ts';
+import { pageLink } from '../../mail/settings.ts';
+import { type BookingContext, nowMsOf } from '../actions/context.ts';
+import { holdUntil } from '../actions/holds.ts';
+import { type Appointment, isHold, serviceNamesOf } from '../core/appointment.ts';
+import { accountIdOf } from '../core/people.ts';
+import { offerDeadlineMs } from '../dates.ts';
 import type { AppointmentMail } from '../jobs.ts';
 import { limits } from '../limits.ts';
-import { readLetterhead } from '../shop/face.ts';
-import { serviceNamesOf } from '../views.ts';
+import { ensureLinkToken } from '../store/appointment-writes.ts';
+import { findAppointment } from '../store/appointments.ts';
+import { type CustomerRow, findCustomer } from '../store/customers.ts';
+import { readLetterhead } from '../store/shop.ts';
+import { findEntry } from '../store/waiting.ts';
+import { invitationFile } from './icalendar.ts';
 import { dateText, whenText, wordings } from './wordings.ts';
 
 export const isAboutHold = ({ kind }: AppointmentMail): boolean => kind === 'hold' || kind === 'offer';
@@ -21,7 +24,7 @@ export const isAboutHold = ({ kind }: AppointmentMail): boolean => kind === 'hol
 /** After an outage of the mail server, a customer gets the latest news only. */
 function isCurrent(mail: AppointmentMail, appointment: Appointment | undefined): boolean {
   if (appointment === undefined) return mail.kind === 'cancelled';
-  return appointment.revision === mail.revision && isAboutHold(mail) === (appointment.heldUntilMs !== null);
+  return appointment.revision === mail.revision && isAboutHold(mail) === isHold(appointment);
 }
 
 /** The token and the address are read together, because a corrected address gets a new token. */
@@ -29,13 +32,7 @@ function readWithToken(mail: AppointmentMail, { database }: BookingContext) {
   return database.transaction().execute(async (tx) => {
     const customerId = (await findAppointment(tx, mail.id))?.customerId ?? mail.customerId;
     const customer = await findCustomer(tx, customerId);
-    if (customer !== undefined)
-      await tx
-        .updateTable('appointments')
-        .set({ token: newLinkToken() })
-        .where('id', '=', mail.id)
-        .where('token', 'is', null)
-        .execute();
+    if (customer !== undefined) await ensureLinkToken(tx, mail.id);
     return { appointment: await findAppointment(tx, mail.id), customer };
   });
 }
@@ -139,7 +136,7 @@ const deadlineMsOf = ({ kind, startsAtMs }: AppointmentMail, zone: string, nowMs
 function startHoldDeadline(id: number, deadlineMs: number, { database }: BookingContext): Promise<void> {
   return database.transaction().execute(async (tx) => {
     const hold = await findAppointment(tx, id);
-    if (hold?.heldUntilMs != null) await holdUntil(tx, hold, deadlineMs);
+    if (isHold(hold)) await holdUntil(tx, hold, deadlineMs);
   });
 }
 

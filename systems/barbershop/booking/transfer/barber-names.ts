@@ -1,16 +1,13 @@
-import type { BookingContext } from '../context.ts';
-import { fetchRoster } from '../shop/catalog.ts';
+import type { BookingContext } from '../actions/context.ts';
+import { fetchRoster } from '../actions/roster.ts';
+import { barbersWithVisits } from '../store/transfer.ts';
 import { barberIdsOf, barberNameOf } from '../views.ts';
 import type { Named } from './reading/names.ts';
 
 /** The names in files of the staff, and of deleted barbers with visits. Namesakes are numbered. */
 export async function fetchBarberNames(context: BookingContext): Promise<Named[]> {
   const roster = await fetchRoster(context);
-  const booked = await context.database
-    .selectFrom('appointments')
-    .select('employee_id')
-    .distinct()
-    .execute();
+  const booked = await barbersWithVisits(context.database);
   const ids = barberIdsOf(
     roster,
     booked.map((row) => row.employee_id),

@@ -11,18 +11,6 @@ export async function* inBatches<Item>(items: readonly Item[]): AsyncGenerator<I
   }
 }
 
-/** Reads a table in pages. `read` gets the id of the last row so far. */
-export async function* inPages<Row extends { readonly id: number }>(
-  read: (lastId: number | undefined) => { limit(count: number): { execute(): Promise<Row[]> } },
-): AsyncGenerator<Row[]> {
-  let page: Row[] = [];
-  do {
-    page = await read(page.at(-1)?.id).limit(limits.pageRows).execute();
-    yield page;
-    await setImmediate();
-  } while (page.length === limits.pageRows);
-}
-
 /** Maps the rows of a file, and adds those with a problem to `rejected`. */
 export function mapOrReject<Row extends { readonly row: number }, Result>(
   rows: readonly Row[],

@@ -1,9 +1,11 @@
 import { ImportError } from '../../contracts/files/problems.ts';
 import { type AppointmentSlot, formatLocalTimeInZone } from '../../contracts/hours.ts';
 import { slotOccupyingStates } from '../../contracts/states.ts';
-import { type Appointment, allAppointments, type BookingDatabaseReader } from '../appointments.ts';
-import { dayMs, overlaps } from '../periods.ts';
-import { inPages } from './batches.ts';
+import { type Appointment, isHold } from '../core/appointment.ts';
+import { findOverlap, occupiesChair, withCleanup } from '../core/overlap.ts';
+import { dayMs } from '../core/periods.ts';
+import type { BookingDatabaseReader } from '../store/database.ts';
+import { pagesAroundImport } from '../store/transfer.ts';
 import type { VisitRow } from './reading/visits.ts';
 
 type Timed = Pick<Appointment, 'startsAtMs' | 'endsAtMs' | 'cleanupMs' | 'state'>;
@@ -27,20 +29,17 @@ export const importKeyOf = (chair: Chair, { startsAtMs, state }: Timed): string 
   [chair, startsAtMs, slotOccupyingStates.includes(state) ? 'booked' : 'free'].join(' ');
 
 /** The keys of the days on which a visit occupies its chair. */
-function dayKeysOf(chair: Chair, { startsAtMs, endsAtMs, cleanupMs, state }: Timed): string[] {
-  if (!slotOccupyingStates.includes(state) || endsAtMs === startsAtMs) return [];
+function dayKeysOf(chair: Chair, visit: Timed): string[] {
+  if (!occupiesChair(visit)) return [];
 
+  const { startsAtMs, endsAtMs } = withCleanup(visit);
   const keys: string[] = [];
-  for (let day = Math.floor(startsAtMs / dayMs); day * dayMs < endsAtMs + cleanupMs; day++)
+  for (let day = Math.floor(startsAtMs / dayMs); day * dayMs < endsAtMs; day++)
     keys.push(`${chair} ${day}`);
   return keys;
 }
 
-const occupationOf = ({ startsAtMs, endsAtMs, cleanupMs }: Timed, row?: number): Occupation => ({
-  startsAtMs,
-  endsAtMs: endsAtMs + cleanupMs,
-  row,
-});
+const occupationOf = (visit: Timed, row?: number): Occupation => ({ ...withCleanup(visit), row });
 
 /** The calendar during an import: which rows it has already, and which times are taken. */
 export class Chairs {
@@ -63,12 +62,8 @@ export class Chairs {
     // A visit with its clean-up time is shorter than two days.
     const fromMs = (starts[0] ?? 0) - 2 * dayMs;
     const toMs = (starts.at(-1) ?? 0) + 2 * dayMs;
-    const nearby = allAppointments(from)
-      .select('import_key')
-      .where((eb) => eb.between('starts_at_ms', fromMs, toMs).or('import_key', 'is not', null))
-      .orderBy('id');
-    for await (const page of inPages((lastId = 0) => nearby.where('id', '>', lastId))) {
-      for (const visit of page) chairs.#addStored(visit, visit.import_key);
+    for await (const page of pagesAroundImport(from, fromMs, toMs)) {
+      for (const visit of page) chairs.#addStored(visit);
     }
     return chairs;
   }
@@ -88,7 +83,7 @@ export class Chairs {
     const days = dayKeysOf(chair, row).map((key) => this.#occupations.get(key) ?? []);
 
     for (const day of days) {
-      const other = day.find((each) => overlaps(each, wanted));
+      const other = findOverlap(day, row);
       if (other === undefined) continue;
       if (other.row !== undefined) throw new ImportError('overlaps_row', { other: other.row });
       const time = formatLocalTimeInZone(row.timeZone, other.startsAtMs);
@@ -97,10 +92,10 @@ export class Chairs {
     for (const day of days) day.push(wanted);
   }
 
-  #addStored(visit: Appointment, importKey: string | null): void {
-    const { employeeId, customerId, heldUntilMs } = visit;
+  #addStored(visit: Appointment): void {
+    const { employeeId, customerId, importKey } = visit;
     for (const key of dayKeysOf(employeeId, visit)) this.#occupations.get(key)?.push(occupationOf(visit));
-    if (heldUntilMs !== null) return;
+    if (isHold(visit)) return;
 
     const stored = { customerId, isImported: importKey !== null, isClaimed: false };
     for (const key of new Set([importKeyOf(employeeId, visit), importKey ?? '']))

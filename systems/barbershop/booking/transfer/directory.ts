@@ -1,12 +1,12 @@
-import { sql } from 'holdfast';
 import { must } from 'holdfast/std';
 import { ImportError } from '../../contracts/files/problems.ts';
-import { limits as shopLimits } from '../../limits.ts';
-import type { BookingDatabaseReader, BookingTransaction } from '../appointments.ts';
-import { accountIdOf, type CustomerRow, searchKeyOf, withKeys } from '../customers/customers.ts';
-import { revokeDevices } from '../customers/devices.ts';
-import { inPages } from './batches.ts';
-import { isSqlite } from './dialect.ts';
+import { isGuest } from '../../contracts/states.ts';
+import { accountIdOf, searchKeyOf } from '../core/people.ts';
+import { type CustomerRow, withKeys } from '../store/customers.ts';
+import type { BookingDatabaseReader, BookingTransaction } from '../store/database.ts';
+import { revokeDevices } from '../store/devices.ts';
+import { readShopUid } from '../store/shop.ts';
+import { customerPages, insertCustomers, newGuestIds, writeCustomer } from '../store/transfer.ts';
 import { readNotes } from './reading/cells.ts';
 import type { Person } from './reading/people.ts';
 
@@ -24,20 +24,9 @@ export type PhoneReader = (text: string) => string | undefined;
 export async function readCustomerNumbering(
   from: BookingDatabaseReader,
 ): Promise<(row: CustomerRow) => string> {
-  const { uid } = await from.selectFrom('shop_identity').select('uid').executeTakeFirstOrThrow();
+  const uid = await readShopUid(from);
   return ({ id, imported_number }) =>
-    imported_number || `C${uid.slice(0, 6)}${id < 0 ? 'G' : 'A'}${Math.abs(id)}`;
-}
-
-/** Accounts come first, and then guests in the order in which they were added. */
-export const customersAfter = (from: BookingDatabaseReader, id: number = shopLimits.idMax) =>
-  from.selectFrom('customers').selectAll().where('id', '<', id).orderBy('id', 'desc');
-
-export async function newGuestIds(tx: BookingTransaction, count: number): Promise<number[]> {
-  const generated = sql.raw(isSqlite(tx) ? '(NULL)' : '(DEFAULT)');
-  const { rows } = await sql<{ id: number }>`
-    INSERT INTO guest_numbers VALUES ${sql.join(Array(count).fill(generated))} RETURNING id`.execute(tx);
-  return rows.map(({ id }) => -id).sort((one, other) => other - one);
+    imported_number || `C${uid.slice(0, 6)}${isGuest(id) ? 'G' : 'A'}${Math.abs(id)}`;
 }
 
 const nameKeyOf = ({ name }: Person): string => searchKeyOf(name) || name;
@@ -63,7 +52,7 @@ export class CustomerDirectory {
   static async read(from: BookingDatabaseReader, readPhone: PhoneReader): Promise<CustomerDirectory> {
     const directory = new CustomerDirectory(readPhone);
     const numberOf = await readCustomerNumbering(from);
-    for await (const page of inPages((lastId) => customersAfter(from, lastId))) {
+    for await (const page of customerPages(from)) {
       for (const row of page) {
         directory.#ids.add(row.id);
         const hasAccount = accountIdOf(row) !== undefined;
@@ -145,7 +134,7 @@ export class CustomerDirectory {
     for (const entry of this.#unsaved) {
       if (entry.id === undefined) added.push(entry);
       else {
-        await tx.updateTable('customers').set(columnsOf(entry.person)).where('id', '=', entry.id).execute();
+        await writeCustomer(tx, entry.id, columnsOf(entry.person));
         if (entry.person.isBlocked) await revokeDevices(tx, [entry.id]);
       }
     }
@@ -155,7 +144,7 @@ export class CustomerDirectory {
     const ids = await newGuestIds(tx, added.length);
     for (const [index, entry] of added.entries()) entry.id = ids[index];
     const rows = added.map(({ id, person }) => ({ id: must(id, 'an id'), ...columnsOf(person) }));
-    await tx.insertInto('customers').values(rows).execute();
+    await insertCustomers(tx, rows);
   }
 
   #index(entry: DirectoryEntry, number: string): void {

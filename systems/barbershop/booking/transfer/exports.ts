@@ -2,28 +2,52 @@ import { stringify } from 'csv-stringify/sync';
 import { asCsvDownload, csvOptions, type DownloadResponse } from '../../contracts/files/csv.ts';
 import { limits } from '../../contracts/files/limits.ts';
 import { guardText, joinList } from '../../contracts/files/wire.ts';
+import { isGuest } from '../../contracts/states.ts';
 import { userLockKey } from '../../deletion/wire.ts';
-import { type Appointment, allAppointments, servicesOf } from '../appointments.ts';
-import type { BookingContext } from '../context.ts';
-import { hasKeptBlock } from '../customers/blocking.ts';
-import {
-  type CustomerRow,
-  customersOf,
-  fillAccountNames,
-  requireCustomer,
-} from '../customers/customers.ts';
-import { minuteMs, periodOfDates } from '../periods.ts';
-import { fetchRoster, readSettings } from '../shop/catalog.ts';
+import { fillAccountNames } from '../actions/accounts.ts';
+import type { BookingContext } from '../actions/context.ts';
+import { fetchRoster } from '../actions/roster.ts';
+import { type Appointment, servicesOf } from '../core/appointment.ts';
+import { minuteMs } from '../core/periods.ts';
+import { periodOfDates } from '../dates.ts';
+import { historyOf } from '../store/appointments.ts';
+import { readSettings } from '../store/catalog.ts';
+import { type CustomerRow, customersOf, requireCustomer } from '../store/customers.ts';
+import { devicesOf } from '../store/devices.ts';
+import { failedMailsOf } from '../store/failed-mails.ts';
+import { hasKeptBlock } from '../store/kept-blocks.ts';
+import { exportedAppointmentPages, exportedCustomerPages } from '../store/transfer.ts';
+import { entriesOf } from '../store/waiting.ts';
 import { customerNameOf, shownVisits } from '../views.ts';
 import { fetchBarberNames } from './barber-names.ts';
-import { inPages } from './batches.ts';
-import { customersAfter, readCustomerNumbering } from './directory.ts';
+import { readCustomerNumbering } from './directory.ts';
+import type { TransferredField } from './fields.ts';
 import { ZoneClock } from './zone-clock.ts';
 
 type DownloadContext = BookingContext & { readonly response: DownloadResponse };
 
-/** The cell of a row under each heading. */
-type Layout<Row> = Readonly<Record<string, (row: Row) => string | number | null | undefined>>;
+/** The cell of a row under one heading. */
+type Cell<Row> = (row: Row) => string | number | null | undefined;
+
+type ExportedVisit = Appointment & { readonly customer: CustomerRow | undefined };
+
+/** The headings under which each field is exported. */
+interface HeadingsOfField {
+  startsAtMs: 'start';
+  endsAtMs: 'end';
+  timeZone: 'time_zone';
+  employeeId: 'barber';
+  customerId: 'customer' | 'email' | 'phone' | 'email_unconfirmed' | 'customer_number';
+  servicesJson: 'services' | 'service_prices';
+  price: 'price';
+  currency: 'currency';
+  state: 'state';
+  stars: 'stars';
+  note: 'note';
+  cancelReason: 'cancel_reason';
+  cleanupMs: 'cleanup_minutes';
+}
+type AppointmentHeading = HeadingsOfField[TransferredField];
 
 const flagOf = (value: number | undefined): string => (value === 1 ? 'yes' : '');
 
@@ -31,19 +55,7 @@ export async function exportCustomers(after: number | undefined, context: Downlo
   const { database } = context;
   await fillAccountNames(context);
 
-  // A guest who has only asked for a link is not a customer yet.
-  const pages = inPages((lastId = after) =>
-    customersAfter(database, lastId).where((eb) => {
-      const visits = eb
-        .selectFrom('appointments')
-        .select('id')
-        .whereRef('customer_id', '=', 'customers.id');
-      return eb
-        .or({ is_provisional: 0, is_blocked: 1 })
-        .or('imported_number', 'is not', null)
-        .or(eb.exists(visits.where('held_until_ms', 'is', null)));
-    }),
-  );
+  const pages = exportedCustomerPages(database, after);
   const numberOf = await readCustomerNumbering(database);
   return toFile<CustomerRow>('customers', pages, context, {
     name: (customer) => guardText(customerNameOf(customer)),
@@ -73,19 +85,15 @@ export async function exportAppointments(
   const clock = new ZoneClock();
 
   const period = periodOfDates(settings.time_zone, from, to);
-  const chosen = allAppointments(database)
-    .where('starts_at_ms', '>=', period.startsAtMs)
-    .where('starts_at_ms', '<', period.endsAtMs)
-    .where('held_until_ms', 'is', null)
-    .orderBy('id');
-  async function* pages(): AsyncGenerator<(Appointment & { customer: CustomerRow | undefined })[]> {
-    for await (const page of inPages((lastId = after) => chosen.where('id', '>', lastId))) {
+
+  async function* pages(): AsyncGenerator<ExportedVisit[]> {
+    for await (const page of exportedAppointmentPages(database, period, after)) {
       const customers = await customersOf(database, page);
       yield page.map((visit) => ({ ...visit, customer: customers.get(visit.customerId) }));
     }
   }
 
-  return toFile('appointments', pages(), context, {
+  return toFile<ExportedVisit, AppointmentHeading>('appointments', pages(), context, {
     start: ({ timeZone, startsAtMs }) => clock.format(timeZone, startsAtMs),
     end: ({ timeZone, endsAtMs }) => clock.format(timeZone, endsAtMs),
     time_zone: ({ timeZone }) => guardText(timeZone),
@@ -116,26 +124,11 @@ export async function exportCustomer(id: number, context: BookingContext) {
   const numberOf = await readCustomerNumbering(database);
 
   const customer = await requireCustomer(database, id);
-  const visits = await allAppointments(database)
-    .where('customer_id', '=', id)
-    .orderBy('starts_at_ms')
-    .execute();
-  const waiting = await database
-    .selectFrom('waiting')
-    .select('date')
-    .where('customer_id', '=', id)
-    .execute();
-  const mails = await database
-    .selectFrom('booking_failed_mails')
-    .selectAll()
-    .where('person_id', '=', id)
-    .execute();
-  const devices = await database
-    .selectFrom('guest_devices')
-    .select('ends_at_ms')
-    .where('customer_id', '=', id)
-    .execute();
-  const [account] = id > 0 ? await context.authen.contacts({ ids: [id] }) : [];
+  const visits = await historyOf(database, id);
+  const waiting = await entriesOf(database, [id]);
+  const mails = await failedMailsOf(database, id);
+  const devices = await devicesOf(database, id);
+  const [account] = !isGuest(id) ? await context.authen.contacts({ ids: [id] }) : [];
 
   return {
     ...customer,
@@ -153,11 +146,11 @@ export async function exportCustomer(id: number, context: BookingContext) {
 }
 
 /** Writes as many rows as one import takes. If there are more, a header says where the next file begins. */
-async function toFile<Row extends { readonly id: number }>(
+async function toFile<Row extends { readonly id: number }, Heading extends string = string>(
   name: string,
   pages: AsyncIterable<Row[]>,
   { response }: DownloadContext,
-  layout: Layout<Row>,
+  layout: Readonly<Record<Heading, Cell<Row>>>,
 ): Promise<Blob> {
   // The byte order mark makes Excel read UTF-8.
   const lines = [stringify([Object.keys(layout)], { ...csvOptions, bom: true })];
@@ -170,7 +163,7 @@ async function toFile<Row extends { readonly id: number }>(
         response.header('x-next-after', `${lastId}`);
         return asCsvDownload(response, name, lines.join(''));
       }
-      const line = stringify([Object.values(layout).map((cellOf) => cellOf(row))], csvOptions);
+      const line = stringify([Object.values<Cell<Row>>(layout).map((cellOf) => cellOf(row))], csvOptions);
       lines.push(line);
       bytes += Buffer.byteLength(line);
       lastId = row.id;

@@ -1,11 +1,12 @@
 import { limits } from '../../contracts/files/limits.ts';
 import { ImportError, problemOf } from '../../contracts/files/problems.ts';
 import type { ImportOutcome, ImportReport, ImportRequest } from '../../contracts/transfer.ts';
-import type { BookingTransaction } from '../appointments.ts';
-import { type BookingContext, nowMsOf } from '../context.ts';
-import { fillAccountNames } from '../customers/customers.ts';
-import { phoneReaderFor } from '../customers/phones.ts';
-import { fetchRoster, readCatalog, readSettings } from '../shop/catalog.ts';
+import { fillAccountNames } from '../actions/accounts.ts';
+import { type BookingContext, nowMsOf } from '../actions/context.ts';
+import { fetchRoster } from '../actions/roster.ts';
+import { phoneReaderFor } from '../phones.ts';
+import { readCatalog, readSettings } from '../store/catalog.ts';
+import type { BookingTransaction } from '../store/database.ts';
 import { fetchBarberNames } from './barber-names.ts';
 import { inBatches, mapOrReject } from './batches.ts';
 import { CustomerDirectory } from './directory.ts';

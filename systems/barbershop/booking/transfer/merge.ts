@@ -1,13 +1,14 @@
 import { limits } from '../../contracts/files/limits.ts';
+import { isGuest } from '../../contracts/states.ts';
 import type { ImportOutcome, SampleRow } from '../../contracts/transfer.ts';
 import { userLockKey } from '../../deletion/wire.ts';
-import type { BookingTransaction } from '../appointments.ts';
-import type { BookingContext } from '../context.ts';
-import { timestampsOf } from '../periods.ts';
+import type { BookingContext } from '../actions/context.ts';
+import { timestampsOf } from '../dates.ts';
+import type { BookingTransaction } from '../store/database.ts';
+import { readFormerBarbers } from '../store/former-barbers.ts';
 import { inBatches, mapOrReject } from './batches.ts';
 import { Chairs } from './chairs.ts';
 import type { CustomerDirectory } from './directory.ts';
-import { readFormerBarbers } from './former-barbers.ts';
 import type { PersonRow } from './reading/people.ts';
 import type { VisitRow } from './reading/visits.ts';
 import { type AcceptedVisit, VisitWriter } from './visit-writer.ts';
@@ -85,7 +86,7 @@ async function saveCustomers({ context, tx, directory }: Merge, userIds: readonl
   if (tx === undefined) return;
 
   // The id 0 makes every batch run a statement, without which the transaction would be ended as idle.
-  const accountIds = new Set([0, ...userIds.filter((id) => id > 0)]);
+  const accountIds = new Set([0, ...userIds.filter((id) => !isGuest(id))]);
   await context.guard.check(tx, [...accountIds].map(userLockKey));
   await directory.save(tx);
 }

@@ -1,12 +1,17 @@
 import type { Clock } from 'holdfast/host';
 import { must } from 'holdfast/std';
 import { AppointmentChanged } from '../../events.ts';
-import type { BookingTransaction } from '../appointments.ts';
-import { addRatings } from '../ratings.ts';
-import { scheduleAppointmentReminder } from '../reminders.ts';
+import { eventPayloadOf } from '../actions/changes.ts';
+import { addRatings } from '../actions/rate.ts';
+import { scheduleAppointmentReminder } from '../actions/reminders.ts';
+import type { Appointment } from '../core/appointment.ts';
+import { insertAppointments } from '../store/appointment-writes.ts';
+import type { BookingTransaction } from '../store/database.ts';
+import { addFormerBarber, isFormerBarber } from '../store/former-barbers.ts';
+import { newGuestIds } from '../store/transfer.ts';
 import { importKeyOf } from './chairs.ts';
-import { type DirectoryEntry, newGuestIds } from './directory.ts';
-import { addFormerBarber, isFormerBarber } from './former-barbers.ts';
+import type { DirectoryEntry } from './directory.ts';
+import type { TransferredField } from './fields.ts';
 import type { VisitRow } from './reading/visits.ts';
 
 export interface AcceptedVisit {
@@ -35,27 +40,15 @@ export class VisitWriter {
     const rows = [];
     for (const { visit, barberId, customer } of accepted) {
       const employeeId = barberId ?? (await this.#formerBarberId(visit.barber.name));
-      rows.push(columnsOf(visit, employeeId, customer?.id ?? (await this.#idWithoutRecord())));
+      rows.push(appointmentOf(visit, employeeId, customer?.id ?? (await this.#idWithoutRecord())));
       if (visit.stars !== null && !isFormerBarber(employeeId)) this.#countRating(employeeId, visit.stars);
     }
 
-    const stored = await this.#tx
-      .insertInto('appointments')
-      .values(rows)
-      .returning([
-        'id as appointmentId',
-        'employee_id as employeeId',
-        'customer_id as customerId',
-        'starts_at_ms as startsAtMs',
-        'ends_at_ms as endsAtMs',
-        'price',
-        'state',
-      ])
-      .execute();
-    await this.#tx.publish(AppointmentChanged, ...stored);
+    const stored = await insertAppointments(this.#tx, rows);
+    await this.#tx.publish(AppointmentChanged, ...stored.map(eventPayloadOf));
 
     if (this.#reminderClock === undefined) return;
-    for (const { appointmentId: id, startsAtMs, state } of stored) {
+    for (const { id, startsAtMs, state } of stored) {
       if (state === 'confirmed')
         await scheduleAppointmentReminder(this.#tx, { id, startsAtMs }, this.#reminderClock);
     }
@@ -84,20 +77,13 @@ export class VisitWriter {
   }
 }
 
-const columnsOf = (visit: VisitRow, employeeId: number, customerId: number) => ({
-  employee_id: employeeId,
-  customer_id: customerId,
-  starts_at_ms: visit.startsAtMs,
-  ends_at_ms: visit.endsAtMs,
-  cleanup_ms: visit.cleanupMs,
-  time_zone: visit.timeZone,
-  services: visit.servicesJson,
-  price: visit.price,
-  currency: visit.currency,
-  state: visit.state,
-  note: visit.note,
-  stars: visit.stars,
-  cancel_reason: visit.cancelReason,
-  transaction_id: '',
-  import_key: importKeyOf(employeeId, visit),
+const appointmentOf = (
+  visit: VisitRow,
+  employeeId: number,
+  customerId: number,
+): Pick<Appointment, TransferredField | 'importKey'> => ({
+  ...visit,
+  employeeId,
+  customerId,
+  importKey: importKeyOf(employeeId, visit),
 });

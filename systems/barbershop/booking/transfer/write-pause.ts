@@ -1,7 +1,6 @@
-import { sql } from 'holdfast';
-import type { BookingTransaction } from '../appointments.ts';
-import type { BookingContext, BookingState } from '../context.ts';
-import { isSqlite } from './dialect.ts';
+import type { BookingContext, BookingState } from '../actions/context.ts';
+import type { BookingTransaction } from '../store/database.ts';
+import { lockImportedTables } from '../store/transfer.ts';
 
 const runningImports = new WeakMap<BookingState, Promise<unknown>>();
 
@@ -17,7 +16,7 @@ export function withWritesPaused<Result>(
   const result = Promise.resolve(importInProgress(state)).then(() =>
     guard.write([], async (tx) => {
       // Otherwise any booking on another instance could make the import start again.
-      if (!isSqlite(tx)) await sql`LOCK TABLE customers, appointments IN EXCLUSIVE MODE`.execute(tx);
+      await lockImportedTables(tx);
       return work(tx);
     }),
   );

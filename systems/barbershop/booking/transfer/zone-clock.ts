@@ -1,5 +1,5 @@
 import { FixedOffsetZone, IANAZone } from 'luxon';
-import { dayMs, minuteMs } from '../periods.ts';
+import { dayMs, minuteMs } from '../core/periods.ts';
 
 export const offsetText = (offsetMs: number): string =>
   FixedOffsetZone.instance(offsetMs / minuteMs).formatOffset(0, 'short');

@@ -1,5 +1,6 @@
 import { useCallback, useState } from 'react';
 import type { Customer } from '../../contracts/desk.ts';
+import { isGuest } from '../../contracts/states.ts';
 import type { Visit } from '../../contracts/visits.ts';
 import { ActionButton, ConfirmButton, DialogButton } from '../actions.tsx';
 import { navigate } from '../address.ts';
@@ -90,7 +91,7 @@ function OwnerActions({
 }) {
   const { id } = customer;
   const { mode } = useShop();
-  const hasAccount = id > 0;
+  const hasAccount = !isGuest(id);
   const lost = hasAccount
     ? t('This deletes their account, chats, details and notes.')
     : t('This deletes their details and notes.');
@@ -143,7 +144,7 @@ function OwnerActions({
 }
 
 function DetailsForm({ customer, saved }: { readonly customer: Customer; readonly saved: () => void }) {
-  const hasAccount = customer.id > 0;
+  const hasAccount = !isGuest(customer.id);
   const save = ({ name = '', email, phone, notes = '' }: FormValues): Promise<void> =>
     bookingApi.saveCustomer({ id: customer.id, name, email: email || null, phone, notes }).then(saved);
   return (

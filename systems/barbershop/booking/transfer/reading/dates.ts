@@ -1,7 +1,7 @@
 import { Info } from 'luxon';
 import { limits } from '../../../contracts/files/limits.ts';
-import { searchKeyOf } from '../../customers/customers.ts';
-import { minuteMs } from '../../periods.ts';
+import { searchKeyOf } from '../../core/people.ts';
+import { minuteMs } from '../../core/periods.ts';
 import type { Readings } from './questions.ts';
 
 // Date libraries return one reading of a text. An import needs all of them, to know when it has to ask.

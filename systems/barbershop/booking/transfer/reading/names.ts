@@ -4,7 +4,7 @@ import { RequiredName } from '../../../contracts/schemas.ts';
 import type { Service } from '../../../contracts/shop.ts';
 import { type AppointmentState, appointmentStates } from '../../../contracts/states.ts';
 import type { Question } from '../../../contracts/transfer.ts';
-import { isSameName } from '../../customers/customers.ts';
+import { isSameName } from '../../core/people.ts';
 import { readLine } from './cells.ts';
 import type { Columns } from './columns.ts';
 import type { Questions } from './questions.ts';

@@ -1,6 +1,6 @@
 import { ImportError } from '../../../contracts/files/problems.ts';
 import { NewWorkingHoursConfig } from '../../../contracts/hours.ts';
-import { dayMs, minuteMs } from '../../periods.ts';
+import { dayMs, minuteMs } from '../../core/periods.ts';
 import { offsetText, ZoneClock } from '../zone-clock.ts';
 import { readMinutes } from './cells.ts';
 import type { Columns } from './columns.ts';

@@ -1,11 +1,11 @@
 import { ImportError } from '../../../contracts/files/problems.ts';
 import type { Service } from '../../../contracts/shop.ts';
 import { CancelReason } from '../../../contracts/visits.ts';
-import type { Appointment } from '../../appointments.ts';
+import type { Appointment } from '../../core/appointment.ts';
+import type { Catalog } from '../../core/orders.ts';
+import { minuteMs } from '../../core/periods.ts';
+import { totalPriceOf } from '../../core/prices.ts';
 import { limits } from '../../limits.ts';
-import { totalPriceOf } from '../../orders.ts';
-import { minuteMs } from '../../periods.ts';
-import type { Catalog } from '../../shop/catalog.ts';
 import { inBatches, mapOrReject } from '../batches.ts';
 import { readLine, readMinutes, readNotes, readWholeNumber } from './cells.ts';
 import type { Columns } from './columns.ts';

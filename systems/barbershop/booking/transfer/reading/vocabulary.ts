@@ -1,6 +1,6 @@
 import type { AppointmentState } from '../../../contracts/states.ts';
 import type { ImportField } from '../../../contracts/transfer.ts';
-import { searchKeyOf } from '../../customers/customers.ts';
+import { searchKeyOf } from '../../core/people.ts';
 
 /** Returns a function that finds a meaning by its name or a synonym, whatever its case and punctuation. */
 function vocabulary<Meaning extends string>(

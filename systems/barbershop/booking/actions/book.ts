@@ -1,0 +1,99 @@
+import type { Roster } from '../../contracts/access.ts';
+import { userLockKey } from '../../deletion/wire.ts';
+import { digestOf } from '../../quotas.ts';
+import { type Appointment, isHold } from '../core/appointment.ts';
+import type { Placement } from '../core/free-times.ts';
+import type { KnownMode } from '../core/modes.ts';
+import type { Order } from '../core/orders.ts';
+import { addAppointment } from '../store/appointment-writes.ts';
+import type { BookingDatabaseReader, BookingTransaction } from '../store/database.ts';
+import { closeOffer } from '../store/waiting.ts';
+import {
+  type Admission,
+  applyPhoneRule,
+  type CustomerContext,
+  claimTimeForClient,
+  clientKeyOf,
+  requireActiveAccount,
+  requireRoomForHold,
+  requireRoomForVisit,
+} from './admission.ts';
+import { placeOrder, requireBookableStart } from './availability.ts';
+import { requireNotBlocked } from './block.ts';
+import { updateAppointment } from './changes.ts';
+import { requireStillOffered } from './conflicts.ts';
+import { nowMsOf } from './context.ts';
+import { holdAppointment } from './holds.ts';
+import { submitAppointment } from './lifecycle.ts';
+import { verifyGuest } from './merge.ts';
+
+interface OnlineBooking {
+  readonly placement: Placement;
+  readonly admit: Admission;
+  readonly mode: KnownMode;
+  /** Whether the customer has proved who they are. By default only an account has. */
+  readonly isVerified?: boolean;
+  readonly note?: string;
+  readonly requestKey?: string | null;
+}
+
+/** Places a customer's order, which the notice and the horizon apply to. */
+export async function placeOnline(
+  from: BookingDatabaseReader,
+  order: Order,
+  startsAtMs: number,
+  context: CustomerContext,
+): Promise<Placement> {
+  requireBookableStart(order.settings, startsAtMs, nowMsOf(context));
+  return placeOrder(from, order, startsAtMs);
+}
+
+/** Books, or holds the time for an unverified guest. Every route by which customers book ends here. */
+export async function bookOnline(
+  tx: BookingTransaction,
+  { placement, admit, mode, isVerified, ...details }: OnlineBooking,
+  context: CustomerContext,
+): Promise<Appointment> {
+  await context.guard.check(tx, [userLockKey(placement.employeeId)]);
+  const customerId = await admit(tx);
+  await applyPhoneRule(tx, customerId);
+  const bookedFrom = await claimTimeForClient(tx, placement, mode, context);
+  const wanted = { ...placement, ...details, customerId, bookedFrom };
+
+  if (isVerified ?? context.user !== undefined) {
+    await requireRoomForVisit(tx, wanted, mode, context);
+    return submitAppointment(tx, await addAppointment(tx, wanted), context);
+  }
+
+  const heldBy = clientKeyOf(context);
+  await requireRoomForHold(tx, heldBy);
+  return holdAppointment(tx, await addAppointment(tx, { ...wanted, heldBy }), 'hold', context);
+}
+
+/** The key covers the caller and the whole input, so only a true repetition finds the earlier booking. */
+export const requestKeyOf = (
+  input: { readonly request_id?: string | undefined },
+  userId: number | undefined,
+): string | null => (input.request_id === undefined ? null : digestOf(JSON.stringify([userId, input])));
+
+/** Turns a hold into a booking, once its customer has opened the mailed link. */
+export async function acceptHold(
+  tx: BookingTransaction,
+  held: Appointment,
+  roster: Roster,
+  context: CustomerContext,
+): Promise<void> {
+  if (!isHold(held)) return;
+
+  await requireStillOffered(tx, held, roster, nowMsOf(context));
+  await requireNotBlocked(tx, held.customerId);
+  await requireRoomForVisit(tx, held, roster.mode, context);
+  const bookedFrom = await claimTimeForClient(tx, held, roster.mode, context);
+
+  await closeOffer(tx, held);
+  const customerId = await verifyGuest(tx, held.customerId);
+  await context.guard.check(tx, [userLockKey(customerId)]);
+  await requireActiveAccount(tx, customerId);
+  const accepted = await updateAppointment(tx, held, { heldBy: null, bookedFrom });
+  await submitAppointment(tx, accepted, context);
+}

@@ -1,0 +1,100 @@
+import {
+  type AppointmentState,
+  slotOccupyingStates,
+  upcomingAppointmentStates,
+} from '../../contracts/states.ts';
+import { AppointmentChanged, AppointmentErased } from '../../events.ts';
+import { type Appointment, isHold } from '../core/appointment.ts';
+import type { AppointmentTransition } from '../core/transitions.ts';
+import {
+  AppointmentMailJob,
+  type AppointmentMailKind,
+  type BarberMail,
+  BarberMailJob,
+  type MailedVisit,
+  OfferJob,
+} from '../jobs.ts';
+import { deleteAppointmentsOf, writeAppointment } from '../store/appointment-writes.ts';
+import { findCustomer } from '../store/customers.ts';
+import type { BookingTransaction } from '../store/database.ts';
+import { isAnybodyWaiting } from '../store/waiting.ts';
+import type { ChangeContext } from './context.ts';
+
+export async function updateAppointment(
+  tx: BookingTransaction,
+  { id }: Appointment,
+  values: Partial<Appointment>,
+): Promise<Appointment> {
+  const updated = await writeAppointment(tx, id, values);
+  if (!isHold(updated)) await tx.publish(AppointmentChanged, eventPayloadOf(updated));
+  return updated;
+}
+
+export async function setAppointmentState(
+  tx: BookingTransaction,
+  appointment: Appointment,
+  state: AppointmentState,
+  { reason = '', skipsMails }: Pick<AppointmentTransition, 'reason' | 'skipsMails'> = {},
+): Promise<Appointment> {
+  const updated = await updateAppointment(tx, appointment, {
+    state,
+    cancelReason: reason,
+    revision: appointment.revision + 1,
+  });
+
+  const isCorrection = !upcomingAppointmentStates.includes(appointment.state);
+  if (state !== 'no_show' && !isCorrection && !skipsMails) await enqueueMail(tx, updated, state);
+  if (!slotOccupyingStates.includes(state)) await wakeWaitingList(tx);
+  return updated;
+}
+
+export async function enqueueMail(
+  tx: BookingTransaction,
+  { id, revision, customerId, startsAtMs, endsAtMs }: Appointment,
+  kind: AppointmentMailKind,
+  series?: MailedVisit[],
+): Promise<void> {
+  const customer = await findCustomer(tx, customerId);
+  if (customer?.email)
+    await tx.enqueue(AppointmentMailJob, { kind, id, revision, customerId, startsAtMs, endsAtMs, series });
+}
+
+/** Tells a barber of a change that another person has made. */
+export async function enqueueBarberMail(
+  tx: BookingTransaction,
+  { id, employeeId, startsAtMs, endsAtMs }: Appointment,
+  kind: BarberMail['kind'],
+  { config, user }: ChangeContext,
+  series?: MailedVisit[],
+): Promise<void> {
+  if (config.SMTP_URL !== undefined && user?.id !== employeeId)
+    await tx.enqueue(BarberMailJob, { kind, id, employeeId, startsAtMs, endsAtMs, series });
+}
+
+/** Call it whenever a time may have become free. */
+export async function wakeWaitingList(tx: BookingTransaction): Promise<void> {
+  if (await isAnybodyWaiting(tx)) await tx.enqueue(OfferJob, {});
+}
+
+export async function eraseAppointmentsOf(tx: BookingTransaction, userId: number): Promise<void> {
+  const erased = await deleteAppointmentsOf(tx, userId);
+  for (const appointment of erased) await tx.publish(AppointmentErased, eventPayloadOf(appointment));
+}
+
+export const eventPayloadOf = ({
+  id,
+  employeeId,
+  customerId,
+  startsAtMs,
+  endsAtMs,
+  price,
+  state,
+}: Appointment) => ({
+  appointmentId: id,
+  employeeId,
+  customerId,
+  startsAtMs,
+  endsAtMs,
+  price,
+  state,
+});

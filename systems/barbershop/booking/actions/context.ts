@@ -1,0 +1,54 @@
+import { type Scope, variable } from 'holdfast';
+import type { Handlers } from 'holdfast/api';
+import type { Clock } from 'holdfast/host';
+import type { ShopMode } from '../../contracts/account-forms.ts';
+import type { AuthenApi } from '../../contracts/authen.ts';
+import type { BookingApi } from '../../contracts/booking.ts';
+import { type MailSettings, mailVariables } from '../../mail/settings.ts';
+import type { AuthenticatedCaller, IdentityVerifier } from '../../tokens.ts';
+import type { RollingUpgradeGate } from '../../upgrade/gate.ts';
+import type { UserLookup } from '../../user-lookup.ts';
+import { limits } from '../limits.ts';
+import type { BookingTables } from '../store/schema.ts';
+import type { BookingSagaClients, bookingSagas } from './sagas.ts';
+
+export const bookingVariables = {
+  BOOKING_CONFIRM_S: variable.number(0, limits.confirmSMax, 'seconds').default(limits.confirmS),
+  ...mailVariables,
+};
+
+export interface BookingState {
+  readonly check: UserLookup;
+  readonly identities: IdentityVerifier<AuthenticatedCaller>;
+  readonly gate: RollingUpgradeGate;
+  /** The mode that authen last reported. Only `roster.ts` uses it, when authen reports none. */
+  fallbackMode: ShopMode | undefined;
+}
+
+export type BookingContext = Scope<
+  { authen: typeof AuthenApi },
+  BookingTables,
+  typeof bookingVariables,
+  typeof bookingSagas,
+  BookingState
+>;
+export type BookingHandlers = Handlers<
+  typeof BookingApi,
+  BookingContext,
+  BookingTables,
+  AuthenticatedCaller
+>;
+
+/** The part of the context that a change of an appointment needs. */
+export interface ChangeContext {
+  readonly sagas: BookingSagaClients;
+  readonly config: MailSettings;
+  /** Who makes the change, if they are signed in. */
+  readonly user?: AuthenticatedCaller | undefined;
+  readonly host: { readonly clock: Clock };
+}
+
+export const nowMsOf = ({ host }: Pick<ChangeContext, 'host'>): number => Math.floor(host.clock.wallMs());
+
+/** The topic that is notified when a calendar may have changed. */
+export const calendarTopic = 'calendar';

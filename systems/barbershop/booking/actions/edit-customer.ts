@@ -1,0 +1,41 @@
+import { isGuest } from '../../contracts/states.ts';
+import { permissionDeniedError, refusalError } from '../../responses.ts';
+import { isHold } from '../core/appointment.ts';
+import { writeAppointmentsOf } from '../store/appointment-writes.ts';
+import { upcomingOfCustomers } from '../store/appointments.ts';
+import { type CustomerRow, updateCustomer } from '../store/customers.ts';
+import type { BookingTransaction } from '../store/database.ts';
+import { revokeDevices } from '../store/devices.ts';
+import { closeFailedMailsOf } from '../store/failed-mails.ts';
+import { enqueueMail } from './changes.ts';
+import { type BookingContext, nowMsOf } from './context.ts';
+import type { DeskAccess } from './desk-access.ts';
+import { readdressEntries } from './waiting-list.ts';
+
+export async function editCustomer(
+  tx: BookingTransaction,
+  id: number,
+  given: Pick<CustomerRow, 'name' | 'email' | 'phone' | 'notes'>,
+  access: DeskAccess,
+  context: BookingContext,
+): Promise<void> {
+  const known = await access.requireCustomer(tx, id);
+  const hasNewAddress = given.email !== known.email;
+  if (!isGuest(id) && (hasNewAddress || given.name !== known.name))
+    throw refusalError('details_of_account');
+  // The address gets the links to all of the customer's appointments, also those with other barbers.
+  if (hasNewAddress && !access.isTrusted) throw permissionDeniedError();
+
+  await updateCustomer(tx, { ...known, ...given, ...(hasNewAddress && { guardian_id: null }) });
+  if (!hasNewAddress) return;
+
+  await closeFailedMailsOf(tx, id);
+  // The earlier links may have reached a stranger.
+  await revokeDevices(tx, [id]);
+  await writeAppointmentsOf(tx, id, { token: null });
+  for (const appointment of await upcomingOfCustomers(tx, [id], nowMsOf(context))) {
+    const unconfirmedKind = isHold(appointment) ? 'hold' : 'requested';
+    await enqueueMail(tx, appointment, appointment.state === 'confirmed' ? 'confirmed' : unconfirmedKind);
+  }
+  await readdressEntries(tx, id, given.email);
+}

@@ -1,0 +1,45 @@
+import { historyOf } from '../store/appointments.ts';
+import {
+  type CustomerRow,
+  findNamesake,
+  replaceGuest,
+  requireCustomer,
+  updateCustomer,
+} from '../store/customers.ts';
+import type { BookingTransaction } from '../store/database.ts';
+import { updateAppointment } from './changes.ts';
+
+/**
+ * Notes that a guest has opened a link to their address, and returns their id from now on. They join an
+ * earlier record with the same address and name.
+ */
+export async function verifyGuest(tx: BookingTransaction, id: number): Promise<number> {
+  const guest = await requireCustomer(tx, id);
+  if (guest.is_provisional === 0) return id;
+
+  const known = await findNamesake(tx, guest);
+  if (known === undefined) await updateCustomer(tx, { ...guest, is_provisional: 0 });
+  else await mergeGuest(tx, guest, known.id);
+  return known?.id ?? id;
+}
+
+export async function mergeGuest(
+  tx: BookingTransaction,
+  guest: CustomerRow,
+  intoId: number,
+): Promise<void> {
+  const known = await requireCustomer(tx, intoId);
+  const notes = [known.notes, guest.notes].filter(Boolean).join('\n');
+  await updateCustomer(tx, {
+    ...known,
+    notes,
+    phone: guest.phone || known.phone,
+    language: guest.language ?? known.language,
+    is_blocked: Math.max(known.is_blocked, guest.is_blocked),
+  });
+
+  for (const appointment of await historyOf(tx, guest.id)) {
+    await updateAppointment(tx, appointment, { customerId: intoId });
+  }
+  await replaceGuest(tx, guest.id, intoId);
+}

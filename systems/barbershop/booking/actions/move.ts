@@ -1,0 +1,65 @@
+import type { Roster } from '../../contracts/access.ts';
+import { userLockKey } from '../../deletion/wire.ts';
+import { enforce, refusalError } from '../../responses.ts';
+import type { Appointment } from '../core/appointment.ts';
+import type { Placement } from '../core/free-times.ts';
+import { orderToMove } from '../core/orders.ts';
+import { checkCutoff, checkMovable, checkNotBegun } from '../core/transitions.ts';
+import { limits } from '../limits.ts';
+import { readCatalog, readSettings } from '../store/catalog.ts';
+import type { BookingTransaction } from '../store/database.ts';
+import type { CustomerContext } from './admission.ts';
+import { requireNotBlocked } from './block.ts';
+import { placeOnline } from './book.ts';
+import { enqueueBarberMail, enqueueMail, updateAppointment, wakeWaitingList } from './changes.ts';
+import { type ChangeContext, nowMsOf } from './context.ts';
+import { postNotice } from './notices.ts';
+import { cancelReminder, scheduleAppointmentReminder } from './reminders.ts';
+
+/** One row changes and keeps its state, so a customer never has both times or neither. */
+export async function moveAppointment(
+  tx: BookingTransaction,
+  appointment: Appointment,
+  to: Placement,
+  context: ChangeContext,
+): Promise<void> {
+  const { host } = context;
+  if (to.startsAtMs === appointment.startsAtMs && to.employeeId === appointment.employeeId) return;
+
+  const moved = await updateAppointment(tx, appointment, {
+    employeeId: to.employeeId,
+    startsAtMs: to.startsAtMs,
+    endsAtMs: to.endsAtMs,
+    timeZone: to.timeZone,
+    revision: appointment.revision + 1,
+  });
+  await cancelReminder(tx, moved);
+  if (moved.state === 'confirmed') await scheduleAppointmentReminder(tx, moved, host.clock);
+  await postNotice(tx, moved, 'moved', context);
+  await enqueueMail(tx, moved, moved.state === 'confirmed' ? 'moved' : 'requested');
+
+  const hasNewBarber = moved.employeeId !== appointment.employeeId;
+  if (hasNewBarber) await enqueueBarberMail(tx, appointment, 'reassigned', context);
+  await enqueueBarberMail(tx, moved, hasNewBarber ? 'booked' : 'changed', context);
+  await wakeWaitingList(tx);
+}
+
+export async function moveOnline(
+  tx: BookingTransaction,
+  appointment: Appointment,
+  startsAtMs: number,
+  employeeId: number | undefined,
+  roster: Roster,
+  context: CustomerContext,
+): Promise<void> {
+  enforce(checkMovable(appointment) ?? checkNotBegun(appointment, nowMsOf(context)));
+  if (startsAtMs === appointment.startsAtMs && employeeId === undefined) return;
+  if (appointment.revision >= limits.customerRevisionsMax) throw refusalError('moved_too_often');
+
+  await requireNotBlocked(tx, appointment.customerId);
+  enforce(checkCutoff(appointment, await readSettings(tx), nowMsOf(context)));
+  const order = enforce(orderToMove(await readCatalog(tx, roster), appointment, employeeId));
+  const placement = await placeOnline(tx, order, startsAtMs, context);
+  await context.guard.check(tx, [userLockKey(placement.employeeId)]);
+  await moveAppointment(tx, appointment, placement, context);
+}

@@ -1,0 +1,35 @@
+import type { Roster } from '../../contracts/access.ts';
+import type { ShopSettings } from '../../contracts/shop.ts';
+import { readTranslations } from '../../languages/files.ts';
+import { refusalError } from '../../responses.ts';
+import { requireCountry } from '../phones.ts';
+import { fillMissingCurrency } from '../store/appointment-writes.ts';
+import { readCatalog, storeSettings } from '../store/catalog.ts';
+import type { BookingTransaction } from '../store/database.ts';
+import { storeHours } from '../store/hours.ts';
+import { type BookingContext, nowMsOf } from './context.ts';
+
+export async function saveSettings(
+  tx: BookingTransaction,
+  given: ShopSettings,
+  roster: Roster,
+  context: BookingContext,
+): Promise<void> {
+  const before = await readCatalog(tx, roster);
+  if (given.country !== undefined) await requireCountry(given.country);
+  if (given.language !== undefined && (await readTranslations(given.language)) === undefined)
+    throw refusalError('unknown_language', given.language);
+
+  const { isSetUp: _, ...kept } = before.settings;
+  await storeSettings(tx, { ...kept, ...given });
+
+  // Hours in the shop's time zone follow it.
+  for (const { id, hours } of before.barbers) {
+    if (hours.time_zone === before.settings.time_zone)
+      await storeHours(tx, id, { ...hours, time_zone: given.time_zone }, nowMsOf(context));
+  }
+  // Bookings from before the set-up get its first currency, and then keep that like any other.
+  const firstCurrency = before.settings.isSetUp ? before.settings.currency : given.currency;
+  if (!before.settings.isSetUp || firstCurrency !== given.currency)
+    await fillMissingCurrency(tx, firstCurrency);
+}

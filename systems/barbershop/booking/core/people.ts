@@ -1,0 +1,24 @@
+import { isGuest } from '../../contracts/states.ts';
+import { limits } from '../limits.ts';
+
+/** Drops case, accents and punctuation, so that "jose" finds "José", and "5550123" finds "555 01-23". */
+export const searchKeyOf = (text: string): string =>
+  text
+    .normalize('NFKD')
+    .toLowerCase()
+    .replace(/[^\p{L}\p{N}]/gu, '');
+
+/** A name without letters or digits is the same only as itself. */
+export const isSameName = (one: { readonly name: string }, other: { readonly name: string }): boolean =>
+  (searchKeyOf(one.name) || one.name) === (searchKeyOf(other.name) || other.name);
+
+/** The customer's own account, or the one that books for them. */
+export function accountIdOf(
+  customer: { readonly id: number; readonly guardian_id: number | null } | undefined,
+): number | undefined {
+  if (customer === undefined) return undefined;
+  return isGuest(customer.id) ? (customer.guardian_id ?? undefined) : customer.id;
+}
+
+export const hasPhone = (customer: { readonly phone: string } | undefined): boolean =>
+  (customer?.phone.match(/\d/g)?.length ?? 0) >= limits.phoneDigitsMin;

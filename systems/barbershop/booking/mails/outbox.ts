@@ -1,0 +1,34 @@
+import { type Composition, MailOutbox } from '../../mail/outbox.ts';
+import { mailDeliveryOf } from '../../mail/settings.ts';
+import type { BookingContext } from '../actions/context.ts';
+import { fetchRoster } from '../actions/roster.ts';
+import type { AppointmentMail, BarberMail, MailedVisit } from '../jobs.ts';
+import { composeSeriesMail } from './series.ts';
+import { composeBarberMail } from './to-barbers.ts';
+import { composeAppointmentMail, composeWaitingMail } from './to-customers.ts';
+
+/** It is stored with a mail that has failed. */
+export type MailRequest =
+  | { readonly type: 'appointment'; readonly payload: AppointmentMail }
+  | { readonly type: 'barber'; readonly payload: BarberMail }
+  | { readonly type: 'waiting'; readonly payload: { readonly id: number } };
+
+export const outboxOf = (context: BookingContext): MailOutbox<MailRequest> =>
+  new MailOutbox('booking_failed_mails', context, (request, jobId) => compose(request, jobId, context));
+
+async function compose(
+  { type, payload }: MailRequest,
+  jobId: string,
+  context: BookingContext,
+): Promise<Composition> {
+  const roster = await fetchRoster(context);
+  if (mailDeliveryOf(context.config, roster.is_demo) === 'off') return 'late';
+  if (type === 'waiting') return composeWaitingMail(payload.id, context);
+
+  const composeOne = (visit?: MailedVisit): Promise<Composition> =>
+    type === 'barber'
+      ? composeBarberMail(jobId, { ...payload, ...visit }, roster, context)
+      : composeAppointmentMail(jobId, { ...payload, ...visit }, roster, context);
+  const { kind, series } = payload;
+  return series === undefined ? composeOne() : composeSeriesMail({ kind, series }, composeOne, context);
+}

@@ -1,0 +1,156 @@
+import { isGuest } from '../../../contracts/states.ts';
+import type { Access } from '../../../contracts/visits.ts';
+import { chatMemberLockKeys } from '../../../deletion/wire.ts';
+import { digestOf } from '../../../quotas.ts';
+import { enforce, notFoundError, refusalError } from '../../../responses.ts';
+import { type CustomerContext, prepareAdmission } from '../../actions/admission.ts';
+import { freeWeek } from '../../actions/availability.ts';
+import { acceptHold, bookOnline, placeOnline, requestKeyOf } from '../../actions/book.ts';
+import { type BookingHandlers, nowMsOf } from '../../actions/context.ts';
+import { eraseGuests } from '../../actions/erase.ts';
+import { dropHold } from '../../actions/holds.ts';
+import { cancelOnline } from '../../actions/lifecycle.ts';
+import { moveOnline } from '../../actions/move.ts';
+import { rateVisit } from '../../actions/rate.ts';
+import { fetchRoster } from '../../actions/roster.ts';
+import { type Appointment, isHold } from '../../core/appointment.ts';
+import { newOrder, orderToMove } from '../../core/orders.ts';
+import { limits } from '../../limits.ts';
+import { appointmentsOf, findAppointment, findByRequestKey } from '../../store/appointments.ts';
+import { readCatalog } from '../../store/catalog.ts';
+import { setCustomerLanguage } from '../../store/customers.ts';
+import type { BookingDatabaseReader, BookingTransaction } from '../../store/database.ts';
+import { familyOf, idsManagedBy, idsOf } from '../../store/families.ts';
+import { entriesOf } from '../../store/waiting.ts';
+import { shownEntry, shownVisit, shownVisits } from '../../views.ts';
+
+/** What customers do, signed in or with the link from a mail. */
+export const customerHandlers = {
+  async times({ from, ...choice }, context) {
+    const catalog = await readCatalog(context.database, await fetchRoster(context));
+    return freeWeek(context.database, enforce(newOrder(catalog, choice)), from, nowMsOf(context));
+  },
+
+  async reserve(input, context) {
+    const { guard, user } = context;
+    const startsAtMs = Date.parse(input.starts_at);
+    const requestKey = requestKeyOf(input, user?.id);
+    const roster = await fetchRoster(context);
+    const admit = await prepareAdmission(input, roster, context);
+
+    return guard.write([], async (tx) => {
+      const earlier = await findByRequestKey(tx, requestKey);
+      if (earlier !== undefined) return shownVisit(tx, earlier, roster);
+
+      const order = enforce(newOrder(await readCatalog(tx, roster), input));
+      const placement = await placeOnline(tx, order, startsAtMs, context);
+      const booked = await bookOnline(
+        tx,
+        { placement, admit, mode: roster.mode, note: input.note, requestKey },
+        context,
+      );
+      return shownVisit(tx, booked, roster);
+    });
+  },
+
+  releaseHold: (input, { database }) =>
+    database.transaction().execute(async (tx) => {
+      const held = await findByRequestKey(tx, requestKeyOf(input, undefined));
+      if (isHold(held)) await dropHold(tx, held);
+    }),
+
+  async myVisits(_, context) {
+    const { database, guard, user } = context;
+    const customerIds = await idsManagedBy(database, user.id);
+    const appointments = await guard.read(
+      () => appointmentsOf(database, user.id, nowMsOf(context), customerIds),
+      (rows) => rows.flatMap(chatMemberLockKeys),
+    );
+    const waiting = await entriesOf(database, customerIds);
+    return {
+      visits: await shownVisits(database, appointments, await fetchRoster(context)),
+      waiting: waiting.filter((entry) => entry.offer_id === null).map(shownEntry),
+    };
+  },
+
+  async visit(access, context) {
+    const { database, guard } = context;
+    const appointment = await guard.read(() => requireOwn(database, access, context), chatMemberLockKeys);
+    return shownVisit(database, appointment, await fetchRoster(context));
+  },
+
+  async otherTimes(input, context) {
+    const { database } = context;
+    const appointment = await requireOwn(database, input, context);
+    const catalog = await readCatalog(database, await fetchRoster(context));
+    return freeWeek(
+      database,
+      enforce(orderToMove(catalog, appointment, input.employee_id)),
+      input.from,
+      nowMsOf(context),
+    );
+  },
+
+  async accept(access, context) {
+    const roster = await fetchRoster(context);
+
+    await changeOwn(access, context, (tx, held) => acceptHold(tx, held, roster, context));
+  },
+
+  async reschedule(input, context) {
+    const startsAtMs = Date.parse(input.starts_at);
+    const roster = await fetchRoster(context);
+
+    await changeOwn(input, context, (tx, appointment) =>
+      moveOnline(tx, appointment, startsAtMs, input.employee_id, roster, context),
+    );
+  },
+
+  withdraw: (access, context) =>
+    changeOwn(access, context, (tx, appointment) => cancelOnline(tx, appointment, context)),
+
+  rate: ({ stars, ...access }, context) =>
+    changeOwn(access, context, (tx, appointment) => rateVisit(tx, appointment, stars)),
+
+  setGuestLanguage: ({ language, ...access }, context) =>
+    changeOwn(access, context, (tx, { customerId }) => setCustomerLanguage(tx, customerId, language)),
+
+  forgetGuest: (access, context) =>
+    changeOwn(access, context, async (tx, appointment) => {
+      if (!isGuest(appointment.customerId)) throw refusalError('sign_in_to_delete');
+
+      const guests = (await familyOf(tx, appointment.customerId)).filter(({ id }) => isGuest(id));
+      await eraseGuests(tx, idsOf(guests), context);
+    }),
+} satisfies Partial<BookingHandlers>;
+
+/** Another customer's appointment, a wrong token and an expired one all give the same response. */
+async function requireOwn(
+  from: BookingDatabaseReader,
+  { id, token }: Access,
+  context: CustomerContext,
+): Promise<Appointment> {
+  const appointment = await findAppointment(from, id);
+  if (appointment === undefined) throw notFoundError('Appointment');
+
+  const nowMs = nowMsOf(context);
+  const hasToken = token !== undefined && digestOf(token) === digestOf(appointment.token ?? '');
+  const hasValidLink = hasToken && nowMs < appointment.endsAtMs + limits.linkKeptMs;
+  const ownIds = context.user === undefined ? [] : await idsManagedBy(from, context.user.id);
+  const isOwn = hasValidLink || ownIds.includes(appointment.customerId);
+  const hasLapsed = isHold(appointment) && appointment.heldUntilMs <= nowMs;
+  if (!isOwn || hasLapsed) throw notFoundError('Appointment');
+  return appointment;
+}
+
+export function changeOwn<Result>(
+  access: Access,
+  context: CustomerContext,
+  change: (tx: BookingTransaction, appointment: Appointment) => Promise<Result>,
+): Promise<Result> {
+  return context.guard.write([], async (tx) => {
+    const appointment = await requireOwn(tx, access, context);
+    await context.guard.check(tx, chatMemberLockKeys(appointment));
+    return change(tx, appointment);
+  });
+}

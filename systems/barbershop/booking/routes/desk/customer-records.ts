@@ -1,0 +1,72 @@
+import type { Customer } from '../../../contracts/desk.ts';
+import { isGuest } from '../../../contracts/states.ts';
+import { userLockKey } from '../../../deletion/wire.ts';
+import { refusalError } from '../../../responses.ts';
+import { blockCustomer, unblockCustomer } from '../../actions/block.ts';
+import type { BookingHandlers } from '../../actions/context.ts';
+import { DeskAccess } from '../../actions/desk-access.ts';
+import { editCustomer } from '../../actions/edit-customer.ts';
+import { eraseGuests } from '../../actions/erase.ts';
+import { phoneCallsFor, readMailReach } from '../../mails/reach.ts';
+import { latestOfCustomer } from '../../store/appointments.ts';
+import { searchCustomers } from '../../store/customer-search.ts';
+import { type CustomerRow, requireCustomer } from '../../store/customers.ts';
+import { hasKeptBlock } from '../../store/kept-blocks.ts';
+import { shownVisits } from '../../views.ts';
+
+/** The staff's records of customers. */
+export const customerRecordHandlers = {
+  async customers({ text }, context) {
+    const access = await DeskAccess.of(context);
+    const found = await context.guard.read(
+      () => searchCustomers(context.database, access.onlyBarberId, text),
+      (rows) => rows.map(({ id }) => userLockKey(id)),
+    );
+    return found.map(shownCustomer);
+  },
+
+  async customer({ id }, context) {
+    const { database, guard } = context;
+    const access = await DeskAccess.of(context);
+    await guard.wait([userLockKey(id)]);
+
+    const customer = await access.requireCustomer(database, id);
+    const appointments = await latestOfCustomer(database, id);
+    const covered = appointments.filter(({ employeeId }) => access.covers(employeeId));
+    const getsMail = await readMailReach(access.roster, context);
+    return {
+      ...shownCustomer(customer),
+      is_blocked: customer.is_blocked === 1 || (await hasKeptBlock(database, customer)),
+      gets_mail: getsMail(customer),
+      visits: await shownVisits(database, covered, access.roster),
+    };
+  },
+
+  async saveCustomer(given, context) {
+    const { id } = given;
+    const access = await DeskAccess.of(context);
+
+    await context.guard.write([userLockKey(id)], (tx) => editCustomer(tx, id, given, access, context));
+  },
+
+  async blockCustomer({ id, cancel_upcoming: cancelsUpcoming }, context) {
+    const { guard } = context;
+    const { roster } = await DeskAccess.of(context);
+
+    const cancelled = await guard.write([userLockKey(id)], (tx) =>
+      blockCustomer(tx, id, cancelsUpcoming, context),
+    );
+    return { to_phone: await phoneCallsFor(cancelled, roster, context) };
+  },
+
+  unblockCustomer: ({ id }, { guard }) => guard.write([userLockKey(id)], (tx) => unblockCustomer(tx, id)),
+
+  eraseGuest: ({ id }, context) =>
+    context.guard.write([], async (tx) => {
+      if (!isGuest(id)) throw refusalError('has_account', id);
+      await requireCustomer(tx, id);
+      await eraseGuests(tx, [id], context);
+    }),
+} satisfies Partial<BookingHandlers>;
+
+const shownCustomer = (row: CustomerRow): Customer => ({ ...row, is_blocked: row.is_blocked === 1 });

@@ -1,0 +1,54 @@
+import { type MailSettings, newLinkToken, publicOriginOf } from '../../../mail/settings.ts';
+import { notFoundError } from '../../../responses.ts';
+import { fillAccountNames } from '../../actions/accounts.ts';
+import { type BookingHandlers, nowMsOf } from '../../actions/context.ts';
+import { fetchRoster } from '../../actions/roster.ts';
+import { serviceNamesOf } from '../../core/appointment.ts';
+import { calendarFile } from '../../mails/icalendar.ts';
+import { appointmentsInFeed } from '../../store/appointments.ts';
+import { deleteFeed, findFeedByToken, findFeedOf, storeFeed } from '../../store/barbers.ts';
+import { readSettings } from '../../store/catalog.ts';
+import { customersOf } from '../../store/customers.ts';
+
+const feedUrlOf = (settings: MailSettings, token: string): string =>
+  `${publicOriginOf(settings)}/booking/calendar.ics?token=${token}`;
+
+/** A barber's appointments, for a calendar app that subscribes to a secret address. */
+export const feedHandlers = {
+  async feedAddress({ id }, { database, config }) {
+    const feed = await findFeedOf(database, id);
+    return { url: feed === undefined ? null : feedUrlOf(config, feed.token) };
+  },
+
+  async renewFeed({ id }, { database, config }) {
+    const token = newLinkToken();
+    await storeFeed(database, id, token);
+    return { url: feedUrlOf(config, token) };
+  },
+
+  revokeFeed: ({ id }, { database }) => deleteFeed(database, id),
+
+  async feed({ token }, context) {
+    const { database, response } = context;
+    const feed = await findFeedByToken(database, token);
+    const barber = feed && (await fetchRoster(context)).staff.find(({ id }) => id === feed.employee_id);
+    if (barber === undefined || barber.has_left) throw notFoundError('Calendar');
+
+    await fillAccountNames(context);
+    const settings = await readSettings(database);
+    const appointments = await appointmentsInFeed(database, barber.id, nowMsOf(context));
+    const customers = await customersOf(database, appointments);
+
+    const entries = appointments.map((each) => ({
+      ...each,
+      summary: `${customers.get(each.customerId)?.name ?? 'A customer'}: ${serviceNamesOf(each)}`,
+      description: each.note,
+      status: each.state === 'requested' ? ('TENTATIVE' as const) : ('CONFIRMED' as const),
+    }));
+    response.header('cache-control', 'no-store');
+    return {
+      type: 'text/calendar; charset=utf-8',
+      body: await calendarFile(entries, { settings, name: `${settings.name}: ${barber.name}` }, context),
+    };
+  },
+} satisfies Partial<BookingHandlers>;

@@ -1,0 +1,86 @@
+import { userLockKey } from '../../../deletion/wire.ts';
+import { enforce, permissionDeniedError } from '../../../responses.ts';
+import { amendAppointment } from '../../actions/amend.ts';
+import { freeDays } from '../../actions/availability.ts';
+import { requestKeyOf } from '../../actions/book.ts';
+import { admitAtDesk, confirmAtDesk, placeAtDesk } from '../../actions/book-at-desk.ts';
+import { type BookingHandlers, nowMsOf } from '../../actions/context.ts';
+import { DeskAccess, requireCovered } from '../../actions/desk-access.ts';
+import { markAppointment } from '../../actions/mark.ts';
+import { moveAppointment } from '../../actions/move.ts';
+import { newOrder, orderToMove } from '../../core/orders.ts';
+import { checkMovable } from '../../core/transitions.ts';
+import { addAppointment } from '../../store/appointment-writes.ts';
+import { findByRequestKey } from '../../store/appointments.ts';
+import { readCatalog } from '../../store/catalog.ts';
+import { shownVisit } from '../../views.ts';
+
+/** The bookings that staff enter and change. */
+export const deskVisitHandlers = {
+  async deskTimes({ date, visit_id: visitId, ...choice }, context) {
+    const { database } = context;
+    const access = await DeskAccess.of(context);
+    if (!access.covers(choice.employee_id)) throw permissionDeniedError();
+
+    const catalog = await readCatalog(database, access.roster);
+    const order =
+      visitId === undefined
+        ? enforce(newOrder(catalog, choice))
+        : enforce(
+            orderToMove(catalog, await access.requireAppointment(database, visitId), choice.employee_id),
+          );
+    const nowMs = nowMsOf(context);
+    const settings = { ...order.settings, notice_minutes: 0, horizon_days: null };
+    const [day] = await freeDays(database, { ...order, settings, reusesTimeAtMs: nowMs }, date, 1, nowMs);
+    return day?.times ?? [];
+  },
+
+  async enter(input, context) {
+    const { customer, note } = input;
+    const access = await DeskAccess.of(context);
+    const requestKey = requestKeyOf(input, context.user.id);
+
+    return context.guard.write([userLockKey(input.employee_id)], async (tx) => {
+      const earlier = await findByRequestKey(tx, requestKey);
+      if (earlier !== undefined) return shownVisit(tx, earlier, access.roster);
+
+      const order = enforce(newOrder(await readCatalog(tx, access.roster), input));
+      const placement = await placeAtDesk(tx, order, input, access, context);
+      const added = await addAppointment(tx, {
+        ...placement,
+        customerId: await admitAtDesk(tx, input.customer_id, customer, access, context),
+        note,
+        requestKey,
+      });
+      return shownVisit(tx, await confirmAtDesk(tx, added, context), access.roster);
+    });
+  },
+
+  async move(input, context) {
+    const access = await DeskAccess.of(context);
+    await context.guard.write([userLockKey(input.employee_id)], async (tx) => {
+      const appointment = await requireCovered(tx, input.id, access, context);
+      enforce(checkMovable(appointment));
+      const order = enforce(
+        orderToMove(await readCatalog(tx, access.roster), appointment, input.employee_id),
+      );
+      await moveAppointment(tx, appointment, await placeAtDesk(tx, order, input, access, context), context);
+    });
+  },
+
+  async mark({ id, action, reason }, context) {
+    const access = await DeskAccess.of(context);
+    await context.guard.write([], async (tx) => {
+      const appointment = await requireCovered(tx, id, access, context);
+      return markAppointment(tx, appointment, action, reason, access, context);
+    });
+  },
+
+  async amend({ id, ...change }, context) {
+    const access = await DeskAccess.of(context);
+    await context.guard.write([], async (tx) => {
+      const appointment = await requireCovered(tx, id, access, context);
+      await amendAppointment(tx, appointment, change, await readCatalog(tx, access.roster), context);
+    });
+  },
+} satisfies Partial<BookingHandlers>;

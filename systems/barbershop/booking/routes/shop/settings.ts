@@ -1,0 +1,140 @@
+import type { Roster, StaffMember } from '../../../contracts/access.ts';
+import type { ChangeResult, Resolution } from '../../../contracts/shop.ts';
+import { userLockKey } from '../../../deletion/wire.ts';
+import { loadMessages } from '../../../languages/files.ts';
+import { mailIsOffError, sendMail } from '../../../mail/send.ts';
+import { mailDeliveryOf, newLinkToken, pageLink, publicOriginOf } from '../../../mail/settings.ts';
+import { notFoundError, permissionDeniedError, refusalError } from '../../../responses.ts';
+import { isOwner } from '../../../tokens.ts';
+import { fillAccountNames } from '../../actions/accounts.ts';
+import { applyShopChange, type ShopChange } from '../../actions/change-shop.ts';
+import { wakeWaitingList } from '../../actions/changes.ts';
+import { type BookingContext, type BookingHandlers, nowMsOf } from '../../actions/context.ts';
+import { fetchRoster } from '../../actions/roster.ts';
+import { saveSettings } from '../../actions/settings.ts';
+import { phoneCallsFor } from '../../mails/reach.ts';
+import { deleteFeed } from '../../store/barbers.ts';
+import { addBlock, deleteBlock } from '../../store/blocks.ts';
+import { deleteService, orderServices, readCatalog, storeService } from '../../store/catalog.ts';
+import type { BookingTransaction } from '../../store/database.ts';
+import { isUserErased } from '../../store/deletions.ts';
+import { removeHours, storeHours } from '../../store/hours.ts';
+import { readFace, readLetterhead } from '../../store/shop.ts';
+import { shownVisits } from '../../views.ts';
+
+/** The shop's settings, services, hours and closed times. */
+export const shopHandlers = {
+  async shop(_, context) {
+    const { database, config, guard } = context;
+    const roster = await fetchRoster(context);
+    const catalog = await guard.read(
+      () => readCatalog(database, roster),
+      ({ barbers }) => barbers.map(({ id }) => userLockKey(id)),
+    );
+    return {
+      ...catalog,
+      face: await readFace(database),
+      is_set_up: catalog.settings.isSetUp,
+      has_owner: roster.staff.some((member) => member.is_owner),
+      mode: roster.mode,
+      mail: mailDeliveryOf(config, roster.is_demo),
+      public_url: publicOriginOf(config),
+    };
+  },
+
+  saveSettings: ({ keep_ids, cancel_ids, cancel_reason, ...given }, context) =>
+    changeShop(context, { keep_ids, cancel_ids, cancel_reason }, (tx, roster) =>
+      saveSettings(tx, given, roster, context),
+    ),
+
+  saveService: ({ keep_ids, cancel_ids, cancel_reason, id, ...service }, context) =>
+    changeShop(context, { keep_ids, cancel_ids, cancel_reason }, (tx) => storeService(tx, id, service)),
+
+  orderServices: ({ ids }, { database }) => database.transaction().execute((tx) => orderServices(tx, ids)),
+
+  removeService: (input, context) => changeShop(context, input, (tx) => deleteService(tx, input.id)),
+
+  saveHours: ({ id, hours, ...resolution }, context) =>
+    changeShop(context, resolution, async (tx, roster) => {
+      if (requireMember(roster, id).has_left || (await isUserErased(tx, id))) throw notFoundError('Barber');
+      await storeHours(tx, id, hours, nowMsOf(context));
+    }),
+
+  // If authen fails here, the barber can no longer be booked, and a second attempt disables the account.
+  async depart({ id, ...resolution }, context) {
+    const member = requireMember(await fetchRoster(context), id);
+    const leave = async (tx: BookingTransaction): Promise<void> => {
+      await removeHours(tx, id, nowMsOf(context));
+      await deleteFeed(tx, id);
+    };
+    const result = await changeShop(context, resolution, leave, id);
+    if (result.is_saved && !member.is_owner) await context.authen.disableBarber({ id });
+    return result;
+  },
+
+  addBlock({ employee_id, starts_at, ends_at, reason, ...resolution }, context) {
+    if (!isOwner(context.user) && employee_id !== context.user.id) throw permissionDeniedError();
+    const row = {
+      employee_id,
+      starts_at_ms: Date.parse(starts_at),
+      ends_at_ms: Date.parse(ends_at),
+      reason,
+    };
+    if (row.ends_at_ms <= row.starts_at_ms) throw refusalError('ends_before_start');
+
+    return changeShop(context, resolution, async (tx, roster) => {
+      if (employee_id !== null) requireMember(roster, employee_id);
+      await addBlock(tx, row);
+    });
+  },
+
+  removeBlock: ({ id }, { database, user }) =>
+    database.transaction().execute(async (tx) => {
+      const removed = await deleteBlock(tx, id);
+      if (removed !== undefined && !isOwner(user) && removed.employee_id !== user.id)
+        throw permissionDeniedError();
+      await wakeWaitingList(tx);
+    }),
+
+  async testMail({ email }, context) {
+    const { database, config } = context;
+    if (mailDeliveryOf(config, (await fetchRoster(context)).is_demo) === 'off') throw mailIsOffError();
+
+    const shop = await readLetterhead(database);
+    const messages = await loadMessages(undefined, shop.settings);
+    const { t } = messages;
+    const mail = {
+      id: newLinkToken(),
+      shop,
+      messages,
+      to: email,
+      subject: t('Test mail'),
+      paragraphs: [t('Your shop can send mail. Its links lead to {url}', { url: publicOriginOf(config) })],
+      action: { label: t('Go to the shop'), url: pageLink(config, '/book') },
+    };
+    return { problem: (await sendMail(config, mail))?.text ?? null };
+  },
+} satisfies Partial<BookingHandlers>;
+
+function requireMember({ staff }: Roster, id: number): StaffMember {
+  const member = staff.find((each) => each.id === id);
+  if (member === undefined) throw notFoundError('Barber');
+  return member;
+}
+
+async function changeShop(
+  context: BookingContext,
+  resolution: Resolution,
+  change: ShopChange,
+  leavingId?: number,
+): Promise<ChangeResult> {
+  const roster = await fetchRoster(context);
+  const { isSaved, affected } = await applyShopChange(context, roster, resolution, change, leavingId);
+  if (!isSaved) await fillAccountNames(context);
+
+  return {
+    is_saved: isSaved,
+    collisions: isSaved ? [] : await shownVisits(context.database, affected, roster),
+    to_phone: await phoneCallsFor(affected, roster, context),
+  };
+}

@@ -1,0 +1,31 @@
+import type { Handlers } from 'holdfast/api';
+import type { BookingWithTransferApi } from '../../contracts/transfer.ts';
+import type { AuthenticatedCaller } from '../../tokens.ts';
+import type { BookingContext, BookingHandlers } from '../actions/context.ts';
+import { eraseFormerBarber } from '../actions/erase.ts';
+import { readFormerBarbers } from '../store/former-barbers.ts';
+import type { BookingTables } from '../store/schema.ts';
+
+type AllHandlers = Handlers<
+  typeof BookingWithTransferApi,
+  BookingContext,
+  BookingTables,
+  AuthenticatedCaller
+>;
+
+// These are loaded on first use, because they would add to an idle shop's memory.
+const importing = () => import('../transfer/import-file.ts');
+const exporting = () => import('../transfer/exports.ts');
+
+/** Moving a shop in and out. */
+export const transferHandlers: Omit<AllHandlers, keyof BookingHandlers> = {
+  previewImport: async (request, context) => (await importing()).importFile(request, context, 'preview'),
+  runImport: async (request, context) => (await importing()).importFile(request, context, 'store'),
+
+  exportCustomers: async ({ after }, context) => (await exporting()).exportCustomers(after, context),
+  exportAppointments: async (choice, context) => (await exporting()).exportAppointments(choice, context),
+  exportCustomer: async ({ id }, context) => (await exporting()).exportCustomer(id, context),
+
+  formerBarbers: (_, { database }) => readFormerBarbers(database),
+  forgetFormerBarber: ({ id }, { guard }) => guard.write([], (tx) => eraseFormerBarber(tx, id)),
+};
