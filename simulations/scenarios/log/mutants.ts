@@ -105,6 +105,14 @@ export const replicatedLogMutants: readonly ReplicatedLogMutant[] = [
     to: 'if (this.#reads.length === 0) return [];',
   },
   {
+    name: 'new-log-without-all',
+    bug: 'a majority of empty disks starts a new log, although it was told to wait for all members',
+    foundBy: 'any',
+    file: 'core/recovery.ts',
+    from: 'isNew ? this.#firstStartMs',
+    to: 'isNew ? limits.firstStartPatienceMs',
+  },
+  {
     name: 'floor-ignored',
     bug: 'a replica that has forgotten entries helps to elect one that never had them',
     foundBy: 'any',

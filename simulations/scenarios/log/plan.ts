@@ -1,5 +1,6 @@
 import type { LogBuffers } from 'holdfast/replicated-log';
 import type { Prng } from 'holdfast/std';
+import { type GroupFault, randomGroupFault } from './group-faults.ts';
 
 /** The parameters of one run. */
 export interface RaftScenarioParameters {
@@ -20,18 +21,25 @@ export interface RaftScenarioParameters {
    * the Raft paper. 0 disables it.
    */
   readonly leaderLifeMs: number;
+  /** See `ReplicaGroupFaults`. */
+  readonly groupFault: GroupFault | undefined;
 }
 
 export function randomRaftParameters(prng: Prng): RaftScenarioParameters {
   const leaderLifeMs = prng.chance(0.3) ? 2 + prng.below(60) : 0;
+  const groupFault = randomGroupFault(prng);
+  // With one entry in each slow flush, the clients' backlog would outlast the run.
+  const mayShrinkBuffers = groupFault !== 'slow-flushes';
   return {
     leaderLifeMs,
+    groupFault,
     size: prng.chance(0.25) ? 5 : 3,
     clients: 1 + prng.below(5),
     thinkMs: [20, 100, 500][prng.below(3)] ?? 100,
     readChance: [0, 0.3, 0.8][prng.below(3)] ?? 0.3,
     stayChance: prng.fraction() * 0.5,
-    buffers: prng.chance(0.6) || leaderLifeMs > 0 ? drawBuffers(prng, leaderLifeMs > 0) : {},
+    buffers:
+      (prng.chance(0.6) || leaderLifeMs > 0) && mayShrinkBuffers ? drawBuffers(prng, leaderLifeMs > 0) : {},
     changeEveryMs: prng.chance(0.25) ? 2_000 + prng.below(8_000) : 0,
   };
 }
@@ -52,6 +60,6 @@ function drawBuffers(prng: Prng, areTiny: boolean): Partial<LogBuffers> {
  */
 export function shortLivedLeaderParameters(prng: Prng): RaftScenarioParameters {
   const buffers = { batchBytesMax: 1, messagesInFlightMax: 1 };
-  const life = { leaderLifeMs: 5 + prng.below(30), changeEveryMs: 0 };
+  const life = { leaderLifeMs: 5 + prng.below(30), changeEveryMs: 0, groupFault: undefined };
   return { ...randomRaftParameters(prng), ...life, size: 3, thinkMs: 100, readChance: 0, buffers };
 }

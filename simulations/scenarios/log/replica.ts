@@ -7,10 +7,15 @@ import type {
   WatchApplied,
 } from 'holdfast/replicated-log';
 import type { SimulatedHost, Simulation } from 'holdfast/simulator';
+import { assert } from 'holdfast/std';
 import { AppendListStateMachine } from './machine.ts';
 import { RestoreLimit } from './restore-limit.ts';
 
-export const raftReplicaPort = 8111;
+const raftReplicaPort = 8111;
+
+export function raftMemberOf(id: number): Member {
+  return { id, address: `n${id}:${raftReplicaPort}` };
+}
 
 const folder = '/data';
 
@@ -25,15 +30,18 @@ export interface SimulatedRaftReplicaOptions {
   readonly open: typeof openReplicatedLog;
   readonly buffers: ReplicatedLogOptions['buffers'];
   readonly recallPatienceMs: number | undefined;
+  readonly firstStartPatienceMs: number | undefined;
   readonly applied: (id: number, ...what: Parameters<WatchApplied>) => void;
   readonly leads: (id: number, term: number) => void;
-  readonly losesMajority: () => void;
 }
 
 /** One replica of the log on its machine, across all its incarnations. */
 export class SimulatedRaftReplica {
   readonly id: number;
   readonly name: string;
+  readonly machine: SimulatedHost;
+  /** The members that it is given at its next start. */
+  configured: readonly Member[];
   readonly #options: SimulatedRaftReplicaOptions;
   readonly #restoreLimit = new RestoreLimit();
   #log: ReplicatedLog | undefined;
@@ -43,6 +51,8 @@ export class SimulatedRaftReplica {
     this.#options = options;
     this.id = options.id;
     this.name = options.machine.name;
+    this.machine = options.machine;
+    this.configured = options.members;
     options.machine.boot((host) => {
       this.#log = undefined;
       this.#run(host);
@@ -69,21 +79,23 @@ export class SimulatedRaftReplica {
   }
 
   #run(host: Host): void {
-    const { simulation, machine, id, members, open, buffers, applied, leads } = this.#options;
+    const { simulation, machine, id, open, buffers, applied, leads } = this.#options;
     const { name } = this;
     this.#list = new AppendListStateMachine();
     open(
       {
         host,
         id,
-        members,
+        members: this.configured,
         folder,
         machine: this.#list,
         segmentBytes: 32 * 1024,
         buffers,
         recallPatienceMs: this.#options.recallPatienceMs,
+        firstStartPatienceMs: this.#options.firstStartPatienceMs,
         fatal: (message) => {
           simulation.note(name, 'fatal', message);
+          assert(!message.includes('leader lacks entry'), 'no leader contradicts an applied entry');
           // Defer the crash, since crashing inside the host's own event would let the rest of that event run.
           simulation.after(0, () => machine.crash('process'));
           simulation.after(retryMs, () => {
@@ -93,8 +105,6 @@ export class SimulatedRaftReplica {
         observe: (event) => {
           if (event.type === 'committed' || event.type === 'progress') return;
           if (event.type === 'leader' && event.id === id) leads(id, event.term);
-          if (event.type === 'stepped-down' && event.why === 'no majority has been heard')
-            this.#options.losesMajority();
           simulation.note(name, event.type, JSON.stringify(event));
         },
         watch: (index, term, command) => applied(id, index, term, command),

@@ -2,15 +2,14 @@ import type { ReplicatedLog } from 'holdfast/replicated-log';
 import { openReplicatedLog } from 'holdfast/replicated-log';
 import { type Scenario, type Simulation, type Subject, swarm } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
-import { StatedLimitReached } from '../../stated-limit.ts';
 import { RaftInvariantChecks } from './checks.ts';
 import { ReplicatedListClient } from './client.ts';
 import { randomReplicatedLogFaults, replacedDiskFaults, slowNetworkFaultProfile } from './faults.ts';
+import { ReplicaGroupFaults } from './group-faults.ts';
 import { ReplicatedListHistory } from './history.ts';
 import { loadMutatedReplicatedLog, type ReplicatedLogMutant } from './mutants.ts';
 import { type RaftScenarioParameters, randomRaftParameters, shortLivedLeaderParameters } from './plan.ts';
-import { raftReplicaPort, SimulatedRaftReplica } from './replica.ts';
-import { SlowDiskLimit } from './slow-disk-limit.ts';
+import { raftMemberOf, SimulatedRaftReplica } from './replica.ts';
 
 /** Logs are compared only once per this many simulation events, because comparing them is slow. */
 const lookEvery = 200;
@@ -81,7 +80,7 @@ class LogSubject implements Subject {
   readonly #history = new ReplicatedListHistory();
   readonly #replicas: readonly SimulatedRaftReplica[];
   readonly #clients: readonly ReplicatedListClient[];
-  readonly #slowDiskLimit: SlowDiskLimit;
+  readonly #groupFaults: ReplicaGroupFaults;
   #events = 0;
   #isLoaded = true;
   #lacking: string | undefined = 'not looked at yet';
@@ -94,14 +93,15 @@ class LogSubject implements Subject {
   ) {
     this.#simulation = simulation;
     this.#plan = plan;
-    this.#slowDiskLimit = new SlowDiskLimit(simulation, convergenceMs);
     const { wipeChance, restoreChance, corruptEveryMs } = simulation.profile.schedule;
-    const isPlainRaft = [wipeChance, restoreChance, corruptEveryMs, plan.changeEveryMs].every(
+    const isIntact = [wipeChance, restoreChance, corruptEveryMs, plan.changeEveryMs].every(
       (rate) => rate === 0,
     );
+    const isWiped = plan.groupFault === 'wiped-majority';
+    const isPlainRaft = isIntact && !isWiped;
 
     const ids = Array.from({ length: plan.size }, (_, index) => index + 1);
-    const members = ids.map((id) => ({ id, address: `n${id}:${raftReplicaPort}` }));
+    const members = ids.map(raftMemberOf);
     this.#replicas = ids.map(
       (id) =>
         new SimulatedRaftReplica({
@@ -117,7 +117,7 @@ class LogSubject implements Subject {
             this.#checks.applied(by, index, term, command);
           },
           leads: (...who) => this.#onLeader(...who),
-          losesMajority: () => this.#slowDiskLimit.noteMajorityLost(),
+          firstStartPatienceMs: isWiped ? Number.POSITIVE_INFINITY : undefined,
         }),
     );
     const options = { simulation, plan, replicas: this.#replicas, history: this.#history };
@@ -126,6 +126,9 @@ class LogSubject implements Subject {
       (_, at) => new ReplicatedListClient(`c${at + 1}`, options),
     );
     if (plan.changeEveryMs > 0) this.#changeMembersRandomly();
+
+    this.#groupFaults = new ReplicaGroupFaults(simulation, this.#replicas);
+    this.#groupFaults.start(plan.groupFault, isIntact, raftMemberOf);
   }
 
   invariant(): string | undefined {
@@ -140,17 +143,13 @@ class LogSubject implements Subject {
 
   stopLoad(): void {
     this.#isLoaded = false;
-    this.#slowDiskLimit.noteHealed();
+    this.#groupFaults.stop();
     for (const client of this.#clients) client.stop();
   }
 
   unsettled(): string | undefined {
     if (this.#events % lookEvery === 0) this.#lacking = this.#look();
-    if (this.#lacking === undefined || !this.#slowDiskLimit.isReached) return this.#lacking;
-
-    const broken = this.verdict();
-    if (broken !== undefined) return broken;
-    throw new StatedLimitReached('the disks are too slow for a leader to keep its majority');
+    return this.#lacking;
   }
 
   verdict(): string | undefined {
@@ -218,6 +217,6 @@ class LogSubject implements Subject {
   }
 
   #addition(id: number): { readonly kind: 'add'; readonly id: number; readonly address: string } {
-    return { kind: 'add', id, address: `n${id}:${raftReplicaPort}` };
+    return { kind: 'add', ...raftMemberOf(id) };
   }
 }

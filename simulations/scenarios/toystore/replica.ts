@@ -55,6 +55,8 @@ export function orderClusterMemberById(id: number): Member {
 export class SimulatedOrderReplica {
   readonly id: number;
   readonly machine: SimulatedHost;
+  /** The members that it is given at its next start. */
+  configured: readonly Member[];
   readonly #simulation: Simulation;
   readonly #plan: ToystoreScenarioParameters;
   readonly #code: OrderServiceImplementation;
@@ -74,6 +76,7 @@ export class SimulatedOrderReplica {
     this.#code = code;
     this.#book = new code.OrderBook();
     this.id = id;
+    this.configured = orderClusterMembers(plan);
     this.machine = simulation.host(orderReplicaName(id));
     this.machine.boot((host) => {
       this.#log = undefined;
@@ -99,7 +102,7 @@ export class SimulatedOrderReplica {
       {
         host,
         id: this.id,
-        members: orderClusterMembers(this.#plan),
+        members: this.configured,
         folder: '/data',
         machine: book,
         segmentBytes: 32 * 1024,
@@ -107,9 +110,12 @@ export class SimulatedOrderReplica {
         // This scenario wipes disks and restores old copies, so a recovering replica must wait for every peer
         // that may remember its earlier votes and acknowledgements.
         recallPatienceMs: Number.POSITIVE_INFINITY,
+        // This is the setting of `holdfast up`.
+        firstStartPatienceMs: Number.POSITIVE_INFINITY,
         onStatus: (status) => replica?.onStatus(status),
         fatal: (message) => {
           this.#simulation.note(name, 'fatal', message);
+          if (message.includes('leader lacks entry')) this.problem ??= `${name}: ${message}`;
           // Defer the crash, since crashing inside the host's own event would let the rest of that event run.
           this.#simulation.after(0, () => this.machine.crash('process'));
           this.#simulation.after(retryMs, () => {

@@ -1,6 +1,7 @@
 import type { ReplicatedLog } from 'holdfast/replicated-log';
 import type { DiskImage, SimulatedHost, Simulation } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
+import { ReplicaGroupFaults, randomGroupFault } from '../log/group-faults.ts';
 import { orderClusterMemberById, type SimulatedOrderReplica } from './replica.ts';
 
 const leaderPauseMs = 30_000;
@@ -10,6 +11,7 @@ const imageEveryMs = 500;
 export class ToystoreFaultInjector {
   readonly #simulation: Simulation;
   readonly #replicas: readonly SimulatedOrderReplica[];
+  readonly #groupFaults: ReplicaGroupFaults;
   #isOver = false;
   /** A host that stays paused after the customers' load has ended. */
   #paused: SimulatedHost | undefined;
@@ -18,15 +20,23 @@ export class ToystoreFaultInjector {
     this.#simulation = simulation;
     this.#replicas = replicas;
     const { prng } = simulation;
-    if (prng.chance(0.3)) this.#damageDisks();
+    const damagesDisks = prng.chance(0.3);
+    if (damagesDisks) this.#damageDisks();
     if (prng.chance(0.15)) simulation.after(prng.below(10_000), () => this.#pauseLeader());
     if (prng.chance(0.25)) simulation.after(prng.below(8_000), () => this.#cutOff(catalog));
     if (replicas.length > 3) this.#changeMembers(1_000 + prng.below(3_000));
+
+    const isIntact = !damagesDisks && replicas.length <= 3;
+    this.#groupFaults = new ReplicaGroupFaults(simulation, replicas);
+    this.#groupFaults.start(randomGroupFault(prng), isIntact, orderClusterMemberById);
   }
 
   /** Injects no new faults, but lets current pauses run to their end. */
   stop(): void {
     this.#isOver = true;
+    this.#groupFaults.stop();
+    // With small batches and slow flushes, the backlog of orders could outlast the run.
+    for (const { machine } of this.#replicas) if (machine.up) machine.faults.healAll();
     // The simulation now resumes all hosts, so pause this one again until its time is up.
     this.#simulation.after(0, () => this.#paused?.pause());
   }

@@ -23,6 +23,8 @@ export const limits = {
   candidaciesAtOnce: 2,
   /** The maximum number of times that the election timeout is doubled after failed elections. */
   candidacyDoublingsMax: 4,
+  /** A candidate gives its voters time for their flushes, assuming that one takes at most this long. */
+  voteFlushMsMax: 2_000,
 
   /** Leadership is transferred to a voter with a higher id once it has kept up for this long. */
   steadyMs: 3_000,
@@ -61,6 +63,9 @@ export const limits = {
   promisesHeardMin: 20,
   /** A peer's count of durable votes and entries is persisted after this delay. */
   marksDelayMs: 100,
+
+  /** A replica without a leader asks its peers at this interval whether it is still a member. */
+  inquiryEveryMs: 1_000,
 
   /** Interval of progress reports to the observer. */
   progressEveryMs: 1_000,
@@ -105,6 +110,8 @@ export const limits = {
   snapshotStallMs: 10_000,
   membersMax: 15,
   memberIdMax: 65_000,
+  /** The id of a log is a random number from 1 to this. */
+  logIdMax: 2 ** 48,
 } as const;
 
 /** @internal Sizes that a simulation reduces, so that rare paths are taken often. */

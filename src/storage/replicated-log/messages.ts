@@ -1,5 +1,6 @@
 import { ByteReader, ByteWriter, MalformedBytes } from '../../foundation/std/index.ts';
 import type { LogEntry, LogPosition, Seat } from './core/entry.ts';
+import type { AnnouncedIdentity } from './core/identity.ts';
 import { readMembership, readRaftEntries, writeMembership } from './wire.ts';
 
 /**
@@ -73,6 +74,21 @@ export const raftMessageKinds = {
   recall: 9,
   recalled: 10,
 } as const;
+
+/**
+ * An identity is announced as a heartbeat response of term 0, which earlier releases ignore. Its round is 1
+ * for a log without an id, and otherwise twice the id, plus 1 if the sender is bound to it.
+ */
+export function announcementRoundOf({ logId, isBound }: AnnouncedIdentity): number {
+  return logId === undefined ? 1 : 2 * logId + Number(isBound);
+}
+
+/** Returns the identity that a message announces, if it is such an announcement. */
+export function identityAnnouncedBy(message: RaftMessage): AnnouncedIdentity | undefined {
+  if (message.kind !== 'heard' || message.term !== 0 || message.round === 0) return undefined;
+  if (message.round === 1) return { logId: undefined, isBound: false };
+  return { logId: Math.floor(message.round / 2), isBound: message.round % 2 === 1 };
+}
 
 /** The kind of stream that carries a snapshot. */
 export const snapshotStreamKind = 1;

@@ -1,7 +1,7 @@
 import { ByteReader, ByteWriter, MalformedBytes } from '../../foundation/std/index.ts';
 import type { TermAndVote } from './core/ballot.ts';
 import type { LogEntry, LogPosition, Seat } from './core/entry.ts';
-import { readMembership, readRaftEntries, wireVersion, writeMembership } from './wire.ts';
+import { readLogId, readMembership, readRaftEntries, wireVersion, writeMembership } from './wire.ts';
 
 /**
  * The contents of a replica's journal: records, and snapshots that begin with a header. A record of entries
@@ -12,6 +12,8 @@ export type RaftJournalRecord =
   | { readonly kind: 'owner'; readonly id: number }
   | { readonly kind: 'ballot'; readonly ballot: TermAndVote }
   | { readonly kind: 'entries'; readonly first: number; readonly entries: readonly LogEntry[] }
+  /** The replica has learnt that the entry with this id is committed. */
+  | { readonly kind: 'bound'; readonly logId: number }
   | { readonly kind: 'marks'; readonly marks: ReadonlyMap<number, number> };
 
 export interface RaftSnapshotHeader {
@@ -24,6 +26,8 @@ export interface RaftSnapshotHeader {
   readonly base: LogPosition;
   /** The membership at `base`. */
   readonly seats: readonly Seat[];
+  /** The id to which the replica is bound. */
+  readonly logId?: number | undefined;
 }
 
 /**
@@ -36,8 +40,11 @@ export type SnapshotChunk =
   | { readonly kind: 'requests'; readonly bytes: Uint8Array }
   | { readonly kind: 'entries'; readonly entries: readonly LogEntry[] };
 
-const kinds = { owner: 1, ballot: 2, entries: 3, marks: 4 } as const;
+const kinds = { owner: 1, ballot: 2, entries: 3, marks: 4, bound: 5 } as const;
 const chunkKinds = { head: 1, state: 2, requests: 3, entries: 4 } as const;
+
+/** The version of a snapshot header that ends with the log's id. One without an id keeps `wireVersion`. */
+const boundHeadVersion = 2;
 
 const writer = new ByteWriter(64 * 1024);
 
@@ -54,6 +61,9 @@ export function encodeRaftJournalRecord(record: RaftJournalRecord): Uint8Array {
     case 'entries':
       writer.varint(record.first);
       for (const { encoded } of record.entries) writer.bytes(encoded);
+      break;
+    case 'bound':
+      writer.varint(record.logId);
       break;
     case 'marks':
       writeMarks(record.marks);
@@ -80,6 +90,8 @@ function readRecord(reader: ByteReader): RaftJournalRecord {
       return { kind: 'ballot', ballot: readBallot(reader) };
     case kinds.entries:
       return { kind: 'entries', first: reader.varint(), entries: readRaftEntries(reader) };
+    case kinds.bound:
+      return { kind: 'bound', logId: readLogId(reader) };
     case kinds.marks:
       return { kind: 'marks', marks: readMarks(reader) };
     default:
@@ -125,8 +137,8 @@ export function decodeRaftSnapshotChunk(bytes: Uint8Array): SnapshotChunk {
   }
 }
 
-function writeHead({ id, ballot, mark, marks, base, seats }: RaftSnapshotHeader): void {
-  writer.varint(wireVersion);
+function writeHead({ id, ballot, mark, marks, base, seats, logId }: RaftSnapshotHeader): void {
+  writer.varint(logId === undefined ? wireVersion : boundHeadVersion);
   writer.varint(id);
   writeBallot(ballot);
   writer.varint(mark);
@@ -134,10 +146,14 @@ function writeHead({ id, ballot, mark, marks, base, seats }: RaftSnapshotHeader)
   writer.varint(base.term);
   writer.varint(base.index);
   writeMembership(writer, seats);
+  if (logId !== undefined) writer.varint(logId);
 }
 
 function readHead(reader: ByteReader): RaftSnapshotHeader {
-  checkVersion(reader.varint());
+  const version = reader.varint();
+  const isBound = version === boundHeadVersion;
+  if (!isBound) checkVersion(version);
+
   return {
     id: reader.varint(),
     ballot: readBallot(reader),
@@ -145,6 +161,7 @@ function readHead(reader: ByteReader): RaftSnapshotHeader {
     marks: readMarks(reader),
     base: { term: reader.varint(), index: reader.varint() },
     seats: readMembership(reader),
+    ...(isBound && { logId: readLogId(reader) }),
   };
 }
 

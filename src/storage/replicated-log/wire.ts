@@ -5,12 +5,13 @@ import { limits } from './limits.ts';
 /**
  * The encoding of entries, shared by the journal and by messages so that each entry is encoded once. An entry
  * starts with `kind term`. A command continues with `request length command`, and a membership entry with
- * `count (id address isVoter)*`. Numbers are LEB128, and strings are UTF-8 with their length. This is version
- * 1; a change needs a new version and a way to read the old one.
+ * `count (id address isVoter)*`. The entry that proposes the log's id is a membership entry followed by that
+ * id. Numbers are LEB128, and strings are UTF-8 with their length. This is version 1; a change needs a new
+ * kind or version, and a way to read the old one.
  */
 export const wireVersion = 1;
 
-const kinds = { empty: 1, command: 2, members: 3 } as const;
+const kinds = { empty: 1, command: 2, members: 3, identity: 4 } as const;
 
 /**
  * Entries live as long as the log keeps them, so they use a dedicated writer whose buffers hold no
@@ -42,6 +43,20 @@ export function membershipRaftEntry(term: number, seats: readonly Seat[]): LogEn
   return { kind: 'members', term, seats, encoded: writer.take() };
 }
 
+export function identityRaftEntry(term: number, seats: readonly Seat[], logId: number): LogEntry {
+  writer.u8(kinds.identity);
+  writer.varint(term);
+  writeMembership(writer, seats);
+  writer.varint(logId);
+  return { kind: 'members', term, seats, logId, encoded: writer.take() };
+}
+
+export function readLogId(reader: ByteReader): number {
+  const logId = reader.varint();
+  if (logId < 1 || logId > limits.logIdMax) throw new MalformedBytes(`${logId} is not the id of a log.`);
+  return logId;
+}
+
 /** The returned entry shares memory with the reader's bytes. */
 export function readRaftEntry(reader: ByteReader): LogEntry {
   const start = reader.position;
@@ -59,6 +74,11 @@ export function readRaftEntry(reader: ByteReader): LogEntry {
     case kinds.members: {
       const seats = readMembership(reader);
       return { kind: 'members', term, seats, encoded: reader.since(start) };
+    }
+    case kinds.identity: {
+      const seats = readMembership(reader);
+      const logId = readLogId(reader);
+      return { kind: 'members', term, seats, logId, encoded: reader.since(start) };
     }
     default:
       throw new MalformedBytes(`There is no kind ${kind} of entry.`);

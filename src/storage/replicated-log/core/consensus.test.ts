@@ -35,7 +35,7 @@ describe('a term', () => {
     network.propose('r5', 'x');
     network.propose('r5', 'y');
     network.settle();
-    expect(formatRaftLogShorthand(network.replica('r1').state.log)).toBe('1 1x 1y');
+    expect(formatRaftLogShorthand(network.replica('r1').state.log)).toBe('1M 1x 1y');
     network.crash('r5');
     // r1 wins the pre-vote and becomes a candidate in term 2, but its vote requests are lost.
     network.stand('r1');

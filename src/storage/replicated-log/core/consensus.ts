@@ -166,7 +166,7 @@ export class RaftRoleMachine {
       case 'heartbeat':
         this.#onLeaderContact(from);
         this.#advance(message.commit);
-        outbox.promise(from, { kind: 'heard', term: message.term, round: message.round });
+        this.#answerHeartbeat(from, message.round);
         break;
       case 'timeout-now':
         this.#campaign('handover');
@@ -182,7 +182,13 @@ export class RaftRoleMachine {
     if (term < state.term || this.#isSaving) return false;
     if (term > state.term) this.follow(term, 'another has a later term');
     this.#onLeaderContact(from);
+    if (head.base.index <= state.everApplied && state.log.contradicts(head.base)) {
+      outbox.push({ type: 'diverged', index: head.base.index });
+      return false;
+    }
     if (head.base.index <= applied.index) return false;
+
+    this.#dropConflictingId(head.logId);
     if (state.log.termAt(head.base.index) === head.base.term) {
       // The log already has the snapshot's entries, and perhaps later ones that were acknowledged (Raft, 7).
       this.#verified = Math.max(this.#verified, head.base.index);
@@ -190,7 +196,7 @@ export class RaftRoleMachine {
       return false;
     }
     applied.restore(head.base.index, chunks);
-    state.reset(head.base, head.seats);
+    state.reset(head.base, head.seats, head.logId);
     this.#verified = head.base.index;
     this.#isSaving = true;
     outbox.push({ type: 'save-snapshot' });
@@ -234,6 +240,9 @@ export class RaftRoleMachine {
     if (isGranted) {
       if (state.ballot.vote === undefined) state.vote({ term, vote: from.id });
       election.postpone(outbox.nowMs);
+      state.whenDurable(() => {
+        if (this.#role === 'follower' && state.term === term) election.postpone(outbox.nowMs);
+      });
     }
     outbox.promise(from, { kind: 'vote', term: state.term, isPreVote, isGranted });
   }
@@ -245,10 +254,17 @@ export class RaftRoleMachine {
   }
 
   #onAppend(from: Member, append: AppendEntriesMessage): void {
-    const { state, applied, outbox } = this.#options;
+    const { state, peers, outbox } = this.#options;
     this.#onLeaderContact(from);
     if (this.#isSaving) return;
-    const taken = handleAppendEntries(state, applied.index, append);
+
+    this.#dropConflictingId(peers.logIdOf(from.address));
+    const taken = handleAppendEntries(state, state.everApplied, append);
+    if ('divergedAt' in taken) {
+      outbox.push({ type: 'diverged', index: taken.divergedAt });
+      return;
+    }
+
     const { term } = append;
     if ('hint' in taken) {
       const { index } = append.previous;
@@ -258,6 +274,29 @@ export class RaftRoleMachine {
     this.#verified = Math.max(this.#verified, taken.match);
     this.#advance(append.commit);
     outbox.promise(from, { kind: 'appended', term, match: taken.match });
+  }
+
+  /** An uncommitted id that is not the leader's is a conflict, even if the terms are equal. */
+  #dropConflictingId(leaderLogId: number | undefined): void {
+    const { state } = this.#options;
+    const index = state.identity.conflictWith(leaderLogId);
+    if (index === undefined) return;
+
+    state.truncate(index);
+    this.#verified = Math.min(this.#verified, index - 1);
+  }
+
+  /**
+   * The response vouches only for the term, so it does not wait for entries on a slow disk. A disk that is
+   * full or has stopped does hold it back, so that a leader which can commit nothing steps down.
+   */
+  #answerHeartbeat(leader: Member, round: number): void {
+    const { state, outbox } = this.#options;
+    const response = { kind: 'heard', term: state.term, round } as const;
+    const isDiskStuck = this.isDiskFull || state.waiting >= limits.promisesMax;
+
+    if (state.isBallotDurable && !isDiskStuck) outbox.send(leader.address, response);
+    else outbox.promise(leader, response);
   }
 
   #onLeaderContact(from: Member): void {
@@ -282,6 +321,9 @@ export class RaftRoleMachine {
     election.postpone(outbox.nowMs);
     const isAble = this.#mayLead() && election.isUpToDate(state.log.last, floor());
     if (this.#lead !== undefined || !isAble || this.#isSaving || this.isDiskFull) return;
+    // The last election has not failed while this replica's vote in it waits for the disk.
+    if (!state.isBallotDurable) return;
+
     this.#role = 'candidate';
     this.#leader = undefined;
     this.#isPreVote = cause !== 'handover';
@@ -311,8 +353,14 @@ export class RaftRoleMachine {
     for (const seat of state.membership.voters) if (seat.id !== state.id) outbox.promise(seat, request);
     // The candidate's own vote counts once it is durable.
     const { term } = state;
+    const sinceMs = outbox.nowMs;
     state.whenDurable(() => {
-      if (this.#role === 'candidate' && state.term === term) this.#countVotes(isHandover);
+      if (this.#role !== 'candidate' || state.term !== term) return;
+
+      // A voter needs up to two flushes, which probably take as long as this one did.
+      const flushMs = Math.min(outbox.nowMs - sinceMs, limits.voteFlushMsMax);
+      if (flushMs > 0) election.postpone(outbox.nowMs + 2 * flushMs);
+      this.#countVotes(isHandover);
     });
   }
 

@@ -22,7 +22,7 @@ export interface Seat extends Member {
 /**
  * One log entry. `command`: for the state machine. `members`: the membership from here on, which applies as
  * soon as it is in a log, committed or not (thesis, 4.1). `empty`: a new leader's first entry, which commits
- * its predecessors' entries (Raft, 5.4.2).
+ * its predecessors' entries (Raft, 5.4.2). One `members` entry also proposes the log's id; see `identity.ts`.
  */
 export type LogEntry = {
   readonly term: number;
@@ -30,7 +30,7 @@ export type LogEntry = {
   readonly encoded: Uint8Array;
 } & (
   | { readonly kind: 'command'; readonly request: string; readonly commandBytes: number }
-  | { readonly kind: 'members'; readonly seats: readonly Seat[] }
+  | { readonly kind: 'members'; readonly seats: readonly Seat[]; readonly logId?: number }
   | { readonly kind: 'empty' }
 );
 

@@ -90,6 +90,11 @@ export type ReplicaEffect =
    * entries. The driver confirms with `doubt-noted`.
    */
   | { readonly type: 'note-doubt' }
+  /**
+   * The leader contradicts the applied entry at `index`. The driver must stop the replica, and keep its
+   * journal in a side folder.
+   */
+  | { readonly type: 'diverged'; readonly index: number }
   /** Recovery is complete, so the recovery marker can be removed. */
   | { readonly type: 'clear-doubt' }
   | {

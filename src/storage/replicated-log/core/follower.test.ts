@@ -61,14 +61,19 @@ describe('a follower', () => {
     expect(take('0/0', '1')).toEqual({ match: 1 });
   });
 
-  it("throws when the leader's log conflicts with its snapshot", () => {
-    const { state, take } = follower('1 4 4');
-    state.log.dropUntil(2);
-    expect(() => take('0/0', '1 1 1 1')).toThrow('what a snapshot covers is the same in every log');
+  it.each([
+    ['at its last entry', '0/0', '1 1 1 1', 3],
+    ['in an entry of a later term', '0/0', '1 5', 2],
+    ['before the entries', '5/2', '', 2],
+  ])('reports a conflict with its snapshot %s', (_where, behind, entries, divergedAt) => {
+    const { state, take } = follower('1 4 4 4');
+    state.log.dropUntil(3);
+    expect(take(behind, entries)).toEqual({ divergedAt });
   });
 
-  it('throws rather than truncate a committed entry', () => {
-    const { take } = follower('1 1 2');
-    expect(() => take('1/1', '3', 2)).toThrow('nothing that is committed is cut off');
+  it('reports a conflict with a committed entry, and keeps the entry', () => {
+    const { state, take } = follower('1 1 2');
+    expect(take('1/1', '3', 2)).toEqual({ divergedAt: 2 });
+    expect(formatRaftLogShorthand(state.log)).toBe('1 1 2');
   });
 });

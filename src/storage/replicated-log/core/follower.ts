@@ -1,8 +1,14 @@
-import { assert } from '../../../foundation/std/index.ts';
 import type { RaftMessage } from '../messages.ts';
+import type { LogPosition } from './entry.ts';
 import type { RaftPersistentState } from './persistent-state.ts';
 
 export type AppendEntriesMessage = Extract<RaftMessage, { kind: 'append' }>;
+
+type AppendOutcome =
+  | { readonly match: number }
+  | { readonly hint: LogPosition }
+  /** The leader contradicts the committed entry at this index, so other disks have lost it. */
+  | { readonly divergedAt: number };
 
 /**
  * Makes the local log match the leader's (Raft, 5.3). Entries are accepted only after one that matches the
@@ -13,8 +19,11 @@ export function handleAppendEntries(
   state: RaftPersistentState,
   commit: number,
   { previous, entries }: AppendEntriesMessage,
-): { readonly match: number } | { readonly hint: { readonly term: number; readonly index: number } } {
+): AppendOutcome {
   const { log } = state;
+  const committed = Math.max(commit, log.base.index);
+  if (previous.index <= committed && log.contradicts(previous)) return { divergedAt: previous.index };
+
   // Entries covered by a snapshot were committed, so they are the same on all replicas.
   if (previous.index >= log.base.index && log.termAt(previous.index) !== previous.term) {
     return { hint: log.lastUpTo(previous.term, previous.index) };
@@ -22,14 +31,10 @@ export function handleAppendEntries(
   let index = previous.index;
   for (const entry of entries) {
     index++;
+    if (index <= committed && log.contradicts({ term: entry.term, index })) return { divergedAt: index };
     if (index < log.base.index || log.termAt(index) === entry.term) continue;
-    // A conflict with a snapshot means that the peers started a new log without this replica. The two logs
-    // must not be merged.
-    assert(index > log.base.index, 'what a snapshot covers is the same in every log');
-    if (index <= log.lastIndex) {
-      assert(index > commit, 'nothing that is committed is cut off');
-      state.truncate(index);
-    }
+
+    if (index <= log.lastIndex) state.truncate(index);
     state.add(entry);
   }
   state.write();

@@ -3,16 +3,13 @@ import type { RaftMessage } from '../messages.ts';
 import type { AppliedStateMachine } from './applied-state.ts';
 import type { Member } from './entry.ts';
 import type { Change, RaftProposal, RequestCorrelationHandle } from './events.ts';
+import { dueIdentityEntry, type FoundingOptions, firstEntryOfTerm } from './founding.ts';
 import { LeaderReplication } from './leadership.ts';
 import { LeadershipTransfer } from './leadership-transfer.ts';
-import type { ReplicaEffectBuffer } from './outbox.ts';
-import type { RaftPersistentState } from './persistent-state.ts';
 import { MembershipChanger } from './reconfiguration.ts';
 
-export interface RaftLeaderRoleOptions {
-  readonly state: RaftPersistentState;
+export interface RaftLeaderRoleOptions extends FoundingOptions {
   readonly applied: AppliedStateMachine;
-  readonly outbox: ReplicaEffectBuffer;
   readonly buffers: LogBuffers;
 }
 
@@ -30,7 +27,7 @@ export class RaftLeaderRole {
     const { state, outbox } = options;
     this.#options = options;
     this.#refusing = refusing;
-    this.#leadership = new LeaderReplication(options);
+    this.#leadership = new LeaderReplication(options, firstEntryOfTerm(options));
     this.#handover = new LeadershipTransfer(this.#leadership, outbox);
     this.#reconfiguration = new MembershipChanger(state, this.#leadership, outbox);
     this.#heartbeatAtMs = outbox.nowMs;
@@ -150,6 +147,7 @@ export class RaftLeaderRole {
     }
     const seatsAt = state.membership.index;
     this.#reconfiguration.settle(applied.index);
+    this.#proposeIdWhenDue();
     if (state.membership.index > seatsAt) this.flush();
     this.#handover.settle();
     return state.membership.isVoter(state.id) || applied.index < state.membership.index;
@@ -166,5 +164,14 @@ export class RaftLeaderRole {
       outbox.push({ type: 'answer', requester, answer: notLeader });
     for (const requester of reads) outbox.push({ type: 'read-answer', requester, answer: 'not-leader' });
     this.#reconfiguration.leave();
+  }
+
+  /** The entry repeats the members, so it waits until no change of them is in progress. */
+  #proposeIdWhenDue(): void {
+    const { state, applied } = this.#options;
+    if (applied.index < state.membership.index || !state.membership.isVoter(state.id)) return;
+
+    const entry = dueIdentityEntry(this.#options);
+    if (entry !== undefined) state.add(entry);
   }
 }

@@ -1,6 +1,6 @@
 import { type LogBuffers, limits } from '../limits.ts';
-import { commandRaftEntry, membershipRaftEntry, noOpRaftEntry } from '../wire.ts';
-import type { Member, Seat } from './entry.ts';
+import { commandRaftEntry, membershipRaftEntry } from '../wire.ts';
+import type { LogEntry, Member, Seat } from './entry.ts';
 import type { RaftProposal, RequestCorrelationHandle } from './events.ts';
 import type { ReplicaEffectBuffer } from './outbox.ts';
 import type { RaftPersistentState } from './persistent-state.ts';
@@ -40,11 +40,11 @@ export class LeaderReplication {
   #round = 0;
   #isRoundDue = false;
 
-  constructor(options: LeaderReplicationOptions) {
+  constructor(options: LeaderReplicationOptions, firstEntry: LogEntry) {
     const { state } = options;
     this.#options = options;
     this.term = state.term;
-    state.add(noOpRaftEntry(this.term));
+    state.add(firstEntry);
     this.#first = state.log.lastIndex;
     this.#trackMembers();
   }

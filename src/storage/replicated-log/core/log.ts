@@ -43,6 +43,13 @@ export class InMemoryLog {
     return this.entryAt(index)?.term;
   }
 
+  /** Whether this log is known to have, or to have compacted, another entry than the one at `position`. */
+  contradicts({ term, index }: LogPosition): boolean {
+    // Terms never fall, so no compacted entry has a later term than the base.
+    if (index < this.#base.index) return term > this.#base.term;
+    return index <= this.lastIndex && this.termAt(index) !== term;
+  }
+
   entryAt(index: number): LogEntry | undefined {
     return index <= this.#base.index
       ? undefined

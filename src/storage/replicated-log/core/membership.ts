@@ -28,6 +28,11 @@ export class RaftMembership {
     return this.#latest.index;
   }
 
+  /** Whether the members come from the log. Until then they are those of the configuration. */
+  get isStored(): boolean {
+    return this.index > 0;
+  }
+
   get voters(): readonly Seat[] {
     return this.seats.filter(({ isVoter }) => isVoter);
   }

@@ -1,6 +1,6 @@
 import { must } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
-import { encodeRaftMessage, type RaftMessage, raftMessageKinds } from '../messages.ts';
+import { announcementRoundOf, encodeRaftMessage, type RaftMessage, raftMessageKinds } from '../messages.ts';
 import type { Member } from './entry.ts';
 import type { ReplicaEffect, Report } from './events.ts';
 import type { RaftPersistentState } from './persistent-state.ts';
@@ -12,6 +12,8 @@ export class ReplicaEffectBuffer {
   readonly linked = new Set<string>();
   /** The connected peers to which `announceMark` has sent its message. */
   readonly #announced = new Set<string>();
+  /** The last identity that each connected peer was told, as `announcementRoundOf` encodes it. */
+  readonly #toldIdentities = new Map<string, number>();
   #effects: ReplicaEffect[] = [];
   #state: RaftPersistentState | undefined;
 
@@ -40,9 +42,15 @@ export class ReplicaEffectBuffer {
     this.#effects.push({ type: 'report', report });
   }
 
+  link(address: string): void {
+    this.linked.add(address);
+    this.announceIdentity(address);
+  }
+
   unlink(address: string): void {
     this.linked.delete(address);
     this.#announced.delete(address);
+    this.#toldIdentities.delete(address);
   }
 
   /**
@@ -58,8 +66,21 @@ export class ReplicaEffectBuffer {
     }
   }
 
+  /** Tells a peer the identity of this log, unless it knows the current one. */
+  announceIdentity(to: string): void {
+    const { id, identity } = must(this.#state, 'whose outbox this is');
+    const round = announcementRoundOf(identity);
+    if (this.#toldIdentities.get(to) === round) return;
+    this.#toldIdentities.set(to, round);
+
+    // The header has no mark, because a peer of another log must not remember this replica.
+    const payload = encodeRaftMessage({ kind: 'heard', term: 0, round }, { id, mark: 0 });
+    this.#effects.push({ type: 'send', to, kind: raftMessageKinds.heard, payload });
+  }
+
   send(to: string, message: RaftMessage): void {
     if (!this.linked.has(to)) return;
+    if (this.#toldIdentities.has(to)) this.announceIdentity(to);
     const payload = encodeRaftMessage(message, must(this.#state, 'whose outbox this is'));
     this.#effects.push({ type: 'send', to, kind: raftMessageKinds[message.kind], payload });
   }

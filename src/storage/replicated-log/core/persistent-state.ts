@@ -2,9 +2,16 @@ import { MalformedBytes, must } from '../../../foundation/std/index.ts';
 import { encodeRaftJournalRecord, type RaftJournalRecord, type RaftSnapshotHeader } from '../records.ts';
 import type { TermAndVote } from './ballot.ts';
 import type { LogEntry, LogPosition, Seat } from './entry.ts';
+import { LogIdentity } from './identity.ts';
 import { InMemoryLog } from './log.ts';
 import { PeerDurableWriteCounts } from './marks.ts';
 import { RaftMembership } from './membership.ts';
+
+/**
+ * The applied index is stored among the marks, under an id that no member has. So it costs no write of its
+ * own under load, and earlier releases can read the record.
+ */
+const appliedMarkId = 0;
 
 export interface RaftPersistentStateOptions {
   readonly id: number;
@@ -23,6 +30,7 @@ export class RaftPersistentState {
   readonly id: number;
   readonly log = new InMemoryLog();
   readonly membership: RaftMembership;
+  readonly identity = new LogIdentity();
   marks = new PeerDurableWriteCounts();
   readonly #options: RaftPersistentStateOptions;
   #ballot: TermAndVote = { term: 0, vote: undefined };
@@ -36,6 +44,8 @@ export class RaftPersistentState {
   #waiting: { readonly records: number; readonly run: () => void }[] = [];
   /** Records that have become durable since the start. */
   #durable = 0;
+  /** The value of `#durable` at which the current term and vote are durable. */
+  #ballotRecords = 0;
 
   constructor(options: RaftPersistentStateOptions) {
     this.id = options.id;
@@ -78,6 +88,25 @@ export class RaftPersistentState {
     return this.#inFlight.length === 0;
   }
 
+  get isBallotDurable(): boolean {
+    return this.#durable >= this.#ballotRecords;
+  }
+
+  /** The highest index that this replica is known to have applied, also before a restart. */
+  get everApplied(): number {
+    return this.marks.of(appliedMarkId);
+  }
+
+  /** Remembers that the entries up to `index` are committed, and binds to an id that they propose. */
+  noteApplied(index: number): void {
+    this.marks.hear(appliedMarkId, index);
+
+    const { isBound, proposal } = this.identity;
+    if (isBound || proposal === undefined || proposal.index > index) return;
+    this.identity.boundId = proposal.logId;
+    this.#append({ kind: 'bound', logId: proposal.logId });
+  }
+
   /** Marks the journal as belonging to a replica. */
   begin(): void {
     if (this.#owner !== undefined) return;
@@ -88,6 +117,7 @@ export class RaftPersistentState {
   vote(ballot: TermAndVote): void {
     this.#ballot = ballot;
     this.#append({ kind: 'ballot', ballot });
+    this.#ballotRecords = this.#durable + this.#inFlight.length;
   }
 
   /**
@@ -103,13 +133,18 @@ export class RaftPersistentState {
   /** Puts an entry at the end of the log; it is written with the next `write`. */
   add(entry: LogEntry): void {
     this.log.append(entry);
-    if (entry.kind === 'members') this.membership.change(this.log.lastIndex, entry.seats);
+    if (entry.kind !== 'members') return;
+
+    const index = this.log.lastIndex;
+    this.membership.change(index, entry.seats);
+    if (entry.logId !== undefined) this.identity.proposal = { index, logId: entry.logId };
   }
 
   /** Truncates the log from `index` on. The next write records this on disk. */
   truncate(index: number): void {
     this.log.truncate(index);
     this.membership.truncate(index);
+    if (index <= (this.identity.proposal?.index ?? 0)) this.identity.proposal = undefined;
     this.#written = Math.min(this.#written, index - 1);
   }
 
@@ -143,9 +178,12 @@ export class RaftPersistentState {
   }
 
   /** Replaces the log with another replica's snapshot. */
-  reset(base: LogPosition, seats: readonly Seat[]): void {
+  reset(base: LogPosition, seats: readonly Seat[], logId?: number): void {
+    this.identity.proposal = undefined;
+    this.identity.boundId ??= logId;
     this.log.reset(base);
-    this.membership.reset(base.index, seats);
+    // The members in a snapshot of no entries are only those of an earlier configuration.
+    if (base.index > 0) this.membership.reset(base.index, seats);
     this.#written = base.index;
   }
 
@@ -160,6 +198,7 @@ export class RaftPersistentState {
       marks: marks.all(),
       base: { index, term: must(log.termAt(index), 'the term of what is applied') },
       seats: membership.seatsAt(index),
+      logId: this.identity.boundId,
     };
   }
 
@@ -168,7 +207,7 @@ export class RaftPersistentState {
     this.#ballot = head.ballot;
     this.#mark = head.mark;
     this.marks = new PeerDurableWriteCounts(head.marks);
-    this.reset(head.base, head.seats);
+    this.reset(head.base, head.seats, head.logId);
   }
 
   replay(record: RaftJournalRecord): void {
@@ -179,6 +218,9 @@ export class RaftPersistentState {
       case 'ballot':
         this.#ballot = record.ballot;
         this.#mark++;
+        break;
+      case 'bound':
+        this.identity.boundId = record.logId;
         break;
       case 'marks':
         this.marks = new PeerDurableWriteCounts(record.marks);

@@ -7,6 +7,9 @@ interface ReplicaCircumstances {
   readonly recovery: ReplicaRecovery | undefined;
   /** The addresses of the connected peers. */
   readonly linked: ReadonlySet<string>;
+  /** The addresses of the peers that are bound to another log. */
+  readonly foreign: readonly string[];
+  readonly isMember: boolean;
   readonly isStranger: boolean;
   readonly isDiskFull: boolean;
   readonly hasLeader: boolean;
@@ -16,14 +19,28 @@ const reconnect =
   'Start the missing replicas, or check their addresses, the network and the cluster key. ' +
   'If a disk is lost for good, start its replica with an empty data folder.';
 
+const chooseLog =
+  'Decide which log counts, stop all replicas of the other, move their data folders away, and restart them.';
+
 /** Tells an operator why a replica has no leader or takes no part, and what to do. */
 export function describeReplicaProblem(circumstances: ReplicaCircumstances): string | undefined {
-  const { recovery, isStranger, isDiskFull, hasLeader } = circumstances;
+  const { state, recovery, foreign, isMember, isStranger, isDiskFull, hasLeader } = circumstances;
+  if (foreign.length > 0) {
+    return (
+      `This replica has a different log than ${foreign.join(' and ')}, so they refuse each other. ` +
+      `Both logs keep their data. ${chooseLog}`
+    );
+  }
   if (isStranger) {
     return (
       'The other replicas have started a new log without this one, which has entries of its own and ' +
-      'stays out. Decide which log counts, stop the replicas of the other, move their data folders away, ' +
-      'and restart them.'
+      `stays out. ${chooseLog}`
+    );
+  }
+  if (!isMember) {
+    return (
+      'This replica is not a member of the group. Stop it, or add it with: ' +
+      `npx holdfast members <service> add ${state.id}`
     );
   }
   if (isDiskFull) return 'The disk is full, so this replica cannot vote or store entries. Free some space.';
@@ -42,10 +59,6 @@ function describeRecovery({ awaited, condition }: ReplicaRecovery): string {
 
 function describeMissingLeader({ state, recovery, linked }: ReplicaCircumstances): string {
   const { id, membership, log } = state;
-  if (membership.seatOf(id) === undefined) {
-    return 'This replica is not a member of the group. Stop it, or add it at the leader.';
-  }
-
   const isReachable = (voter: Member): boolean => voter.id === id || linked.has(voter.address);
   const unreachable = membership.voters.filter((voter) => !isReachable(voter));
   const missing = listMembers(unreachable);

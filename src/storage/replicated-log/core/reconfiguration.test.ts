@@ -128,7 +128,7 @@ describe('a membership change', () => {
     network.pass(200);
     expect([idsAt(network, 'r3'), formatRaftLogShorthand(network.replica('r3').state.log)]).toEqual([
       '1, 2, 3',
-      '1 2',
+      '1M 2',
     ]);
     expect(network.answers.get('remove r1')).toEqual({ kind: 'unknown' });
   });

@@ -142,8 +142,15 @@ describe('a replica that has lost its data', () => {
   });
 });
 
-it('a replica absent while its peers started a new log stays out until they adopt its log', () => {
-  const network = begun();
+it.each([
+  ['with', []],
+  ['without', three],
+])('a replica whose peers started a new log stays out until they adopt its log, %s ids', (_ids, older) => {
+  const network = new ManuallySteppedRaftNetwork(three);
+  for (const address of older) network.olderReplicas.add(address);
+  for (const address of three) network.start(address);
+  network.pass(1_000);
+  network.propose('r3', 'x');
   for (let at = 0; at < limits.promisesHeardMin; at++) network.propose('r3', `${at}`);
   network.pass(300);
   for (const address of three) network.crash(address);
@@ -155,7 +162,8 @@ it('a replica absent while its peers started a new log stays out until they adop
   network.propose('r2', 'new');
   network.start('r3');
   network.pass(5_000);
-  expect(network.reports.filter(({ at }) => at === 'r3').at(-1)?.type).toBe('stranger');
+  expect(network.reports).toContainEqual({ type: 'stranger', at: 'r3' });
+  expect(network.replica('r3').state.log.lastIndex).toBe(limits.promisesHeardMin + 2);
   expect(network.replica('r3').problem).toMatch('Decide which log counts');
   expect([network.texts('r1'), network.texts('r2')]).toEqual([['new'], ['new']]);
   for (const address of ['r1', 'r2']) {

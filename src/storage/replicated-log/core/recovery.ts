@@ -42,6 +42,7 @@ export type ReplicaRecoveryStatus =
 export class ReplicaRecovery {
   readonly #state: RaftPersistentState;
   readonly #timeoutMs: number;
+  readonly #firstStartMs: number;
   /**
    * Responses are keyed by address, because a responder may be missing from the membership stored on this
    * disk.
@@ -61,7 +62,13 @@ export class ReplicaRecovery {
   #isOver = false;
   #hasTimedOut = false;
 
-  constructor(state: RaftPersistentState, condition: DiskIntegrityState, timeoutMs: number) {
+  constructor(
+    state: RaftPersistentState,
+    condition: DiskIntegrityState,
+    timeoutMs: number,
+    firstStartMs: number = limits.firstStartPatienceMs,
+  ) {
+    this.#firstStartMs = firstStartMs;
     this.#state = state;
     this.#condition = condition;
     this.#timeoutMs = timeoutMs;
@@ -181,9 +188,11 @@ export class ReplicaRecovery {
   /**
    * Whether the peers began a new log while this replica was down, as when two of three disks were wiped.
    * Normally each vote and entry of this replica is known to some peer, but in this case no peer knows of
-   * any.
+   * any. A log with an id needs no such guess.
    */
   get #isStranger(): boolean {
+    if (this.#state.identity.isBound) return false;
+
     const others = this.#others();
     if (others.length === 0 || this.#state.mark < limits.promisesHeardMin) return false;
     return others.every(({ address }) => {
@@ -195,7 +204,7 @@ export class ReplicaRecovery {
   get #enoughAtMs(): number {
     if (this.#condition === 'doubted') return Number.POSITIVE_INFINITY;
     const isNew = this.#condition === 'blank';
-    return this.#roundSinceMs + (isNew ? limits.firstStartPatienceMs : this.#timeoutMs);
+    return this.#roundSinceMs + (isNew ? this.#firstStartMs : this.#timeoutMs);
   }
 
   #isRoundOver(nowMs: number): boolean {

@@ -1,12 +1,14 @@
 import { type Core, MalformedBytes, Prng } from '../../../foundation/std/index.ts';
 import { type LogBuffers, limits } from '../limits.ts';
 import type { StateMachine } from '../machine.ts';
-import { decodeRaftMessage } from '../messages.ts';
+import { decodeRaftMessage, identityAnnouncedBy } from '../messages.ts';
 import { AppliedStateMachine, type WatchApplied } from './applied-state.ts';
 import { type RaftRole, RaftRoleMachine } from './consensus.ts';
 import { RaftElection } from './election.ts';
 import type { Member, Seat } from './entry.ts';
 import type { ReplicaEffect, ReplicaEvent } from './events.ts';
+import { type AnnouncedIdentity, PeerIdentities } from './identity.ts';
+import { MembershipInquiry } from './membership-inquiry.ts';
 import { ReplicaEffectBuffer } from './outbox.ts';
 import { RaftPersistentState } from './persistent-state.ts';
 import { describeReplicaProblem } from './problem.ts';
@@ -24,6 +26,10 @@ export interface ReplicaOptions {
    * entries.
    */
   readonly recallPatienceMs: number;
+  /** How long a majority of empty disks waits for the other members before it starts a new log. */
+  readonly firstStartPatienceMs?: number | undefined;
+  /** Returns a random number from 1 to `limits.logIdMax`. */
+  readonly newLogId: () => number;
   readonly watch?: WatchApplied | undefined;
 }
 
@@ -41,10 +47,19 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
   readonly #outbox = new ReplicaEffectBuffer();
   readonly #election: RaftElection;
   readonly #consensus: RaftRoleMachine;
+  readonly #peers: PeerIdentities;
+  readonly #inquiry: MembershipInquiry;
   #recovery: ReplicaRecovery | undefined;
   #isStranger = false;
   #marksAtMs = Number.POSITIVE_INFINITY;
-  #reported: Shown = { role: 'follower', term: 0, leader: undefined, isLeading: false, seatsAt: 0 };
+  #reported: Shown = {
+    role: 'follower',
+    term: 0,
+    leader: undefined,
+    isLeading: false,
+    seatsAt: 0,
+    isMember: true,
+  };
 
   constructor(options: ReplicaOptions) {
     const { id, seats, machine, buffers } = options;
@@ -59,12 +74,16 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     outbox.belongTo(this.state);
     this.applied = new AppliedStateMachine(machine, buffers.requestsMax, options.watch);
     this.#election = new RaftElection(this.state, new Prng(options.seed));
+    this.#peers = new PeerIdentities(this.state.identity);
+    this.#inquiry = new MembershipInquiry(this.state);
     this.#consensus = new RaftRoleMachine({
       state: this.state,
       applied: this.applied,
       outbox,
       buffers,
       election: this.#election,
+      peers: this.#peers,
+      newLogId: options.newLogId,
       floor: () => this.#recovery?.floor,
     });
   }
@@ -77,10 +96,19 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     return this.#consensus.leader;
   }
 
+  get hasLeader(): boolean {
+    return this.#consensus.hasLeader;
+  }
+
   /** Whether this replica is the leader and has applied every committed entry. */
   get isLeading(): boolean {
     const { lead } = this.#consensus;
     return lead !== undefined && this.applied.index >= lead.first;
+  }
+
+  /** False once this replica knows that it was removed, or never added. A leader contacts only members. */
+  get isMember(): boolean {
+    return this.#consensus.hasLeader || this.#inquiry.isMember;
   }
 
   /** See `ReplicaRecovery.hasTimedOut`. */
@@ -94,6 +122,8 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
       state: this.state,
       recovery: this.#recovery,
       linked: this.#outbox.linked,
+      foreign: this.#peers.foreign,
+      isMember: this.isMember,
       isStranger: this.#isStranger,
       isDiskFull: this.#consensus.isDiskFull,
       hasLeader: this.#consensus.hasLeader,
@@ -118,6 +148,12 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     // A new proposal or read has not been written or sent yet, so it cannot have enabled any progress.
     if (event.type === 'propose' || event.type === 'read') return this.#outbox.effects;
     this.#consensus.settle();
+
+    // While a snapshot is being saved, the journal still has the entries that it replaces.
+    if (!this.#consensus.isSaving) this.state.noteApplied(this.applied.index);
+    for (const address of this.#outbox.linked) this.#outbox.announceIdentity(address);
+    if (this.#consensus.hasLeader) this.#inquiry.end();
+
     this.#persistMarks();
     this.#reportStatus();
     return this.#outbox.effects;
@@ -136,13 +172,14 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
         consensus.lead?.flush();
         break;
       case 'link-up':
-        this.#outbox.linked.add(event.address);
+        this.#outbox.link(event.address);
         consensus.lead?.linkUp(event.address);
         this.#recovery?.requestAgain();
         this.#recover();
         break;
       case 'link-down':
         this.#outbox.unlink(event.address);
+        this.#peers.unlink(event.address);
         consensus.linkDown(event.address);
         break;
       case 'message':
@@ -188,7 +225,8 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
   }
 
   #start(condition: DiskIntegrityState): void {
-    this.#recovery = new ReplicaRecovery(this.state, condition, this.#options.recallPatienceMs);
+    const { recallPatienceMs, firstStartPatienceMs } = this.#options;
+    this.#recovery = new ReplicaRecovery(this.state, condition, recallPatienceMs, firstStartPatienceMs);
     this.#recovery.start(this.#outbox.nowMs);
     if (condition === 'doubted') this.#outbox.report({ type: 'doubt', why: 'damaged' });
     this.#recover();
@@ -204,6 +242,11 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     }
     this.#recover();
     if (this.#recovery?.isInProgress !== true) this.#consensus.wake();
+
+    if (this.#consensus.hasLeader || this.#recovery?.isQuerying === true) return;
+    for (const { address } of this.#inquiry.due(this.#outbox.nowMs)) {
+      this.#outbox.send(address, { kind: 'recall' });
+    }
   }
 
   /** Queries the peers, and rejoins once enough of them have responded. */
@@ -248,18 +291,34 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
       return;
     }
     const { sender, message } = decoded;
+    const identity = identityAnnouncedBy(message);
+    if (identity !== undefined) {
+      this.#onIdentity(from, identity);
+      return;
+    }
+    if (!this.#peers.accepts(from, message.kind)) return;
+
     if (message.kind === 'recall') {
       this.#sendRecoveryResponse(from, sender.id);
       return;
     }
     this.state.marks.hear(sender.id, sender.mark);
     if (message.kind === 'recalled') {
+      this.#inquiry.answered(message);
       this.#recovery?.answered(from, { ...message, id: sender.id });
       this.#recover();
     } else if (this.#recovery?.isInProgress === false) {
       // Also accepts a sender that is not a member yet: the entry that adds it may be in this very message.
       this.#consensus.hear({ id: sender.id, address: from }, message);
     }
+  }
+
+  #onIdentity(from: string, identity: AnnouncedIdentity): void {
+    this.#peers.hear(from, identity);
+
+    const { foreign } = this.#peers;
+    const isOutnumbered = this.state.membership.isMajority(({ address }) => foreign.includes(address));
+    if (isOutnumbered) this.#outbox.report({ type: 'stranger' });
   }
 
   #sendRecoveryResponse(to: string, id: number): void {
@@ -270,7 +329,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
   }
 
   #install({ from, received }: Extract<ReplicaEvent, { type: 'snapshot-received' }>): void {
-    if (this.#recovery?.isInProgress !== false) return;
+    if (this.#recovery?.isInProgress !== false || !this.#peers.accepts(from, 'append')) return;
     this.#consensus.install({ id: received.head.id, address: from }, received);
   }
 
@@ -291,10 +350,11 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
   #reportStatus(): void {
     const { membership, term } = this.state;
     const shown = this.#reported;
-    const { role, leader, isLeading } = this;
+    const { role, leader, isLeading, isMember } = this;
     const isSame = shown.role === role && shown.leader === leader?.id && shown.isLeading === isLeading;
-    if (isSame && shown.term === term && shown.seatsAt === membership.index) return;
-    this.#reported = { role, term, leader: leader?.id, isLeading, seatsAt: membership.index };
+    const hasSameMembers = shown.seatsAt === membership.index && shown.isMember === isMember;
+    if (isSame && hasSameMembers && shown.term === term) return;
+    this.#reported = { role, term, leader: leader?.id, isLeading, seatsAt: membership.index, isMember };
     this.#outbox.push({ type: 'status' });
   }
 }
@@ -306,4 +366,5 @@ interface Shown {
   readonly leader: number | undefined;
   readonly isLeading: boolean;
   readonly seatsAt: number;
+  readonly isMember: boolean;
 }

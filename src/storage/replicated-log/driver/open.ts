@@ -34,8 +34,8 @@ export interface ReplicatedLogOptions {
   /** Authenticates peers. Without it, any process that can connect is trusted. */
   readonly clusterKey?: string | undefined;
   readonly machine: StateMachine;
-  /** Called when the journal has failed permanently. The process must exit. */
-  readonly fatal: (message: string) => void;
+  /** Called when the journal has failed permanently. The process must exit. `advice` says what to do. */
+  readonly fatal: (message: string, advice?: string) => void;
   /** Called after each change of role, term, leader or members. */
   readonly onStatus?: ((status: LogStatus) => void) | undefined;
   readonly observe?: Observe<LogEvent | JournalEvent> | undefined;
@@ -44,6 +44,11 @@ export interface ReplicatedLogOptions {
   readonly buffers?: Partial<LogBuffers> | undefined;
   /** See `recallPatienceMs` in limits.ts. */
   readonly recallPatienceMs?: number | undefined;
+  /**
+   * How long a majority of empty disks waits for the other members before it starts a new log; 5 s by
+   * default. `Infinity` waits for all of them.
+   */
+  readonly firstStartPatienceMs?: number | undefined;
   /** Adds a span to a proposal's trace when the proposal is replicated to this replica. */
   readonly handleTraced?: HandleTraced | undefined;
   /** Observes applied entries, for tests. */
@@ -124,7 +129,7 @@ class Opening {
     }
     const { kind, message } = outcome.failure;
     if (kind !== 'damaged') this.#fail(message);
-    else if (onDamage === 'truncate') this.#moveJournalAside();
+    else if (onDamage === 'truncate') this.#replaceDamagedJournal();
     else {
       this.#needsRecovery = true;
       this.#marker?.write((failure) => {
@@ -135,12 +140,37 @@ class Opening {
   }
 
   /** Moves aside a journal whose beginning is unreadable. The peers have all of its data. */
-  #moveJournalAside(): void {
+  #replaceDamagedJournal(): void {
+    this.#moveJournalAside('damaged', (_aside, failure) => {
+      if (failure === undefined) this.#open('stop');
+      else this.#fail(`A damaged journal cannot be moved away: ${failure}`);
+    });
+  }
+
+  /** Keeps the entries that the group has lost. The process ends, because it has acted on them. */
+  #onDiverged(index: number): void {
+    const { folder, fatal } = this.#options;
+    const what =
+      `The leader lacks entry ${index}, which this replica has applied: ` +
+      'other disks were lost or restored from old copies.';
+    const advice = "Restart this replica, and it copies the leader's log.";
+    if (folder === undefined) {
+      fatal(what, advice);
+      return;
+    }
+
+    this.#moveJournalAside('diverged', (aside, failure) => {
+      if (failure === undefined) fatal(`${what} The journal is kept in ${aside}.`, advice);
+      else fatal(`${what} The journal cannot be moved to ${aside}: ${failure}`);
+    });
+  }
+
+  #moveJournalAside(why: 'damaged' | 'diverged', done: (aside: string, failure?: string) => void): void {
     const { host, folder } = this.#options;
-    const aside = `${this.#journalFolder}.damaged-${Math.floor(host.clock.wallMs())}`;
+    const aside = `${this.#journalFolder}.${why}-${Math.floor(host.clock.wallMs())}`;
     host.disk.rename(this.#journalFolder, aside, (renamed) => {
-      if (!renamed.ok) this.#fail(`A damaged journal cannot be moved away: ${renamed.failure.message}`);
-      else host.disk.syncDirectory(folder ?? '.', () => this.#open('stop'));
+      if (!renamed.ok) done(aside, renamed.failure.message);
+      else host.disk.syncDirectory(folder ?? '.', () => done(aside));
     });
   }
 
@@ -162,6 +192,7 @@ class Opening {
       clusterKey,
       traces: new MessageTraces('log append', handleTraced),
       onStatus,
+      onDiverged: (index) => this.#onDiverged(index),
       observe,
     });
     this.#log = log;
@@ -190,9 +221,18 @@ class Opening {
     const { host, id, members, machine, watch, recallPatienceMs = limits.recallPatienceMs } = this.#options;
     machine.restore([]);
     const seats = members.map((member) => ({ ...member, isVoter: true }));
-    const seed = host.random.u32();
-    const buffers = this.#buffers;
-    return new Replaying(new Replica({ id, seats, seed, machine, buffers, recallPatienceMs, watch }));
+    const replica = new Replica({
+      id,
+      seats,
+      seed: host.random.u32(),
+      newLogId: () => 1 + Buffer.from(host.random.bytes(6)).readUIntBE(0, 6),
+      machine,
+      buffers: this.#buffers,
+      recallPatienceMs,
+      firstStartPatienceMs: this.#options.firstStartPatienceMs,
+      watch,
+    });
+    return new Replaying(replica);
   }
 
   get #journalFolder(): string {

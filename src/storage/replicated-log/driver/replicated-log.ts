@@ -44,11 +44,17 @@ export interface LogStatus {
   readonly isLeading: boolean;
   readonly term: number;
   readonly leader: Member | undefined;
+  /** False if `leader` has fallen silent. A replica that cannot campaign still names its last one. */
+  readonly hasLeader?: boolean;
   /** The last entry that is committed and has taken effect. */
   readonly applied: number;
   /** The index of the last entry in this replica's log. */
   readonly last: number;
   readonly members: readonly Seat[];
+  /** False if this replica knows that it was removed, or never added. */
+  readonly isMember?: boolean;
+  /** The id of the log, once this replica is bound to it. */
+  readonly logId?: string;
   /** Why this replica has no leader or takes no part, and what to do. Absent if all is well. */
   readonly problem?: string;
 }
@@ -69,6 +75,8 @@ export interface ReplicatedLogDependencies {
   readonly traces: MessageTraces;
   readonly onStatus: (status: LogStatus) => void;
   readonly observe: Observe<LogEvent>;
+  /** Called once the log has closed itself, because its leader contradicts the applied entry at `index`. */
+  readonly onDiverged?: (index: number) => void;
 }
 
 /** A running replica of the log: its Raft state machine, journal, peer connections and clock. */
@@ -87,6 +95,7 @@ export class ReplicatedLog {
   #stall: { readonly problem: string; reportAtMs: number } | undefined;
   #isFlushDue = false;
   #isClosed = false;
+  #hasDiverged = false;
 
   constructor(parts: ReplicatedLogDependencies) {
     this.#parts = parts;
@@ -121,16 +130,20 @@ export class ReplicatedLog {
   }
 
   status(): LogStatus {
-    const { state, applied, role, isLeading, leader, problem } = this.#replica;
+    const { state, applied, role, isLeading, leader, hasLeader, isMember, problem } = this.#replica;
+    const { boundId } = state.identity;
     return {
       id: state.id,
       role,
       isLeading,
       term: state.term,
       leader,
+      hasLeader,
       applied: applied.index,
       last: state.log.lastIndex,
       members: state.membership.seats,
+      isMember,
+      ...(boundId !== undefined && { logId: boundId.toString(16) }),
       ...(problem !== undefined && { problem }),
     };
   }
@@ -195,6 +208,7 @@ export class ReplicatedLog {
   }
 
   #run(effect: ReplicaEffect): void {
+    if (this.#hasDiverged) return;
     switch (effect.type) {
       case 'append':
         this.#appends.append(effect.record);
@@ -215,6 +229,10 @@ export class ReplicatedLog {
         break;
       case 'note-doubt':
         this.#writeMarker();
+        break;
+      case 'diverged':
+        this.#hasDiverged = true;
+        this.close(() => this.#parts.onDiverged?.(effect.index));
         break;
       case 'clear-doubt':
         this.#parts.note?.clear((failure) => this.#reportMarker(failure));
@@ -256,7 +274,7 @@ export class ReplicatedLog {
   #arm(): void {
     const { clock } = this.#parts.host;
     const { wakeAtMs } = this.#replica;
-    if (wakeAtMs >= this.#timerMs) return;
+    if (wakeAtMs >= this.#timerMs || this.#isClosed) return;
     this.#timer?.cancel();
     this.#timerMs = wakeAtMs;
     this.#timer = clock.setTimer(wakeAtMs - clock.nowMs(), () => {

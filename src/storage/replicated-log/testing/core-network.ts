@@ -12,7 +12,7 @@ import type {
 } from '../core/events.ts';
 import { Replica } from '../core/replica.ts';
 import { type LogBuffers, limits } from '../limits.ts';
-import { decodeRaftMessage, type RaftMessage } from '../messages.ts';
+import { decodeRaftMessage, identityAnnouncedBy, type RaftMessage } from '../messages.ts';
 import { encodeRaftJournalRecord, type RaftJournalRecord } from '../records.ts';
 import { createSnapshotSource, SnapshotReader } from '../snapshot.ts';
 import { collectChunks, InMemoryReplicaJournal } from './core-disk.ts';
@@ -42,7 +42,8 @@ interface Incarnation {
 
 /**
  * Raft replicas without I/O. The test controls time, the disks and the network: nothing becomes durable or is
- * delivered until the test triggers it. Ids follow the order of the addresses, from 1.
+ * delivered until the test triggers it. Only announcements of a log's identity arrive at once. Ids follow
+ * the order of the addresses, from 1.
  */
 export class ManuallySteppedRaftNetwork {
   nowMs = 0;
@@ -52,6 +53,8 @@ export class ManuallySteppedRaftNetwork {
   readonly reports: (Report & { readonly at: string })[] = [];
   readonly answers = new Map<RequestCorrelationHandle, ProposalResult | ReadResult | ChangeResult>();
   readonly buffers: LogBuffers;
+  /** The replicas that announce no identity, like those of 0.6.0. */
+  readonly olderReplicas = new Set<string>();
   readonly #options: ManuallySteppedRaftOptions;
   readonly #disks = new Map<string, InMemoryReplicaJournal>();
   readonly #incarnations = new Map<string, Incarnation>();
@@ -59,6 +62,7 @@ export class ManuallySteppedRaftNetwork {
   readonly #pendingDiskWork = new Map<string, ('save-snapshot' | 'note-doubt')[]>();
   readonly #links = new Set<string>();
   readonly #initialSize: number;
+  #logIds = 0;
 
   constructor(addresses: readonly string[], options: ManuallySteppedRaftOptions = {}) {
     this.addresses = [...addresses];
@@ -116,6 +120,7 @@ export class ManuallySteppedRaftNetwork {
       id: this.idOf(address),
       seats: members.map((member) => ({ id: this.idOf(member), address: member, isVoter: true })),
       seed: this.idOf(address),
+      newLogId: () => ++this.#logIds,
       machine: list,
       buffers: this.buffers,
       recallPatienceMs,
@@ -257,7 +262,10 @@ export class ManuallySteppedRaftNetwork {
   stand(address: string): void {
     const { length } = this.reports;
     const hasStood = (): boolean => this.reports.slice(length).some(({ type }) => type === 'election');
-    for (let times = 0; times < 5 && !hasStood(); times++) this.wake(address);
+    for (let times = 0; times < 5 && !hasStood(); times++) {
+      if (!this.replica(address).state.isBallotDurable) this.sync(address);
+      this.wake(address);
+    }
   }
 
   /**
@@ -309,8 +317,12 @@ export class ManuallySteppedRaftNetwork {
         break;
       case 'send': {
         const { to, kind, payload } = effect;
-        if (this.#links.has(nameOfLink(at, to)))
-          this.parcels.push({ type: 'message', from: at, to, kind, payload });
+        if (!this.#links.has(nameOfLink(at, to))) break;
+
+        const parcel = { type: 'message', from: at, to, kind, payload } as const;
+        const isAnnouncement = identityAnnouncedBy(decodeRaftMessage(kind, payload).message) !== undefined;
+        if (!isAnnouncement) this.parcels.push(parcel);
+        else if (!this.olderReplicas.has(at)) this.deliver(parcel);
         break;
       }
       case 'send-snapshot':
@@ -336,6 +348,8 @@ export class ManuallySteppedRaftNetwork {
       case 'report':
         this.reports.push({ ...effect.report, at });
         break;
+      case 'diverged':
+        throw new Error(`${at} has diverged at entry ${effect.index}.`);
       case 'status':
         break;
     }

@@ -49,6 +49,7 @@ export function raftTornWritesWalkthrough(): string {
   story.elect('r3');
   network.propose('r3', 'x');
   story.settle();
+  network.pass(300);
   network.propose('r3', 'y');
   story.settle();
   story.logs();

@@ -51,7 +51,7 @@ export function raftFigure7Walkthrough(): string {
   story.logs();
   story.say(
     'c and d do not vote for this one: their logs end with later entries than its own. The other four do,',
-    'and with itself that is a majority of seven. It begins its term with an entry that says nothing.',
+    'and with itself that is a majority of seven. Its first entry, M, stores the members.',
   );
   story.elect('leader');
   story.logs('leader');
