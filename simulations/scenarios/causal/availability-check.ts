@@ -40,11 +40,12 @@ export class AvailabilityCheck {
 }
 
 /**
- * Whether a replica must serve the request. It need not accept writes while it publishes a snapshot. Returns
- * true for a replica that is not running.
+ * Whether a replica must serve the request. It need not accept writes while it publishes a snapshot, or any
+ * request while it waits for its first copy. Returns true for a replica that is not running.
  */
 function canServe({ store }: SimulatedCausalReplica, kind: string, token: string): boolean {
   if (store === undefined) return true;
+  if (!store.isReady) return false;
   const { state, isPublishing } = store.replica.ledger;
   const dots = decodeToken(token, 0);
   return dots !== 'unknown' && state.coversAll(dots) && (kind === 'get' || !isPublishing);

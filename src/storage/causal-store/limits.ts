@@ -56,6 +56,11 @@ export const limits = {
   /** Maximum size of the records in one message to a peer. */
   batchBytesMax: 256 * 1024,
 
+  /** A blank replica serves requests once no peer has responded for this long. */
+  firstContactMs: 1_000,
+  /** What a key costs in memory besides its text and its value, for the quota. */
+  keyOverheadBytes: 400,
+
   /** A join request is repeated after this long without a result. */
   joinMs: 3_000,
   /**

@@ -67,6 +67,10 @@ export class ReplicaRejoiner {
     this.#options = options;
   }
 
+  get isJoining(): boolean {
+    return this.#joining !== undefined;
+  }
+
   started(nowMs: number): void {
     this.#lastOpenMs = nowMs;
   }
@@ -130,7 +134,10 @@ export class ReplicaRejoiner {
 
     // Being alone suggests that this replica is the stale one, unless it knows that the peer is.
     const aloneMs = isPeerKnownStale(state, peer) ? 0 : nowMs - this.#lastOpenMs;
-    const isOutdated = aloneMs > limits.outdatedMs && isMembershipOneSided(judgement, verdict);
+    const isPeerCopying =
+      peer.admittedOrigin !== undefined && peer.admittedOrigin === peer.greeting?.origin;
+    const isOutdated =
+      !isPeerCopying && aloneMs > limits.outdatedMs && isMembershipOneSided(judgement, verdict);
     const isLost = aloneMs > limits.lostMs;
     const isSeparated = nowMs - separateSinceMs > limits.separatedMs;
 
@@ -188,6 +195,7 @@ export class ReplicaRejoiner {
       return;
     }
     this.#joining = undefined;
+    peer.admittedOrigin = peer.greeting?.origin;
     letIn(peer.address, node);
     this.#admitted.set(ledger.ownSequence, { peer, epoch });
   }
@@ -261,11 +269,14 @@ export class ReplicaRejoiner {
   }
 
   /** Called once a received snapshot has been installed as the new state. */
-  published(keys: number, hasRejoined: boolean): void {
+  published(keys: number, hasRejoined: boolean, nowMs: number): void {
     if (this.#incoming !== undefined)
       this.#report({ type: 'snapshot-taken', from: this.#incoming.from, keys });
     this.#incoming = undefined;
     if (!hasRejoined) return;
+
+    // The peers have yet to judge the new node, so the time spent copying does not count as time alone.
+    this.#lastOpenMs = nowMs;
     this.#joining = undefined;
     this.#admitted.clear();
     for (const peer of this.#options.exchange.peers) peer.separateSinceMs = undefined;

@@ -12,12 +12,14 @@ export interface ClientRequestTrackerOptions {
   readonly ledger: JournaledReplicaState;
   readonly exchange: PeerReplication;
   readonly causalWaitMs: number;
+  readonly quotaBytes?: number | undefined;
   readonly emit: (effect: ReplicaEffect) => void;
 }
 
 /** A request whose record is not durable yet. */
 interface Writing {
   readonly request: CausalStoreRequest;
+  readonly growthBytes: number;
   readonly dueMs: number;
 }
 
@@ -32,13 +34,17 @@ interface ViewChanging {
 export class ClientRequestTracker {
   readonly #options: ClientRequestTrackerOptions;
   readonly #waits: CausalDependencyWaitQueue;
-  /** Writes that wait only for a received snapshot to become durable and be installed. */
+  /** Requests that wait for the first copy, and writes that wait for any snapshot to be installed. */
   readonly #awaitingSnapshot = new CausalDependencyWaitQueue(limits.durableWaitMs);
   /** Requests whose record is not durable yet, by sequence. */
   readonly #writing = new Map<number, Writing>();
   /** Pending membership changes, also by sequence. */
   readonly #viewChanges = new Map<number, ViewChanging>();
   readonly #confirmations = new ReplicationAckWaitQueue();
+  /** What the requests in `#writing` will add to the table. */
+  #pendingBytes = 0;
+  /** While this is set, no request is served. */
+  awaitsFirstCopy = false;
 
   constructor(options: ClientRequestTrackerOptions) {
     this.#options = options;
@@ -63,7 +69,7 @@ export class ClientRequestTracker {
    */
   read(key: string, token: readonly CausalRecordId[]): CausalStoreResult | undefined {
     const { state } = this.#options.ledger;
-    if (!state.coversAll(token)) return undefined;
+    if (this.awaitsFirstCopy || !state.coversAll(token)) return undefined;
     const write = state.table.get(key);
     if (write === undefined) return { kind: 'absent', token: this.#withStandIns(token) };
     const seen = this.#tokenAfter(token, write);
@@ -76,7 +82,7 @@ export class ClientRequestTracker {
     else if (request.token === 'unknown') this.#respond(request.id, { kind: 'uncovered' });
     else {
       const isCovered = this.#options.ledger.state.coversAll(request.token);
-      const waits = isCovered ? this.#awaitingSnapshot : this.#waits;
+      const waits = isCovered || this.awaitsFirstCopy ? this.#awaitingSnapshot : this.#waits;
       if (!waits.add(request, nowMs)) this.#respond(request.id, { kind: 'refused', why: 'busy' });
     }
   }
@@ -107,9 +113,11 @@ export class ClientRequestTracker {
       return;
     }
 
-    const request = this.#writing.get(sequence)?.request;
-    if (request === undefined) return;
+    const writing = this.#writing.get(sequence);
+    if (writing === undefined) return;
+    const { request, growthBytes } = writing;
     this.#writing.delete(sequence);
+    this.#pendingBytes -= growthBytes;
 
     const token = [{ origin, sequence }];
     if (request.kind === 'delete' && !existed) {
@@ -141,11 +149,13 @@ export class ClientRequestTracker {
 
   expire(nowMs: number): void {
     for (const { id } of this.#waits.expired(nowMs)) this.#respond(id, { kind: 'uncovered' });
-    for (const { id } of this.#awaitingSnapshot.expired(nowMs))
-      this.#respond(id, { kind: 'refused', why: 'busy' });
-    for (const [sequence, { request, dueMs }] of this.#writing) {
+    for (const request of this.#awaitingSnapshot.expired(nowMs)) {
+      this.#respond(request.id, this.#snapshotTimeoutOf(request));
+    }
+    for (const [sequence, { request, growthBytes, dueMs }] of this.#writing) {
       if (dueMs > nowMs) break;
       this.#writing.delete(sequence);
+      this.#pendingBytes -= growthBytes;
       this.#respond(request.id, { kind: 'unsettled' });
     }
     for (const [sequence, { id, dueMs }] of this.#viewChanges) {
@@ -165,7 +175,15 @@ export class ClientRequestTracker {
     }
   }
 
+  #snapshotTimeoutOf({ token }: CausalStoreRequest): CausalStoreResult {
+    if (this.awaitsFirstCopy) return { kind: 'refused', why: 'busy', cause: 'first-copy' };
+
+    const isCovered = token !== 'unknown' && this.#options.ledger.state.coversAll(token);
+    return isCovered ? { kind: 'refused', why: 'busy' } : { kind: 'uncovered' };
+  }
+
   readonly #isReady = (request: CausalStoreRequest): boolean => {
+    if (this.awaitsFirstCopy) return false;
     const { state, isPublishing } = this.#options.ledger;
     if (request.token === 'unknown' || (isPublishing && request.kind !== 'get')) return false;
     return state.coversAll(request.token);
@@ -177,7 +195,7 @@ export class ClientRequestTracker {
       this.#respond(request.id, this.read(request.key, token) as CausalStoreResult);
       return;
     }
-    const { ledger, exchange } = this.#options;
+    const { ledger, exchange, quotaBytes = Number.POSITIVE_INFINITY } = this.#options;
     if (request.kind === 'delete') {
       const result = this.read(request.key, token);
       // The key is absent as far as this client can know, so no record is written.
@@ -186,6 +204,16 @@ export class ClientRequestTracker {
         return;
       }
     }
+
+    const { table } = ledger.state;
+    const growthBytes =
+      request.kind === 'put' ? Math.max(0, table.growthBytes(request.key, request.value)) : 0;
+    if (growthBytes > 0 && table.bytes + this.#pendingBytes + growthBytes > quotaBytes) {
+      this.#respond(request.id, { kind: 'refused', why: 'full', cause: 'quota' });
+      return;
+    }
+    this.#pendingBytes += growthBytes;
+
     const sequence = ledger.ownSequence + 1;
     const { group, own } = ledger;
     const write: Write = {
@@ -199,7 +227,7 @@ export class ClientRequestTracker {
       key: request.key,
       value: request.kind === 'put' ? request.value : undefined,
     };
-    this.#writing.set(sequence, { request, dueMs: nowMs + limits.durableWaitMs });
+    this.#writing.set(sequence, { request, growthBytes, dueMs: nowMs + limits.durableWaitMs });
     if ((request.copies ?? 1) > 1) exchange.sendAhead(sequence);
     ledger.write(write);
   }

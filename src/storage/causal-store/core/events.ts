@@ -30,8 +30,16 @@ export type CausalStoreResult =
   | { readonly kind: 'uncovered' }
   /** The write is queued for a stalled disk, and may still take effect. */
   | { readonly kind: 'unsettled' }
-  /** `full`: the disk is full. `busy`: too many writes are queued or waiting. The request had no effect. */
-  | { readonly kind: 'refused'; readonly why: 'full' | 'busy' };
+  | StoreRefusal;
+
+/** The request had no effect. */
+export interface StoreRefusal {
+  readonly kind: 'refused';
+  /** `full`: there is no room for the write. `busy`: the replica cannot take the request now. */
+  readonly why: 'full' | 'busy';
+  /** Set if it is the quota that is full, not the disk, or if the replica is busy with its first copy. */
+  readonly cause?: 'quota' | 'first-copy';
+}
 
 /** An operator's membership request. */
 export interface MembershipChangeRequest {
@@ -138,6 +146,8 @@ export interface QuarantinedWrites {
 export type Report =
   | { readonly type: 'started'; readonly origin: string; readonly node: string; readonly start: number }
   | { readonly type: 'peer-judged'; readonly peer: string; readonly judgement: string }
+  /** A blank replica has begun or ceased to wait for its first copy. */
+  | { readonly type: 'readiness'; readonly isReady: boolean }
   | { readonly type: 'cut'; readonly peer: string }
   | { readonly type: 'exchange'; readonly peer: string; readonly isFirstAfterCut: boolean }
   | { readonly type: 'rejoining'; readonly through: string; readonly because: string }

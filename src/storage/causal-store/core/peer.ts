@@ -30,6 +30,8 @@ export class PeerState {
    */
   judgement: HandshakeVerdict | undefined;
   verdict: HandshakeVerdictMessage | undefined;
+  /** The incarnation whose join this replica last admitted. It lasts until the peer's copy is installed. */
+  admittedOrigin: string | undefined;
   /** Since when `isInSeparateGroup` has held for the peer. */
   separateSinceMs: number | undefined;
 

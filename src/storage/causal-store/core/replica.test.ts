@@ -93,6 +93,7 @@ describe('a write', () => {
 
   it('a write is reported as unreplicated when no peer confirms it before the timeout', () => {
     const network = new ManuallySteppedReplicaNetwork([a, b]);
+    network.wait(limits.firstContactMs);
     put(network, a, '1', 2);
     network.sync(a);
     network.wait(limits.copiesWaitMs - 1);

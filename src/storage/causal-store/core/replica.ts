@@ -1,5 +1,5 @@
 import { assert, type Core, Prng, unreachable } from '../../../foundation/std/index.ts';
-import { type BufferLimits, limits } from '../limits.ts';
+import { limits } from '../limits.ts';
 import { replicaMessageKinds } from '../messages.ts';
 import { ReplicaRejoiner } from './admission.ts';
 import { ReplicaProgressReportSchedule } from './claim-schedule.ts';
@@ -14,27 +14,14 @@ import type {
   ReplicaEvent,
 } from './events.ts';
 import { PeerReplication } from './exchange.ts';
+import { FirstCopyWait } from './first-copy.ts';
 import { ReplicaGarbageCollector } from './garbage-collector.ts';
 import { PeerHandshake } from './handshake.ts';
-import { JournaledReplicaState, type JournaledReplicaStateHooks } from './ledger.ts';
+import { JournaledReplicaState } from './ledger.ts';
 import type { MemberChange, StoreRecord } from './record.ts';
+import type { ReplicaOptions } from './replica-options.ts';
 import { versionVectorToRecordIds } from './vector.ts';
-
-export interface ReplicaOptions {
-  /** This replica's address, `host:port`. */
-  readonly address: string;
-  /** The initial member list, including this replica. It is used by a disk that knows no members. */
-  readonly list: readonly string[];
-  readonly group: number;
-  readonly causalWaitMs: number;
-  readonly antiEntropyMs: number;
-  /** Seeds the jitter. */
-  readonly seed: number;
-  /** Returns a new id for a disk or an incarnation: 16 random hexadecimal digits. */
-  readonly newId: () => string;
-  readonly watch?: JournaledReplicaStateHooks | undefined;
-  readonly buffers?: BufferLimits | undefined;
-}
+import { contactsOf, incarnationAt, liveMembersOf } from './view.ts';
 
 /**
  * One replica of the causal store. It dispatches client requests, journal events and peer messages to
@@ -50,6 +37,7 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
   readonly #claims: ReplicaProgressReportSchedule;
   readonly #admission: ReplicaRejoiner;
   readonly #collection: ReplicaGarbageCollector;
+  readonly #firstCopy = new FirstCopyWait();
   #effects: ReplicaEffect[] = [];
   #startedAtMs = 0;
   /** The wall-clock time of the current event. */
@@ -58,7 +46,7 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
 
   constructor(options: ReplicaOptions) {
     this.#options = options;
-    const { group, watch, antiEntropyMs, causalWaitMs, newId, buffers } = options;
+    const { group, watch, antiEntropyMs, causalWaitMs, quotaBytes, newId, buffers } = options;
     const emit = (effect: ReplicaEffect): void => {
       this.#effects.push(effect);
     };
@@ -78,7 +66,7 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
     });
     this.#ledger = ledger;
     this.#exchange = exchange;
-    this.#clients = new ClientRequestTracker({ ledger, exchange, causalWaitMs, emit });
+    this.#clients = new ClientRequestTracker({ ledger, exchange, causalWaitMs, quotaBytes, emit });
     this.#claims = new ReplicaProgressReportSchedule(ledger);
     this.#collection = new ReplicaGarbageCollector({ ledger, emit });
     this.#admission = new ReplicaRejoiner({
@@ -113,36 +101,38 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
 
   /** The time of the next wake-up, on the monotonic clock. */
   get wakeAtMs(): number {
-    return Math.min(this.#clients.dueMs, this.#exchange.dueMs, this.#claims.dueMs);
+    return Math.min(this.#clients.dueMs, this.#exchange.dueMs, this.#claims.dueMs, this.#firstCopy.dueMs);
   }
 
   /** The addresses to keep links to: the members, and those configured at start-up. */
   contacts(): string[] {
-    const { members } = this.#ledger.state;
-    const strangers = this.#options.list.filter((address) => members.get(address) === undefined);
-    const addresses = new Set([...members.present().map(({ address }) => address), ...strangers]);
-    addresses.delete(this.#options.address);
-    return [...addresses].slice(0, limits.membersMax);
+    return contactsOf(this.#ledger.state.members, this.#options);
   }
 
   /** The members that this replica considers alive, in join order. */
   view(nowMs: number): string[] {
-    const isInGrace = nowMs - this.#startedAtMs < limits.graceMs;
-    return this.#ledger.state.members
-      .present()
-      .map(({ address }) => address)
-      .filter((address) => {
-        if (address === this.#options.address) return true;
-        const peer = this.#exchange.peer(address);
-        if (peer?.lastHeardMs === undefined) return isInGrace && this.#options.list.includes(address);
-        return peer.silenceMs(nowMs) < limits.deadMs - limits.cutMs;
-      });
+    const times = { nowMs, startedAtMs: this.#startedAtMs };
+    return liveMembersOf(this.#ledger.state.members, this.#exchange, this.#options, times);
   }
 
   step(event: ReplicaEvent): readonly ReplicaEffect[] {
     this.#effects = [];
     this.#dispatch(event);
+    this.#updateReadiness(event.nowMs);
     return this.#effects;
+  }
+
+  #updateReadiness(nowMs: number): void {
+    if (!this.#firstCopy.isOver) {
+      const { isJoining } = this.#admission;
+      this.#firstCopy.update({ state: this.#ledger.state, peers: this.#exchange.peers, isJoining }, nowMs);
+    }
+
+    const { isWaiting } = this.#firstCopy;
+    if (isWaiting === this.#clients.awaitsFirstCopy) return;
+    this.#clients.awaitsFirstCopy = isWaiting;
+    this.#effects.push({ type: 'report', report: { type: 'readiness', isReady: !isWaiting } });
+    this.#clients.covered(nowMs, this.#wallMs, this.#refusing === undefined);
   }
 
   #dispatch(event: ReplicaEvent): void {
@@ -246,6 +236,7 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
     const isFirst = members.present().length === 0;
     const named = list.includes(address) ? list : [...list, address];
     this.#ledger.begin(identity, isFirst ? named : undefined);
+    if (this.contacts().length > 0) this.#firstCopy.start(this.#ledger.state, identity.node, nowMs);
     const hasMoved = was !== undefined && was.address !== address && members.has(was.address);
     this.#ledger.write({
       ...this.#head(),
@@ -289,20 +280,9 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
       return;
     }
     const { address, present } = change;
-    const who = present ? undefined : this.#incarnationAt(address);
+    const who = present ? undefined : incarnationAt(this.#ledger.state, this.#exchange, address);
     this.#writeMember({ address, present, who, rebinds: false });
     this.#clients.completeViewChange(this.#ledger.ownSequence, change.id, nowMs);
-  }
-
-  /** The incarnation at an address, as far as this replica knows. */
-  #incarnationAt(address: string): string | undefined {
-    const { members, nodes } = this.#ledger.state;
-    const node = members.get(address)?.binding.node;
-    const current = node === undefined ? undefined : nodes.current(node);
-    const peer = this.#exchange.peer(address);
-    // A disconnected peer may have restarted since its last handshake, so the incarnation that other replicas
-    // reported takes precedence.
-    return peer?.isUp === true ? (peer.lastOrigin ?? current) : (current ?? peer?.lastOrigin);
   }
 
   #onDurable(appends: number, nowMs: number): void {
@@ -338,8 +318,9 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
 
   #onPublished(keys: number, quarantine: QuarantinedWrites | undefined, nowMs: number): void {
     const hasRejoined = quarantine !== undefined;
-    this.#admission.published(keys, hasRejoined);
+    this.#admission.published(keys, hasRejoined, nowMs);
     if (hasRejoined) {
+      this.#firstCopy.installed();
       this.#quarantine(quarantine);
       this.#clients.restarted();
       this.#claims.opened(this.#ledger.state.applied, nowMs);

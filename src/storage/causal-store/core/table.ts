@@ -1,3 +1,4 @@
+import { limits } from '../limits.ts';
 import { compareVersions, versionOf, type Write, type WriteVersion } from './record.ts';
 import type { Page } from './sorted-keys.ts';
 import { SortedKeys } from './sorted-keys.ts';
@@ -17,6 +18,7 @@ export class LastWriterWinsTable {
     (tombstone) => this.#writes.get(tombstone.key) === tombstone,
   );
   #tombstoneCount = 0;
+  #bytes = 0;
   /**
    * The highest timestamp of a collected tombstone. A missing key whose write is older may have been deleted.
    */
@@ -40,6 +42,16 @@ export class LastWriterWinsTable {
     return this.#tombstoneCount;
   }
 
+  /** An estimate of the memory that the keys, values and tombstones take. */
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** By how much `bytes` would change if the key got this value. */
+  growthBytes(key: string, value: string): number {
+    return bytesOf({ key, value }) - bytesOf(this.#writes.get(key));
+  }
+
   get(key: string): Write | undefined {
     return this.#writes.get(key);
   }
@@ -56,6 +68,7 @@ export class LastWriterWinsTable {
       return { existed, wins: false };
     }
     this.#writes.set(write.key, write);
+    this.#bytes += bytesOf(write) - bytesOf(before);
     if (before !== undefined && before.value === undefined) this.#tombstoneCount--;
     if (write.value === undefined) {
       this.#tombstoneCount++;
@@ -78,6 +91,7 @@ export class LastWriterWinsTable {
     const tombstones = this.#tombstoneIndex.take(stable);
     for (const tombstone of tombstones) {
       this.#writes.delete(tombstone.key);
+      this.#bytes -= bytesOf(tombstone);
       this.#tombstoneCount--;
       this.horizon = Math.max(this.horizon, versionOf(tombstone).stamp);
       this.onCollected?.(tombstone);
@@ -94,6 +108,12 @@ export class LastWriterWinsTable {
     this.#observers.add(changed);
     return () => this.#observers.delete(changed);
   }
+}
+
+/** A character counts as one byte, which needs no scan of the text. Beyond Latin-1 it takes two. */
+function bytesOf(write: Pick<Write, 'key' | 'value'> | undefined): number {
+  if (write === undefined) return 0;
+  return limits.keyOverheadBytes + write.key.length + (write.value?.length ?? 0);
 }
 
 /** Decides what to do with another replica's write that is older than the tombstones already collected. */

@@ -28,6 +28,8 @@ export interface CausalStoreOptions {
   readonly group?: number | undefined;
   readonly causalWaitMs?: number | undefined;
   readonly antiEntropyMs?: number | undefined;
+  /** A `put` that would grow the store beyond this size is refused. There is no quota by default. */
+  readonly quotaBytes?: number | undefined;
   readonly segmentBytes?: number | undefined;
   /** Buffer and batch sizes; `limits` by default. */
   readonly buffers?: Partial<BufferLimits> | undefined;
@@ -124,6 +126,7 @@ function replicaOf(options: CausalStoreOptions, newId: () => string): CausalRepl
     group,
     causalWaitMs,
     antiEntropyMs,
+    quotaBytes: options.quotaBytes,
     seed,
     newId,
     watch,

@@ -9,6 +9,7 @@ import type {
   ReplicaEffect,
   ReplicaEvent,
   Report,
+  StoreRefusal,
   ViewChangeResult,
 } from '../core/events.ts';
 import { describeExclusion } from '../core/exclusion.ts';
@@ -47,7 +48,7 @@ export type StoreResult =
   | { readonly kind: 'uncovered' }
   /** The write did not become durable in time. It may still take effect. */
   | { readonly kind: 'unsettled' }
-  | { readonly kind: 'refused'; readonly why: 'full' | 'busy' };
+  | StoreRefusal;
 
 /** The write that determines a key's value at a replica. */
 export interface KeyVersion {
@@ -242,6 +243,16 @@ export class CausalStore {
   /** The live members. `problem` says why this replica takes no part, if so, and what to do. */
   status(): { readonly view: readonly string[]; readonly problem: string | undefined } {
     return { view: this.view(), problem: describeExclusion(this.#replica.exchange) };
+  }
+
+  /** False while a blank replica waits for its first copy. Requests then wait, and may be refused. */
+  get isReady(): boolean {
+    return !this.#replica.clients.awaitsFirstCopy;
+  }
+
+  /** The size of the store, as it counts towards `quotaBytes`. */
+  get usedBytes(): number {
+    return this.#replica.ledger.state.table.bytes;
   }
 
   /** The number of members, alive or not, which is the maximum number of copies of a write. */

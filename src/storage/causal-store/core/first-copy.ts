@@ -1,0 +1,60 @@
+import { limits } from '../limits.ts';
+import type { PeerState } from './peer.ts';
+import type { State } from './state.ts';
+
+interface FirstCopyCircumstances {
+  readonly state: State;
+  readonly peers: Iterable<PeerState>;
+  /** Whether this replica has requested a whole copy, or is receiving it. */
+  readonly isJoining: boolean;
+}
+
+/**
+ * Keeps a blank replica from denying keys that it has yet to copy. It waits until a peer accepts it as it is,
+ * or its copy is installed. It never waits for peers that are silent, so it stays available in a partition.
+ * Decision 0013 has the table of states.
+ */
+export class FirstCopyWait {
+  #isBlank = false;
+  #isAccepted = false;
+  #isWaiting = false;
+  /** When a peer last responded, or this replica started. */
+  #heardMs = 0;
+
+  /** Whether the wait has ended for the life of this process. */
+  get isOver(): boolean {
+    return !this.#isBlank;
+  }
+
+  get isWaiting(): boolean {
+    return this.#isWaiting;
+  }
+
+  get dueMs(): number {
+    return this.#isWaiting ? this.#heardMs + limits.firstContactMs : Number.POSITIVE_INFINITY;
+  }
+
+  /** A disk is blank if it has no key and no record of another node, as after a crash during its copy. */
+  start({ table, nodes }: State, ownNode: string, nowMs: number): void {
+    this.#isBlank = table.entries === 0 && [...nodes.lives].every(({ node }) => node === ownNode);
+    this.#heardMs = nowMs;
+  }
+
+  installed(): void {
+    this.#isBlank = false;
+    this.#isWaiting = false;
+  }
+
+  update({ state, peers, isJoining }: FirstCopyCircumstances, nowMs: number): void {
+    for (const { isUp, verdict, silentSinceMs = nowMs } of peers) {
+      if (!isUp || verdict?.judgement === 'foreign') continue;
+      this.#heardMs = Math.max(this.#heardMs, silentSinceMs);
+      this.#isAccepted ||= verdict?.judgement === 'open';
+    }
+
+    // Two blank replicas accept each other, and a third that has the data may still demand a join.
+    const needsCopy = !this.#isAccepted || isJoining;
+    this.#isWaiting = needsCopy && nowMs < this.#heardMs + limits.firstContactMs;
+    if (!needsCopy && state.table.entries > 0) this.#isBlank = false;
+  }
+}

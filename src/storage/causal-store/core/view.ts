@@ -1,0 +1,51 @@
+import { limits } from '../limits.ts';
+import type { PeerReplication } from './exchange.ts';
+import type { ReplicatedMembership } from './members.ts';
+import type { State } from './state.ts';
+
+/** A replica's own address, and the members that it was started with. */
+interface ConfiguredAddresses {
+  readonly address: string;
+  readonly list: readonly string[];
+}
+
+/** The addresses to keep links to: the members, and those configured at start-up. */
+export function contactsOf(members: ReplicatedMembership, configured: ConfiguredAddresses): string[] {
+  const strangers = configured.list.filter((address) => members.get(address) === undefined);
+  const addresses = new Set([...members.present().map(({ address }) => address), ...strangers]);
+  addresses.delete(configured.address);
+  return [...addresses].slice(0, limits.membersMax);
+}
+
+/** The members that a replica considers alive, in join order. */
+export function liveMembersOf(
+  members: ReplicatedMembership,
+  exchange: PeerReplication,
+  configured: ConfiguredAddresses,
+  { nowMs, startedAtMs }: { readonly nowMs: number; readonly startedAtMs: number },
+): string[] {
+  const isInGrace = nowMs - startedAtMs < limits.graceMs;
+  return members
+    .present()
+    .map(({ address }) => address)
+    .filter((address) => {
+      if (address === configured.address) return true;
+      const peer = exchange.peer(address);
+      if (peer?.lastHeardMs === undefined) return isInGrace && configured.list.includes(address);
+      return peer.silenceMs(nowMs) < limits.deadMs - limits.cutMs;
+    });
+}
+
+/** The incarnation at an address, as far as this replica knows. */
+export function incarnationAt(
+  { members, nodes }: State,
+  exchange: PeerReplication,
+  address: string,
+): string | undefined {
+  const node = members.get(address)?.binding.node;
+  const current = node === undefined ? undefined : nodes.current(node);
+  const peer = exchange.peer(address);
+  // A disconnected peer may have restarted since its last handshake, so the incarnation that other replicas
+  // reported takes precedence.
+  return peer?.isUp === true ? (peer.lastOrigin ?? current) : (current ?? peer?.lastOrigin);
+}
