@@ -1,8 +1,12 @@
 import { describeError, HoldfastError } from '../../foundation/std/index.ts';
 import { replicatedLogLimits, type StateMachine } from '../../storage/replicated-log/index.ts';
 import { limits } from './limits.ts';
+import { decodeState, encodeState, surveyState } from './state-json.ts';
 
-/** A deterministic state machine. State, commands, queries and results must survive `JSON.stringify`. */
+/**
+ * A deterministic state machine. Commands, queries and results must survive `JSON.stringify`. So must the
+ * state, which may also hold Sets, Maps and bigints.
+ */
 export interface ReplicatedDefinition<State, Command, Result, Query, View> {
   readonly initial: State;
   /**
@@ -21,11 +25,18 @@ export interface StateMachineOutcome {
 
 export class JsonStateMachine<State, Command, Query> implements StateMachine {
   readonly #definition: ReplicatedDefinition<State, Command, unknown, Query, unknown>;
+  readonly #warn: (message: string) => void;
   #state: State;
+  #hasWarned = false;
 
-  constructor(definition: ReplicatedDefinition<State, Command, unknown, Query, unknown>) {
+  constructor(
+    definition: ReplicatedDefinition<State, Command, unknown, Query, unknown>,
+    warn: (message: string) => void,
+  ) {
+    this.#warn = warn;
     this.#definition = definition;
     this.#state = structuredClone(definition.initial);
+    this.#warnOnce(surveyState(this.#state).changed);
   }
 
   apply(bytes: Uint8Array): Uint8Array {
@@ -42,7 +53,10 @@ export class JsonStateMachine<State, Command, Query> implements StateMachine {
   }
 
   snapshot(): () => Uint8Array | undefined {
-    let rest = Buffer.from(JSON.stringify(this.#state));
+    const survey = surveyState(this.#state);
+    this.#warnOnce(survey.changed);
+
+    let rest = Buffer.from(encodeState(this.#state, survey));
     return () => {
       const chunk = rest.subarray(0, limits.snapshotChunkBytes);
       rest = rest.subarray(chunk.length);
@@ -54,7 +68,16 @@ export class JsonStateMachine<State, Command, Query> implements StateMachine {
     this.#state =
       chunks.length === 0
         ? structuredClone(this.#definition.initial)
-        : JSON.parse(Buffer.concat(chunks).toString());
+        : (decodeState(Buffer.concat(chunks).toString()) as State);
+  }
+
+  #warnOnce(changed: string | undefined): void {
+    if (changed === undefined || this.#hasWarned) return;
+    this.#hasWarned = true;
+    this.#warn(
+      `JSON changes ${changed}, so it will differ after a restart. ` +
+        'Keep only JSON values, Sets and Maps in replicated state.',
+    );
   }
 }
 

@@ -1,15 +1,18 @@
 import type { FastifyInstance } from 'fastify';
 import { HoldfastError, toAll } from '../../foundation/std/index.ts';
 import { linkMagic } from '../../network/link/index.ts';
-import type { CausalStore, CausalStoreOptions } from '../../storage/causal-store/index.ts';
+import type { CausalStore, CausalStoreOptions, StoreEvent } from '../../storage/causal-store/index.ts';
+import type { JournalEvent } from '../../storage/journal/index.ts';
 import { countEvents, watchCausalStore, watchReplicatedLog } from '../../storage/metrics/index.ts';
-import type { ReplicatedLog, ReplicatedLogOptions } from '../../storage/replicated-log/index.ts';
-import { internalPrefix, type ServiceContext } from '../service/index.ts';
+import type { LogStatus, ReplicatedLog, ReplicatedLogOptions } from '../../storage/replicated-log/index.ts';
+import type { ServiceContext } from '../service/index.ts';
 import { logRaftEvents } from './log-events.ts';
-import { replicaMembershipOf } from './membership.ts';
+import { addLogRoutes, replicaStatusPath } from './log-routes.ts';
+import { awaitsAllPeers, replicaMembershipOf } from './membership.ts';
 import { logCausalStoreEvents } from './store-events.ts';
 
-const statusPath = `${internalPrefix}replica`;
+const awaitsFirstCopy = 'This replica is new, and waits for a copy of the data from its peers.';
+const checkDisk = 'It is read again at the next start; if that fails too, check the disk.';
 
 interface FatalOption {
   /** Called when the journal can no longer be trusted. It must end the process, as the default does. */
@@ -40,7 +43,10 @@ export async function openStore(
   const { address, folder, members } =
     options.address === undefined ? replicaMembershipOf(context) : options;
   const addresses = members?.map((member) => (typeof member === 'string' ? member : member.address)) ?? [];
-  const observe = toAll(logCausalStoreEvents(context.log), countEvents(context.meter));
+  const reportReadiness = (event: StoreEvent | JournalEvent): void => {
+    if (event.type === 'readiness') context.setNotReady?.(event.isReady ? undefined : awaitsFirstCopy);
+  };
+  const observe = toAll(logCausalStoreEvents(context.log), countEvents(context.meter), reportReadiness);
   const all = { ...options, address: address ?? '', members: addresses, folder, observe };
 
   const store = await new Promise<CausalStore>((resolve, reject) =>
@@ -52,7 +58,13 @@ export async function openStore(
   watchCausalStore(context.meter, store);
   if (addresses.length > 0) {
     context.acceptConnections(linkMagic, (connection) => store.accept(connection));
-    app.get(statusPath, { onRequest: context.requireKey }, () => store.status());
+    const status = () => ({
+      ...store.status(),
+      isReady: store.isReady,
+      usedBytes: store.usedBytes,
+      quotaBytes: options.quotaBytes,
+    });
+    app.get(replicaStatusPath, { onRequest: context.requireKey }, status);
   }
   app.addHook('onClose', () => new Promise<void>((resolve) => store.close(resolve)));
   return store;
@@ -72,7 +84,12 @@ export async function openLog(
     folder,
   } = options.id === undefined ? replicaMembershipOf(context) : options;
   const observe = toAll(logRaftEvents(context.log), countEvents(context.meter));
-  const all = { ...options, id, members, folder, observe };
+  const onStatus = (status: LogStatus): void => {
+    context.setNotReady?.(status.isMember ? undefined : status.problem);
+    options.onStatus?.(status);
+  };
+  const firstStartPatienceMs = awaitsAllPeers(context) ? Number.POSITIVE_INFINITY : undefined;
+  const all = { firstStartPatienceMs, ...options, id, members, folder, observe, onStatus };
 
   const log = await new Promise<ReplicatedLog>((resolve, reject) =>
     openReplicatedLog({ ...all, ...providedBy(context, options) }, (opened) =>
@@ -82,7 +99,7 @@ export async function openLog(
 
   watchReplicatedLog(context.meter, log);
   context.acceptConnections(linkMagic, (connection) => log.accept(connection));
-  app.get(statusPath, { onRequest: context.requireKey }, () => log.status());
+  addLogRoutes(app, context, log, members.find((member) => member.id === id)?.address);
   app.addHook('onClose', () => new Promise<void>((resolve) => log.close(resolve)));
   return log;
 }
@@ -91,8 +108,7 @@ function providedBy(
   { host, env, log, handleMessage }: ServiceContext,
   { onFatal = () => process.exit(1) }: FatalOption,
 ): Pick<ReplicatedLogOptions, Exclude<Provided, 'observe'>> {
-  const fatal = (message: string): void => {
-    const advice = 'It is read again at the next start; if that fails too, check the disk.';
+  const fatal = (message: string, advice = checkDisk): void => {
     log.fatal({ error: `The journal can no longer be trusted: ${message} ${advice}` });
     onFatal();
   };

@@ -1,11 +1,10 @@
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { type ErrorCode, HoldfastError } from '../../foundation/std/index.ts';
 import { currentTraceparent, instanceAt } from '../../network/calls/serving/index.ts';
-import type { Proposed, ReadResult, ReplicatedLog } from '../../storage/replicated-log/index.ts';
+import type { LogStatus, Proposed, ReadResult, ReplicatedLog } from '../../storage/replicated-log/index.ts';
 import { internalPrefix, type ServiceContext } from '../service/index.ts';
 import type { ReplicatedDefinition, StateMachineOutcome } from './json-machine.ts';
 import { LeaderClient, type LeaderRequest } from './leader-client.ts';
-import { replicaMembershipOf } from './membership.ts';
 import { openLog } from './open.ts';
 
 /** Replicated state, usable at any instance: requests are forwarded to the leader, across failovers. */
@@ -37,8 +36,14 @@ export async function replicate<State extends object, Command, Result, View, Que
   definition: ReplicatedDefinition<State, Command, Result, Query, View>,
 ): Promise<Replicated<Command, Result, Query, View>> {
   const { JsonStateMachine } = await import('./json-machine.ts');
-  const machine = new JsonStateMachine(definition);
-  const log = await openLog(app, context, { machine });
+  const machine = new JsonStateMachine(definition, (error) => context.log.warn({ error }));
+
+  let client: LeaderClient | undefined;
+  const followMembers = ({ members }: LogStatus): void =>
+    client?.setReplicas(
+      members.map(({ id, address }) => instanceAt(`${context.name}-${id}`, `http://${address}`)),
+    );
+  const log = await openLog(app, context, { machine, onStatus: followMembers });
 
   const guard = { onRequest: context.requireKey };
   app.post<{ Body: { command: Command; key: string } }>(path, guard, async ({ body }, reply) => {
@@ -62,11 +67,8 @@ export async function replicate<State extends object, Command, Result, View, Que
     atLeader(reply, () => machine.query(body.query)),
   );
 
-  const client = new LeaderClient(context, { label: context.name, checkPath: path });
-  const { members } = replicaMembershipOf(context);
-  client.setReplicas(
-    members.map(({ id, address }) => instanceAt(`${context.name}-${id}`, `http://${address}`)),
-  );
+  client = new LeaderClient(context, { label: context.name, checkPath: path });
+  followMembers(log.status());
   app.addHook('onClose', () => client.close());
 
   const send = async <Value>(request: LeaderRequest): Promise<Value> => {

@@ -88,6 +88,11 @@ export interface ServiceContext<Tables = AnyTables, Config = unknown> {
    * @internal Serves simple, well-formed requests for these routes without Fastify, and so without its hooks.
    */
   serveDirectly?(routes: readonly DirectRoute[]): Promise<void>;
+  /**
+   * @internal Reports the instance as starting for this reason, until it is called with undefined. It
+   * still listens, and serves the requests that reach it.
+   */
+  setNotReady?(reason: string | undefined): void;
   /** Serves HTTP/1.1 from raw connections instead of the app. Call it at most once, during start-up. */
   serveWith(make: MakeFront): void;
 }

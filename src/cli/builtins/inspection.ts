@@ -92,6 +92,20 @@ export const inspectionCommands: readonly BuiltinCommand[] = [
     load: async () => (await import('../commands/db.ts')).runDbCommand,
   },
   {
+    name: 'members',
+    args: '<service> [...]',
+    summary: 'list the members of a replicated log, or add or remove one',
+    group: looking,
+    yieldsToSystem: true,
+    examples: [
+      ['npx holdfast members toystore-order', 'each replica with its role'],
+      ['npx holdfast members toystore-order add 4', 'make the running replica 4 a voter'],
+      ['npx holdfast members toystore-order remove 4', 'remove it, whether it runs or not'],
+      ['npx holdfast members 10.0.0.4:8111 add 4', "without a registry: the newcomer's address"],
+    ],
+    load: async () => (await import('../commands/members.ts')).runMembersCommand,
+  },
+  {
     name: 'events',
     args: '<what> [name...]',
     summary: 'show lag and dead letters (ls), or retry, skip or forget',

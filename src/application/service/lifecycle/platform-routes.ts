@@ -18,6 +18,7 @@ interface PlatformParts {
   readonly allCalls: readonly Calls[];
   state(): InstanceState;
   areDatabasesReady(): boolean;
+  notReadyReason(): string | undefined;
   setEjected(isEjected: boolean): Promise<InstanceState>;
 }
 
@@ -30,7 +31,7 @@ export function addPlatformRoutes(
   const { host, env, requireKey } = context;
   const { intake, limits } = parts.serving;
 
-  addHealthRoutes(app, parts.state, parts.areDatabasesReady);
+  addHealthRoutes(app, parts.state, parts.areDatabasesReady, parts.notReadyReason);
   parts.database.addTo(app, context);
   parts.telemetry.addRoute(app);
   addFaultInjectionRoutes(app, host.faults, requireKey);

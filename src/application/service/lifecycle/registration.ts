@@ -88,6 +88,7 @@ export class RegistryConnection {
   }
 
   setState(state: InstanceState): void {
+    if (state === this.#state) return;
     this.#state = state;
     this.#announcement?.setState(state);
   }

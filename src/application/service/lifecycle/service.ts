@@ -38,6 +38,7 @@ import type { ColocatedService, Colocation } from './colocation.ts';
 import { type DrainDependencies, drainService } from './drain.ts';
 import { setInstanceEjected } from './ejection.ts';
 import { openGrpcTransport } from './grpc-transport.ts';
+import { ReportedInstanceState } from './instance-state.ts';
 import { addPlatformRoutes } from './platform-routes.ts';
 import { announcedHost, RegistryConnection } from './registration.ts';
 import type { StartOptions } from './running.ts';
@@ -69,8 +70,7 @@ export class ServiceRuntime implements ColocatedService {
   #app: FastifyInstance | undefined;
   #grpc: GrpcServerTransport | undefined;
   #linkEndpoints: LinkRpcServer | undefined;
-  #state: InstanceState = 'starting';
-  #isListed = false;
+  readonly #state = new ReportedInstanceState(() => this.#reportState());
   #port = 0;
   #workFinished: Promise<unknown> | undefined;
   #drained: Promise<void> | undefined;
@@ -93,7 +93,7 @@ export class ServiceRuntime implements ColocatedService {
     const errorBody = withErrorBodyFallback(definition.errorBody, log);
     this.#limits = limits;
     const addresses = definition.addresses?.(env.variables) ?? {};
-    const onListed = (): void => this.#onListed();
+    const onListed = (): void => this.#state.setListed();
     this.#registry = new RegistryConnection({
       host,
       env,
@@ -141,7 +141,7 @@ export class ServiceRuntime implements ColocatedService {
   }
 
   get state(): InstanceState {
-    return this.#state;
+    return this.#state.current;
   }
 
   get context(): ServiceContext {
@@ -181,9 +181,9 @@ export class ServiceRuntime implements ColocatedService {
       ? this.metadata
       : { ...this.metadata, ...serviceNameEchoMetadata(this.name) };
     if (this.#definition.announce !== false) {
-      this.#registry.announce(this.name, this.instance, this.#port, 'ready');
+      this.#registry.announce(this.name, this.instance, this.#port, this.#state.onceStarted);
     }
-    this.#setState('ready');
+    this.#state.set('ready');
     this.#telemetry.started({
       instance: this.instance,
       calls: this.#outbound.calls,
@@ -245,7 +245,8 @@ export class ServiceRuntime implements ColocatedService {
       database: this.#database,
       telemetry: this.#telemetry,
       allCalls: this.#outbound.all,
-      state: () => this.#state,
+      state: () => this.state,
+      notReadyReason: () => this.#state.notReadyReason,
       areDatabasesReady: () => this.isDatabaseReady && colocation?.front?.areOthersReady() !== false,
       setEjected: (isEjected) => setInstanceEjected(this, this.#parts(), isEjected),
     });
@@ -286,6 +287,7 @@ export class ServiceRuntime implements ColocatedService {
       handleMessage: createTracedMessageHandler(host, this.#telemetry.requests),
       serveOverLink: (endpoints, unwrappedHttp) => this.#serveOverLink(endpoints, unwrappedHttp),
       serveDirectly: (routes) => this.#serveDirectly(routes),
+      setNotReady: (reason) => this.#state.setNotReady(reason),
       serveWith: (make) => must(this.#listener, 'a front is set up by `http`').serveWith(make),
     };
   }
@@ -360,23 +362,13 @@ export class ServiceRuntime implements ColocatedService {
     void this.#telemetry.close(0);
   }
 
-  #setState(state: InstanceState): void {
-    this.#state = state;
-    if (this.#grpc !== undefined) this.#grpc.serving = state === 'ready';
-    this.#registry.setState(state);
-    this.#reportState();
-  }
-
-  #onListed(): void {
-    if (this.#isListed) return;
-    this.#isListed = true;
-    if (this.#state === 'ready') this.#reportState();
-  }
-
   #reportState(): void {
+    if (this.#grpc !== undefined) this.#grpc.serving = this.state === 'ready';
+    this.#registry.setState(this.state);
+
     const { incarnation, isAnnounced } = this.#registry;
-    const listed = isAnnounced ? this.#isListed : undefined;
-    this.#options.onState?.({ state: this.#state, port: this.#port, incarnation, listed });
+    const listed = isAnnounced ? this.#state.isListed : undefined;
+    this.#options.onState?.({ state: this.state, port: this.#port, incarnation, listed });
   }
 
   #parts(): DrainDependencies {
@@ -394,7 +386,7 @@ export class ServiceRuntime implements ColocatedService {
       linkEndpoints: this.#linkEndpoints,
       calls: this.#outbound.calls,
       finishWork: () => this.finishWork(),
-      setState: (state) => this.#setState(state),
+      setState: (state) => this.#state.set(state),
     };
   }
 }

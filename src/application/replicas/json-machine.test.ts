@@ -1,0 +1,48 @@
+import { expect, it } from 'vitest';
+import { JsonStateMachine } from './json-machine.ts';
+
+function afterSnapshot(initial, apply = () => {}) {
+  const result = { warnings: [] };
+  const query = (state) => {
+    result.state = state;
+  };
+  const machine = new JsonStateMachine({ initial, apply, query }, (text) => result.warnings.push(text));
+  machine.apply(Buffer.from('[0]'));
+  machine.snapshot();
+
+  const chunk = machine.snapshot()();
+  machine.restore([chunk]);
+  machine.query();
+  return { ...result, text: chunk.toString() };
+}
+
+const lookalike = { $type: 'Set', value: [1] };
+
+it.each([
+  [{ seats: new Set([3, 1]), owners: new Map([[{ row: 1 }, new Set(['ada'])]]) }],
+  [new Map([[1, 2n ** 70n]])],
+  [{ empty: new Set(), lookalike, other: { $type: new Map() } }],
+])('a snapshot keeps Sets and Maps: %o', (initial) => {
+  const { state, warnings } = afterSnapshot(initial);
+  expect(state).toEqual(initial);
+  expect(warnings).toEqual([]);
+});
+
+it('the format of a Set does not change', () => {
+  expect(afterSnapshot([new Set([1])]).text).toBe('\n[{"$type":"Set","value":[1]}]');
+});
+
+it('state without them is plain JSON, even if it looks tagged', () => {
+  const initial = { lookalike, list: [1, null], absent: undefined };
+  expect(afterSnapshot(initial)).toEqual({ text: JSON.stringify(initial), state: initial, warnings: [] });
+});
+
+it.each([
+  ['Date', new Date(0)],
+  ['NaN', NaN],
+  ['undefined', undefined],
+  ['Uint8Array', new Uint8Array(1)],
+])('warns once of a value that JSON changes: %s', (kind, value) => {
+  const { warnings } = afterSnapshot({ list: [] }, (state) => state.list.push(value));
+  expect(warnings).toEqual([expect.stringContaining(`state.list.0 (${kind})`)]);
+});
