@@ -34,7 +34,12 @@ const uncovered = { error: 'Causal dependencies not satisfied; try again later' 
 it('a healthy replica reports its view and no problem', async () => {
   const { status, body } = await cluster.at(0).ask('GET', '/_holdfast/replica');
   expect(status).toBe(200);
-  expect(body).toEqual({ view: expect.any(Array) });
+  expect(body).toEqual({
+    view: expect.any(Array),
+    isReady: true,
+    usedBytes: expect.any(Number),
+    quotaBytes: expect.any(Number),
+  });
 });
 
 describe('a key on several replicas', () => {

@@ -23,6 +23,7 @@ const schema = {
     )
     .optional(),
   SHARD_COUNT: variable.custom('unset, as sharding is not supported', () => undefined).optional(),
+  QUOTA_MIB: variable.integer(1, limits.quotaMiBMax).optional(),
   CAUSAL_WAIT_MS: variable.integer(0, limits.causalWaitMsMax, 'milliseconds').optional(),
   ANTI_ENTROPY_MS: variable
     .integer(limits.antiEntropyMsMin, limits.antiEntropyMsMax, 'milliseconds')
@@ -53,6 +54,8 @@ export interface KvsEnvironment {
   readonly listenOn: string | undefined;
   /** The data folder. If undefined, nothing is persisted. */
   readonly folder: string | undefined;
+  /** If undefined, the quota follows the memory limit. */
+  readonly quotaMiB: number | undefined;
   readonly causalWaitMs: number | undefined;
   readonly antiEntropyMs: number | undefined;
 }
@@ -71,6 +74,7 @@ export function readKvsEnvironment(variables: Variables): KvsEnvironment {
     port,
     listenOn,
     folder: folderOf(service, own),
+    quotaMiB: env.QUOTA_MIB,
     causalWaitMs: env.CAUSAL_WAIT_MS,
     antiEntropyMs: env.ANTI_ENTROPY_MS,
   };

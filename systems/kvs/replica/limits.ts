@@ -14,6 +14,12 @@ export const limits = {
   causalWaitMsMax: 60_000,
   antiEntropyMsMin: 100,
   antiEntropyMsMax: 600_000,
+  /**
+   * The default quota's share of the memory limit. The rest is for text that takes two bytes a character,
+   * for a second copy during a rejoin, and for what the other side of a partition has accepted.
+   */
+  quotaShare: 0.25,
+  quotaMiBMax: 1024 * 1024,
   /** Maximum number of addresses in `VIEW`, including the local one. */
   viewMax: 256,
 } as const;

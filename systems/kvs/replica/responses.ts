@@ -16,6 +16,10 @@ const texts = {
   full: '{"error":"The disk is full: nothing was changed; reads go on. Free disk space, or try again later"}',
   unsettled: '{"error":"The disk write timed out: it is not known whether it takes effect"}',
   busy: '{"error":"Too many writes are pending: nothing was changed; try again later"}',
+  quota:
+    '{"error":"The store has reached its quota: nothing was changed. Delete keys, or raise QUOTA_MIB"}',
+  'first-copy':
+    '{"error":"This replica is still copying the data; try again later, or at another replica"}',
 } as const;
 
 /** Sends the store's results as HTTP responses. A standalone store sends no metadata. */
@@ -46,7 +50,7 @@ export class KvsResponseSender {
         sendUnknownWriteOutcome(reply);
         return;
       case 'refused':
-        sendWriteRefusedResponse(reply, result.why);
+        sendWriteRefusedResponse(reply, result.why, result.cause);
         return;
       default:
         unreachable(result);
@@ -75,10 +79,15 @@ export class KvsResponseSender {
   }
 }
 
-/** Responds to a write that was refused and changed nothing. */
-export function sendWriteRefusedResponse(reply: DirectReply, why: 'full' | 'busy'): void {
-  if (why === 'full') sendLater(reply, 507, limits.fullRetryAfterS, texts.full);
-  else sendLater(reply, 503, limits.retryAfterS, texts.busy);
+/** Responds to a request that was refused and changed nothing. */
+export function sendWriteRefusedResponse(
+  reply: DirectReply,
+  why: 'full' | 'busy',
+  cause?: 'quota' | 'first-copy',
+): void {
+  const text = texts[cause ?? why];
+  if (why === 'full') sendLater(reply, 507, limits.fullRetryAfterS, text);
+  else sendLater(reply, 503, limits.retryAfterS, text);
 }
 
 /** The write may still take effect, so the client cannot retry as if nothing had happened. */

@@ -6,6 +6,7 @@ import { addKvsBodyParser } from './body.ts';
 import type { KvsEnvironment, KvsInstanceMode } from './environment.ts';
 import { addKeyValueRoutes } from './key-routes.ts';
 import { addStatelessRoutes } from './plain-routes.ts';
+import { bytesPerMiB, defaultQuotaBytes } from './quota.ts';
 import { KvsResponseSender } from './responses.ts';
 import { addKvsKeyVersionRoute } from './version-route.ts';
 import { addMembershipRoutes } from './view-routes.ts';
@@ -50,9 +51,16 @@ async function addStore(
 ): Promise<void> {
   const { environment, mode, end } = options;
   const isReplicated = mode.kind === 'replica';
-  const { folder, causalWaitMs, antiEntropyMs } = environment;
+  const { folder, causalWaitMs, antiEntropyMs, quotaMiB } = environment;
+  const quotaBytes = quotaMiB === undefined ? defaultQuotaBytes() : quotaMiB * bytesPerMiB;
   const place = { address: mode.address, members: isReplicated ? mode.members : [], folder };
-  const store = await openStore(app, context, { ...place, causalWaitMs, antiEntropyMs, onFatal: end });
+  const store = await openStore(app, context, {
+    ...place,
+    causalWaitMs,
+    antiEntropyMs,
+    quotaBytes,
+    onFatal: end,
+  });
   app.register(async (scope) => {
     addKvsBodyParser(scope);
     const routes = addKeyValueRoutes(scope, store, new KvsResponseSender({ isReplicated }));
