@@ -2,6 +2,9 @@ import { type VariablesOf, variable } from 'holdfast/service';
 
 export const catalogServiceName = 'toystore-catalog';
 
+const replicasMax = 9;
+
+const addresses = variable.list(variable.address(), replicasMax);
 const host = variable.host().optional();
 const port = variable.integer(1, 65_535).optional();
 
@@ -12,6 +15,12 @@ const port = variable.integer(1, 65_535).optional();
 export const serviceAddressEnvVariables = {
   CATALOG_HOST: host,
   CATALOG_PORT: port,
+  ORDER_ADDRESSES: variable
+    .custom(`${addresses.rule}, all different`, (text) => {
+      const list = addresses.parse(text);
+      return new Set(list).size === list?.length ? list : undefined;
+    })
+    .optional(),
   ORDER_HOST_1: host,
   ORDER_PORT_1: port,
   ORDER_HOST_2: host,
@@ -40,8 +49,12 @@ export interface OrderReplicaAddress {
   readonly address: string;
 }
 
-/** Returns the three order replicas, with defaults for the hosts and ports that are not set. */
+/** Returns the listed order replicas, or else three, with defaults for unset hosts and ports. */
 export function orderReplicaAddresses(env: Given): readonly OrderReplicaAddress[] {
+  if (env.ORDER_ADDRESSES !== undefined) {
+    return env.ORDER_ADDRESSES.map((address, index) => ({ id: index + 1, address }));
+  }
+
   return ([1, 2, 3] as const).map((id) => {
     const port = env[`ORDER_PORT_${id}`] ?? defaultPorts.firstOrder + id - 1;
     return { id, address: `${env[`ORDER_HOST_${id}`] ?? loopback}:${port}` };

@@ -12,6 +12,7 @@ import {
 import { HoldfastError, must, toAll } from 'holdfast/std';
 import { countEvents } from 'holdfast/telemetry';
 import { errorBody } from '../errors.ts';
+import { acceptForms } from '../forms.ts';
 import type { Catalog } from './catalog.ts';
 import { logCatalogEvents } from './catalog-log.ts';
 import type { Product } from './core/entries.ts';
@@ -45,6 +46,7 @@ export function catalogService(environment: CatalogEnvironment, exit: () => void
         if (source === undefined) done();
         else source.publish(names, done);
       });
+      acceptForms(app);
       addProductRoutes(app, catalog);
       addStockLedgerRoutes(app, catalog, context);
       // This hook runs last, because requests in flight may still need these resources.

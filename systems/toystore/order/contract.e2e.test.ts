@@ -156,6 +156,60 @@ describe('an Idempotency-Key', () => {
   });
 });
 
+const form = { ...key, 'content-type': 'application/x-www-form-urlencoded' };
+
+describe('the classic replication requests', () => {
+  it.each(['/leaderselection', '/inform_replica/'])('POST %s confirms the elected leader', async (path) => {
+    await until(async () => (await store.leader()) === store.replica(3), 'replica 3 leads');
+    const confirmed = { status: 200, body: { message: 'Replica 3 is the leader' } };
+
+    expect(await replica.ask('POST', path, { leader_id: '3' }, key)).toMatchObject(confirmed);
+    expect(await replica.ask('POST', path, 'leader_id=3&message=You+win', form)).toMatchObject(confirmed);
+    expect((await replica.ask('POST', path, 'leader_id=three', form)).status).toBe(400);
+    expect((await replica.ask('POST', path, { leader_id: 3 })).status).toBe(401);
+  });
+
+  it.each([
+    ['order_number=2&toy_name=Tux&quantity=3', 200],
+    ['{"order_number":2,"name":"Tux","quantity":3}', 200],
+    ['order_number=2&name=Tux&quantity=4', 409],
+    ['order_number=2&name=Uno&quantity=3', 409],
+    ['order_number=5&name=Tux&quantity=1', 409],
+    ['order_number=-1&name=Tux&quantity=1', 409],
+    ['name=Tux&quantity=1', 400],
+    ['{"order_number":', 400],
+    ['', 400],
+  ])('POST /replicate_order %s responds %i, and stores nothing', async (body, status) => {
+    expect((await replica.ask('POST', '/replicate_order', body, form)).status).toBe(status);
+    expect(await lastNumber()).toBe(4);
+  });
+});
+
+describe('the other forms of a purchase', () => {
+  it.each([
+    ['/orders/Tux/2', undefined, 200],
+    ['/orders?Lego%2C+%22large%22/1/', undefined, 200],
+    ['/orders?source=mail', 'toy_name=Tux&quantity=2', 200],
+    ['/orders/Tux/1.5', undefined, 400],
+    ['/orders?Tux/0', undefined, 400],
+    ['/orders?%zz/1', undefined, 400],
+    ['/orders/Nothing/1', undefined, 404],
+  ])('POST %s %s responds %i', async (target, body, status) => {
+    expect((await store.askLeader('POST', target, body, form)).status).toBe(status);
+  });
+
+  it('the catalog takes a form, and neither service takes one from another origin', async () => {
+    const body = 'toy_name=Tux&quantity=2';
+    const taken = await store.catalog.ask('POST', '/orders', body, form);
+    expect(taken.body).toEqual({ data: { name: 'Tux', quantity: 2 } });
+
+    for (const service of [store.catalog, replica]) {
+      const response = await service.ask('POST', '/orders', body, { ...form, origin: 'http://other.test' });
+      expect(response.status).toBe(403);
+    }
+  });
+});
+
 describe('after replicas have crashed', { timeout: limits.testMs }, () => {
   it('GET /synchronize responds once a restarted replica has the orders that it missed', async () => {
     await replica.kill();

@@ -4,18 +4,10 @@ import type { Member } from 'holdfast/replicated-log';
 import { parseEnvironment, readVariables, type Variables, type VariablesOf } from 'holdfast/service';
 import { must, readAddress } from 'holdfast/std';
 import { catalogAddress, orderReplicaAddresses, serviceAddressEnvVariables } from '../addresses.ts';
-import { limits } from './limits.ts';
 
-const addresses = variable.list(variable.address(), limits.replicasMax);
 const schema = {
   ORDER_ID: variable.text().optional(),
   ORDER_ADDRESS: variable.address().optional(),
-  ORDER_ADDRESSES: variable
-    .custom(`${addresses.rule}, all different`, (text) => {
-      const list = addresses.parse(text);
-      return new Set(list).size === list?.length ? list : undefined;
-    })
-    .optional(),
   ...serviceAddressEnvVariables,
 };
 
@@ -39,9 +31,7 @@ export interface OrderEnvironment {
 export function readOrderServiceEnvironment(variables: Variables): OrderEnvironment {
   const env = readVariables(schema, variables);
   const { port, registries, dataFolder, instance } = parseEnvironment(variables);
-  const members =
-    env.ORDER_ADDRESSES?.map((address, index) => ({ id: index + 1, address })) ??
-    orderReplicaAddresses(env);
+  const members = orderReplicaAddresses(env);
   const { id, address } = ownMember(env, members, port);
   const own = must(readAddress(address), 'a checked address');
   const isNamed = env.ORDER_ADDRESSES !== undefined || env[`ORDER_PORT_${id as 1 | 2 | 3}`] !== undefined;

@@ -1,7 +1,5 @@
 /** Limits and defaults of the order replicas. */
 export const limits = {
-  replicasMax: 9,
-
   /** The timeout of a request without a deadline of its own. */
   timeoutMs: 10_000,
   /**
@@ -39,6 +37,8 @@ export const limits = {
   peerTimeoutMs: 1_000,
   /** How long GET /synchronize waits for a leader, and for the missing orders. */
   synchronizeMs: 5_000,
+  /** How long /leaderselection and /inform_replica wait for the named replica to lead. */
+  leaderWaitMs: 5_000,
 
   /** Maximum length of a product name. No product has a longer one. */
   nameCharactersMax: 1_000,

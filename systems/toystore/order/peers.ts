@@ -1,7 +1,7 @@
-import { CallContext, type CallResponse, fixedDiscovery, instanceAt } from 'holdfast/calls';
-import type { Member } from 'holdfast/replicated-log';
+import { CallContext, type CallResponse, type Discovery, fixedDiscovery, instanceAt } from 'holdfast/calls';
 import { keyHeaders, type ServiceContext } from 'holdfast/service';
 import { limits } from './limits.ts';
+import type { OrderLog } from './order-replica.ts';
 
 /** The HTTP client of the other order replicas. */
 export interface Peers {
@@ -13,13 +13,25 @@ export interface Peers {
 
 const nameOf = (id: number): string => `toystore-order-${id}`;
 
-export function peersOf(others: readonly Member[], { callsBy, env, host }: ServiceContext): Peers {
-  const instances = others.map(({ id, address }) => instanceAt(nameOf(id), `http://${address}`));
-  const calls = callsBy(fixedDiscovery(Object.fromEntries(instances.map((each) => [each.id, [each]]))));
+/** The peers are the log's current members, which may differ from the configured ones. */
+export function peersOf(log: OrderLog, { callsBy, env, host }: ServiceContext): Peers {
+  const addresses = new Map<string, string>();
+  const discovery: Discovery = {
+    watch: (name, listener) =>
+      fixedDiscovery({ [name]: [instanceAt(name, `http://${addresses.get(name)}`)] }).watch(name, listener),
+  };
+  const calls = callsBy(discovery);
 
   return {
-    ids: others.map(({ id }) => id),
-    get(id, path) {
+    get ids() {
+      const { id: ownId, members } = log.status();
+      return members.map(({ id }) => id).filter((id) => id !== ownId);
+    },
+    async get(id, path) {
+      const member = log.status().members.find((each) => each.id === id);
+      if (member === undefined) return undefined;
+      addresses.set(nameOf(id), member.address);
+
       const context = new CallContext({ random: host.random });
       const options = {
         path,

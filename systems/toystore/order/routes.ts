@@ -4,8 +4,7 @@ import { HoldfastError } from 'holdfast';
 import { currentContext, currentTraceparent } from 'holdfast/calls';
 import type { Clock } from 'holdfast/host';
 import { admitsLabClients, guardUnlessLab, type ServiceContext } from 'holdfast/service';
-import type { ZodType } from 'zod';
-import { OrderNumber, Purchase } from '../front-end/contract.ts';
+import { OrderNumber } from '../front-end/contract.ts';
 import { labOrderOf } from '../lab.ts';
 import { leaderOnlyParameter, readsPricesHeader } from '../wire.ts';
 import type { OrderBook } from './core/book.ts';
@@ -13,6 +12,7 @@ import { limits } from './limits.ts';
 import { ordersToCsv, ordersToJson } from './listing.ts';
 import type { FindOrderResult, OrderLog, OrderReplica } from './order-replica.ts';
 import type { Peers } from './peers.ts';
+import { parsePurchase, parseRequest, routeEndings } from './requests.ts';
 import { sendOrderResult } from './responses.ts';
 import { lastOrderIfLeading, synchronize } from './synchronize.ts';
 
@@ -32,12 +32,9 @@ interface OrderQuery {
   readonly Querystring: Readonly<Record<string, unknown>>;
 }
 
-/** Each route also accepts one trailing slash. */
-const ends = ['', '/'];
-
 /** Registers the public routes. They return this replica's view, which may lag behind the leader's. */
 export function addPublicRoutes(app: FastifyInstance, { book, log }: OrderRoutesOptions): void {
-  for (const end of ends) {
+  for (const end of routeEndings) {
     app.get(`/ping${end}`, (_request, reply) => {
       reply.header(readsPricesHeader, 'true');
       return { message: 'Order service is responsive' };
@@ -63,27 +60,14 @@ export function addOrderRoutes(
   options: OrderRoutesOptions,
   context: ServiceContext,
 ): void {
-  const { replica, log } = options;
-  const { clock, random } = context.host;
+  const { log } = options;
+  const { clock } = context.host;
   const guard = { onRequest: guardUnlessLab(context.env, context.requireCaller('toystore')) };
+  const purchase = purchaseHandler(options, context);
   const queryOrder = orderQueryHandler(options, admitsLabClients(context.env));
-  for (const end of ends) {
-    // The handler returns nothing, because it responds from a callback.
-    app.post(`/orders${end}`, guard, ({ body, headers }, reply) => {
-      const purchase = parse(Purchase, withName(body));
-      if (purchase.name.length > limits.nameCharactersMax) {
-        sendOrderResult(reply, { kind: 'refused', why: 'unknown-product' }, log);
-        return;
-      }
-      const key = String(headers['idempotency-key'] || Buffer.from(random.bytes(16)).toString('hex'));
-      const request = { ...purchase, key, timeoutMs: timeLeft(clock), traceparent: currentTraceparent() };
-      const leave = replica.order(request, (result) => sendOrderResult(reply, result, log));
-      reply.raw.once('close', () => {
-        leave();
-        // End the response, so that the service counts the request as finished.
-        if (!reply.raw.writableEnded) reply.raw.end();
-      });
-    });
+  for (const end of routeEndings) {
+    app.post(`/orders${end}`, guard, purchase);
+    app.post(`/orders/:name/:quantity${end}`, guard, purchase);
     app.get<OrderQuery>(`/orders/:number${end}`, guard, queryOrder);
     app.get<OrderQuery>(`/orders${end}`, guard, queryOrder);
     app.get<OrderQuery>(`/synchronize${end}`, guard, async ({ query }, reply) => {
@@ -95,6 +79,28 @@ export function addOrderRoutes(
   }
 }
 
+/** The handler returns nothing, because it responds from a callback. */
+function purchaseHandler({ log, replica }: OrderRoutesOptions, { host }: ServiceContext) {
+  return (request: FastifyRequest, reply: FastifyReply): void => {
+    const purchase = parsePurchase(request);
+    if (purchase.name.length > limits.nameCharactersMax) {
+      sendOrderResult(reply, { kind: 'refused', why: 'unknown-product' }, log);
+      return;
+    }
+
+    const key = String(
+      request.headers['idempotency-key'] || Buffer.from(host.random.bytes(16)).toString('hex'),
+    );
+    const order = { ...purchase, key, timeoutMs: timeLeft(host.clock), traceparent: currentTraceparent() };
+    const leave = replica.order(order, (result) => sendOrderResult(reply, result, log));
+    reply.raw.once('close', () => {
+      leave();
+      // End the response, so that the service counts the request as finished.
+      if (!reply.raw.writableEnded) reply.raw.end();
+    });
+  };
+}
+
 function orderQueryHandler({ book, log, replica }: OrderRoutesOptions, isLab: boolean) {
   const findAsLeader = (number: number) =>
     new Promise<FindOrderResult>((resolve) => replica.find(number, resolve));
@@ -102,7 +108,10 @@ function orderQueryHandler({ book, log, replica }: OrderRoutesOptions, isLab: bo
   return async ({ params, query }: FastifyRequest<OrderQuery>, reply: FastifyReply) => {
     // An impossible order number is not rejected here, because only the leader may report an order as
     // missing.
-    const number = parse(OrderNumber, params.number ?? String(query.order_number).replace(/\/$/, ''));
+    const number = parseRequest(
+      OrderNumber,
+      params.number ?? String(query.order_number).replace(/\/$/, ''),
+    );
     let result = await findAsLeader(number);
     if (leaderOnlyParameter in query) return sendOrderResult(reply, result, log);
 
@@ -117,19 +126,6 @@ function orderQueryHandler({ book, log, replica }: OrderRoutesOptions, isLab: bo
     const isFinal = result.kind === 'found' || result.kind === 'unknown';
     return isLab && isFinal ? { data: labOrderOf(order) } : sendOrderResult(reply, result, log);
   };
-}
-
-/** A purchase may call its `name` field `toy_name`. */
-function withName(body: unknown): unknown {
-  const hasAlias = typeof body === 'object' && body !== null && 'toy_name' in body;
-  return hasAlias ? { name: body.toy_name, ...body } : body;
-}
-
-/** Validates a request as the front end does. */
-function parse<T>(schema: ZodType<T>, value: unknown): T {
-  const { data, error } = schema.safeParse(value);
-  if (error !== undefined) throw new HoldfastError('invalid_argument', String(error.issues[0]?.message));
-  return data;
 }
 
 /** Returns the time until the caller's deadline, if it sent one. */

@@ -3,6 +3,7 @@ import { openLog } from 'holdfast/replicas';
 import type { ServiceDefinition } from 'holdfast/service';
 import { catalogServiceName } from '../addresses.ts';
 import { errorBody } from '../errors.ts';
+import { acceptForms } from '../forms.ts';
 import { catalogClient } from './catalog-calls.ts';
 import { OrderBook } from './core/book.ts';
 import type { OrderEnvironment } from './environment.ts';
@@ -10,6 +11,7 @@ import { limits } from './limits.ts';
 import { withholdPricesFromOlderReplicas } from './older-replicas.ts';
 import { OrderReplica } from './order-replica.ts';
 import { peersOf } from './peers.ts';
+import { addReplicationRoutes } from './replication-routes.ts';
 import { addOrderRoutes, addPublicRoutes } from './routes.ts';
 
 /**
@@ -36,13 +38,14 @@ export function orderService(environment: OrderEnvironment, exit: () => void): S
         onFatal: exit,
       });
 
-      const others = members.filter((member) => member.id !== id);
-      const peers = peersOf(others, context);
+      const peers = peersOf(log, context);
       const stock = withholdPricesFromOlderReplicas(catalogClient(context), book, peers);
       replica = new OrderReplica({ clock: context.host.clock, catalog: stock, log, book });
 
+      acceptForms(app);
       addPublicRoutes(app, { book, log, replica, peers });
       addOrderRoutes(app, { book, log, replica, peers }, context);
+      addReplicationRoutes(app, { book, log, replica, peers }, context);
       // Close hooks run in reverse order, so the log closes after the replica.
       app.addHook('onClose', () => peers.close());
       app.addHook('onClose', async () => replica?.close());

@@ -21,6 +21,8 @@ export interface ToystoreOptions {
   readonly env?: Readonly<Record<string, string>>;
   /** One machine each for the order replicas, the catalog and the front end. By default all are local. */
   readonly machines?: readonly Machine[];
+  /** The number of further order replicas, which are neither started nor members. */
+  readonly spares?: number;
 }
 
 const ids = [1, 2, 3];
@@ -31,6 +33,7 @@ export class ToystoreUnderTest {
   /** The replicas in order of id, from 1. */
   readonly replicas: readonly ServiceProcess[];
   readonly frontEnd: ServiceProcess;
+  readonly spares: readonly ServiceProcess[];
   readonly #folder: string;
 
   private constructor(
@@ -40,7 +43,8 @@ export class ToystoreUnderTest {
     folder: string,
   ) {
     this.catalog = catalog;
-    this.replicas = replicas;
+    this.replicas = replicas.slice(0, ids.length);
+    this.spares = replicas.slice(ids.length);
     this.frontEnd = frontEnd;
     this.#folder = folder;
   }
@@ -51,6 +55,7 @@ export class ToystoreUnderTest {
     archive,
     env = {},
     machines = [],
+    spares = 0,
   }: ToystoreOptions = {}): Promise<ToystoreUnderTest> {
     const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-toystore-'));
     if (archive !== undefined) await extract({ file: archive, cwd: folder, maxDecompressionRatio: 10_000 });
@@ -78,19 +83,30 @@ export class ToystoreUnderTest {
         env: own,
       });
     });
+
+    const sparePorts = await Promise.all(Array.from({ length: spares }, () => freePort()));
+    if (spares > 0) {
+      const spareAddresses = sparePorts.map((port) => `127.0.0.1:${port}`);
+      places.ORDER_ADDRESSES = [...replicas.map(({ address }) => address), ...spareAddresses].join();
+    }
+    for (const port of sparePorts) {
+      const own = { ...places, DATA_DIR: folder };
+      replicas.push(new ServiceProcess('systems/toystore/order/main.ts', { port, env: own }));
+    }
+
     const frontEnd = new ServiceProcess('systems/toystore/front-end/main.ts', {
       port: await freePort(),
       machine: till,
       env: places,
     });
     const store = new ToystoreUnderTest(catalog, replicas, frontEnd, folder);
-    await Promise.all([...replicas, frontEnd].map((each) => each.start()));
+    await Promise.all([...store.replicas, frontEnd].map((each) => each.start()));
     await until(async () => (await store.leader()) !== undefined, 'the order replicas have a leader');
     return store;
   }
 
   replica(id: number): ServiceProcess {
-    return must(this.replicas[id - 1], `replica ${id}`);
+    return must([...this.replicas, ...this.spares][id - 1], `replica ${id}`);
   }
 
   /** Returns the leader according to most of the replicas that respond. */
@@ -142,7 +158,7 @@ export class ToystoreUnderTest {
   }
 
   async stop(): Promise<void> {
-    await Promise.all([...this.replicas, this.frontEnd].map((each) => each.kill()));
+    await Promise.all([...this.replicas, ...this.spares, this.frontEnd].map((each) => each.kill()));
     await this.catalog.remove();
     await rm(this.#folder, { recursive: true, force: true });
   }
