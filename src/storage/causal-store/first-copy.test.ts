@@ -34,6 +34,8 @@ it('a slow copy refuses requests after two seconds, and is fetched only once', (
   expect(cluster.get('r2', 'cart')).toEqual(copying);
   expect(cluster.nowMs - startMs).toBeCloseTo(2_000, -1);
 
+  // On a slow network, the peer's old verdict still stands for a while after the installation.
+  cluster.host('r2').faults.inject({ kind: 'network', peer: 'r1', delayMs: 550 });
   cluster.until(() => cluster.store('r2').isReady, 'the copy is installed', 120_000);
   expect(cluster.nowMs - startMs).toBeGreaterThan(10_000);
   expect(cluster.get('r2', 'cart').kind).toBe('found');
