@@ -12,6 +12,10 @@ export const limits = {
   checkTimeoutMs: 1_500,
   /** Rows in one response of an export endpoint. Reading them blocks a SQLite source. */
   pageRowsMax: 5_000,
+  /** How long a session is fresh after its password was given. */
+  freshSessionMs: 15 * 60_000,
+  /** How long after a deletion a SQLite file is rewritten. */
+  scrubDelayMs: 3_600_000,
   quotaWindowMs: 86_400_000,
   /** How long a mail server may take to accept a connection, and to greet. */
   smtpTimeoutMs: 10_000,

@@ -32,9 +32,15 @@ export async function spendDailyQuota<Tables>(
   throw errorOfRefusal(new Refusal('daily_quota'), { retryAfterMs: quota.ends_at_ms - nowMs });
 }
 
-/** The network address by which a request counts against limits. */
-export const networkOf = ({ clientAddress = '' }: Pick<OperationRequest, 'clientAddress'>): string =>
-  addressKey(clientAddress);
+/** The network by which a request counts against limits. For IPv6 it is a /56, which a home usually gets. */
+export function networkOf({ clientAddress = '' }: Pick<OperationRequest, 'clientAddress'>): string {
+  const key = addressKey(clientAddress);
+  const [first, second, third, fourth] = key.split(':');
+  if (fourth === undefined) return key;
+
+  const subnet = Number.parseInt(fourth, 16) & 0xff00;
+  return `${first}:${second}:${third}:${subnet.toString(16)}::/56`;
+}
 
 export const digestOf = (text: string): string => hash('sha256', text, 'base64url');
 

@@ -1,11 +1,17 @@
 import { ApiError, HoldfastError } from 'holdfast';
 import type { ApiErrorResponse, OperationRequest } from 'holdfast/api';
-import { Refusal, type RefusalCode, refusals } from './contracts/refusals.ts';
+import { Refusal, type RefusalCode, refusalIn, refusals } from './contracts/refusals.ts';
 
 /** Builds the barbershop's error body. For invalid input it reports the first problem. */
-export const detailErrorBody = ({ message, fields }: ApiErrorResponse) => ({
-  detail: fields?.[0]?.message ?? message,
-});
+export function detailErrorBody({ message, fields, details }: ApiErrorResponse): {
+  detail: string;
+  code?: RefusalCode;
+} {
+  const detail = fields?.[0]?.message ?? message;
+  const code = refusalIn(details)?.code;
+  // A client has to act on this refusal. The other bodies stay exactly as older clients know them.
+  return code === 'fresh_session_required' ? { detail, code } : { detail };
+}
 
 export const permissionDeniedError = (): HoldfastError => refusalError('not_allowed');
 

@@ -38,6 +38,10 @@ const policies = {
   booking: { label: 'bookingService', ...retries },
   analytics: { label: 'analyticsService', ...retries },
 };
+/** A real shop has no second instance to try, and its machine may be slow. */
+const servedPolicies = Object.fromEntries(
+  Object.entries(policies).map(([name, policy]) => [name, { ...policy, attemptTimeoutMs: 15_000 }]),
+);
 /** Limits that are low enough to be demonstrated by hand. */
 const demonstrationLimits = { inFlightMax: 10, loadAlertPerS: 5 };
 
@@ -126,7 +130,7 @@ export default defineSystem({
     },
     // Authen redirects this to the page.
     routes: [{ path: '/', methods: ['GET'], service: 'authen' }],
-    gateway: { services: policies },
+    gateway: { services: servedPolicies },
   },
   commands: [
     ownerCommand,

@@ -2,7 +2,9 @@ import type { IncomingHttpHeaders } from 'node:http';
 import { HoldfastError } from 'holdfast';
 import { Credentials, Gateways, type Identity, identityHeader, type PublicKeys } from 'holdfast/identity';
 import { admitsLabClients, isLabMode, type ServiceContext } from 'holdfast/service';
+import type { ShopMode } from './contracts/account-forms.ts';
 import { parseId } from './contracts/schemas.ts';
+import { limits } from './limits.ts';
 
 /** The `iss` and `aud` claims of users' tokens. */
 export const issuerName = 'authen';
@@ -15,6 +17,7 @@ export interface AuthenticatedCaller {
   readonly id: number;
   readonly userType: string;
   readonly session: number;
+  readonly claims?: Identity['claims'];
 }
 
 export const isOwner = ({ userType }: AuthenticatedCaller): boolean => userType === 'admin';
@@ -106,4 +109,18 @@ async function keysAt(calls: ServiceContext['calls']): Promise<PublicKeys> {
   const response = await calls.request('authen', { path: '/.well-known/jwks.json' });
   if (response.status === 200) return JSON.parse(response.text()) as PublicKeys;
   throw new HoldfastError('unavailable', `authen responded with status ${response.status}.`);
+}
+
+/**
+ * Whether the user may create or see a way into the shop. In a managed shop their token must come from a
+ * recent password, which the finder of a signed-in phone does not know. An unknown mode counts as managed.
+ */
+export function mayGrantAccess(
+  { claims }: AuthenticatedCaller,
+  mode: ShopMode | undefined,
+  nowMs: number,
+): boolean {
+  const givenAtS = claims?.password_time;
+  const isFresh = typeof givenAtS === 'number' && nowMs - givenAtS * 1_000 < limits.freshSessionMs;
+  return isFresh || mode === 'open';
 }

@@ -10,6 +10,7 @@ export {
   refuseCrossSite,
 } from './access/cross-site.ts';
 export { keyCheck } from './access/key.ts';
+export { foreignHostMessage, isForeignHost } from './access/lab-host.ts';
 export { plaintextWarning, shortKeyWarnings } from './access/plaintext.ts';
 export { defineService, type ServiceContext, type ServiceDefinition } from './define.ts';
 export type {

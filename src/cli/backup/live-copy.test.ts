@@ -44,3 +44,33 @@ it('names a file that never stops changing', async () => {
   const copying = copyWhile(folder, () => appendFileSync(join(folder, 'journal'), 'x'));
   await expect(copying).rejects.toThrow('journal keeps changing');
 });
+
+async function copyOfNotes(statements) {
+  const folder = join(createFolderWith({}), 'data');
+  mkdirSync(folder);
+  const database = new DatabaseSync(join(folder, 'live.sqlite'));
+  onTestFinished(() => database.close());
+  database.function('own', { deterministic: true }, (text) => text);
+  database.exec(`PRAGMA journal_mode = WAL; CREATE TABLE notes (text);
+    INSERT INTO notes VALUES ('a deleted person'), ('kept');
+    DELETE FROM notes WHERE rowid = 1; ${statements}`);
+
+  const copy = await copyWhile(folder, () => {});
+  expect(readdirSync(copy)).toEqual(['live.sqlite']);
+  const copied = new DatabaseSync(join(copy, 'live.sqlite'));
+  onTestFinished(() => copied.close());
+  return {
+    text: readFileSync(join(copy, 'live.sqlite'), 'latin1'),
+    rows: copied.prepare('SELECT notes.rowid, text, journal_mode FROM notes, pragma_journal_mode').all(),
+  };
+}
+
+it('leaves deleted rows out of a copy, and keeps the rowids and the journal mode', async () => {
+  const { text, rows } = await copyOfNotes('');
+  expect(text).not.toContain('deleted person');
+  expect(rows).toEqual([{ rowid: 2, text: 'kept', journal_mode: 'wal' }]);
+});
+
+it("copies a database whose index needs its program's own function", async () => {
+  expect((await copyOfNotes('CREATE INDEX by_own ON notes (own(text))')).rows).toHaveLength(1);
+});

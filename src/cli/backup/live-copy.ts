@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
+import { compactSqliteCopy } from './compact.ts';
 import { SqliteMoment } from './sqlite-moment.ts';
 
 interface ListedFile {
@@ -85,6 +86,7 @@ export async function copyOneMoment(list: () => FileListing, destination: string
 
       for (const [path, { source, mode }] of databases) {
         await moment.copy(source, join(destination, path));
+        compactSqliteCopy(join(destination, path));
         await chmod(join(destination, path), mode);
       }
       return;

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { must } from '../../foundation/std/index.ts';
@@ -25,6 +25,7 @@ import {
   dataDirStore,
   entryNamesOf,
   type LocalStore,
+  lastBackupFileName,
   localStoresOf,
   storeContains,
 } from './local-stores.ts';
@@ -97,6 +98,14 @@ export class LocalDataFolderLocation implements ProjectDataLocation {
       pause: this.#pauseOf((await client?.list())?.processes ?? []),
       copy: (write, scratch) => this.#copy(stores, write, scratch),
     };
+  }
+
+  recordBackup(): void {
+    try {
+      writeFileSync(join(this.#folder, lastBackupFileName), `${new Date().toISOString()}\n`);
+    } catch {
+      // The backup of a read-only or full disk is still a backup.
+    }
   }
 
   async planRestore({ stores: archived }: VerifiedBackupManifest): Promise<RestorePlan> {

@@ -19,8 +19,20 @@ export const dataDirStore = 'data-dir';
 /** A restore unpacks each store into this subfolder of its destination, which may be on a disk of its own. */
 export const stagingFolderName = '.restored';
 
+/** The file in the data folder that has the time of the last backup, for services and monitoring. */
+export const lastBackupFileName = 'last-backup';
+
 /** What the commands keep in the data folder. */
-const dataFolderEntries = ['data', 'engines', 'logs', 'places', 'reset', 'cluster.key', 'up.json'];
+const dataFolderEntries = [
+  'data',
+  'engines',
+  'logs',
+  'places',
+  'reset',
+  'cluster.key',
+  'up.json',
+  lastBackupFileName,
+];
 
 /**
  * Returns the entry of a folder that leads to a path, or '' for the folder itself. Either may be named

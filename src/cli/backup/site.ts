@@ -17,6 +17,8 @@ export interface ProjectDataLocation extends Pick<BackupManifest, 'kind' | 'proj
    * up now.
    */
   planBackup(): Promise<BackupPlan>;
+  /** Notes that a backup has been written and verified just now. */
+  recordBackup?(): void;
   /**
    * Plans a restore without deleting any data. Throws a `HoldfastError` if the backup's contents cannot be
    * restored here now.

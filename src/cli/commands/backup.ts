@@ -23,6 +23,7 @@ export const runBackupCommand: CliCommandHandler = async (invocation) => {
       throw commandError(`${file} is inside the data that it would hold: choose another folder.`);
 
     const problem = await backUp(site, file);
+    site.recordBackup?.();
     const kib = Math.ceil(statSync(file).size / 1024);
     const size = kib < 1024 ? `${kib} KiB` : `${(kib / 1024).toFixed(1)} MiB`;
     out.line(`Wrote and verified ${name} (${size}), a backup of ${site.name}.`);

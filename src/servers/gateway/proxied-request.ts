@@ -31,6 +31,7 @@ import {
   refusalResponseOf,
 } from './refusals.ts';
 import type { ServiceLoadTracker } from './service-load.ts';
+import { noteUntrustedProxy } from './untrusted-proxy.ts';
 import { type AuthenticatedUser, bearerToken, shouldDropBearerToken } from './users.ts';
 
 /**
@@ -130,6 +131,7 @@ export class ProxiedRequest implements ForwardingObserver {
   #admit(user: AuthenticatedUser | undefined): void {
     const client = this.#client;
     const origin = forwardedClientAddressOf(client, this.#activeConfig.isTrusted, this.#found.prefix);
+    const originLines = origin.lines + noteUntrustedProxy(client, this.#activeConfig);
     const who = { address: addressKey(origin.address), user: user?.identity.user };
     const admitted = admitGatewayRequest(this.#activeConfig, this.#route, who, client.reader.head);
     if (typeof admitted !== 'string') {
@@ -140,7 +142,7 @@ export class ProxiedRequest implements ForwardingObserver {
     const dropped = shouldDropBearerToken(this.#route, user)
       ? requestHeadersDroppedWithToken
       : droppedRequestHeaders;
-    this.#forward(who, client.reader.head.linesWithout(dropped) + origin.lines + pass, admitted);
+    this.#forward(who, client.reader.head.linesWithout(dropped) + originLines + pass, admitted);
   }
 
   #identityLine(recognised: AuthenticatedUser | undefined): string {

@@ -1,4 +1,9 @@
-import { internalPrefix, type RequestTelemetry } from '../../application/service/index.ts';
+import {
+  foreignHostMessage,
+  internalPrefix,
+  isForeignHost,
+  type RequestTelemetry,
+} from '../../application/service/index.ts';
 import { newTraceId } from '../../network/calls/index.ts';
 import { type ActiveGatewayConfig, isServiceRouteMatch } from './active-config.ts';
 import { corsPreflightHeaders } from './core/cors.ts';
@@ -22,6 +27,10 @@ export class RequestRouter {
 
   receive(client: ClientConnection): void {
     const { method, target } = client.reader;
+    if (this.#activeConfig.options.isLab && isForeignHost(client.reader.host)) {
+      this.#refuse(client, { status: 421, message: foreignHostMessage });
+      return;
+    }
     if (method === 'OPTIONS' && this.#handlesPreflight(client)) return;
     const found = hidingInternal(this.#activeConfig.table.find(method, target));
     if (isServiceRouteMatch(found))

@@ -141,7 +141,11 @@ describe('client identity', () => {
     const { service } = await serve();
     const { body } = await ask(service, '/open/x', said);
     expect(body).toMatchObject({ 'x-forwarded-for': '127.0.0.1', 'x-forwarded-proto': 'http' });
+    const marker = 'x-holdfast-untrusted-proxy';
+    expect(body[marker]).toBe('127.0.0.1');
+    expect((await ask(service, '/open/x', { [marker]: 'forged' })).body[marker]).toBeUndefined();
     const { service: behind } = await serve({ config: { trustedPeers: ['127.0.0.0/8'] } });
+    expect((await ask(behind, '/open/x', said)).body[marker]).toBeUndefined();
     expect((await ask(behind, '/open/x', said)).body).toMatchObject({
       ...said,
       'x-forwarded-for': '203.0.113.7, 127.0.0.1',

@@ -50,19 +50,20 @@ export class AccountLifecycle {
     }
     // The token uses the session number that was read with this password, so that a concurrent password
     // change revokes it.
-    return { user: account.user, token: await this.startSession(account.user) };
+    return { user: account.user, token: await this.startSession(account.user, 'password') };
   }
 
-  /** Returns the first token of a user who has proved who they are. */
-  startSession(user: User): Promise<string> {
-    return this.#tokenOf(user, this.#nowS);
+  /** Returns the first token of a user who has proved who they are. Only a password makes it fresh. */
+  startSession(user: User, proof: 'password' | 'link'): Promise<string> {
+    const nowS = this.#nowS;
+    return this.#tokenOf(user, { auth_time: nowS, ...(proof === 'password' && { password_time: nowS }) });
   }
 
   /** Exchanges a valid token for a new one, until the session reaches its maximum age. */
   async refresh(user: SignedInUser): Promise<string> {
     const beganS = this.signedInAtS(user);
     if ((this.#nowS - beganS) * 1_000 > limits.sessionMsMax) throw invalidCredentialsError();
-    return this.#tokenOf(user, beganS);
+    return this.#tokenOf(user, { auth_time: beganS });
   }
 
   signedInAtS({ claims }: SignedInUser): number {
@@ -129,12 +130,15 @@ export class AccountLifecycle {
     }
   }
 
-  #tokenOf({ id, userType, session }: AuthenticatedCaller, beganS: number): Promise<string> {
+  #tokenOf(
+    { id, userType, session }: AuthenticatedCaller,
+    times: { auth_time: number; password_time?: number },
+  ): Promise<string> {
     return this.#parts.keys.issue({
       user: String(id),
       audience: tokenAudience,
       lifetimeMs: limits.tokenLifetimeMs,
-      claims: { user_type: userType, session, auth_time: beganS },
+      claims: { user_type: userType, session, ...times },
     });
   }
 

@@ -5,6 +5,7 @@ import { isLabMode, type ServiceContext } from 'holdfast/service';
 import type { Guard } from 'holdfast/transactions';
 import type { AuthenApi } from '../contracts/authen.ts';
 import type { BookingApi } from '../contracts/booking.ts';
+import { scrubBeforeStop } from '../deletion/scrub.ts';
 import type { mailVariables } from '../mail/settings.ts';
 import { openIdentityVerifier } from '../tokens.ts';
 import { AccountLifecycle, type SignedInUser } from './accounts.ts';
@@ -70,6 +71,7 @@ export async function createAuthenComponents(
     changes.close();
     identities.close();
     await revocations.close();
+    await scrubBeforeStop(context);
   }
   return {
     users,

@@ -1,6 +1,6 @@
 import { sql, type Transaction } from 'holdfast';
 import type { Guard } from 'holdfast/transactions';
-import { ScrubJob, scrubJobOptions } from '../deletion/scrub.ts';
+import { scheduleScrub } from '../deletion/scrub.ts';
 import { userLockKey } from '../deletion/wire.ts';
 import { UserCreated, UserDeleted } from '../events.ts';
 import { lastOwnerError } from '../responses.ts';
@@ -15,7 +15,7 @@ export async function eraseUser(tx: Transaction<AuthenTables>, id: number): Prom
     .where('id', '=', id)
     .returning(['user_type', 'email'])
     .executeTakeFirst();
-  for (const table of ['deactivations', 'links', 'remembered_devices'] as const)
+  for (const table of ['deactivations', 'links', 'remembered_devices', 'former_addresses'] as const)
     await tx.deleteFrom(table).where('user_id', '=', id).execute();
   if (user === undefined) return false;
 
@@ -32,7 +32,7 @@ export async function eraseUser(tx: Transaction<AuthenTables>, id: number): Prom
     await sql`UPDATE holdfast_events SET payload = ${unnamed}
       WHERE name = ${UserCreated.name} AND key = ${key}`.execute(tx);
   }
-  if (leavesNoTrace) await tx.enqueue(ScrubJob, {}, scrubJobOptions);
+  if (leavesNoTrace) await scheduleScrub(tx);
   await tx.publish(UserDeleted, { userId: id, ...(mayBeNamedInEvent && { needsScrub: true }) });
   return true;
 }

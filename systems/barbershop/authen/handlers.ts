@@ -2,12 +2,13 @@ import type { AuthenticationRequest } from 'holdfast/api';
 import { keyCheck } from 'holdfast/service';
 import { abortableSleep } from '../changes/pause.ts';
 import { accountForms, fieldProblemsOf, invalidCredentialsMessage } from '../contracts/account-forms.ts';
-import { networkOf } from '../quotas.ts';
+import { networkOf, spendDailyQuota } from '../quotas.ts';
 import { handleStatusRequest, permissionDeniedError } from '../responses.ts';
 import { labModeCaller } from '../tokens.ts';
 import type { SignedInUser } from './accounts.ts';
 import type { AuthenContext, AuthenHandlers } from './authen.ts';
 import { deviceHandlers } from './devices.ts';
+import { limits } from './limits.ts';
 import { linkHandlers } from './link-handlers.ts';
 import { isManaged, readShop } from './shop.ts';
 import { staffHandlers } from './staff-handlers.ts';
@@ -29,10 +30,18 @@ export const authenApiHandlers: AuthenHandlers = {
   ...linkHandlers,
   ...staffHandlers,
   ...deviceHandlers,
-  async signUp(input, { database, state, fail }) {
+  async signUp(input, { database, state, request, fail }) {
     const { mode } = await readShop(database);
     const { data, error } = accountForms[mode].signUp.safeParse(input);
     if (error) throw fail('invalid', fieldProblemsOf(error));
+
+    if (mode === 'managed') {
+      // An attempt with a taken name counts too, because its response may reveal that an address is known.
+      const quota = { subject: `sign-up ${networkOf(request)}`, countMax: limits.signUpsPerClientMax };
+      await database
+        .transaction()
+        .execute((tx) => spendDailyQuota(tx, 'authen_quotas', quota, state.nowMs()));
+    }
 
     const { first_name: firstName, last_name: lastName, ...form } = data;
     const userType = form.user_type ?? form.type ?? 'customer';

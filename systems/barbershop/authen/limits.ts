@@ -19,6 +19,8 @@ export const limits = {
   /** The mails that users can cause in a day. */
   mailsPerMailboxMax: 5,
   mailsPerClientMax: 30,
+  /** The sign-ups from one network in a day, in a managed shop. */
+  signUpsPerClientMax: 30,
   /** The maximum number of users in one response. `?after=<id>` returns the next page. */
   usersListedMax: 10_000,
   /** The maximum rows whose username key is backfilled in one statement. */

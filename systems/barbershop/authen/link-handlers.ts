@@ -5,6 +5,7 @@ import { mailIsOffError } from '../mail/send.ts';
 import { mailboxOf, networkOf, spendDailyQuota } from '../quotas.ts';
 import { refusalError } from '../responses.ts';
 import type { AuthenContext, AuthenHandlers } from './authen.ts';
+import { tellFormerAddress } from './former-addresses.ts';
 import { limits } from './limits.ts';
 import { addLink, invalidLinkError, requireLink, spendLink, validLinks } from './links.ts';
 import type { AuthenTables } from './schema.ts';
@@ -31,7 +32,7 @@ export const linkHandlers = {
       },
     );
     if (user === undefined) throw fail('taken', undefined, 'A user with this username already exists.');
-    return sessionOf(user.id, context);
+    return sessionOf(user.id, 'password', context);
   },
 
   async resetPassword({ token, password }, context) {
@@ -45,7 +46,7 @@ export const linkHandlers = {
     });
     await state.revocations.delivered();
 
-    const session = await sessionOf(link.user_id, context);
+    const session = await sessionOf(link.user_id, 'password', context);
     await state.attempts.clear(session.username);
     return session;
   },
@@ -54,7 +55,7 @@ export const linkHandlers = {
     const { database, state } = context;
     const link = await requireLink(database, token, state.nowMs(), ['sign-in']);
     await database.transaction().execute((tx) => spendLink(tx, link));
-    return sessionOf(link.user_id, context);
+    return sessionOf(link.user_id, 'link', context);
   },
 
   verifyEmail: ({ token }, { database, state, user }) =>
@@ -70,6 +71,7 @@ export const linkHandlers = {
         .executeTakeFirst();
       if (holder !== undefined && holder.id !== user.id) throw refusalError('email_taken');
 
+      await tellFormerAddress(tx, user.id, link.email);
       // This also ends the password links that went to the former address.
       await tx.deleteFrom('links').where('user_id', '=', user.id).execute();
       await tx.updateTable('users').set({ email: link.email }).where('id', '=', user.id).execute();
@@ -132,9 +134,14 @@ async function withMailQuota(
 
 async function sessionOf(
   userId: number | null,
+  proof: 'password' | 'link',
   { state }: AuthenContext,
 ): Promise<{ user_id: number; username: string; token: string }> {
   const user = await state.users.find(userId ?? 0);
   if (user === undefined || user.isDisabled) throw invalidLinkError();
-  return { user_id: user.id, username: user.username, token: await state.accounts.startSession(user) };
+  return {
+    user_id: user.id,
+    username: user.username,
+    token: await state.accounts.startSession(user, proof),
+  };
 }

@@ -3,6 +3,7 @@ import { loadMessages } from '../languages/files.ts';
 import type { MessageCatalog } from '../languages/messages.ts';
 import { type Composition, MailOutbox } from '../mail/outbox.ts';
 import type { AuthenContext } from './authen.ts';
+import { composeFormerAddressMail } from './former-addresses.ts';
 import { linkUrlOf } from './links.ts';
 import { canSendMail } from './shop.ts';
 
@@ -10,8 +11,12 @@ interface LinkMail {
   readonly id: number;
 }
 
-export const outboxOf = (context: AuthenContext): MailOutbox<LinkMail> =>
-  new MailOutbox('authen_failed_mails', context, (request) => composeLinkMail(request, context));
+export const outboxOf = (context: AuthenContext): MailOutbox<LinkMail | { readonly formerId: number }> =>
+  new MailOutbox('authen_failed_mails', context, (request, jobId) =>
+    'formerId' in request
+      ? composeFormerAddressMail(request.formerId, jobId, context)
+      : composeLinkMail(request, context),
+  );
 
 async function composeLinkMail({ id }: LinkMail, context: AuthenContext): Promise<Composition> {
   const { database, config, state, booking } = context;

@@ -39,6 +39,8 @@ export interface AuthenTables {
   sign_in_attempts: { subject: string; count: number; ends_at_ms: number; account: string | null };
   /** `digest` is that of the device's cookie, which works while `session` is the user's session number. */
   remembered_devices: { digest: string; user_id: number; session: number; signed_in_at_ms: number };
+  /** An address that has yet to be told that its account has another one. */
+  former_addresses: { id: Generated<number>; user_id: number; email: string };
   authen_failed_mails: FailedMailTable;
   signing_keys: { id: string; secret: string; created_at_ms: number };
   changes: { user_id: number; at_ms: number; until_ms: Generated<number> };
@@ -139,4 +141,5 @@ export const migrations: Migrations<AuthenTables> = [
     )`,
   ],
   ['ALTER TABLE users ADD COLUMN language TEXT'],
+  ['CREATE TABLE former_addresses (id {id}, user_id INTEGER NOT NULL, email TEXT NOT NULL)'],
 ];

@@ -21,6 +21,8 @@ import { addUserChangeFeedRoutes } from './change-routes.ts';
 import { authenUserDeletionActions } from './deletion.ts';
 import type { AuthenEnvironment } from './environment.ts';
 import { addBarberExportRoutes } from './export.ts';
+import { FormerAddressMailJob } from './former-addresses.ts';
+import { requireFreshSession } from './fresh-session.ts';
 import { authenApiHandlers, authenticate } from './handlers.ts';
 import { limits } from './limits.ts';
 import { outboxOf } from './link-mails.ts';
@@ -58,11 +60,17 @@ export function authenService(environment: AuthenEnvironment) {
       resendMail: isOwner,
       dismissMail: isOwner,
     },
+    middleware: [requireFreshSession],
     errorBody,
     handlers: authenApiHandlers,
     jobs: {
       mail: {
         on: LinkMailJob,
+        ...mailJobOptions,
+        effect: ({ id, payload }, context) => outboxOf(context).deliver(id, payload),
+      },
+      mailFormerAddress: {
+        on: FormerAddressMailJob,
         ...mailJobOptions,
         effect: ({ id, payload }, context) => outboxOf(context).deliver(id, payload),
       },

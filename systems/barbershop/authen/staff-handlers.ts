@@ -4,6 +4,7 @@ import { newLinkToken } from '../mail/settings.ts';
 import { requireClusterKey } from './admin-route.ts';
 import type { AuthenContext, AuthenHandlers } from './authen.ts';
 import { otherOwnersOf } from './erasure.ts';
+import { isFreshEnough } from './fresh-session.ts';
 import { outboxOf } from './link-mails.ts';
 import { addLink, forgetMailOf, linkUrlOf, validLinks } from './links.ts';
 import { isManaged, readRoster, readShop, switchToManaged } from './shop.ts';
@@ -17,7 +18,9 @@ const demoOwner = {
 
 /** The operations of the owner, of the operator's commands, and of the booking service. */
 export const staffHandlers = {
-  async team(_, { database, config, state }) {
+  async team(_, context) {
+    const { database, config, state } = context;
+    const showsUrls = await isFreshEnough(context);
     const { staff } = await readRoster(database);
     const links = await validLinks(database, state.nowMs())
       .where('kind', '=', 'invitation')
@@ -25,7 +28,7 @@ export const staffHandlers = {
       .execute();
     const invitations = links.map((link) => ({
       ...link,
-      url: linkUrlOf(config, link),
+      url: showsUrls ? linkUrlOf(config, link) : undefined,
       expires_at: new Date(link.expires_at_ms).toISOString(),
     }));
     return { staff, invitations };

@@ -74,7 +74,7 @@ export class UserRepository {
     this.#changes = changes;
   }
 
-  /** Returns undefined if an account has the same username key, also when sign-ups are concurrent. */
+  /** Returns undefined if the username is an account's username or address, also in concurrent sign-ups. */
   async add(user: SignUpDetails, password: string, onAdded?: OnUserAdded): Promise<User | undefined> {
     const { username, firstName, lastName, userType } = user;
     const key = canonicalUsername(username);
@@ -92,6 +92,15 @@ export class UserRepository {
         // this same sign-up.
         if (holders.length > 0)
           return holders.map(accountIn).find((each) => each.password === password)?.user;
+
+        // An address signs its account in, which a username with the same text would end.
+        const addressee = await tx
+          .selectFrom('users')
+          .select('id')
+          .where('email', '=', key)
+          .executeTakeFirst();
+        if (addressee !== undefined) return undefined;
+
         const shop = await tx.selectFrom('shop').select('mode').executeTakeFirst();
         const { min, max } = firstManagedSession;
         const session = shop?.mode === 'managed' ? randomInt(min, max) : 0;

@@ -39,7 +39,7 @@ export const limits = {
   guestUpcomingMax: 3,
   /** A household may have as many upcoming appointments as this many people. */
   householdSize: 4,
-  /** The upcoming time that one household or network address can book online in a managed shop. */
+  /** The upcoming time that one household can book online, and one network without verified addresses. */
   bookedHoursMax: 16,
   customerRevisionsMax: 20,
   waitingPerCustomerMax: 5,
@@ -54,6 +54,9 @@ export const limits = {
   deviceKeptMs: 365 * 86_400_000,
   devicesPerGuestMax: 5,
   phoneDigitsMin: 5,
+
+  /** A nightly backup may be missed once before the owner is told. */
+  backupAgeMsMax: 2 * 86_400_000,
 
   feedPastMs: 30 * 86_400_000,
   feedEntriesMax: 5_000,

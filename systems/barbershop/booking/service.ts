@@ -4,9 +4,11 @@ import type { ServiceContext } from 'holdfast/service';
 import { AuthenApi } from '../contracts/authen.ts';
 import { BookingWithTransferApi } from '../contracts/transfer.ts';
 import { withTransactionPhaseLogging } from '../deletion/logged.ts';
+import { scrubBeforeStop } from '../deletion/scrub.ts';
 import { userLockKey } from '../deletion/wire.ts';
 import { AppointmentChanged, AppointmentErased, EmailVerified, UserDeleted } from '../events.ts';
-import { handleStatusRequest, permissionDeniedError } from '../responses.ts';
+import { warnOfExposedPassword } from '../mail/security.ts';
+import { detailErrorBody, handleStatusRequest, permissionDeniedError } from '../responses.ts';
 import {
   type AuthenticatedCaller,
   isOfManagedAccount,
@@ -38,6 +40,7 @@ import { deskVisitHandlers } from './routes/desk/visits.ts';
 import { mailHandlers } from './routes/mails.ts';
 import { authorize } from './routes/roles.ts';
 import { faceHandlers } from './routes/shop/face.ts';
+import { noteUntrustedProxy, readinessHandlers } from './routes/shop/readiness.ts';
 import { reportHandlers } from './routes/shop/reports.ts';
 import { shopHandlers } from './routes/shop/settings.ts';
 import { slotHandlers } from './routes/slots.ts';
@@ -49,9 +52,10 @@ import { addAppointmentExportRoutes } from './store/warehouse-export.ts';
 import { importInProgress } from './transfer/write-pause.ts';
 
 async function start(
-  context: ServiceContext<BookingTables> & Pick<BookingContext, 'guard'>,
+  context: ServiceContext<BookingTables> & Pick<BookingContext, 'guard' | 'config'>,
 ): Promise<BookingState> {
-  const { database, guard, discovery } = context;
+  const { database, guard, discovery, config, log } = context;
+  warnOfExposedPassword(config, log);
   await ensureShopIdentity(database);
 
   const check = createGrpcUserLookup(context);
@@ -63,7 +67,14 @@ async function start(
       return isDirect || isOfManagedAccount(token) ? check(token.id) : token;
     },
   });
-  return { check, identities, gate: new RollingUpgradeGate(discovery), fallbackMode: undefined };
+  const gate = new RollingUpgradeGate(discovery);
+
+  async function close(): Promise<void> {
+    identities.close();
+    gate.close();
+    await scrubBeforeStop(context);
+  }
+  return { check, identities, gate, fallbackMode: undefined, untrustedProxy: undefined, close };
 }
 
 async function authenticate(
@@ -107,6 +118,7 @@ const handlers: BookingHandlers = {
   ...regularHandlers,
   ...faceHandlers,
   ...mailHandlers,
+  ...readinessHandlers,
   status: handleStatusRequest,
 };
 
@@ -121,16 +133,13 @@ export const bookingService = (replaced: Partial<BookingHandlers> = {}) =>
     publishes: [AppointmentChanged, AppointmentErased],
     sagas: bookingSagas,
     start,
-    stop({ identities, gate }) {
-      identities.close();
-      gate.close();
-    },
+    stop: (state) => state.close(),
     authenticate,
     authorize,
-    middleware: [aroundWrites],
-    errorBody({ message, fields }) {
-      const problems = fields?.slice(0, 5).map((each) => `${each.field || 'body'}: ${each.message}`);
-      return { detail: problems ? `${problems.join('; ')}.` : message };
+    middleware: [noteUntrustedProxy, aroundWrites],
+    errorBody(error) {
+      const problems = error.fields?.slice(0, 5).map((each) => `${each.field || 'body'}: ${each.message}`);
+      return problems ? { detail: `${problems.join('; ')}.` } : detailErrorBody(error);
     },
     handlers: { ...handlers, ...transferHandlers, ...replaced },
     allow: { actions: ['gateway'] },

@@ -1,5 +1,6 @@
 import { type Database, sql } from 'holdfast';
 import type { ChangedUser } from '../changes/changed-user.ts';
+import { scheduleScrub } from '../deletion/scrub.ts';
 import type { ChatUser } from '../user-lookup.ts';
 import { eraseUser } from './deletion.ts';
 import type { ChatTables } from './schema.ts';
@@ -58,6 +59,7 @@ export class UserChangeRepository {
           .execute();
         if (session === null) removed.push(...(await eraseUser(tx, id)));
       }
+      if (changed.some(({ needsScrub }) => needsScrub)) await scheduleScrub(tx);
       return removed;
     });
   }

@@ -2,6 +2,7 @@ import { MemoryShard } from 'holdfast/cache';
 import type { ServiceContext } from 'holdfast/service';
 import type { Guard } from 'holdfast/transactions';
 import type { UserChangeFollower } from '../changes/follower.ts';
+import { scrubBeforeStop } from '../deletion/scrub.ts';
 import { userLockKey } from '../deletion/wire.ts';
 import { openIdentityVerifier } from '../tokens.ts';
 import { type ChatUser, createGrpcUserLookup } from '../user-lookup.ts';
@@ -98,6 +99,7 @@ export async function createChatComponents(context: ChatStartContext, environmen
       rooms.close();
       identities.close();
       await peers.close();
+      await scrubBeforeStop(context);
     },
   };
 }

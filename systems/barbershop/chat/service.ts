@@ -1,6 +1,7 @@
 import { implement } from 'holdfast';
 import { ChatApi } from '../contracts/chat.ts';
 import { withTransactionPhaseLogging } from '../deletion/logged.ts';
+import { ScrubJob, scrubDeletedRows } from '../deletion/scrub.ts';
 import { chatEvents } from '../events.ts';
 import { detailErrorBody } from '../responses.ts';
 import { rollingUpgradeCapabilities } from '../upgrade/gate.ts';
@@ -30,6 +31,7 @@ export function chatService(environment: ChatEnvironment, { isServed = false } =
     authorize: { start: (user) => user.userType === 'customer', all: (user) => user.userType === 'admin' },
     errorBody: detailErrorBody,
     handlers: chatApiHandlers,
+    jobs: { scrub: { on: ScrubJob, effect: (_, { database }) => scrubDeletedRows(database) } },
     allow: { actions: ['gateway', 'booking'] },
     actions({ state: { peers }, host, env, log }) {
       const deletions = withTransactionPhaseLogging(

@@ -2,7 +2,6 @@ import { HoldfastError } from 'holdfast';
 import { keyHeaders, type ServiceContext } from 'holdfast/service';
 import type { ChangedUser } from '../changes/changed-user.ts';
 import { UserChangeFollower } from '../changes/follower.ts';
-import { scrubDeletedRows } from '../deletion/scrub.ts';
 import type { UserChangeRepository } from './changed-users.ts';
 import { limits } from './limits.ts';
 import type { ChatPeerLinks } from './peers.ts';
@@ -21,7 +20,7 @@ export interface UserChangeConsumers {
  */
 export async function followUserChanges(
   { changedUsers, peers, sessions }: UserChangeConsumers,
-  context: Pick<ServiceContext<ChatTables>, 'database' | 'calls' | 'env' | 'host' | 'log'>,
+  context: Pick<ServiceContext<ChatTables>, 'calls' | 'env' | 'host' | 'log'>,
 ): Promise<UserChangeFollower> {
   const { calls, env } = context;
   const authen = calls.dispatcher('authen');
@@ -48,7 +47,6 @@ export async function followUserChanges(
         // Deleted users are skipped here, because deleting their chats above has already closed all of their
         // connections.
         for (const { id, session } of changed) if (session !== null) sessions.changed(id, session);
-        if (changed.some(({ needsScrub }) => needsScrub)) await scrubDeletedRows(context.database);
       },
     },
     context,

@@ -33,7 +33,12 @@ const Contact = z.object({
 });
 export type Contact = z.infer<typeof Contact>;
 
-const Invitation = LinkBody.extend({ id: z.int(), email: z.string().nullable(), expires_at: Timestamp });
+const Invitation = z.object({
+  url: z.string().optional().describe('In a managed shop, only for a fresh session.'),
+  id: z.int(),
+  email: z.string().nullable(),
+  expires_at: Timestamp,
+});
 const { account } = accountForms.managed;
 const slow = { timeoutMs: 10_000 } as const;
 

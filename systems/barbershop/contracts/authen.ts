@@ -48,7 +48,7 @@ export const AuthenApi = defineApi(
       http: 'POST /authen/signup',
       status: 201,
       input: SignUpInput,
-      output: ErrorDetailBody,
+      output: ErrorDetailBody.pick({ detail: true }),
       errors: { taken: { status: 400 }, ...invalid },
     },
     signIn: {

@@ -71,6 +71,13 @@ const SeriesDate = z.object({
 });
 export type SeriesDate = z.infer<typeof SeriesDate>;
 
+const BlockRequest = OfCustomer.extend({
+  cancel_upcoming: z.boolean().default(true).describe("Cancels this customer's own bookings."),
+  cancel_ids: z.array(Id).default([]).describe('The collisions to cancel.'),
+  cancel_reason: CancelReason,
+});
+export type BlockRequest = z.infer<typeof BlockRequest>;
+
 const write = { auth: 'required', errors: bookingErrors, timeoutMs: 6_000 } as const;
 
 /** The operations of barbers and the owner at the front desk. */
@@ -171,8 +178,13 @@ export const deskOperations = {
   blockCustomer: {
     http: 'POST /desk/customers/:id/block',
     ...write,
-    input: OfCustomer.extend({ cancel_upcoming: z.boolean().default(true) }),
-    output: z.object({ to_phone: z.array(PhoneCall) }),
+    input: BlockRequest,
+    output: z.object({
+      collisions: z
+        .array(Visit)
+        .describe("Other people's bookings with this address or account, which stay."),
+      to_phone: z.array(PhoneCall).describe('Among the cancelled bookings.'),
+    }),
   },
   unblockCustomer: { http: 'DELETE /desk/customers/:id/block', ...write, input: OfCustomer },
   eraseGuest: { http: 'DELETE /desk/customers/:id', ...write, input: OfCustomer },

@@ -87,6 +87,11 @@ export const refusals = {
     error: 'permission_denied',
     message: 'This link is for another account. Sign in with that one.',
   },
+  fresh_session_required: { error: 'permission_denied', message: 'Enter your password again to do this.' },
+  verified_email_required: {
+    error: 'permission_denied',
+    message: 'To book online, confirm your email address under Account first.',
+  },
   not_allowed: { error: 'permission_denied', message: 'You are not allowed to do that.' },
 
   too_many_holds: {

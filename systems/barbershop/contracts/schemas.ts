@@ -24,7 +24,7 @@ export const listQuerySchema = (noun: string) =>
 export const Timestamp = z.string().meta({ format: 'date-time' });
 export const FirstAndLastNameSchema = z.object({ first_name: z.string(), last_name: z.string() });
 export const MessageBody = z.object({ message: z.string() });
-export const ErrorDetailBody = z.object({ detail: z.string() });
+export const ErrorDetailBody = z.object({ detail: z.string(), code: z.string().optional() });
 
 export const notFoundErrorSpec = { not_found: { status: 404 } } as const;
 export const statusEndpointDefinition = {

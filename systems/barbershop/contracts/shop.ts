@@ -16,6 +16,7 @@ import {
   Phone,
   Price,
   RequiredName,
+  Timestamp,
 } from './schemas.ts';
 import { CancelReason, PhoneCall, Visit } from './visits.ts';
 
@@ -41,6 +42,10 @@ export const ShopSettings = z.object({
   auto_confirm: z.boolean(),
   language: Language.optional().describe('For those who have chosen none. If absent, it is unchanged.'),
   phone_required: z.boolean().optional().describe('For online bookings. If absent, it is unchanged.'),
+  verified_email_required: z
+    .boolean()
+    .optional()
+    .describe('For online bookings. If absent, it is unchanged.'),
   cutoff_hours: z
     .int()
     .min(0)
@@ -81,6 +86,21 @@ const Shop = z.object({
   barbers: z.array(ShopBarber).describe('Those who can be booked.'),
 });
 export type Shop = z.infer<typeof Shop>;
+
+const Readiness = z.object({
+  is_address_public: z
+    .boolean()
+    .describe('Whether links use HTTPS, and name another host than this machine.'),
+  untrusted_proxy: z
+    .string()
+    .nullable()
+    .describe('A peer that has forwarded requests without being trusted.'),
+  mail: z.enum(['off', 'unprotected', 'local', 'encrypted']),
+  last_backup_at: Timestamp.nullable(),
+  is_backup_recent: z.boolean(),
+  needs_database_dump: z.boolean().describe('True on PostgreSQL.'),
+});
+export type Readiness = z.infer<typeof Readiness>;
 
 /** What to do with each booking that a change collides with. */
 const Resolution = z.object({
@@ -134,6 +154,7 @@ export type Report = z.infer<typeof Report>;
 /** The operations of booking that describe the shop, and that change what can be booked. */
 export const shopOperations = {
   shop: { http: 'GET /shop', output: Shop },
+  readiness: { http: 'GET /shop/readiness', auth: 'required', output: Readiness },
   saveSettings: {
     http: 'POST /shop',
     input: Resolution.extend({ ...ShopSettings.shape, time_zone: NewWorkingHoursConfig.shape.time_zone }),

@@ -4,7 +4,8 @@ export const limits = {
   tokenLeftMs: 5 * 60_000,
   /** How often the token's age is checked while no request is sent. */
   tokenCheckMs: 60_000,
-  requestMs: 10_000,
+  /** It is longer than the 15 seconds that the gateway of `serve` allows an attempt. */
+  requestMs: 16_000,
 
   /** How often the chat list is reloaded while the page is visible. */
   chatsRefreshMs: 10_000,

@@ -1,6 +1,7 @@
 import { createRoot } from 'react-dom/client';
 import { sourceLanguage } from '../languages/source.ts';
 import { App } from './app.tsx';
+import { ErrorBoundary } from './error-boundary.tsx';
 import { preferredLanguage, showLanguage } from './language.ts';
 import { restoreSession } from './session/account.ts';
 import { reloadShop, shopSettings } from './shop.tsx';
@@ -12,4 +13,10 @@ async function loadLanguage(): Promise<void> {
 }
 
 const root = createRoot(document.getElementById('page') as HTMLElement);
-void Promise.allSettled([restoreSession(), loadLanguage()]).then(() => root.render(<App />));
+void Promise.allSettled([restoreSession(), loadLanguage()]).then(() =>
+  root.render(
+    <ErrorBoundary>
+      <App />
+    </ErrorBoundary>,
+  ),
+);

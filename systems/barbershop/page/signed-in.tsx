@@ -10,6 +10,7 @@ import { Frame, GoHome } from './frame.tsx';
 import { lazyComponent } from './lazy.tsx';
 import { limits } from './limits.ts';
 import { getRefreshedSession } from './session/clients.ts';
+import { PasswordDialog } from './session/fresh-session.tsx';
 import type { Session } from './session/session.ts';
 import { reloadShop, WithShop } from './shop.tsx';
 import { useStore } from './store.ts';
@@ -36,6 +37,7 @@ export function SignedIn({
       notices={session.userType === 'admin' && <OwnerWarnings />}
     >
       {children ?? privatePageAt(path, session)}
+      <PasswordDialog session={session} />
     </Frame>
   );
 }

@@ -18,6 +18,7 @@ export function parseCalendar(text: string) {
       location,
       start: startDate.toJSDate().toISOString(),
       method: calendar.getFirstPropertyValue('method'),
+      organizer: component.getFirstPropertyValue('organizer'),
       status: component.getFirstPropertyValue('status'),
     };
   });

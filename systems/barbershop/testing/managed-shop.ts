@@ -42,11 +42,7 @@ export function visitorAt(baseUrl, headers = async () => ({}), fetch = globalThi
   };
 }
 
-export const inProcessShopEnv = {
-  LOG_LEVEL: 'silent',
-  // With the gateway's default of two seconds, a burst of bookings or sign-ins times out on a slow machine.
-  TIMEOUT_MS: '15000',
-};
+export const inProcessShopEnv = { LOG_LEVEL: 'silent' };
 
 const analytics = { module: new URL('./idle-analytics.ts', import.meta.url) };
 const system = {

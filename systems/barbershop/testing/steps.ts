@@ -44,7 +44,7 @@ export const joinWaitingList = (shop, barber, email) =>
 export async function storedText({ app }) {
   const tables = {
     booking: ['customers', 'appointments', 'waiting', 'kept_blocks', 'booking_failed_mails'],
-    authen: ['users', 'links', 'authen_failed_mails'],
+    authen: ['users', 'links', 'former_addresses', 'authen_failed_mails'],
   };
   const reads = Object.entries(tables).flatMap(([service, names]) =>
     names.map((name) => app.database(service).selectFrom(name).selectAll().execute()),

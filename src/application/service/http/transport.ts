@@ -1,6 +1,7 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import { must } from '../../../foundation/std/index.ts';
 import { runInContext } from '../../../network/calls/serving/index.ts';
+import { foreignHostMessage } from '../access/lab-host.ts';
 import { type ErrorResponse, errorHeaders, refusal } from '../errors.ts';
 import { isAlwaysAnswered } from '../lifecycle/health.ts';
 import { deferToEndOfTurn } from '../requests/batching.ts';
@@ -92,6 +93,7 @@ export class HttpServerTransport {
     if (headers.host === undefined ? request.httpVersion === '1.1' : !hasOneHostHeader(request)) {
       return refusal(400, 'Send the Host header once, with one host name and an optional port.');
     }
+    if (intake.refusesHost(headers.host)) return refusal(421, foreignHostMessage);
     if (intake.isMisdirected(headers)) {
       return refusal(421, `This is ${intake.names[0]}, and the request names another service.`);
     }

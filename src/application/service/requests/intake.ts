@@ -6,6 +6,7 @@ import {
   ReplacedAttempts,
   type ResponseHeadersSentFlag,
 } from '../../../network/calls/serving/index.ts';
+import { isForeignHost } from '../access/lab-host.ts';
 import { PauseFaultGate } from '../faults/faults.ts';
 import { AbandonedHandlerTracker } from './abandoned.ts';
 import { AdmissionController } from './admission.ts';
@@ -29,6 +30,7 @@ export class RequestIntake {
   readonly abandoned: AbandonedHandlerTracker;
   readonly replaced = new ReplacedAttempts();
   readonly #pause: PauseFaultGate;
+  readonly #isLab: boolean;
   #inFlight = 0;
   #idle: (() => void)[] = [];
 
@@ -41,9 +43,10 @@ export class RequestIntake {
     },
   };
 
-  constructor(names: readonly string[], parts: Omit<ProtocolServerContext, 'intake'>) {
+  constructor(names: readonly string[], parts: Omit<ProtocolServerContext, 'intake'>, isLab: boolean) {
     const { host, limits } = parts;
     this.names = names;
+    this.#isLab = isLab;
     this.serving = { ...parts, intake: this };
     this.admission = new AdmissionController(limits.requestsInFlightMax);
     this.abandoned = new AbandonedHandlerTracker(host.clock, limits.abandonedKeptMs);
@@ -76,9 +79,14 @@ export class RequestIntake {
     return this.#enter(head, response, this.#exemptSlot);
   }
 
-  /** Whether a request is addressed to another service, which previously listened at this address. */
+  refusesHost(authority: string | undefined): boolean {
+    return this.#isLab && isForeignHost(authority);
+  }
+
+  /** Whether a request names a refused host, or another service that previously listened here. */
   isMisdirected(headers: IncomingHttpHeaders): boolean {
     const authority = (headers[':authority'] as string | undefined) ?? headers.host;
+    if (this.refusesHost(authority)) return true;
     return this.names.every((name) => isForAnotherService(name, headers[addresseeHeader], authority));
   }
 

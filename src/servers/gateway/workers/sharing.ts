@@ -14,12 +14,15 @@ export interface CrossWorkerState {
   readonly revocations: string;
   /** The name of the channel on which the workers exchange their metrics. */
   readonly metrics: string;
+  /** One byte, which is set once any worker has warned of an untrusted proxy. */
+  readonly proxyWarning: Uint8Array;
 }
 
 export async function createCrossWorkerState(workers: number, random: Random): Promise<CrossWorkerState> {
   return {
     workers,
     rates: RateLimitTable.memoryFor(limits.rateClientsMax, [random.u32(), random.u32()]),
+    proxyWarning: new Uint8Array(new SharedArrayBuffer(1)),
     signingKey: await createSigningKey(),
     revocations: `revocations ${random.u32()}`,
     metrics: `metrics ${random.u32()}`,

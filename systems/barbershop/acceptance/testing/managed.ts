@@ -3,6 +3,7 @@ import { startManagedShop } from '../../testing/managed-shop.ts';
 import { booksAcceptance, chairAcceptance } from './books.ts';
 import { faceAcceptance, languageAcceptance } from './face.ts';
 import { guestAcceptance, waitingListAcceptance } from './guest.ts';
+import { lostPhoneAcceptance } from './lost-phone.ts';
 import { failedAddressAcceptance, mailAcceptance } from './mail.ts';
 import {
   accessAcceptance,
@@ -19,6 +20,7 @@ import {
 } from './regulars.ts';
 import { roleAcceptance } from './roles.ts';
 import { sessionAcceptance } from './session.ts';
+import { strangerAcceptance } from './strangers.ts';
 import { transferAcceptance } from './transfer.ts';
 import { familyAcceptance, phoneAcceptance, visitorLimitAcceptance } from './visitors.ts';
 
@@ -33,6 +35,8 @@ const suites = [
   familyAcceptance,
   phoneAcceptance,
   sessionAcceptance,
+  lostPhoneAcceptance,
+  strangerAcceptance,
   booksAcceptance,
   chairAcceptance,
   mailAcceptance,

@@ -129,6 +129,15 @@ export function seriesAcceptance(shop): void {
 }
 
 export function seriesCustomerAcceptance(shop): void {
+  it("names the organizer in a series' calendar file", async () => {
+    const barber = await shop.newBarber();
+    const customer = { name: 'Sam', email: 'organized@example.com' };
+    const { id } = await barber.enter(walkIn(barber, shop.at('09:00'), { customer }));
+    await barber.bookSeries({ id, every_weeks: 1, count: 2 });
+
+    const event = { method: 'PUBLISH', organizer: 'mailto:no-reply@shop.example' };
+    expect((await shop.mail.next(customer.email, 'Series booked')).events).toMatchObject([event, event]);
+  });
   it('mails a series once, with a link and a calendar entry for each visit', async () => {
     const barber = await shop.newBarber();
     await verify(shop, barber, 'shears@example.com');

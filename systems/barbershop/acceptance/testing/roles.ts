@@ -45,7 +45,7 @@ const routesByAudience = {
     booking: `saveSettings saveService removeService saveHours addBlock removeBlock testMail exportVisits
       undeliveredMails resendMail dismissMail barberMails setBarberMails feedAddress renewFeed revokeFeed
       previewImport runImport exportCustomers exportAppointments exportCustomer formerBarbers
-      forgetFormerBarber saveFace saveLogo removeLogo orderServices
+      forgetFormerBarber saveFace saveLogo removeLogo orderServices readiness
       depart blockCustomer unblockCustomer eraseGuest`,
     chat: 'all remove',
     gateway: 'cancel deleteAccount',

@@ -62,7 +62,8 @@ export function sessionAcceptance(shop): void {
       password,
     });
     expect((await signIn(login)).user_id).toBe(user.id);
-    const namesake = await shop.newUser({ username: 'login@example.com' });
-    expect(namesake.id).not.toBe(user.id);
+    for (const username of ['login@example.com', 'LOGIN@example.com ', 'ｌogin@example.com'])
+      await expect(shop.newUser({ username })).rejects.toThrow('already exists');
+    expect((await signIn(login)).user_id).toBe(user.id);
   });
 }

@@ -19,13 +19,7 @@ export async function runShopDay(env, { inspects }): Promise<void> {
   const mail = await startMailServer();
   onTestFinished(mail.close);
   await using browser = await openBrowser();
-  // The gateway's default of two seconds would make this a test of the machine's speed.
-  const served = await shop.serve({
-    ...env,
-    TIMEOUT_MS: '8000',
-    SMTP_URL: mail.url,
-    MAIL_FROM: 'shop@example.com',
-  });
+  const served = await shop.serve({ ...env, SMTP_URL: mail.url, MAIL_FROM: 'shop@example.com' });
   const [owner, barber, guest] = await Promise.all(
     [1280, 390, 390].map(async (width) =>
       personAt(await BrowserUser.come(served.url, browser, width), inspects),

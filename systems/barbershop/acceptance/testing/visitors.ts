@@ -20,7 +20,7 @@ export function visitorLimitAcceptance(shop): void {
       starts_at: shop.at('01:00', days),
     });
     const first = await shop.newUser({}, '2001:db8::1');
-    const second = await shop.newUser({}, '2001:db8::2');
+    const second = await shop.newUser({}, '2001:db8:0:ff::2');
     for (const days of [300, 301, 302, 303]) await first.reserve(long(days));
 
     const elsewhere = { headers: { 'x-forwarded-for': '192.0.2.77' } };
@@ -33,7 +33,7 @@ export function visitorLimitAcceptance(shop): void {
     ])
       await expect(attempt()).rejects.toThrow('16 hours');
 
-    await second.reserve(long(304), elsewhere);
+    await second.reserve(long(304), { headers: { 'x-forwarded-for': '2001:db8:0:100::2' } });
     await barber.enter({ ...long(305), customer_id: first.id });
     for (const user of [first, second]) await shop.owner.blockCustomer({ id: user.id });
   });
@@ -77,7 +77,7 @@ export function visitorLimitAcceptance(shop): void {
     ]);
   });
 
-  it('blocks a customer, cancels the bookings of their family, and unblocks them', async () => {
+  it('blocks a customer, cancels only the chosen bookings of others, and unblocks them', async () => {
     const { owner, at } = shop;
     const barber = await shop.newBarber();
     const user = await shop.newUser();
@@ -86,10 +86,18 @@ export function visitorLimitAcceptance(shop): void {
     await user.reserve({ ...order('10:00'), for_name: 'Child' });
     const guest = await shop.guest.visit(await book(shop, barber, '11:00', 'prank@example.com'));
 
-    expect((await owner.blockCustomer({ id: user.id })).to_phone).toMatchObject([
-      { phone: '555 0101' },
-      { phone: '555 0101' },
-    ]);
+    const blocked = await owner.blockCustomer({ id: user.id });
+    const calls = [{ phone: '555 0101' }];
+    expect(blocked).toMatchObject({
+      to_phone: calls,
+      collisions: [{ customer: 'Child', state: 'confirmed' }],
+    });
+    expect((await owner.customer({ id: user.id })).is_blocked).toBe(true);
+    const cancel_ids = [blocked.collisions[0].id, guest.id];
+    expect(await owner.blockCustomer({ id: user.id, cancel_ids })).toMatchObject({
+      to_phone: calls,
+      collisions: [],
+    });
     await owner.blockCustomer({ id: (await hold(shop, barber, '12:00', 'prank@example.com')).customer_id });
     await owner.blockCustomer({ id: guest.customer_id, cancel_upcoming: false });
     const { visits } = await owner.calendar({ from: shop.date() });

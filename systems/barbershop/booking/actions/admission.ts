@@ -15,7 +15,7 @@ import {
   countsAccountRequests,
   householdLimitsOf,
 } from '../core/admission.ts';
-import { type KnownMode, rulesOfMode } from '../core/modes.ts';
+import type { KnownMode } from '../core/modes.ts';
 import { hasPhone } from '../core/people.ts';
 import { limits } from '../limits.ts';
 import { holdsOfGuests, upcomingOfCustomers, upcomingOfNetwork } from '../store/appointments.ts';
@@ -149,21 +149,15 @@ export async function requireRoomForVisit(
   enforce(checkHousehold(wanted, { members, upcoming }, allowed));
 }
 
-/**
- * In a managed shop, bounds the upcoming time that is booked from one network address, under whatever names.
- * Returns the value for the appointment's `booked_from`.
- */
+/** Bounds the unverified time of one network. Returns the appointment's `bookedFrom`. */
 export async function claimTimeForClient(
   from: BookingDatabaseReader,
-  wanted: AppointmentSlot & { readonly id?: number },
-  mode: KnownMode,
+  wanted: AppointmentSlot,
   context: CustomerContext,
-): Promise<string | null> {
-  if (!rulesOfMode(mode).limitsVisitors) return null;
-
+): Promise<string> {
   const clientKey = clientKeyOf(context);
   const upcoming = await upcomingOfNetwork(from, clientKey, nowMsOf(context));
-  enforce(checkBookedHours([...upcoming.filter(({ id }) => id !== wanted.id), wanted]));
+  enforce(checkBookedHours([...upcoming, wanted]));
   return clientKey;
 }
 

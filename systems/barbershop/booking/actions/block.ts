@@ -1,3 +1,4 @@
+import type { BlockRequest } from '../../contracts/desk.ts';
 import { chatMemberLockKeys } from '../../deletion/wire.ts';
 import { refusalError } from '../../responses.ts';
 import type { Appointment } from '../core/appointment.ts';
@@ -34,28 +35,35 @@ export async function keepBlock(tx: BookingTransaction, customerId: number): Pro
   await tx.enqueue(ExpiryJob, { what: 'block', id }, { delayMs: limits.blockKeptMs });
 }
 
+/** The block is always saved. Another person's booking is cancelled only if the request names it. */
 export async function blockCustomer(
   tx: BookingTransaction,
-  id: number,
-  cancelsUpcoming: boolean,
+  { id, cancel_upcoming: cancelsOwn, cancel_ids: chosenIds, cancel_reason: reason }: BlockRequest,
   context: BookingContext,
-): Promise<Appointment[]> {
+): Promise<{ cancelled: Appointment[]; collisions: Appointment[] }> {
   const customer = await requireCustomer(tx, id);
   await updateCustomer(tx, { ...customer, is_blocked: 1 });
 
-  // Anybody can have typed an unverified address, so its real holder keeps their bookings.
+  // Anybody can have typed an unverified address, so its real holder keeps their entries and devices.
   const family = await familyOf(tx, id);
   const familyIds = idsOf(
     family.filter((member) => customer.is_provisional === 0 || member.is_provisional === 1),
   );
   await deleteEntriesOf(tx, familyIds);
   await revokeDevices(tx, familyIds);
-  if (!cancelsUpcoming) return [];
 
-  const upcoming = await upcomingOfCustomers(tx, familyIds, nowMsOf(context));
+  const upcoming = await upcomingOfCustomers(tx, idsOf(family), nowMsOf(context));
   await context.guard.check(tx, upcoming.flatMap(chatMemberLockKeys));
-  for (const each of upcoming) await applyTransition(tx, each, appointmentTransitions.cancel, context);
-  return upcoming;
+  const cancelled = upcoming.filter(
+    (each) => chosenIds.includes(each.id) || (cancelsOwn && each.customerId === id),
+  );
+  for (const each of cancelled)
+    await applyTransition(tx, each, { ...appointmentTransitions.cancel, reason }, context);
+
+  return {
+    cancelled,
+    collisions: upcoming.filter((each) => each.customerId !== id && !cancelled.includes(each)),
+  };
 }
 
 export async function unblockCustomer(tx: BookingTransaction, id: number): Promise<void> {

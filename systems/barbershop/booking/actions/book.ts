@@ -1,11 +1,15 @@
 import type { Roster } from '../../contracts/access.ts';
 import { userLockKey } from '../../deletion/wire.ts';
 import { digestOf } from '../../quotas.ts';
+import { enforce } from '../../responses.ts';
+import { addressProofOf, checkAddressRule, countsForNetwork } from '../core/admission.ts';
 import { type Appointment, isHold } from '../core/appointment.ts';
 import type { Placement } from '../core/free-times.ts';
 import type { KnownMode } from '../core/modes.ts';
 import type { Order } from '../core/orders.ts';
 import { addAppointment } from '../store/appointment-writes.ts';
+import { readSettings } from '../store/catalog.ts';
+import { requireCustomer } from '../store/customers.ts';
 import type { BookingDatabaseReader, BookingTransaction } from '../store/database.ts';
 import { closeOffer } from '../store/waiting.ts';
 import {
@@ -31,8 +35,7 @@ interface OnlineBooking {
   readonly placement: Placement;
   readonly admit: Admission;
   readonly mode: KnownMode;
-  /** Whether the customer has proved who they are. By default only an account has. */
-  readonly isVerified?: boolean;
+
   readonly note?: string;
   readonly requestKey?: string | null;
 }
@@ -51,16 +54,21 @@ export async function placeOnline(
 /** Books, or holds the time for an unverified guest. Every route by which customers book ends here. */
 export async function bookOnline(
   tx: BookingTransaction,
-  { placement, admit, mode, isVerified, ...details }: OnlineBooking,
+  { placement, admit, mode, ...details }: OnlineBooking,
   context: CustomerContext,
 ): Promise<Appointment> {
   await context.guard.check(tx, [userLockKey(placement.employeeId)]);
   const customerId = await admit(tx);
   await applyPhoneRule(tx, customerId);
-  const bookedFrom = await claimTimeForClient(tx, placement, mode, context);
+  const proof = addressProofOf(await requireCustomer(tx, customerId));
+  enforce(checkAddressRule(proof, await readSettings(tx)));
+
+  const bookedFrom = countsForNetwork(proof, mode)
+    ? await claimTimeForClient(tx, placement, context)
+    : null;
   const wanted = { ...placement, ...details, customerId, bookedFrom };
 
-  if (isVerified ?? context.user !== undefined) {
+  if (proof !== 'pending') {
     await requireRoomForVisit(tx, wanted, mode, context);
     return submitAppointment(tx, await addAppointment(tx, wanted), context);
   }
@@ -88,12 +96,11 @@ export async function acceptHold(
   await requireStillOffered(tx, held, roster, nowMsOf(context));
   await requireNotBlocked(tx, held.customerId);
   await requireRoomForVisit(tx, held, roster.mode, context);
-  const bookedFrom = await claimTimeForClient(tx, held, roster.mode, context);
 
   await closeOffer(tx, held);
   const customerId = await verifyGuest(tx, held.customerId);
   await context.guard.check(tx, [userLockKey(customerId)]);
   await requireActiveAccount(tx, customerId);
-  const accepted = await updateAppointment(tx, held, { heldBy: null, bookedFrom });
+  const accepted = await updateAppointment(tx, held, { heldBy: null, bookedFrom: null });
   await submitAppointment(tx, accepted, context);
 }

@@ -23,6 +23,9 @@ export interface BookingState {
   readonly gate: RollingUpgradeGate;
   /** The mode that authen last reported. Only `roster.ts` uses it, when authen reports none. */
   fallbackMode: ShopMode | undefined;
+  /** The last peer that has forwarded a request to this instance without being trusted. */
+  untrustedProxy: string | undefined;
+  close(): Promise<void>;
 }
 
 export type BookingContext = Scope<

@@ -2,7 +2,7 @@ import { HoldfastError } from 'holdfast';
 import type { Action } from 'holdfast/transactions';
 import type { RefusalCode } from '../../contracts/refusals.ts';
 import { isGuest } from '../../contracts/states.ts';
-import { ScrubJob, scrubJobOptions } from '../../deletion/scrub.ts';
+import { scheduleScrub } from '../../deletion/scrub.ts';
 import { type UserDeletion, userDeletionActionDefaults } from '../../deletion/wire.ts';
 import { refusalError } from '../../responses.ts';
 import { type Appointment, isHold } from '../core/appointment.ts';
@@ -138,7 +138,7 @@ const eraseKeepingBooks: Erasure = async (tx, id, context) => {
   });
   await removeHours(tx, id, nowMsOf(context));
   await anonymizeBlocksOf(tx, id, nowMsOf(context));
-  await tx.enqueue(ScrubJob, {}, scrubJobOptions);
+  await scheduleScrub(tx);
 };
 
 async function removeRecords(tx: BookingTransaction, id: number): Promise<void> {
@@ -169,5 +169,5 @@ async function release(
 /** Their visits stay in the books. */
 export async function eraseFormerBarber(tx: BookingTransaction, id: number): Promise<void> {
   await deleteFormerBarber(tx, id);
-  await tx.enqueue(ScrubJob, {}, scrubJobOptions);
+  await scheduleScrub(tx);
 }

@@ -1,7 +1,15 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { Refusal } from '../../contracts/refusals.ts';
-import { checkHousehold, checkRoomForHold, countsAccountRequests, householdLimitsOf } from './admission.ts';
+import {
+  addressProofOf,
+  checkAddressRule,
+  checkHousehold,
+  checkRoomForHold,
+  countsAccountRequests,
+  countsForNetwork,
+  householdLimitsOf,
+} from './admission.ts';
 import { seeded, visit } from './testing/examples.ts';
 
 const members = [
@@ -79,4 +87,15 @@ it.each([
   [200, 'other', 'too_many_holds'],
 ])('with %i holds of the %s network, a further one gets %s', (count, heldBy, code) => {
   expect(checkRoomForHold(visitsOf(-1, count, { heldBy }), 'own')?.code).toBe(code);
+});
+
+it.each([
+  [{ email: null, is_provisional: 0 }, 'none', true, 'verified_email_required'],
+  [{ email: 'a@example.com', is_provisional: 1 }, 'pending', true, undefined],
+  [{ email: 'a@example.com', is_provisional: 0 }, 'verified', false, undefined],
+])('treats the address of %j as %s', (customer, proof, counts, code) => {
+  expect(addressProofOf(customer)).toBe(proof);
+  expect([countsForNetwork(proof, 'managed'), countsForNetwork(proof, 'open')]).toEqual([counts, false]);
+  expect(checkAddressRule(proof, { verified_email_required: true })?.code).toBe(code);
+  expect(checkAddressRule(proof, {})).toBeUndefined();
 });

@@ -77,3 +77,21 @@ export function checkRoomForHold(
 /** Anybody can sign up, so a shop that limits its customers also counts the requests of their accounts. */
 export const countsAccountRequests = (settings: ShopSettings, mode: KnownMode): boolean =>
   rulesOfMode(mode).limitsVisitors || settings.upcoming_max !== null;
+
+/** What the shop knows of a customer's address. A `pending` one is verified by accepting the hold. */
+export type AddressProof = 'none' | 'pending' | 'verified';
+
+export function addressProofOf(customer: {
+  readonly email: string | null;
+  readonly is_provisional: number;
+}): AddressProof {
+  if (customer.email === null) return 'none';
+  return customer.is_provisional === 1 ? 'pending' : 'verified';
+}
+
+export const checkAddressRule = (proof: AddressProof, settings: ShopSettings): Refusal | undefined =>
+  settings.verified_email_required && proof === 'none' ? new Refusal('verified_email_required') : undefined;
+
+/** Many customers may share a network, so a verified address is limited by its mailbox instead. */
+export const countsForNetwork = (proof: AddressProof, mode: KnownMode): boolean =>
+  rulesOfMode(mode).limitsVisitors && proof !== 'verified';

@@ -85,7 +85,7 @@ it('books every wish that fits, no minute twice, and every time that it offers',
         );
         const { employeeId } = choosePlacement(chairs, wanted.startsAtMs);
         expect(canStartAt(chairs, wanted.startsAtMs)).toBe(able.length > 0);
-        expect(employeeId).toBeOneOf(able.length > 0 ? able : [undefined]);
+        expect(able.length > 0 ? able : [undefined]).toContain(employeeId);
         if (employeeId !== undefined) occupied.push({ ...wanted, employeeId });
       }
     }),

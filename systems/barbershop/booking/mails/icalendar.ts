@@ -39,9 +39,10 @@ export async function calendarFile(
     description: entry.description,
     location: settings.address || null,
     status: ICalEventStatus[entry.status],
+    // Published events need an organizer too (RFC 5546, 3.2.1).
+    // A parameter's value cannot hold a double quote (RFC 5545, 3.2).
+    organizer: { name: settings.name.replaceAll('"', "'"), email: senderAddressOf(context.config) },
     ...(invitation && {
-      // A parameter's value cannot hold a double quote (RFC 5545, 3.2).
-      organizer: { name: settings.name.replaceAll('"', "'"), email: senderAddressOf(context.config) },
       attendees: [{ email: invitation.to, status: ICalAttendeeStatus.ACCEPTED, rsvp: false }],
     }),
   }));

@@ -32,6 +32,7 @@ export const authorize = {
   feedAddress: isOwnerOrThatBarber,
   renewFeed: isOwnerOrThatBarber,
   revokeFeed: isOwnerOrThatBarber,
+  readiness: isOwner,
   saveSettings: isOwner,
   saveFace: isOwner,
   saveLogo: isOwner,

@@ -26,7 +26,7 @@ export interface BookingTables {
     held_by: string | null;
     stars: number | null;
     request_key: string | null;
-    /** A digest of the network address from which it was booked online, in a managed shop. */
+    /** A digest of the network from which it was booked without a verified address, in a managed shop. */
     booked_from: string | null;
     cancel_reason: Generated<string>;
     /** Set once a part of its time has gone to another visit, so that an undo can take that back. */
@@ -260,5 +260,10 @@ export const migrations: Migrations<BookingTables> = [
     )`,
     'CREATE INDEX guest_devices_by_customer ON guest_devices (customer_id)',
     'CREATE TABLE kept_blocks (id {id}, digest TEXT NOT NULL)',
+  ],
+  [
+    // Bookings with a verified address do not count against their network.
+    `UPDATE appointments SET booked_from = NULL WHERE booked_from IS NOT NULL
+      AND customer_id IN (SELECT id FROM customers WHERE email IS NOT NULL AND is_provisional = 0)`,
   ],
 ];

@@ -2,11 +2,12 @@ import { setImmediate } from 'node:timers/promises';
 import { sql } from 'holdfast';
 import { limits } from '../../contracts/files/limits.ts';
 import type { AppointmentSlot } from '../../contracts/hours.ts';
+import { isSqlite } from '../../dialect.ts';
 import { limits as shopLimits } from '../../limits.ts';
 import type { Appointment } from '../core/appointment.ts';
 import { allAppointments, isNoHold } from './appointment-rows.ts';
 import type { CustomerRow } from './customers.ts';
-import { type BookingDatabaseReader, type BookingTransaction, isSqlite } from './database.ts';
+import type { BookingDatabaseReader, BookingTransaction } from './database.ts';
 
 /** Reads a table in pages. `read` gets the id of the last row so far. */
 async function* inPages<Row extends { readonly id: number }>(

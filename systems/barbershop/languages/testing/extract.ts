@@ -43,12 +43,16 @@ export function extractMessages() {
   const bypassing: string[] = [];
   const withSentences = filesAt(sentenceSources);
 
-  for (const file of filesAt([...sentenceSources, 'authen/link-mails.ts', 'page/**/*.tsx'])) {
+  for (const file of filesAt([
+    ...sentenceSources,
+    'authen/{former-addresses,link-mails}.ts',
+    'page/**/*.tsx',
+  ])) {
     const program = parseAst(readFileSync(join(root, file), 'utf8'), { lang: file.split('.').at(-1) });
     for (const { node, parent } of walk(program)) {
       const text = textOf(node);
       const callee = parent?.callee?.name ?? parent?.callee?.property?.name;
-      const isForDevelopers = callee === 'describe' || parent?.callee?.type === 'Super';
+      const isForDevelopers = ['describe', 'warn'].includes(callee) || parent?.callee?.type === 'Super';
       const isSentence = /^[A-Z{“"].* .*[.?]$/.test(text) && /[a-z]/.test(text) && !isForDevelopers;
       const isShown =
         ['JSXElement', 'JSXFragment'].includes(parent?.type) ||

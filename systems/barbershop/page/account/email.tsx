@@ -3,6 +3,7 @@ import { ActionButton } from '../actions.tsx';
 import { Form, FormField, SubmitButton } from '../form.tsx';
 import { currentLanguage, t } from '../language.ts';
 import { authenApi, bookingApi } from '../session/clients.ts';
+import { withFreshSession } from '../session/fresh-session.tsx';
 import { useAsyncValue } from '../use-loaded.ts';
 
 export function EmailAddress() {
@@ -17,7 +18,9 @@ export function EmailAddress() {
         {value?.pending && t('Open the link that we sent to {email}.', { email: value.pending })}
       </p>
       <Form
-        send={({ email = '' }) => authenApi.setEmail({ email, language: currentLanguage() }).then(reload)}
+        send={({ email = '' }) =>
+          withFreshSession(() => authenApi.setEmail({ email, language: currentLanguage() })).then(reload)
+        }
       >
         <FormField label={t('Email address')} name="email" type="email" autoComplete="email" />
         <SubmitButton>{t('Send confirmation link')}</SubmitButton>

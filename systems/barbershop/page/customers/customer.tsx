@@ -7,18 +7,18 @@ import { navigate } from '../address.ts';
 import { NewBookingForm } from '../calendar/new-booking.tsx';
 import { VisitDialog } from '../calendar/visit-dialog.tsx';
 import { PhoneLink } from '../contact.tsx';
-import { Checkbox, Form, FormField, type FormValues, SubmitButton, TextArea } from '../form.tsx';
+import { Form, FormField, type FormValues, SubmitButton, TextArea } from '../form.tsx';
 import { t } from '../language.ts';
 import { LoadingPlaceholder } from '../notice.tsx';
 import { bookingApi, gatewayApi } from '../session/clients.ts';
 import type { Session } from '../session/session.ts';
-import { showPhoneCalls } from '../settings/collisions.tsx';
 import { PasswordLinkButton } from '../settings/team.tsx';
 import { useShop } from '../shop.tsx';
 import { shopToday } from '../shop-format.ts';
 import { PageHeading } from '../title.tsx';
 import { useAsyncValue } from '../use-loaded.ts';
 import { VisitSummary } from '../visits/summary.tsx';
+import { BlockButton } from './block.tsx';
 
 export function CustomerPage({ id, session }: { readonly id: number; readonly session: Session }) {
   const loaded = useAsyncValue(useCallback(() => bookingApi.customer({ id }), [id]));
@@ -101,11 +101,6 @@ function OwnerActions({
       : t('Past visits are deleted too.');
   const erase = (): Promise<unknown> =>
     hasAccount ? gatewayApi.deleteAccount({ id }) : bookingApi.eraseGuest({ id });
-  const block = (fields: FormValues): Promise<void> =>
-    bookingApi
-      .blockCustomer({ id, cancel_upcoming: 'cancel' in fields })
-      .then(showPhoneCalls)
-      .then(changed);
 
   return (
     <div className="buttons">
@@ -113,25 +108,7 @@ function OwnerActions({
       <ActionButton run={async () => (await import('../transfer/downloads.ts')).downloadCustomer(id)}>
         {t('Export data')}
       </ActionButton>
-      {customer.is_blocked ? (
-        <ActionButton run={() => bookingApi.unblockCustomer({ id }).then(changed)}>
-          {t('Unblock')}
-        </ActionButton>
-      ) : (
-        <DialogButton label={t('Block customer')} title={t('Block customer?')} className="grave">
-          {() => (
-            <Form send={block}>
-              <p>
-                {t('Nobody can then book online with their account or email address. Staff still can.')}
-              </p>
-              <Checkbox name="cancel" defaultChecked>
-                {t('Cancel their upcoming bookings, and those of their family')}
-              </Checkbox>
-              <SubmitButton>{t('Yes, block customer')}</SubmitButton>
-            </Form>
-          )}
-        </DialogButton>
-      )}
+      <BlockButton customer={customer} changed={changed} />
       <ConfirmButton
         label={t('Delete customer')}
         yes={t('Yes, delete customer')}

@@ -1,4 +1,5 @@
 import { HoldfastError } from 'holdfast/client';
+import type { ReactNode } from 'react';
 import type { ChangeResult, Resolution } from '../../contracts/shop.ts';
 import type { PhoneCall, Visit } from '../../contracts/visits.ts';
 import { PhoneCallList } from '../contact.tsx';
@@ -76,14 +77,9 @@ export function CollisionDialog() {
             t('Tick those to cancel. The others stay in the calendar, where you can move them.')}
         </p>
         {bookings.map((visit) => (
-          <Checkbox key={visit.id} name={`${visit.id}`}>
-            {richText('Cancel {name}, {when}, with {barber}', {
-              name: <b>{visit.customer}</b>,
-              when: whenText(visit.starts_at),
-              barber: nameText(visit.barber),
-            })}
+          <CancelChoice key={visit.id} visit={visit}>
             {calls.some(({ id }) => id === visit.id) && <small> {t('(gets no mail)')}</small>}
-          </Checkbox>
+          </CancelChoice>
         ))}
         {holds.map((visit) => (
           <p key={visit.id}>
@@ -102,3 +98,21 @@ export function CollisionDialog() {
     </Modal>
   );
 }
+
+/** A checkbox whose name is the visit's id. */
+export const CancelChoice = ({
+  visit,
+  children,
+}: {
+  readonly visit: Visit;
+  readonly children?: ReactNode;
+}) => (
+  <Checkbox name={`${visit.id}`}>
+    {richText('Cancel {name}, {when}, with {barber}', {
+      name: <b>{visit.customer}</b>,
+      when: whenText(visit.starts_at),
+      barber: nameText(visit.barber),
+    })}
+    {children}
+  </Checkbox>
+);

@@ -64,7 +64,9 @@ const suggestedForNewShop = {
 export function ShopDetails() {
   const shop = useShop();
   const isNew = !shop.is_set_up && shop.barbers.length === 0;
-  const settings = { ...shop.settings, ...(isNew && suggestedForNewShop) };
+  // Without mail nobody could confirm an address, and so nobody could book.
+  const suggested = { ...suggestedForNewShop, verified_email_required: shop.mail !== 'off' };
+  const settings = { ...shop.settings, ...(isNew && suggested) };
 
   async function save(fields: FormValues): Promise<void> {
     const { name = '', address = '', phone = '', time_zone = '', currency = '' } = fields;
@@ -75,6 +77,7 @@ export function ShopDetails() {
       upcoming_max: Number(fields.upcoming_max) || null,
       auto_confirm: 'auto_confirm' in fields,
       phone_required: 'phone_required' in fields,
+      verified_email_required: 'verified_email_required' in fields,
       cutoff_hours: Number(fields.cutoff_hours),
     };
     await saveChange((resolution) =>
@@ -175,6 +178,9 @@ function BookingRules({ settings }: Pick<Shop, 'settings'>) {
       />
       <Checkbox name="phone_required" defaultChecked={settings.phone_required}>
         {t('Require a phone number')}
+      </Checkbox>
+      <Checkbox name="verified_email_required" defaultChecked={settings.verified_email_required}>
+        {t('Require a confirmed email address (needs mail)')}
       </Checkbox>
       <Checkbox name="auto_confirm" defaultChecked={settings.auto_confirm}>
         {t('Confirm bookings automatically')}

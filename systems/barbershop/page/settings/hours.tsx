@@ -5,6 +5,7 @@ import { Form, FormField, type FormValues, PriceField, SubmitButton } from '../f
 import { t } from '../language.ts';
 import { Link } from '../link.tsx';
 import { authenApi, bookingApi } from '../session/clients.ts';
+import { askForPassword, needsPassword, withFreshSession } from '../session/fresh-session.tsx';
 import type { Session } from '../session/session.ts';
 import { useShop } from '../shop.tsx';
 import { PageHeading } from '../title.tsx';
@@ -93,8 +94,15 @@ function HoursForm({ barberId }: { readonly barberId: number }) {
   );
 }
 
+/** The URL is null without a feed, and undefined if it is shown only after the password. */
+const loadFeed = (id: number): Promise<{ url?: string | null }> =>
+  bookingApi.feedAddress({ id }).catch((error: unknown) => {
+    if (needsPassword(error)) return {};
+    throw error;
+  });
+
 function CalendarFeed({ id }: { readonly id: number }) {
-  const { value, reload } = useAsyncValue(useCallback(() => bookingApi.feedAddress({ id }), [id]));
+  const { value, reload } = useAsyncValue(useCallback(() => loadFeed(id), [id]));
   return (
     <section className="stack">
       <h2>{t('Calendar feed')}</h2>
@@ -102,11 +110,14 @@ function CalendarFeed({ id }: { readonly id: number }) {
       {value?.url && <CopyField label={t('Feed address')} url={value.url} />}
       <div className="buttons">
         {value?.url === null && (
-          <ActionButton run={() => bookingApi.renewFeed({ id }).then(reload)}>
+          <ActionButton run={() => withFreshSession(() => bookingApi.renewFeed({ id })).then(reload)}>
             {t('Create feed address')}
           </ActionButton>
         )}
-        {value?.url && (
+        {value && value.url === undefined && (
+          <ActionButton run={() => askForPassword().then(reload)}>{t('Show link')}</ActionButton>
+        )}
+        {value && value.url !== null && (
           <ConfirmButton
             label={t('Revoke address')}
             yes={t('Yes, revoke address')}

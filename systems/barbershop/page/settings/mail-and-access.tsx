@@ -5,6 +5,7 @@ import { Checkbox, Form, FormField, type FormValues, SubmitButton } from '../for
 import { t } from '../language.ts';
 import { LoadingPlaceholder } from '../notice.tsx';
 import { authenApi, patientBookingApi } from '../session/clients.ts';
+import { withFreshSession } from '../session/fresh-session.tsx';
 import { reloadShop, useShop } from '../shop.tsx';
 import { useAsyncValue } from '../use-loaded.ts';
 import { UndeliveredMails } from './undelivered-mails.tsx';
@@ -47,7 +48,7 @@ export function MailAndAccess() {
           <ConfirmButton
             label={t('Switch to open')}
             yes={t('Yes, switch to open')}
-            run={() => authenApi.setMode({ mode: 'open' }).then(reloadShop)}
+            run={() => withFreshSession(() => authenApi.setMode({ mode: 'open' })).then(reloadShop)}
           >
             {t('Anybody can then sign up as a barber and overwrite ratings.')}{' '}
             {t('This is meant for demonstrations.')}

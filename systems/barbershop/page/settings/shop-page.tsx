@@ -11,6 +11,7 @@ import { ShopDetails } from './details.tsx';
 import { ShopLinks } from './links.tsx';
 import { ShopLook } from './look.tsx';
 import { MailAndAccess } from './mail-and-access.tsx';
+import { OnlineReadiness } from './readiness.tsx';
 import { ShopServices } from './services.tsx';
 import { ShopTeam } from './team.tsx';
 import { NextStep } from './warnings.tsx';
@@ -28,6 +29,7 @@ const tabs = [
   { path: '/shop/links', name: translatable('Links'), Content: ShopLinks },
   { path: '/shop/access', name: translatable('Mail and access'), Content: MailAndAccess },
   { path: '/shop/data', name: translatable('Import and export'), Content: Transfer },
+  { path: '/shop/online', name: translatable('Ready to go online?'), Content: OnlineReadiness },
 ] as const;
 
 /** The owner's settings. */

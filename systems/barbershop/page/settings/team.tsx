@@ -8,6 +8,7 @@ import { Link } from '../link.tsx';
 import { Modal } from '../modal.tsx';
 import { LoadingPlaceholder } from '../notice.tsx';
 import { authenApi, bookingApi, gatewayApi } from '../session/clients.ts';
+import { askForPassword, withFreshSession } from '../session/fresh-session.tsx';
 import { reloadShop, useShop } from '../shop.tsx';
 import { dayText } from '../shop-format.ts';
 import { useAsyncValue } from '../use-loaded.ts';
@@ -28,7 +29,11 @@ export function ShopTeam() {
         ))}
       </ul>
       <h2>{t('Invite a barber')}</h2>
-      <Form send={({ email }) => authenApi.invite({ email: email || undefined }).then(reload)}>
+      <Form
+        send={({ email }) =>
+          withFreshSession(() => authenApi.invite({ email: email || undefined })).then(reload)
+        }
+      >
         <p>{t('An invitation is a link for one person, which you can copy and send.')}</p>
         {mail !== 'off' && (
           <FormField label={t('Also mail it to (optional)')} name="email" type="email" required={false} />
@@ -38,10 +43,7 @@ export function ShopTeam() {
       <ul className="rows">
         {team.invitations.map(({ id, email, url, expires_at: expiresAt }) => (
           <li key={id}>
-            <CopyField
-              label={email === null ? t('Invitation link') : t('Invitation link for {email}', { email })}
-              url={url}
-            />
+            <InvitationLink email={email} url={url} reload={reload} />
             <small>{t('Works until {day}', { day: dayText(expiresAt) })}</small>
             <ActionButton run={() => authenApi.revokeInvitation({ id }).then(reload)}>
               {t('Revoke')}
@@ -66,7 +68,13 @@ function Member({ member, changed }: { readonly member: StaffMember; readonly ch
           {name} <small>{t('has left')}</small>
         </p>
         <div className="buttons">
-          <ActionButton run={() => authenApi.reinstate({ id }).then(changed).then(reloadShop)}>
+          <ActionButton
+            run={() =>
+              withFreshSession(() => authenApi.reinstate({ id }))
+                .then(changed)
+                .then(reloadShop)
+            }
+          >
             {t('Bring back')}
           </ActionButton>
           {mode === 'managed' && (
@@ -119,7 +127,9 @@ export function PasswordLinkButton({ userId }: { readonly userId: number }) {
   const [url, setUrl] = useState<string>();
   return (
     <>
-      <ActionButton run={async () => setUrl((await authenApi.passwordLink({ id: userId })).url)}>
+      <ActionButton
+        run={async () => setUrl((await withFreshSession(() => authenApi.passwordLink({ id: userId }))).url)}
+      >
         {t('Password link')}
       </ActionButton>
       {url !== undefined && (
@@ -128,6 +138,23 @@ export function PasswordLinkButton({ userId }: { readonly userId: number }) {
           <CopyField label={t('Link')} url={url} />
         </Modal>
       )}
+    </>
+  );
+}
+
+interface InvitationLinkProps {
+  readonly email: string | null;
+  readonly url: string | undefined;
+  readonly reload: () => void;
+}
+
+function InvitationLink({ email, url, reload }: InvitationLinkProps) {
+  const label = email === null ? t('Invitation link') : t('Invitation link for {email}', { email });
+  if (url !== undefined) return <CopyField label={label} url={url} />;
+  return (
+    <>
+      <p>{label}</p>
+      <ActionButton run={() => askForPassword().then(reload)}>{t('Show link')}</ActionButton>
     </>
   );
 }

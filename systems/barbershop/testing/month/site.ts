@@ -20,6 +20,8 @@ export async function startNginx(folder, shopPort) {
     .exec(readFileSync(guide, 'utf8'))[1]
     .replace('listen 80', `listen 127.0.0.1:${await freePort()}`)
     .replace('listen 443', `listen 127.0.0.1:${port}`)
+    .replace('listen [::]:80', `listen [::1]:${await freePort()}`)
+    .replace('listen [::]:443', `listen [::1]:${port}`)
     .replace(':8000;', `:${shopPort};`)
     .replaceAll('/etc/letsencrypt/live/book.example.com', folder);
   const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
@@ -43,7 +45,7 @@ export async function startNginx(folder, shopPort) {
   return { url: `https://127.0.0.1:${port}`, ca: readFileSync(join(folder, 'fullchain.pem')) };
 }
 
-/** A browser with a network address of its own. Once signed in, it gets its tokens by its cookie alone. */
+/** A browser with a network address of its own. Once the clock has moved, its cookie gets its tokens. */
 function browserAt({ url, ca }, localAddress, nowMs) {
   const dispatcher = new Agent({ connect: { ca, localAddress }, localAddress });
   onTestFinished(() => dispatcher.destroy());
@@ -75,6 +77,7 @@ function browserAt({ url, ca }, localAddress, nowMs) {
     async staySignedIn({ user_id: id, token }) {
       const response = await post('/device', { authorization: `Bearer ${token}` });
       session.cookie = response.headers.get('set-cookie').split(';')[0];
+      Object.assign(session, { token, atMs: nowMs() });
       return Object.assign(this, { id });
     },
   };

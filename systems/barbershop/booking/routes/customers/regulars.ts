@@ -83,7 +83,7 @@ export const regularHandlers = {
         placement,
         admit,
         mode: roster.mode,
-        isVerified: true,
+
         note: input.note,
         requestKey,
       };

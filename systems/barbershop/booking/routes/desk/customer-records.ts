@@ -49,14 +49,17 @@ export const customerRecordHandlers = {
     await context.guard.write([userLockKey(id)], (tx) => editCustomer(tx, id, given, access, context));
   },
 
-  async blockCustomer({ id, cancel_upcoming: cancelsUpcoming }, context) {
-    const { guard } = context;
+  async blockCustomer(request, context) {
+    const { database, guard } = context;
     const { roster } = await DeskAccess.of(context);
 
-    const cancelled = await guard.write([userLockKey(id)], (tx) =>
-      blockCustomer(tx, id, cancelsUpcoming, context),
+    const { cancelled, collisions } = await guard.write([userLockKey(request.id)], (tx) =>
+      blockCustomer(tx, request, context),
     );
-    return { to_phone: await phoneCallsFor(cancelled, roster, context) };
+    return {
+      collisions: await shownVisits(database, collisions, roster),
+      to_phone: await phoneCallsFor(cancelled, roster, context),
+    };
   },
 
   unblockCustomer: ({ id }, { guard }) => guard.write([userLockKey(id)], (tx) => unblockCustomer(tx, id)),

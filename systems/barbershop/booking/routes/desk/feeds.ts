@@ -1,8 +1,9 @@
 import { type MailSettings, newLinkToken, publicOriginOf } from '../../../mail/settings.ts';
-import { notFoundError } from '../../../responses.ts';
+import { notFoundError, refusalError } from '../../../responses.ts';
+import { type AuthenticatedCaller, mayGrantAccess } from '../../../tokens.ts';
 import { fillAccountNames } from '../../actions/accounts.ts';
-import { type BookingHandlers, nowMsOf } from '../../actions/context.ts';
-import { fetchRoster } from '../../actions/roster.ts';
+import { type BookingContext, type BookingHandlers, nowMsOf } from '../../actions/context.ts';
+import { fetchMode, fetchRoster } from '../../actions/roster.ts';
 import { serviceNamesOf } from '../../core/appointment.ts';
 import { calendarFile } from '../../mails/icalendar.ts';
 import { appointmentsInFeed } from '../../store/appointments.ts';
@@ -15,12 +16,17 @@ const feedUrlOf = (settings: MailSettings, token: string): string =>
 
 /** A barber's appointments, for a calendar app that subscribes to a secret address. */
 export const feedHandlers = {
-  async feedAddress({ id }, { database, config }) {
-    const feed = await findFeedOf(database, id);
-    return { url: feed === undefined ? null : feedUrlOf(config, feed.token) };
+  async feedAddress({ id }, context) {
+    const feed = await findFeedOf(context.database, id);
+    if (feed === undefined) return { url: null };
+
+    await requireFreshSession(context);
+    return { url: feedUrlOf(context.config, feed.token) };
   },
 
-  async renewFeed({ id }, { database, config }) {
+  async renewFeed({ id }, context) {
+    const { database, config } = context;
+    await requireFreshSession(context);
     const token = newLinkToken();
     await storeFeed(database, id, token);
     return { url: feedUrlOf(config, token) };
@@ -52,3 +58,11 @@ export const feedHandlers = {
     };
   },
 } satisfies Partial<BookingHandlers>;
+
+/** A feed's address outlasts a sign-out on all devices. */
+async function requireFreshSession(
+  context: BookingContext & { readonly user: AuthenticatedCaller },
+): Promise<void> {
+  if (!mayGrantAccess(context.user, await fetchMode(context), nowMsOf(context)))
+    throw refusalError('fresh_session_required');
+}

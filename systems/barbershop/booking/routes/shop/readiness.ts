@@ -1,0 +1,43 @@
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import type { Middleware, MiddlewareContext } from 'holdfast/api';
+import { isSqlite } from '../../../dialect.ts';
+import { isThisMachine, mailTransportOf } from '../../../mail/security.ts';
+import { publicOriginOf } from '../../../mail/settings.ts';
+import type { AuthenticatedCaller } from '../../../tokens.ts';
+import { type BookingContext, type BookingHandlers, nowMsOf } from '../../actions/context.ts';
+import { limits } from '../../limits.ts';
+
+/** The owner may reach the shop directly, so the requests of all visitors are watched. */
+export const noteUntrustedProxy: Middleware<BookingContext & MiddlewareContext<AuthenticatedCaller>> = (
+  { request, state },
+  next,
+) => {
+  const peer = request.headers['x-holdfast-untrusted-proxy'];
+  if (typeof peer === 'string') state.untrustedProxy = peer;
+  return next();
+};
+
+/** What the owner has to know before the shop goes online, besides what `GET /shop` tells everybody. */
+export const readinessHandlers = {
+  async readiness(_, context) {
+    const { config, database, env, state } = context;
+    const address = new URL(publicOriginOf(config));
+    const backupAtMs = await readLastBackupMs(env.variables.HOLDFAST_DATA_FOLDER);
+    return {
+      is_address_public: address.protocol === 'https:' && !isThisMachine(address),
+      untrusted_proxy: state.untrustedProxy ?? null,
+      mail: mailTransportOf(config),
+      last_backup_at: backupAtMs === undefined ? null : new Date(backupAtMs).toISOString(),
+      is_backup_recent: backupAtMs !== undefined && nowMsOf(context) - backupAtMs < limits.backupAgeMsMax,
+      needs_database_dump: !isSqlite(database),
+    };
+  },
+} satisfies Partial<BookingHandlers>;
+
+/** `holdfast backup` leaves its time in the data folder. A file that cannot be read proves no backup. */
+async function readLastBackupMs(dataFolder: string | undefined): Promise<number | undefined> {
+  if (dataFolder === undefined) return undefined;
+  const text = await readFile(join(dataFolder, 'last-backup'), 'utf8').catch(() => '');
+  return Date.parse(text.trim()) || undefined;
+}
