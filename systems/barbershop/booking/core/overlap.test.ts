@@ -26,6 +26,7 @@ it('joins and clips periods without gaining or losing a minute', () => {
     fc.property(fc.array(anyPeriod), anyPeriod, (periods, bounds) => {
       const covered = minutesIn(...periods);
       const joined = joinPeriods(periods);
+      expect(totalMsOf(joined)).toBe(minutes(covered.size));
       expect(minutesIn(...joined)).toEqual(covered);
       expect(joined.some((each) => contains(each, bounds))).toBe(minutesIn(bounds).isSubsetOf(covered));
       expect(totalMsOf(clipPeriods(joined, bounds))).toBe(
