@@ -22,7 +22,7 @@ describe('the barbershop with AUTH=lab, which trusts X-User', () => {
   it('refuses a foreign Host at the gateway and at a service', async () => {
     const { shop } = stage();
     for (const url of [
-      `${shop.gateway}/authen/users/list/all`,
+      `http://${shop.gateway}/authen/users/list/all`,
       `http://${shop.addressOf('authen-1')}/users/list/all`,
     ]) {
       for (const [host, status] of [

@@ -191,6 +191,7 @@ async function bookSeries(day: Day): Promise<void> {
 async function changeFace({ owner, service_ids }: Day): Promise<void> {
   await owner.saveFace({ title: 'Shop', colour: '#7a1f2b', privacy: '', imprint: '' });
   await owner.legalTexts();
+  await owner.readiness();
   await owner.orderServices({ ids: service_ids });
   await owner.saveLogo(undefined, { file: new Blob(['RIFF0000WEBP'], { type: 'image/webp' }) });
   await owner.logo({});

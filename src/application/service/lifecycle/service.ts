@@ -114,8 +114,7 @@ export class ServiceRuntime implements ColocatedService {
     const { requests } = this.#telemetry;
     const onBug = (error: AssertionFailure): void => reportAssertionFailure(error, this.log, options.onBug);
     const names = [this.name, options.env?.HOLDFAST_SERVICE ?? this.name];
-    const isLab = Boolean(env.variables.HOLDFAST_LAB) || env.variables.AUTH === 'lab';
-    this.#intake = new RequestIntake(names, { host, limits, errorBody, log, requests, onBug }, isLab);
+    this.#intake = new RequestIntake(names, { host, limits, errorBody, log, requests, onBug }, env);
     this.#serving = this.#intake.serving;
     this.#transport = new HttpServerTransport(this.#serving, this.#clientErrors);
   }

@@ -8,6 +8,7 @@ import {
 } from '../../../network/calls/serving/index.ts';
 import { isForeignHost } from '../access/lab-host.ts';
 import { PauseFaultGate } from '../faults/faults.ts';
+import type { ServiceEnvironment } from '../settings/environment.ts';
 import { AbandonedHandlerTracker } from './abandoned.ts';
 import { AdmissionController } from './admission.ts';
 import { type InFlightRequestSlot, type RequestHead, ServedRequest } from './served-request.ts';
@@ -43,10 +44,14 @@ export class RequestIntake {
     },
   };
 
-  constructor(names: readonly string[], parts: Omit<ProtocolServerContext, 'intake'>, isLab: boolean) {
+  constructor(
+    names: readonly string[],
+    parts: Omit<ProtocolServerContext, 'intake'>,
+    { variables }: ServiceEnvironment,
+  ) {
     const { host, limits } = parts;
     this.names = names;
-    this.#isLab = isLab;
+    this.#isLab = Boolean(variables.HOLDFAST_LAB) || variables.AUTH === 'lab';
     this.serving = { ...parts, intake: this };
     this.admission = new AdmissionController(limits.requestsInFlightMax);
     this.abandoned = new AbandonedHandlerTracker(host.clock, limits.abandonedKeptMs);
