@@ -72,6 +72,10 @@ export async function becomeRegular({ regular, mail, served }) {
 
 export async function keepSeries({ barber, dateIn }) {
   await barber.follow('Hours');
+  // This phone was signed in by its cookie, so the shop refuses it the feed's address.
+  await barber.sees('Show link');
+  expect(barber.complaints.pop()).toContain('status of 403');
+
   await barber.press('Add a date');
   await barber.submit({ Date: dateIn(28), 'Working hours': '8-12' }, 'Save changes');
   await barber.follow('Calendar');
