@@ -11,7 +11,8 @@ const numericFields: readonly string[] = ['quantity', 'leader_id', 'order_number
 export function acceptForms(app: FastifyInstance): void {
   const parseJson = app.getDefaultJsonParser('error', 'error');
 
-  app.addHook('onRequest', refuseCrossSite);
+  // This runs after a route's guard, so a request without the cluster key gets 401.
+  app.addHook('preValidation', refuseCrossSite);
   app.addContentTypeParser(formType, { parseAs: 'buffer' }, (request, sent: Buffer, done) => {
     const bytes = decompressBody(request, sent);
     if (bytes instanceof Error) {
