@@ -1,17 +1,22 @@
-// A JSON file of finding ids with their reasons, which adds to a scenario's `accept`.
+// A JSON file of finding ids with their reasons and harms, which adds to a scenario's `accept`.
 
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { z } from 'zod';
 import { describeError } from '../../foundation/std/index.ts';
-import type { SuiteResult } from '../../verification/simulate/index.ts';
+import {
+  AcceptEntrySchema,
+  type AcceptList,
+  type SuiteResult,
+  updatedEntriesOf,
+} from '../../verification/simulate/index.ts';
 import { type CommandInvocation, commandError, UsageError } from '../invocation.ts';
 
 export const unreviewedReason = 'Known, and not reviewed yet.';
 
-const AcceptList = z.record(z.string().includes(':'), z.string().trim().min(1));
+const AcceptFile = z.record(z.string().includes(':'), AcceptEntrySchema);
 
-export function readAcceptList({ options, folder }: CommandInvocation): Record<string, string> {
+export function readAcceptList({ options, folder }: CommandInvocation): AcceptList {
   const { accept: name, update } = options;
   if (name === undefined && update) throw new UsageError('--update needs --accept, the file to write.');
   if (name === undefined) return {};
@@ -21,7 +26,7 @@ export function readAcceptList({ options, folder }: CommandInvocation): Record<s
   if (!existsSync(file)) throw new UsageError(`There is no accept list ${name}. Add --update to write it.`);
 
   try {
-    return AcceptList.parse(JSON.parse(readFileSync(file, 'utf8').trim()));
+    return AcceptFile.parse(JSON.parse(readFileSync(file, 'utf8').trim()));
   } catch (error) {
     const problem = error instanceof z.ZodError ? z.prettifyError(error) : describeError(error);
     throw new UsageError(
@@ -30,27 +35,28 @@ export function readAcceptList({ options, folder }: CommandInvocation): Record<s
   }
 }
 
-/** Adds the failures of a run to the list. Its entries stay, because a run may not have reached them. */
+/** Adds the failures of a run to the list, and stores the harm of each entry that the run has met. */
 export function updateAcceptList(invocation: CommandInvocation, { summary }: SuiteResult): void {
   const { options, folder, out, err } = invocation;
   if (!options.update || options.accept === undefined) return;
 
   const list = readAcceptList(invocation);
-  const added = (summary.exploration?.findings ?? []).filter(
-    ({ id, acceptedBy, reason }) =>
-      acceptedBy?.includes(id) && reason === unreviewedReason && !Object.hasOwn(list, id),
+  const updated = updatedEntriesOf(list, summary.exploration?.findings ?? [], unreviewedReason);
+  const { added = [], changed = [] } = Object.groupBy(Object.keys(updated), (id) =>
+    Object.hasOwn(list, id) ? 'changed' : 'added',
   );
-  for (const { id } of added) list[id] = unreviewedReason;
 
   const file = resolve(folder, options.accept);
   try {
     mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(file, `${JSON.stringify(list, undefined, 2)}\n`);
+    writeFileSync(file, `${JSON.stringify({ ...list, ...updated }, undefined, 2)}\n`);
   } catch (error) {
     throw commandError(`The accept list cannot be written to ${options.accept}: ${describeError(error)}`);
   }
+
+  const harms = changed.length > 0 ? `, and stored today's harm for ${changed.join(', ')}` : '';
   const count = added.length === 1 ? '1 finding' : `${added.length} findings`;
   (options.json ? err : out).line(
-    `Added ${count} to ${options.accept}. Without --update, only new ones fail.`,
+    `Added ${count} to ${options.accept}${harms}. Without --update, only new or worse ones fail.`,
   );
 }

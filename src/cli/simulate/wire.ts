@@ -1,5 +1,6 @@
 import type { ProgramOptions } from '../../operations/scenario/index.ts';
 import type {
+  AcceptList,
   Exploration,
   ExplorationShard,
   PassingSeedResult,
@@ -14,7 +15,7 @@ export interface SimulationWorkerTask {
   readonly olderConfig?: string | undefined;
   readonly program?: Partial<ProgramOptions> | undefined;
   /** The entries of `--accept`, and the reason with which `--update` accepts further findings. */
-  readonly accept?: Readonly<Record<string, string>>;
+  readonly accept?: AcceptList;
   readonly acceptAs?: string | undefined;
   /** Whether the workers run programs that know nothing of Holdfast, and so are confined. */
   readonly hasPrograms: boolean;

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import {
+  AcceptEntrySchema,
   describeExplorationFailures,
   describeIncompleteRun,
   failingFindingsOf,
@@ -152,10 +153,12 @@ function checkScenario({ setup, workload, invariant, ignore = [], accept = {} }:
   if (!Array.isArray(ignore) || ignore.some((name) => typeof name !== 'string'))
     refuse("ignore must be a list of tables, columns or hosts, such as ['activity_log'].");
 
-  for (const [id, reason] of Object.entries(accept)) {
-    const hasReason = typeof reason === 'string' && reason.trim() !== '';
-    if (!id.includes(':') || !hasReason)
-      refuse(`accept must map the ids of findings to reasons, unlike its entry ${id}.`);
+  for (const [id, entry] of Object.entries(accept)) {
+    const problem = `accept must map the ids of findings to reasons, unlike its entry ${id}.`;
+    if (!id.includes(':')) refuse(problem);
+
+    const [issue] = AcceptEntrySchema.safeParse(entry).error?.issues ?? [];
+    if (issue !== undefined) refuse(`${problem} ${issue.message}`);
   }
 }
 

@@ -1,7 +1,7 @@
 import type { VirtualProcess, VirtualTimeout } from '../virtual-node/index.ts';
 import { limits } from './limits.ts';
-import { applicationSiteOf, timerCallFrames } from './points.ts';
 import { packageNameOf } from './programs/package-sites.ts';
+import { applicationLineOf, timerCallFrames } from './sites.ts';
 
 /** A place in an application or in one of its packages that sets an interval, or a timeout without a call. */
 export interface ApplicationTimer {
@@ -110,7 +110,7 @@ export class ApplicationTimers {
   #timerOnStack({ process, delayMs: periodMs, isRepeating }: VirtualTimeout): ApplicationTimer | undefined {
     const [frame = '', caller = ''] = timerCallFrames();
     const packageName = packageNameOf(frame);
-    const ownSite = applicationSiteOf(frame);
+    const ownSite = applicationLineOf(frame);
     if (ownSite === undefined && (packageName === undefined || packageName === 'holdfast'))
       return undefined;
 

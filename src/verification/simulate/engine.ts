@@ -6,13 +6,13 @@ import {
 } from '../../storage/database/engines/index.ts';
 import type { VirtualProcess } from '../virtual-node/index.ts';
 import {
-  applicationCallSite,
   describeSqlStatement,
   type FaultPoint,
   isPlatformTable,
   mergeTableAccess,
   type TableAccess,
 } from './points.ts';
+import { applicationCallSite } from './sites.ts';
 import { labelsOfAccess, tableNamesInSql, writtenTableNamesInSql } from './sql-labels.ts';
 import type { SqliteAccessInspector } from './tables/sqlite-access.ts';
 import type { SimulationRunContext } from './world.ts';

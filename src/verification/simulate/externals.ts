@@ -2,7 +2,7 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { buffer } from 'node:stream/consumers';
 import { pipeline } from 'node:stream/promises';
 import { hostAndPortOfUrl, type VirtualProcess } from '../virtual-node/index.ts';
-import { parseIfJson } from './calls/values.ts';
+import { parseJsonExactly } from './calls/values.ts';
 import { formatFaultDuration, type InjectedFault, type SimulationRunContext } from './world.ts';
 
 /** A mock of an external API. */
@@ -114,7 +114,7 @@ export class SimulatedExternalApi {
     if (!mayBeJson.test(response.headers.get('content-type') ?? '') || response.bodyUsed) return;
 
     // Remember the response body for its ids and tokens. A body whose stream fails is ignored.
-    const remember = (text: string): unknown => this.responses.set(request, parseIfJson(text));
+    const remember = (text: string): unknown => this.responses.set(request, parseJsonExactly(text));
     response
       .clone()
       .text()

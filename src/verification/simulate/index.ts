@@ -19,6 +19,7 @@ export { type OpenApiOrHarFile, readOpenApiOrHarFiles } from './programs/calls.t
 export type { DatabaseSchemaSource } from './programs/migration/schema.ts';
 export { nodeCommandsOf } from './programs/node-command.ts';
 export type { SimulatedProgram, SimulationPlan } from './programs.ts';
+export { AcceptEntrySchema, type AcceptList, updatedEntriesOf } from './report/acceptance.ts';
 export {
   describeExplorationCoverage,
   describeExplorationFailures,

@@ -43,7 +43,7 @@ export interface FaultPoint {
    * transaction's last read.
    */
   readonly isRelease?: boolean | undefined;
-  /** The application's file and line, such as `store.ts:38`. */
+  /** The application's file and line, such as `src/store.ts:38`. */
   readonly site?: string | undefined;
 }
 
@@ -65,54 +65,6 @@ export function describeSqlStatement(statement: {
 /** Whether a table belongs to Holdfast or to the database, not to the application. */
 export const isPlatformTable = (table: string): boolean =>
   /^(holdfast_|sqlite_|pg_|pragma_|information_schema|schema_versions$)/.test(table);
-
-const platformFolder = new URL('../../', import.meta.url).pathname;
-const framesMax = 60;
-const timerFramesMax = 20;
-
-export function stackFrames(countMax = framesMax): string[] {
-  const { stackTraceLimit } = Error;
-  Error.stackTraceLimit = countMax;
-  const { stack = '' } = new Error();
-  Error.stackTraceLimit = stackTraceLimit;
-  return stack.split('\n');
-}
-
-export function applicationSiteOf(frame: string): string | undefined {
-  const isPlatform = frame.includes(platformFolder) && !frame.includes('/testing/fixtures/');
-  if (isPlatform || /node_modules|node:/.test(frame)) return undefined;
-  return /([^/\\]+:\d+):\d+\)?$/.exec(frame)?.[1];
-}
-
-/** Returns the frame that is calling `setTimeout` or `setInterval`, and the frame that has called that. */
-export function timerCallFrames(): string[] {
-  const frames = stackFrames(timerFramesMax);
-  const index = frames.findLastIndex((frame) => /set(Timeout|Interval) \(node:timers/.test(frame));
-  if (index < 0) return [];
-
-  const [own = '', ...callers] = frames.slice(index + 1);
-  // A `sleep` function has two frames of its own, with that of its promise between them.
-  const [caller = ''] = callers[0]?.includes('new Promise') ? callers.slice(2) : callers;
-  return [own, caller];
-}
-
-/**
- * Returns the innermost file and line of the application on the current stack, including awaiting callers.
- */
-export const applicationCallSite = (): string | undefined =>
-  callSiteAmong(stackFrames(), applicationSiteOf);
-
-/** Returns the innermost of the frames for which `siteOf` gives a file and a line. */
-export function callSiteAmong(
-  frames: readonly string[],
-  siteOf: (frame: string) => string | undefined,
-): string | undefined {
-  const [inner, ...outer] = frames.flatMap((frame) => siteOf(frame) ?? []);
-  // Also name a caller, because the innermost line may be in a function that all queries share.
-  const inOtherFile = outer.find((site) => site.split(':')[0] !== inner?.split(':')[0]);
-  const caller = inOtherFile ?? outer.find((site) => site !== inner);
-  return caller === undefined ? inner : `${inner} from ${caller}`;
-}
 
 /** Whether a fault point concerns only the platform's own tables. */
 export const touchesOnlyPlatformTables = ({ tables }: FaultPoint): boolean => tables.every(isPlatformTable);

@@ -34,7 +34,12 @@ import {
 import type { ScenarioSettings, Simulated } from './scenario.ts';
 import { PlatformBackgroundWorkInspector } from './tables/platform-work.ts';
 import { SnapshottableSqlStore } from './tables/sql-store.ts';
-import type { BackgroundWorkInspector, RowsByTable, SnapshottableStore } from './tables/store.ts';
+import type {
+  BackgroundWorkInspector,
+  RowsByTable,
+  SnapshottableStore,
+  UnfinishedWork,
+} from './tables/store.ts';
 import type { SimulationRunContext } from './world.ts';
 
 const runs = new WeakMap<VirtualCluster, SimulationRun>();
@@ -234,7 +239,7 @@ export class SimulationRun {
     for (const store of this.stores) await store.skipIds?.(count);
   }
 
-  async unfinished(): Promise<string[]> {
+  async unfinished(): Promise<UnfinishedWork[]> {
     return (await Promise.all(this.background.map((work) => work.unfinished()))).flat();
   }
 

@@ -3,6 +3,7 @@ import type { Prng } from '../../foundation/std/index.ts';
 import type { Calls } from '../../network/calls/index.ts';
 import type { AnyTables, Database } from '../../storage/database/index.ts';
 import type { External, ReceivedRequest } from './externals.ts';
+import type { AcceptList } from './report/acceptance.ts';
 import type { ReceivedMail } from './smtp/mail.ts';
 import type { FaultKind } from './world.ts';
 
@@ -52,8 +53,8 @@ export interface ScenarioSettings {
   readonly setup?: ((simulated: Simulated) => unknown) | undefined;
   /** What exploration does not compare: `[service.]table[.column]`, or the host of an external API. */
   readonly ignore?: readonly string[] | undefined;
-  /** The findings that are accepted as intended behaviour, by id, each with the reason. */
-  readonly accept?: Readonly<Record<string, string>> | undefined;
+  /** The accepted findings by id, each with a reason, or with `{ reason, harm }` so that worse harm fails. */
+  readonly accept?: AcceptList | undefined;
   /** Mocks of external APIs, by origin. Faults are injected into them too. */
   readonly externals?: Readonly<Record<string, External>> | undefined;
   /** The kinds of faults to choose from; all by default. */

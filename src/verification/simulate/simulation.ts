@@ -4,11 +4,10 @@ import { virtualizeNode } from '../virtual-node/index.ts';
 import type { ApplicationTimerCatalog } from './application-timers.ts';
 import { callSourceOf } from './call-source.ts';
 import type { SimulatedCallSource } from './calls/call.ts';
-import { renamedAcceptedIds } from './calls/former-ids.ts';
+import { currentFindingId, currentOperationName, renamedAcceptedIds } from './calls/former-ids.ts';
 import { scriptedCallSource } from './calls/script.ts';
 import { mapJsonLeaves } from './calls/values.ts';
 import { WorkloadRecorder } from './calls/workload.ts';
-import { unfinishedWorkName } from './explore/checks/check.ts';
 import { StateExplorer, type StateExplorerOptions } from './explore/explorer.ts';
 import { writingOperationsOf } from './explore/shards.ts';
 import { runScenarioAtEachFaultPoint } from './explore/with-invariant.ts';
@@ -24,6 +23,8 @@ import { describeFirstDivergenceOfRuns } from './programs/difference.ts';
 import { environmentRedactorOf } from './programs/environment-secrets.ts';
 import { SimulatedServers } from './programs/servers.ts';
 import type { SimulationPlan } from './programs.ts';
+import { acceptEntryOf } from './report/acceptance.ts';
+import { failureAnnouncer } from './report/announcer.ts';
 import { reportSeedFailure, SimulationFailure } from './report/failure.ts';
 import { type Exploration, findingId } from './report/finding.ts';
 import { shortIdOf } from './report/identity.ts';
@@ -41,6 +42,15 @@ import { faultKinds, SimulationRunContext } from './world.ts';
 
 /** Virtualizes Node and patches the platform, until the result is disposed of. */
 export const virtualizeNodeAndPlatform = (): Disposable => virtualizeNode(patchPlatformForSimulation);
+
+/** `--only` and `--replay` may name an operation as an earlier release did. */
+const currentAimOf = (
+  { only, replay }: ExplorationRunOptions,
+  source: SimulatedCallSource | undefined,
+): Pick<StateExplorerOptions, 'only' | 'until'> => ({
+  only: only && currentOperationName(only, source?.renames),
+  until: replay && currentFindingId(replay, source?.renames),
+});
 
 /** Explores one scenario on one system, and runs it with random seeds. Node must be virtualized meanwhile. */
 export class Simulation {
@@ -72,9 +82,7 @@ export class Simulation {
     // A seed cannot tell what led to a problem, so there an accepted id covers its whole subject.
     const acceptedIds = Object.keys(given.accept ?? {}).map(shortIdOf);
     const isKnown: KnownIssuePredicate = (check, subject) =>
-      acceptedIds.includes(
-        findingId(check, check === 'background' ? unfinishedWorkName(subject) : subject),
-      );
+      acceptedIds.includes(findingId(check, subject));
     let { workload } = given;
     if (workload === undefined) {
       this.#source = callSourceOf(plan, given);
@@ -157,23 +165,23 @@ export class Simulation {
     if (replay === undefined && !(explore ?? invariant === undefined)) return undefined;
 
     const source = invariant ? undefined : (this.#source ?? (await this.#record(seed)));
-    const renamedIds = renamedAcceptedIds(accept, source?.renames);
+    const renamedIds = renamedAcceptedIds(Object.keys(accept), source?.renames);
     const renamed = Object.fromEntries([...renamedIds].map(([id, entry]) => [id, accept[entry] ?? '']));
     const judging = {
       accept: { ...accept, ...renamed },
       operations: source?.operations.map(({ name }) => name) ?? [],
       toleratesServerErrors: source?.toleratesServerErrors === true,
     };
-    const options = { seed, faults, ignore, only, until: replay, isOutOfTime };
+    const options = { seed, faults, ignore, isOutOfTime, ...currentAimOf(order, source) };
+    const announce = failureAnnouncer((line) => onFailure?.(this.#redact(line)));
     const listeners: Pick<StateExplorerOptions, 'onActivity' | 'onFinding'> = {
       onActivity: (activity, trials) => onActivity?.(this.#redact(activity), trials),
       onFinding: (evidence) => {
-        const { id, harm, title } = evidence;
-        const line = `Found ${id}: ${this.#redact(harm ?? title)}`;
         if (findingSeverityOf(evidence, judging) !== 'failure') return;
 
-        if (replay === undefined) onFailure?.(line);
-        if (acceptAs !== undefined) judging.accept[id] = acceptAs;
+        if (replay === undefined) announce(evidence);
+        if (acceptAs !== undefined)
+          judging.accept[evidence.id] = acceptEntryOf(acceptAs, evidence.harmKind);
       },
     };
     const playOnce = (prepare: (world: SimulationRunContext) => void): Promise<ScenarioRunResult> => {
@@ -207,6 +215,7 @@ export class Simulation {
         ...judging,
         ...options,
         renamedIds,
+        sqlSystem: this.#servers.hasPostgres ? 'postgresql' : 'sqlite',
         allowOnlyErrors: this.#given.allowOnlyErrors === true || source === undefined,
         folder: this.#settings.reportFolder,
         redact: this.#redact,

@@ -37,8 +37,10 @@ export class ReplayIdTranslator {
       if (!isPair || isCounter) continue;
 
       this.#pair(value, other);
-      if (typeof value === 'string' && typeof other === 'string' && /[\s/<]/.test(value))
-        for (const tokens of differingTokensOf(value, other)) this.#pair(...tokens);
+      if (typeof value !== 'string' || typeof other !== 'string') continue;
+
+      this.#pair(encodeURIComponent(value.toWellFormed()), encodeURIComponent(other.toWellFormed()));
+      if (/[\s/<]/.test(value)) for (const tokens of differingTokensOf(value, other)) this.#pair(...tokens);
     }
   }
 

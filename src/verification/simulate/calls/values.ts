@@ -32,7 +32,7 @@ export function parseJsonExactly(text: string): unknown {
 
 /** Returns all scalars in a value, including those in JSON texts, which columns often hold. */
 export function jsonLeavesOf(given: unknown, path: JsonLeaf['path'] = []): JsonLeaf[] {
-  const value = typeof given === 'string' ? parseIfJson(given) : given;
+  const value = typeof given === 'string' ? parseJsonExactly(given) : given;
   if (Array.isArray(value)) return value.flatMap((item, index) => jsonLeavesOf(item, [...path, index]));
   if (isRecord(value))
     return Object.entries(value).flatMap(([key, item]) => jsonLeavesOf(item, [...path, key]));

@@ -12,7 +12,7 @@ import {
 } from './contracts.ts';
 import { parseCookieHeaders, replyFromFetchResponse } from './http.ts';
 import type { RecordedCall } from './script.ts';
-import { parseIfJson } from './values.ts';
+import { parseIfJson, parseJsonExactly } from './values.ts';
 
 type Method = (input: unknown, options?: CallOptions) => Promise<unknown>;
 type Methods = Method & { readonly result: Method; readonly response: Method };
@@ -117,7 +117,7 @@ export class WorkloadRecorder {
     const responding = this.#run.simulated.request(service, options);
     const replying = responding.then((response) => ({
       status: response.status,
-      body: parseIfJson(response.text()),
+      body: parseJsonExactly(response.text()),
       cookies: parseCookieHeaders([response.headers['set-cookie'] ?? []].flat()),
     }));
     this.#note(call, replying);

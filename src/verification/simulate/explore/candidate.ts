@@ -8,11 +8,11 @@ import {
   touchesOnlyPlatformTables,
 } from '../points.ts';
 import type { RowsByTable } from '../tables/store.ts';
-import type { CallInterruptionFault } from './checks/faults.ts';
 import { type RequestHandlerBranchingData, requestHandlerBranchingDataOf } from './circumstances.ts';
 import type { TableUsage } from './judgement/table-usage.ts';
 import { limits } from './limits.ts';
 import { hasTrialSideEffects, type TrialObservation, type VisitedFaultPoint } from './observation.ts';
+import type { CallInterruptionFault } from './violation.ts';
 
 /** A call that has been run on its own, without faults, in the current state. */
 export interface CandidateCall extends RequestHandlerBranchingData {

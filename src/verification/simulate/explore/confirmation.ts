@@ -18,7 +18,7 @@ export async function study(
   state: ExploredSystemState,
   repeat: Repetition,
 ): Promise<ExploredSystemState | 'explained' | 'unrepeatable'> {
-  const allowed = violation.allowed.map(([, observation]) => observation);
+  const allowed = Object.values(violation.baselines);
   if (allowed.length === 0) return state;
 
   // Where trials are costly, one repeat is enough if rows still differ. The confirmation is a second one.

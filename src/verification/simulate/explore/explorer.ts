@@ -6,7 +6,7 @@ import { findingIdentityOf } from '../report/identity.ts';
 import { isFatalSimulationError } from '../run.ts';
 import type { FaultKind } from '../world.ts';
 import { ExplorationBudget } from './budget.ts';
-import { unfinishedWorkViolation } from './checks/check.ts';
+import { noInterference, unfinishedWorkViolation } from './checks/check.ts';
 import { TrialComparator } from './comparison.ts';
 import { ExplorationCoverage } from './coverage.ts';
 import type { FindingPolicy } from './findings.ts';
@@ -180,7 +180,11 @@ export class StateExplorer {
     comparison.drift.learn(idle, (value) => parseTimestamp(value) !== undefined);
 
     const rests = async (from: ExploredSystemState) =>
-      unfinishedWorkViolation(await from.serial(limits.idleMs), [], 'the start');
+      unfinishedWorkViolation({
+        found: await from.serial(limits.idleMs),
+        calls: [],
+        interference: noInterference,
+      });
     await findings.run(rests, state);
     return idle.unfinished.length === 0 || findings.confirmed.size === 0;
   }
@@ -203,6 +207,7 @@ export class StateExplorer {
       ...findingIdentityOf({ subject: name, check: 'exception' }, []),
       title: `A process ended after \`${name}\`: ${describeError(error)}`,
       history: history.map((step) => describeCall(step.call)),
+      earlierOperations: history.map((step) => step.call.operation.name),
       calls: [describeCall(call)],
       found: [],
       allowed: [],

@@ -1,3 +1,5 @@
+import { acceptingEntriesOf } from '../report/acceptance.ts';
+import { excusedDifferencesOf, violationEvidenceOf } from '../report/evidence.ts';
 import type { ExcusedDifference, UntestedPart } from '../report/finding.ts';
 import {
   type ExplorationCheckName,
@@ -5,12 +7,11 @@ import {
   type FindingEvidence,
   isWarningLevelCheck,
 } from '../report/finding.ts';
-import { acceptingEntriesOf, isReplayOf, shortIdOf } from '../report/identity.ts';
+import { isReplayOf, shortIdOf } from '../report/identity.ts';
 import { findingSeverityOf, type SeverityPolicy } from '../report/publish.ts';
 import { compareFindings, usualRank } from '../report/ranking.ts';
 import type { ExplorationCheck } from './checks/check.ts';
 import { historiesToConfirm, type Repetition, restartsFor, study } from './confirmation.ts';
-import { violationEvidenceOf } from './evidence.ts';
 import { judge, type Verdict, verdictOn } from './judgement/verdict.ts';
 import { limits } from './limits.ts';
 import type { ExploredSystemState } from './state.ts';
@@ -130,9 +131,9 @@ export class FindingCollector {
     state: ExploredSystemState,
     postpone?: (work: () => Promise<unknown>) => void,
   ): Promise<boolean> {
-    const verdict = await judge(check(state), state.comparison, (each) =>
-      this.#excused.set(excuseKeyOf(each), each),
-    );
+    const verdict = await judge(check(state), state.comparison, (judged) => {
+      for (const each of excusedDifferencesOf(judged)) this.#excused.set(excuseKeyOf(each), each);
+    });
     if (verdict === undefined) return false;
 
     const examine = async (): Promise<FindingEvidence | undefined> =>
@@ -197,7 +198,7 @@ export class FindingCollector {
 
     return [...this.confirmed.values()].find((each) => {
       if (each.check !== verdict.check || each.subject !== verdict.subject) return false;
-      if (each.doubt !== undefined && verdict.doubt === undefined) return false;
+      if (each.doubt !== undefined && !verdict.isDoubtful) return false;
       if (this.#isFailure(each)) {
         const isSame =
           each.id === verdict.id || (each.shortId === verdict.shortId && verdict.differsIn.length === 0);
@@ -205,6 +206,9 @@ export class FindingCollector {
       }
       if (each.shortId !== verdict.shortId && isAskedFor) return false;
       if (isWarningLevelCheck(each.check)) return true;
+
+      const isWorse = !verdict.isWarning && verdict.rank < (each.rank ?? usualRank);
+      if (isWorse && this.#isAccepted(each)) return false;
 
       // A server error that happens undisturbed may be tolerated. One that a race causes is not.
       if (each.check === 'error' && !this.#isAccepted(each))
@@ -222,13 +226,13 @@ export class FindingCollector {
     state: ExploredSystemState,
   ): Promise<FindingEvidence | undefined> {
     const { id, violation } = verdict;
-    const count = this.#investigations.get(id) ?? 0;
+    const key = `${id} ${verdict.rank}`;
+    const count = this.#investigations.get(key) ?? 0;
     if (count >= limits.investigationsMax) return undefined;
-    this.#investigations.set(id, count + 1);
+    this.#investigations.set(key, count + 1);
 
     // A finding that cannot fail the run for lack of evidence is not worth the fresh starts.
-    const isDoubtful = verdict.doubt !== undefined;
-    const evidence = isDoubtful
+    const evidence = verdict.isDoubtful
       ? violationEvidenceOf(verdict, state)
       : await this.#confirm(check, verdict, state);
     if (verdict.excusedAs === 'noise') this.#noisy.set(id, { check, state, violation });
@@ -254,7 +258,7 @@ export class FindingCollector {
       const verdict = await judge(check(from), from.comparison);
       const isSame =
         verdict?.shortId === first.shortId &&
-        verdict.doubt === undefined &&
+        !verdict.isDoubtful &&
         (isAccepted(first) || !isAccepted(verdict));
       return isSame && this.#covering(verdict) === undefined ? verdict : undefined;
     };
@@ -264,7 +268,13 @@ export class FindingCollector {
     if (studied === 'explained') this.#doubts.delete(first.id);
     if (typeof studied === 'string') return undefined;
 
-    for await (const history of historiesToConfirm(studied, repeat)) {
+    // A shorter history that does less harm would understate the finding.
+    const repeatHarm: Repetition = async (from) => {
+      const verdict = await repeat(from);
+      return verdict !== undefined && verdict.rank <= first.rank ? verdict : undefined;
+    };
+
+    for await (const history of historiesToConfirm(studied, repeatHarm)) {
       // Waiting for deferred writes also lets a short reservation expire, so a race for it looks serial.
       for (const isCareful of first.check === 'race' ? [true, false] : [true]) {
         const final = state.with(

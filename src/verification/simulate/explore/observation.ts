@@ -1,10 +1,15 @@
 import type { ReplayIdTranslator } from '../calls/aliases.ts';
 import type { CallReply, SimulatedCall } from '../calls/call.ts';
-import { fieldNamesInJsonPath, jsonLeavesOf, parseIfJson, stringifyLeniently } from '../calls/values.ts';
+import {
+  fieldNamesInJsonPath,
+  jsonLeavesOf,
+  parseJsonExactly,
+  stringifyLeniently,
+} from '../calls/values.ts';
 import type { SimulatedExternalApi } from '../externals.ts';
 import { entityIdentifiedBy, nameEndsWith, nameHas } from '../names.ts';
 import type { FaultPoint } from '../points.ts';
-import type { RowsByTable, TableRow } from '../tables/store.ts';
+import type { RowsByTable, TableRow, UnfinishedWork } from '../tables/store.ts';
 import type { RunLogEvent } from '../world.ts';
 
 /**
@@ -57,7 +62,7 @@ export interface TrialObservation {
   readonly outside: readonly ExternalApiEffect[];
   /** The values in the tables before the trial: texts as they are, and others as `<column>=<value>`. */
   readonly oldValues: ReadonlySet<string>;
-  readonly unfinished: readonly string[];
+  readonly unfinished: readonly UnfinishedWork[];
   readonly stuckRows: RowsByTable;
   /**
    * The names of the background work that is due much later. A job appears once for each time that it was
@@ -131,7 +136,7 @@ export function externalEffectsOf(
     const { method, path, headers, body: text } = received;
     if (method === 'GET' || method === 'HEAD') continue;
     const isForm = headers['content-type']?.includes('x-www-form-urlencoded');
-    const body = isForm ? Object.fromEntries(new URLSearchParams(text)) : parseIfJson(text);
+    const body = isForm ? Object.fromEntries(new URLSearchParams(text)) : parseJsonExactly(text);
     const request = `${method} ${path}`;
 
     const inHeader = Object.entries(headers).find(([name]) => nameHas(name, 'idempotencyKey'))?.[1];

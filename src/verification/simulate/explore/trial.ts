@@ -3,6 +3,7 @@ import type { ReplayIdTranslator } from '../calls/aliases.ts';
 import type { CallReply, SimulatedCall } from '../calls/call.ts';
 import { describeFaultPoint, type FaultPoint, touchesOnlyPlatformTables } from '../points.ts';
 import type { SimulationRun } from '../run.ts';
+import type { UnfinishedWork } from '../tables/store.ts';
 import type { IncidentalKeys } from './incidental-keys.ts';
 import { limits } from './limits.ts';
 import type { VisitedFaultPoint } from './observation.ts';
@@ -38,7 +39,7 @@ export class ExplorationTrial {
   readonly replies: Promise<CallReply>[] = [];
   intended: VisitedFaultPoint | undefined;
   struck: VisitedFaultPoint | undefined;
-  unfinished: readonly string[] = [];
+  unfinished: readonly UnfinishedWork[] = [];
   /** Set by a trial that leaves the instances unfit for another. */
   needsRestart = false;
   /** How long nothing must have been written for a write's background work to be over. */

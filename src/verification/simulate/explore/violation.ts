@@ -1,14 +1,9 @@
 // What a check hands to judgement: a trial, the undisturbed trials beside it, and facts about them.
 
 import type { SimulatedCall } from '../calls/call.ts';
-import type { ExplorationCheckName } from '../report/finding.ts';
+import type { UnfinishedWork } from '../tables/store.ts';
+import type { Baselines } from './baselines.ts';
 import type { ExternalApiEffect, TrialObservation, VisitedFaultPoint } from './observation.ts';
-
-/**
- * What happened to the calls. An `attempt` was interrupted or refused, a `delivery` was repeated, and in an
- * `overlap` all calls ran to their end, so that a counter has no excuse for being wrong.
- */
-export type Disturbance = 'attempt' | 'delivery' | 'overlap';
 
 export interface ConcurrentCallPair {
   readonly held: SimulatedCall;
@@ -38,9 +33,6 @@ export interface ObservedRace extends ConcurrentCallPair {
   readonly winner: TrialObservation | undefined;
 }
 
-/** The acceptable results: those of runs without faults, each with a label for the report. */
-export type AllowedTrialResults = readonly (readonly [label: string, observation: TrialObservation])[];
-
 export interface IgnoredCell {
   readonly table: string;
   readonly field: string;
@@ -49,40 +41,108 @@ export interface IgnoredCell {
   readonly setBy: 'the work' | 'the call' | 'the call, meanwhile';
 }
 
-export interface CheckViolation {
-  readonly check: ExplorationCheckName;
-  /** The operation, job or timer that the finding is about. */
-  readonly subject: string;
-  /** The tables at which the subject of a race was held. */
-  readonly heldAt?: readonly string[] | undefined;
-  /** Set if the violation consists in differing rows, which may turn out to be noise. */
-  readonly disturbance?: Disturbance | undefined;
-  /** The differences in outside requests that are the subject of another violation. */
-  readonly separateRequests?: readonly ('extra' | 'missing')[] | undefined;
-  /** Set if the violation consists in how requests to these hosts were handled. */
-  readonly hosts?: readonly string[] | undefined;
-  readonly title: string;
-  readonly calls: readonly SimulatedCall[];
-  readonly found: TrialObservation;
-  readonly allowed: AllowedTrialResults;
-  readonly race?: ObservedRace | undefined;
-  /** For background work that was held: the cells that it wrote as if the other call had not run. */
-  readonly ignoredCells?: readonly IgnoredCell[] | undefined;
-  /** For a timer that crashed: the tables to which each of its runs adds rows. */
-  readonly growingTables?: readonly string[] | undefined;
-  /** Set if the violation consists in these requests, which were never sent. */
-  readonly lostRequests?: readonly ExternalApiEffect[] | undefined;
-  /** Whether the clock has made the work due, and not a call. */
-  readonly isDueLater?: boolean | undefined;
-  /** For a fault: the outside requests whose results the call had not yet stored. */
-  readonly unstoredRequests?: readonly string[] | undefined;
-  /** For a burst of calls: whether some of them hung. */
-  readonly hasHung?: boolean | undefined;
-  /** Repeats the trial, and gives the system more time to recover. */
-  readonly waitLonger?: (() => CheckResult) | undefined;
-  /** For such a repeat: the violation before any wait. */
-  readonly beforeWait?: CheckViolation | undefined;
+/** A fault that interrupts a call. The caller retries the call if it cannot tell the outcome. */
+export interface CallInterruptionFault {
+  readonly call: SimulatedCall;
+  readonly point: VisitedFaultPoint;
+  /** `caller` crashes the instance that received the call while it is waiting for another service. */
+  readonly fault: 'crash' | 'caller' | 'rollback' | 'lost' | '500';
+  /** The outside requests whose results the call had not yet stored. */
+  readonly unstoredRequests: readonly string[];
 }
 
+export const isOutsideFault = (fault: CallInterruptionFault['fault']): boolean =>
+  fault === 'lost' || fault === '500';
+
+/** A call, or the name of some background work. */
+export type Actor = SimulatedCall | string;
+
+/** What the explorer did to the calls of a trial. */
+export type Interference = Readonly<
+  | { kind: 'none' }
+  | { kind: 'hold'; held: Actor; meanwhile: readonly Actor[]; stallMs: number }
+  | { kind: 'stall'; call: SimulatedCall }
+  // The call ran while the jobs of the previous one were kept in their queue.
+  | { kind: 'queue'; call: SimulatedCall }
+  // If the trial is a repeat with more time to recover, `beforeWait` is the first one.
+  | (CallInterruptionFault & { kind: 'fault'; beforeWait: ComparedTrial | undefined })
+>;
+
+export interface ComparedTrial {
+  /** The operation, job or timer that the finding is about. */
+  readonly subject: string;
+  readonly calls: readonly SimulatedCall[];
+  readonly interference: Interference;
+  readonly found: TrialObservation;
+  readonly baselines: Baselines;
+}
+
+/** `heldAt` has the tables at which the subject was held. */
+type RaceSymptom = { check: 'race'; heldAt: readonly string[] } & (
+  | { kind: 'raced-calls'; race: ObservedRace; haveBothWon: boolean }
+  // The cells are those that the work wrote as if the call had not run.
+  | { kind: 'work-ignored-call'; ignoredCells: readonly IgnoredCell[] }
+  | { kind: 'work-adapted-to-call' }
+  | { kind: 'overtaken-by-work' }
+);
+
+interface RequestLoss {
+  lostRequests: readonly ExternalApiEffect[];
+  /** Whether the clock has made the work due, and not a call. */
+  isDueLater: boolean;
+}
+
+/** `growingTables` are those to which each run of the timer adds rows. */
+type CrashSymptom = { check: 'crash' } & (
+  | ({ kind: 'partial-effect' } & RequestLoss)
+  // Only rows differ that may be noise, or are accepted.
+  | { kind: 'partial-bookkeeping' }
+  | { kind: 'lost-job' }
+  | { kind: 'lost-message'; hosts: readonly string[] }
+  | { kind: 'partial-timer-run'; growingTables: readonly string[] }
+  | ({ kind: 'lost-timer-request'; hosts: readonly string[] } & RequestLoss)
+);
+
+/** The violation consists in how the requests to `hosts` were handled. */
+type OutsideSymptom = { hosts: readonly string[] } & (
+  | { kind: 'sent-twice'; check: 'duplicate-effect' | 'repeated-request'; request: string }
+  | { kind: 'sent-twice-with-reference'; check: 'repeated-request'; request: string }
+  | { kind: 'sent-by-each-instance'; check: 'duplicate-effect' | 'repeated-request' }
+  | { kind: 'taken-for-success'; check: 'outside' }
+  | { kind: 'taken-for-refusal'; check: 'unknown-outcome' }
+);
+
+type OtherSymptom =
+  | { kind: 'abandoned-writes'; check: 'outside' }
+  | { kind: 'missed-by-batch'; check: 'batch' }
+  | { kind: 'changed-by-stall'; check: 'stall' }
+  | { kind: 'unfinished-work'; check: 'background'; work: UnfinishedWork }
+  | { kind: 'server-error'; check: 'error'; call: SimulatedCall; status: number }
+  | { kind: 'error-in-race'; check: 'error' }
+  | { kind: 'responses-in-no-order'; check: 'responses' }
+  | { kind: 'instances-disagree'; check: 'instances'; change: SimulatedCall | undefined }
+  | { kind: 'shared-cache-entry'; check: 'cache-key'; sharedAcross: 'input' | 'user' }
+  | { kind: 'cache-not-invalidated'; check: 'stale' | 'lagging'; change: SimulatedCall }
+  | { kind: 'cache-filled-late'; check: 'stale' }
+  | { kind: 'second-connection'; check: 'pool'; point: VisitedFaultPoint; hungCount: number }
+  | { kind: 'not-idempotent'; check: 'repeat'; call: SimulatedCall; tables: readonly string[] }
+  | { kind: 'late-duplicate'; check: 'late-duplicate'; later: SimulatedCall }
+  | { kind: 'older-event-wins'; check: 'event-order' }
+  | { kind: 'dropped-by-slow-clock'; check: 'clock' }
+  | { kind: 'foreign-row'; check: 'ownership'; table: string; action: 'change' | 'delete' };
+
+/** `kind` says what was seen, and `check` begins the id of the finding. */
+export type CheckViolation = ComparedTrial &
+  Readonly<RaceSymptom | CrashSymptom | OutsideSymptom | OtherSymptom>;
+
+/** A violation that may heal. `waitLonger` repeats its trial with more time to recover. */
+interface ProvisionalViolation {
+  readonly kind: 'provisional';
+  readonly violation: CheckViolation;
+  waitLonger(): CheckResult;
+}
+
+export type CheckOutcome = CheckViolation | ProvisionalViolation | undefined;
+
 /** A check that has several things to show yields them, so that its later trials run only if needed. */
-export type CheckResult = Promise<CheckViolation | undefined> | AsyncIterable<CheckViolation | undefined>;
+export type CheckResult = Promise<CheckOutcome> | AsyncIterable<CheckOutcome>;

@@ -106,8 +106,8 @@ export function ignoreErrorsAfterFaults(workload: Scenario['workload']): Scenari
 export function backgroundWorkInvariant(isKnown: KnownIssuePredicate): () => Promise<void> {
   return async () => {
     const problem = (await currentSimulationRun().unfinished()).find(
-      (text) => !isKnown('background', text),
+      ({ subject }) => !isKnown('background', subject),
     );
-    if (problem !== undefined) throw new Error(problem);
+    if (problem !== undefined) throw new Error(problem.description);
   };
 }

@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { compileFunction } from 'node:vm';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { programSiteFinder } from './package-sites.ts';
 import { temporaryProject } from './testing/project.ts';
 
@@ -8,18 +8,20 @@ const thirdLineOf = (source) => ({ version: 3, sources: [source], mappings: 'AAE
 const inSections = (map) => ({ version: 3, sections: [{ offset: { line: 0, column: 0 }, map }] });
 
 it.each([
-  ['orders.ts:3', thirdLineOf('../src/orders.ts')],
-  ['orders.ts:3', thirdLineOf('webpack://shop/./src/orders.ts')],
-  ['@cms/core/save.ts:3', inSections(thirdLineOf('../node_modules/%40cms/core/save.ts'))],
+  ['src/orders.ts:3', thirdLineOf('../src/orders.ts')],
+  ['src/orders.ts:3', thirdLineOf('webpack://shop/./src/orders.ts')],
+  ['node_modules/@cms/core/save.ts:3', inSections(thirdLineOf('../node_modules/%40cms/core/save.ts'))],
   [undefined, thirdLineOf('../node_modules/knex/runner.js')],
   [undefined, thirdLineOf('../node_modules/src/session.ts')],
-  ['bundle.js:1', 'not JSON'],
+  ['(shop)/bundle.js:1', 'not JSON'],
 ])('names %s for a bundle with the source map %j', (site, map) => {
   const folder = temporaryProject({
     '(shop)/bundle.js.map': map,
     'node_modules/@cms/core/index.js': '',
     'node_modules/knex/index.js': '',
   });
+  const cwd = vi.spyOn(process, 'cwd').mockReturnValue(folder);
+  onTestFinished(() => cwd.mockRestore());
   const filename = join(folder, '(shop)/bundle.js');
   const bundle = compileFunction('return findSite()', ['findSite'], { filename });
 

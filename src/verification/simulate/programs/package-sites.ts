@@ -1,7 +1,7 @@
 // A product such as a CMS is installed as a package, so the lines that a finding names are in node_modules.
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { applicationSiteOf, callSiteAmong, stackFrames } from '../points.ts';
+import { applicationSiteOf, callSiteAmong, siteFromProjectRoot, stackFrames } from '../sites.ts';
 import { sourceFrameFinder } from './source-frames.ts';
 
 type SiteOfFrame = (frame: string) => string | undefined;
@@ -25,7 +25,7 @@ const familyOf = (name: string): string => name.replace('@', '').split('/', 1).j
 const isInstalled = (name: string, source: string): boolean =>
   existsSync(join(source.slice(0, source.lastIndexOf('node_modules')), 'node_modules', name));
 
-const isPackageSite = (site: string): boolean => site.includes('/');
+const isPackageSite = (site: string): boolean => site.includes('node_modules/');
 
 /**
  * Returns the function that finds the application's line on the stack. Without one of the project's own, it
@@ -52,9 +52,7 @@ export function programSiteFinder(
 
     if (!verdicts.has(name)) verdicts.set(name, isApplication(familyOf(name)));
     const isBundled = source !== undefined && !libraries.has(familyOf(name)) && isInstalled(name, source);
-    return isBundled || verdicts.get(name)
-      ? /^.*\/node_modules\/(.+:\d+):\d+\)?$/.exec(frame.replaceAll('\\', '/'))?.[1]
-      : undefined;
+    return isBundled || verdicts.get(name) ? siteFromProjectRoot(frame) : undefined;
   };
 
   const ownSiteOf = cachedByFrame((frame) => applicationSiteOf(sourceOf(frame) ?? frame));

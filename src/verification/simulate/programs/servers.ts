@@ -147,6 +147,10 @@ export class SimulatedServers {
     }
   }
 
+  get hasPostgres(): boolean {
+    return this.#postgres !== undefined;
+  }
+
   get hasStartedRedis(): boolean {
     return this.#privateRedis !== undefined;
   }

@@ -3,6 +3,7 @@ import type {
   RowsByTable,
   SnapshottableStore,
   TableRow,
+  UnfinishedWork,
 } from '../tables/store.ts';
 import { redisKeyPrefixOf } from './commands.ts';
 import type { SimulatedRedis } from './server.ts';
@@ -93,10 +94,13 @@ export class SnapshottableRedisStore implements SnapshottableStore, BackgroundWo
     };
   }
 
-  async unfinished(): Promise<string[]> {
+  async unfinished(): Promise<UnfinishedWork[]> {
     const scoreMax = (this.#redis.wallMs + soonMs) * delayScale;
     const queues = await this.#collect<string>(busyQueues, String(scoreMax));
-    return [...new Set(queues)].map((queue) => `A job of the queue ${queue} has not finished.`);
+    return [...new Set(queues)].map((queue) => ({
+      subject: `job of the queue ${queue}`,
+      description: `A job of the queue ${queue} has not finished.`,
+    }));
   }
 
   /** Returns an empty list, because BullMQ jobs that are due later than `soonMs` are not explored. */

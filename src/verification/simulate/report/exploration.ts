@@ -1,40 +1,16 @@
 import type { OutcomeCounts } from '../outcomes.ts';
-import { numberedCallsOf } from './describe.ts';
-import type { Exploration, Finding, ReportDiffLine } from './finding.ts';
+import { groupByCause } from './causes.ts';
+import { describeCause } from './entry.ts';
+import type { Exploration, Finding } from './finding.ts';
 import { shortIdOf } from './identity.ts';
 import { describeUntested } from './untested.ts';
 
 const causeLengthMax = 400;
-const headlineLengthMax = 150;
+const acceptAdvice =
+  "To fail only for new or worse findings, use --accept <file> --update, or the scenario's `accept`.";
 
 export const failingFindingsOf = (exploration: Exploration | undefined): Finding[] =>
   exploration?.findings.filter(({ severity }) => severity === 'failure') ?? [];
-
-export function describeFinding(finding: Finding): string {
-  const { id, harm, title, history, found, allowed, log, remedy, replay, page } = finding;
-  if (finding.check === 'unreached') return `${title.replace(/\.$/, '')}.\n  Remedy: ${remedy}`;
-
-  const section = (heading: string, lines: readonly string[]): string[] =>
-    lines.length === 0
-      ? []
-      : [`  ${heading}:`, ...lines.map((line) => `    ${line.replace(/\p{Cc}+/gu, ' ')}`)];
-  const marked = (lines: readonly ReportDiffLine[]): string[] =>
-    lines.map(({ text, differs }) => `${differs ? '!' : ' '} ${text}`);
-
-  return [
-    ...(harm === undefined ? [] : [`${harm}.`]),
-    `${title.replace(/^the /, 'The ').replace(/\.$/, '')}.`,
-    ...section('After', history),
-    ...section('Calls', numberedCallsOf(finding)),
-    ...section('Found', marked(found)),
-    ...allowed.flatMap(({ label, lines }) => section(`Allowed (${label})`, marked(lines))),
-    ...section('Logged', log),
-    `  Remedy: ${remedy}`,
-    ...(page === undefined ? [] : [`  The whole trial is in ${page}`]),
-    `  ${replay}`,
-    `  If it is intended, add to the scenario: accept: { '${id}': 'the reason' }`,
-  ].join('\n');
-}
 
 const counted = (count: number, noun: string): string =>
   `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
@@ -75,14 +51,21 @@ export function describeExplorationCoverage({
   ];
 }
 
-function describeAccepted({ id, shortId, differsIn, acceptedBy = [], reason }: Finding): string[] {
-  const line = `Accepted ${acceptedBy.join(', ')}: ${reason}`;
+function describeAccepted(finding: Finding): string[] {
+  const { id, shortId, differsIn, acceptedBy = [], reason, harmKind, acceptedHarm } = finding;
+  const lines = [`Accepted ${acceptedBy.join(', ')}: ${reason}`];
+  if (harmKind !== undefined && acceptedHarm === undefined)
+    lines.push(
+      `  That accepts any harm. To pin today's, write { "reason": "…", "harm": "${harmKind}" }, ` +
+        'which --update does in an --accept file.',
+    );
+
   const coversAnyDifference = acceptedBy.some((entry) => shortIdOf(entry) === entry);
-  if (id === shortId || !coversAnyDifference) return [line];
+  if (id === shortId || !coversAnyDifference) return lines;
 
   const covered = differsIn.join(', ') || 'the outcome';
   return [
-    line,
+    ...lines,
     `  That id covers any difference, and here one in ${covered}. To accept only that, use ${id}`,
   ];
 }
@@ -134,19 +117,18 @@ export function explorationWarningsOf(
   ];
 }
 
-function headlineOf({ harm, title }: Finding): string {
-  const text = (harm ?? title).replace(/\p{Cc}+/gu, ' ');
-  return text.length > headlineLengthMax ? `${text.slice(0, headlineLengthMax)}…` : text;
-}
-
 /** The message of an exploration that has failures. */
 export function describeExplorationFailures(exploration: Exploration): string {
   const failures = failingFindingsOf(exploration);
+  const causes = groupByCause(failures);
+  const grouping = causes.length < failures.length ? ` with ${counted(causes.length, 'cause')}` : '';
+
   const summary = [
     ...describeExplorationCoverage(exploration),
     ...explorationWarningsOf(exploration).map((warning) => `Warning: ${warning}`),
-    `${counted(failures.length, 'finding')}${failures.length > 1 ? ', the worst first' : ''}:`,
-    ...failures.map((finding, index) => `  ${index + 1}. ${headlineOf(finding)}\n     ${finding.id}`),
+    `${counted(failures.length, 'finding')}${grouping}${causes.length > 1 ? ', the worst first' : ''}:`,
   ];
-  return [...failures.map(describeFinding), summary.join('\n')].join('\n\n');
+  const entries = causes.map((findings, index) => ` ${index + 1}. ${describeCause(findings)}`);
+  const advice = failures.some(({ check }) => check !== 'unreached') ? [acceptAdvice] : [];
+  return [summary.join('\n'), ...entries, ...advice].join('\n\n');
 }

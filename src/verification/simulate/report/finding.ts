@@ -1,12 +1,11 @@
 import type { OutcomeCounts } from '../outcomes.ts';
 import type { RunLogEvent } from '../world.ts';
 import type { FindingIdentity } from './identity.ts';
+import type { HarmKind } from './ranking.ts';
 
 /** The usual remedy for each check that fails a simulation. */
 const failures = {
-  race:
-    'Read and write in one serializable transaction, or repeat the condition in the write and check that ' +
-    'it changed a row. For a rule over several rows, take one lock first. In Redis, use one atomic command.',
+  race: 'Read and write in one transaction.',
   crash:
     'Make the writes in one transaction before responding, and enqueue or publish in it what must follow. ' +
     'A worker must take over the claims of a crashed one. ' +
@@ -68,10 +67,7 @@ export interface ReportDiffLine {
   readonly differs: boolean;
 }
 
-/**
- * 1: an acknowledged write is lost, or two calls succeed where every serial order refuses one. 2: another
- * wrong result. 3: an error that changed nothing, or a leftover row of a failed call.
- */
+/** How bad a finding's harm is. 1 is the worst. */
 export type FindingRank = 1 | 2 | 3;
 
 /** A difference from the undisturbed runs that does not fail the run. */
@@ -88,10 +84,28 @@ export interface ExcusedDifference {
 export const excuseKeyOf = ({ subject, place, evidence }: ExcusedDifference): string =>
   `${subject} ${place} ${evidence}`;
 
+/** The lines of the application that use the table in which a harm shows. */
+export interface TableCode {
+  readonly table: string;
+  /** The last read before the disturbance, unless the title names it. */
+  readonly read: string | undefined;
+  readonly writes: readonly string[];
+}
+
 /** The description of a violation, from which a finding is reported. */
 export interface FindingEvidence extends FindingIdentity {
   /** What is wrong with the result, such as "`cards.cents` is -1000; in any serial order it is 2000". */
   readonly harm?: string | undefined;
+  /** Absent if nothing was compared, as after an uncaught exception. */
+  readonly harmKind?: HarmKind | undefined;
+  /** The operations, jobs and timers that took part, and the tables and hosts that differ. */
+  readonly operations?: readonly string[] | undefined;
+  readonly tables?: readonly string[] | undefined;
+  /** What differs besides `harm`, with a line for each table. */
+  readonly furtherDifferences?: readonly string[] | undefined;
+  readonly code?: TableCode | undefined;
+  /** Whether two rows were inserted into a table that gets fewer in every undisturbed run. */
+  readonly hasSecondInsert?: boolean | undefined;
   readonly rank?: FindingRank | undefined;
   /** Whether it takes more than overlapping calls, such as a crash or a long stall. */
   readonly needsFault?: boolean | undefined;
@@ -105,8 +119,12 @@ export interface FindingEvidence extends FindingIdentity {
   readonly isDisturbed?: boolean | undefined;
   /** The shortest known sequence of calls that leads to the state. */
   readonly history: readonly string[];
+  /** The names of those calls. */
+  readonly earlierOperations?: readonly string[] | undefined;
   /** The calls that show the problem in that state. */
   readonly calls: readonly string[];
+  /** The outcome of each call, which is empty for a timer. */
+  readonly responses?: readonly string[] | undefined;
   /** The number of each call in the diagram. A timer has none, which is 0. */
   readonly callNumbers?: readonly number[] | undefined;
   readonly found: readonly ReportDiffLine[];
@@ -121,6 +139,8 @@ export interface Finding extends Omit<FindingEvidence, 'story'> {
   readonly reason?: string | undefined;
   /** The entries of `accept` that cover it. */
   readonly acceptedBy?: readonly string[] | undefined;
+  /** The harm that `accept` names for its id. For a failure, that is milder than its own. */
+  readonly acceptedHarm?: HarmKind | undefined;
   /** The last lines that the services logged. */
   readonly log: readonly string[];
   readonly remedy: string;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { acceptingEntriesOf, findingIdentityOf } from './identity.ts';
+import { findingIdentityOf, matchingIdsOf } from './identity.ts';
 
 const finding = findingIdentityOf({ check: 'race', subject: 'POST /pay', heldAt: ['cards'] }, [
   'cards.cents',
@@ -16,8 +16,5 @@ it.each([
   [['race:POST-/payouts-cards:bills+cards.cents'], false],
   [['race:POST-/pay-later-cards:bills+cards.cents'], false],
 ])('%j accepts a race that differs in two places: %s', (ids, isAccepted) => {
-  const accept = Object.fromEntries(ids.map((id) => [id, 'It is known.']));
-  expect(acceptingEntriesOf(accept, finding, ['POST /pay', 'POST /pay-later'])).toEqual(
-    isAccepted ? ids : [],
-  );
+  expect(matchingIdsOf(ids, finding, ['POST /pay', 'POST /pay-later'])).toEqual(isAccepted ? ids : []);
 });

@@ -14,7 +14,7 @@ export interface FindingIdentity {
 }
 
 /** Keeps the characters that need no quoting in a shell. */
-const slugOf = (place: string): string => place.replace(/[^\p{L}\p{N}_.]+/gu, '-');
+export const idEndingOf = (place: string): string => place.replace(/[^\p{L}\p{N}_.]+/gu, '-');
 
 /** `circumstance` ends the id of a finding that shows in no row. */
 export function findingIdentityOf(
@@ -30,8 +30,8 @@ export function findingIdentityOf(
   const differsIn = [...new Set(places)].sort();
 
   // A race or a crash may show in no row. Its id must differ from the short id, which covers everything.
-  const fallback = check === 'race' || check === 'crash' ? noRows : slugOf(circumstance);
-  const suffix = differsIn.map(slugOf).join('+') || fallback;
+  const fallback = check === 'race' || check === 'crash' ? noRows : idEndingOf(circumstance);
+  const suffix = differsIn.map(idEndingOf).join('+') || fallback;
   return { id: suffix === '' ? shortId : `${shortId}:${suffix}`, shortId, check, subject, differsIn };
 }
 
@@ -46,13 +46,13 @@ export function isIdAbout(id: string, check: ExplorationCheckName, subject: stri
   return shortIdOf(id) === start || (check === 'race' && id.startsWith(`${start}-`));
 }
 
-/** Returns the entries of `accept` that together cover all differences of a finding, or none. */
-export function acceptingEntriesOf(
-  accept: Readonly<Record<string, string>>,
+/** Returns those of `ids` that together cover all differences of a finding, or none. */
+export function matchingIdsOf(
+  ids: readonly string[],
   { id, shortId, check, subject }: FindingIdentity,
   operations: readonly string[] = [],
 ): string[] {
-  const exact = [id, shortId].filter((entry) => Object.hasOwn(accept, entry));
+  const exact = [id, shortId].filter((entry) => ids.includes(entry));
   if (exact.length > 0) return [...new Set(exact)];
 
   // The id of a race of `POST /buy-gift` begins like that of a race of `POST /buy`.
@@ -65,7 +65,7 @@ export function acceptingEntriesOf(
     (isIdAbout(entry, check, subject) && !longer.some((each) => entry.startsWith(each)));
 
   const places = placesIn(id);
-  const entries = Object.keys(accept).filter(
+  const entries = ids.filter(
     (entry) => isOwn(entry) && placesIn(entry).some((place) => places.includes(place)),
   );
   const covered = entries.flatMap(placesIn);

@@ -1,4 +1,4 @@
-import { describeFinding } from './exploration.ts';
+import { describeCause } from './entry.ts';
 import { escapeMarkup } from './page.ts';
 import type { SimulateSummary } from './summary.ts';
 import { describeUntested } from './untested.ts';
@@ -42,7 +42,7 @@ function casesOf({ summary, failure, isStrict }: SuiteResult): TestCase[] {
     cases.push({
       name: finding.id,
       element: elementOf[finding.severity],
-      text: finding.reason ?? describeFinding(finding),
+      text: finding.reason ?? describeCause([finding]),
     });
 
   for (const [subject, parts] of Map.groupBy(summary.untested, (part) => part.subject))

@@ -1,13 +1,15 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { crc32 } from 'node:zlib';
 import { describeError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { RunLogEvent } from '../world.ts';
 import { numberedCallsOf, shortenIds } from './describe.ts';
+import { headlineOf } from './entry.ts';
 import type { Finding, ReportDiffLine } from './finding.ts';
 import { reportStylesheet } from './style.ts';
 
-const fileNameLengthMax = 150;
+const fileNameLengthMax = 80;
 
 /** Escapes text for HTML and XML. XML allows almost no control characters. */
 export const escapeMarkup = (text: string): string =>
@@ -20,7 +22,10 @@ export function writeHtmlReport(
   name: string,
   html: string,
 ): { page?: string; problem?: string } {
-  const page = join(folder, `${name.replace(/[^\w.]+/g, '-').slice(0, fileNameLengthMax)}.html`);
+  const stem = name.replace(/[^\w.]+/g, '-');
+  // Long ids often differ only at their ends.
+  const checksum = stem.length > fileNameLengthMax ? `-${crc32(name).toString(16)}` : '';
+  const page = join(folder, `${stem.slice(0, fileNameLengthMax)}${checksum}.html`);
   try {
     mkdirSync(folder, { recursive: true });
     writeFileSync(page, html);
@@ -60,7 +65,7 @@ export function renderFindingHtml(finding: Finding, story: readonly RunLogEvent[
 
   const header = [
     `<p class="${severity}">${severity} <code>${escapeMarkup(id)}</code></p>`,
-    `<h1>${withCode(harm ?? title)}</h1>`,
+    `<h1>${withCode(headlineOf(finding))}</h1>`,
     harm && `<p>${withCode(title)}.</p>`,
     `<p><b>Remedy.</b> ${withCode(remedy)}</p><pre>${escapeMarkup(replay)}</pre>`,
     steps.length > 0 &&

@@ -1,19 +1,25 @@
 import { mapJsonLeaves } from '../calls/values.ts';
 import { redactOutcomeCounts } from '../outcomes.ts';
 import type { FaultKind } from '../world.ts';
-import { hasDeadlock, shortenIds } from './describe.ts';
+import {
+  type AcceptList,
+  acceptedHarmOf,
+  acceptedReasonOf,
+  acceptingEntriesOf,
+  exceededHarmOf,
+} from './acceptance.ts';
+import { shortenIds } from './describe.ts';
 import {
   type Exploration,
   type Finding,
   type FindingEvidence,
-  fixAdviceByCheckName,
   isWarningLevelCheck,
   type RawExplorationResult,
-  type ReportDiffLine,
 } from './finding.ts';
-import { acceptingEntriesOf, findingIdentityOf, isIdAbout, isReplayOf } from './identity.ts';
+import { findingIdentityOf, isIdAbout, isReplayOf } from './identity.ts';
 import { renderFindingHtml, writeHtmlReport } from './page.ts';
 import { compareFindings } from './ranking.ts';
+import { remedyFor, type SqlSystem } from './remedy.ts';
 import { describeUntested, replayObstacleOf, untestedPartsOf } from './untested.ts';
 
 const logLinesMax = 3;
@@ -22,7 +28,7 @@ const unusedAcceptance = 'is accepted, but was not found.';
 export const isUnusedAcceptanceNote = (note: string): boolean => note.endsWith(unusedAcceptance);
 
 export interface SeverityPolicy {
-  readonly accept: Readonly<Record<string, string>>;
+  readonly accept: AcceptList;
   readonly operations: readonly string[];
   readonly toleratesServerErrors: boolean;
 }
@@ -36,6 +42,7 @@ interface Publishing extends SeverityPolicy {
   /** The ids in `accept` that stand for an entry with an operation's former name, each with that entry. */
   readonly renamedIds: ReadonlyMap<string, string>;
   readonly allowOnlyErrors: boolean;
+  readonly sqlSystem: SqlSystem;
   readonly folder: string;
   readonly redact: ((text: string) => string) | undefined;
   replay(id: string): string;
@@ -105,7 +112,11 @@ export function writeExplorationReports(raw: RawExplorationResult, publishing: P
   return { ...explored, excused, outcomes, unreached, findings, untested, notes };
 }
 
-function publish(evidence: FindingEvidence, publishing: Publishing, remedy = remedyFor(evidence)): Finding {
+function publish(
+  evidence: FindingEvidence,
+  publishing: Publishing,
+  remedy = remedyFor(evidence, publishing.sqlSystem),
+): Finding {
   const { until, accept, folder, redact = String } = publishing;
   const { story, ...shown } = mapJsonLeaves(evidence, (leaf) =>
     typeof leaf === 'string' ? redact(leaf) : leaf,
@@ -113,9 +124,10 @@ function publish(evidence: FindingEvidence, publishing: Publishing, remedy = rem
   const logged = story.filter(
     ({ type, from, text }) => type === 'note' && from !== 'client' && text !== 'restarts',
   );
-  const acceptedBy = acceptingEntriesOf(accept, evidence, publishing.operations).map(
-    (id) => publishing.renamedIds.get(id) ?? id,
-  );
+  const entries = acceptingEntriesOf(accept, evidence, publishing.operations);
+  const acceptedBy = entries.map((id) => publishing.renamedIds.get(id) ?? id);
+  const harms = entries.map((id) => acceptedHarmOf(accept[id]));
+  const pinnedHarm = harms.includes(undefined) ? undefined : harms[0];
 
   // A finding that was asked for by its short id is reported under that id.
   const id = until === evidence.shortId && evidence.doubt === undefined ? until : evidence.id;
@@ -127,33 +139,15 @@ function publish(evidence: FindingEvidence, publishing: Publishing, remedy = rem
     severity: findingSeverityOf(evidence, publishing),
     ...(acceptedBy.length > 0 && {
       acceptedBy,
-      reason: acceptedBy.map((entry) => accept[entry]).join(' '),
+      reason: entries.map((entry) => acceptedReasonOf(accept[entry])).join(' '),
     }),
+    harmKind: evidence.harmKind,
+    acceptedHarm: entries.length > 0 ? pinnedHarm : exceededHarmOf(accept, evidence, publishing.operations),
     log: logged.slice(-logLinesMax).map(({ from, text }) => `${from}: ${text}`),
     remedy,
     replay: publishing.replay(id),
   };
   return { ...finding, page: writeHtmlReport(folder, id, renderFindingHtml(finding, story)).page };
-}
-
-function remedyFor({ check, found, allowed, story }: FindingEvidence): string {
-  if (check === 'error' && hasDeadlock(story))
-    return 'The two transactions deadlock. Lock their rows in one order, or run the loser again.';
-
-  const growthOf = (lines: readonly ReportDiffLine[], table: string): number =>
-    lines.filter(({ text }) => text.startsWith(`+ ${table} `)).length -
-    lines.filter(({ text }) => text.startsWith(`- ${table} `)).length;
-  const tables = found.flatMap(({ text }) => /^\+ (\S+)/.exec(text)?.[1] ?? []);
-  const hasSecondInsert = tables.some(
-    (table) =>
-      growthOf(found, table) > 1 &&
-      allowed.every(({ lines }) => growthOf(lines, table) < growthOf(found, table)),
-  );
-
-  const remedy = fixAdviceByCheckName[check];
-  return check === 'race' && hasSecondInsert
-    ? `${remedy} A unique constraint also stops a second insert.`
-    : remedy;
 }
 
 function nothingTested(subject: string, title: string): FindingEvidence {

@@ -1,5 +1,19 @@
 import type { ExplorationCheckName, FindingEvidence, FindingRank } from './finding.ts';
 
+/** What a finding has done to the data or to a caller. Accept lists store these names. */
+export const rankOfHarm = {
+  'lost-write': 1,
+  'orphaned-row': 1,
+  'double-success': 1,
+  'wrong-data': 2,
+  'undone-work': 2,
+  'wrong-response': 3,
+  'leftover-row': 3,
+} as const satisfies Record<string, FindingRank>;
+
+export type HarmKind = keyof typeof rankOfHarm;
+export const harmKinds = Object.keys(rankOfHarm) as HarmKind[];
+
 /** The rank of a finding that no comparison has ranked, such as an uncaught exception. */
 export const usualRank: FindingRank = 2;
 

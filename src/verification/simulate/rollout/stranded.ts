@@ -23,7 +23,9 @@ export async function resumeWorkStrandedByRollback(
 
   while (stranded.length === 0) {
     await run.client.sleep(limits.strandedPollMs);
-    const waiting = (await run.unfinished()).filter((work) => unattended.test(work));
+    const waiting = (await run.unfinished())
+      .map(({ description }) => description)
+      .filter((work) => unattended.test(work));
 
     const { nowMs } = run.world;
     firstSeenMs = new Map(waiting.map((work) => [work, firstSeenMs.get(work) ?? nowMs]));

@@ -2,7 +2,7 @@ import { payloadJsonTextOf } from '../../../foundation/schema/index.ts';
 import type { AnyTables, Database } from '../../../storage/database/index.ts';
 import { limits } from '../limits.ts';
 import { queryRows } from './sql-store.ts';
-import type { BackgroundWorkInspector, RowsByTable, TableRow } from './store.ts';
+import type { BackgroundWorkInspector, RowsByTable, TableRow, UnfinishedWork } from './store.ts';
 
 /** A row of the platform's tables that represents background work. */
 interface Entry {
@@ -64,9 +64,10 @@ export class PlatformBackgroundWorkInspector implements BackgroundWorkInspector 
     this.#skip = skip;
   }
 
-  async unfinished(): Promise<string[]> {
+  async unfinished(): Promise<UnfinishedWork[]> {
     const entries = await this.#entries();
-    return [...new Set(entries.flatMap((entry) => describeUnfinished(entry, entries) ?? []))];
+    const all = entries.flatMap((entry) => unfinishedWorkOf(entry, entries) ?? []);
+    return [...new Map(all.map((work) => [work.description, work])).values()];
   }
 
   async stuckRows(): Promise<RowsByTable> {
@@ -146,33 +147,44 @@ async function queryFor(database: Database<AnyTables>): Promise<string> {
   return [header, ...parts].join(' UNION ALL ');
 }
 
-function describeUnfinished(entry: Entry, all: readonly Entry[]): string | undefined {
+const workThat = (subject: string, predicate: string): UnfinishedWork => ({
+  subject,
+  description: `The ${subject} ${predicate}.`,
+});
+
+function unfinishedWorkOf(entry: Entry, all: readonly Entry[]): UnfinishedWork | undefined {
   const { service, name, state, detail } = entry;
   switch (entry.kind) {
     case 'job':
       if (isDelayedJob(entry)) return undefined;
-      return `The job ${name} of ${service} ${detail ? `keeps failing (${detail})` : `is still ${state}`}.`;
+      return workThat(
+        `job ${name} of ${service}`,
+        detail ? `keeps failing (${detail})` : `is still ${state}`,
+      );
     case 'saga':
-      return isWaitingSaga(entry) ? undefined : describeTransaction(entry);
+      return isWaitingSaga(entry) ? undefined : unfinishedTransactionOf(entry);
     case 'lock':
-      return `A transaction has left a lock at ${service}.`;
+      return {
+        subject: `transaction has left a lock at ${service}`,
+        description: `A transaction has left a lock at ${service}.`,
+      };
     case 'parked':
-      return `The consumer ${name} of ${service} keeps failing on an event (${detail}).`;
+      return workThat(`consumer ${name} of ${service}`, `keeps failing on an event (${detail})`);
     case 'outbox':
-      return `The event ${name} of ${service} has not been published.`;
+      return workThat(`event ${name} of ${service}`, 'has not been published');
     case 'cursor': {
       const head = all.find((each) => each.kind === 'head' && each.name === detail);
       const isBehind = Number(head?.at) > Number(entry.at);
-      return isBehind ? `The consumer ${name} has not handled all events of ${detail}.` : undefined;
+      return isBehind ? workThat(`consumer ${name}`, `has not handled all events of ${detail}`) : undefined;
     }
     default:
       return undefined;
   }
 }
 
-function describeTransaction({ service, state, detail }: Entry): string {
+function unfinishedTransactionOf({ service, state, detail }: Entry): UnfinishedWork {
   const record: { name: string; steps: { name: string; error?: string }[] } = JSON.parse(detail ?? '');
   const failed = record.steps.findLast(({ error }) => error !== undefined);
   const why = failed ? ` (${failed.name}: ${failed.error})` : '';
-  return `The transaction ${record.name} of ${service} is still ${state}${why}.`;
+  return workThat(`transaction ${record.name} of ${service}`, `is still ${state}${why}`);
 }

@@ -1,5 +1,6 @@
 import { CompiledQuery, sql } from 'kysely';
 import type { AnyTables, Database } from '../../../storage/database/index.ts';
+import { parseJsonExactly } from '../calls/values.ts';
 import { limits } from '../limits.ts';
 import { entityIdentifiedBy } from '../names.ts';
 import { bareTableName, isPlatformTable } from '../points.ts';
@@ -111,7 +112,8 @@ export class SnapshottableSqlStore implements SnapshottableStore {
     const all = tables.map((table) => ({ table, content: this.#contentOf(table) }));
     const unknown = all.filter(({ content }) => content.rows === undefined);
     const texts = await this.#select(unknown.map(({ table }) => this.#dialect.json(table, rowsMax)));
-    for (const [index, { content }] of unknown.entries()) content.rows = JSON.parse(texts[index] || '[]');
+    for (const [index, { content }] of unknown.entries())
+      content.rows = parseJsonExactly(texts[index] || '[]') as TableRow[];
 
     return Object.fromEntries(
       all.map(({ table, content }) => [`${this.#service}.${table.name}`, content.rows ?? []]),

@@ -26,6 +26,13 @@ export interface SnapshottableStore {
   readonly idColumns?: readonly string[];
 }
 
+export interface UnfinishedWork {
+  /** Such as `job mail of orders`. It becomes part of the id of a finding, so it must not change. */
+  readonly subject: string;
+  /** A sentence that says what state the work is in. */
+  readonly description: string;
+}
+
 /** Work that goes on after a response. Its methods run in the client's simulated process. */
 export interface BackgroundWorkInspector {
   /**
@@ -33,8 +40,8 @@ export interface BackgroundWorkInspector {
    * check must wait until the work has finished.
    */
   readonly recoversSlowly?: boolean;
-  /** A sentence for each piece of work that is running, due soon or failing. */
-  unfinished(): Promise<string[]>;
+  /** Each piece of work that is running, due soon or failing. */
+  unfinished(): Promise<UnfinishedWork[]>;
   /** The rows of the jobs among that work. */
   stuckRows?(): Promise<RowsByTable>;
   /**

@@ -1,5 +1,6 @@
 import { isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
 import { bareTableName, isApplicationCommit, isBackgroundWorkCommit, tablesUsedAt } from '../../points.ts';
+import type { BaselineName, Baselines } from '../baselines.ts';
 import {
   type CandidateCall,
   interleavingPointsOf,
@@ -15,8 +16,7 @@ import {
   pseudoCallToAdvanceToSchedule,
   pseudoCallToRunSchedule,
 } from '../timers.ts';
-import type { AllowedTrialResults } from '../violation.ts';
-import { callDisplayName, describeFaultLocation, differingTables, type ExplorationCheck } from './check.ts';
+import { differingTables, type ExplorationCheck, holding } from './check.ts';
 
 /**
  * A race between a call and a batch: a schedule or an export that processes the rows that such calls write.
@@ -121,28 +121,25 @@ const catchesUp =
     });
     if (found.struck === undefined || !isUneventful(found)) return undefined;
 
-    const allowed: AllowedTrialResults[number][] = [];
-    for (let count = 0; count <= calls.length; count++) {
+    const baselines: Baselines = {};
+    const names: BaselineName[] =
+      overtaking.length > 0 ? ['workFirst', 'workBetweenCalls', 'callFirst'] : ['workFirst', 'callFirst'];
+    for (const [count, name] of names.entries()) {
       const actions = [...approach(limits.serialLeadMs), ...calls.toSpliced(count, 0, batch), nextBatch];
       const order = await state.serial(...actions);
-      allowed.push([`${count} of the calls before ${callDisplayName(batch)}`, order]);
-      const differing = differingTables(state.comparison, found, allowed, 'work', 'rows');
+      baselines[name] = order;
+      const differing = differingTables(state.comparison, found, baselines, 'work', 'rows');
       if (differing.length === 0 || !isUneventful(order)) return undefined;
     }
 
-    const others =
-      overtaking.length > 0
-        ? `A second ${callDisplayName(held)} and ${callDisplayName(batch)}`
-        : 'A schedule';
-    const cause = `${others} ran while ${callDisplayName(held)} was held ${describeFaultLocation(found)}`;
     return {
+      kind: 'missed-by-batch',
       check: 'batch',
-      disturbance: 'attempt',
       subject: held.operation.name,
-      title: `${cause}, and the next run did not catch up`,
+      interference: holding(held, [...overtaking, batch]),
       calls: [...calls, batch, nextBatch],
       found,
-      allowed,
+      baselines,
     };
   };
 

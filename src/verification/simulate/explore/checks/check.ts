@@ -1,41 +1,14 @@
-import type { SimulatedCall } from '../../calls/call.ts';
+import type { Baselines } from '../baselines.ts';
 import { type ComparisonScope, symmetricDifferenceOf, type TrialComparator } from '../comparison.ts';
-import type { TrialObservation, VisitedFaultPoint } from '../observation.ts';
+import type { TrialObservation } from '../observation.ts';
 import type { ExploredSystemState } from '../state.ts';
-import type { AllowedTrialResults, CheckResult, CheckViolation } from '../violation.ts';
+import type { Actor, CheckResult, CheckViolation, ComparedTrial, Interference } from '../violation.ts';
 
 /**
  * A check runs trials (single runs of the calls under test) from a system state. It is run again from other
  * states, to confirm a finding and to minimize the call sequence that leads to it.
  */
 export type ExplorationCheck = (state: ExploredSystemState) => CheckResult;
-
-export const callDisplayName = ({ operation }: SimulatedCall): string =>
-  operation.isTimer ? operation.name : `\`${operation.name}\``;
-
-/** Describes where the fault was injected, such as "after reading `vouchers` (store.ts:38)". */
-export function describeFaultLocation({ struck, points }: TrialObservation, namesJob = true): string {
-  if (struck === undefined) return '';
-  const tables = struck.tables.join(', ');
-  const label = `${struck.label.slice(0, -tables.length)}\`${tables}\``;
-  const site = describeSite(struck, points);
-  const job = namesJob && struck.job !== undefined ? ` in ${struck.job}` : '';
-  return `${label}${site}${job}`;
-}
-
-/**
- * A function that returns a query's promise without awaiting it is on no stack when the query is sent. The
- * last line that the same call or job was seen at then shows where to look.
- */
-function describeSite(struck: VisitedFaultPoint, points: readonly VisitedFaultPoint[]): string {
-  if (struck.site !== undefined) return ` (${struck.site})`;
-
-  const isSameWork = ({ service, callCount, job }: VisitedFaultPoint): boolean =>
-    service === struck.service && callCount === struck.callCount && job === struck.job;
-  const earlier = points.slice(0, points.indexOf(struck) + 1).filter(isSameWork);
-  const lastSite = earlier.findLast(({ site }) => site !== undefined)?.site;
-  return lastSite === undefined ? '' : ` (later than ${lastSite})`;
-}
 
 /**
  * Returns the tables in which a result differs from the most similar allowed result. The list is empty if the
@@ -44,30 +17,40 @@ function describeSite(struck: VisitedFaultPoint, points: readonly VisitedFaultPo
 export function differingTables(
   comparison: TrialComparator,
   found: TrialObservation,
-  allowed: AllowedTrialResults,
+  baselines: Baselines,
   scope?: ComparisonScope,
   part: 'rows' | 'changes' = 'changes',
 ): string[] {
   const own = comparison[part](found, scope);
-  const differences = allowed.map(([, other]) =>
+  const differences = Object.values(baselines).map((other) =>
     symmetricDifferenceOf(own, comparison[part](other, scope)),
   );
   const [nearest = []] = differences.sort((a, b) => a.length - b.length);
   return [...new Set(nearest.map(({ table }) => table))].sort();
 }
 
-/** Extracts the name of the job, consumer or saga from a sentence that reports it as unfinished. */
-export const unfinishedWorkName = (sentence: string): string =>
-  sentence.replace(/^(The|A) | (keeps|is still|has not) .*|\.$/gs, '');
+export const noInterference: Interference = { kind: 'none' };
+
+export const holding = (held: Actor, meanwhile: readonly Actor[], stallMs = 0): Interference => ({
+  kind: 'hold',
+  held,
+  meanwhile,
+  stallMs,
+});
 
 /** Reports background work that a trial has left failing or stuck. */
 export function unfinishedWorkViolation(
-  found: TrialObservation,
-  calls: readonly SimulatedCall[],
-  cause: string,
+  trial: Pick<ComparedTrial, 'found' | 'calls' | 'interference'>,
 ): CheckViolation | undefined {
-  const [sentence] = found.unfinished;
-  if (sentence === undefined) return undefined;
-  const title = `${sentence.slice(0, -1)} after ${cause}`;
-  return { check: 'background', subject: unfinishedWorkName(sentence), title, calls, found, allowed: [] };
+  const [work] = trial.found.unfinished;
+  if (work === undefined) return undefined;
+
+  return {
+    ...trial,
+    kind: 'unfinished-work',
+    check: 'background',
+    subject: work.subject,
+    work,
+    baselines: {},
+  };
 }

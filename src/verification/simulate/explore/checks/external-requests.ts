@@ -1,9 +1,10 @@
+import { must } from '../../../../foundation/std/index.ts';
 import { jsonLeavesOf, stringifyLeniently } from '../../calls/values.ts';
 import { isPaymentRequest, nameEndsWith, nameHas, nameIs, resourceOf } from '../../names.ts';
 import type { TrialComparator } from '../comparison.ts';
 import type { ExternalApiEffect, TrialObservation } from '../observation.ts';
 import { multisetDifference } from '../observation.ts';
-import type { AllowedTrialResults, CheckViolation } from '../violation.ts';
+import type { CheckViolation, ComparedTrial } from '../violation.ts';
 
 /**
  * Whether repeats of a POST have created two resources at an external API, and the application has stored the
@@ -45,19 +46,18 @@ export function isPaymentOrNotification({ host, request }: ExternalApiEffect): b
  */
 export function repeatedRequestViolation(
   comparison: TrialComparator,
-  violation: Omit<CheckViolation, 'check'>,
-  matches: AllowedTrialResults,
+  violation: ComparedTrial,
+  matches: readonly TrialObservation[],
   isInTransaction: boolean,
 ): CheckViolation | undefined {
-  const { found, allowed } = violation;
+  const { found, baselines } = violation;
   const count = comparison.requests(found).length;
-  if (matches.some(([, other]) => comparison.requests(other).length >= count)) return undefined;
+  if (matches.some((other) => comparison.requests(other).length >= count)) return undefined;
 
   const groups = [...Map.groupBy(found.outside, ({ request }) => request).values()];
-  const exceeds = (group: TrialObservation['outside'], others: AllowedTrialResults): boolean =>
+  const exceeds = (group: TrialObservation['outside'], others: readonly TrialObservation[]): boolean =>
     others.every(
-      ([, { outside }]) =>
-        outside.filter(({ request }) => request === group[0]?.request).length < group.length,
+      ({ outside }) => outside.filter(({ request }) => request === group[0]?.request).length < group.length,
     );
   const repeated = groups.filter((group) => group.length > 1 && exceeds(group, matches));
   const doesHarm = (group: readonly ExternalApiEffect[]): boolean => {
@@ -73,29 +73,33 @@ export function repeatedRequestViolation(
         (isInTransaction && nameHas(`${host} ${request}`, 'message')),
     );
   };
-  const harmful = repeated.find((group) => exceeds(group, allowed) && doesHarm(group));
+  const harmful = repeated.find((group) => exceeds(group, Object.values(baselines)) && doesHarm(group));
   const [effect] = harmful ?? repeated[0] ?? [];
   if (effect === undefined) return undefined;
 
-  const title = `${effect.host} carried out \`${effect.request}\` twice when ${violation.title}`;
   return {
     ...violation,
-    title,
-    allowed: allowed.slice(0, 1),
+    kind: 'sent-twice',
+    request: effect.request,
+    baselines: { once: must(baselines.once, 'an undisturbed run') },
     hosts: [effect.host],
     check: harmful ? 'duplicate-effect' : 'repeated-request',
   };
 }
 
 /** Warns of a repeat that counted as one request only because a field is named like a reference. */
-export function presumedRepeatViolation(
-  violation: Omit<CheckViolation, 'check'>,
-): CheckViolation | undefined {
+export function presumedRepeatViolation(violation: ComparedTrial): CheckViolation | undefined {
   const effect = violation.found.outside.find(({ mayBeRepeated }) => mayBeRepeated);
   if (effect === undefined) return undefined;
 
-  const title = `${effect.host} got \`${effect.request}\` twice, with the same body, when ${violation.title}`;
-  return { ...violation, title, hosts: [effect.host], check: 'repeated-request' };
+  const { host, request } = effect;
+  return {
+    ...violation,
+    kind: 'sent-twice-with-reference',
+    check: 'repeated-request',
+    hosts: [host],
+    request,
+  };
 }
 
 /** Equal for requests with one host, method and path, apart from the ids in it. */

@@ -2,11 +2,14 @@ import { isReplyOutcomeUnknown, isSuccessReply, type SimulatedCall } from '../..
 import { stringifyLeniently } from '../../calls/values.ts';
 import { nameHas } from '../../names.ts';
 import { isApplicationCommit, isBackgroundWorkCommit } from '../../points.ts';
+import { faultTexts } from '../../report/title.ts';
 import { clockAdvanceTimerName } from '../../tables/platform-work.ts';
+import type { Baselines } from '../baselines.ts';
 import {
   type ComparisonScope,
   formatSideEffectLine,
   type ObservedSideEffect,
+  symmetricDifferenceOf,
   type TrialComparator,
   wildcardValue,
 } from '../comparison.ts';
@@ -20,14 +23,14 @@ import {
 import type { ExploredSystemState } from '../state.ts';
 import { isDeadlineExpiryCall } from '../timers.ts';
 import type { ExplorationTrial, FaultInjector } from '../trial.ts';
-import type { AllowedTrialResults, CheckViolation } from '../violation.ts';
+import type { CheckViolation } from '../violation.ts';
 import {
-  callDisplayName,
-  describeFaultLocation,
-  differingTables,
-  type ExplorationCheck,
-  unfinishedWorkViolation,
-} from './check.ts';
+  type CallInterruptionFault,
+  type CheckOutcome,
+  type ComparedTrial,
+  isOutsideFault,
+} from '../violation.ts';
+import { differingTables, type ExplorationCheck, holding, unfinishedWorkViolation } from './check.ts';
 import { lostRequestsOf, presumedRepeatViolation, repeatedRequestViolation } from './external-requests.ts';
 import { abandonedWrites, misjudgedOutcome } from './outside-failures.ts';
 
@@ -47,65 +50,33 @@ export const stalledCallCheck =
     });
     if (found.struck === undefined || !found.replies.every(isSuccessReply)) return undefined;
 
-    const title = `${callDisplayName(call)} stalled ${describeFaultLocation(found)}`;
-    if (found.unfinished.length > 0) return unfinishedWorkViolation(found, [call], title);
+    const stalled = { calls: [call], found, interference: { kind: 'stall', call } } as const;
+    if (found.unfinished.length > 0) return unfinishedWorkViolation(stalled);
     if (comparison.isSame(found, alone)) return undefined;
 
     const { job, tables } = found.struck;
-    if (job !== undefined && found.points.some((each) => each.job !== undefined && each.isDuringHold)) {
+    const otherJobs = found.points
+      .filter(({ isDuringHold }) => isDuringHold)
+      .flatMap((each) => each.job ?? []);
+    if (job !== undefined && otherJobs.length > 0) {
       return {
+        ...stalled,
+        kind: 'overtaken-by-work',
         check: 'race',
         subject: job,
         heldAt: tables,
-        disturbance: 'attempt',
-        title: `Other jobs ran while ${job} was held ${describeFaultLocation(found, false)}`,
-        calls: [call],
-        found,
-        allowed: [['one job at a time', alone]],
+        interference: holding(job, [...new Set(otherJobs)]),
+        baselines: { oneAtATime: alone },
       };
     }
     return {
+      ...stalled,
+      kind: 'changed-by-stall',
       check: 'stall',
-      disturbance: 'attempt',
       subject: call.operation.name,
-      title: `${title}, and its effect changed`,
-      calls: [call],
-      found,
-      allowed: [['no stall', alone]],
+      baselines: { noStall: alone },
     };
   };
-
-/** A fault that interrupts a call. The caller retries the call if it cannot tell the outcome. */
-export interface CallInterruptionFault {
-  readonly call: SimulatedCall;
-  readonly point: VisitedFaultPoint;
-  /**
-   * The kind of fault. `caller` crashes the instance that received the call while it is waiting for another
-   * service.
-   */
-  readonly fault: 'crash' | 'caller' | 'rollback' | 'lost' | '500';
-  readonly unstoredRequests: readonly string[];
-}
-
-const faultTexts = {
-  crash: 'crashed',
-  caller: 'crashed',
-  rollback: 'had its transaction rolled back',
-  lost: 'lost the response',
-  500: 'was refused with 500',
-} as const;
-
-export const isOutsideFault = (fault: CallInterruptionFault['fault']): boolean =>
-  fault === 'lost' || fault === '500';
-
-export function describeInterruption(
-  { call, fault }: CallInterruptionFault,
-  found: TrialObservation,
-): string {
-  const location = describeFaultLocation(found);
-  const place = isOutsideFault(fault) ? location.replace(/^\w+/, 'in') : location;
-  return `${callDisplayName(call)} ${faultTexts[fault]} ${place}`;
-}
 
 /**
  * Checks that after a fault, recovery and a retry, the tables match those from running the call once or
@@ -126,19 +97,13 @@ async function* recover(
   interruption: CallInterruptionFault,
   [waitMs = 0, ...longerMs]: readonly number[],
   beforeWait?: CheckViolation,
-): AsyncIterable<CheckViolation> {
-  for (const violation of await interrupt(state, interruption, waitMs)) {
+): AsyncIterable<CheckOutcome> {
+  for (const violation of await interrupt(state, interruption, waitMs, beforeWait)) {
     if (violation === undefined) continue;
 
     const mayHeal = longerMs.length > 0 && !['background', 'duplicate-effect'].includes(violation.check);
-    yield {
-      ...violation,
-      beforeWait,
-      waitLonger: mayHeal
-        ? () => recover(state, interruption, longerMs, beforeWait ?? violation)
-        : undefined,
-      unstoredRequests: interruption.unstoredRequests,
-    };
+    const waitLonger = () => recover(state, interruption, longerMs, beforeWait ?? violation);
+    yield mayHeal ? { kind: 'provisional', violation, waitLonger } : violation;
   }
 }
 
@@ -168,6 +133,7 @@ async function interrupt(
   state: ExploredSystemState,
   interruption: CallInterruptionFault,
   waitMs: number,
+  beforeWait: ComparedTrial | undefined,
 ): Promise<(CheckViolation | undefined)[]> {
   const { comparison } = state;
   const { call, point, fault } = interruption;
@@ -181,22 +147,21 @@ async function interrupt(
 
   const isRetried = found.replies.length > 1;
   const isOutside = isOutsideFault(fault);
-  const retry = isRetried ? ', and was sent again' : '';
-  const title = `${describeInterruption(interruption, found)}${retry}`;
+  const interference = { ...interruption, kind: 'fault', beforeWait } as const;
   const calls = isRetried ? [call, call] : [call];
-  if (found.unfinished.length > 0) return [unfinishedWorkViolation(found, calls, title)];
+  if (found.unfinished.length > 0) return [unfinishedWorkViolation({ found, calls, interference })];
 
   const once = await state.serial(call, waitMs);
-  const allowed: AllowedTrialResults[number][] = [['running it once', once]];
-  if (isRetried) allowed.push(['running it twice', await state.serial(call, waitMs, [call, 1])]);
-  if (isRetried && waitMs > 0) allowed.push(['running it later', await state.serial(waitMs, call)]);
-  const violation = { subject: call.operation.name, title, calls, found, allowed };
+  const baselines: Baselines = { once };
+  if (isRetried) baselines.twice = await state.serial(call, waitMs, [call, 1]);
+  if (isRetried && waitMs > 0) baselines.later = await state.serial(waitMs, call);
+  const violation = { subject: call.operation.name, interference, calls, found, baselines };
 
   const failure = { ...interruption, waitMs, once, violation };
   const misjudged = await misjudgedOutcome(state, failure);
 
   const differsIn = (scope: ComparisonScope): boolean =>
-    differingTables(comparison, found, allowed, scope, 'rows').length > 0;
+    differingTables(comparison, found, baselines, scope, 'rows').length > 0;
   if (isOutside && differsIn('core')) {
     return [fault === '500' ? abandonedWrites(comparison, failure, await state.serial()) : misjudged];
   }
@@ -206,7 +171,7 @@ async function interrupt(
     return [misjudged];
 
   if (!isOutside && differsIn('work'))
-    allowed.push(...(await restartControls(state, interruption, found, waitMs)));
+    Object.assign(baselines, await restartControls(state, interruption, found, waitMs));
   return [...differencesAfterRecovery(comparison, interruption, violation, once), misjudged];
 }
 
@@ -216,11 +181,11 @@ async function restartControls(
   { call, point, fault }: CallInterruptionFault,
   found: TrialObservation,
   waitMs: number,
-): Promise<AllowedTrialResults> {
+): Promise<Baselines> {
   const { replies, story } = found;
   const { later } = pointsAroundFault(found);
   const hasRestarted = story.some(({ text }) => text === 'restarts');
-  if (!hasRestarted || !writesOf(later).some(({ callCount }) => callCount === 1)) return [];
+  if (!hasRestarted || !writesOf(later).some(({ callCount }) => callCount === 1)) return {};
 
   // The runs are the same for each fault point of a call, and each costs a restart.
   const service = fault === 'caller' ? call.operation.service : point.service;
@@ -237,35 +202,38 @@ async function restartControls(
   const before = await around(true, false);
   state.comparison.learn([call], before, await around(true, false, 1));
 
-  const controls: AllowedTrialResults[number][] = [['running it before a restart', before]];
-  if (replies.length > 1) {
-    controls.push(['running it after a restart', await around(false, true)]);
-    controls.push(['running it before and after a restart', await around(true, true)]);
-  }
-  return controls;
+  if (replies.length <= 1) return { beforeRestart: before };
+  return {
+    beforeRestart: before,
+    afterRestart: await around(false, true),
+    aroundRestart: await around(true, true),
+  };
 }
 
 /** Compares the rows and the requests of a call that has recovered. */
 function differencesAfterRecovery(
   comparison: TrialComparator,
   { call, fault }: CallInterruptionFault,
-  violation: Omit<CheckViolation, 'check'>,
+  violation: ComparedTrial,
   once: TrialObservation,
 ): (CheckViolation | undefined)[] {
-  const { found, allowed } = violation;
+  const { found, baselines } = violation;
   const isOutside = isOutsideFault(fault);
-  const matchesIn = (scope: ComparisonScope): AllowedTrialResults =>
-    allowed.filter((each) => differingTables(comparison, found, [each], scope, 'rows').length === 0);
+  const matchesIn = (scope: ComparisonScope): TrialObservation[] =>
+    Object.values(baselines).filter(
+      (each) =>
+        symmetricDifferenceOf(comparison.rows(found, scope), comparison.rows(each, scope)).length === 0,
+    );
   const matches = matchesIn('core');
-  const crash = { ...violation, check: 'crash', separateRequests: ['extra'] } as const;
+  const crash = { ...violation, check: 'crash' } as const;
 
-  const losses = matches.map(([, other]) => lostWorkOf(comparison, found, other, once));
+  const losses = matches.map((other) => lostWorkOf(comparison, found, other, once));
   if (losses.every((loss) => loss === 'job' || loss === 'request')) {
     if (isOutside) return [];
-    if (losses.includes('job')) return [crash];
+    if (losses.includes('job')) return [{ ...crash, kind: 'lost-job' }];
 
-    const lostRequests = matches.flatMap(([, other]) => lostRequestsOf(comparison, found, other));
-    return [{ ...crash, disturbance: 'attempt', lostRequests, isDueLater: isDeadlineExpiryCall(call) }];
+    const lostRequests = matches.flatMap((other) => lostRequestsOf(comparison, found, other));
+    return [{ ...crash, kind: 'partial-effect', lostRequests, isDueLater: isDeadlineExpiryCall(call) }];
   }
 
   // If there was no retry and no earlier commit, only a rerun of the transaction can have repeated the
@@ -277,11 +245,10 @@ function differencesAfterRecovery(
     repeatedRequestViolation(comparison, violation, matches, isInTransaction) ??
     presumedRepeatViolation(violation);
   if (isOutside) return [repeated];
-  if (matchesIn('all').length === 0)
-    return [repeated, { ...crash, disturbance: 'attempt', separateRequests: ['extra', 'missing'] }];
+  if (matchesIn('all').length === 0) return [repeated, { ...crash, kind: 'partial-bookkeeping' }];
 
   if (losses.includes(undefined)) return [repeated];
-  return [repeated, { ...crash, hosts: once.outside.map(({ host }) => host) }];
+  return [repeated, { ...crash, kind: 'lost-message', hosts: once.outside.map(({ host }) => host) }];
 }
 
 /**

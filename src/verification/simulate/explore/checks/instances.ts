@@ -4,9 +4,9 @@ import { formatSideEffectLine } from '../comparison.ts';
 import { limits } from '../limits.ts';
 import { multisetDifference, type TrialObservation, type VisitedFaultPoint } from '../observation.ts';
 import type { ExploredSystemState, SequentialTrialStep } from '../state.ts';
-import type { CheckViolation } from '../violation.ts';
+import type { CheckOutcome, CheckViolation } from '../violation.ts';
 import { isThrottledReply } from '../wear.ts';
-import { callDisplayName, describeFaultLocation, type ExplorationCheck } from './check.ts';
+import { type ExplorationCheck, holding, noInterference } from './check.ts';
 import { isPaymentOrNotification } from './external-requests.ts';
 
 /** Whether a value looks like a random id, which may legitimately differ between instances. */
@@ -37,7 +37,7 @@ async function compareAfterWait(
   call: SimulatedCall,
   change: SimulatedCall | undefined,
   [waitMs = 0, ...longerMs]: readonly number[],
-): Promise<CheckViolation | undefined> {
+): Promise<CheckOutcome> {
   const { comparison } = state;
   const calls = change ? [call, change, call] : [call];
   const on = (instance: number): SequentialTrialStep[] =>
@@ -51,16 +51,18 @@ async function compareAfterWait(
   const agree = respondAlike && comparison.isSame(found, same);
   if (agree || [found, same].some(isThrottled)) return undefined;
 
-  const after = change ? ` after ${callDisplayName(change)} ran on the first` : '';
-  return {
+  const violation: CheckViolation = {
+    kind: 'instances-disagree',
     check: 'instances',
     subject: call.operation.name,
-    title: `${callDisplayName(call)} has another result on a second instance${after}`,
+    change,
+    interference: noInterference,
     calls,
     found,
-    allowed: [['all calls on one instance', same]],
-    waitLonger: longerMs.length > 0 ? () => compareAfterWait(state, call, change, longerMs) : undefined,
+    baselines: { oneInstance: same },
   };
+  const waitLonger = () => compareAfterWait(state, call, change, longerMs);
+  return longerMs.length > 0 ? { kind: 'provisional', violation, waitLonger } : violation;
 }
 
 /** Checks that a cache does not serve a read with the result for another user or input. */
@@ -79,14 +81,15 @@ export const cacheIsolationCheck =
     const found = await state.serial(earlier, read);
     if (lastResponseOf(found) !== lastResponseOf(foreign)) return undefined;
 
-    const difference = earlier.caller?.name === read.caller?.name ? 'input' : 'user';
     return {
+      kind: 'shared-cache-entry',
       check: 'cache-key',
       subject: read.operation.name,
-      title: `${callDisplayName(read)} responded with the cached result of another ${difference}`,
+      sharedAcross: earlier.caller?.name === read.caller?.name ? 'input' : 'user',
+      interference: noInterference,
       calls: [earlier, read],
       found,
-      allowed: [['the second call, made twice', own]],
+      baselines: { emptyCache: own },
     };
   };
 
@@ -108,14 +111,14 @@ export const cacheInvalidationCheck =
       if (!isUnchanged || last === comparison.response(read, uncached, -1)) return undefined;
 
       violation ??= {
+        kind: 'cache-not-invalidated',
         check: followsOthers ? 'stale' : 'lagging',
         subject: read.operation.name,
-        title:
-          `${callDisplayName(read)} responds from its cache long after ` +
-          `${callDisplayName(change)} has changed the result`,
+        change,
+        interference: noInterference,
         calls: [read, read, change, read],
         found,
-        allowed: [['no read before the change', uncached]],
+        baselines: { emptyCache: uncached },
       };
     }
     return violation;
@@ -143,14 +146,13 @@ export const cacheRaceCheck =
       const isCurrent = comparison.response(read, found, -1) === comparison.response(read, serial, -1);
       if (found.struck === undefined || isCurrent || !comparison.isSame(found, serial)) return undefined;
       violation ??= {
+        kind: 'cache-filled-late',
         check: 'stale',
         subject: read.operation.name,
-        title:
-          `${callDisplayName(read)} stays outdated: ${callDisplayName(change)} ran while it was held ` +
-          `${describeFaultLocation(found)}`,
+        interference: holding(read, [change]),
         calls: [read, change, read],
         found,
-        allowed: [['one at a time', serial]],
+        baselines: { oneAtATime: serial },
       };
     }
     return violation;
@@ -181,12 +183,13 @@ export const timerDuplicationCheck =
     if (!isRepeated || duplicates.length === 0) return undefined;
 
     return {
+      kind: 'sent-by-each-instance',
       check: duplicates.some(isPaymentOrNotification) ? 'duplicate-effect' : 'repeated-request',
       hosts: duplicates.map(({ host }) => host),
       subject: timer.operation.name,
-      title: `Each instance sent the same request when ${timer.operation.name} expired in it`,
+      interference: noInterference,
       calls: [timer, second],
       found,
-      allowed: [['the timer of one instance', once]],
+      baselines: { oneInstance: once },
     };
   };

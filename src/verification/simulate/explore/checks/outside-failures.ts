@@ -5,7 +5,7 @@ import { describeFaultPoint } from '../../points.ts';
 import { symmetricDifferenceOf, type TrialComparator } from '../comparison.ts';
 import type { TrialObservation, VisitedFaultPoint } from '../observation.ts';
 import type { ExploredSystemState } from '../state.ts';
-import type { CheckViolation } from '../violation.ts';
+import type { CheckViolation, ComparedTrial } from '../violation.ts';
 import { lostRequestsOf, requestKindOf } from './external-requests.ts';
 
 /** A trial in which an outside request of `call` failed at `point`, and the same call without that fault. */
@@ -15,7 +15,7 @@ export interface OutsideFailure {
   readonly fault: string;
   readonly waitMs: number;
   readonly once: TrialObservation;
-  readonly violation: Omit<CheckViolation, 'check'>;
+  readonly violation: ComparedTrial;
 }
 
 const looksLike = (
@@ -49,8 +49,8 @@ function takenForSuccess(comparison: TrialComparator, failure: OutsideFailure): 
   return {
     ...violation,
     check: 'outside',
-    title: `${violation.title}, and took that for a success`,
-    allowed: [],
+    kind: 'taken-for-success',
+    baselines: {},
     hosts: point.tables,
   };
 }
@@ -81,7 +81,7 @@ async function takenForRefusal(
   return {
     ...violation,
     check: 'unknown-outcome',
-    title: `${violation.title}, and took that for a refusal`,
+    kind: 'taken-for-refusal',
     hosts: point.tables,
   };
 }
@@ -97,6 +97,6 @@ export function abandonedWrites(
   if (!isRefused || comparison.hasWrittenSinceFault(found) || comparison.rows(found).length === 0)
     return undefined;
 
-  const allowed = [...violation.allowed, ['not running it', untouched] as const];
-  return { ...violation, check: 'outside', allowed, disturbance: 'attempt' };
+  const baselines = { ...violation.baselines, never: untouched };
+  return { ...violation, kind: 'abandoned-writes', check: 'outside', baselines };
 }

@@ -5,6 +5,7 @@ import { ReplayIdTranslator } from '../../calls/aliases.ts';
 import { type CallReply, type ExecutedCall, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
 import { touchesOnlyPlatformTables } from '../../points.ts';
 import type { RowsByTable } from '../../tables/store.ts';
+import type { Baselines } from '../baselines.ts';
 import { backgroundPointsOf, backgroundWorkNameAt } from '../candidate.ts';
 import type { ObservedSideEffect, TrialComparator } from '../comparison.ts';
 import { limits } from '../limits.ts';
@@ -17,14 +18,8 @@ import {
 import type { TrialScript } from '../session.ts';
 import type { ExploredSystemState } from '../state.ts';
 import type { ExplorationTrial } from '../trial.ts';
-import type { AllowedTrialResults, IgnoredCell } from '../violation.ts';
-import {
-  callDisplayName,
-  describeFaultLocation,
-  differingTables,
-  type ExplorationCheck,
-  unfinishedWorkViolation,
-} from './check.ts';
+import type { IgnoredCell } from '../violation.ts';
+import { differingTables, type ExplorationCheck, holding, unfinishedWorkViolation } from './check.ts';
 
 /**
  * The results of three serial runs: the first call alone, its jobs before the second call, and its jobs after
@@ -45,10 +40,10 @@ interface OverlapWrites {
   readonly byJob: readonly string[];
 }
 
-const ordersOf = ({ jobsFirst, jobsLast }: SerialResults): AllowedTrialResults => [
-  ['the job, then the second call', jobsFirst],
-  ['the second call, then the job', jobsLast],
-];
+const ordersOf = ({ jobsFirst, jobsLast }: SerialResults): Baselines => ({
+  workFirst: jobsFirst,
+  callFirst: jobsLast,
+});
 
 const isAccepted = ({ replies: [, reply] }: TrialObservation): boolean =>
   reply !== undefined && isSuccessReply(reply);
@@ -118,8 +113,9 @@ export class JobEnqueueAndFollowUpCalls {
   readonly jobsEndCheck: ExplorationCheck = async (state) => {
     const found = await state.observeOnce(this.whileQueued);
     if (!isAccepted(found)) return undefined;
-    const cause = `${callDisplayName(this.#second)} ran while it was queued`;
-    return unfinishedWorkViolation(found, this.#callsOf(found), cause);
+
+    const interference = { kind: 'queue', call: this.#second } as const;
+    return unfinishedWorkViolation({ found, calls: this.#callsOf(found), interference });
   };
 
   /**
@@ -150,10 +146,8 @@ export class JobEnqueueAndFollowUpCalls {
       if (found.struck === undefined || found.struck.job !== point.job || !isAccepted(found))
         return undefined;
 
-      const calls = this.#callsOf(found);
-      const place = describeFaultLocation(found, false);
-      const title = `${callDisplayName(this.#second)} ran while ${job} was held ${place}`;
-      if (found.unfinished.length > 0) return unfinishedWorkViolation(found, calls, title);
+      const overlap = { found, calls: this.#callsOf(found), interference: holding(job, [this.#second]) };
+      if (found.unfinished.length > 0) return unfinishedWorkViolation(overlap);
 
       const serial = await this.#serialResults(state);
       if (serial === undefined) return undefined;
@@ -164,21 +158,14 @@ export class JobEnqueueAndFollowUpCalls {
         byJob: writtenCells(state.comparison, found, released, ended),
       };
       const ignored = ignoredCellsOf(state.comparison, found, serial, writes);
-      const allowed = ordersOf(serial);
-      const differs = differingTables(state.comparison, found, allowed, 'work', 'rows').length > 0;
+      const baselines = ordersOf(serial);
+      const differs = differingTables(state.comparison, found, baselines, 'work', 'rows').length > 0;
       if (ignored.length === 0 && !differs) return undefined;
 
-      return {
-        check: 'race',
-        subject: job,
-        heldAt: point.tables,
-        title,
-        calls,
-        found,
-        allowed,
-        ignoredCells: ignored,
-        disturbance: ignored.length === 0 ? 'attempt' : undefined,
-      };
+      const race = { ...overlap, check: 'race', subject: job, heldAt: point.tables, baselines } as const;
+      return ignored.length > 0
+        ? { ...race, kind: 'work-ignored-call', ignoredCells: ignored }
+        : { ...race, kind: 'work-adapted-to-call' };
     };
   }
 
@@ -210,17 +197,18 @@ export class JobEnqueueAndFollowUpCalls {
       if (serial === undefined || found.unfinished.length > 0) return undefined;
 
       const jobs = new Set(backgroundPointsOf(serial.alone).map(backgroundWorkNameAt));
-      const allowed = ordersOf(serial);
-      if (differingTables(state.comparison, found, allowed, 'work', 'rows').length === 0) return undefined;
+      const baselines = ordersOf(serial);
+      if (differingTables(state.comparison, found, baselines, 'work', 'rows').length === 0)
+        return undefined;
       return {
+        kind: 'overtaken-by-work',
         check: 'race',
         subject: name,
         heldAt: point.tables,
-        disturbance: 'attempt',
-        title: `${[...jobs].join(' and ')} ran while \`${name}\` was held ${describeFaultLocation(found)}`,
+        interference: holding(this.#second, [...jobs]),
         calls: this.#callsOf(found),
         found,
-        allowed,
+        baselines,
       };
     };
   }

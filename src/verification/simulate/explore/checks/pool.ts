@@ -1,7 +1,7 @@
 import { isReplyOutcomeUnknown, type SimulatedCall } from '../../calls/call.ts';
 import { limits } from '../limits.ts';
 import type { TrialObservation, VisitedFaultPoint } from '../observation.ts';
-import { callDisplayName, describeFaultLocation, type ExplorationCheck } from './check.ts';
+import { type ExplorationCheck, noInterference } from './check.ts';
 
 /** Returns a statement that a call has sent on a second connection, while its first was in a transaction. */
 export const secondConnectionPointOf = ({
@@ -44,17 +44,15 @@ export const poolExhaustionCheck =
     const isExhausted = isStuck && failedCount > 0;
     if (!isExhausted && connectionCount <= limits.poolBurst) return undefined;
 
-    const place = describeFaultLocation({ ...alone, struck: point }).replace(/^after/, 'for');
-    const cause = `${callDisplayName(call)} takes a second connection ${place} during its transaction`;
     return {
+      kind: 'second-connection',
       check: 'pool',
       subject: call.operation.name,
-      title: isExhausted
-        ? `${failedCount} of ${limits.poolBurst} simultaneous calls hang or fail, because ${cause}`
-        : cause,
-      hasHung: isExhausted,
+      interference: noInterference,
+      point,
+      hungCount: isExhausted ? failedCount : 0,
       calls: [call],
       found: alone,
-      allowed: [],
+      baselines: {},
     };
   };

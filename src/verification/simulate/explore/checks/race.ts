@@ -1,6 +1,6 @@
 import { isReplyOutcomeUnknown, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
 import { isBackgroundWorkCommit, isPlatformTable } from '../../points.ts';
-import { hasDeadlock } from '../../report/describe.ts';
+import type { Baselines } from '../baselines.ts';
 import { backgroundPointsOf } from '../candidate.ts';
 import {
   gaveWay,
@@ -13,19 +13,8 @@ import { limits } from '../limits.ts';
 import type { TrialObservation } from '../observation.ts';
 import type { ExploredSystemState } from '../state.ts';
 import { isApplicationTimerCall } from '../timers.ts';
-import type {
-  AllowedTrialResults,
-  CheckViolation,
-  ConcurrentCallPair,
-  SerialResults,
-} from '../violation.ts';
-import {
-  callDisplayName,
-  describeFaultLocation,
-  differingTables,
-  type ExplorationCheck,
-  unfinishedWorkViolation,
-} from './check.ts';
+import type { CheckViolation, ComparedTrial, ConcurrentCallPair, SerialResults } from '../violation.ts';
+import { differingTables, type ExplorationCheck, holding, unfinishedWorkViolation } from './check.ts';
 import { presumedRepeatViolation } from './external-requests.ts';
 
 /** A stall that outlasts typical Redis locks, which commonly expire within 30 s. */
@@ -57,11 +46,11 @@ export const serializabilityCheck = (race: ConcurrentCallPair): ExplorationCheck
     if (Object.values(serial).some(isBroken)) return;
 
     const found = await overlap(state, race, serial, waitMs);
-    const waitLonger = isApplicationTimerCall(held)
-      ? () => raceBeforeNextRun(state, race, serial)
-      : undefined;
-    for await (const violation of violationsIn(state, race, serial, found, waitMs))
-      yield violation?.check === 'race' ? { ...violation, waitLonger } : violation;
+    const waitLonger = () => raceBeforeNextRun(state, race, serial);
+    for await (const violation of violationsIn(state, race, serial, found, waitMs)) {
+      const mayHeal = violation?.check === 'race' && isApplicationTimerCall(held);
+      yield mayHeal ? { kind: 'provisional', violation, waitLonger } : violation;
+    }
     if (waitMs > 0) return;
 
     for (let attempt = 1; attempt < race.attempts; attempt++)
@@ -136,32 +125,27 @@ async function* violationsIn(
   const { comparison } = state;
   const { held, other } = race;
   const calls = [held, other];
-  const duration = stallMs > 0 ? `for ${stallMs / 1_000} s ` : '';
-  const title =
-    `${callDisplayName(other)} ran while ${callDisplayName(held)} was held ` +
-    `${duration}${describeFaultLocation(found)}`;
-  const orders: AllowedTrialResults = [
-    ['the held call, then the other', serial.heldFirst],
-    ['the other call, then the held one', serial.otherFirst],
-  ];
-  const violation = { subject: held.operation.name, title, calls, found, allowed: orders };
+  const violation: ComparedTrial = {
+    subject: held.operation.name,
+    interference: holding(held, [other], stallMs),
+    calls,
+    found,
+    baselines: { heldFirst: serial.heldFirst, otherFirst: serial.otherFirst },
+  };
 
   // A timeout may have been caused by pausing the call, and not by a bug.
   const failed = calls.find((_, index) => found.replies[index]?.status === 500);
   const mayHaveTimedOut = stallMs > 0 || race.point.kind === 'request';
   if (found.replies.some(isReplyOutcomeUnknown) && (failed === undefined || mayHaveTimedOut)) return;
 
-  yield unfinishedWorkViolation(found, calls, title);
+  yield unfinishedWorkViolation(violation);
   yield await differingRows(state, race, serial, violation, stallMs);
 
   const isUsualRefusal = [serial.heldFirst, serial.otherFirst].some(didOnlySecondCallReturn500);
-  if (failed !== undefined && !isUsualRefusal) {
-    const harm = hasDeadlock(found.story) ? 'deadlocked and responded with 500' : 'responded with 500';
-    const text = `${callDisplayName(failed)} ${harm} when ${title}`;
-    yield { ...violation, check: 'error', subject: failed.operation.name, title: text };
-  }
+  if (failed !== undefined && !isUsualRefusal)
+    yield { ...violation, kind: 'error-in-race', check: 'error', subject: failed.operation.name };
   if (!wouldBeSignedOut(race, serial) && !respondSerially(comparison, race, serial, found))
-    yield { ...violation, check: 'responses', title: `${title}, and the responses fit no serial order` };
+    yield { ...violation, kind: 'responses-in-no-order', check: 'responses' };
   yield presumedRepeatViolation(violation);
 }
 
@@ -169,7 +153,7 @@ async function differingRows(
   state: ExploredSystemState,
   race: ConcurrentCallPair,
   serial: SerialResults,
-  violation: Omit<CheckViolation, 'check'>,
+  violation: ComparedTrial,
   stallMs: number,
 ): Promise<CheckViolation | undefined> {
   const { comparison } = state;
@@ -179,35 +163,30 @@ async function differingRows(
   const heldGaveWay = gaveWay(comparison, held, found, 0, serial.heldAlone, serial.otherFirst);
   const otherGaveWay = gaveWay(comparison, other, found, 1, serial.otherAlone, serial.heldFirst);
   const isOtherLost = hasLostOtherCall(comparison, serial, found);
-  const allowed = violation.allowed.filter(([, order]) => !(isOtherLost && order === serial.heldFirst));
+  const baselines: Baselines = isOtherLost ? { otherFirst: serial.otherFirst } : { ...violation.baselines };
   const maySkipRun =
     isApplicationTimerCall(other) &&
     !found.points.some((each) => each.isDuringHold && each.kind === 'commit' && each.phase === 'after');
-  if (otherGaveWay || maySkipRun) allowed.push(['only the held call', serial.heldAlone]);
-  if (heldGaveWay) allowed.push(['only the other call', serial.otherAlone]);
-  if (heldGaveWay && otherGaveWay) allowed.push(['neither call', await state.serial()]);
+  if (otherGaveWay || maySkipRun) baselines.heldAlone = serial.heldAlone;
+  if (heldGaveWay) baselines.otherAlone = serial.otherAlone;
+  if (heldGaveWay && otherGaveWay) baselines.neitherCall = await state.serial();
 
-  const differs = (): boolean => differingTables(comparison, found, allowed, 'all').length > 0;
-  if (held.operation.movesClock && differs())
-    allowed.push([
-      'the clock, the other call, then the work that is due',
-      await runBeforeDueWork(state, race),
-    ]);
+  const differs = (): boolean => differingTables(comparison, found, baselines, 'all').length > 0;
+  if (held.operation.movesClock && differs()) baselines.clockFirst = await runBeforeDueWork(state, race);
 
   const hasTwoWinners = haveBothWon(comparison, race, serial, found);
   if (!differs() && !hasTwoWinners) return undefined;
 
   const hasLoser = heldGaveWay || otherGaveWay;
   const winner = heldGaveWay ? serial.otherAlone : serial.heldAlone;
-  const isSignedOut = wouldBeSignedOut(race, serial);
-  const disturbance = hasLoser || isSignedOut ? 'attempt' : 'overlap';
   return {
     ...violation,
+    kind: 'raced-calls',
     check: 'race',
-    allowed,
+    baselines,
     // Holdfast's own tables in a consumer's commit differ between SQLite and PostgreSQL.
     heldAt: point.tables.filter((table) => !(point.phase === 'before' && isPlatformTable(table))),
-    disturbance: hasTwoWinners ? undefined : disturbance,
+    haveBothWon: hasTwoWinners,
     race: { ...race, serial, stallMs, winner: hasLoser ? winner : undefined },
   };
 }

@@ -1,25 +1,22 @@
 // Checks of a timer's run. A run may be skipped or cut short, so each result is taken after a later run.
 
 import { isReplyOutcomeUnknown, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
+import type { Baselines } from '../baselines.ts';
 import type { ComparisonScope } from '../comparison.ts';
 import { limits } from '../limits.ts';
 import type { TrialObservation, VisitedFaultPoint } from '../observation.ts';
-import type { AllowedTrialResults, CheckViolation } from '../violation.ts';
-import { callDisplayName, describeFaultLocation, differingTables, type ExplorationCheck } from './check.ts';
+import type { CheckViolation } from '../violation.ts';
+import { type CallInterruptionFault, type ComparedTrial, isOutsideFault } from '../violation.ts';
+import { differingTables, type ExplorationCheck, holding } from './check.ts';
 import { lostRequestsOf, repeatedRequestViolation } from './external-requests.ts';
-import {
-  type CallInterruptionFault,
-  describeInterruption,
-  disturbanceOf,
-  isOutsideFault,
-} from './faults.ts';
+import { disturbanceOf } from './faults.ts';
 import { misjudgedOutcome } from './outside-failures.ts';
 
 /** Checks that the runs of the next two days finish the work of an interrupted run, and do it once. */
 export const timerRecoveryCheck = (interruption: CallInterruptionFault): ExplorationCheck =>
   async function* (state) {
     const { comparison } = state;
-    const { call: timer, point, fault, unstoredRequests } = interruption;
+    const { call: timer, point, fault } = interruption;
     const waitMs = limits.reclaimMs;
 
     const firstRun = await state.serial(timer);
@@ -31,42 +28,35 @@ export const timerRecoveryCheck = (interruption: CallInterruptionFault): Explora
     if (found.struck === undefined) return;
 
     const once = await state.serial(timer, waitMs);
-    const allowed: AllowedTrialResults[number][] = [['running it once', once]];
-    const title = describeInterruption(interruption, found);
-    const violation = {
+    const baselines: Baselines = { once };
+    const violation: ComparedTrial = {
       subject: timer.operation.name,
-      title,
+      interference: { ...interruption, kind: 'fault', beforeWait: undefined },
       calls: [timer],
       found,
-      allowed,
-      unstoredRequests,
+      baselines,
     };
 
     if (isOutsideFault(fault)) {
       yield await misjudgedOutcome(state, { ...interruption, waitMs, once, violation });
-      yield repeatedRequestViolation(comparison, violation, allowed, false);
+      yield repeatedRequestViolation(comparison, violation, Object.values(baselines), false);
       return;
     }
 
     const differsIn = (scope: ComparisonScope): boolean =>
-      differingTables(comparison, found, allowed, scope, 'rows').length > 0;
-    if (differsIn('work')) allowed.push(['running it later', await state.serial(waitMs)]);
+      differingTables(comparison, found, baselines, scope, 'rows').length > 0;
+    if (differsIn('work')) baselines.later = await state.serial(waitMs);
 
-    const crash: CheckViolation = {
-      ...violation,
-      check: 'crash',
-      title: `${title}, and no later run put that right`,
-      disturbance: 'attempt',
-      growingTables: growingTablesOf(firstRun, once),
-    };
-    const inRows: CheckViolation = { ...crash, separateRequests: ['extra', 'missing'] };
+    const crash = { ...violation, check: 'crash' } as const;
+    const growingTables = growingTablesOf(firstRun, once);
+    const inRows: CheckViolation = { ...crash, kind: 'partial-timer-run', growingTables };
     if (differsIn('core')) yield inRows;
-    yield repeatedRequestViolation(comparison, violation, allowed, false);
+    yield repeatedRequestViolation(comparison, violation, Object.values(baselines), false);
 
     const lostRequests = lostRequestsOf(comparison, found, firstRun);
     const isDueLater = state.history.some(({ call }) => call.operation.movesClock);
-    if (lostRequests.length > 0)
-      yield { ...crash, hosts: lostRequests.map(({ host }) => host), lostRequests, isDueLater };
+    const hosts = lostRequests.map(({ host }) => host);
+    if (hosts.length > 0) yield { ...crash, kind: 'lost-timer-request', hosts, lostRequests, isDueLater };
 
     if (differsIn('work')) yield inRows;
   };
@@ -95,26 +85,24 @@ export const timerDuringCallCheck =
     });
     if (found.struck === undefined || found.replies.some(isReplyOutcomeUnknown)) return undefined;
 
-    const allowed: AllowedTrialResults[number][] = [
-      ['the call, then the timer', await state.serial(call, timer, timer)],
-      ['the timer, then the call', await state.serial(timer, call, timer)],
-    ];
+    const baselines: Baselines = {
+      callFirst: await state.serial(call, timer, timer),
+      workFirst: await state.serial(timer, call, timer),
+    };
     const differs = (): boolean =>
-      differingTables(state.comparison, found, allowed, 'work', 'rows').length > 0;
-    if (!found.replies.every(isSuccessReply))
-      allowed.push(['only the timer', await state.serial(timer, timer)]);
-    if (differs()) allowed.push(['skipping one run', await state.serial(call, timer)]);
+      differingTables(state.comparison, found, baselines, 'work', 'rows').length > 0;
+    if (!found.replies.every(isSuccessReply)) baselines.workAlone = await state.serial(timer, timer);
+    if (differs()) baselines.runSkipped = await state.serial(call, timer);
     if (!differs()) return undefined;
 
-    const place = describeFaultLocation(found);
     return {
+      kind: 'overtaken-by-work',
       check: 'race',
       subject: name,
       heldAt: point.tables,
-      disturbance: 'attempt',
-      title: `${callDisplayName(timer)} ran while ${callDisplayName(call)} was held ${place}`,
+      interference: holding(call, [timer]),
       calls: [call, timer, timer],
       found,
-      allowed,
+      baselines,
     };
   };

@@ -1,13 +1,12 @@
 import { isReplyOutcomeUnknown, isSuccessReply, type SimulatedCall } from '../../calls/call.ts';
 import { fieldNamesInJsonPath, jsonLeavesOf } from '../../calls/values.ts';
 import { entityIdentifiedBy, nameEndsWith, nameIs } from '../../names.ts';
-import { describeCall } from '../../report/describe.ts';
 import { limits } from '../limits.ts';
 import { hasTrialSideEffects } from '../observation.ts';
 import {
-  callDisplayName,
   differingTables,
   type ExplorationCheck,
+  noInterference,
   unfinishedWorkViolation,
 } from './check.ts';
 
@@ -18,35 +17,37 @@ export const noServerErrorCheck =
     const calls = [...earlier, call];
     const found = await state.serial(...earlier, [call, earlier.length]);
     const reply = found.replies.at(-1);
-    if (reply === undefined || !isReplyOutcomeUnknown(reply))
-      return unfinishedWorkViolation(found, calls, callDisplayName(call));
+    const trial = {
+      subject: call.operation.name,
+      interference: noInterference,
+      calls,
+      found,
+      baselines: {},
+    };
+    if (reply === undefined || !isReplyOutcomeUnknown(reply)) return unfinishedWorkViolation(trial);
 
-    const what = reply.status === 0 ? 'got no response' : `responded with ${reply.status}`;
-    const title = `${describeCall(found.aliases.actualCall(call))} ${what}`;
-    return { check: 'error', subject: call.operation.name, title, calls, found, allowed: [] };
+    return { ...trial, kind: 'server-error', check: 'error', call, status: reply.status };
   };
 
 /** Checks that an idempotent call or a provider's event does not change the tables again on each delivery. */
 export const idempotencyCheck =
   (call: SimulatedCall): ExplorationCheck =>
   async (state) => {
-    const allowed = [['two deliveries', await state.serial(call, call)]] as const;
+    const twice = await state.serial(call, call);
     const found = await state.serial(call, call, call);
-    const tables = differingTables(state.comparison, found, allowed, 'work', 'rows');
+    const tables = differingTables(state.comparison, found, { twice }, 'work', 'rows');
     if (tables.length === 0) return undefined;
 
-    const names = tables.map((table) => table.replace(/^([^.]*)\.(.*)/, '$2 of $1')).join(' and ');
-    const title =
-      `${describeCall(call)} may be delivered twice, ` + `but each delivery changes the table ${names}`;
     return {
+      kind: 'not-idempotent',
       check: 'repeat',
       subject: call.operation.name,
-      title,
+      call,
+      tables,
+      interference: noInterference,
       calls: [call, call, call],
       found,
-      allowed: [['one delivery', await state.serial(call)]],
-      disturbance: 'delivery',
-      separateRequests: ['extra'],
+      baselines: { oneDelivery: await state.serial(call) },
     };
   };
 
@@ -59,12 +60,14 @@ export const lateDuplicateCheck =
     if (state.comparison.isSame(found, once)) return undefined;
 
     return {
+      kind: 'late-duplicate',
       check: 'late-duplicate',
       subject: call.operation.name,
-      title: `A duplicate of ${callDisplayName(call)} took effect again after ${callDisplayName(later)}`,
+      later,
+      interference: noInterference,
       calls: [call, later, call],
       found,
-      allowed: [['no duplicate', once]],
+      baselines: { oneDelivery: once },
     };
   };
 
@@ -91,14 +94,13 @@ export const clockSkewCheck =
     if (!isAcknowledged || !comparison.isSame(found, alone)) return undefined;
 
     return {
+      kind: 'dropped-by-slow-clock',
       check: 'clock',
       subject: second.operation.name,
-      title:
-        `${callDisplayName(second)} was acknowledged and had no effect ` +
-        'on an instance whose clock is behind',
+      interference: noInterference,
       calls: [first, second],
       found,
-      allowed: [['equal clocks', both]],
+      baselines: { equalClocks: both },
     };
   };
 
@@ -133,9 +135,17 @@ export const rowOwnershipCheck =
       if (owner === undefined || owner === call.caller.name || (after && !columns.some(isRewritten)))
         continue;
 
-      const verb = after ? 'change' : 'delete';
-      const title = `${callDisplayName(call)} let one user ${verb} another's row of \`${table}\``;
-      return { check: 'ownership', subject: call.operation.name, title, calls: [call], found, allowed: [] };
+      return {
+        kind: 'foreign-row',
+        check: 'ownership',
+        subject: call.operation.name,
+        table,
+        action: after ? 'change' : 'delete',
+        interference: noInterference,
+        calls: [call],
+        found,
+        baselines: {},
+      };
     }
     return undefined;
   };

@@ -4,7 +4,7 @@ import { bodyOf, idFieldOf, isWebhook } from '../../calls/webhooks.ts';
 import { nameHas } from '../../names.ts';
 import { formatSideEffectLine, type ObservedSideEffect } from '../comparison.ts';
 import { multisetDifference, type TrialObservation } from '../observation.ts';
-import { callDisplayName, type ExplorationCheck } from './check.ts';
+import { type ExplorationCheck, noInterference } from './check.ts';
 
 /** Matches an id as providers write them, such as `evt_1Nq`. */
 const providerId = /^[a-z]{2,6}_[a-z]*\d\w*$/i;
@@ -111,11 +111,12 @@ export const webhookOrderCheck =
     if (!isSetBack) return undefined;
 
     return {
+      kind: 'older-event-wins',
       check: 'event-order',
       subject: older.operation.name,
-      title: `${callDisplayName(older)} let an older event that arrived late overwrite a newer one`,
+      interference: noInterference,
       calls: [newer, older],
       found,
-      allowed: [['the events in their order', inOrder]],
+      baselines: { eventsInOrder: inOrder },
     };
   };

@@ -14,11 +14,15 @@ export type ResultDifference =
       readonly expected: string;
     };
 
+/** The table of a row without its service, or the host of an outside request. */
+export function tableOf({ sign, table }: ObservedSideEffect): string {
+  const keepsPrefix = sign === '>' || table.startsWith('redis.');
+  return keepsPrefix ? table : table.slice(table.indexOf('.') + 1);
+}
+
 /** `<table>` for a whole row, `<table>.<column>` for a value, and the host for an outside request. */
 export function placeOf(difference: ResultDifference): string {
-  const { sign, table } = difference.row;
-  const keepsPrefix = sign === '>' || table.startsWith('redis.');
-  const name = keepsPrefix ? table : table.slice(table.indexOf('.') + 1);
+  const name = tableOf(difference.row);
   return difference.kind === 'value' ? `${name}.${difference.column}` : name;
 }
 

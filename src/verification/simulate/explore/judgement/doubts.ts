@@ -1,15 +1,12 @@
-// Every reason for which a finding that no excuse covers is only a warning. It is still reported in full.
+// Recognizes the findings that may be intended. `excuses.ts` lists them, with the reason for each.
 
 import { jsonLeavesOf } from '../../calls/values.ts';
 import { hasEventId, isWebhook } from '../../calls/webhooks.ts';
 import { isPaymentRequest, nameEndsWith, nameHas, nameIs } from '../../names.ts';
-import type { TrialComparator } from '../comparison.ts';
-import type { CheckViolation, IgnoredCell } from '../violation.ts';
+import type { IgnoredCell } from '../violation.ts';
+import type { JudgedTrial } from './judged-trial.ts';
 import { mayBeNoise } from './noise.ts';
 import { wouldBeSignedOut } from './race-outcomes.ts';
-
-/** Returns why the violation may be intended, if it is of the kind that this doubt is about. */
-type Doubt = (violation: CheckViolation, comparison: TrialComparator) => string | undefined;
 
 const textIn = (data: unknown): string =>
   jsonLeavesOf(data)
@@ -17,99 +14,61 @@ const textIn = (data: unknown): string =>
     .join();
 
 /** The provider has revoked the old token, so no application could recover. */
-const lostToken: Doubt = ({ unstoredRequests = [] }) => {
-  const paths = unstoredRequests.map((request) => request.split('?', 1).join());
-  if (!paths.some((path) => nameEndsWith(path, 'tokenExchange'))) return undefined;
+export function isLostToken({ interference }: JudgedTrial): boolean {
+  if (interference.kind !== 'fault') return false;
 
-  return 'A token that a provider has just exchanged can be lost, which may be unavoidable';
-};
+  const paths = interference.unstoredRequests.map((request) => request.split('?', 1).join());
+  return paths.some((path) => nameEndsWith(path, 'tokenExchange'));
+}
 
-const lostReminder: Doubt = ({ isDueLater, lostRequests = [] }) => {
-  const losesPayment = lostRequests.some(({ request }) => isPaymentRequest(request));
-  if (!isDueLater || lostRequests.length === 0 || losesPayment) return undefined;
+export function isLostReminder(trial: JudgedTrial): boolean {
+  if (trial.kind !== 'partial-effect' && trial.kind !== 'lost-timer-request') return false;
 
-  return 'A crash can lose a request that is due at a certain time, which is right only if it is best effort';
-};
+  const losesPayment = trial.lostRequests.some(({ request }) => isPaymentRequest(request));
+  return trial.isDueLater && trial.lostRequests.length > 0 && !losesPayment;
+}
 
-/** The retry of the call has sent its own message. */
-const lostMessage: Doubt = ({ check, hosts, lostRequests }) => {
-  if (check !== 'crash' || hosts === undefined || lostRequests !== undefined) return undefined;
-
-  return 'A crash can lose a message that no job sends, which is right only if it is best effort';
-};
-
-const unnoticedFailure: Doubt = ({ check, hosts, found }, comparison) => {
-  if (check !== 'outside' || hosts === undefined) return undefined;
+export function isUnnoticedFailure({ kind, found, comparison }: JudgedTrial): boolean {
+  if (kind !== 'taken-for-success') return false;
 
   // An application may leave both outcomes pending, for a webhook or a later job to resolve.
   const stored = textIn(found.added);
   const claimsSuccess =
     nameHas(stored, 'done') || (comparison.hasWrittenSinceFault(found) && !nameHas(stored, 'pending'));
-  if (claimsSuccess && isPaymentRequest(found.struck?.detail ?? '')) return undefined;
+  return !(claimsSuccess && isPaymentRequest(found.struck?.detail ?? ''));
+}
 
-  return `A failed request to ${hosts} goes unnoticed, which is right only if it may be lost`;
-};
-
-const unresolvedOutcome: Doubt = ({ check, hosts, found }) => {
-  if (check !== 'unknown-outcome') return undefined;
+export function isUnresolvedOutcome({ kind, found }: JudgedTrial): boolean {
+  if (kind !== 'taken-for-refusal') return false;
 
   const claimsFailure = nameHas(textIn([found.replies, found.added]), 'failed');
-  if (claimsFailure && isPaymentRequest(found.struck?.detail ?? '')) return undefined;
+  return !(claimsFailure && isPaymentRequest(found.struck?.detail ?? ''));
+}
 
-  return `A lost response from ${hosts} is treated like a refusal, so something must resolve it later`;
-};
-
-const possibleWebhook: Doubt = ({ check, calls }) => {
+export function mayBeNoWebhook({ check, calls }: JudgedTrial): boolean {
   const call = calls.at(-1);
-  const presumesWebhook = check === 'event-order' || (check === 'repeat' && !call?.operation.isIdempotent);
-  if (call === undefined || !presumesWebhook) return undefined;
-  if (isWebhook(call.operation) && hasEventId(call)) return undefined;
+  if (call === undefined) return false;
 
-  return 'If this is a webhook, its provider may repeat and reorder events';
-};
+  const presumesWebhook = check === 'event-order' || (check === 'repeat' && !call.operation.isIdempotent);
+  return presumesWebhook && !(isWebhook(call.operation) && hasEventId(call));
+}
 
-const selfReport: Doubt = ({ check, subject, allowed }) => {
-  const readsTables = allowed.some(([, { points }]) => points.some(({ kind }) => kind === 'read'));
-  if (check !== 'instances' || readsTables || !nameHas(subject, 'selfReport')) return undefined;
+export function describesOwnInstance({ check, subject, baselines }: JudgedTrial): boolean {
+  const readsTables = baselines.oneInstance?.points.some(({ kind }) => kind === 'read');
+  return check === 'instances' && !readsTables && nameHas(subject, 'selfReport');
+}
 
-  return 'A response that reads no table seems to describe its own instance';
-};
-
-const temporaryValue: Doubt = ({ ignoredCells }, { usage }) => {
+export function overwritesTemporaryValue(trial: JudgedTrial): boolean {
+  const { usage } = trial.comparison;
   const mayBeTemporary = ({ table, field, value, setBy }: IgnoredCell): boolean => {
     if (usage.isAfterthought(table) || usage.isChangedInPassing(table, field)) return true;
     if (setBy === 'the work') return mayBeNoise(usage, table, field);
     return setBy === 'the call, meanwhile' && !nameIs(value, 'ended');
   };
-  if (!ignoredCells?.every(mayBeTemporary)) return undefined;
+  return trial.kind === 'work-ignored-call' && trial.ignoredCells.every(mayBeTemporary);
+}
 
-  return 'A job overwrites a value that may be meant to be temporary';
-};
-
-const doubleSignOut: Doubt = ({ race, subject }) => {
-  if (race === undefined || !wouldBeSignedOut(race, race.serial)) return undefined;
-
-  return nameHas(subject, 'signOut') ? 'Two sign-outs with one credential can both finish' : undefined;
-};
-
-const largePool: Doubt = ({ check, hasHung }) => {
-  if (check !== 'pool' || hasHung) return undefined;
-
-  return 'A transaction that waits for a connection of its own pool hangs once that pool is full';
-};
-
-const doubts: readonly Doubt[] = [
-  lostToken,
-  lostReminder,
-  lostMessage,
-  unnoticedFailure,
-  unresolvedOutcome,
-  possibleWebhook,
-  selfReport,
-  temporaryValue,
-  doubleSignOut,
-  largePool,
-];
-
-export const doubtAbout: Doubt = (violation, comparison) =>
-  doubts.map((doubt) => doubt(violation, comparison)).find((reason) => reason !== undefined);
+export const isDoubleSignOut = (trial: JudgedTrial): boolean =>
+  trial.kind === 'raced-calls' &&
+  wouldBeSignedOut(trial.race, trial.race.serial) &&
+  nameHas(trial.subject, 'signOut');

@@ -1,101 +1,134 @@
-import { describeReply } from '../../report/describe.ts';
-import { type ObservedSideEffect, type TrialComparator, wildcardValue } from '../comparison.ts';
-import { multisetDifference } from '../observation.ts';
-import { differencesBetween, placeOf, type ResultDifference } from './differences.ts';
-import { hasTwoWinners } from './rank.ts';
-import { shortenValue, summarizeRow } from './row-summary.ts';
-import type { Verdict } from './verdict.ts';
+// Decides what harm a violation has done. The rank, the headline and the accept list all follow from that.
 
-const differencesMax = 3;
+import { nameHas } from '../../names.ts';
+import { bareTableName, tablesChangedAt } from '../../points.ts';
+import type { HarmKind } from '../../report/ranking.ts';
+import type { TrialObservation } from '../observation.ts';
+import type { ResultDifference } from './differences.ts';
+import { differencesBetween } from './differences.ts';
+import type { JudgedTrial } from './judged-trial.ts';
+import { type DanglingReference, danglingReferenceOf } from './orphans.ts';
+import { allSucceed, hasTwoWinners, haveWrittenDifferently } from './race-outcomes.ts';
 
-const describeCell = (value: string): string =>
-  value === wildcardValue ? 'a new value' : shortenValue(value);
+/** `difference` is the one that shows the harm best, if any row shows it. */
+export type Harm = Readonly<
+  | { kind: 'orphaned-row'; difference: ResultDifference; reference: DanglingReference }
+  | { kind: Exclude<HarmKind, 'orphaned-row'>; difference: ResultDifference | undefined }
+>;
 
-/** Several rows with the same wrong value get one sentence, which says how many there are. */
-function withoutRepeats(differences: readonly ResultDifference[]): ResultDifference[] {
-  const groups = Map.groupBy(differences, (each) =>
-    each.kind === 'value' ? `${placeOf(each)} ${each.found} ${each.expected}` : each,
-  );
-  return [...groups.values()].flatMap((group) => group.slice(0, 1));
-}
+/** Whether a row or a value that a call has written, with success, is as if that call had never run. */
+function isLostWrite(difference: ResultDifference, judged: JudgedTrial): boolean {
+  const { row } = difference;
+  if (!allSucceed(judged.found)) return false;
 
-function describeDifference(
-  difference: ResultDifference,
-  baseline: string,
-  rows: readonly ObservedSideEffect[] = [],
-): string {
-  const { cells, sign } = difference.row;
-  const place = `\`${placeOf(difference)}\``;
-  const row = summarizeRow(cells);
+  if (difference.kind !== 'value') {
+    const lacksNewRow = difference.kind === 'missing' && row.sign === '+';
+    if (!lacksNewRow || judged.check !== 'race') return false;
 
-  if (difference.kind === 'value') {
-    const found = describeCell(difference.found);
-    const expected = describeCell(difference.expected);
-    const alike = rows.filter(
-      (each) =>
-        each.sign === '+' &&
-        each.table === difference.row.table &&
-        each.fields.get(difference.field) === difference.found,
+    // The row must have been stored and acknowledged. Otherwise the race has only left work undone.
+    return judged.found.points.some(
+      (point) => !point.isAfterResponse && tablesChangedAt(point).includes(bareTableName(row.table)),
     );
-    const spread = alike.length > 1 ? ` in ${alike.length} rows` : '';
-    const example = cells.length > 1 ? ` (row ${row})` : '';
-    const path = difference.field.slice(difference.column.length);
-    return `\`${placeOf(difference)}${path}\` is ${found}${spread}; ${baseline} it is ${expected}${example}`;
   }
 
-  const thing = sign === '>' ? 'request' : 'row';
-  return difference.kind === 'extra'
-    ? `${place} has a ${thing} more than ${baseline} (${row})`
-    : `${place} lacks a ${thing} that it has ${baseline} (${row})`;
+  const { field } = difference;
+  if (judged.kind === 'work-ignored-call')
+    return judged.ignoredCells.some((cell) => cell.table === row.table && cell.field === field);
+  if (judged.kind !== 'raced-calls') return false;
+
+  const { race, comparison } = judged;
+  const valuesIn = (trial: TrialObservation, sign: '+' | '-'): unknown[] =>
+    comparison
+      .rows(trial)
+      .filter((each) => each.table === row.table && each.sign === sign)
+      .map(({ fields }) => fields.get(field) ?? 'empty');
+  const { heldAlone, otherAlone } = race.serial;
+  const before = valuesIn(otherAlone, '-');
+  const isUpdatedByOther = before.length > 0 && String(before) !== String(valuesIn(otherAlone, '+'));
+  return isUpdatedByOther && [...before, ...valuesIn(heldAlone, '+')].includes(difference.found);
 }
 
-/** Says what is wrong with the result. Returns undefined if the violation's title says that already. */
-export function describeHarm(verdict: Verdict, comparison: TrialComparator): string | undefined {
-  const { violation } = verdict;
-  const { check, found, allowed, hosts } = violation;
-  const first = allowed[0]?.[1];
-  if (first === undefined || hosts !== undefined || check === 'error' || check === 'responses')
-    return undefined;
+/** Puts the worst difference first. A second payment says more than the history entry that comes with it. */
+export function worstFirst(
+  differences: readonly ResultDifference[],
+  judged: JudgedTrial,
+): ResultDifference[] {
+  const positionOf = (difference: ResultDifference): number => {
+    const { kind, row } = difference;
+    const isRecord = nameHas(bareTableName(row.table), 'log', 'deliveryLog', 'queue');
+    const columns = kind === 'value' ? [difference.column] : [...row.columns.keys()];
+    const hasAmount = columns.some((column) => nameHas(column, 'quantity'));
+    const isLost = isLostWrite(difference, judged);
 
-  const differencesFrom = (other: typeof found): ResultDifference[] =>
-    differencesBetween(comparison.changes(found), comparison.changes(other));
-  const holdsInEveryOrder = (difference: ResultDifference): boolean =>
-    allowed
-      .slice(0, 2)
-      .every(([, order]) =>
-        differencesFrom(order).some(
-          (each) => describeDifference(each, '') === describeDifference(difference, ''),
-        ),
-      );
-  const baselineOf = (difference: ResultDifference): string => {
-    if (check === 'race')
-      return holdsInEveryOrder(difference) ? 'in any serial order' : 'in the nearest serial order';
-    return `${verdict.baseline?.includes('running') ? 'after' : 'with'} ${verdict.baseline}`;
+    const fromWorst = [
+      isLost && hasAmount,
+      row.sign === '>' || (hasAmount && !isRecord),
+      isLost,
+      kind !== 'extra' && !isRecord,
+      !isRecord,
+      true,
+    ];
+    return fromWorst.indexOf(true);
   };
+  return differences
+    .map((difference) => ({ difference, position: positionOf(difference) }))
+    .sort((a, b) => a.position - b.position)
+    .map(({ difference }) => difference);
+}
 
-  const sentences = withoutRepeats(verdict.differences)
-    .slice(0, differencesMax)
-    .map((each) => describeDifference(each, baselineOf(each), comparison.changes(found)));
+/** `differences` are those that no excuse covers, the worst first. */
+export function harmOf(judged: JudgedTrial, differences: readonly ResultDifference[]): Harm {
+  const { check, found, comparison } = judged;
+  const [worst] = differences;
 
-  // A retry may rightly repeat a call, so the harm of a half-repeated call is what the second run lacks.
-  const [label, twice] = allowed[1] ?? [];
-  if (check === 'crash' && twice !== undefined && verdict.excusedAs === undefined) {
-    const lacking = differencesFrom(twice).filter((each) => !verdict.differsIn.includes(placeOf(each)));
-    sentences.push(...lacking.slice(0, 1).map((each) => describeDifference(each, `after ${label}`)));
+  // The rows of these trials are the subject of another violation.
+  if (judged.kind === 'error-in-race' || check === 'responses')
+    return { kind: 'wrong-response', difference: undefined };
+  if ('hosts' in judged)
+    return { kind: check === 'crash' ? 'undone-work' : 'wrong-data', difference: undefined };
+
+  for (const difference of differences) {
+    const reference = danglingReferenceOf(difference, judged);
+    if (reference !== undefined) return { kind: 'orphaned-row', difference, reference };
   }
-  if (hasTwoWinners(violation))
-    sentences.splice(1, 0, 'Both calls succeeded; in any serial order one is refused');
-  if (sentences.length > 0) return [...new Set(sentences)].join('. ');
 
-  if (check === 'crash') {
-    const [lost] = allowed.flatMap(([, { timers }]) => multisetDifference(timers, found.timers));
-    return lost && `Work that is due later was lost: ${lost}`;
+  if (hasTwoWinners(judged) && worst !== undefined) return { kind: 'double-success', difference: worst };
+
+  const lost = differences.find((each) => isLostWrite(each, judged));
+  const isAcknowledgedInVain =
+    check === 'crash' &&
+    allSucceed(found) &&
+    !found.calls.some(({ operation }) => operation.isTimer) &&
+    comparison.changes(found).length === 0;
+  if (lost !== undefined || isAcknowledgedInVain || check === 'clock' || check === 'event-order')
+    return { kind: 'lost-write', difference: lost ?? worst };
+
+  if (worst === undefined) return harmWithoutDifference(judged);
+  if (!allSucceed(found) && differences.every(isNewRow)) return { kind: 'leftover-row', difference: worst };
+
+  const isUndone = (check === 'crash' || check === 'batch') && worst.kind === 'missing';
+  return { kind: isUndone ? 'undone-work' : 'wrong-data', difference: worst };
+}
+
+const isNewRow = ({ kind, row }: ResultDifference): boolean => kind === 'extra' && row.sign === '+';
+
+/** The harm of a trial that has no baseline, or whose rows are those of a baseline. */
+function harmWithoutDifference(judged: JudgedTrial): Harm {
+  const { check, found, comparison } = judged;
+  const changes = comparison.changes(found);
+
+  if (judged.kind === 'raced-calls' && haveWrittenDifferently(comparison, judged.race.serial, found)) {
+    const { heldAlone, otherAlone } = judged.race.serial;
+    const [difference] = [otherAlone, heldAlone].flatMap((alone) =>
+      differencesBetween(changes, comparison.changes(alone)),
+    );
+    return { kind: 'lost-write', difference };
   }
-  if (check === 'race') return undefined;
 
-  const got = describeReply(found.replies.at(-1) ?? { status: 0 });
-  const expected = describeReply(first.replies.at(-1) ?? { status: 0 });
-  return got === expected
-    ? undefined
-    : `The response of \`${violation.subject}\` is ${got}; with ${verdict.baseline} it is ${expected}`;
+  const harm = (kind: Exclude<HarmKind, 'orphaned-row'>): Harm => ({ kind, difference: undefined });
+  if (judged.kind === 'work-ignored-call') return harm('lost-write');
+  if (check === 'crash' || check === 'background') return harm('undone-work');
+  if (check === 'ownership') return harm('wrong-data');
+  if (check !== 'error' || changes.length === 0) return harm('wrong-response');
+  return harm(changes.every(({ sign }) => sign === '+') ? 'leftover-row' : 'wrong-data');
 }

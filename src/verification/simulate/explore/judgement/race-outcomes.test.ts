@@ -13,7 +13,7 @@ it.each([
   ["'refunded'", "'paid'", true],
   ['a + 1', 'a - 1', true],
 ])('takes a write of %s in place of %s for a compensation: %s', (found, usual, expected) => {
-  expect(compensatedPlacesOf(trialSetting(found), [['serial', trialSetting(usual)]])).toEqual(
+  expect(compensatedPlacesOf(trialSetting(found), { heldFirst: trialSetting(usual) })).toEqual(
     expected ? ['t'] : [],
   );
 });

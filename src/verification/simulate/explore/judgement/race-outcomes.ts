@@ -9,6 +9,7 @@ import {
   tablesChangedAt,
   touchesOnlyPlatformTables,
 } from '../../points.ts';
+import { type Baselines, serialOrdersOf } from '../baselines.ts';
 import {
   formatSideEffectLine,
   type ObservedSideEffect,
@@ -16,7 +17,7 @@ import {
   wildcardValue,
 } from '../comparison.ts';
 import { multisetDifference, subtractTableRows, type TrialObservation } from '../observation.ts';
-import type { AllowedTrialResults, ConcurrentCallPair, ObservedRace, SerialResults } from '../violation.ts';
+import type { CheckViolation, ConcurrentCallPair, ObservedRace, SerialResults } from '../violation.ts';
 import { textsIn } from './credentials.ts';
 import { differencesBetween, type ResultDifference } from './differences.ts';
 
@@ -39,6 +40,29 @@ export function respondSerially(
   return respondsAs(serial.heldFirst, 0) || respondsAs(serial.otherFirst, 1);
 }
 
+/** Whether two calls have succeeded where every serial order refuses one. */
+export const hasTwoWinners = ({ check, found, baselines }: CheckViolation): boolean =>
+  check === 'race' && allSucceed(found) && !serialOrdersOf(baselines).some(allSucceed);
+
+/** Whether both calls have made all their commits, and those store different values. */
+export function haveWrittenDifferently(
+  comparison: TrialComparator,
+  { heldAlone, otherAlone }: SerialResults,
+  found: TrialObservation,
+): boolean {
+  const commitsOf = ({ points }: TrialObservation): number =>
+    points.filter((point) => isApplicationCommit(point) && point.phase === 'after').length;
+
+  const haveBothWritten = commitsOf(found) >= commitsOf(heldAlone) + commitsOf(otherAlone);
+  if (!haveBothWritten) return false;
+  if (!comparison.isSame(heldAlone, otherAlone)) return true;
+
+  // Arbitrary values, such as salted hashes, compare as equal although one has overwritten the other.
+  return differencesBetween(comparison.rows(heldAlone), []).some(
+    (difference) => difference.kind === 'value' && difference.found === wildcardValue,
+  );
+}
+
 /**
  * Whether two mutually exclusive calls both succeeded: one overwrote the other, or both received something
  * that may be handed out only once.
@@ -50,20 +74,10 @@ export function haveBothWon(
   found: TrialObservation,
 ): boolean {
   const { heldAlone, otherAlone, heldFirst, otherFirst } = serial;
-  const commitsOf = ({ points }: TrialObservation): number =>
-    points.filter((point) => isApplicationCommit(point) && point.phase === 'after').length;
-
   const areExclusive =
     allSucceed(heldAlone) && allSucceed(otherAlone) && ![heldFirst, otherFirst].some(allSucceed);
-  const haveBothWritten = commitsOf(found) >= commitsOf(heldAlone) + commitsOf(otherAlone);
   if (!areExclusive || !allSucceed(found)) return false;
-  if (haveBothWritten && !comparison.isSame(heldAlone, otherAlone)) return true;
-
-  // Arbitrary values, such as salted hashes, compare as equal although one has overwritten the other.
-  const overwritesArbitrarily = differencesBetween(comparison.rows(heldAlone), []).some(
-    (difference) => difference.kind === 'value' && difference.found === wildcardValue,
-  );
-  if (haveBothWritten && overwritesArbitrarily) return true;
+  if (haveWrittenDifferently(comparison, serial, found)) return true;
 
   const receives = (call: SimulatedCall, index: number, alone: TrialObservation): boolean =>
     (handsOut(call, found.replies[index]) || takesContent(call, alone)) &&
@@ -233,7 +247,7 @@ const withoutGeneratedValues = (statements: string): string =>
  * Returns the tables and hosts of the statements and requests that occur in no serial order, such as a
  * compensating action by the call that lost the race.
  */
-export function compensatedPlacesOf(found: TrialObservation, allowed: AllowedTrialResults): string[] {
+export function compensatedPlacesOf(found: TrialObservation, baselines: Baselines): string[] {
   const actionsOf = ({ points, outside }: TrialObservation): { text: string; places: string[] }[] => [
     ...outside.map(({ request, host }) => ({ text: request.replace(/[^/]*\d[^/]*/g, ''), places: [host] })),
     ...points
@@ -244,7 +258,9 @@ export function compensatedPlacesOf(found: TrialObservation, allowed: AllowedTri
       })),
   ];
   const usual = new Set(
-    allowed.flatMap(([, observation]) => actionsOf(observation)).map(({ text }) => text),
+    Object.values(baselines)
+      .flatMap(actionsOf)
+      .map(({ text }) => text),
   );
   return actionsOf(found).flatMap(({ text, places }) => (usual.has(text) ? [] : places));
 }

@@ -1,27 +1,34 @@
 import { isPlatformTable } from '../../points.ts';
-import { type ExcusedDifference, type FindingRank, isWarningLevelCheck } from '../../report/finding.ts';
+import { type FindingRank, isWarningLevelCheck } from '../../report/finding.ts';
 import { type FindingIdentity, findingIdentityOf } from '../../report/identity.ts';
+import { rankOfHarm } from '../../report/ranking.ts';
+import { type Baseline, listBaselines } from '../baselines.ts';
 import type { TrialComparator } from '../comparison.ts';
 import type { CheckResult, CheckViolation } from '../violation.ts';
 import { countOfDifferences, differencesBetween, placeOf, type ResultDifference } from './differences.ts';
-import { doubtAbout } from './doubts.ts';
-import { type Excuse, excuses } from './excuses.ts';
-import { rankOf, worstFirst } from './rank.ts';
-import { summarizeRow } from './row-summary.ts';
+import { type DifferenceExcuse, type Doubt, excuses } from './excuses.ts';
+import { type Harm, harmOf, worstFirst } from './harm.ts';
+import { disturbanceOf, isJudgedSeparately, type JudgedTrial } from './judged-trial.ts';
+
+interface AppliedExcuse {
+  readonly excuse: DifferenceExcuse;
+  readonly covered: ResultDifference | 'outcome';
+}
 
 /** What a violation amounts to. */
 export interface Verdict extends FindingIdentity {
   readonly violation: CheckViolation;
   /** The differences from `baseline`, the worst first. Excused ones count only if all are. */
   readonly differences: readonly ResultDifference[];
-  readonly baseline: string | undefined;
-  readonly excused: readonly ExcusedDifference[];
+  readonly baseline: Baseline | undefined;
+  readonly excused: readonly AppliedExcuse[];
   /** Set if nothing is left to judge. */
-  readonly excusedAs: Excuse['kind'] | undefined;
-  readonly noise: readonly string[] | undefined;
-  /** Why a violation of a check that usually fails is only a warning. */
-  readonly doubt: string | undefined;
+  readonly excusedAs: DifferenceExcuse['kind'] | undefined;
+  readonly doubt: Doubt | undefined;
+  /** Whether noise or a doubt makes it a warning, although its check usually fails. */
+  readonly isDoubtful: boolean;
   readonly isWarning: boolean;
+  readonly harm: Harm;
   readonly rank: FindingRank;
 }
 
@@ -29,22 +36,22 @@ export interface Verdict extends FindingIdentity {
 export async function judge(
   result: CheckResult,
   comparison: TrialComparator,
-  onExcused: (excused: ExcusedDifference) => void = () => {},
+  onVerdict: (verdict: Verdict) => void = () => {},
 ): Promise<Verdict | undefined> {
   const warnings: Verdict[] = [];
 
-  for await (const violation of Symbol.asyncIterator in result ? result : [result]) {
-    if (violation === undefined) continue;
+  for await (const outcome of Symbol.asyncIterator in result ? result : [result]) {
+    if (outcome === undefined) continue;
 
-    const verdict = verdictOn(violation, comparison);
-    for (const excused of verdict.excused) onExcused(excused);
+    const verdict = verdictOn(outcome.kind === 'provisional' ? outcome.violation : outcome, comparison);
+    onVerdict(verdict);
     if (verdict.isWarning) {
       if (verdict.excusedAs !== 'inherent') warnings.push(verdict);
       continue;
     }
-    if (violation.waitLonger === undefined) return verdict;
+    if (outcome.kind !== 'provisional') return verdict;
 
-    const later = await judge(violation.waitLonger(), comparison, onExcused);
+    const later = await judge(outcome.waitLonger(), comparison, onVerdict);
     if (later?.check !== verdict.check || later.isWarning) return later;
 
     // A failure that lasts is plainer without the wait. But the recovery may do harm of its own.
@@ -56,38 +63,41 @@ export async function judge(
 }
 
 /** Compares a trial with each allowed result, and looks for an excuse for each difference. */
-function compare(violation: CheckViolation, comparison: TrialComparator) {
-  const { found, allowed, separateRequests = [] } = violation;
-  const trial = { ...violation, comparison };
-  const applicable = excuses.filter((excuse) => excuse.holds?.(trial) ?? true);
+function compare(trial: JudgedTrial, applicable: readonly DifferenceExcuse[]) {
+  const { found, baselines, comparison } = trial;
   const own = comparison.changes(found, 'all');
-  const isSeparate = ({ kind, row }: ResultDifference): boolean =>
-    row.sign === '>' && separateRequests.some((each) => each === kind);
 
-  return allowed.map(([label, other]) => {
-    const all = differencesBetween(own, comparison.changes(other, 'all')).filter(
-      (each) => !isSeparate(each),
+  return listBaselines(baselines).map((baseline) => {
+    const all = differencesBetween(own, comparison.changes(baseline.trial, 'all')).filter(
+      (each) => !isJudgedSeparately(each, trial),
     );
     const harmful: ResultDifference[] = [];
-    const covered: { place: string; row: string; excuse: Excuse }[] = [];
+    const covered: AppliedExcuse[] = [];
     for (const difference of all) {
       const excuse = applicable.find(({ covers }) => covers(difference, trial));
       if (excuse === undefined) harmful.push(difference);
-      else covered.push({ place: placeOf(difference), row: summarizeRow(difference.row.cells), excuse });
+      else covered.push({ covered: difference, excuse });
     }
 
-    const isAboutRows = violation.disturbance !== undefined;
+    const isAboutRows = disturbanceOf(trial) !== 'outcome';
     const ofOutcome = isAboutRows ? undefined : applicable.find(({ coversOutcome }) => coversOutcome);
-    if (ofOutcome !== undefined) covered.push({ place: 'the outcome', row: '', excuse: ofOutcome });
+    if (ofOutcome !== undefined) covered.push({ covered: 'outcome', excuse: ofOutcome });
 
     const isExcused =
       harmful.length === 0 && covered.length > 0 && (isAboutRows || ofOutcome !== undefined);
-    return { label, all, harmful, covered, isExcused };
+    return { baseline, all, harmful, covered, isExcused };
   });
 }
 
 export function verdictOn(violation: CheckViolation, comparison: TrialComparator): Verdict {
-  const comparisons = compare(violation, comparison);
+  const trial = { ...violation, comparison };
+  const applicable = excuses.filter((excuse) => excuse.holds?.(trial) ?? true);
+  const doubt = applicable.find((excuse) => excuse.kind === 'doubt');
+
+  const comparisons = compare(
+    trial,
+    applicable.filter((excuse) => excuse.kind !== 'doubt'),
+  );
   const [leastHarmful] = comparisons.toSorted(
     (a, b) => countOfDifferences(a.harmful) - countOfDifferences(b.harmful),
   );
@@ -99,30 +109,31 @@ export function verdictOn(violation: CheckViolation, comparison: TrialComparator
 
   // A crash is compared with one run. Against two runs, the work that was rightly done once would count as
   // the difference, and accepting the finding would excuse its loss.
-  const chosen = violation.check === 'crash' && !isExcused ? comparisons[0] : nearest;
+  const withOneRun = comparisons.find(({ baseline }) => baseline.name === 'once');
+  const chosen = violation.check === 'crash' && !isExcused ? withOneRun : nearest;
   const { all = [], harmful = [], covered = [] } = chosen ?? {};
-  const differences = worstFirst(isExcused ? all : harmful, violation, comparison);
+  const differences = worstFirst(isExcused ? all : harmful, trial);
+  const harm = harmOf(trial, differences);
 
   const kinds = isExcused ? covered.map(({ excuse }) => excuse.kind) : [];
   const excusedAs = (['residue', 'inherent', 'noise'] as const).find((kind) => kinds.includes(kind));
-  const reasons = covered.map(({ place, excuse }) => `\`${place}\` may differ: ${excuse.evidence}`);
-  const noise = excusedAs === 'noise' ? [...new Set(reasons)].sort() : undefined;
-  const doubt = noise?.join('. ') ?? doubtAbout(violation, comparison);
 
-  const { subject, hosts } = violation;
+  const { subject } = violation;
+  const hosts = 'hosts' in violation ? violation.hosts : undefined;
   const named = excusedAs === 'residue' ? { check: excusedAs, subject } : violation;
   const places = named.check === 'error' ? [] : (hosts ?? differences.map(placeOf));
   return {
     ...findingIdentityOf(named, places, circumstanceOf(violation)),
     violation,
     differences,
-    baseline: chosen?.label,
-    excused: covered.map(({ place, row, excuse }) => ({ subject, place, row, evidence: excuse.evidence })),
+    baseline: chosen?.baseline,
+    excused: covered,
     excusedAs,
     doubt,
-    noise,
+    isDoubtful: excusedAs === 'noise' || doubt !== undefined,
     isWarning: isExcused || doubt !== undefined || isWarningLevelCheck(named.check),
-    rank: rankOf(violation, differences, comparison),
+    harm,
+    rank: rankOfHarm[harm.kind],
   };
 }
 

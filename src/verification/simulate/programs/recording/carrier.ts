@@ -62,6 +62,13 @@ export class ValueCarrier {
     return String(Number(counterpart)) === counterpart ? Number(counterpart) : counterpart;
   }
 
+  /** Replaces a word that is probably fixed, but only if a whole field of a response gave it. */
+  carryText(value: string, name: string): string {
+    const [best] = this.#links.linksOf(this.#index, name, value);
+    const isWholeField = best !== undefined && best.evidence !== 'none' && best.source.place === undefined;
+    return (isWholeField && this.#replayed(best)) || value;
+  }
+
   /** Returns undefined if the value did not come from a response. */
   counterpartOf(value: string, name: string): string | undefined {
     const links = this.#links.linksOf(this.#index, name, value);
@@ -76,7 +83,8 @@ export class ValueCarrier {
       return undefined;
     }
 
-    this.isEarly ||= this.#replies[best.source.index] === undefined;
+    // A constant, such as a status, must not keep the call from being tried at an earlier step.
+    this.isEarly ||= best.evidence !== 'text' && this.#replies[best.source.index] === undefined;
     if (best.evidence === 'names') this.#claimed.add(value);
 
     const usable = links.find((link) => link.evidence === best.evidence && this.#replayed(link));
@@ -87,6 +95,10 @@ export class ValueCarrier {
   }
 
   #carryParts(text: string, name: string): string {
+    const [, scheme, credential] = /^((?:Bearer|Token|JWT) )(.+)$/i.exec(text) ?? [];
+    const counterpart = credential && this.counterpartOf(credential, name);
+    if (counterpart) return scheme + counterpart;
+
     return text.replaceAll(embeddedValue, (part: string, start: number) => {
       if (part === text) return part;
       return this.counterpartOf(part, nameWithin(name, nameAfter(textBefore({ text, start })))) ?? part;

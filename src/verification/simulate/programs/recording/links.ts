@@ -12,9 +12,10 @@ export interface ValueLink {
   readonly source: RecordedResponseValue;
   /**
    * Why the request is thought to have taken the value from there: it is too distinctive for a coincidence,
-   * the two names agree, or both are merely names of ids. With `none`, the value is not carried.
+   * the two names agree, or both are merely names of ids. A `text` is any other whole string that the
+   * client had not sent before. It may be a constant. With `none`, the value is not carried.
    */
-  readonly evidence: 'value' | 'names' | 'ids' | 'none';
+  readonly evidence: 'value' | 'names' | 'ids' | 'text' | 'none';
   readonly score: number;
 }
 
@@ -34,6 +35,9 @@ export function nameAfter(before: string): string {
 
 const subjectWordsOf = (name: string): string[] =>
   splitIntoSingularWords(name).filter((word) => !nameIs(word, 'issued', 'envelope'));
+
+/** Where the body stands among the parts of a request, after the path and the query. */
+const bodyPosition = 2;
 
 /** Finds the responses that the values of recorded requests came from. */
 export class RecordedResponseValueIndex {
@@ -67,6 +71,12 @@ export class RecordedResponseValueIndex {
     return links;
   }
 
+  /** Whether the first request that had this text had it only in its body, and came before call `index`. */
+  wasSuppliedBefore(index: number, value: string): boolean {
+    const [first] = this.#uses.get(value) ?? [];
+    return first !== undefined && first.index < index && first.path[0] === bodyPosition;
+  }
+
   #findLinks(index: number, name: string, value: string): ValueLink[] {
     const occurrences = this.#occurrencesOf(value);
     const links = occurrences
@@ -76,7 +86,25 @@ export class RecordedResponseValueIndex {
 
     const isSettled = links[0]?.evidence === 'value' || links[0]?.evidence === 'names';
     const origin = isSettled ? undefined : originOfExpandedRelation(index, name, occurrences, this.#all);
-    return origin === undefined ? links : [{ source: origin, evidence: 'names', score: 0 }];
+    if (origin !== undefined) return [{ source: origin, evidence: 'names', score: 0 }];
+    if (links.some(({ evidence }) => evidence !== 'none')) return links;
+
+    const source = this.#originOfText(index, value);
+    return source === undefined ? links : [{ source, evidence: 'text', score: 0 }];
+  }
+
+  /** Returns the field of a response that gave this text before any request had it. */
+  #originOfText(index: number, value: string): RecordedResponseValue | undefined {
+    if (!Number.isNaN(Number(value))) return undefined;
+
+    const firstUse = Math.min(index, this.#uses.get(value)?.[0]?.index ?? index);
+    return this.#occurrencesOf(value).find(
+      (source) =>
+        source.index < firstUse &&
+        source.place === undefined &&
+        source.value === value &&
+        source.path.at(-1) !== '__typename',
+    );
   }
 
   #occurrencesOf(value: string): RecordedResponseValue[] {

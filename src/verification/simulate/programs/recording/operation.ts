@@ -5,6 +5,9 @@ import { cookieText, sendRequest } from '../request.ts';
 import type { ProtocolCall } from './exchange.ts';
 import type { RecordedRoute } from './route.ts';
 
+export const operationNameOf = (method: string, pattern: string, label: string | undefined): string =>
+  [method, pattern, label].filter(Boolean).join(' ');
+
 /** Returns the operation that sends one recorded call, changed only where a call's input differs from it. */
 export function recordedOperationOf(
   { request, label, isRead, interpret }: ProtocolCall,
@@ -39,7 +42,7 @@ export function recordedOperationOf(
   };
 
   return {
-    name: [method, pattern, label].filter(Boolean).join(' '),
+    name: operationNameOf(method, pattern, label),
     service,
     method: isRead ? 'GET' : method,
     send,

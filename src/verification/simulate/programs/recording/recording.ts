@@ -14,7 +14,7 @@ import { ValueCarrier } from './carrier.ts';
 import type { ProtocolCall, RecordedHttpExchange } from './exchange.ts';
 import { readHar } from './har.ts';
 import { RecordedResponseValueIndex } from './links.ts';
-import { recordedOperationOf } from './operation.ts';
+import { operationNameOf, recordedOperationOf } from './operation.ts';
 import { protocolCallsOf } from './protocols/calls.ts';
 import { type RecordedRoute, routeOf } from './route.ts';
 import { createRedactor } from './secrets.ts';
@@ -69,10 +69,14 @@ export class RecordedCallSource implements SimulatedCallSource {
 
   get renames(): SimulatedCallSource['renames'] {
     return this.#requests
-      .map(({ request, route, operation }) => ({
-        from: `${request.method} ${route.formerPattern}`,
-        to: operation.name,
-      }))
+      .flatMap(({ request: { method }, route, label, operation: { name: to } }) => [
+        { from: `${method} ${route.formerPatterns['0.4.0']}`, to, until: '0.4.0' as const },
+        {
+          from: operationNameOf(method, route.formerPatterns['0.6.0'], label),
+          to,
+          until: '0.6.0' as const,
+        },
+      ])
       .filter(({ from, to }) => from !== to);
   }
 
@@ -115,7 +119,7 @@ export class RecordedCallSource implements SimulatedCallSource {
 
     const input: Record<string, unknown> = {};
     for (const { kind, key, value, name } of route.segments) {
-      const carried = kind === 'fixed' ? value : carrier.carry(value, name);
+      const carried = kind === 'fixed' ? carrier.carryText(value, name) : carrier.carry(value, name);
       if (kind === 'id' || carried !== value) input[key] = carried;
     }
 

@@ -21,11 +21,14 @@ export interface RecordedRoute {
   readonly segments: readonly PathSegment[];
   /** Such as `/orders/:id`. */
   readonly pattern: string;
-  /** The pattern of version 0.4.0, which split no batch and found no id in a text. */
-  readonly formerPattern: string;
+  /** 0.4.0 split no batch and found no id in a text. 0.6.0 kept the segments that a request had supplied. */
+  readonly formerPatterns: Readonly<Record<'0.4.0' | '0.6.0', string>>;
 }
 
-type IdTest = (value: string, name: string) => boolean;
+type IdTest = (value: string, name: string, previous: string) => boolean;
+
+/** What follows these names a route, as in `/api/admin`, even if a user is called `admin`. */
+const mountPoint = /^(|api|v\d+)$/;
 
 /** Splits the path of call number `index` into a route and the ids in it. */
 export function routeOf(
@@ -34,23 +37,32 @@ export function routeOf(
   links: RecordedResponseValueIndex,
   redact: (text: string) => string,
 ): RecordedRoute {
-  const isPlainId: IdTest = (value, name) =>
+  const isPlainId = (value: string, name: string): boolean =>
     /^\d+$/.test(value) ||
     (looksRandom(value) && /\d/.test(value)) ||
-    links.linksOf(index, name, value).some(({ source }) => {
+    links.linksOf(index, name, value).some(({ source, evidence }) => {
+      if (evidence === 'text') return false;
+
       const isNamedAsId =
         source.path[0] === 'cookies' || nameEndsWith(fieldNamesInJsonPath(source).join(), 'issued');
       return source.place === undefined && (isNamedAsId || looksRandom(value));
     });
-  const isId: IdTest = (value, name) =>
+  const isIssuedId = (value: string, name: string): boolean =>
     isPlainId(value, name) ||
     (/\d/.test(value) && links.linksOf(index, name, value)[0]?.evidence === 'value');
+  const isId: IdTest = (value, name, previous) =>
+    isIssuedId(value, name) || (!mountPoint.test(previous) && links.wasSuppliedBefore(index, value));
+  const redactedPatternOf = (all: readonly PathSegment[]): string =>
+    patternOf(all.map((segment) => withoutSecret(segment, redact)));
 
   const segments = segmentsOf(call.request.path, isId, call.endsInName);
   return {
     segments,
-    pattern: patternOf(segments.map((segment) => withoutSecret(segment, redact))),
-    formerPattern: patternOf(segmentsOf(call.recordedPath, isPlainId)),
+    pattern: redactedPatternOf(segments),
+    formerPatterns: {
+      '0.4.0': patternOf(segmentsOf(call.recordedPath, isPlainId)),
+      '0.6.0': redactedPatternOf(segmentsOf(call.request.path, isIssuedId, call.endsInName)),
+    },
   };
 }
 
@@ -74,7 +86,7 @@ function segmentsOf(path: string, isId: IdTest, endsInName = false): PathSegment
     const segment = { text, value: unescapeUri(text), name: `${previous?.text ?? ''} id` };
     const isName = endsInName && position === texts.length - 1;
 
-    if (!isName && isId(segment.value, segment.name)) {
+    if (!isName && isId(segment.value, segment.name, previous?.text ?? '')) {
       idCount += 1;
       segments.push({ ...segment, kind: 'id', key: idCount === 1 ? 'id' : `id${idCount}` });
     } else {

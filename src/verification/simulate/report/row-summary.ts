@@ -1,4 +1,4 @@
-import { nameEndsWith } from '../../names.ts';
+import { nameEndsWith } from '../names.ts';
 
 const rowLengthMax = 160;
 const valueLengthMax = 120;
@@ -9,6 +9,7 @@ export const shortenValue = (value: string): string =>
 /** Identifiers and references tell which row is meant. The time of the trial is the same in every row. */
 function rankOf(cell: string): number {
   const [name = ''] = cell.split('=', 1);
+  if (cell.endsWith('=null') || cell.endsWith('=*')) return 3;
   if (nameEndsWith(name, 'identifier')) return 0;
   return cell.endsWith('=<now>') ? 2 : 1;
 }
@@ -25,4 +26,12 @@ export function summarizeRow(cells: readonly string[]): string {
     kept.push(cell);
   }
   return kept.join(' ');
+}
+
+/** Returns the first cell that tells which row is meant, or an empty text. */
+export function identifyRow(fields: ReadonlyMap<string, string>, exceptField: string): string {
+  const cells = [...fields]
+    .filter(([name]) => name !== exceptField)
+    .map(([name, value]) => `${name}=${value}`);
+  return shortenValue(cells.find((cell) => rankOf(cell) === 0) ?? '');
 }

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { describeFaultLocation } from './check.ts';
+import { describeFaultLocation } from './location.ts';
 
 const read = (more) => ({ label: 'after reading a', tables: ['a'], service: 'app', callCount: 1, ...more });
 
