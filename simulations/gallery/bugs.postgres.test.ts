@@ -1,6 +1,7 @@
 import { postgresUrl } from 'holdfast/database/testing/postgres';
 import { expect, it } from 'vitest';
 import releasedIds from './finding-ids-0.4.0.json' with { type: 'json' };
+import fullIds from './finding-ids-0.6.0.json' with { type: 'json' };
 import { buggyExampleApps, fuzzBuggyExampleApp, simulateBuggyExampleApp } from './gallery.ts';
 
 it.each(buggyExampleApps)(
@@ -17,7 +18,7 @@ it.each(buggyExampleApps)(
 );
 
 it.each(buggyExampleApps)(
-  'finds the bug of $name without its scenario, by the id that 0.4.0 gave it',
+  'finds the bug of $name without its scenario, by the ids that 0.4.0 and 0.6.0 gave it',
   async ({ name, check, needsPostgres }) => {
     const postgres = needsPostgres && postgresUrl;
     const { exploration } = await fuzzBuggyExampleApp(name, {
@@ -26,6 +27,9 @@ it.each(buggyExampleApps)(
       replay: releasedIds[name][0],
     }).catch((error) => error);
     expect(exploration.findings).toContainEqual(expect.objectContaining({ check, severity: 'failure' }));
+
+    const [{ shortId, differsIn }] = exploration.findings;
+    expect(fullIds[name]).toContain(`${shortId}:${differsIn.join('+')}`);
   },
   120_000,
 );

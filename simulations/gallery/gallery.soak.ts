@@ -1,6 +1,7 @@
 import { postgresUrl } from 'holdfast/database/testing/postgres';
 import { expect, inject, it } from 'vitest';
 import releasedIds from './finding-ids-0.4.0.json' with { type: 'json' };
+import fullIds from './finding-ids-0.6.0.json' with { type: 'json' };
 import { buggyExampleApps, fuzzBuggyExampleApp, simulateBuggyExampleApp } from './gallery.ts';
 
 const seeds = inject('isFull') ? 1_000 : 100;
@@ -35,4 +36,13 @@ it.each(buggyExampleApps)('passes $name with the accept list of 0.4.0', async ({
   expect(new Set(exploration.findings.flatMap(({ acceptedBy = [] }) => acceptedBy))).toEqual(
     new Set(releasedIds[name]),
   );
+});
+
+it.each(buggyExampleApps)('fails $name with exactly the ids of 0.6.0', async ({ name, needsPostgres }) => {
+  const postgres = needsPostgres && postgresUrl;
+  const { exploration } = await fuzzBuggyExampleApp(name, { isFixed: false, postgres }).catch(
+    (error) => error,
+  );
+  const failures = exploration.findings.filter(({ severity }) => severity === 'failure');
+  expect(new Set(failures.map(({ id }) => id))).toEqual(new Set(fullIds[name]));
 });

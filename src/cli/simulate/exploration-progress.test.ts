@@ -42,3 +42,10 @@ it('counts the trials of a shard that has ended, and stops with the last shard',
   progress.endShard(1);
   expect(linesOfNextPeriod()).toEqual([]);
 });
+
+it('doubles the interval, up to two minutes', () => {
+  progress.beginStart();
+  vi.advanceTimersByTime(400_000);
+  const seconds = lines.splice(0).map((line) => Number(/\d+/.exec(line)));
+  expect(seconds).toEqual([5, 10, 20, 40, 80, 160, 280, 400]);
+});

@@ -1,8 +1,10 @@
 import { limits } from '../limits.ts';
 
+const periodsBetweenLinesMax = 24;
+
 /**
- * Prints one line for all workers at a fixed interval. The command keeps that time, because a worker is
- * silent while it loads a large program or confirms a finding.
+ * Prints one line for all workers at growing intervals, so that a long run does not bury its findings. The
+ * command keeps that time, because a worker is silent while it loads a large program or confirms a finding.
  */
 export class ExplorationProgress {
   readonly #print: (line: string) => void;
@@ -39,7 +41,16 @@ export class ExplorationProgress {
 
   #repeat(describe: () => string): void {
     this.end();
-    this.#timer = setInterval(() => this.#print(describe()), limits.explorationProgressMs).unref();
+
+    let periodCount = 0;
+    let nextCount = 1;
+    this.#timer = setInterval(() => {
+      periodCount += 1;
+      if (periodCount < nextCount) return;
+
+      nextCount += Math.min(nextCount, periodsBetweenLinesMax);
+      this.#print(describe());
+    }, limits.explorationProgressMs).unref();
   }
 
   #describe(): string {

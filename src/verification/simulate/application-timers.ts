@@ -1,7 +1,8 @@
 import type { VirtualProcess, VirtualTimeout } from '../virtual-node/index.ts';
 import { limits } from './limits.ts';
 import { packageNameOf } from './programs/package-sites.ts';
-import { applicationLineOf, timerCallFrames } from './sites.ts';
+import { applicationLineOf, applicationSiteOf, timerCallFrames } from './sites.ts';
+import { WorkSleeps } from './work-sleeps.ts';
 
 /** A place in an application or in one of its packages that sets an interval, or a timeout without a call. */
 export interface ApplicationTimer {
@@ -32,6 +33,9 @@ const locationOf = (frame: string): string => frame.slice(frame.lastIndexOf('/')
 export class ApplicationTimers {
   catalog: ApplicationTimerCatalog = new Map();
   hasBeenCalled = false;
+  /** The timer that the explorer has last fired in the present trial. */
+  fired: ApplicationTimer | undefined;
+  readonly sleeps = new WorkSleeps();
   readonly #serviceOf: (process: VirtualProcess) => string;
   readonly #timeouts = new Map<ApplicationTimer, VirtualTimeout[]>();
   readonly #byCallback = new WeakMap<object, ApplicationTimer>();
@@ -79,17 +83,32 @@ export class ApplicationTimers {
 
     const known = timeout.isRepeating ? undefined : this.#byCallback.get(callback);
     const timer = known ?? this.#timerOnStack(timeout);
+
+    // Work that also runs at the start has set its sleeps before the first call, so they passed for timers.
+    const isInOtherRun =
+      this.fired !== undefined && this.fired !== timer && !isSlowTimer({ periodMs: delayMs });
+    const isSleep = (timer === undefined || isInOtherRun) && this.#watchSleep(timeout);
     if (timer === undefined) return;
 
     const pending = this.#timeouts.get(timer)?.filter((each) => each.isPending()) ?? [];
     this.#timeouts.set(timer, [...pending, timeout]);
     this.#byCallback.set(callback, timer);
     timeout.postponementMs = () => {
-      if (!timer.isStanding || timer.isInert) return 0;
+      if (isSleep || !timer.isStanding || timer.isInert) return 0;
 
       const isHeldBack = this.#waitCount === 0 && (this.arePaused || isSlowTimer({ periodMs: delayMs }));
       return isHeldBack ? delayMs : this.#takeTurn(timer, timeout);
     };
+  }
+
+  /** Returns whether the timeout is a sleep of the application's background work. */
+  #watchSleep(timeout: VirtualTimeout): boolean {
+    if (timeout.isRepeating || !this.sleeps.isBetweenSteps(timeout.process)) return false;
+
+    const [frame = '', caller = ''] = timerCallFrames();
+    const site = applicationSiteOf(frame) ?? applicationSiteOf(caller);
+    if (site !== undefined) this.sleeps.add(timeout, site);
+    return site !== undefined;
   }
 
   /**
@@ -100,6 +119,10 @@ export class ApplicationTimers {
     const { nowMs } = process.universe.scheduler;
     const turn = this.#turns.get(timer);
     if (turn !== undefined && turn.endMs > nowMs) return turn.process === process ? 0 : turn.endMs - nowMs;
+
+    const isAsleepElsewhere =
+      turn !== undefined && turn.process !== process && this.sleeps.willResume(turn.process);
+    if (isAsleepElsewhere) return limits.timerTurnMsMax;
 
     const instanceCount = new Set(this.#timeouts.get(timer)?.map((each) => each.process)).size;
     const turnMs = Math.min(limits.timerTurnMsMax, delayMs / Math.max(2, instanceCount));

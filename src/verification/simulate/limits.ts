@@ -39,6 +39,8 @@ export const limits = {
   timerMsMin: 50,
   /** After a timer has expired in one instance, it waits for this long in the others. */
   timerTurnMsMax: 800,
+  /** Background work goes from a statement to a sleep, or from a sleep to a statement, within this time. */
+  stepGapMs: 100,
   /** How long a generated call waits for the first item of a stream. */
   streamWaitMs: 200,
   /** The part of a time budget that exploration may use. */

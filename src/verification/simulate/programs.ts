@@ -1,6 +1,11 @@
 import type { Api } from '../../application/api/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
-import { type ProcessEnvironment, type VirtualProcess, virtualEpochMs } from '../virtual-node/index.ts';
+import {
+  type ProcessEnvironment,
+  type ServiceFiles,
+  type VirtualProcess,
+  virtualEpochMs,
+} from '../virtual-node/index.ts';
 import type { HttpOperationWithSchema, SimulatedCallSource } from './calls/call.ts';
 import type { SimulatedDiscovery } from './directory.ts';
 import type { DatabaseSchemaSource } from './programs/migration/schema.ts';
@@ -67,6 +72,7 @@ export async function startSimulatedPrograms(
   programs: readonly SimulatedProgram[],
   directory: SimulatedDiscovery,
   nativeCode: NativeCodePolicy,
+  files: ServiceFiles,
 ): Promise<void> {
   const mainFiles = programs.flatMap(({ standalone }) => standalone?.mainFile ?? []);
   const findSite = programSiteFinder(mainFiles);
@@ -75,7 +81,7 @@ export async function startSimulatedPrograms(
 
   for (const { port } of programs) world.universe.network.reserve({ host: 'localhost', port });
   const startOne = (program: SimulatedProgram): Promise<void> =>
-    new Promise((ready) => start(world, program, directory, ready));
+    new Promise((ready) => start(world, program, directory, files, ready));
 
   const registries = programs.filter(({ service }) => service === infrastructureProcesses.registry);
   await Promise.all(registries.map(startOne));
@@ -96,6 +102,7 @@ function start(
   world: SimulationRunContext,
   program: SimulatedProgram,
   directory: SimulatedDiscovery,
+  files: ServiceFiles,
   onFirstReady: (() => void) | undefined,
 ): void {
   const { instance: name, env, args } = program;
@@ -135,13 +142,15 @@ function start(
     env: { ...env },
     args,
     workingFolder: program.workingFolder,
+    files,
     onOutput,
     onMessage,
     onExit,
   });
 
   if (program.service !== infrastructureProcesses.registry) world.fallible.add(process);
-  const restart = (): void => start(world, world.replacements.get(name) ?? program, directory, undefined);
+  const restart = (): void =>
+    start(world, world.replacements.get(name) ?? program, directory, files, undefined);
   process.onCrash.add(() => world.restartLater(name, restart));
   process.after(0, () => void program.main(directory));
 }

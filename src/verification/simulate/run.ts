@@ -1,4 +1,5 @@
 import { mkdirSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import type { ServiceDefinition } from '../../application/service/index.ts';
 import {
   describeError,
@@ -9,6 +10,7 @@ import {
 } from '../../foundation/std/index.ts';
 import {
   currentVirtualProcess,
+  type ServiceFiles,
   SimulationEscapeError,
   throwSimulationEscape,
   type VirtualCluster,
@@ -65,6 +67,7 @@ export class SimulationRun {
   readonly plan: SimulationPlan;
   readonly outcomes = new CallOutcomeCounter();
   readonly databases: SimulatedDatabases;
+  readonly serviceFiles: ServiceFiles;
   readonly client: VirtualProcess;
   /** The mocks of external APIs, by origin. */
   readonly externals = new Map<string, SimulatedExternalApi>();
@@ -92,7 +95,11 @@ export class SimulationRun {
     world.universe.epochMs = startTimeOf(plan);
     this.databases = new SimulatedDatabases(world);
     this.jobs = new JobSequencer(world);
-    this.client = world.universe.spawn({ name: 'client', env: { ...process.env } });
+
+    const { dataFolder } = plan;
+    this.serviceFiles = { dataFolder, scratchFolder: join(dataFolder, '.scratch'), isOnlyForReads: false };
+    const files = { ...this.serviceFiles, isOnlyForReads: true };
+    this.client = world.universe.spawn({ name: 'client', env: { ...process.env }, files });
     runs.set(world.universe, this);
   }
 
@@ -272,7 +279,7 @@ export class SimulationRun {
       world,
       programs.map(({ service }) => service),
     );
-    await startSimulatedPrograms(world, programs, directory, this.#servers.nativeCode);
+    await startSimulatedPrograms(world, programs, directory, this.#servers.nativeCode, this.serviceFiles);
     await databases.openDirectly(served.databases);
 
     const skip = (byMs: number): void => {

@@ -2,7 +2,7 @@ import { execSync, spawn } from 'node:child_process';
 import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
+import { cp } from 'node:fs/promises';
 import http2 from 'node:http2';
 import { connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
@@ -109,7 +109,7 @@ it('finds a repeated effect with duplicates as the only kind of fault', async ()
 it.each([
   ['connected to api.example.com:443', () => fetch('https://api.example.com/').catch(() => {})],
   ['used HTTP/2 over TLS', () => http2.connect('https://api.example.com')],
-  ['used the real file system', () => writeFile(join(reportFolder, 'written'), '')],
+  ['used the real file system', () => cp(import.meta.filename, join(reportFolder, 'copy'))],
   ['used the real network', () => createSocket('udp4').send('x', 9, '127.0.0.1')],
   ['started a process', () => spawn('true')],
   ['started a process', () => execSync('true')],

@@ -6,7 +6,7 @@ import type { VirtualProcess } from './process.ts';
 export const holdfastSourceFolderUrl = new URL('../../', import.meta.url).href;
 
 const socket = ['used the real network', 'use TCP, with a stand-in in `externals`'] as const;
-const file = ['used the real file system', 'keep data in the database'] as const;
+const file = ['used the real file system', 'use readFile, writeFile or copyFile in a service'] as const;
 const program = ['started a process', 'replace it with a service or a stand-in in `externals`'] as const;
 
 /**

@@ -22,6 +22,7 @@ export {
   currentVirtualProcess,
   type ProcessEnvironment,
   runInVirtualThread,
+  type ServiceFiles,
   VirtualProcess,
 } from './process.ts';
 export type { VirtualTimeScheduler } from './scheduler.ts';

@@ -26,7 +26,18 @@ export interface ProgramSandbox {
   lacksCommand(words: readonly string[]): boolean;
 }
 
+/** The files of Holdfast services, which share them as on one machine. */
+export interface ServiceFiles {
+  /** Whatever a service writes through `node:fs` goes here. */
+  readonly scratchFolder: string;
+  /** A temporary folder, in which native code such as SQLite keeps real files. */
+  readonly dataFolder: string;
+  /** Set for the scenario, which sees what the services have written, and itself writes real files. */
+  readonly isOnlyForReads: boolean;
+}
+
 export interface ProcessOptions {
+  readonly files?: ServiceFiles | undefined;
   readonly machine?: ProgramSandbox | undefined;
   /** What `process.cwd()` returns if the process has no `ProgramSandbox`. The default is the real folder. */
   readonly workingFolder?: string | undefined;

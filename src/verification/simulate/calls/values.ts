@@ -20,14 +20,19 @@ export function parseIfJson(text: string): unknown {
   }
 }
 
-/** Like `parseIfJson`, but an integer that a number cannot hold becomes the string of its digits. */
+/** A reviver for `JSON.parse`. An integer that a number cannot hold becomes the string of its digits. */
+export const keepBigIntegers = (
+  _: string,
+  value: unknown,
+  { source = '' }: { source?: string } = {},
+): unknown => (/^-?\d+$/.test(source) && !Number.isSafeInteger(value) ? source : value);
+
+/** Like `parseIfJson`, but it rounds no integer. */
 export function parseJsonExactly(text: string): unknown {
   const parsed = parseIfJson(text);
   if (typeof parsed === 'string' || !/\d{16}/.test(text)) return parsed;
 
-  return JSON.parse(text, (_, value, { source = '' }: { source?: string } = {}) =>
-    /^-?\d+$/.test(source) && !Number.isSafeInteger(value) ? source : value,
-  );
+  return JSON.parse(text, keepBigIntegers);
 }
 
 /** Returns all scalars in a value, including those in JSON texts, which columns often hold. */

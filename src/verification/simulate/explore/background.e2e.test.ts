@@ -64,7 +64,7 @@ it('fails a retry that leaves a duplicate at a provider, and names its job', asy
   const replay = 'duplicate-effect:issues.report';
   const { message } = await explore(issuesFixture(), { replay, faults: ['external'] });
   expect(message).toMatch(
-    /^forge.example.com carried out `POST \/issues` twice .* in the job work of issues/,
+    /1\. Wrong data: forge.example.com carried out `POST \/issues` twice .* in the job work of issues/,
   );
   expect(message).toContain('stopped early, because it had a finding to report');
 });

@@ -16,7 +16,7 @@ import {
   tablesAtFaultPoints,
 } from './candidate.ts';
 import { limits } from './limits.ts';
-import type { VisitedFaultPoint } from './observation.ts';
+import type { TrialObservation, VisitedFaultPoint } from './observation.ts';
 
 /** What an exploration has tried, and what it has learned about the operations. */
 export class ExplorationCoverage {
@@ -116,6 +116,8 @@ export class ExplorationCoverage {
         'Check the rest with an invariant.',
       );
 
+    this.noteSleeps(call, alone);
+
     this.#tables.set(name, new Set([...this.tablesOf(name), ...tablesAtFaultPoints(alone.points)]));
     const inJobs = tablesAtFaultPoints(backgroundPointsOf(alone));
     this.#jobTables.set(name, new Set([...this.jobTablesOf(name), ...inJobs]));
@@ -124,6 +126,16 @@ export class ExplorationCoverage {
     if (alone.unfinished.length > 0 || onlyWaited)
       this.slowCounts.set(name, (this.slowCounts.get(name) ?? 0) + 1);
     for (const reply of isTimer || call.variation ? [] : alone.replies) this.noteReply(call, reply);
+  }
+
+  /** Records the background work of an undisturbed trial that slept for longer than the trial could wait. */
+  noteSleeps({ operation }: SimulatedCall, { asleepAt }: TrialObservation): void {
+    for (const site of asleepAt)
+      this.noteUntested(
+        operation.name,
+        `Background work was still waiting at ${site} when a trial ended, so its later steps were not tested.`,
+        'Shorten that wait in the simulation, or clear the timeout if nothing waits for it.',
+      );
   }
 
   noteReply({ operation: { name } }: SimulatedCall, reply: CallReply): void {

@@ -80,7 +80,7 @@ it('finds a job that cannot run twice, and shows its row', async () => {
   const replay = 'background:job-pack-of-parcels';
   const failure = await explore(parcelsFixture(false), { replay, faults: ['crash'] });
   expect(idsOf(failure)).toEqual([replay]);
-  expect(failure.message).toMatch(/! stuck in parcels.holdfast_jobs: {"name":"pack".*"payload":/);
+  expect(failure.message).toMatch(/Differs: stuck in parcels.holdfast_jobs: {"name":"pack".*"payload":/);
 });
 
 it('lets a token expire, and finds the race of two refreshes', async () => {
@@ -154,10 +154,10 @@ it('explains a crash with its line, its rows and the fewest calls, and replays i
   const failure = await explore(ticketsFixture(false));
   const [finding] = failure.exploration.findings;
   expect(finding.title).toMatch(
-    /^`tickets.close` crashed after a commit to `tickets` \(applications.ts:\d+\)/,
+    /^`tickets.close` crashed after a commit to `tickets` \(src\/.*\/applications.ts:\d+\)/,
   );
   expect(finding.history).toEqual([expect.stringMatching(/^tickets.open\(\) → ok/)]);
-  expect(failure.message).toMatch(/Allowed \(running it once\):.*! \+ tickets.audit/s);
+  expect(failure.message).toMatch(/`audit` lacks a row that it has after running it once/);
   expect(readFileSync(failure.page, 'utf8')).toMatch(
     /commits to tickets.*during #1 POST \/tickets\/\w{4}…\/close/,
   );
@@ -214,7 +214,9 @@ it('crashes a scenario with an invariant at each point, but only when asked', as
     settleMs: 0,
   };
   const { message } = await explore(ticketsFixture(false), { ...scenario, explore: true });
-  expect(message).toMatch(/^tickets-\d crashes after a commit to tickets .*: The invariant returned false/);
+  expect(message).toMatch(
+    /1\. tickets-\d crashes after a commit to tickets .*: The invariant returned false/,
+  );
   expect(await explore(ticketsFixture(true), { ...scenario, seeds: 1 })).not.toHaveProperty('exploration');
 });
 

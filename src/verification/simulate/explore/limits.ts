@@ -109,6 +109,8 @@ export const limits = {
   timerSamples: 3,
   /** How long a timer that the explorer has fired runs before the next one. */
   timerTurnMs: 200,
+  /** How long such a timer may run if it sleeps between its steps. */
+  timerRunMsMax: 30_000,
   /** How many timeouts in a row are followed to a scheduler's next run, and how long each must be. */
   rearmingsMax: 40,
   dividedWaitMsMin: 3_600_000,

@@ -63,6 +63,8 @@ export interface TrialObservation {
   /** The values in the tables before the trial: texts as they are, and others as `<column>=<value>`. */
   readonly oldValues: ReadonlySet<string>;
   readonly unfinished: readonly UnfinishedWork[];
+  /** The lines at which background work was still asleep when the trial ended. */
+  readonly asleepAt: readonly string[];
   readonly stuckRows: RowsByTable;
   /**
    * The names of the background work that is due much later. A job appears once for each time that it was

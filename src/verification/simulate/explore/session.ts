@@ -175,6 +175,7 @@ export class ExplorationSession {
       intended: trial.intended,
       struck: trial.struck,
       unfinished: trial.unfinished,
+      asleepAt: run.applicationTimers.sleeps.abandon(),
       stuckRows: trial.unfinished.length > 0 ? await run.stuckRows() : {},
       oldValues: this.#oldValues,
       story: [...run.world.story],
@@ -198,7 +199,9 @@ export class ExplorationSession {
     this.#restorers = [];
     for (const store of this.run.stores) this.#restorers.push(await store.checkpoint());
 
-    const folders = this.run.plan.programs.flatMap(({ standalone }) => standalone?.scratchFolder ?? []);
+    const folders = this.run.plan.programs.map(
+      ({ standalone }) => standalone?.scratchFolder ?? run.serviceFiles.scratchFolder,
+    );
     for (const restore of [...new Set(folders)].map(checkpointScratchFiles)) {
       this.#restorers.push(async () => {
         restore();
@@ -226,6 +229,7 @@ export class ExplorationSession {
     await script(trial);
     const replies = await Promise.all(trial.replies);
     run.world.onPoint = undefined;
+    run.applicationTimers.fired = undefined;
     if (trial.needsRestart) this.#origin = undefined;
 
     const outside = [...run.externals].flatMap(([origin, server]) =>

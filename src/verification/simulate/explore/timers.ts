@@ -72,7 +72,7 @@ export async function expireTimer(
 
 /** Runs a timeout's callback, which sees a clock that is `aheadMs` ahead. Says whether it sent anything. */
 async function expire(
-  { world, client }: SimulationRun,
+  { world, client, applicationTimers: { sleeps } }: SimulationRun,
   timeout: VirtualTimeout,
   aheadMs = 0,
 ): Promise<boolean> {
@@ -80,11 +80,13 @@ async function expire(
   const startMs = world.nowMs;
 
   process.clockErrorMs += aheadMs;
+  sleeps.noteStep(process);
   timeout.expire();
   await client.sleep(1);
   process.clockErrorMs -= aheadMs;
 
-  await client.sleep(limits.timerTurnMs);
+  do await client.sleep(limits.timerTurnMs);
+  while (sleeps.willResume(process) && world.nowMs - startMs < limits.timerRunMsMax);
   return process.lastSentMs >= startMs;
 }
 
@@ -94,6 +96,7 @@ export function pseudoCallToRunTimer(timer: ApplicationTimer, instance = 0): Sim
   const call = pseudoCall(name, false, async (run) => {
     const text = `${timer.name} expires in instance ${instance + 1}`;
     run.world.tell({ type: 'note', from: run.client.name, text });
+    run.applicationTimers.fired = timer;
     await Promise.all([expireTimer(run, timer, instance), run.client.sleep(limits.stallMs)]);
   });
   return { ...call, operation: { ...call.operation, timer } };

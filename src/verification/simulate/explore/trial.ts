@@ -174,7 +174,8 @@ export class ExplorationTrial {
 
       this.#isIdle = this.unfinished.length === 0 && world.restarting.size === 0 && !this.#holding;
       const isQuiet = world.nowMs - this.#activeMs >= quietMs - 1;
-      if ((this.#isIdle && isQuiet) || world.nowMs >= endMs) break;
+      const isAsleep = !this.#settings.timing.isHurried && this.run.applicationTimers.sleeps.willResume();
+      if ((this.#isIdle && isQuiet && !isAsleep) || world.nowMs >= endMs) break;
     }
     this.#isIdle = false;
   }
@@ -230,6 +231,12 @@ export class ExplorationTrial {
     const passed = { ...point, ...moment, service, label, visit, job };
     (point.isUncommitted ? this.uncommitted : this.points).push(passed);
 
+    // A job of Holdfast shows in its table for as long as it runs.
+    const { sleeps } = this.run.applicationTimers;
+    const isBackgroundStep =
+      job === undefined && (moment.isAfterResponse || !isCallInFlight) && !touchesOnlyPlatformTables(point);
+    if (isBackgroundStep) sleeps.noteStep(process);
+
     const { at, disturb } = this.#planned ?? {};
     const isPlanned = at?.label === label && at.service === service && at.visit === visit;
     if (!isPlanned) return this.run.jobs.gateAt(point);
@@ -240,6 +247,7 @@ export class ExplorationTrial {
     client.run(() => {
       this.#holding = disturb?.(process, passed)?.then(() => {
         this.#holding = undefined;
+        if (isBackgroundStep) sleeps.noteStep(process);
         this.#activeMs = world.nowMs;
       });
     });

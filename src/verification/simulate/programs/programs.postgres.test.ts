@@ -203,7 +203,9 @@ it('finds a race in a recorded program that checks the origin, and refuses with 
   const options = { programs, env, postgres, seeds: 0, faults: [], reportFolder: cwd };
   const { message } = await simulate(options).catch((error) => error);
   expect(message).toMatch(/Warning: .* responded with 500.*\n +Logged: app-\d: Error: The name is taken/);
-  expect(message).toMatch(/1 finding:\n +1\. `names` has a row more.*\n +race:POST-.names-names:names$/);
+  expect(message).toMatch(
+    /1 finding:\n\n 1\. .*`names` has a row more.*\n +Id: +race:POST-.names-names:names\n/,
+  );
 }, 60_000);
 
 it('runs none of a program after the simulation has ended', async () => {

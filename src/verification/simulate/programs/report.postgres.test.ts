@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it, vi } from 'vitest';
 import { postgresUrl } from '../../../storage/database/testing/postgres/index.ts';
+import { describeExplorationCoverage } from '../report/exploration.ts';
 import { filesOfProgram } from './testing/disguise.ts';
 import { exploreProgram } from './testing/explore.ts';
 import { temporaryProject } from './testing/project.ts';
@@ -40,13 +41,16 @@ it('writes the findings to an accept list, the worst first, and then fails only 
     'race:POST-/votes-polls:polls.data',
     'error:POST-/topics:racing-itself',
   ]);
+  expect(entries.map(([, { harm }]) => harm)).toEqual(['lost-write', 'wrong-response']);
 
   const { message } = await exploreProgram(poll, {
     faults: [],
     accept: Object.fromEntries(entries.slice(1)),
   });
   expect(message).toMatch(/3 operations: 2 raced and 0 interrupted.* 1 ran only undisturbed/);
-  expect(message).toContain('1 finding:\n  1. `polls.data.votes` is 41; in any serial order it is 42');
+  expect(message).toContain(
+    '1 finding:\n\n 1. Lost write: `polls.data.votes` is 41; in any serial order it is 42',
+  );
 });
 
 it('fails a transaction that waits for its own pool, but not for another pool', async () => {
@@ -115,4 +119,43 @@ it('only warns of the order that a refused call has cancelled', async () => {
   );
   const { exploration } = await exploreProgram(program, { faults: [] });
   expect(exploration.findings).toMatchObject([{ check: 'residue', severity: 'warning' }]);
+});
+
+it('goes on past an accepted leftover to a worse harm under the same id', async () => {
+  // The second check catches only a call that was overtaken before it.
+  const program = {
+    schema:
+      'CREATE TABLE carts (open boolean); INSERT INTO carts VALUES (true); CREATE TABLE orders (cents int)',
+    requests: [['POST /checkout']],
+    routes: `route('POST /checkout', async () => {
+      if (!(await query('SELECT FROM carts WHERE open')).length) return 409;
+      await query('INSERT INTO orders VALUES (500)');
+      if (!(await query('SELECT FROM carts WHERE open')).length) return 409;
+      await query('UPDATE carts SET open = false');
+    });`,
+  };
+  const id = 'race:POST-/checkout-carts:orders';
+  const accepting = (entry) => exploreProgram(program, { faults: [], accept: { [id]: entry } });
+
+  const { message } = await accepting({ reason: 'Harmless.', harm: 'leftover-row' });
+  expect(message).toContain(`${id} is accepted as leftover-row, but is now double-success.`);
+
+  const { result, exploration } = await accepting('Harmless.');
+  expect(result).toBe('passed');
+  expect(describeExplorationCoverage(exploration).join()).toMatch(
+    /accepts any harm.*"harm": "double-success"/,
+  );
+});
+
+it('sees a lost update in the last digit of a big integer', async () => {
+  const program = {
+    schema: 'CREATE TABLE meters (n bigint); INSERT INTO meters VALUES (4000000000000000000)',
+    requests: [['POST /tick']],
+    routes: `route('POST /tick', async () => {
+      const [{ n }] = await query('TABLE meters');
+      await query('UPDATE meters SET n = $1', BigInt(n) + 1n);
+    });`,
+  };
+  const { failures } = await exploreProgram(program, { faults: [] });
+  expect(failures[0].harm).toMatch(/4000000000000000001.*4000000000000000002/);
 });

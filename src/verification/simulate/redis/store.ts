@@ -1,3 +1,4 @@
+import { keepBigIntegers } from '../calls/values.ts';
 import type {
   BackgroundWorkInspector,
   RowsByTable,
@@ -128,7 +129,7 @@ function rowsOf(key: string, type: string, content: RedisValue): TableRow[] {
 function decode(value: RedisValue): unknown {
   const text = Buffer.from(String(value), 'latin1').toString();
   try {
-    return JSON.parse(text);
+    return JSON.parse(text, keepBigIntegers);
   } catch {
     return text;
   }

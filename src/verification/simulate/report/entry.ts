@@ -53,7 +53,7 @@ function describeCode({ code }: Finding): string[] {
 
   const { table, read, writes } = code;
   return [
-    ...(read === undefined ? [] : [`\`${table}\` is read at ${read}`]),
+    ...(read === undefined ? [] : [`\`${read.table}\` is read at ${read.site}`]),
     ...(writes.length === 0 ? [] : [`\`${table}\` is written at ${writes.join(' and at ')}`]),
   ];
 }

@@ -61,7 +61,7 @@ export function violationEvidenceOf(
       ...describeFurtherDifferences(verdict, comparison),
       ...describeStuckRows(found),
     ].map(shown),
-    code: harmedRow && tableCodeOf(found, bareTableName(harmedRow.table)),
+    code: harmedRow && tableCodeOf(violation, bareTableName(harmedRow.table)),
     hasSecondInsert: hasSecondInsert(violation),
     rank,
     needsFault:

@@ -87,8 +87,8 @@ export const excuseKeyOf = ({ subject, place, evidence }: ExcusedDifference): st
 /** The lines of the application that use the table in which a harm shows. */
 export interface TableCode {
   readonly table: string;
-  /** The last read before the disturbance, unless the title names it. */
-  readonly read: string | undefined;
+  /** The read that the write relies on, unless the title names it. */
+  readonly read: { readonly table: string; readonly site: string } | undefined;
   readonly writes: readonly string[];
 }
 

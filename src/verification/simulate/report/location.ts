@@ -1,5 +1,8 @@
+import { hasTwoWinners } from '../explore/judgement/race-outcomes.ts';
 import type { TrialObservation, VisitedFaultPoint } from '../explore/observation.ts';
 import { pointsAroundFault } from '../explore/observation.ts';
+import type { CheckViolation } from '../explore/violation.ts';
+import { bareTableName } from '../points.ts';
 import type { TableCode } from './finding.ts';
 
 const writeSitesMax = 2;
@@ -28,20 +31,38 @@ function describeSite(struck: VisitedFaultPoint, points: readonly VisitedFaultPo
   return lastSite === undefined ? '' : ` (later than ${lastSite})`;
 }
 
-/** Finds the lines at which the disturbed work of a trial has read and written a table. */
-export function tableCodeOf(found: TrialObservation, table: string): TableCode {
-  const sitesOf = (points: readonly VisitedFaultPoint[]): string[] =>
-    points
-      .filter(({ tables, isDuringHold }) => tables.includes(table) && !isDuringHold)
-      .flatMap(({ site }) => site ?? []);
+/** If both calls have won, returns the changed table that the loser of a serial order reads last. */
+function guardTableOf(violation: CheckViolation): string | undefined {
+  if (violation.kind !== 'raced-calls' || !hasTwoWinners(violation)) return undefined;
 
-  const { earlier } = pointsAroundFault(found);
-  const read = sitesOf(earlier.filter(({ kind }) => kind === 'read')).at(-1);
-  const isInTitle = found.struck?.kind === 'read' && found.struck.tables.includes(table);
+  const { otherAlone, otherFirst } = violation.race.serial;
+  const changed = Object.keys({ ...otherAlone.added, ...otherAlone.removed }).map(bareTableName);
+  const reads = otherFirst.points.filter(({ kind, callCount }) => kind === 'read' && callCount === 2);
+  return reads.flatMap(({ tables }) => tables).findLast((table) => changed.includes(table));
+}
+
+const sitesUsing = (table: string, points: readonly VisitedFaultPoint[]): string[] =>
+  points
+    .filter(({ tables, isDuringHold }) => tables.includes(table) && !isDuringHold)
+    .flatMap(({ site }) => site ?? []);
+
+/** Finds the lines at which the disturbed work has written a table, and has read what it relied on. */
+export function tableCodeOf(violation: CheckViolation, table: string): TableCode {
+  const { found } = violation;
+
+  const readTable = guardTableOf(violation) ?? table;
+  const reads = pointsAroundFault(found).earlier.filter(
+    ({ kind, isRelease }) => kind === 'read' && !isRelease,
+  );
+  const [site] = violation.check === 'race' ? sitesUsing(readTable, reads) : [];
+  const read = site === undefined ? undefined : { table: readTable, site };
 
   // The commit of a transaction has one line for all its statements.
-  const statements = sitesOf(found.uncommitted);
-  const writes =
-    statements.length > 0 ? statements : sitesOf(found.points.filter(({ kind }) => kind === 'commit'));
-  return { table, read: isInTitle ? undefined : read, writes: [...new Set(writes)].slice(-writeSitesMax) };
+  const statements = sitesUsing(table, found.uncommitted);
+  const commits = sitesUsing(
+    table,
+    found.points.filter(({ kind }) => kind === 'commit'),
+  );
+  const writes = statements.length > 0 ? statements : commits;
+  return { table, read, writes: [...new Set(writes)].slice(0, writeSitesMax) };
 }

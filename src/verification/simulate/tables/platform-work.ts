@@ -152,7 +152,7 @@ const workThat = (subject: string, predicate: string): UnfinishedWork => ({
   description: `The ${subject} ${predicate}.`,
 });
 
-function unfinishedWorkOf(entry: Entry, all: readonly Entry[]): UnfinishedWork | undefined {
+export function unfinishedWorkOf(entry: Entry, all: readonly Entry[]): UnfinishedWork | undefined {
   const { service, name, state, detail } = entry;
   switch (entry.kind) {
     case 'job':

@@ -5,11 +5,11 @@ import { callbackify } from 'node:util';
 import type { AnyFunction, MonkeyPatchSet } from '../patch.ts';
 import { runInVirtualThread, type VirtualProcess } from '../process.ts';
 
-/** Lets a program use `glob` and `opendir`, as loaders of routes and entities do. */
+/** Lets a program or a service use `glob` and `opendir`, as loaders of routes and entities do. */
 export function patchDirectoryListings(patches: MonkeyPatchSet): void {
   const replace = (target: object, name: string, make: (process: VirtualProcess) => AnyFunction): void =>
     patches.replace(target, name, (process, original) =>
-      process.options.machine ? make(process) : original,
+      (process.options.machine ?? process.options.files) ? make(process) : original,
     );
 
   replace(fs, 'globSync', () => glob);

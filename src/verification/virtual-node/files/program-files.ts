@@ -1,10 +1,11 @@
 import { EventEmitter } from 'node:events';
 import fs from 'node:fs';
-import { resolve } from 'node:path';
+import { resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { must } from '../../../foundation/std/index.ts';
 import { throwSimulationEscape } from '../escapes.ts';
 import type { AnyFunction, MonkeyPatchSet } from '../patch.ts';
-import { type ProgramSandbox, runInVirtualThread, type VirtualProcess } from '../process.ts';
+import { runInVirtualThread, type VirtualProcess } from '../process.ts';
 import { createFileHandle } from './file-handle.ts';
 import { FileSystemOverlay } from './overlay.ts';
 
@@ -26,19 +27,24 @@ const functions: readonly (readonly [uses: readonly Use[], names: string])[] = [
  * file.
  */
 const refused = ['cp', 'symlink', 'mkdtempDisposable'];
+const readingFunctions = ['access', 'exists', 'lstat', 'readdir', 'readFile', 'stat'];
 const returnsPath = ['mkdir', 'mkdtemp', 'realpath'];
 const passesBufferBack = ['read', 'readv', 'write', 'writev'];
 
 const openFiles = new WeakMap<VirtualProcess, Set<number>>();
 
 /**
- * Lets a program read the real files, and sends what it writes to its scratch folder. An asynchronous call
- * is carried out at once, and its result is delivered as a scheduled event.
+ * Lets a program or a service read the real files, and sends what it writes to its scratch folder. An
+ * asynchronous call is carried out at once, and its result is delivered as a scheduled event.
  */
 export function patchFsWithOverlay(patches: MonkeyPatchSet): void {
   const replace = (target: object, name: string, make: (process: VirtualProcess) => AnyFunction): void =>
-    patches.replace(target, name, (process, original) =>
-      process.options.machine ? make(process) : original,
+    patches.replace(
+      target,
+      name,
+      (process, original) =>
+        (...args) =>
+          (usesOverlay(process, name, args) ? make(process) : original)(...args),
     );
 
   for (const [uses, names] of functions) {
@@ -69,6 +75,7 @@ export function patchFsWithOverlay(patches: MonkeyPatchSet): void {
     }
   }
 
+  replace(fs, 'openAsBlob', () => async (path, options) => new Blob([fs.readFileSync(path)], options));
   for (const realpath of [fs.realpath, fs.realpathSync]) replace(realpath, 'native', () => realpath);
   for (const name of refused) {
     const refuse = (process: VirtualProcess) => () =>
@@ -82,13 +89,30 @@ export function patchFsWithOverlay(patches: MonkeyPatchSet): void {
   for (const name of ['watch', 'watchFile']) replace(fs, name, () => idleWatcher);
 }
 
+function usesOverlay(
+  { options: { machine, files } }: VirtualProcess,
+  name: string,
+  [first]: unknown[],
+): boolean {
+  if (machine !== undefined) return true;
+  if (files === undefined) return false;
+
+  const baseName = name.replace(/Sync$/, '');
+  if (files.isOnlyForReads) return readingFunctions.includes(baseName);
+
+  // `patchFsAsReadOnly` handles the standard streams. Services have always had the real `cpSync` and the like.
+  return first !== 1 && first !== 2 && !refused.includes(baseName);
+}
+
 function carryOut(process: VirtualProcess, name: string, uses: readonly Use[], args: unknown[]): unknown {
   const real: AnyFunction = Reflect.get(fs, `${name}Sync`);
   const [first, second] = args;
   const isOutput = (first === 1 || first === 2) && name !== 'fstat';
   if (isOutput) return writeOutput(process, second);
 
-  const { workingFolder, scratchFolder } = process.options.machine as ProgramSandbox;
+  const { machine, files } = process.options;
+  const { scratchFolder } = must(machine ?? files, 'a scratch folder');
+  const workingFolder = machine?.workingFolder ?? process.options.workingFolder ?? '.';
   const overlay = new FileSystemOverlay(scratchFolder);
   const paths = uses.map((_, index) => absolutePath(workingFolder, args[index]));
   const [path] = paths;
@@ -103,6 +127,10 @@ function carryOut(process: VirtualProcess, name: string, uses: readonly Use[], a
   // The file descriptor may have been closed at the end of the run, and since been reused for another file.
   if (typeof first === 'number' && process.universe.isOver) return 0;
   const result = real(...mapped);
+
+  // Native code does not see the scratch folder, and may keep its files in the new folder.
+  if (name === 'mkdir' && files !== undefined && path?.startsWith(files.dataFolder + sep))
+    fs.mkdirSync(path, { recursive: true });
 
   if (uses[0] === 'remove' && path !== undefined) overlay.markRemoved(path);
   if (name === 'open') descriptorsOf(process).add(result);

@@ -99,6 +99,7 @@ async function study(
   const again = await state
     .with({ ...state.mode, isCareful: !isRead && alone.replies.every(isSuccessReply) })
     .serial(...(isRead ? [call, call] : [call]));
+  coverage.noteSleeps(call, again);
   if (isRead && readCountOf(again, 2) < readCountOf(alone, 1)) coverage.cachedReads.add(name);
 
   const usedBy = (observation: TrialObservation): number =>

@@ -1,6 +1,7 @@
 import { truncateSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { currentOperationName, renamedAcceptedIds } from '../../calls/former-ids.ts';
 import { limits } from '../limits.ts';
 import { harDocumentOf, harEntry } from '../testing/har.ts';
 import { temporaryProject } from '../testing/project.ts';
@@ -135,4 +136,62 @@ it('refuses an oversized file', () => {
   const file = saved('');
   truncateSync(file, limits.fileBytesMax + 1);
   expect(() => new RecordedCallSource(file, 'app')).toThrow('is larger than 64 MiB');
+});
+
+it.each(['brave-otter', 'two words', 'a@b.test', 'küche/ö+=', '!$%'])(
+  'carries the value %s of a response',
+  async (phrase) => {
+    const inPath = encodeURIComponent(phrase);
+    const recording = read(
+      harDocumentOf(
+        harEntry('POST /rooms', { reply: { phrase } }),
+        harEntry(`POST /${inPath}/join?with=${inPath}`, {
+          body: { answer: phrase },
+          headers: { Authorization: `Bearer ${phrase}` },
+        }),
+      ),
+    );
+
+    const { input, caller } = await after(recording, { body: { phrase: 'new one' } });
+    expect(input).toEqual({ segment1: 'new one', query: { with: 'new one' }, body: { answer: 'new one' } });
+    expect(caller.headers.authorization).toBe('Bearer new one');
+  },
+);
+
+it('does not carry a word that the client had sent before a response echoed it', async () => {
+  const painting = harEntry('POST /paint', { body: { colour: 'red' }, reply: { colour: 'red' } });
+  const { input } = await after(read(harDocumentOf(painting, painting)), { body: { colour: 'blue' } });
+  expect(input.body).toEqual({ colour: 'red' });
+});
+
+const flagNamed = (name) =>
+  read(
+    harDocumentOf(
+      harEntry('POST /login', { body: { user: 'admin' } }),
+      harEntry('POST /api/admin/flags', { body: { name, kind: 'flags' } }),
+      harEntry(`POST /api/admin/flags/${name}/on`),
+    ),
+  );
+
+it.each(['dark', 'new-menu', '42'])(
+  'takes the supplied segment %s for a parameter, and no other',
+  (name) => {
+    expect(flagNamed(name).operations.at(-1).name).toBe('POST /api/admin/flags/:id/on');
+  },
+);
+
+it('still knows the ids and the name in which 0.6.0 had a supplied segment', () => {
+  const { renames } = flagNamed('dark');
+  const ids = [
+    'race:POST-/api/admin/flags/dark/on-flags:flags.on',
+    'error:POST-/login:racing-POST-api-admin-flags-dark-on',
+  ];
+
+  expect([...renamedAcceptedIds(ids, renames).keys()]).toEqual([
+    'race:POST-/api/admin/flags/-id/on-flags:flags.on',
+    'error:POST-/login:racing-POST-api-admin-flags-id-on',
+  ]);
+  expect(currentOperationName('POST /api/admin/flags/dark/on', renames)).toBe(
+    'POST /api/admin/flags/:id/on',
+  );
 });
