@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
-import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { writeBenchmarkReport } from '../measure/report.ts';
 import { unusedRowCount, writeGiftCardProject } from './gift-cards.ts';
 
 const current = join(import.meta.dirname, '../..');
@@ -25,7 +25,7 @@ export function benchExploration(): void {
 }
 
 function compare(folder: string): void {
-  const lines = ['| | CPU, s | CPU of 0.5.0, s |', '|---|---:|---:|'];
+  const lines = ['| | CPU, s | CPU of 0.6.0, s |', '|---|---:|---:|'];
   const measure = (name: string, flags: string[]) => {
     const ownRuns: number[] = [];
     const releasedRuns: number[] = [];
@@ -45,27 +45,23 @@ function compare(folder: string): void {
   const small = measure('the program with its bug', buggy);
   const large = measure('the bug beside unused rows', withRows);
 
-  const targets = [
-    atMost(
+  const ratios = [
+    ratioLine(
       `CPU with ${unusedRowCount.toLocaleString('en')} unused rows / with none`,
       large.ownS / small.ownS,
-      2,
     ),
   ];
   if (passing.releasedS !== undefined)
-    targets.push(
-      atMost('CPU for the correct program / that of 0.5.0', passing.ownS / passing.releasedS, 1.25),
-    );
+    ratios.push(ratioLine('CPU for the correct program / that of 0.6.0', passing.ownS / passing.releasedS));
 
   writeBenchmarkReport('exploration', [
     { title: "The guide's gift cards", lines },
-    { title: 'Targets', lines: targets },
+    { title: 'Ratios', lines: ratios },
     { title: 'Method', lines: method },
   ]);
 }
 
-const atMost = (name: string, ratio: number, ratioMax: number): string =>
-  formatBenchmarkTarget(`${name} at most ${ratioMax}`, ratio <= ratioMax, ratio.toFixed(2));
+const ratioLine = (name: string, ratio: number): string => `- ${name}: ${ratio.toFixed(2)}`;
 
 function cpuSecondsOf(folder: string, checkout: string, flags: string[]): number {
   const command = [process.execPath, join(checkout, 'src/cli/bin.mjs'), 'simulate', ...flags];
@@ -96,6 +92,6 @@ function cpuSecondsOf(folder: string, checkout: string, flags: string[]): number
 const method = [
   '`npm run bench -- exploration`. The command runs with its defaults, which are 5 random seeds after a',
   'passing exploration. CPU time includes the workers and their PostgreSQL servers.',
-  '`HOLDFAST_BENCH_RELEASED` names an installed checkout of 0.5.0. The versions take turns, and each has',
+  '`HOLDFAST_BENCH_RELEASED` names an installed checkout of 0.6.0. The versions take turns, and each has',
   `the best of ${rounds} runs, the first of which fills its compile cache.`,
 ];

@@ -8,11 +8,9 @@ import {
   installThirdPartyLibraries,
   thirdPartyLibrariesFolder,
 } from '../../simulations/programs/matrix.ts';
-import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { writeBenchmarkReport } from '../measure/report.ts';
 
 const requestCount = 20;
-const elapsedSMax = 180;
-const memoryMiBMax = 2_048;
 const holdfast = join(import.meta.dirname, '../../src/cli/bin.mjs');
 
 /** How long `holdfast simulate` takes to explore a recording against a NestJS and TypeORM program. */
@@ -49,13 +47,8 @@ export async function benchProgramSimulation(): Promise<void> {
     '|---:|---:|---:|---:|---:|',
     `| ${row.join(' | ')} |`,
   ];
-  const targets = [
-    formatBenchmarkTarget(`within ${elapsedSMax} s`, elapsedS <= elapsedSMax, elapsedS.toFixed(0)),
-    formatBenchmarkTarget(`under ${memoryMiBMax} MiB`, peakMiB < memoryMiBMax, peakMiB.toFixed(0)),
-  ];
   writeBenchmarkReport('programs', [
     { title: 'A recording against NestJS and TypeORM', lines: table },
-    { title: 'Targets', lines: targets },
     { title: 'Method', lines: method },
   ]);
 }

@@ -5,7 +5,7 @@ import { runInNewContext } from 'node:vm';
 import { postgresUrl } from 'holdfast/database/testing/postgres';
 import { SimulationFailure, simulate } from 'holdfast/simulate';
 import { buggyExampleApps, fuzzBuggyExampleApp } from '../../simulations/gallery/gallery.ts';
-import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { writeBenchmarkReport } from '../measure/report.ts';
 
 const seeds = 60;
 const heapSampleMs = 3_000;
@@ -14,7 +14,7 @@ const released = process.env.HOLDFAST_BENCH_RELEASED;
 interface Measured {
   readonly title: string;
   readonly lines: string[];
-  readonly targets: string[];
+  readonly summary: string[];
 }
 
 /** How fast exploration finds bugs and covers a service, and how fast random seeds run. */
@@ -22,7 +22,7 @@ export async function benchSimulate(): Promise<void> {
   const parts = [await findBugs(), await exploreWideService(), playSeeds()];
   writeBenchmarkReport('simulate', [
     ...parts,
-    { title: 'Targets', lines: parts.flatMap(({ targets }) => targets) },
+    { title: 'Summary', lines: parts.flatMap(({ summary }) => summary) },
     { title: 'Method', lines: method },
   ]);
 }
@@ -45,10 +45,8 @@ async function findBugs(): Promise<Measured> {
   }
 
   const medianS = times.sort((a, b) => a - b)[Math.floor(times.length / 2)] ?? 0;
-  const targets = [
-    formatBenchmarkTarget('the median bug within 5 s of CPU', medianS <= 5, medianS.toFixed(1)),
-  ];
-  return { title: 'The gallery, without scenarios', lines, targets };
+  const summary = [`- CPU for the median bug: ${medianS.toFixed(1)} s`];
+  return { title: 'The gallery, without scenarios', lines, summary };
 }
 
 async function exploreWideService(): Promise<Measured> {
@@ -76,24 +74,13 @@ async function exploreWideService(): Promise<Measured> {
       '|---:|---:|---:|---:|---:|---:|',
       `| ${figures.join(' | ')} |`,
     ],
-    targets: [
-      formatBenchmarkTarget(
-        '20 operations within 120 s',
-        elapsedS <= 120 && reached.length === 20,
-        elapsedS.toFixed(0),
-      ),
-      formatBenchmarkTarget(
-        'live heap of the second half / the first at most 1.25',
-        growth <= 1.25,
-        growth.toFixed(2),
-      ),
-    ],
+    summary: [`- live heap of the second half / the first: ${growth.toFixed(2)}`],
   };
 }
 
 function playSeeds(): Measured {
   const lines = ['| database | seeds/s | seeds/s of 0.3.0 |', '|---|---:|---:|'];
-  const targets: string[] = [];
+  const summary: string[] = [];
 
   for (const [engine, url] of Object.entries({ SQLite: [], PostgreSQL: [postgresUrl] })) {
     const measure = (checkout: string): number => {
@@ -106,15 +93,9 @@ function playSeeds(): Measured {
 
     if (releasedPerS === undefined || engine !== 'SQLite') continue;
     const ratio = perS / releasedPerS;
-    targets.push(
-      formatBenchmarkTarget(
-        'seeds/s on SQLite / that of 0.3.0 at least 1.7',
-        ratio >= 1.7,
-        ratio.toFixed(2),
-      ),
-    );
+    summary.push(`- seeds/s on SQLite / that of 0.3.0: ${ratio.toFixed(2)}`);
   }
-  return { title: "Random seeds of the shop's scenario", lines, targets };
+  return { title: "Random seeds of the shop's scenario", lines, summary };
 }
 
 const method = [

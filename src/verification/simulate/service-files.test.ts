@@ -32,7 +32,7 @@ function letterWriter() {
   return { letter, options: { services: [service], workload, faults: [], reportFolder: folder } };
 }
 
-it('shows the files of a service to the invariant, and keeps them from the disk and the next seed', async () => {
+it('shows the files of a service to the invariant, but not to the disk or the next seed', async () => {
   const { letter, options } = letterWriter();
   await simulate({
     ...options,

@@ -109,7 +109,7 @@ it('finds a repeated effect with duplicates as the only kind of fault', async ()
 it.each([
   ['connected to api.example.com:443', () => fetch('https://api.example.com/').catch(() => {})],
   ['used HTTP/2 over TLS', () => http2.connect('https://api.example.com')],
-  ['used the real file system', () => cp(import.meta.filename, join(reportFolder, 'copy'))],
+  ['used fs.cp', () => cp(import.meta.filename, join(reportFolder, 'copy'))],
   ['used the real network', () => createSocket('udp4').send('x', 9, '127.0.0.1')],
   ['started a process', () => spawn('true')],
   ['started a process', () => execSync('true')],

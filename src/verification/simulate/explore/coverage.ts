@@ -133,7 +133,7 @@ export class ExplorationCoverage {
     for (const site of asleepAt)
       this.noteUntested(
         operation.name,
-        `Background work was still waiting at ${site} when a trial ended, so its later steps were not tested.`,
+        `Background work was still waiting at ${site} when a trial ended, so the rest was not tested.`,
         'Shorten that wait in the simulation, or clear the timeout if nothing waits for it.',
       );
   }

@@ -200,7 +200,7 @@ export class ExplorationSession {
     for (const store of this.run.stores) this.#restorers.push(await store.checkpoint());
 
     const folders = this.run.plan.programs.map(
-      ({ standalone }) => standalone?.scratchFolder ?? run.serviceFiles.scratchFolder,
+      ({ standalone }) => standalone?.scratchFolder ?? this.run.serviceFiles.scratchFolder,
     );
     for (const restore of [...new Set(folders)].map(checkpointScratchFiles)) {
       this.#restorers.push(async () => {

@@ -139,6 +139,7 @@ it('goes on past an accepted leftover to a worse harm under the same id', async 
 
   const { message } = await accepting({ reason: 'Harmless.', harm: 'leftover-row' });
   expect(message).toContain(`${id} is accepted as leftover-row, but is now double-success.`);
+  expect(message).not.toContain('was not found');
 
   const { result, exploration } = await accepting('Harmless.');
   expect(result).toBe('passed');

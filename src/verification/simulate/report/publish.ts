@@ -16,7 +16,7 @@ import {
   isWarningLevelCheck,
   type RawExplorationResult,
 } from './finding.ts';
-import { findingIdentityOf, isIdAbout, isReplayOf } from './identity.ts';
+import { findingIdentityOf, isIdAbout, isReplayOf, matchingIdsOf } from './identity.ts';
 import { renderFindingHtml, writeHtmlReport } from './page.ts';
 import { compareFindings } from './ranking.ts';
 import { remedyFor, type SqlSystem } from './remedy.ts';
@@ -93,7 +93,12 @@ export function writeExplorationReports(raw: RawExplorationResult, publishing: P
     );
   }
 
-  const used = new Set(findings.flatMap(({ acceptedBy = [] }) => acceptedBy));
+  // An entry whose harm was exceeded has been found too.
+  const met = findings.flatMap((each) => matchingIdsOf(Object.keys(accept), each, publishing.operations));
+  const used = new Set([
+    ...met.map((id) => publishing.renamedIds.get(id) ?? id),
+    ...findings.flatMap(({ acceptedBy = [] }) => acceptedBy),
+  ]);
   const unused =
     raw.isComplete && (until ?? only) === undefined
       ? Object.keys(accept).filter((id) => !used.has(id) && !publishing.renamedIds.has(id))

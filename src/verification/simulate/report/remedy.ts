@@ -13,11 +13,10 @@ const protectedRead: Readonly<Record<SqlSystem, string>> = {
 function raceRemedyFor({ harmKind, hasSecondInsert }: FindingEvidence, system: SqlSystem): string {
   if (harmKind === 'orphaned-row')
     return 'Declare a foreign key, so that the database refuses a row whose parent is gone.';
-  if (harmKind === 'lost-write')
-    return `${protectedRead[system]}, or write only what the call changes, and ${conditionalWrite}.`;
 
   const sentences = [`${protectedRead[system]}, or ${conditionalWrite}.`];
-  if (hasSecondInsert) sentences.push('A unique constraint also stops a second insert.');
+  if (harmKind === 'lost-write') sentences.push('Write only the columns that the call changes.');
+  else if (hasSecondInsert) sentences.push('A unique constraint also stops a second insert.');
   else if (system === 'postgresql')
     sentences.push('A rule over several rows needs one common lock, or a serializable transaction.');
   return sentences.join(' ');

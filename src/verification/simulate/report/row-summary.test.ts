@@ -7,8 +7,15 @@ it('shows a short row as it is', () => {
 
 it('shows the identifiers of a wide row first, and cuts it only between cells', () => {
   const texts = Array.from({ length: 20 }, (_, index) => `text${index}="some words"`);
-  const summary = summarizeRow(['createdAt=<now>', ...texts, 'id=*', 'orderId=null']);
-  expect(summary).toBe(`id=* orderId=null ${texts.slice(0, 7).join(' ')} …`);
+  const summary = summarizeRow([
+    'createdAt=<now>',
+    ...texts,
+    'userId=null',
+    'uuid=*',
+    'id=7',
+    'orderId=1234',
+  ]);
+  expect(summary).toBe(`id=7 orderId=1234 ${texts.slice(0, 7).join(' ')} …`);
 });
 
 it('shortens a long value, so that the cells after it still fit', () => {

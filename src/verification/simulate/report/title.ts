@@ -37,7 +37,8 @@ function describeInterference({ interference, found, calls }: ComparedTrial): st
       const { held, meanwhile, stallMs } = interference;
       const duration = stallMs > 0 ? `for ${stallMs / 1_000} s ` : '';
       const location = describeFaultLocation(found, typeof held !== 'string');
-      return `${meanwhile.map(nameOf).join(' and ')} ran while ${nameOf(held)} was held ${duration}${location}`;
+      const others = meanwhile.map(nameOf).join(' and ');
+      return `${others} ran while ${nameOf(held)} was held ${duration}${location}`;
     }
     case 'fault': {
       const { call, fault } = interference;

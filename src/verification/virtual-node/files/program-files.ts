@@ -100,8 +100,10 @@ function usesOverlay(
   const baseName = name.replace(/Sync$/, '');
   if (files.isOnlyForReads) return readingFunctions.includes(baseName);
 
-  // `patchFsAsReadOnly` handles the standard streams. Services have always had the real `cpSync` and the like.
-  return first !== 1 && first !== 2 && !refused.includes(baseName);
+  // Services of earlier releases may rely on the real `cpSync` and `symlinkSync`.
+  const staysReal = name !== baseName && refused.includes(baseName);
+  const isStandardStream = first === 1 || first === 2;
+  return !staysReal && !isStandardStream;
 }
 
 function carryOut(process: VirtualProcess, name: string, uses: readonly Use[], args: unknown[]): unknown {

@@ -45,6 +45,7 @@ it.each([
     crashOf(listDeleted, { removed: { ...listDeleted.removed, cards: card } }),
   ],
   [1, 'Both calls succeeded, where one must be refused: `orders` has a row more', raceOf(order, refused)],
+  [1, 'Lost write: `jars.cents` is 0', raceOf({}, cents(50), { heldAlone: cents(50), otherAlone: {} })],
   [2, 'Wrong data: `orders` has a row more', raceOf(order)],
   [2, 'Wrong data: `jars.cents` is 100; after running it once it is 50', crashOf(cents(100), cents(50))],
   [2, 'Work left undone: `orders` lacks a row', crashOf({}, order)],

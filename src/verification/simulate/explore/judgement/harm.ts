@@ -42,10 +42,15 @@ function isLostWrite(difference: ResultDifference, judged: JudgedTrial): boolean
       .rows(trial)
       .filter((each) => each.table === row.table && each.sign === sign)
       .map(({ fields }) => fields.get(field) ?? 'empty');
+  const isOverwrittenBy = (loser: TrialObservation, winner: TrialObservation): boolean => {
+    const before = valuesIn(loser, '-');
+    const isUpdated = before.length > 0 && String(before) !== String(valuesIn(loser, '+'));
+    return isUpdated && [...before, ...valuesIn(winner, '+')].includes(difference.found);
+  };
+
+  // The other call writes last if it had to wait for a lock of the held one.
   const { heldAlone, otherAlone } = race.serial;
-  const before = valuesIn(otherAlone, '-');
-  const isUpdatedByOther = before.length > 0 && String(before) !== String(valuesIn(otherAlone, '+'));
-  return isUpdatedByOther && [...before, ...valuesIn(heldAlone, '+')].includes(difference.found);
+  return isOverwrittenBy(otherAlone, heldAlone) || isOverwrittenBy(heldAlone, otherAlone);
 }
 
 /** Puts the worst difference first. A second payment says more than the history entry that comes with it. */
@@ -129,6 +134,12 @@ function harmWithoutDifference(judged: JudgedTrial): Harm {
   if (judged.kind === 'work-ignored-call') return harm('lost-write');
   if (check === 'crash' || check === 'background') return harm('undone-work');
   if (check === 'ownership') return harm('wrong-data');
-  if (check !== 'error' || changes.length === 0) return harm('wrong-response');
+
+  // The changes may all be those of the calls before the one that failed.
+  const hasLastCallWritten = found.points.some(
+    ({ kind, phase, callCount }) =>
+      kind !== 'read' && phase === 'after' && callCount === found.calls.length,
+  );
+  if (check !== 'error' || changes.length === 0 || !hasLastCallWritten) return harm('wrong-response');
   return harm(changes.every(({ sign }) => sign === '+') ? 'leftover-row' : 'wrong-data');
 }

@@ -150,7 +150,7 @@ it('tells GraphQL operations and their refusals apart, and keeps their former id
   ]);
   expect(recording.operations[0].method).toBe('GET');
 
-  const renamed = renamedAcceptedIds({ 'race:POST-/api-cards': 'Known.' }, recording.renames);
+  const renamed = renamedAcceptedIds(['race:POST-/api-cards'], recording.renames);
   expect(renamed.get('race:POST-/api-pay-cards')).toBe('race:POST-/api-cards');
 });
 
