@@ -184,6 +184,16 @@ export class FindingCollector {
     );
   }
 
+  /** Whether a violation does more harm than an accepted finding, and so must fail or take its place. */
+  #outweighs(verdict: Verdict, accepted: FindingEvidence): boolean {
+    const { accept, operations } = this.#policy;
+    if (verdict.isWarning || verdict.rank >= (accepted.rank ?? usualRank)) return false;
+
+    // An entry without a harm covers the same differences at any other point, however bad they are there.
+    const exceedsEntry = !this.#isAccepted({ ...accepted, rank: verdict.rank });
+    return exceedsEntry || acceptingEntriesOf(accept, verdict, operations).length > 0;
+  }
+
   /** Returns the confirmed finding that leaves nothing to report about a violation. */
   #covering(verdict: Verdict): FindingEvidence | undefined {
     const { accept, until } = this.#policy;
@@ -207,8 +217,7 @@ export class FindingCollector {
       if (each.shortId !== verdict.shortId && isAskedFor) return false;
       if (isWarningLevelCheck(each.check)) return true;
 
-      const isWorse = !verdict.isWarning && verdict.rank < (each.rank ?? usualRank);
-      if (isWorse && this.#isAccepted(each)) return false;
+      if (this.#isAccepted(each) && this.#outweighs(verdict, each)) return false;
 
       // A server error that happens undisturbed may be tolerated. One that a race causes is not.
       if (each.check === 'error' && !this.#isAccepted(each))
