@@ -38,6 +38,8 @@ COPY --from=pages /app/node_modules/nodemailer node_modules/nodemailer
 COPY --from=pages /app/node_modules/@duckdb node_modules/@duckdb
 COPY --from=pages /app/node_modules/detect-libc node_modules/detect-libc
 COPY deploy/elk deploy/elk
+# The console's front page links to the manual.
+COPY docs docs
 COPY --from=pages /app/src src
 COPY --from=pages /app/systems systems
 COPY holdfast.config.ts ./

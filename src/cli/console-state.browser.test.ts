@@ -16,6 +16,7 @@ beforeAll(async () => {
   page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
   page.setDefaultTimeout(testWaitTimeoutMs);
   await page.goto(/See it all: (\S+)/.exec(up.out)?.[1] ?? '');
+  await page.getByRole('link', { name: 'Console' }).click();
   await page.getByRole('link', { name: 'State' }).click();
 }, startTimeoutMs);
 

@@ -36,7 +36,7 @@ beforeAll(async () => {
   page.on('console', (message) => {
     if (message.type() === 'error') complaints.push(message.text());
   });
-  address = /See it all: (\S+)/.exec(up.out)?.[1] ?? '';
+  address = /See it all: (\S+)/.exec(up.out)?.[1].replace('/start', '/') ?? '';
   await page.goto(address);
 }, startTimeoutMs);
 

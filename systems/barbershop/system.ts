@@ -151,5 +151,6 @@ export default defineSystem({
   },
   scenario: () => import('./scenario.ts'),
   demo,
+  showcase: new URL('./experiment/showcase.ts', import.meta.url),
   try: ['http://{gateway}/barbershop in a browser: talk to a barber'],
 });

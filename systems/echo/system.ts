@@ -16,5 +16,6 @@ export default defineSystem({
   ],
   commands: [echoCallCommand, echoDelayCommand],
   drill: { clients: () => import('./load/drill.ts') },
+  showcase: new URL('./experiment/showcase.ts', import.meta.url),
   try: ['curl "{echo-b}/call-echo?msg=hello"', 'curl "{gateway}/echo-b/call-echo?msg=hi"'],
 });

@@ -18,6 +18,7 @@ export default defineSystem({
   routes: [{ prefix: '/kvs-service', service: 'kvs' }],
   commands: [putCommand, getCommand, deleteCommand, clusterViewCommand, causalTokenCommand],
   drill: { clients: () => import('./load/drill.ts'), stores: ['kvs'] },
+  showcase: new URL('./experiment/showcase.ts', import.meta.url),
   try: [
     'npx holdfast kvs put greeting \'"hello"\'',
     'npx holdfast kvs get greeting --replica 3',

@@ -34,6 +34,7 @@ export default defineSystem({
       return leaderOf(instancesOf('toystore-order'));
     },
   },
+  showcase: new URL('./experiment/showcase.ts', import.meta.url),
   try: [
     'npx holdfast toystore toys',
     'npx holdfast toystore buy Tux 2',

@@ -12,6 +12,9 @@ const compressed = /\.(html|js|css|svg|json)$/;
 const brotli = promisify(zlib.brotliCompress);
 const gzip = promisify(zlib.gzip);
 
+// A subfolder with its own `index.html` is a further page, which shares the assets.
+const documents = fs.globSync(['index.html', '*/index.html'], { cwd: root, exclude: ['dist/**'] });
+
 await build({
   root,
   base,
@@ -19,6 +22,7 @@ await build({
   logLevel: 'error',
   build: {
     outDir,
+    rolldownOptions: { input: documents.map((name) => path.resolve(root, name)) },
     emptyOutDir: true,
     reportCompressedSize: false,
     // The gateway's content security policy allows only the page's own files, so nothing is inlined.

@@ -12,7 +12,7 @@ import { say, Trouble } from './trouble.mjs';
 export async function install() {
   const startMs = Date.now();
   const why = fs.existsSync(places.modules) ? 'package-lock.json has changed' : 'first time only';
-  say(`Installing what Holdfast needs (${why}): about half a minute, 400 MB ...`);
+  say(`Installing what Holdfast needs (${why}): about a minute, and 750 MB on disk ...`);
   const stamp = expectedStamp();
   prepareStaging();
   await fillStaging();

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { limits } from './limits.mjs';
 import { isWindows, nodeCommand } from './places.mjs';
 import { lockedPackages } from './state.mjs';
-import { Trouble } from './trouble.mjs';
+import { say, Trouble } from './trouble.mjs';
 
 /** Fails early for a Node that is too old, or for a platform without a pinned Node. */
 export function checkMachine() {
@@ -14,6 +14,13 @@ export function checkMachine() {
       `This is Node ${version}; Node ${limits.nodeMajorMin} or newer is needed: get it from nodejs.org.`,
     );
   }
+  if (isWindows) {
+    say(
+      'Holdfast runs on Linux and macOS. On Windows, use WSL (untested): run "wsl --install", then clone ' +
+        'and start Holdfast inside it. Without WSL the set-up goes on, but drills and tests may fail.',
+    );
+  }
+
   const platforms = pinnedNodes().map((entry) => `${[entry.os].flat()[0]} ${[entry.cpu].flat()[0]}`);
   const here = `${process.platform} ${process.arch}`;
   if (!platforms.includes(here)) {

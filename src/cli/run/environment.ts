@@ -1,7 +1,7 @@
 import { hostname, networkInterfaces } from 'node:os';
 import { parseEnvironment, plaintextWarning } from '../../application/service/index.ts';
 import { authorityOf, HoldfastError, keyHeader } from '../../foundation/std/index.ts';
-import { consoleTokenOf } from '../../operations/control/index.ts';
+import { consoleTokenOf, frontPageVariables } from '../../operations/control/index.ts';
 import {
   fillVariables,
   gatewayText,
@@ -59,6 +59,7 @@ export function deployedProcessEnvVariables(
     HOLDFAST_VARIABLES: Object.keys(own).join() || undefined,
     ...(role === 'gateway' && { HOLDFAST_ROUTES: gatewayText(withTrustedPeers(topology.gateway, given)) }),
     ...(role === 'console' && key && { CONSOLE_TOKEN: consoleTokenOf(key) }),
+    ...frontPageVariables(spec, topology),
     ...own,
     ...given,
     ...(topology.network?.trustedNetwork && { HOLDFAST_TRUSTED_NETWORK: 'true' }),

@@ -1,5 +1,6 @@
 import type { ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
+import { frontPageVariables } from '../../operations/control/index.ts';
 import { identityOf, type LaunchSettings, type ProcessSpec } from '../../operations/topology/index.ts';
 import type { ProcessFleet } from './driver/fleet.ts';
 import { launchProcess } from './driver/launch.ts';
@@ -44,6 +45,7 @@ export async function prepareDevelopmentMode(
         inspection?.extrasFor(spec) ?? {},
         routes?.extrasFor(spec) ?? {},
         { variables: identities.get(spec.service) ?? {} },
+        { variables: frontPageVariables(spec, { ...topology, processes: specs }, dataFolder) },
       ]);
       inspection?.launched(spec, child);
       return child;

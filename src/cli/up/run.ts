@@ -11,7 +11,7 @@ import {
   type ShutdownResponse,
 } from '../../operations/control/index.ts';
 import { databaseEnginesFolder } from '../../operations/engines/index.ts';
-import type { ProcessSpec } from '../../operations/topology/index.ts';
+import type { ProcessSpec, ShowcaseContext } from '../../operations/topology/index.ts';
 import { type LaunchSettings, telemetryVariables } from '../../operations/topology/index.ts';
 import { listSystemDrills } from '../drill/plan.ts';
 import { commandError, exitCodes } from '../invocation.ts';
@@ -24,7 +24,7 @@ import type { DevelopmentMode } from './development.ts';
 import { applyActionToProcesses } from './driver/act.ts';
 import { type SupervisorControlOperations, startControlServer } from './driver/control-server.ts';
 import { logsFolderOf, unwritableFolderError } from './driver/data-folder.ts';
-import { loadDemoDataOfSystems } from './driver/demos.ts';
+import { demoTerminalLines, loadDemoDataOfSystems } from './driver/demos.ts';
 import { startDrill } from './driver/drill-start.ts';
 import { DrillCoordinator } from './driver/drills.ts';
 import { InstanceEjector } from './driver/ejector.ts';
@@ -293,22 +293,29 @@ export class TopologyRun {
     return missing.length > 0 && missing.every(({ state, problem }) => state === 'starting' && !problem);
   }
 
-  #runDemos(): Promise<string[]> {
+  async #runDemos(): Promise<string[]> {
     const { specs } = this.#development;
     const { topology, dataFolder, engines } = this.#options;
-    return loadDemoDataOfSystems(topology.systems, {
-      // A run with `--engines` records separately that demo data was loaded, because its databases start
-      // empty regardless of earlier runs.
-      dataFolder: engines ? databaseEnginesFolder(dataFolder) : dataFolder,
+    const context: ShowcaseContext = {
+      dataFolder,
       clusterKey: this.#settings.clusterKey,
       addressOf(service) {
         const spec = specs.find((each) => each.service === service);
         if (spec === undefined) throw new HoldfastError('not_found', `There is no ${service} here.`);
         return processUrlOf(spec);
       },
+    };
+
+    const logins = await loadDemoDataOfSystems(topology.systems, {
+      ...context,
+      // A run with `--engines` records separately that demo data was loaded, because its databases start
+      // empty regardless of earlier runs.
+      dataFolder: engines ? databaseEnginesFolder(dataFolder) : dataFolder,
       print: (line) => this.#log.own(line),
       isStopping: () => this.#draining,
     });
+    if (this.#consoleAddress() !== null) return logins;
+    return [...logins, ...(await demoTerminalLines(topology.systems, context))];
   }
 
   #signalled(signal: StopSignal): void {

@@ -1,3 +1,4 @@
+import { frontPageUrlOf } from '../../operations/control/index.ts';
 import { formatProcessTable } from '../terminal/process-table.ts';
 import { describeReadyProcesses, formatDuration } from './core/describe.ts';
 import { suggestedCommands } from './core/proposals.ts';
@@ -75,7 +76,8 @@ export class StartupOutput {
     out.line(`All ${fleet.members.length} are ready after ${formatDuration(performance.now())}. Try:`);
 
     const suggestions = this.#suggestions();
-    const pages = suggestions.filter((line) => line.startsWith('http://'));
+    // A front page leads to the other pages, so the closing block then has only its address.
+    const pages = this.#frontPage() ? [] : suggestions.filter((line) => line.startsWith('http://'));
     const commands = suggestions.filter((line) => !pages.includes(line));
     for (const line of commands.length > 0 ? commands : ['npx holdfast ps']) out.exact(`  ${line}`);
 
@@ -92,10 +94,17 @@ export class StartupOutput {
     out.line();
     if (this.#options.lab) out.line(labWarning);
     out.lines(lines);
-    if (address !== null) out.line(`See it all: ${address}`);
+    if (address !== null) {
+      const frontPage = this.#frontPage();
+      out.line(`See it all: ${frontPage === undefined ? address : frontPage + new URL(address).search}`);
+    }
     if (development.inspection) out.line(development.inspection.text);
     out.line('Ctrl-C stops everything. From a second terminal: npx holdfast ps, npx holdfast --help');
     out.line();
+  }
+
+  #frontPage(): string | undefined {
+    return frontPageUrlOf({ ...this.#options.topology, processes: this.#dependencies.development.specs });
   }
 
   /**

@@ -13,6 +13,13 @@ export type {
   DrillStep,
 } from './drill-events.ts';
 export {
+  type FrontPageSettings,
+  frontPagePath,
+  frontPageUrlOf,
+  frontPageVariables,
+  loadShowcase,
+} from './front-page.ts';
+export {
   askLocalServe,
   type LocalServeConsole,
   type LocalServeStatus,

@@ -37,6 +37,11 @@ export interface System<Name extends string = string> {
    */
   readonly demo?: ((context: DemoContext) => Promise<unknown>) | undefined;
   /**
+   * A module whose default export is a `Showcase`: the system's introduction and live experiment on the
+   * console's front page. The console imports it when that page is first opened.
+   */
+  readonly showcase?: URL | undefined;
+  /**
    * Suggested command lines, which `up` prints under its table. `{echo-b}` stands for the address of that
    * service's first instance (`localhost:8081`). `{gateway}`, `{registry}`, `{collector}` and `{console}`
    * work the same way.

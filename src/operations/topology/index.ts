@@ -56,6 +56,23 @@ export {
 } from './placeholders.ts';
 export { type Problem, pathText } from './problem.ts';
 export { checkTopology, type Resolution, type ResolveOptions, resolveTopology } from './resolve.ts';
+export type {
+  DemoMail,
+  DemoView,
+  Experiment,
+  ExperimentAction,
+  ExperimentContext,
+  ExperimentPicture,
+  ExperimentRequest,
+  ExperimentResponse,
+  ExperimentStep,
+  PictureBox,
+  PictureLink,
+  Showcase,
+  ShowcaseContext,
+  ShowcaseDemo,
+  ShowcaseIntroduction,
+} from './showcase.ts';
 export type { ProcessSpec, ResolvedSystem, Topology } from './topology.ts';
 export {
   dataVariables,

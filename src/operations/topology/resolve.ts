@@ -97,6 +97,7 @@ function resolvedSystem(system: Config['systems'][number]): ResolvedSystem {
     drill,
     ...(scenario && { scenario }),
     ...(system.serve && { serve: system.serve }),
+    ...(system.showcase && { showcase: system.showcase }),
     demo,
     try: tries,
   };

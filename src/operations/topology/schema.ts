@@ -183,6 +183,7 @@ const system = objectSchema('a system made by defineSystem', {
   drill: drill.optional(),
   scenario: scenario.optional(),
   demo: aFunction.optional(),
+  showcase: file.optional(),
   try: tries.optional(),
 });
 

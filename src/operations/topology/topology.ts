@@ -23,7 +23,7 @@ export interface Topology {
 
 /** @internal */
 export interface ResolvedSystem
-  extends Pick<System, 'name' | 'summary' | 'load' | 'drill' | 'scenario' | 'demo' | 'serve'> {
+  extends Pick<System, 'name' | 'summary' | 'load' | 'drill' | 'scenario' | 'demo' | 'showcase' | 'serve'> {
   readonly services: readonly string[];
   /** The contracts of its services. */
   readonly apis?: readonly Api[] | undefined;

@@ -17,27 +17,37 @@ export interface ConsoleAccessOptions {
 /** The icon needs no token, because the page that asks for the token shows it too. */
 const iconPaths = ['/icon.svg', '/favicon.ico'];
 
+/** The options of a route that also responds without the token. */
+export const withoutToken = { config: { needsNoToken: true } };
+
 /**
  * Requires the token: once in the URL, then in an HttpOnly cookie. This applies on loopback too, since any
  * page in a browser can send requests there. For the same reason it checks Host, against DNS rebinding, and
- * Origin, because cookies treat pages on other ports as the same site.
+ * Origin, because cookies treat pages on other ports as the same site. Returns a test for the token.
  */
 export function requireConsoleToken(
   app: FastifyInstance,
   { token, host, port }: ConsoleAccessOptions,
-): void {
+): (request: FastifyRequest) => boolean {
   const cookie = `holdfast-console-${port ?? 0}`;
   const isToken = (given: unknown): boolean =>
     typeof given === 'string' && timingSafeEqual(digest(given), digest(token()));
+  const isInCookie = ({ headers }: FastifyRequest): boolean =>
+    isToken(parseCookie(headers.cookie ?? '')[cookie]);
+  const isInQuery = ({ query }: FastifyRequest): boolean =>
+    isToken((query as { readonly token?: unknown }).token);
 
   app.addHook('onRequest', async (request, reply) => {
     if (isAlwaysAnswered(request.url)) return;
     checkSource(request, host);
-    if (iconPaths.includes(request.url)) return;
-    if (isToken(parseCookie(request.headers.cookie ?? '')[cookie])) return;
-    if (!isToken((request.query as { readonly token?: unknown }).token)) return refuse(request, reply);
+    if (iconPaths.includes(request.url) || isInCookie(request)) return;
+
+    const isOpenRoute = 'needsNoToken' in request.routeOptions.config;
+    if (!isInQuery(request)) return isOpenRoute ? undefined : refuse(request, reply);
     reply.header('set-cookie', `${cookie}=${token()}; Path=/; HttpOnly; SameSite=Strict`);
   });
+
+  return (request) => isInCookie(request) || isInQuery(request);
 }
 
 function checkSource({ headers, method }: FastifyRequest, host: string): void {

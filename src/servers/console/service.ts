@@ -1,6 +1,6 @@
 import { defineService, type ServiceDefinition } from '../../application/service/index.ts';
 import { clusterTls, useMutualTlsFor } from '../../foundation/tls/index.ts';
-import { consoleTokenOf } from '../../operations/control/index.ts';
+import { consoleTokenOf, frontPagePath } from '../../operations/control/index.ts';
 import { requireConsoleToken } from './access.ts';
 import { createAuditLogRecorder } from './audit.ts';
 import { addServiceContractRoutes } from './contracts.ts';
@@ -15,6 +15,7 @@ import { InstancePoller } from './poller.ts';
 import { addConsoleActionRoutes, addConsoleReadRoutes } from './routes.ts';
 import { addApiFormRequestRoute } from './sending.ts';
 import { consoleSettings } from './settings.ts';
+import { addFrontPageRoutes } from './showcase/routes.ts';
 import { addSlowStatementRoute } from './statements.ts';
 import { addTelemetryProxyRoutes } from './telemetry.ts';
 import { addTransactionRoutes } from './transactions.ts';
@@ -29,7 +30,7 @@ export function consoleService(): ServiceDefinition {
     // The token protects the console instead of mutual TLS, because a browser has no client certificate.
     public: {},
     http(app, { host: { clock }, log, env, onDrain }) {
-      const { token, control, reports } = consoleSettings(env.variables);
+      const { token, control, reports, frontPage } = consoleSettings(env.variables);
       const { clusterKey } = env;
       if (clusterTls()) useMutualTlsFor(({ port }) => port !== control?.port);
       const collector = env.variables.HOLDFAST_COLLECTOR || undefined;
@@ -58,7 +59,7 @@ export function consoleService(): ServiceDefinition {
       // In a deployment, a token derived from the cluster key changes when that key is rotated.
       const isDerived = control === undefined && token === consoleTokenOf(env.variables.CLUSTER_KEY ?? '');
       const currentToken = (): string => (isDerived ? consoleTokenOf(env.clusterKey ?? '') : token);
-      requireConsoleToken(app, { token: currentToken, host: env.host, port: env.port });
+      const hasToken = requireConsoleToken(app, { token: currentToken, host: env.host, port: env.port });
       app.addHook('preHandler', () => poller.attend());
       addConsoleReadRoutes(app, { platform, poller, viewers, drills, reports });
       addConsoleActionRoutes(app, platform, audit);
@@ -75,6 +76,11 @@ export function consoleService(): ServiceDefinition {
       addSlowStatementRoute(app, instanceClient);
       addApiFormRequestRoute(app, instanceClient, audit);
       addPageRoutes(app);
+      app.get('/api/front-page', () => ({ path: frontPage === undefined ? null : frontPagePath }));
+      if (frontPage !== undefined) {
+        const parts = { platform, control, poller, audit, log, onDrain, hasToken };
+        addFrontPageRoutes(app, { ...frontPage, ...parts, clusterKey: place.key });
+      }
       poller.start();
       drills.follow();
       onDrain(() => {

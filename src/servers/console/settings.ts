@@ -1,5 +1,6 @@
 import type { Variables } from '../../application/service/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
+import type { FrontPageSettings } from '../../operations/control/index.ts';
 
 export interface SupervisorControlAddress {
   readonly port: number;
@@ -13,6 +14,8 @@ export interface ConsoleSettings {
   readonly control: SupervisorControlAddress | undefined;
   /** The folder of the drill reports, or undefined if there is none. */
   readonly reports: string | undefined;
+  /** Undefined if no system has a showcase. */
+  readonly frontPage: FrontPageSettings | undefined;
 }
 
 /** Reads the settings that `holdfast up` passes. Throws `invalid_argument` with a list of all problems. */
@@ -34,5 +37,6 @@ export function consoleSettings(variables: Variables): ConsoleSettings {
     token,
     control: isDeployed ? undefined : { port, key: key ?? '' },
     reports: variables.CONSOLE_REPORTS || undefined,
+    frontPage: variables.CONSOLE_FRONT_PAGE ? JSON.parse(variables.CONSOLE_FRONT_PAGE) : undefined,
   };
 }

@@ -9,6 +9,7 @@ import { type ActiveGatewayConfig, isServiceRouteMatch } from './active-config.t
 import { corsPreflightHeaders } from './core/cors.ts';
 import type { ClientConnection } from './forward/client.ts';
 import { formatHeaderLines } from './forward/own-response.ts';
+import { asksForFrontPage } from './front-page.ts';
 import { ProxiedRequest } from './proxied-request.ts';
 import { type GatewayRefusal, refusalResponseOf } from './refusals.ts';
 
@@ -35,11 +36,21 @@ export class RequestRouter {
     const found = hidingInternal(this.#activeConfig.table.find(method, target));
     if (isServiceRouteMatch(found))
       new ProxiedRequest(this.#activeConfig, client, found, this.#requests).begin();
-    else if (found.kind !== 'route') this.#refuse(client, astray(client, found));
+    else if (found.kind !== 'route') this.#respondWithoutRoute(client, found);
     else if ('files' in found.route) {
       void this.#activeConfig.pages.serve(client, found.route, found).then((refused) => {
         if (refused !== undefined && !client.isClosed) this.#refuse(client, refused);
       });
+    }
+  }
+
+  #respondWithoutRoute(client: ClientConnection, found: Unrouted): void {
+    const { frontPage } = this.#activeConfig.options;
+    if (frontPage !== undefined && found.kind === 'no-route' && asksForFrontPage(client)) {
+      const body = { message: `The front page is at ${frontPage}` };
+      client.respond({ status: 302, body, lines: formatHeaderLines([['location', frontPage]]) });
+    } else {
+      this.#refuse(client, astray(client, found));
     }
   }
 

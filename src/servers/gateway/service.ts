@@ -18,6 +18,7 @@ import type { GatewayConfigSource, GatewayRules } from './config/index.ts';
 import { TransactionCoordinatorThread } from './coordinator/thread.ts';
 import { ConnectionPool } from './forward/pool.ts';
 import { GatewayHttpServer } from './front.ts';
+import { frontPageOf } from './front-page.ts';
 import { forwardGrpc } from './grpc/forward.ts';
 import { gatewayState } from './state.ts';
 import { identityKeysPath } from './users.ts';
@@ -91,7 +92,7 @@ export function gatewayService(
 
       const pool = new ConnectionPool(host.clock);
       const parts = { host, calls, log, keys, isLab, sharing, coordinator, pool };
-      const activeConfig = new ActiveGatewayConfig(parts, rules);
+      const activeConfig = new ActiveGatewayConfig({ ...parts, frontPage: frontPageOf(env) }, rules);
       current = activeConfig;
       const metrics = new WorkerMetrics(host.clock, meter, sharing);
       serveWith((port) => {

@@ -2,7 +2,6 @@ import { HoldfastError } from 'holdfast';
 import type { DemoContext } from 'holdfast/topology';
 import type { Shop } from '../contracts/shop.ts';
 import { DemoClient, type DemoUser } from './guest.ts';
-import { addDemoHistory } from './history.ts';
 import { demoPassword as password } from './logins.ts';
 import { retryTransient } from './persist.ts';
 import { sendJsonRequest } from './request.ts';
@@ -38,9 +37,8 @@ export async function loadDemoData(context: DemoContext): Promise<DemoOutcome> {
 
   try {
     const barberIds = await fill(gateway);
-    const { addDemoWeek } = await import('./week.ts');
-    const link = await addDemoWeek(barberIds, context);
-    await addDemoHistory(barberIds, context);
+    const { setUpDemoShop } = await import('./shop.ts');
+    const link = await setUpDemoShop(barberIds, context);
     return { ownerHint: link && `This link signs the barbershop's owner in, once: ${link}` };
   } catch (error) {
     if (!(error instanceof HoldfastError) || error.code !== 'already_exists') throw error;

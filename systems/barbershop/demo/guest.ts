@@ -1,4 +1,4 @@
-import { HoldfastError } from 'holdfast';
+import { HoldfastError } from 'holdfast/std';
 import { limits } from './limits.ts';
 import { retryTransient } from './persist.ts';
 import { sendJsonRequest } from './request.ts';
@@ -34,7 +34,10 @@ export class DemoClient {
   }
 
   /** Returns undefined if no user has this name and password. */
-  static async signIn(gateway: string, { username, password }: DemoUser): Promise<DemoClient | undefined> {
+  static async signIn(
+    gateway: string,
+    { username, password }: Pick<DemoUser, 'username' | 'password'>,
+  ): Promise<DemoClient | undefined> {
     const known = { username, password };
     const user = await unlessRefused(() =>
       sendJsonRequest<SignInResponse>(gateway, 'POST', '/authen/authen/signin', known),

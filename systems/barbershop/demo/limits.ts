@@ -6,8 +6,8 @@ export const limits = {
   pauseLastMs: 8_000,
   /** Length of the message prefix that serves as its id, which is the longest id that chat accepts. */
   messageIdLength: 64,
-  /** How far back the dashboard's generated sample data goes. */
+  /** How far the invented visits reach into the past and the future. */
   historyDays: 42,
-  /** The days before today that have real bookings. The invented history ends before them. */
-  bookedPastDays: 2,
+  bookedDaysAhead: 4,
+  inboxMailsMax: 30,
 } as const;

@@ -1,5 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
-import { HoldfastError } from 'holdfast';
+import { HoldfastError } from 'holdfast/std';
 import { limits } from './limits.ts';
 
 /** Retries a step on transient failures, so the step must be idempotent. */

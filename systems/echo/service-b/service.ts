@@ -3,7 +3,7 @@ import { clientErrorMessageOf, createEchoServiceAClient, logErrorMessageOf } fro
 import type { CallProtocol } from './via.ts';
 
 interface CallQuery {
-  readonly Querystring: { readonly msg?: string | readonly string[] };
+  readonly Querystring: { readonly msg?: string | readonly string[]; readonly via?: unknown };
 }
 
 /** Forwards a message to A and returns the result. B stays healthy even if A is not. */
@@ -14,9 +14,16 @@ export function echoServiceB(options: { readonly via: CallProtocol }) {
     upstreams: ['echo-a'],
     addresses: (env) => ({ 'echo-a': env.SERVICE_A_URL }),
     http(app, { calls, log, host }) {
-      const call = createEchoServiceAClient(calls, options.via);
-      const target = options.via === 'http' ? { endpoint: '/echo' } : { procedure: 'Echo' };
+      // The other protocol's client is made on first use, so that an HTTP service does not load gRPC.
+      const clients = { [options.via]: createEchoServiceAClient(calls, options.via) };
+
       app.get<CallQuery>('/call-echo', async (request, reply) => {
+        const asked = request.query.via;
+        const via = asked === 'http' || asked === 'grpc' ? asked : options.via;
+        const target = via === 'http' ? { endpoint: '/echo' } : { procedure: 'Echo' };
+        clients[via] ??= createEchoServiceAClient(calls, via);
+        const call = clients[via];
+
         const startedAtMs = host.clock.nowMs();
         const latencyMs = () => Math.round(host.clock.nowMs() - startedAtMs);
         const msg = [request.query.msg ?? ''].flat()[0] ?? '';

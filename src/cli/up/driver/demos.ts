@@ -1,7 +1,8 @@
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describeError } from '../../../foundation/std/index.ts';
-import type { DemoContext, Topology } from '../../../operations/topology/index.ts';
+import { loadShowcase } from '../../../operations/control/index.ts';
+import type { DemoContext, ShowcaseContext, Topology } from '../../../operations/topology/index.ts';
 
 export interface DemoDataLoadContext extends DemoContext {
   readonly dataFolder: string;
@@ -38,6 +39,24 @@ export async function loadDemoDataOfSystems(
     const login = existsSync(mark) ? readFileSync(mark, 'utf8') : '';
     return login === '' ? [] : `Sign in to ${name} as ${login}`;
   });
+}
+
+/** Returns the ways into the demos, for a topology that has no console to show them. */
+export async function demoTerminalLines(
+  systems: Topology['systems'],
+  context: ShowcaseContext,
+): Promise<string[]> {
+  const lines: string[] = [];
+  for (const { name, demo, showcase } of systems) {
+    if (demo === undefined || showcase === undefined) continue;
+    try {
+      const shown = (await loadShowcase(showcase.href)).demo;
+      lines.push(...((await shown?.terminalLines(context)) ?? []));
+    } catch (error) {
+      lines.push(`The demo of ${name} did not respond: ${describeError(error)}`);
+    }
+  }
+  return lines;
 }
 
 /**

@@ -5,6 +5,7 @@ import { lastActionNotice } from './live/act.ts';
 import { useObservable } from './live/cell.ts';
 import { useDisplayedInstances, useDisplayedSnapshot } from './live/past.ts';
 import { type ConsoleConnectionStatus, consoleConnectionStatus, drillEvents } from './live/stream.ts';
+import { useConsoleFetch } from './live/use-response.ts';
 import { instanceHealthOf } from './parts/health.tsx';
 import { Link } from './parts/link.tsx';
 import { usePath } from './place.ts';
@@ -38,6 +39,7 @@ export function PageLayout({ screens, children }: FrameProps) {
               {to === '/drills' && <RunningDrill />}
             </Link>
           ))}
+          <FrontPageLink />
         </nav>
         <HealthSummary />
       </header>
@@ -54,6 +56,11 @@ export function PageLayout({ screens, children }: FrameProps) {
       </main>
     </div>
   );
+}
+
+function FrontPageLink(): ReactNode {
+  const { data } = useConsoleFetch<{ readonly path: string | null }>('/api/front-page');
+  return data?.path && <a href={data.path}>Front page</a>;
 }
 
 /** Marks a running drill without shifting the menu. */

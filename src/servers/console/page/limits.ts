@@ -19,6 +19,8 @@ export const limits = {
   /** The maximum number of live-tail log lines that stay displayed. */
   tailLinesMax: 500,
   pollMs: 5_000,
+  /** The same for the front page, where a visitor waits for a mail or a state. */
+  frontPagePollMs: 2_000,
   facetValues: 14,
   logLines: 200,
   traces: 50,

@@ -34,14 +34,18 @@ export function useConsoleFetch<Body>(path: string, again?: unknown): FetchState
 }
 
 /** Fetches a path every few seconds while the page is visible, and after each action. */
-export function usePolledConsoleFetch<Body>(path: string, isPolling = true): FetchState<Body> {
+export function usePolledConsoleFetch<Body>(
+  path: string,
+  isPolling = true,
+  periodMs: number = limits.pollMs,
+): FetchState<Body> {
   const [polls, setPolls] = useState(0);
   useEffect(() => {
     if (!isPolling) return;
     const timer = setInterval(() => {
       if (isPageVisible.get()) setPolls((before) => before + 1);
-    }, limits.pollMs);
+    }, periodMs);
     return () => clearInterval(timer);
-  }, [isPolling]);
+  }, [isPolling, periodMs]);
   return useConsoleFetch(path, polls + useObservable(succeededActionCount));
 }

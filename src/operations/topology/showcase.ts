@@ -1,0 +1,151 @@
+import type { Fault } from '../../foundation/host/index.ts';
+import type { RunningInstance } from './command-context.ts';
+
+/** How a system presents itself on the console's front page. It is the default export of its `showcase`. */
+export interface Showcase {
+  readonly introduction: ShowcaseIntroduction;
+  /** Is called for each page that opens the experiment. It must not change anything yet. */
+  createExperiment(context: ExperimentContext): Experiment;
+  readonly demo?: ShowcaseDemo | undefined;
+}
+
+/** The only part of a showcase that is shown without the console's token. */
+export interface ShowcaseIntroduction {
+  readonly title: string;
+  readonly description: string;
+  /** The question that the experiment answers. */
+  readonly question: string;
+  /** A path at the gateway. */
+  readonly page: { readonly label: string; readonly path: string };
+  /** Pages of Holdfast's manual by their labels: `{ Guide: 'guides/echo.md' }`. */
+  readonly manual: Readonly<Record<string, string>>;
+}
+
+export interface ShowcaseContext {
+  /** The address of a service's first ready instance, or else of its first one. */
+  addressOf(service: string): string;
+  /** The key for internal endpoints. It is a secret: never show it. */
+  readonly clusterKey: string;
+  /** The folder of the topology's logs and data. */
+  readonly dataFolder: string;
+}
+
+/** The ways into a system's demo data. */
+export interface ShowcaseDemo {
+  /** Resolves to undefined if the system is not a demo. */
+  view(context: ShowcaseContext): Promise<DemoView | undefined>;
+  /** Resolves to a URL that signs the visitor in, given a key of `entrances`. */
+  enter(entrance: string, context: ShowcaseContext): Promise<string>;
+  /** What each start prints instead if the topology has no console. */
+  terminalLines(context: ShowcaseContext): Promise<readonly string[]>;
+}
+
+export interface DemoView {
+  readonly description: string;
+  /** The label of each button, by its key. */
+  readonly entrances: Readonly<Record<string, string>>;
+  /** The newest mail comes first. */
+  readonly inbox: readonly DemoMail[];
+}
+
+export interface DemoMail {
+  readonly id: string;
+  readonly to: string;
+  readonly subject: string;
+  readonly sentAtMs: number;
+  readonly text: string;
+}
+
+export interface Experiment {
+  readonly steps: readonly ExperimentStep[];
+  /** The buttons of free play, by the heading of their group. */
+  readonly controls: Readonly<Record<string, readonly ExperimentAction[]>>;
+  /** Reads the running processes. It is called about twice a second while the page is open. */
+  observe(): Promise<ExperimentPicture>;
+  /** Removes what the experiment has created, once its page is gone. */
+  close?(): Promise<void>;
+}
+
+export interface ExperimentAction {
+  readonly label: string;
+  /** Resolves to a sentence on what was observed. The message of an error is shown in its place. */
+  run(): Promise<string>;
+}
+
+export interface ExperimentStep extends ExperimentAction {
+  readonly expectation: string;
+}
+
+export interface ExperimentPicture {
+  /** Rows of boxes, from top to bottom. */
+  readonly rows: readonly (readonly PictureBox[])[];
+  readonly links: readonly PictureLink[];
+  /** How to read the picture. */
+  readonly caption: string;
+  /** Lines below the picture, by their heading. */
+  readonly lists?: Readonly<Record<string, readonly string[]>> | undefined;
+}
+
+export interface PictureBox {
+  /** If an instance has this name, the box also shows the state of its process. */
+  readonly name: string;
+  /** A role that sets the box apart, such as `leader`. */
+  readonly badge?: string | undefined;
+  /** Values by their label. A list is drawn as a row of cells. */
+  readonly facts?: Readonly<Record<string, string | number | readonly string[]>> | undefined;
+}
+
+export interface PictureLink {
+  readonly from: string;
+  readonly to: string;
+  /** A word for the fault on this link, such as `cut`. */
+  readonly fault?: string | undefined;
+}
+
+export interface ExperimentRequest {
+  readonly method?: string | undefined;
+  readonly url: string;
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+  /** It is sent as JSON. */
+  readonly body?: unknown;
+}
+
+export interface ExperimentResponse<Body> {
+  readonly status: number;
+  readonly headers: Headers;
+  /** Empty if the response is not JSON. */
+  readonly body: Partial<Body>;
+  readonly tookMs: number;
+}
+
+export interface MetricReading {
+  readonly labels: Readonly<Record<string, string>>;
+  readonly value: number;
+}
+
+/** What an experiment can do. Its first fault begins a drill, which ends with its page at the latest. */
+export interface ExperimentContext extends ShowcaseContext {
+  /** Is aborted when the page is gone. */
+  readonly signal: AbortSignal;
+  /** The faults that the experiment has imposed and that still hold, by instance. */
+  readonly faults: Readonly<Record<string, readonly Fault[]>>;
+
+  /** All instances of a service, including those that are down. */
+  instancesOf(service: string): readonly RunningInstance[];
+  /** Sends a request as any client would, and shows it as curl. Rejects if no response arrives. */
+  send<Body>(request: ExperimentRequest): Promise<ExperimentResponse<Body>>;
+
+  /** Reads a status route with the cluster key, without showing it. Resolves to undefined on a failure. */
+  read<Body>(instance: RunningInstance, path: string): Promise<Body | undefined>;
+  /** Reads one metric, by its name in `/metrics`. The list is empty on a failure. */
+  readMetric(instance: RunningInstance, name: string): Promise<readonly MetricReading[]>;
+  /** Reads the last lines that a service's instances have logged, oldest first. */
+  readLog(service: string): Promise<readonly string[]>;
+  /** Resolves to the first truthy result of `find`. After a minute it rejects, and names `what`. */
+  waitFor<Found>(what: string, find: () => Promise<Found | false | undefined>): Promise<Found>;
+
+  /** Acts on an instance or a service. Unlike `holdfast kill`, `kill` keeps it down. */
+  act(action: 'kill' | 'stop' | 'start', name: string): Promise<void>;
+  /** Replaces the experiment's faults. */
+  impose(faults: Readonly<Record<string, readonly Fault[]>>): Promise<void>;
+}

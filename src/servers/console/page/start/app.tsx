@@ -1,0 +1,73 @@
+import { lazy, type ReactNode, Suspense } from 'react';
+import type { FrontPageOverview } from '../../showcase/wire.ts';
+import { limits } from '../limits.ts';
+import { usePolledConsoleFetch } from '../live/use-response.ts';
+import { usePath } from '../place.ts';
+import { DemoPage } from './demo.tsx';
+import { ExperimentPage } from './experiment.tsx';
+import { Introduction } from './introduction.tsx';
+import { Problem } from './problem.tsx';
+
+const ManualPage = lazy(async () => ({ default: (await import('./manual.tsx')).ManualPage }));
+
+// A system's page cannot know the console's address. It links to `/#shop/demo` at the gateway, whose
+// redirect keeps the fragment.
+if (location.pathname === '/start' && location.hash.endsWith('/demo')) {
+  location.replace(`/start/${location.hash.slice(1)}`);
+}
+
+export function FrontPageApp(): ReactNode {
+  const path = usePath();
+  const { data: overview, trouble } = usePolledConsoleFetch<FrontPageOverview>(
+    '/api/showcases',
+    true,
+    limits.frontPagePollMs,
+  );
+  const experiments = overview?.access === 'live' ? overview.systems : [];
+
+  return (
+    <>
+      <header className="top">
+        <a href="/start" className="logo">
+          <img src="/icon.svg" alt="" width={26} height={26} />
+          Holdfast
+        </a>
+        <nav aria-label="Pages">
+          {experiments.map(({ name }) => (
+            <a key={name} href={`/start/${name}`} aria-current={path === `/start/${name}` && 'page'}>
+              {name}
+            </a>
+          ))}
+          <a href="/">Console</a>
+        </nav>
+      </header>
+      <main>
+        <Problem text={trouble} />
+        {overview && <Screen path={path} overview={overview} />}
+      </main>
+    </>
+  );
+}
+
+function Screen({
+  path,
+  overview,
+}: {
+  readonly path: string;
+  readonly overview: FrontPageOverview;
+}): ReactNode {
+  const [name, ...rest] = path.split('/').slice(2);
+  if (path.endsWith('.md')) {
+    return (
+      <Suspense>
+        <ManualPage file={rest.join('/')} />
+      </Suspense>
+    );
+  }
+
+  const index = overview.systems.findIndex((each) => each.name === name);
+  const system = overview.systems[index];
+  if (system === undefined || overview.access !== 'live') return <Introduction overview={overview} />;
+  if (rest[0] === 'demo') return <DemoPage system={system} gatewayUrl={overview.gatewayUrl} />;
+  return <ExperimentPage system={system} next={overview.systems[index + 1]} />;
+}

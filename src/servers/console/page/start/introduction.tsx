@@ -1,0 +1,83 @@
+import type { ReactNode } from 'react';
+import type { FrontPageOverview, SystemOverview } from '../../showcase/wire.ts';
+import { DemoSummary } from './demo.tsx';
+
+export function Introduction({ overview }: { readonly overview: FrontPageOverview }): ReactNode {
+  const { access, systems } = overview;
+  return (
+    <>
+      <div className="intro">
+        <h1>See it work. Break it. Watch it recover.</h1>
+        <p>
+          These systems are running now as real processes, and keep working when some of those fail. Each
+          experiment takes about a minute, and heals what it broke when you leave it.
+        </p>
+      </div>
+      {access === 'token-needed' && (
+        <p className="notice">
+          The experiments and the demo's inbox need your token. Open the address that <code>npm start</code>{' '}
+          printed after “See it all”. You can also run <code>npx holdfast console</code> for an address with
+          the token.
+        </p>
+      )}
+      {access === 'deployed' && (
+        <p className="notice">
+          This is a deployment, so nothing can be broken from here. For the experiments, run{' '}
+          <code>npm start</code> in the project, and open the address that it prints.
+        </p>
+      )}
+      <div className="systems">
+        {systems.map((system) => (
+          <SystemCard key={system.name} system={system} overview={overview} />
+        ))}
+      </div>
+    </>
+  );
+}
+
+interface SystemCardProps {
+  readonly system: SystemOverview;
+  readonly overview: FrontPageOverview;
+}
+
+function SystemCard({ system, overview: { access, gatewayUrl } }: SystemCardProps): ReactNode {
+  const { name, title, description, question, page, manual } = system;
+  const isLive = access === 'live';
+
+  return (
+    <section className="card system" aria-label={name}>
+      <header>
+        <code>{name}</code>
+        <Readiness readiness={system.readiness} />
+      </header>
+      <h2>{title}</h2>
+      <p>{description}</p>
+      {isLive && (
+        <a className="primary" href={`/start/${name}`}>
+          Experiment: {question}
+        </a>
+      )}
+      {isLive && system.hasDemo && <DemoSummary name={name} />}
+      <footer>
+        {gatewayUrl !== null && <a href={gatewayUrl + page.path}>{page.label}</a>}
+        {Object.entries(manual).map(([label, file]) => (
+          <a key={label} href={`/start/manual/${file}`}>
+            {label}
+          </a>
+        ))}
+      </footer>
+    </section>
+  );
+}
+
+function Readiness({ readiness }: Pick<SystemOverview, 'readiness'>): ReactNode {
+  const readyCount = readiness.filter(Boolean).length;
+  const isUp = readyCount === readiness.length;
+  const otherwise = readyCount === 0 ? 'Down' : 'Partly up';
+
+  return (
+    <span className="state" data-ready={isUp}>
+      {isUp ? 'Up' : otherwise}: {readyCount} of {readiness.length} processes
+    </span>
+  );
+}

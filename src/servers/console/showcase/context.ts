@@ -1,0 +1,115 @@
+import { createReadStream } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { setTimeout } from 'node:timers/promises';
+import { HoldfastError, jsonOrUndefined } from '../../../foundation/std/index.ts';
+import { processUrlOf, sendControlRequest } from '../../../operations/control/index.ts';
+import type {
+  ExperimentContext,
+  RunningInstance,
+  ShowcaseContext,
+} from '../../../operations/topology/index.ts';
+import { parsePrometheusSamples } from '../core/samples.ts';
+import type { InstancePoller } from '../poller.ts';
+import type { ExchangeRecorder } from './exchanges.ts';
+import type { HeldDrill } from './held-drill.ts';
+import { limits } from './limits.ts';
+
+/** The topology that `holdfast up` runs on this machine. */
+export interface LocalTopology {
+  readonly poller: InstancePoller;
+  readonly clusterKey: string;
+  readonly dataFolder: string;
+}
+
+export function showcaseContextOf({ poller, clusterKey, dataFolder }: LocalTopology): ShowcaseContext {
+  return {
+    clusterKey,
+    dataFolder,
+    addressOf(service) {
+      const [first] = poller.processesOf(service);
+      if (first === undefined) throw new HoldfastError('not_found', `This topology has no ${service}.`);
+      return poller.addressOf(service) ?? processUrlOf(first);
+    },
+  };
+}
+
+interface SessionParts {
+  readonly signal: AbortSignal;
+  readonly drill: HeldDrill;
+  readonly exchanges: ExchangeRecorder;
+}
+
+export function experimentContextOf(
+  topology: LocalTopology,
+  { signal, drill, exchanges }: SessionParts,
+): ExperimentContext {
+  const { poller, clusterKey, dataFolder } = topology;
+  const instancesOf = (service: string): RunningInstance[] =>
+    poller.processesOf(service).map((row) => ({ name: row.instance, address: processUrlOf(row) }));
+
+  return {
+    ...showcaseContextOf(topology),
+    signal,
+    get faults() {
+      return drill.faults;
+    },
+    instancesOf,
+    send: (request) => exchanges.send(request),
+
+    async read<Body>(instance: RunningInstance, path: string) {
+      return jsonOrUndefined(await readStatus(instance, path, clusterKey)) as Body | undefined;
+    },
+    async readMetric(instance, name) {
+      const samples = parsePrometheusSamples(await readStatus(instance, '/metrics', clusterKey), [name]);
+      return [...samples].filter((sample) => sample.name === name);
+    },
+    async readLog(service) {
+      const files = instancesOf(service).map(({ name }) => join(dataFolder, 'logs', `${name}.log`));
+      const stampedLines = (await Promise.all(files.map(lastLinesOf))).flat();
+      return stampedLines.sort().map((line) => line.slice(line.indexOf(' ') + 1));
+    },
+    waitFor: (what, find) => waitFor(what, find, signal),
+
+    async act(action, name) {
+      await drill.act(action, name);
+      if (action === 'kill') await drill.act('stop', name);
+    },
+    impose: (faults) => drill.impose(faults),
+  };
+}
+
+/** Resolves to an empty text if the instance does not respond. */
+function readStatus({ address }: RunningInstance, path: string, key: string): Promise<string> {
+  const request = { port: Number(new URL(address).port), key, path };
+  return sendControlRequest(request, AbortSignal.timeout(limits.readTimeoutMs))
+    .then(text)
+    .catch(() => '');
+}
+
+async function lastLinesOf(file: string): Promise<string[]> {
+  try {
+    const start = Math.max(0, (await stat(file)).size - limits.logTailBytes);
+    const lines = (await text(createReadStream(file, { start }))).split('\n');
+    return lines.slice(start === 0 ? 0 : 1, -1);
+  } catch {
+    // The file is missing before its first line, and while it is rotated.
+    return [];
+  }
+}
+
+async function waitFor<Found>(
+  what: string,
+  find: () => Promise<Found | false | undefined>,
+  signal: AbortSignal,
+): Promise<Found> {
+  const endMs = performance.now() + limits.waitMaxMs;
+  while (performance.now() < endMs) {
+    const found = await find();
+    if (found) return found;
+    await setTimeout(limits.pollMs, undefined, { signal });
+  }
+  const message = `Waited ${limits.waitMaxMs / 1_000} s for ${what}. Try "Heal everything".`;
+  throw new HoldfastError('deadline_exceeded', message);
+}

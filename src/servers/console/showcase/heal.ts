@@ -1,0 +1,29 @@
+import { HoldfastError } from '../../../foundation/std/index.ts';
+import type { ProcessAction, ProcessState } from '../../../operations/control/index.ts';
+import type { ConsoleBackend } from '../platform.ts';
+
+const remedies: Partial<Record<ProcessState, ProcessAction>> = {
+  stopped: 'start',
+  paused: 'resume',
+  ejected: 'restore',
+};
+
+/** Ends any drill, and also undoes what an operator did to a process. Resolves to a sentence for the page. */
+export async function healEverything(platform: ConsoleBackend): Promise<string> {
+  await platform.stopDrill();
+
+  for (const { instance, state } of (await platform.processes()).processes) {
+    const action = remedies[state];
+    if (action !== undefined) await platform.act({ action, names: [instance] });
+  }
+
+  const { processes } = await platform.processes();
+  const unready = processes.find(({ state }) => state !== 'ready');
+  if (unready === undefined) return `All ${processes.length} processes are ready.`;
+
+  const { instance, state } = unready;
+  throw new HoldfastError(
+    'unavailable',
+    `${instance} is still ${state}. See: npx holdfast logs ${instance}`,
+  );
+}

@@ -1,0 +1,20 @@
+/** Periods and bounds of the front page's experiments. */
+export const limits = {
+  sessionsMax: 8,
+  /** The pause between two readings of the picture. */
+  observePauseMs: 400,
+  /** A status route that takes longer is shown as silent, so that the rest of the picture stays live. */
+  readTimeoutMs: 1_500,
+  requestTimeoutMs: 20_000,
+  waitMaxMs: 60_000,
+  pollMs: 250,
+
+  /** `holdfast up` ends a drill that is silent for 15 s. */
+  heartbeatMs: 3_000,
+  /** How long a first fault waits for the healing that follows the previous experiment. */
+  drillWaitMaxMs: 5_000,
+
+  exchangesMax: 30,
+  responseLengthMax: 2_000,
+  logTailBytes: 8 * 1024,
+} as const;

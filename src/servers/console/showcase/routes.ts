@@ -1,0 +1,57 @@
+import { fileURLToPath } from 'node:url';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { type FrontPageSettings, frontPagePath, loadShowcase } from '../../../operations/control/index.ts';
+import { withoutToken } from '../access.ts';
+import { builtPageFolder, sendFile } from '../page-files.ts';
+import type { InstancePoller } from '../poller.ts';
+import type { SupervisorControlAddress } from '../settings.ts';
+import { addDemoRoutes, addExperimentRoutes, type LiveRouteOptions } from './live-routes.ts';
+import type { FrontPageOverview, SystemOverview } from './wire.ts';
+
+const manualFolder = fileURLToPath(new URL('../../../../docs', import.meta.url));
+const manualPrefix = '/manual';
+
+interface FrontPageOptions extends Omit<LiveRouteOptions, 'control' | 'dataFolder'>, FrontPageSettings {
+  readonly control: SupervisorControlAddress | undefined;
+  hasToken(request: FastifyRequest): boolean;
+}
+
+/** Serves the front page. Its files, the manual and the introduction need no token. */
+export function addFrontPageRoutes(app: FastifyInstance, options: FrontPageOptions): void {
+  const { control, dataFolder, gatewayPort, systems, poller, hasToken } = options;
+
+  for (const path of [frontPagePath, `${frontPagePath}/*`]) {
+    app.get(path, withoutToken, (_, reply) => sendFile(reply, builtPageFolder, '/start/index.html'));
+  }
+  app.get('/assets/*', withoutToken, ({ url }, reply) => sendFile(reply, builtPageFolder, url));
+  app.get(`${manualPrefix}/*`, withoutToken, ({ url }, reply) =>
+    sendFile(reply, manualFolder, url.slice(manualPrefix.length)),
+  );
+
+  const isLocal = control !== undefined && dataFolder !== undefined;
+  app.get('/api/showcases', withoutToken, async (request): Promise<FrontPageOverview> => {
+    const localAccess = hasToken(request) ? 'live' : 'token-needed';
+    return {
+      access: isLocal ? localAccess : 'deployed',
+      // Under `up`, services write this host into their links, and a browser keeps a session for each host.
+      gatewayUrl: gatewayPort ? `http://${isLocal ? '127.0.0.1' : 'localhost'}:${gatewayPort}` : null,
+      systems: await Promise.all(systems.map((system) => overviewOf(system, poller))),
+    };
+  });
+
+  if (!isLocal) return;
+  addExperimentRoutes(app, { ...options, control, dataFolder });
+  addDemoRoutes(app, { ...options, control, dataFolder });
+}
+
+async function overviewOf(
+  { name, services, module }: FrontPageSettings['systems'][number],
+  poller: InstancePoller,
+): Promise<SystemOverview> {
+  const { introduction, demo } = await loadShowcase(module);
+  const readiness = services.flatMap((service) => {
+    const rows = poller.processesOf(service);
+    return rows.length === 0 ? false : rows.map(({ state }) => state === 'ready');
+  });
+  return { ...introduction, name, readiness, hasDemo: demo !== undefined };
+}
