@@ -21,6 +21,9 @@ export function declaredDirectionOf(name: string): 'up' | 'undo' | undefined {
 
 export const undoWords: readonly string[] = ['down', 'undo', 'rollback', 'revert'];
 
+/** These words also occur in ordinary titles and comments, so they raise doubt in fewer places. */
+export const weakUndoWords: readonly string[] = ['downgrade', 'roll back', 'backward', 'reverse'];
+
 export interface ScriptName {
   readonly name: string;
   /** All leading numbers, such as a whole date. Undefined if the name has none. */

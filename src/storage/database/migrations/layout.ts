@@ -57,7 +57,20 @@ export function migrationFolderLayoutOf(folder: string): MigrationFolderLayout {
   const warnings = subfolders.flatMap((name) => subfolderWarningOf(join(folder, name)) ?? []);
   // Warnings are reported with a folder's migrations, so nobody would see those of an empty list.
   if (files.length === 0 && warnings[0] !== undefined) throw refusal(warnings[0]);
-  return { files, leftOut, warnings, hasJournal: false };
+  return { files, leftOut, warnings: [...warnings, ...pairWarningsOf(folder, loose)], hasJournal: false };
+}
+
+/** A pair can be a coincidence, as in a file that counts up and down votes. */
+function pairWarningsOf(folder: string, files: readonly MigrationFile[]): string[] {
+  const parts = files
+    .filter(({ isCutByPair }) => isCutByPair)
+    .map((each) => `${runs(each) ? 'the down section of ' : ''}${basename(each.file)}`);
+  if (parts.length === 0) return [];
+
+  return [
+    `In ${folder}, the second of each up/down pair is left out as an undo: ${parts.join(', ')}. ` +
+      'If one is meant to run, add the line "-- holdfast: run" to its file before it is applied.',
+  ];
 }
 
 /** Flyway and others search subfolders at any depth. Holdfast does not, because they may be archives. */

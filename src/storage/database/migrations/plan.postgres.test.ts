@@ -11,7 +11,7 @@ import { openTestDatabaseWithMigrations, removeAfterTest, selectRows } from '../
 import { newPostgres, restoreDump } from '../testing/postgres/index.ts';
 import { migrationsIn } from './folder.ts';
 
-const misreadFiles = {
+const expectedWarnings = {
   plain: [],
   postgrator: ['1.undo.sql', '2.undo.sql'],
   sections: ['1-a.sql'],
@@ -26,12 +26,12 @@ const misreadFiles = {
   revertedLast: ['1_revert_a.sql'],
   tornDown: ['5_tear_down.sql'],
   thumbs: [],
-  pairs: [],
+  pairs: ['as an undo: 1_a_down.sql'],
   named: [],
   markedHeadings: [],
   markedName: [],
   downgradeHeading: [],
-  downgradeName: [],
+  downgradeName: ['1_a_downgrade.sql'],
   splitName: [],
 };
 
@@ -62,7 +62,7 @@ test.each([
     };
 
     expect(await runWith({}), owner).toEqual([]);
-    expect(db.warnings).toEqual(misreadFiles[owner].map((file) => expect.stringContaining(file)));
+    expect(db.warnings).toEqual(expectedWarnings[owner].map((file) => expect.stringContaining(file)));
 
     const appended =
       owner === 'prisma'
@@ -73,7 +73,7 @@ test.each([
     expect(await runWith({}), owner).toEqual([]);
 
     for (const line of ['-- holdfast: run', '-- holdfast: never-run']) {
-      const marked = misreadFiles[owner]
+      const marked = expectedWarnings[owner]
         .filter((name) => name in files)
         .map((name) => [name, `${line}\n${files[name]}`]);
       expect(await runWith({ ...appended, ...Object.fromEntries(marked) }), owner).toEqual([]);

@@ -28,7 +28,19 @@ test.each([
   [['-- Up', create, '-- Down', drop], 1],
   [['-- Up Migration', create, '-- Down Migration', drop], 1],
   [[create, '-- Down', drop], 'refused'],
-  [['-- up', update, '-- down', update], 'refused'],
+  [['-- up', update, '-- down', update], 1],
+  [['-- ==== UP ====', create, '/* Down: */', drop], 1],
+  [['-- Migration: Up', create, '-- Migration: Down', drop], 1],
+  [['-- UP', create, '-- DOWN', drop, '-- UP', other, '-- DOWN', 'DROP TABLE u;'], 2],
+  [['-- UP', '-- DOWN', create, '-- down', drop], 'refused'],
+  [['-- up we go', create, '-- down', drop], 'refused'],
+  [['-- holdfast: run', '-- up', update, '-- down', update], 2],
+  [['-- holdfast: run', '-- Up', create, '-- Down', drop], 1],
+  [[create, '-- Downgrade', drop], 'refused'],
+  [[create, '-- roll-back:', drop], 'refused'],
+  [[create, '-- backward', drop], 'refused'],
+  [[create, '-- Reverse', drop], 'refused'],
+  [[create, '-- Reverse the order of the rows', drop], 2],
   [[create, '/* Undo */', drop], 'refused'],
   [[create, '-- migrate: down', drop], 'refused'],
   [['-- DOWN', drop, '-- UP', create], 'refused'],
@@ -52,7 +64,15 @@ test.each([
   ['1_a.sql', '1_a.rollback.sql', drop, 'left out'],
   ['20240101120000-a-up.sql', '20240101120000-a-down.sql', drop, 'left out'],
   ['1_a.sql', '1_revert_a.sql', update, 'refused'],
-  ['1_a.sql', '1_aRollback.sql', drop, 'refused'],
+  ['1_a.sql', '1_aRollback.sql', drop, 'left out'],
+  ['1-a-up.sql', '1_A_DOWN.sql', drop, 'left out'],
+  ['1_up_a.sql', '1_down_a.sql', drop, 'left out'],
+  ['1_a.sql', '1_a.undo.sql', drop, 'left out'],
+  ['1_a.sql', '1_b_undo.sql', drop, 'refused'],
+  ['1_a.sql', '1_a_downgrade.sql', drop, 'refused'],
+  ['1_a.sql', '1_a_roll_back.sql', drop, 'refused'],
+  ['1_a.sql', '2_plan_downgrade.sql', drop, 1],
+  ['1_reverse_a.down.sql', '1_reverse_a.sql', drop, 1],
   ['1_a.sql', '9_tear_down.sql', 'DROP TABLE IF EXISTS old;', 'refused'],
   ['1_a.sql', '9_all_down.sql', 'DO $$ BEGIN DELETE FROM t; END $$', 'refused'],
   ['1_a.sql', '2_revert_a.sql', drop, 1],
@@ -65,6 +85,20 @@ test.each([
   const lines = ['', '-- holdfast: run', '-- holdfast: never-run'];
   const outcomes = lines.map((line) => outcomeOf(name, { [first]: create, [name]: `${line}\n${text}` }));
   expect(outcomes).toEqual([outcome, 1, 'left out']);
+});
+
+test('names each part that a pair leaves out, unless a tool or a line says so', () => {
+  const [{ origin }] = read({
+    '1_a.sql': `-- UP\n${create}\n-- DOWN\n${drop}`,
+    '2_b-up.sql': other,
+    '2_b-down.sql': 'DROP TABLE u;',
+    '3_c.sql': `-- UP\n${update}\n-- migrate:down\n${drop}`,
+    '3_c_undo.sql': `-- holdfast: never-run\n${drop}`,
+    '4_d.sql': `-- UP\n${update}\n-- DOWN\n-- none`,
+  });
+  expect(origin.folder.warnings).toEqual([
+    expect.stringContaining(': the down section of 1_a.sql, 2_b-down.sql. '),
+  ]);
 });
 
 test('warns of a file whose statements are all in its down section', () => {

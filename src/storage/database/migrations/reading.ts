@@ -1,6 +1,6 @@
 /**
- * A migration file runs whole, except for its tool's exact undo marker or name. Doubt may refuse a pending
- * file, and never skips one.
+ * A migration file runs whole, except for its tool's exact undo marker or name, or the second of an up/down
+ * pair. A doubtful file may be refused while it is pending, and is never skipped.
  */
 import { commentLinesOf } from './comments.ts';
 import {
@@ -9,8 +9,8 @@ import {
   honourEarlierReadings,
 } from './legacy/earlier-readings.ts';
 import type { EarlierTreatment } from './list.ts';
-import { optionWordsIn } from './script.ts';
-import { doubtfulCommentOf, isBetweenStatements, upScriptOf } from './sections.ts';
+import { migrationStatementsOf, optionWordsIn } from './script.ts';
+import { doubtfulCommentOf, isBetweenStatements, upScriptOf, withoutPairedSections } from './sections.ts';
 import type { NameVerdict } from './undo-names.ts';
 
 export interface FileToRead {
@@ -31,6 +31,8 @@ export interface Reading {
 export interface FileReading extends Reading {
   readonly isMarkedToRun: boolean;
   readonly earlier: EarlierTreatment;
+  /** Whether an up/down pair that is no tool's own leaves out statements, or the whole file. */
+  readonly isCutByPair?: boolean;
 }
 
 /** A mistyped line must not let an undo script run. */
@@ -56,13 +58,27 @@ export function readMigrationFile(file: FileToRead): FileReading {
   const reading: Reading = isMarkedToRun
     ? { script: upScriptOf(file.text, file.isWhole) }
     : honourEarlierReadings(file, readByRule(file), earlier);
-  return { ...facts, ...reading, refusal: reading.refusal ?? variablesRefusalOf(reading.script ?? '') };
+  const refusal = reading.refusal ?? variablesRefusalOf(reading.script ?? '');
+  return { ...facts, ...reading, refusal, isCutByPair: isCutByPair(file, reading) };
+}
+
+function isCutByPair({ text, isWhole, name }: FileToRead, { script }: Reading): boolean {
+  if (script === undefined) return name?.verdict === 'second-of-pair';
+
+  const hasPair = upScriptOf(text, isWhole) === text && scriptByRule(text, isWhole) !== text;
+  return hasPair && migrationStatementsOf(script).length < migrationStatementsOf(text).length;
+}
+
+/** Headings count only in a file that has no marker of a tool. */
+function scriptByRule(text: string, isWhole: boolean): string {
+  const script = upScriptOf(text, isWhole);
+  return isWhole || script !== text ? script : withoutPairedSections(text);
 }
 
 function readByRule({ text, isWhole, name }: FileToRead): Reading {
-  if (name?.verdict === 'undo') return { script: undefined };
+  if (name?.verdict === 'undo' || name?.verdict === 'second-of-pair') return { script: undefined };
 
-  const script = upScriptOf(text, isWhole);
+  const script = scriptByRule(text, isWhole);
   if (name?.verdict === 'doubtful') {
     const remedy = 'add the line "-- holdfast: run" or the line "-- holdfast: never-run" to it';
     return { script, refusal: `may be a migration or may undo one: ${remedy}` };

@@ -1,6 +1,6 @@
-/** Cuts a migration file at its tool's exact undo marker. Any other comment can only raise doubt. */
+/** Cuts a file at its tool's exact undo marker, or at a pair of headings. Others only raise doubt. */
 import { type CommentLine, commentLinesOf } from './comments.ts';
-import { undoWords } from './file-names.ts';
+import { undoWords, weakUndoWords } from './file-names.ts';
 import { migrationStatementsOf } from './script.ts';
 
 interface Markers {
@@ -49,6 +49,30 @@ export function upScriptOf(text: string, isWhole: boolean): string {
   return hasStatements(script) ? script : text;
 }
 
+/** Letter case and separators do not matter in a heading. */
+const headingOf = ({ text }: CommentLine): string => text.match(/[\p{L}\p{N}]+/gu)?.join(' ') ?? '';
+
+const isHeading = (comment: CommentLine, direction: 'up' | 'down'): boolean =>
+  [direction, `${direction} migration`, `migration ${direction}`, `migrate ${direction}`].includes(
+    headingOf(comment),
+  );
+
+/** Leaves out what follows a "down" heading, if a statement stands between it and an "up" heading above. */
+export function withoutPairedSections(text: string): string {
+  const comments = commentLinesOf(text);
+  // A tool that has directives reads every heading as an ordinary comment.
+  if (comments.some(directives.isUp)) return text;
+
+  const isUp = (comment: CommentLine): boolean => isHeading(comment, 'up');
+  const headings = comments.filter((comment) => isUp(comment) || isHeading(comment, 'down'));
+  const isDown = (heading: CommentLine): boolean => {
+    const above = headings[headings.indexOf(heading) - 1];
+    const followsUp = !isUp(heading) && above !== undefined && isUp(above);
+    return followsUp && hasStatements(text.slice(above.index, heading.index));
+  };
+  return withoutUndoSections(text, headings, { isUp, isDown });
+}
+
 function withoutUndoSections(text: string, comments: readonly CommentLine[], markers: Markers): string {
   const sections: string[] = [];
   let start: number | undefined = 0;
@@ -67,10 +91,10 @@ function withoutUndoSections(text: string, comments: readonly CommentLine[], mar
   return sections.join(';\n');
 }
 
-/** Finds a comment that opens with a word for undoing, and has statements on both sides. */
+/** Finds a comment that suggests an undo section, and has statements on both sides. */
 export const doubtfulCommentOf = (script: string): CommentLine | undefined =>
   commentLinesOf(script)
-    .filter(({ text }) => opensWithUndoWord.test(text))
+    .filter((comment) => opensWithUndoWord.test(comment.text) || weakUndoWords.includes(headingOf(comment)))
     .find((comment) => isBetweenStatements(script, comment));
 
 export const isBetweenStatements = (script: string, { index }: CommentLine): boolean =>

@@ -1,7 +1,13 @@
-/** Tells an undo script by its tool's exact name. Any other name can only raise doubt. */
-import { declaredDirectionOf, type ScriptName, scriptNameOf, undoWords } from './file-names.ts';
+/** Tells an undo script by its tool's exact name, or as the second of a pair. Other names only raise doubt. */
+import {
+  declaredDirectionOf,
+  type ScriptName,
+  scriptNameOf,
+  undoWords,
+  weakUndoWords,
+} from './file-names.ts';
 
-export type NameVerdict = 'migration' | 'undo' | 'doubtful';
+export type NameVerdict = 'migration' | 'undo' | 'second-of-pair' | 'doubtful';
 
 /** The undo scripts of db-migrate and of yoyo, which count only beside their migration. */
 const pairedNames = [
@@ -22,10 +28,23 @@ export function nameVerdictOf(name: string, names: readonly string[]): NameVerdi
   if (isPairedUndo || declaredDirectionOf(name) === 'undo' || /\.down\.sql$/i.test(name)) return 'undo';
 
   const script = scriptNameOf(name);
-  if (!script.words.some((word) => undoWords.includes(word))) return 'migration';
+  const title = ` ${script.words.join(' ')} `;
+  if (![...undoWords, ...weakUndoWords].some((word) => title.includes(` ${word} `))) return 'migration';
 
-  const sharesVersion = names.some(
-    (other) => other !== name && scriptNameOf(other).version === script.version,
-  );
+  const siblings = names
+    .map(scriptNameOf)
+    .filter((other) => other.name !== name && other.version === script.version);
+  if (siblings.some((other) => isPair(other, script))) return 'second-of-pair';
+
+  const sharesVersion = siblings.some((other) => !isPair(script, other));
   return endsInUndoWord(script) || sharesVersion ? 'doubtful' : 'migration';
+}
+
+/** Whether the second title says "down" where the first says "up", or adds a final word for undoing. */
+function isPair(first: ScriptName, second: ScriptName): boolean {
+  const { words } = second;
+  const counterparts = words.flatMap((word, index) => (word === 'down' ? [words.with(index, 'up')] : []));
+  if (endsInUndoWord(second)) counterparts.push(words.slice(0, -1));
+
+  return counterparts.some((counterpart) => counterpart.join('') === first.words.join(''));
 }
