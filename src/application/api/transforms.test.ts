@@ -218,7 +218,9 @@ it('warns if an operation and a saga share a transform', () => {
   const warnings = repeatedTransformWarnings(api, {
     sagas: { pay: echo('pay', Line), other: echo('other') },
   });
-  expect(warnings).toEqual([expect.stringContaining('buy and pay share the transform of input.price')]);
+  expect(warnings).toEqual([
+    expect.stringMatching(/buy and pay share the transform of input.price.* new name/),
+  ]);
 });
 
 it('warns if an operation and a saga each have a copy of a transform', () => {

@@ -41,11 +41,12 @@ export async function restoreDates(schema: Schema, json: unknown): Promise<unkno
   return result.issues === undefined ? restoreParsedDates(json, result.value) : input;
 }
 
-async function validateWithDates<T>(
+/** Returns the library's own result, and the input with the dates that led to it. */
+export async function validateWithDates<T>(
   schema: Schema<unknown, T>,
   json: unknown,
   first = schema['~standard'].validate(json),
-) {
+): Promise<{ input: unknown; result: StandardSchemaV1.Result<T> }> {
   let input = json;
   for (let round = 1; ; round++) {
     const result = await (round === 1 ? first : schema['~standard'].validate(input));

@@ -74,7 +74,8 @@ function warningsOf(sender: NamedSchema, receivers: readonly NamedSchema[]): str
     const field = ['input', ...shared.path].join('.');
     return (
       `The schemas of ${sender.name} and ${receiver.name} share the transform of ${field}. ` +
-      `It can run twice on a value that is passed on: give ${receiver.name} a schema without it.`
+      `It can run twice on a value that is passed on: define ${receiver.name} under a new name, ` +
+      'with a schema without the transform. Keep the old one until its waiting work has finished.'
     );
   });
 }

@@ -3,10 +3,11 @@
  * reader keeps as they are stored. No value can produce that line, because it is not JSON. For the same
  * reason an earlier release fails to read the payload, and does not transform it again.
  */
-import { restoreParsedDates, validateJson } from '../dates.ts';
+import { restoreParsedDates } from '../dates.ts';
 import { firstDifferingField } from '../difference.ts';
 import { toJson } from '../json.ts';
 import { fieldProblemAt, type Schema, type ValidationResult } from '../schema.ts';
+import { type Paths, parseAroundFields, pathKeyOf } from './kept-fields.ts';
 import {
   changedResultsOf,
   hasFieldsBeyond,
@@ -21,8 +22,6 @@ import {
 import { pathOf, rootPlaceOf, valueAt, valueAtPath, withValuesAt } from './places.ts';
 import { copyOfPlainData } from './snapshot.ts';
 
-type Paths = readonly (readonly string[])[];
-
 const markPrefix = 'transformed ';
 
 export const payloadMarkOf = (keptPaths: Paths): string =>
@@ -35,21 +34,22 @@ export function splitPayloadMark(text: string): { keptPaths: Paths; jsonText: st
   return { keptPaths: JSON.parse(text.slice(markPrefix.length, end)), jsonText: text.slice(end + 1) };
 }
 
-/** Returns a schema that checks all fields as `schema` does, and yields those at these paths unchanged. */
+/** Returns a schema that yields the fields at these paths unchanged, and parses all others. */
 export function keepingFields<T>(schema: Schema<unknown, T>, keptPaths: Paths): Schema<unknown, T> {
   if (keptPaths.length === 0) return schema;
 
   const validate: Schema<unknown, T>['~standard']['validate'] = async (json) => {
-    const parsed = await validateJson(schema, copyOfPlainData(json));
+    const parsed = await parseAroundFields(schema, json, keptPaths);
     if (parsed.problems !== undefined) {
       return { issues: parsed.problems.map(({ field, message }) => ({ path: [field], message })) };
     }
 
+    const { output } = parsed.value;
     const kept = keptPaths.map((path) => ({
       path,
-      value: restoreParsedDates(valueAtPath(json, path), valueAtPath(parsed.value, path)),
+      value: restoreParsedDates(valueAtPath(json, path), valueAtPath(output, path)),
     }));
-    return { value: withValuesAt(parsed.value, kept) as T };
+    return { value: withValuesAt(output, kept) as T };
   };
   return { '~standard': { version: 1, vendor: 'holdfast', validate } };
 }
@@ -77,7 +77,14 @@ export async function preparePassedPayload(
     value: toJson(valueAt(given, place)).json,
   }));
   const handed = withValuesAt(given, asJson);
-  const parsed = await validateJson(schema, copyOfPlainData(handed));
+
+  // Only the fields of a handler's input or of another payload are kept. They have a recorded argument.
+  const keepable = results.filter(({ argument }) => argument !== undefined);
+  const parsed = await parseAroundFields(
+    schema,
+    handed,
+    keepable.map(({ place }) => pathOf(place)),
+  );
   if (parsed.problems !== undefined) {
     const explained = parsed.problems.map(({ field, message }) =>
       fieldProblemAt(
@@ -88,16 +95,17 @@ export async function preparePassedPayload(
     return { problems: explained };
   }
 
-  // Only the fields of a handler's input or of another payload are kept. They have a recorded argument.
-  const changed = await changedResultsOf(results, handed, parsed);
+  const { output, rejectedKeys } = parsed.value;
+  const rejected = keepable.filter(({ place }) => rejectedKeys.has(pathKeyOf(pathOf(place))));
+  const changed = [...rejected, ...(await changedResultsOf(results, handed, { value: output }))];
   const isChanged = overlapWith(changed);
-  const kept = results.filter(({ place, argument }) => argument !== undefined && isChanged(place));
+  const kept = keepable.filter(({ place }) => isChanged(place));
   const isKept = overlapWith(kept);
   const isTransformedFurther = overlapWith(places.filter(({ fresh }) => fresh.length > 0));
 
   const cannotBeKept = ({ place }: PassedPlace): boolean => {
     const stored = valueAt(handed, place);
-    const reparsed = valueAt(parsed.value, place);
+    const reparsed = valueAt(output, place);
     const arrived = restoreParsedDates(stored, reparsed);
     const losesClass = firstDifferingField(arrived, valueAt(given, place), true) !== undefined;
     return losesClass || hasFieldsBeyond(stored, reparsed) || isTransformedFurther(place);

@@ -126,6 +126,59 @@ describe.each([
   });
 });
 
+describe('a payload with a field that is already parsed', () => {
+  const Limited = z.number().max(10_000).transform(toCents);
+  const ValibotLimited = v.pipe(v.number(), v.maxValue(10_000), v.transform(toCents));
+  const passOn = async (schema, json) => encodePayload(schema, await parse(schema, json));
+  const at = '2030-01-02T03:04:05.000Z';
+
+  it.each([
+    ['a limit', z.object({ price: Limited }), { price: 101 }],
+    ['a type', z.object({ count: z.string().transform(Number) }), { count: '7' }],
+    ['a list', z.object({ tags: z.string().transform((text) => text.split(',')) }), { tags: 'a,b' }],
+    [
+      'dates and defaults',
+      z.object({ price: Limited, at: z.date(), n: z.int().default(3) }),
+      { price: 101, at },
+    ],
+    ['items', z.array(z.object({ price: Limited.optional() })), [{ price: 99 }, {}, { price: 101 }]],
+    ['a record', z.record(z.string(), Limited), { a: 1, b: 101 }],
+    ['valibot', v.object({ price: ValibotLimited, at: v.date() }), { price: 101, at }],
+  ])(
+    'arrives as it was passed, although the checks before its transform reject it: %s',
+    async (_, schema, json) => {
+      const { text } = await passOn(schema, json);
+
+      expect(await decodePayload(schema, text)).toEqual({ value: await parse(schema, json) });
+    },
+  );
+
+  it.each([
+    ['a Date', (number) => new Date(number)],
+    ['a Set', (number) => new Set([number])],
+    ['a bigint', (number) => BigInt(number) * 100n],
+    ['NaN', () => Number.NaN],
+  ])('is refused if the field is %s, which JSON would change', async (_, transform) => {
+    const { problems } = await passOn(z.object({ field: z.number().transform(transform) }), { field: 1 });
+
+    expect(problems).toMatchObject([{ field: 'field' }]);
+  });
+
+  it.each([
+    ['another field', z.object({ price: Limited, name: z.string() }), 'name'],
+    ['its own limit on the result', z.object({ price: z.number().max(500) }), 'price'],
+    [
+      'a transform that could not run',
+      z.object({ price: Limited }).transform(({ price }) => price),
+      'price',
+    ],
+  ])("still fails for a reader's schema with %s", async (_, reader, field) => {
+    const { text } = await passOn(z.object({ price: Limited }), { price: 101 });
+
+    expect((await decodePayload(reader, text)).problems).toMatchObject([{ field }]);
+  });
+});
+
 it('recognizes the transform of a wrapped schema as a whole', async () => {
   const Whole = toStandardJsonSchema(
     v.pipe(v.object({ price: v.number() }), v.transform(modifyToCents), v.any()),
@@ -205,7 +258,7 @@ it("never sends another request's argument for an object that requests share", a
 
   expect((await preparePassedInput(Licence, first)).value).toEqual({ plan: 'key of a' });
   expect((await preparePassedInput(Licence, { plan })).value).toEqual({ plan });
-  expect((await encodePayload(Licence, first)).problems).toHaveLength(1);
+  expect(payloadJsonTextOf((await encodePayload(Licence, first)).text)).toBe('{"plan":{"name":"pro"}}');
 });
 
 it('recognizes a raw transform within a process, and stores no mark that others would share', async () => {
@@ -280,8 +333,6 @@ describe("a handler's input in a payload", () => {
   });
 
   it.each([
-    ['another type', z.string().transform(Number), '2'],
-    ['a value out of range', z.number().max(10).transform(toCents), 2],
     ['an instance that parsing would change', z.string().transform((url) => new URL(`${url}/a`)), 'a://b'],
   ])('is refused if the transform has produced %s', async (_, field, sent) => {
     expect((await store(field, sent)).problems).toEqual([expect.objectContaining({ field: 'field' })]);

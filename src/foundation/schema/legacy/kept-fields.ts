@@ -1,0 +1,57 @@
+/** Parses a value of which some fields have been parsed already. */
+import type { StandardSchemaV1 } from '@standard-schema/spec';
+import { validateWithDates } from '../dates.ts';
+import { fieldProblemsOf, issuePathOf, type Schema, type ValidationResult } from '../schema.ts';
+import { pathOf, rootPlaceOf } from './places.ts';
+import { copyOfPlainData } from './snapshot.ts';
+import { transformPlacesOf } from './transform-places.ts';
+
+export type Paths = readonly (readonly string[])[];
+
+export const pathKeyOf = (path: readonly PropertyKey[]): string => JSON.stringify(path.map(String));
+
+interface ParseAroundFields {
+  /** The schema's output. Its kept fields are not meaningful. */
+  readonly output: unknown;
+  /** The keys of the kept fields that the schema would have rejected. */
+  readonly rejectedKeys: ReadonlySet<string>;
+}
+
+/**
+ * The checks before a transform are meant for its argument, so their issues do not count for a kept field,
+ * which is its result. A field that this schema does not transform is checked as usual.
+ */
+export async function parseAroundFields(
+  schema: Schema,
+  json: unknown,
+  keptPaths: Paths,
+): Promise<ValidationResult<ParseAroundFields>> {
+  const { input, result } = await validateWithDates(schema, copyOfPlainData(json));
+  if (result.issues === undefined) return { value: { output: result.value, rejectedKeys: new Set() } };
+
+  // After an issue, a library skips the transforms around that field, so such a field cannot be excused.
+  const keptKeys = new Set(keptPaths.map(pathKeyOf));
+  const outermost = transformPlacesOf(schema, rootPlaceOf(json)).filter(({ outer }) => outer === undefined);
+  const excusedKeys = new Set(
+    outermost.map(({ place }) => pathKeyOf(pathOf(place))).filter((key) => keptKeys.has(key)),
+  );
+  const keyOf = (issue: StandardSchemaV1.Issue): string => pathKeyOf(issuePathOf(issue));
+
+  const remaining = result.issues.filter((issue) => !excusedKeys.has(keyOf(issue)));
+  if (remaining.length > 0) return { problems: fieldProblemsOf(remaining) };
+
+  const partial = await partialResultOf(schema, input, result);
+  if (!('value' in partial)) return { problems: fieldProblemsOf(result.issues) };
+  return { value: { output: partial.value, rejectedKeys: new Set(result.issues.map(keyOf)) } };
+}
+
+interface ZodInternals {
+  readonly _zod?: { run(payload: object, context: object): object | Promise<object> };
+}
+
+/** valibot returns what it has parsed beside the issues, and zod 4 does so internally. zod 3 does not. */
+const partialResultOf = async (
+  schema: Schema & ZodInternals,
+  input: unknown,
+  failure: object,
+): Promise<object> => schema._zod?.run({ value: input, issues: [] }, { async: true }) ?? failure;
