@@ -24,12 +24,22 @@ it('puts directly listed services into one system, with free ports and a route e
     'web-1:3',
   ]);
   expect(gateway.routes).toEqual([
-    { prefix: '/orders', service: 'orders' },
+    { prefix: '/orders', service: 'orders', keepLateAttempts: true },
     { prefix: '/web', service: 'web' },
   ]);
 });
 
 const orders = { module: './orders.ts' };
+
+it('keeps late attempts on a listed route to a module, unless the route says otherwise', () => {
+  const routes = [
+    { prefix: '/a', service: 'orders' },
+    { prefix: '/b', service: 'orders', keepLateAttempts: false },
+  ];
+  const { gateway } = resolveTopology({ services: { orders }, routes });
+
+  expect(gateway.routes.map(({ keepLateAttempts }) => keepLateAttempts)).toEqual([true, false]);
+});
 
 it.each([
   [{ services: { a: { module: 'a', command: 'b' } } }, /^services.a: has both a module and a command/],

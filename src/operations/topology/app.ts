@@ -176,6 +176,14 @@ function withApp(config: AnyConfig): ExpandedConfig {
   };
 }
 
+/** A module's routes keep late attempts, as its operations do, so a slow handler gets the whole timeout. */
+export function withModuleDefaults(route: Route, systems: readonly System[]): Route {
+  const { service: name = '' } = route;
+  const services: PlannedService[] = systems.flatMap((system) => system.services[name] ?? []);
+  const leadsToModule = services.some(({ program }) => program?.module !== undefined);
+  return leadsToModule ? { ...route, keepLateAttempts: route.keepLateAttempts ?? true } : route;
+}
+
 export function isAppService(service: object | undefined): service is AppService {
   const { module, command } = (service ?? {}) as Partial<Record<'module' | 'command', unknown>>;
   return module !== undefined || command !== undefined;

@@ -10,7 +10,7 @@ const api = defineApi('orders', {
 });
 const gateway = { auth: { service: 'orders' } };
 const services = { orders: { module: './orders.ts', api } };
-const health = { prefix: '/_services/orders', path: '/health', service: 'orders' };
+const health = { prefix: '/_services/orders', path: '/health', service: 'orders', keepLateAttempts: true };
 const list = {
   path: '/orders',
   methods: ['GET'],

@@ -1,9 +1,9 @@
 import { didYouMean, HoldfastError } from '../../foundation/std/index.ts';
 import { operatorIdentity } from '../../foundation/tls/index.ts';
-import { type AnyConfig, expandAppConfig } from './app.ts';
+import { type AnyConfig, expandAppConfig, withModuleDefaults } from './app.ts';
 import type { Config } from './config.ts';
 import { apiContractsOfSystem } from './contracts.ts';
-import type { GatewayConfig, GatewaySettings, Route, ServicePolicy } from './gateway.ts';
+import type { GatewayConfig, GatewaySettings, ServicePolicy } from './gateway.ts';
 import { planServiceProcesses, portClashes } from './layout.ts';
 import { type ConfigPath, type Problem, pathText } from './problem.ts';
 import { authConfigProblems, routeConfigProblems, staticPageConfigProblems } from './route-problems.ts';
@@ -214,7 +214,7 @@ function gatewayOf(config: Config, systems: Config['systems']): GatewayConfig {
   }
   return {
     routes: systems.flatMap(({ routes = [], gateway }) =>
-      routes.map((route): Route => ({ ...gateway?.defaults, ...route })),
+      routes.map((route) => withModuleDefaults({ ...gateway?.defaults, ...route }, systems)),
     ),
     pages: systems.some(({ pages }) => pages !== undefined)
       ? systems.flatMap(({ pages = [] }) => pages)
