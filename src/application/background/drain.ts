@@ -1,8 +1,21 @@
+import { HoldfastError } from '../../foundation/std/index.ts';
 import type { ServiceContext } from '../service/index.ts';
 import { settlesWithin } from './settles.ts';
 
 /** How long a stopping instance lets its background work finish. */
 const finishMs = 5_000;
+
+/** What a job, a consumer and a saga's step get in their context. */
+export interface Abortable {
+  /**
+   * Aborted at the attempt's timeout, and when the instance cannot wait any longer to stop. For a job or a
+   * step, it is also aborted when the lease is lost.
+   */
+  readonly signal: AbortSignal;
+}
+
+export const stoppingError = (): HoldfastError =>
+  new HoldfastError('cancelled', 'The instance is stopping.');
 
 /** Background work that holds leases. */
 export interface Drainable {

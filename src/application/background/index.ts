@@ -2,7 +2,7 @@
 
 export { type BackoffPolicy, retryAfterMsOf, retryDelayMs } from './backoff.ts';
 export { RowBatcher } from './batcher.ts';
-export { type Drainable, drainWorkOnServiceDrain } from './drain.ts';
+export { type Abortable, type Drainable, drainWorkOnServiceDrain, stoppingError } from './drain.ts';
 export { explainMissingTransaction, withTransactionHint } from './missing-transaction.ts';
 export {
   checkHandlerOptions,
@@ -11,5 +11,6 @@ export {
   throwInvalidDefinition,
   unknownOptionMessages,
 } from './options.ts';
+export { PermanentError } from './permanent-error.ts';
 export { BackgroundPoller } from './poller.ts';
 export { settlesWithin } from './settles.ts';

@@ -1,5 +1,6 @@
 import type { AnyTables, Transaction } from '../../storage/database/index.ts';
 import {
+  type Abortable,
   type BackoffPolicy,
   checkHandlerOptions,
   checkWholeNumber,
@@ -22,7 +23,7 @@ export interface Consumer<On, Context, Tables = AnyTables> {
   /** Runs in a transaction that also moves the consumer's position, so its writes happen exactly once. */
   readonly handle?: (
     event: Received<On>,
-    context: Context & { readonly tx: Transaction<Tables> },
+    context: Context & Abortable & { readonly tx: Transaction<Tables> },
   ) => unknown;
   /**
    * Lets several quick calls of `handle` run in one transaction, which saves commits. Each then sees the
@@ -30,7 +31,7 @@ export interface Consumer<On, Context, Tables = AnyTables> {
    */
   readonly shareTransaction?: boolean | undefined;
   /** Runs outside a transaction, at least once. It is for calls to other systems. */
-  readonly effect?: (event: Received<On>, context: Context) => unknown;
+  readonly effect?: (event: Received<On>, context: Context & Abortable) => unknown;
   /** Keys are spread over this many partitions, which the instances share. 1 by default; it cannot change. */
   readonly partitions?: number | undefined;
   /** Failed attempts after which an event becomes a dead letter. The default is 10. */

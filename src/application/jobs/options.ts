@@ -1,6 +1,7 @@
 import { isSchema } from '../../foundation/schema/index.ts';
 import type { AnyTables, Transaction } from '../../storage/database/index.ts';
 import {
+  type Abortable,
   checkHandlerOptions,
   checkWholeNumber,
   unknownOptionMessages,
@@ -9,11 +10,6 @@ import {
 import { refuse } from './errors.ts';
 import { checkJobName, type Job, type JobType, type ScheduledRun, storedJobNameOf } from './job.ts';
 import { limits } from './limits.ts';
-
-interface Abortable {
-  /** Aborted at the timeout, when the lease is lost, and when the instance cannot wait any longer to stop. */
-  readonly signal: AbortSignal;
-}
 
 /** Either `handle` or `effect`, and how it is retried. */
 interface Work<Given, Context, Tables> {

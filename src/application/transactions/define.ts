@@ -2,6 +2,7 @@ import type { StandardSchemaV1 } from '@standard-schema/spec';
 import type { DecodedOutput, Json, Schema } from '../../foundation/schema/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { AnyTables, Transaction } from '../../storage/database/index.ts';
+import type { Abortable } from '../background/index.ts';
 import { unknownOptionMessages } from '../background/index.ts';
 import type { ServiceContext } from '../service/index.ts';
 import {
@@ -56,7 +57,7 @@ export interface SagaStepOptions<Context> {
 
 export interface FunctionSagaStepOptions<Context, Result, Declared = undefined>
   extends SagaStepOptions<Context> {
-  run(context: Context): Result | Promise<Result>;
+  run(context: Context & Abortable): Result | Promise<Result>;
   /**
    * Declares that `run` never refuses after an earlier attempt has taken effect. Without it, a pivot that
    * refuses after an attempt with an unknown outcome is retried, and finally needs an operator.
@@ -65,7 +66,7 @@ export interface FunctionSagaStepOptions<Context, Result, Declared = undefined>
   /** Validates the result. With `withDates(schema)`, later steps get its dates as `Date` objects. */
   readonly result?: Declared;
   /** `result` is undefined if the outcome of `run` is unknown. `cause` says why the saga is compensated. */
-  compensate?(context: Context & Compensation<Stored<Result, Declared>>): unknown;
+  compensate?(context: Context & Abortable & Compensation<Stored<Result, Declared>>): unknown;
 }
 
 interface Compensation<Result> {

@@ -26,6 +26,7 @@ export {
   type User,
   withDates,
 } from '../../application/api/index.ts';
+export { PermanentError } from '../../application/background/index.ts';
 export { defineEvent } from '../../application/events/index.ts';
 export { defineJob } from '../../application/jobs/index.ts';
 export { defineService } from '../../application/service/define.ts';

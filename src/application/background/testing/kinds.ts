@@ -10,17 +10,19 @@ export const BackgroundTestJob = defineJob('work', z.int());
 export const SoldEvent = defineEvent('shop.sold', z.int());
 const Shop = defineApi('shop', { begin: { output: z.string() } });
 
-/** Starts a service whose `begin` makes a job, a consumer and a saga step each call `work(kind)`. */
-export async function startBackgroundWorkService(work, { database, mistake, poolSize } = {}) {
+/** Starts a service whose `begin` makes a job, a consumer and a step each call `work(kind, context)`. */
+export async function startBackgroundWorkService(work, { database, mistake, poolSize, options } = {}) {
   const warnings = [];
   const saga = defineSaga('sale')
-    .step('first', { run: () => work('step'), ...mistake })
+    .step('first', { run: (context) => work('step', context), ...options, ...mistake })
     .local('second', { run() {} });
   const service = implement(Shop, {
     database: { migrations: [], poolSize },
     publishes: [SoldEvent],
-    jobs: { work: { on: BackgroundTestJob, effect: () => work('job') } },
-    consumers: { work: { on: SoldEvent, effect: () => work('consumer'), ...mistake } },
+    jobs: { work: { on: BackgroundTestJob, effect: (_, context) => work('job', context), ...options } },
+    consumers: {
+      work: { on: SoldEvent, effect: (_, context) => work('consumer', context), ...options, ...mistake },
+    },
     sagas: { saga },
     handlers: {
       async begin(_, { database, sagas }) {

@@ -1,5 +1,6 @@
 import type { Kysely } from 'kysely';
 import { decodePayload, describeFieldProblems } from '../../../foundation/schema/index.ts';
+import { HoldfastError } from '../../../foundation/std/index.ts';
 import { mayBatchInOneTransaction } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
@@ -23,6 +24,7 @@ export class EventBatchDeliverer {
   readonly batchLengthMax: number;
   readonly #plan: ResolvedConsumerConfig;
   readonly #scope: ServiceContext;
+  #runningAttempt: AbortController | undefined;
 
   constructor(plan: ResolvedConsumerConfig, scope: ServiceContext) {
     this.#plan = plan;
@@ -31,6 +33,11 @@ export class EventBatchDeliverer {
     const isSqlite = scope.database.status().system === 'sqlite';
     const needsOwnTransaction = plan.isTransactional && !mayBatchInOneTransaction(plan, isSqlite);
     this.batchLengthMax = needsOwnTransaction ? 1 : limits.batchMax;
+  }
+
+  /** Aborts the signal of the handler that is running. */
+  abort(reason: Error): void {
+    this.#runningAttempt?.abort(reason);
   }
 
   /**
@@ -44,7 +51,7 @@ export class EventBatchDeliverer {
       return this.#inTransaction(events.slice(0, this.batchLengthMax), commit);
     }
 
-    const delivered = await this.#handleEach(events, this.#scope);
+    const delivered = await this.#handleEach(events, {});
     if (delivered.count > 0 || events.length === 0) {
       await inEventTablesTransaction(this.#scope.database, (tx) => commit(tx, delivered.count));
     }
@@ -63,10 +70,7 @@ export class EventBatchDeliverer {
     try {
       const hooks = { kind: `consumer ${this.#plan.name}` };
       return await this.#scope.database.transaction().executeWith(hooks, async (tx) => {
-        last = await this.#handleEach(
-          events,
-          Object.assign(Object.create(this.#scope), this.#scope, { tx }),
-        );
+        last = await this.#handleEach(events, { tx });
         if (last.failure !== undefined) throw last.failure.error;
         await commit(eventTables(tx), last.count);
         return last;
@@ -81,14 +85,17 @@ export class EventBatchDeliverer {
     }
   }
 
-  async #handleEach(events: readonly StoredEvent[], context: object): Promise<EventBatchDeliveryResult> {
+  async #handleEach(
+    events: readonly StoredEvent[],
+    extraContext: object,
+  ): Promise<EventBatchDeliveryResult> {
     const { host, handleMessage } = this.#scope;
     const endMs = host.clock.nowMs() + limits.batchMs;
     let count = 0;
     for (const event of events) {
       try {
         await handleMessage({ name: event.name, traceparent: event.trace }, () =>
-          this.#handle(event, context),
+          this.#handle(event, extraContext),
         );
       } catch (error) {
         return { count, failure: { error } };
@@ -99,7 +106,7 @@ export class EventBatchDeliverer {
     return { count };
   }
 
-  async #handle({ id, name, key, payload, created }: StoredEvent, context: object): Promise<void> {
+  async #handle({ id, name, key, payload, created }: StoredEvent, extraContext: object): Promise<void> {
     const { types, run, timeoutMs } = this.#plan;
     const type = types.get(name);
     if (type === undefined) throw new Error(`The consumer no longer lists ${name}.`);
@@ -107,12 +114,27 @@ export class EventBatchDeliverer {
     if (checked.problems !== undefined) {
       throw new Error(`The payload does not match the schema: ${describeFieldProblems(checked.problems)}`);
     }
+
+    const attempt = new AbortController();
+    const { signal } = attempt;
+    const context = Object.assign(Object.create(this.#scope), { signal }, this.#scope, extraContext);
     const handled = run({ id, name, key, payload: checked.value, publishedAtMs: created }, context);
+
     const { promise, resolve, reject } = Promise.withResolvers<unknown>();
-    const timer = this.#scope.host.clock.setTimer(timeoutMs, () =>
-      reject(new Error(`The handler did not finish within ${timeoutMs} ms.`)),
-    );
+    const timer = this.#scope.host.clock.setTimer(timeoutMs, () => {
+      const timeout = new HoldfastError(
+        'deadline_exceeded',
+        `The handler did not finish within ${timeoutMs} ms.`,
+      );
+      reject(timeout);
+      attempt.abort(timeout);
+    });
     Promise.resolve(handled).then(resolve, reject);
-    await promise.finally(() => timer.cancel());
+
+    this.#runningAttempt = attempt;
+    await promise.finally(() => {
+      timer.cancel();
+      this.#runningAttempt = undefined;
+    });
   }
 }

@@ -22,7 +22,7 @@ export class ConsumerGroup implements Drainable {
   readonly #tables: Kysely<EventTableSchema>;
   readonly #member: string;
   readonly #workers = new Map<string, PartitionWorker | 'next round'>();
-  readonly #stopping = new Set<Promise<void>>();
+  readonly #stopping = new Map<PartitionWorker, Promise<void>>();
   readonly #heartbeat: RepeatedTask;
   #isDraining = false;
 
@@ -54,10 +54,11 @@ export class ConsumerGroup implements Drainable {
   finish(): Promise<unknown> {
     this.#isDraining = true;
     for (const id of this.#workers.keys()) this.#stop(id);
-    return Promise.all(this.#stopping);
+    return Promise.all(this.#stopping.values());
   }
 
   async release(): Promise<void> {
+    for (const worker of this.#stopping.keys()) worker.abort();
     await this.#heartbeat.close();
 
     const leave = this.#tables
@@ -98,8 +99,8 @@ export class ConsumerGroup implements Drainable {
     this.#workers.delete(id);
     if (!(worker instanceof PartitionWorker)) return;
 
-    const stopped: Promise<void> = worker.close().then(() => void this.#stopping.delete(stopped));
-    this.#stopping.add(stopped);
+    const stopped = worker.close().then(() => void this.#stopping.delete(worker));
+    this.#stopping.set(worker, stopped);
   }
 
   /** Renews this instance's membership, and returns all members that are alive. */

@@ -1,6 +1,6 @@
 import type { Kysely } from 'kysely';
 import { describeError, must } from '../../../foundation/std/index.ts';
-import { retryDelayMs } from '../../background/index.ts';
+import { PermanentError, retryDelayMs, stoppingError } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import type { EventMetrics } from '../metrics.ts';
@@ -40,6 +40,7 @@ export class PartitionWorker {
   readonly #delivery: EventBatchDeliverer;
   readonly #task: RepeatedTask;
   #outage: { readonly sinceMs: number; isLogged: boolean } | undefined;
+  #isAborted = false;
 
   constructor(plan: ResolvedConsumerConfig, part: number, parts: PartitionWorkerDependencies) {
     const { service, scope } = parts;
@@ -59,6 +60,12 @@ export class PartitionWorker {
 
   close(): Promise<void> {
     return this.#task.close();
+  }
+
+  /** Asks the handler of a closed worker to end. Its event is delivered again, and loses no attempt. */
+  abort(): void {
+    this.#isAborted = true;
+    this.#delivery.abort(stoppingError());
   }
 
   async #run(signal: AbortSignal): Promise<void> {
@@ -200,7 +207,9 @@ export class PartitionWorker {
     const { name: consumer, attemptsMax, backoff } = this.#plan;
     const { database, host, log } = this.#parts.scope;
 
-    const isDead = attempts >= attemptsMax;
+    if (this.#isAborted) throw cause;
+
+    const isDead = attempts >= attemptsMax || cause instanceof PermanentError;
     const pauseMs = retryDelayMs({ earlierCount: attempts - 1, error: cause }, backoff, host);
     const failed: FailedEvent = {
       state: isDead ? 'dead' : 'retrying',

@@ -1,6 +1,6 @@
 import { decodePayload, describeFieldProblems } from '../../../foundation/schema/index.ts';
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
-import { retryDelayMs } from '../../background/index.ts';
+import { PermanentError, retryDelayMs } from '../../background/index.ts';
 import type { ServiceContext } from '../../service/index.ts';
 import { limits } from '../limits.ts';
 import type { ResolvedQueueConfig } from '../options.ts';
@@ -48,7 +48,7 @@ export class JobAttempt {
     // PostgreSQL refuses NUL in a text.
     const text = describeError(error).replaceAll('\0', ' ').slice(0, limits.errorLengthMax);
 
-    const isLastAttempt = attempts + 1 >= attemptsMax;
+    const isLastAttempt = attempts + 1 >= attemptsMax || error instanceof PermanentError;
     if (isLastAttempt) return { type: 'failed', error, text, dueMs: undefined };
 
     const nowMs = Math.ceil(host.clock.wallMs());

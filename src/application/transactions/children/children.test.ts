@@ -35,4 +35,4 @@ it('does not give up a child that only waited for the write lock behind its sibl
 
   expect((await shop.parent.run(null)).all).toHaveLength(3);
   expect(ran.toSorted()).toEqual([0, 1, 2]);
-}, 30_000);
+});

@@ -22,12 +22,7 @@ import {
   type SagaStepOutcome,
   withdrawSagaStepAttempt,
 } from '../core/saga.ts';
-import {
-  decideTwoPhaseCommit,
-  type ParticipantVotes,
-  participantsAwaitingDecision,
-  recordDecisionAcknowledgements,
-} from '../core/two-phase.ts';
+import { decideTwoPhaseCommit, recordDecisionAcknowledgements } from '../core/two-phase.ts';
 import type { StepDefinition, TransactionDefinition } from '../define.ts';
 import {
   deliveryStatusFromError,
@@ -54,6 +49,7 @@ import {
   transactionInputOf,
 } from './plan.ts';
 import { stepResultOf } from './results.ts';
+import { announceDecision, collectVotes } from './two-phase-rounds.ts';
 
 export interface TransactionRunDependencies {
   readonly context: ServiceContext;
@@ -91,6 +87,7 @@ export class TransactionRun {
   readonly #definition: TransactionDefinition | undefined;
   #record: TransactionRecord;
   #thrown: unknown;
+  #runningStep: AbortController | undefined;
   /** Whether a signal or a cancellation has changed the record during a local step. */
   #hasHadVersionConflict = false;
 
@@ -104,20 +101,28 @@ export class TransactionRun {
     this.#record = record;
   }
 
+  /** Aborts the signal of the step that is running. */
+  abort(reason: unknown): void {
+    this.#runningStep?.abort(reason);
+  }
+
   async execute(): Promise<void> {
+    const send = this.#send.bind(this);
     while (this.#record.isLeased && !this.#parts.isStopped()) {
       if (this.#record.kind === 'saga') {
         const outcome = await this.#nextOutcome();
+        // A step that the stop has aborted is resumed by the next coordinator, as after a crash.
+        if (this.#parts.isStopped() && this.#thrown !== undefined) return;
         // A change to the tree of parent and child sagas ends this run, and starts a new one for each saga
         // that can continue.
         if (typeof outcome === 'function')
           return this.#parts.trees.change(this.#record, outcome, this.#thrown);
         if (outcome !== undefined) await this.#store((draft, nowMs) => this.#settle(draft, outcome, nowMs));
       } else if (this.#record.decision === undefined) {
-        const votes = await this.#renewing(this.#collectVotes());
+        const votes = await this.#renewing(collectVotes(this.#record, send));
         await this.#store((draft, nowMs) => decideTwoPhaseCommit(draft, votes, nowMs));
       } else {
-        const errors = await this.#renewing(this.#announce(this.#record.decision));
+        const errors = await this.#renewing(announceDecision(this.#record, this.#record.decision, send));
         await this.#store((draft, nowMs) => recordDecisionAcknowledgements(draft, errors, nowMs));
       }
     }
@@ -176,19 +181,33 @@ export class TransactionRun {
     const code = step[phase];
     if (code === undefined) return { type: 'done' };
 
-    const invoke = async (context: object): Promise<SagaStepOutcome> => {
-      const returned = await code(context);
+    const invoke = async (extraContext?: object): Promise<SagaStepOutcome> => {
+      const returned = await this.#callWithSignal(code, { ...given, ...extraContext });
       if (decision !== undefined) return { type: 'done' };
       return { type: 'done', ...(await toStorableStepResult(step.result, returned)) };
     };
-    if (kind === 'local') return this.#commitLocally((tx) => invoke({ ...given, tx }), failed);
+    if (kind === 'local') return this.#commitLocally((tx) => invoke({ tx }), failed);
 
-    const timeout = { ms: timeoutMs, value: () => failed(stepTimeoutError(timeoutMs)) };
-    const outcome = invoke(given).catch((error: unknown) => {
+    const timeOut = (): SagaStepOutcome => {
+      const error = stepTimeoutError(timeoutMs);
+      this.abort(error);
+      return failed(error);
+    };
+    const outcome = invoke().catch((error: unknown) => {
       explainMissingTransaction(error, code, 'step');
       return failed(error);
     });
-    return this.#renewing(outcome, timeout);
+    return this.#renewing(outcome, { ms: timeoutMs, value: timeOut });
+  }
+
+  async #callWithSignal(code: (context: object) => unknown, context: object): Promise<unknown> {
+    const step = new AbortController();
+    this.#runningStep = step;
+    try {
+      return await code({ signal: step.signal, ...context });
+    } finally {
+      if (this.#runningStep === step) this.#runningStep = undefined;
+    }
   }
 
   #runChildren(
@@ -273,36 +292,6 @@ export class TransactionRun {
     const step = this.#stepNamed(currentSagaStep(record)?.name);
     const failure = { earlierCount: record.failures, error: this.#thrown };
     return stepRetryPauseMs(step, failure, this.#parts.context.host);
-  }
-
-  /**
-   * Participants are prepared in order, so that transactions with the same participants queue for locks and
-   * do not deadlock.
-   */
-  async #collectVotes(): Promise<ParticipantVotes> {
-    const { steps } = this.#record;
-    for (const [prepared, { name: step }] of steps.entries()) {
-      const response = await this.#send(step, 'prepare');
-      if (response.type === 'done' || response.type === 'kept') continue;
-      if (response.type === 'refused') {
-        return { prepared, failure: { ...response.failure, step }, error: response.failure.message };
-      }
-      const message = `${step} is unavailable, and nothing was changed: try again in a moment.`;
-      return { prepared, failure: { code: 'unavailable', message, step }, error: response.error };
-    }
-    return { prepared: steps.length };
-  }
-
-  async #announce(decision: 'commit' | 'abort'): Promise<Map<string, string>> {
-    const errors = new Map<string, string>();
-    await Promise.all(
-      participantsAwaitingDecision(this.#record).map(async (name) => {
-        const response = await this.#send(name, decision);
-        if (response.type === 'done' || response.type === 'kept') return;
-        errors.set(name, response.type === 'failed' ? response.error : response.failure.message);
-      }),
-    );
-    return errors;
   }
 
   async #send(name: string, phase: ParticipantPhase): Promise<ParticipantStepResponse> {

@@ -1,6 +1,11 @@
 import { AssertionFailure } from '../../../foundation/std/index.ts';
 import { CallContext, runInContext } from '../../../network/calls/index.ts';
-import { BackgroundPoller, drainWorkOnServiceDrain, settlesWithin } from '../../background/index.ts';
+import {
+  BackgroundPoller,
+  drainWorkOnServiceDrain,
+  settlesWithin,
+  stoppingError,
+} from '../../background/index.ts';
 import { rootSagaIdOf } from '../children/rows.ts';
 import { SagaTreeWriter } from '../children/tree-writer.ts';
 import { type TransactionRecord, transactionStateOf } from '../core/record.ts';
@@ -22,6 +27,7 @@ export interface TransactionSchedulerOptions extends Pick<TransactionRunDependen
 }
 
 interface ActiveRun {
+  readonly run: TransactionRun;
   readonly ended: Promise<void>;
   /** The newest version that this coordinator has stored. */
   version: number;
@@ -128,12 +134,13 @@ export class TransactionScheduler {
     // The run keeps the trace of the request that started it, but not the request's deadline.
     const ended = runInContext(new CallContext({ random: context.host.random, traceparent }), () =>
       run.execute().catch((error: unknown) => {
+        run.abort(error);
         if (error instanceof AssertionFailure) throw error;
         if (error instanceof TransactionLeaseLostError || this.#state === 'closed') return;
         context.log.warn({ status: 'transaction interrupted', transaction: id, error });
       }),
     ).finally(() => this.#runs.get(id)?.ended === ended && this.#runs.delete(id));
-    this.#runs.set(id, { ended, version: record.version });
+    this.#runs.set(id, { run, ended, version: record.version });
   }
 
   /** Whether this coordinator is executing this version, under a lease that nobody else may take over yet. */
@@ -159,6 +166,7 @@ export class TransactionScheduler {
     await this.#drain();
     await settlesWithin(this.#options.context.host.clock, this.#finish(), limits.closeMs);
     this.#state = 'closed';
+    for (const { run } of this.#runs.values()) run.abort(stoppingError());
   }
 
   async #finish(): Promise<void> {

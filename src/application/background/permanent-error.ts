@@ -1,0 +1,16 @@
+import { HoldfastError, recognizeAcrossCopies } from '../../foundation/std/index.ts';
+
+/**
+ * Fails background work without further attempts. A job or an event becomes a dead letter, and a saga's step
+ * refuses. Compensations and the steps after a pivot must succeed, so they are still retried.
+ *
+ * @example
+ * if (response.status === 422) throw new PermanentError('The provider rejects this address.');
+ */
+export class PermanentError extends HoldfastError {
+  constructor(message: string, options: { readonly cause?: unknown } = {}) {
+    super('failed_precondition', message, options);
+  }
+}
+
+recognizeAcrossCopies(PermanentError, 'PermanentError');
