@@ -34,20 +34,13 @@ export function compareColumns(
   // A renamed column is reported under its old name.
   const isNew = ({ name, identity }: CatalogColumn): boolean =>
     before.columns.every((old) => old.name !== name && old.identity !== identity);
-  const hasRows = before.identity === after.identity;
-  const added = after.columns
-    .filter(isNew)
-    .flatMap((column) => describeAdded(idOf(column), column, hasRows));
+  const added = after.columns.filter(isNew).flatMap((column) => describeAdded(idOf(column), column));
   return [...changed, ...added];
 }
 
-function describeAdded(id: string, column: CatalogColumn, hasRows: boolean): ReleaseChange[] {
+function describeAdded(id: string, column: CatalogColumn): ReleaseChange[] {
   if (isRequired(column)) return [breakingChange(id, needsValue, giveDefault)];
 
-  if (column.needsEmptyTable && hasRows) {
-    const problem = 'Its default is not constant, so SQLite refuses to add it to a table that has rows.';
-    return [warningReleaseChange(id, problem, 'On SQLite, give it a constant default or none.')];
-  }
   if (column.isGenerated && !column.counter) {
     const problem = 'It is computed, which may fail for stored rows or for writes of old instances.';
     return [warningReleaseChange(id, problem, checkOldCode)];

@@ -280,8 +280,9 @@ describe('what only SQLite has', () => {
   const rebuild = (columns) =>
     `CREATE TABLE c (${columns}); INSERT INTO c SELECT * FROM t; DROP TABLE t; ALTER TABLE c RENAME TO t`;
   migrates('CREATE TABLE T (id INTEGER PRIMARY KEY AUTOINCREMENT, a FLOAT)', [
-    ['ALTER TABLE t ADD b TEXT DEFAULT CURRENT_TIMESTAMP', /not constant/],
-    ["ALTER TABLE t ADD b TEXT DEFAULT (datetime('now'))", /not constant/],
+    ['ALTER TABLE t ADD b TEXT DEFAULT CURRENT_TIMESTAMP'],
+    ["ALTER TABLE t ADD b TEXT DEFAULT (datetime('now'))"],
+    ['ALTER TABLE t ADD b {timestamp} NOT NULL DEFAULT {now}'],
     ['ALTER TABLE t ADD b TEXT UNIQUE', /Cannot add a UNIQUE column/],
     [rebuild('id INTEGER PRIMARY KEY AUTOINCREMENT, a DOUBLE')],
     [rebuild('id INTEGER PRIMARY KEY, a FLOAT'), /autoincrement" is gone/],

@@ -13,8 +13,6 @@ export interface CatalogColumn {
   readonly collation: string | null;
   /** The identity of the sequence that numbers it on PostgreSQL. */
   readonly counter?: string | null;
-  /** SQLite adds a column whose default is not constant only to a table without rows. */
-  readonly needsEmptyTable?: boolean;
 }
 
 /** Something that decides which reads and writes of a table succeed, or what else they do. */

@@ -103,12 +103,9 @@ function columnOf(row: Row, definition: Tokens, mayAliasRowid: boolean): Omit<Ca
     // SQLite accepts any name for a type, so a migration for PostgreSQL may come here with a serial.
     default: isRowid || type.includes('serial') ? 'the next number' : ownDefault,
     isGenerated,
-    needsEmptyTable: !isGenerated && tokensOf(String(row.dflt_value)).some(isComputed),
     collation: tokensAfter(definition, 'collate')[0] ?? null,
   };
 }
-
-const isComputed = (token: string): boolean => token === '(' || token.startsWith('current_');
 
 function constraintsOf(
   query: TableQuery,
