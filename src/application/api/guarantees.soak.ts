@@ -48,34 +48,57 @@ const promote = (server) =>
     )
     .toEqual([{ done: true }]);
 
+/**
+ * Lets the standby fall behind for `lagMs`, stops it, and promotes it after `stopPrimary`. Meanwhile the
+ * time is committed on the primary. The log is shipped in order, so the promoted server has received all
+ * that was acknowledged before the last time that it holds.
+ */
+async function failOver({ losses, lagMs }, primary, standby, stopPrimary) {
+  const tick = () => primary.ask(`INSERT INTO ticks VALUES (${Date.now()})`);
+  const tickFor = async (ms) => {
+    const endMs = Date.now() + ms;
+    while (Date.now() < endMs) await Promise.all([tick(), sleep(50)]);
+  };
+  await tickFor(1_000);
+
+  const [sender] = await primary.ask('SELECT pid FROM pg_stat_replication');
+  process.kill(sender.pid, 'SIGSTOP');
+  await tickFor(lagMs);
+  const stoppedAtMs = Date.now();
+  await standby.stop().finally(() => process.kill(sender.pid, 'SIGCONT'));
+  await sleep(2_000);
+
+  await stopPrimary();
+  await standby.start();
+  await promote(standby);
+  const [{ last }] = await standby.ask('SELECT max(ms) AS last FROM ticks');
+  expect(last).not.toBeNull();
+  losses.push({ startMs: Number(last), stoppedAtMs, endMs: Date.now() });
+}
+
 async function disrupt(world, cluster, startShop) {
-  const { services, losses } = world;
-  const [first, [second]] = [cluster.primary, cluster.replicas];
+  const { services } = world;
+  const first = cluster.primary;
+  const [second] = cluster.replicas;
+  await first.ask('CREATE TABLE ticks (ms BIGINT)');
   await sleep(4_000);
   await services.stop('shop');
   await startShop(2);
-  await sleep(4_000);
+  await sleep(3_000);
 
-  losses.push({ startMs: Date.now() - 1_000 });
-  await second.stop();
-  await sleep(2_000);
-  await first.stop();
-  // Requests to participants must end before the standby is promoted: see the limits in the guide.
-  await sleep(2_500);
-  await second.start();
-  await promote(second);
-  losses[0].endMs = Date.now();
+  await failOver(world, first, second, async () => {
+    await first.stop();
+    // Requests to participants must end before the standby is promoted: see the limits in the guide.
+    await sleep(2_500);
+  });
   await sleep(8_000);
 
   await first.cloneFrom(second);
-  losses.push({ startMs: Date.now() - 1_000 });
-  await first.stop();
-  await sleep(2_000);
-  await Promise.all(['shop', 'a', 'b', 'books'].map((name) => services.stop(name)));
-  await second.stop();
-  await first.start();
-  await promote(first);
-  losses[1].endMs = Date.now();
+  await second.until('EXISTS (SELECT FROM pg_stat_replication)');
+  await failOver(world, second, first, async () => {
+    await Promise.all(['shop', 'a', 'b', 'books'].map((name) => services.stop(name)));
+    await second.stop();
+  });
   for (const name of ['a', 'b']) await services.start(participantServiceFixture(name));
   await startShop(2);
   // Before the consumer restarts, the restored producer gets time to publish past the consumer's position.
@@ -83,7 +106,7 @@ async function disrupt(world, cluster, startShop) {
   await services.start(bookkeepingFixture);
 }
 
-async function check({ services, provider, losses, told }, ask) {
+async function check({ services, provider, losses, told, lagMs }, ask) {
   const records = (await ask('SELECT data FROM holdfast_shop_log')).map(({ data }) => JSON.parse(data));
   const effects = await ask('SELECT * FROM shop UNION ALL SELECT * FROM a UNION ALL SELECT * FROM b');
   const mayBeLost = (fromMs, toMs) =>
@@ -126,12 +149,22 @@ async function check({ services, provider, losses, told }, ask) {
   expect(lost).toBeGreaterThan(0);
   const outcomes = Map.groupBy(records, ({ name, decision }) => `${name} ${decision}`);
   expect(outcomes.size).toBe(6);
-  return `${records.length} transactions, ${events.length} events, ${seen.length - events.length} lost ones`;
+
+  const lostToLag = told.filter(
+    ({ id, atMs }) =>
+      !byId.has(id) &&
+      losses.some(({ startMs, stoppedAtMs }) => atMs >= startMs && atMs < stoppedAtMs - 1_000),
+  );
+  if (lagMs > 0) expect(lostToLag).not.toEqual([]);
+  return (
+    `${records.length} transactions, ${events.length} events, ${seen.length - events.length} lost ones; ` +
+    `${lostToLag.length} transactions that were over a second old had not reached the standby`
+  );
 }
 
-it.each(seeds)(
-  'the guarantees hold through a deployment, a failover and a restore: SEED=%i',
-  async (seed) => {
+it.each([...seeds.map((seed) => [seed, 0]), [seeds.at(-1), 5_000]])(
+  'the guarantees hold through a deployment, a failover and a restore: SEED=%i, lag %i ms',
+  async (seed, lagMs) => {
     const cluster = await PostgresCluster.start({ replicas: 1 });
     onTestFinished(() => cluster.remove());
     for (const server of cluster.servers) {
@@ -146,7 +179,16 @@ it.each(seeds)(
       [bookkeepingFixture, participantServiceFixture('a'), participantServiceFixture('b')],
       options,
     );
-    const world = { seed, services, provider: new Map(), told: [], losses: [], instances: [], release: 1 };
+    const world = {
+      seed,
+      lagMs,
+      services,
+      provider: new Map(),
+      told: [],
+      losses: [],
+      instances: [],
+      release: 1,
+    };
     const startShop = async (release) => {
       const instances = [];
       for (const _ of [1, 2]) await services.start(shopServiceFixture(release, world.provider, instances));
