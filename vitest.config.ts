@@ -18,9 +18,9 @@ export default defineConfig({
     // Tests start processes of their own, so more workers would make the slowest miss their deadlines.
     maxWorkers: 2,
     sequence: { sequencer: LongFirstSequencer },
-    // The default timeouts allow for a busy machine. A test that needs a shorter timeout sets it explicitly.
-    expect: { poll: { timeout: 10_000 } },
-    testTimeout: 20_000,
-    hookTimeout: 30_000,
+    // These timeouts only catch a hang, even on an overloaded machine. A test of a deadline sets its own.
+    expect: { poll: { timeout: 60_000 } },
+    testTimeout: 180_000,
+    hookTimeout: 180_000,
   },
 });

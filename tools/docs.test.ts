@@ -95,7 +95,7 @@ it('docs/guides/simulator.md shows what its example prints', () => {
   const [, code = '', output] = /```ts\n(.*?)```.*?```text\n(.*?)```/s.exec(guide) ?? [];
   const args = ['--input-type=module-typescript', '--eval', code];
   expect(execFileSync(process.execPath, args, { cwd: root, env: {}, encoding: 'utf8' })).toBe(output);
-}, 30_000);
+});
 
 it('the manual names every import of the package', () => {
   const index = readFileSync(path.join(root, 'docs/reference/imports.md'), 'utf8');

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { createServer } from 'node:net';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { nodeHost } from '../../foundation/host/node/index.ts';
 import { freePort } from '../../foundation/ports/index.ts';
 import { createLogger } from '../../foundation/telemetry/index.ts';
@@ -54,5 +54,5 @@ it('registers with its current state once a registry appears at the default addr
   });
   await once(registry.listen(port, '127.0.0.1'), 'listening');
   onTestFinished(() => side.close().finally(() => registry.close()));
-  await vi.waitFor(() => expect(received).toMatch(/^PUT \S+\/shop-1 .*"state":"ejected"/s), 20_000);
-}, 30_000);
+  await expect.poll(() => received).toMatch(/^PUT \S+\/shop-1 .*"state":"ejected"/s);
+});

@@ -20,7 +20,7 @@ function packagesLoadedBy(code) {
 
 it('the main imports load no package', () => {
   expect(packagesLoadedBy(`await import('holdfast'); await import('holdfast/testing');`)).toEqual([]);
-}, 30_000);
+});
 
 it('sql loads Kysely at its first use, and builds the same statements', () => {
   const code = `
@@ -29,4 +29,4 @@ it('sql loads Kysely at its first use, and builds the same statements', () => {
     const own = build(sql);
     (await import('node:assert')).deepStrictEqual(own, build((await import('kysely')).sql));`;
   expect(packagesLoadedBy(code)).toEqual(['kysely']);
-}, 30_000);
+});

@@ -39,7 +39,7 @@ it('enforces its route rules, and applies new ones when the config file changes'
   expect(await ask('/b/x')).toEqual([200, '/x']);
   expect(await ask('/b/x')).toEqual([429, '{"detail":"Too many requests."}']);
   write({ path: '/a/:id' }, { prefix: '/b', rateLimit: rate });
-  await expect.poll(() => ask('/a/x'), { timeout: 10_000 }).toEqual([200, '/a/x']);
+  await expect.poll(() => ask('/a/x')).toEqual([200, '/a/x']);
   expect((await ask('/b/x'))[0]).toBe(429);
   const [, state] = await ask('/_holdfast/gateway');
   expect(JSON.parse(String(state))).toMatchObject({

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { createServer, type IncomingHttpHeaders, type ServerResponse } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { buffer } from 'node:stream/consumers';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { Exporter, Meter, readTelemetryEnvironment } from '../../../foundation/telemetry/index.ts';
 import { decodeOtlpRequest, decompressBody, otlpSignals } from './decode.ts';
@@ -122,7 +122,7 @@ it.each([
     count += 1;
     response.writeHead(status, { 'content-type': type }).end(body);
   });
-  await vi.waitFor(() => expect(count).toBeGreaterThan(3), 10_000);
+  await expect.poll(() => count).toBeGreaterThan(3);
   await exporter.close(10_000);
   expect(warnings).toEqual([expect.stringContaining(`/v1/metrics failed: the backend ${expected}`)]);
 });

@@ -34,7 +34,7 @@ async function open(clock = nodeHost({ faultsAllowed: false }).clock): Promise<v
   expect(opened.config.routes).toHaveLength(1);
 }
 
-const untilTold = (...expected: string[]) => expect.poll(() => told, { timeout: 10_000 }).toEqual(expected);
+const untilTold = (...expected: string[]) => expect.poll(() => told).toEqual(expected);
 
 it('reloads the config when the file is rewritten or replaced by a rename', async () => {
   writeFileSync(file, leadingTo('one'));
@@ -65,7 +65,7 @@ it('shows the active and the rejected config until the file is valid again', asy
   await open();
   expect(opened?.state).toEqual({ file, inForce: leadingTo('one'), sinceMs: null, refused: null });
   writeFileSync(file, '[{"prefix":"/a"}]');
-  await expect.poll(() => opened?.state.refused, { timeout: 10_000 }).not.toBeNull();
+  await expect.poll(() => opened?.state.refused).not.toBeNull();
   expect(opened?.state).toMatchObject({
     inForce: leadingTo('one'),
     refused: { text: '[{"prefix":"/a"}]', why: expect.stringContaining('gateway.json:1:2 [0].service') },

@@ -19,7 +19,9 @@ it('stops forwarding pipelined requests while the client does not read the respo
     response.setHeader('content-length', 15_000);
     response.end(Buffer.alloc(15_000, 'x'));
   });
-  const connection = await connectRawClient(await startGatewayForUpstreamPort(port));
+  // A request that timed out would be sent again, and counted twice.
+  const defaults = { timeoutMs: 180_000 };
+  const connection = await connectRawClient(await startGatewayForUpstreamPort(port, { defaults }));
   connection.socket.pause();
   const count = 2_000;
   connection.write('GET /up HTTP/1.1\r\nhost:a\r\n\r\n'.repeat(count));
@@ -29,10 +31,10 @@ it('stops forwarding pipelined requests while the client does not read the respo
     before = asked;
     return wasStill;
   };
-  await expect.poll(isStill, { interval: 200, timeout: 10_000 }).toBe(true);
+  await expect.poll(isStill, { interval: 200 }).toBe(true);
   expect(asked).toBeLessThan(count);
   connection.socket.resume();
-  await expect.poll(() => asked, { timeout: 10_000 }).toBe(count);
+  await expect.poll(() => asked).toBe(count);
 });
 
 /** Sends a POST that has no route and ends with `body`, and pipelines a GET of `/up/next` behind it. */

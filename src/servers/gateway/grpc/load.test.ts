@@ -1,8 +1,8 @@
 import { once } from 'node:events';
-import { afterEach, describe, expect, it } from 'vitest';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { http2ConnectionPreface, http2HeadersFrame } from './testing/frames.ts';
 import { GrpcGatewayFixture, postGrpcRequest } from './testing/stage.ts';
-import type { GrpcTestInstance, grpcEchoHandlers } from './testing/subject.ts';
+import { type GrpcTestInstance, type grpcEchoHandlers, grpcTestHost } from './testing/subject.ts';
 
 const stage = new GrpcGatewayFixture();
 
@@ -19,13 +19,16 @@ const silent: Pick<typeof grpcEchoHandlers, 'say'> = {
   },
 };
 
+/** The calls that a test holds in flight must not end by a timeout. */
+const unhurried = { timeoutMs: 180_000 };
+
 const inFlight = ({ grpc }: GrpcTestInstance) => expect.poll(() => grpc.callsUnderWay);
 
 describe('load limits for gRPC calls', () => {
   it('counts calls against the in-flight limit, and frees their slots when they end', async () => {
     const instance = await stage.instance(silent);
     const services = { subject: { inFlightMax: 2, queueLengthMax: 0 } };
-    const { service } = await stage.gateway([instance.port], {}, { services });
+    const { service } = await stage.gateway([instance.port], unhurried, { services });
     const taken = stage.session(service.address);
     for (let call = 0; call < 2; call++) postGrpcRequest(taken, say, emptyFrame).catch(() => {});
     await inFlight(instance).toBe(2);
@@ -41,7 +44,11 @@ describe('load limits for gRPC calls', () => {
   it('sheds calls of a sheddable route at 70 percent of the in-flight limit', async () => {
     const instance = await stage.instance(silent);
     const services = { subject: { inFlightMax: 10 } };
-    const { service } = await stage.gateway([instance.port], { priority: 'sheddable' }, { services });
+    const { service } = await stage.gateway(
+      [instance.port],
+      { ...unhurried, priority: 'sheddable' },
+      { services },
+    );
     const session = stage.session(service.address);
     for (let call = 0; call < 7; call++) postGrpcRequest(session, say, emptyFrame).catch(() => {});
     await inFlight(instance).toBe(7);
@@ -52,8 +59,13 @@ describe('load limits for gRPC calls', () => {
   it('logs an alert when an instance exceeds its load threshold', async () => {
     const { port } = await stage.instance();
     const services = { subject: { loadAlertPerS: 3 } };
-    const { service, logged } = await stage.gateway([port], {}, { services });
+    const { service, logged } = await stage.gateway([port], unhurried, { services });
     const session = stage.session(service.address);
+
+    // The clock stands still, so that all calls fall into one second.
+    const { clock } = grpcTestHost;
+    const nowMs = clock.nowMs();
+    using _frozen = vi.spyOn(clock, 'nowMs').mockReturnValue(nowMs);
     for (let call = 0; call < 4; call++) await postGrpcRequest(session, say, emptyFrame);
     const text = `ALERT: Load on subject [127.0.0.1:${port}] has exceeded 3 req/s`;
     expect(logged.join('')).toContain(text);
@@ -61,7 +73,7 @@ describe('load limits for gRPC calls', () => {
 
   it('limits concurrent streams per connection, even if the client ignores the setting', async () => {
     const instance = await stage.instance(silent);
-    const { service, connect } = await stage.gateway([instance.port]);
+    const { service, connect } = await stage.gateway([instance.port], unhurried);
     const session = stage.session(service.address);
     await once(session, 'remoteSettings');
     const callsMax = 128;

@@ -18,7 +18,7 @@ it('runs the example of the guide', async () => {
   const args = ['--input-type=module-typescript', '--eval', code];
   const { stdout } = await promisify(execFile)(process.execPath, args, { cwd: root, env: {} });
   expect(stdout).toBe(output);
-}, 30_000);
+});
 
 it('expires entries, and does not cache an absent value or a failed load', async () => {
   let nowMs = 0;

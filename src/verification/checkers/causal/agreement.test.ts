@@ -23,7 +23,7 @@ describe('the causal checker and the reference definition', () => {
     expect(wrong.found).toBeGreaterThan(seeds / 5);
     expect(wrong.found).toBeLessThan((4 * seeds) / 5);
     expect(wrong.missed).toBeLessThan(wrong.found / 100);
-  }, 120_000);
+  });
 
   it('the checker and the reference agree on histories of up to 70 operations', () => {
     let wrong = 0;
@@ -35,5 +35,5 @@ describe('the causal checker and the reference definition', () => {
     }
     expect(wrong).toBeGreaterThan(longerSeeds / 5);
     expect(wrong).toBeLessThan((4 * longerSeeds) / 5);
-  }, 120_000);
+  });
 });

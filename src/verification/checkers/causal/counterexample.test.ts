@@ -26,7 +26,7 @@ describe('a counter-example', () => {
       expect(named.length, text).toBe(smallestViolationSize(operations, way));
     }
     expect(wrong).toBeGreaterThan(seeds / 10);
-  }, 60_000);
+  });
 });
 
 function wayOf(lines: readonly string[]): ViolationCategory {
