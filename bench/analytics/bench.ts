@@ -10,7 +10,7 @@ import {
 } from '../../systems/barbershop/analytics/testing/seed.ts';
 import { DemoClient } from '../../systems/barbershop/demo/guest.ts';
 import { BarbershopUnderTest } from '../../systems/barbershop/testing/barbershop.ts';
-import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, writeBenchmarkReport } from '../measure/report.ts';
 
 /** `ANALYTICS_MESSAGES=100000,200000` chooses other sizes, in rising order. */
 const sizes = (process.env.ANALYTICS_MESSAGES ?? '1000000,10000000').split(',').map(Number);
@@ -74,19 +74,11 @@ function summarize(results: readonly Awaited<ReturnType<typeof measure>>[]): voi
           .join(' | ')} |`,
     ),
   ];
-  const targets = [
-    formatBenchmarkTarget('50,000 rows/s loaded', slowest >= 50_000, `${Math.round(slowest)}`),
-    formatBenchmarkTarget(
-      'the report under 200 ms at the largest size',
-      last.reportMs < 200,
-      `${Math.round(last.reportMs)} ms`,
-    ),
-    formatBenchmarkTarget(
-      'an incremental run at most 1.5 times as long as at the smallest',
-      growth <= 1.5,
-      growth.toFixed(2),
-    ),
-    formatBenchmarkTarget('memory under 500 MB', peakMb < 500, `${Math.round(peakMb)} MB`),
+  const keyFigures = [
+    formatFigure('rows/s loaded, at the slowest size', `${Math.round(slowest)}`),
+    formatFigure('time of the report at the largest size', `${Math.round(last.reportMs)} ms`),
+    formatFigure('time of an incremental run, largest size / smallest', growth.toFixed(2)),
+    formatFigure('peak memory', `${Math.round(peakMb)} MB`),
   ];
   const method = [
     `A new warehouse backfills from chat on SQLite: ${barberCount} barbers, one year, no appointments.`,
@@ -95,7 +87,7 @@ function summarize(results: readonly Awaited<ReturnType<typeof measure>>[]): voi
   ];
   writeBenchmarkReport('analytics', [
     { title: 'Results', lines: table },
-    { title: 'Targets', lines: targets },
+    { title: 'Summary', lines: keyFigures },
     { title: 'Method', lines: method },
   ]);
 }

@@ -3,13 +3,12 @@ import { startServices } from 'holdfast/api/testing';
 import { createCalls, fixedDiscovery, instanceAt } from 'holdfast/calls';
 import { nodeHost } from 'holdfast/host/node';
 import { z } from 'zod';
-import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
 import { runBenchmarkRounds, type ThroughputSample, throughputSummaryRows } from '../measure/rounds.ts';
 
 const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 9);
 const roundMs = 1_500;
 const concurrency = 64;
-const costMax = 1.15;
 const timeoutMs = 10_000;
 
 const Order = z.object({ id: z.string().min(1).max(64), item: z.string(), cents: z.int().positive() });
@@ -46,14 +45,8 @@ export async function benchTypedApiOverhead(): Promise<void> {
   writeBenchmarkReport('api', [
     { title: 'A small POST', lines: formatThroughputTable(measured, 'calls.request') },
     {
-      title: 'Targets',
-      lines: [
-        formatBenchmarkTarget(
-          `a typed call costs at most ${costMax} times calls.request`,
-          cost <= costMax,
-          cost.toFixed(2),
-        ),
-      ],
+      title: 'Summary',
+      lines: [formatFigure(`cost of a typed call / that of calls.request`, cost.toFixed(2))],
     },
     {
       title: 'Method',

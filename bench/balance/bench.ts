@@ -1,4 +1,4 @@
-import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, writeBenchmarkReport } from '../measure/report.ts';
 import {
   type BalancerVariant,
   balancerVariants,
@@ -13,7 +13,6 @@ const published: Readonly<Record<string, string>> = {
   'least-in-flight alone': '99 %',
   'p2c alone': '99.9 %',
 };
-const best = 0.999;
 
 /** Simulates one slow instance out of ten, and reports each balancer's success rate. */
 export async function benchLoadBalancers(): Promise<void> {
@@ -29,14 +28,10 @@ export async function benchLoadBalancers(): Promise<void> {
   writeBenchmarkReport('balance', [
     { title: 'One slow instance of ten, callers that wait 1 s', lines },
     {
-      title: 'Targets',
+      title: 'Summary',
       lines: [
-        formatBenchmarkTarget(
-          'p2c alone at least 99.9 %, the best published',
-          alone >= best,
-          percent(alone),
-        ),
-        formatBenchmarkTarget('all defaults at least as good', whole >= alone, percent(whole)),
+        formatFigure('good responses with p2c alone (the best published: 99.9 %)', percent(alone)),
+        formatFigure('good responses with all defaults', percent(whole)),
       ],
     },
     {

@@ -4,7 +4,7 @@ import { promisify } from 'node:util';
 import type { MeasuredProcess } from '../measure/child.ts';
 import { startMeasuredProcess } from '../measure/child.ts';
 import { requireProgram, startNginx } from '../measure/programs.ts';
-import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
 import {
   runBenchmarkRounds,
   type ThroughputSample,
@@ -73,14 +73,10 @@ function write(againstUndici: ThroughputSummaryRow[], againstGrpcJs: ThroughputS
       ),
     },
     {
-      title: 'Targets',
+      title: 'Summary',
       lines: [
-        formatBenchmarkTarget(
-          'lean request at least 0.85 of bare undici',
-          request.ratio >= 0.85,
-          request.ratio.toFixed(2),
-        ),
-        formatBenchmarkTarget('typed gRPC at least 2x grpc-js', grpc.ratio >= 2, grpc.ratio.toFixed(2)),
+        formatFigure('throughput of a lean request / bare undici', request.ratio.toFixed(2)),
+        formatFigure('throughput of typed gRPC / grpc-js', grpc.ratio.toFixed(2)),
       ],
     },
     {

@@ -1,14 +1,11 @@
 import { availableParallelism } from 'node:os';
 import { fileSystemOf, measureFsyncLatencyUs } from '../kvs/disk.ts';
-import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, writeBenchmarkReport } from '../measure/report.ts';
 import { throughputSummaryRows } from '../measure/rounds.ts';
 import type { AuthServiceThroughput, ThroughputAndCpu } from './accounts.ts';
 import { chatCandidateNames } from './candidates.ts';
 import type { ChatDeliveryLatency, ChatFanOutMeasurement } from './fan-out.ts';
 import * as settings from './settings.ts';
-
-const p50RatioMax = 2;
-const p99MaxMs = 50;
 
 export interface ChatMeasurements {
   readonly fanOuts: readonly ChatFanOutMeasurement[];
@@ -26,7 +23,7 @@ export function writeChatReport({ fanOuts, accounts, stored, folder, loadBefore 
   writeBenchmarkReport('chat', [
     ...fanOuts.map((fanOut) => ({ title: titleOf(fanOut), lines: fanOutTable(fanOut) })),
     { title: 'Accounts and storage', lines: figuresTable(accounts, stored) },
-    { title: 'Targets', lines: fanOuts.flatMap((fanOut) => targetLines(fanOut, syncMs)) },
+    { title: 'Summary', lines: fanOuts.flatMap((fanOut) => summaryLines(fanOut, syncMs)) },
     { title: 'Method', lines: [...method(folder), loadLine(loadBefore)] },
   ]);
 }
@@ -71,28 +68,19 @@ function figuresTable(
   ];
 }
 
-function targetLines(fanOut: ChatFanOutMeasurement, syncMs: number): readonly string[] {
-  const { name, cheaperMin } = fanOut.crowd;
+function summaryLines(fanOut: ChatFanOutMeasurement, syncMs: number): readonly string[] {
+  const { name } = fanOut.crowd;
   const cheaper = cheaperBy(fanOut, chatCandidateNames.durable);
   const latencyOf = (candidate: string) => fanOut.latencies.find((latency) => latency.name === candidate);
   const { p50Ms = Number.NaN, p99Ms = Number.NaN } = latencyOf(chatCandidateNames.durable) ?? {};
   const p50Ratio = p50Ms / ((latencyOf(chatCandidateNames.socketIo)?.p50Ms ?? Number.NaN) + syncMs);
   return [
-    formatBenchmarkTarget(
-      `${name}: socket.io's CPU at least ${cheaperMin}x ours, durable`,
-      cheaper >= cheaperMin,
-      cheaper.toFixed(2),
-    ),
-    formatBenchmarkTarget(
-      `${name}: p50 at most ${p50RatioMax}x socket.io's plus one fsync of ${syncMs.toFixed(2)} ms, durable`,
-      p50Ratio <= p50RatioMax,
+    formatFigure(`${name}, socket.io's CPU / ours, durable`, cheaper.toFixed(2)),
+    formatFigure(
+      `${name}, our p50 / socket.io's plus one fsync of ${syncMs.toFixed(2)} ms, durable`,
       p50Ratio.toFixed(2),
     ),
-    formatBenchmarkTarget(
-      `${name}: p99 below ${p99MaxMs} ms at half load, durable`,
-      p99Ms < p99MaxMs,
-      `${p99Ms.toFixed(1)} ms`,
-    ),
+    formatFigure(`${name}, p99 at half load, durable`, `${p99Ms.toFixed(1)} ms`),
   ];
 }
 

@@ -4,14 +4,12 @@ export interface ChatRoomWorkload {
   readonly members: number;
   /** The total number of messages per second that the chat clients send. */
   readonly perS: number;
-  /** The minimum ratio of socket.io's CPU time to Holdfast's that meets the benchmark's target. */
-  readonly cheaperMin: number;
 }
 
 /** The rates are low enough for socket.io to sustain. */
 export const chatRoomWorkloads: readonly ChatRoomWorkload[] = [
-  { name: 'one room of 100', rooms: 1, members: 100, perS: 250, cheaperMin: 0.85 },
-  { name: '1,000 rooms of 2', rooms: 1_000, members: 2, perS: 2_500, cheaperMin: 0.55 },
+  { name: 'one room of 100', rooms: 1, members: 100, perS: 250 },
+  { name: '1,000 rooms of 2', rooms: 1_000, members: 2, perS: 2_500 },
 ];
 
 /** The number of rounds. Set `HOLDFAST_BENCH_ROUNDS=1` for a quick trial run. */

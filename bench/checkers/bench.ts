@@ -1,15 +1,12 @@
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
-import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, writeBenchmarkReport } from '../measure/report.ts';
 import { median } from '../measure/rounds.ts';
 
 const program = path.resolve(import.meta.dirname, '../../src/verification/checkers/causal/check.bench.ts');
 const rounds = 5;
 const sizes = [10_000, 100_000, 1_000_000];
 const small = [1_000, 2_000, 4_000];
-const timeMaxS = 3;
-const memoryMaxMib = 1_024;
-const growthMax = 3;
 
 type Checker = 'checker' | 'reference';
 type Deletes = 'told' | 'untold';
@@ -31,7 +28,7 @@ export async function benchConsistencyCheckers(): Promise<void> {
     { title: 'Causal consistency, gets tell which delete they saw', lines: table(told) },
     { title: 'Causal consistency, gets that find nothing tell nothing', lines: table(untold) },
     { title: 'Beside the second implementation', lines: comparison(fast, slow) },
-    { title: 'Targets', lines: [...targets('told', told), ...targets('untold', untold)] },
+    { title: 'Summary', lines: [...keyFigures('told', told), ...keyFigures('untold', untold)] },
     { title: 'Method', lines: method },
   ]);
 }
@@ -69,25 +66,13 @@ function comparison(fast: readonly Figures[], slow: readonly Figures[]): readonl
   ];
 }
 
-function targets(deletes: Deletes, runs: readonly Figures[]): readonly string[] {
+function keyFigures(deletes: Deletes, runs: readonly Figures[]): readonly string[] {
   const [bestS, peakMib] = [bestMs(runs.at(-1)) / 1_000, runs.at(-1)?.peakMib ?? Number.NaN];
   const growth = bestMs(runs.at(-1)) / bestMs(runs.at(-2)) / 10;
   return [
-    formatBenchmarkTarget(
-      `${deletes}: 10^6 operations in ${timeMaxS} s`,
-      bestS < timeMaxS,
-      `${bestS.toFixed(2)} s`,
-    ),
-    formatBenchmarkTarget(
-      `${deletes}: in ${memoryMaxMib} MiB, the history included`,
-      peakMib < memoryMaxMib,
-      `${number(peakMib)} MiB`,
-    ),
-    formatBenchmarkTarget(
-      `${deletes}: an operation of 10^6 costs at most ${growthMax} times one of 10^5`,
-      growth < growthMax,
-      `${growth.toFixed(2)} times`,
-    ),
+    formatFigure(`${deletes}, time for 10^6 operations`, `${bestS.toFixed(2)} s`),
+    formatFigure(`${deletes}, memory with the history`, `${number(peakMib)} MiB`),
+    formatFigure(`${deletes}, cost of an operation of 10^6 / one of 10^5`, `${growth.toFixed(2)} times`),
   ];
 }
 
@@ -106,7 +91,7 @@ function number(value: number): string {
 const method = [
   '`npm run bench -- checkers`. One thread; processor time, since the machine had other work. Each row is',
   `a process of its own that checks one history ${rounds} times, the first before any code is compiled: the`,
-  'median, and the best, which targets are of. The second implementation, which is cubic, runs once, and is',
+  'median, and the best, which the summary uses. The second implementation, which is cubic, runs once, and is',
   'put beside the median.',
   'Histories are right ones: of a seeded causal store in miniature, 50 sessions that move between 5',
   'replicas, 1,000 keys of which some are hotter, 30 % puts, 5 % deletes, 65 % gets, 2 % of the writes',

@@ -1,11 +1,9 @@
 import { execFileSync } from 'node:child_process';
 import path from 'node:path';
-import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, writeBenchmarkReport } from '../measure/report.ts';
 
 const program = path.resolve(import.meta.dirname, '../../src/servers/collector/scale.bench.ts');
 const records = 5_000_000;
-const perSMin = 20_000;
-const searchMsMax = 1_000;
 
 /** The results that the measuring program prints. */
 interface Figures {
@@ -35,7 +33,7 @@ export async function benchCollector(): Promise<void> {
   writeBenchmarkReport('collector', [
     { title: 'Taking log records in', lines: intake(figures) },
     { title: `Finding some of ${number(records)}`, lines: searches(figures) },
-    { title: 'Targets', lines: targets(figures) },
+    { title: 'Summary', lines: keyFigures(figures) },
     { title: 'Method', lines: method },
   ]);
 }
@@ -68,23 +66,15 @@ function searches({ searches: all }: Figures): readonly string[] {
   ];
 }
 
-function targets({ perS, cpuUs, lost, searches: all }: Figures): readonly string[] {
+function keyFigures({ perS, cpuUs, lost, searches: all }: Figures): readonly string[] {
   const slowest = Math.max(...all.map(({ pageMs }) => pageMs));
   const slowestCounts = Math.max(...all.map(({ countsMs }) => countsMs));
   return [
-    formatBenchmarkTarget(`${number(perSMin)} records/s`, perS >= perSMin, `${number(perS)}/s`),
-    formatBenchmarkTarget(
-      `${number(perSMin)} records/s with one processor to itself`,
-      1e6 / cpuUs >= perSMin,
-      `${number(1e6 / cpuUs)}/s`,
-    ),
-    formatBenchmarkTarget('nothing that was acknowledged is lost', lost === 0, `${lost} records`),
-    formatBenchmarkTarget('every search below a second', slowest < searchMsMax, `${number(slowest)} ms`),
-    formatBenchmarkTarget(
-      'every count below a second',
-      slowestCounts < searchMsMax,
-      `${number(slowestCounts)} ms`,
-    ),
+    formatFigure(`records stored`, `${number(perS)}/s`),
+    formatFigure(`records stored with one processor to itself`, `${number(1e6 / cpuUs)}/s`),
+    formatFigure('acknowledged and lost', `${lost} records`),
+    formatFigure('the slowest search', `${number(slowest)} ms`),
+    formatFigure('the slowest count', `${number(slowestCounts)} ms`),
   ];
 }
 

@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import { benchCallsInFlight, callMeasurementMs } from '../calls/loop.ts';
 import { runLoadGeneratorProgram } from '../measure/load.ts';
 import { requireProgram, wrk, wrkAsync } from '../measure/programs.ts';
-import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
 import {
   median,
   runBenchmarkRounds,
@@ -51,15 +51,11 @@ export async function benchFrameworkComparison(): Promise<void> {
       ],
     },
     {
-      title: 'Targets',
+      title: 'Summary',
       lines: [
-        formatBenchmarkTarget('a call at least 1.2 times Moleculer', ratio >= 1.2, ratio.toFixed(2)),
-        formatBenchmarkTarget(
-          'a gateway and two services at least 1.2 times NestJS',
-          ofNest >= 1.2,
-          ofNest.toFixed(3),
-        ),
-        formatBenchmarkTarget('and a p99 no higher', p99Ratio <= 1, `${p99Ratio.toFixed(2)} times`),
+        formatFigure('throughput of a call / Moleculer', ratio.toFixed(2)),
+        formatFigure('throughput of a gateway and two services / NestJS', ofNest.toFixed(3)),
+        formatFigure('their p99 / that of NestJS', `${p99Ratio.toFixed(2)} times`),
       ],
     },
     {

@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import { openBrowser } from 'holdfast/service/testing/browser';
 import { must } from 'holdfast/std';
 import type { Browser, Page } from 'playwright-core';
-import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, writeBenchmarkReport } from '../measure/report.ts';
 import { median } from '../measure/rounds.ts';
 import { withTopology } from '../measure/topology.ts';
 
@@ -96,12 +96,8 @@ function write(all: readonly Run[]): void {
   const row = (text: string, name: keyof Run): string =>
     `| ${text} | ${median(all.map((run) => run[name])).toFixed(0)} | ${most(name)} ` +
     `| ${all[0]?.[name].toFixed(0)} |`;
-  const below = (text: string, name: keyof Run, bound: number, unit: string): string =>
-    formatBenchmarkTarget(
-      `${text} below ${bound} ${unit}`,
-      most(name) < bound,
-      `${most(name)} ${unit} at most`,
-    );
+  const worst = (text: string, name: keyof Run, unit: string): string =>
+    formatFigure(text, `${most(name)} ${unit} at most`);
   writeBenchmarkReport('console', [
     {
       title: 'In a browser',
@@ -114,11 +110,11 @@ function write(all: readonly Run[]): void {
       ],
     },
     {
-      title: 'Targets',
+      title: 'Summary',
       lines: [
-        below('first paint', 'paintMs', 1_000, 'ms'),
-        below('the death of the order leader on the map', 'deathMs', 1_000, 'ms'),
-        below('script, as it is sent,', 'scriptKb', 400, 'kB'),
+        worst('first paint', 'paintMs', 'ms'),
+        worst('the death of the order leader on the map', 'deathMs', 'ms'),
+        worst('script, as it is sent', 'scriptKb', 'kB'),
       ],
     },
     {

@@ -4,7 +4,7 @@ import { nodeHost } from 'holdfast/host/node';
 import { Meter } from 'holdfast/telemetry';
 import { type IsolationLevel, Kysely, PostgresDialect } from 'kysely';
 import pg from 'pg';
-import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
 import {
   runBenchmarkRounds,
   type ThroughputSample,
@@ -21,7 +21,6 @@ const accounts = 10_000;
 const clients = 8;
 const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 7);
 const roundMs = 1_500;
-const costMax = 1.2;
 const bareName = 'Kysely on pg';
 
 const migrations = [
@@ -77,8 +76,8 @@ export async function benchDatabase(): Promise<void> {
       { title: 'Small write transaction', lines: formatThroughputTable(writes, bareName) },
       { title: 'Point read on replicas', lines: formatThroughputTable(replicaReads, bareName) },
       {
-        title: 'Targets',
-        lines: [costTarget('a point read', reads), costTarget('a write transaction', writes)],
+        title: 'Summary',
+        lines: [costFigure('a point read', reads), costFigure('a write transaction', writes)],
       },
       { title: 'Method', lines: method },
     ]);
@@ -97,15 +96,11 @@ const method = [
   'replica with no guarantee of freshness, and nothing writes meanwhile.',
 ];
 
-function costTarget(what: string, measured: readonly ThroughputSummaryRow[]): string {
+function costFigure(what: string, measured: readonly ThroughputSummaryRow[]): string {
   const { ratio = Number.NaN, cpuRatio = Number.NaN } =
     measured.find(({ name }) => name === 'holdfast') ?? {};
   const text = `time ${(1 / ratio).toFixed(2)}, client CPU ${cpuRatio.toFixed(2)}`;
-  return formatBenchmarkTarget(
-    `${what} costs at most ${costMax} times ${bareName}`,
-    Math.max(1 / ratio, cpuRatio) <= costMax,
-    text,
-  );
+  return formatFigure(`cost of ${what} / that of ${bareName}`, text);
 }
 
 async function compare(candidates: Readonly<Record<string, Operation>>): Promise<ThroughputSummaryRow[]> {

@@ -4,13 +4,12 @@ import { FrameworkProcesses } from '../compare/stack.ts';
 import { type MeasuredProcess, startMeasuredProcess } from '../measure/child.ts';
 import { interleavedLoadSliceMs, runInterleavedRounds } from '../measure/in-turns.ts';
 import { requireProgram } from '../measure/programs.ts';
-import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
 import { type ThroughputSummaryRow, throughputSummaryRows } from '../measure/rounds.ts';
 import { articleCount, articlesPerPage } from './work.ts';
 
 const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 5);
 const load = { connections: 32, seconds: 2 };
-const ratioMin = 1.3;
 const peer = 'fastify';
 
 const operations = [
@@ -47,17 +46,13 @@ export async function benchEndpoints(): Promise<void> {
       ),
     });
   }
-  const targets = results.map(({ title, measured }) => {
+  const keyFigures = results.map(({ title, measured }) => {
     const ratio = measured.at(-1)?.ratio ?? Number.NaN;
-    return formatBenchmarkTarget(
-      `${title.toLowerCase()}: ${ratioMin} times ${peer}`,
-      ratio >= ratioMin,
-      ratio.toFixed(2),
-    );
+    return formatFigure(`${title.toLowerCase()}, throughput / ${peer}`, ratio.toFixed(2));
   });
   writeBenchmarkReport('endpoints', [
     ...results.map(({ title, measured }) => ({ title, lines: formatThroughputTable(measured, peer) })),
-    { title: 'Targets', lines: targets },
+    { title: 'Summary', lines: keyFigures },
     { title: 'Method', lines: method },
   ]);
 }

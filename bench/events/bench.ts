@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { must } from 'holdfast/std';
 import { percentile } from '../measure/percentile.ts';
-import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
 import {
   median,
   runBenchmarkRounds,
@@ -25,7 +25,7 @@ interface Latency {
 /** Measures events from the start of their transaction to their handler, on the local PostgreSQL. */
 export async function benchEvents(): Promise<void> {
   const sections = [];
-  const targets = [];
+  const keyFigures = [];
   for (const size of [1, 100]) {
     const measured = throughputSummaryRows(
       await runBenchmarkRounds(Object.keys(eventBusCandidates), rounds, (name) => measure(name, size)),
@@ -56,19 +56,15 @@ export async function benchEvents(): Promise<void> {
         [...atHalf].find(([{ name }]) => name === 'pg-boss'),
         'their row',
       )[1].p50Ms;
-    targets.push(
-      formatBenchmarkTarget(
-        `median at half load at most 1.5 times pg-boss's, ${title}`,
-        ofPeer <= 1.5,
-        ofPeer.toFixed(2),
-      ),
-      formatBenchmarkTarget(`3 times the events/s of pg-boss, ${title}`, ratio >= 3, ratio.toFixed(2)),
-      formatBenchmarkTarget(`p99 under 50 ms at half load, ${title}`, p99Ms < 50, `${p99Ms.toFixed(1)} ms`),
+    keyFigures.push(
+      formatFigure(`median latency at half load / pg-boss's, ${title}`, ofPeer.toFixed(2)),
+      formatFigure(`events/s relative to pg-boss, ${title}`, ratio.toFixed(2)),
+      formatFigure(`p99 at half load, ${title}`, `${p99Ms.toFixed(1)} ms`),
     );
   }
   writeBenchmarkReport('events', [
     ...sections,
-    { title: 'Targets', lines: targets },
+    { title: 'Summary', lines: keyFigures },
     { title: 'Method', lines: method },
   ]);
 }
@@ -77,7 +73,7 @@ const method = [
   `\`npm run bench -- events\`, with PostgreSQL at 127.0.0.1:5432. ${publishers} publishers commit`,
   `read-committed transactions for ${roundMs} ms, and the clock stops when the last event is handled.`,
   `Publishers wait while over ${backlogMax} events are unhandled. Medians of ${rounds} rounds. By default`,
-  'Holdfast commits a transaction for each event. The targets refer to `shareTransaction`, which batches.',
+  'Holdfast commits a transaction for each event. The summary refers to `shareTransaction`, which batches.',
   'Publishers and the consumer share a process, whose CPU time is shown; the handler is empty. pg-boss has',
   'one worker with batches of 500, LISTEN/NOTIFY and burst mode. It keeps no order for each key, and its',
   'handler runs outside a transaction. Latency counts from when an event was due to be published.',

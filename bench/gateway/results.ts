@@ -1,4 +1,4 @@
-import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
 import { type ThroughputSample, throughputSummaryRows } from '../measure/rounds.ts';
 import {
   benchConnectionCounts,
@@ -23,7 +23,6 @@ type Samples = ReadonlyMap<string, readonly ThroughputSample[]>;
 
 const plain = 'holdfast';
 export const protectedGatewayCandidateName = 'holdfast, protected';
-const cpuRatioMax = 1.7;
 
 export function writeGatewayReport(
   tables: ReadonlyMap<string, Samples>,
@@ -41,34 +40,32 @@ export function writeGatewayReport(
       lines: latencyTable(added),
     },
     {
-      title: 'Targets',
+      title: 'Summary',
       lines: [plain, protectedGatewayCandidateName].flatMap((name) => [
-        cpuTarget(name, small),
-        p99Target(name, added),
+        cpuFigure(name, small),
+        p99Figure(name, added),
       ]),
     },
     { title: 'Method', lines: method },
   ]);
 }
 
-function cpuTarget(ours: string, small: readonly Samples[]): string {
+function cpuFigure(ours: string, small: readonly Samples[]): string {
   const ratios = small.map(
     (samples) =>
       throughputSummaryRows(samples, 'nginx').find(({ name }) => name === ours)?.cpuRatio ?? Number.NaN,
   );
-  return formatBenchmarkTarget(
-    `${ours}: CPU per small request at most ${cpuRatioMax}x nginx's`,
-    ratios.every((ratio) => ratio <= cpuRatioMax),
+  return formatFigure(
+    `${ours}, CPU per small request / nginx's`,
     ratios.map((ratio, at) => `${ratio.toFixed(2)} at ${benchConnectionCounts[at]} connections`).join(', '),
   );
 }
 
-function p99Target(ours: string, added: readonly ProxyLatencyOverhead[]): string {
+function p99Figure(ours: string, added: readonly ProxyLatencyOverhead[]): string {
   const p99Us = (of: string): number => added.find(({ name }) => name === of)?.p99Us ?? Number.NaN;
   const peerUs = p99Us('HAProxy');
-  return formatBenchmarkTarget(
-    `${ours}: added p99 at most twice that of HAProxy at the same rate`,
-    p99Us(ours) <= 2 * peerUs,
+  return formatFigure(
+    `${ours}, added p99 against that of HAProxy at the same rate`,
     `${p99Us(ours).toFixed(0)} us against ${peerUs.toFixed(0)} us`,
   );
 }

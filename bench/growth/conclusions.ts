@@ -4,7 +4,7 @@ import { wrapParagraph } from './paragraph.ts';
 import type { ParameterSweepResults } from './pictures.ts';
 import type { ParameterSweep } from './settings.ts';
 
-/** Growth up to this factor counts as constant, as it does for the targets. */
+/** Growth up to this factor counts as constant. */
 const stayedMax = 1.1;
 
 /** Describes the results in prose. Each statement is included only if the measurements support it. */

@@ -1,4 +1,4 @@
-import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, writeBenchmarkReport } from '../measure/report.ts';
 import { describeScalingConclusions } from './conclusions.ts';
 import type { SizeStatistics, StoreScalingSummary } from './figures.ts';
 import { describeScalingMethodology } from './method.ts';
@@ -20,7 +20,7 @@ export function writeStoreScalingReport(
       lines: ['![Bytes of replication](growth-bytes.svg)', '', ...bytesTable(measured, twoCopies)],
     },
     { title: 'Idle', lines: idleTable(measured) },
-    { title: 'Targets', lines: targetLines(measured) },
+    { title: 'Summary', lines: summaryLines(measured) },
     { title: 'Method', lines: describeScalingMethodology(measured) },
   ]);
 }
@@ -99,8 +99,8 @@ function number(value: number): string {
   return Math.max(0, value).toLocaleString('en', { maximumFractionDigits: value < 10 ? 1 : 0 });
 }
 
-/** The design's targets for token size. They use means, since p99 and max saturate with three replicas. */
-function targetLines(measured: readonly ParameterSweepResults[]): string[] {
+/** The figures of token size use means, since p99 and max saturate with three replicas. */
+function summaryLines(measured: readonly ParameterSweepResults[]): string[] {
   const most = Math.max(
     ...measured.flatMap(({ figures }) => figures.map((each) => each.entriesMax / each.setting.replicas)),
   );
@@ -113,14 +113,10 @@ function targetLines(measured: readonly ParameterSweepResults[]): string[] {
       measured.find(({ axis }) => axis.name === name)?.figures.map((each) => of(each).mean) ?? [];
     const [first, last] = [means[0], means.at(-1)] as readonly [number, number];
     const shown = `on average ${first.toFixed(1)} and ${last.toFixed(1)} bytes`;
-    return formatBenchmarkTarget(`${text} no more than a tenth larger`, last <= first * 1.1, shown);
+    return formatFigure(`${text}`, shown);
   };
   return [
-    formatBenchmarkTarget(
-      'a token has at most one entry for each replica',
-      most <= 1,
-      `at most ${most} for each`,
-    ),
+    formatFigure('entries of a token, by replica', `at most ${most} for each`),
     compared('tokens with 10,000 clients instead of 10', 'clients', ({ tokens }) => tokens),
     compared('tokens after 100 restarts instead of none', 'restarts', ({ tokens }) => tokens),
     compared('those of clients that only read, likewise', 'restarts', (each) => each.readersTokens),

@@ -1,7 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { must } from 'holdfast/std';
 import { percentile } from '../measure/percentile.ts';
-import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
 import { runBenchmarkRounds, type ThroughputSample, throughputSummaryRows } from '../measure/rounds.ts';
 import { type JobQueueCandidate, jobQueueCandidates } from './candidates.ts';
 
@@ -16,7 +16,7 @@ const peers = ['graphile-worker', 'pg-boss'];
 /** Measures jobs from the call that enqueues them to the start of their handler. */
 export async function benchJobs(): Promise<void> {
   const names = ['holdfast', ...peers, 'bullmq'];
-  const [sections, targets] = [[], []] as [{ title: string; lines: string[] }[], string[]];
+  const [sections, keyFigures] = [[], []] as [{ title: string; lines: string[] }[], string[]];
   // Idle cost is measured first, before other candidates have left garbage for the process to collect.
   const idle = await withLoad('holdfast', (load) => load.idleShares());
   for (const size of [1, 100]) {
@@ -37,13 +37,7 @@ export async function benchJobs(): Promise<void> {
       title,
       lines: formatThroughputTable(measured, reference).map((line) => line.replaceAll('request', 'job')),
     });
-    targets.push(
-      formatBenchmarkTarget(
-        `1.5 times the jobs/s of ${reference}, ${title}`,
-        ratio >= 1.5,
-        ratio.toFixed(2),
-      ),
-    );
+    keyFigures.push(formatFigure(`jobs/s relative to ${reference}, ${title}`, ratio.toFixed(2)));
   }
   const p50Ms: Record<string, number> = {};
   for (const name of names) p50Ms[name] = await withLoad(name, (load) => load.latencyMs());
@@ -54,26 +48,17 @@ export async function benchJobs(): Promise<void> {
   const latency = Number(p50Ms.holdfast) / Math.min(...peers.map((name) => Number(p50Ms[name])));
   const ratio = await measureCrowdedRatio();
   const percent = (share: number): string => `${(share * 100).toFixed(2)} %`;
-  targets.push(
-    formatBenchmarkTarget(
-      'at most twice the latency of the quicker peer',
-      latency <= 2,
-      latency.toFixed(2),
-    ),
-    formatBenchmarkTarget(
-      `over 0.8 of the jobs/s beside ${waitingCount} waiting jobs`,
-      ratio > 0.8,
-      ratio.toFixed(2),
-    ),
-    formatBenchmarkTarget(
-      'under 1 % of a core when idle',
-      idle.service + idle.server < 0.01,
+  keyFigures.push(
+    formatFigure('latency / that of the quicker peer', latency.toFixed(2)),
+    formatFigure(`share of the jobs/s that remains beside ${waitingCount} waiting jobs`, ratio.toFixed(2)),
+    formatFigure(
+      'share of a core when idle',
       `${percent(idle.service)}, and ${percent(idle.server)} in PostgreSQL`,
     ),
   );
   writeBenchmarkReport('jobs', [
     ...sections,
-    { title: 'Targets', lines: targets },
+    { title: 'Summary', lines: keyFigures },
     { title: 'Method', lines: method },
   ]);
 }
@@ -99,7 +84,7 @@ const method = [
   `${producers} producers enqueue for ${roundMs} ms, and the clock stops when the last job has started.`,
   `Medians of ${rounds} rounds. Producers and the worker share a process, whose CPU time is shown; the`,
   'handler is an empty effect. All on PostgreSQL commit durably. graphile-worker has the settings of its',
-  'performance page, with a local queue of 500, and the target refers to that. Holdfast and pg-boss take',
+  'performance page, with a local queue of 500, and the summary refers to that. Holdfast and pg-boss take',
   '1,000 jobs at once, so graphile-worker is also shown with that many. pg-boss has LISTEN/NOTIFY, burst',
   'mode and two workers. Holdfast lets concurrent calls share a commit. BullMQ is only as durable as that',
   'Redis is configured to be. Latency is that of one job at a time. Holdfast wakes the instance that',

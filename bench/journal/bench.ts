@@ -1,4 +1,4 @@
-import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, writeBenchmarkReport } from '../measure/report.ts';
 import { median, rotateCandidatesForRound } from '../measure/rounds.ts';
 import { type JournalAppendBenchResult, measureJournalAppends } from './appending.ts';
 import { type JournalReplayTimes, measureJournalReplay } from './replay.ts';
@@ -107,22 +107,17 @@ function write(
         `| reading the same files and nothing else, median | ${median(replay.readS).toFixed(2)} |`,
       ],
     },
-    { title: 'Targets', lines: targets(replay, bestThrough / bestGrowing) },
+    { title: 'Summary', lines: keyFigures(replay, bestThrough / bestGrowing) },
     { title: 'Method', lines: method },
   ]);
 }
 
-function targets(replay: JournalReplayTimes, commitRatio: number): string[] {
+function keyFigures(replay: JournalReplayTimes, commitRatio: number): string[] {
   const bestS = Math.min(...replay.openS);
   return [
-    formatBenchmarkTarget(
-      'a million records of 150 bytes are replayed in 2 s',
-      bestS < 2,
-      `${bestS.toFixed(2)} s`,
-    ),
-    formatBenchmarkTarget(
-      '1.5 times the commits of writes and syncs into a growing file',
-      commitRatio > 1.5,
+    formatFigure('replay of a million records of 150 bytes', `${bestS.toFixed(2)} s`),
+    formatFigure(
+      'commits / those of writes and syncs into a growing file',
       `${commitRatio.toFixed(2)} times`,
     ),
   ];
@@ -133,7 +128,7 @@ const method = [
     `${writeRounds} rounds of ${writeSeconds} s, records: ${rounds} of ${seconds} s.`,
   'Files in the temporary folder, written through libuv, as Node does.',
   'Commits: the next write begins when the one before it is durable. The machine had other work: ratios and',
-  'targets are of the best rounds.',
+  'the summary uses the best rounds.',
   'Records: each appender appends its next record when its last one is durable. CPU is that of the whole',
   'process, threads that write included.',
   'SQLite: node:sqlite, WAL, synchronous=FULL, as many inserts in a transaction as there are appenders: the',

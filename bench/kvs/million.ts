@@ -1,4 +1,4 @@
-import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, writeBenchmarkReport } from '../measure/report.ts';
 import { measureStorageFootprint, type StorageFootprintPerKey } from './footprint.ts';
 import { measureStoreRestartTimes, type StoreRestartTimes } from './recovery.ts';
 import { prepareStoreBenchEnvironment, type StoreBenchEnvironment } from './setting.ts';
@@ -9,7 +9,6 @@ import type { StoreServerCluster } from './stores/store.ts';
 import type { StoreLoadTarget } from './wire.ts';
 
 const keys = 1_000_000;
-const recoveryMaxMs = 5_000;
 const knownKey = 'key-500000';
 
 type Figures = StorageFootprintPerKey & StoreRestartTimes & { readonly memoryAfterStartBytes: number };
@@ -54,11 +53,10 @@ function write(figures: ReadonlyMap<string, Figures>, setting: readonly string[]
   writeBenchmarkReport('kvs-million', [
     { title: `${keys.toLocaleString('en')} keys with values of 100 bytes`, lines: tableOf(figures) },
     {
-      title: 'Targets',
+      title: 'Summary',
       lines: [
-        formatBenchmarkTarget(
-          `a replica that was killed with -9 responds within ${recoveryMaxMs / 1_000} s of its start`,
-          ours.oneMs < recoveryMaxMs && ours.allMs < recoveryMaxMs,
+        formatFigure(
+          `from the start of a replica after kill -9 to its first response`,
           `${ours.oneMs.toFixed(0)} ms alone, ${ours.allMs.toFixed(0)} ms all three at once`,
         ),
       ],

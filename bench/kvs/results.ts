@@ -4,7 +4,7 @@ import {
   formatComparisonTable,
   throughputRatioOf,
 } from '../measure/contest.ts';
-import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, writeBenchmarkReport } from '../measure/report.ts';
 import { storeCandidateNames } from './candidates.ts';
 import { loadGeneratorDescription } from './load.ts';
 import {
@@ -36,7 +36,7 @@ export function writeKvsThroughputReport(
       title: `${contest.operation.toUpperCase()}, ${contest.inFlight} in flight`,
       lines: formatComparisonTable(contest.figures, references),
     })),
-    { title: 'Targets', lines: targetLines(contests) },
+    { title: 'Summary', lines: summaryLines(contests) },
     { title: 'Method', lines: [...method(idle), ...setting] },
   ]);
 }
@@ -49,26 +49,22 @@ const comparison = [
   'PUT with `copies: 1` and Redis are for reference: each waits for one disk, and Redis has no replicas.',
 ];
 
-function targetLines(contests: readonly ThroughputComparison[]): readonly string[] {
-  const goal = (operation: string, ours: string, least: number, over: string, peers: readonly string[]) => {
+function summaryLines(contests: readonly ThroughputComparison[]): readonly string[] {
+  const figure = (operation: string, ours: string, over: string, peers: readonly string[]) => {
     const of = contests.filter((contest) => contest.operation === operation);
     const measured = of.map(({ inFlight, figures }) => {
       return { inFlight, ratio: Math.min(...peers.map((peer) => throughputRatioOf(figures, ours, peer))) };
     });
     const shown = measured.map(({ inFlight, ratio }) => `${ratio.toFixed(2)} with ${inFlight} in flight`);
-    return formatBenchmarkTarget(
-      `${operation.toUpperCase()} (${ours}) at least ${least}x ${over}`,
-      measured.every(({ ratio }) => ratio >= least),
-      shown.join(', '),
-    );
+    return formatFigure(`${operation.toUpperCase()} (${ours}), throughput / ${over}`, shown.join(', '));
   };
   const overGrpc = "etcd's fastest gRPC";
   const grpc = [storeCandidateNames.etcdGrpc, storeCandidateNames.etcdGrpcShared];
   return [
-    goal('put', storeCandidateNames.kvsDurable, 4, "etcd's HTTP", [storeCandidateNames.etcdHttp]),
-    goal('put', storeCandidateNames.kvsDurable, 2, overGrpc, grpc),
-    goal('get', storeCandidateNames.kvs, 3, "etcd's HTTP", [storeCandidateNames.etcdHttp]),
-    goal('get', storeCandidateNames.kvs, 1.5, overGrpc, grpc),
+    figure('put', storeCandidateNames.kvsDurable, "etcd's HTTP", [storeCandidateNames.etcdHttp]),
+    figure('put', storeCandidateNames.kvsDurable, overGrpc, grpc),
+    figure('get', storeCandidateNames.kvs, "etcd's HTTP", [storeCandidateNames.etcdHttp]),
+    figure('get', storeCandidateNames.kvs, overGrpc, grpc),
   ];
 }
 

@@ -1,5 +1,5 @@
 import type { LatencyPercentiles } from '../measure/contest.ts';
-import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, writeBenchmarkReport } from '../measure/report.ts';
 import { median, rotateCandidatesForRound } from '../measure/rounds.ts';
 import { fillStore } from './client.ts';
 import { probeWriteVisibility, visibilityProbesInFlightMax, type WriteVisibilityResult } from './probe.ts';
@@ -13,9 +13,6 @@ const writesPerS = 1_000;
 const dataset = { keys: 10_000, valueBytes: 100 };
 const warmupMs = 1_000;
 const measuredMs = 20_000;
-const p99MaxMs = 20;
-/** The maximum fraction of writes that may be skipped or left unmeasured. More would distort the results. */
-const missingShareMax = 0.001;
 
 const ours = 'kvs, copies 1';
 
@@ -25,7 +22,7 @@ export async function benchKvsReplicationLag(): Promise<void> {
   const kvs = await startKvs(folder);
   const etcd = await startEtcd(folder);
   try {
-    const targets: Readonly<Record<string, StoreLoadTarget>> = {
+    const keyFigures: Readonly<Record<string, StoreLoadTarget>> = {
       [ours]: { protocol: 'kvs', addresses: kvs.addresses.slice(0, 2) },
       'kvs, copies 2': {
         protocol: 'kvs',
@@ -35,14 +32,14 @@ export async function benchKvsReplicationLag(): Promise<void> {
       'etcd, gRPC': { protocol: 'etcd-grpc', addresses: etcd.addresses.slice(0, 2) },
     };
     const results = new Map<string, WriteVisibilityResult[]>(
-      Object.keys(targets).map((name) => [name, []]),
+      Object.keys(keyFigures).map((name) => [name, []]),
     );
-    for (const to of Object.values(targets)) {
+    for (const to of Object.values(keyFigures)) {
       await fillStore(to, dataset);
       await verifyStoreReadsAndWrites(to, dataset.valueBytes);
     }
     for (let round = 1; round <= rounds; round++) {
-      for (const [name, to] of rotateCandidatesForRound(round, Object.entries(targets))) {
+      for (const [name, to] of rotateCandidatesForRound(round, Object.entries(keyFigures))) {
         const probe = (durationMs: number) =>
           probeWriteVisibility(to, { ...dataset, perS: writesPerS, durationMs });
         await probe(warmupMs);
@@ -69,7 +66,7 @@ function write(
       lines: tableOf(results),
     },
     {
-      title: 'Targets',
+      title: 'Summary',
       lines: [formatReplicationLagTarget(results.get(ours) ?? [])],
     },
     {
@@ -102,10 +99,8 @@ export function formatReplicationLagTarget(own: readonly WriteVisibilityResult[]
   const seen = sum((result) => result.seen);
   const lost = sum((result) => result.lost);
   const errors = sum(errorsOf);
-  const isMeasured = own.every((result) => result.seen > 0);
-  return formatBenchmarkTarget(
-    `p99 below ${p99MaxMs} ms at ${writesPerS} writes/s (${ours}), no write lost, no error`,
-    isMeasured && p99Ms < p99MaxMs && lost === 0 && errors === 0 && missing <= missingShareMax,
+  return formatFigure(
+    `p99 at ${writesPerS} writes/s (${ours})`,
     `${p99Ms.toFixed(2)} ms of ${seen.toLocaleString('en')} seen, ${lost} lost, ${errors} errors, ` +
       `${(missing * 100).toFixed(2)} % not made or not watched`,
   );

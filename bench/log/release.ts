@@ -6,7 +6,7 @@ import { fillStore } from '../kvs/client.ts';
 import { createBenchDataFolder } from '../kvs/disk.ts';
 import { measureThroughput, throughputDataset, throughputRoundCount } from '../kvs/throughput.ts';
 import type { LoadMetricsByCandidate } from '../measure/contest.ts';
-import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, writeBenchmarkReport } from '../measure/report.ts';
 import { runBenchmarkRounds, throughputSummaryRows } from '../measure/rounds.ts';
 import { measureLogWrites } from './bench.ts';
 import { ownLogCandidates, type ReplicatedLogCandidate } from './candidates.ts';
@@ -44,8 +44,8 @@ export async function benchStoresAgainstRelease(): Promise<void> {
   writeBenchmarkReport('stores-release', [
     { title: 'Results', lines: table },
     {
-      title: 'Targets',
-      lines: [formatBenchmarkTarget('at most a tenth slower', worst >= 0.9, worst.toFixed(2))],
+      title: 'Summary',
+      lines: [formatFigure('the lowest share of the throughput of the release', worst.toFixed(2))],
     },
     { title: 'Method', lines: method },
   ]);

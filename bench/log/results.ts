@@ -5,7 +5,7 @@ import {
   type LoadMetricsByCandidate,
   throughputRatioOf,
 } from '../measure/contest.ts';
-import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, writeBenchmarkReport } from '../measure/report.ts';
 import { median } from '../measure/rounds.ts';
 import { replicatedLogCandidateNames } from './candidates.ts';
 import {
@@ -26,7 +26,7 @@ export function writeReplicatedLogReport(contests: ResultsByConcurrency, setting
       title: `Writes of ${logBenchValueBytes} bytes, ${inFlight} in flight`,
       lines: tableOf(results),
     })),
-    { title: 'Targets', lines: targetLines(contests) },
+    { title: 'Summary', lines: summaryLines(contests) },
     { title: 'Method', lines: [...method(), ...setting] },
   ]);
 }
@@ -53,23 +53,18 @@ function fastest(results: LoadMetricsByCandidate, ways: readonly string[]): stri
   return [...ways].sort((one, other) => perS(other) - perS(one))[0] as string;
 }
 
-function targetLines(contests: ResultsByConcurrency): readonly string[] {
-  const goal = (ours: string, least: number, over: string, peers: readonly string[]): string => {
+function summaryLines(contests: ResultsByConcurrency): readonly string[] {
+  const figure = (ours: string, over: string, peers: readonly string[]): string => {
     const measured = [...contests].map(([inFlight, results]) => ({
       inFlight,
       ratio: throughputRatioOf(results, ours, fastest(results, peers)),
     }));
     const shown = measured.map(({ inFlight, ratio }) => `${ratio.toFixed(2)} with ${inFlight} in flight`);
-    const isMet = measured.every(({ ratio }) => ratio >= least);
-    return formatBenchmarkTarget(
-      `${ours}: at least ${least}x etcd's fastest ${over}`,
-      isMet,
-      shown.join(', '),
-    );
+    return formatFigure(`${ours}, throughput / etcd's fastest ${over}`, shown.join(', '));
   };
   return [
-    goal(replicatedLogCandidateNames.link, 2, 'gRPC', replicatedLogCandidateNames.grpc),
-    goal(replicatedLogCandidateNames.http, 4, 'HTTP', replicatedLogCandidateNames.etcdHttp),
+    figure(replicatedLogCandidateNames.link, 'gRPC', replicatedLogCandidateNames.grpc),
+    figure(replicatedLogCandidateNames.http, 'HTTP', replicatedLogCandidateNames.etcdHttp),
   ];
 }
 

@@ -36,6 +36,9 @@ export function formatBenchmarkTarget(text: string, met: boolean, measuredText: 
   return `- ${met ? 'met' : '**not met**'}: ${text} (measured: ${measuredText})`;
 }
 
+/** Formats one line of a report's summary. */
+export const formatFigure = (label: string, value: string): string => `- ${label}: ${value}`;
+
 function machine(): string {
   const commit = execFileSync('git', ['rev-parse', '--short', 'HEAD'], { encoding: 'utf8' }).trim();
   const [cpu] = cpus();

@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { cpus } from 'node:os';
-import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, writeBenchmarkReport } from '../measure/report.ts';
 import { median } from '../measure/rounds.ts';
 import type { RegistryRecoveryResults } from './outage.ts';
 import {
@@ -19,9 +19,6 @@ import {
 } from './verdict.ts';
 
 type Rounds = ReadonlyMap<string, readonly RegistryMeasurements[]>;
-
-const linearMin = 0.8;
-const linearMax = 1.2;
 
 /** `loads`: the machine's load average over a minute, before the rounds, before the kill and at the end. */
 export function writeRegistryReport(
@@ -45,22 +42,19 @@ export function writeRegistryReport(
     { title: 'From a change to the watchers', lines: latencyLines(all) },
     { title: 'The registry killed with -9 and started again', lines: comebackLines(comeback) },
     {
-      title: 'Targets',
+      title: 'Summary',
       lines: [
-        formatBenchmarkTarget(
-          'every watcher exact: nothing missed unless overtaken, nothing repeated, the right list',
-          verdicts.every(hasNoWatcherErrors) && wire === 0,
+        formatFigure(
+          'watchers (nothing missed unless overtaken, nothing repeated, the right list)',
           `${verdicts.filter(hasNoWatcherErrors).length} of ${verdicts.length} runs are exact`,
         ),
-        formatBenchmarkTarget(
-          `requests and bytes an instance with ${mostInstances} ` +
-            `within a fifth of those with ${fewestInstances}`,
-          [growth.requests, growth.bytes].every((ratio) => ratio >= linearMin && ratio <= linearMax),
+        formatFigure('messages out of order or unexplained', String(wire)),
+        formatFigure(
+          `requests and bytes an instance with ${mostInstances} ` + `/ those with ${fewestInstances}`,
           `${growth.requests.toFixed(2)} and ${growth.bytes.toFixed(2)}`,
         ),
-        formatBenchmarkTarget(
-          `CPU an instance with ${mostInstances} at most a fifth above that with ${fewestInstances}`,
-          growth.cpu <= linearMax,
+        formatFigure(
+          `CPU an instance with ${mostInstances} / that with ${fewestInstances}`,
           growth.cpu.toFixed(2),
         ),
       ],

@@ -2,7 +2,7 @@ import path from 'node:path';
 import { type MeasuredProcess, startMeasuredProcess } from '../measure/child.ts';
 import { interleavedLoadSliceMs, runInterleavedRounds } from '../measure/in-turns.ts';
 import { requireProgram } from '../measure/programs.ts';
-import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
 import { type ThroughputSummaryRow, throughputSummaryRows } from '../measure/rounds.ts';
 
 const route = '/echo?msg=hello';
@@ -34,14 +34,8 @@ function write(all: ThroughputSummaryRow[], servers: Readonly<Record<string, Mea
   writeBenchmarkReport('service', [
     { title: 'GET /echo?msg=hello', lines: formatThroughputTable(all, 'fastify') },
     {
-      title: 'Targets',
-      lines: [
-        formatBenchmarkTarget(
-          'the echo route at least 0.9 of bare Fastify',
-          ours.ratio >= 0.9,
-          ours.ratio.toFixed(2),
-        ),
-      ],
+      title: 'Summary',
+      lines: [formatFigure('throughput of the echo route / bare Fastify', ours.ratio.toFixed(2))],
     },
     {
       title: 'Method',

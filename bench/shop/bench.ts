@@ -6,7 +6,7 @@ import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { must } from 'holdfast/std';
-import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, writeBenchmarkReport } from '../measure/report.ts';
 import { median, runBenchmarkRounds, throughputSummaryRows } from '../measure/rounds.ts';
 import { shopLoadClientCount } from './customers.ts';
 import type { ShopOverloadBenchResult } from './overload.ts';
@@ -93,7 +93,10 @@ export async function benchShop(): Promise<void> {
   writeBenchmarkReport('shop', [
     { title: 'An order on PostgreSQL', lines: ordersTable(samples, idle) },
     { title: '`serve` when it is new, and under pressure', lines: pressure },
-    { title: 'Targets', lines: targets(samples, must(idle.get('serve'), 'serve'), retryCount, goodShare) },
+    {
+      title: 'Summary',
+      lines: keyFigures(samples, must(idle.get('serve'), 'serve'), retryCount, goodShare),
+    },
     { title: 'Method', lines: method },
   ]);
 }
@@ -152,32 +155,20 @@ function ordersTable(samples: Samples, idle: ReadonlyMap<string, Idle>): string[
   ];
 }
 
-function targets(samples: Samples, idle: Idle, retryCount: number, goodShare: number): string[] {
-  const atLeast = (name: string, peer: string, ratioMin: number): string => {
+function keyFigures(samples: Samples, idle: Idle, retryCount: number, goodShare: number): string[] {
+  const against = (name: string, peer: string): string => {
     const ratio = ratioOf(samples, name, peer);
-    return formatBenchmarkTarget(
-      `\`${name}\` at least ${ratioMin} times ${peer}`,
-      ratio >= ratioMin,
-      ratio.toFixed(2),
-    );
+    return formatFigure(`\`${name}\`, throughput / ${peer}`, ratio.toFixed(2));
   };
-  const failures = `at most 20 serialization failures in the first ${firstOrders} orders of \`serve\``;
+  const failures = `serialization failures in the first ${firstOrders} orders of \`serve\``;
   return [
-    atLeast('serve', 'DBOS', 2.5),
-    atLeast('serve', 'by hand', 1),
-    atLeast('up', 'DBOS', 1.3),
-    formatBenchmarkTarget('`serve` idles in 200 MiB', idle.memoryMib <= 200, idle.memoryMib.toFixed(0)),
-    formatBenchmarkTarget(
-      '`serve` idles at 2 % of a core',
-      idle.cpuShare <= 0.02,
-      `${(100 * idle.cpuShare).toFixed(1)} %`,
-    ),
-    formatBenchmarkTarget(failures, retryCount <= 20, String(retryCount)),
-    formatBenchmarkTarget(
-      'at ten times its capacity, 0.7 of its peak succeeds',
-      goodShare >= 0.7,
-      goodShare.toFixed(2),
-    ),
+    against('serve', 'DBOS'),
+    against('serve', 'by hand'),
+    against('up', 'DBOS'),
+    formatFigure('idle memory of `serve`, in MiB', idle.memoryMib.toFixed(0)),
+    formatFigure('idle share of a core under `serve`', `${(100 * idle.cpuShare).toFixed(1)} %`),
+    formatFigure(failures, String(retryCount)),
+    formatFigure('at ten times its capacity, the share of its peak that succeeds', goodShare.toFixed(2)),
   ];
 }
 

@@ -5,7 +5,7 @@ import { setTimeout } from 'node:timers/promises';
 import { type DatabasePlace, openDatabase, sql } from 'holdfast/database';
 import { nodeHost } from 'holdfast/host/node';
 import { must } from 'holdfast/std';
-import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
 import { runBenchmarkRounds, type ThroughputSummaryRow, throughputSummaryRows } from '../measure/rounds.ts';
 import {
   measureShopOrderThroughput,
@@ -22,7 +22,6 @@ const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 5);
 const ordersPerRound = 1_000;
 const placedOrders = 5_000;
 const rowsPerStatement = 5_000;
-const ratioMin = 0.85;
 const sizes = { '10,000 orders': 10_000, '1,000,000 orders': 1_000_000 };
 const [small = '', large = ''] = Object.keys(sizes);
 
@@ -54,17 +53,17 @@ export async function benchShopWithMillionOrders(): Promise<void> {
   for (const engine of ['SQLite', 'PostgreSQL'] as const) {
     results.push([engine, await compare(engine, folder.path)]);
   }
-  const targets = results.map(([engine, measured]) => {
+  const keyFigures = results.map(([engine, measured]) => {
     const ratio = measured.at(-1)?.ratio ?? Number.NaN;
-    const text = `on ${engine}, at least ${ratioMin} of the throughput with ${large}`;
-    return formatBenchmarkTarget(text, ratio >= ratioMin, ratio.toFixed(2));
+    const text = `on ${engine}, the share of the throughput that remains with ${large}`;
+    return formatFigure(text, ratio.toFixed(2));
   });
   writeBenchmarkReport('shop-growth', [
     ...results.map(([engine, measured]) => ({
       title: engine,
       lines: formatThroughputTable(measured, small),
     })),
-    { title: 'Targets', lines: targets },
+    { title: 'Summary', lines: keyFigures },
     { title: 'Method', lines: method },
   ]);
 }

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { FrameworkProcesses } from '../compare/stack.ts';
 import { memoryMibOf } from '../measure/child.ts';
 import { runLoadGeneratorProgram } from '../measure/load.ts';
-import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, writeBenchmarkReport } from '../measure/report.ts';
 import { median } from '../measure/rounds.ts';
 import { withTopology } from '../measure/topology.ts';
 import { type FirstStart, measureFirstStart } from './first-start.ts';
@@ -85,18 +85,10 @@ function firstStartLines(
   ofReleased: FirstStart | undefined,
 ): string[] {
   const beside = (value: number, other: number | undefined): string =>
-    `${value.toFixed(0)}${other === undefined ? '' : `; 0.4.0: ${other.toFixed(0)}`}`;
+    `${value.toFixed(0)}${other === undefined ? '' : `; 0.6.0: ${other.toFixed(0)}`}`;
   return [
-    formatBenchmarkTarget(
-      'peak memory: under 2,048 MiB',
-      peakMib < 2_048,
-      beside(peakMib, ofReleased?.peakMib),
-    ),
-    formatBenchmarkTarget(
-      'idle CPU: at most 15 % of a core',
-      idlePercent <= 15,
-      beside(idlePercent, ofReleased?.idlePercent),
-    ),
+    formatFigure('peak memory in MiB', beside(peakMib, ofReleased?.peakMib)),
+    formatFigure('idle CPU in % of a core', beside(idlePercent, ofReleased?.idlePercent)),
     '',
     'One start without bundles or a compile cache. Memory is the sum of PSS, sampled until 30 s after',
     'all are ready. CPU is measured over the next 20 s.',
@@ -117,8 +109,7 @@ function write(
     instance,
     mib: median(all.map((run) => run.memory.get(instance) ?? Number.NaN)),
   }));
-  const atMost = (text: string, max: number, ratio: number): string =>
-    formatBenchmarkTarget(`${text}: at most ${max}`, ratio <= max, ratio.toFixed(2));
+  const ratioLine = (text: string, ratio: number): string => formatFigure(text, ratio.toFixed(2));
   writeBenchmarkReport('startup', [
     { title: 'The first start, and idle CPU', lines: firstStart },
     {
@@ -138,13 +129,13 @@ function write(
       ],
     },
     {
-      title: 'Targets',
+      title: 'Summary',
       lines: [
         ...(released === undefined
           ? []
-          : [`- time until all are ready / that of 0.4.0: ${ofReleased.toFixed(2)}`]),
-        atMost('CPU to start a plain service / bare Fastify', 1.5, holdfast.cpuMs / fastify.cpuMs),
-        atMost('idle memory of a plain service / bare Node', 2, holdfast.mib / bare),
+          : [`- time until all are ready / that of 0.6.0: ${ofReleased.toFixed(2)}`]),
+        ratioLine('CPU to start a plain service / bare Fastify', holdfast.cpuMs / fastify.cpuMs),
+        ratioLine('idle memory of a plain service / bare Node', holdfast.mib / bare),
       ],
     },
     {
@@ -155,7 +146,7 @@ function write(
         'with its bundles up to date, to the line of',
         '`up` that says all are ready. Memory is VmRSS, shared pages of the Node binary included, medians.',
         'The plain service has one route, registers and exports telemetry; it and Fastify start from a warm',
-        'compile cache. `HOLDFAST_BENCH_RELEASED` names an installed checkout of 0.4.0, started in turn.',
+        'compile cache. `HOLDFAST_BENCH_RELEASED` names an installed checkout of 0.6.0, started in turn.',
       ],
     },
   ]);

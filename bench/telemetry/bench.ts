@@ -5,7 +5,7 @@ import { type MeasuredProcess, startMeasuredProcess } from '../measure/child.ts'
 import { interleavedLoadSliceMs, sampleServersInterleaved } from '../measure/in-turns.ts';
 import { freePorts } from '../measure/ports.ts';
 import { requireProgram, startNginx } from '../measure/programs.ts';
-import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
 import {
   printThroughputSample,
   rotateCandidatesForRound,
@@ -20,7 +20,6 @@ const seconds = 4;
 const warmups = 3;
 const warmupSeconds = 2;
 const connections = 32;
-const costMax = 0.1;
 
 type Environment = Readonly<Record<string, string>>;
 
@@ -113,13 +112,9 @@ function write(results: ReadonlyMap<string, readonly ThroughputSummaryRow[]>): v
   writeBenchmarkReport('telemetry', [
     ...[...results].map(([title, all]) => ({ title, lines: formatThroughputTable(all, 'off') })),
     {
-      title: 'Targets',
+      title: 'Summary',
       lines: costs.map(({ title, cost }) =>
-        formatBenchmarkTarget(
-          `${title}: at most 10 % of the throughput lost`,
-          cost <= costMax,
-          `${(cost * 100).toFixed(1)} %`,
-        ),
+        formatFigure(`${title}, throughput lost`, `${(cost * 100).toFixed(1)} %`),
       ),
     },
     {

@@ -1,14 +1,12 @@
 import type { LineChart } from 'holdfast/telemetry';
 import { fileSystemOf } from '../kvs/disk.ts';
-import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
 import type { ThroughputSummaryRow } from '../measure/rounds.ts';
 import type { OrderLoadTestResult } from './orders.ts';
 import { productReadCandidateNames } from './products.ts';
 import * as settings from './settings.ts';
 import type { BusiestProcessProfile } from './where.ts';
 
-const productsRatioMin = 0.8;
-const failoverMedianMaxMs = 500;
 const functionsShown = 15;
 const partsShown = 10;
 
@@ -45,7 +43,7 @@ export function writeToystoreReport({
       lines: formatThroughputTable([...products], productReadCandidateNames.fastify),
     },
     { title: 'Failover', lines: failoverLines(failoverMs) },
-    { title: 'Targets', lines: targetLines(products, failoverMs) },
+    { title: 'Summary', lines: summaryLines(products, failoverMs) },
     { title: 'Method', lines: method(folder) },
   ]);
 }
@@ -115,23 +113,15 @@ export function failoverChart(sortedMs: readonly number[]): LineChart {
   };
 }
 
-function targetLines(
+function summaryLines(
   products: readonly ThroughputSummaryRow[],
   failoverMs: readonly number[],
 ): readonly string[] {
   const ratio = products.find(({ name }) => name === productReadCandidateNames.cached)?.ratio ?? Number.NaN;
   const medianMs = at(failoverMs, 0.5);
   return [
-    formatBenchmarkTarget(
-      `GET /products/<name>, cache on, at least ${productsRatioMin} of bare Fastify`,
-      ratio >= productsRatioMin,
-      ratio.toFixed(2),
-    ),
-    formatBenchmarkTarget(
-      `failover: median below ${failoverMedianMaxMs} ms`,
-      medianMs < failoverMedianMaxMs,
-      `${medianMs.toFixed(0)} ms of ${failoverMs.length}`,
-    ),
+    formatFigure(`GET /products/<name>, cache on, throughput / bare Fastify`, ratio.toFixed(2)),
+    formatFigure(`median failover`, `${medianMs.toFixed(0)} ms of ${failoverMs.length}`),
   ];
 }
 

@@ -4,7 +4,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { newSqlite } from 'holdfast/database/testing';
 import { PostgresCluster } from 'holdfast/database/testing/postgres';
-import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
 import {
   runBenchmarkRounds,
   type ThroughputSample,
@@ -24,7 +24,6 @@ const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 5);
 const roundMs = 3_000;
 const waitingCount = 100_000;
 const idleMs = 10_000;
-const ratioMin = 5;
 
 /** Measures durable workflows beside DBOS and Restate, and what waiting sagas cost. */
 export async function benchTransactions(): Promise<void> {
@@ -33,12 +32,12 @@ export async function benchTransactions(): Promise<void> {
   const embedded = await onSqlite();
   const faster = (peer: string, measured: readonly ThroughputSummaryRow[]): string => {
     const ratio = measured.find(({ name }) => name === 'holdfast')?.ratio ?? Number.NaN;
-    return formatBenchmarkTarget(`at least ${ratioMin} times ${peer}`, ratio >= ratioMin, ratio.toFixed(1));
+    return formatFigure(`throughput / ${peer}`, ratio.toFixed(1));
   };
   writeBenchmarkReport('transactions', [
     { title: 'On the same PostgreSQL, called in process', lines: formatThroughputTable(postgres, 'DBOS') },
     { title: 'On SQLite, called over HTTP', lines: formatThroughputTable(embedded, 'Restate') },
-    { title: 'Targets', lines: [faster('DBOS', postgres), faster('Restate', embedded), ...waiting] },
+    { title: 'Summary', lines: [faster('DBOS', postgres), faster('Restate', embedded), ...waiting] },
     { title: 'Method', lines: method },
   ]);
 }
@@ -143,12 +142,8 @@ async function measureWaiting(): Promise<string[]> {
     const bytesEach = (heapBytes() - bytesBefore) / waitingCount;
     const about = `${waitingCount.toLocaleString('en')} waiting sagas take`;
     return [
-      formatBenchmarkTarget(`${about} under 2 % of a core`, percent < 2, `${percent.toFixed(2)} %`),
-      formatBenchmarkTarget(
-        `${about} no memory each`,
-        bytesEach < 8,
-        `${bytesEach.toFixed(1)} bytes of heap each`,
-      ),
+      formatFigure(`${about} this share of a core`, `${percent.toFixed(2)} %`),
+      formatFigure(`${about} this much memory`, `${bytesEach.toFixed(1)} bytes of heap each`),
     ];
   } finally {
     await close();

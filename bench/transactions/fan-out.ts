@@ -5,7 +5,7 @@ import { must } from 'holdfast/std';
 import { defineSaga, openCoordinator } from 'holdfast/transactions';
 import pg from 'pg';
 import { loadComparisonLibrary } from '../calls/peers.ts';
-import { formatBenchmarkTarget, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, formatThroughputTable, writeBenchmarkReport } from '../measure/report.ts';
 import { runBenchmarkRounds, type ThroughputSample, throughputSummaryRows } from '../measure/rounds.ts';
 import { machineCpuBusyMs, turnOnFsync } from './bench.ts';
 
@@ -43,17 +43,13 @@ export async function benchWorkflowFanOut(): Promise<void> {
   const lines = formatThroughputTable(throughputSummaryRows(samples, 'DBOS'), 'DBOS').map((line) =>
     line.replace('requests', 'children').replace('request', 'child'),
   );
-  const targets = [
-    formatBenchmarkTarget('at least 3 times DBOS', speedUp >= 3, speedUp.toFixed(2)),
-    formatBenchmarkTarget(
-      'ten times the children take at most 12 times as long',
-      growth <= 12,
-      growth.toFixed(1),
-    ),
+  const keyFigures = [
+    formatFigure('throughput / DBOS', speedUp.toFixed(2)),
+    formatFigure('time with ten times the children / time before', growth.toFixed(1)),
   ];
   writeBenchmarkReport('fan-out', [
     { title: 'One workflow with 1,000 children', lines },
-    { title: 'Targets', lines: targets },
+    { title: 'Summary', lines: keyFigures },
     { title: 'Method', lines: method },
   ]);
 }
