@@ -1,6 +1,7 @@
 // `npm test` runs the quick tier: the tests that need only Node, and a short simulation. With `--e2e` it runs
 // the remaining tests, and a longer simulation. Other arguments go to vitest, and select tests of either
-// tier. The last line is `N passed, N failed`, the sum of tests and scenarios.
+// tier. `--shard=2/4` runs a part of a tier, and the first part has the simulation.
+// The last line is `N passed, N failed`, the sum of tests and scenarios.
 
 import path from 'node:path';
 import { formatTestSummaryLine, sumTestRunOutcomes, type TestRunOutcome } from './test/outcome.ts';
@@ -12,8 +13,10 @@ import { findWaitingTestFiles } from './test/waiting-files.ts';
 const root = path.resolve(import.meta.dirname, '..');
 const isE2e = process.argv.includes('--e2e');
 const simulationOptions = isE2e ? ['--seeds=25'] : ['--seeds=3', '--quick'];
+const shard = process.argv.filter((arg) => arg.startsWith('--shard='));
+const isFirstShard = shard.every((arg) => arg.startsWith('--shard=1/'));
 const args = process.argv.slice(2).filter((arg) => arg !== '--e2e');
-const everything = args.length === 0;
+const everything = args.length === shard.length;
 // Tests that an explicit selection excludes are skipped on purpose.
 const isCi = process.env.CI === 'true';
 const strict = everything && isCi;
@@ -36,10 +39,11 @@ const tier = isE2e
 // why it cannot pass.
 const leftOut =
   everything && isE2e ? await excludeTestsWithoutServer(root, isCi) : { args: [], remarks: [] };
-const oneWorker = ['--maxWorkers=1', '--passWithNoTests', ...leftOut.args];
+const oneWorker = ['--maxWorkers=1', '--passWithNoTests', ...leftOut.args, ...shard];
 
-const tests = runVitest(root, everything ? [...tier, ...leftOut.args] : args, { strict });
-const simulation = everything ? runAllSimulationScenarios(root, simulationOptions, tests) : undefined;
+const tests = runVitest(root, everything ? [...tier, ...leftOut.args, ...shard] : args, { strict });
+const simulation =
+  everything && isFirstShard ? runAllSimulationScenarios(root, simulationOptions, tests) : undefined;
 const outcomes: TestRunOutcome[] = [];
 if (waitingFiles.length > 0) {
   // These tests need little CPU, so they get an additional worker.

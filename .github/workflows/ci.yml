@@ -14,10 +14,29 @@ concurrency:
   cancel-in-progress: true
 
 jobs:
-  test:
+  quick:
     runs-on: ubuntu-24.04
-    timeout-minutes: 120
-    # .ci/run installs Debian's packages, and some tests create network namespaces.
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-node@v4
+        with:
+          node-version: 20
+      - run: npm run check
+      - run: npm test
+
+  e2e:
+    needs: quick
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        shard: [1, 2, 3, 4]
+    # .ci/prepare installs Debian's packages, and some tests create network namespaces.
     container:
       image: node:20-bookworm
       options: --privileged --init --shm-size=2g
@@ -27,4 +46,5 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
-      - run: bash .ci/run
+      - run: bash .ci/prepare
+      - run: npm run test:e2e -- --shard=${{ matrix.shard }}/4
