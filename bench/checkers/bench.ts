@@ -91,7 +91,7 @@ function number(value: number): string {
 const method = [
   '`npm run bench -- checkers`. One thread; processor time, since the machine had other work. Each row is',
   `a process of its own that checks one history ${rounds} times, the first before any code is compiled: the`,
-  'median, and the best, which the summary uses. The second implementation, which is cubic, runs once, and is',
+  'median, and the best, used in the summary. The second implementation, which is cubic, runs once, and is',
   'put beside the median.',
   'Histories are right ones: of a seeded causal store in miniature, 50 sessions that move between 5',
   'replicas, 1,000 keys of which some are hotter, 30 % puts, 5 % deletes, 65 % gets, 2 % of the writes',

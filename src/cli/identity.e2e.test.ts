@@ -1,11 +1,12 @@
 import { createHmac } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { Agent, request } from 'undici';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { startTimeoutMs, TestFolder, testWaitTimeoutMs } from './testing/harness.ts';
 
-const module = new URL('./testing/identity-app.ts', import.meta.url).pathname;
+const module = fileURLToPath(new URL('./testing/identity-app.ts', import.meta.url));
 const configOf = (rest = '') => `const service = { module: '${module}' };
   export default { serviceIdentity: true, services: { payments: service, orders: service, mail: service },
     registry: { port: 0 }, gateway: { port: 0 }, collector: { port: 0 }, console: { port: 0 }, ${rest} };`;

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { newSqlite } from '../../storage/database/testing/index.ts';
 import { startBackgroundWorkService } from './testing/kinds.ts';
 
-it('a stop aborts the signals of jobs, consumers and steps, and the next instance runs them again', async () => {
+it('a stop aborts jobs, consumers and steps, and the next instance runs them again', async () => {
   const place = await newSqlite();
   const options = { attemptsMax: 1 };
   const states = {};

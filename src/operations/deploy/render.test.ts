@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
 import { loadTopology, resolveTopology } from '../topology/index.ts';
@@ -25,7 +26,7 @@ function objectsOf(services: object, onSqlite: string[] = []) {
 }
 
 it('compose.yaml is the output of `holdfast render compose`', async () => {
-  const { topology } = await loadTopology(new URL('holdfast.config.ts', root).pathname);
+  const { topology } = await loadTopology(fileURLToPath(new URL('holdfast.config.ts', root)));
   expect(renderCompose(planDeployment(topology, 'holdfast'), 'localhost/holdfast:dev')).toBe(committed);
 });
 

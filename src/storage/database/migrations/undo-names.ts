@@ -1,4 +1,4 @@
-/** Tells an undo script by its tool's exact name, or as the second of a pair. Other names only raise doubt. */
+/** Tells an undo script by its tool's exact name, or as the second of a pair. Others only raise doubt. */
 import {
   declaredDirectionOf,
   type ScriptName,

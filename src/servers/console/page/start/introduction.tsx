@@ -15,7 +15,7 @@ export function Introduction({ overview }: { readonly overview: FrontPageOvervie
       </div>
       {access === 'token-needed' && (
         <p className="notice">
-          The experiments and the demo's inbox need your token. Open the address that <code>npm start</code>{' '}
+          The experiments and the inbox need your token. Open the address that <code>npm start</code>{' '}
           printed after “See it all”. You can also run <code>npx holdfast console</code> for an address with
           the token.
         </p>
