@@ -10,7 +10,7 @@ const longFiles = [
   '**/*guide*.e2e.*',
   '**/{swarm,killed}.e2e.*',
   'src/cli/{simulate,lab,examples-openapi}.e2e.*',
-  'src/cli/console.*',
+  'src/cli/{console,front-page-demo}.*',
   'src/cli/serve/*.postgres.*',
   'src/verification/simulate/{explore,programs}/*.{e2e,postgres}.*',
   'systems/barbershop/**/*.{e2e,postgres,browser}.*',

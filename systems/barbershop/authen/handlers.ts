@@ -7,6 +7,7 @@ import { handleStatusRequest, permissionDeniedError } from '../responses.ts';
 import { labModeCaller } from '../tokens.ts';
 import type { SignedInUser } from './accounts.ts';
 import type { AuthenContext, AuthenHandlers } from './authen.ts';
+import { demoHandlers } from './demo-handlers.ts';
 import { deviceHandlers } from './devices.ts';
 import { limits } from './limits.ts';
 import { linkHandlers } from './link-handlers.ts';
@@ -29,6 +30,7 @@ export async function authenticate(
 export const authenApiHandlers: AuthenHandlers = {
   ...linkHandlers,
   ...staffHandlers,
+  ...demoHandlers,
   ...deviceHandlers,
   async signUp(input, { database, state, request, fail }) {
     const { mode } = await readShop(database);

@@ -1,20 +1,12 @@
 import { HoldfastError } from 'holdfast';
 import { BarberRated } from '../events.ts';
-import { newLinkToken } from '../mail/settings.ts';
 import { requireClusterKey } from './admin-route.ts';
 import type { AuthenContext, AuthenHandlers } from './authen.ts';
 import { otherOwnersOf } from './erasure.ts';
 import { isFreshEnough } from './fresh-session.ts';
 import { outboxOf } from './link-mails.ts';
 import { addLink, forgetMailOf, linkUrlOf, validLinks } from './links.ts';
-import { isManaged, readRoster, readShop, switchToManaged } from './shop.ts';
-
-const demoOwner = {
-  username: 'demo-owner',
-  firstName: 'Olivia',
-  lastName: 'Marchetti',
-  userType: 'admin',
-} as const;
+import { readRoster, readShop, switchToManaged } from './shop.ts';
 
 /** The operations of the owner, of the operator's commands, and of the booking service. */
 export const staffHandlers = {
@@ -106,25 +98,6 @@ export const staffHandlers = {
       username: owner.username,
     };
   },
-
-  async demoOwnerLink(_, context) {
-    requireClusterKey(context);
-    const { database, state } = context;
-    const [known] = await ownersOf(context);
-    const isDemo = (await readShop(database)).is_demo === 1;
-    const hasRealOwner = known !== undefined && !(isDemo && known.username === demoOwner.username);
-
-    if (hasRealOwner || (await isManaged(database))) return {};
-
-    // Nobody knows this password, so only the printed link lets anybody in as the owner.
-    const owner =
-      known ??
-      (await state.accounts.signUp({ ...demoOwner, password: newLinkToken() }, (tx) =>
-        tx.updateTable('shop').set({ is_demo: 1 }).execute(),
-      ));
-    if (owner === undefined) return {};
-    return issueLink({ kind: 'sign-in', user_id: owner.id }, context);
-  },
 } satisfies Partial<AuthenHandlers>;
 
 /** Returns the link that sets up a shop without an owner. It stays the same across restarts. */
@@ -138,7 +111,7 @@ export async function pendingSetupUrl(context: AuthenContext): Promise<string | 
   });
 }
 
-const ownersOf = ({ database }: AuthenContext): Promise<{ id: number; username: string }[]> =>
+export const ownersOf = ({ database }: AuthenContext): Promise<{ id: number; username: string }[]> =>
   database
     .selectFrom('users')
     .select(['id', 'username'])

@@ -130,6 +130,8 @@ export const accessOperations = {
     output: LinkBody.extend({ username: z.string().nullable() }),
     callers: [],
   },
+  demoAccounts: { output: z.array(z.string()).describe('Empty unless the shop is a demo.'), callers: [] },
+  demoLink: { input: z.object({ username: Credential }), output: LinkBody, callers: [] },
   demoOwnerLink: {
     output: LinkBody.partial().describe('Empty if the shop has a real owner.'),
     callers: [],

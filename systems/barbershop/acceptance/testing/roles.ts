@@ -33,7 +33,7 @@ const routesByAudience = {
   },
   nobody: {
     authen: `sleep resumeSession roster mode isLastOwner contacts disableBarber setMeanRating ownerLink
-      demoOwnerLink`,
+      demoOwnerLink demoAccounts demoLink`,
     booking: `confirm decline complete noShow cancel visit otherTimes accept reschedule withdraw rate
       forgetGuest waitingEntry confirmWaiting leaveWaitingList feed setGuestLanguage rememberGuest
       reserveAsRegular`,

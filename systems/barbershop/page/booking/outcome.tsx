@@ -2,9 +2,11 @@ import type { Visit } from '../../contracts/visits.ts';
 import { ActionButton } from '../actions.tsx';
 import { ShopContact } from '../contact.tsx';
 import { t } from '../language.ts';
+import { useShop } from '../shop.tsx';
 import { whenText } from '../shop-format.ts';
 import { PageHeading } from '../title.tsx';
 import { VisitSummary } from '../visits/summary.tsx';
+import { DemoInboxHint } from './demo-inbox.tsx';
 
 /** What became of a guest's request. */
 export type BookingOutcome =
@@ -24,6 +26,8 @@ export function OutcomePage({
   readonly outcome: BookingOutcome;
   readonly back: () => void;
 }) {
+  const isDemo = useShop().mail === 'folder';
+
   async function startAgain(): Promise<void> {
     if (outcome.kind === 'held') await outcome.release();
     back();
@@ -44,9 +48,13 @@ export function OutcomePage({
         )}
         <p>{nextStepOf(outcome)}</p>
       </div>
-      <p className="lead">
-        {t('No mail? Look in your spam folder, or contact us:')} <ShopContact />
-      </p>
+      {isDemo ? (
+        <DemoInboxHint />
+      ) : (
+        <p className="lead">
+          {t('No mail? Look in your spam folder, or contact us:')} <ShopContact />
+        </p>
+      )}
       {outcome.kind !== 'booked' && (
         <ActionButton run={startAgain}>{t('Wrong address? Start again')}</ActionButton>
       )}

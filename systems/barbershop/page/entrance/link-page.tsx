@@ -1,4 +1,4 @@
-import { useCallback } from 'react';
+import { type ReactNode, useCallback } from 'react';
 import { navigate } from '../address.ts';
 import { Form, FormField, type FormValues, SubmitButton } from '../form.tsx';
 import { richText, t } from '../language.ts';
@@ -13,12 +13,13 @@ import { EndPage, unlessGone } from '../visits/end-page.tsx';
 import { AccountFields } from './account-fields.tsx';
 import { SignIn } from './entrance.tsx';
 
-/** Where every link of an account leads. Opening it changes nothing: each use needs a button. */
+/** Where every link of an account leads. Opening a mailed one changes nothing: it needs a button. */
 export function LinkPage({ token }: { readonly token: string }) {
   const loaded = useAsyncValue(
     useCallback(() => unlessGone(anonymousAuthenApi.readLink({ token })), [token]),
   );
   const link = loaded.value;
+  const isDemoEntrance = location.search === '?now';
   if (link === null)
     return (
       <EndPage title={t('This link no longer works')}>
@@ -59,7 +60,8 @@ export function LinkPage({ token }: { readonly token: string }) {
           <SubmitButton>{t('Save and sign in')}</SubmitButton>
         </Form>
       )}
-      {link?.kind === 'sign-in' && (
+      {link?.kind === 'sign-in' && isDemoEntrance && <DemoEntrance token={token} />}
+      {link?.kind === 'sign-in' && !isDemoEntrance && (
         <Form send={async () => enter(await anonymousAuthenApi.signInByLink({ token }))}>
           <PageHeading>{t('Try the shop as its owner')}</PageHeading>
           <SubmitButton>{t('Sign in as the owner')}</SubmitButton>
@@ -67,6 +69,12 @@ export function LinkPage({ token }: { readonly token: string }) {
       )}
     </div>
   );
+}
+
+/** The visitor has pressed a button of the front page already. */
+function DemoEntrance({ token }: { readonly token: string }): ReactNode {
+  const signIn = useCallback(async () => enter(await anonymousAuthenApi.signInByLink({ token })), [token]);
+  return <LoadingPlaceholder loaded={useAsyncValue(signIn)} />;
 }
 
 async function enter(session: Parameters<typeof beginSession>[0], next = '/'): Promise<void> {
