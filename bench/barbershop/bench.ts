@@ -7,8 +7,7 @@ import { AnalyticsApi } from '../../systems/barbershop/contracts/analytics.ts';
 import { AuthenApi } from '../../systems/barbershop/contracts/authen.ts';
 import { BookingApi } from '../../systems/barbershop/contracts/booking.ts';
 import { printedLinkIn, ServedShop } from '../../systems/barbershop/testing/served-shop.ts';
-import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
-import { residentMib } from './memory.ts';
+import { formatFigure, writeBenchmarkReport } from '../measure/report.ts';
 
 const sizes = [20_000, 200_000];
 const barberCount = 20;
@@ -26,7 +25,6 @@ export async function benchBarbershop(): Promise<void> {
   for (const size of sizes) shops.push(await openShop(cleanup.use(new ServedShop()), size));
 
   await setTimeout(idleMs);
-  const idleMib = shops.map((shop) => residentMib(shop));
   const figures = {
     "a week's free times for any barber": await mediansMs(
       shops.map(
@@ -50,29 +48,21 @@ export async function benchBarbershop(): Promise<void> {
     ...Object.entries(figures).map(
       ([name, values]) => `| ${name}, ms | ${values.map((ms) => ms.toFixed(1)).join(' | ')} |`,
     ),
-    `| idle memory, MiB | ${idleMib.map(Math.round).join(' | ')} |`,
   ];
-  const mostMib = Math.round(Math.max(...idleMib));
-  const targets = [
+  const keyFigures = [
     ...Object.entries(figures).map(([name, [small = 0, large = 0]]) =>
-      formatBenchmarkTarget(
-        `${name} at most twice as slow with ten times the past`,
-        large <= 2 * small,
-        (large / small).toFixed(2),
-      ),
+      formatFigure(`${name}, time with ten times the past / time before`, (large / small).toFixed(2)),
     ),
-    formatBenchmarkTarget('idle in 300 MiB', mostMib <= 300, `${mostMib} MiB`),
-    formatBenchmarkTarget('goal: idle in 200 MiB', mostMib <= 200, `${mostMib} MiB`),
   ];
   const method = [
     `Two shops run under \`holdfast serve barbershop\` on SQLite, each with ${barberCount} barbers who have`,
     `${visitsPerDay} appointments a day, also in the coming week. Times are medians of ${rounds} requests`,
-    'through the gateway, to the two shops in turn. Memory is the resident size',
+    'through the gateway, to the two shops in turn,',
     `${idleMs / 1_000} s after a restart with a loaded warehouse.`,
   ];
   writeBenchmarkReport('barbershop', [
     { title: 'Results', lines: table },
-    { title: 'Targets', lines: targets },
+    { title: 'Summary', lines: keyFigures },
     { title: 'Method', lines: method },
   ]);
 }

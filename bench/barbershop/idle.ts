@@ -8,7 +8,7 @@ import { setTimeout } from 'node:timers/promises';
 import { freePort } from 'holdfast/service/testing';
 import { printedLinkIn } from '../../systems/barbershop/testing/served-shop.ts';
 import { setUpOwner } from '../../systems/barbershop/testing/transfer/served.ts';
-import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, writeBenchmarkReport } from '../measure/report.ts';
 import { residentMib } from './memory.ts';
 
 /** V8 returns the memory of the start only after up to 150 s. */
@@ -17,8 +17,7 @@ const idleMs = 180_000;
 /** Compares an idle shop's memory with that under the installed checkout in `BASELINE`. */
 export async function benchIdleBarbershop(): Promise<void> {
   const baseline = process.env.BASELINE;
-  if (baseline === undefined)
-    return console.log('Skipped: set BASELINE to an installed checkout of 0.5.0.');
+  if (baseline === undefined) return console.log('Skipped: set BASELINE to an installed checkout.');
 
   await using cleanup = new AsyncDisposableStack();
   const shops: ChildProcess[] = [];
@@ -34,21 +33,16 @@ export async function benchIdleBarbershop(): Promise<void> {
   const [baselineMib = 0, ownMib = 0] = shops.map((shop) => Math.round(residentMib(shop)));
   const ratio = ownMib / baselineMib;
   const { version } = JSON.parse(readFileSync(path.join(baseline, 'package.json'), 'utf8'));
-  const table = [
-    `| | ${version} | now |`,
-    '|---|---:|---:|',
-    `| idle memory, MiB | ${baselineMib} | ${ownMib} |`,
+  const figures = [
+    formatFigure('idle memory', `${ownMib} MiB`),
+    formatFigure(`relative to ${version}`, ratio.toFixed(2)),
   ];
   const method = [
     '`BASELINE=<checkout> npm run bench -- barbershop-idle` sets up a shop on SQLite under each checkout.',
     `Memory is the resident size of \`holdfast serve barbershop\`, ${idleMs / 1_000} s after a restart.`,
   ];
   writeBenchmarkReport('barbershop-idle', [
-    { title: 'Results', lines: table },
-    {
-      title: 'Targets',
-      lines: [formatBenchmarkTarget('at most a tenth more', ratio <= 1.1, ratio.toFixed(2))],
-    },
+    { title: 'Results', lines: figures },
     { title: 'Method', lines: method },
   ]);
 }

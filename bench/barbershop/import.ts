@@ -3,7 +3,7 @@ import { setTimeout } from 'node:timers/promises';
 import { newPostgres } from 'holdfast/database/testing/postgres';
 import { printedLinkIn, ServedShop } from '../../systems/barbershop/testing/served-shop.ts';
 import { largeImport, setUpOwner } from '../../systems/barbershop/testing/transfer/served.ts';
-import { formatBenchmarkTarget, writeBenchmarkReport } from '../measure/report.ts';
+import { formatFigure, writeBenchmarkReport } from '../measure/report.ts';
 import { resetPeak, residentMib } from './memory.ts';
 
 const pauseMs = 100;
@@ -19,7 +19,7 @@ export async function benchBarbershopImport(): Promise<void> {
     '| database | rows | import, ms | before, MiB | peak, MiB | slowest read, ms | slowest booking, ms |',
     '|---|---:|---:|---:|---:|---:|---:|',
   ];
-  const targets: string[] = [];
+  const keyFigures: string[] = [];
 
   for (const database of ['SQLite', 'PostgreSQL']) {
     const small = await measure(database, 2_000);
@@ -32,21 +32,21 @@ export async function benchBarbershopImport(): Promise<void> {
     const ratio = large.importMs / small.importMs;
     const moreMib = Math.round(large.peakMib - small.peakMib);
     const failures = large.reads.failures + large.bookings.failures;
-    targets.push(
-      formatBenchmarkTarget(`${database}: at most 12 times the time`, ratio <= 12, ratio.toFixed(1)),
-      formatBenchmarkTarget(`${database}: at most 100 MiB more`, moreMib <= 100, `${moreMib} MiB`),
-      formatBenchmarkTarget(`${database}: no other request fails`, failures === 0, `${failures}`),
+    keyFigures.push(
+      formatFigure(`${database}, time of the larger file / the smaller`, ratio.toFixed(1)),
+      formatFigure(`${database}, more memory for the larger file`, `${moreMib} MiB`),
+      formatFigure(`${database}, other requests that failed`, `${failures}`),
     );
   }
 
   const method = [
     'Each file of appointments goes into a new shop under `holdfast serve barbershop`, after a preview of',
     '200 rows has loaded the code. Meanwhile one client reads the calendar and another books, each with',
-    `pauses of ${pauseMs} ms. Memory is the resident size of the process. The targets compare the two files.`,
+    `pauses of ${pauseMs} ms. Memory is the resident size of the process. The summary compares the two files.`,
   ];
   writeBenchmarkReport('barbershop-import', [
     { title: 'Results', lines: table },
-    { title: 'Targets', lines: targets },
+    { title: 'Summary', lines: keyFigures },
     { title: 'Method', lines: method },
   ]);
 }

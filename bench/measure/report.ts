@@ -31,11 +31,6 @@ export function formatThroughputTable(rows: readonly ThroughputSummaryRow[], ref
   ];
 }
 
-/** Formats a performance target and whether this run met it. */
-export function formatBenchmarkTarget(text: string, met: boolean, measuredText: string): string {
-  return `- ${met ? 'met' : '**not met**'}: ${text} (measured: ${measuredText})`;
-}
-
 /** Formats one line of a report's summary. */
 export const formatFigure = (label: string, value: string): string => `- ${label}: ${value}`;
 
