@@ -2,9 +2,9 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
-import { BarbershopUnderTest } from './testing/barbershop.ts';
-import { bookingTimeAt, createBookingTestClient } from './testing/booking.ts';
-import { OpenSearch } from './testing/opensearch.ts';
+import { BarbershopUnderTest } from '../testing/barbershop.ts';
+import { bookingTimeAt, createBookingTestClient } from '../testing/booking.ts';
+import { OpenSearch } from '../testing/opensearch.ts';
 
 /** Needs OpenSearch: see testing/opensearch.ts. */
 it('every log line is in OpenSearch exactly once, after its outage and a kill of the collector', async () => {
@@ -77,7 +77,10 @@ it('every log line is in OpenSearch exactly once, after its outage and a kill of
   );
 
   // Kibana cannot be run here, but the query of each of its panels can.
-  const saved = readFileSync(new URL('../../deploy/elk/kibana-dashboard.ndjson', import.meta.url), 'utf8');
+  const saved = readFileSync(
+    new URL('../../../deploy/elk/kibana-dashboard.ndjson', import.meta.url),
+    'utf8',
+  );
   const found = {};
   for (const { type, id, attributes } of saved
     .trim()

@@ -1,25 +1,21 @@
 import { describe, expect, it } from 'vitest';
-import { authenGatewayAcceptance } from './acceptance/testing/authen.ts';
-import { userChangeGatewayAcceptance } from './acceptance/testing/changes.ts';
-import {
-  chatGatewayAcceptance,
-  collectRejectedWebSocketFrames,
-  startTestChat,
-} from './acceptance/testing/chat.ts';
-import { upstreamOutageAcceptance } from './acceptance/testing/refusal.ts';
-import { gatewayAndRegistryAcceptance } from './acceptance/testing/servers.ts';
-import { badTokens } from './authen/testing/bad-tokens.ts';
-import { RecordingChatClient } from './load/chatter.ts';
-import { RetryingChatSender } from './load/persistent.ts';
-import { ConcurrentChatUsers } from './testing/crowd.ts';
-import { expectedBadTokenResponse, expectResponses } from './testing/rows.ts';
+import { badTokens } from '../authen/testing/bad-tokens.ts';
+import { RecordingChatClient } from '../load/chatter.ts';
+import { RetryingChatSender } from '../load/persistent.ts';
+import { ConcurrentChatUsers } from '../testing/crowd.ts';
+import { expectedBadTokenResponse, expectResponses } from '../testing/rows.ts';
 import {
   openBarbershopFixture,
   signIn,
   signUpAndSignIn,
   type TestUser,
   testUserFirstAndLastName,
-} from './testing/stage.ts';
+} from '../testing/stage.ts';
+import { authenGatewayAcceptance } from './testing/authen.ts';
+import { userChangeGatewayAcceptance } from './testing/changes.ts';
+import { chatGatewayAcceptance, collectRejectedWebSocketFrames, startTestChat } from './testing/chat.ts';
+import { upstreamOutageAcceptance } from './testing/refusal.ts';
+import { gatewayAndRegistryAcceptance } from './testing/servers.ts';
 
 describe('the barbershop behind its gateway', () => {
   const stage = openBarbershopFixture({ isLab: false, instances: { booking: 1 } });
