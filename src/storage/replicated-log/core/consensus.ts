@@ -357,8 +357,10 @@ export class RaftRoleMachine {
     state.whenDurable(() => {
       if (this.#role !== 'candidate' || state.term !== term) return;
 
-      // A voter needs up to two flushes, which probably take as long as this one did.
-      const flushMs = Math.min(outbox.nowMs - sinceMs, limits.voteFlushMsMax);
+      // A voter needs up to two flushes, which probably take as long as this one did. A chosen successor
+      // waits the longest: if it gave up on slower voters, the next leader would only choose it again.
+      const { voteFlushMsMax } = limits;
+      const flushMs = isHandover ? voteFlushMsMax : Math.min(outbox.nowMs - sinceMs, voteFlushMsMax);
       if (flushMs > 0) election.postpone(outbox.nowMs + 2 * flushMs);
       this.#countVotes(isHandover);
     });

@@ -13,12 +13,13 @@ it('flushes of 600 ms fail no write and depose no leader', () => {
   expect(cluster.log('n3').status().term).toBe(1);
 });
 
-it('with flushes of 600 ms, a leader is elected, and the transfer back takes one term', () => {
+it.each(['slow', 'fast'])('among slow disks, the transfer to a %s one takes one term', (disk) => {
   const cluster = slowCluster();
   const cut = cluster.simulation.partition(['n3'], ['n1', 'n2']);
   cluster.until(() => cluster.isLeading('n2'), 'n2 leads');
   const { term } = cluster.log('n2').status();
 
+  if (disk === 'fast') cluster.host('n3').faults.healAll();
   cut.mend();
   cluster.simulation.runFor(30_000);
   expect(cluster.log('n3').status()).toMatchObject({ isLeading: true, term: term + 1 });
