@@ -42,7 +42,7 @@ export async function benchBarbershopImport(): Promise<void> {
   const method = [
     'Each file of appointments goes into a new shop under `holdfast serve barbershop`, after a preview of',
     '200 rows has loaded the code. Meanwhile one client reads the calendar and another books, each with',
-    `pauses of ${pauseMs} ms. Memory is the resident size of the process. The summary compares the two files.`,
+    `pauses of ${pauseMs} ms. Memory is the resident size of the process. The summary compares both files.`,
   ];
   writeBenchmarkReport('barbershop-import', [
     { title: 'Results', lines: table },
