@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { WriteVisibilityResult } from './probe.ts';
-import { formatReplicationLagTarget } from './visibility.ts';
+import { formatReplicationLagSummary } from './visibility.ts';
 
 const good: WriteVisibilityResult = {
   written: 20_000,
@@ -14,26 +14,24 @@ const good: WriteVisibilityResult = {
 };
 const nothing = { p50: 0, p99: 0, p999: 0, max: 0 };
 
-it('a fast run without errors meets the visibility target', () => {
-  expect(formatReplicationLagTarget([good, good])).toMatch(
-    /^- met: .*1\.80 ms of 10,000 seen, 0 lost, 0 errors, 0\.00 % not made or not watched\)$/,
+it('sums up the rounds', () => {
+  expect(formatReplicationLagSummary([good, good])).toMatch(
+    /: 1\.80 ms of 10,000 seen, 0 lost, 0 errors, 0\.00 % not made or not watched$/,
   );
 });
 
-it.each<[string, Partial<WriteVisibilityResult>]>([
-  ['is slow', { latencyUs: { ...good.latencyUs, p99: 90_000 } }],
-  ['loses a write', { lost: 1 }],
-  ['has an error', { errors: { 503: 1 } }],
-  ['makes too few writes', { late: 1_000 }],
-  ['sees nothing', { seen: 0, latencyUs: nothing }],
-  ['only fails', { seen: 0, written: 0, latencyUs: nothing, errors: { 503: 20_000 } }],
-])('a run that %s misses the visibility target', (_, bad) => {
-  expect(formatReplicationLagTarget([{ ...good, ...bad }])).toMatch(/^- \*\*not met\*\*: /);
+it.each([
+  ['is slow', { latencyUs: { ...good.latencyUs, p99: 90_000 } }, '90.00 ms'],
+  ['loses a write', { lost: 1 }, '1 lost'],
+  ['has errors', { errors: { 503: 2 } }, '2 errors'],
+  ['makes too few writes', { late: 1_000 }, '5.00 % not made'],
+])('reports that a run %s', (_, bad, text) => {
+  expect(formatReplicationLagSummary([{ ...good, ...bad }])).toContain(text);
 });
 
-it('a run misses the visibility target when any round saw no writes', () => {
-  expect(formatReplicationLagTarget([good, { ...good, seen: 0, latencyUs: nothing }, good])).toContain(
-    '**not met**',
-  );
-  expect(formatReplicationLagTarget([])).toContain('**not met**');
+it('reports no latency when any round saw no writes', () => {
+  const blind = { ...good, seen: 0, latencyUs: nothing };
+
+  expect(formatReplicationLagSummary([good, blind, good])).toContain('not measured');
+  expect(formatReplicationLagSummary([])).toContain('not measured');
 });

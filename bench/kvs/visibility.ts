@@ -22,7 +22,7 @@ export async function benchKvsReplicationLag(): Promise<void> {
   const kvs = await startKvs(folder);
   const etcd = await startEtcd(folder);
   try {
-    const keyFigures: Readonly<Record<string, StoreLoadTarget>> = {
+    const targets: Readonly<Record<string, StoreLoadTarget>> = {
       [ours]: { protocol: 'kvs', addresses: kvs.addresses.slice(0, 2) },
       'kvs, copies 2': {
         protocol: 'kvs',
@@ -32,14 +32,14 @@ export async function benchKvsReplicationLag(): Promise<void> {
       'etcd, gRPC': { protocol: 'etcd-grpc', addresses: etcd.addresses.slice(0, 2) },
     };
     const results = new Map<string, WriteVisibilityResult[]>(
-      Object.keys(keyFigures).map((name) => [name, []]),
+      Object.keys(targets).map((name) => [name, []]),
     );
-    for (const to of Object.values(keyFigures)) {
+    for (const to of Object.values(targets)) {
       await fillStore(to, dataset);
       await verifyStoreReadsAndWrites(to, dataset.valueBytes);
     }
     for (let round = 1; round <= rounds; round++) {
-      for (const [name, to] of rotateCandidatesForRound(round, Object.entries(keyFigures))) {
+      for (const [name, to] of rotateCandidatesForRound(round, Object.entries(targets))) {
         const probe = (durationMs: number) =>
           probeWriteVisibility(to, { ...dataset, perS: writesPerS, durationMs });
         await probe(warmupMs);
@@ -67,7 +67,7 @@ function write(
     },
     {
       title: 'Summary',
-      lines: [formatReplicationLagTarget(results.get(ours) ?? [])],
+      lines: [formatReplicationLagSummary(results.get(ours) ?? [])],
     },
     {
       title: 'Method',
@@ -90,8 +90,8 @@ function write(
   ]);
 }
 
-/** Formats the target line. A round that observed no writes fails the target despite its zero latency. */
-export function formatReplicationLagTarget(own: readonly WriteVisibilityResult[]): string {
+/** A round that saw no writes has a latency of zero, which must not be reported as a result. */
+export function formatReplicationLagSummary(own: readonly WriteVisibilityResult[]): string {
   const p99Ms = latencyMs(own, 'p99');
   const sum = (of: (result: WriteVisibilityResult) => number): number =>
     own.reduce((total, result) => total + of(result), 0);
@@ -99,8 +99,13 @@ export function formatReplicationLagTarget(own: readonly WriteVisibilityResult[]
   const seen = sum((result) => result.seen);
   const lost = sum((result) => result.lost);
   const errors = sum(errorsOf);
+
+  const title = `p99 at ${writesPerS} writes/s (${ours})`;
+  const isMeasured = own.length > 0 && own.every((result) => result.seen > 0);
+  if (!isMeasured) return formatFigure(title, 'not measured, because a round saw no write');
+
   return formatFigure(
-    `p99 at ${writesPerS} writes/s (${ours})`,
+    title,
     `${p99Ms.toFixed(2)} ms of ${seen.toLocaleString('en')} seen, ${lost} lost, ${errors} errors, ` +
       `${(missing * 100).toFixed(2)} % not made or not watched`,
   );
