@@ -2,7 +2,7 @@
 import type { StandardSchemaV1 } from '@standard-schema/spec';
 import { validateWithDates } from '../dates.ts';
 import { fieldProblemsOf, issuePathOf, type Schema, type ValidationResult } from '../schema.ts';
-import { pathOf, rootPlaceOf } from './places.ts';
+import { pathOf, rootPlaceOf, valueAtPath } from './places.ts';
 import { copyOfPlainData } from './snapshot.ts';
 import { transformPlacesOf } from './transform-places.ts';
 
@@ -41,8 +41,20 @@ export async function parseAroundFields(
   if (remaining.length > 0) return { problems: fieldProblemsOf(remaining) };
 
   const partial = await partialResultOf(schema, input, result);
-  if (!('value' in partial)) return { problems: fieldProblemsOf(result.issues) };
+  if (
+    !('value' in partial) ||
+    result.issues.some((issue) => isUnparsedAround(issue, input, partial.value))
+  ) {
+    return { problems: fieldProblemsOf(result.issues) };
+  }
   return { value: { output: partial.value, rejectedKeys: new Set(result.issues.map(keyOf)) } };
+}
+
+/** A library that gives up on an object returns that same object, with the fields that it would drop. */
+function isUnparsedAround(issue: StandardSchemaV1.Issue, input: unknown, output: unknown): boolean {
+  const path = issuePathOf(issue).map(String);
+  const outerPaths = path.map((_, length) => path.slice(0, length));
+  return outerPaths.some((outer) => valueAtPath(output, outer) === valueAtPath(input, outer));
 }
 
 interface ZodInternals {

@@ -164,6 +164,15 @@ describe('a payload with a field that is already parsed', () => {
     expect(problems).toMatchObject([{ field: 'field' }]);
   });
 
+  it('stores no undeclared field of an object that the library gives up on', async () => {
+    const Line = v.object({ price: ValibotLimited });
+    const Order = v.intersect([v.object({ line: Line }), v.object({ id: v.number() })]);
+    const order = { line: await parse(Line, { price: 101 }), id: 1, password: 'secret' };
+
+    expect(await encodePayload(Order, order)).toMatchObject({ problems: [{ field: 'line.price' }] });
+    expect(await encodePayload(v.array(Order), [order])).toHaveProperty('problems.length', 1);
+  });
+
   it.each([
     ['another field', z.object({ price: Limited, name: z.string() }), 'name'],
     ['its own limit on the result', z.object({ price: z.number().max(500) }), 'price'],
