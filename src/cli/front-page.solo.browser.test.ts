@@ -196,6 +196,19 @@ describe('the experiments', () => {
     expect(await states()).toEqual(new Set(['ready']));
   });
 
+  it('a step names the one that it needs, and a fault heals those of another tab first', async () => {
+    const otherTab = await browser.newPage();
+    await otherTab.goto(`${address.origin}/start/echo${address.search}`);
+    await otherTab.getByRole('button', { name: 'Stop', exact: true }).click();
+    await otherTab.getByText('A is stopped.').waitFor();
+
+    await openExperiment('kvs');
+    expect(await step(4)).toBe('kvs-3 is connected. Go on from "Cut kvs-3 off".');
+    expect(await step(2)).toBe('kvs-3 is cut off.');
+    expect(await states()).toEqual(new Set(['ready']));
+    await otherTab.close();
+  });
+
   it.each([
     ['its page is left', () => page.goto('about:blank')],
     ['the console dies', () => folder.run('kill', 'console')],

@@ -37,7 +37,8 @@ export const demoEntrances: ShowcaseDemo = {
     const entrances = Object.entries(labelsByUsername).filter(([username]) => accounts.includes(username));
     return {
       description:
-        "Without a mail server, the demo's mails to any address arrive here. The newest comes first.",
+        "Without a mail server, the demo's mails to any address arrive here. The newest comes first. " +
+        'A booking stays "Not confirmed yet" until its barber or the owner confirms it too.',
       entrances: Object.fromEntries(entrances),
       inbox: await readInbox(mailFolderOf(context)),
     };

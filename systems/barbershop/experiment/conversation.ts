@@ -21,6 +21,13 @@ export class Conversation {
   #sentCount = 0;
 
   static async start(users: ThrowawayUsers, context: ExperimentContext): Promise<Conversation> {
+    const counts = await Promise.all(
+      context.instancesOf('chat').map((each) => socketCountAt(each, context)),
+    );
+    if (counts.every((count) => count === undefined)) {
+      throw new Error('No instance of chat responds. Press "Start chat again" first.');
+    }
+
     const customer = await users.create('Kim', 'customer');
     const barber = await users.create('Lee', 'employee');
     const path = `/chat/chats/start?employee_id=${barber.id}`;

@@ -29,7 +29,7 @@ export async function sendToShop<Body>(
 /** The accounts of an experiment, which last no longer than its page. */
 export class ThrowawayUsers {
   readonly #context: ExperimentContext;
-  readonly #created: ThrowawayUser[] = [];
+  readonly #requested: ThrowawayUser['credentials'][] = [];
 
   constructor(context: ExperimentContext) {
     this.#context = context;
@@ -43,18 +43,18 @@ export class ThrowawayUsers {
       password: randomBytes(12).toString('hex'),
     };
     const body = { ...credentials, first_name: firstName, last_name: 'Throwaway', user_type: type };
-    await sendToShop(this.#context, 'POST', '/authen/authen/signup', { body });
 
-    const user = await this.#signIn(credentials);
-    this.#created.push(user);
-    return user;
+    // The account may exist even if one of the two requests fails.
+    this.#requested.push(credentials);
+    await sendToShop(this.#context, 'POST', '/authen/authen/signup', { body });
+    return this.#signIn(credentials);
   }
 
   /** The page is gone, and the processes that it killed may still be starting. */
   async removeAll(): Promise<void> {
     const gateway = this.#context.addressOf('gateway');
-    for (const { credentials } of this.#created) {
-      // A user who cannot sign in has been deleted by the experiment.
+    for (const credentials of this.#requested) {
+      // A user who cannot sign in has been deleted by the experiment, or was never created.
       const user = await DemoClient.signIn(gateway, credentials);
       await user?.send('DELETE', `/authen/users/delete/${user.id}`);
     }

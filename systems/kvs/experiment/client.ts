@@ -32,7 +32,9 @@ export class ExperimentClient {
   }
 
   async write(replica: RunningInstance, value: string): Promise<string> {
-    return `${this.name} wrote "${value}" at ${replica.name}: ${await this.#send(replica, value)}.`;
+    const response = await this.#send(replica, value);
+    const verb = response.startsWith('2') ? 'wrote' : 'tried to write';
+    return `${this.name} ${verb} "${value}" at ${replica.name}: ${response}.`;
   }
 
   async read(replica: RunningInstance): Promise<string> {

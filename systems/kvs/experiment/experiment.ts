@@ -67,14 +67,20 @@ export class KvsExperiment implements Experiment {
       {
         label: 'Write on both sides',
         expectation: 'Both writes succeed. The two sides now have different values and vectors.',
-        run: async () => `${await this.#write(this.#ada, first)} ${await this.#write(this.#ben, last)}`,
+        run: async () => {
+          this.#network.requireCutOff(last);
+          return `${await this.#write(this.#ada, first)} ${await this.#write(this.#ben, last)}`;
+        },
       },
       {
         label: `Let both read at ${last.name}`,
         expectation:
           "Ben gets his value. Ada gets 503: her request's causal metadata says that she has seen a write " +
           `which ${last.name} lacks.`,
-        run: async () => `${await this.#ben.read(last)} ${await this.#ada.read(last)}`,
+        run: async () => {
+          this.#network.requireCutOff(last);
+          return `${await this.#ben.read(last)} ${await this.#ada.read(last)}`;
+        },
       },
       {
         label: 'Reconnect',

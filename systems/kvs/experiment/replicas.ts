@@ -29,6 +29,12 @@ export class ReplicaNetwork {
     return `${replica.name} is cut off.`;
   }
 
+  /** Throws unless all links of the replica are cut. */
+  requireCutOff({ name }: RunningInstance): void {
+    const isLinked = this.links().some(({ from, to, fault }) => [from, to].includes(name) && !fault);
+    if (isLinked) throw new Error(`${name} is connected. Go on from "Cut ${name} off".`);
+  }
+
   /** Resolves to a sentence once all replicas hold the same value. */
   async reconnect(): Promise<string> {
     await this.#context.impose({});

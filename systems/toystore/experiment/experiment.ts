@@ -17,7 +17,8 @@ export class ToystoreExperiment implements Experiment {
   readonly steps: readonly ExperimentStep[] = [
     {
       label: 'Look Tux up twice',
-      expectation: 'The front end asks the catalog at most once. The second response comes from its cache.',
+      expectation:
+        'Tux is a toy. The front end asks the catalog at most once, and then responds from its cache.',
       run: async () => `${await this.#lookUp('Tux')} ${await this.#lookUp('Tux')}`,
     },
     {
@@ -84,6 +85,11 @@ export class ToystoreExperiment implements Experiment {
   }
 
   async #killLeaderAndBuy(): Promise<string> {
+    const survivorCount = (await readOrderBooks(this.#context)).length - 1;
+    if (survivorCount <= this.#context.instancesOf('toystore-order').length / 2) {
+      throw new Error('Too few servers would be left to elect a leader. Press "Bring it back" first.');
+    }
+
     const former = await this.#leader();
     await this.#context.act('kill', former.name);
     const purchase = await this.#buy('Lego');

@@ -15,19 +15,24 @@ import { limits } from './limits.ts';
 
 /**
  * The drill that an experiment holds from its first fault on. `holdfast up` heals everything when the drill's
- * connection closes, so no fault outlives the page or the console.
+ * connection closes, so no fault outlives the page or the console. Only one drill can run, so an experiment
+ * first ends that of the previous one, whose page may still be open in another tab.
  */
 export class HeldDrill {
+  static #latest: HeldDrill | undefined;
+
   readonly #control: SupervisorControlAddress;
   readonly #system: string;
   readonly #pageGone: AbortSignal;
   #isHeld = false;
   #faults: FaultPlan = {};
+  #healed: Promise<unknown> | undefined;
 
   constructor(control: SupervisorControlAddress, system: string, pageGone: AbortSignal) {
     this.#control = control;
     this.#system = system;
     this.#pageGone = pageGone;
+    pageGone.addEventListener('abort', () => this.#release());
   }
 
   get faults(): FaultPlan {
@@ -41,6 +46,10 @@ export class HeldDrill {
 
     const path = isFault ? controlServerPaths.drillAct : controlServerPaths.act;
     const { results } = await this.#post<ControlActionResponse>(path, { action, names: [name] });
+    if (isFault && !this.#isHeld) {
+      throw new HoldfastError('failed_precondition', 'The faults were healed meanwhile. Press it again.');
+    }
+
     // Killing a service succeeds even if some of its instances are down already.
     if (action === 'kill' && results.some(({ ok }) => ok)) return;
 
@@ -68,11 +77,25 @@ export class HeldDrill {
     }
   }
 
+  /** Resolves when what this drill broke has recovered. If it has not, the next drill's refusal says so. */
+  async #release(): Promise<void> {
+    if (this.#isHeld) {
+      const stop = { ...this.#control, path: controlServerPaths.drillStop, body: {} };
+      this.#healed ??= requestJson({ ...stop, waitMs: consoleLimits.drillStopTimeoutMs }).catch(() => {});
+    }
+    await this.#healed;
+  }
+
   async #begin(): Promise<void> {
+    this.#pageGone.throwIfAborted();
+    if (HeldDrill.#latest !== undefined) await HeldDrill.#latest.#release();
+
     const drill = { drill: 'experiment', system: this.#system };
     const request = { ...this.#control, path: controlServerPaths.drill, body: drill };
     const connection = await sendControlRequest(request, this.#pageGone);
     this.#isHeld = true;
+    this.#healed = undefined;
+    HeldDrill.#latest = this;
 
     const beat = (): Promise<void> => this.#report({ type: 'phase', phase: 'breaking', atMs: Date.now() });
     const heartbeat = setInterval(beat, limits.heartbeatMs);

@@ -1,6 +1,7 @@
 /** Periods and bounds of the front page's experiments. */
 export const limits = {
-  sessionsMax: 8,
+  /** A browser opens six connections to a host. Each page keeps one, and its buttons need another. */
+  sessionsMax: 5,
   /** The pause between two readings of the picture. */
   observePauseMs: 400,
   /** A status route that takes longer is shown as silent, so that the rest of the picture stays live. */
@@ -11,7 +12,7 @@ export const limits = {
 
   /** `holdfast up` ends a drill that is silent for 15 s. */
   heartbeatMs: 3_000,
-  /** How long a first fault waits for the healing that follows the previous experiment. */
+  /** How long a first fault waits for processes that are about to be ready. */
   drillWaitMaxMs: 5_000,
 
   exchangesMax: 30,

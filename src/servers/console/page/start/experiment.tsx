@@ -38,10 +38,12 @@ export function ExperimentPage({ system, next }: ExperimentPageProps): ReactNode
               </header>
               <Picture frame={frame} />
             </section>
-            <section className="card" aria-labelledby="free-play">
-              <h2 id="free-play">Free play</h2>
-              <FreePlay frame={frame} experiment={experiment} />
-            </section>
+            {Object.keys(frame.controls).length > 0 && (
+              <section className="card" aria-labelledby="free-play">
+                <h2 id="free-play">Free play</h2>
+                <FreePlay frame={frame} experiment={experiment} />
+              </section>
+            )}
             <section className="card" aria-labelledby="requests">
               <h2 id="requests">Requests</h2>
               <Exchanges exchanges={frame.exchanges} />

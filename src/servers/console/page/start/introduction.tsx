@@ -16,8 +16,8 @@ export function Introduction({ overview }: { readonly overview: FrontPageOvervie
       {access === 'token-needed' && (
         <p className="notice">
           The experiments and the inbox need your token. Open the address that <code>npm start</code>{' '}
-          printed after “See it all”. You can also run <code>npx holdfast console</code> for an address with
-          the token.
+          printed after “See it all”. Or open the one that <code>npx holdfast console</code> prints, and
+          come back here.
         </p>
       )}
       {access === 'deployed' && (
