@@ -37,6 +37,8 @@ export interface ActiveConfigOptions {
    * requires a token.
    */
   readonly isLab: boolean;
+  /** Set by `--lab`, and not by `AUTH=lab` alone. */
+  readonly refusesForeignHosts?: boolean;
   /** Where `/` leads if it has no route. */
   readonly frontPage?: string | undefined;
 }

@@ -28,7 +28,7 @@ export class RequestRouter {
 
   receive(client: ClientConnection): void {
     const { method, target } = client.reader;
-    if (this.#activeConfig.options.isLab && isForeignHost(client.reader.host)) {
+    if (this.#activeConfig.options.refusesForeignHosts && isForeignHost(client.reader.host)) {
       this.#refuse(client, { status: 421, message: foreignHostMessage });
       return;
     }

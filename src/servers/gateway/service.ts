@@ -1,5 +1,6 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import {
+  admitsLabClients,
   callerCheck,
   callerOf,
   defineService,
@@ -91,7 +92,8 @@ export function gatewayService(
       warnAtStart(rules, isLab, log);
 
       const pool = new ConnectionPool(host.clock);
-      const parts = { host, calls, log, keys, isLab, sharing, coordinator, pool };
+      const refusesForeignHosts = admitsLabClients(env);
+      const parts = { host, calls, log, keys, isLab, refusesForeignHosts, sharing, coordinator, pool };
       const activeConfig = new ActiveGatewayConfig({ ...parts, frontPage: frontPageOf(env) }, rules);
       current = activeConfig;
       const metrics = new WorkerMetrics(host.clock, meter, sharing);

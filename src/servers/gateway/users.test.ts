@@ -1,4 +1,5 @@
 import type { IncomingHttpHeaders } from 'node:http';
+import { request } from 'undici';
 import { describe, expect, it } from 'vitest';
 import { type RunningService, startService } from '../../application/service/index.ts';
 import { nodeHost } from '../../foundation/host/node/index.ts';
@@ -120,6 +121,21 @@ describe('client identity', () => {
     expect((await ask(service, '/shop/x', bearer(issued))).status).toBe(401);
     expect((await ask(service, '/shop/x', bearer(await issue()))).status).toBe(200);
     expect((await revoke('secret', '?until_ms=soon')).status).toBe(400);
+  });
+
+  it.each([
+    [{ AUTH: 'lab' }, 200],
+    [{ AUTH: 'lab', HOLDFAST_LAB: 'on' }, 421],
+    [{ AUTH: 'lab', HOLDFAST_LAB: 'container' }, 421],
+  ])("with %j, responds %i to a foreign Host, and serves a container's name", async (env, status) => {
+    const { service } = await serve({ env });
+    const statuses = [];
+    for (const host of ['site.example', 'gateway:8000']) {
+      const { statusCode, body } = await request(`${service.address}/shop/x`, { headers: { host } });
+      await body.dump();
+      statuses.push(statusCode);
+    }
+    expect(statuses).toEqual([status, 200]);
   });
 
   it('trusts x-user in lab mode, which is allowed only on loopback', async () => {

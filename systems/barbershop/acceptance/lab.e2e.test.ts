@@ -1,4 +1,3 @@
-import { request } from 'undici';
 import { describe, expect, it } from 'vitest';
 import { bookingTimeAt, createBookingTestClient } from '../testing/booking.ts';
 import { openBarbershopFixture } from '../testing/stage.ts';
@@ -17,22 +16,6 @@ describe('the barbershop with AUTH=lab, which trusts X-User', () => {
   it('logs a warning in every service that authentication is off', () => {
     for (const service of ['registry', 'authen', 'chat', 'booking'])
       expect(stage().shop.log).toMatch(new RegExp(`WARN service=${service} .*AUTH=lab: ANY CLIENT `));
-  });
-
-  it('refuses a foreign Host at the gateway and at a service', async () => {
-    const { shop } = stage();
-    for (const url of [
-      `http://${shop.gateway}/authen/users/list/all`,
-      `http://${shop.addressOf('authen-1')}/users/list/all`,
-    ]) {
-      for (const [host, status] of [
-        ['site.example', 421],
-        ['localhost', 200],
-      ]) {
-        const { statusCode, body } = await request(url, { headers: { host } });
-        expect(statusCode, await body.text()).toBe(status);
-      }
-    }
   });
 
   it('books for the user in X-User, and lets any caller delete an account', async () => {

@@ -51,7 +51,7 @@ export class RequestIntake {
   ) {
     const { host, limits } = parts;
     this.names = names;
-    this.#isLab = Boolean(variables.HOLDFAST_LAB) || variables.AUTH === 'lab';
+    this.#isLab = Boolean(variables.HOLDFAST_LAB);
     this.serving = { ...parts, intake: this };
     this.admission = new AdmissionController(limits.requestsInFlightMax);
     this.abandoned = new AbandonedHandlerTracker(host.clock, limits.abandonedKeptMs);
