@@ -1,5 +1,6 @@
 import { ApiError, HoldfastError } from 'holdfast';
 import type { ApiErrorResponse, OperationRequest } from 'holdfast/api';
+import { codedProblem } from './contracts/problems.ts';
 import { Refusal, type RefusalCode, refusalIn, refusals } from './contracts/refusals.ts';
 
 /** Builds the barbershop's error body. For invalid input it reports the first problem. */
@@ -37,8 +38,7 @@ export function errorOfRefusal(
   options: { retryAfterMs?: number } = {},
 ): HoldfastError {
   const entry = refusals[code];
-  const message = entry.message.replace(/\{(\d)\}/g, (_, index: string) => `${values[Number(index)]}`);
-  const details = { code, values };
+  const { message, details } = codedProblem(code, ...values);
   if ('error' in entry)
     return new HoldfastError(entry.error, message, { ...options, publicDetails: details });
   return new ApiError(entry.failure, undefined, message, undefined, details);

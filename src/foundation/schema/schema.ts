@@ -19,6 +19,8 @@ export interface FieldProblem {
   /** The path of the field, such as `items.0.quantity`. It is empty for the value as a whole. */
   readonly field: string;
   readonly message: string;
+  /** The `publicDetails` of the schema's issue, such as a code to translate. */
+  readonly details?: unknown;
 }
 
 export type ValidationResult<T> =
@@ -36,7 +38,10 @@ export const issuePathOf = ({ path = [] }: StandardSchemaV1.Issue): FieldPath =>
 
 /** The problems are bounded in number and length, because they may be sent to a client. */
 export const fieldProblemsOf = (issues: readonly StandardSchemaV1.Issue[]): FieldProblem[] =>
-  issues.slice(0, limits.problemsMax).map((issue) => fieldProblemAt(issuePathOf(issue), issue.message));
+  issues.slice(0, limits.problemsMax).map((issue) => ({
+    ...fieldProblemAt(issuePathOf(issue), issue.message),
+    ...('publicDetails' in issue && { details: issue.publicDetails }),
+  }));
 
 export const fieldProblemAt = (path: FieldPath, message: string): FieldProblem => ({
   field: path.map(String).join('.').slice(0, limits.textLengthMax),

@@ -3,6 +3,7 @@ import type { ServiceProcess } from 'holdfast/service/testing';
 import { openBrowser } from 'holdfast/service/testing/browser';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { readTranslations } from '../languages/files.ts';
 import { allDayWorkingHours } from '../testing/booking.ts';
 import { accountOf, password, shopSettings, tokenIn, visitorAt } from '../testing/managed-shop.ts';
 import { personAt } from '../testing/person.ts';
@@ -119,4 +120,29 @@ it('offers to try again when a page cannot be rendered', async () => {
   await owner.page.unrouteAll();
   await owner.press('Try again');
   await owner.sees('Invite a barber');
+});
+
+it("shows the problems of a sign-in and of a field in the visitor's language, by their codes", async () => {
+  const german = await readTranslations('de');
+  const page = await browser.newPage({ locale: 'de' });
+  await page.route('**/authen/**', async (route) => {
+    const response = await route.fetch();
+    const body = (await response.text()).replace(/"message":"[^"]*"/g, '"message":"Other words."');
+    await route.fulfill({ response, body });
+  });
+  async function submit(fields) {
+    for (const [name, value] of Object.entries(fields)) await page.fill(`[name=${name}]`, value);
+    await page.keyboard.press('Enter');
+  }
+
+  await page.goto(`${served.url}/barbershop/account`);
+  await submit({ username: 'olga', password: 'a guess' });
+  await page.getByText(german['Invalid credentials.']).waitFor();
+
+  await page.goto('about:blank');
+  await page.goto((await api.authen.invite({})).url);
+  await submit({ ...accountOf('bea'), first_name: ' ' });
+  await page.getByText(german['This field may not be blank.']).waitFor();
+  await submit(accountOf('olga'));
+  await page.getByText(german['A user with this username already exists.']).waitFor();
 });

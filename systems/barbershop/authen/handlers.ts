@@ -1,9 +1,9 @@
 import type { AuthenticationRequest } from 'holdfast/api';
 import { keyCheck } from 'holdfast/service';
 import { abortableSleep } from '../changes/pause.ts';
-import { accountForms, fieldProblemsOf, invalidCredentialsMessage } from '../contracts/account-forms.ts';
+import { accountForms, fieldProblemsOf } from '../contracts/account-forms.ts';
 import { networkOf, spendDailyQuota } from '../quotas.ts';
-import { handleStatusRequest, permissionDeniedError } from '../responses.ts';
+import { handleStatusRequest, notFoundError, permissionDeniedError, refusalError } from '../responses.ts';
 import { labModeCaller } from '../tokens.ts';
 import type { SignedInUser } from './accounts.ts';
 import type { AuthenContext, AuthenHandlers } from './authen.ts';
@@ -16,7 +16,6 @@ import { staffHandlers } from './staff-handlers.ts';
 import type { User } from './users.ts';
 
 const openInLab = ['users', 'rate', 'remove', 'check'];
-const unknownUser = 'User not found.';
 
 export async function authenticate(
   { headers, operation: { name } }: AuthenticationRequest,
@@ -51,12 +50,12 @@ export const authenApiHandlers: AuthenHandlers = {
       // The owner may have switched the mode while the password was hashed.
       if (userType === 'employee' && (await isManaged(tx))) throw permissionDeniedError();
     });
-    if (user === undefined) throw fail('taken', undefined, 'A user with this username already exists.');
+    if (user === undefined) throw refusalError('username_taken');
     return { detail: 'Successfully registered.' };
   },
-  async signIn({ username, password }, { state, request, fail }) {
+  async signIn({ username, password }, { state, request }) {
     const session = await state.accounts.signIn(username, password, networkOf(request));
-    if (session === undefined) throw fail('wrong', undefined, invalidCredentialsMessage);
+    if (session === undefined) throw refusalError('wrong_credentials');
     return { user_id: session.user.id, token: session.token };
   },
   refresh: async (_, { state, user }) => ({ user_id: user.id, token: await state.accounts.refresh(user) }),
@@ -66,7 +65,7 @@ export const authenApiHandlers: AuthenHandlers = {
     if (error) throw fail('invalid', fieldProblemsOf(error));
 
     if (!(await state.accounts.changePassword(user, { from, to, address: networkOf(request) })))
-      throw fail('wrong', undefined, invalidCredentialsMessage);
+      throw refusalError('wrong_credentials');
   },
   signOut: (_, { state, user }) => state.accounts.signOut(user.id),
   deletions: async (_, { state, user }) =>
@@ -81,24 +80,24 @@ export const authenApiHandlers: AuthenHandlers = {
   async rate({ user_id: id, new_rating: rating }, { database, state: { users }, user, fail }) {
     if (user.userType !== 'admin' && (await isManaged(database))) throw permissionDeniedError();
     const barber = await users.find(id);
-    if (barber === undefined) throw fail('not_found', undefined, unknownUser);
+    if (barber === undefined) throw notFoundError('User');
     if (id === user.id && barber.userType === 'employee')
       throw fail('refused', undefined, 'You cannot rate yourself.');
     const rated = await users.rate(id, Math.round(rating * 10));
     if (rated === undefined) throw fail('refused', undefined, 'This is invalid transaction.');
     return { message: 'Rating updated successfully.', new_rating: rated.ratingTenths / 10 };
   },
-  async remove({ id }, { state: { users, accounts }, user, fail }) {
-    if ((await users.find(id)) === undefined) throw fail('not_found', undefined, unknownUser);
+  async remove({ id }, { state: { users, accounts }, user }) {
+    if ((await users.find(id)) === undefined) throw notFoundError('User');
     if (user.id !== id && user.userType !== 'admin') throw permissionDeniedError();
-    if (!(await accounts.remove(id))) throw fail('not_found', undefined, unknownUser);
+    if (!(await accounts.remove(id))) throw notFoundError('User');
   },
-  async check({ user_id: id }, { database, state, user: caller, fail }) {
+  async check({ user_id: id }, { database, state, user: caller }) {
     const user = await state.users.find(id);
     const isAnotherCustomer =
       user?.userType === 'customer' && caller.userType === 'customer' && id !== caller.id;
     if (user === undefined || (isAnotherCustomer && (await isManaged(database))))
-      throw fail('not_found', undefined, unknownUser);
+      throw notFoundError('User');
     return shown(user);
   },
 

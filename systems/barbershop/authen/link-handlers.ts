@@ -20,7 +20,7 @@ export const linkHandlers = {
   },
 
   async join({ token, first_name: firstName, last_name: lastName, ...form }, context) {
-    const { database, state, fail } = context;
+    const { database, state } = context;
     const link = await requireLink(database, token, state.nowMs(), ['setup', 'invitation']);
     const userType = link.kind === 'setup' ? 'admin' : 'employee';
 
@@ -31,7 +31,7 @@ export const linkHandlers = {
         await tx.updateTable('users').set({ is_approved: 1 }).where('id', '=', id).execute();
       },
     );
-    if (user === undefined) throw fail('taken', undefined, 'A user with this username already exists.');
+    if (user === undefined) throw refusalError('username_taken');
     return sessionOf(user.id, 'password', context);
   },
 

@@ -141,5 +141,8 @@ export const migrations: Migrations<AuthenTables> = [
     )`,
   ],
   ['ALTER TABLE users ADD COLUMN language TEXT'],
-  ['CREATE TABLE former_addresses (id {id}, user_id INTEGER NOT NULL, email TEXT NOT NULL)'],
+  [
+    'CREATE TABLE former_addresses (id {id}, user_id INTEGER NOT NULL, email TEXT NOT NULL)',
+    'ALTER TABLE authen_failed_mails ADD COLUMN problem_json TEXT',
+  ],
 ];

@@ -1,6 +1,7 @@
 import { type Database, HoldfastError } from 'holdfast';
 import type { Roster } from '../contracts/access.ts';
 import type { ShopMode } from '../contracts/account-forms.ts';
+import { refusals } from '../contracts/refusals.ts';
 import { demoPassword, demoUsernames } from '../demo/logins.ts';
 import { mailDeliveryOf, newLinkToken } from '../mail/settings.ts';
 import { refusalError } from '../responses.ts';
@@ -28,11 +29,9 @@ export async function openShop(
     .values({ id: 1, mode, is_demo: 0 })
     .onConflict((conflict) => conflict.doNothing())
     .execute();
-  if (isLab && (await isManaged(database))) throw new HoldfastError('failed_precondition', labModeRefusal);
+  if (isLab && (await isManaged(database)))
+    throw new HoldfastError('failed_precondition', refusals.managed_in_lab.message);
 }
-
-const labModeRefusal =
-  'A managed shop cannot run with AUTH=lab, which lets anybody in. Start it without --lab and AUTH.';
 
 export async function readRoster(from: AuthenReader): Promise<Roster> {
   const { mode, is_demo } = await readShop(from);
@@ -60,7 +59,7 @@ export async function switchToManaged(
   keptIds: readonly number[],
 ): Promise<void> {
   const { users, passwords, identities, revocations } = state;
-  if (identities.isLab) throw new HoldfastError('aborted', labModeRefusal);
+  if (identities.isLab) throw refusalError('managed_in_lab');
 
   // A demo login is known by its public password, because earlier releases did not mark them.
   const demoIds: number[] = [];

@@ -1,5 +1,6 @@
 import { HoldfastError } from 'holdfast';
 import { BarberRated } from '../events.ts';
+import { refusalError } from '../responses.ts';
 import { requireClusterKey } from './admin-route.ts';
 import type { AuthenContext, AuthenHandlers } from './authen.ts';
 import { otherOwnersOf } from './erasure.ts';
@@ -36,8 +37,7 @@ export const staffHandlers = {
     }),
 
   async passwordLink({ id }, context) {
-    if ((await context.state.users.find(id)) === undefined)
-      throw new HoldfastError('not_found', 'User not found.');
+    if ((await context.state.users.find(id)) === undefined) throw refusalError('unknown_user');
     return issueLink({ kind: 'reset', user_id: id }, context);
   },
 

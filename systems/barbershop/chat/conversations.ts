@@ -1,6 +1,7 @@
 import { HoldfastError, isOutcomeUnknown } from 'holdfast';
 import type { ServiceContext } from 'holdfast/service';
 import type { WebSocket } from 'ws';
+import { codedProblem, type ProblemCode } from '../contracts/problems.ts';
 import type { ChatUser } from '../user-lookup.ts';
 import type { AdmittedChatMember } from './admission.ts';
 import { WebSocketMessageRateLimiter } from './core/allowance.ts';
@@ -109,7 +110,7 @@ export class ChatMemberHandler {
       const frame = parseChatClientFrame(data as Buffer, isBinary, member.isLive);
       const id = 'id' in frame ? frame.id : undefined;
       if (verdict === 'spent') member.close(webSocketCloseCodes.flood, 'Too many messages.');
-      else if (verdict === 'refused') member.say(errorFrame('Too many messages: wait a moment.', id));
+      else if (verdict === 'refused') refuse(member, 'chat_too_fast', id);
       else {
         const take = (): Promise<void> => this.#take(speaker, frame);
         const taken = this.#context.handleMessage({ name: frame.type }, take);
@@ -131,12 +132,12 @@ export class ChatMemberHandler {
     const { chat, member, author } = speaker;
     const { text, id } = frame;
     if (this.#parts.quota.appliesTo(speaker.person) && !(await this.#spendQuota(speaker, text)))
-      return member.say(errorFrame('You have written too much today. Please call the shop.', id));
+      return refuse(member, 'chat_quota', id);
 
     const post = { chatId: chat.id, userId: member.userId, author, text, clientId: id };
     const verdict = await this.#parts.inbox.post(post);
     if (verdict.kind === 'gone') {
-      member.say(errorFrame('This chat was deleted.', id));
+      refuse(member, 'chat_deleted', id);
       member.close(webSocketCloseCodes.chatDeleted, 'This chat was deleted.');
     }
     // A resent message is echoed here only if it is not after the connection's starting sequence number. A
@@ -175,8 +176,15 @@ export class ChatMemberHandler {
       ? 'a message may not have been stored'
       : 'a message was not stored';
     this.#context.log.error({ chat: chat.id, status, error });
-    member.say(errorFrame(isOurs ? error.message : 'The message could not be stored.', id));
+    if (isOurs) member.say(errorFrame(error.message, id));
+    else refuse(member, 'chat_not_stored', id);
   }
+}
+
+/** Only a live connection, as the page has, gets the code. Other clients know the frame without it. */
+function refuse(member: ChatMemberConnection, code: ProblemCode, id: string | undefined): void {
+  const { message, details } = codedProblem(code);
+  member.say(errorFrame(message, id, member.isLive ? details : undefined));
 }
 
 /** Sends the read receipts from before the member joined. Later receipts arrive as live events. */

@@ -2,7 +2,7 @@ import { ApiError } from 'holdfast';
 import type { AuthenticationRequest, Handlers, OperationRequest } from 'holdfast/api';
 import type { ChatApi } from '../contracts/chat.ts';
 import { networkOf } from '../quotas.ts';
-import { handleStatusRequest, ownAddressOf, permissionDeniedError } from '../responses.ts';
+import { handleStatusRequest, notFoundError, ownAddressOf, permissionDeniedError } from '../responses.ts';
 import { type AuthenticatedCaller, isUnauthenticatedError, labModeCaller } from '../tokens.ts';
 import type { ChatUser } from '../user-lookup.ts';
 import type { ChatComponents } from './chat.ts';
@@ -31,7 +31,7 @@ export const chatApiHandlers: Handlers<typeof ChatApi, Context, unknown, Authent
       throw fail('not_found', undefined, 'This is invalid transaction.');
     if (quota.appliesTo(user)) await quota.spend(user.id, networkOf(request), limits.chatCostBytes);
     const chat = employee && (await chats.start(user.id, id));
-    if (chat === undefined) throw fail('not_found', undefined, 'User not found.');
+    if (chat === undefined) throw notFoundError('User');
     return connectionTo(chat, request);
   },
   mine: async ({ after }, { state, user }) => (await state.chats.list(after, user.id)).map(shown),

@@ -1,3 +1,4 @@
+import type { ProblemDetails } from '../contracts/problems.ts';
 import { limits } from './limits.ts';
 import type { Message } from './messages.ts';
 
@@ -41,7 +42,8 @@ export const readReceiptFrame = (userId: number, seq: number): Buffer =>
   frame({ type: 'read', user_id: userId, seq });
 
 /** `id` identifies the refused message. */
-export const errorFrame = (detail: string, id?: string): Buffer => frame({ type: 'error', detail, id });
+export const errorFrame = (detail: string, id?: string, details?: ProblemDetails): Buffer =>
+  frame({ type: 'error', detail, id, details });
 
 /** Encodes text as one unmasked WebSocket frame for a client (RFC 6455, 5.2). */
 export function encodeWebSocketTextFrame(text: Buffer): Buffer {

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { accountLimits } from './limits.ts';
+import { type ProblemCode, reports } from './problems.ts';
 import { canonicalUsername } from './usernames.ts';
 
 export const ShopMode = z.enum(['open', 'managed']);
@@ -16,21 +17,19 @@ const form = <Fields extends z.ZodObject>(fields: Fields) =>
   }, fields);
 
 /** A field reports only its first problem. */
-const problem = (error: string) => ({ error, abort: true });
+const problem = (code: ProblemCode) => ({ ...reports(code), abort: true });
 const Text = z.string({
-  error: ({ input }) => (input == null ? 'This field is required.' : 'This must be a text.'),
+  error: (issue) => reports(issue.input == null ? 'required' : 'not_text').error(issue),
 });
 /** A name made of invisible characters counts as blank. */
 const Name = Text.overwrite((name) => (canonicalUsername(name) === '' ? '' : name.trim()));
 const field = (text: z.ZodString, lengthMax: number) =>
   text
     .normalize('NFC')
-    .regex(/\S/, problem('This field may not be blank.'))
+    .regex(/\S/, problem('blank'))
     // Databases cannot store a lone surrogate or NUL as text.
-    .refine((value) => !/[\p{Cc}\p{Cs}]/u.test(value), problem('Control characters are not allowed.'))
-    .refine((value) => [...value].length <= lengthMax, {
-      error: `Ensure this field has no more than ${lengthMax} characters.`,
-    })
+    .refine((value) => !/[\p{Cc}\p{Cs}]/u.test(value), problem('control_characters'))
+    .refine((value) => [...value].length <= lengthMax, reports('field_too_long', lengthMax))
     .meta({ maxLength: lengthMax });
 const NewPassword = field(Text, accountLimits.passwordLengthMax);
 
@@ -42,18 +41,17 @@ const OpenType = z.enum(['customer', 'employee'], {
   },
 });
 
-export const invalidCredentialsMessage = 'Invalid credentials.';
 export const Credential = z
-  .string(invalidCredentialsMessage)
-  .refine((text) => !/[\0\p{Cs}]/u.test(text), invalidCredentialsMessage);
+  .string(reports('wrong_credentials'))
+  .refine((text) => !/[\0\p{Cs}]/u.test(text), reports('wrong_credentials'));
 
 const LongPassword = NewPassword.refine(
   (text) => [...text].length >= accountLimits.managedPasswordLengthMin,
-  `Ensure this field has at least ${accountLimits.managedPasswordLengthMin} characters.`,
+  reports('field_too_short', accountLimits.managedPasswordLengthMin),
 );
 const CustomerType = OpenType.refine(
   (type): boolean => type === 'customer',
-  "Barbers join only by the owner's invitation.",
+  reports('invitation_required'),
 );
 
 function formsWith(nameLengthMax: number, Password: z.ZodString, UserType: typeof OpenType) {
@@ -88,6 +86,12 @@ const widestForms = formsWith(accountLimits.managedNameLengthMax, NewPassword, O
 export const SignUpInput = checkedByHandler(widestForms.signUp);
 export const ChangePasswordInput = widestForms.changePassword;
 
-export const FieldProblems = z.array(z.object({ field: z.string(), message: z.string() }));
+export const FieldProblems = z.array(
+  z.object({ field: z.string(), message: z.string(), details: z.unknown().optional() }),
+);
 export const fieldProblemsOf = ({ issues }: z.ZodError): z.infer<typeof FieldProblems> =>
-  issues.map(({ path, message }) => ({ field: path.join('.'), message }));
+  issues.map((issue) => ({
+    field: issue.path.join('.'),
+    message: issue.message,
+    ...('publicDetails' in issue && { details: issue.publicDetails }),
+  }));

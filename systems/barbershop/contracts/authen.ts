@@ -1,13 +1,8 @@
 import { defineApi } from 'holdfast';
 import { z } from 'zod';
 import { accessOperations, SessionBody as Session } from './access.ts';
-import {
-  ChangePasswordInput,
-  Credential,
-  FieldProblems,
-  invalidCredentialsMessage,
-  SignUpInput,
-} from './account-forms.ts';
+import { ChangePasswordInput, Credential, FieldProblems, SignUpInput } from './account-forms.ts';
+import { reports } from './problems.ts';
 import {
   ErrorDetailBody,
   FirstAndLastNameSchema,
@@ -53,7 +48,7 @@ export const AuthenApi = defineApi(
     },
     signIn: {
       http: 'POST /authen/signin',
-      input: z.object({ username: Credential, password: Credential }, invalidCredentialsMessage),
+      input: z.object({ username: Credential, password: Credential }, reports('wrong_credentials')),
       output: Session,
       errors: wrong,
     },

@@ -24,6 +24,11 @@ export const refusals = {
     error: 'aborted',
     message: 'This needs email, which the shop has not set up. Please contact the shop.',
   },
+  managed_in_lab: {
+    error: 'aborted',
+    message:
+      'A managed shop cannot run with AUTH=lab, which lets anybody in. Start it without --lab and AUTH.',
+  },
   last_owner: {
     error: 'aborted',
     message: "This is the shop's last owner. Make another user an owner first.",
@@ -72,6 +77,7 @@ export const refusals = {
 
   not_found: { failure: 'not_found', message: '{0} not found.' },
 
+  unknown_user: { error: 'not_found', message: 'User not found.' },
   link_expired: {
     error: 'not_found',
     message: 'This link has expired or was used already. Ask for a new one.',
@@ -107,7 +113,10 @@ export const refusals = {
     message: 'Too many failed attempts: try again in {0} min.',
   },
 
+  username_taken: { failure: 'taken', message: 'A user with this username already exists.' },
   taken: { failure: 'taken', message: 'This slot is taken.' },
+
+  wrong_credentials: { failure: 'wrong', message: 'Invalid credentials.' },
 
   wrong_transition: { failure: 'wrong_state', message: 'The appointment is {0}, and cannot become {1}.' },
   hold_not_accepted: { failure: 'wrong_state', message: 'The customer has not accepted this time yet.' },

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { limits } from '../limits.ts';
+import { reports } from './problems.ts';
 
 // In the browser, disable zod's JIT, because the gateway's content security policy forbids `eval`.
 if ('document' in globalThis) z.config({ jitless: true });
@@ -24,6 +25,10 @@ export const listQuerySchema = (noun: string) =>
 export const Timestamp = z.string().meta({ format: 'date-time' });
 export const FirstAndLastNameSchema = z.object({ first_name: z.string(), last_name: z.string() });
 export const MessageBody = z.object({ message: z.string() });
+export const ProblemDetailsSchema = z.object({
+  code: z.string(),
+  values: z.array(z.union([z.string(), z.number()])),
+});
 export const ErrorDetailBody = z.object({ detail: z.string(), code: z.string().optional() });
 
 export const notFoundErrorSpec = { not_found: { status: 404 } } as const;
@@ -34,41 +39,34 @@ export const statusEndpointDefinition = {
 } as const;
 
 export const Id = z.int().min(1).max(limits.idMax);
-export const LinkToken = z.string().regex(/^[\w-]{1,64}$/, 'This link is incomplete. Copy all of it.');
-export const Email = z
-  .string()
-  .trim()
-  .toLowerCase()
-  .max(254)
-  .regex(z.regexes.email, 'Enter an address such as name@example.com.');
+export const LinkToken = z.string().regex(/^[\w-]{1,64}$/, reports('incomplete_link'));
+export const Email = z.string().trim().toLowerCase().max(254).regex(z.regexes.email, reports('bad_email'));
 
 // Databases cannot store NUL or a lone surrogate, and a line break would end a header of a mail or calendar.
 export const lineOfText = (lengthMax: number) =>
   z
     .string()
     .trim()
-    .max(lengthMax, `Use at most ${lengthMax} characters.`)
-    .refine((text) => !/[\p{Cc}\p{Cs}]/u.test(text), 'Control characters are not allowed.');
+    .max(lengthMax, reports('text_too_long', lengthMax))
+    .refine((text) => !/[\p{Cc}\p{Cs}]/u.test(text), reports('control_characters'));
 export const paragraphsOfText = (lengthMax: number) =>
   z
     .string()
     .trim()
-    .max(lengthMax, `Use at most ${lengthMax} characters.`)
-    .refine((text) => !/(?![\t\r\n])[\p{Cc}\p{Cs}]/u.test(text), 'Control characters are not allowed.');
+    .max(lengthMax, reports('text_too_long', lengthMax))
+    .refine((text) => !/(?![\t\r\n])[\p{Cc}\p{Cs}]/u.test(text), reports('control_characters'));
 
 /** It has room for a first and a last name of 64 characters each. */
-export const RequiredName = lineOfText(130).min(1, 'Enter a name.');
+export const RequiredName = lineOfText(130).min(1, reports('no_name'));
 export const Phone = lineOfText(40);
 export const Language = z.string().regex(/^[a-z]{2,3}$/, 'must be a language code such as de');
 export const Price = z.number().min(0).max(1e8);
 
 const hasUsualYear = (text: string): boolean => text >= '1970' && text < '3000';
-export const DateText = z.iso
-  .date('Enter a date such as 2027-03-28.')
-  .refine(hasUsualYear, 'Check the year.');
+export const DateText = z.iso.date(reports('bad_date')).refine(hasUsualYear, reports('unusual_year'));
 export const Instant = z.iso
-  .datetime({ offset: true, error: 'Enter a time such as 2027-03-28T09:00:00Z.' })
-  .refine(hasUsualYear, 'Check the year.');
+  .datetime({ offset: true, ...reports('bad_time') })
+  .refine(hasUsualYear, reports('unusual_year'));
 export const DateRange = z
   .object({ from: DateText, to: DateText })
   .refine(({ from, to }) => from <= to, 'from must not be after to');

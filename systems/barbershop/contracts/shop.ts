@@ -3,7 +3,7 @@ import { ShopMode } from './account-forms.ts';
 import { faceOperations, ShopFace } from './face.ts';
 import { NewWorkingHoursConfig, WorkingHoursConfig } from './hours.ts';
 import { bookingLimits } from './limits.ts';
-import { mailOperations } from './mails.ts';
+import { mailOperations, SendingOutcome } from './mails.ts';
 import {
   DateRange,
   Email,
@@ -192,7 +192,7 @@ export const shopOperations = {
     http: 'POST /shop/test-mail',
     auth: 'required',
     input: z.object({ email: Email }),
-    output: z.object({ problem: z.string().nullable() }),
+    output: SendingOutcome,
     timeoutMs: 60_000,
   },
 

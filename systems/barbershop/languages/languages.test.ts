@@ -2,10 +2,12 @@ import { globSync } from 'node:fs';
 import { basename } from 'node:path';
 import { IntlMessageFormat } from 'intl-messageformat';
 import { describe, expect, it } from 'vitest';
-import { refusalIn, refusals } from '../contracts/refusals.ts';
+import { accountForms, fieldProblemsOf } from '../contracts/account-forms.ts';
+import { refusals } from '../contracts/refusals.ts';
+import { DateText, Email, RequiredName } from '../contracts/schemas.ts';
 import { refusalError } from '../responses.ts';
 import { loadMessages, readTranslations } from './files.ts';
-import { translateRefusal, translateSentence } from './sentences.ts';
+import { translateProblem } from './problems.ts';
 import { extractMessages } from './testing/extract.ts';
 
 const { messages, bypassing } = extractMessages();
@@ -45,29 +47,30 @@ describe.each(languages)('the language %s', (language) => {
 });
 
 it.each([
-  ['This slot is taken.', 'Diese Zeit ist schon vergeben.'],
-  ['Al (Jr.) does not offer <Cut>.', 'Al (Jr.) bietet <Cut> nicht an.'],
-  [
-    'You have reached the limit of 16 hours of upcoming appointments. Cancel one, or call the shop.',
-    'Sie können höchstens 16 Stunden buchen. Sagen Sie einen Termin ab oder rufen Sie uns an.',
-  ],
-  ['An {unknown} sentence.', 'An {unknown} sentence.'],
-])('translates the sentence "%s" of the API', async (sentence, german) => {
-  expect(translateSentence(await loadMessages('de', {}), sentence)).toBe(german);
+  ['bad_email', Email, 'nobody'],
+  ['bad_date', DateText, '12027-01-01'],
+  ['text_too_long', RequiredName, 'x'.repeat(131)],
+  ['required', accountForms.managed.signUp, {}],
+  ['field_too_short', accountForms.managed.changePassword, { password: '', new_password: 'short' }],
+])("translates a field's problem by the code %s", async (code, schema, input) => {
+  const [{ message, details }] = fieldProblemsOf(schema.safeParse(input).error);
+  expect(details.code).toBe(code);
+  expect(translateProblem(await loadMessages('en', {}), details)).toBe(message);
+  expect(translateProblem(await loadMessages('de', {}), details)).not.toBe(message);
 });
 
 it('translates a refusal by its code, whatever its values contain', async () => {
   const { publicDetails: details } = refusalError('service_not_offered', 'Al', 'Bo does not offer {0}');
-  expect(translateRefusal(await loadMessages('de', {}), refusalIn(details))).toBe(
+  expect(translateProblem(await loadMessages('de', {}), details)).toBe(
     'Al bietet Bo does not offer {0} nicht an.',
   );
-  expect(refusalIn({ code: 'of_a_later_release' })).toBeUndefined();
+  expect(translateProblem(await loadMessages('de', {}), { code: 'of_a_later_release' })).toBeUndefined();
 });
 
 it("shows every refusal in English as the API's message has it", async () => {
   const english = await loadMessages('en', {});
   for (const code of Object.keys(refusals)) {
     const { publicDetails: details, message } = refusalError(code, 'one', 2_000);
-    expect(translateRefusal(english, refusalIn(details))).toBe(message);
+    expect(translateProblem(english, details)).toBe(message);
   }
 });

@@ -1,8 +1,9 @@
 import type { Database, Generated, Selectable } from 'holdfast';
 import type { Clock } from 'holdfast/host';
-import type { UndeliveredMail } from '../contracts/mails.ts';
+import type { SendingOutcome, UndeliveredMail } from '../contracts/mails.ts';
+import { type CodedProblem, codedProblem } from '../contracts/problems.ts';
 import { limits } from '../limits.ts';
-import { retryLaterError } from './problems.ts';
+import { retryLaterError, sendingOutcomeOf } from './problems.ts';
 import { type Mail, sendMail } from './send.ts';
 import type { MailSettings } from './settings.ts';
 
@@ -17,6 +18,8 @@ export interface FailedMailTable {
   address: string;
   subject: string;
   problem: string;
+  /** The problem's code and values. It is null in the rows of 0.6.0. */
+  problem_json: string | null;
   failed_at_ms: number;
   /** A mail is `closed` once it is sent or dismissed. The row stays, so that its job sends no second copy. */
   state: 'retried' | 'failed' | 'closed';
@@ -40,6 +43,11 @@ interface OutboxContext {
   readonly config: MailSettings;
   readonly host: { readonly clock: Clock };
 }
+
+const columnsOf = ({ message, details }: CodedProblem): Pick<Row, 'problem' | 'problem_json'> => ({
+  problem: message,
+  problem_json: JSON.stringify(details),
+});
 
 /** Sends a service's mails, and keeps those that fail for the owner. Each attempt composes its mail anew. */
 export class MailOutbox<Request> {
@@ -73,7 +81,7 @@ export class MailOutbox<Request> {
     else {
       const failingMs = known === undefined ? 0 : Math.max(0, this.#nowMs - known.failed_at_ms);
       const isRetried = failingMs < problem.retryMs;
-      const outcome = { problem: problem.text, state: isRetried ? 'retried' : 'failed' } as const;
+      const outcome = { ...columnsOf(problem), state: isRetried ? 'retried' : 'failed' } as const;
       if (known === undefined) await this.#add(jobId, request, outcome);
       else await this.#update(known, outcome);
       if (isRetried) throw retryLaterError(problem);
@@ -90,30 +98,34 @@ export class MailOutbox<Request> {
     return rows.map((row) => ({
       ...row,
       to: row.address,
+      ...(row.problem_json && { problem_details: JSON.parse(row.problem_json) }),
       failed_at: new Date(row.failed_at_ms).toISOString(),
       is_retried: row.state === 'retried',
     }));
   }
 
-  async resend(id: number): Promise<{ problem: string | null }> {
+  async resend(id: number): Promise<SendingOutcome> {
     const known = await this.#rows.where('id', '=', id).executeTakeFirst();
     if (known === undefined || known.state === 'closed') return { problem: null };
 
     const mail = await this.#compose(JSON.parse(known.request), known.job_id);
-    if (typeof mail === 'string')
-      return { problem: 'This mail is out of date, and cannot be sent any more.' };
+    if (typeof mail === 'string') return sendingOutcomeOf(codedProblem('mail_outdated'));
 
     const problem = await sendMail(this.#context.config, mail);
     if (problem === undefined) await mail.afterwards?.();
-    await this.#update(known, problem === undefined ? { state: 'closed' } : { problem: problem.text });
-    return { problem: problem?.text ?? null };
+    await this.#update(known, problem === undefined ? { state: 'closed' } : columnsOf(problem));
+    return sendingOutcomeOf(problem);
   }
 
   dismiss(id: number): Promise<void> {
     return this.#update({ id }, { state: 'closed' });
   }
 
-  async #add(jobId: string, request: Request, outcome: Pick<Row, 'problem' | 'state'>): Promise<void> {
+  async #add(
+    jobId: string,
+    request: Request,
+    outcome: Pick<Row, 'problem' | 'problem_json' | 'state'>,
+  ): Promise<void> {
     // An attempt can take long, and must not store the address of a person who was deleted meanwhile.
     const mail = await this.#compose(request, jobId);
     if (typeof mail === 'string') return;

@@ -1,10 +1,10 @@
 import { HoldfastError } from 'holdfast';
+import type { SendingOutcome } from '../contracts/mails.ts';
+import { type CodedProblem, codedProblem, type ProblemCode } from '../contracts/problems.ts';
 import { limits } from '../limits.ts';
 
 /** Why a mail was not sent. It leaves out the server's own words, which may name the recipient. */
-export interface MailProblem {
-  /** The cause and its remedy, for the shop's owner. */
-  readonly text: string;
+export interface MailProblem extends CodedProblem {
   /** For how long further attempts are worthwhile. */
   readonly retryMs: number;
 }
@@ -24,31 +24,26 @@ const authenticationRequired = 530;
 export function mailProblemOf({ code, command, response = '', responseCode }: SmtpError): MailProblem {
   const status = /^\d{3}[ -]([45]\.\d+\.\d+)/.exec(response)?.[1];
   const codes = [responseCode ?? code, status].filter(Boolean).join(' ');
-  const problem = (text: string, retryMs = Number.POSITIVE_INFINITY): MailProblem => ({ text, retryMs });
+  const problem = (cause: ProblemCode, retryMs = Number.POSITIVE_INFINITY): MailProblem => ({
+    ...codedProblem(cause, codes),
+    retryMs,
+  });
 
-  if (code === 'EAUTH' || responseCode === authenticationRequired)
-    return problem(`The mail server refused the user name or password (${codes}). Check SMTP_URL.`);
-  if (responseCode === undefined)
-    return problem(`The mail server cannot be reached (${codes}). Check SMTP_URL and the connection.`);
-  if (responseCode < 500)
-    return problem(`The mail server did not take the mail for now (${codes}). It may be down or busy.`);
-  if (command === 'MAIL FROM')
-    return problem(`The mail server refused the sender (${codes}). Check MAIL_FROM.`);
-  if (badRecipientStatuses.includes(status ?? ''))
-    return problem(
-      `The mail server says that this address does not exist (${codes}). Correct the address.`,
-      0,
-    );
+  if (code === 'EAUTH' || responseCode === authenticationRequired) return problem('mail_login_refused');
+  if (responseCode === undefined) return problem('mail_unreachable');
+  if (responseCode < 500) return problem('mail_deferred');
+  if (command === 'MAIL FROM') return problem('mail_sender_refused');
+  if (badRecipientStatuses.includes(status ?? '')) return problem('mail_unknown_address', 0);
   if (command === 'RCPT TO' && status === undefined)
-    return problem(
-      `The mail server refused this recipient (${codes}). Check the address.`,
-      limits.unclearRefusalRetryMs,
-    );
-  return problem(
-    `The mail server refused the mail (${codes}). Check your provider's sending limit, and MAIL_FROM.`,
-  );
+    return problem('mail_recipient_refused', limits.unclearRefusalRetryMs);
+  return problem('mail_refused');
 }
 
 /** Fails a mail's job, so that it runs again. */
-export const retryLaterError = ({ text }: MailProblem): HoldfastError =>
-  new HoldfastError('unavailable', text);
+export const retryLaterError = ({ message }: MailProblem): HoldfastError =>
+  new HoldfastError('unavailable', message);
+
+export const sendingOutcomeOf = (problem: CodedProblem | undefined): SendingOutcome =>
+  problem === undefined
+    ? { problem: null }
+    : { problem: problem.message, problem_details: problem.details };

@@ -8,7 +8,7 @@ import {
   useId,
   useState,
 } from 'react';
-import { t, translated } from './language.ts';
+import { problemMessage, t } from './language.ts';
 import { userFacingErrorMessageOf } from './session/problems.ts';
 
 interface FormState {
@@ -82,7 +82,7 @@ interface FieldProps extends ComponentProps<'input'> {
 
 export function FormField({ label, hint, ...input }: FieldProps) {
   const id = useId();
-  const problem = use(State).fields?.find(({ field }) => field === input.name)?.message;
+  const problem = use(State).fields?.find(({ field }) => field === input.name);
   return (
     <div className="field">
       <label htmlFor={id}>{label}</label>
@@ -96,7 +96,7 @@ export function FormField({ label, hint, ...input }: FieldProps) {
       {hint !== undefined && problem === undefined && <small id={`${id}-hint`}>{hint}</small>}
       {problem !== undefined && (
         <p className="problem" id={`${id}-problem`}>
-          {translated(problem)}
+          {problemMessage(problem.message, problem.details)}
         </p>
       )}
     </div>

@@ -2,7 +2,7 @@ import { HoldfastError } from 'holdfast/client';
 import { Settings } from 'luxon';
 import { createElement, Fragment, type ReactNode } from 'react';
 import { MessageCatalog, type Translations } from '../languages/messages.ts';
-import { translateSentence } from '../languages/sentences.ts';
+import { translateProblem } from '../languages/problems.ts';
 import { sourceLanguage } from '../languages/source.ts';
 import { ObservableStore, readLocalStorage } from './store.ts';
 
@@ -68,5 +68,6 @@ export function richText(message: string, values: RichValues): ReactNode {
   return createElement(Fragment, null, ...[parts].flat());
 }
 
-/** Translates a sentence that the API has sent in English. */
-export const translated = (sentence: string): string => translateSentence(messageStore.value, sentence);
+/** Translates a problem by its code. Without a known one, its message is shown as it is. */
+export const problemMessage = (message: string, details: unknown): string =>
+  translateProblem(messageStore.value, details) ?? message;

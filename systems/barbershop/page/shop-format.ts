@@ -2,7 +2,7 @@ import { HoldfastError } from 'holdfast/client';
 import { DateTime } from 'luxon';
 import type { Visit } from '../contracts/visits.ts';
 import { translatable } from '../languages/source.ts';
-import { currentLocale, t, translated } from './language.ts';
+import { currentLocale, t } from './language.ts';
 import { shopSettings } from './shop.tsx';
 
 /** Reads a timestamp, a date or a local time. Appointments are always shown in the shop's time zone. */
@@ -52,12 +52,12 @@ const standInNames = [
   translatable('Appointment'),
   translatable('Price changes'),
 ];
-const formerBarber = translatable('Former barber {0}');
 
 /** Translates the words that the API has in place of a missing name. A real name stays as it is. */
 export function nameText(name: string): string {
-  const isStandIn = standInNames.includes(name) || name.replace(/\d+$/, '{0}') === formerBarber;
-  return isStandIn ? translated(name) : name;
+  const formerId = /^Former barber (\d+)$/.exec(name)?.[1];
+  if (formerId !== undefined) return t('Former barber {0}', { 0: formerId });
+  return standInNames.includes(name) ? t(name) : name;
 }
 
 export const numberText = (value: number, maximumFractionDigits = 2): string =>

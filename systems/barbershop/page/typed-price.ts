@@ -1,9 +1,8 @@
 import { InvalidInput } from 'holdfast/client';
+import { codedProblem } from '../contracts/problems.ts';
 
 /** Reads a price as typed. It refuses "1,200" and "1.200", which each have two readings. */
 export function readTypedPrice(text = ''): number {
   if (/^\d+([.,]\d\d?)?$/.test(text.trim())) return Number(text.replace(',', '.'));
-  throw new InvalidInput('The price was not saved.', [
-    { field: 'price', message: 'Write a price as 24 or 24.50.' },
-  ]);
+  throw new InvalidInput('The price was not saved.', [{ field: 'price', ...codedProblem('bad_price') }]);
 }

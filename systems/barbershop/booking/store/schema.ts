@@ -265,5 +265,6 @@ export const migrations: Migrations<BookingTables> = [
     // Bookings with a verified address do not count against their network.
     `UPDATE appointments SET booked_from = NULL WHERE booked_from IS NOT NULL
       AND customer_id IN (SELECT id FROM customers WHERE email IS NOT NULL AND is_provisional = 0)`,
+    'ALTER TABLE booking_failed_mails ADD COLUMN problem_json TEXT',
   ],
 ];

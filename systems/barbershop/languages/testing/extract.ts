@@ -6,19 +6,17 @@ const root = join(import.meta.dirname, '../..');
 const translators = ['t', 'richText', 'translatable'];
 const shownAttributes = ['label', 'title', 'hint', 'placeholder', 'aria-label', 'alt', 'savedText', 'yes'];
 
-/** Each sentence in these files can reach the page, which translates it with `translateSentence`. */
+/** Each sentence in these files is a message, also outside a call of a translator. */
 const sentenceSources = [
-  '{booking,mail,page}/**/*.ts',
-  'authen/{attempts,handlers,link-handlers,links,shop}.ts',
-  'chat/conversations.ts',
-  'contracts/{account-forms,files/problems,refusals,schemas}.ts',
-  '{quotas,responses}.ts',
+  'booking/mails/*.ts',
+  'page/**/*.ts',
+  'contracts/{files/problems,problems,refusals}.ts',
 ];
 
 const filesAt = (patterns) =>
   globSync(patterns, {
     cwd: root,
-    exclude: ['**/testing/**', '**/sagas.ts', '**/*.{test,soak,d}.ts'],
+    exclude: ['**/testing/**', '**/*.{test,soak,d}.ts'],
   }).sort();
 
 /** These pass on the value of a child, so its text ends up wherever they stand. */
@@ -46,6 +44,9 @@ export function extractMessages() {
   for (const file of filesAt([
     ...sentenceSources,
     'authen/{former-addresses,link-mails}.ts',
+    'booking/routes/**/*.ts',
+    'booking/*.ts',
+    'mail/*.ts',
     'page/**/*.tsx',
   ])) {
     const program = parseAst(readFileSync(join(root, file), 'utf8'), { lang: file.split('.').at(-1) });

@@ -6,6 +6,7 @@ import { t } from '../language.ts';
 import { limits } from '../limits.ts';
 import { deleteAccount } from '../session/account.ts';
 import { authenApi, gatewayApi } from '../session/clients.ts';
+import { requestDeletion } from '../session/deletion.ts';
 import type { Session } from '../session/session.ts';
 import { useShopState } from '../shop.tsx';
 import { formatDay, formatTime } from '../times.ts';
@@ -36,7 +37,7 @@ export function AccountDeletion({ session }: { readonly session: Session }) {
     setAccepted(true);
   };
   const schedule = async (): Promise<void> => {
-    await gatewayApi.deleteAccount({
+    await requestDeletion({
       id: session.userId,
       mode: 'saga',
       grace_s: limits.graceDays * 86_400,

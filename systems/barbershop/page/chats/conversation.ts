@@ -1,3 +1,4 @@
+import { problemMessage } from '../language.ts';
 import { limits } from '../limits.ts';
 import { chatApi } from '../session/clients.ts';
 import { sessionStore } from '../session/session.ts';
@@ -191,7 +192,8 @@ export class Conversation {
   #onFrame(frame: ChatServerFrame): void {
     const isOther = 'user_id' in frame && frame.user_id !== this.#userId;
     if (frame.type === 'chat_message' && frame.seq !== undefined) this.#onMessage(frame);
-    else if (frame.type === 'error' && frame.id !== undefined) markMessageRejected(frame.id, frame.detail);
+    else if (frame.type === 'error' && frame.id !== undefined)
+      markMessageRejected(frame.id, problemMessage(frame.detail, frame.details));
     else if (frame.type === 'presence') {
       this.#change({ isThere: frame.user_ids.some((id) => id !== this.#userId) });
     } else if (frame.type === 'typing' && isOther) {

@@ -1,5 +1,5 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'react';
-import { t, translated } from '../language.ts';
+import { t } from '../language.ts';
 import { limits } from '../limits.ts';
 import { EmptyStateNotice, LoadFailureNotice } from '../notice.tsx';
 import type { Session } from '../session/session.ts';
@@ -85,7 +85,7 @@ function WaitingView({ id, text, problem, sendAgain }: UnsentMessage & { readonl
         <p className="by">{t('Not sent yet')}</p>
       ) : (
         <p className="by problem">
-          {translated(problem)}{' '}
+          {problem}{' '}
           <button type="button" onClick={sendAgain}>
             {t('Send again')}
           </button>{' '}

@@ -13,7 +13,7 @@ export type ChatServerFrame =
       readonly at: string;
       readonly id?: string;
     }
-  | { readonly type: 'error'; readonly detail: string; readonly id?: string }
+  | { readonly type: 'error'; readonly detail: string; readonly details?: unknown; readonly id?: string }
   | { readonly type: 'presence'; readonly user_ids: readonly number[] }
   | { readonly type: 'typing'; readonly user_id: number }
   | { readonly type: 'read'; readonly user_id: number; readonly seq: number };

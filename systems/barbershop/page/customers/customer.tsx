@@ -10,7 +10,8 @@ import { PhoneLink } from '../contact.tsx';
 import { Form, FormField, type FormValues, SubmitButton, TextArea } from '../form.tsx';
 import { t } from '../language.ts';
 import { LoadingPlaceholder } from '../notice.tsx';
-import { bookingApi, gatewayApi } from '../session/clients.ts';
+import { bookingApi } from '../session/clients.ts';
+import { requestDeletion } from '../session/deletion.ts';
 import type { Session } from '../session/session.ts';
 import { PasswordLinkButton } from '../settings/team.tsx';
 import { useShop } from '../shop.tsx';
@@ -100,7 +101,7 @@ function OwnerActions({
       ? t('Past visits stay in the books without a name.')
       : t('Past visits are deleted too.');
   const erase = (): Promise<unknown> =>
-    hasAccount ? gatewayApi.deleteAccount({ id }) : bookingApi.eraseGuest({ id });
+    hasAccount ? requestDeletion({ id }) : bookingApi.eraseGuest({ id });
 
   return (
     <div className="buttons">

@@ -2,7 +2,7 @@ import { currentRoute } from '../address.ts';
 import { BarberRatings } from '../barbers/board.tsx';
 import { Footer } from '../footer.tsx';
 import { Checkbox, Form, FormField, SubmitButton } from '../form.tsx';
-import { richText, t, translated } from '../language.ts';
+import { richText, t } from '../language.ts';
 import { Link, linkTo } from '../link.tsx';
 import { BarberPoleSpinner } from '../pole.tsx';
 import { type SignUpFormValues, signIn, signUp } from '../session/account.ts';
@@ -38,7 +38,7 @@ export function SignIn({ reason = t('Sign in to your account.') }: { readonly re
   return (
     <Form send={({ username = '', password = '', stay }) => signIn(username, password, stay !== undefined)}>
       <PageHeading>{t('Come in')}</PageHeading>
-      <p className="lead">{why === undefined ? reason : translated(why)}</p>
+      <p className="lead">{why ?? reason}</p>
       {shop?.mode === 'managed' && !shop.has_owner && (
         <p className="banner">
           {t('This shop is not set up yet. If it is yours, open the link that its start printed.')}

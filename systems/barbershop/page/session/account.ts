@@ -2,7 +2,8 @@ import { ApiError, InvalidInput } from 'holdfast/client';
 import { clearUnsentMessages } from '../chats/outbox.ts';
 import { chosenLanguage, currentLanguage, t } from '../language.ts';
 import { readLocalStorage } from '../store.ts';
-import { anonymousAuthenApi, authenApi, gatewayApi, withBearerToken } from './clients.ts';
+import { anonymousAuthenApi, authenApi, withBearerToken } from './clients.ts';
+import { requestDeletion } from './deletion.ts';
 import { dropSession, sessionStore, storeSession } from './session.ts';
 
 /** Operations on the signed-in user's own account. */
@@ -74,8 +75,8 @@ export async function offerEmail(email: string | undefined): Promise<void> {
 /** Rethrows the refusal of an account form so that the form marks its fields. */
 export function asFieldProblems(error: unknown): never {
   if (!(error instanceof ApiError)) throw error;
-  const { reason, message, data } = error;
-  if (reason === 'taken') throw new InvalidInput(message, [{ field: 'username', message }]);
+  const { reason, message, data, publicDetails: details } = error;
+  if (reason === 'taken') throw new InvalidInput(message, [{ field: 'username', message, details }]);
   throw reason === 'invalid' ? new InvalidInput(message, data as InvalidInput['fields']) : error;
 }
 
@@ -100,7 +101,7 @@ export async function changePassword(from: string, to: string): Promise<void> {
 }
 
 export async function deleteAccount(): Promise<void> {
-  await gatewayApi.deleteAccount({ id: sessionStore.value?.userId ?? 0 });
+  await requestDeletion({ id: sessionStore.value?.userId ?? 0 });
   clearUnsentMessages();
   dropSession(t('Your account is deleted, and your conversations with it.'));
 }

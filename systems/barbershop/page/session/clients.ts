@@ -22,7 +22,7 @@ function send(url: string, init: RequestInit): Promise<Response> {
 /** Sends a request as the signed-in user. */
 async function sendAsUser(url: string, init: RequestInit, transport = send): Promise<Response> {
   const session = await getRefreshedSession();
-  if (session === undefined) return Response.json({ detail: ended }, { status: 401 });
+  if (session === undefined) return Response.json({ detail: t(ended) }, { status: 401 });
   // The refresh has failed for now, as on a phone that has just woken up. An old token would end the session.
   if (session.endsAtMs <= Date.now())
     return Response.json({ detail: t('No connection.') }, { status: 503 });
@@ -32,7 +32,7 @@ async function sendAsUser(url: string, init: RequestInit, transport = send): Pro
   const response = await transport(url, { ...init, headers });
   // Another tab or device may have ended the session. The stored session is cleared, unless a new session has
   // begun meanwhile.
-  if (response.status === 401 && sessionStore.value?.token === token) dropSession(ended);
+  if (response.status === 401 && sessionStore.value?.token === token) dropSession(t(ended));
   return response;
 }
 
@@ -71,7 +71,7 @@ async function refresh(current: Session): Promise<void> {
     if (sessionStore.value?.userId === current.userId) storeSession({ ...sessionStore.value, token });
   } catch (error) {
     // The old token may still be valid for a while, during which the refresh is retried.
-    if (errorCodeOf(error) === 'unauthenticated') dropSession(ended);
+    if (errorCodeOf(error) === 'unauthenticated') dropSession(t(ended));
   }
 }
 

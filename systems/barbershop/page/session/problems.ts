@@ -1,11 +1,5 @@
 import { HoldfastError, InvalidInput } from 'holdfast/client';
-import { refusalIn } from '../../contracts/refusals.ts';
-import { translateRefusal } from '../../languages/sentences.ts';
-import { translatable } from '../../languages/source.ts';
-import { messageStore, t, translated } from '../language.ts';
-
-/** The gateway's refusal. */
-const tooManyRequests = translatable('Too many requests.');
+import { problemMessage, t } from '../language.ts';
 
 export const errorCodeOf = (error: unknown): HoldfastError['code'] | undefined =>
   error instanceof HoldfastError ? error.code : undefined;
@@ -16,11 +10,14 @@ export function userFacingErrorMessageOf(error: unknown): string {
   if (error.httpStatus >= 500)
     return t('The barbershop cannot be reached right now. Try again in a moment.');
 
-  const refusal = refusalIn(error.publicDetails);
-  if (refusal !== undefined) return translateRefusal(messageStore.value, refusal);
-  if (error.message === tooManyRequests) return t(tooManyRequests);
-  if (!(error instanceof InvalidInput) || error.fields.length === 0) return translated(error.message);
+  const isGatewayLimit = error.code === 'resource_exhausted' && error.publicDetails === undefined;
+  if (isGatewayLimit) return t('Too many requests.');
+  if (!(error instanceof InvalidInput) || error.fields.length === 0)
+    return problemMessage(error.message, error.publicDetails);
+
   return error.fields
-    .map(({ field, message }) => (message.endsWith('.') ? translated(message) : `${field}: ${message}.`))
+    .map(({ field, message, details }) =>
+      problemMessage(message.endsWith('.') ? message : `${field}: ${message}.`, details),
+    )
     .join(' ');
 }

@@ -15,7 +15,7 @@ export function DayField({
 }) {
   const [text, setText] = useState(initial);
   const ranges = rangesIn(text);
-  const isValid = typeof ranges !== 'string';
+  const isValid = Array.isArray(ranges);
   // An empty field means closed, and shows that word in the page's language.
   const change = (typed: string): void =>
     setText(typed.trim().toLowerCase() === t('Closed').toLowerCase() ? '' : typed);

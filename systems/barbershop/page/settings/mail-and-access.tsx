@@ -60,8 +60,8 @@ export function MailAndAccess() {
 }
 
 async function sendTestMail({ email = '' }: FormValues): Promise<void> {
-  const { problem } = await patientBookingApi.testMail({ email });
-  if (problem !== null) throw new HoldfastError('aborted', problem);
+  const { problem, problem_details: publicDetails } = await patientBookingApi.testMail({ email });
+  if (problem !== null) throw new HoldfastError('aborted', problem, { publicDetails });
 }
 
 function SwitchToManaged() {

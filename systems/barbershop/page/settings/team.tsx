@@ -7,7 +7,8 @@ import { limits } from '../limits.ts';
 import { Link } from '../link.tsx';
 import { Modal } from '../modal.tsx';
 import { LoadingPlaceholder } from '../notice.tsx';
-import { authenApi, bookingApi, gatewayApi } from '../session/clients.ts';
+import { authenApi, bookingApi } from '../session/clients.ts';
+import { requestDeletion } from '../session/deletion.ts';
 import { askForPassword, withFreshSession } from '../session/fresh-session.tsx';
 import { reloadShop, useShop } from '../shop.tsx';
 import { dayText } from '../shop-format.ts';
@@ -81,7 +82,7 @@ function Member({ member, changed }: { readonly member: StaffMember; readonly ch
             <ConfirmButton
               label={t('Delete account')}
               yes={t('Yes, delete account')}
-              run={() => gatewayApi.deleteAccount({ id }).then(changed)}
+              run={() => requestDeletion({ id }).then(changed)}
             >
               {t('This deletes the name, the address and the chats of {name}.', { name })}{' '}
               {t('Past visits stay in the books without a name.')}

@@ -1,9 +1,10 @@
 import { InvalidInput } from 'holdfast/client';
 import { DateTime, Duration } from 'luxon';
+import { type CodedProblem, codedProblem, templateOf } from '../../contracts/problems.ts';
 
 type Range = [from: string, to: string];
 
-export const hoursExample = 'Write hours as “7:30-16:00”, “9am to 5pm”, “9-12, 13-17” or “closed”.';
+export const hoursExample = templateOf('bad_hours');
 
 /** Reads a day's hours from a form, or throws the reason for its field. */
 export function readTypedRanges(
@@ -11,19 +12,19 @@ export function readTypedRanges(
   fields: Readonly<Record<string, string | undefined>>,
 ): Range[] {
   const ranges = rangesIn(fields[field] ?? '');
-  if (typeof ranges !== 'string') return ranges;
-  throw new InvalidInput('The hours were not saved.', [{ field, message: ranges }]);
+  if (Array.isArray(ranges)) return ranges;
+  throw new InvalidInput('The hours were not saved.', [{ field, ...ranges }]);
 }
 
 /** Returns the ranges of a day's hours as typed, or else what to write instead. */
-export function rangesIn(typed: string): Range[] | string {
+export function rangesIn(typed: string): Range[] | CodedProblem {
   const text = typed.toLowerCase().replace(/\s/g, '');
   if (text === 'closed') return [];
 
   const ranges: Range[] = [];
   for (const part of text.split(/[,;]/).filter(Boolean)) {
     const range = rangeIn(part);
-    if (typeof range === 'string') return range;
+    if (!Array.isArray(range)) return range;
     ranges.push(range);
   }
   return ranges;
@@ -39,20 +40,19 @@ export function describeRanges(ranges: readonly Range[]): string {
   return `${rangesText(ranges)} (${Number(hours.toFixed(2))} h)`;
 }
 
-function rangeIn(text: string): Range | string {
+function rangeIn(text: string): Range | CodedProblem {
   const [fromText = '', toText = '', ...rest] = text.split(/\p{Dash}|to/u);
   const from = timeIn(fromText);
   const to = timeIn(toText);
-  if (from === undefined || to === undefined || rest.length > 0) return hoursExample;
+  if (from === undefined || to === undefined || rest.length > 0) return codedProblem('bad_hours');
 
   const end = to === '00:00' ? '24:00' : to;
   const afternoon = `${Number.parseInt(from, 10) + 12}${from.slice(2)}`;
   // In "1-5pm" and "1-5" the range is also valid with a start in the afternoon. In "7-4pm" it is not.
   const fitsAfternoon = afternoon < end || (end < '12:00' && !toText.endsWith('am'));
-  if (end <= from)
-    return 'Use the 24-hour clock, as in 9-17. For a night, end at 24:00 and start the next day at 0:00.';
+  if (end <= from) return codedProblem('reversed_hours');
   if (mayMeanAfternoon(fromText) && fitsAfternoon && !isTwentyFourHourTime(toText))
-    return `Write ${afternoon} for the afternoon, or ${from} for the early morning.`;
+    return codedProblem('ambiguous_hour', afternoon, from);
   return [from, end];
 }
 

@@ -1,7 +1,7 @@
 import { HoldfastError } from 'holdfast/client';
 import type { UndeliveredMail } from '../../contracts/mails.ts';
 import { ActionButton } from '../actions.tsx';
-import { t, translated } from '../language.ts';
+import { problemMessage, t } from '../language.ts';
 import { Link } from '../link.tsx';
 import { patientAuthenApi, patientBookingApi } from '../session/clients.ts';
 import { whenText } from '../shop-format.ts';
@@ -20,8 +20,8 @@ export async function reloadUndeliveredMails(): Promise<void> {
 }
 
 async function resend({ sender, id }: ListedMail): Promise<void> {
-  const { problem } = await senders[sender].resendMail({ id });
-  if (problem !== null) throw new HoldfastError('aborted', problem);
+  const { problem, problem_details: publicDetails } = await senders[sender].resendMail({ id });
+  if (problem !== null) throw new HoldfastError('aborted', problem, { publicDetails });
   await reloadUndeliveredMails();
 }
 
@@ -47,7 +47,7 @@ export function UndeliveredMails() {
                   <Link to={`/customers/${mail.customer_id}`}>{mail.to}</Link>
                 )}
               </p>
-              <p>{translated(mail.problem)}</p>
+              <p>{problemMessage(mail.problem, mail.problem_details)}</p>
               <small>
                 {t('First tried on {when}.', { when: whenText(mail.failed_at) })}{' '}
                 {mail.is_retried ? t('The shop keeps trying.') : t('The shop has stopped trying.')}

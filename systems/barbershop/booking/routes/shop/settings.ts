@@ -2,6 +2,7 @@ import type { Roster, StaffMember } from '../../../contracts/access.ts';
 import type { ChangeResult, Resolution } from '../../../contracts/shop.ts';
 import { userLockKey } from '../../../deletion/wire.ts';
 import { loadMessages } from '../../../languages/files.ts';
+import { sendingOutcomeOf } from '../../../mail/problems.ts';
 import { mailIsOffError, sendMail } from '../../../mail/send.ts';
 import { mailDeliveryOf, newLinkToken, pageLink, publicOriginOf } from '../../../mail/settings.ts';
 import { notFoundError, permissionDeniedError, refusalError } from '../../../responses.ts';
@@ -112,7 +113,7 @@ export const shopHandlers = {
       paragraphs: [t('Your shop can send mail. Its links lead to {url}', { url: publicOriginOf(config) })],
       action: { label: t('Go to the shop'), url: pageLink(config, '/book') },
     };
-    return { problem: (await sendMail(config, mail))?.text ?? null };
+    return sendingOutcomeOf(await sendMail(config, mail));
   },
 } satisfies Partial<BookingHandlers>;
 
