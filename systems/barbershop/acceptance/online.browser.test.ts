@@ -146,3 +146,18 @@ it("shows the problems of a sign-in and of a field in the visitor's language, by
   await submit(accountOf('olga'));
   await page.getByText(german['A user with this username already exists.']).waitFor();
 });
+
+it("explains the gateway's refusal of a deletion by its status", async () => {
+  await api.authen.signUp(accountOf('cleo'));
+  const { user_id: id, token } = await api.authen.signIn(accountOf('cleo'));
+  const cleo = visitorAt(served.url, async () => ({ authorization: `Bearer ${token}` }));
+  await cleo.reserve({ employee_id: 1, service_ids: [1], starts_at: '2097-01-08T10:00:00Z' });
+  await owner.page.route('**/accounts/*', async (route) =>
+    route.fulfill({ response: await route.fetch(), json: { detail: 'Other words.' } }),
+  );
+
+  await open(`/customers/${id}`);
+  await owner.press('Delete customer');
+  await owner.press('Yes, delete customer');
+  await owner.sees('The user has upcoming appointments.');
+});
