@@ -35,7 +35,7 @@ it('lets an id of 0.4.0 accept its finding, whose report begins with the harm', 
   const [finding] = exploration.findings;
   expect(result).toBe('passed');
   expect(finding).toMatchObject({ id: 'race:POST-/pay-cards:cards.cents', severity: 'accepted' });
-  expect(finding.harm).toBe('`cards.cents` is 30; in any serial order it is 10 (row id=1)');
+  expect(finding.harm).toBe('`cards.cents` is 30; in any serial order it is 10 (row id=1 cents=30)');
   expect(readFileSync(finding.page, 'utf8')).toMatch(/<b>#2 POST \/pay.*<b>#2<\/b> POST \/pay/s);
 });
 

@@ -57,7 +57,7 @@ function describeDifference(difference: ResultDifference, baseline: string, alik
     const found = describeCell(difference.found) + (alikeCount > 1 ? ` in ${alikeCount} rows` : '');
     const expected = describeCell(difference.expected);
     const key = identifyRow(row.fields, difference.field);
-    const example = key && ` (row ${key})`;
+    const example = key && ` (row ${key} ${difference.field}=${shortenValue(difference.found)})`;
     return `\`${table}.${difference.field}\` is ${found}; ${baseline} it is ${expected}${example}`;
   }
 

@@ -20,7 +20,7 @@ const card = { list_id: 7, cents: 5 };
 it.each([
   [
     1,
-    'Lost write: `jars.cents` is 50; in any serial order it is 100 (row id=1).',
+    'Lost write: `jars.cents` is 50; in any serial order it is 100 (row id=1 cents=50).',
     raceOf(cents(50), cents(100), { heldAlone: cents(50) }),
   ],
   [1, 'Lost write: `orders` lacks a row', raceOf({ points: [commitTo('orders')] }, order)],
