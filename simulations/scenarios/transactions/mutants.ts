@@ -12,9 +12,11 @@ export const transactionsMutants: readonly TransactionsMutant[] = [
   {
     name: 'early-commit',
     bug: 'participants are committed before the decision is durable',
-    file: 'coordinator/run.ts',
-    from: '    return { prepared: steps.length };',
-    to: "    await this.#announce('commit');\n    return { prepared: steps.length };",
+    file: 'coordinator/two-phase-rounds.ts',
+    from: '  return { prepared: steps.length };',
+    to:
+      "  await Promise.all(steps.map(({ name }) => send(name, 'commit')));\n" +
+      '  return { prepared: steps.length };',
     foundBy: /All or nothing: 2pc|Atomic visibility/,
     firstSeed: 22,
   },
