@@ -6,8 +6,8 @@ import { runNode } from './child.ts';
 import type { TestRunOutcome } from './outcome.ts';
 
 /**
- * Runs every scenario with these options, at a lower priority than that of the tests. Its output is shown
- * once they are done.
+ * Runs every scenario with these options. Its output is shown once the tests are done. A long run yields to
+ * their deadlines. A quick run keeps its priority, or any busy program could starve it.
  */
 export async function runAllSimulationScenarios(
   root: string,
@@ -25,7 +25,7 @@ export async function runAllSimulationScenarios(
     { cwd: root, stdio: ['ignore', 'pipe', 'inherit'] },
     ({ pid, stdout }) => {
       if (pid === undefined || stdout === null) return;
-      os.setPriority(pid, os.constants.priority.PRIORITY_LOW);
+      if (!options.includes('--quick')) os.setPriority(pid, os.constants.priority.PRIORITY_LOW);
       createInterface({ input: stdout }).on('line', (line) => {
         sum = /^(\d+) passed, (\d+) failed$/.exec(line.trim()) ?? undefined;
         // The prefix distinguishes this line from the grand total that ends the run.
