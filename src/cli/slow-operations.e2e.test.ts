@@ -31,12 +31,15 @@ const config = `
       lone: { module: './lone.ts', api: Lone },
       front: { module: './front.ts', api: Front },
     },
-    routes: [{ prefix: '/plain', service: 'lone' }],
+    routes: [
+      { prefix: '/plain', service: 'lone' },
+      { prefix: '/strict', service: 'lone', attemptTimeoutMs: 2000 },
+    ],
     registry: { port: 0 }, gateway: { port: 0 }, console: false, collector: false,
   };`;
 
 it(
-  'returns the result of a typed PUT that takes 2.5 s with default settings, but 504 on a plain route',
+  'returns the result of a PUT that takes 2.5 s with default settings, but 504 with a timeout of 2 s',
   async () => {
     const folder = new TestFolder(config);
     onTestFinished(() => folder.close());
@@ -57,8 +60,9 @@ it(
       send(gateway.port, 'POST', '/front'),
       send(direct.port, 'POST', '/front'),
       send(gateway.port, 'PUT', '/plain/lone'),
+      send(gateway.port, 'PUT', '/strict/lone'),
     ]);
-    expect(responses).toEqual(['done', 'done', 'done', 'done', 504]);
+    expect(responses).toEqual(['done', 'done', 'done', 'done', 'done', 504]);
   },
   startTimeoutMs,
 );
