@@ -14,7 +14,7 @@ import { HoldfastError, must } from '../../foundation/std/index.ts';
 import type { Logger } from '../../foundation/telemetry/index.ts';
 import type { ServerCall } from '../../network/grpc/index.ts';
 import { KeySet } from '../../network/identity/index.ts';
-import { ActiveGatewayConfig, isServiceRouteMatch } from './active-config.ts';
+import { type ActiveConfigOptions, ActiveGatewayConfig, isServiceRouteMatch } from './active-config.ts';
 import type { GatewayConfigSource, GatewayRules } from './config/index.ts';
 import { TransactionCoordinatorThread } from './coordinator/thread.ts';
 import { ConnectionPool } from './forward/pool.ts';
@@ -92,9 +92,8 @@ export function gatewayService(
       warnAtStart(rules, isLab, log);
 
       const pool = new ConnectionPool(host.clock);
-      const refusesForeignHosts = admitsLabClients(env);
-      const parts = { host, calls, log, keys, isLab, refusesForeignHosts, sharing, coordinator, pool };
-      const activeConfig = new ActiveGatewayConfig({ ...parts, frontPage: frontPageOf(env) }, rules);
+      const parts = { host, calls, log, keys, isLab, sharing, coordinator, pool };
+      const activeConfig = new ActiveGatewayConfig({ ...parts, ...localClientOptionsOf(env) }, rules);
       current = activeConfig;
       const metrics = new WorkerMetrics(host.clock, meter, sharing);
       serveWith((port) => {
@@ -125,6 +124,13 @@ export function gatewayService(
       await addRevocations(app, context, { activeConfig, rules: () => now, store: options.revocations });
     },
   });
+}
+
+/** What depends on whether a client calls the gateway by a local name. */
+function localClientOptionsOf(
+  env: ServiceContext['env'],
+): Pick<ActiveConfigOptions, 'refusesForeignHosts' | 'frontPage'> {
+  return { refusesForeignHosts: admitsLabClients(env), frontPage: frontPageOf(env) };
 }
 
 interface RevocationParts {
