@@ -50,6 +50,9 @@ const system = {
   serve: { ...barbershop.serve, services: { ...barbershop.serve.services, analytics } },
 };
 
+/** The mails of a whole test can be waiting, so this only catches a hang. */
+const jobsHangMs = 50_000;
+
 const from = (address) => ({ 'x-forwarded-for': address });
 
 async function setUp(owner) {
@@ -118,11 +121,11 @@ export async function startManagedShop(database) {
     },
     /** Runs the jobs that are due before and after the time passes. Users sign in again afterwards. */
     async pass(ms, { runsJobsFirst = true } = {}) {
-      if (runsJobsFirst) await app.runJobs();
+      if (runsJobsFirst) await app.runJobs(jobsHangMs);
       offsetMs += ms;
       tokens.clear();
       app.moveClock(ms);
-      await app.runJobs();
+      await app.runJobs(jobsHangMs);
     },
     /** Moves to the next noon that is over a day away, so that no test meets a midnight or a used quota. */
     nextDay() {
