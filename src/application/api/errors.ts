@@ -103,12 +103,11 @@ export async function errorFromResponse(
 
   if (fields !== undefined) return new InvalidInput(text, fields);
 
-  const fallbackCode = status === 502 ? 'unavailable' : 'unknown';
   const retryAfterS = Number(headers?.['retry-after']);
-  const retryAfter = retryAfterS >= 0 ? { retryAfterMs: retryAfterS * 1_000 } : {};
+  const fallbackCode = status === 502 ? 'unavailable' : 'unknown';
   return new HoldfastError(known ?? fallbackCode, text, {
     answered: true,
     publicDetails: details,
-    ...retryAfter,
+    retryAfterMs: retryAfterS >= 0 ? retryAfterS * 1_000 : undefined,
   });
 }

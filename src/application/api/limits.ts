@@ -20,6 +20,11 @@ export const limits = {
    * `closeTimeoutMs`.
    */
   streamEndMs: 1_000,
+  /**
+   * A stream's failure in this time is reported as an HTTP status. After it the response begins, so that
+   * the caller does not time out.
+   */
+  firstItemMs: 50,
   /** The most fields and files in one form. */
   formPartsMax: 1_000,
   /** The characters and the keys of a nested name in a form, such as `rows[0][photo]`. */
@@ -39,11 +44,6 @@ export const limits = {
 
 /** Limits of streams. They are a separate object so that a browser bundle can leave out the other limits. */
 export const streamLimits = {
-  /**
-   * A failure within this time is reported as an HTTP status. After it the response begins, so that the
-   * caller does not time out.
-   */
-  firstItemMs: 50,
   /**
    * A heartbeat comment is sent after this long without an item. A client drops the connection after three
    * missed heartbeats.

@@ -8,12 +8,12 @@ export const limits = {
   textLengthMax: 300,
   /** The maximum nesting depth of a value. */
   depthMax: 1_000,
-  /** The nesting depth up to which values are copied without a check for circular references. */
-  plainDepthMax: 12,
 } as const;
 
 /** Bounds of repeated validation. They stand apart so that browser bundles leave them out. */
 export const validationLimits = {
+  /** The nesting depth up to which values are copied without a check for circular references. */
+  plainDepthMax: 12,
   /** The most characters of JSON that describe which parts of a stored value are transformed. */
   transformMarksLengthMax: 64 * 1024,
   /**

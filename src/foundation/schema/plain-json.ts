@@ -1,5 +1,5 @@
 import { isObject, type JsonConversionResult, type ObjectFields, toJson } from './json.ts';
-import { limits } from './limits.ts';
+import { validationLimits } from './limits.ts';
 
 /** Like `toJson`, and several times faster for plain data. Code for browsers uses the smaller `toJson`. */
 export function toJsonQuickly(value: unknown): JsonConversionResult {
@@ -19,7 +19,7 @@ function plainCopy(value: unknown, depth: number): unknown {
   const prototype: unknown = Object.getPrototypeOf(value);
   if (prototype === Date.prototype && !Object.hasOwn(value, 'toJSON'))
     return (value as never as Date).toJSON() ?? undefined;
-  if (depth >= limits.plainDepthMax || 'toJSON' in value) return undefined;
+  if (depth >= validationLimits.plainDepthMax || 'toJSON' in value) return undefined;
   if (Array.isArray(value)) {
     const items: unknown[] = [];
     for (const item of value) {

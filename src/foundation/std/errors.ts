@@ -82,7 +82,7 @@ export interface ErrorOptions {
   /** True if the peer sent this error in a response; otherwise the transport failed. */
   readonly answered?: boolean;
   /** The delay before a retry, for `unavailable` and `resource_exhausted`. */
-  readonly retryAfterMs?: number;
+  readonly retryAfterMs?: number | undefined;
   /** JSON that HTTP clients get with the message, such as the code by which a page translates it. */
   readonly publicDetails?: unknown;
 }

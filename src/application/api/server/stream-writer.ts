@@ -1,7 +1,7 @@
 import { AssertionFailure } from '../../../foundation/std/index.ts';
 import { defaultErrorBody, type ServiceContext, toErrorResponse } from '../../service/index.ts';
 import type { Binding } from '../contract.ts';
-import { streamLimits } from '../limits.ts';
+import { limits, streamLimits } from '../limits.ts';
 import { declaredFailureResponse, throwIfError, validatedOutput } from './failures.ts';
 
 export const serverSentEventHeaders = {
@@ -55,7 +55,7 @@ export async function writeOperationStream(
     return promise.finally(() => timer.cancel());
   };
 
-  if (!signal.aborted) await within(streamLimits.firstItemMs);
+  if (!signal.aborted) await within(limits.firstItemMs);
 
   return (async function* (): AsyncGenerator<string, void> {
     try {
