@@ -103,11 +103,11 @@ export async function errorFromResponse(
 
   if (fields !== undefined) return new InvalidInput(text, fields);
 
-  const retryAfterS = Number(headers?.['retry-after']);
-  const fallbackCode = status === 502 ? 'unavailable' : 'unknown';
-  return new HoldfastError(known ?? fallbackCode, text, {
+  const retryAfterMs = Number(headers?.['retry-after']) * 1_000;
+  const errorCode = known ?? (status === 502 ? 'unavailable' : 'unknown');
+  return new HoldfastError(errorCode, text, {
     answered: true,
     publicDetails: details,
-    retryAfterMs: retryAfterS >= 0 ? retryAfterS * 1_000 : undefined,
+    retryAfterMs: retryAfterMs >= 0 ? retryAfterMs : undefined,
   });
 }
