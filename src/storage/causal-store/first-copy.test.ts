@@ -26,6 +26,17 @@ it('a delete at a blank replica waits for the copy, and takes effect', () => {
   expect(cluster.store('r2').isReady).toBe(true);
 });
 
+it('a member that starts late for the first time waits for the keys of the peer that accepts it', () => {
+  const cluster = new CausalStoreTestCluster(2);
+  cluster.host('r2').crash('power');
+  cluster.until(() => cluster.isUp('r1'), 'r1 is up');
+  cluster.put('r1', 'cart', 1);
+
+  cluster.restart('r2');
+  expect(cluster.delete('r2', 'cart').kind).toBe('deleted');
+  expect(cluster.eventsOf('r2', 'rejoining')).toEqual([]);
+});
+
 it('a slow copy refuses requests after two seconds, and is fetched only once', () => {
   const cluster = withWiped(2, ['r2'], 20);
   cluster.restart('r2');

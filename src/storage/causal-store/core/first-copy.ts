@@ -1,6 +1,7 @@
 import { limits } from '../limits.ts';
 import type { PeerState } from './peer.ts';
 import type { State } from './state.ts';
+import { dominatesVector } from './vector.ts';
 
 interface FirstCopyCircumstances {
   readonly state: State;
@@ -10,13 +11,13 @@ interface FirstCopyCircumstances {
 }
 
 /**
- * Keeps a blank replica from denying keys that it has yet to copy. It waits until a peer accepts it as it is,
- * or its copy is installed. It never waits for peers that are silent, so it stays available in a partition.
- * Decision 0013 has the table of states.
+ * Keeps a blank replica from denying keys that it has yet to copy. It waits until it has caught up with a
+ * peer that accepts it as it is, or its copy is installed. It never waits for peers that are silent, so it
+ * stays available in a partition. Decision 0013 has the table of states.
  */
 export class FirstCopyWait {
   #isBlank = false;
-  #isAccepted = false;
+  #hasCaughtUp = false;
   #isWaiting = false;
   /** When a peer last responded, or this replica started. */
   #heardMs = 0;
@@ -46,14 +47,15 @@ export class FirstCopyWait {
   }
 
   update({ state, peers, isJoining }: FirstCopyCircumstances, nowMs: number): void {
-    for (const { isUp, verdict, silentSinceMs = nowMs } of peers) {
+    for (const { isUp, verdict, offered, silentSinceMs = nowMs } of peers) {
       if (!isUp || verdict?.judgement === 'foreign') continue;
       this.#heardMs = Math.max(this.#heardMs, silentSinceMs);
-      this.#isAccepted ||= verdict?.judgement === 'open';
+      if (verdict?.judgement !== 'open') continue;
+      this.#hasCaughtUp ||= offered === undefined || dominatesVector(state.applied, offered);
     }
 
     // Two blank replicas accept each other, and a third that has the data may still demand a join.
-    const needsCopy = !this.#isAccepted || isJoining;
+    const needsCopy = !this.#hasCaughtUp || isJoining;
     this.#isWaiting = needsCopy && nowMs < this.#heardMs + limits.firstContactMs;
     if (!needsCopy && state.table.entries > 0) this.#isBlank = false;
   }

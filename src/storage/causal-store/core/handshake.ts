@@ -47,10 +47,11 @@ export class PeerHandshake {
     }
     const isNew = peer.lastOrigin !== greeting.origin;
     peer.lastOrigin = greeting.origin;
-    const { applied: _, ...speaker } = greeting;
+    const { applied, ...speaker } = greeting;
     peer.greeting = speaker;
     peer.forgotten = findRecordLostByPeer(this.#ledger.state, greeting);
     this.judge(peer);
+    peer.offered = peer.judgement === 'open' ? applied : undefined;
     return isNew;
   }
 

@@ -2,6 +2,7 @@ import { limits } from '../limits.ts';
 import type { HandshakeVerdict, HandshakeVerdictMessage, PeerHandshakeMessage } from '../messages.ts';
 import type { OutgoingRecordTransfer } from './outgoing.ts';
 import type { CausalRecordId } from './record.ts';
+import type { VersionVector } from './vector.ts';
 
 /** This replica's state about one peer. All times are on the local monotonic clock. */
 export class PeerState {
@@ -12,6 +13,8 @@ export class PeerState {
   /** When the peer fell silent. Undefined while its messages arrive. */
   silentSinceMs: number | undefined;
   greeting: Omit<PeerHandshakeMessage, 'applied'> | undefined;
+  /** What the peer had applied at its handshake. It is kept only if its records were accepted then. */
+  offered: VersionVector | undefined;
   /** The peer's incarnation in its latest handshake message, on this connection or an earlier one. */
   lastOrigin: string | undefined;
   /**
