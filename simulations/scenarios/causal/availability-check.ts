@@ -43,7 +43,11 @@ export class AvailabilityCheck {
  * Whether a replica must serve the request. It need not accept writes while it publishes a snapshot, or any
  * request while it waits for its first copy. Returns true for a replica that is not running.
  */
-function canServe({ store }: SimulatedCausalReplica, kind: string, token: string): boolean {
+function canServe({ store, hasSlowDisk }: SimulatedCausalReplica, kind: string, token: string): boolean {
+  // A write or a start can take several slow flushes, which is longer than a client waits.
+  const needsDisk = kind !== 'get' || store === undefined;
+  if (hasSlowDisk && needsDisk) return false;
+
   if (store === undefined) return true;
   if (!store.isReady) return false;
   const { state, isPublishing } = store.replica.ledger;

@@ -31,16 +31,23 @@ export interface SimulatedCausalReplicaOptions {
 /** One replica of the store on its machine, across all its incarnations. */
 export class SimulatedCausalReplica {
   readonly name: string;
+  readonly machine: SimulatedHost;
+  /** The members that it is given at its next start. */
+  configured: readonly string[];
   readonly #options: SimulatedCausalReplicaOptions;
   #store: CausalStore | undefined;
   /** The corruption that the replica has reported in its journal files. */
   readonly #found: { readonly file: string; readonly atMs: number }[] = [];
   /** The number of writes reported as quarantined in this incarnation. */
   quarantined = 0;
+  /** Whether this run slows the disk down. */
+  hasSlowDisk = false;
 
   constructor(options: SimulatedCausalReplicaOptions) {
     this.#options = options;
     this.name = options.machine.name;
+    this.machine = options.machine;
+    this.configured = options.list;
     options.machine.boot((host) => {
       this.#store = undefined;
       this.quarantined = 0;
@@ -108,13 +115,13 @@ export class SimulatedCausalReplica {
   }
 
   #run(host: Host): void {
-    const { simulation, machine, list, checker, open, buffers, onWrite } = this.#options;
+    const { simulation, machine, checker, open, buffers, onWrite } = this.#options;
     const { name } = this;
     open(
       {
         host,
         address: this.address,
-        members: list,
+        members: this.configured,
         folder,
         segmentBytes: 32 * 1024,
         buffers,

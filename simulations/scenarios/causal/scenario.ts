@@ -2,9 +2,11 @@ import { decodeToken, openCausalStore, type Write } from 'holdfast/causal-store'
 import { CausalHistory, checkCausal, type ReplicaState, ReplicasChecker } from 'holdfast/checkers';
 import type { Scenario, Simulation, Subject } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
+import { randomGroupFault } from '../group-fault-schedule.ts';
 import { ConvergenceCheck } from './convergence-check.ts';
 import { DurabilityCheck } from './durability-check.ts';
 import { randomCausalStoreFaults } from './faults.ts';
+import { CausalGroupFaults } from './group-faults.ts';
 import { type CausalStoreMutant, loadMutatedCausalStore } from './mutants.ts';
 import { type CausalScenarioParameters, randomCausalScenarioParameters } from './plan.ts';
 import { causalReplicaPort, SimulatedCausalReplica } from './replica.ts';
@@ -51,6 +53,7 @@ class CausalSubject implements Subject {
   readonly #sessions: readonly CausalClientSession[];
   readonly #promises = new DurabilityCheck();
   readonly #convergence: ConvergenceCheck;
+  readonly #groupFaults: CausalGroupFaults;
   readonly #removed = new Set<SimulatedCausalReplica>();
   #values = 0;
   #events = 0;
@@ -91,6 +94,12 @@ class CausalSubject implements Subject {
     });
     this.#repeatRandomly(this.#plan.viewChangeEveryMs, () => this.#changeView());
     this.#repeatRandomly(this.#plan.blackoutEveryMs, () => this.#blackOut());
+
+    const { wipeChance, restoreChance, corruptEveryMs } = simulation.profile.schedule;
+    const rates = [wipeChance, restoreChance, corruptEveryMs, this.#plan.viewChangeEveryMs];
+    const isIntact = rates.every((rate) => rate === 0);
+    this.#groupFaults = new CausalGroupFaults(simulation, this.#replicas);
+    this.#groupFaults.start(randomGroupFault(simulation.prng), isIntact);
   }
 
   invariant(): string | undefined {
@@ -100,6 +109,7 @@ class CausalSubject implements Subject {
 
   stopLoad(): void {
     this.#isLoaded = false;
+    this.#groupFaults.stop();
     for (const session of this.#sessions) session.stop();
     this.#restoreMembers();
   }

@@ -1,6 +1,6 @@
 import type { LogBuffers } from 'holdfast/replicated-log';
 import type { Prng } from 'holdfast/std';
-import { type GroupFault, randomGroupFault } from './group-faults.ts';
+import { type GroupFault, randomGroupFault } from '../group-fault-schedule.ts';
 
 /** The parameters of one run. */
 export interface RaftScenarioParameters {

@@ -1,7 +1,8 @@
 import type { ReplicatedLog } from 'holdfast/replicated-log';
 import type { DiskImage, SimulatedHost, Simulation } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
-import { ReplicaGroupFaults, randomGroupFault } from '../log/group-faults.ts';
+import { randomGroupFault } from '../group-fault-schedule.ts';
+import { ReplicaGroupFaults } from '../log/group-faults.ts';
 import { orderClusterMemberById, type SimulatedOrderReplica } from './replica.ts';
 
 const leaderPauseMs = 30_000;
