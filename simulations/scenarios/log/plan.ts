@@ -28,8 +28,6 @@ export interface RaftScenarioParameters {
 export function randomRaftParameters(prng: Prng): RaftScenarioParameters {
   const leaderLifeMs = prng.chance(0.3) ? 2 + prng.below(60) : 0;
   const groupFault = randomGroupFault(prng);
-  // With one entry in each slow flush, the clients' backlog would outlast the run.
-  const mayShrinkBuffers = groupFault !== 'slow-flushes';
   return {
     leaderLifeMs,
     groupFault,
@@ -38,16 +36,19 @@ export function randomRaftParameters(prng: Prng): RaftScenarioParameters {
     thinkMs: [20, 100, 500][prng.below(3)] ?? 100,
     readChance: [0, 0.3, 0.8][prng.below(3)] ?? 0.3,
     stayChance: prng.fraction() * 0.5,
-    buffers:
-      (prng.chance(0.6) || leaderLifeMs > 0) && mayShrinkBuffers ? drawBuffers(prng, leaderLifeMs > 0) : {},
+    buffers: prng.chance(0.6) || leaderLifeMs > 0 ? drawBuffers(prng, leaderLifeMs > 0, groupFault) : {},
     changeEveryMs: prng.chance(0.25) ? 2_000 + prng.below(8_000) : 0,
   };
 }
 
-function drawBuffers(prng: Prng, areTiny: boolean): Partial<LogBuffers> {
-  return {
+function drawBuffers(prng: Prng, areTiny: boolean, fault: GroupFault | undefined): Partial<LogBuffers> {
+  const batches = {
     batchBytesMax: areTiny ? 1 : 1 + prng.below(400),
     messagesInFlightMax: areTiny ? 1 : 1 + prng.below(5),
+  };
+  return {
+    // With one entry in each slow flush, the clients' backlog would outlast the run.
+    ...(fault === 'slow-flushes' ? {} : batches),
     trailingEntriesMax: prng.below(20),
     journalBytesMin: 500 * (1 + prng.below(20)),
     requestsMax: 1_000,
