@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { limits } from '../limits.ts';
 import { FollowerProgress } from './progress.ts';
 
 const inFlightMax = 2;
@@ -88,4 +89,19 @@ describe("the leader's Progress of a follower", () => {
     progress.appended(11, 500);
     expect(progress.steadySinceMs).toBe(100);
   });
+});
+
+it('an unanswered probe is repeated once in a heartbeat interval, however many reads are confirmed', () => {
+  const progress = new FollowerProgress(1, 0);
+  progress.sent(5);
+
+  const repeatsMs = [];
+  for (let nowMs = 0; nowMs < 2 * limits.heartbeatMs; nowMs++) {
+    progress.heardMs = nowMs;
+    progress.heard(nowMs + 1);
+    if (!progress.mayTake(1)) continue;
+    progress.sent(5);
+    repeatsMs.push(nowMs);
+  }
+  expect(repeatsMs).toEqual([0, limits.heartbeatMs]);
 });

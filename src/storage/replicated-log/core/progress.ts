@@ -1,3 +1,5 @@
+import { limits } from '../limits.ts';
+
 /**
  * The leader's view of a follower (Raft, figure 2: nextIndex, matchIndex). `probing`: it searches for the
  * point where the logs diverge, one message at a time. `replicating`: entries are pipelined (thesis, 10.2.1).
@@ -20,6 +22,8 @@ export class FollowerProgress {
   /** The last index of each unacknowledged message with entries. */
   #inFlight: number[] = [];
   #isWaiting = false;
+  /** The earliest time at which an unanswered probe is repeated again. */
+  #repeatAtMs = 0;
 
   constructor(next: number, nowMs: number) {
     this.next = next;
@@ -61,10 +65,14 @@ export class FollowerProgress {
 
   /**
    * Records that the follower has acknowledged a heartbeat. It is reachable, so the leader may resend
-   * messages that were never acknowledged.
+   * messages that were never acknowledged. It does so once in a heartbeat interval, because reads cause
+   * many more heartbeats, whose responses overtake an acknowledgement that waits for the disk.
    */
   heard(round: number): void {
     if (round > this.round) this.round = round;
+    if (!this.#isWaiting || this.heardMs < this.#repeatAtMs) return;
+
+    this.#repeatAtMs = this.heardMs + limits.heartbeatMs;
     this.#isWaiting = false;
   }
 
