@@ -6,6 +6,8 @@ import { Refusal } from './contracts/refusals.ts';
 import { limits } from './limits.ts';
 import { errorOfRefusal } from './responses.ts';
 
+type QuotaTable = 'authen_quotas' | 'booking_quotas' | 'chat_quotas';
+
 interface DailyQuota {
   readonly subject: string;
   readonly countMax: number;
@@ -16,7 +18,7 @@ interface DailyQuota {
 /** Counts one use of a daily quota. Rejects with `resource_exhausted` beyond `countMax`. */
 export async function spendDailyQuota<Tables>(
   tx: Transaction<Tables>,
-  table: 'authen_quotas' | 'booking_quotas' | 'chat_quotas',
+  table: QuotaTable,
   { subject, countMax, cost = 1 }: DailyQuota,
   nowMs: number,
 ): Promise<void> {
@@ -30,6 +32,18 @@ export async function spendDailyQuota<Tables>(
   const [quota] = rows;
   if (quota === undefined || quota.count <= countMax) return;
   throw errorOfRefusal(new Refusal('daily_quota'), { retryAfterMs: quota.ends_at_ms - nowMs });
+}
+
+export async function isDailyQuotaUsedUp<Tables>(
+  tx: Transaction<Tables>,
+  table: QuotaTable,
+  { subject, countMax }: DailyQuota,
+  nowMs: number,
+): Promise<boolean> {
+  const { rows } = await sql`
+    SELECT 1 FROM ${sql.id(table)}
+    WHERE subject = ${digestOf(subject)} AND ends_at_ms > ${nowMs} AND count >= ${countMax}`.execute(tx);
+  return rows.length > 0;
 }
 
 /** The network by which a request counts against limits. For IPv6 it is a /56, which a home usually gets. */

@@ -9,6 +9,7 @@ import { terminalChatCommand } from './commands/say.ts';
 import { AnalyticsApi } from './contracts/analytics.ts';
 import { AuthenApi } from './contracts/authen.ts';
 import { ChatApi } from './contracts/chat.ts';
+import { bookingPagePaths, homePagePath, pagePrefix } from './contracts/page-paths.ts';
 import { BookingWithTransferApi } from './contracts/transfer.ts';
 import { demo } from './demo/demo.ts';
 
@@ -44,6 +45,14 @@ const servedPolicies = Object.fromEntries(
 );
 /** Limits that are low enough to be demonstrated by hand. */
 const demonstrationLimits = { inFlightMax: 10, loadAlertPerS: 5 };
+
+const pageRouteOf = (path: string) => ({
+  prefix: pagePrefix,
+  keepPrefix: true,
+  path,
+  methods: ['GET'],
+  service: 'booking' as const,
+});
 
 export default defineSystem({
   name: 'barbershop',
@@ -94,6 +103,7 @@ export default defineSystem({
     { prefix: '/chat', service: 'chat' },
     { prefix: '/booking', service: 'booking', auth: 'required' },
     { prefix: '/analytics', service: 'analytics', auth: 'required' },
+    ...bookingPagePaths.map(pageRouteOf),
     // The chat service authorizes connections itself: it accepts the WebSocket first, so that the client
     // receives the reason for a rejection. A healthy instance accepts immediately, so an instance that is
     // slow to accept is treated as hung.
@@ -111,7 +121,7 @@ export default defineSystem({
       transaction: fileURLToPath(new URL('./deletion/route.ts', import.meta.url)),
     },
   ],
-  pages: [{ prefix: '/barbershop', files: fileURLToPath(new URL('./page/dist', import.meta.url)) }],
+  pages: [{ prefix: pagePrefix, files: fileURLToPath(new URL('./page/dist', import.meta.url)) }],
   gateway: {
     defaults: { errors: 'detail', rateLimit: { perS: 200, burst: 400 } },
     services: {
@@ -128,8 +138,12 @@ export default defineSystem({
       booking: { module: new URL('./booking/served.ts', import.meta.url), env: linkEnv },
       analytics: { module: new URL('./analytics/served.ts', import.meta.url) },
     },
-    // Authen redirects this to the page.
-    routes: [{ path: '/', methods: ['GET'], service: 'authen' }],
+    // Authen redirects the root to the page.
+    routes: [
+      { path: '/', methods: ['GET'], service: 'authen' },
+      { path: pagePrefix, methods: ['GET'], service: 'booking' },
+      pageRouteOf(homePagePath),
+    ],
     gateway: { services: servedPolicies },
   },
   commands: [

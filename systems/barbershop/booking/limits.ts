@@ -12,6 +12,11 @@ export const limits = {
   noticeWaitMs: 500,
   /** How long before an appointment its customer is reminded. */
   reminderMs: 86_400_000,
+  /** The least time that a reminder leaves until the cut-off. */
+  reminderBeforeCutoffMs: 12 * 3_600_000,
+  /** Unmarked visits that one request completes, and the age from which they get no rating mail. */
+  completedAtOnceMax: 200,
+  ratingMailAgeMsMax: 86_400_000,
   /** How often a reminder checks whether a pending account deletion was cancelled. */
   reminderPauseMs: 600_000,
   appointmentsListedMax: 1_000,
@@ -35,6 +40,8 @@ export const limits = {
   /** Bookings and waiting list entries in a day. */
   requestsPerMailboxMax: 5,
   requestsPerClientMax: 30,
+  /** Wrong confirmation codes in a day. */
+  wrongCodesPerMailboxMax: 5,
   /** Upcoming appointments of a guest, unless the owner sets a limit. */
   guestUpcomingMax: 3,
   /** A household may have as many upcoming appointments as this many people. */

@@ -2,6 +2,7 @@ import { implement } from 'holdfast';
 import type { AuthenticationRequest, Middleware, MiddlewareContext } from 'holdfast/api';
 import type { ServiceContext } from 'holdfast/service';
 import { AuthenApi } from '../contracts/authen.ts';
+import { bookingPagePaths, homePagePath, pagePrefix } from '../contracts/page-paths.ts';
 import { BookingWithTransferApi } from '../contracts/transfer.ts';
 import { withTransactionPhaseLogging } from '../deletion/logged.ts';
 import { scrubBeforeStop } from '../deletion/scrub.ts';
@@ -29,17 +30,21 @@ import { bookingUserDeletionActions, eraseUser } from './actions/erase.ts';
 import { bookingSagas } from './actions/sagas.ts';
 import { jobHandlers } from './job-handlers.ts';
 import { limits } from './limits.ts';
+import { holdHandlers } from './routes/customers/holds.ts';
 import { regularHandlers } from './routes/customers/regulars.ts';
+import { timeHandlers } from './routes/customers/times.ts';
 import { customerHandlers } from './routes/customers/visits.ts';
 import { waitingListHandlers } from './routes/customers/waiting-list.ts';
 import { calendarHandlers } from './routes/desk/calendar.ts';
 import { customerRecordHandlers } from './routes/desk/customer-records.ts';
 import { feedHandlers } from './routes/desk/feeds.ts';
 import { seriesHandlers } from './routes/desk/series.ts';
+import { unmarkedHandlers } from './routes/desk/unmarked.ts';
 import { deskVisitHandlers } from './routes/desk/visits.ts';
 import { mailHandlers } from './routes/mails.ts';
 import { authorize } from './routes/roles.ts';
 import { faceHandlers } from './routes/shop/face.ts';
+import { pageHeaders, pageWithLinkPreview } from './routes/shop/link-preview.ts';
 import { noteUntrustedProxy, readinessHandlers } from './routes/shop/readiness.ts';
 import { reportHandlers } from './routes/shop/reports.ts';
 import { shopHandlers } from './routes/shop/settings.ts';
@@ -109,6 +114,9 @@ const handlers: BookingHandlers = {
   ...shopHandlers,
   ...reportHandlers,
   ...customerHandlers,
+  ...timeHandlers,
+  ...holdHandlers,
+  ...unmarkedHandlers,
   ...waitingListHandlers,
   ...calendarHandlers,
   ...customerRecordHandlers,
@@ -162,7 +170,15 @@ export const bookingService = (replaced: Partial<BookingHandlers> = {}) =>
         },
       },
     },
-    http: addAppointmentExportRoutes,
+    http(app, context) {
+      addAppointmentExportRoutes(app, context);
+      for (const path of ['', homePagePath, ...bookingPagePaths]) {
+        app.get(pagePrefix + path, async (_, reply) => {
+          const html = await pageWithLinkPreview(context);
+          return reply.headers(pageHeaders).send(html);
+        });
+      }
+    },
   });
 
 export const booking = bookingService();

@@ -108,6 +108,22 @@ export const deskOperations = {
     ...write,
     input: z.object({ id: Id, action: StaffAction, reason: CancelReason }),
   },
+  unmarked: {
+    http: 'GET /desk/unmarked',
+    auth: 'required',
+    output: z.object({
+      count: z.int().describe('Visits of earlier days that are still confirmed.'),
+      first_starts_at: Timestamp.nullable(),
+      until: Timestamp,
+    }),
+  },
+  completeUnmarked: {
+    http: 'POST /desk/unmarked/complete',
+    ...write,
+    input: z.object({ until: Instant }),
+    output: z.object({ completed: z.int(), remaining: z.int().describe('Repeat the request for these.') }),
+    timeoutMs: 15_000,
+  },
   amend: {
     http: 'POST /desk/visits/:id/amend',
     ...write,
@@ -132,6 +148,7 @@ export const deskOperations = {
     status: 201,
     ...write,
     input: Repetition.extend({
+      price: Price.optional().describe('Of each new visit. Without it, that of the first.'),
       skip: z
         .array(Instant)
         .max(bookingLimits.seriesVisitsMax)

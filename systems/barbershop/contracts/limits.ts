@@ -24,4 +24,8 @@ export const bookingLimits = {
   seriesWeeksMax: 26,
   seriesVisitsMax: 26,
   logoBytesMax: 500_000,
+  coverBytesMax: 160_000,
+  portraitBytesMax: 16_000,
+  aboutLengthMax: 400,
+  codeDigits: 6,
 } as const;

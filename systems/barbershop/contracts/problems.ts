@@ -13,6 +13,7 @@ const messages = {
   invitation_required: "Barbers join only by the owner's invitation.",
   incomplete_link: 'This link is incomplete. Copy all of it.',
   bad_email: 'Enter an address such as name@example.com.',
+  bad_code: 'Enter the six digits from the mail.',
   no_name: 'Enter a name.',
   bad_date: 'Enter a date such as 2027-03-28.',
   bad_time: 'Enter a time such as 2027-03-28T09:00:00Z.',

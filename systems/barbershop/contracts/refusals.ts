@@ -43,6 +43,7 @@ export const refusals = {
     message: 'We are sorry: the shop no longer offers this time. Please book another.',
   },
 
+  wrong_code: { error: 'invalid_argument', message: 'This code is not right. Check the latest mail.' },
   in_past: { error: 'invalid_argument', message: 'This time is in the past.' },
   too_soon: { error: 'invalid_argument', message: 'Book at least {0} minutes ahead.' },
   too_far_ahead: { error: 'invalid_argument', message: 'Book at most {0} days ahead.' },
@@ -84,6 +85,10 @@ export const refusals = {
   },
 
   blocked: { error: 'permission_denied', message: 'This cannot be booked online. Please call the shop.' },
+  too_many_codes: {
+    error: 'permission_denied',
+    message: 'Too many wrong codes were entered. Open the link in the mail instead.',
+  },
   device_forgotten: {
     error: 'permission_denied',
     message: 'This device is no longer remembered. Give your name and email address.',
@@ -119,6 +124,10 @@ export const refusals = {
   wrong_credentials: { failure: 'wrong', message: 'Invalid credentials.' },
 
   wrong_transition: { failure: 'wrong_state', message: 'The appointment is {0}, and cannot become {1}.' },
+  terms_changed: {
+    failure: 'wrong_state',
+    message: 'The barber, the price or the duration has changed. Check them, and try again.',
+  },
   hold_not_accepted: { failure: 'wrong_state', message: 'The customer has not accepted this time yet.' },
   hold_not_movable: {
     failure: 'wrong_state',

@@ -52,17 +52,35 @@ export const ShopSettings = z.object({
     .max(720)
     .optional()
     .describe("How long before its start a customer's changes end. If absent, it is unchanged."),
+  rating_mails: z.boolean().optional().describe('On unless set to false. If absent, it is unchanged.'),
 });
 export type ShopSettings = z.infer<typeof ShopSettings>;
+
+const ServiceMinutes = z.int().min(1).max(480);
+
+const BarberTerms = z.object({
+  employee_id: Id,
+  minutes: ServiceMinutes.nullable().default(null),
+  price: Price.nullable().default(null),
+});
 
 const Service = z.object({
   id: Id,
   name: RequiredName,
   description: lineOfText(300),
-  minutes: z.int().min(1).max(480),
+  group: lineOfText(60).describe('The heading under which it is listed.'),
+  minutes: ServiceMinutes,
   cleanup_minutes: z.int().min(0).max(bookingLimits.cleanupMinutesMax),
   price: Price,
   barber_ids: z.array(Id).max(500).nullable().describe('Null if every barber offers it.'),
+  barber_terms: z
+    .array(BarberTerms)
+    .max(500)
+    .refine(
+      (all) => new Set(all.map((each) => each.employee_id)).size === all.length,
+      'must name each barber once',
+    )
+    .describe("Barbers' own durations and prices. Null stands for that of the service."),
 });
 export type Service = z.infer<typeof Service>;
 
@@ -162,7 +180,9 @@ export const shopOperations = {
   },
   saveService: {
     http: 'POST /services',
-    input: Resolution.extend(Service.partial({ id: true, description: true }).shape),
+    input: Resolution.extend(
+      Service.partial({ id: true, description: true, group: true, barber_terms: true }).shape,
+    ),
     ...change,
   },
   orderServices: {

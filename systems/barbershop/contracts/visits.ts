@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { bookingLimits } from './limits.ts';
+import { reports } from './problems.ts';
 import {
   DateText,
   Email,
@@ -75,9 +76,32 @@ const Booker = z.object({
 });
 export type Booker = z.infer<typeof Booker>;
 
+const Quote = z.object({
+  employee_id: z.int(),
+  minutes: z.number(),
+  price: z.number(),
+  currency: z.string(),
+});
+/** The barber and the exact terms that a booking would get now. */
+export type Quote = z.infer<typeof Quote>;
+
+const Expected = Quote.pick({ minutes: true, price: true })
+  .optional()
+  .describe('The terms that the customer saw. Any others are refused.');
+export type ExpectedTerms = z.infer<typeof Expected>;
+
+const BookingRequest = NewVisit.extend({ ...Booker.shape, expected: Expected });
+export type BookingRequest = z.input<typeof BookingRequest>;
+
+/** A guest who has not opened the link proves by the request that made a hold that it is theirs. */
+const OfRequest = z.object({ request: BookingRequest });
+
 /** A signed-in customer needs no token for their own appointment. */
 const Access = z.object({ id: Id, token: LinkToken.optional() });
 export type Access = z.infer<typeof Access>;
+
+const Move = Access.extend({ starts_at: Instant, employee_id: Id.optional() });
+const MailChoice = z.object({ is_on: z.boolean() });
 
 const WaitingEntry = z.object({ id: z.int(), date: z.string(), is_confirmed: z.boolean() });
 
@@ -109,15 +133,44 @@ export const visitOperations = {
     output: FreeTimes,
     errors: notFoundErrorSpec,
   },
+  nextTimes: {
+    http: 'GET /next-times',
+    input: Choice.pick({ service_ids: true }),
+    output: z.array(z.object({ employee_id: z.int(), starts_at: Timestamp.nullable() })),
+    errors: notFoundErrorSpec,
+  },
+  quote: {
+    http: 'GET /quote',
+    input: Choice.extend({ starts_at: Instant }),
+    output: Quote,
+    errors: bookingErrors,
+  },
   reserve: {
     http: 'POST /visits',
     status: 201,
     ...own,
-    input: NewVisit.extend(Booker.shape),
+    input: BookingRequest,
     output: Visit,
   },
   // A guest who has mistyped their address has no link. The request that made the hold is their proof.
-  releaseHold: { http: 'POST /visits/release', input: NewVisit.extend(Booker.shape) },
+  releaseHold: { http: 'POST /visits/release', input: BookingRequest },
+  holdStatus: {
+    http: 'POST /visits/status',
+    idempotent: true,
+    input: OfRequest,
+    output: z.object({ status: z.enum(['held', 'accepted', 'gone']) }),
+  },
+  acceptByCode: {
+    http: 'POST /visits/code',
+    ...byDevice,
+    input: OfRequest.extend({
+      code: z.string().regex(/^\d{6}$/, reports('bad_code')),
+      remembers_device: z.boolean().default(false),
+    }),
+    output: Visit,
+    errors: bookingErrors,
+    timeoutMs: own.timeoutMs,
+  },
   myVisits: {
     http: 'GET /visits',
     auth: 'required',
@@ -132,13 +185,16 @@ export const visitOperations = {
     output: FreeTimes,
   },
   accept: { http: 'POST /visits/:id/accept', ...own },
+  quoteMove: { http: 'POST /visits/:id/quote', ...own, idempotent: true, input: Move, output: Quote },
   reschedule: {
     http: 'POST /visits/:id/reschedule',
     ...own,
-    input: Access.extend({ starts_at: Instant, employee_id: Id.optional() }),
+    input: Move.extend({ expected: Expected }),
   },
   withdraw: { http: 'POST /visits/:id/cancel', ...own },
   rate: { http: 'POST /visits/:id/rating', ...own, input: Access.extend({ stars: z.int().min(1).max(5) }) },
+  ratingMails: { http: 'POST /visits/:id/rating-mails/read', ...own, idempotent: true, output: MailChoice },
+  setRatingMails: { http: 'POST /visits/:id/rating-mails', ...own, input: Access.extend(MailChoice.shape) },
   forgetGuest: { http: 'POST /visits/:id/forget', ...own },
   setGuestLanguage: {
     http: 'POST /visits/:id/language',
@@ -153,7 +209,7 @@ export const visitOperations = {
     status: 201,
     ...own,
     ...byDevice,
-    input: NewVisit.extend(Booker.pick({ phone: true, language: true }).shape),
+    input: BookingRequest.omit({ guest: true, for_name: true }),
     output: Visit,
   },
   forgetDevice: { http: 'DELETE /regular', ...byDevice },

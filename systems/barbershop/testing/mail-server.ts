@@ -45,6 +45,7 @@ async function parseMail(raw: Buffer) {
     html,
     url: url.href,
     access,
+    code: /^\d{6}$/m.exec(text)?.[0],
     events,
     event: events[0],
   };

@@ -77,7 +77,7 @@ export function faceAcceptance(shop): void {
     const { html, text, url } = await shop.mail.next(customer.email, 'Booked');
     expect(text).toContain('Hello <i>{Al}</i>,');
     expect(html).not.toContain('<i>');
-    for (const part of [`href="${url}"`, `background:${face.colour.dark}`, '/barbershop/privacy'])
+    for (const part of [`href="${url}"`, 'background:#ffee00', '/barbershop/privacy'])
       expect(html).toContain(part);
   });
 

@@ -13,7 +13,8 @@ const routesByAudience = {
   all: {
     authen: `signUp signIn barbers barbersAlias readLink join resetPassword signInByLink forgotPassword
       status keys`,
-    booking: 'shop legalTexts logo times releaseHold regular forgetDevice status',
+    booking: `shop legalTexts logo cover portrait times nextTimes quote releaseHold holdStatus regular
+      forgetDevice status`,
     chat: 'status',
     analytics: 'status',
   },
@@ -29,14 +30,14 @@ const routesByAudience = {
   'barber owner': {
     authen: 'check',
     booking: `calendar changes blocks deskTimes enter move mark amend customers customer saveCustomer
-      seriesDates bookSeries cancelSeries report exportReport`,
+      seriesDates bookSeries cancelSeries report exportReport unmarked completeUnmarked`,
   },
   nobody: {
     authen: `sleep resumeSession roster mode isLastOwner contacts disableBarber setMeanRating ownerLink
       demoOwnerLink demoAccounts demoLink`,
     booking: `confirm decline complete noShow cancel visit otherTimes accept reschedule withdraw rate
       forgetGuest waitingEntry confirmWaiting leaveWaitingList feed setGuestLanguage rememberGuest
-      reserveAsRegular`,
+      reserveAsRegular acceptByCode quoteMove ratingMails setRatingMails`,
     chat: 'ticket messages markRead',
   },
   // These come last, because some of them remove the records.
@@ -46,6 +47,7 @@ const routesByAudience = {
       undeliveredMails resendMail dismissMail barberMails setBarberMails feedAddress renewFeed revokeFeed
       previewImport runImport exportCustomers exportAppointments exportCustomer formerBarbers
       forgetFormerBarber saveFace saveLogo removeLogo orderServices readiness
+      saveCover removeCover savePortrait removePortrait
       depart blockCustomer unblockCustomer eraseGuest`,
     chat: 'all remove',
     gateway: 'cancel deleteAccount',
@@ -90,6 +92,8 @@ async function othersRecords(shop) {
   const { body: deletion } = await leaver.ask('DELETE', `/accounts/${leaver.id}?mode=saga&grace_s=600`);
 
   await shop.owner.saveLogo(undefined, { file: logo });
+  await shop.owner.saveCover(undefined, { file: logo });
+  await shop.owner.savePortrait({ id: barber.id }, { file: logo });
 
   const ids = {
     '/chats/': chat.id,
@@ -116,6 +120,11 @@ async function othersRecords(shop) {
   };
   const inputs = {
     'authen.rate': { user_id: barber.id, new_rating: 1 },
+    'booking.acceptByCode': {
+      request: { ...order, request_id: 'that of another browser' },
+      code: '123456',
+    },
+    'booking.setRatingMails': { is_on: false },
     'booking.feed': { token: 'guessed' },
   };
   return (route, path) => {

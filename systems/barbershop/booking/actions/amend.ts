@@ -62,7 +62,9 @@ export async function amendAppointment(
   const terms =
     serviceIds === undefined
       ? { ...visit, durationMs: lengthMsOf(visit) }
-      : enforce(termsOfServices(enforce(chosenServices(catalog, serviceIds)), catalog.settings));
+      : enforce(
+          termsOfServices(enforce(chosenServices(catalog, serviceIds)), visit.employeeId, catalog.settings),
+        );
   const endsAtMs = visit.startsAtMs + (minutes === undefined ? terms.durationMs : minutes * minuteMs);
   // The chair of a shortened visit has been passed on, so there is nothing left to clean up.
   const cleanupMs = visit.plannedLengthMs === null ? terms.cleanupMs : visit.cleanupMs;

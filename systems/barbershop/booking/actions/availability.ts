@@ -94,12 +94,29 @@ export async function freeWeek(
   nowMs: number,
 ): Promise<FreeTimes> {
   const days = await freeDays(from, order, firstDate, 7, nowMs);
-  let next = days.find(({ times }) => times.length > 0);
-  for (let week = 1; next === undefined && week < limits.searchedWeeksMax; week++) {
-    const later = await freeDays(from, order, addDays(firstDate, 7 * week), 7, nowMs);
-    next = later.find(({ times }) => times.length > 0);
-  }
+  const next =
+    days.find(hasTimes) ??
+    (await firstFreeDay(from, order, addDays(firstDate, 7), limits.searchedWeeksMax - 1, nowMs));
   return { days, next_date: next?.date ?? null };
+}
+
+type FreeDay = FreeTimes['days'][number];
+
+const hasTimes = ({ times }: FreeDay): boolean => times.length > 0;
+
+export async function firstFreeDay(
+  from: BookingDatabaseReader,
+  order: Order,
+  firstDate: string,
+  weeks: number,
+  nowMs: number,
+): Promise<FreeDay | undefined> {
+  for (let week = 0; week < weeks; week++) {
+    const days = await freeDays(from, order, addDays(firstDate, 7 * week), 7, nowMs);
+    const found = days.find(hasTimes);
+    if (found !== undefined) return found;
+  }
+  return undefined;
 }
 
 /**

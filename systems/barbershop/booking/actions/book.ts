@@ -1,4 +1,5 @@
 import type { Roster } from '../../contracts/access.ts';
+import type { ExpectedTerms } from '../../contracts/visits.ts';
 import { userLockKey } from '../../deletion/wire.ts';
 import { digestOf } from '../../quotas.ts';
 import { enforce } from '../../responses.ts';
@@ -7,6 +8,7 @@ import { type Appointment, isHold } from '../core/appointment.ts';
 import type { Placement } from '../core/free-times.ts';
 import type { KnownMode } from '../core/modes.ts';
 import type { Order } from '../core/orders.ts';
+import { checkExpectedTerms } from '../core/quotes.ts';
 import { addAppointment } from '../store/appointment-writes.ts';
 import { readSettings } from '../store/catalog.ts';
 import { requireCustomer } from '../store/customers.ts';
@@ -26,7 +28,7 @@ import { placeOrder, requireBookableStart } from './availability.ts';
 import { requireNotBlocked } from './block.ts';
 import { updateAppointment } from './changes.ts';
 import { requireStillOffered } from './conflicts.ts';
-import { nowMsOf } from './context.ts';
+import { type BookingContext, nowMsOf } from './context.ts';
 import { holdAppointment } from './holds.ts';
 import { submitAppointment } from './lifecycle.ts';
 import { verifyGuest } from './merge.ts';
@@ -35,7 +37,7 @@ interface OnlineBooking {
   readonly placement: Placement;
   readonly admit: Admission;
   readonly mode: KnownMode;
-
+  readonly expected?: ExpectedTerms;
   readonly note?: string;
   readonly requestKey?: string | null;
 }
@@ -45,7 +47,7 @@ export async function placeOnline(
   from: BookingDatabaseReader,
   order: Order,
   startsAtMs: number,
-  context: CustomerContext,
+  context: BookingContext,
 ): Promise<Placement> {
   requireBookableStart(order.settings, startsAtMs, nowMsOf(context));
   return placeOrder(from, order, startsAtMs);
@@ -54,9 +56,10 @@ export async function placeOnline(
 /** Books, or holds the time for an unverified guest. Every route by which customers book ends here. */
 export async function bookOnline(
   tx: BookingTransaction,
-  { placement, admit, mode, ...details }: OnlineBooking,
+  { placement, admit, mode, expected, ...details }: OnlineBooking,
   context: CustomerContext,
 ): Promise<Appointment> {
+  enforce(checkExpectedTerms(placement, expected));
   await context.guard.check(tx, [userLockKey(placement.employeeId)]);
   const customerId = await admit(tx);
   await applyPhoneRule(tx, customerId);
@@ -84,12 +87,12 @@ export const requestKeyOf = (
   userId: number | undefined,
 ): string | null => (input.request_id === undefined ? null : digestOf(JSON.stringify([userId, input])));
 
-/** Turns a hold into a booking, once its customer has opened the mailed link. */
+/** Turns a hold into a booking, once its customer has used the mailed link or code. */
 export async function acceptHold(
   tx: BookingTransaction,
   held: Appointment,
   roster: Roster,
-  context: CustomerContext,
+  context: BookingContext,
 ): Promise<void> {
   if (!isHold(held)) return;
 

@@ -1,8 +1,8 @@
 import type { Roster } from '../../contracts/access.ts';
+import { offersService } from '../../contracts/services.ts';
 import { refusalError } from '../../responses.ts';
 import { type Appointment, servicesOf } from '../core/appointment.ts';
 import { blocksOfBarber } from '../core/free-times.ts';
-import { offersService } from '../core/orders.ts';
 import { overlaps } from '../core/periods.ts';
 import { isWithinHours } from '../dates.ts';
 import { blocksAfter } from '../store/blocks.ts';

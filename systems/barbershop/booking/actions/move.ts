@@ -1,9 +1,11 @@
 import type { Roster } from '../../contracts/access.ts';
+import type { ExpectedTerms } from '../../contracts/visits.ts';
 import { userLockKey } from '../../deletion/wire.ts';
 import { enforce, refusalError } from '../../responses.ts';
 import type { Appointment } from '../core/appointment.ts';
 import type { Placement } from '../core/free-times.ts';
-import { orderToMove } from '../core/orders.ts';
+import { orderToReschedule } from '../core/orders.ts';
+import { checkExpectedTerms } from '../core/quotes.ts';
 import { checkCutoff, checkMovable, checkNotBegun } from '../core/transitions.ts';
 import { limits } from '../limits.ts';
 import { readCatalog, readSettings } from '../store/catalog.ts';
@@ -31,6 +33,10 @@ export async function moveAppointment(
     startsAtMs: to.startsAtMs,
     endsAtMs: to.endsAtMs,
     timeZone: to.timeZone,
+    price: to.price,
+    currency: to.currency,
+    cleanupMs: to.cleanupMs,
+    servicesJson: to.servicesJson,
     revision: appointment.revision + 1,
   });
   await cancelReminder(tx, moved);
@@ -44,11 +50,16 @@ export async function moveAppointment(
   await wakeWaitingList(tx);
 }
 
+interface WantedMove {
+  readonly startsAtMs: number;
+  readonly employeeId: number | undefined;
+  readonly expected: ExpectedTerms;
+}
+
 export async function moveOnline(
   tx: BookingTransaction,
   appointment: Appointment,
-  startsAtMs: number,
-  employeeId: number | undefined,
+  { startsAtMs, employeeId, expected }: WantedMove,
   roster: Roster,
   context: CustomerContext,
 ): Promise<void> {
@@ -58,8 +69,9 @@ export async function moveOnline(
 
   await requireNotBlocked(tx, appointment.customerId);
   enforce(checkCutoff(appointment, await readSettings(tx), nowMsOf(context)));
-  const order = enforce(orderToMove(await readCatalog(tx, roster), appointment, employeeId));
+  const order = enforce(orderToReschedule(await readCatalog(tx, roster), appointment, employeeId));
   const placement = await placeOnline(tx, order, startsAtMs, context);
+  enforce(checkExpectedTerms(placement, expected));
   await context.guard.check(tx, [userLockKey(placement.employeeId)]);
   await moveAppointment(tx, appointment, placement, context);
 }

@@ -1,25 +1,33 @@
 import type { Clock } from 'holdfast/host';
 import type { Appointment } from '../core/appointment.ts';
+import { reminderDueAtMs } from '../core/reminders.ts';
 import { ReminderJob } from '../jobs.ts';
 import { limits } from '../limits.ts';
-import { findAppointment } from '../store/appointments.ts';
+import { allUpcoming, findAppointment } from '../store/appointments.ts';
+import { readSettings } from '../store/catalog.ts';
 import type { BookingTransaction } from '../store/database.ts';
 import { isUserPendingDeletion } from '../store/deletions.ts';
 import { enqueueMail } from './changes.ts';
 import type { ChangeContext } from './context.ts';
 import { postNotice } from './notices.ts';
 
-/**
- * Schedules a reminder, unless the appointment is within a day, in which case the confirmation message
- * suffices.
- */
 export async function scheduleAppointmentReminder(
   tx: BookingTransaction,
   { id, startsAtMs }: Pick<Appointment, 'id' | 'startsAtMs'>,
   clock: Clock,
 ): Promise<void> {
-  const dueAtMs = startsAtMs - limits.reminderMs;
-  if (dueAtMs > clock.wallMs()) await tx.enqueue(ReminderJob, { id }, { dueAtMs, key: `${id}` });
+  const dueAtMs = reminderDueAtMs(startsAtMs, await readSettings(tx), clock.wallMs());
+  if (dueAtMs !== undefined) await tx.enqueue(ReminderJob, { id }, { dueAtMs, key: `${id}` });
+}
+
+/** Moves the reminders that are still to come, after a change of the cut-off. */
+export async function rescheduleReminders(tx: BookingTransaction, clock: Clock): Promise<void> {
+  const nowMs = Math.floor(clock.wallMs());
+  for (const appointment of await allUpcoming(tx, nowMs)) {
+    const canMove = appointment.startsAtMs - limits.reminderMs > nowMs;
+    if (canMove && (await cancelReminder(tx, appointment)))
+      await scheduleAppointmentReminder(tx, appointment, clock);
+  }
 }
 
 export const cancelReminder = (tx: BookingTransaction, { id }: Appointment): Promise<boolean> =>

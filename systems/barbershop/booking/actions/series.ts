@@ -6,7 +6,7 @@ import { chatMemberLockKeys } from '../../deletion/wire.ts';
 import { enforce, refusalError } from '../../responses.ts';
 import { type Appointment, isHold } from '../core/appointment.ts';
 import type { Placement } from '../core/free-times.ts';
-import { orderToMove } from '../core/orders.ts';
+import { type Catalog, currentTermsOf, orderToMove } from '../core/orders.ts';
 import { plannedTimeOf } from '../core/overlap.ts';
 import { appointmentTransitions } from '../core/transitions.ts';
 import type { MailedVisit } from '../jobs.ts';
@@ -23,7 +23,7 @@ import { applyTransition } from './lifecycle.ts';
 
 export async function bookSeries(
   tx: BookingTransaction,
-  repetition: Repetition,
+  { price, ...repetition }: Repetition & { readonly price?: number | undefined },
   skippedMs: readonly number[],
   access: DeskAccess,
   context: BookingContext,
@@ -31,7 +31,9 @@ export async function bookSeries(
   const first = await requireCovered(tx, repetition.id, access, context);
   const { id: customerId } = await requireBookableCustomer(tx, first.customerId, access, context);
   const seriesId = first.seriesId ?? first.id;
-  const dates = await planSeries(tx, first, repetition, access, nowMsOf(context));
+  const pattern =
+    price === undefined ? first : repriced(first, price, await readCatalog(tx, access.roster));
+  const dates = await planSeries(tx, pattern, repetition, access, nowMsOf(context));
 
   const confirmation = { ...appointmentTransitions.confirm, skipsMails: true };
   const booked: Appointment[] = [];
@@ -45,6 +47,13 @@ export async function bookSeries(
 
   if (booked.length > 0) await writeAppointment(tx, first.id, { seriesId });
   return booked;
+}
+
+/** The services get today's prices, so that the report shows only a real difference as a price change. */
+function repriced(visit: Appointment, price: number, catalog: Catalog): Appointment {
+  const { isSetUp, currency } = catalog.settings;
+  const { servicesJson } = currentTermsOf(catalog, visit, visit.employeeId) ?? visit;
+  return { ...visit, price, servicesJson, currency: isSetUp ? currency : null };
 }
 
 export async function cancelSeries(

@@ -8,6 +8,7 @@ import { readCatalog, storeSettings } from '../store/catalog.ts';
 import type { BookingTransaction } from '../store/database.ts';
 import { storeHours } from '../store/hours.ts';
 import { type BookingContext, nowMsOf } from './context.ts';
+import { rescheduleReminders } from './reminders.ts';
 
 export async function saveSettings(
   tx: BookingTransaction,
@@ -22,6 +23,9 @@ export async function saveSettings(
 
   const { isSetUp: _, ...kept } = before.settings;
   await storeSettings(tx, { ...kept, ...given });
+
+  const hasNewCutoff = given.cutoff_hours !== undefined && given.cutoff_hours !== (kept.cutoff_hours ?? 0);
+  if (hasNewCutoff) await rescheduleReminders(tx, context.host.clock);
 
   // Hours in the shop's time zone follow it.
   for (const { id, hours } of before.barbers) {

@@ -1,15 +1,31 @@
 import { expect, it } from 'vitest';
 import { Refusal } from '../../contracts/refusals.ts';
 import { serviceNamesOf, servicesOf } from './appointment.ts';
-import { newOrder, orderToMove, slotOrder } from './orders.ts';
+import { newOrder, orderOfShortestServices, orderToMove, orderToReschedule, slotOrder } from './orders.ts';
 import { barber, minutes, visit } from './testing/examples.ts';
 
 const catalog = {
   settings: { isSetUp: true, currency: 'GBP' },
   barbers: [barber(1), barber(2)],
   services: [
-    { id: 1, name: 'Cut', minutes: 30, cleanup_minutes: 10, price: 20.1, barber_ids: null },
-    { id: 2, name: 'Colour', minutes: 480, cleanup_minutes: 5, price: 10.2, barber_ids: [2] },
+    {
+      id: 1,
+      name: 'Cut',
+      minutes: 30,
+      cleanup_minutes: 10,
+      price: 20.1,
+      barber_ids: null,
+      barber_terms: [],
+    },
+    {
+      id: 2,
+      name: 'Colour',
+      minutes: 480,
+      cleanup_minutes: 5,
+      price: 10.2,
+      barber_ids: [2],
+      barber_terms: [],
+    },
   ],
 };
 const barbersOf = ({ options }) => options.map((option) => option.barber.id);
@@ -67,4 +83,39 @@ it('keeps the terms of a visit that moves, and lets it stay with a barber who dr
   expect(barbersOf(orderToMove(catalog, colour, undefined))).toEqual([2]);
   expect(barbersOf(orderToMove(catalog, visit(0, 30), undefined))).toEqual([1, 2]);
   expect(orderToMove(catalog, { ...colour, employeeId: 2 }, 1).code).toBe('service_not_offered');
+});
+
+const ownTerms = [
+  { employee_id: 2, minutes: 20, price: null },
+  { employee_id: 3, minutes: null, price: 0 },
+];
+const withOwnTerms = {
+  ...catalog,
+  barbers: [1, 2, 3, 4].map(barber),
+  services: [{ ...catalog.services[0], barber_terms: ownTerms }],
+};
+const termsIn = ({ options }) =>
+  options.map(({ terms }) => `${terms.durationMs / minutes(1)} min ${terms.price}`);
+
+it("gives each barber their own duration or price, and otherwise the service's", () => {
+  const order = newOrder(withOwnTerms, { service_ids: [1] });
+  expect(termsIn(order)).toEqual(['30 min 20.1', '20 min 20.1', '30 min 0', '30 min 20.1']);
+  expect(servicesOf(order.options[2].terms)).toMatchObject([{ price: 0 }]);
+});
+
+it('changes the terms of a rescheduled visit only with a barber whose terms differ', () => {
+  const cut = visit(0, 45, { price: 7, servicesJson: '[{"id":1}]' });
+  expect(termsIn(orderToReschedule(withOwnTerms, cut, undefined))).toEqual([
+    '45 min 7',
+    '20 min 20.1',
+    '30 min 0',
+    '45 min 7',
+  ]);
+  expect(termsIn(orderToReschedule({ ...withOwnTerms, services: [] }, cut, 2))).toEqual(['45 min 7']);
+});
+
+it("finds each barber's shortest service, and leaves out a barber who offers none", () => {
+  expect(termsIn(orderOfShortestServices(catalog))).toEqual(['30 min 20.1', '30 min 20.1']);
+  expect(barbersOf(orderOfShortestServices({ ...catalog, services: [catalog.services[1]] }))).toEqual([2]);
+  expect(barbersOf(orderOfShortestServices({ ...catalog, services: [] }))).toEqual([1, 2]);
 });

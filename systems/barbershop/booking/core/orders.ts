@@ -1,4 +1,5 @@
 import { Refusal } from '../../contracts/refusals.ts';
+import { offersService, serviceOfBarber } from '../../contracts/services.ts';
 import type { Service, ShopBarber, ShopSettings } from '../../contracts/shop.ts';
 import { type Appointment, servicesOf } from './appointment.ts';
 import { dayMs, lengthMsOf, minuteMs } from './periods.ts';
@@ -12,9 +13,6 @@ export interface Catalog {
 }
 
 export type StoredSettings = ShopSettings & { readonly isSetUp: boolean };
-
-export const offersService = ({ barber_ids: ids }: Service, barberId: number): boolean =>
-  ids === null || ids.includes(barberId);
 
 /** What a booking keeps, whatever the shop changes later. */
 export interface Terms extends Pick<Appointment, 'price' | 'currency' | 'cleanupMs' | 'servicesJson'> {
@@ -62,7 +60,9 @@ export function newOrder(
   const options = [];
   for (const barber of barbers) {
     const terms =
-      services.length > 0 ? termsOfServices(services, settings) : plainTermsOf(barber.hours, settings);
+      services.length > 0
+        ? termsOfServices(services, barber.id, settings)
+        : plainTermsOf(barber.hours, settings);
     if (terms instanceof Refusal) return terms;
     options.push({ barber, terms });
   }
@@ -77,9 +77,11 @@ export function chosenServices({ services }: Catalog, ids: readonly number[]): S
 }
 
 export function termsOfServices(
-  services: readonly Service[],
+  chosen: readonly Service[],
+  barberId: number,
   { isSetUp, currency }: Catalog['settings'],
 ): Terms | Refusal {
+  const services = chosen.map((service) => serviceOfBarber(service, barberId));
   const terms = {
     currency: isSetUp ? currency : null,
     durationMs: services.reduce((sum, { minutes }) => sum + minutes, 0) * minuteMs,
@@ -111,6 +113,51 @@ export function orderToMove(
 
   const options = barbers.map((barber) => ({ barber, terms }));
   return { settings: catalog.settings, options, replacesId: id };
+}
+
+/** A customer who changes to a barber with another price or duration gets that barber's terms. */
+export function orderToReschedule(
+  catalog: Catalog,
+  appointment: Appointment,
+  employeeId: number | undefined,
+): Order | Refusal {
+  const order = orderToMove(catalog, appointment, employeeId);
+  if (order instanceof Refusal) return order;
+
+  const present = currentTermsOf(catalog, appointment, appointment.employeeId);
+  const options = order.options.map(({ barber, terms: booked }) => {
+    const own = currentTermsOf(catalog, appointment, barber.id);
+    const isAlike = own?.price === present?.price && own?.durationMs === present?.durationMs;
+    return { barber, terms: own === undefined || isAlike ? booked : own };
+  });
+  return { ...order, options };
+}
+
+/** What the appointment's services cost with a barber today. Undefined if it has none, or one is gone. */
+export function currentTermsOf(
+  catalog: Catalog,
+  appointment: Appointment,
+  barberId: number,
+): Terms | undefined {
+  const bookedIds = servicesOf(appointment).map(({ id }) => id);
+  const services = chosenServices(catalog, bookedIds);
+  if (services instanceof Refusal || services.length === 0) return undefined;
+
+  const terms = termsOfServices(services, barberId, catalog.settings);
+  return terms instanceof Refusal ? undefined : terms;
+}
+
+/** Gives each barber their shortest service, counting the clean-up time. */
+export function orderOfShortestServices(catalog: Catalog): Order {
+  const options = catalog.barbers.flatMap(({ id }) => {
+    const [shortest] = catalog.services
+      .filter((service) => offersService(service, id))
+      .map((service) => serviceOfBarber(service, id))
+      .sort((one, other) => one.minutes + one.cleanup_minutes - other.minutes - other.cleanup_minutes);
+    const order = newOrder(catalog, { service_ids: shortest ? [shortest.id] : [], employee_id: id });
+    return order instanceof Refusal ? [] : order.options;
+  });
+  return { settings: catalog.settings, options };
 }
 
 function barbersFor(

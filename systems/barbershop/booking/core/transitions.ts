@@ -11,7 +11,7 @@ export interface AppointmentTransition {
   readonly isForCustomer?: boolean;
   /** Why staff cancel or decline. */
   readonly reason?: string | undefined;
-  /** Set if the caller sends one mail about several appointments. */
+  /** Set if the caller sends one mail about several appointments, or none. */
   readonly skipsMails?: boolean;
 }
 

@@ -6,6 +6,7 @@ import type { Composition } from '../../mail/outbox.ts';
 import { pageLink } from '../../mail/settings.ts';
 import { type BookingContext, nowMsOf } from '../actions/context.ts';
 import { holdUntil } from '../actions/holds.ts';
+import { wantsRatingMails } from '../actions/rating-mails.ts';
 import { type Appointment, isHold, serviceNamesOf } from '../core/appointment.ts';
 import { accountIdOf } from '../core/people.ts';
 import { offerDeadlineMs } from '../dates.ts';
@@ -13,10 +14,12 @@ import type { AppointmentMail } from '../jobs.ts';
 import { limits } from '../limits.ts';
 import { ensureLinkToken } from '../store/appointment-writes.ts';
 import { findAppointment } from '../store/appointments.ts';
+import { readSettings } from '../store/catalog.ts';
 import { type CustomerRow, findCustomer } from '../store/customers.ts';
 import { readLetterhead } from '../store/shop.ts';
 import { findEntry } from '../store/waiting.ts';
 import { invitationFile } from './icalendar.ts';
+import { cutoffParagraphsOf, nextStepsOf } from './next-steps.ts';
 import { dateText, whenText, wordings } from './wordings.ts';
 
 export const isAboutHold = ({ kind }: AppointmentMail): boolean => kind === 'hold' || kind === 'offer';
@@ -43,10 +46,11 @@ export async function composeAppointmentMail(
   roster: Roster,
   context: BookingContext,
 ): Promise<Composition> {
-  const { database, config } = context;
+  const { database } = context;
   const { appointment, customer } = await readWithToken(mail, context);
   if (appointment === undefined && isAboutHold(mail)) return 'late';
   if (!customer?.email || !isCurrent(mail, appointment)) return 'superseded';
+  if (mail.kind === 'completed' && !(await mayAskForRating(customer, context))) return 'superseded';
   const usefulUntilMs = mail.endsAtMs + (mail.kind === 'completed' ? limits.linkKeptMs : 0);
   if (nowMsOf(context) >= usefulUntilMs) return 'late';
 
@@ -57,7 +61,7 @@ export async function composeAppointmentMail(
   const messages = await loadMessages(reader.language, settings);
   const { t } = messages;
 
-  const { subject, opening, action, method } = wordings[mail.kind];
+  const { subject, opening, method } = wordings[mail.kind];
   const isTrusted = isBarberTrusted(appointment, roster);
   const isNamed = customer.is_provisional === 0 && (isTrusted || accountIdOf(customer) !== undefined);
   const when = whenText(mail.startsAtMs, settings.time_zone, messages);
@@ -78,6 +82,7 @@ export async function composeAppointmentMail(
     paragraphs.push(
       t('We hold it until {when}.', { when: whenText(deadlineMs, settings.time_zone, messages) }),
     );
+  paragraphs.push(...cutoffParagraphsOf(appointment, { shop, messages }, nowMsOf(context)));
   if (isTrusted && appointment?.cancelReason)
     paragraphs.push(t('Reason: {reason}', { reason: appointment.cancelReason }));
 
@@ -90,14 +95,14 @@ export async function composeAppointmentMail(
     recipientName: isNamed ? reader.name : undefined,
     subject: `${t(subject)}: ${when}`,
     paragraphs,
-    action: appointment?.token
-      ? { label: t(action), url: pageLink(config, `/visit/${mail.id}`, appointment.token) }
-      : { label: t('Book another time'), url: pageLink(config, '/book') },
-    closing: mail.kind === 'hold' ? t('If you did not expect this mail, ignore it.') : undefined,
+    ...nextStepsOf(mail.kind, appointment, { shop, messages }, context),
     calendar,
     ...(isAboutHold(mail) && { afterwards: () => startHoldDeadline(mail.id, deadlineMs, context) }),
   };
 }
+
+const mayAskForRating = async ({ id }: CustomerRow, { database }: BookingContext): Promise<boolean> =>
+  (await readSettings(database)).rating_mails !== false && wantsRatingMails(database, id);
 
 /** A child's mails are read by the holder of the account that books for them. */
 async function readerOf(

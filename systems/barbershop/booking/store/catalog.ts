@@ -1,10 +1,9 @@
-import { sql } from 'holdfast';
 import type { Roster } from '../../contracts/access.ts';
 import type { WorkingHoursConfig } from '../../contracts/hours.ts';
-import type { Service, ShopSettings } from '../../contracts/shop.ts';
-import { notFoundError, refusalError } from '../../responses.ts';
+import type { ShopSettings } from '../../contracts/shop.ts';
 import type { Catalog, StoredSettings } from '../core/orders.ts';
 import type { BookingDatabaseReader, BookingTransaction } from './database.ts';
+import { readServices } from './services.ts';
 
 /** Until an owner sets the shop up, no rule restricts a booking. */
 const defaultSettings = {
@@ -34,13 +33,7 @@ export async function readSettings(from: BookingDatabaseReader): Promise<StoredS
 
 export async function readCatalog(from: BookingDatabaseReader, { staff }: Roster): Promise<Catalog> {
   const settings = await readSettings(from);
-  const serviceRows = await from
-    .selectFrom('services')
-    .selectAll()
-    .orderBy('position')
-    .orderBy('id')
-    .execute();
-  const services = serviceRows.map((row) => ({ ...row, barber_ids: JSON.parse(row.barber_ids) }));
+  const services = await readServices(from);
 
   const hourRows = await from
     .selectFrom('working_hours')
@@ -55,43 +48,6 @@ export async function readCatalog(from: BookingDatabaseReader, { staff }: Roster
     return hours === undefined || hasLeft ? [] : [{ id, name, rating, hours }];
   });
   return { settings, services, barbers };
-}
-
-export async function storeService(
-  tx: BookingTransaction,
-  id: number | undefined,
-  service: Omit<Service, 'id' | 'description'> & { readonly description?: string | undefined },
-): Promise<unknown> {
-  const namesake = await tx
-    .selectFrom('services')
-    .select('id')
-    .where('name', '=', service.name)
-    .executeTakeFirst();
-  if (namesake !== undefined && namesake.id !== id) throw refusalError('service_name_taken');
-
-  const row = { ...service, barber_ids: JSON.stringify(service.barber_ids) };
-  const position = sql<number>`(SELECT COALESCE(MAX(position), 0) FROM services)`;
-  if (id === undefined)
-    return tx
-      .insertInto('services')
-      .values({ ...row, position })
-      .execute();
-  return tx
-    .updateTable('services')
-    .set(row)
-    .where('id', '=', id)
-    .returning('id')
-    .executeTakeFirstOrThrow(() => notFoundError('Service'));
-}
-
-export async function orderServices(tx: BookingTransaction, ids: readonly number[]): Promise<void> {
-  await tx.updateTable('services').set({ position: ids.length }).execute();
-  for (const [position, id] of ids.entries())
-    await tx.updateTable('services').set({ position }).where('id', '=', id).execute();
-}
-
-export async function deleteService(tx: BookingTransaction, id: number): Promise<void> {
-  await tx.deleteFrom('services').where('id', '=', id).execute();
 }
 
 export async function storeSettings(tx: BookingTransaction, given: ShopSettings): Promise<void> {

@@ -6,6 +6,7 @@ import { isSameName, searchKeyOf } from '../core/people.ts';
 import { limits } from '../limits.ts';
 import type { BookingDatabaseReader, BookingTransaction } from './database.ts';
 import { revokeDevices } from './devices.ts';
+import { moveRatingOptOut } from './rating-opt-outs.ts';
 import type { BookingTables } from './schema.ts';
 
 export type CustomerRow = Selectable<BookingTables['customers']>;
@@ -150,6 +151,7 @@ export async function replaceGuest(tx: BookingTransaction, guestId: number, into
     .set({ person_id: intoId })
     .where('person_id', '=', guestId)
     .execute();
+  await moveRatingOptOut(tx, guestId, intoId);
   await revokeDevices(tx, [guestId]);
   await tx.deleteFrom('customers').where('id', '=', guestId).execute();
 }

@@ -1,5 +1,7 @@
 import type { BookingDatabaseReader, BookingTransaction } from './database.ts';
 import { revokeDevices } from './devices.ts';
+import { deletePicture } from './pictures.ts';
+import { deleteRatingOptOut } from './rating-opt-outs.ts';
 
 const isIn =
   (table: 'erased_users' | 'booking_stops') =>
@@ -32,8 +34,9 @@ export async function resumeBookings(
 
 export async function markUserErased(tx: BookingTransaction, userId: number): Promise<void> {
   await tx.updateTable('customers').set({ guardian_id: null }).where('guardian_id', '=', userId).execute();
-  for (const table of ['feeds', 'ratings', 'muted_barbers'] as const)
+  for (const table of ['feeds', 'ratings', 'muted_barbers', 'barber_terms'] as const)
     await tx.deleteFrom(table).where('employee_id', '=', userId).execute();
+  await deletePicture(tx, userId);
   await tx.deleteFrom('booking_stops').where('user_id', '=', userId).execute();
   await tx
     .insertInto('erased_users')
@@ -55,6 +58,7 @@ export async function anonymizeBlocksOf(tx: BookingTransaction, id: number, nowM
 
 export async function deleteCustomer(tx: BookingTransaction, id: number): Promise<void> {
   await revokeDevices(tx, [id]);
+  await deleteRatingOptOut(tx, id);
   await tx.deleteFrom('customers').where('id', '=', id).execute();
   await tx.deleteFrom('waiting').where('customer_id', '=', id).execute();
   await tx.deleteFrom('booking_failed_mails').where('person_id', '=', id).execute();

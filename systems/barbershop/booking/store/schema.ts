@@ -71,7 +71,10 @@ export interface BookingTables {
     barber_ids: string;
     description: Generated<string>;
     position: Generated<number>;
+    group_name: Generated<string>;
   };
+  /** Null stands for the service's own value. */
+  barber_terms: { service_id: number; employee_id: number; minutes: number | null; price: number | null };
   blocks: {
     id: Generated<number>;
     employee_id: number | null;
@@ -110,7 +113,12 @@ export interface BookingTables {
     privacy: string;
     imprint: string;
     logo: string;
+    about: string;
   };
+  /** `id` is that of a portrait's barber, or 0 for the cover. The content is base64. */
+  pictures: { id: number; version: string; content: string };
+  /** Customers who want no mail that asks for a rating. */
+  rating_opt_outs: { customer_id: number };
   /** `digest` is that of the device's cookie. */
   guest_devices: { digest: string; customer_id: number; ends_at_ms: number };
   /** `digest` is that of the mailbox of a customer who was blocked when they were deleted. */
@@ -266,5 +274,19 @@ export const migrations: Migrations<BookingTables> = [
     `UPDATE appointments SET booked_from = NULL WHERE booked_from IS NOT NULL
       AND customer_id IN (SELECT id FROM customers WHERE email IS NOT NULL AND is_provisional = 0)`,
     'ALTER TABLE booking_failed_mails ADD COLUMN problem_json TEXT',
+  ],
+  [
+    "ALTER TABLE services ADD COLUMN group_name TEXT NOT NULL DEFAULT ''",
+    "ALTER TABLE shop_face ADD COLUMN about TEXT NOT NULL DEFAULT ''",
+    `CREATE TABLE barber_terms (
+      service_id INTEGER NOT NULL,
+      employee_id INTEGER NOT NULL,
+      minutes INTEGER,
+      price DOUBLE PRECISION,
+      PRIMARY KEY (service_id, employee_id)
+    )`,
+    'CREATE TABLE pictures (id INTEGER PRIMARY KEY, version TEXT NOT NULL, content TEXT NOT NULL)',
+    'CREATE TABLE rating_opt_outs (customer_id INTEGER PRIMARY KEY)',
+    "CREATE INDEX appointments_confirmed ON appointments (ends_at_ms) WHERE state = 'confirmed'",
   ],
 ];

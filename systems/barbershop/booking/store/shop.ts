@@ -2,8 +2,10 @@ import { randomUUID } from 'node:crypto';
 import type { Selectable } from 'holdfast';
 import type { ShopFace } from '../../contracts/face.ts';
 import type { Mail } from '../../mail/send.ts';
+import { textColourOn } from '../shades.ts';
 import { readSettings } from './catalog.ts';
 import type { BookingDatabase, BookingDatabaseReader } from './database.ts';
+import { readPicturePaths } from './pictures.ts';
 import type { BookingTables } from './schema.ts';
 
 export async function ensureShopIdentity(database: BookingDatabase): Promise<void> {
@@ -31,11 +33,14 @@ export const readLogo = (
 export async function readFace(from: BookingDatabaseReader): Promise<ShopFace> {
   const face = await from
     .selectFrom('shop_face')
-    .select(['title', 'colour', 'logo_version', 'privacy', 'imprint'])
+    .select(['title', 'about', 'colour', 'logo_version', 'privacy', 'imprint'])
     .executeTakeFirstOrThrow();
+  const shades = JSON.parse(face.colour);
   return {
+    ...(await readPicturePaths(from)),
     title: face.title,
-    colour: JSON.parse(face.colour),
+    about: face.about,
+    colour: shades && { ...shades, text: textColourOn(shades.chosen) },
     logo_path: face.logo_version && `/booking/shop/logo?version=${face.logo_version}`,
     has_privacy: face.privacy !== '',
     has_imprint: face.imprint !== '',

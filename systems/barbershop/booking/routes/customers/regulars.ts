@@ -22,6 +22,17 @@ const cookieName = 'barbershop_regular';
 /** The gateway puts the service's prefix before this path. */
 const cookiePath = '/regular';
 
+type CookieContext = Pick<Parameters<BookingHandlers['rememberGuest']>[1], 'config' | 'response'>;
+
+export function setDeviceCookie(secret: string, context: CookieContext): void {
+  context.response.cookie(cookieName, secret, {
+    path: cookiePath,
+    sameSite: 'strict',
+    secure: publicOriginOf(context.config).startsWith('https:') || undefined,
+    maxAge: limits.deviceKeptMs / 1_000,
+  });
+}
+
 /** A remembered device books for one guest without a mail to confirm. It can read and change no visit. */
 export const regularHandlers = {
   async rememberGuest(access, context) {
@@ -37,12 +48,7 @@ export const regularHandlers = {
       return addDevice(tx, customerId, nowMsOf(context));
     });
 
-    context.response.cookie(cookieName, secret, {
-      path: cookiePath,
-      sameSite: 'strict',
-      secure: publicOriginOf(context.config).startsWith('https:') || undefined,
-      maxAge: limits.deviceKeptMs / 1_000,
-    });
+    setDeviceCookie(secret, context);
   },
 
   async regular(_, context) {
@@ -83,7 +89,7 @@ export const regularHandlers = {
         placement,
         admit,
         mode: roster.mode,
-
+        expected: input.expected,
         note: input.note,
         requestKey,
       };

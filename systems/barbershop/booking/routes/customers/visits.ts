@@ -4,17 +4,16 @@ import { chatMemberLockKeys } from '../../../deletion/wire.ts';
 import { digestOf } from '../../../quotas.ts';
 import { enforce, notFoundError, refusalError } from '../../../responses.ts';
 import { type CustomerContext, prepareAdmission } from '../../actions/admission.ts';
-import { freeWeek } from '../../actions/availability.ts';
 import { acceptHold, bookOnline, placeOnline, requestKeyOf } from '../../actions/book.ts';
 import { type BookingHandlers, nowMsOf } from '../../actions/context.ts';
 import { eraseGuests } from '../../actions/erase.ts';
-import { dropHold } from '../../actions/holds.ts';
 import { cancelOnline } from '../../actions/lifecycle.ts';
 import { moveOnline } from '../../actions/move.ts';
 import { rateVisit } from '../../actions/rate.ts';
+import { setWantsRatingMails, wantsRatingMails } from '../../actions/rating-mails.ts';
 import { fetchRoster } from '../../actions/roster.ts';
 import { type Appointment, isHold } from '../../core/appointment.ts';
-import { newOrder, orderToMove } from '../../core/orders.ts';
+import { newOrder } from '../../core/orders.ts';
 import { limits } from '../../limits.ts';
 import { appointmentsOf, findAppointment, findByRequestKey } from '../../store/appointments.ts';
 import { readCatalog } from '../../store/catalog.ts';
@@ -26,11 +25,6 @@ import { shownEntry, shownVisit, shownVisits } from '../../views.ts';
 
 /** What customers do, signed in or with the link from a mail. */
 export const customerHandlers = {
-  async times({ from, ...choice }, context) {
-    const catalog = await readCatalog(context.database, await fetchRoster(context));
-    return freeWeek(context.database, enforce(newOrder(catalog, choice)), from, nowMsOf(context));
-  },
-
   async reserve(input, context) {
     const { guard, user } = context;
     const startsAtMs = Date.parse(input.starts_at);
@@ -46,18 +40,12 @@ export const customerHandlers = {
       const placement = await placeOnline(tx, order, startsAtMs, context);
       const booked = await bookOnline(
         tx,
-        { placement, admit, mode: roster.mode, note: input.note, requestKey },
+        { placement, admit, mode: roster.mode, expected: input.expected, note: input.note, requestKey },
         context,
       );
       return shownVisit(tx, booked, roster);
     });
   },
-
-  releaseHold: (input, { database }) =>
-    database.transaction().execute(async (tx) => {
-      const held = await findByRequestKey(tx, requestKeyOf(input, undefined));
-      if (isHold(held)) await dropHold(tx, held);
-    }),
 
   async myVisits(_, context) {
     const { database, guard, user } = context;
@@ -79,18 +67,6 @@ export const customerHandlers = {
     return shownVisit(database, appointment, await fetchRoster(context));
   },
 
-  async otherTimes(input, context) {
-    const { database } = context;
-    const appointment = await requireOwn(database, input, context);
-    const catalog = await readCatalog(database, await fetchRoster(context));
-    return freeWeek(
-      database,
-      enforce(orderToMove(catalog, appointment, input.employee_id)),
-      input.from,
-      nowMsOf(context),
-    );
-  },
-
   async accept(access, context) {
     const roster = await fetchRoster(context);
 
@@ -98,11 +74,15 @@ export const customerHandlers = {
   },
 
   async reschedule(input, context) {
-    const startsAtMs = Date.parse(input.starts_at);
+    const wanted = {
+      startsAtMs: Date.parse(input.starts_at),
+      employeeId: input.employee_id,
+      expected: input.expected,
+    };
     const roster = await fetchRoster(context);
 
     await changeOwn(input, context, (tx, appointment) =>
-      moveOnline(tx, appointment, startsAtMs, input.employee_id, roster, context),
+      moveOnline(tx, appointment, wanted, roster, context),
     );
   },
 
@@ -111,6 +91,14 @@ export const customerHandlers = {
 
   rate: ({ stars, ...access }, context) =>
     changeOwn(access, context, (tx, appointment) => rateVisit(tx, appointment, stars)),
+
+  async ratingMails(access, context) {
+    const { customerId } = await requireOwn(context.database, access, context);
+    return { is_on: await wantsRatingMails(context.database, customerId) };
+  },
+
+  setRatingMails: ({ is_on: isOn, ...access }, context) =>
+    changeOwn(access, context, (tx, { customerId }) => setWantsRatingMails(tx, customerId, isOn)),
 
   setGuestLanguage: ({ language, ...access }, context) =>
     changeOwn(access, context, (tx, { customerId }) => setCustomerLanguage(tx, customerId, language)),
@@ -125,7 +113,7 @@ export const customerHandlers = {
 } satisfies Partial<BookingHandlers>;
 
 /** Another customer's appointment, a wrong token and an expired one all give the same response. */
-async function requireOwn(
+export async function requireOwn(
   from: BookingDatabaseReader,
   { id, token }: Access,
   context: CustomerContext,

@@ -1,36 +1,92 @@
+import { userLockKey } from '../../../deletion/wire.ts';
 import { digestOf } from '../../../quotas.ts';
 import { notFoundError, refusalError } from '../../../responses.ts';
 import type { BookingHandlers } from '../../actions/context.ts';
+import { fetchRoster } from '../../actions/roster.ts';
+import { shadesOf } from '../../shades.ts';
+import { isUserErased } from '../../store/deletions.ts';
+import {
+  coverId,
+  deletePicture,
+  findPicture,
+  type StoredPicture,
+  storePicture,
+} from '../../store/pictures.ts';
 import { readLegalTexts, readLogo, updateFace } from '../../store/shop.ts';
 
 export const faceHandlers = {
-  async saveFace({ colour, ...texts }, context) {
-    const { shadesOf } = await import('./shades.ts');
-    await updateFace(context.database, { ...texts, colour: JSON.stringify(colour && shadesOf(colour)) });
-  },
+  saveFace: ({ colour, about, ...texts }, { database }) =>
+    updateFace(database, {
+      ...texts,
+      ...(about !== undefined && { about }),
+      colour: JSON.stringify(colour && shadesOf(colour)),
+    }),
 
   legalTexts: (_, { database }) => readLegalTexts(database),
 
-  async saveLogo(_, context) {
-    const bytes = Buffer.from(await context.file.bytes());
-    if (imageTypeOf(bytes) === undefined) throw refusalError('not_an_image');
-
-    const logo = bytes.toString('base64');
-    await updateFace(context.database, { logo, logo_version: digestOf(logo) });
+  async saveLogo(_, { database, file }) {
+    const { content, version } = pictureOf(await file.bytes());
+    await updateFace(database, { logo: content, logo_version: version });
   },
 
-  removeLogo: (_, context) => updateFace(context.database, { logo: '', logo_version: null }),
+  removeLogo: (_, { database }) => updateFace(database, { logo: '', logo_version: null }),
 
   async logo({ version }, { database, response }) {
     const stored = await readLogo(database);
-    const body = Buffer.from(stored.logo, 'base64');
-    const type = imageTypeOf(body);
-    if (type === undefined) throw notFoundError('Logo');
-
-    response.header('cache-control', version === stored.logo_version ? 'max-age=31536000' : 'no-cache');
-    return { type, body };
+    return download(
+      'Logo',
+      { content: stored.logo, version: stored.logo_version ?? '' },
+      version,
+      response,
+    );
   },
+
+  saveCover: async (_, { database, file }) =>
+    storePicture(database, coverId, pictureOf(await file.bytes())),
+
+  removeCover: (_, { database }) => deletePicture(database, coverId),
+
+  cover: async ({ version }, { database, response }) =>
+    download('Cover', await findPicture(database, coverId), version, response),
+
+  async savePortrait({ id }, context) {
+    const picture = pictureOf(await context.file.bytes());
+    const { staff } = await fetchRoster(context);
+    const worksHere = staff.some((member) => member.id === id && !member.has_left);
+
+    await context.guard.write([userLockKey(id)], async (tx) => {
+      if (!worksHere || (await isUserErased(tx, id))) throw notFoundError('Barber');
+      await storePicture(tx, id, picture);
+    });
+  },
+
+  removePortrait: ({ id }, { database }) => deletePicture(database, id),
+
+  portrait: async ({ id, version }, { database, response }) =>
+    download('Portrait', await findPicture(database, id), version, response),
 } satisfies Partial<BookingHandlers>;
+
+function pictureOf(upload: Uint8Array): StoredPicture {
+  const bytes = Buffer.from(upload);
+  if (imageTypeOf(bytes) === undefined) throw refusalError('not_an_image');
+
+  const content = bytes.toString('base64');
+  return { content, version: digestOf(content) };
+}
+
+function download(
+  what: string,
+  picture: StoredPicture | undefined,
+  wantedVersion: string | undefined,
+  response: { header(name: string, value: string): unknown },
+): { type: string; body: Buffer<ArrayBuffer> } {
+  const body = Buffer.from(picture?.content ?? '', 'base64');
+  const type = imageTypeOf(body);
+  if (type === undefined) throw notFoundError(what);
+
+  response.header('cache-control', wantedVersion === picture?.version ? 'max-age=31536000' : 'no-cache');
+  return { type, body };
+}
 
 /** An upload's type is only the client's claim, so the file's signature decides. */
 function imageTypeOf(bytes: Buffer): string | undefined {

@@ -16,10 +16,12 @@ import { saveSettings } from '../../actions/settings.ts';
 import { phoneCallsFor } from '../../mails/reach.ts';
 import { deleteFeed } from '../../store/barbers.ts';
 import { addBlock, deleteBlock } from '../../store/blocks.ts';
-import { deleteService, orderServices, readCatalog, storeService } from '../../store/catalog.ts';
+import { readCatalog } from '../../store/catalog.ts';
 import type { BookingTransaction } from '../../store/database.ts';
 import { isUserErased } from '../../store/deletions.ts';
 import { removeHours, storeHours } from '../../store/hours.ts';
+import { deletePicture } from '../../store/pictures.ts';
+import { deleteService, orderServices, storeService } from '../../store/services.ts';
 import { readFace, readLetterhead } from '../../store/shop.ts';
 import { shownVisits } from '../../views.ts';
 
@@ -49,7 +51,10 @@ export const shopHandlers = {
     ),
 
   saveService: ({ keep_ids, cancel_ids, cancel_reason, id, ...service }, context) =>
-    changeShop(context, { keep_ids, cancel_ids, cancel_reason }, (tx) => storeService(tx, id, service)),
+    changeShop(context, { keep_ids, cancel_ids, cancel_reason }, (tx, roster) => {
+      for (const own of service.barber_terms ?? []) requireMember(roster, own.employee_id);
+      return storeService(tx, id, service);
+    }),
 
   orderServices: ({ ids }, { database }) => database.transaction().execute((tx) => orderServices(tx, ids)),
 
@@ -67,6 +72,7 @@ export const shopHandlers = {
     const leave = async (tx: BookingTransaction): Promise<void> => {
       await removeHours(tx, id, nowMsOf(context));
       await deleteFeed(tx, id);
+      await deletePicture(tx, id);
     };
     const result = await changeShop(context, resolution, leave, id);
     if (result.is_saved && !member.is_owner) await context.authen.disableBarber({ id });

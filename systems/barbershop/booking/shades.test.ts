@@ -1,7 +1,7 @@
 import { colord } from 'colord';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { shadesOf } from './shades.ts';
+import { shadesOf, textColourOn } from './shades.ts';
 
 it("gives any colour shades that are readable on the page's least favourable surfaces", () => {
   fc.assert(
@@ -16,4 +16,14 @@ it("gives any colour shades that are readable on the page's least favourable sur
 
 it('keeps a colour that is readable already', () => {
   expect(shadesOf('#7a1f2b').dark).toBe('#7a1f2b');
+});
+
+it('finds readable text for any colour', () => {
+  fc.assert(
+    fc.property(fc.nat(0xffffff), (number) => {
+      const colour = `#${number.toString(16).padStart(6, '0')}`;
+      expect(colord(colour).contrast(textColourOn(colour))).toBeGreaterThanOrEqual(4.5);
+    }),
+    { examples: [[0x757575], [0x777777], [0xd4af37]] },
+  );
 });

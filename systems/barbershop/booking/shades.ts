@@ -1,6 +1,6 @@
 import { type Colord, colord, extend } from 'colord';
 import a11y from 'colord/plugins/a11y';
-import type { ShopFace } from '../../../contracts/face.ts';
+import type { ShopFace } from '../contracts/face.ts';
 
 extend([a11y]);
 
@@ -9,7 +9,7 @@ const contrastOnWhiteMin = 6.5;
 const contrastOnBlackMin = 10;
 
 /** Returns the nearest shades of a colour that are readable on light and on dark backgrounds. */
-export function shadesOf(chosen: string): NonNullable<ShopFace['colour']> {
+export function shadesOf(chosen: string): Omit<NonNullable<ShopFace['colour']>, 'text'> {
   let dark: Colord = colord(chosen);
   while (dark.contrast('#fff') < contrastOnWhiteMin) dark = dark.darken(0.01);
 
@@ -17,4 +17,10 @@ export function shadesOf(chosen: string): NonNullable<ShopFace['colour']> {
   while (light.contrast('#000') < contrastOnBlackMin) light = light.lighten(0.01);
 
   return { chosen, dark: dark.toHex(), light: light.toHex() };
+}
+
+/** One of black and white has a contrast of at least 4.5 on any colour. */
+export function textColourOn(background: string): string {
+  const colour = colord(background);
+  return colour.contrast('#fff') >= colour.contrast('#000') ? '#ffffff' : '#000000';
 }
