@@ -35,6 +35,14 @@ COPY --from=pages /app/node_modules/@formatjs node_modules/@formatjs
 COPY --from=pages /app/node_modules/libphonenumber-js node_modules/libphonenumber-js
 COPY --from=pages /app/node_modules/luxon node_modules/luxon
 COPY --from=pages /app/node_modules/nodemailer node_modules/nodemailer
+COPY --from=pages /app/node_modules/ical.js node_modules/ical.js
+COPY --from=pages /app/node_modules/read-excel-file node_modules/read-excel-file
+COPY --from=pages /app/node_modules/fflate node_modules/fflate
+COPY --from=pages /app/node_modules/saxen node_modules/saxen
+COPY --from=pages /app/node_modules/unzipper-esm node_modules/unzipper-esm
+COPY --from=pages /app/node_modules/graceful-fs node_modules/graceful-fs
+COPY --from=pages /app/node_modules/node-int64 node_modules/node-int64
+COPY --from=pages /app/node_modules/worker-f node_modules/worker-f
 COPY --from=pages /app/node_modules/@duckdb node_modules/@duckdb
 COPY --from=pages /app/node_modules/detect-libc node_modules/detect-libc
 COPY deploy/elk deploy/elk

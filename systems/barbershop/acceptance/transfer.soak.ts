@@ -8,6 +8,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { BarbershopUnderTest } from '../testing/barbershop.ts';
 import { password } from '../testing/managed-shop.ts';
 import { printedLinkIn, ServedShop } from '../testing/served-shop.ts';
+import { vcardOf, workbookOf } from '../testing/transfer/formats.ts';
 import { largeImport, setUpOwner } from '../testing/transfer/served.ts';
 import { transferAt } from '../testing/transfer/steps.ts';
 
@@ -88,17 +89,15 @@ it('imports a full-size file under up, refuses a larger one, and exports in part
 });
 
 /** Set SCREENSHOTS to a folder to save screenshots there. */
-it('moves a shop in and out on a phone, with every screen accessible', async () => {
-  const { served } = await serveShop();
+async function openOnPhone() {
+  const { served, client } = await serveShop();
   const browser = await openBrowser();
   onTestFinished(() => browser.close());
   // This locale is English with decimal commas.
   const page = await browser.newPage({ viewport: { width: 390, height: 1_900 }, locale: 'en-DK' });
   const press = (name) => page.getByRole('button', { name }).click();
   const upload = (kind, buffer) =>
-    page
-      .getByLabel(`CSV file of ${kind}`)
-      .setInputFiles({ name: `${kind}.csv`, mimeType: 'text/csv', buffer });
+    page.getByLabel(`File of ${kind}`).setInputFiles({ name: `${kind}.csv`, mimeType: 'text/csv', buffer });
 
   async function inspect(name, text) {
     await page.getByText(text).waitFor();
@@ -116,13 +115,28 @@ it('moves a shop in and out on a phone, with every screen accessible', async () 
   await page.getByLabel('Username').fill('olga');
   await page.getByLabel('Password').fill(password);
   await page.keyboard.press('Enter');
+  return { served, client, page, press, upload, inspect, download };
+}
+
+it('moves a shop in and out on a phone, with every screen accessible', async () => {
+  const { served, page, press, upload, inspect, download } = await openOnPhone();
   await upload(
     'customers',
-    Buffer.from('Who;Phone;E-mail\nZoë Groß;0171;\nAnn;;ann(at)example.com', 'latin1'),
+    Buffer.from('Who;Phone;E-mail;Town\nZoë Groß;0171;;Bonn\nAnn;;ann(at)example.com\n;0172', 'latin1'),
   );
   await page.getByLabel('Which spelling').selectOption('Groß Zoë (windows-1252)');
   await page.getByLabel('Who').selectOption('name');
-  await inspect('customers', 'is not an email address');
+  await inspect('customers', 'E-mail: ann(at)example.com');
+  await press('Import now');
+  await page.getByText('The import is complete.').waitFor();
+
+  const rejected = `${await download('Download these rows')}`;
+  await upload('customers', Buffer.from(rejected.replace(';;', ';Bob;')));
+  await page.getByLabel('Who').selectOption('name');
+  await page
+    .getByRole('listitem')
+    .filter({ hasText: /Bob.*0172/ })
+    .waitFor();
   await press('Import now');
 
   await upload(
@@ -153,4 +167,48 @@ it('moves a shop in and out on a phone, with every screen accessible', async () 
     phone: '0171',
     visits: [{ price: 24.5 }],
   });
+});
+
+it('imports vCards and a workbook, hides their notes, and merges two records on a phone', async () => {
+  const { served, client, page, press, upload, inspect } = await openOnPhone();
+  const cards = ['tim', 'roth'].map((name) =>
+    vcardOf('FN:Tim Roth', 'TEL:0171 3920001', `EMAIL:${name}@example.com`, `NOTE:Card of ${name}`),
+  );
+  await upload('customers', Buffer.from(cards.join('')));
+  await press('Import now');
+
+  const visits = [
+    ['Start', 'Client', 'Email', 'Staff', 'Service', 'Wish'],
+    [new Date('2026-04-03T09:30Z'), 'Tim Roth', 'roth@example.com', 'Olga Berg', 'Cut', 'Short sides'],
+  ];
+  await upload('appointments', workbookOf([['Price list']], visits));
+  await page.getByLabel('Which sheet?').selectOption('Sheet2');
+  await page.getByLabel('In which time zone').selectOption('UTC');
+  await page.getByLabel('Wish').selectOption('customer_note');
+  await inspect('workbook', 'The customer sees: Short sides');
+  await press('Import now');
+  await inspect('notes', 'that their customer can read: 1');
+  await press('Hide imported notes');
+  await press('Yes, hide the notes');
+  await page.getByText('that their customer can read').waitFor({ state: 'detached' });
+
+  await page.goto(`${served.url}/barbershop/customers`);
+  await page.getByText('Records that may be the same person: 1').click();
+  await inspect('duplicates', 'Same person?');
+  await page.goto(`${served.url}/barbershop/customers/-1`);
+  await inspect('customer', 'Same person?');
+  await press('Merge …');
+  await inspect('merge', 'devices of roth@example.com end');
+  await page.getByLabel('belongs to the customer: tim@example.com').check();
+  await press('Yes, merge');
+  await page.getByText('For staff: Short sides').waitFor();
+
+  await press('Save customer');
+  await page.getByText('Saved.').waitFor();
+  await press('Open');
+  await press('Staff note');
+  await page.getByRole('dialog').getByLabel('Notes').fill('Pays late');
+  await press('Save changes');
+  await page.getByText('For staff: Pays late').waitFor();
+  expect((await client.customer({ id: -1 })).notes).toBe('Card of tim\nCard of roth\nroth@example.com');
 });

@@ -64,7 +64,7 @@ export const staffHandlers = {
   async contacts({ ids }, { database }) {
     const users = await database
       .selectFrom('users')
-      .select(['id', 'first_name', 'last_name', 'email', 'language'])
+      .select(['id', 'username', 'first_name', 'last_name', 'email', 'language'])
       .where('id', 'in', ids)
       .execute();
     return users.map((user) => ({ ...user, name: `${user.first_name} ${user.last_name}` }));

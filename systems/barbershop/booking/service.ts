@@ -38,6 +38,7 @@ import { waitingListHandlers } from './routes/customers/waiting-list.ts';
 import { calendarHandlers } from './routes/desk/calendar.ts';
 import { customerRecordHandlers } from './routes/desk/customer-records.ts';
 import { feedHandlers } from './routes/desk/feeds.ts';
+import { mergeHandlers } from './routes/desk/merges.ts';
 import { seriesHandlers } from './routes/desk/series.ts';
 import { unmarkedHandlers } from './routes/desk/unmarked.ts';
 import { deskVisitHandlers } from './routes/desk/visits.ts';
@@ -120,6 +121,7 @@ const handlers: BookingHandlers = {
   ...waitingListHandlers,
   ...calendarHandlers,
   ...customerRecordHandlers,
+  ...mergeHandlers,
   ...feedHandlers,
   ...deskVisitHandlers,
   ...seriesHandlers,

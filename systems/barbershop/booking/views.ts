@@ -1,6 +1,6 @@
 import { must } from 'holdfast/std';
 import type { Roster } from '../contracts/access.ts';
-import type { Block } from '../contracts/desk.ts';
+import type { Block, Customer } from '../contracts/desk.ts';
 import type { Visit } from '../contracts/visits.ts';
 import { type Appointment, isHold, servicesOf } from './core/appointment.ts';
 import type { BlockedTime } from './core/free-times.ts';
@@ -49,6 +49,18 @@ export async function shownVisits(
     series_id: each.seriesId,
   }));
 }
+
+/** Only this view has the staff's notes. */
+export async function visitsForStaff(
+  from: BookingDatabaseReader,
+  appointments: readonly Appointment[],
+  roster: Roster,
+): Promise<Visit[]> {
+  const visits = await shownVisits(from, appointments, roster);
+  return visits.map((visit, index) => ({ ...visit, staff_note: appointments[index]?.staffNote }));
+}
+
+export const shownCustomer = (row: CustomerRow): Customer => ({ ...row, is_blocked: row.is_blocked === 1 });
 
 export const shownVisit = async (
   from: BookingDatabaseReader,

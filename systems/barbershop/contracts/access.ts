@@ -30,6 +30,7 @@ const Contact = z.object({
   name: z.string(),
   email: z.string().nullable(),
   language: z.string().nullish(),
+  username: z.string().optional(),
 });
 export type Contact = z.infer<typeof Contact>;
 

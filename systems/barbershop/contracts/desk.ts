@@ -40,6 +40,26 @@ const Customer = z.object({
 });
 export type Customer = z.infer<typeof Customer>;
 
+const StaffNotes = paragraphsOfText(bookingLimits.staffNotesLengthMax);
+const MergeCandidates = z.array(Customer).describe('Records with an equal name, and phone or address.');
+
+const MergePair = z.object({
+  id: z.int32().describe('Its name and address stay, unless only the other is an account, or confirmed.'),
+  other_id: z.int32(),
+});
+
+const MergePreview = z.object({
+  customer: Customer.describe('The record after the merge. Its address gains access to all of its visits.'),
+  account: z
+    .object({ id: z.int(), name: z.string(), username: z.string().optional() })
+    .nullable()
+    .describe('The account that gains that access.'),
+  access: z.string().describe('Names that address and account. It is empty if there is neither.'),
+  dropped_email: z.string().nullable().describe('Its links and devices end.'),
+  visit_count: z.int(),
+});
+export type MergePreview = z.infer<typeof MergePreview>;
+
 const Details = z.object({
   name: RequiredName,
   email: Email.nullable().default(null),
@@ -137,6 +157,11 @@ export const deskOperations = {
       price: Price.optional(),
     }),
   },
+  saveStaffNote: {
+    http: 'PUT /desk/visits/:id/staff-note',
+    ...write,
+    input: z.object({ id: Id, staff_note: StaffNotes }),
+  },
   seriesDates: {
     http: 'GET /desk/visits/:id/series',
     ...write,
@@ -184,13 +209,31 @@ export const deskOperations = {
     http: 'GET /desk/customers/:id',
     auth: 'required',
     input: OfCustomer,
-    output: Customer.extend({ visits: z.array(Visit), gets_mail: z.boolean() }),
+    output: Customer.extend({
+      visits: z.array(Visit),
+      gets_mail: z.boolean(),
+      merge_candidates: MergeCandidates,
+    }),
     errors: notFoundErrorSpec,
   },
   saveCustomer: {
     http: 'PUT /desk/customers/:id',
     ...write,
-    input: Details.extend({ ...OfCustomer.shape, notes: paragraphsOfText(4_000) }),
+    input: Details.extend({ ...OfCustomer.shape, notes: StaffNotes }),
+    output: z.object({ merge_candidates: MergeCandidates }).optional(),
+  },
+  duplicates: { http: 'GET /desk/duplicates', ...write, output: z.array(z.tuple([Customer, Customer])) },
+  previewMerge: { http: 'GET /desk/customers/:id/merge', ...write, input: MergePair, output: MergePreview },
+  mergeCustomers: {
+    http: 'POST /desk/customers/:id/merge',
+    ...write,
+    input: MergePair.extend({
+      known_access: z
+        .string()
+        .default('')
+        .describe("The preview's `access`, once staff know it as theirs."),
+    }),
+    output: Customer,
   },
   blockCustomer: {
     http: 'POST /desk/customers/:id/block',

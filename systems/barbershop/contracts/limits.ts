@@ -18,6 +18,11 @@ export const chatLimits = {
 } as const;
 
 export const bookingLimits = {
+  /** It has room for a first and a last name of 64 characters each. */
+  nameLengthMax: 130,
+  cancelReasonLengthMax: 200,
+  /** It has room for the longest cell of a spreadsheet. */
+  staffNotesLengthMax: 40_000,
   servicesPerVisitMax: 10,
   /** Queries for overlaps rely on this, and on no appointment lasting over a day. */
   cleanupMinutesMax: 120,

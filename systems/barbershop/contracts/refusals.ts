@@ -61,6 +61,17 @@ export const refusals = {
     error: 'invalid_argument',
     message: "The name and the email address belong to the customer's account.",
   },
+  merge_with_itself: { error: 'invalid_argument', message: 'Choose two different customers.' },
+  merge_of_accounts: { error: 'aborted', message: 'Two accounts cannot be merged.' },
+  merge_during_deletion: { error: 'aborted', message: 'This account is about to be deleted.' },
+  merge_with_hold: {
+    error: 'aborted',
+    message: 'A time is held for the address that would be dropped. Confirm or decline that first.',
+  },
+  merge_access_unknown: {
+    error: 'aborted',
+    message: "The merge gives {0} access to all visits. Confirm that this is the customer's own.",
+  },
   has_account: {
     error: 'invalid_argument',
     message: 'This customer has an account: use DELETE /accounts/{0}.',

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { limits } from '../limits.ts';
+import { bookingLimits } from './limits.ts';
 import { reports } from './problems.ts';
 
 // In the browser, disable zod's JIT, because the gateway's content security policy forbids `eval`.
@@ -56,8 +57,7 @@ export const paragraphsOfText = (lengthMax: number) =>
     .max(lengthMax, reports('text_too_long', lengthMax))
     .refine((text) => !/(?![\t\r\n])[\p{Cc}\p{Cs}]/u.test(text), reports('control_characters'));
 
-/** It has room for a first and a last name of 64 characters each. */
-export const RequiredName = lineOfText(130).min(1, reports('no_name'));
+export const RequiredName = lineOfText(bookingLimits.nameLengthMax).min(1, reports('no_name'));
 export const Phone = lineOfText(40);
 export const Language = z.string().regex(/^[a-z]{2,3}$/, 'must be a language code such as de');
 export const Price = z.number().min(0).max(1e8);

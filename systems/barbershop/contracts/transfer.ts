@@ -32,7 +32,10 @@ export const importFields = {
     'price',
     'currency',
     'state',
+    'cancelled',
+    'no_show',
     'notes',
+    'customer_note',
     'stars',
     'cancel_reason',
     'service_prices',
@@ -68,7 +71,16 @@ export type Problem = z.infer<typeof Problem>;
 
 const Question = z.object({
   id: z.string(),
-  topic: z.enum(['encoding', 'date_order', 'decimal_mark', 'time_zone', 'barber', 'service', 'state']),
+  topic: z.enum([
+    'sheet',
+    'encoding',
+    'date_order',
+    'decimal_mark',
+    'time_zone',
+    'barber',
+    'service',
+    'state',
+  ]),
   text: z.string().describe('The text in the file that it is about.'),
   options: z.array(z.object({ value: z.string(), label: z.string().optional() })),
   answer: z.string().nullable().describe('The given or the evident answer. Null while it is open.'),
@@ -80,7 +92,8 @@ const SampleRow = z.object({
   name: z.string(),
   email: z.string().nullable(),
   phone: z.string(),
-  notes: z.string(),
+  notes: z.string().describe('Only the staff see them.'),
+  customer_note: z.string().optional(),
   visit: Visit.pick({
     barber: true,
     starts_at: true,
@@ -93,13 +106,22 @@ const SampleRow = z.object({
 });
 export type SampleRow = z.infer<typeof SampleRow>;
 
+const RejectedRow = Problem.extend({
+  row: z.int().describe('As a spreadsheet counts it, or the number of the vCard.'),
+  cells: z.array(z.string()),
+  is_upcoming: z.boolean(),
+});
+
 const ImportOutcome = z.object({
   added: z.int(),
   extended: z.int().describe('Rows that give a known customer further details.'),
   known: z.int().describe('Rows that the shop has already.'),
   new_customers: z.int(),
+  ambiguous: z.int().describe('Visits that fit several customers, and so get a separate record.'),
+  unread_details: z.int().describe("Details that cannot be read, and so go into the staff's notes."),
+  unread_sample: z.array(z.object({ row: z.int(), text: z.string() })),
   sample: z.array(SampleRow).describe('The first rows that are added, as they were understood.'),
-  rejected: z.array(Problem.extend({ row: z.int().describe('As a spreadsheet counts it.') })),
+  rejected: z.array(RejectedRow).describe('The upcoming visits come first.'),
 });
 export type ImportOutcome = z.infer<typeof ImportOutcome>;
 
@@ -108,6 +130,9 @@ const ImportReport = z.object({
   refusal: Problem.nullable().describe('Why no row can be taken, such as an open question.'),
   header_row: z.int().nullable(),
   columns: z.array(z.object({ heading: z.string(), example: z.string(), field: ImportField.nullable() })),
+  unused_columns: z
+    .array(z.object({ index: z.int(), heading: z.string(), samples: z.array(z.string()) }))
+    .describe('The filled columns that are not imported.'),
   questions: z.array(Question),
   outcome: ImportOutcome.nullable(),
 });
@@ -122,6 +147,7 @@ const CustomerData = z.object({
   customer_number: z.string(),
   is_blocked: z.boolean(),
   visits: z.array(Visit),
+  merged_records: z.array(z.object({ name: z.string(), email: z.string().nullable(), phone: z.string() })),
   devices_remembered_until: z.array(Timestamp),
   waiting_for: z.array(z.string()),
   undelivered_mails: z.array(z.object({ address: z.string(), subject: z.string(), failed_at: Timestamp })),
@@ -147,6 +173,14 @@ const Part = z.object({
 const transferOperations = {
   previewImport: { http: 'POST /imports/preview', ...upload },
   runImport: { http: 'POST /imports', ...upload },
+  importedNotes: {
+    http: 'GET /imports/notes',
+    auth: 'required',
+    output: z.object({
+      count: z.int().describe('Imported visits with text that their customers can read.'),
+    }),
+  },
+  hideImportedNotes: { http: 'POST /imports/notes/hide', auth: 'required', timeoutMs: limits.timeoutMs },
   exportCustomers: { http: 'GET /exports/customers.csv', input: Part, ...download },
   exportAppointments: {
     http: 'GET /exports/appointments.csv',

@@ -33,6 +33,7 @@ export const Visit = z.object({
   state: z.enum(appointmentStates),
   held_until: Timestamp.nullable().describe('Set while the customer has yet to accept it.'),
   note: z.string(),
+  staff_note: z.string().optional().describe('Only in responses to the staff.'),
   cancel_reason: z.string(),
   stars: z.int().nullable(),
   series_id: z.int().nullable().describe('The same for visits that staff have booked as a series.'),
@@ -45,7 +46,9 @@ export const PhoneCall = Visit.pick({ id: true, customer: true, starts_at: true 
 });
 export type PhoneCall = z.infer<typeof PhoneCall>;
 
-export const CancelReason = lineOfText(200).optional().describe('The customer reads it.');
+export const CancelReason = lineOfText(bookingLimits.cancelReasonLengthMax)
+  .optional()
+  .describe('The customer reads it.');
 
 const FreeTimes = z.object({
   days: z.array(z.object({ date: z.string(), is_full: z.boolean(), times: z.array(Timestamp) })),

@@ -31,7 +31,11 @@ function staffPageAt(place: string, part: string | undefined, session: Session):
     return <HoursPage barberId={Number(part) || session.userId} session={session} />;
   if (place === 'calendar' || place === 'appointments') return <CalendarPage session={session} />;
   if (place === 'customers')
-    return part === undefined ? <CustomersPage /> : <CustomerPage id={Number(part)} session={session} />;
+    return part === undefined ? (
+      <CustomersPage />
+    ) : (
+      <CustomerPage key={part} id={Number(part)} session={session} />
+    );
   if (place === 'dashboard') return <Dashboard session={session} />;
   return place === 'shop' && session.userType === 'admin' ? <ShopPage session={session} /> : undefined;
 }

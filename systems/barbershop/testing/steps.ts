@@ -43,7 +43,14 @@ export const joinWaitingList = (shop, barber, email) =>
 
 export async function storedText({ app }) {
   const tables = {
-    booking: ['customers', 'appointments', 'waiting', 'kept_blocks', 'booking_failed_mails'],
+    booking: [
+      'customers',
+      'customer_aliases',
+      'appointments',
+      'waiting',
+      'kept_blocks',
+      'booking_failed_mails',
+    ],
     authen: ['users', 'links', 'former_addresses', 'authen_failed_mails'],
   };
   const reads = Object.entries(tables).flatMap(([service, names]) =>

@@ -5,11 +5,14 @@ const exampleDependencies = [
   '@duckdb/node-api',
   'colord',
   'csv-stringify',
+  'fflate',
   'ical-generator',
+  'ical.js',
   'intl-messageformat',
   'libphonenumber-js',
   'luxon',
   'nodemailer',
+  'read-excel-file',
 ];
 
 /**

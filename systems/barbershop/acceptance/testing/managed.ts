@@ -5,6 +5,7 @@ import { faceAcceptance, languageAcceptance } from './face.ts';
 import { guestAcceptance, waitingListAcceptance } from './guest.ts';
 import { lostPhoneAcceptance } from './lost-phone.ts';
 import { failedAddressAcceptance, mailAcceptance } from './mail.ts';
+import { mergeAcceptance } from './merges.ts';
 import {
   accessAcceptance,
   changeAcceptance,
@@ -42,6 +43,7 @@ const suites = [
   mailAcceptance,
   failedAddressAcceptance,
   transferAcceptance,
+  mergeAcceptance,
   languageAcceptance,
   faceAcceptance,
   regularAcceptance,

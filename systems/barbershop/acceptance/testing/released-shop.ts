@@ -93,4 +93,9 @@ async function useCookiesAndExports(gateway, { cookies, exports }) {
     expect(rowsOf(exported[kind])).toMatchObject(rowsOf(file));
     expect(await transfer.store(kind, file)).toMatchObject({ known: rowsOf(file).length, added: 0 });
   }
+
+  expect(await transfer.importedNotes()).toEqual({ count: 1 });
+  await transfer.hideImportedNotes();
+  const hidden = rowsOf((await transfer.exported()).appointments).filter((row) => row.staff_note !== '');
+  expect(hidden).toMatchObject([{ note: '' }]);
 }

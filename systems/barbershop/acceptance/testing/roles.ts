@@ -30,7 +30,8 @@ const routesByAudience = {
   'barber owner': {
     authen: 'check',
     booking: `calendar changes blocks deskTimes enter move mark amend customers customer saveCustomer
-      seriesDates bookSeries cancelSeries report exportReport unmarked completeUnmarked`,
+      seriesDates bookSeries cancelSeries report exportReport unmarked completeUnmarked
+      duplicates previewMerge mergeCustomers saveStaffNote`,
   },
   nobody: {
     authen: `sleep resumeSession roster mode isLastOwner contacts disableBarber setMeanRating ownerLink
@@ -48,7 +49,7 @@ const routesByAudience = {
       previewImport runImport exportCustomers exportAppointments exportCustomer formerBarbers
       forgetFormerBarber saveFace saveLogo removeLogo orderServices readiness
       saveCover removeCover savePortrait removePortrait
-      depart blockCustomer unblockCustomer eraseGuest`,
+      importedNotes hideImportedNotes depart blockCustomer unblockCustomer eraseGuest`,
     chat: 'all remove',
     gateway: 'cancel deleteAccount',
     authen: `users rate team invite revokeInvitation passwordLink reinstate setMode undeliveredMails

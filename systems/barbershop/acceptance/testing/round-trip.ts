@@ -9,7 +9,7 @@ const awkwardCustomers = [
   { name: '=SUM(A1)', email: '+tag@example.com', phone: '+49 171 555' },
   { name: "'=Apostrophe", email: '+tag@example.com', phone: '0171555' },
   { name: 'Walk-in' },
-  { name: 'Walk-in' },
+  { name: 'Walk-in', phone: 'ask his mother' },
 ];
 /** Berlin's clocks show 02:00 at the first and the third of these. */
 const repeatedHour = ['00:00', '00:30', '01:00', '01:30'].map((time) => `2025-10-26T${time}:00Z`);
@@ -35,6 +35,7 @@ async function addAwkwardVisits(shop, transfer): Promise<void> {
       customer,
       note: '-2 cm',
     });
+    await owner.saveStaffNote({ id: visit.id, staff_note: '=late' });
     await owner.saveCustomer({ ...customer, id: visit.customer_id, notes: '@home; "Ça va",\r\n\t1/2' });
   }
 
@@ -55,7 +56,12 @@ export function roundTrip(shop, transfer): void {
     const visits = parse(files.appointments, { columns: true });
     expect(new Set(visits.map(({ state }) => state))).toEqual(new Set(appointmentStates));
     expect(visits.filter(({ note }) => note === "'-2 cm")).toMatchObject([
-      { start: '2025-10-26 02:00+02:00', customer: "'=SUM(A1)", phone: "'+49 171 555" },
+      {
+        start: '2025-10-26 02:00+02:00',
+        customer: "'=SUM(A1)",
+        phone: "'+49 171 555",
+        staff_note: "'=late",
+      },
       { customer: "''=Apostrophe", phone: "'0171555", services: 'Wash ++ dry + Beard' },
       { start: '2025-10-26 02:00+01:00', customer: 'Walk-in' },
       { customer: 'Walk-in' },

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { password } from '../../testing/managed-shop.ts';
-import { book, walkIn } from '../../testing/steps.ts';
+import { book, verify, walkIn } from '../../testing/steps.ts';
 import { reasonsOf, transferAt } from '../../testing/transfer/steps.ts';
 import { roundTrip } from './round-trip.ts';
 
@@ -9,7 +9,15 @@ const withBarber = ({ id }, choices = {}) => ({ answers: { 'barber:': `${id}` },
 
 export function transferAcceptance(shop): void {
   const transfer = () => transferAt(shop.gateway, shop.owner.headers);
-  for (const suite of [customerImports, visitImports, importedData, importedRegulars, roundTrip])
+  for (const suite of [
+    customerImports,
+    visitImports,
+    doubtfulImports,
+    importedNotes,
+    importedData,
+    importedRegulars,
+    roundTrip,
+  ])
     suite(shop, transfer);
 }
 
@@ -23,14 +31,15 @@ function customerImports(shop, transfer): void {
       'Uma Quill,quill at example.com,,',
     ];
     const { outcome } = await transfer().preview('customers', file);
-    expect(outcome).toMatchObject({ added: 2, known: 1, rejected: [{ row: 5, code: 'bad_email' }] });
+    expect(outcome).toMatchObject({ added: 3, known: 1, unread_details: 1, rejected: [] });
     expect(await shop.owner.customers({ text: 'quill' })).toEqual([]);
 
     const twice = await Promise.all([1, 2].map(() => transfer().store('customers', file)));
-    expect(twice.map(({ added }) => added).sort()).toEqual([0, 2]);
+    expect(twice.map(({ added }) => added).sort()).toEqual([0, 3]);
     expect(await shop.owner.customers({ text: 'quill' })).toMatchObject([
       { name: 'Inés Quill', phone: '0171 555', notes: 'Short' },
       { name: 'Tom Quill', phone: '', notes: 'Afraid of clippers' },
+      { name: 'Uma Quill', email: null, notes: 'Email: quill at example.com' },
     ]);
   });
 
@@ -95,6 +104,60 @@ function visitImports(shop, transfer): void {
     await shop.pass(2 * 86_400_000);
     await shop.mail.next('reminded@example.com', 'Reminder');
     expect(subjects('unreminded')).toEqual([]);
+  });
+}
+
+function doubtfulImports(shop, transfer): void {
+  it('gives the visits of an ambiguous name one separate record, also in a later file', async () => {
+    await transfer().store('customers', ['customer id,name,phone', '1,Tim Aster,', '2,Tim Aster,404']);
+    const file = [header, `${shop.at('09:00')},Tim Aster,,Cut,`, `${shop.at('10:00')},Tim Aster,,Cut,`];
+    const choices = withBarber(await shop.newBarber());
+
+    const first = await transfer().store('appointments', file, choices);
+    expect(first).toMatchObject({ added: 2, ambiguous: 2, new_customers: 1 });
+    const again = await transfer().store(
+      'appointments',
+      [...file, `${shop.at('11:00')},Tim Aster,,Cut,`],
+      choices,
+    );
+    expect(again).toMatchObject({ known: 2, added: 1, new_customers: 0 });
+  });
+
+  it('returns the rejected rows with their cells, the upcoming ones first', async () => {
+    const file = [
+      'date,time,customer,service,price',
+      `${shop.date(-5)},09:00,Past,Cut,dear`,
+      `${shop.date()},early,Soon,Cut,20`,
+    ];
+    const answers = { 'barber:': `${shop.owner.id}`, time_zone: 'UTC' };
+
+    expect((await transfer().store('appointments', file, { answers })).rejected).toMatchObject([
+      { row: 3, code: 'bad_time', is_upcoming: true, cells: file[2].split(',') },
+      { row: 2, code: 'bad_price', is_upcoming: false },
+    ]);
+  });
+}
+
+function importedNotes(shop, transfer): void {
+  it('shows a customer only the column that the owner calls theirs, until the owner hides that', async () => {
+    const barber = await shop.newBarber();
+    const user = await shop.newUser();
+    await verify(shop, user, 'noted@example.com');
+    await user.reserve(walkIn(barber, shop.at('11:00'), { note: 'Typed online' }));
+    const file = ['a,b,c,d,e,f', `${shop.at('09:00')},Ned,noted@example.com,Cut,Pays late,Short sides`];
+    const columns = ['start', 'name', 'email', 'services', 'notes', 'customer_note'];
+    await transfer().store('appointments', file, withBarber(barber, { columns }));
+
+    const { visits } = await user.myVisits();
+    expect(visits).toMatchObject([{ note: 'Short sides' }, { note: 'Typed online' }]);
+    expect(JSON.stringify(visits)).not.toContain('Pays late');
+    expect(await transfer().importedNotes()).toEqual({ count: 1 });
+
+    await transfer().hideImportedNotes();
+    expect(await transfer().importedNotes()).toEqual({ count: 0 });
+    expect((await user.myVisits()).visits).toMatchObject([{ note: '' }, { note: 'Typed online' }]);
+    const calendar = await barber.calendar({ from: shop.date() });
+    expect(calendar.visits.find(({ id }) => id === visits[0].id).staff_note).toBe('Pays late\nShort sides');
   });
 }
 
@@ -173,7 +236,7 @@ function importedData(shop, transfer): void {
       name: 'Wilma Tansy',
       language: 'de',
       customer_number: 'tansy-1',
-      visits: [{ barber: 'Xavier Gone', price: 31, note: 'Tansy note' }],
+      visits: [{ barber: 'Xavier Gone', price: 31, note: '', staff_note: 'Tansy note' }],
     });
 
     for (const { id } of await shop.owner.customers({ text: 'tansy' })) await shop.owner.eraseGuest({ id });

@@ -1,10 +1,12 @@
 import type { BlockRequest } from '../../contracts/desk.ts';
 import { chatMemberLockKeys } from '../../deletion/wire.ts';
+import { mailboxOf } from '../../quotas.ts';
 import { refusalError } from '../../responses.ts';
 import type { Appointment } from '../core/appointment.ts';
 import { appointmentTransitions } from '../core/transitions.ts';
 import { ExpiryJob } from '../jobs.ts';
 import { limits } from '../limits.ts';
+import { aliasesOf } from '../store/aliases.ts';
 import { upcomingOfCustomers } from '../store/appointments.ts';
 import { findCustomer, requireCustomer, updateCustomer } from '../store/customers.ts';
 import type { BookingDatabaseReader, BookingTransaction } from '../store/database.ts';
@@ -26,7 +28,7 @@ export async function requireNotBlocked(from: BookingDatabaseReader, id: number)
   if (isBlocked) throw refusalError('blocked');
 }
 
-/** Call it before a record is deleted. Its block stays for a while, as a digest of the mailbox. */
+/** Call it before a record loses its address. Its block stays for a while, as a digest of the mailbox. */
 export async function keepBlock(tx: BookingTransaction, customerId: number): Promise<void> {
   const customer = await findCustomer(tx, customerId);
   if (customer?.is_blocked !== 1 || customer.mailbox === null) return;
@@ -69,5 +71,7 @@ export async function blockCustomer(
 export async function unblockCustomer(tx: BookingTransaction, id: number): Promise<void> {
   const customer = await requireCustomer(tx, id);
   await updateCustomer(tx, { ...customer, is_blocked: 0 });
-  await liftKeptBlock(tx, customer);
+  for (const { email } of [customer, ...(await aliasesOf(tx, id))]) {
+    if (email !== null) await liftKeptBlock(tx, mailboxOf(email));
+  }
 }

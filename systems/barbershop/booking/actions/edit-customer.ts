@@ -18,7 +18,7 @@ export async function editCustomer(
   given: Pick<CustomerRow, 'name' | 'email' | 'phone' | 'notes'>,
   access: DeskAccess,
   context: BookingContext,
-): Promise<void> {
+): Promise<CustomerRow> {
   const known = await access.requireCustomer(tx, id);
   const hasNewAddress = given.email !== known.email;
   if (!isGuest(id) && (hasNewAddress || given.name !== known.name))
@@ -26,9 +26,18 @@ export async function editCustomer(
   // The address gets the links to all of the customer's appointments, also those with other barbers.
   if (hasNewAddress && !access.isTrusted) throw permissionDeniedError();
 
-  await updateCustomer(tx, { ...known, ...given, ...(hasNewAddress && { guardian_id: null }) });
-  if (!hasNewAddress) return;
+  const edited = { ...known, ...given, ...(hasNewAddress && { guardian_id: null }) };
+  await updateCustomer(tx, edited);
+  if (hasNewAddress) await replaceLinks(tx, edited, context);
+  return edited;
+}
 
+/** Call it once a record has another address. Its links and devices end, and that address gets new links. */
+export async function replaceLinks(
+  tx: BookingTransaction,
+  { id, email }: CustomerRow,
+  context: BookingContext,
+): Promise<void> {
   await closeFailedMailsOf(tx, id);
   // The earlier links may have reached a stranger.
   await revokeDevices(tx, [id]);
@@ -37,5 +46,5 @@ export async function editCustomer(
     const unconfirmedKind = isHold(appointment) ? 'hold' : 'requested';
     await enqueueMail(tx, appointment, appointment.state === 'confirmed' ? 'confirmed' : unconfirmedKind);
   }
-  await readdressEntries(tx, id, given.email);
+  await readdressEntries(tx, id, email);
 }

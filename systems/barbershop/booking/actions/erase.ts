@@ -131,6 +131,7 @@ const eraseKeepingBooks: Erasure = async (tx, id, context) => {
 
   await writeAppointmentsOf(tx, id, {
     note: '',
+    staffNote: '',
     cancelReason: '',
     token: null,
     requestKey: null,

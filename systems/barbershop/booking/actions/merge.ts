@@ -1,3 +1,4 @@
+import { addAlias } from '../store/aliases.ts';
 import { historyOf } from '../store/appointments.ts';
 import {
   type CustomerRow,
@@ -38,8 +39,14 @@ export async function mergeGuest(
     is_blocked: Math.max(known.is_blocked, guest.is_blocked),
   });
 
-  for (const appointment of await historyOf(tx, guest.id)) {
+  if (guest.imported_number !== null) await addAlias(tx, guest.id);
+  await absorbGuest(tx, guest.id, intoId);
+}
+
+/** Passes all that belongs to a guest to another record, and deletes theirs. */
+export async function absorbGuest(tx: BookingTransaction, guestId: number, intoId: number): Promise<void> {
+  for (const appointment of await historyOf(tx, guestId)) {
     await updateAppointment(tx, appointment, { customerId: intoId });
   }
-  await replaceGuest(tx, guest.id, intoId);
+  await replaceGuest(tx, guestId, intoId);
 }

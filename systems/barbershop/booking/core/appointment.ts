@@ -17,7 +17,9 @@ export interface Appointment extends AppointmentSlot {
   readonly cleanupMs: number;
   /** Null if it was booked before the shop had a currency. */
   readonly currency: string | null;
+  /** The customer can read it. */
   readonly note: string;
+  readonly staffNote: string;
   /** Counts the changes of its time and state. */
   readonly revision: number;
   /** The secret of the link in its mails. */

@@ -8,6 +8,23 @@ export const searchKeyOf = (text: string): string =>
     .toLowerCase()
     .replace(/[^\p{L}\p{N}]/gu, '');
 
+/** Spellings that people type for each other, as in Müller, Mueller and Muller, or Groß and Gross. */
+export const looseSpellings = [
+  ['ae', 'a'],
+  ['oe', 'o'],
+  ['ue', 'u'],
+  ['ß', 'ss'],
+  ['æ', 'a'],
+  ['ø', 'o'],
+  ['ı', 'i'],
+  ['ł', 'l'],
+] as const;
+
+export const looseKeyOf = (text: string): string =>
+  looseSpellings.reduce((key, [spelling, plain]) => key.replaceAll(spelling, plain), searchKeyOf(text));
+
+export const looseNameKeyOf = (name: string): string => looseKeyOf(name) || name;
+
 /** A name without letters or digits is the same only as itself. */
 export const isSameName = (one: { readonly name: string }, other: { readonly name: string }): boolean =>
   (searchKeyOf(one.name) || one.name) === (searchKeyOf(other.name) || other.name);

@@ -3,8 +3,10 @@ import type { BookingWithTransferApi } from '../../contracts/transfer.ts';
 import type { AuthenticatedCaller } from '../../tokens.ts';
 import type { BookingContext, BookingHandlers } from '../actions/context.ts';
 import { eraseFormerBarber } from '../actions/erase.ts';
+import { hideImportedText } from '../store/appointment-writes.ts';
 import { readFormerBarbers } from '../store/former-barbers.ts';
 import type { BookingTables } from '../store/schema.ts';
+import { countVisitsWithImportedText } from '../store/transfer.ts';
 
 type AllHandlers = Handlers<
   typeof BookingWithTransferApi,
@@ -21,6 +23,8 @@ const exporting = () => import('../transfer/exports.ts');
 export const transferHandlers: Omit<AllHandlers, keyof BookingHandlers> = {
   previewImport: async (request, context) => (await importing()).importFile(request, context, 'preview'),
   runImport: async (request, context) => (await importing()).importFile(request, context, 'store'),
+  importedNotes: async (_, { database }) => ({ count: await countVisitsWithImportedText(database) }),
+  hideImportedNotes: (_, { guard }) => guard.write([], hideImportedText),
 
   exportCustomers: async ({ after }, context) => (await exporting()).exportCustomers(after, context),
   exportAppointments: async (choice, context) => (await exporting()).exportAppointments(choice, context),

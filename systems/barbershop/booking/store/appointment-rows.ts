@@ -20,6 +20,7 @@ const columnOfField = {
   cleanupMs: 'cleanup_ms',
   currency: 'currency',
   note: 'note',
+  staffNote: 'staff_note',
   revision: 'revision',
   token: 'token',
   heldUntilMs: 'held_until_ms',
@@ -57,3 +58,11 @@ export const isNoHold = sql<boolean>`held_until_ms IS NULL`;
 
 export const involves = (userId: number) =>
   sql<boolean>`(customer_id = ${userId} OR employee_id = ${userId})`;
+
+/** The conditions under which an import has filled the columns that a customer can read. */
+export const hasImportedText = {
+  note: sql<boolean>`import_key IS NOT NULL AND note != ''`,
+  // If the visit was cancelled after its import, the reason was written for the customer.
+  cancel_reason: sql<boolean>`import_key IS NOT NULL AND cancel_reason != ''
+    AND (import_key LIKE '% free' OR state NOT IN ('cancelled', 'declined'))`,
+};

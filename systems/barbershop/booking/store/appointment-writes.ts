@@ -1,10 +1,11 @@
 // Every statement that changes `appointments`.
 
+import { sql } from 'holdfast';
 import { must } from 'holdfast/std';
 import { newLinkToken } from '../../mail/settings.ts';
 import type { Appointment } from '../core/appointment.ts';
 import type { Placement } from '../core/free-times.ts';
-import { appointmentColumns, involves, rowOf } from './appointment-rows.ts';
+import { appointmentColumns, hasImportedText, involves, rowOf } from './appointment-rows.ts';
 import type { BookingTransaction } from './database.ts';
 
 type NewAppointment = Placement & Pick<Appointment, 'customerId'> & Partial<Omit<Appointment, 'id'>>;
@@ -62,4 +63,17 @@ export async function ensureLinkToken(tx: BookingTransaction, id: number): Promi
 
 export async function fillMissingCurrency(tx: BookingTransaction, currency: string): Promise<void> {
   await tx.updateTable('appointments').set({ currency }).where('currency', 'is', null).execute();
+}
+
+/** Moves the imported text that customers can read to the end of the staff's notes. */
+export async function hideImportedText(tx: BookingTransaction): Promise<void> {
+  const separator = sql`CASE WHEN staff_note = '' THEN '' ELSE ${'\n'} END`;
+  for (const column of ['note', 'cancel_reason'] as const) {
+    await tx
+      .updateTable('appointments')
+      .set('staff_note', sql<string>`staff_note || ${separator} || ${sql.ref(column)}`)
+      .set(column, '')
+      .where(hasImportedText[column])
+      .execute();
+  }
 }

@@ -1,12 +1,20 @@
+import { sql } from 'holdfast';
 import { notFoundError } from '../../responses.ts';
-import { searchKeyOf } from '../core/people.ts';
+import { looseKeyOf, looseSpellings, searchKeyOf } from '../core/people.ts';
 import { limits } from '../limits.ts';
-import { phoneReaderFor } from '../phones.ts';
+import { callingCodeOf, phoneReaderFor } from '../phones.ts';
 import { isNoHold } from './appointment-rows.ts';
 import { readSettings } from './catalog.ts';
 import type { CustomerRow } from './customers.ts';
 import type { BookingDatabaseReader } from './database.ts';
-import { idsOf } from './families.ts';
+
+const searchColumn = sql<string>`lower(search)`;
+
+/** What `looseKeyOf` makes of a record's details. */
+export const looseSearchColumn = looseSpellings.reduce(
+  (column, [spelling, plain]) => sql<string>`replace(${column}, ${sql.lit(spelling)}, ${sql.lit(plain)})`,
+  searchColumn,
+);
 
 function visibleCustomers(from: BookingDatabaseReader, onlyBarberId: number | undefined) {
   const all = from.selectFrom('customers').selectAll();
@@ -25,7 +33,10 @@ export const requireVisibleCustomer = (
     .where('id', '=', id)
     .executeTakeFirstOrThrow(() => notFoundError('Customer'));
 
-/** Finds those whose phone number equals the text, and then those whose details have all of its words. */
+/**
+ * Finds those whose phone number equals the text, then those whose details have all of its words, and then
+ * those who have them in another spelling.
+ */
 export async function searchCustomers(
   from: BookingDatabaseReader,
   onlyBarberId: number | undefined,
@@ -41,23 +52,37 @@ export async function searchCustomers(
       return eb('is_provisional', '=', 0).or('is_blocked', '=', 1).or(eb.exists(bookings));
     })
     .orderBy('search');
-  const containing = (words: readonly string[]) =>
-    known.where((eb) =>
-      eb.and(words.map((word) => eb(eb.fn<string>('lower', ['search']), 'like', `%${word}%`))),
-    );
+  const containing = (words: readonly string[], column = searchColumn) =>
+    known.where((eb) => eb.and(words.map((word) => eb(column, 'like', `%${word}%`))));
+  const firstContaining = (words: readonly string[], column = searchColumn): Promise<CustomerRow[]> =>
+    containing(words, column).limit(limits.customersListedMax).execute();
 
-  const byWords = await containing(text.split(' ').map(searchKeyOf))
-    .limit(limits.customersListedMax)
-    .execute();
-  if (!/\d/.test(text)) return byWords;
+  const words = text.split(' ');
+  const found = await firstContaining(words.map(searchKeyOf));
+  if (found.length < limits.customersListedMax)
+    found.push(...(await firstContaining(words.map(looseKeyOf), looseSearchColumn)));
 
-  const readPhone = await phoneReaderFor((await readSettings(from)).country);
-  const number = readPhone(text);
-  if (number === undefined) return byWords;
+  if (/\d/.test(text)) {
+    const { country } = await readSettings(from);
+    const readPhone = await phoneReaderFor(country);
+    const number = readPhone(text);
+    // The spellings of a number differ in their prefixes, and share their last digits.
+    const candidates = number === undefined ? [] : await containing([number.slice(-4)]).execute();
+    found.unshift(...candidates.filter(({ phone }) => readPhone(phone) === number));
 
-  // The spellings of a number differ in their prefixes, and share their last digits.
-  const candidates = await containing([number.slice(-4)]).execute();
-  const byPhone = candidates.filter(({ phone }) => readPhone(phone) === number);
-  const others = byWords.filter(({ id }) => !idsOf(byPhone).includes(id));
-  return [...byPhone, ...others].slice(0, limits.customersListedMax);
+    const respelled = withOtherPrefix(searchKeyOf(text), await callingCodeOf(country));
+    if (respelled !== undefined) found.push(...(await firstContaining([respelled])));
+  }
+
+  const distinct = new Map(found.map((customer) => [customer.id, customer]));
+  return [...distinct.values()].slice(0, limits.customersListedMax);
+}
+
+/** Turns the start of a number from "0171" into "49171", or the reverse. */
+function withOtherPrefix(digits: string, callingCode: string): string | undefined {
+  if (/^0[1-9]/.test(digits)) return callingCode + digits.slice(1);
+
+  const international = digits.replace(/^00/, '');
+  const national = international.slice(callingCode.length);
+  return national !== '' && international.startsWith(callingCode) ? `0${national}` : undefined;
 }

@@ -79,13 +79,13 @@ export async function addGuest(
   return -number.id;
 }
 
-/** Removes a guest who has no appointment, waits for none, was not imported, and has no notes. */
+/** Removes a guest who has no appointment, waits for none, was not imported or merged, and has no notes. */
 export async function removeUnusedGuest(tx: BookingTransaction, id: number): Promise<void> {
   if (!isGuest(id)) return;
-  for (const table of ['appointments', 'waiting'] as const) {
+  for (const table of ['appointments', 'waiting', 'customer_aliases'] as const) {
     const use = await tx
       .selectFrom(table)
-      .select('id')
+      .select('customer_id')
       .where('customer_id', '=', id)
       .limit(1)
       .executeTakeFirst();
@@ -143,9 +143,10 @@ export async function setCustomerLanguage(
 export const dependentsOf = (from: BookingDatabaseReader, accountId: number): Promise<CustomerRow[]> =>
   from.selectFrom('customers').selectAll().where('guardian_id', '=', accountId).execute();
 
-/** Deletes a guest's record, and passes their waiting list entries and failed mails to another. */
+/** Deletes a guest's record, and passes their waiting list entries, aliases and failed mails to another. */
 export async function replaceGuest(tx: BookingTransaction, guestId: number, intoId: number): Promise<void> {
-  await tx.updateTable('waiting').set({ customer_id: intoId }).where('customer_id', '=', guestId).execute();
+  for (const table of ['waiting', 'customer_aliases'] as const)
+    await tx.updateTable(table).set({ customer_id: intoId }).where('customer_id', '=', guestId).execute();
   await tx
     .updateTable('booking_failed_mails')
     .set({ person_id: intoId })

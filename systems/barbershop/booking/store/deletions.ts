@@ -60,6 +60,7 @@ export async function deleteCustomer(tx: BookingTransaction, id: number): Promis
   await revokeDevices(tx, [id]);
   await deleteRatingOptOut(tx, id);
   await tx.deleteFrom('customers').where('id', '=', id).execute();
+  await tx.deleteFrom('customer_aliases').where('customer_id', '=', id).execute();
   await tx.deleteFrom('waiting').where('customer_id', '=', id).execute();
   await tx.deleteFrom('booking_failed_mails').where('person_id', '=', id).execute();
 }

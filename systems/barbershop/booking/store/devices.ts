@@ -48,6 +48,14 @@ export async function revokeDevices(tx: BookingTransaction, customerIds: readonl
     await tx.deleteFrom('guest_devices').where('customer_id', 'in', customerIds).execute();
 }
 
+export async function moveDevices(tx: BookingTransaction, fromId: number, toId: number): Promise<void> {
+  await tx
+    .updateTable('guest_devices')
+    .set({ customer_id: toId })
+    .where('customer_id', '=', fromId)
+    .execute();
+}
+
 export async function deleteDevice(database: BookingDatabase, secret: string): Promise<void> {
   await database.deleteFrom('guest_devices').where('digest', '=', digestOf(secret)).execute();
 }

@@ -22,9 +22,8 @@ export async function hasKeptBlock(
   return kept.length > 0;
 }
 
-export async function liftKeptBlock(tx: BookingTransaction, { mailbox }: CustomerRow): Promise<void> {
-  if (mailbox !== null)
-    await tx.deleteFrom('kept_blocks').where('digest', '=', digestOf(mailbox)).execute();
+export async function liftKeptBlock(tx: BookingTransaction, mailbox: string): Promise<void> {
+  await tx.deleteFrom('kept_blocks').where('digest', '=', digestOf(mailbox)).execute();
 }
 
 export async function expireKeptBlock(tx: BookingTransaction, id: number): Promise<void> {

@@ -19,6 +19,7 @@ export interface BookingTables {
     cleanup_ms: Generated<number>;
     currency: string | null;
     note: Generated<string>;
+    staff_note: Generated<string>;
     revision: Generated<number>;
     token: string | null;
     held_until_ms: number | null;
@@ -53,6 +54,15 @@ export interface BookingTables {
     /** The language in which they last booked, or which they chose since. An account's own comes first. */
     language: string | null;
     /** Their number in an imported file, which is empty if that had none. Null unless they were imported. */
+    imported_number: string | null;
+  };
+  /** The details that records had before they were merged, by which an import still recognizes them. */
+  customer_aliases: {
+    customer_id: number;
+    former_id: number;
+    name: string;
+    email: string | null;
+    phone: string;
     imported_number: string | null;
   };
   /** Barbers of imported visits who have no account. */
@@ -288,5 +298,17 @@ export const migrations: Migrations<BookingTables> = [
     'CREATE TABLE pictures (id INTEGER PRIMARY KEY, version TEXT NOT NULL, content TEXT NOT NULL)',
     'CREATE TABLE rating_opt_outs (customer_id INTEGER PRIMARY KEY)',
     "CREATE INDEX appointments_confirmed ON appointments (ends_at_ms) WHERE state = 'confirmed'",
+  ],
+  [
+    "ALTER TABLE appointments ADD COLUMN staff_note TEXT NOT NULL DEFAULT ''",
+    `CREATE TABLE customer_aliases (
+      customer_id INTEGER NOT NULL,
+      former_id INTEGER NOT NULL,
+      name TEXT NOT NULL,
+      email TEXT,
+      phone TEXT NOT NULL,
+      imported_number TEXT
+    )`,
+    'CREATE INDEX customer_aliases_by_customer ON customer_aliases (customer_id)',
   ],
 ];

@@ -5,7 +5,7 @@ import type { AppointmentSlot } from '../../contracts/hours.ts';
 import { isSqlite } from '../../dialect.ts';
 import { limits as shopLimits } from '../../limits.ts';
 import type { Appointment } from '../core/appointment.ts';
-import { allAppointments, isNoHold } from './appointment-rows.ts';
+import { allAppointments, hasImportedText, isNoHold } from './appointment-rows.ts';
 import type { CustomerRow } from './customers.ts';
 import type { BookingDatabaseReader, BookingTransaction } from './database.ts';
 
@@ -92,6 +92,15 @@ export const exportedCustomerPages = (from: BookingDatabaseReader, after: number
         .or(eb.exists(visits.where(isNoHold)));
     }),
   );
+
+export async function countVisitsWithImportedText(from: BookingDatabaseReader): Promise<number> {
+  const { count } = await from
+    .selectFrom('appointments')
+    .select((eb) => eb.fn.countAll().as('count'))
+    .where((eb) => eb.or(Object.values(hasImportedText)))
+    .executeTakeFirstOrThrow();
+  return Number(count);
+}
 
 export async function lockImportedTables(tx: BookingTransaction): Promise<void> {
   if (!isSqlite(tx)) await sql`LOCK TABLE customers, appointments IN EXCLUSIVE MODE`.execute(tx);

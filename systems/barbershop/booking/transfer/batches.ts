@@ -1,7 +1,9 @@
 import { setImmediate } from 'node:timers/promises';
 import { limits } from '../../contracts/files/limits.ts';
 import { problemOf } from '../../contracts/files/problems.ts';
-import type { ImportOutcome } from '../../contracts/transfer.ts';
+import type { Problem } from '../../contracts/transfer.ts';
+
+export type Rejection = Problem & { readonly row: number };
 
 /** Lets other requests run between the batches, which awaiting SQLite alone would not. */
 export async function* inBatches<Item>(items: readonly Item[]): AsyncGenerator<Item[]> {
@@ -14,7 +16,7 @@ export async function* inBatches<Item>(items: readonly Item[]): AsyncGenerator<I
 /** Maps the rows of a file, and adds those with a problem to `rejected`. */
 export function mapOrReject<Row extends { readonly row: number }, Result>(
   rows: readonly Row[],
-  rejected: ImportOutcome['rejected'],
+  rejected: Rejection[],
   map: (row: Row) => Result | undefined,
 ): Result[] {
   return rows.flatMap((each) => {

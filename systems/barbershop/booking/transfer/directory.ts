@@ -1,62 +1,64 @@
 import { must } from 'holdfast/std';
-import { ImportError } from '../../contracts/files/problems.ts';
+import { limits } from '../../contracts/files/limits.ts';
 import { isGuest } from '../../contracts/states.ts';
 import { accountIdOf, searchKeyOf } from '../core/people.ts';
+import type { PhoneReader } from '../phones.ts';
+import { readAliases } from '../store/aliases.ts';
 import { type CustomerRow, withKeys } from '../store/customers.ts';
 import type { BookingDatabaseReader, BookingTransaction } from '../store/database.ts';
 import { revokeDevices } from '../store/devices.ts';
 import { readShopUid } from '../store/shop.ts';
 import { customerPages, insertCustomers, newGuestIds, writeCustomer } from '../store/transfer.ts';
-import { readNotes } from './reading/cells.ts';
+import { CustomerIndex, type DirectoryEntry, takesAddress } from './customer-index.ts';
+import { asNotes } from './reading/cells.ts';
 import type { Person } from './reading/people.ts';
 
-/** A customer of the shop, or one whom the import adds, who has no id until they are saved. */
-export interface DirectoryEntry {
-  id: number | undefined;
-  person: Person;
-  /** Set for an account and those for whom it books, whose address only that account can give. */
-  readonly hasAccount?: boolean;
+/** Whom the row of a visit can mean. */
+export interface VisitorMatch {
+  /** Undefined if the visit needs a new record. */
+  readonly entry: DirectoryEntry | undefined;
+  readonly candidates: ReadonlySet<DirectoryEntry>;
 }
-
-export type PhoneReader = (text: string) => string | undefined;
 
 /** Returns a function that gives a customer's number in exports. It stays the same from shop to shop. */
 export async function readCustomerNumbering(
   from: BookingDatabaseReader,
-): Promise<(row: CustomerRow) => string> {
+): Promise<(row: Pick<CustomerRow, 'id' | 'imported_number'>) => string> {
   const uid = await readShopUid(from);
   return ({ id, imported_number }) =>
     imported_number || `C${uid.slice(0, 6)}${isGuest(id) ? 'G' : 'A'}${Math.abs(id)}`;
 }
 
-const nameKeyOf = ({ name }: Person): string => searchKeyOf(name) || name;
-
-const takesAddress = ({ person, hasAccount }: DirectoryEntry): boolean =>
-  person.email === null && !hasAccount;
-
-/**
- * The shop's customers during an import. A person is known by their name together with their number, their
- * address or, if the row or the record has none, their phone. Different numbers are different people.
- */
+/** The shop's customers during an import, with the changes that it has yet to store. */
 export class CustomerDirectory {
   addedCount = 0;
   readonly #readPhone: PhoneReader;
-  readonly #ids = new Set<number>();
-  readonly #byName = new Map<string, DirectoryEntry[]>();
-  /** Spares a numbered row the search through thousands of numbered walk-ins with one name. */
-  readonly #unnumberedByName = new Map<string, DirectoryEntry[]>();
-  readonly #byNumber = new Map<string, DirectoryEntry>();
+  readonly #index = new CustomerIndex((phone) => this.#phoneKeyOf(phone));
+  readonly #byId = new Map<number, DirectoryEntry>();
   readonly #phoneKeys = new Map<string, string>();
   readonly #unsaved = new Set<DirectoryEntry>();
 
   static async read(from: BookingDatabaseReader, readPhone: PhoneReader): Promise<CustomerDirectory> {
     const directory = new CustomerDirectory(readPhone);
     const numberOf = await readCustomerNumbering(from);
+    const aliasesById = Map.groupBy(await readAliases(from), (alias) => alias.customer_id);
+
     for await (const page of customerPages(from)) {
       for (const row of page) {
-        directory.#ids.add(row.id);
-        const hasAccount = accountIdOf(row) !== undefined;
-        directory.#index({ id: row.id, person: personOf(row), hasAccount }, numberOf(row));
+        const aliases = (aliasesById.get(row.id) ?? []).map((alias) => ({
+          person: personOf({ ...row, ...alias }),
+          exportedNumber: numberOf({ ...alias, id: alias.former_id }),
+        }));
+        const entry = {
+          id: row.id,
+          person: personOf(row),
+          exportedNumber: numberOf(row),
+          aliases,
+          hasAccount: accountIdOf(row) !== undefined,
+          isStandIn: row.imported_number === '' && row.notes === '' && aliases.length === 0,
+        };
+        directory.#byId.set(row.id, entry);
+        directory.#index.add(entry);
       }
     }
     return directory;
@@ -66,35 +68,29 @@ export class CustomerDirectory {
     this.#readPhone = readPhone;
   }
 
-  isDeleted(id: number): boolean {
-    return !this.#ids.has(id);
+  /** Undefined for a customer who has been deleted. */
+  stored(id: number): DirectoryEntry | undefined {
+    return this.#byId.get(id);
   }
 
   find(person: Person): DirectoryEntry | undefined {
-    const numberKey = `${nameKeyOf(person)} ${person.number}`;
-    const found = this.#byNumber.get(numberKey) ?? this.#findByContact(person);
-
-    // From here on, a namesake with another number is not taken for this customer.
-    if (found?.person.number === '' && person.number !== '') {
-      found.person = { ...found.person, number: person.number };
-      this.#byNumber.set(numberKey, found);
-    }
-    return found;
+    const [first] = this.#index.matching(person);
+    return first && this.#numbered(first, person);
   }
 
-  /** A calendar often has only names, so for a visit a name suffices if just one customer has it. */
-  findVisitor(person: Person): DirectoryEntry | undefined {
-    const found = this.find(person);
-    if (found !== undefined || person.email || person.phone || person.number) return found;
+  /** A calendar often has only names, so a name suffices. Among several customers, none is guessed. */
+  findVisitor(person: Person): VisitorMatch {
+    const hasOnlyName = !(person.email || person.phone || person.number);
+    const candidates = hasOnlyName ? this.#index.namesakesOf(person) : this.#index.matching(person);
+    if (candidates.size > 1) return { entry: this.#index.standInFor(person), candidates };
 
-    const namesakes = this.#namesakesOf(person);
-    if (namesakes.length > 1) throw new ImportError('namesakes', { text: person.name });
-    return namesakes[0];
+    const [only] = candidates;
+    return { entry: only && this.#numbered(only, person), candidates: new Set(only && [only]) };
   }
 
-  add(person: Person): DirectoryEntry {
-    const entry = { id: undefined, person };
-    this.#index(entry, person.number);
+  add(person: Person, { isStandIn = false }: { isStandIn?: boolean } = {}): DirectoryEntry {
+    const entry = { id: undefined, person, isStandIn };
+    this.#index.add(entry);
     this.#unsaved.add(entry);
     this.addedCount++;
     return entry;
@@ -107,18 +103,17 @@ export class CustomerDirectory {
     const otherPhone = this.#isSamePhone(phone, given.phone) ? '' : given.phone;
     const email = takesAddress(entry) ? given.email : known.email;
     const otherEmail = given.email === email ? '' : (given.email ?? '');
-    const news = [given.notes, otherEmail, otherPhone].filter((text) => !known.notes.includes(text));
     const additions = {
       email,
       phone,
-      notes: news.length > 0 ? readNotes([known.notes, ...news]) : known.notes,
+      notes: notesWith(known.notes, [given.notes, otherEmail, otherPhone]),
       language: known.language ?? given.language,
       isBlocked: known.isBlocked || given.isBlocked,
     };
     if (Object.entries(additions).every(([key, value]) => known[key as keyof Person] === value))
       return false;
 
-    entry.person = { ...known, ...additions };
+    this.#index.update(entry, { ...known, ...additions });
     this.#unsaved.add(entry);
     return true;
   }
@@ -147,36 +142,10 @@ export class CustomerDirectory {
     await insertCustomers(tx, rows);
   }
 
-  #index(entry: DirectoryEntry, number: string): void {
-    const nameKey = nameKeyOf(entry.person);
-    append(this.#byName, nameKey, entry);
-    if (entry.person.number === '') append(this.#unnumberedByName, nameKey, entry);
-    if (number !== '') this.#byNumber.set(`${nameKey} ${number}`, entry);
-  }
-
-  /** Anyone can have typed an unconfirmed address, so such a record never joins a confirmed one. */
-  #namesakesOf(person: Person): DirectoryEntry[] {
-    const byName = person.number === '' ? this.#byName : this.#unnumberedByName;
-    return (byName.get(nameKeyOf(person)) ?? []).filter(
-      ({ person: { number, isProvisional } }) =>
-        (number === '' || person.number === '') && isProvisional === person.isProvisional,
-    );
-  }
-
-  #findByContact(person: Person): DirectoryEntry | undefined {
-    const namesakes = this.#namesakesOf(person);
-    const found = namesakes.find((each) => this.#isSameContact(person, each.person));
-    if (found !== undefined || person.phone === '') return found;
-
-    return namesakes
-      .filter(takesAddress)
-      .find((each) => this.#isSamePhone(person.phone, each.person.phone));
-  }
-
-  #isSameContact(given: Person, known: Person): boolean {
-    if (given.email !== null) return given.email === known.email;
-    if (given.phone !== '') return this.#isSamePhone(given.phone, known.phone);
-    return known.email === null && known.phone === '';
+  /** From here on, a namesake with another number is not taken for this customer. */
+  #numbered(entry: DirectoryEntry, { number }: Person): DirectoryEntry {
+    if (entry.person.number === '' && number !== '') this.#index.update(entry, { ...entry.person, number });
+    return entry;
   }
 
   #isSamePhone(one: string, other: string): boolean {
@@ -190,10 +159,11 @@ export class CustomerDirectory {
   }
 }
 
-function append(lists: Map<string, DirectoryEntry[]>, key: string, entry: DirectoryEntry): void {
-  const list = lists.get(key) ?? [];
-  list.push(entry);
-  lists.set(key, list);
+function notesWith(notes: string, additions: readonly string[]): string {
+  if (notes.length >= limits.notesLengthMax) return notes;
+
+  const news = additions.filter((text) => !notes.includes(text));
+  return news.length > 0 ? asNotes([notes, ...news]) : notes;
 }
 
 const personOf = (row: CustomerRow): Person => ({

@@ -10,6 +10,7 @@ import { fetchRoster } from '../actions/roster.ts';
 import { type Appointment, servicesOf } from '../core/appointment.ts';
 import { minuteMs } from '../core/periods.ts';
 import { periodOfDates } from '../dates.ts';
+import { aliasesOf } from '../store/aliases.ts';
 import { historyOf } from '../store/appointments.ts';
 import { readSettings } from '../store/catalog.ts';
 import { type CustomerRow, customersOf, requireCustomer } from '../store/customers.ts';
@@ -18,7 +19,7 @@ import { failedMailsOf } from '../store/failed-mails.ts';
 import { hasKeptBlock } from '../store/kept-blocks.ts';
 import { exportedAppointmentPages, exportedCustomerPages } from '../store/transfer.ts';
 import { entriesOf } from '../store/waiting.ts';
-import { customerNameOf, shownVisits } from '../views.ts';
+import { customerNameOf, visitsForStaff } from '../views.ts';
 import { fetchBarberNames } from './barber-names.ts';
 import { readCustomerNumbering } from './directory.ts';
 import type { TransferredField } from './fields.ts';
@@ -44,6 +45,7 @@ interface HeadingsOfField {
   state: 'state';
   stars: 'stars';
   note: 'note';
+  staffNote: 'staff_note';
   cancelReason: 'cancel_reason';
   cleanupMs: 'cleanup_minutes';
 }
@@ -112,6 +114,7 @@ export async function exportAppointments(
     cleanup_minutes: ({ cleanupMs }) => cleanupMs / minuteMs,
     email_unconfirmed: ({ customer }) => flagOf(customer?.is_provisional),
     customer_number: ({ customer }) => customer && guardText(numberOf(customer)),
+    staff_note: ({ staffNote }) => guardText(staffNote),
   });
 }
 
@@ -136,7 +139,8 @@ export async function exportCustomer(id: number, context: BookingContext) {
     language: account?.language ?? customer.language,
     devices_remembered_until: devices.map((device) => new Date(device.ends_at_ms).toISOString()),
     is_blocked: customer.is_blocked === 1 || (await hasKeptBlock(database, customer)),
-    visits: await shownVisits(database, visits, roster),
+    visits: await visitsForStaff(database, visits, roster),
+    merged_records: await aliasesOf(database, id),
     waiting_for: waiting.map(({ date }) => date),
     undelivered_mails: mails.map((mail) => ({
       ...mail,

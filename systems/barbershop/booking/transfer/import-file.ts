@@ -8,26 +8,27 @@ import { phoneReaderFor } from '../phones.ts';
 import { readCatalog, readSettings } from '../store/catalog.ts';
 import type { BookingTransaction } from '../store/database.ts';
 import { fetchBarberNames } from './barber-names.ts';
-import { inBatches, mapOrReject } from './batches.ts';
+import { inBatches, mapOrReject, type Rejection } from './batches.ts';
+import { type Comparison, compareCustomers, compareVisits, type Tally } from './compare.ts';
 import { CustomerDirectory } from './directory.ts';
-import { type Merge, mergeCustomers, mergeVisits } from './merge.ts';
+import { readTable } from './formats/read-table.ts';
+import type { TableRow } from './formats/table.ts';
+import { Questions } from './questions.ts';
 import { Columns } from './reading/columns.ts';
-import { toUtf8 } from './reading/encoding.ts';
+import { isHeading } from './reading/headings.ts';
 import { type PersonRow, readPersonRow } from './reading/people.ts';
-import { Questions } from './reading/questions.ts';
-import { readTable, type TableRow } from './reading/table.ts';
 import { type VisitRow, visitReaderFor } from './reading/visits.ts';
-import { fieldOfHeading } from './reading/vocabulary.ts';
 import { withWritesPaused } from './write-pause.ts';
 
 interface ReadRows<Row> {
+  readonly table: readonly TableRow[];
   readonly rows: Row[];
-  readonly rejected: ImportOutcome['rejected'];
+  readonly rejected: Rejection[];
 }
 
 type ReadFile =
   | ({ kind: 'customers' } & ReadRows<PersonRow>)
-  | ({ kind: 'appointments' } & ReadRows<VisitRow>);
+  | ({ kind: 'appointments'; isUpcoming(row: TableRow): boolean } & ReadRows<VisitRow>);
 
 /** Reads a file, and compares it with the shop's data. No state is kept between a preview and its import. */
 export async function importFile(
@@ -40,6 +41,7 @@ export async function importFile(
     refusal: null,
     header_row: null,
     columns: [],
+    unused_columns: [],
     questions: [],
     outcome: null,
   };
@@ -48,27 +50,53 @@ export async function importFile(
 
   await fillAccountNames(context);
   const readPhone = await phoneReaderFor((await readSettings(context.database)).country);
-  const compare = async (tx?: BookingTransaction): Promise<ImportOutcome> => {
+  const compare = async (tx?: BookingTransaction): Promise<Comparison> => {
     const directory = await CustomerDirectory.read(tx ?? context.database, readPhone);
-    const outcome = {
+    const outcome: Tally = {
       added: 0,
       extended: 0,
       known: 0,
-      new_customers: 0,
+      ambiguous: 0,
+      unread_details: 0,
+      unread_sample: [],
       sample: [],
       rejected: [...file.rejected],
     };
-    const merge: Merge = { context, tx, directory, outcome };
+    const comparison = { context, tx, directory, outcome };
 
-    if (file.kind === 'customers') await mergeCustomers(file.rows, merge);
-    else await mergeVisits(file.rows, merge, request.sends_reminders);
-
-    outcome.rejected.sort((one, other) => one.row - other.row);
-    return { ...outcome, new_customers: directory.addedCount };
+    if (file.kind === 'customers') await compareCustomers(file.rows, comparison);
+    else await compareVisits(file.rows, comparison, request.sends_reminders);
+    return comparison;
   };
 
-  if (mode === 'preview') return { ...report, outcome: await compare() };
-  return { ...report, is_stored: true, outcome: await withWritesPaused(context, compare) };
+  const isStored = mode === 'store';
+  const { outcome, directory } = isStored ? await withWritesPaused(context, compare) : await compare();
+  const rejected = await listRejected(file, outcome.rejected);
+  return {
+    ...report,
+    is_stored: isStored,
+    outcome: { ...outcome, new_customers: directory.addedCount, rejected },
+  };
+}
+
+/** Upcoming visits come first, because their times can be booked by others until they are imported. */
+async function listRejected(
+  file: ReadFile,
+  rejections: readonly Rejection[],
+): Promise<ImportOutcome['rejected']> {
+  const rejectionByRow = new Map(rejections.map((each) => [each.row, each]));
+  const listed: ImportOutcome['rejected'] = [];
+
+  for await (const batch of inBatches(file.table)) {
+    for (const row of batch) {
+      const rejection = rejectionByRow.get(row.row);
+      if (rejection === undefined) continue;
+
+      const isUpcoming = file.kind === 'appointments' && file.isUpcoming(row);
+      listed.push({ ...rejection, cells: [...row.cells], is_upcoming: isUpcoming });
+    }
+  }
+  return listed.sort((one, other) => Number(other.is_upcoming) - Number(one.is_upcoming));
 }
 
 /** Notes in the report how far the file was understood, which the owner needs after a refusal. */
@@ -83,23 +111,25 @@ async function readFile(
 
   const questions = new Questions(request.answers);
   report.questions = questions.asked;
-  const bytes = toUtf8(Buffer.from(await file.arrayBuffer()), questions);
-  const table = await readTable(bytes, (text) => fieldOfHeading(text) !== undefined, request.header_row);
-  report.header_row = table.header.row;
+  const bytes = Buffer.from(await file.arrayBuffer());
+  const table = await readTable(bytes, { isHeading, chosenRow: request.header_row }, questions);
+  report.header_row = table.headerRow;
   if (table.rows.length === 0) throw new ImportError('no_rows');
 
   const columns = new Columns(table, request);
   report.columns = columns.shown;
+  report.unused_columns = columns.unused;
   columns.requireComplete(kind);
   if (kind === 'customers')
     return { kind, ...(await readRows(table.rows, (row) => readPersonRow(row, columns))) };
 
-  const readVisit = await visitReaderFor(table.rows, columns, questions, {
+  const reader = await visitReaderFor(table.rows, columns, questions, {
     ...(await readCatalog(context.database, await fetchRoster(context))),
     barbers: await fetchBarberNames(context),
     completedUntilMs: request.completes_past ? nowMsOf(context) : 0,
   });
-  return { kind, ...(await readRows(table.rows, readVisit)) };
+  const isUpcoming = (row: TableRow): boolean => reader.isUpcoming(row, nowMsOf(context));
+  return { kind, isUpcoming, ...(await readRows(table.rows, reader.read)) };
 }
 
 async function readRows<Row>(
@@ -107,7 +137,7 @@ async function readRows<Row>(
   read: (row: TableRow) => Row,
 ): Promise<ReadRows<Row>> {
   const rows: Row[] = [];
-  const rejected: ImportOutcome['rejected'] = [];
+  const rejected: Rejection[] = [];
   for await (const batch of inBatches(table)) rows.push(...mapOrReject(batch, rejected, read));
-  return { rows, rejected };
+  return { table, rows, rejected };
 }

@@ -10,7 +10,7 @@ import type { BookingTransaction } from '../store/database.ts';
 import { addFormerBarber, isFormerBarber } from '../store/former-barbers.ts';
 import { newGuestIds } from '../store/transfer.ts';
 import { importKeyOf } from './chairs.ts';
-import type { DirectoryEntry } from './directory.ts';
+import type { DirectoryEntry } from './customer-index.ts';
 import type { TransferredField } from './fields.ts';
 import type { VisitRow } from './reading/visits.ts';
 

@@ -1,3 +1,5 @@
+import { bookingLimits } from '../limits.ts';
+
 /** Limits of imports and exports. */
 export const limits = {
   rowsMax: 20_000,
@@ -7,12 +9,18 @@ export const limits = {
   /** The room in a request for all that is not the file. */
   choicesBytesMax: 100_000,
   columnsMax: 250,
+  /** With the empty ones. A spreadsheet has no more. */
+  sheetRowsMax: 1_048_576,
+  /** These two count all sheets of a workbook, and the empty cells between the filled ones. */
+  unpackedBytesMax: 40_000_000,
+  workbookCellsMax: 4_000_000,
   headerRowMax: 30,
   /** Different barbers, services and states in one file. */
   questionsMax: 500,
-  notesLengthMax: 4_000,
+  notesLengthMax: bookingLimits.staffNotesLengthMax,
   quotedLengthMax: 80,
   sampleRows: 10,
+  sampleValues: 3,
   timeoutMs: 120_000,
 
   /** Other requests get their turn after this many rows or bytes. */

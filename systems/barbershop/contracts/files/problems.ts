@@ -4,16 +4,19 @@ import { limits } from './limits.ts';
 export const problemMessages = {
   // Why a file is refused.
   too_large: 'The file is larger than {megabytes} MB. Split it into several files.',
+  workbook_too_large:
+    'The workbook has too many cells, or over {megabytes} MB unpacked. Save one sheet as CSV.',
   too_many_rows: 'The file has more than {max} rows. Split it into several files.',
   too_many_columns: 'Row {row} has more than {max} columns. Delete those that you do not need.',
   too_many_names: 'The file has over {max} different barbers, services and states. Check its columns.',
-  not_csv: 'This is not a CSV file. Open it in its program, and save or export it as CSV.',
+  not_csv: 'This file cannot be read. Open it in its program, and save it as CSV, Excel (.xlsx) or vCard.',
   no_rows: 'The file has no rows below its header.',
   broken_quotes:
     'Row {row} has a misplaced or unclosed quotation mark. Correct it, or save it as CSV again.',
   no_name_column: 'Choose the column with the name of the customer.',
   no_start_column: 'Choose the column with the start of the appointment.',
   column_twice: 'The columns "{first}" and "{second}" have the same meaning. Ignore one of them.',
+  ask_sheet: 'The workbook has several sheets. Choose one.',
   ask_encoding: 'The file is not in UTF-8. Choose its encoding, or save it as "CSV UTF-8".',
   ask_date_order: 'The date "{text}" has several readings. Choose the order of day, month and year.',
   ask_decimal_mark: 'The price "{text}" has two readings. Choose the decimal mark.',
@@ -26,13 +29,8 @@ export const problemMessages = {
   // Why a row is rejected.
   extra_cells: 'The row has more cells than the header. Put quotation marks around text with a separator.',
   no_name: 'The customer has no name. Enter one.',
-  too_long: '"{text}" is too long. Use at most {max} characters.',
-  bad_characters: '"{text}" has a control character or a damaged letter. Type it again.',
-  bad_email: '"{text}" is not an email address. Correct or remove it.',
-  rounded_phone: 'A spreadsheet has turned the phone number into "{text}". Type it again as text.',
-  bad_language: '"{text}" is not a language code such as de. Correct it, or ignore its column.',
   bad_yes_no: '"{text}" is neither yes nor no. Write one of them.',
-  bad_number: '"{text}" is not a whole number from {min} to {max}.',
+  bad_number: '"{text}" is not a duration. Write it as 45 or 1h 15min.',
   no_start: 'The row has no start. Enter a date and a time.',
   bad_time: '"{text}" is not a date with a time of day. Write or format it as 2027-03-28 09:30.',
   bad_time_zone: '"{text}" is not a time zone. Name one such as Europe/London.',
@@ -44,9 +42,8 @@ export const problemMessages = {
   bad_price: '"{text}" is not a price. Write it as 24.50.',
   bad_currency: '"{text}" does not stand for {currency}. Write the currency as a code such as USD.',
   two_currencies: 'The price "{text}" is not in {currency}, the currency of its row. Correct one of them.',
-  bad_services: 'The row has over {max} services, or not one service price for each.',
+  bad_services: 'The row does not have one service price for each service.',
   skipped: 'You chose to leave out the rows with "{text}".',
-  namesakes: 'Several customers are called "{text}". Add an email address or a phone number.',
   overlaps_row: 'It overlaps row {other}, which has the same barber.',
   overlaps_visit: 'It overlaps the visit that {barber} has at {time}.',
 } as const;

@@ -1,14 +1,14 @@
-import { useCallback, useMemo, useState } from 'react';
+import { useMemo, useState } from 'react';
 import type { Customer } from '../../contracts/desk.ts';
 import { ServiceChoice } from '../booking/choices.tsx';
 import { newRequestId } from '../booking/request-id.ts';
+import { KnownCustomers } from '../customers/known-customers.tsx';
 import { FormField } from '../form.tsx';
 import { t } from '../language.ts';
 import { limits } from '../limits.ts';
 import { bookingApi } from '../session/clients.ts';
 import { sessionStore } from '../session/session.ts';
 import { inShop, shopNow } from '../shop-format.ts';
-import { useAsyncValue } from '../use-loaded.ts';
 import { PlacementForm, timeFieldValueOf } from './placement-form.tsx';
 
 interface NewBookingProps {
@@ -103,25 +103,4 @@ function NewCustomerFields({ pick }: { readonly pick: (customer: Customer) => vo
       <KnownCustomers text={phone.length < limits.phoneLengthMin ? '' : phone} pick={pick} />
     </>
   );
-}
-
-function KnownCustomers({
-  text,
-  pick,
-}: {
-  readonly text: string;
-  readonly pick: (customer: Customer) => void;
-}) {
-  const matches = useAsyncValue(
-    useCallback(async () => (text.trim().length < 2 ? [] : bookingApi.customers({ text })), [text]),
-  ).value;
-  return matches?.slice(0, limits.suggestionsMax).map((each) => (
-    <button key={each.id} type="button" className="entry" onClick={() => pick(each)}>
-      <b>{t('Use {name}', { name: each.name })}</b>{' '}
-      <span>
-        {each.phone || each.email}
-        {each.is_blocked && ` · ${t('Blocked')}`}
-      </span>
-    </button>
-  ));
 }

@@ -5,6 +5,7 @@ import type { Visit } from '../../contracts/visits.ts';
 import { translatable } from '../../languages/source.ts';
 import { ActionButton, DialogButton } from '../actions.tsx';
 import { CustomerContact, PhoneLink } from '../contact.tsx';
+import { SamePersonNotice } from '../customers/merge.tsx';
 import { CancelReasonField, Checkbox, Form, type FormValues, SubmitButton } from '../form.tsx';
 import { richText, t } from '../language.ts';
 import { Link } from '../link.tsx';
@@ -16,6 +17,7 @@ import { VisitSummary } from '../visits/summary.tsx';
 import { AmendForm } from './amend-form.tsx';
 import { explainOverlap, PlacementForm, timeFieldValueOf } from './placement-form.tsx';
 import { SeriesForm } from './series-form.tsx';
+import { StaffNoteForm } from './staff-note-form.tsx';
 
 const actionsByState: Partial<Record<Visit['state'], readonly (readonly [StaffAction, string])[]>> = {
   requested: [['confirm', translatable('Confirm')]],
@@ -32,7 +34,7 @@ interface VisitDialogProps {
   readonly close: () => void;
 }
 
-type Task = 'move' | 'amend' | 'repeat';
+type Task = 'move' | 'amend' | 'repeat' | 'note';
 
 /** An appointment as the staff see it. */
 export function VisitDialog({ visit, close }: VisitDialogProps) {
@@ -65,6 +67,7 @@ export function VisitDialog({ visit, close }: VisitDialogProps) {
       )}
       {visit.series_id !== null && <small>{t('Part of a series.')}</small>}
       {task === undefined && <Actions {...{ visit, close, begin, telling }} />}
+      {task === 'note' && <StaffNoteForm visit={visit} done={close} />}
       {task === 'amend' && <AmendForm visit={visit} done={close} />}
       {task === 'repeat' && <SeriesForm id={id} done={close} />}
       {task === 'move' && (
@@ -86,6 +89,9 @@ export function VisitDialog({ visit, close }: VisitDialogProps) {
         </p>
       )}
       {customer?.notes && <p className="banner note">{customer.notes}</p>}
+      {customer && (
+        <SamePersonNotice customer={customer} others={customer.merge_candidates} merged={close} />
+      )}
     </Modal>
   );
 }
@@ -134,6 +140,9 @@ function Actions({ visit, close, begin, telling }: ActionsProps) {
           {t('Repeat')}
         </button>
       )}
+      <button type="button" onClick={() => begin('note')}>
+        {t('Staff note')}
+      </button>
       {isOpen && (
         <DialogButton label={refusal} title={t('{action}?', { action: refusal })} className="grave">
           {() => (

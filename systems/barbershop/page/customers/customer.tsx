@@ -20,6 +20,7 @@ import { PageHeading } from '../title.tsx';
 import { useAsyncValue } from '../use-loaded.ts';
 import { VisitSummary } from '../visits/summary.tsx';
 import { BlockButton } from './block.tsx';
+import { MergeButton, SamePersonNotice } from './merge.tsx';
 
 export function CustomerPage({ id, session }: { readonly id: number; readonly session: Session }) {
   const loaded = useAsyncValue(useCallback(() => bookingApi.customer({ id }), [id]));
@@ -57,7 +58,7 @@ export function CustomerPage({ id, session }: { readonly id: number; readonly se
       {customer.is_blocked && (
         <p className="banner">{t('This customer is blocked, and cannot book online.')}</p>
       )}
-      <DetailsForm customer={customer} saved={reload} />
+      <Details customer={customer} mergeCandidates={customer.merge_candidates} changed={reload} />
       <h2>{t('Visits')}</h2>
       <ul className="rows">
         {customer.visits.map((visit) => (
@@ -118,6 +119,33 @@ function OwnerActions({
         {lost} {fateOfVisits} {t('This cannot be undone.')}
       </ConfirmButton>
     </div>
+  );
+}
+
+interface DetailsProps {
+  readonly customer: Customer;
+  readonly mergeCandidates: readonly Customer[];
+  readonly changed: () => void;
+}
+
+function Details({ customer, mergeCandidates, changed }: DetailsProps) {
+  // After a merge the form starts anew, or saving it would overwrite what the merge has added.
+  const [form, setForm] = useState({ version: 0, customer });
+
+  function merged(kept: Customer): void {
+    if (kept.id !== customer.id) navigate(`/customers/${kept.id}`);
+    else changed();
+    setForm({ version: form.version + 1, customer: kept });
+  }
+
+  return (
+    <>
+      <DetailsForm key={form.version} customer={form.customer} saved={changed} />
+      <SamePersonNotice customer={customer} others={mergeCandidates} merged={merged} />
+      <div className="buttons">
+        <MergeButton customer={customer} merged={merged} />
+      </div>
+    </>
   );
 }
 

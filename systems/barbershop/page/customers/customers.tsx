@@ -7,6 +7,7 @@ import { EmptyStateNotice, LoadingPlaceholder } from '../notice.tsx';
 import { bookingApi } from '../session/clients.ts';
 import { PageHeading } from '../title.tsx';
 import { useAsyncValue } from '../use-loaded.ts';
+import { SamePersonNotice } from './merge.tsx';
 
 export function CustomersPage() {
   const [text, setText] = useState('');
@@ -14,6 +15,7 @@ export function CustomersPage() {
   return (
     <div className="sheet stack">
       <PageHeading>{t('Customers')}</PageHeading>
+      <Duplicates merged={loaded.reload} />
       <FormField
         label={t('Search by name, phone or email')}
         name="text"
@@ -40,5 +42,28 @@ export function CustomersPage() {
         ))}
       </ul>
     </div>
+  );
+}
+
+function Duplicates({ merged }: { readonly merged: () => void }) {
+  const { value: pairs = [], reload } = useAsyncValue(bookingApi.duplicates);
+  if (pairs.length === 0) return null;
+
+  function refresh(): void {
+    reload();
+    merged();
+  }
+
+  return (
+    <details>
+      <summary>
+        {t('Records that may be the same person: {count, number}', { count: pairs.length })}
+      </summary>
+      <div className="stack">
+        {pairs.map(([customer, other]) => (
+          <SamePersonNotice key={other.id} customer={customer} others={[other]} merged={refresh} />
+        ))}
+      </div>
+    </details>
   );
 }

@@ -4,6 +4,7 @@ import {
   type ImportReport,
   type ImportRequest,
   importFields,
+  type Question,
 } from '../../contracts/transfer.ts';
 import { SelectField } from '../form.tsx';
 import { t } from '../language.ts';
@@ -18,7 +19,7 @@ interface ChoicesProps {
 const headerRows = Array.from({ length: limits.headerRowMax }, (_, index) => index + 1);
 
 export function ColumnChoices({ report, request, change }: ChoicesProps) {
-  if (report.header_row === null) return null;
+  if (report.header_row === null && report.columns.length === 0) return null;
 
   const chosen = request.columns ?? report.columns.map(({ field }) => field ?? 'ignored');
   const fields = importFields[request.kind].map((field) => [field, t(fieldLabels[field])] as const);
@@ -26,12 +27,14 @@ export function ColumnChoices({ report, request, change }: ChoicesProps) {
   return (
     <>
       <h3>{t('Columns')}</h3>
-      <SelectField
-        label={t('The headings are in')}
-        value={request.header_row ?? report.header_row}
-        onChange={({ target }) => change({ header_row: Number(target.value), columns: undefined })}
-        options={[[0, t('No row')], ...headerRows.map((row) => [row, t('Row {row}', { row })] as const)]}
-      />
+      {report.header_row !== null && (
+        <SelectField
+          label={t('The headings are in')}
+          value={request.header_row ?? report.header_row}
+          onChange={({ target }) => change({ header_row: Number(target.value), columns: undefined })}
+          options={[[0, t('No row')], ...headerRows.map((row) => [row, t('Row {row}', { row })] as const)]}
+        />
+      )}
       <div className="pair">
         {filled.map(([index, { heading, example }]) => (
           <div key={index} className="summary">
@@ -54,6 +57,12 @@ export function ColumnChoices({ report, request, change }: ChoicesProps) {
 export function QuestionChoices({ report: { questions }, request: { answers }, change }: ChoicesProps) {
   if (questions.length === 0) return null;
 
+  function choose({ id, topic }: Question, answer: string): void {
+    // The choices for one sheet say nothing about another.
+    if (topic === 'sheet') change({ answers: { [id]: answer }, columns: undefined, header_row: undefined });
+    else change({ answers: { ...answers, [id]: answer } });
+  }
+
   return (
     <>
       <h3>{t('Questions')}</h3>
@@ -66,7 +75,7 @@ export function QuestionChoices({ report: { questions }, request: { answers }, c
             label={questionText(question)}
             value={answer}
             aria-invalid={answer === '' || undefined}
-            onChange={({ target }) => change({ answers: { ...answers, [question.id]: target.value } })}
+            onChange={({ target }) => choose(question, target.value)}
             options={[['', t('Choose …')], ...options]}
           />
         );

@@ -1,14 +1,14 @@
 import { useState } from 'react';
 import { limits } from '../../contracts/files/limits.ts';
 import { ImportError } from '../../contracts/files/problems.ts';
-import type { ImportKind, ImportOutcome, ImportRequest } from '../../contracts/transfer.ts';
+import type { ImportKind, ImportReport, ImportRequest } from '../../contracts/transfer.ts';
 import { Checkbox, ErrorMessage, Form, FormField, SubmitButton } from '../form.tsx';
 import { t } from '../language.ts';
 import { LoadFailureNotice } from '../notice.tsx';
 import { ColumnChoices, QuestionChoices } from './choices.tsx';
 import { transferApi } from './client.ts';
 import { problemText } from './labels.ts';
-import { Counts, RejectedRows, Sample } from './outcome.tsx';
+import { Counts, RejectedRows, Sample, UnreadDetails, UnusedColumns } from './outcome.tsx';
 import { usePreview } from './use-preview.ts';
 
 const megabytes = limits.fileBytesMax / 1e6;
@@ -17,13 +17,13 @@ const focus = (element: HTMLElement | null): void => element?.focus();
 export function Import({ stored }: { readonly stored: () => void }) {
   const [kind, setKind] = useState<ImportKind>('customers');
   const [file, setFile] = useState<File>();
-  const [outcome, setOutcome] = useState<ImportOutcome>();
+  const [report, setReport] = useState<ImportReport>();
   const [refusal, setRefusal] = useState('');
 
   async function choose(chosenKind: ImportKind, chosen: File | undefined): Promise<void> {
     if (chosen === undefined) return;
     setKind(chosenKind);
-    setOutcome(undefined);
+    setReport(undefined);
 
     const isTooLarge = chosen.size > limits.fileBytesMax;
     const { problem } = new ImportError('too_large', { megabytes });
@@ -32,21 +32,21 @@ export function Import({ stored }: { readonly stored: () => void }) {
     if (!isTooLarge) setFile(new File([await chosen.arrayBuffer()], chosen.name));
   }
 
-  function finish(result: ImportOutcome): void {
+  function finish(result: ImportReport): void {
     setFile(undefined);
-    setOutcome(result);
+    setReport(result);
     stored();
   }
 
   return (
     <>
-      {outcome && (
+      {report?.outcome && (
         <>
           <p className="banner" tabIndex={-1} ref={focus}>
             {t('The import is complete.')}
           </p>
-          <Counts outcome={outcome} />
-          <RejectedRows rejected={outcome.rejected} />
+          <Counts outcome={report.outcome} />
+          <RejectedRows report={report} />
         </>
       )}
       <p>{t('Set up your services and your team first. Then import customers, and then appointments.')}</p>
@@ -54,7 +54,11 @@ export function Import({ stored }: { readonly stored: () => void }) {
         (['customers', 'appointments'] as const).map((each) => (
           <FormField
             key={each}
-            label={each === 'customers' ? t('CSV file of customers') : t('CSV file of appointments')}
+            label={
+              each === 'customers'
+                ? t('File of customers (CSV, Excel or vCard)')
+                : t('File of appointments (CSV or Excel)')
+            }
             name={each}
             type="file"
             required={false}
@@ -79,7 +83,7 @@ export function Import({ stored }: { readonly stored: () => void }) {
 }
 
 interface ReviewProps extends Pick<ImportRequest, 'kind' | 'file'> {
-  readonly finish: (outcome: ImportOutcome) => void;
+  readonly finish: (report: ImportReport) => void;
 }
 
 function Review({ kind, file, finish }: ReviewProps) {
@@ -95,10 +99,10 @@ function Review({ kind, file, finish }: ReviewProps) {
   const current = isLoading || failure !== '' ? undefined : report;
 
   async function store(sendsReminders: boolean): Promise<void> {
-    const { outcome } = await transferApi.runImport({ ...request, sends_reminders: sendsReminders });
+    const result = await transferApi.runImport({ ...request, sends_reminders: sendsReminders });
     // The team or the services have changed since the preview, which now has a new question.
-    if (outcome === null) change({});
-    else finish(outcome);
+    if (result.outcome === null) change({});
+    else finish(result);
   }
 
   return (
@@ -121,14 +125,18 @@ function Review({ kind, file, finish }: ReviewProps) {
       {current?.outcome && (
         <>
           <Counts outcome={current.outcome} />
+          <RejectedRows report={current} />
+          <UnusedColumns columns={current.unused_columns} />
+          <UnreadDetails details={current.outcome.unread_sample} />
           <Sample rows={current.outcome.sample} />
-          <RejectedRows rejected={current.outcome.rejected} />
           {current.outcome.added + current.outcome.extended > 0 && (
             <Form send={(fields) => store('reminders' in fields)}>
               {kind === 'appointments' && (
                 <Checkbox name="reminders">{t('Remind customers of their upcoming visits')}</Checkbox>
               )}
-              <p>{t('An import sends no mail, and cannot be undone.')}</p>
+              <p>
+                {t('An import sends no mail, and cannot be undone.')} {t('Make a backup first.')}
+              </p>
               <SubmitButton>{t('Import now')}</SubmitButton>
             </Form>
           )}

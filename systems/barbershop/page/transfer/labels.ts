@@ -17,9 +17,10 @@ export const fieldLabels: Readonly<Record<ImportField, string>> = {
   phone: translatable('Phone'),
   customer_number: translatable('Customer number'),
   email_unconfirmed: translatable('Address is unconfirmed'),
-  notes: translatable('Notes'),
+  notes: translatable('Notes (only staff see them)'),
+  customer_note: translatable('The customer’s own note (they see it)'),
   language: translatable('Language'),
-  blocked: translatable('Blocked'),
+  blocked: translatable('Blocked (yes or no)'),
   date: translatable('Date'),
   start: translatable('Start'),
   end: translatable('End'),
@@ -30,14 +31,17 @@ export const fieldLabels: Readonly<Record<ImportField, string>> = {
   price: translatable('Price'),
   currency: translatable('Currency'),
   state: translatable('State'),
+  cancelled: translatable('Cancelled (yes or no)'),
+  no_show: translatable('No-show (yes or no)'),
   stars: translatable('Rating'),
-  cancel_reason: translatable('Reason for cancelling'),
+  cancel_reason: translatable('Reason for cancelling (the customer sees it)'),
   service_prices: translatable('Price of each service'),
   cleanup_minutes: translatable('Clean-up (min)'),
 };
 
 export function questionText({ topic, text }: Question): string {
   return {
+    sheet: t('Which sheet?'),
     encoding: t('Which spelling is right?'),
     date_order: t('Which day is {text}?', { text }),
     decimal_mark: t('How much is {text}?', { text }),

@@ -8,10 +8,29 @@ import { Import } from './import.tsx';
 /** The owner moves a shop in or out. */
 export function Transfer() {
   const { value: formerBarbers = [], reload } = useAsyncValue(transferApi.formerBarbers);
+  const { value: notes, reload: recountNotes } = useAsyncValue(transferApi.importedNotes);
+
+  function stored(): void {
+    reload();
+    recountNotes();
+  }
+
   return (
     <>
       <h2>{t('Import')}</h2>
-      <Import stored={reload} />
+      {notes !== undefined && notes.count > 0 && (
+        <div className="card stack">
+          <p>{t('Imported visits with a note that their customer can read: {count, number}.', notes)}</p>
+          <ConfirmButton
+            label={t('Hide imported notes')}
+            yes={t('Yes, hide the notes')}
+            run={() => transferApi.hideImportedNotes().then(recountNotes)}
+          >
+            {t('They become staff notes, which only the calendar shows.')} {t('This cannot be undone.')}
+          </ConfirmButton>
+        </div>
+      )}
+      <Import stored={stored} />
 
       <h2>{t('Export')}</h2>
       <p>{t('These files open in a spreadsheet, and can be imported again.')}</p>

@@ -40,6 +40,7 @@ export function VisitSummary({
       {showsCustomer && <p>{t('For {name}', { name: visit.customer })}</p>}
       {visit.cancel_reason !== '' && <p>{t('Reason: {reason}', { reason: visit.cancel_reason })}</p>}
       {visit.note !== '' && <p className="note">“{visit.note}”</p>}
+      {visit.staff_note && <p className="note">{t('For staff: {note}', { note: visit.staff_note })}</p>}
       <p>
         <span className="state" data-state={visit.state}>
           {stateText(visit)}

@@ -7,7 +7,7 @@ import { appointmentsDuring, needingAttention } from '../../store/appointments.t
 import { blocksAfter, blocksDuring } from '../../store/blocks.ts';
 import { readCatalog } from '../../store/catalog.ts';
 import { waitingOnDates } from '../../store/waiting.ts';
-import { barberIdsOf, barberNameOf, shownBlock, shownVisits } from '../../views.ts';
+import { barberIdsOf, barberNameOf, shownBlock, visitsForStaff } from '../../views.ts';
 
 /** The staff's calendar. */
 export const calendarHandlers = {
@@ -21,7 +21,7 @@ export const calendarHandlers = {
 
     const visitsOf = async (read: () => Promise<Appointment[]>) => {
       const rows = await guard.read(read, (all) => all.flatMap(chatMemberLockKeys));
-      return shownVisits(
+      return visitsForStaff(
         database,
         rows.filter(({ employeeId }) => access.covers(employeeId)),
         roster,

@@ -3,7 +3,7 @@ import { isGuest } from '../../../contracts/states.ts';
 import { userLockKey } from '../../../deletion/wire.ts';
 import { refusalError } from '../../../responses.ts';
 import { blockCustomer, unblockCustomer } from '../../actions/block.ts';
-import type { BookingHandlers } from '../../actions/context.ts';
+import type { BookingContext, BookingHandlers } from '../../actions/context.ts';
 import { DeskAccess } from '../../actions/desk-access.ts';
 import { editCustomer } from '../../actions/edit-customer.ts';
 import { eraseGuests } from '../../actions/erase.ts';
@@ -11,8 +11,9 @@ import { phoneCallsFor, readMailReach } from '../../mails/reach.ts';
 import { latestOfCustomer } from '../../store/appointments.ts';
 import { searchCustomers } from '../../store/customer-search.ts';
 import { type CustomerRow, requireCustomer } from '../../store/customers.ts';
+import { duplicatesOf } from '../../store/duplicates.ts';
 import { hasKeptBlock } from '../../store/kept-blocks.ts';
-import { shownVisits } from '../../views.ts';
+import { shownCustomer, shownVisits, visitsForStaff } from '../../views.ts';
 
 /** The staff's records of customers. */
 export const customerRecordHandlers = {
@@ -38,7 +39,8 @@ export const customerRecordHandlers = {
       ...shownCustomer(customer),
       is_blocked: customer.is_blocked === 1 || (await hasKeptBlock(database, customer)),
       gets_mail: getsMail(customer),
-      visits: await shownVisits(database, covered, access.roster),
+      visits: await visitsForStaff(database, covered, access.roster),
+      merge_candidates: await mergeCandidatesOf(customer, access, context),
     };
   },
 
@@ -46,7 +48,11 @@ export const customerRecordHandlers = {
     const { id } = given;
     const access = await DeskAccess.of(context);
 
-    await context.guard.write([userLockKey(id)], (tx) => editCustomer(tx, id, given, access, context));
+    const saved = await context.guard.write([userLockKey(id)], (tx) =>
+      editCustomer(tx, id, given, access, context),
+    );
+    const candidates = await mergeCandidatesOf(saved, access, context);
+    return candidates.length > 0 ? { merge_candidates: candidates } : undefined;
   },
 
   async blockCustomer(request, context) {
@@ -72,4 +78,16 @@ export const customerRecordHandlers = {
     }),
 } satisfies Partial<BookingHandlers>;
 
-const shownCustomer = (row: CustomerRow): Customer => ({ ...row, is_blocked: row.is_blocked === 1 });
+async function mergeCandidatesOf(
+  customer: CustomerRow,
+  access: DeskAccess,
+  { database, guard }: BookingContext,
+): Promise<Customer[]> {
+  if (!access.isTrusted) return [];
+
+  const found = await guard.read(
+    () => duplicatesOf(database, customer),
+    (rows) => rows.map(({ id }) => userLockKey(id)),
+  );
+  return found.map(shownCustomer);
+}

@@ -10,7 +10,7 @@ import { markAppointment } from '../../actions/mark.ts';
 import { moveAppointment } from '../../actions/move.ts';
 import { newOrder, orderToMove } from '../../core/orders.ts';
 import { checkMovable } from '../../core/transitions.ts';
-import { addAppointment } from '../../store/appointment-writes.ts';
+import { addAppointment, writeAppointment } from '../../store/appointment-writes.ts';
 import { findByRequestKey } from '../../store/appointments.ts';
 import { readCatalog } from '../../store/catalog.ts';
 import { shownVisit } from '../../views.ts';
@@ -81,6 +81,14 @@ export const deskVisitHandlers = {
     await context.guard.write([], async (tx) => {
       const appointment = await requireCovered(tx, id, access, context);
       await amendAppointment(tx, appointment, change, await readCatalog(tx, access.roster), context);
+    });
+  },
+
+  async saveStaffNote({ id, staff_note: staffNote }, context) {
+    const access = await DeskAccess.of(context);
+    await context.guard.write([], async (tx) => {
+      await requireCovered(tx, id, access, context);
+      await writeAppointment(tx, id, { staffNote });
     });
   },
 } satisfies Partial<BookingHandlers>;

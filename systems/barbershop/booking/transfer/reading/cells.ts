@@ -1,46 +1,54 @@
-import type { z } from 'zod';
 import { limits } from '../../../contracts/files/limits.ts';
-import { ImportError } from '../../../contracts/files/problems.ts';
-import { paragraphsOfText } from '../../../contracts/schemas.ts';
 import { yesOrNo } from './vocabulary.ts';
 
-const Notes = paragraphsOfText(limits.notesLengthMax);
+// Each reader returns undefined for a text that it does not understand.
 
-/** Holds a text to the rules that the shop's forms have for it. */
-function readText(text: string, schema: z.ZodString): string {
-  if (text === '') return text;
+const unstorablePattern = /(?![\t\r\n])\p{Cc}/gu;
 
-  const { error } = schema.safeParse(text);
-  if (error === undefined) return text;
-  const isTooLong = error.issues[0]?.code === 'too_big';
-  throw new ImportError(isTooLong ? 'too_long' : 'bad_characters', { text, max: schema.maxLength ?? 0 });
+/** Makes a text storable: control characters become spaces, and what is beyond the length is cut off. */
+function fitted(text: string, lengthMax: number): string {
+  const cut = text.length > lengthMax ? `${text.slice(0, lengthMax - 1)}…` : text;
+  return cut.replace(unstorablePattern, ' ').toWellFormed().trim();
 }
 
-export const readLine = (text: string, schema: z.ZodString): string =>
-  readText(text.replace(/[\t\r\n]+/g, ' '), schema);
+export const asLine = (text: string, lengthMax: number): string =>
+  fitted(text.replace(/[\t\r\n]+/g, ' '), lengthMax);
 
-export const readNotes = (parts: readonly string[]): string =>
-  readText(parts.filter(Boolean).join('\n'), Notes);
+export const asNotes = (parts: readonly string[]): string =>
+  fitted(parts.filter(Boolean).join('\n'), limits.notesLengthMax);
 
-export function readFlag(text: string): boolean {
-  const meaning = text === '' ? 'no' : yesOrNo(text);
-  if (meaning === undefined) throw new ImportError('bad_yes_no', { text });
-  return meaning === 'yes';
+export function readFlag(text: string): boolean | undefined {
+  // Databases write zeros for a date that is not set.
+  const isPlaceholder = /^[\p{Dash}0\s:./☐]*$/u.test(text);
+  if (isPlaceholder) return false;
+  if (/^[✓✔☑✅]/u.test(text)) return true;
+
+  const meaning = yesOrNo(text);
+  return meaning === undefined ? undefined : meaning === 'yes';
 }
 
 export function readWholeNumber(text: string, min: number, max: number): number | undefined {
-  if (text === '') return undefined;
-
   const number = Number(/^(\d+)([.,]00?)?$/.exec(text)?.[1]);
-  if (number >= min && number <= max) return number;
-  throw new ImportError('bad_number', { text, min, max });
+  return number >= min && number <= max ? number : undefined;
 }
 
-/** Reads "45", "45 min", or "0:45" as a spreadsheet writes a duration. */
+const clockDurationPattern = /^(?<hours>0?\d):(?<minutes>[0-5]\d)(?::00)?\s?(?:h|std\.?)?$/i;
+const spelledDurationPattern = new RegExp(
+  [
+    /^(?:(?<hours>\d+(?:[.,]\d+)?)\s?(?:h|hrs?|hours?|heures?|horas?|std|stunden?)\.?[\s,]*)?/,
+    /(?:(?<minutes>\d+)(?:[.,]00?)?\s?(?:m|mn|min\w*)?\.?)?$/,
+  ]
+    .map(({ source }) => source)
+    .join(''),
+  'i',
+);
+
+/** Reads "75", "75 min", "1h 15min", "1.25 hours", or "1:15" as a spreadsheet writes a duration. */
 export function readMinutes(text: string, max: number): number | undefined {
-  const clock = /^(\d|0\d):([0-5]\d)(:00)?$/.exec(text);
-  const minutes = clock
-    ? `${Number(clock[1]) * 60 + Number(clock[2])}`
-    : text.replace(/(?<=\d)\s?m(in\w*\.?)?$/i, '');
-  return readWholeNumber(minutes, 0, max);
+  const match = clockDurationPattern.exec(text) ?? spelledDurationPattern.exec(text);
+  const { hours, minutes } = match?.groups ?? {};
+  if (hours === undefined && minutes === undefined) return undefined;
+
+  const total = Math.round(Number(hours?.replace(',', '.') ?? 0) * 60) + Number(minutes ?? 0);
+  return total <= max ? total : undefined;
 }

@@ -1,3 +1,4 @@
+import { limits } from '../../../contracts/files/limits.ts';
 import { ImportError, shortened } from '../../../contracts/files/problems.ts';
 import {
   type ImportField,
@@ -6,27 +7,36 @@ import {
   type ImportRequest,
   importFields,
 } from '../../../contracts/transfer.ts';
-import type { Table, TableRow } from './table.ts';
-import { fieldOfHeading } from './vocabulary.ts';
-
-const repeatableFields: readonly ImportField[] = ['email', 'phone', 'notes', 'services'];
+import type { Table, TableRow } from '../formats/table.ts';
+import { fieldOfHeading, isOwnExport, repeatableFields, suggestFields } from './headings.ts';
 
 /** The meaning of a table's columns, by their headings or the owner's choice. */
 export class Columns {
   readonly shown: ImportReport['columns'] = [];
+  readonly unused: ImportReport['unused_columns'] = [];
+  readonly isOwnExport: boolean;
   readonly #indexes = new Map<ImportField, number[]>();
 
-  constructor({ header, rows }: Table, { kind, columns: chosen }: ImportRequest) {
-    const width = header.cells.length || Math.max(0, ...rows.map(({ cells }) => cells.length));
-    for (let index = 0; index < width; index++) {
-      const heading = header.cells[index] ?? '';
-      const wanted = chosen?.[index] ?? fieldOfHeading(heading);
-      const field = importFields[kind].find((each) => each === wanted) ?? null;
-      const example = rows.find(({ cells }) => cells[index])?.cells[index] ?? '';
+  constructor({ headings, rows }: Table, { kind, columns: chosen }: ImportRequest) {
+    this.isOwnExport = isOwnExport(headings);
+    const suggested = suggestFields(headings);
+    const width = headings.length || Math.max(0, ...rows.map(({ cells }) => cells.length));
 
-      this.shown.push({ heading: shortened(heading), example: shortened(example), field });
+    for (let index = 0; index < width; index++) {
+      const heading = shortened(headings[index] ?? '');
+      const wanted = chosen?.[index] ?? suggested[index];
+      const field = importFields[kind].find((each) => each === wanted) ?? null;
+      const samples = samplesOf(rows, index);
+
+      this.shown.push({ heading, example: samples[0] ?? '', field });
       if (field !== null) this.#indexes.set(field, [...(this.#indexes.get(field) ?? []), index]);
+      else if (samples.length > 0) this.unused.push({ index, heading, samples });
     }
+
+    // A record has one phone and one address, for which "Mobile" comes before "Business phone".
+    const rankOf = (index: number): number => (fieldOfHeading(headings[index] ?? '') ? 0 : 1);
+    for (const field of ['phone', 'email'] as const)
+      this.#indexes.get(field)?.sort((one, other) => rankOf(one) - rankOf(other));
   }
 
   requireComplete(kind: ImportKind): void {
@@ -41,17 +51,28 @@ export class Columns {
   }
 
   /** A separator in an unquoted cell has moved all later cells into the wrong columns. */
-  requireAligned({ cells }: TableRow): void {
-    if (cells.findLastIndex(Boolean) >= this.shown.length) throw new ImportError('extra_cells');
+  hasExtraCells({ cells }: TableRow): boolean {
+    return cells.length > this.shown.length;
+  }
+
+  /** Whether an unquoted "24,50" has become two cells. */
+  hasSplitPrice(row: TableRow): boolean {
+    const isBeforeDigits = (index: number): boolean => /^\d/.test(row.cells[index + 1] ?? '');
+    return this.hasExtraCells(row) && (this.#indexes.get('price') ?? []).some(isBeforeDigits);
   }
 
   has(...anyOf: ImportField[]): boolean {
     return anyOf.some((field) => this.#indexes.has(field));
   }
 
-  /** The filled cells with this meaning. */
-  texts({ cells }: TableRow, field: ImportField): string[] {
-    return (this.#indexes.get(field) ?? []).map((index) => cells[index] ?? '').filter(Boolean);
+  filledCells({ cells }: TableRow, field: ImportField): { heading: string; cell: string }[] {
+    return (this.#indexes.get(field) ?? [])
+      .map((index) => ({ heading: this.shown[index]?.heading ?? '', cell: cells[index] ?? '' }))
+      .filter(({ cell }) => cell !== '');
+  }
+
+  texts(row: TableRow, field: ImportField): string[] {
+    return this.filledCells(row, field).map(({ cell }) => cell);
   }
 
   text({ cells }: TableRow, field: ImportField): string {
@@ -60,4 +81,14 @@ export class Columns {
     }
     return '';
   }
+}
+
+/** The first different values of a column. */
+function samplesOf(rows: readonly TableRow[], index: number): string[] {
+  const samples = new Set<string>();
+  for (const { cells } of rows) {
+    if (cells[index]) samples.add(shortened(cells[index]));
+    if (samples.size === limits.sampleValues) break;
+  }
+  return [...samples];
 }

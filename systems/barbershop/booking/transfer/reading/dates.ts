@@ -2,7 +2,7 @@ import { Info } from 'luxon';
 import { limits } from '../../../contracts/files/limits.ts';
 import { searchKeyOf } from '../../core/people.ts';
 import { minuteMs } from '../../core/periods.ts';
-import type { Readings } from './questions.ts';
+import type { Readings } from '../questions.ts';
 
 // Date libraries return one reading of a text. An import needs all of them, to know when it has to ask.
 
@@ -18,7 +18,7 @@ const timePattern = new RegExp(
   [
     /(?:^|[\s,]+|(?<=\d)T)(?<hour>\d\d?)/,
     /(?:[:.h](?<minute>[0-5]\d)(?::(?<second>[0-5]\d(?:\.\d+)?))?)?/,
-    /\s*(?:(?<half>[ap])\.?\s?m\.?|Uhr)?/,
+    /\s*(?:(?<half>[ap])\.?\s?m\.?|(?<unit>Uhr|h))?/,
     /\s*(?<utc>Z|UTC|GMT)?(?:(?<sign>[+-])(?<offsetHour>0\d|1[0-4]):?(?<offsetMinute>[0-5]\d)?)?$/,
   ]
     .map(({ source }) => source)
@@ -31,8 +31,8 @@ const durationMsOf = (hours: number | string = 0, minutes = '0', seconds = '0'):
 
 export function splitTime(text: string): WrittenTime {
   const match = text.length > limits.quotedLengthMax ? null : timePattern.exec(text);
-  const { hour, minute, second, half, utc, sign, offsetHour, offsetMinute } = match?.groups ?? {};
-  if (match === null || (minute ?? half) === undefined) return { date: text };
+  const { hour, minute, second, half, unit, utc, sign, offsetHour, offsetMinute } = match?.groups ?? {};
+  if (match === null || (minute ?? half ?? unit) === undefined) return { date: text };
 
   const date = text.slice(0, match.index);
   const hours = half === undefined ? Number(hour) : (Number(hour) % 12) + (/p/i.test(half) ? 12 : 0);

@@ -1,14 +1,15 @@
 import { ImportError } from '../../../contracts/files/problems.ts';
 import { splitList } from '../../../contracts/files/wire.ts';
-import { RequiredName } from '../../../contracts/schemas.ts';
 import type { Service } from '../../../contracts/shop.ts';
 import { type AppointmentState, appointmentStates } from '../../../contracts/states.ts';
 import type { Question } from '../../../contracts/transfer.ts';
 import { isSameName } from '../../core/people.ts';
-import { readLine } from './cells.ts';
+import { limits } from '../../limits.ts';
+import type { TableRow } from '../formats/table.ts';
+import type { Questions } from '../questions.ts';
+import { asLine } from './cells.ts';
 import type { Columns } from './columns.ts';
-import type { Questions } from './questions.ts';
-import type { TableRow } from './table.ts';
+import { flaggedStateOf } from './state-flags.ts';
 import { stateOfWord } from './vocabulary.ts';
 
 export interface Named {
@@ -80,12 +81,13 @@ export class NameMatcher {
 
   stateOf(row: TableRow): AppointmentState {
     const answer = this.#answerTo('state', this.#columns.text(row, 'state'));
-    return appointmentStates.find((state) => state === answer) ?? 'confirmed';
+    const named = appointmentStates.find((state) => state === answer);
+    return flaggedStateOf(row, this.#columns) ?? named ?? 'confirmed';
   }
 
   #match<Known extends Named>(topic: 'barber' | 'service', text: string, known: readonly Known[]) {
     const id = Number(this.#answerTo(topic, text));
-    return known.find((each) => each.id === id) ?? { name: readLine(text, RequiredName) };
+    return known.find((each) => each.id === id) ?? { name: asLine(text, limits.nameLengthMax) };
   }
 
   #answerTo(topic: 'barber' | 'service' | 'state', text: string): string | null | undefined {

@@ -1,8 +1,12 @@
+import { domainToASCII } from 'node:url';
 import { ImportError } from '../../../contracts/files/problems.ts';
-import { Email, Language, lineOfText, Phone, RequiredName } from '../../../contracts/schemas.ts';
-import { readFlag, readLine, readNotes } from './cells.ts';
+import { Email, Language, Phone } from '../../../contracts/schemas.ts';
+import { limits } from '../../limits.ts';
+import type { TableRow } from '../formats/table.ts';
+import { readFlag } from './cells.ts';
 import type { Columns } from './columns.ts';
-import type { TableRow } from './table.ts';
+import { RowDetails } from './details.ts';
+import { fieldOfHeading } from './headings.ts';
 import { languageOfName } from './vocabulary.ts';
 
 export interface Person {
@@ -20,75 +24,77 @@ export interface Person {
 export interface PersonRow {
   readonly row: number;
   readonly person: Person;
+  /** The details that went into the notes, because they could not be read. */
+  readonly unread: readonly string[];
 }
 
-const CustomerNumber = lineOfText(64);
+const numberLengthMax = 64;
 
 export function readPersonRow(row: TableRow, columns: Columns): PersonRow {
-  columns.requireAligned(row);
-  const person = readPerson(row, columns, columns.texts(row, 'notes'));
-  if (person === undefined) throw new ImportError('no_name');
-  return { row: row.row, person };
+  const details = new RowDetails(row, columns);
+  const person = readPerson(nameOf(details), details, columns.texts(row, 'notes'));
+  if (person.name === '') throw new ImportError('no_name');
+  return { row: row.row, person, unread: details.unread };
 }
 
-/** Returns undefined if the row says nothing about a person. Further addresses and numbers become notes. */
-export function readPerson(
-  row: TableRow,
-  columns: Columns,
-  notes: readonly string[] = [],
-): Person | undefined {
-  const name = nameOf(row, columns);
-  const number = columns.text(row, 'customer_number');
-  const [email, ...otherEmails] = valuesIn(columns.texts(row, 'email'));
-  const [phone = '', ...otherPhones] = valuesIn(columns.texts(row, 'phone'));
-  if (name === '') {
-    if (email || phone || number) throw new ImportError('no_name');
-    return undefined;
-  }
+/** Any other detail stands in for a missing name. Returns undefined if the row has no person. */
+export function readVisitor(details: RowDetails): Person | undefined {
+  const name =
+    nameOf(details) || details.text('email') || details.text('phone') || details.text('customer_number');
+  const person = readPerson(name, details, []);
+  return person.name === '' ? undefined : person;
+}
 
-  const isScientificNotation = /^\d([.,]\d+)?e\+\d+$/i.test(phone);
-  if (isScientificNotation) throw new ImportError('rounded_phone', { text: phone });
+/** Further addresses and numbers become notes. */
+function readPerson(name: string, details: RowDetails, notes: readonly string[]): Person {
+  const readPhone = details.columns.isOwnExport ? readStoredPhone : readForeignPhone;
+  const [email = null, ...otherEmails] = details.values('email', readEmail);
+  const [phone = '', ...otherPhones] = details.values('phone', readPhone);
 
-  return {
-    name: readLine(name, RequiredName),
-    email: email === undefined ? null : readEmail(email),
-    phone: readLine(phone, Phone),
-    number: readLine(number, CustomerNumber),
-    notes: readNotes([...notes, ...otherEmails, ...otherPhones]),
-    language: readLanguage(columns.text(row, 'language')),
-    isBlocked: readFlag(columns.text(row, 'blocked')),
-    isProvisional: readFlag(columns.text(row, 'email_unconfirmed')),
+  const person = {
+    name: details.line(name, limits.nameLengthMax),
+    email,
+    phone,
+    number: details.line(details.text('customer_number'), numberLengthMax),
+    language: details.values('language', readLanguage)[0] ?? null,
+    isBlocked: details.values('blocked', readBlock).includes(true),
+    isProvisional: details.values('email_unconfirmed', readFlag).includes(true),
   };
+  return { ...person, notes: details.notes([...notes, ...otherEmails, ...otherPhones, ...details.unread]) };
 }
-
-/** Google Contacts puts several values into one cell. */
-const valuesIn = (cells: readonly string[]): string[] => [
-  ...new Set(cells.flatMap((cell) => cell.split(' ::: '))),
-];
 
 /** Beside a column for only one part of a name, "Name" is the other part, as in "Vorname, Name". */
-function nameOf(row: TableRow, columns: Columns): string {
-  const name = columns.text(row, 'name');
-  const first = columns.text(row, 'first_name');
-  const last = columns.text(row, 'last_name');
+function nameOf(details: RowDetails): string {
+  const name = details.text('name');
+  const first = details.text('first_name');
+  const last = details.text('last_name');
 
-  const hasBothParts = columns.has('first_name') && columns.has('last_name');
+  const hasBothParts = details.columns.has('first_name') && details.columns.has('last_name');
   const isWhole = hasBothParts || name.startsWith(`${first} `) || name.endsWith(` ${last}`);
   if (name !== '' && isWhole) return name;
-  return [first, columns.text(row, 'middle_name'), name, last].filter(Boolean).join(' ');
+  return [first, details.text('middle_name'), name, last].filter(Boolean).join(' ');
 }
 
-function readLanguage(text: string): string | null {
-  if (text === '') return null;
+const readBlock = (text: string): boolean | undefined =>
+  fieldOfHeading(text) === 'blocked' || readFlag(text);
 
+function readLanguage(text: string): string | undefined {
   const [withoutRegion = ''] = text.toLowerCase().split(/[-_]/);
-  const language = languageOfName(withoutRegion) ?? Language.safeParse(withoutRegion).data;
-  if (language === undefined) throw new ImportError('bad_language', { text });
-  return language;
+  return languageOfName(withoutRegion) ?? Language.safeParse(withoutRegion).data;
 }
 
-function readEmail(text: string): string {
-  const { data } = Email.safeParse(text);
-  if (data === undefined) throw new ImportError('bad_email', { text });
-  return data;
+/** Phones put invisible marks of direction around what is copied from them, and vCards may have links. */
+const bareContactOf = (text: string): string => text.replace(/\p{Cf}|^(tel|mailto):/giu, '');
+
+/** A domain with accents is stored as mail servers spell it. */
+const readEmail = (text: string): string | undefined =>
+  Email.safeParse(bareContactOf(text).replace(/(?<=@)[\p{L}\p{M}\d.-]+$/u, domainToASCII)).data;
+
+/** The shop's forms take any text for a phone, so its own export has to come back with that. */
+function readStoredPhone(text: string): string | undefined {
+  const isRoundedBySpreadsheet = /^\d([.,]\d+)?e\+\d+$/i.test(text);
+  return isRoundedBySpreadsheet ? undefined : Phone.safeParse(text.replace(/[\t\r\n]+/g, ' ')).data;
 }
+
+const readForeignPhone = (text: string): string | undefined =>
+  /\p{Nd}/u.test(text) ? readStoredPhone(bareContactOf(text)) : undefined;

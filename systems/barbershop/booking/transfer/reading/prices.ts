@@ -1,9 +1,9 @@
 import { ImportError } from '../../../contracts/files/problems.ts';
 import { splitList } from '../../../contracts/files/wire.ts';
 import { Price } from '../../../contracts/schemas.ts';
+import type { TableRow } from '../formats/table.ts';
+import { type Questions, type Readings, readingUnder } from '../questions.ts';
 import type { Columns } from './columns.ts';
-import { type Questions, type Readings, readingUnder } from './questions.ts';
-import type { TableRow } from './table.ts';
 
 const amountPatterns = {
   point: /^(?<whole>\d*|[1-9]\d{0,2}(?:[,'’\s]\d{3})+)(?:\.(?<fraction>\d+|-))?$/,

@@ -1,13 +1,13 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { guardText, joinList, splitList, unguardText } from '../../../contracts/files/wire.ts';
+import { toUtf8 } from '../formats/encoding.ts';
+import { readTable } from '../formats/read-table.ts';
+import { Questions } from '../questions.ts';
 import { Columns } from './columns.ts';
-import { toUtf8 } from './encoding.ts';
+import { isHeading, suggestFields } from './headings.ts';
 import { readPersonRow } from './people.ts';
-import { Questions } from './questions.ts';
-import { readTable } from './table.ts';
 import { visitReaderFor } from './visits.ts';
-import { fieldOfHeading } from './vocabulary.ts';
 
 const shop = {
   settings: { time_zone: 'UTC', currency: 'EUR' },
@@ -18,12 +18,12 @@ const shop = {
 
 async function read(kind, content, answers = {}) {
   const questions = new Questions(answers);
-  const table = await readTable(toUtf8(Buffer.from(content), questions), fieldOfHeading, undefined);
+  const table = await readTable(Buffer.from(content), { isHeading }, questions);
   const columns = new Columns(table, { kind });
   columns.requireComplete(kind);
 
   if (kind === 'customers') return table.rows.map((row) => readPersonRow(row, columns).person);
-  return table.rows.map(await visitReaderFor(table.rows, columns, questions, shop));
+  return table.rows.map((await visitReaderFor(table.rows, columns, questions, shop)).read);
 }
 
 /** Each row is a start, and may go on with a price and a time zone. */
@@ -72,8 +72,7 @@ it.each([
   ['ask_encoding', Buffer.from('Name\nZoë', 'latin1')],
   ['not_csv', 'PK\x03\x04'],
   ['broken_quotes', 'Name,Notes\nAnn,"Short\nBob,"Long"'],
-  ['extra_cells', 'Name,Phone\nLee, Ann,0171'],
-  ['rounded_phone', 'Name,Phone\nAnn,4.91716E+11'],
+  ['no_name', 'Name,Phone\n,0171'],
   ['column_twice', 'Name,Customer\nCut,Ann'],
   ['too_many_rows', `Name${'\nAnn'.repeat(20_001)}`],
 ])('refuses customers with %s', async (code, content) => {
@@ -82,6 +81,9 @@ it.each([
 
 it.each([
   [['2027-04-03T15:30:00+02:00']],
+  [['2027-04-03 09:30-04:00']],
+  [['2027-04-03T03:30:00-10:00']],
+  [['2027-04-03 - 13:30']],
   [['2027-04-03 09:30;;America/New_York']],
   [['Saturday, April 3rd, 2027 at 1:30 PM']],
   [['3. Apr. 2027 13.30 Uhr']],
@@ -109,7 +111,7 @@ it.each([
   ['bad_currency', ['2027-04-03 09:00;$20']],
   ['bad_price', ['2027-04-03 09:00;-20']],
   ['bad_time', ['2027-02-30 09:00']],
-  ['bad_time', ['2027-04-03 09:00-10:00']],
+  ['bad_length', ['2027-04-03 15:00-14:00 Uhr']],
   ['skipped_time', ['2027-03-28 02:30;;Europe/Berlin']],
   ['repeated_time', ['2027-10-31 02:30;;Europe/Berlin']],
 ])('stops with %s for %j', async (code, rows, answers = {}) => {
@@ -128,4 +130,110 @@ it('gives back any names from a guarded list, which starts like no formula or nu
       expect(splitList(unguardText(cell))).toEqual(names);
     }),
   );
+});
+
+async function readVisit(cells) {
+  const all = {
+    customer: 'Ann',
+    barber: 'Rosa',
+    service: 'Cut',
+    date: '2027-04-03',
+    time: '9:00',
+    ...cells,
+  };
+  const lines = [Object.keys(all).join(';'), Object.values(all).join(';')];
+  return (await read('appointments', lines.join('\n'), { time_zone: 'UTC' }))[0];
+}
+
+it.each([
+  ['14:00 15:15', { time: '02:00 PM - 03:15 PM' }],
+  ['14:00 15:15', { time: '14:00:00-15:15:00' }],
+  ['14:00 15:15', { time: '2–3:15 p.m.' }],
+  ['11:30 13:00', { time: '11:30 to 1pm' }],
+  ['02:00 03:00', { time: '02:00-03:00' }],
+  ['10:00 11:00', { time: '10 bis 11 Uhr' }],
+  ['10:00 10:45', { time: '10h-10h45' }],
+  ['09:00 10:00', { time: '2027-04-03 09:00-10:00' }],
+  ['09:00 10:00', { time: '2027-04-03 09:00 - 2027-04-03 10:00' }],
+  ['10:00 10:30', { time: '10 Uhr' }],
+  ...['1h 15min', '1h15', '1,25 Std.', '1 hour, 15 minutes', '01:15:00', '75'].map((duration) => [
+    '09:00 10:15',
+    { duration },
+  ]),
+])('reads the times %s from %j', async (times, cells) => {
+  const { startsAtMs, endsAtMs } = await readVisit(cells);
+  expect([startsAtMs, endsAtMs]).toEqual(times.split(' ').map((time) => Date.parse(`2027-04-03T${time}Z`)));
+});
+
+it.each([
+  [{ Canceled: 'true', status: 'booked' }, { state: 'cancelled' }],
+  [{ Canceled: 'canceled' }, { state: 'cancelled' }],
+  [{ Canceled: 'no', 'No-show': 'x' }, { state: 'no_show' }],
+  [{ 'Date cancelled': '1 Apr 2027, 5:43pm' }, { state: 'cancelled' }],
+  [{ 'Date cancelled': '0000-00-00' }, { state: 'confirmed' }],
+  [
+    { note: 'Rude', 'cancellation reason': 'Drunk' },
+    { staffNote: 'Rude\nDrunk', note: '', cancelReason: '' },
+  ],
+  [
+    { note: 'Short', staff_note: 'Rude', email_unconfirmed: '' },
+    { staffNote: 'Rude', note: 'Short' },
+  ],
+  [
+    { email: 'none', stars: 'good' },
+    { staffNote: 'email: none\nstars: good', stars: null },
+  ],
+  [{ customer: '', phone: '0171' }, { person: { name: '0171' } }],
+  [{ service: 'x'.repeat(200), duration: 30 }, { staffNote: 'x'.repeat(200) }],
+  [
+    { price: 24, note: 'Rude;pays late' },
+    { price: 24, staffNote: expect.stringContaining('pays late') },
+  ],
+])('reads a visit with %j', async (cells, visit) => {
+  expect(await readVisit(cells)).toMatchObject(visit);
+});
+
+it.each([
+  ['bad_yes_no', { cancelled: 'maybe' }],
+  ['bad_number', { duration: '1.5' }],
+  ['bad_length', { time: '12:30-01:00' }],
+  ['extra_cells', { price: '24;50' }],
+])('rejects a visit with %s for %j', async (code, cells) => {
+  await expect(readVisit(cells)).rejects.toMatchObject({ problem: { code } });
+});
+
+it.each([
+  ['Phone', '4.91716E+11', { phone: '', notes: 'Phone: 4.91716E+11' }],
+  ['Phone', '\u202a+49 171\u202c', { phone: '+49 171', notes: '' }],
+  ['Phone', ' Lee,0171', { phone: '', notes: 'Ann, Lee, 0171\nPhone: Lee' }],
+  ['Work phone,Mobile', '1,2', { phone: '2', notes: '1' }],
+  ['Email,Email 2', 'none,a@müller.example', { email: 'a@xn--mller-kva.example', notes: 'Email: none' }],
+  ['Email', '-', { email: null, notes: '' }],
+  ['Blocked,Language', 'ja,Klingon', { isBlocked: true, notes: 'Language: Klingon' }],
+  ['Notes', 'a\x07b', { notes: 'a b' }],
+])('keeps a customer whose %s is %j', async (headings, cells, person) => {
+  expect(await read('customers', `Name,${headings}\nAnn,${cells}`)).toMatchObject([person]);
+});
+
+it.each([
+  [
+    ['Type', 'Calendar', 'Appointment Price'],
+    ['services', 'barber', 'price'],
+  ],
+  [
+    ['Type', 'Service'],
+    [undefined, 'services'],
+  ],
+  [
+    ['Business name', 'Phone 1 - Label', 'Staff email'],
+    [undefined, undefined, undefined],
+  ],
+])('suggests meanings for the headings %j', (headings, fields) => {
+  expect(suggestFields(headings)).toEqual(fields);
+});
+
+it('lists each filled column that is not used, with different values', () => {
+  const rows = ['no', 'no', 'yes'].map((cell) => ({ cells: ['Ann', '', cell] }));
+  const { unused } = new Columns({ headings: ['Name', 'Empty', 'Void'], rows }, { kind: 'customers' });
+  expect(unused).toEqual([{ index: 2, heading: 'Void', samples: ['no', 'yes'] }]);
 });

@@ -1,12 +1,13 @@
-import { ImportError } from '../../../contracts/files/problems.ts';
+import { ImportError, shortened } from '../../../contracts/files/problems.ts';
 import { NewWorkingHoursConfig } from '../../../contracts/hours.ts';
 import { dayMs, minuteMs } from '../../core/periods.ts';
+import { hasContent, type TableRow } from '../formats/table.ts';
+import { type Questions, type Readings, readingUnder } from '../questions.ts';
 import { offsetText, ZoneClock } from '../zone-clock.ts';
 import { readMinutes } from './cells.ts';
 import type { Columns } from './columns.ts';
 import { dateReadings, splitTime } from './dates.ts';
-import { type Questions, type Readings, readingUnder } from './questions.ts';
-import type { TableRow } from './table.ts';
+import { splitRange, type WrittenRange } from './ranges.ts';
 
 export interface VisitTime {
   readonly startsAtMs: number;
@@ -31,13 +32,13 @@ export class TimeReader {
 
   /** A row without a time, such as a total, is no visit, and must raise no questions. */
   requireTime(row: TableRow): void {
-    const text = this.#startText(row);
+    const text = this.#textsOf(row).start;
     if (text === '') throw new ImportError('no_start');
     if (splitTime(text).clockMs === undefined) throw new ImportError('bad_time', { text });
   }
 
   survey(row: TableRow): void {
-    for (const text of [this.#startText(row), this.#columns.text(row, 'end')]) {
+    for (const text of Object.values(this.#textsOf(row))) {
       const { date, clockMs, offsetMs } = splitTime(text);
       if (!this.#dates.has(date)) this.#dates.set(date, dateReadings(date));
 
@@ -59,24 +60,48 @@ export class TimeReader {
   /** `usualMinutes` is the length of a visit whose row gives none. */
   read(row: TableRow, usualMinutes: number | undefined): VisitTime {
     const timeZone = this.#zoneOf(row);
-    const start = this.#startText(row);
+    const { start, end } = this.#textsOf(row);
     const startsAtMs = this.#instantOf(start, timeZone);
-
-    const end = this.#columns.text(row, 'end');
-    if (end === '') {
-      const minutes = readMinutes(this.#columns.text(row, 'minutes'), dayMs / minuteMs) ?? usualMinutes;
-      if (minutes === undefined) throw new ImportError('no_length');
-      return checked({ startsAtMs, endsAtMs: startsAtMs + minutes * minuteMs, timeZone });
-    }
-    return checked({ startsAtMs, endsAtMs: this.#instantOf(end, timeZone, start), timeZone });
+    const endsAtMs =
+      end === ''
+        ? startsAtMs + this.#minutesOf(row, usualMinutes) * minuteMs
+        : this.#instantOf(end, timeZone, start);
+    return checked({ startsAtMs, endsAtMs, timeZone });
   }
 
-  #startText(row: TableRow): string {
+  /** Whether a row's day is today or later. Only the date at the start of its text has to be readable. */
+  isUpcoming(row: TableRow, nowMs: number): boolean {
+    const todayMs = Date.parse(this.#clock.format(this.#zone, nowMs).slice(0, 10));
+    const { date } = splitTime(this.#textsOf(row).start);
+    const words = shortened(date).split(' ');
+
+    return words.some((_, last) => {
+      const midnightMs = readingUnder(this.#dateOrder, dateReadings(words.slice(0, last + 1).join(' ')));
+      return midnightMs !== undefined && midnightMs >= todayMs;
+    });
+  }
+
+  #minutesOf(row: TableRow, usualMinutes: number | undefined): number {
+    const text = this.#columns.text(row, 'minutes');
+    const max = dayMs / minuteMs;
+    const minutes = hasContent(text) ? readMinutes(text, max) : usualMinutes;
+    if (minutes !== undefined) return minutes;
+    throw hasContent(text)
+      ? new ImportError('bad_number', { text, min: 0, max })
+      : new ImportError('no_length');
+  }
+
+  #textsOf(row: TableRow): WrittenRange {
     const date = this.#columns.text(row, 'date');
-    const start = this.#columns.text(row, 'start');
-    if (date === '' || start === '') return date || start;
+    const time = this.#columns.text(row, 'start');
+    const range = splitRange(time || date);
+    const end = this.#columns.text(row, 'end') || range.end;
+
+    const written = splitTime(range.start);
+    const hasOwnDate = written.clockMs !== undefined && written.date !== '';
+    if (date === '' || time === '' || hasOwnDate) return { start: range.start, end };
     // A spreadsheet may write midnight after a date.
-    return splitTime(start).date === '' ? `${splitTime(date).date} ${start}` : start;
+    return { start: `${splitTime(date).date} ${range.start}`, end };
   }
 
   #zoneOf(row: TableRow): string {

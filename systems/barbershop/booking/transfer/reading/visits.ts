@@ -1,32 +1,39 @@
 import { ImportError } from '../../../contracts/files/problems.ts';
 import type { Service } from '../../../contracts/shop.ts';
-import { CancelReason } from '../../../contracts/visits.ts';
 import type { Appointment } from '../../core/appointment.ts';
 import type { Catalog } from '../../core/orders.ts';
 import { minuteMs } from '../../core/periods.ts';
 import { totalPriceOf } from '../../core/prices.ts';
 import { limits } from '../../limits.ts';
 import { inBatches, mapOrReject } from '../batches.ts';
-import { readLine, readMinutes, readNotes, readWholeNumber } from './cells.ts';
+import type { TableRow } from '../formats/table.ts';
+import type { Questions } from '../questions.ts';
+import { readMinutes, readWholeNumber } from './cells.ts';
 import type { Columns } from './columns.ts';
+import { RowDetails } from './details.ts';
 import { type Matched, type Named, NameMatcher } from './names.ts';
-import { type Person, readPerson } from './people.ts';
+import { type Person, readVisitor } from './people.ts';
 import { PriceReader } from './prices.ts';
-import type { Questions } from './questions.ts';
-import type { TableRow } from './table.ts';
 import { TimeReader, type VisitTime } from './times.ts';
 
-type Details = Pick<
-  Appointment,
-  'state' | 'price' | 'servicesJson' | 'cleanupMs' | 'note' | 'stars' | 'cancelReason'
->;
+type Details = Pick<Appointment, 'cleanupMs' | 'note' | 'staffNote' | 'stars' | 'cancelReason'>;
 
-export interface VisitRow extends VisitTime, Details {
+export interface VisitRow
+  extends VisitTime,
+    Details,
+    Pick<Appointment, 'state' | 'price' | 'servicesJson'> {
   readonly row: number;
   /** Undefined for the visit of a deleted customer. */
   readonly person: Person | undefined;
   readonly barber: Matched<Named>;
   readonly currency: string;
+  /** The details that went into the staff's note, because they could not be read. */
+  readonly unread: readonly string[];
+}
+
+export interface VisitReader {
+  read(row: TableRow): VisitRow;
+  isUpcoming(row: TableRow, nowMs: number): boolean;
 }
 
 interface Shop extends Pick<Catalog, 'settings' | 'services'> {
@@ -35,19 +42,19 @@ interface Shop extends Pick<Catalog, 'settings' | 'services'> {
   readonly completedUntilMs: number;
 }
 
-/** Asks what the rows leave open. Once that is answered, it returns a function that reads a row. */
+/** Asks what the rows leave open. Once that is answered, it returns their reader. */
 export async function visitReaderFor(
   rows: readonly TableRow[],
   columns: Columns,
   questions: Questions,
   shop: Shop,
-): Promise<(row: TableRow) => VisitRow> {
+): Promise<VisitReader> {
   const times = new TimeReader(columns, shop.settings.time_zone);
   const prices = new PriceReader(columns, shop.settings.currency);
   const names = new NameMatcher(columns, shop.barbers, shop.services);
   const readers = [times, prices, names];
   const requireVisit = (row: TableRow): TableRow => {
-    columns.requireAligned(row);
+    if (columns.hasSplitPrice(row)) throw new ImportError('extra_cells');
     times.requireTime(row);
     return row;
   };
@@ -60,7 +67,7 @@ export async function visitReaderFor(
   for (const reader of readers) reader.ask(questions);
   questions.requireAnswers();
 
-  return (row) => {
+  function read(row: TableRow): VisitRow {
     requireVisit(row);
     const barber = names.barberOf(row);
     const state = names.stateOf(row);
@@ -68,26 +75,43 @@ export async function visitReaderFor(
     const { startsAtMs, endsAtMs, timeZone } = times.read(row, usualMinutesOf(services));
     const { total, items, currency } = prices.read(row);
     const priced = withPrices(services, items, total);
-    // The shop's own clean-up times would make visits overlap that were booked back to back.
-    const cleanupMinutes = readMinutes(columns.text(row, 'cleanup_minutes'), limits.cleanupMinutesMax) ?? 0;
+
+    const details = new RowDetails(row, columns);
+    const hasCutName = services.some(({ id, name }) => !id && name.length >= limits.nameLengthMax);
+    if (hasCutName || services.length > limits.servicesPerVisitMax)
+      details.unread.push(...columns.texts(row, 'services'));
 
     return {
       row: row.row,
-      person: readPerson(row, columns),
+      person: readVisitor(details),
       barber,
       startsAtMs,
       endsAtMs,
       timeZone,
-      cleanupMs: cleanupMinutes * minuteMs,
       state: state === 'confirmed' && endsAtMs <= shop.completedUntilMs ? 'completed' : state,
-      servicesJson: JSON.stringify(priced),
+      servicesJson: JSON.stringify(priced.slice(0, limits.servicesPerVisitMax)),
       price: total ?? totalPriceOf(priced),
       currency,
-      note: readNotes(columns.texts(row, 'notes')),
-      stars: readWholeNumber(columns.text(row, 'stars'), 1, 5) ?? null,
-      cancelReason: readLine(columns.text(row, 'cancel_reason'), CancelReason.unwrap()),
+      ...readDetails(details),
+      unread: details.unread,
     };
-  };
+  }
+  return { read, isUpcoming: (row, nowMs) => times.isUpcoming(row, nowMs) };
+}
+
+function readDetails(details: RowDetails): Details {
+  const { row, columns } = details;
+  // The shop's own clean-up times would make visits overlap that were booked back to back.
+  const [cleanupMinutes = 0] = details.values('cleanup_minutes', (text) =>
+    readMinutes(text, limits.cleanupMinutesMax),
+  );
+  const [stars = null] = details.values('stars', (text) => readWholeNumber(text, 1, 5));
+  const cancelReason = details.line(details.text('cancel_reason'), limits.cancelReasonLengthMax);
+  // In a row whose cells have moved, this could be a remark of the staff.
+  const note = columns.hasExtraCells(row) ? '' : details.notes(columns.texts(row, 'customer_note'));
+
+  const staffNote = details.notes([...columns.texts(row, 'notes'), ...details.unread]);
+  return { cleanupMs: cleanupMinutes * minuteMs, stars, cancelReason, note, staffNote };
 }
 
 function usualMinutesOf(services: readonly Matched<Service>[]): number | undefined {
@@ -102,8 +126,7 @@ function withPrices(
   total: number | undefined,
 ): Pick<Service, 'id' | 'name' | 'price'>[] {
   const pricesFit = itemPrices.length === 0 || itemPrices.length === services.length;
-  if (!pricesFit || services.length > limits.servicesPerVisitMax)
-    throw new ImportError('bad_services', { max: limits.servicesPerVisitMax });
+  if (!pricesFit) throw new ImportError('bad_services');
 
   const solePrice = services.length === 1 ? total : undefined;
   return services.map(({ id = 0, name, price = 0 }, index) => ({

@@ -1,6 +1,6 @@
 import { isUtf8 } from 'node:buffer';
 import { ImportError } from '../../../contracts/files/problems.ts';
-import type { Questions } from './questions.ts';
+import type { Questions } from '../questions.ts';
 
 /** What Excel and Numbers write in different countries, unless they are told to write Unicode. */
 const legacyEncodings = [
@@ -19,8 +19,8 @@ const legacyEncodings = [
   'euc-kr',
 ];
 
-/** Workbooks in ZIP and in Excel's older format, PDF, vCard, iCalendar, HTML and XML. */
-const otherFormats = ['PK\x03\x04', '\xd0\xcf\x11\xe0', '%PDF', 'BEGIN:V', '<!', '<?xml', '<html'];
+/** Excel's older format, PDF, iCalendar, HTML and XML. */
+const otherFormats = ['\xd0\xcf\x11\xe0', '%PDF', 'BEGIN:VCALENDAR', '<!', '<?xml', '<html'];
 const headBytes = 1_024;
 const shownWordsMax = 3;
 const wordBytesMax = 24;

@@ -1,4 +1,5 @@
 import { limits } from '../../contracts/files/limits.ts';
+import { shortened } from '../../contracts/files/problems.ts';
 import { isGuest } from '../../contracts/states.ts';
 import type { ImportOutcome, SampleRow } from '../../contracts/transfer.ts';
 import { userLockKey } from '../../deletion/wire.ts';
@@ -6,25 +7,28 @@ import type { BookingContext } from '../actions/context.ts';
 import { timestampsOf } from '../dates.ts';
 import type { BookingTransaction } from '../store/database.ts';
 import { readFormerBarbers } from '../store/former-barbers.ts';
-import { inBatches, mapOrReject } from './batches.ts';
+import { inBatches, mapOrReject, type Rejection } from './batches.ts';
 import { Chairs } from './chairs.ts';
 import type { CustomerDirectory } from './directory.ts';
 import type { PersonRow } from './reading/people.ts';
 import type { VisitRow } from './reading/visits.ts';
 import { type AcceptedVisit, VisitWriter } from './visit-writer.ts';
 
+export type Tally = Omit<ImportOutcome, 'rejected' | 'new_customers'> & { readonly rejected: Rejection[] };
+
 /** One comparison of a file's rows with the shop's data. A preview differs only in having no transaction. */
-export interface Merge {
+export interface Comparison {
   readonly context: BookingContext;
   readonly tx: BookingTransaction | undefined;
   readonly directory: CustomerDirectory;
-  readonly outcome: ImportOutcome;
+  readonly outcome: Tally;
 }
 
-export async function mergeCustomers(rows: readonly PersonRow[], merge: Merge): Promise<void> {
-  const { directory, outcome } = merge;
+export async function compareCustomers(rows: readonly PersonRow[], comparison: Comparison): Promise<void> {
+  const { directory, outcome } = comparison;
   for await (const batch of inBatches(rows)) {
-    const knownIds = mapOrReject(batch, outcome.rejected, ({ row, person }) => {
+    const knownIds = mapOrReject(batch, outcome.rejected, ({ row, person, unread }) => {
+      countUnread(outcome, { row, unread });
       const known = directory.find(person);
       if (known === undefined) {
         directory.add(person);
@@ -33,16 +37,16 @@ export async function mergeCustomers(rows: readonly PersonRow[], merge: Merge): 
       else outcome.known++;
       return known?.id;
     });
-    await saveCustomers(merge, knownIds);
+    await saveCustomers(comparison, knownIds);
   }
 }
 
-export async function mergeVisits(
+export async function compareVisits(
   rows: readonly VisitRow[],
-  merge: Merge,
+  comparison: Comparison,
   sendsReminders: boolean,
 ): Promise<void> {
-  const { context, tx, directory, outcome } = merge;
+  const { context, tx, directory, outcome } = comparison;
   const from = tx ?? context.database;
   const formerIds = new Map((await readFormerBarbers(from)).map(({ id, name }) => [name, id]));
   const barberIdOf = ({ barber }: VisitRow): number | undefined => barber.id ?? formerIds.get(barber.name);
@@ -51,29 +55,36 @@ export async function mergeVisits(
 
   function accept(visit: VisitRow): AcceptedVisit | undefined {
     const { person } = visit;
-    const known = person && directory.findVisitor(person);
-    // The same file must not bring back a customer who has been deleted since.
-    const isKnown = chairs.claim(chairOf(visit), visit, ({ customerId, isImported }) =>
-      known === undefined
-        ? directory.isDeleted(customerId) && (isImported || person === undefined)
-        : customerId === known.id,
-    );
+    const match = person && directory.findVisitor(person);
+    const known = match?.entry;
+    const isAmbiguous = match !== undefined && match.candidates.size > 1;
+
+    const isKnown = chairs.claim(chairOf(visit), visit, ({ customerId, isImported }) => {
+      const customer = directory.stored(customerId);
+      if (customer !== undefined) return match?.candidates.has(customer) === true;
+      // The same file must not bring back a customer who has been deleted since.
+      return known === undefined && (isImported || person === undefined);
+    });
     if (isKnown) {
       outcome.known++;
       return undefined;
     }
 
     chairs.occupy(chairOf(visit), visit);
+    countUnread(outcome, visit);
+    if (isAmbiguous) outcome.ambiguous++;
     if (known && person) directory.addAddress(known, person.email);
     if (outcome.added++ < limits.sampleRows) outcome.sample.push(sampleOf(visit));
-    return { visit, barberId: barberIdOf(visit), customer: known ?? (person && directory.add(person)) };
+
+    const customer = known ?? (person && directory.add(person, { isStandIn: true }));
+    return { visit, barberId: barberIdOf(visit), customer };
   }
 
   const writer = tx && new VisitWriter(tx, sendsReminders ? context.host.clock : undefined);
   for await (const batch of inBatches(rows)) {
     const accepted = mapOrReject(batch, outcome.rejected, accept);
     await saveCustomers(
-      merge,
+      comparison,
       accepted.flatMap(({ barberId, customer }) => [barberId ?? 0, customer?.id ?? 0]),
     );
     await writer?.write(accepted);
@@ -81,8 +92,18 @@ export async function mergeVisits(
   await writer?.finish();
 }
 
+function countUnread(outcome: Tally, { row, unread }: Pick<PersonRow, 'row' | 'unread'>): void {
+  for (const text of unread) {
+    if (outcome.unread_details++ < limits.sampleRows)
+      outcome.unread_sample.push({ row, text: shortened(text) });
+  }
+}
+
 /** Waits for the deletion of any account among `userIds`. */
-async function saveCustomers({ context, tx, directory }: Merge, userIds: readonly number[]): Promise<void> {
+async function saveCustomers(
+  { context, tx, directory }: Comparison,
+  userIds: readonly number[],
+): Promise<void> {
   if (tx === undefined) return;
 
   // The id 0 makes every batch run a statement, without which the transaction would be ended as idle.
@@ -96,7 +117,8 @@ const sampleOf = (visit: VisitRow): SampleRow => ({
   name: visit.person?.name ?? '',
   email: visit.person?.email ?? null,
   phone: visit.person?.phone ?? '',
-  notes: visit.note,
+  notes: visit.staffNote,
+  customer_note: visit.note,
   visit: {
     ...timestampsOf(visit),
     barber: visit.barber.name,

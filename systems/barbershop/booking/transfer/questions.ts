@@ -1,6 +1,6 @@
-import { limits } from '../../../contracts/files/limits.ts';
-import { ImportError, shortened } from '../../../contracts/files/problems.ts';
-import type { Question } from '../../../contracts/transfer.ts';
+import { limits } from '../../contracts/files/limits.ts';
+import { ImportError, shortened } from '../../contracts/files/problems.ts';
+import type { Question } from '../../contracts/transfer.ts';
 
 /** What a text means under each convention that can read it, such as each order of day and month. */
 export type Readings = ReadonlyMap<string, number>;

@@ -1,0 +1,91 @@
+import { expect, it } from 'vitest';
+import { vcardOf, workbookOf } from '../../../testing/transfer/formats.ts';
+import { Questions } from '../questions.ts';
+import { readTable } from './read-table.ts';
+
+async function read(content, answers = {}) {
+  const search = { isHeading: (text) => text === 'Name' };
+  const { headings, rows } = await readTable(Buffer.from(content), search, new Questions(answers));
+  return [headings, ...rows.map(({ cells }) => cells)];
+}
+
+const sparse = (items) => Object.assign([], items);
+
+it('reads the dates, times, numbers and errors of a workbook as text', async () => {
+  const midnight = new Date('2027-04-03');
+  const headings = ['Name', 'Day', 'Start', 'Time', 'Price'];
+  const workbook = workbookOf([
+    ['Bookings'],
+    headings,
+    [
+      'Zoë',
+      midnight,
+      new Date('2027-04-03T09:20Z'),
+      { attributes: 's="1"', value: 0.395833333333 },
+      0.1 + 0.2,
+    ],
+    ['Ann', midnight, midnight, 491713920001, { attributes: 't="e"', value: '#REF!' }],
+  ]);
+
+  expect(await read(workbook)).toEqual([
+    headings,
+    ['Zoë', '2027-04-03', '2027-04-03 09:20', '09:30', '0.3'],
+    ['Ann', '2027-04-03', '2027-04-03 00:00', '491713920001', '#REF!'],
+  ]);
+});
+
+it('asks for the sheet only if several are filled', async () => {
+  const first = [['Name'], ['Ann']];
+  const second = [['Name'], ['Bob']];
+
+  expect(await read(workbookOf([], first))).toEqual(first);
+  await expect(read(workbookOf(first, second))).rejects.toMatchObject({ problem: { code: 'ask_sheet' } });
+  expect(await read(workbookOf(first, second), { sheet: 'Sheet2' })).toEqual(second);
+});
+
+function withStatedSize(workbook, bytes) {
+  const sizeOffset = 24;
+  workbook.writeUInt32LE(bytes, workbook.lastIndexOf('PK\x01\x02') + sizeOffset);
+  return workbook;
+}
+
+it.each([
+  ['a row of separators', 'too_many_columns', `Name\n${','.repeat(100_000)}`],
+  ['a row of quoted cells', 'too_many_columns', `Name\n${'"a",'.repeat(300)}`],
+  ['a cell far to the right', 'too_many_columns', workbookOf([sparse({ 16383: 'x' })])],
+  ['a cell far down', 'workbook_too_large', workbookOf(sparse({ 100000: sparse({ 200: 'x' }) }))],
+  [
+    'a large unpacked size',
+    'workbook_too_large',
+    withStatedSize(workbookOf(Array(10_000).fill([1, 2])), 41e6),
+  ],
+  ['a false unpacked size', 'not_csv', withStatedSize(workbookOf([['Name'], ['x'.repeat(1e5)]]), 1_000)],
+  ['half of a workbook', 'not_csv', workbookOf([['Name']]).subarray(0, 400)],
+  ['an endless card', 'too_many_columns', vcardOf(...Array(300).fill('TEL:1'))],
+])('refuses %s with %s', async (_, code, content) => {
+  await expect(read(content)).rejects.toMatchObject({ problem: { code } });
+});
+
+it.each([
+  [
+    '2.1',
+    'N;CHARSET=UTF-8;ENCODING=QUOTED-PRINTABLE:Gro=C3=\r\n=9F;Zo=C3=AB;;;',
+    'TEL;HOME:2\r\nTEL;CELL;PREF:1',
+    'NOTE;QUOTED-PRINTABLE:Short, dry=0D=0ACash',
+  ],
+  ['3.0', 'FN:Zoë\r\n  Groß', 'TEL:2\r\nitem1.TEL;type=CELL;type=pref:1', 'NOTE:Short\\, dry\\nCash'],
+  ['4.0', 'fn:Zoë Groß', 'TEL;TYPE="voice,home":2\nTEL;VALUE=uri;PREF=1:1', 'NOTE:Short, dry\nNOTE:Cash'],
+])('reads a vCard of version %s', async (version, ...lines) => {
+  expect(await read(vcardOf(`VERSION:${version}`, ...lines))).toEqual([
+    ['NAME', 'TEL', 'NOTE'],
+    ['Zoë Groß', '1 ::: 2', 'Short, dry\nCash'],
+  ]);
+});
+
+it('keeps a damaged line, and a card that was cut off', async () => {
+  expect(await read(`${vcardOf('FN:Ann', 'no colon')}BEGIN:VCARD\nFN:Bob`)).toEqual([
+    ['NAME', '?'],
+    ['Ann', 'no colon'],
+    ['Bob', ''],
+  ]);
+});
