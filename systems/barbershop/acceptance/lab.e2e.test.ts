@@ -1,17 +1,21 @@
-import { describe, expect, it } from 'vitest';
+import { expect, it } from 'vitest';
 import { bookingTimeAt, createBookingTestClient } from '../testing/booking.ts';
-import { openBarbershopFixture } from '../testing/stage.ts';
+import { describeOpenShops } from '../testing/stage.ts';
 import { authenGatewayAcceptance } from './testing/authen.ts';
 import { chatGatewayAcceptance } from './testing/chat.ts';
 import { upstreamOutageAcceptance } from './testing/refusal.ts';
 import { gatewayAndRegistryAcceptance } from './testing/servers.ts';
 
-describe('the barbershop with AUTH=lab, which trusts X-User', () => {
-  const stage = openBarbershopFixture({ isLab: true, instances: { chat: 2, booking: 1 } });
+describeOpenShops({ isLab: true, instances: { chat: 2, booking: 1 } }, [
+  trustedUserAcceptance,
+  chatGatewayAcceptance,
+  gatewayAndRegistryAcceptance,
+  upstreamOutageAcceptance,
+]);
 
+/** With AUTH=lab, the services trust X-User. */
+function trustedUserAcceptance(stage) {
   authenGatewayAcceptance(stage);
-  chatGatewayAcceptance(stage);
-  gatewayAndRegistryAcceptance(stage);
 
   it('logs a warning in every service that authentication is off', () => {
     for (const service of ['registry', 'authen', 'chat', 'booking'])
@@ -29,6 +33,4 @@ describe('the barbershop with AUTH=lab, which trusts X-User', () => {
     expect((await ask(undefined, 'POST', `/transactions/${body.transaction_id}/cancel`)).status).toBe(202);
     await reaches(body.transaction_id, 'aborted');
   }, 30_000);
-
-  upstreamOutageAcceptance(stage);
-});
+}

@@ -1,5 +1,5 @@
 import { must } from 'holdfast/std';
-import { afterAll, beforeAll, expect } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { BarbershopUnderTest, type Instances } from './barbershop.ts';
 
 const startMs = 60_000;
@@ -50,6 +50,24 @@ export function openBarbershopFixture({
   }, startMs);
   afterAll(() => shop?.stop());
   return () => must(stage, 'a stage while tests run');
+}
+
+/** Runs each suite in a new open shop under `holdfast up`. */
+export function describeOpenShops(
+  options: Parameters<typeof openBarbershopFixture>[0],
+  suites: readonly ((stage: () => BarbershopFixture) => void)[],
+): void {
+  for (const suite of suites) {
+    describe(suite.name, () => {
+      const stage = openBarbershopFixture(options);
+      suite(stage);
+
+      it('has logged no password, token or hash', () => {
+        for (const secret of [testPassword, 'eyJ', 'argon2'])
+          expect(stage().shop.log).not.toContain(secret);
+      });
+    });
+  }
 }
 
 /** Signs up a new user and signs them in. */
