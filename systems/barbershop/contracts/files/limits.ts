@@ -9,6 +9,8 @@ export const limits = {
   /** The room in a request for all that is not the file. */
   choicesBytesMax: 100_000,
   columnsMax: 250,
+  /** A longer row of CSV has an unclosed quotation mark, or too many columns. */
+  rowBytesMax: 2_000_000,
   /** With the empty ones. A spreadsheet has no more. */
   sheetRowsMax: 1_048_576,
   /** These two count all sheets of a workbook, and the empty cells between the filled ones. */

@@ -47,6 +47,7 @@ async function forEachRow(
     relax_column_count: true,
     // All that is beyond the limit stays one cell, so that millions of separators do not fill the heap.
     ignore_last_delimiters: limits.columnsMax + 1,
+    max_record_size: limits.rowBytesMax,
     on_record(cells: string[]) {
       take(++row, cells);
       return null;
