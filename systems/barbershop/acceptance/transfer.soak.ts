@@ -126,7 +126,7 @@ it('moves a shop in and out on a phone, with every screen accessible', async () 
   );
   await page.getByLabel('Which spelling').selectOption('Groß Zoë (windows-1252)');
   await page.getByLabel('Who').selectOption('name');
-  await inspect('customers', 'E-mail: ann(at)example.com');
+  await inspect('customers', 'For staff: E-mail: ann(at)example.com');
   await press('Import now');
   await page.getByText('The import is complete.').waitFor();
 
