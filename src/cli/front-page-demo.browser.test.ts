@@ -37,6 +37,8 @@ async function signInByPrintedLink() {
 async function askForATime(email) {
   await page.goto(`${gateway}/barbershop/book`);
   await page.getByLabel('Haircut').check();
+  await press('Continue');
+  await press('Anyone');
   await page
     .getByRole('group', { name: 'Days' })
     .getByRole('button', { name: /Wed|Thu/ })

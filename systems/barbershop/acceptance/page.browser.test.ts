@@ -210,7 +210,7 @@ it('a barber sets hours and confirms what a customer books, who later cancels an
   await times.nth(1).click();
   await inspect(lena, 'slots');
   await press(lena, 'Book this time');
-  await lena.page.getByText(/2097.*Otto Kowalski.*€20.*Not confirmed yet/).waitFor();
+  await lena.page.getByText(/2097.*Waiting for the barber.*Otto Kowalski.*€20/).waitFor();
   await otto.open('/appointments');
   await press(otto, /^Lena Moss/);
   await press(otto, /^Confirm$/);

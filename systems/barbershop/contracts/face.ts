@@ -21,7 +21,7 @@ export type ShopFace = z.infer<typeof ShopFace>;
 const LegalTexts = z.object({ privacy: paragraphsOfText(40_000), imprint: paragraphsOfText(5_000) });
 
 const types = ['image/png', 'image/jpeg', 'image/webp'];
-export const logoFile = { bytesMax: bookingLimits.logoBytesMax, types };
+const logoFile = { bytesMax: bookingLimits.logoBytesMax, types };
 const coverFile = { bytesMax: bookingLimits.coverBytesMax, types };
 const portraitFile = { bytesMax: bookingLimits.portraitBytesMax, types };
 

@@ -38,7 +38,7 @@ export const demoEntrances: ShowcaseDemo = {
     return {
       description:
         "Without a mail server, the demo's mails to any address arrive here. The newest comes first. " +
-        'A booking stays "Not confirmed yet" until its barber or the owner confirms it too.',
+        'A booking stays "Waiting for the barber" until its barber or the owner confirms it too.',
       entrances: Object.fromEntries(entrances),
       inbox: await readInbox(mailFolderOf(context)),
     };

@@ -4,22 +4,12 @@ import { keyHeader } from 'holdfast/std';
 import type { DemoContext } from 'holdfast/topology';
 import { AuthenApi } from '../contracts/authen.ts';
 import type { Shop } from '../contracts/shop.ts';
-import { BookingWithTransferApi } from '../contracts/transfer.ts';
 import { etlUrlPrefix } from '../contracts/warehouse.ts';
+import { furnishFront } from './front.ts';
 import { inventVisits } from './history.ts';
+import { type OwnerClient, ownerClientAt } from './owner-client.ts';
 import { retryTransient } from './persist.ts';
 import { sendJsonRequest } from './request.ts';
-
-const services = [
-  { name: 'Haircut', minutes: 30, cleanup_minutes: 0, price: 24 },
-  { name: 'Skin fade', minutes: 45, cleanup_minutes: 5, price: 32 },
-  { name: 'Beard trim', minutes: 30, cleanup_minutes: 0, price: 15 },
-  { name: 'Hot towel shave', minutes: 45, cleanup_minutes: 15, price: 28 },
-];
-
-const ownerClientAt = (baseUrl: string, token: string) =>
-  createClient(BookingWithTransferApi, { baseUrl, headers: { authorization: `Bearer ${token}` } });
-type OwnerClient = ReturnType<typeof ownerClientAt>;
 
 /**
  * Gives the demo an owner, services and visits. Returns a link that signs the owner in, or
@@ -51,7 +41,7 @@ export async function setUpDemoShop(
   if (session === undefined) return undefined;
 
   const owner = ownerClientAt(baseUrl, session.token);
-  const shop = await retryTransient(() => setUp(owner));
+  const shop = await retryTransient(() => setUp(owner, barberIds));
   await retryTransient(() => importVisits(owner, shop, barberIds));
   await retryTransient(() =>
     sendJsonRequest(addressOf('analytics'), 'POST', `${etlUrlPrefix}/run`, undefined, {
@@ -62,14 +52,11 @@ export async function setUpDemoShop(
 }
 
 /** The booking rules stay at their defaults, on which clients of the demo rely. */
-async function setUp(owner: OwnerClient): Promise<Shop> {
+async function setUp(owner: OwnerClient, barberIds: readonly number[]): Promise<Shop> {
   const shop = await owner.shop();
   if (shop.is_set_up) return shop;
 
-  for (const service of services) {
-    if (!shop.services.some(({ name }) => name === service.name))
-      await owner.saveService({ ...service, barber_ids: null });
-  }
+  await furnishFront(owner, shop, barberIds);
   await owner.saveSettings({
     ...shop.settings,
     name: "Marchetti's",

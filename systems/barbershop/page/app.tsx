@@ -1,6 +1,5 @@
 import { Fragment, useEffect } from 'react';
 import { currentFragment, currentRoute } from './address.ts';
-import { SignedOutPage } from './entrance/entrance.tsx';
 import { Frame } from './frame.tsx';
 import { messageStore } from './language.ts';
 import { lazyComponent } from './lazy.tsx';
@@ -9,6 +8,9 @@ import { sessionStore } from './session/session.ts';
 import { reloadShop, useShopState } from './shop.tsx';
 import { useStore } from './store.ts';
 
+const SignedOutPage = lazyComponent<object>(() =>
+  import('./entrance/entrance.tsx').then((page) => page.SignedOutPage),
+);
 const SignedIn = lazyComponent(() => import('./signed-in.tsx').then((pages) => pages.SignedIn));
 
 export function App() {

@@ -105,7 +105,7 @@ export function FormField({ label, hint, ...input }: FieldProps) {
 
 /** For `readTypedPrice`. A number field would drop the comma of "24,50" in English, and store 2450. */
 export const PriceField = ({ currency, ...input }: Partial<FieldProps> & { readonly currency: string }) => (
-  <FormField {...input} label={t('Price ({currency})', { currency })} name="price" inputMode="decimal" />
+  <FormField name="price" {...input} label={t('Price ({currency})', { currency })} inputMode="decimal" />
 );
 
 export const CancelReasonField = () => (

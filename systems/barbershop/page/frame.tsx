@@ -1,6 +1,7 @@
 import { type ReactNode, useEffect, useRef } from 'react';
 import { translatable } from '../languages/source.ts';
 import { currentRoute, navigate } from './address.ts';
+import { Dock } from './dock.tsx';
 import { Footer } from './footer.tsx';
 import { t } from './language.ts';
 import { Link } from './link.tsx';
@@ -73,6 +74,7 @@ export function Frame({ visitor, chatBadge, notices, children }: FrameProps) {
         {children}
         {!fillsScreen && <Footer />}
       </main>
+      <Dock />
     </div>
   );
 }

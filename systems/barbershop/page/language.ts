@@ -1,5 +1,4 @@
 import { HoldfastError } from 'holdfast/client';
-import { Settings } from 'luxon';
 import { createElement, Fragment, type ReactNode } from 'react';
 import { MessageCatalog, type Translations } from '../languages/messages.ts';
 import { translateProblem } from '../languages/problems.ts';
@@ -35,7 +34,6 @@ export async function showLanguage(language: string): Promise<void> {
   const translations = (await files[`./${language}.json`]?.()) ?? {};
   const locale =
     navigator.languages.find((tag) => languageOf(tag) === language && isLocale(tag)) ?? language;
-  Settings.defaultLocale = locale;
   document.documentElement.lang = language;
   messageStore.set(new MessageCatalog(locale, translations));
 }

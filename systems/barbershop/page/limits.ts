@@ -10,6 +10,10 @@ export const limits = {
   /** How often the chat list is reloaded while the page is visible. */
   chatsRefreshMs: 10_000,
   appointmentsRefreshMs: 10_000,
+  /** How often the page asks whether a hold's link was opened. */
+  holdRefreshMs: 3_000,
+  /** A longer list of services gets shortcuts to its groups. */
+  servicesWithoutShortcutsMax: 8,
   calendarReconnectMs: 3_000,
   /** Known customers that are suggested while a name is typed. */
   suggestionsMax: 4,

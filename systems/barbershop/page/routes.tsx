@@ -1,10 +1,12 @@
 import type { ReactNode } from 'react';
 import { BookingPage } from './booking/book.tsx';
-import { LinkPage } from './entrance/link-page.tsx';
+import { lazyComponent } from './lazy.tsx';
 import { LegalPage } from './legal.tsx';
 import { WithShop } from './shop.tsx';
-import { VisitPage } from './visits/visit.tsx';
-import { WaitingPage } from './visits/waiting.tsx';
+
+const LinkPage = lazyComponent(() => import('./entrance/link-page.tsx').then((page) => page.LinkPage));
+const VisitPage = lazyComponent(() => import('./visits/visit.tsx').then((page) => page.VisitPage));
+const WaitingPage = lazyComponent(() => import('./visits/waiting.tsx').then((page) => page.WaitingPage));
 
 /** The pages that need no account. It returns undefined for a path that it does not know. */
 export function publicPageAt(path: string, token: string | undefined): ReactNode {

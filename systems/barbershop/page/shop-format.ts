@@ -1,34 +1,69 @@
-import { HoldfastError } from 'holdfast/client';
-import { DateTime } from 'luxon';
 import type { Visit } from '../contracts/visits.ts';
 import { translatable } from '../languages/source.ts';
 import { currentLocale, t } from './language.ts';
 import { shopSettings } from './shop.tsx';
 
-/** Reads a timestamp, a date or a local time. Appointments are always shown in the shop's time zone. */
-export const inShop = (text: string): DateTime =>
-  DateTime.fromISO(text, { zone: shopSettings()?.time_zone ?? 'system' });
+const dayMs = 86_400_000;
+const hourMs = 3_600_000;
 
-export const shopNow = (): DateTime => inShop(new Date().toISOString());
-export const dateOf = (at: DateTime): string => at.toISODate() ?? '';
-export const shopToday = (): string => dateOf(shopNow());
-export const plusDays = (date: string, days: number): string => dateOf(inShop(date).plus({ days }));
+/** Creating a formatter is slow, and a calendar formats hundreds of times. */
+const formatters = new Map<string, Intl.DateTimeFormat>();
+
+/** Formats a date, or a timestamp. Appointments are always shown in the shop's time zone. */
+export function formatInShop(
+  text: string,
+  options: Intl.DateTimeFormatOptions,
+  locale = currentLocale(),
+): string {
+  const timeZone = text.includes('T') ? shopSettings()?.time_zone : 'UTC';
+  const key = JSON.stringify([locale, timeZone, options]);
+  const formatter = formatters.get(key) ?? new Intl.DateTimeFormat(locale, { ...options, timeZone });
+  formatters.set(key, formatter);
+
+  const atMs = Date.parse(text);
+  return Number.isNaN(atMs) ? text : formatter.format(atMs);
+}
+
+export function shopDateOf(text: string): string {
+  const parts = [{ year: 'numeric' }, { month: '2-digit' }, { day: '2-digit' }] as const;
+  return parts.map((part) => formatInShop(text, part, 'en')).join('-');
+}
+
+export const shopHourOf = (text: string): number =>
+  Number(formatInShop(text, { hour: 'numeric', hourCycle: 'h23' }, 'en'));
+
+const shifted = (text: string, ms: number): string => new Date(Date.parse(text) + ms).toJSON() ?? '';
+
+export const shopToday = (): string => shopDateOf(new Date(Date.now()).toISOString());
+export const plusDays = (date: string, days: number): string => shifted(date, days * dayMs).slice(0, 10);
+export const plusHours = (text: string, hours: number): string => shifted(text, hours * hourMs);
+
+export const clockFormat = { hour: 'numeric', minute: 'numeric' } as const;
+const clockChangesInHours = [-2, -1, -0.5, 0.5, 1, 2];
 
 /** A time that occurs twice when summer time ends is shown with its offset. */
 export function clockText(text: string): string {
-  const at = inShop(text);
-  const isAmbiguous = at.getPossibleOffsets().length > 1;
-  return at.toLocaleString({ ...DateTime.TIME_SIMPLE, ...(isAmbiguous && { timeZoneName: 'short' }) });
+  const clock = formatInShop(text, clockFormat);
+  const isAmbiguous = clockChangesInHours.some(
+    (hours) => formatInShop(plusHours(text, hours), clockFormat) === clock,
+  );
+  return isAmbiguous ? formatInShop(text, { ...clockFormat, timeZoneName: 'short' }) : clock;
 }
 
 export function dayText(text: string, length: 'long' | 'short' = 'long'): string {
-  const at = inShop(text);
-  return at.toLocaleString({
+  const isThisYear = shopDateOf(text).slice(0, 4) === shopToday().slice(0, 4);
+  return formatInShop(text, {
     weekday: length,
     day: 'numeric',
     month: length,
-    ...(at.year !== shopNow().year && { year: 'numeric' }),
+    ...(!isThisYear && { year: 'numeric' }),
   });
+}
+
+/** Such as "Tomorrow, 14:00". */
+export function shortWhenText(text: string): string {
+  const nearDays = { [shopToday()]: t('Today'), [plusDays(shopToday(), 1)]: t('Tomorrow') };
+  return `${nearDays[shopDateOf(text)] ?? dayText(text, 'short')}, ${clockText(text)}`;
 }
 
 export const whenText = (text: string): string => `${dayText(text)}, ${clockText(text)}`;
@@ -65,13 +100,3 @@ export const numberText = (value: number, maximumFractionDigits = 2): string =>
 
 export const ratingText = (rating: string): string =>
   Number(rating).toLocaleString(currentLocale(), { minimumFractionDigits: 1 });
-
-/** Turns the values of a date and a time field into a timestamp. */
-export function instantOf(date: string, time: string): string {
-  const at = inShop(`${date}T${time}`);
-  if (at.toISO()?.slice(11, 16) === time) return at.toISO() ?? '';
-  throw new HoldfastError(
-    'invalid_argument',
-    t('There is no {time} on {date}. Check the date and the time.', { time, date: dayText(date) }),
-  );
-}

@@ -1,4 +1,4 @@
-import type { ReactNode } from 'react';
+import { type ReactNode, useState } from 'react';
 import type { Shop } from '../contracts/shop.ts';
 import { LoadingPlaceholder } from './notice.tsx';
 import { BarberPoleSpinner } from './pole.tsx';
@@ -17,14 +17,15 @@ export async function reloadShop(): Promise<void> {
   shopStore.set({ value: value ?? shopStore.value.value, hasFailed: value === undefined });
 }
 
+const defaultName = 'Barbershop';
 const icon = document.querySelector('link[rel=icon]') as HTMLLinkElement;
 const defaultIcon = icon.href;
 
 function applyFace({ colour, logo_path: logoPath }: Shop['face']): void {
   const root = document.documentElement;
   root.toggleAttribute('data-coloured', colour !== null);
-  root.style.setProperty('--dark-shade', colour?.dark ?? null);
-  root.style.setProperty('--light-shade', colour?.light ?? null);
+  root.style.setProperty('--brand', colour?.chosen ?? null);
+  root.style.setProperty('--on-brand', colour?.text ?? null);
 
   const iconUrl = new URL(logoPath ?? defaultIcon, location.href).href;
   if (icon.href !== iconUrl) icon.href = iconUrl;
@@ -48,11 +49,17 @@ export function WithShop({ children }: { readonly children: ReactNode }) {
 }
 
 export function Brand() {
-  const shop = useShopState().value;
-  const name = shop?.settings.name ?? 'Barbershop';
+  const { value: shop, hasFailed } = useShopState();
+  const logoPath = shop?.face.logo_path;
+  // A logo's width is unknown until it has loaded, so it would push the name aside.
+  const [isLogoSettled, setLogoSettled] = useState(false);
+  const settle = (): void => setLogoSettled(true);
+  if (shop === undefined && !hasFailed) return <p className="brand" />;
+
   return (
     <p className="brand">
-      {shop?.face.logo_path ? <img src={shop.face.logo_path} alt="" /> : <BarberPoleSpinner />} {name}
+      {logoPath ? <img src={logoPath} alt="" onLoad={settle} onError={settle} /> : <BarberPoleSpinner />}
+      {(!logoPath || isLogoSettled) && <span>{shop?.settings.name ?? defaultName}</span>}
     </p>
   );
 }

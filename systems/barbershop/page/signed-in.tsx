@@ -1,3 +1,4 @@
+import { Settings } from 'luxon';
 import { type ReactNode, useEffect } from 'react';
 import { AccountPage } from './account/account.tsx';
 import { currentRoute } from './address.ts';
@@ -7,6 +8,7 @@ import { UnreadBadge } from './chats/chat-list.tsx';
 import { chatListStore, refreshChats } from './chats/chats.ts';
 import { ChatsView } from './chats/chats-view.tsx';
 import { Frame, GoHome } from './frame.tsx';
+import { currentLocale, messageStore } from './language.ts';
 import { lazyComponent } from './lazy.tsx';
 import { limits } from './limits.ts';
 import { getRefreshedSession } from './session/clients.ts';
@@ -15,6 +17,14 @@ import type { Session } from './session/session.ts';
 import { reloadShop, WithShop } from './shop.tsx';
 import { useStore } from './store.ts';
 import { MyVisitsPage } from './visits/my-visits.tsx';
+import './styles/signed-in.css';
+
+// Only the pages of signed-in users load Luxon.
+function followLanguage(): void {
+  Settings.defaultLocale = currentLocale();
+}
+followLanguage();
+messageStore.subscribe(followLanguage);
 
 const StaffPage = lazyComponent(() => import('./staff.tsx').then((staff) => staff.StaffPage));
 const OwnerWarnings = lazyComponent(() => import('./staff.tsx').then((staff) => staff.OwnerWarnings));

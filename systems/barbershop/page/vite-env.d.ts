@@ -6,3 +6,5 @@ interface ImportMeta {
     options: { base: string; import: string },
   ): Record<string, () => Promise<Value>>;
 }
+
+declare module '*.css';

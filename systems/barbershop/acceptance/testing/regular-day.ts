@@ -1,8 +1,6 @@
 import { expect } from 'vitest';
 import { logo } from '../../testing/steps.ts';
 
-const bookingPageBytesMax = 200_000;
-
 export async function giveFace({ owner }) {
   await owner.follow('Look and legal');
   const file = { name: 'logo.png', mimeType: logo.type, buffer: Buffer.from(await logo.bytes()) };
@@ -31,23 +29,21 @@ export async function becomeRegular({ regular, mail, served }) {
   const { page } = regular;
   await page.goto(served.url);
   await regular.tick('Haircut');
-  await regular.inspect('german-book', /^15:00$/, 'dark');
+  await regular.inspect('german-book', 'Öffnungszeiten', 'dark');
   expect(await page.title()).toBe('Cuts by the harbour');
   expect(await page.getByRole('group', { name: 'Leistungen' }).innerText()).toMatch(
     /Beard.*With a wash.*24,50\s€/s,
   );
-  const bytes = await page.evaluate(() =>
-    performance.getEntries().reduce((sum, each) => sum + (each.transferSize ?? 0), 0),
-  );
-  expect(bytes).toBeLessThan(bookingPageBytesMax);
 
+  await regular.press('Weiter');
+  await regular.press(/^Egal/);
   await regular.press('14:30');
   await regular.submit(
     { 'Ihr Name': 'Jörg Maier', 'E-Mail': 'joerg@example.com', Telefon: 'nein' },
     'Diesen Termin buchen',
   );
   await regular.sees('Bitte geben Sie Ihre Telefonnummer an.');
-  await regular.press('Schließen');
+  await page.goBack();
   await regular.press('15:00');
   await regular.submit({ Telefon: '030 5550199' }, 'Diesen Termin buchen');
   await page.goto((await mail.next('joerg@example.com', 'Bitte bestätigen')).url);

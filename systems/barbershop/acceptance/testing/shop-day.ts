@@ -121,19 +121,23 @@ async function hire({ owner, barber, mail }) {
 async function bookAsGuest({ guest, barber, mail, served }) {
   await guest.page.goto(served.url);
   await guest.tick('Haircut');
+  await guest.press('Continue');
+  await guest.press(/^Anyone/);
   await guest.press(/^3:00/);
   await guest.submit({ 'Your name': 'Gus Weber', Email: 'gsu@example.com' }, 'Book this time');
   await guest.press('Wrong address? Start again');
 
+  await guest.follow('Services');
   await guest.tick('Beard trim');
-  await guest.inspect('book', /^3:00/);
+  await guest.inspect('book', 'Opening hours');
+  await guest.follow('Time');
   await guest.press(/^3:00/);
   await guest.inspect('checkout', '€39.50');
   await guest.submit(
     { 'Your name': 'Gus Weber', Email: 'gus@example.com', Note: '<b>Short</b>' },
     'Book this time',
   );
-  await guest.inspect('check-mail', 'We are holding');
+  await guest.inspect('check-mail', 'We are sending a code');
 
   await guest.page.goto((await mail.next('gus@example.com', 'Please confirm')).url);
   await guest.inspect('confirm', '<b>Short</b>');
@@ -193,6 +197,8 @@ async function workTheDesk({ owner, barber, guest, mail }) {
   await guest.inspect('rate', 'How was it?');
   await guest.press('Send rating');
   await guest.sees('Thank you for your rating.');
+  await guest.press('Stop rating mails');
+  await guest.sees('We will not mail you');
 }
 
 async function waitForFullDay({ owner, guest, mail }) {
@@ -205,7 +211,8 @@ async function waitForFullDay({ owner, guest, mail }) {
   const { url } = await mail.next('hana@example.com', 'Booked');
 
   await guest.follow('Book');
-  for (const choice of ['Haircut', 'Olivia']) await guest.tick(choice);
+  await guest.tick('Haircut');
+  await guest.press(/^Olivia/);
   await guest.press(/full$/);
   await guest.inspect('full-day', 'is fully booked');
   await guest.press('Join the waiting list');

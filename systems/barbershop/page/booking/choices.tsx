@@ -1,29 +1,28 @@
-import type { Shop, ShopBarber } from '../../contracts/shop.ts';
 import { t } from '../language.ts';
 import { useShop } from '../shop.tsx';
-import { moneyText, ratingText } from '../shop-format.ts';
-
-export const barbersOffering = ({ barbers, services }: Shop, serviceIds: readonly number[]): ShopBarber[] =>
-  barbers.filter((barber) =>
-    services.every(
-      ({ id, barber_ids: ids }) => !serviceIds.includes(id) || (ids?.includes(barber.id) ?? true),
-    ),
-  );
+import { barbersOffering, durationText, priceText, termsAmong, totalOf } from './terms.ts';
 
 interface ServiceChoiceProps {
-  readonly isDescribed?: boolean;
+  /** Without it, each service shows the range of its barbers' terms. */
+  readonly barberId?: number;
   readonly chosen: readonly number[];
   readonly choose: (ids: number[]) => void;
 }
 
-export function ServiceChoice({ chosen, choose, isDescribed }: ServiceChoiceProps) {
+/** The short list of services in the forms of staff. */
+export function ServiceChoice({ chosen, choose, barberId }: ServiceChoiceProps) {
   const shop = useShop();
   if (shop.services.length === 0) return null;
-  const services = shop.services.filter(({ id }) => barbersOffering(shop, [id]).length > 0);
+  const services = shop.services
+    .filter((service) => barbersOffering(shop.barbers, [service]).length > 0)
+    .map((service) => ({
+      ...service,
+      terms: barberId === undefined ? termsAmong(shop.barbers, [service]) : [totalOf([service], barberId)],
+    }));
   return (
     <fieldset className="options">
       <legend>{t('Services')}</legend>
-      {services.map(({ id, name, description, minutes, price }) => (
+      {services.map(({ id, name, terms }) => (
         <label key={id}>
           <input
             type="checkbox"
@@ -33,34 +32,9 @@ export function ServiceChoice({ chosen, choose, isDescribed }: ServiceChoiceProp
             }
           />
           <span>
-            {name}{' '}
-            <small>
-              {t('{minutes} min', { minutes })}
-              {isDescribed && description && ` · ${description}`}
-            </small>
+            {name} <small>{durationText(terms)}</small>
           </span>
-          <b>{moneyText(price)}</b>
-        </label>
-      ))}
-    </fieldset>
-  );
-}
-
-interface BarberChoiceProps {
-  readonly barbers: readonly ShopBarber[];
-  readonly chosen: number | undefined;
-  readonly choose: (id: number | undefined) => void;
-}
-
-export function BarberChoice({ barbers, chosen, choose }: BarberChoiceProps) {
-  return (
-    <fieldset className="options chips">
-      <legend>{t('Barber')}</legend>
-      {[{ id: undefined, name: t('Anyone'), rating: '0' }, ...barbers].map(({ id, name, rating }) => (
-        <label key={id ?? 0}>
-          <input type="radio" name="barber" checked={id === chosen} onChange={() => choose(id)} />
-          <span>{name}</span>
-          {Number(rating) > 0 && <small>★ {ratingText(rating)}</small>}
+          <b>{priceText(terms)}</b>
         </label>
       ))}
     </fieldset>

@@ -12,10 +12,10 @@ const hasFrontPage = async (): Promise<boolean> =>
 export function DemoInboxHint(): ReactNode {
   const hasInbox = useAsyncValue(hasFrontPage).value;
   return (
-    <p className="lead">
+    <small>
       {t('This demo sends no real mail.')}{' '}
       {hasInbox === true && <a href={inboxHref}>{t("Open the demo's inbox")}</a>}
       {hasInbox === false && t('Its mails are files in the folder that the terminal names.')}
-    </p>
+    </small>
   );
 }

@@ -1,74 +1,59 @@
-import type { Visit } from '../../contracts/visits.ts';
-import { ActionButton } from '../actions.tsx';
-import { ShopContact } from '../contact.tsx';
+import type { BookingRequest, Visit } from '../../contracts/visits.ts';
 import { t } from '../language.ts';
-import { useShop } from '../shop.tsx';
-import { whenText } from '../shop-format.ts';
-import { PageHeading } from '../title.tsx';
-import { VisitSummary } from '../visits/summary.tsx';
-import { DemoInboxHint } from './demo-inbox.tsx';
+import { StatusCard } from '../status-card.tsx';
+import { VisitTicket } from '../visits/ticket.tsx';
+import type { BookerProps } from './booker.tsx';
+import { ConfirmByCode, MissingMailHint } from './confirm-by-code.tsx';
+import { goToStep } from './steps.ts';
 
-/** What became of a guest's request. */
+/** What became of a guest's request. An `accepted` hold was confirmed elsewhere, so its state is unknown. */
 export type BookingOutcome =
-  | { readonly kind: 'booked'; readonly visit: Visit }
-  | {
-      readonly kind: 'held';
-      readonly visit: Visit;
-      readonly email: string;
-      readonly release: () => Promise<unknown>;
-    }
+  | { readonly kind: 'booked' | 'accepted'; readonly visit: Visit }
+  | { readonly kind: 'held'; readonly visit: Visit; readonly request: BookingRequest }
   | { readonly kind: 'waiting'; readonly email: string };
 
-export function OutcomePage({
-  outcome,
-  back,
-}: {
-  readonly outcome: BookingOutcome;
-  readonly back: () => void;
-}) {
-  const isDemo = useShop().mail === 'folder';
+export function OutcomePage({ outcome, booker }: BookerProps & { readonly outcome: BookingOutcome }) {
+  if (outcome.kind === 'held') return <ConfirmByCode {...outcome} booker={booker} />;
+  if (outcome.kind === 'waiting')
+    return (
+      <StatusCard
+        icon="mail"
+        title={t('Check your mail')}
+        lead={t('To join the waiting list, open the link that we are sending to {email}.', {
+          email: outcome.email,
+        })}
+      >
+        <MissingMailHint />
+        <button type="button" className="plain" onClick={() => goToStep('time')}>
+          {t('Wrong address? Start again')}
+        </button>
+      </StatusCard>
+    );
 
-  async function startAgain(): Promise<void> {
-    if (outcome.kind === 'held') await outcome.release();
-    back();
-  }
-
+  const { visit, kind } = outcome;
+  const isRemembered = kind === 'booked' && booker.regular?.name === visit.customer;
   return (
-    <div className="sheet narrow stack">
-      <PageHeading>{outcome.kind === 'booked' ? t('Your appointment') : t('Check your mail')}</PageHeading>
-      <div className="card stack">
-        {outcome.kind === 'booked' && <VisitSummary visit={outcome.visit} showsCustomer />}
-        {outcome.kind === 'held' && (
-          <p>
-            {t('We are holding {when} with {barber} for you.', {
-              when: whenText(outcome.visit.starts_at),
-              barber: outcome.visit.barber,
-            })}
-          </p>
-        )}
-        <p>{nextStepOf(outcome)}</p>
-      </div>
-      {isDemo ? (
-        <DemoInboxHint />
-      ) : (
-        <p className="lead">
-          {t('No mail? Look in your spam folder, or contact us:')} <ShopContact />
-        </p>
-      )}
-      {outcome.kind !== 'booked' && (
-        <ActionButton run={startAgain}>{t('Wrong address? Start again')}</ActionButton>
-      )}
-      <button type="button" onClick={back}>
-        {t('Book another time')}
+    <StatusCard icon="check" {...wordsOf(kind, visit)}>
+      <VisitTicket visit={visit} hidesState={kind === 'accepted'} />
+      <button type="button" onClick={() => goToStep('services')}>
+        {t('Go to the shop')}
       </button>
-    </div>
+      {isRemembered && (
+        <small>
+          {t('This device can book for {name} without a mail to confirm.', { name: visit.customer })}
+        </small>
+      )}
+    </StatusCard>
   );
 }
 
-function nextStepOf(outcome: BookingOutcome): string {
-  if (outcome.kind === 'booked') return t('We are mailing you a link to reschedule or cancel.');
-  const { email } = outcome;
-  return outcome.kind === 'held'
-    ? t('To book it, open the link that we are sending to {email} within 30 minutes.', { email })
-    : t('To join the waiting list, open the link that we are sending to {email}.', { email });
+function wordsOf(kind: 'booked' | 'accepted', { state }: Visit): { title: string; lead: string } {
+  if (kind === 'accepted')
+    return {
+      title: t('Thank you for confirming'),
+      lead: t('The link in your mail shows your booking, and lets you change it.'),
+    };
+  if (state === 'requested')
+    return { title: t('Request received'), lead: t('We will write again when your barber has answered.') };
+  return { title: t('You are booked'), lead: t('We are mailing you a link to reschedule or cancel.') };
 }

@@ -16,7 +16,7 @@ export async function loadRegular(): Promise<Regular | null> {
 
 export function ForgetDeviceButton({ done }: { readonly done: () => void }) {
   return (
-    <ActionButton run={() => anonymousBookingApi.forgetDevice().then(done)}>
+    <ActionButton className="plain" run={() => anonymousBookingApi.forgetDevice().then(done)}>
       {t('Forget this device')}
     </ActionButton>
   );
@@ -29,7 +29,7 @@ export function RememberDevice({ access, name }: { readonly access: Access; read
 
   const isRemembered = regular?.name === name;
   return (
-    <div className="card stack">
+    <div className="stack afterword">
       <p role="status">
         {isRemembered
           ? t('This device can book for {name} without a mail to confirm.', { name })

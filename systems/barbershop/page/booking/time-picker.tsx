@@ -1,29 +1,29 @@
 import { type ReactNode, useCallback, useState } from 'react';
 import type { FreeTimes } from '../../contracts/visits.ts';
-import { DateStepper } from '../date-stepper.tsx';
+import { translatable } from '../../languages/source.ts';
 import { ErrorMessage } from '../form.tsx';
+import { Icon } from '../icons.tsx';
 import { richText, t } from '../language.ts';
 import { limits } from '../limits.ts';
 import { LoadingPlaceholder } from '../notice.tsx';
 import { shopSettings } from '../shop.tsx';
-import { clockText, dayText, inShop, plusDays, shopToday } from '../shop-format.ts';
+import { clockText, dayText, formatInShop, plusDays, shopHourOf, shopToday } from '../shop-format.ts';
 import { useAsyncValue } from '../use-loaded.ts';
 
 interface TimePickerProps {
   /** Loads the week that begins on a date. It must be a stable function. */
   readonly load: (from: string) => Promise<FreeTimes>;
-  /** Renders the dialog that follows the choice of a time. */
-  readonly confirm: (time: string, close: () => void) => ReactNode;
+  readonly chosen: string | undefined;
+  readonly choose: (time: string) => void;
   readonly whenFull?: (date: string) => ReactNode;
   /** The day that is shown first, in place of the next free one. */
-  readonly firstDate?: string;
+  readonly firstDate?: string | undefined;
 }
 
 /** Shows a week, and the free times of one day: at first the next day that has any. */
-export function TimePicker({ load, confirm, whenFull, firstDate = '' }: TimePickerProps) {
+export function TimePicker({ load, chosen, choose, whenFull, firstDate = '' }: TimePickerProps) {
   const [from, setFrom] = useState(() => (firstDate < plusDays(shopToday(), 7) ? shopToday() : firstDate));
   const [chosenDate, setChosenDate] = useState(firstDate);
-  const [time, setTime] = useState<string>();
   const loaded = useAsyncValue(
     useCallback(() => load(from), [load, from]),
     limits.appointmentsRefreshMs,
@@ -39,21 +39,29 @@ export function TimePicker({ load, confirm, whenFull, firstDate = '' }: TimePick
     showFrom(date);
     setChosenDate(date);
   };
-  const close = (): void => {
-    setTime(undefined);
-    loaded.reload();
-  };
 
   return (
-    <section className="stack">
-      <div className="heading">
-        <h2>{t('Time')}</h2>
-        <DateStepper
-          date={day.date}
-          unit="week"
-          step={(sign) => showFrom(plusDays(from, 7 * sign))}
-          goTo={goTo}
-        />
+    <section className="panel stack time-picker">
+      <div className="month">
+        <h2>{formatInShop(day.date, { month: 'long', year: 'numeric' })}</h2>
+        <DateJump goTo={goTo} />
+        <button
+          type="button"
+          className="round"
+          aria-label={t('Previous week')}
+          aria-disabled={from <= shopToday()}
+          onClick={() => showFrom(plusDays(from, -7))}
+        >
+          <Icon name="previous" />
+        </button>
+        <button
+          type="button"
+          className="round"
+          aria-label={t('Next week')}
+          onClick={() => showFrom(plusDays(from, 7))}
+        >
+          <Icon name="next" />
+        </button>
       </div>
       <DayStrip days={days} chosen={day.date} choose={setChosenDate} />
       <p role="status">
@@ -61,13 +69,7 @@ export function TimePicker({ load, confirm, whenFull, firstDate = '' }: TimePick
       </p>
       {loaded.hasFailed && <ErrorMessage>{t('The free times could not be refreshed.')}</ErrorMessage>}
       {day.times.length > 0 ? (
-        <fieldset className="slots" aria-label={t('Free times')}>
-          {day.times.map((each) => (
-            <button key={each} type="button" onClick={() => setTime(each)}>
-              {clockText(each)}
-            </button>
-          ))}
-        </fieldset>
+        <Times times={day.times} chosen={chosen} choose={choose} />
       ) : (
         <div className="buttons">
           {day.is_full && whenFull?.(day.date)}
@@ -79,8 +81,62 @@ export function TimePicker({ load, confirm, whenFull, firstDate = '' }: TimePick
         </div>
       )}
       <small>{t('Times are those of the shop ({zone}).', { zone })}</small>
-      {time !== undefined && confirm(time, close)}
     </section>
+  );
+}
+
+/** The browser's own date picker, behind an icon. */
+function DateJump({ goTo }: { readonly goTo: (date: string) => void }) {
+  return (
+    <span className="round">
+      <Icon name="calendar" />
+      <input
+        type="date"
+        aria-label={t('Go to date')}
+        min={shopToday()}
+        max="2999-01-01"
+        onClick={({ currentTarget }) => currentTarget.showPicker?.()}
+        onChange={({ target }) => target.value !== '' && target.validity.valid && goTo(target.value)}
+      />
+    </span>
+  );
+}
+
+const partsOfDay = [
+  { name: translatable('Morning'), fromHour: 0, toHour: 12 },
+  { name: translatable('Afternoon'), fromHour: 12, toHour: 17 },
+  { name: translatable('Evening'), fromHour: 17, toHour: 24 },
+];
+
+function Times({
+  times,
+  chosen,
+  choose,
+}: Pick<TimePickerProps, 'chosen' | 'choose'> & { readonly times: readonly string[] }) {
+  return (
+    <fieldset className="stack" aria-label={t('Free times')}>
+      {partsOfDay.map(({ name, fromHour, toHour }) => {
+        const own = times.filter((time) => shopHourOf(time) >= fromHour && shopHourOf(time) < toHour);
+        if (own.length === 0) return null;
+        return (
+          <div key={name}>
+            <h3 className="caption">{t(name)}</h3>
+            <div className="slots">
+              {own.map((time) => (
+                <button
+                  key={time}
+                  type="button"
+                  aria-pressed={time === chosen}
+                  onClick={() => choose(time)}
+                >
+                  {clockText(time)}
+                </button>
+              ))}
+            </div>
+          </div>
+        );
+      })}
+    </fieldset>
   );
 }
 
@@ -111,8 +167,8 @@ function DayStrip({
           data-empty={times.length === 0 || undefined}
           onClick={() => choose(date)}
         >
-          <span>{inShop(date).weekdayShort}</span> <b>{inShop(date).day}</b>{' '}
-          <span>{isFull ? t('full') : inShop(date).monthShort}</span>
+          <span>{formatInShop(date, { weekday: 'short' })}</span> <b>{Number(date.slice(-2))}</b>{' '}
+          <span>{isFull ? t('full') : formatInShop(date, { month: 'short' })}</span>
         </button>
       ))}
     </fieldset>

@@ -1,6 +1,7 @@
 import { useState } from 'react';
 import type { Visit } from '../../contracts/visits.ts';
 import { ServiceChoice } from '../booking/choices.tsx';
+import { totalOf } from '../booking/terms.ts';
 import { Form, FormField, PriceField, SubmitButton } from '../form.tsx';
 import { t } from '../language.ts';
 import { bookingApi } from '../session/clients.ts';
@@ -21,8 +22,9 @@ export function AmendForm({ visit, done }: { readonly visit: Visit; readonly don
   function choose(ids: number[]): void {
     const chosen = services.filter(({ id }) => ids.includes(id));
     setServiceIds(chosen.map(({ id }) => id));
-    setMinutes(`${chosen.reduce((sum, each) => sum + each.minutes, 0)}`);
-    setPrice(chosen.reduce((sum, each) => sum + each.price, 0).toFixed(2));
+    const total = totalOf(chosen, visit.employee_id);
+    setMinutes(`${total.minutes}`);
+    setPrice(total.price.toFixed(2));
   }
 
   async function save(): Promise<void> {
@@ -38,7 +40,11 @@ export function AmendForm({ visit, done }: { readonly visit: Visit; readonly don
 
   return (
     <Form send={save}>
-      <ServiceChoice chosen={serviceIds ?? visit.services.map(({ id }) => id)} choose={choose} />
+      <ServiceChoice
+        barberId={visit.employee_id}
+        chosen={serviceIds ?? visit.services.map(({ id }) => id)}
+        choose={choose}
+      />
       <div className="pair">
         <FormField
           label={t('Length (min)')}

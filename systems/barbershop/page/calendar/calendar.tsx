@@ -12,11 +12,13 @@ import type { Session } from '../session/session.ts';
 import { BlockButton, BlockDetails } from '../settings/blocks.tsx';
 import { NextStep } from '../settings/warnings.tsx';
 import { useShop } from '../shop.tsx';
-import { dateOf, dayText, inShop, nameText, plusDays, shopToday } from '../shop-format.ts';
+import { dayText, nameText, plusDays, shopToday } from '../shop-format.ts';
+import { dateOf, inShop } from '../shop-time.ts';
 import { PageHeading } from '../title.tsx';
 import { DayView } from './day-view.tsx';
 import { VisitEntry } from './entries.tsx';
 import { NewBookingForm } from './new-booking.tsx';
+import { UnmarkedVisits } from './unmarked.tsx';
 import { useLiveCalendar } from './use-calendar.ts';
 import { VisitDialog } from './visit-dialog.tsx';
 import { WeekView } from './week-view.tsx';
@@ -51,6 +53,7 @@ export function CalendarPage({ session }: { readonly session: Session }) {
     <div className="sheet wide stack calendar">
       <PageHeading>{t('Calendar')}</PageHeading>
       <NextStep session={session} />
+      <UnmarkedVisits changed={loaded.reload} />
       <div className="buttons toolbar">
         <DateStepper
           date={date}

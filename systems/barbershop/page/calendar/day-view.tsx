@@ -3,19 +3,25 @@ import type { Block, Calendar } from '../../contracts/desk.ts';
 import type { Visit } from '../../contracts/visits.ts';
 import { t } from '../language.ts';
 import { EmptyStateNotice } from '../notice.tsx';
-import { clockText, inShop, nameText, plusDays, shopToday } from '../shop-format.ts';
+import { clockText, nameText, plusDays, shopToday } from '../shop-format.ts';
+import { inShop } from '../shop-time.ts';
 import type { CalendarViewProps } from './calendar.tsx';
 import { BlockEntry, VisitEntry } from './entries.tsx';
 
 type Span = readonly [fromMs: number, toMs: number];
 
 const cellMs = 30 * 60_000;
-const cellRem = 2.875;
+const cellRemMin = 3.5;
+/** The height that an entry needs for one line. */
+const entryRemMin = 1.75;
+/** A shorter entry does not stretch the day. It is drawn as a tag above its neighbours. */
+const entryMsMin = 10 * 60_000;
 
 const spanOf = (period: Pick<Block, 'starts_at' | 'ends_at'>): Span => [
   Date.parse(period.starts_at),
   Date.parse(period.ends_at),
 ];
+const lengthMsOf = ([fromMs, toMs]: Span): number => toMs - fromMs;
 const overlap = (one: Span, other: Span): boolean => one[0] < other[1] && other[0] < one[1];
 const cleanupOf = (visit: Visit): Span => [
   Date.parse(visit.ends_at),
@@ -24,8 +30,8 @@ const cleanupOf = (visit: Visit): Span => [
 const timestampOf = (atMs: number): string => new Date(atMs).toISOString();
 
 /**
- * Lays a day out as a grid with a line wherever something starts or ends. A row is as high as its time is
- * long, and grows if a name needs the room.
+ * Lays a day out as a grid with a line wherever something starts or ends. Every minute has the same
+ * height, which is chosen so that the day's shortest entry has room for a name.
  */
 function layOut({ from, barbers, visits, blocks }: CalendarViewProps['calendar']) {
   const used = [...barbers.flatMap(({ open }) => open), ...visits].flatMap(spanOf);
@@ -43,9 +49,13 @@ function layOut({ from, barbers, visits, blocks }: CalendarViewProps['calendar']
       [...cells.flat(), ...used, ...blocks.flatMap(spanOf), ...visits.flatMap(cleanupOf)].map(clamp),
     ),
   ].sort((one, other) => one - other);
-  const heights = lines
-    .slice(1)
-    .map((atMs, index) => `minmax(${((atMs - (lines[index] ?? 0)) / cellMs) * cellRem}rem, auto)`);
+
+  const lengthsMs = [...visits, ...blocks]
+    .map(spanOf)
+    .map(lengthMsOf)
+    .filter((ms) => ms >= entryMsMin);
+  const remPerMs = Math.max(cellRemMin / cellMs, entryRemMin / Math.min(...lengthsMs));
+  const heights = lines.slice(1).map((atMs, index) => `${(atMs - (lines[index] ?? 0)) * remPerMs}rem`);
 
   return {
     cells,
@@ -113,11 +123,18 @@ interface ColumnProps extends CalendarViewProps {
   readonly column: number;
 }
 
+const tagStyle: CSSProperties = { position: 'relative', justifySelf: 'end', width: '45%' };
+
 function Column({ calendar, select, barber, layout: { cells, shown, place }, column }: ColumnProps) {
   const visits = calendar.visits.filter((visit) => visit.employee_id === barber.id);
   const blocks = calendar.blocks.filter(
     (block) => (block.employee_id ?? barber.id) === barber.id && overlap(spanOf(block), shown),
   );
+  const placeEntry = (span: Span): CSSProperties => ({
+    ...place(span, column),
+    ...(lengthMsOf(span) < entryMsMin && tagStyle),
+  });
+
   return (
     <>
       <h3 style={{ gridColumn: column }}>{nameText(barber.name)}</h3>
@@ -143,10 +160,10 @@ function Column({ calendar, select, barber, layout: { cells, shown, place }, col
           />
         ))}
       {blocks.map((block) => (
-        <BlockEntry key={block.id} block={block} select={select} style={place(spanOf(block), column)} />
+        <BlockEntry key={block.id} block={block} select={select} style={placeEntry(spanOf(block))} />
       ))}
       {visits.map((visit) => (
-        <VisitEntry key={visit.id} visit={visit} select={select} style={place(spanOf(visit), column)} />
+        <VisitEntry key={visit.id} visit={visit} select={select} style={placeEntry(spanOf(visit))} />
       ))}
     </>
   );

@@ -4,7 +4,8 @@ import type { Block } from '../../contracts/desk.ts';
 import type { Visit } from '../../contracts/visits.ts';
 import { t } from '../language.ts';
 import { blockTimeText } from '../settings/blocks.tsx';
-import { clockText, inShop, nameText, plusDays, servicesText } from '../shop-format.ts';
+import { clockText, nameText, plusDays, servicesText } from '../shop-format.ts';
+import { inShop } from '../shop-time.ts';
 import { stateText } from '../visits/summary.tsx';
 import type { CalendarViewProps } from './calendar.tsx';
 

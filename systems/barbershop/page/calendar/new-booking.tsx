@@ -8,7 +8,7 @@ import { t } from '../language.ts';
 import { limits } from '../limits.ts';
 import { bookingApi } from '../session/clients.ts';
 import { sessionStore } from '../session/session.ts';
-import { inShop, shopNow } from '../shop-format.ts';
+import { inShop, shopNow } from '../shop-time.ts';
 import { PlacementForm, timeFieldValueOf } from './placement-form.tsx';
 
 interface NewBookingProps {

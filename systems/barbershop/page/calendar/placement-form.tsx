@@ -6,7 +6,8 @@ import { t } from '../language.ts';
 import { bookingApi } from '../session/clients.ts';
 import { userFacingErrorMessageOf } from '../session/problems.ts';
 import { useShop } from '../shop.tsx';
-import { clockText, inShop, instantOf } from '../shop-format.ts';
+import { clockText } from '../shop-format.ts';
+import { inShop, instantOf } from '../shop-time.ts';
 import { useAsyncValue } from '../use-loaded.ts';
 
 interface PlacementFormProps {

@@ -1,11 +1,15 @@
 import { useCallback, useState } from 'react';
 import { bookingLimits } from '../../contracts/limits.ts';
+import type { Visit } from '../../contracts/visits.ts';
 import { translatable } from '../../languages/source.ts';
-import { ErrorMessage, Form, SelectField, SubmitButton } from '../form.tsx';
+import { servicesWithIds, termsAmong } from '../booking/terms.ts';
+import { ErrorMessage, Form, type FormValues, PriceField, SelectField, SubmitButton } from '../form.tsx';
 import { t } from '../language.ts';
 import { bookingApi } from '../session/clients.ts';
 import { userFacingErrorMessageOf } from '../session/problems.ts';
-import { clockText, dayText } from '../shop-format.ts';
+import { useShop } from '../shop.tsx';
+import { clockText, dayText, moneyText } from '../shop-format.ts';
+import { readTypedPrice } from '../typed-price.ts';
 import { useAsyncValue } from '../use-loaded.ts';
 
 const collisions = {
@@ -17,8 +21,8 @@ const collisions = {
 const numbersUpTo = (length: number): number[] => Array.from({ length }, (_, index) => index + 1);
 
 /** Repeats a visit. It books the dates that it shows as free, and no others. */
-export function SeriesForm({ id, done }: { readonly id: number; readonly done: () => void }) {
-  const [wanted, setWanted] = useState({ id, every_weeks: 4, count: 6 });
+export function SeriesForm({ visit, done }: { readonly visit: Visit; readonly done: () => void }) {
+  const [wanted, setWanted] = useState({ id: visit.id, every_weeks: 4, count: 6 });
   const { value: plan = '', reload } = useAsyncValue(
     useCallback(
       () => bookingApi.seriesDates(wanted).then((dates) => ({ wanted, dates }), userFacingErrorMessageOf),
@@ -29,15 +33,14 @@ export function SeriesForm({ id, done }: { readonly id: number; readonly done: (
   const skip = dates.filter(({ collision }) => collision !== null).map(({ starts_at }) => starts_at);
   const count = dates.length - skip.length;
 
+  const book = ({ price }: FormValues): Promise<void> =>
+    bookingApi
+      .bookSeries({ ...wanted, skip, price: readTypedPrice(price) })
+      .then(done)
+      .finally(reload);
+
   return (
-    <Form
-      send={() =>
-        bookingApi
-          .bookSeries({ ...wanted, skip })
-          .then(done)
-          .finally(reload)
-      }
-    >
+    <Form send={book}>
       <div className="pair">
         <SelectField
           label={t('How often')}
@@ -55,6 +58,7 @@ export function SeriesForm({ id, done }: { readonly id: number; readonly done: (
           options={numbersUpTo(bookingLimits.seriesVisitsMax).map((each) => [each, `${each}`])}
         />
       </div>
+      <SeriesPrice visit={visit} />
       {typeof plan === 'string' && <ErrorMessage>{plan}</ErrorMessage>}
       <ul>
         {dates.map(({ starts_at: startsAt, collision }) => (
@@ -76,5 +80,26 @@ export function SeriesForm({ id, done }: { readonly id: number; readonly done: (
         </SubmitButton>
       )}
     </Form>
+  );
+}
+
+/** Proposes today's price. If the shop no longer offers the same, it proposes the visit's own. */
+function SeriesPrice({ visit }: { readonly visit: Visit }) {
+  const shop = useShop();
+  const bookedIds = visit.services.map(({ id }) => id);
+  const services = servicesWithIds(shop, bookedIds);
+  const isOffered =
+    bookedIds.length > 0 ? services.length === bookedIds.length : shop.services.length === 0;
+  const barbers = shop.barbers.filter(({ id }) => id === visit.employee_id);
+  const [today] = isOffered ? termsAmong(barbers, services) : [];
+
+  return (
+    <PriceField
+      currency={shop.settings.currency}
+      defaultValue={(today ?? visit).price.toFixed(2)}
+      hint={t('For each further visit. This one is booked at {price}.', {
+        price: moneyText(visit.price, visit.currency),
+      })}
+    />
   );
 }

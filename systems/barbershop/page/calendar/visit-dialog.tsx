@@ -11,7 +11,8 @@ import { richText, t } from '../language.ts';
 import { Link } from '../link.tsx';
 import { Modal } from '../modal.tsx';
 import { bookingApi } from '../session/clients.ts';
-import { dateOf, inShop, nameText, whenText } from '../shop-format.ts';
+import { nameText, whenText } from '../shop-format.ts';
+import { dateOf, inShop } from '../shop-time.ts';
 import { useAsyncValue } from '../use-loaded.ts';
 import { VisitSummary } from '../visits/summary.tsx';
 import { AmendForm } from './amend-form.tsx';
@@ -69,7 +70,7 @@ export function VisitDialog({ visit, close }: VisitDialogProps) {
       {task === undefined && <Actions {...{ visit, close, begin, telling }} />}
       {task === 'note' && <StaffNoteForm visit={visit} done={close} />}
       {task === 'amend' && <AmendForm visit={visit} done={close} />}
-      {task === 'repeat' && <SeriesForm id={id} done={close} />}
+      {task === 'repeat' && <SeriesForm visit={visit} done={close} />}
       {task === 'move' && (
         <PlacementForm
           action={t('Move appointment')}

@@ -1,5 +1,6 @@
 import { type ReactNode, useCallback } from 'react';
 import type { Report } from '../../contracts/shop.ts';
+import { UnmarkedVisits } from '../calendar/unmarked.tsx';
 import { t } from '../language.ts';
 import { limits } from '../limits.ts';
 import { LoadingPlaceholder } from '../notice.tsx';
@@ -32,6 +33,7 @@ export function BookingFigures({
   const { services, barbers } = loaded.value;
   return (
     <div className="charts figures">
+      <UnmarkedVisits changed={loaded.reload} />
       {mode === 'managed' && <Takings report={loaded.value} />}
       {mode === 'managed' && <RevenueCharts report={loaded.value} {...range} />}
       <section className="card stack">

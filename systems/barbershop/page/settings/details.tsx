@@ -78,6 +78,7 @@ export function ShopDetails() {
       auto_confirm: 'auto_confirm' in fields,
       phone_required: 'phone_required' in fields,
       verified_email_required: 'verified_email_required' in fields,
+      rating_mails: 'rating_mails' in fields,
       cutoff_hours: Number(fields.cutoff_hours),
     };
     await saveChange((resolution) =>
@@ -184,6 +185,9 @@ function BookingRules({ settings }: Pick<Shop, 'settings'>) {
       </Checkbox>
       <Checkbox name="auto_confirm" defaultChecked={settings.auto_confirm}>
         {t('Confirm bookings automatically')}
+      </Checkbox>
+      <Checkbox name="rating_mails" defaultChecked={settings.rating_mails !== false}>
+        {t('Ask for a rating by mail after each visit')}
       </Checkbox>
     </>
   );

@@ -1,16 +1,13 @@
-import { useState } from 'react';
-import type { StaffMember } from '../../contracts/access.ts';
 import type { Service } from '../../contracts/shop.ts';
 import { ActionButton, ConfirmButton, DialogButton } from '../actions.tsx';
-import { Checkbox, Form, FormField, type FormValues, PriceField, SubmitButton } from '../form.tsx';
 import { t } from '../language.ts';
 import { EmptyStateNotice, LoadingPlaceholder } from '../notice.tsx';
 import { authenApi, bookingApi } from '../session/clients.ts';
 import { reloadShop, useShop } from '../shop.tsx';
 import { moneyText } from '../shop-format.ts';
-import { readTypedPrice } from '../typed-price.ts';
 import { useAsyncValue } from '../use-loaded.ts';
 import { saveChange } from './collisions.tsx';
+import { ServiceForm } from './service-form.tsx';
 
 export function ShopServices() {
   const { services } = useShop();
@@ -45,7 +42,9 @@ export function ShopServices() {
               </b>
               <br />
               <small>
+                {service.group && `${service.group} · `}
                 {durationText(service)} · {namesOf(service.barber_ids)}
+                {service.barber_terms.length > 0 && ` · ${t('Own prices and durations')}`}
               </small>
             </p>
             <div className="buttons">
@@ -82,74 +81,4 @@ function moveUp(services: readonly Service[], service: Service): Promise<void> {
     .filter((each) => each !== service)
     .toSpliced(services.indexOf(service) - 1, 0, service);
   return bookingApi.orderServices({ ids: ordered.map(({ id }) => id) }).then(reloadShop);
-}
-
-interface ServiceFormProps {
-  readonly service?: Service;
-  readonly staff: readonly StaffMember[];
-  readonly saved: () => void;
-}
-
-function ServiceForm({ service, staff, saved }: ServiceFormProps) {
-  const { settings } = useShop();
-  const [isForAll, setForAll] = useState(service?.barber_ids == null);
-
-  async function save(fields: FormValues): Promise<void> {
-    const given = {
-      id: service?.id,
-      name: fields.name ?? '',
-      description: fields.description,
-      minutes: Number(fields.minutes),
-      cleanup_minutes: Number(fields.cleanup_minutes),
-      price: readTypedPrice(fields.price),
-      barber_ids: isForAll ? null : staff.map(({ id }) => id).filter((id) => id in fields),
-    };
-    await saveChange((resolution) => bookingApi.saveService({ ...resolution, ...given }));
-    saved();
-  }
-
-  return (
-    <Form send={save}>
-      <FormField label={t('Name')} name="name" defaultValue={service?.name} />
-      <FormField
-        label={t('Description (optional)')}
-        name="description"
-        required={false}
-        defaultValue={service?.description}
-      />
-      <div className="pair">
-        <FormField
-          label={t('Duration (min)')}
-          name="minutes"
-          type="number"
-          min={1}
-          max={480}
-          defaultValue={service?.minutes ?? 30}
-        />
-        <FormField
-          label={t('Clean-up (min)')}
-          name="cleanup_minutes"
-          type="number"
-          min={0}
-          max={120}
-          defaultValue={service?.cleanup_minutes ?? 0}
-        />
-      </div>
-      <PriceField
-        currency={settings.currency}
-        defaultValue={service?.price}
-        hint={t('Existing bookings keep their price and length.')}
-      />
-      <Checkbox checked={isForAll} onChange={({ target }) => setForAll(target.checked)}>
-        {t('Every barber offers it')}
-      </Checkbox>
-      {!isForAll &&
-        staff.map(({ id, name }) => (
-          <Checkbox key={id} name={`${id}`} defaultChecked={service?.barber_ids?.includes(id)}>
-            {name}
-          </Checkbox>
-        ))}
-      <SubmitButton>{t('Save service')}</SubmitButton>
-    </Form>
-  );
 }

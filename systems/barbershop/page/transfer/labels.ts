@@ -3,7 +3,7 @@ import type { ImportField, Problem, Question } from '../../contracts/transfer.ts
 import type { Visit } from '../../contracts/visits.ts';
 import { translatable } from '../../languages/source.ts';
 import { currentLocale, t } from '../language.ts';
-import { inShop } from '../shop-format.ts';
+import { inShop } from '../shop-time.ts';
 import { stateText } from '../visits/summary.tsx';
 
 export const problemText = ({ code, values }: Problem): string => t(problemMessages[code], values);

@@ -1,8 +1,9 @@
 import type { ReactNode } from 'react';
+import type { IconName } from '../icons.tsx';
 import { t } from '../language.ts';
 import { Link } from '../link.tsx';
 import { errorCodeOf } from '../session/problems.ts';
-import { PageHeading } from '../title.tsx';
+import { StatusCard } from '../status-card.tsx';
 
 /** Resolves to null if a link leads to nothing, as opposed to the shop being unreachable. */
 export const unlessGone = <Value,>(request: Promise<Value>): Promise<Value | null> =>
@@ -12,16 +13,18 @@ export const unlessGone = <Value,>(request: Promise<Value>): Promise<Value | nul
     throw error;
   });
 
-export function EndPage({ title, children }: { readonly title: string; readonly children: ReactNode }) {
+interface EndPageProps {
+  readonly icon?: IconName;
+  readonly title: string;
+  readonly children: ReactNode;
+}
+
+export function EndPage({ icon = 'clock', title, children }: EndPageProps) {
   return (
-    <div className="sheet narrow stack">
-      <PageHeading>{title}</PageHeading>
-      <p>{children}</p>
-      <p>
-        <Link className="main" to="/">
-          {t('Go to the shop')}
-        </Link>
-      </p>
-    </div>
+    <StatusCard icon={icon} title={title} lead={children}>
+      <Link className="main" to="/">
+        {t('Go to the shop')}
+      </Link>
+    </StatusCard>
   );
 }

@@ -5,7 +5,7 @@ import { t } from '../language.ts';
 import { dayText, moneyText, nameText, servicesText, spanText } from '../shop-format.ts';
 
 const stateLabels: Readonly<Record<Visit['state'], string>> = {
-  requested: translatable('Not confirmed yet'),
+  requested: translatable('Waiting for the barber'),
   confirmed: translatable('Confirmed'),
   declined: translatable('Declined'),
   expired: translatable('Not confirmed in time'),
@@ -19,6 +19,12 @@ export const stateText = ({ state, held_until }: Visit): string =>
 
 export const isUpcoming = ({ state, starts_at }: Visit): boolean =>
   (state === 'requested' || state === 'confirmed') && Date.parse(starts_at) > Date.now();
+
+export const StateBadge = ({ visit }: { readonly visit: Visit }) => (
+  <span className="state" data-state={visit.state}>
+    {stateText(visit)}
+  </span>
+);
 
 export function VisitSummary({
   visit,
@@ -42,10 +48,7 @@ export function VisitSummary({
       {visit.note !== '' && <p className="note">“{visit.note}”</p>}
       {visit.staff_note && <p className="note">{t('For staff: {note}', { note: visit.staff_note })}</p>}
       <p>
-        <span className="state" data-state={visit.state}>
-          {stateText(visit)}
-        </span>{' '}
-        {visit.stars !== null && <StarRating rating={`${visit.stars}`} />}
+        <StateBadge visit={visit} /> {visit.stars !== null && <StarRating rating={`${visit.stars}`} />}
       </p>
     </div>
   );

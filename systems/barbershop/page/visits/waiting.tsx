@@ -5,7 +5,7 @@ import { t } from '../language.ts';
 import { LoadingPlaceholder } from '../notice.tsx';
 import { anonymousBookingApi } from '../session/clients.ts';
 import { dayText } from '../shop-format.ts';
-import { PageHeading } from '../title.tsx';
+import { StatusCard } from '../status-card.tsx';
 import { useAsyncValue } from '../use-loaded.ts';
 import { EndPage, unlessGone } from './end-page.tsx';
 
@@ -29,15 +29,13 @@ export function WaitingPage({ id, token }: Access) {
     );
 
   return (
-    <div className="sheet narrow stack">
-      <PageHeading>
-        {entry.is_confirmed ? t('You are on the waiting list') : t('Join the waiting list')}
-      </PageHeading>
-      <p className="card">
-        {t('If a time becomes free on {day} and it is your turn, we mail you an offer.', {
-          day: dayText(entry.date),
-        })}
-      </p>
+    <StatusCard
+      icon="clock"
+      title={entry.is_confirmed ? t('You are on the waiting list') : t('Join the waiting list')}
+      lead={t('If a time becomes free on {day} and it is your turn, we mail you an offer.', {
+        day: dayText(entry.date),
+      })}
+    >
       <div className="buttons">
         {!entry.is_confirmed && (
           <ActionButton
@@ -51,6 +49,6 @@ export function WaitingPage({ id, token }: Access) {
           {t('Leave the list')}
         </ActionButton>
       </div>
-    </div>
+    </StatusCard>
   );
 }

@@ -1,8 +1,9 @@
+import { randomUUID } from 'node:crypto';
 import { on, once } from 'node:events';
 import { expect } from 'vitest';
 import { WebSocket } from 'ws';
 import { password, tokenIn } from '../managed-shop.ts';
-import { services, timeOf } from './model.ts';
+import { priceOf, services, timeOf } from './model.ts';
 
 // Each action does something to the shop, and tells the model.
 
@@ -82,13 +83,16 @@ export async function bookOnline(month, family, firstName) {
   const service = month.pick(services);
   const isGuest = browser.id === undefined;
   const who = isGuest ? { guest: { name, email } } : { for_name: name };
-  const { id } = await browser.reserve({
+  const request = {
     ...placementOf(place),
     ...who,
     phone,
     service_ids: [service.id],
     note: `For ${name}`,
-  });
+    request_id: randomUUID(),
+    expected: await browser.quote({ ...placementOf(place), service_ids: [service.id] }),
+  };
+  const { id } = await browser.reserve(request);
 
   let access = isGuest ? undefined : { id };
   if (isGuest && site.mail.state.isDown) {
@@ -96,11 +100,13 @@ export async function bookOnline(month, family, firstName) {
     await expect.poll(unmailed, patience).toMatchObject([{ id }]);
     await owner.mark({ id, action: 'confirmHold' });
   } else if (isGuest) {
-    ({ access } = await site.mail.next(email, 'Please confirm'));
+    const mail = await site.mail.next(email, 'Please confirm');
+    access = mail.access;
     model.tell(family, 'Please confirm your booking', place);
-    await browser.accept(access);
+    await (id % 2 === 0 ? browser.accept(access) : browser.acceptByCode({ request, code: mail.code }));
+    expect(await browser.holdStatus({ request })).toEqual({ status: 'accepted' });
   }
-  model.book({ ...place, id, family, name, access, price: service.price });
+  model.book({ ...place, id, family, name, access, service, price: priceOf(service, place.barber) });
   return model.visits.at(-1);
 }
 
@@ -128,14 +134,32 @@ export async function bookByPhone(month) {
   const place = freePlace(month);
   const name = `Caller ${month.day}`;
   const { id } = await month.owner.enter({ ...placementOf(place), service_ids: [1], customer: { name } });
-  month.model.book({ ...place, id, name, family: {}, price: services[0].price });
+  month.model.book({ ...place, id, name, family: {}, price: priceOf(services[0], place.barber) });
 }
 
 export async function reschedule(month) {
   const visit = month.pick(laterVisits(month).filter(({ access }) => access));
   const place = freePlace(month);
   await visit.family.browser.reschedule({ ...visit.access, ...placementOf(place) });
+
+  const newPrice = priceOf(visit.service, place.barber);
+  if (newPrice !== priceOf(visit.service, visit.barber)) visit.price = newPrice;
   month.model.move(visit, place);
+}
+
+export async function stopRatingMails(month) {
+  const { family, access } = month.pick(laterVisits(month).filter((visit) => visit.access));
+  await family.browser.setRatingMails({ ...access, is_on: false });
+  family.hasOptedOut = true;
+}
+
+/** The owner completes what the barbers forgot to mark the day before. */
+export async function catchUp({ owner, model, day }) {
+  const forgotten = model.confirmed().filter((visit) => visit.day < day);
+  const unmarked = await owner.unmarked();
+  expect(unmarked.count).toBe(forgotten.length);
+  await owner.completeUnmarked(unmarked);
+  for (const visit of forgotten) model.finish(visit, 'completed');
 }
 
 export async function cancel(month) {
@@ -190,7 +214,8 @@ export async function closeTheDay({ model, day, pick }) {
     if (visit.day === day + 1) model.tell(family, 'Reminder', visit);
     if (visit.day !== day) continue;
 
-    const outcome = pick(['missed', 'discounted', ...Array(6).fill('paid')]);
+    const outcome = pick(['missed', 'discounted', 'forgotten', 'forgotten', ...Array(4).fill('paid')]);
+    if (outcome === 'forgotten') continue;
     if (outcome === 'discounted') {
       visit.price -= 5;
       await barber.browser.amend({ id, price: visit.price });

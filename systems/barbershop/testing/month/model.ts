@@ -5,6 +5,11 @@ export const services = [
   { id: 1, name: 'Cut', minutes: 30, price: 24.5 },
   { id: 2, name: 'Colour', minutes: 50, price: 60 },
 ];
+/** What the master barber takes for a cut. */
+export const masterTerms = { minutes: 45, price: 31 };
+export const priceOf = (service, barber) =>
+  (barber.isMaster && service.id === 1 ? masterTerms : service).price;
+
 const hours = [9, 10, 11, 12, 13, 14, 15, 16];
 
 /** Summer time begins on day 2. */
@@ -60,7 +65,8 @@ export class ShopModel {
 
   finish(visit, state) {
     visit.state = state;
-    if (state === 'completed') this.tell(visit.family, 'Thank you for your visit', visit);
+    if (state === 'completed' && !visit.family.hasOptedOut)
+      this.tell(visit.family, 'Thank you for your visit', visit);
   }
 
   calendar() {

@@ -5,9 +5,11 @@ import { gunzipSync } from 'node:zlib';
 import { parse } from 'csv-parse/sync';
 import { expect } from 'vitest';
 import { shopSettings } from '../managed-shop.ts';
+import { logo } from '../steps.ts';
 import {
   bookByPhone,
   cancel,
+  catchUp,
   closeTheDay,
   comeAgain,
   depart,
@@ -16,9 +18,10 @@ import {
   hire,
   readDelayedLinks,
   reschedule,
+  stopRatingMails,
   welcome,
 } from './actions.ts';
-import { ShopModel, services, timeOf, zone } from './model.ts';
+import { masterTerms, ShopModel, services, timeOf, zone } from './model.ts';
 import { moveIn } from './regulars.ts';
 import { startSite } from './site.ts';
 
@@ -71,8 +74,15 @@ async function setUp(month) {
       id: barber.id,
       hours: { time_zone: zone, slot_minutes: 30, price: 1, week },
     });
+    barber.portrait = Buffer.concat([await logo.bytes(), Buffer.from(surname)]);
+    await owner.savePortrait({ id: barber.id }, { file: new Blob([barber.portrait], { type: logo.type }) });
     month.barbers.push(barber);
   }
+
+  const master = month.barbers[2];
+  const [cut] = (await owner.shop()).services;
+  await owner.saveService({ ...cut, barber_terms: [{ employee_id: master.id, ...masterTerms }] });
+  master.isMaster = true;
 
   const [muted] = month.barbers;
   await muted.browser.setBarberMails({ id: muted.id, is_on: false });
@@ -92,7 +102,9 @@ async function runDay(month) {
   await readDelayedLinks(month);
 
   for (const act of [
+    catchUp,
     comeAgain,
+    stopRatingMails,
     bookByPhone,
     reschedule,
     cancel,
@@ -140,7 +152,8 @@ async function expectDeletedToBeGone({ site, families, barbers }, databaseUrl) {
   const dump = databaseUrl ? [execFileSync('pg_dump', [databaseUrl], { maxBuffer: 2 ** 30 })] : [];
   const files = globSync(`${site.shop.folder}/**`).filter((file) => statSync(file).isFile());
   const people = [...families, ...barbers];
-  const detailsOf = ({ surname, email, phone }) => [surname, email, phone].filter(Boolean);
+  const detailsOf = ({ surname, email, phone, portrait }) =>
+    [surname, email, phone, portrait?.toString('base64')].filter(Boolean);
   expect(families.filter(({ isDeleted }) => isDeleted).length).toBeGreaterThan(1);
 
   for (const parts of [[gunzipSync(readFileSync(archive))], files.map((file) => readFileSync(file))]) {

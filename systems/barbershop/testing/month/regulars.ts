@@ -43,6 +43,7 @@ async function bookSeries(month, family, { id: customer_id, name }) {
     id: each.id,
     family,
     name,
+    service: services[0],
     price: services[0].price,
     state: 'confirmed',
   }));

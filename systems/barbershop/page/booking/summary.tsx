@@ -1,0 +1,93 @@
+import type { Quote } from '../../contracts/visits.ts';
+import { Docked } from '../dock.tsx';
+import { Icon } from '../icons.tsx';
+import { t } from '../language.ts';
+import { servicesText, shortWhenText, whenText } from '../shop-format.ts';
+import type { Step } from './steps.ts';
+import { durationText, priceText, termsAmong } from './terms.ts';
+import type { BookingPlan } from './wish.ts';
+
+export interface SummaryProps {
+  readonly step: Step;
+  readonly plan: BookingPlan;
+  /** The exact terms, which replace a range. */
+  readonly quote?: Quote | undefined;
+  readonly proceed?: () => void;
+}
+
+/** The choices so far: a card beside the step on a wide screen, and a bar below it on a narrow one. */
+export function BookingSummary({ step, plan, quote, proceed }: SummaryProps) {
+  const { services, candidates, canContinue } = plan;
+  const barber = plan.barber ?? candidates.find(({ id }) => id === quote?.employee_id);
+  const barbers = barber === undefined ? candidates : [barber];
+  const terms = quote === undefined ? termsAmong(barbers, services) : [quote];
+  const barberName = barber?.name ?? (step === 'time' || step === 'details' ? t('Any barber') : undefined);
+  const time = step === 'details' ? plan.time : undefined;
+
+  const hint = !canContinue && (
+    <p className={plan.obstacle ? 'problem' : 'hint'}>
+      {plan.obstacle ?? t('Choose one or more services.')}
+    </p>
+  );
+  const button = proceed && (
+    <button type="button" className="main" disabled={!canContinue} onClick={proceed}>
+      {t('Continue')}
+    </button>
+  );
+
+  return (
+    <>
+      <section className="panel order" aria-label={t('Your booking')}>
+        <h2>{t('Your booking')}</h2>
+        {hint || (
+          <>
+            <ul className="facts">
+              {services.map((service) => (
+                <li key={service.id}>
+                  <Icon name="scissors" /> <span>{service.name}</span>{' '}
+                  {services.length > 1 && <small>{priceText(termsAmong(barbers, [service]))}</small>}
+                </li>
+              ))}
+              {barberName && (
+                <li>
+                  <Icon name="person" /> {barberName}
+                </li>
+              )}
+              {time && (
+                <li>
+                  <Icon name="calendar" /> {whenText(time)}
+                </li>
+              )}
+              <li>
+                <Icon name="clock" /> {durationText(terms)}
+              </li>
+            </ul>
+            <p className="heading sum" aria-live="polite">
+              <span>{t('Total')}</span> <span>{priceText(terms)}</span>
+            </p>
+          </>
+        )}
+        {button}
+      </section>
+      <Docked>
+        <section className="order-bar" aria-label={t('Your booking')}>
+          <div aria-live="polite">
+            {hint || (
+              <>
+                <p>
+                  <b>{priceText(terms)}</b>{' '}
+                  <small>
+                    · {durationText(terms)}
+                    {time && ` · ${shortWhenText(time)}`}
+                  </small>
+                </p>
+                <small>{[servicesText(plan), barberName].filter(Boolean).join(' · ')}</small>
+              </>
+            )}
+          </div>
+          {button}
+        </section>
+      </Docked>
+    </>
+  );
+}

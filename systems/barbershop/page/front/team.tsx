@@ -1,0 +1,33 @@
+import type { ShopBarber } from '../../contracts/shop.ts';
+import { t } from '../language.ts';
+import { ratingText } from '../shop-format.ts';
+import { NextTime, useNextTimes } from './next-times.tsx';
+import { Portrait } from './portrait.tsx';
+
+interface TeamProps {
+  readonly barbers: readonly ShopBarber[];
+  readonly choose: (barber: ShopBarber) => void;
+}
+
+export function Team({ barbers, choose }: TeamProps) {
+  const nextTimeOf = useNextTimes();
+  return (
+    <section className="stack">
+      <div className="heading">
+        <h2>{t('Our barbers')}</h2>
+        <small className="free">{t('Next free time')}</small>
+      </div>
+      <div className="team">
+        {barbers.map((barber) => (
+          <button key={barber.id} type="button" className="panel" onClick={() => choose(barber)}>
+            <Portrait barber={barber} />
+            <b>{barber.name}</b> <Rating barber={barber} /> <NextTime start={nextTimeOf(barber.id)} />
+          </button>
+        ))}
+      </div>
+    </section>
+  );
+}
+
+export const Rating = ({ barber: { rating } }: { readonly barber: ShopBarber }) =>
+  Number(rating) > 0 && <small className="rating">★ {ratingText(rating)}</small>;

@@ -1,0 +1,155 @@
+import { useId, useState } from 'react';
+import type { StaffMember } from '../../contracts/access.ts';
+import type { Service } from '../../contracts/shop.ts';
+import { Checkbox, Form, FormField, type FormValues, PriceField, SubmitButton } from '../form.tsx';
+import { t } from '../language.ts';
+import { bookingApi } from '../session/clients.ts';
+import { useShop } from '../shop.tsx';
+import { readTypedPrice } from '../typed-price.ts';
+import { saveChange } from './collisions.tsx';
+
+interface ServiceFormProps {
+  readonly service?: Service;
+  readonly staff: readonly StaffMember[];
+  readonly saved: () => void;
+}
+
+export function ServiceForm({ service, staff, saved }: ServiceFormProps) {
+  const { settings } = useShop();
+  const [isForAll, setForAll] = useState(service?.barber_ids == null);
+
+  async function save(fields: FormValues): Promise<void> {
+    const given = {
+      id: service?.id,
+      name: fields.name ?? '',
+      description: fields.description,
+      group: fields.group,
+      barber_terms: staff.map(({ id }) => barberTermsIn(fields, id)),
+      minutes: Number(fields.minutes),
+      cleanup_minutes: Number(fields.cleanup_minutes),
+      price: readTypedPrice(fields.price),
+      barber_ids: isForAll ? null : staff.map(({ id }) => id).filter((id) => id in fields),
+    };
+    await saveChange((resolution) => bookingApi.saveService({ ...resolution, ...given }));
+    saved();
+  }
+
+  return (
+    <Form send={save}>
+      <FormField label={t('Name')} name="name" defaultValue={service?.name} />
+      <FormField
+        label={t('Description (optional)')}
+        name="description"
+        required={false}
+        defaultValue={service?.description}
+      />
+      <GroupField group={service?.group} />
+      <div className="pair">
+        <FormField
+          label={t('Duration (min)')}
+          name="minutes"
+          type="number"
+          min={1}
+          max={480}
+          defaultValue={service?.minutes ?? 30}
+        />
+        <FormField
+          label={t('Clean-up (min)')}
+          name="cleanup_minutes"
+          type="number"
+          min={0}
+          max={120}
+          defaultValue={service?.cleanup_minutes ?? 0}
+        />
+      </div>
+      <PriceField
+        currency={settings.currency}
+        defaultValue={service?.price}
+        hint={t('Existing bookings keep their price and length.')}
+      />
+      <Checkbox checked={isForAll} onChange={({ target }) => setForAll(target.checked)}>
+        {t('Every barber offers it')}
+      </Checkbox>
+      {!isForAll &&
+        staff.map(({ id, name }) => (
+          <Checkbox key={id} name={`${id}`} defaultChecked={service?.barber_ids?.includes(id)}>
+            {name}
+          </Checkbox>
+        ))}
+      <BarberTermsFields staff={staff} terms={service?.barber_terms ?? []} />
+      <SubmitButton>{t('Save service')}</SubmitButton>
+    </Form>
+  );
+}
+
+function GroupField({ group }: { readonly group: string | undefined }) {
+  const listId = useId();
+  const known = new Set(useShop().services.map((service) => service.group));
+  return (
+    <>
+      <FormField
+        label={t('Group (optional)')}
+        name="group"
+        list={listId}
+        required={false}
+        defaultValue={group}
+        hint={t('A heading on the booking page, such as Hair or Beard.')}
+      />
+      <datalist id={listId}>
+        {[...known].map((name) => (
+          <option key={name} value={name} />
+        ))}
+      </datalist>
+    </>
+  );
+}
+
+function BarberTermsFields({
+  staff,
+  terms,
+}: Pick<ServiceFormProps, 'staff'> & { readonly terms: Service['barber_terms'] }) {
+  const { currency } = useShop().settings;
+  const [isOn, setOn] = useState(terms.length > 0);
+  return (
+    <>
+      <Checkbox checked={isOn} onChange={({ target }) => setOn(target.checked)}>
+        {t('Own prices and durations')}
+      </Checkbox>
+      {isOn &&
+        staff.map(({ id, name }) => {
+          const own = terms.find((each) => each.employee_id === id);
+          return (
+            <fieldset key={id} className="pair">
+              <legend className="caption">{name}</legend>
+              <FormField
+                label={t('Duration (min)')}
+                name={`minutes-${id}`}
+                type="number"
+                min={1}
+                max={480}
+                required={false}
+                placeholder={t('As above')}
+                defaultValue={own?.minutes ?? ''}
+              />
+              <PriceField
+                currency={currency}
+                name={`price-${id}`}
+                required={false}
+                placeholder={t('As above')}
+                defaultValue={own?.price ?? ''}
+              />
+            </fieldset>
+          );
+        })}
+    </>
+  );
+}
+
+function barberTermsIn(fields: FormValues, barberId: number): Service['barber_terms'][number] {
+  const priceField = `price-${barberId}`;
+  return {
+    employee_id: barberId,
+    minutes: Number(fields[`minutes-${barberId}`]) || null,
+    price: fields[priceField]?.trim() ? readTypedPrice(fields[priceField], priceField) : null,
+  };
+}
