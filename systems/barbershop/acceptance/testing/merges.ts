@@ -139,6 +139,24 @@ function access(shop, { idOf, merge }): void {
 }
 
 function mergedImports(shop, { transfer, idOf, merge }): void {
+  it('gives a dropped address no access when an earlier export is imported', async () => {
+    const barber = await shop.newBarber();
+    const { customer_id: id } = await barber.enter(walkIn(barber, shop.at('09:00')));
+    const file = ['name,email,email_unconfirmed,customer_number', 'Pia Sorrel,stranger@example.com,yes,8'];
+    await transfer().store('customers', file);
+    await transfer().store(
+      'appointments',
+      [`${file[0]},start,service`, `${file[1]},${shop.at('11:00')},Cut`],
+      {
+        answers: { 'barber:': `${barber.id}` },
+      },
+    );
+    await merge(id, await idOf('Sorrel'));
+
+    expect(await transfer().store('customers', file)).toMatchObject({ known: 1 });
+    expect((await barber.customer({ id })).email).toBeNull();
+  });
+
   it('adds nothing for the same files after merges, and deletes the former details too', async () => {
     const barber = await shop.newBarber();
     const people = [

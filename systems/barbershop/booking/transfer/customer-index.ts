@@ -1,5 +1,5 @@
 import { searchKeyOf } from '../core/people.ts';
-import type { Person } from './reading/people.ts';
+import { hasDigit, type Person } from './reading/people.ts';
 
 interface Identity {
   readonly person: Person;
@@ -69,7 +69,7 @@ export class CustomerIndex {
     if (numbered.size > 0 || this.namesakesOf(person).size === 0) return numbered;
 
     const having = (trait: string): Entries => this.#find(person, scoped(trait, person, number !== ''));
-    if (email === null) return having(phone === '' ? 'no contact' : `phone ${this.#phoneKeyOf(phone)}`);
+    if (email === null) return having(hasDigit(phone) ? `phone ${this.#phoneKeyOf(phone)}` : 'no contact');
 
     const addressed = having(`email ${email}`);
     return addressed.size > 0 || phone === '' ? addressed : having(`only phone ${this.#phoneKeyOf(phone)}`);
@@ -115,8 +115,8 @@ export class CustomerIndex {
   #contactTraitsOf({ email, phone }: Person, lacksAddress: boolean): string[] {
     const traits: string[] = [];
     if (email !== null) traits.push(`email ${email}`);
-    if (phone !== '') traits.push(`phone ${this.#phoneKeyOf(phone)}`);
-    if (phone !== '' && lacksAddress) traits.push(`only phone ${this.#phoneKeyOf(phone)}`);
+    if (hasDigit(phone)) traits.push(`phone ${this.#phoneKeyOf(phone)}`);
+    if (hasDigit(phone) && lacksAddress) traits.push(`only phone ${this.#phoneKeyOf(phone)}`);
     return traits.length > 0 ? traits : ['no contact'];
   }
 }

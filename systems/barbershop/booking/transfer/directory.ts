@@ -101,7 +101,7 @@ export class CustomerDirectory {
     const known = entry.person;
     const phone = known.phone || given.phone;
     const otherPhone = this.#isSamePhone(phone, given.phone) ? '' : given.phone;
-    const email = takesAddress(entry) ? given.email : known.email;
+    const email = gainsAddress(entry, given.email) ? given.email : known.email;
     const otherEmail = given.email === email ? '' : (given.email ?? '');
     const additions = {
       email,
@@ -120,7 +120,7 @@ export class CustomerDirectory {
 
   /** A visit's row adds only a missing address, which its reminder needs. */
   addAddress(entry: DirectoryEntry, email: string | null): void {
-    if (takesAddress(entry)) this.extend(entry, { ...entry.person, email });
+    if (gainsAddress(entry, email)) this.extend(entry, { ...entry.person, email });
   }
 
   /** Stores the changes since the last call, and gives new customers their ids. */
@@ -157,6 +157,12 @@ export class CustomerDirectory {
     this.#phoneKeys.set(text, key);
     return key;
   }
+}
+
+/** An older file must not give access back to an address that a merge has dropped. */
+function gainsAddress(entry: DirectoryEntry, email: string | null): boolean {
+  const wasDropped = entry.aliases?.some(({ person }) => person.email === email);
+  return takesAddress(entry) && !wasDropped;
 }
 
 function notesWith(notes: string, additions: readonly string[]): string {

@@ -82,6 +82,13 @@ it.each([
   ]);
 });
 
+it('separates the title from the name of a vCard, and puts the mobile number first', async () => {
+  expect(await read(vcardOf('N:Lee;Ann;;Dr.', 'FN:Dr. Ann Lee', 'TEL;FAX:2', 'TEL;CELL;VOICE:1'))).toEqual([
+    ['NAME', 'NAME PREFIX', 'TEL'],
+    ['Ann Lee', 'Dr.', '1 ::: 2'],
+  ]);
+});
+
 it('keeps a damaged line, and a card that was cut off', async () => {
   expect(await read(`${vcardOf('FN:Ann', 'no colon')}BEGIN:VCARD\nFN:Bob`)).toEqual([
     ['NAME', '?'],

@@ -10,6 +10,7 @@ interface Property {
   /** The parts of a structured value such as a postal address, or else the one text. */
   readonly parts: readonly string[];
   readonly isPreferred: boolean;
+  readonly isMobile: boolean;
 }
 
 /** These describe the card itself, or are taken together as the person's name. */
@@ -63,30 +64,40 @@ function propertyOf(line: string): Property {
       name: name.toUpperCase(),
       parts: valueType === 'binary' ? parts.map(shortened) : parts,
       isPreferred: pref === '1' || /pref/i.test(`${type}`),
+      isMobile: /cell/i.test(`${type}`),
     };
   } catch {
-    return { name: '?', parts: [line], isPreferred: false };
+    return { name: '?', parts: [line], isPreferred: false, isMobile: false };
   }
 }
 
 function cellsOf(card: readonly Property[]): Map<string, string> {
-  const cells = new Map([['NAME', nameOf(card)]]);
+  const cells = nameCellsOf(card);
 
   for (const [name, properties] of Map.groupBy(card, (property) => property.name)) {
     if (propertiesWithoutColumn.includes(name)) continue;
 
-    const preferredFirst = properties.sort((one, other) => +other.isPreferred - +one.isPreferred);
+    const preferredFirst = properties.sort(
+      (one, other) => +other.isPreferred - +one.isPreferred || +other.isMobile - +one.isMobile,
+    );
     const texts = preferredFirst.map(({ parts }) => parts.filter(Boolean).join(', ')).filter(Boolean);
     cells.set(name, texts.join(name === 'NOTE' ? '\n' : valueSeparator));
   }
   return cells;
 }
 
-function nameOf(card: readonly Property[]): string {
+/** A title such as "Mr." gets its own column, because the customer's bookings will not have it. */
+function nameCellsOf(card: readonly Property[]): Map<string, string> {
   const partsOf = (wanted: string): readonly string[] =>
     card.find(({ name }) => name === wanted)?.parts ?? [];
 
-  const [last, first, middle] = partsOf('N');
+  const [last, first, middle, title] = partsOf('N');
   const assembled = [first, middle, last].filter(Boolean).join(' ');
-  return partsOf('FN')[0] || assembled || partsOf('ORG')[0] || '';
+  const name = partsOf('FN')[0] || assembled || partsOf('ORG')[0] || '';
+  if (!title) return new Map([['NAME', name]]);
+
+  return new Map([
+    ['NAME', name.startsWith(`${title} `) ? name.slice(title.length).trim() : name],
+    ['NAME PREFIX', title],
+  ]);
 }

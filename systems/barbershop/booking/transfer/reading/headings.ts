@@ -40,20 +40,25 @@ const evidentFieldOf = vocabulary<Exclude<ImportField, 'customer_note'>>({
 });
 
 const likelyFieldOf = vocabulary({
-  name: 'guest, invitee, attendee, display name, Kundenname, Kundin',
+  name: 'guest, invitee, attendee, display name, Kundenname, Kundin, nombre completo, nom complet, nome completo',
   middle_name: 'weitere Vornamen',
-  phone: 'cell, Haupttelefon, Mobilnummer, Rufnummer',
+  phone: 'cell, Haupttelefon, Mobilnummer, Rufnummer, téléphone portable',
+  notes: 'memo, commentaire, commentaires, observaciones, comentarios, observação',
   date: 'scheduled date, day, Tag',
-  start: 'slot, time slot, date time, Zeit, Termin, Startzeit',
-  end: 'Endzeit',
-  barber: 'calendar, staff member, professional, Mitarbeiterin, Friseurin',
+  start: 'slot, time slot, date time, Zeit, Termin, Startzeit, horario, hora inicio, heure début',
+  end: 'Endzeit, hora fin, hora fim, heure fin',
+  barber: `calendar, staff member, professional, Mitarbeiterin, Friseurin, profesional, profissional,
+    collaborateur`,
   services: 'type, event type, treatment, Behandlung, Dienstleistung',
-  price: 'net sales, cost, Betrag',
+  price: 'net sales, cost, Betrag, importe, montant, valor',
   cancelled: `cancelled date, canceled date, date cancelled, date canceled, cancellation date, cancelled at,
     canceled at, storniert am`,
 });
 
 const contactFields: readonly ImportField[] = ['email', 'phone'];
+
+/** These leave any meaning as it is, as in "Date and time", "Heure de début" and "Client's name". */
+const linkingWords = ['and', 'de', 's'];
 
 /** Words that leave these meanings of a heading as they are, as in "Work phone" and "Appointment price". */
 const qualifiers: readonly { readonly words: string; readonly fields: readonly ImportField[] }[] = [
@@ -67,9 +72,13 @@ const qualifiers: readonly { readonly words: string; readonly fields: readonly I
   },
   {
     words: 'appointment appt',
-    fields: ['start', 'end', 'minutes', 'services', 'price', 'state', 'notes'],
+    fields: ['date', 'start', 'end', 'minutes', 'services', 'price', 'state', 'notes'],
   },
+  // "Booking date" is often the day on which the customer booked.
+  { words: 'booking', fields: ['state', 'notes'] },
+  { words: 'service total', fields: ['minutes', 'price', 'barber'] },
   { words: 'staff internal private interne', fields: ['notes'] },
+  { words: 'number no nr', fields: ['phone'] },
   { words: 'name', fields: ['barber', 'services'] },
   { words: 'in min mins minutes minuten', fields: ['minutes'] },
 ];
@@ -94,7 +103,8 @@ function likelyFieldOfHeading(heading: string): ImportField | undefined {
     heading
       .normalize()
       .match(/\p{L}+/gu)
-      ?.map(searchKeyOf) ?? [];
+      ?.map(searchKeyOf)
+      .filter((word) => !linkingWords.includes(word)) ?? [];
   for (const { words, fields } of qualifiers) {
     const rest = headingWords.filter((word) => !words.split(' ').includes(word)).join('');
     const field = evidentFieldOf(rest) ?? likelyFieldOf(rest);

@@ -1,5 +1,6 @@
 import { ImportError } from '../../../contracts/files/problems.ts';
 import { splitList } from '../../../contracts/files/wire.ts';
+import { serviceOfBarber } from '../../../contracts/services.ts';
 import type { Service } from '../../../contracts/shop.ts';
 import { type AppointmentState, appointmentStates } from '../../../contracts/states.ts';
 import type { Question } from '../../../contracts/transfer.ts';
@@ -75,8 +76,12 @@ export class NameMatcher {
     return this.#match('barber', this.#columns.text(row, 'barber'), this.#barbers);
   }
 
-  servicesOf(row: TableRow): Matched<Service>[] {
-    return this.#serviceNames(row).map((name) => this.#match('service', name, this.#services));
+  /** They have the barber's own durations and prices. */
+  servicesOf(row: TableRow, { id: barberId }: Matched<Named>): Matched<Service>[] {
+    return this.#serviceNames(row).map((name) => {
+      const service = this.#match('service', name, this.#services);
+      return 'id' in service && barberId !== undefined ? serviceOfBarber(service, barberId) : service;
+    });
   }
 
   stateOf(row: TableRow): AppointmentState {
@@ -85,7 +90,11 @@ export class NameMatcher {
     return flaggedStateOf(row, this.#columns) ?? named ?? 'confirmed';
   }
 
-  #match<Known extends Named>(topic: 'barber' | 'service', text: string, known: readonly Known[]) {
+  #match<Known extends Named>(
+    topic: 'barber' | 'service',
+    text: string,
+    known: readonly Known[],
+  ): Known | Pick<Named, 'name'> {
     const id = Number(this.#answerTo(topic, text));
     return known.find((each) => each.id === id) ?? { name: asLine(text, limits.nameLengthMax) };
   }

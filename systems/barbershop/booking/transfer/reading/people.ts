@@ -96,5 +96,8 @@ function readStoredPhone(text: string): string | undefined {
   return isRoundedBySpreadsheet ? undefined : Phone.safeParse(text.replace(/[\t\r\n]+/g, ' ')).data;
 }
 
+/** A phone without one, such as "none", identifies nobody. */
+export const hasDigit = (phone: string): boolean => /\p{Nd}/u.test(phone);
+
 const readForeignPhone = (text: string): string | undefined =>
-  /\p{Nd}/u.test(text) ? readStoredPhone(bareContactOf(text)) : undefined;
+  hasDigit(text) ? readStoredPhone(bareContactOf(text)) : undefined;

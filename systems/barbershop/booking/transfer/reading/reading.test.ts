@@ -11,8 +11,19 @@ import { visitReaderFor } from './visits.ts';
 
 const shop = {
   settings: { time_zone: 'UTC', currency: 'EUR' },
-  barbers: [{ id: 1, name: 'Rosa' }],
-  services: [{ id: 1, name: 'Cut', minutes: 30, price: 20 }],
+  barbers: [
+    { id: 1, name: 'Rosa' },
+    { id: 2, name: 'Max' },
+  ],
+  services: [
+    {
+      id: 1,
+      name: 'Cut',
+      minutes: 30,
+      price: 20,
+      barber_terms: [{ employee_id: 2, minutes: 45, price: 32 }],
+    },
+  ],
   completedUntilMs: 0,
 };
 
@@ -156,6 +167,9 @@ it.each([
   ['09:00 10:00', { time: '2027-04-03 09:00-10:00' }],
   ['09:00 10:00', { time: '2027-04-03 09:00 - 2027-04-03 10:00' }],
   ['10:00 10:30', { time: '10 Uhr' }],
+  ['09:00 09:30', { end: '-' }],
+  ['09:00 09:45', { barber: 'Max' }],
+  ['09:00 09:20', { barber: 'Max', duration: 20 }],
   ...['1h 15min', '1h15', '1,25 Std.', '1 hour, 15 minutes', '01:15:00', '75'].map((duration) => [
     '09:00 10:15',
     { duration },
@@ -167,6 +181,9 @@ it.each([
 
 it.each([
   [{ Canceled: 'true', status: 'booked' }, { state: 'cancelled' }],
+  [{ barber: 'Rosa' }, { price: 20 }],
+  [{ barber: 'Max' }, { price: 32 }],
+  [{ barber: 'Max', price: 25 }, { price: 25 }],
   [{ Canceled: 'canceled' }, { state: 'cancelled' }],
   [{ Canceled: 'no', 'No-show': 'x' }, { state: 'no_show' }],
   [{ 'Date cancelled': '1 Apr 2027, 5:43pm' }, { state: 'cancelled' }],
@@ -219,6 +236,14 @@ it.each([
   [
     ['Type', 'Calendar', 'Appointment Price'],
     ['services', 'barber', 'price'],
+  ],
+  [
+    ['Start Date and Time', 'Heure de fin', "Client's name", 'Mobile No.', 'Service Price'],
+    ['start', 'end', 'name', 'phone', 'price'],
+  ],
+  [
+    ['Booking date', 'Appt. date', 'Booking status', 'No email'],
+    [undefined, 'date', 'state', undefined],
   ],
   [
     ['Type', 'Service'],

@@ -95,7 +95,7 @@ export class TimeReader {
     const date = this.#columns.text(row, 'date');
     const time = this.#columns.text(row, 'start');
     const range = splitRange(time || date);
-    const end = this.#columns.text(row, 'end') || range.end;
+    const end = this.#columns.texts(row, 'end').find(hasContent) ?? range.end;
 
     const written = splitTime(range.start);
     const hasOwnDate = written.clockMs !== undefined && written.date !== '';

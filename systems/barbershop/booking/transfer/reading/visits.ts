@@ -71,7 +71,7 @@ export async function visitReaderFor(
     requireVisit(row);
     const barber = names.barberOf(row);
     const state = names.stateOf(row);
-    const services = names.servicesOf(row);
+    const services = names.servicesOf(row, barber);
     const { startsAtMs, endsAtMs, timeZone } = times.read(row, usualMinutesOf(services));
     const { total, items, currency } = prices.read(row);
     const priced = withPrices(services, items, total);
