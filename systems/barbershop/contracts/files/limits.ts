@@ -16,6 +16,8 @@ export const limits = {
   /** These two count all sheets of a workbook, and the empty cells between the filled ones. */
   unpackedBytesMax: 40_000_000,
   workbookCellsMax: 4_000_000,
+  /** Parsing makes short-lived objects, for which V8 would otherwise reserve far more. */
+  workbookYoungHeapMb: 4,
   headerRowMax: 30,
   /** Different barbers, services and states in one file. */
   questionsMax: 500,

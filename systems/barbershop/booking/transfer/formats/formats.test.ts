@@ -2,6 +2,7 @@ import { expect, it } from 'vitest';
 import { vcardOf, workbookOf } from '../../../testing/transfer/formats.ts';
 import { Questions } from '../questions.ts';
 import { readTable } from './read-table.ts';
+import { requireBoundedText } from './workbook-bounds.ts';
 
 async function read(content, answers = {}) {
   const search = { isHeading: (text) => text === 'Name' };
@@ -41,6 +42,13 @@ it('asks for the sheet only if several are filled', async () => {
   expect(await read(workbookOf([], first))).toEqual(first);
   await expect(read(workbookOf(first, second))).rejects.toMatchObject({ problem: { code: 'ask_sheet' } });
   expect(await read(workbookOf(first, second), { sheet: 'Sheet2' })).toEqual(second);
+});
+
+it('counts a repeated text of a workbook once for each cell', () => {
+  const row = ['x'.repeat(30_000)];
+
+  expect(() => requireBoundedText(Array(1_000).fill(row))).not.toThrow();
+  expect(() => requireBoundedText(Array(2_000).fill(row))).toThrow('40 MB');
 });
 
 function withStatedSize(workbook, bytes) {

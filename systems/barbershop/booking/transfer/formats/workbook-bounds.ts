@@ -11,7 +11,7 @@ const errorType = ' t="e"';
  * Checks the size of a workbook, and returns it with only the parts that were checked. The library that reads
  * it has no limits: it unpacks everything, and fills each sheet up to its farthest cell.
  */
-export function boundedWorkbookOf(bytes: Buffer): Buffer {
+export function boundedWorkbookOf(bytes: Uint8Array): Buffer {
   const parts = unpack(bytes);
   let cellCount = 0;
 
@@ -26,6 +26,15 @@ export function boundedWorkbookOf(bytes: Buffer): Buffer {
   return asBuffer(zipSync(parts, { level: 0 }));
 }
 
+/** A workbook stores a repeated text once, but each cell gets a copy when it leaves the thread. */
+export function requireBoundedText(rows: readonly (readonly unknown[])[]): void {
+  let length = 0;
+  for (const row of rows) {
+    for (const cell of row) length += typeof cell === 'string' ? cell.length : 0;
+  }
+  if (length > limits.unpackedBytesMax) throw tooLargeError();
+}
+
 const asBuffer = ({ buffer, byteOffset, length }: Uint8Array): Buffer =>
   Buffer.from(buffer, byteOffset, length);
 
@@ -33,7 +42,7 @@ const tooLargeError = (): ImportError =>
   new ImportError('workbook_too_large', { megabytes: limits.unpackedBytesMax / 1e6 });
 
 /** No part grows beyond the size that the archive states for it. */
-function unpack(bytes: Buffer): Unzipped {
+function unpack(bytes: Uint8Array): Unzipped {
   let unpackedBytes = 0;
   return unzipSync(bytes, {
     filter({ name, size, originalSize }): boolean {

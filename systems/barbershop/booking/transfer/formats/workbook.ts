@@ -1,16 +1,13 @@
-import readXlsxFile, { type SheetData } from 'read-excel-file/node';
+import { once } from 'node:events';
+import { Worker } from 'node:worker_threads';
+import type { SheetData } from 'read-excel-file/node';
 import { limits } from '../../../contracts/files/limits.ts';
 import { ImportError } from '../../../contracts/files/problems.ts';
 import { dayMs } from '../../core/periods.ts';
 import { inBatches } from '../batches.ts';
 import type { Questions } from '../questions.ts';
 import { type HeaderSearch, headerScoreOf, SheetTable, type Table } from './table.ts';
-import { boundedWorkbookOf } from './workbook-bounds.ts';
-
-interface Sheet {
-  readonly sheet: string;
-  readonly data: SheetData;
-}
+import type { Sheet, WorkbookReply } from './workbook-thread.ts';
 
 /** A spreadsheet shows this many digits, and hides the noise of binary fractions beyond them. */
 const significantDigits = 15;
@@ -38,12 +35,25 @@ export async function readWorkbook(
   return table;
 }
 
-async function readSheets(bytes: Buffer): Promise<Sheet[]> {
-  try {
-    return await readXlsxFile(boundedWorkbookOf(bytes));
-  } catch (error) {
-    throw error instanceof ImportError ? error : new ImportError('not_csv');
-  }
+let latestParse: Promise<unknown> = Promise.resolve();
+
+/** Each choice of the owner starts a preview. They take turns, so that their memory does not add up. */
+function readSheets(bytes: Buffer): Promise<Sheet[]> {
+  const sheets = latestParse.then(() => parseInThread(bytes));
+  const forget = (): void => {};
+  latestParse = sheets.then(forget, forget);
+  return sheets;
+}
+
+/** The library parses a sheet without a pause, which in this thread would stop the shop for seconds. */
+async function parseInThread(bytes: Buffer): Promise<Sheet[]> {
+  await using worker = new Worker(new URL('./workbook-thread.ts', import.meta.url), {
+    workerData: bytes,
+    resourceLimits: { maxYoungGenerationSizeMb: limits.workbookYoungHeapMb },
+  });
+  const reply: WorkbookReply = (await once(worker, 'message'))[0];
+  if ('code' in reply) throw new ImportError(reply.code, reply.values);
+  return reply;
 }
 
 function chooseSheet(sheets: readonly Sheet[], questions: Questions): SheetData {
