@@ -40,7 +40,8 @@ const evidentFieldOf = vocabulary<Exclude<ImportField, 'customer_note'>>({
 });
 
 const likelyFieldOf = vocabulary({
-  name: 'guest, invitee, attendee, display name, Kundenname, Kundin, nombre completo, nom complet, nome completo',
+  name: `guest, invitee, attendee, display name, Kundenname, Kundin, nombre completo, nom complet,
+    nome completo`,
   middle_name: 'weitere Vornamen',
   phone: 'cell, Haupttelefon, Mobilnummer, Rufnummer, téléphone portable',
   notes: 'memo, commentaire, commentaires, observaciones, comentarios, observação',
