@@ -1,5 +1,6 @@
-import { describe, expect, it } from 'vitest';
-import { cut, databases, smallShopOn } from '../testing/small-shop.ts';
+import { describe, expect, it, vi } from 'vitest';
+import { databases } from '../testing/databases.ts';
+import { cut, smallShopOn } from '../testing/small-shop.ts';
 import { book, hold, walkIn } from '../testing/steps.ts';
 
 /** The master takes 45 minutes and 35 euros for what the junior does in 30 for 20. */
@@ -11,8 +12,10 @@ async function hireTwo(shop) {
   return { junior, master };
 }
 
-describe.each(databases)('own prices and durations on %s', { timeout: 120_000 }, (database) => {
-  const shop = smallShopOn(database);
+vi.setConfig({ testTimeout: 120_000 });
+
+describe.each(databases)('own prices and durations on %s', (_, newDatabase) => {
+  const shop = smallShopOn(newDatabase);
 
   it('quotes the exact terms for any barber, and books no others', async () => {
     const { junior, master } = await hireTwo(shop);
@@ -56,7 +59,7 @@ describe.each(databases)('own prices and durations on %s', { timeout: 120_000 },
     ]);
   });
 
-  it('keeps the terms after a request without them or with bad ones, until the barber is deleted', async () => {
+  it('keeps the terms if a request has none or bad ones, until the barber is deleted', async () => {
     const { master } = await hireTwo(shop);
     const own = { employee_id: master.id, minutes: 45, price: 35 };
     const save = (barber_terms) => shop.owner.saveService({ ...cut, id: 1, barber_terms });

@@ -8,7 +8,7 @@ import { minuteMs, walkIn } from '../testing/steps.ts';
 import { BrowserUser } from '../testing/visitor.ts';
 
 vi.setConfig({ testTimeout: 180_000, hookTimeout: 120_000 });
-const shop = smallShopOn('SQLite');
+const shop = smallShopOn();
 let browser: Browser;
 let junior: Awaited<ReturnType<typeof shop.newBarber>>;
 
@@ -183,10 +183,10 @@ it("completes unmarked visits, keeps the time axis even, and repeats at today's 
   await shop.owner.saveService({ ...cut, id: 1, price: 23 });
 
   const owner = await comeAsOwner('/calendar');
-  await owner.inspect('unmarked', '2 past visits are not marked');
+  await owner.inspect('unmarked', '2 past visits are unmarked');
   await owner.press('Complete all');
   await owner.press('Complete 2 visits');
-  await owner.page.getByText('not marked').waitFor({ state: 'hidden' });
+  await owner.page.getByText('unmarked').waitFor({ state: 'hidden' });
 
   const heights = await owner.page
     .locator('.hour')

@@ -1,6 +1,7 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { databases } from '../testing/databases.ts';
 import { shopSettings } from '../testing/managed-shop.ts';
-import { databases, smallShopOn } from '../testing/small-shop.ts';
+import { smallShopOn } from '../testing/small-shop.ts';
 import { completed, dayMs, walkIn } from '../testing/steps.ts';
 
 const as = (email, name = 'Pat') => ({ customer: { name, email } });
@@ -12,10 +13,12 @@ async function ratingMailsTo(shop, ...emails) {
   return emails.flatMap(shop.mail.unreadBy).filter((subject) => subject.startsWith('Thank you'));
 }
 
-describe.each(databases)('chores on %s', { timeout: 120_000 }, (database) => {
-  const shop = smallShopOn(database);
+vi.setConfig({ testTimeout: 120_000 });
 
-  it('counts and completes the unmarked visits of earlier days, and mails only about recent ones', async () => {
+describe.each(databases)('chores on %s', (_, newDatabase) => {
+  const shop = smallShopOn(newDatabase);
+
+  it('completes the unmarked visits of earlier days, and mails only about recent ones', async () => {
     const { owner } = shop;
     const barber = await shop.newBarber();
     const other = await shop.newBarber();

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
-import { describe, expect, it } from 'vitest';
-import { databases, smallShopOn } from '../testing/small-shop.ts';
+import { describe, expect, it, vi } from 'vitest';
+import { databases } from '../testing/databases.ts';
+import { smallShopOn } from '../testing/small-shop.ts';
 import { dayMs } from '../testing/steps.ts';
 
 async function ask(shop, email) {
@@ -24,8 +25,10 @@ const sendCode = ({ gateway }, input, headers = { origin: gateway }) =>
     body: JSON.stringify(input),
   });
 
-describe.each(databases)('confirmation codes on %s', { timeout: 120_000 }, (database) => {
-  const shop = smallShopOn(database);
+vi.setConfig({ testTimeout: 120_000 });
+
+describe.each(databases)('confirmation codes on %s', (database, newDatabase) => {
+  const shop = smallShopOn(newDatabase);
 
   it("confirms only for the browser that asked, remembers it, and keeps the link's token", async () => {
     const { request, right, access } = await ask(shop, 'code@example.com');

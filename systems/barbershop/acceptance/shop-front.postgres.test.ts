@@ -1,16 +1,19 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { databases } from '../testing/databases.ts';
 import { ServedShop } from '../testing/served-shop.ts';
-import { cut, databases, smallShopOn } from '../testing/small-shop.ts';
+import { cut, smallShopOn } from '../testing/small-shop.ts';
 import { logo } from '../testing/steps.ts';
 
 const face = { title: '', colour: null, privacy: '', imprint: '' };
 const png = (...parts) => ({ file: new Blob(parts, { type: 'image/png' }) });
 const bytesAt = async ({ gateway }, path) => (await fetch(gateway + path)).bytes();
 
-describe.each(databases)('the shop front on %s', { timeout: 120_000 }, (database) => {
-  const shop = smallShopOn(database);
+vi.setConfig({ testTimeout: 120_000 });
 
-  it('serves the page with an escaped link preview, and with the headers of its other addresses', async () => {
+describe.each(databases)('the shop front on %s', (database, newDatabase) => {
+  const shop = smallShopOn(newDatabase);
+
+  it('serves the page with an escaped link preview, and the headers of its other addresses', async () => {
     const plain = await fetch(`${shop.gateway}/barbershop/account`);
     expect(await (await fetch(shop.gateway)).text()).toContain(
       'content="Book an appointment · 1 High St, Town"',

@@ -97,6 +97,7 @@ async function competeForMidnight(day: Day): Promise<ExpectedStarts> {
       });
       await unlessRefused(barber.mark({ id, action: 'confirm' }));
       await customer.otherTimes({ id, employee_id, from: tuesday });
+      await customer.quoteMove({ id, employee_id, starts_at: wish.from });
       return { ...wish, id };
     }),
   );
@@ -121,9 +122,17 @@ async function bookAndWaitAsGuests(day: Day): Promise<void> {
   };
   await guest.reserve(mistyped);
   await guest.releaseHold(mistyped);
-  await guest.reserve({ ...wanted, guest: { name: 'First', email: 'first@example.com' } });
+
+  await guest.nextTimes({});
+  const request = {
+    ...wanted,
+    expected: await guest.quote(wanted),
+    guest: { name: 'First', email: 'first@example.com' },
+  };
+  await guest.reserve(request);
   const first = await mailedAccess(world, 'first@example.com', 'Please confirm');
-  await guest.accept(first);
+  await unlessRefused(guest.acceptByCode({ request, code: first.code }));
+  assert.equal((await guest.holdStatus({ request })).status, 'accepted');
 
   for (const email of ['leaves@example.com', 'waits@example.com']) {
     await unlessRefused(
@@ -142,17 +151,24 @@ async function bookAndWaitAsGuests(day: Day): Promise<void> {
   assert.equal((await guest.visit(offer)).starts_at, wanted.starts_at);
 
   await guest.setGuestLanguage({ ...offer, language: 'de' });
+  await guest.setRatingMails({ ...offer, is_on: false });
+  assert.equal((await guest.ratingMails(offer)).is_on, false);
   await guest.rememberGuest(offer);
   await guest.regular();
   await unlessRefused(guest.reserveAsRegular(requestFor(day, at(tuesday, '18:00'))));
   await guest.forgetDevice();
 }
 
-async function mailedAccess({ mails, sleep }: Simulated, to: string, subject: string): Promise<Access> {
+async function mailedAccess(
+  { mails, sleep }: Simulated,
+  to: string,
+  subject: string,
+): Promise<Access & { code: string }> {
   for (let waitedS = 0; waitedS < 600; waitedS++) {
     const mail = mails().find((each) => each.to.includes(to) && each.subject?.startsWith(subject));
     const [, id, token] = /\/(\d+)#(\S+)/.exec(mail?.text ?? '') ?? [];
-    if (id !== undefined) return { id: Number(id), token };
+    const [code = ''] = /^\d{6}$/m.exec(mail?.text ?? '') ?? [];
+    if (id !== undefined) return { id: Number(id), token, code };
     await sleep(1_000);
   }
   assert.fail(`${to} never got the mail "${subject}".`);
@@ -188,14 +204,22 @@ async function bookSeries(day: Day): Promise<void> {
   await unlessRefused(barber.cancelSeries({ id }));
 }
 
-async function changeFace({ owner, service_ids }: Day): Promise<void> {
+async function changeFace({ owner, employee_id: id, service_ids }: Day): Promise<void> {
   await owner.saveFace({ title: 'Shop', colour: '#7a1f2b', privacy: '', imprint: '' });
   await owner.legalTexts();
   await owner.readiness();
   await owner.orderServices({ ids: service_ids });
-  await owner.saveLogo(undefined, { file: new Blob(['RIFF0000WEBP'], { type: 'image/webp' }) });
+
+  const picture = { file: new Blob(['RIFF0000WEBP'], { type: 'image/webp' }) };
+  await owner.saveLogo(undefined, picture);
   await owner.logo({});
   await owner.removeLogo();
+  await owner.saveCover(undefined, picture);
+  await owner.cover({});
+  await owner.removeCover();
+  await owner.savePortrait({ id }, picture);
+  await owner.portrait({ id });
+  await owner.removePortrait({ id });
 }
 
 async function workTheDesk(day: Day): Promise<void> {
@@ -236,6 +260,8 @@ async function workTheDesk(day: Day): Promise<void> {
 }
 
 async function closeDown({ owner, employee_id, service_ids }: Day): Promise<void> {
+  await owner.completeUnmarked(await owner.unmarked());
+
   const range = { from: tuesday, to: thursday };
   await Promise.all([
     owner.report(range),

@@ -1,6 +1,5 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { newPostgres } from 'holdfast/database/testing/postgres';
 import { freePort } from 'holdfast/service/testing';
 import { afterAll, beforeAll } from 'vitest';
 import { allDayWorkingHours } from './booking.ts';
@@ -9,7 +8,8 @@ import { accountOf, password, shopSettings, tokenIn, visitorAt } from './managed
 import { printedLinkIn, ServedShop } from './served-shop.ts';
 import { dayMs } from './steps.ts';
 
-export const databases = ['SQLite', 'PostgreSQL'] as const;
+type NewDatabase = () => Promise<{ env: Record<string, string>; remove(): Promise<void> }>;
+
 export const cut = { name: 'Cut', minutes: 30, cleanup_minutes: 0, price: 20, barber_ids: null };
 
 /** A served shop with an owner, one service, a mail server, and a clock that starts at noon. */
@@ -21,14 +21,14 @@ class SmallShop {
   #env;
   #process;
 
-  async start(database: (typeof databases)[number]): Promise<void> {
-    const postgres = database === 'PostgreSQL' ? await newPostgres() : undefined;
-    this.#cleanup.defer(() => postgres?.remove());
+  async start(newDatabase?: NewDatabase): Promise<void> {
+    const database = await newDatabase?.();
+    this.#cleanup.defer(() => database?.remove());
     this.mail = this.#cleanup.adopt(await startMailServer(), (mail) => mail.close());
     this.served = this.#cleanup.use(new ServedShop());
 
     this.#env = {
-      ...postgres?.env,
+      ...database?.env,
       PORT: `${await freePort()}`,
       SMTP_URL: this.mail.url,
       HOLDFAST_TRUSTED_PEERS: '127.0.0.1',
@@ -96,9 +96,9 @@ class SmallShop {
 }
 
 /** Starts a shop for the tests of the enclosing suite. */
-export function smallShopOn(database: (typeof databases)[number]): SmallShop {
+export function smallShopOn(newDatabase?: NewDatabase): SmallShop {
   const shop = new SmallShop();
-  beforeAll(() => shop.start(database), 120_000);
+  beforeAll(() => shop.start(newDatabase), 120_000);
   afterAll(shop.stop, 60_000);
   return shop;
 }

@@ -13,6 +13,7 @@ const bookingOrder = [
   'core',
   'dates.ts',
   'phones.ts',
+  'shades.ts',
   'jobs.ts',
   'store',
   'views.ts',

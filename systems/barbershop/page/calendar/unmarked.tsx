@@ -25,7 +25,7 @@ export function UnmarkedVisits({ changed }: { readonly changed: () => void }) {
     <div className="banner heading unmarked">
       <p>
         {t(
-          '{count, plural, one {# past visit is} other {# past visits are}} not marked, and not in the revenue.',
+          '{count, plural, one {# past visit is} other {# past visits are}} unmarked and not in the revenue.',
           { count },
         )}
       </p>
