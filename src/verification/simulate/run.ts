@@ -97,9 +97,12 @@ export class SimulationRun {
     this.jobs = new JobSequencer(world);
 
     const { dataFolder } = plan;
-    this.serviceFiles = { dataFolder, scratchFolder: join(dataFolder, '.scratch'), isOnlyForReads: false };
-    const files = { ...this.serviceFiles, isOnlyForReads: true };
-    this.client = world.universe.spawn({ name: 'client', env: { ...process.env }, files });
+    this.serviceFiles = { dataFolder, scratchFolder: join(dataFolder, '.scratch') };
+    this.client = world.universe.spawn({
+      name: 'client',
+      env: { ...process.env },
+      files: this.serviceFiles,
+    });
     runs.set(world.universe, this);
   }
 

@@ -1,6 +1,7 @@
-import { existsSync, readFileSync } from 'node:fs';
+import fs, { existsSync, readFileSync } from 'node:fs';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { DatabaseSync } from 'node:sqlite';
 import { expect, it } from 'vitest';
 import { defineApi, implement } from '../../application/api/index.ts';
 import { simulate } from '../../operations/scenario/index.ts';
@@ -48,3 +49,48 @@ it('restores the files of a service together with its tables', async () => {
     warnings: [],
   });
 }, 120_000);
+
+/** Simulates one call of a handler, and then the rest of a workload. */
+const simulateOneCall = (folder: string, write: () => Promise<void>, afterwards: () => void) =>
+  simulate({
+    services: [implement(Letters, { handlers: { write } })],
+    workload: ({ client }) => client(Letters).write().then(afterwards),
+    invariant: () => true,
+    faults: [],
+    seeds: 1,
+    reportFolder: folder,
+  });
+
+it('keeps synchronous access real, for SQLite, the scenario and the test around it', async () => {
+  const folder = temporaryProject({});
+  const at = (name: string): string => join(folder, 'cache', name);
+  const write = async (): Promise<void> => {
+    fs.mkdirSync(at('.'), { recursive: true });
+    new DatabaseSync(at('index.db')).close();
+    fs.writeFileSync(at('draft'), 'text');
+    fs.cpSync(at('draft'), at('copy'));
+  };
+
+  await simulateOneCall(folder, write, () => fs.unlinkSync(at('draft')));
+  expect(fs.readdirSync(at('.'))).toEqual(['copy', 'index.db']);
+});
+
+it('lets synchronous calls continue with what is in the scratch folder', async () => {
+  const folder = temporaryProject({ 'old.txt': 'old' });
+  const at = (name: string): string => join(folder, name);
+  const write = async (): Promise<void> => {
+    await mkdir(at('uploads'));
+    fs.mkdirSync(at('uploads/a/b'), { recursive: true });
+    fs.renameSync(at('old.txt'), at('uploads/a/b/moved.txt'));
+    await writeFile(at('new.txt'), 'one');
+    fs.closeSync(fs.openSync(at('new.txt'), 'r'));
+  };
+
+  await simulateOneCall(folder, write, () => {
+    fs.appendFileSync(at('new.txt'), ' two');
+    expect(readFileSync(at('new.txt'), 'utf8')).toBe('one two');
+    expect(readFileSync(at('uploads/a/b/moved.txt'), 'utf8')).toBe('old');
+    expect(existsSync(at('old.txt'))).toBe(false);
+  });
+  expect(['old.txt', 'new.txt', 'uploads'].filter((name) => existsSync(at(name)))).toEqual(['old.txt']);
+});

@@ -26,14 +26,12 @@ export interface ProgramSandbox {
   lacksCommand(words: readonly string[]): boolean;
 }
 
-/** The files of Holdfast services, which share them as on one machine. */
+/** The files of Holdfast services and the scenario, which share them as on one machine. */
 export interface ServiceFiles {
-  /** Whatever a service writes through `node:fs` goes here. */
+  /** What they write through the asynchronous functions of `node:fs` goes here. */
   readonly scratchFolder: string;
   /** A temporary folder, in which native code such as SQLite keeps real files. */
   readonly dataFolder: string;
-  /** Set for the scenario, which sees what the services have written, and itself writes real files. */
-  readonly isOnlyForReads: boolean;
 }
 
 export interface ProcessOptions {

@@ -42,6 +42,14 @@ export class FileSystemOverlay {
     return isWritten || isInNewFolder ? copy : undefined;
   }
 
+  /** Whether a path was changed or removed, or lies in a folder that only the overlay has. */
+  covers(path: string): boolean {
+    if (this.toRead(path) !== path) return true;
+
+    const folder = dirname(path);
+    return folder !== path && !fs.existsSync(folder) && this.covers(folder);
+  }
+
   /** Hides the real file from now on. */
   markRemoved(path: string): void {
     if (!fs.existsSync(path) || this.#isRemoved(path)) return;

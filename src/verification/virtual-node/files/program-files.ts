@@ -27,7 +27,7 @@ const functions: readonly (readonly [uses: readonly Use[], names: string])[] = [
  * file.
  */
 const refused = ['cp', 'symlink', 'mkdtempDisposable'];
-const readingFunctions = ['access', 'exists', 'lstat', 'readdir', 'readFile', 'stat'];
+const takesTwoPaths = ['copyFileSync', 'cpSync', 'linkSync', 'renameSync', 'symlinkSync'];
 const returnsPath = ['mkdir', 'mkdtemp', 'realpath'];
 const passesBufferBack = ['read', 'readv', 'write', 'writev'];
 
@@ -89,21 +89,24 @@ export function patchFsWithOverlay(patches: MonkeyPatchSet): void {
   for (const name of ['watch', 'watchFile']) replace(fs, name, () => idleWatcher);
 }
 
-function usesOverlay(
-  { options: { machine, files } }: VirtualProcess,
-  name: string,
-  [first]: unknown[],
-): boolean {
+/**
+ * Outside a program, a synchronous call stays real unless its file is in the overlay already. Services and
+ * scenarios of earlier releases rely on that to share files with native code and with the test around them.
+ */
+function usesOverlay(process: VirtualProcess, name: string, args: unknown[]): boolean {
+  const { machine, files, workingFolder = '.' } = process.options;
   if (machine !== undefined) return true;
-  if (files === undefined) return false;
 
-  const baseName = name.replace(/Sync$/, '');
-  if (files.isOnlyForReads) return readingFunctions.includes(baseName);
-
-  // Services of earlier releases may rely on the real `cpSync` and `symlinkSync`.
-  const staysReal = name !== baseName && refused.includes(baseName);
+  const [first] = args;
   const isStandardStream = first === 1 || first === 2;
-  return !staysReal && !isStandardStream;
+  if (files === undefined || isStandardStream) return false;
+  if (!name.endsWith('Sync')) return true;
+  if (typeof first === 'number') return descriptorsOf(process).has(first);
+
+  const overlay = new FileSystemOverlay(files.scratchFolder);
+  const pathCount = takesTwoPaths.includes(name) ? 2 : 1;
+  const paths = args.slice(0, pathCount).flatMap((arg) => absolutePath(workingFolder, arg) ?? []);
+  return runInVirtualThread(undefined, () => paths.some((path) => overlay.covers(path)));
 }
 
 function carryOut(process: VirtualProcess, name: string, uses: readonly Use[], args: unknown[]): unknown {
