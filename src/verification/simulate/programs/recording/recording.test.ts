@@ -195,3 +195,15 @@ it('still knows the ids and the name in which 0.6.0 had a supplied segment', () 
     'POST /api/admin/flags/:id/on',
   );
 });
+
+it('keeps two actions apart although an earlier request has mentioned both', () => {
+  const { operations } = read(
+    harDocumentOf(
+      harEntry('POST /posts', { body: { allow: ['like', 'share'] }, reply: { id: 57 } }),
+      harEntry('POST /posts/57/like'),
+      harEntry('POST /posts/57/share'),
+    ),
+  );
+  const names = operations.map(({ name }) => name);
+  expect(names).toEqual(['POST /posts', 'POST /posts/:id/like', 'POST /posts/:id/share']);
+});

@@ -25,7 +25,7 @@ export interface RecordedRoute {
   readonly formerPatterns: Readonly<Record<'0.4.0' | '0.6.0', string>>;
 }
 
-type IdTest = (value: string, name: string, previous: string) => boolean;
+type IdTest = (value: string, name: string, previous: PathSegment | undefined) => boolean;
 
 /** What follows these names a route, as in `/api/admin`, even if a user is called `admin`. */
 const mountPoint = /^(|api|v\d+)$/;
@@ -50,8 +50,11 @@ export function routeOf(
   const isIssuedId = (value: string, name: string): boolean =>
     isPlainId(value, name) ||
     (/\d/.test(value) && links.linksOf(index, name, value)[0]?.evidence === 'value');
+  // An action or a collection follows an issued id, as in `/orders/57/cancel`.
+  const precedesName = (segment: PathSegment | undefined): boolean =>
+    segment === undefined || mountPoint.test(segment.text) || isIssuedId(segment.value, segment.name);
   const isId: IdTest = (value, name, previous) =>
-    isIssuedId(value, name) || (!mountPoint.test(previous) && links.wasSuppliedBefore(index, value));
+    isIssuedId(value, name) || (!precedesName(previous) && links.wasSuppliedBefore(index, value));
   const redactedPatternOf = (all: readonly PathSegment[]): string =>
     patternOf(all.map((segment) => withoutSecret(segment, redact)));
 
@@ -86,7 +89,7 @@ function segmentsOf(path: string, isId: IdTest, endsInName = false): PathSegment
     const segment = { text, value: unescapeUri(text), name: `${previous?.text ?? ''} id` };
     const isName = endsInName && position === texts.length - 1;
 
-    if (!isName && isId(segment.value, segment.name, previous?.text ?? '')) {
+    if (!isName && isId(segment.value, segment.name, previous)) {
       idCount += 1;
       segments.push({ ...segment, kind: 'id', key: idCount === 1 ? 'id' : `id${idCount}` });
     } else {
