@@ -12,7 +12,7 @@ import { findingSeverityOf, type SeverityPolicy } from '../report/publish.ts';
 import { compareFindings, usualRank } from '../report/ranking.ts';
 import type { ExplorationCheck } from './checks/check.ts';
 import { historiesToConfirm, type Repetition, restartsFor, study } from './confirmation.ts';
-import { judge, type Verdict, verdictOn } from './judgement/verdict.ts';
+import { failuresWorseThan, judge, type Verdict, verdictOn } from './judgement/verdict.ts';
 import { limits } from './limits.ts';
 import type { ExploredSystemState } from './state.ts';
 import type { CheckViolation } from './violation.ts';
@@ -147,7 +147,13 @@ export class FindingCollector {
     if (finding === undefined) return false;
 
     this.#sightings.add(`${finding.id} ${callsKeyOf(verdict)}`);
-    if (!this.#isAccepted(finding) || finding.check !== 'crash') return this.#isFailure(finding);
+    if (!this.#isAccepted(finding)) return this.#isFailure(finding);
+
+    // A check ends at its first failure, so an accepted harm may have kept it from showing a worse one.
+    const acceptsAnyHarm = this.#isAccepted({ ...finding, rank: 1 });
+    const worse: ExplorationCheck = (from) => failuresWorseThan(verdict.rank, check(from), from.comparison);
+    if (!acceptsAnyHarm && (await this.run(worse, state))) return true;
+    if (finding.check !== 'crash') return false;
 
     // The accepted rows may have kept the check from judging the outside requests of the same trial.
     const { accepted } = state.comparison;

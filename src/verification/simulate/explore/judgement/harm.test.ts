@@ -3,7 +3,7 @@ import { headlineOf } from '../../report/entry.ts';
 import { violationEvidenceOf } from '../../report/evidence.ts';
 import { TrialComparator } from '../comparison.ts';
 import { callOf, commitTo, crashOf, raceOf, trialOf, update, violationOf } from '../testing/violations.ts';
-import { verdictOn } from './verdict.ts';
+import { failuresWorseThan, judge, verdictOn } from './verdict.ts';
 
 function findingOf(violation) {
   const comparison = new TrialComparator([]);
@@ -92,4 +92,16 @@ it.each([
   ],
 ])('keeps the released form of the id %s', (id, violation) => {
   expect(findingOf(violation).id).toBe(id);
+});
+
+it('counts a worse harm only if it is still worse after the time to recover', async () => {
+  const comparison = new TrialComparator([]);
+  const lostWrite = raceOf(cents(50), cents(100), { heldAlone: cents(50) });
+  const verdictIfItBecomes = (later) => {
+    const outcome = { kind: 'provisional', violation: lostWrite, waitLonger: async () => later };
+    return judge(failuresWorseThan(2, Promise.resolve(outcome), comparison), comparison);
+  };
+
+  expect(await verdictIfItBecomes(lostWrite)).toMatchObject({ rank: 1 });
+  expect(await verdictIfItBecomes(raceOf(order))).toBeUndefined();
 });

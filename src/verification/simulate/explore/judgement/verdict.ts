@@ -4,7 +4,7 @@ import { type FindingIdentity, findingIdentityOf } from '../../report/identity.t
 import { rankOfHarm } from '../../report/ranking.ts';
 import { type Baseline, listBaselines } from '../baselines.ts';
 import type { TrialComparator } from '../comparison.ts';
-import type { CheckResult, CheckViolation } from '../violation.ts';
+import type { CheckOutcome, CheckResult, CheckViolation } from '../violation.ts';
 import { countOfDifferences, differencesBetween, placeOf, type ResultDifference } from './differences.ts';
 import { type DifferenceExcuse, type Doubt, excuses } from './excuses.ts';
 import { type Harm, harmOf, worstFirst } from './harm.ts';
@@ -60,6 +60,24 @@ export async function judge(
     return isNewHarm ? later : verdict;
   }
   return warnings.find(({ excusedAs }) => excusedAs !== 'noise') ?? warnings[0];
+}
+
+/** Leaves out all that a check shows, except the failures whose harm is worse than `rank`. */
+export async function* failuresWorseThan(
+  rank: FindingRank,
+  result: CheckResult,
+  comparison: TrialComparator,
+): AsyncIterable<CheckOutcome> {
+  for await (const outcome of Symbol.asyncIterator in result ? result : [result]) {
+    if (outcome === undefined) continue;
+
+    const verdict = verdictOn(outcome.kind === 'provisional' ? outcome.violation : outcome, comparison);
+    if (verdict.isWarning || verdict.rank >= rank) continue;
+
+    yield outcome.kind === 'provisional'
+      ? { ...outcome, waitLonger: () => failuresWorseThan(rank, outcome.waitLonger(), comparison) }
+      : outcome;
+  }
 }
 
 /** Compares a trial with each allowed result, and looks for an excuse for each difference. */
