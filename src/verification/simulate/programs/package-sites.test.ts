@@ -27,3 +27,16 @@ it.each([
 
   expect(bundle(programSiteFinder([]))).toBe(site);
 });
+
+it.each([
+  ['@cms/core', true],
+  ['./node_modules/@cms/core/start.js', true],
+  ['./node_modules/other/start.js', false],
+])('names a line of @cms/core if the main file imports %s: %s', (specifier, isNamed) => {
+  const folder = temporaryProject({ 'main.js': `import '${specifier}';` });
+  const filename = join(folder, 'node_modules/@cms/core/save.js');
+  const save = compileFunction('return findSite()', ['findSite'], { filename });
+
+  const site = save(programSiteFinder([join(folder, 'main.js')])) ?? '';
+  expect(site.endsWith('node_modules/@cms/core/save.js:1')).toBe(isNamed);
+});

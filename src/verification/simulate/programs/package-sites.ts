@@ -39,7 +39,7 @@ export function programSiteFinder(
     !libraries.has(family) &&
     mainFiles.some((file) => {
       const strings = readFileSync(file, 'utf8').split(/["'`]/);
-      return [packageNameOf(file) ?? '', ...strings].some((name) => familyOf(name) === family);
+      return [file, ...strings].some((text) => familyOf(packageNameOf(text) ?? text) === family);
     });
 
   const sourceOf = sourceFrameFinder();
