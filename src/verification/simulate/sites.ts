@@ -69,3 +69,6 @@ export function callSiteAmong(
   const caller = inOtherFile ?? outer.find((site) => site !== inner);
   return caller === undefined ? inner : `${inner} from ${caller}`;
 }
+
+/** Returns a call site without its caller. */
+export const innermostLineOf = (site: string): string => site.split(' from ', 1).join();

@@ -1,6 +1,8 @@
 import { expect, it } from 'vitest';
 import { groupByCause } from './causes.ts';
 import { describeCause } from './entry.ts';
+import { writerAt } from './location.ts';
+import { renderFindingHtml } from './page.ts';
 import { remedyFor } from './remedy.ts';
 
 const first = {
@@ -9,9 +11,9 @@ const first = {
   harmKind: 'lost-write',
   operations: ['a', 'b'],
   tables: ['carts'],
-  code: { table: 'carts', writes: ['src/save.ts:9'] },
+  code: { table: 'carts', writes: ['src/save.ts:9 from src/a.ts:2'], writers: ['src/save.ts:9'] },
 };
-const elsewhere = { id: 'race:b', code: { table: 'carts', writes: ['src/other.ts:4'] } };
+const elsewhere = { id: 'race:b', code: { table: 'carts', writers: ['src/other.ts:4'] } };
 
 it.each([
   ['the same operations in the other order', { ...elsewhere, operations: ['b', 'a'] }, 1],
@@ -50,4 +52,25 @@ it.each([
   const remedy = remedyFor({ ...first, code: { table } }, system);
   expect(remedy).toMatch(fitting);
   expect(remedy).not.toMatch(foreign);
+});
+
+it.each([
+  ['save.ts:9 from a.ts:2', 'save.ts:9'],
+  ['query.ts:4 from a.ts:2', 'query.ts:4 from a.ts:2'],
+  ['update.ts:7 from a.ts:2', 'update.ts:7 from a.ts:2'],
+])('attributes a write at %s to %s', (site, writer) => {
+  const points = [
+    { kind: 'read', tables: ['carts'], site: 'query.ts:4 from a.ts:1' },
+    { kind: 'read', tables: ['carts'], site, isUncommitted: true },
+    { kind: 'commit', tables: ['stock'], site: 'update.ts:7 from a.ts:3' },
+  ];
+  expect(writerAt(site, 'carts', points)).toBe(writer);
+});
+
+it('shows the lines of code and the further differences on the page too', () => {
+  const rest = { title: '', remedy: '', replay: '', history: [], calls: [], found: [], allowed: [] };
+  const page = renderFindingHtml({ ...first, ...rest, furtherDifferences: ['`carts`: note is "<b>"'] }, []);
+
+  expect(page).toContain('<code>carts</code> is written at src/save.ts:9');
+  expect(page).toContain('note is &#34;&#60;b&#62;&#34;');
 });

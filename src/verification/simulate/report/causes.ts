@@ -9,8 +9,8 @@ export function causeKeysOf({ id, check, operations, tables = [], harmKind, code
   const keys: unknown[] = [[operations.toSorted(), tables.length > 0 ? tables.toSorted() : check]];
 
   // A function that saves a whole record loses a write in each pair of operations that use it.
-  if (check === 'race' && harmKind === 'lost-write' && code !== undefined && code.writes.length > 0)
-    keys.push([code.table, code.writes]);
+  if (check === 'race' && harmKind === 'lost-write' && code !== undefined && code.writers.length > 0)
+    keys.push([code.table, code.writers]);
   return keys.map((key) => JSON.stringify(key));
 }
 

@@ -48,7 +48,7 @@ function describeEarlierCalls({ earlierOperations = [] }: Finding): string {
   return [...omission, ...earlierOperations.slice(-earlierCallsMax)].join(', ');
 }
 
-function describeCode({ code }: Finding): string[] {
+export function describeCode({ code }: Finding): string[] {
   if (code === undefined) return [];
 
   const { table, read, writes } = code;

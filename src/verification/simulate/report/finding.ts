@@ -90,6 +90,8 @@ export interface TableCode {
   /** The read that the write relies on, unless the title names it. */
   readonly read: { readonly table: string; readonly site: string } | undefined;
   readonly writes: readonly string[];
+  /** The code that makes those writes, whichever operation has called it. */
+  readonly writers: readonly string[];
 }
 
 /** The description of a violation, from which a finding is reported. */

@@ -3,6 +3,7 @@ import type { TrialObservation, VisitedFaultPoint } from '../explore/observation
 import { pointsAroundFault } from '../explore/observation.ts';
 import type { CheckViolation } from '../explore/violation.ts';
 import { bareTableName } from '../points.ts';
+import { innermostLineOf } from '../sites.ts';
 import type { TableCode } from './finding.ts';
 
 const writeSitesMax = 2;
@@ -46,6 +47,17 @@ const sitesUsing = (table: string, points: readonly VisitedFaultPoint[]): string
     .filter(({ tables, isDuringHold }) => tables.includes(table) && !isDuringHold)
     .flatMap(({ site }) => site ?? []);
 
+/** A line that also reads, or uses other tables, serves many queries. Only its caller tells them apart. */
+export function writerAt(site: string, table: string, points: readonly VisitedFaultPoint[]): string {
+  const line = innermostLineOf(site);
+  const isShared = points
+    .filter((each) => innermostLineOf(each.site ?? '') === line)
+    .some(
+      ({ kind, isUncommitted, tables }) => (kind === 'read' && !isUncommitted) || !tables.includes(table),
+    );
+  return isShared ? site : line;
+}
+
 /** Finds the lines at which the disturbed work has written a table, and has read what it relied on. */
 export function tableCodeOf(violation: CheckViolation, table: string): TableCode {
   const { found } = violation;
@@ -63,6 +75,7 @@ export function tableCodeOf(violation: CheckViolation, table: string): TableCode
     table,
     found.points.filter(({ kind }) => kind === 'commit'),
   );
-  const writes = statements.length > 0 ? statements : commits;
-  return { table, read, writes: [...new Set(writes)].slice(0, writeSitesMax) };
+  const writes = [...new Set(statements.length > 0 ? statements : commits)].slice(0, writeSitesMax);
+  const writers = writes.map((each) => writerAt(each, table, [...found.points, ...found.uncommitted]));
+  return { table, read, writes, writers: [...new Set(writers)] };
 }

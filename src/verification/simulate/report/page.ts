@@ -5,7 +5,7 @@ import { describeError } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import type { RunLogEvent } from '../world.ts';
 import { numberedCallsOf, shortenIds } from './describe.ts';
-import { headlineOf } from './entry.ts';
+import { describeCode, headlineOf } from './entry.ts';
 import type { Finding, ReportDiffLine } from './finding.ts';
 import { reportStylesheet } from './style.ts';
 
@@ -67,6 +67,8 @@ export function renderFindingHtml(finding: Finding, story: readonly RunLogEvent[
     `<p class="${severity}">${severity} <code>${escapeMarkup(id)}</code></p>`,
     `<h1>${withCode(headlineOf(finding))}</h1>`,
     harm && `<p>${withCode(title)}.</p>`,
+    ...describeCode(finding).map((line) => `<p><b>Code.</b> ${withCode(line)}</p>`),
+    ...(finding.furtherDifferences ?? []).map((line) => `<p><b>Differs.</b> ${withCode(line)}</p>`),
     `<p><b>Remedy.</b> ${withCode(remedy)}</p><pre>${escapeMarkup(replay)}</pre>`,
     steps.length > 0 &&
       `<h2>Calls <small>the diagram shows those in bold</small></h2><ul>${steps.join('')}</ul>`,
