@@ -1,5 +1,5 @@
 import { rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { setTimeout } from 'node:timers/promises';
 import { createClient } from 'holdfast/client';
@@ -9,7 +9,8 @@ import { BookingApi } from '../../systems/barbershop/contracts/booking.ts';
 import { printedLinkIn, ServedShop } from '../../systems/barbershop/testing/served-shop.ts';
 import { formatFigure, writeBenchmarkReport } from '../measure/report.ts';
 
-const sizes = [20_000, 200_000];
+const smallSize = 20_000;
+const largeSize = 200_000;
 const barberCount = 20;
 const visitsPerDay = 8;
 const rounds = 100;
@@ -19,52 +20,60 @@ const dayMs = 24 * hourMs;
 const tomorrowMs = (Math.floor(Date.now() / dayMs) + 1) * dayMs;
 const from = new Date(tomorrowMs).toISOString().slice(0, 10);
 
+type Shop = Awaited<ReturnType<typeof openShop>>;
+
+const requests: Readonly<Record<string, (shop: Shop) => Promise<unknown>>> = {
+  "a week's free times for any barber": ({ owner }) => owner.times({ service_ids: [1], from }),
+  'the day view': ({ owner }) => owner.calendar({ from }),
+};
+
 export async function benchBarbershop(): Promise<void> {
   await using cleanup = new AsyncDisposableStack();
-  const shops = [];
-  for (const size of sizes) shops.push(await openShop(cleanup.use(new ServedShop()), size));
-
+  const shops: Shop[] = [];
+  for (const size of [smallSize, largeSize])
+    shops.push(await openShop(cleanup.use(new ServedShop()), size));
+  const baseline = process.env.BASELINE;
+  if (baseline !== undefined) shops.push(await openBaselineShop(resolve(baseline), cleanup));
   await setTimeout(idleMs);
-  const figures = {
-    "a week's free times for any barber": await mediansMs(
-      shops.map(
-        ({ owner }) =>
-          () =>
-            owner.times({ service_ids: [1], from }),
-      ),
-    ),
-    'the day view': await mediansMs(
-      shops.map(
-        ({ owner }) =>
-          () =>
-            owner.calendar({ from }),
-      ),
-    ),
-  };
 
   const table = [
-    `| past appointments | ${sizes.map((size) => size.toLocaleString('en')).join(' | ')} |`,
+    `| past appointments | ${smallSize.toLocaleString('en')} | ${largeSize.toLocaleString('en')} |`,
     '|---|---:|---:|',
-    ...Object.entries(figures).map(
-      ([name, values]) => `| ${name}, ms | ${values.map((ms) => ms.toFixed(1)).join(' | ')} |`,
-    ),
   ];
-  const keyFigures = [
-    ...Object.entries(figures).map(([name, [small = 0, large = 0]]) =>
-      formatFigure(`${name}, time with ten times the past / time before`, (large / small).toFixed(2)),
-    ),
-  ];
+  const keyFigures: string[] = [];
+  for (const [name, send] of Object.entries(requests)) {
+    const [smallMs = 0, largeMs = 0, baselineMs] = await mediansMs(shops.map((shop) => () => send(shop)));
+    const ratioTo = (otherMs: number): string => (largeMs / otherMs).toFixed(2);
+
+    table.push(`| ${name}, ms | ${smallMs.toFixed(1)} | ${largeMs.toFixed(1)} |`);
+    keyFigures.push(formatFigure(`${name}, time with ten times the past / time before`, ratioTo(smallMs)));
+    if (baselineMs !== undefined)
+      keyFigures.push(formatFigure(`${name}, time / that of 0.6.0`, ratioTo(baselineMs)));
+  }
+
   const method = [
     `Two shops run under \`holdfast serve barbershop\` on SQLite, each with ${barberCount} barbers who have`,
     `${visitsPerDay} appointments a day, also in the coming week. Times are medians of ${rounds} requests`,
-    'through the gateway, to the two shops in turn,',
-    `${idleMs / 1_000} s after a restart with a loaded warehouse.`,
+    `through the gateway, to the shops in turn, ${idleMs / 1_000} s after a restart with a loaded warehouse.`,
+    '`BASELINE` names an installed checkout of 0.6.0, which runs a third shop of the larger size.',
   ];
   writeBenchmarkReport('barbershop', [
     { title: 'Results', lines: table },
     { title: 'Summary', lines: keyFigures },
     { title: 'Method', lines: method },
   ]);
+}
+
+async function openBaselineShop(root: string, cleanup: AsyncDisposableStack): Promise<Shop> {
+  const released = await import(join(root, 'systems/barbershop/testing/served-shop.ts'));
+  // A shop reads the configuration in the working directory.
+  const ownDirectory = process.cwd();
+  process.chdir(root);
+  try {
+    return await openShop(cleanup.use(new released.ServedShop()), largeSize);
+  } finally {
+    process.chdir(ownDirectory);
+  }
 }
 
 async function openShop(shop: ServedShop, size: number) {

@@ -16,7 +16,8 @@ const peers = ['graphile-worker', 'pg-boss'];
 /** Measures jobs from the call that enqueues them to the start of their handler. */
 export async function benchJobs(): Promise<void> {
   const names = ['holdfast', ...peers, 'bullmq'];
-  const [sections, keyFigures] = [[], []] as [{ title: string; lines: string[] }[], string[]];
+  const sections: { title: string; lines: string[] }[] = [];
+  const keyFigures: string[] = [];
   // Idle cost is measured first, before other candidates have left garbage for the process to collect.
   const idle = await withLoad('holdfast', (load) => load.idleShares());
   for (const size of [1, 100]) {
