@@ -56,6 +56,9 @@ const MergePreview = z.object({
     .describe('The account that gains that access.'),
   access: z.string().describe('Names that address and account. It is empty if there is neither.'),
   dropped_email: z.string().nullable().describe('Its links and devices end.'),
+  uninvited_barbers: z
+    .array(z.string())
+    .describe('They have one of its visits, and so can read the record.'),
   visit_count: z.int(),
 });
 export type MergePreview = z.infer<typeof MergePreview>;

@@ -14,7 +14,7 @@ export function mergeAcceptance(shop): void {
       return shop.owner.mergeCustomers({ id, other_id, known_access: access });
     },
   };
-  for (const suite of [offers, access, mergedImports]) suite(shop, desk);
+  for (const suite of [offers, access, mergedImports, openShop]) suite(shop, desk);
 }
 
 function offers(shop, { transfer, idOf, merge }): void {
@@ -135,6 +135,23 @@ function access(shop, { idOf, merge }): void {
 
     await merge(pair.id, pair.other_id);
     expect((await user.myVisits()).visits).toHaveLength(2);
+  });
+}
+
+function openShop(shop): void {
+  it('names an uninvited barber who can read the merged record', async () => {
+    const barber = await shop.newBarber();
+    await shop.owner.authen.setMode({ mode: 'open' });
+    const stranger = await shop.newUser({ last_name: 'Strange', user_type: 'employee' });
+    const week = { mon: [['09:00', '17:00']] };
+    const hours = { time_zone: 'UTC', slot_minutes: 30, price: 25, week };
+    await shop.owner.ask('POST', `/booking/barbers/${stranger.id}/hours`, { hours });
+
+    const known = await barber.enter(walkIn(barber, shop.at('09:00')));
+    const typed = await stranger.enter(walkIn(stranger, shop.at('09:00', -1), { outside_hours: true }));
+    const preview = await barber.previewMerge({ id: known.customer_id, other_id: typed.customer_id });
+
+    expect(preview.uninvited_barbers).toEqual([expect.stringContaining('Strange')]);
   });
 }
 

@@ -64,5 +64,5 @@ export const hasImportedText = {
   note: sql<boolean>`import_key IS NOT NULL AND note != ''`,
   // If the visit was cancelled after its import, the reason was written for the customer.
   cancel_reason: sql<boolean>`import_key IS NOT NULL AND cancel_reason != ''
-    AND (import_key LIKE '% free' OR state NOT IN ('cancelled', 'declined'))`,
+    AND (lower(import_key) LIKE '% free' OR state NOT IN ('cancelled', 'declined'))`,
 };

@@ -123,6 +123,13 @@ function MergeConsequences({ preview }: { readonly preview: MergePreview }) {
       {droppedEmail !== null && (
         <p>{t('The links and remembered devices of {email} end.', { email: droppedEmail })}</p>
       )}
+      {preview.uninvited_barbers.length > 0 && (
+        <p className="banner">
+          {t('Barbers who were not invited can then read these details and notes: {names}', {
+            names: preview.uninvited_barbers.join(', '),
+          })}
+        </p>
+      )}
       {preview.access !== '' && (
         <>
           <p className="banner">

@@ -22,18 +22,24 @@ export const mergeHandlers = {
 
   async previewMerge({ id, other_id: otherId }, context) {
     const { database, guard, authen } = context;
-    if (!(await DeskAccess.of(context)).isTrusted) throw permissionDeniedError();
+    const { isTrusted, roster } = await DeskAccess.of(context);
+    if (!isTrusted) throw permissionDeniedError();
     await guard.wait([id, otherId].map(userLockKey));
 
     const { merged, readdressed, access } = await readMergePlan(database, id, otherId);
     const accountId = accountIdOf(merged);
     const [account = null] = accountId === undefined ? [] : await authen.contacts({ ids: [accountId] });
     const visits = [...(await historyOf(database, id)), ...(await historyOf(database, otherId))];
+    const barberIds = new Set(visits.map(({ employeeId }) => employeeId));
+    const uninvited = roster.staff.filter(
+      (each) => barberIds.has(each.id) && !each.is_trusted && !each.has_left,
+    );
     return {
       customer: shownCustomer(merged),
       account,
       access,
       dropped_email: readdressed?.email ?? null,
+      uninvited_barbers: uninvited.map(({ name }) => name),
       visit_count: visits.length,
     };
   },
