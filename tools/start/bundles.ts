@@ -14,7 +14,8 @@ const cache = path.join(root, 'node_modules/.cache/holdfast/bundles');
 const programs = ['src/servers/{registry,gateway,collector,console}/main.ts', 'systems/*/*/main.ts'];
 
 /** Native code, and large packages that are loaded only on demand. */
-const external = /^(@duckdb\/.*|redis|pino|light-my-request|@fastify\/(ajv|fast-json-stringify)-compiler)$/;
+const external =
+  /^(@duckdb\/.*|ical\.js|redis|pino|light-my-request|@fastify\/(ajv|fast-json-stringify)-compiler)$/;
 
 /** Modification times are cached, because the programs share most of their source files. */
 const modified = new Map<string, number | undefined>();

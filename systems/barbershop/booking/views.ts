@@ -50,7 +50,7 @@ export async function shownVisits(
   }));
 }
 
-/** Only this view has the staff's notes. */
+/** Only this view and the next have the staff's notes. */
 export async function visitsForStaff(
   from: BookingDatabaseReader,
   appointments: readonly Appointment[],
@@ -59,6 +59,12 @@ export async function visitsForStaff(
   const visits = await shownVisits(from, appointments, roster);
   return visits.map((visit, index) => ({ ...visit, staff_note: appointments[index]?.staffNote }));
 }
+
+export const visitForStaff = async (
+  from: BookingDatabaseReader,
+  appointment: Appointment,
+  roster: Roster,
+): Promise<Visit> => must((await visitsForStaff(from, [appointment], roster))[0], 'the visit');
 
 export const shownCustomer = (row: CustomerRow): Customer => ({ ...row, is_blocked: row.is_blocked === 1 });
 

@@ -146,6 +146,7 @@ const CustomerData = z.object({
   language: z.string().nullable(),
   customer_number: z.string(),
   is_blocked: z.boolean(),
+  wants_rating_mails: z.boolean(),
   visits: z.array(Visit),
   merged_records: z.array(z.object({ name: z.string(), email: z.string().nullable(), phone: z.string() })),
   devices_remembered_until: z.array(Timestamp),

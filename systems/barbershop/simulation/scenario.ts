@@ -236,6 +236,18 @@ async function workTheDesk(day: Day): Promise<void> {
     ...(await barber.customer({ id: customer_id })),
     notes: 'Prefers mornings.',
   });
+  await barber.saveStaffNote({ id, staff_note: 'Pays cash.' });
+
+  const twin = await barber.enter({
+    ...requestFor(day, at(wednesday, '07:00')),
+    outside_hours: true,
+    customer: { name: 'Caller' },
+  });
+  const pair = { id: customer_id, other_id: twin.customer_id };
+  await unlessRefused(barber.mark({ id: twin.id, action: 'cancel' }));
+  await owner.duplicates();
+  await owner.previewMerge(pair);
+  await unlessRefused(owner.mergeCustomers(pair));
 
   await barber.addBlock({
     employee_id,

@@ -236,6 +236,7 @@ function importedData(shop, transfer): void {
       name: 'Wilma Tansy',
       language: 'de',
       customer_number: 'tansy-1',
+      wants_rating_mails: true,
       visits: [{ barber: 'Xavier Gone', price: 31, note: '', staff_note: 'Tansy note' }],
     });
 

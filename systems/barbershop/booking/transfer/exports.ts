@@ -6,6 +6,7 @@ import { isGuest } from '../../contracts/states.ts';
 import { userLockKey } from '../../deletion/wire.ts';
 import { fillAccountNames } from '../actions/accounts.ts';
 import type { BookingContext } from '../actions/context.ts';
+import { wantsRatingMails } from '../actions/rating-mails.ts';
 import { fetchRoster } from '../actions/roster.ts';
 import { type Appointment, servicesOf } from '../core/appointment.ts';
 import { minuteMs } from '../core/periods.ts';
@@ -141,6 +142,7 @@ export async function exportCustomer(id: number, context: BookingContext) {
     is_blocked: customer.is_blocked === 1 || (await hasKeptBlock(database, customer)),
     visits: await visitsForStaff(database, visits, roster),
     merged_records: await aliasesOf(database, id),
+    wants_rating_mails: await wantsRatingMails(database, id),
     waiting_for: waiting.map(({ date }) => date),
     undelivered_mails: mails.map((mail) => ({
       ...mail,

@@ -1,7 +1,7 @@
 import { type BookingHandlers, nowMsOf } from '../../actions/context.ts';
 import { DeskAccess } from '../../actions/desk-access.ts';
 import { bookSeries, cancelSeries, planSeries } from '../../actions/series.ts';
-import { shownVisits } from '../../views.ts';
+import { visitsForStaff } from '../../views.ts';
 
 /** A series is a number of ordinary appointments that share a `series_id`. */
 export const seriesHandlers = {
@@ -17,7 +17,7 @@ export const seriesHandlers = {
 
     return context.guard.write([], async (tx) => {
       const booked = await bookSeries(tx, repetition, skippedMs, access, context);
-      return shownVisits(tx, booked, access.roster);
+      return visitsForStaff(tx, booked, access.roster);
     });
   },
 

@@ -13,7 +13,7 @@ import { checkMovable } from '../../core/transitions.ts';
 import { addAppointment, writeAppointment } from '../../store/appointment-writes.ts';
 import { findByRequestKey } from '../../store/appointments.ts';
 import { readCatalog } from '../../store/catalog.ts';
-import { shownVisit } from '../../views.ts';
+import { visitForStaff } from '../../views.ts';
 
 /** The bookings that staff enter and change. */
 export const deskVisitHandlers = {
@@ -42,7 +42,7 @@ export const deskVisitHandlers = {
 
     return context.guard.write([userLockKey(input.employee_id)], async (tx) => {
       const earlier = await findByRequestKey(tx, requestKey);
-      if (earlier !== undefined) return shownVisit(tx, earlier, access.roster);
+      if (earlier !== undefined) return visitForStaff(tx, earlier, access.roster);
 
       const order = enforce(newOrder(await readCatalog(tx, access.roster), input));
       const placement = await placeAtDesk(tx, order, input, access, context);
@@ -52,7 +52,7 @@ export const deskVisitHandlers = {
         note,
         requestKey,
       });
-      return shownVisit(tx, await confirmAtDesk(tx, added, context), access.roster);
+      return visitForStaff(tx, await confirmAtDesk(tx, added, context), access.roster);
     });
   },
 
