@@ -1,5 +1,5 @@
 import type { BookingRequest, Visit } from '../../contracts/visits.ts';
-import { t } from '../language.ts';
+import { richText, t } from '../language.ts';
 import { StatusCard } from '../status-card.tsx';
 import { VisitTicket } from '../visits/ticket.tsx';
 import type { BookerProps } from './booker.tsx';
@@ -19,8 +19,8 @@ export function OutcomePage({ outcome, booker }: BookerProps & { readonly outcom
       <StatusCard
         icon="mail"
         title={t('Check your mail')}
-        lead={t('To join the waiting list, open the link that we are sending to {email}.', {
-          email: outcome.email,
+        lead={richText('To join the waiting list, open the link that we are sending to {email}.', {
+          email: <b>{outcome.email}</b>,
         })}
       >
         <MissingMailHint />

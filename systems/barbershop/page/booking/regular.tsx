@@ -38,7 +38,7 @@ export function RememberDevice({ access, name }: { readonly access: Access; read
       {isRemembered ? (
         <ForgetDeviceButton done={reload} />
       ) : (
-        <ActionButton run={() => anonymousBookingApi.rememberGuest(access).then(reload)}>
+        <ActionButton className="plain" run={() => anonymousBookingApi.rememberGuest(access).then(reload)}>
           {t('Remember me on this device')}
         </ActionButton>
       )}

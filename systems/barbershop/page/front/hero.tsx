@@ -3,6 +3,7 @@ import { Icon } from '../icons.tsx';
 import { t } from '../language.ts';
 import { useShop } from '../shop.tsx';
 import { PageHeading } from '../title.tsx';
+import { FoldedOpeningHours } from './opening-hours.tsx';
 
 export function Hero() {
   const { face, settings } = useShop();
@@ -21,6 +22,7 @@ export function Hero() {
         <PageHeading>{face.title || settings.name}</PageHeading>
         <p className="note">{face.about || t('Book your next visit online.')}</p>
         <ShopFacts />
+        <FoldedOpeningHours />
       </div>
     </div>
   );

@@ -1,3 +1,4 @@
+import { Icon } from '../icons.tsx';
 import { currentLocale, t } from '../language.ts';
 import { useShop } from '../shop.tsx';
 import { clockFormat, formatInShop, plusDays, shopToday } from '../shop-format.ts';
@@ -13,29 +14,66 @@ const timeText = (time: string): string =>
     timeZone: 'UTC',
   });
 
+interface OpeningDay {
+  readonly name: string;
+  readonly hours: string;
+  readonly isToday: boolean;
+}
+
 /** The usual week, from the hours of the barbers who work in the shop's time zone. */
-export function OpeningHours() {
+function useOpeningDays(): OpeningDay[] {
   const { barbers, settings } = useShop();
   const weeks = barbers
     .filter(({ hours }) => hours.time_zone === settings.time_zone)
     .map(({ hours }) => hours.week);
-  if (weeks.length === 0) return null;
+  if (weeks.length === 0) return [];
+
+  return weekdays.map((weekday, index) => {
+    const name = weekdayText(plusDays(anyMonday, index));
+    const ranges = openingRangesOn(weekday, weeks).map((range) => range.map(timeText).join(' – '));
+    return { name, hours: ranges.join('\n') || t('Closed'), isToday: name === weekdayText(shopToday()) };
+  });
+}
+
+export function OpeningHours() {
+  const days = useOpeningDays();
+  if (days.length === 0) return null;
 
   return (
     <section className="panel opening">
       <h2>{t('Opening hours')}</h2>
-      <dl>
-        {weekdays.map((weekday, index) => {
-          const name = weekdayText(plusDays(anyMonday, index));
-          const ranges = openingRangesOn(weekday, weeks).map((range) => range.map(timeText).join(' – '));
-          return (
-            <div key={weekday} aria-current={name === weekdayText(shopToday()) ? 'date' : undefined}>
-              <dt>{name}</dt>
-              <dd>{ranges.join('\n') || t('Closed')}</dd>
-            </div>
-          );
-        })}
-      </dl>
+      <WeekList days={days} />
     </section>
+  );
+}
+
+/** One line that unfolds to the week. It does not say "open today", since today may be a holiday. */
+export function FoldedOpeningHours() {
+  const days = useOpeningDays();
+  const today = days.find(({ isToday }) => isToday);
+  if (today === undefined) return null;
+
+  return (
+    <details className="opening">
+      <summary>
+        <Icon name="clock" />
+        {today.name} · {today.hours.replaceAll('\n', ', ')}
+        <Icon name="next" />
+      </summary>
+      <WeekList days={days} />
+    </details>
+  );
+}
+
+function WeekList({ days }: { readonly days: readonly OpeningDay[] }) {
+  return (
+    <dl>
+      {days.map(({ name, hours, isToday }) => (
+        <div key={name} aria-current={isToday ? 'date' : undefined}>
+          <dt>{name}</dt>
+          <dd>{hours}</dd>
+        </div>
+      ))}
+    </dl>
   );
 }

@@ -62,6 +62,7 @@ function OtherTimes(props: VisitProps) {
 
   return (
     <>
+      <h2>{t('Choose a time')}</h2>
       <SelectField
         label={t('Barber')}
         value={barberId ?? 0}

@@ -46,7 +46,7 @@ export function WaitingPage({ id, token }: Access) {
           </ActionButton>
         )}
         <ActionButton run={() => anonymousBookingApi.leaveWaitingList({ id, token }).finally(reload)}>
-          {t('Leave the list')}
+          {entry.is_confirmed ? t('Leave the list') : t('No, thanks')}
         </ActionButton>
       </div>
     </StatusCard>
