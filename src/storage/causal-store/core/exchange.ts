@@ -9,6 +9,7 @@ import {
   decodeReplicationBatch,
   encodeAck,
   encodePullRecordsRequest,
+  encodeReplicationBatch,
   replicaMessageKinds,
 } from '../messages.ts';
 import { decodeCausalRecord } from '../wire.ts';
@@ -302,6 +303,12 @@ export class PeerReplication {
     const cursor = log.positionFor(ledger.intake.accepted, sent);
     if (cursor === undefined) this.#sendSnapshot(peer, epoch, accepted);
     else peer.outgoing = { epoch, had: accepted, sent, cursor, catchUpEnd: log.end };
+
+    // Writes that the peer already has are not sent again, so an empty batch requests their acknowledgement.
+    const awaited = Math.min(this.#aheadTo, versionVectorEntryOf(accepted, ledger.own.origin));
+    if (awaited <= peer.acked) return;
+    const request = encodeReplicationBatch({ epoch, wantsAck: true, records: [] });
+    this.#send(peer, replicaMessageKinds.records, request);
   }
 
   #onRecords(peer: PeerState, payload: Uint8Array, nowMs: number, wallMs: number): void {
