@@ -35,6 +35,8 @@ export class ConvergenceCheck implements QuarantineFileContents {
   readonly #options: ConvergenceCheckOptions;
   #phase: 'new' | 'quiet' | 'ready' | 'asking' | 'over' = 'new';
   #token = '';
+  /** The latest time at which a link can still be stalled. */
+  #stalledUntilMs = 0;
   setAside: readonly QuarantinedWrite[] = [];
   isIllegible = false;
 
@@ -42,10 +44,17 @@ export class ConvergenceCheck implements QuarantineFileContents {
     this.#options = options;
   }
 
+  /** Healing does not release the packets that a clog already holds, and later ones queue behind them. */
+  onHealing(): void {
+    const { nowMs, profile } = this.#options.simulation;
+    const { clogEveryMs, clogMsMax } = profile.schedule;
+    if (clogEveryMs > 0) this.#stalledUntilMs = nowMs + clogMsMax;
+  }
+
   /** Advances the check. Returns what it is still waiting for, or undefined when it is complete. */
   lacking(): string | undefined {
     const { simulation } = this.#options;
-    if (this.#phase === 'new') {
+    if (this.#phase === 'new' && simulation.nowMs >= this.#stalledUntilMs) {
       this.#phase = 'quiet';
       simulation.after(quietMs, () => {
         this.#phase = 'ready';

@@ -14,7 +14,7 @@ export const causalReplicaPort = 8090;
 
 const folder = '/data';
 
-/** A replica that cannot open its disk is started again after a while, as a supervisor would. */
+/** A replica whose disk fails is started again after a while, as a supervisor would. */
 const retryMs = 500;
 
 export interface SimulatedCausalReplicaOptions {
@@ -129,6 +129,9 @@ export class SimulatedCausalReplica {
           simulation.note(name, 'fatal', message);
           // Defer the crash, since crashing inside the host's own event would let the rest of that event run.
           simulation.after(0, () => machine.crash('process'));
+          simulation.after(retryMs, () => {
+            if (!machine.up) machine.restart();
+          });
         },
         observe: (event) => {
           if (event.type === 'committed') return;

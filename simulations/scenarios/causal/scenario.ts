@@ -110,6 +110,7 @@ class CausalSubject implements Subject {
   stopLoad(): void {
     this.#isLoaded = false;
     this.#groupFaults.stop();
+    this.#convergence.onHealing();
     for (const session of this.#sessions) session.stop();
     this.#restoreMembers();
   }
