@@ -36,5 +36,9 @@ export function App() {
   if (shop === undefined && !hasFailed) return null;
   if (path === '/' && shop?.is_set_up)
     return <Frame visitor="guest">{publicPageAt('/book', undefined)}</Frame>;
-  return <SignedOutPage />;
+  return (
+    <Frame visitor="guest">
+      <SignedOutPage />
+    </Frame>
+  );
 }

@@ -9,7 +9,7 @@ import { useAsyncValue } from './use-loaded.ts';
 export function LegalPage({ kind }: { readonly kind: 'privacy' | 'imprint' }) {
   const loaded = useAsyncValue(anonymousBookingApi.legalTexts);
   return (
-    <div className="sheet stack">
+    <div className="legal panel stack">
       <PageHeading>{kind === 'privacy' ? t('Privacy notice') : t('Imprint')}</PageHeading>
       {loaded.value ? <p className="note">{loaded.value[kind]}</p> : <LoadingPlaceholder loaded={loaded} />}
     </div>

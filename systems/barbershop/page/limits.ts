@@ -12,8 +12,9 @@ export const limits = {
   appointmentsRefreshMs: 10_000,
   /** How often the page asks whether a hold's link was opened. */
   holdRefreshMs: 3_000,
-  /** A longer list of services gets shortcuts to its groups. */
+  /** A longer list of services gets shortcuts to its groups and to the barbers. */
   servicesWithoutShortcutsMax: 8,
+  shortcutPortraitsMax: 3,
   calendarReconnectMs: 3_000,
   /** Known customers that are suggested while a name is typed. */
   suggestionsMax: 4,

@@ -10,7 +10,6 @@ import { EmptyStateNotice } from '../notice.tsx';
 import { anonymousBookingApi, bookingApi } from '../session/clients.ts';
 import { errorCodeOf } from '../session/problems.ts';
 import { reloadShop, useShop } from '../shop.tsx';
-import { servicesText } from '../shop-format.ts';
 import {
   AccountNeeded,
   type BookerProps,
@@ -21,7 +20,6 @@ import {
   PhoneField,
   personIn,
 } from './booker.tsx';
-import { QuotedTerms } from './quoted-terms.tsx';
 import { newRequestId } from './request-id.ts';
 import { StepLayout } from './step-layout.tsx';
 import { goToStep } from './steps.ts';
@@ -59,7 +57,6 @@ export function DetailsStep({ plan, time, booker }: StepProps & BookerProps & { 
       )}
       {quote !== undefined && (
         <div className="panel stack">
-          <QuotedTerms quote={quote} services={servicesText(plan)} time={time} />
           <DetailsForm
             order={{ ...choice, ...asQuoted(quote), starts_at: time }}
             booker={booker}

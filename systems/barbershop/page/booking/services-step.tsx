@@ -1,6 +1,7 @@
 import { useRef } from 'react';
 import type { ShopBarber } from '../../contracts/shop.ts';
 import { Hero } from '../front/hero.tsx';
+import { jumpTo } from '../front/jump-to.ts';
 import { OpeningHours } from '../front/opening-hours.tsx';
 import { Portrait } from '../front/portrait.tsx';
 import { ServiceMenu } from '../front/service-menu.tsx';
@@ -33,8 +34,7 @@ export function ServicesStep({ wish, plan, change, booker }: StepProps & BookerP
       goToStep('time');
       return;
     }
-    menu.current?.focus({ preventScroll: true });
-    menu.current?.scrollIntoView();
+    jumpTo(menu.current);
   }
 
   return (
@@ -64,7 +64,7 @@ export function ServicesStep({ wish, plan, change, booker }: StepProps & BookerP
               </div>
             )}
             <ServiceMenu
-              barbers={first ? [first] : shop.barbers}
+              barbers={first ? [first] : team}
               chosen={wish.serviceIds}
               choose={(serviceIds) => change({ serviceIds })}
             />

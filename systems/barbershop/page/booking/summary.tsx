@@ -1,8 +1,9 @@
 import type { Quote } from '../../contracts/visits.ts';
 import { Docked } from '../dock.tsx';
 import { Icon } from '../icons.tsx';
-import { t } from '../language.ts';
-import { servicesText, shortWhenText, whenText } from '../shop-format.ts';
+import { richText, t } from '../language.ts';
+import { servicesText, whenText } from '../shop-format.ts';
+import { QuotedTerms } from './quoted-terms.tsx';
 import type { Step } from './steps.ts';
 import { durationText, priceText, termsAmong } from './terms.ts';
 import type { BookingPlan } from './wish.ts';
@@ -29,6 +30,18 @@ export function BookingSummary({ step, plan, quote, proceed }: SummaryProps) {
       {plan.obstacle ?? t('Choose one or more services.')}
     </p>
   );
+  const price = <b>{priceText(terms)}</b>;
+  const brief =
+    quote && time ? (
+      <QuotedTerms quote={quote} services={servicesText(plan)} time={time} />
+    ) : (
+      <>
+        <p>
+          {price} <small>· {durationText(terms)}</small>
+        </p>
+        <small>{[servicesText(plan), barberName].filter(Boolean).join(' · ')}</small>
+      </>
+    );
   const button = proceed && (
     <button type="button" className="main" disabled={!canContinue} onClick={proceed}>
       {t('Continue')}
@@ -40,7 +53,7 @@ export function BookingSummary({ step, plan, quote, proceed }: SummaryProps) {
       <section className="panel order" aria-label={t('Your booking')}>
         <h2>{t('Your booking')}</h2>
         {hint || (
-          <>
+          <div className="stack" aria-live="polite">
             <ul className="facts">
               {services.map((service) => (
                 <li key={service.id}>
@@ -62,29 +75,17 @@ export function BookingSummary({ step, plan, quote, proceed }: SummaryProps) {
                 <Icon name="clock" /> {durationText(terms)}
               </li>
             </ul>
-            <p className="heading sum" aria-live="polite">
-              <span>{t('Total')}</span> <span>{priceText(terms)}</span>
+            <p className="heading sum">
+              <span>{t('Total')}</span>{' '}
+              {quote ? <small>{richText('{price}, paid at the shop', { price })}</small> : price}
             </p>
-          </>
+          </div>
         )}
         {button}
       </section>
       <Docked>
-        <section className="order-bar" aria-label={t('Your booking')}>
-          <div aria-live="polite">
-            {hint || (
-              <>
-                <p>
-                  <b>{priceText(terms)}</b>{' '}
-                  <small>
-                    · {durationText(terms)}
-                    {time && ` · ${shortWhenText(time)}`}
-                  </small>
-                </p>
-                <small>{[servicesText(plan), barberName].filter(Boolean).join(' · ')}</small>
-              </>
-            )}
-          </div>
+        <section className="order-bar" data-step={step} aria-label={t('Your booking')}>
+          <div aria-live="polite">{hint || brief}</div>
           {button}
         </section>
       </Docked>

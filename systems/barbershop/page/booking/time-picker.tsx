@@ -15,13 +15,15 @@ interface TimePickerProps {
   readonly load: (from: string) => Promise<FreeTimes>;
   readonly chosen: string | undefined;
   readonly choose: (time: string) => void;
+  /** The time that the customer has already. It is marked, and cannot be chosen. */
+  readonly current?: string | undefined;
   readonly whenFull?: (date: string) => ReactNode;
   /** The day that is shown first, in place of the next free one. */
   readonly firstDate?: string | undefined;
 }
 
 /** Shows a week, and the free times of one day: at first the next day that has any. */
-export function TimePicker({ load, chosen, choose, whenFull, firstDate = '' }: TimePickerProps) {
+export function TimePicker({ load, chosen, choose, current, whenFull, firstDate = '' }: TimePickerProps) {
   const [from, setFrom] = useState(() => (firstDate < plusDays(shopToday(), 7) ? shopToday() : firstDate));
   const [chosenDate, setChosenDate] = useState(firstDate);
   const loaded = useAsyncValue(
@@ -69,7 +71,7 @@ export function TimePicker({ load, chosen, choose, whenFull, firstDate = '' }: T
       </p>
       {loaded.hasFailed && <ErrorMessage>{t('The free times could not be refreshed.')}</ErrorMessage>}
       {day.times.length > 0 ? (
-        <Times times={day.times} chosen={chosen} choose={choose} />
+        <Times times={day.times} chosen={chosen} choose={choose} current={current} />
       ) : (
         <div className="buttons">
           {day.is_full && whenFull?.(day.date)}
@@ -112,7 +114,10 @@ function Times({
   times,
   chosen,
   choose,
-}: Pick<TimePickerProps, 'chosen' | 'choose'> & { readonly times: readonly string[] }) {
+  current,
+}: Pick<TimePickerProps, 'chosen' | 'choose' | 'current'> & { readonly times: readonly string[] }) {
+  const isCurrent = (time: string): boolean =>
+    current !== undefined && Date.parse(time) === Date.parse(current);
   return (
     <fieldset className="stack" aria-label={t('Free times')}>
       {partsOfDay.map(({ name, fromHour, toHour }) => {
@@ -127,8 +132,11 @@ function Times({
                   key={time}
                   type="button"
                   aria-pressed={time === chosen}
+                  disabled={isCurrent(time)}
+                  title={isCurrent(time) ? t('Your appointment') : undefined}
                   onClick={() => choose(time)}
                 >
+                  {isCurrent(time) && <Icon name="check" />}
                   {clockText(time)}
                 </button>
               ))}

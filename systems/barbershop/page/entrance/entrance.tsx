@@ -1,14 +1,12 @@
 import { currentRoute } from '../address.ts';
 import { BarberRatings } from '../barbers/board.tsx';
-import { Footer } from '../footer.tsx';
 import { Checkbox, Form, FormField, SubmitButton } from '../form.tsx';
 import { richText, t } from '../language.ts';
 import { Link, linkTo } from '../link.tsx';
-import { BarberPoleSpinner } from '../pole.tsx';
 import { type SignUpFormValues, signIn, signUp } from '../session/account.ts';
 import { anonymousAuthenApi } from '../session/clients.ts';
 import { signOutReason } from '../session/session.ts';
-import { Brand, useShopState } from '../shop.tsx';
+import { useShopState } from '../shop.tsx';
 import { useStore } from '../store.ts';
 import { PageHeading } from '../title.tsx';
 import { AccountFields } from './account-fields.tsx';
@@ -18,16 +16,9 @@ export function SignedOutPage() {
   const path = useStore(currentRoute);
   const Content = { '/signup': SignUp, '/forgot': ForgotPassword }[path] ?? SignIn;
   return (
-    <div className="entrance">
-      <main>
-        <Brand />
-        <Content />
-        <Footer />
-      </main>
-      <BarberPoleSpinner />
-      <aside>
-        <BarberRatings />
-      </aside>
+    <div className="entrance panel">
+      <Content />
+      <BarberRatings />
     </div>
   );
 }

@@ -5,6 +5,8 @@ import { Icon } from '../icons.tsx';
 import { t } from '../language.ts';
 import { limits } from '../limits.ts';
 import { useShop } from '../shop.tsx';
+import { jumpTo } from './jump-to.ts';
+import { TeamShortcut } from './team.tsx';
 
 interface ServiceMenuProps {
   /** The menu has what these barbers offer, at their prices. */
@@ -20,25 +22,22 @@ export function ServiceMenu(props: ServiceMenuProps) {
   const groups = [...new Set(services.map(({ group }) => group))];
   const titleOf = (group: string): string =>
     group || (groups.length > 1 ? t('Other services') : t('Services'));
-  const hasShortcuts = groups.length > 1 && services.length > limits.servicesWithoutShortcutsMax;
+  const hasShortcuts = services.length > limits.servicesWithoutShortcutsMax;
 
   return (
     <>
       {hasShortcuts && (
         <div className="shortcuts">
+          {props.barbers.length > 1 && <TeamShortcut barbers={props.barbers} />}
           {groups.map((group, index) => (
-            <button
-              key={group}
-              type="button"
-              onClick={() => document.getElementById(id + index)?.scrollIntoView()}
-            >
+            <button key={group} type="button" onClick={() => jumpTo(document.getElementById(id + index))}>
               {titleOf(group)}
             </button>
           ))}
         </div>
       )}
       {groups.map((group, index) => (
-        <fieldset key={group} id={id + index} className="menu">
+        <fieldset key={group} id={id + index} className="menu" tabIndex={-1}>
           <legend className={groups.length > 1 ? 'caption' : 'aside'}>{titleOf(group)}</legend>
           <div className="panel picks">
             {services

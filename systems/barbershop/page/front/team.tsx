@@ -1,6 +1,8 @@
 import type { ShopBarber } from '../../contracts/shop.ts';
 import { t } from '../language.ts';
+import { limits } from '../limits.ts';
 import { ratingText } from '../shop-format.ts';
+import { jumpTo } from './jump-to.ts';
 import { NextTime, useNextTimes } from './next-times.tsx';
 import { Portrait } from './portrait.tsx';
 
@@ -9,10 +11,24 @@ interface TeamProps {
   readonly choose: (barber: ShopBarber) => void;
 }
 
+const sectionId = 'team';
+
+/** Leads past a long list of services to the barbers. */
+export function TeamShortcut({ barbers }: Pick<TeamProps, 'barbers'>) {
+  return (
+    <button type="button" className="faces" onClick={() => jumpTo(document.getElementById(sectionId))}>
+      {barbers.slice(0, limits.shortcutPortraitsMax).map((barber) => (
+        <Portrait key={barber.id} barber={barber} />
+      ))}
+      {t('Barbers')}
+    </button>
+  );
+}
+
 export function Team({ barbers, choose }: TeamProps) {
   const nextTimeOf = useNextTimes();
   return (
-    <section className="stack">
+    <section className="stack" id={sectionId} tabIndex={-1}>
       <div className="heading">
         <h2>{t('Our barbers')}</h2>
         <small className="free">{t('Next free time')}</small>

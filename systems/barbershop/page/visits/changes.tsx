@@ -55,6 +55,7 @@ function OtherTimes(props: VisitProps) {
   const serviceIds = visit.services.map(({ id }) => id);
   const barbers = barbersOffering(shop.barbers, servicesWithIds(shop, serviceIds));
   const barberId = barbers.find(({ id }) => id === chosenId)?.id;
+  const isOtherBarber = barberId !== undefined && barberId !== visit.employee_id;
   const load = useCallback(
     (from: string) => apiFor(access).otherTimes({ ...access, from, employee_id: barberId }),
     [access, barberId],
@@ -69,7 +70,13 @@ function OtherTimes(props: VisitProps) {
         onChange={({ target }) => chooseBarber(Number(target.value))}
         options={[[0, t('Anyone')], ...barbers.map(({ id, name }) => [id, name] as const)]}
       />
-      <TimePicker load={load} firstDate={shopDateOf(visit.starts_at)} chosen={time} choose={setTime} />
+      <TimePicker
+        load={load}
+        firstDate={shopDateOf(visit.starts_at)}
+        chosen={time}
+        choose={setTime}
+        current={isOtherBarber ? undefined : visit.starts_at}
+      />
       {time && <MoveDialog {...props} time={time} barberId={barberId} close={() => setTime(undefined)} />}
     </>
   );
@@ -104,9 +111,9 @@ function MoveDialog({ visit, access, changed, time, barberId, close }: MoveDialo
 
   return (
     <Modal title={t('Reschedule')} close={close}>
-      <p>{t('This replaces {when}.', { when: whenText(visit.starts_at) })}</p>
       {problem && <ErrorMessage>{problem}</ErrorMessage>}
       {quote && <QuotedTerms quote={quote} services={servicesText(visit)} time={time} />}
+      {quote && <small>{t('This replaces {when}.', { when: whenText(visit.starts_at) })}</small>}
       {quote && (
         <ActionButton className="main" run={() => move(asQuoted(quote))}>
           {t('Move to this time')}
