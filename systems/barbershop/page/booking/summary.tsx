@@ -1,6 +1,6 @@
 import type { Quote } from '../../contracts/visits.ts';
 import { Docked } from '../dock.tsx';
-import { Icon } from '../icons.tsx';
+import { Icon, type IconName } from '../icons.tsx';
 import { richText, t } from '../language.ts';
 import { servicesText, whenText } from '../shop-format.ts';
 import { QuotedTerms } from './quoted-terms.tsx';
@@ -61,19 +61,9 @@ export function BookingSummary({ step, plan, quote, proceed }: SummaryProps) {
                   {services.length > 1 && <small>{priceText(termsAmong(barbers, [service]))}</small>}
                 </li>
               ))}
-              {barberName && (
-                <li>
-                  <Icon name="person" /> {barberName}
-                </li>
-              )}
-              {time && (
-                <li>
-                  <Icon name="calendar" /> {whenText(time)}
-                </li>
-              )}
-              <li>
-                <Icon name="clock" /> {durationText(terms)}
-              </li>
+              {barberName && <Fact icon="person">{barberName}</Fact>}
+              {time && <Fact icon="calendar">{whenText(time)}</Fact>}
+              <Fact icon="clock">{durationText(terms)}</Fact>
             </ul>
             <p className="heading sum">
               <span>{t('Total')}</span>{' '}
@@ -90,5 +80,13 @@ export function BookingSummary({ step, plan, quote, proceed }: SummaryProps) {
         </section>
       </Docked>
     </>
+  );
+}
+
+function Fact({ icon, children }: { readonly icon: IconName; readonly children: string }) {
+  return (
+    <li>
+      <Icon name={icon} /> {children}
+    </li>
   );
 }
