@@ -9,7 +9,7 @@ import { terminalChatCommand } from './commands/say.ts';
 import { AnalyticsApi } from './contracts/analytics.ts';
 import { AuthenApi } from './contracts/authen.ts';
 import { ChatApi } from './contracts/chat.ts';
-import { bookingPagePaths, homePagePath, pagePrefix } from './contracts/page-paths.ts';
+import { linkPreviewPaths, pagePrefix } from './contracts/page-paths.ts';
 import { BookingWithTransferApi } from './contracts/transfer.ts';
 import { demo } from './demo/demo.ts';
 
@@ -103,7 +103,6 @@ export default defineSystem({
     { prefix: '/chat', service: 'chat' },
     { prefix: '/booking', service: 'booking', auth: 'required' },
     { prefix: '/analytics', service: 'analytics', auth: 'required' },
-    ...bookingPagePaths.map(pageRouteOf),
     // The chat service authorizes connections itself: it accepts the WebSocket first, so that the client
     // receives the reason for a rejection. A healthy instance accepts immediately, so an instance that is
     // slow to accept is treated as hung.
@@ -142,7 +141,7 @@ export default defineSystem({
     routes: [
       { path: '/', methods: ['GET'], service: 'authen' },
       { path: pagePrefix, methods: ['GET'], service: 'booking' },
-      pageRouteOf(homePagePath),
+      ...linkPreviewPaths.map(pageRouteOf),
     ],
     gateway: { services: servedPolicies },
   },

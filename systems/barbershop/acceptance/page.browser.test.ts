@@ -34,6 +34,13 @@ afterAll(async () => {
   await shop?.stop();
 });
 
+it("serves the booking addresses from the gateway's own files, so that they need no service", async () => {
+  const pageAt = async (path: string) => (await fetch(`${gateway}/barbershop${path}`)).text();
+  const file = await pageAt('/index.html');
+  expect(file).toContain('<div id="page">');
+  for (const path of ['/', '/book', '/book/2']) expect(await pageAt(path)).toBe(file);
+});
+
 it('a fresh barbershop shows the demo users, chats and ratings', async () => {
   const rosa = await BrowserUser.come(gateway, browser, 375);
   await rosa.signIn({ username: 'rosa', password: 'barbershop' }, '/chats');

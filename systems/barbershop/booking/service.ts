@@ -2,7 +2,7 @@ import { implement } from 'holdfast';
 import type { AuthenticationRequest, Middleware, MiddlewareContext } from 'holdfast/api';
 import type { ServiceContext } from 'holdfast/service';
 import { AuthenApi } from '../contracts/authen.ts';
-import { bookingPagePaths, homePagePath, pagePrefix } from '../contracts/page-paths.ts';
+import { linkPreviewPaths, pagePrefix } from '../contracts/page-paths.ts';
 import { BookingWithTransferApi } from '../contracts/transfer.ts';
 import { withTransactionPhaseLogging } from '../deletion/logged.ts';
 import { scrubBeforeStop } from '../deletion/scrub.ts';
@@ -174,7 +174,7 @@ export const bookingService = (replaced: Partial<BookingHandlers> = {}) =>
     },
     http(app, context) {
       addAppointmentExportRoutes(app, context);
-      for (const path of ['', homePagePath, ...bookingPagePaths]) {
+      for (const path of ['', ...linkPreviewPaths]) {
         app.get(pagePrefix + path, async (_, reply) => {
           const html = await pageWithLinkPreview(context);
           return reply.headers(pageHeaders).send(html);

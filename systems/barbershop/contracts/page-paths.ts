@@ -1,7 +1,7 @@
 export const pagePrefix = '/barbershop';
 
-/** The addresses that the shop hands out. Booking serves them, with the shop's link preview. */
-export const bookingPagePaths = ['/book', '/book/:barber'];
-
-/** This also leads to the sign-in and the chats, so booking serves it only where it cannot fail alone. */
-export const homePagePath = '/';
+/**
+ * The addresses that a shop hands out. Under `serve`, booking serves them with the shop's link preview. As a
+ * separate process it could be down, or name the scripts of another release than the gateway has.
+ */
+export const linkPreviewPaths = ['/', '/book', '/book/:barber'];
