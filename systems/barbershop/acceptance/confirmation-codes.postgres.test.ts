@@ -4,11 +4,11 @@ import { databases } from '../testing/databases.ts';
 import { smallShopOn } from '../testing/small-shop.ts';
 import { dayMs } from '../testing/steps.ts';
 
-async function ask(shop, email) {
+async function ask(shop, email, time = '10:00') {
   const request = {
     service_ids: [1],
     employee_id: (await shop.newBarber()).id,
-    starts_at: shop.at('10:00'),
+    starts_at: shop.at(time),
     guest: { name: 'Gus Guest', email },
     request_id: randomUUID(),
   };
@@ -60,6 +60,31 @@ describe.each(databases)('confirmation codes on %s', (database, newDatabase) => 
     expect(await shop.guest.holdStatus({ request })).toEqual({ status: 'accepted' });
     const late = await sendCode(shop, { ...right, remembers_device: true });
     expect([late.status, late.headers.get('set-cookie')]).toEqual([404, null]);
+  });
+
+  it('lets no page of another origin have a browser without cookies remembered', async () => {
+    const { request, right, access } = await ask(shop, 'planted@example.com');
+    const headers = { origin: 'https://other.example', 'sec-fetch-site': 'cross-site' };
+    const response = await sendCode(shop, { ...right, remembers_device: true }, headers);
+    expect([response.status, response.headers.get('set-cookie')]).toEqual([403, null]);
+    expect(await shop.guest.holdStatus({ request })).toEqual({ status: 'held' });
+
+    await shop.guest.accept(access);
+    await expect(shop.guest.rememberGuest(access, { headers })).rejects.toThrow('another origin');
+    await shop.guest.rememberGuest(access, { headers: { origin: shop.gateway } });
+  });
+
+  it("joins a returning guest's record by code once, and never gives the token to a repetition", async () => {
+    const known = await shop.guest.acceptByCode((await ask(shop, 'twice@example.com')).right);
+    const { request, right, access } = await ask(shop, 'twice@example.com', '11:00');
+    const visit = await shop.guest.acceptByCode(right);
+    expect(visit.customer_id).toBe(known.customer_id);
+    await expect(shop.guest.acceptByCode(right)).rejects.toThrow('not found');
+
+    await shop.guest.releaseHold(request);
+    const { body } = await shop.guest.ask('POST', '/booking/visits', request);
+    expect(body).toEqual(visit);
+    expect(JSON.stringify(body)).not.toContain(access.token);
   });
 
   it('leaves only the link for a day after five wrong codes, across holds and processes', async () => {

@@ -125,7 +125,7 @@ const Regular = z.object({
 });
 export type Regular = z.infer<typeof Regular>;
 
-// Declaring the cookie makes the platform refuse a write from any other origin.
+// Declaring the cookie makes the platform refuse a write with cookies from any other origin.
 const byDevice = { cookies: z.object({ barbershop_regular: z.string().optional() }) } as const;
 
 /** The operations of customers. Reads with a token are POSTs, which keeps the token out of URLs. */

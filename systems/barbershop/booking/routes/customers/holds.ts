@@ -13,7 +13,7 @@ import { findAppointment, findByRequestKey } from '../../store/appointments.ts';
 import type { BookingDatabaseReader } from '../../store/database.ts';
 import { addDevice } from '../../store/devices.ts';
 import { shownVisit } from '../../views.ts';
-import { setDeviceCookie } from './regulars.ts';
+import { requireSameOrigin, setDeviceCookie } from './regulars.ts';
 
 /** What the browser that has asked for a hold can do without the mailed link. */
 export const holdHandlers = {
@@ -31,6 +31,8 @@ export const holdHandlers = {
   },
 
   async acceptByCode({ request, code, remembers_device: remembers }, context) {
+    if (remembers) requireSameOrigin(context.request);
+
     const roster = await fetchRoster(context);
     const nowMs = nowMsOf(context);
 

@@ -1,3 +1,5 @@
+import type { OperationRequest } from 'holdfast/api';
+import { crossSiteCredentialsError, isCrossSiteWrite } from 'holdfast/service';
 import { isGuest } from '../../../contracts/states.ts';
 import { mailIsOffError } from '../../../mail/send.ts';
 import { mailDeliveryOf, publicOriginOf } from '../../../mail/settings.ts';
@@ -24,6 +26,14 @@ const cookiePath = '/regular';
 
 type CookieContext = Pick<Parameters<BookingHandlers['rememberGuest']>[1], 'config' | 'response'>;
 
+/**
+ * Call it before remembering a device. The platform checks only requests that have cookies, so another
+ * site's form could otherwise make this browser book for that site's author (login CSRF).
+ */
+export function requireSameOrigin(request: OperationRequest): void {
+  if (isCrossSiteWrite(request)) throw crossSiteCredentialsError();
+}
+
 export function setDeviceCookie(secret: string, context: CookieContext): void {
   context.response.cookie(cookieName, secret, {
     path: cookiePath,
@@ -38,6 +48,7 @@ export const regularHandlers = {
   async rememberGuest(access, context) {
     // Only the mailed link proves the address.
     if (context.user !== undefined) throw permissionDeniedError();
+    requireSameOrigin(context.request);
 
     const secret = await changeOwn(access, context, async (tx, appointment) => {
       if (isHold(appointment)) throw refusalError('confirm_first');
