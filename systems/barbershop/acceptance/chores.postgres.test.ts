@@ -1,4 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
+import { limits } from '../booking/limits.ts';
 import { databases } from '../testing/databases.ts';
 import { shopSettings } from '../testing/managed-shop.ts';
 import { smallShopOn } from '../testing/small-shop.ts';
@@ -11,6 +12,13 @@ async function ratingMailsTo(shop, ...emails) {
   await shop.owner.enter(walkIn(await shop.newBarber(), shop.at('23:00'), as('later@example.com')));
   await shop.mail.next('later@example.com', 'Booked');
   return emails.flatMap(shop.mail.unreadBy).filter((subject) => subject.startsWith('Thank you'));
+}
+
+/** How many days before each visit its reminder is due. */
+async function reminderLeadDaysOf(shop, visits): Promise<number[]> {
+  const jobs = await shop.query("SELECT key, due FROM holdfast_jobs WHERE name = 'remind'");
+  const dueMsById = new Map(jobs.map(({ key, due }) => [Number(key), Number(due)]));
+  return visits.map((visit) => (Date.parse(visit.starts_at) - dueMsById.get(visit.id)) / dayMs);
 }
 
 vi.setConfig({ testTimeout: 120_000 });
@@ -95,5 +103,41 @@ describe.each(databases)('chores on %s', (_, newDatabase) => {
     expect((await mail.next('late@example.com', 'Reminder')).text).toMatch(
       /too late to change.*View appointment/s,
     );
+  });
+
+  it('keeps a reminder before the cut-off when its new time has passed', async () => {
+    await shop.owner.saveSettings({ ...shopSettings, cutoff_hours: 24 });
+    const visit = await shop.owner.enter(walkIn(await shop.newBarber(), shop.at('06:00')));
+    await shop.owner.saveSettings({ ...shopSettings, cutoff_hours: 40 });
+    expect(await reminderLeadDaysOf(shop, [visit])).toEqual([2]);
+  });
+
+  it('moves more reminders than fit in a batch, also those of an earlier release', async () => {
+    const barber = await shop.newBarber();
+    const visits = [];
+    for (let index = 0; index <= limits.remindersMovedAtOnceMax; index++)
+      visits.push(await shop.owner.enter(walkIn(barber, shop.at('10:00', 9 + index))));
+    const leadDays = () => reminderLeadDaysOf(shop, visits);
+
+    await shop.owner.saveSettings({ ...shopSettings, cutoff_hours: 72 });
+    await expect.poll(leadDays).toEqual(visits.map(() => 4));
+
+    await shop.query(`UPDATE holdfast_jobs SET due = due + ${3 * dayMs} WHERE name = 'remind'`);
+    await shop.owner.saveSettings(shopSettings);
+    await expect.poll(leadDays).toEqual(visits.map(() => 4));
+  });
+
+  it('deletes an opt-out with the record of a hold that is given up', async () => {
+    const guest = { name: 'Hal', email: 'hold@example.com' };
+    await shop.newBarber();
+    const hold = await shop.guest.reserve({ service_ids: [1], starts_at: shop.at('10:00', 8), guest });
+    const { access } = await shop.mail.next(guest.email, 'Please confirm');
+    const optOuts = () =>
+      shop.query(`SELECT 1 FROM rating_opt_outs WHERE customer_id = ${hold.customer_id}`);
+
+    await shop.guest.setRatingMails({ ...access, is_on: false });
+    expect(await optOuts()).toHaveLength(1);
+    await shop.guest.withdraw(access);
+    expect(await optOuts()).toEqual([]);
   });
 });

@@ -11,7 +11,7 @@ import {
 } from './actions/context.ts';
 import { expireHold } from './actions/holds.ts';
 import { expireRequest } from './actions/lifecycle.ts';
-import { sendReminder } from './actions/reminders.ts';
+import { rescheduleReminders, sendReminder } from './actions/reminders.ts';
 import type { bookingSagas } from './actions/sagas.ts';
 import { offerFreeTimes, removeEntry } from './actions/waiting-list.ts';
 import {
@@ -22,6 +22,7 @@ import {
   OfferJob,
   RatingJob,
   ReminderJob,
+  RescheduleRemindersJob,
   WaitingMailJob,
 } from './jobs.ts';
 import { outboxOf } from './mails/outbox.ts';
@@ -31,6 +32,7 @@ import type { BookingTables } from './store/schema.ts';
 
 interface JobTypes {
   remind: typeof ReminderJob;
+  rescheduleReminders: typeof RescheduleRemindersJob;
   mailAppointment: typeof AppointmentMailJob;
   mailBarber: typeof BarberMailJob;
   mailWaitingEntry: typeof WaitingMailJob;
@@ -55,6 +57,10 @@ export const jobHandlers: NonNullable<BookingImplementation['jobs']> = {
   remind: {
     on: ReminderJob,
     handle: ({ payload }, context) => sendReminder(context.tx, payload.id, context),
+  },
+  rescheduleReminders: {
+    on: RescheduleRemindersJob,
+    handle: ({ payload }, { tx, host }) => rescheduleReminders(tx, host.clock, payload.afterId),
   },
   mailAppointment: {
     on: AppointmentMailJob,

@@ -54,3 +54,5 @@ export const OfferJob = defineJob('offer-free-times', z.object({}));
 export const RatingJob = defineJob('publish-rating', OfId.extend({ sum: z.int(), count: z.int() }));
 
 export const ReminderJob = defineJob('remind', z.object({ id: z.int() }));
+
+export const RescheduleRemindersJob = defineJob('reschedule-reminders', z.object({ afterId: z.int() }));

@@ -14,6 +14,8 @@ export const limits = {
   reminderMs: 86_400_000,
   /** The least time that a reminder leaves until the cut-off. */
   reminderBeforeCutoffMs: 12 * 3_600_000,
+  /** Reminders that one transaction moves after a change of the cut-off. */
+  remindersMovedAtOnceMax: 25,
   /** Unmarked visits that one request completes, and the age from which they get no rating mail. */
   completedAtOnceMax: 200,
   ratingMailAgeMsMax: 86_400_000,

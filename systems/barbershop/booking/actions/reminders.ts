@@ -1,9 +1,9 @@
 import type { Clock } from 'holdfast/host';
 import type { Appointment } from '../core/appointment.ts';
-import { reminderDueAtMs } from '../core/reminders.ts';
-import { ReminderJob } from '../jobs.ts';
+import { preferredReminderAtMs, reminderDueAtMs } from '../core/reminders.ts';
+import { ReminderJob, RescheduleRemindersJob } from '../jobs.ts';
 import { limits } from '../limits.ts';
-import { allUpcoming, findAppointment } from '../store/appointments.ts';
+import { findAppointment, upcomingAfterId } from '../store/appointments.ts';
 import { readSettings } from '../store/catalog.ts';
 import type { BookingTransaction } from '../store/database.ts';
 import { isUserPendingDeletion } from '../store/deletions.ts';
@@ -17,18 +17,32 @@ export async function scheduleAppointmentReminder(
   clock: Clock,
 ): Promise<void> {
   const dueAtMs = reminderDueAtMs(startsAtMs, await readSettings(tx), clock.wallMs());
-  if (dueAtMs !== undefined) await tx.enqueue(ReminderJob, { id }, { dueAtMs, key: `${id}` });
+  if (dueAtMs !== undefined) await enqueueReminder(tx, id, dueAtMs);
 }
 
-/** Moves the reminders that are still to come, after a change of the cut-off. */
-export async function rescheduleReminders(tx: BookingTransaction, clock: Clock): Promise<void> {
+/** Moves unsent reminders to their preferred time, unless it has passed. A job does each further batch. */
+export async function rescheduleReminders(
+  tx: BookingTransaction,
+  clock: Clock,
+  afterId = 0,
+): Promise<void> {
   const nowMs = Math.floor(clock.wallMs());
-  for (const appointment of await allUpcoming(tx, nowMs)) {
-    const canMove = appointment.startsAtMs - limits.reminderMs > nowMs;
-    if (canMove && (await cancelReminder(tx, appointment)))
-      await scheduleAppointmentReminder(tx, appointment, clock);
+  const settings = await readSettings(tx);
+  const batch = await upcomingAfterId(tx, nowMs, afterId, limits.remindersMovedAtOnceMax);
+
+  for (const appointment of batch) {
+    const dueAtMs = preferredReminderAtMs(appointment.startsAtMs, settings);
+    if (dueAtMs > nowMs && (await cancelReminder(tx, appointment)))
+      await enqueueReminder(tx, appointment.id, dueAtMs);
   }
+
+  const lastOfFullBatch = batch[limits.remindersMovedAtOnceMax - 1];
+  if (lastOfFullBatch !== undefined)
+    await tx.enqueue(RescheduleRemindersJob, { afterId: lastOfFullBatch.id });
 }
+
+const enqueueReminder = (tx: BookingTransaction, id: number, dueAtMs: number): Promise<string> =>
+  tx.enqueue(ReminderJob, { id }, { dueAtMs, key: `${id}` });
 
 export const cancelReminder = (tx: BookingTransaction, { id }: Appointment): Promise<boolean> =>
   tx.cancelJob(ReminderJob, `${id}`);

@@ -24,8 +24,8 @@ export async function saveSettings(
   const { isSetUp: _, ...kept } = before.settings;
   await storeSettings(tx, { ...kept, ...given });
 
-  const hasNewCutoff = given.cutoff_hours !== undefined && given.cutoff_hours !== (kept.cutoff_hours ?? 0);
-  if (hasNewCutoff) await rescheduleReminders(tx, context.host.clock);
+  // An unchanged cut-off counts too, because releases before 0.7.0 scheduled reminders without regard to it.
+  if (given.cutoff_hours || kept.cutoff_hours) await rescheduleReminders(tx, context.host.clock);
 
   // Hours in the shop's time zone follow it.
   for (const { id, hours } of before.barbers) {

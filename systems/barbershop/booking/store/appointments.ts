@@ -166,6 +166,19 @@ export const upcomingOfSeries = (
 export const allUpcoming = (from: BookingDatabaseReader, nowMs: number): Promise<Appointment[]> =>
   upcomingAppointments(from, nowMs).execute();
 
+export const upcomingAfterId = (
+  from: BookingDatabaseReader,
+  nowMs: number,
+  afterId: number,
+  count: number,
+): Promise<Appointment[]> =>
+  upcomingAppointments(from, nowMs)
+    .where('id', '>', afterId)
+    .clearOrderBy()
+    .orderBy('id')
+    .limit(count)
+    .execute();
+
 export async function appointmentsStartingIn(
   from: BookingDatabaseReader,
   period: AppointmentSlot,

@@ -6,7 +6,7 @@ import { isSameName, searchKeyOf } from '../core/people.ts';
 import { limits } from '../limits.ts';
 import type { BookingDatabaseReader, BookingTransaction } from './database.ts';
 import { revokeDevices } from './devices.ts';
-import { moveRatingOptOut } from './rating-opt-outs.ts';
+import { deleteRatingOptOut, moveRatingOptOut } from './rating-opt-outs.ts';
 import type { BookingTables } from './schema.ts';
 
 export type CustomerRow = Selectable<BookingTables['customers']>;
@@ -96,14 +96,16 @@ export async function removeUnusedGuest(tx: BookingTransaction, id: number): Pro
     .where((eb) => eb.and({ id, is_blocked: 0, imported_number: null }))
     .where((eb) => eb.or({ notes: '', is_provisional: 1 }))
     .executeTakeFirst();
+  if (Number(numDeletedRows) === 0) return;
+
+  await deleteRatingOptOut(tx, id);
   // The owner still sees that a guest never got their link, but not who that was.
-  if (numDeletedRows > 0)
-    await tx
-      .updateTable('booking_failed_mails')
-      .set({ person_id: null, address: '', state: 'failed' })
-      .where('person_id', '=', id)
-      .where('state', '!=', 'closed')
-      .execute();
+  await tx
+    .updateTable('booking_failed_mails')
+    .set({ person_id: null, address: '', state: 'failed' })
+    .where('person_id', '=', id)
+    .where('state', '!=', 'closed')
+    .execute();
 }
 
 /** Makes sure that an account has a record. `fillAccountNames` completes it before the staff see it. */
