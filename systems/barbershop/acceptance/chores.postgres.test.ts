@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { limits } from '../booking/limits.ts';
-import { databases } from '../testing/databases.ts';
+import { databases, queryBooking } from '../testing/databases.ts';
 import { shopSettings } from '../testing/managed-shop.ts';
 import { smallShopOn } from '../testing/small-shop.ts';
 import { completed, dayMs, walkIn } from '../testing/steps.ts';
@@ -16,7 +16,7 @@ async function ratingMailsTo(shop, ...emails) {
 
 /** How many days before each visit its reminder is due. */
 async function reminderLeadDaysOf(shop, visits): Promise<number[]> {
-  const jobs = await shop.query("SELECT key, due FROM holdfast_jobs WHERE name = 'remind'");
+  const jobs = await queryBooking(shop, "SELECT key, due FROM holdfast_jobs WHERE name = 'remind'");
   const dueMsById = new Map(jobs.map(({ key, due }) => [Number(key), Number(due)]));
   return visits.map((visit) => (Date.parse(visit.starts_at) - dueMsById.get(visit.id)) / dayMs);
 }
@@ -122,7 +122,7 @@ describe.each(databases)('chores on %s', (_, newDatabase) => {
     await shop.owner.saveSettings({ ...shopSettings, cutoff_hours: 72 });
     await expect.poll(leadDays).toEqual(visits.map(() => 4));
 
-    await shop.query(`UPDATE holdfast_jobs SET due = due + ${3 * dayMs} WHERE name = 'remind'`);
+    await queryBooking(shop, `UPDATE holdfast_jobs SET due = due + ${3 * dayMs} WHERE name = 'remind'`);
     await shop.owner.saveSettings(shopSettings);
     await expect.poll(leadDays).toEqual(visits.map(() => 4));
   });
@@ -133,7 +133,7 @@ describe.each(databases)('chores on %s', (_, newDatabase) => {
     const hold = await shop.guest.reserve({ service_ids: [1], starts_at: shop.at('10:00', 8), guest });
     const { access } = await shop.mail.next(guest.email, 'Please confirm');
     const optOuts = () =>
-      shop.query(`SELECT 1 FROM rating_opt_outs WHERE customer_id = ${hold.customer_id}`);
+      queryBooking(shop, `SELECT 1 FROM rating_opt_outs WHERE customer_id = ${hold.customer_id}`);
 
     await shop.guest.setRatingMails({ ...access, is_on: false });
     expect(await optOuts()).toHaveLength(1);

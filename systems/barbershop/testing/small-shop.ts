@@ -1,7 +1,5 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { DatabaseSync } from 'node:sqlite';
-import { askPostgres } from 'holdfast/database/testing/postgres';
 import { freePort } from 'holdfast/service/testing';
 import { afterAll, beforeAll } from 'vitest';
 import { allDayWorkingHours } from './booking.ts';
@@ -26,6 +24,7 @@ class SmallShop {
   async start(newDatabase?: NewDatabase): Promise<void> {
     const database = await newDatabase?.();
     this.#cleanup.defer(() => database?.remove());
+    this.databaseUrl = database?.env.DATABASE_URL;
     this.mail = this.#cleanup.adopt(await startMailServer(), (mail) => mail.close());
     this.served = this.#cleanup.use(new ServedShop());
 
@@ -92,16 +91,6 @@ class SmallShop {
   async startCopy() {
     const { PORT: _, ...env } = this.#env;
     return this.#guestAt((await this.#cleanup.use(new ServedShop()).serve(env)).url);
-  }
-
-  /** Runs a statement on booking's database. */
-  async query(sql: string): Promise<readonly Record<string, unknown>[]> {
-    const url = this.#env.DATABASE_URL;
-    if (url !== undefined) return askPostgres(`SET search_path TO booking; ${sql}`, url);
-
-    const file = join(this.served.folder, 'data/booking/booking.sqlite');
-    using database = new DatabaseSync(file, { timeout: 10_000 });
-    return database.prepare(sql).all();
   }
 
   stop = (): Promise<void> => this.#cleanup.disposeAsync();

@@ -30,7 +30,7 @@ type CookieContext = Pick<Parameters<BookingHandlers['rememberGuest']>[1], 'conf
  * Call it before remembering a device. The platform checks only requests that have cookies, so another
  * site's form could otherwise make this browser book for that site's author (login CSRF).
  */
-export function requireSameOrigin(request: OperationRequest): void {
+export function requireSameOrigin(request: Pick<OperationRequest, 'method' | 'headers'>): void {
   if (isCrossSiteWrite(request)) throw crossSiteCredentialsError();
 }
 
