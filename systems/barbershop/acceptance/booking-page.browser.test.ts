@@ -44,7 +44,9 @@ async function comeAsOwner(path) {
 async function measureFirstVisit() {
   const { page, sees } = await come('/book', 'de-DE');
   await sees('Heute');
-  await page.waitForFunction('[...document.images].every((image) => image.complete)');
+  await expect
+    .poll(() => page.evaluate(() => [...document.images].every((image) => image.complete)))
+    .toBe(true);
   return page.evaluate(async () => {
     await new Promise((resolve) => requestAnimationFrame(() => setTimeout(resolve)));
     const observer = new PerformanceObserver(() => {});
