@@ -57,7 +57,10 @@ export async function visitsForStaff(
   roster: Roster,
 ): Promise<Visit[]> {
   const visits = await shownVisits(from, appointments, roster);
-  return visits.map((visit, index) => ({ ...visit, staff_note: appointments[index]?.staffNote }));
+  return visits.map((visit, index) => ({
+    ...visit,
+    staff_note: appointments[index]?.staffNote || undefined,
+  }));
 }
 
 export const visitForStaff = async (

@@ -33,7 +33,7 @@ export const Visit = z.object({
   state: z.enum(appointmentStates),
   held_until: Timestamp.nullable().describe('Set while the customer has yet to accept it.'),
   note: z.string(),
-  staff_note: z.string().optional().describe('Only in responses to the staff.'),
+  staff_note: z.string().optional().describe('Only in responses to the staff, and if there is one.'),
   cancel_reason: z.string(),
   stars: z.int().nullable(),
   series_id: z.int().nullable().describe('The same for visits that staff have booked as a series.'),
