@@ -26,7 +26,7 @@ export async function readMergePlan(
   const plan = enforce(planMerge(chosen, other, await readPhoneKeys(from)));
   if (await isUserPendingDeletion(from, plan.merged.id)) throw refusalError('merge_during_deletion');
 
-  // Whoever confirms a hold gets access to its record.
+  // A guest who confirmed that hold would gain access to the merged record.
   const moving = plan.readdressed?.email ? await openAppointmentsOf(from, plan.readdressed.id) : [];
   if (moving.some(isHold)) throw refusalError('merge_with_hold');
   return plan;

@@ -3,7 +3,7 @@ import { dateReadings, splitTime } from './dates.ts';
 
 export interface WrittenRange {
   readonly start: string;
-  /** Empty if the text is no range. */
+  /** Empty if the text is not a time range. */
   readonly end: string;
 }
 
