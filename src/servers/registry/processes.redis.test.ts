@@ -54,6 +54,8 @@ class RegistryProcess {
     });
     const registry = new RegistryProcess(child, await listening);
     processes.push(registry);
+    // A registry listens without Redis if connecting takes long, and responds 503 until it has its list.
+    await expect.poll(async () => (await fetch(`${registry.address}/v1/services`)).status).toBe(200);
     return registry;
   }
 

@@ -14,7 +14,7 @@ export class KvsTestCluster {
   readonly #environment: InstanceEnvironment;
   readonly #joiners: KvsInstanceProcess[] = [];
 
-  /** Resolves when every replica is connected to every other. */
+  /** Resolves when every replica is connected to every other, and ready. */
   static async start(size = 3, environment: InstanceEnvironment = {}): Promise<KvsTestCluster> {
     const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-kvs-'));
     const ports: number[] = [];
@@ -22,6 +22,7 @@ export class KvsTestCluster {
     const cluster = new KvsTestCluster(folder, ports, environment);
     try {
       await Promise.all(cluster.replicas.map((each) => each.start()));
+      await Promise.all(cluster.replicas.map((each) => cluster.#waitUntilConnectedAndReady(each)));
       await cluster.whole();
     } catch (error) {
       await cluster.stop();
@@ -112,6 +113,15 @@ export class KvsTestCluster {
   async stop(): Promise<void> {
     await Promise.all([...this.replicas, ...this.#joiners].map((each) => each.kill()));
     await rm(this.#folder, { recursive: true, force: true });
+  }
+
+  /** The view lists peers that were never seen, and a replica is also ready while no peer responds. */
+  async #waitUntilConnectedAndReady(replica: KvsInstanceProcess): Promise<void> {
+    for (const peer of this.replicas.filter((each) => each !== replica)) {
+      await replica.line(new RegExp(`peer up peer=${peer.address} `));
+    }
+    const isReady = async (): Promise<boolean> => (await replica.ask('GET', '/ready')).status === 200;
+    await until(isReady, `${replica.address} is ready`);
   }
 
   #instance(port: number, view: string): KvsInstanceProcess {

@@ -13,7 +13,7 @@ export class NetworkNamespaceCluster {
   readonly replicas: readonly ReplicaUnderTest[];
   readonly #folder: string;
 
-  /** Resolves when every replica has a link to every other. */
+  /** Resolves when every replica has a link to every other, and is ready. */
   static async start(size: number): Promise<NetworkNamespaceCluster> {
     const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-kvs-netns-'));
     const network = await Network.create({ folder, machines: size, port });
@@ -24,6 +24,9 @@ export class NetworkNamespaceCluster {
         for (const { address } of cluster.others(replica)) {
           await replica.line(new RegExp(`peer up peer=${address} `));
         }
+        const isReady = async (): Promise<boolean> =>
+          (await replica.ask('GET', '/ready', {})).status === 200;
+        await until(isReady, `${replica.address} is ready`);
       }
     } catch (error) {
       await cluster.stop();

@@ -5,14 +5,17 @@ import { expect, vi } from 'vitest';
 import { fastStartArguments } from '../../../../application/service/testing/index.ts';
 
 const main = join(import.meta.dirname, '..', '..', 'main.ts');
+const patience = { timeout: 30_000, interval: 20 };
 
 /** A registry in its own process, which can be killed. */
 export class SpawnedRegistry {
   readonly child: ChildProcess;
+  readonly #usesRedis: boolean;
   output = '';
 
   /** Starts the registry on a free port, with exactly this environment. */
   constructor(env: Record<string, string>) {
+    this.#usesRedis = 'REDIS_URL' in env;
     const { PATH, NODE_COMPILE_CACHE } = process.env;
     this.child = spawn(process.execPath, [...fastStartArguments, main], {
       env: { PATH, NODE_COMPILE_CACHE, PORT: '0', HOLDFAST_REGISTRY: 'none', ...env },
@@ -25,10 +28,12 @@ export class SpawnedRegistry {
     }
   }
 
-  /** Resolves to the address once the registry listens. */
+  /** Resolves to the address once the registry listens and has reached its Redis, which can be later. */
   async address(): Promise<string> {
     const listening = () => expect(this.output).toMatch(/listening .*address=http:\S+/);
-    await vi.waitFor(listening, { timeout: 30_000, interval: 20 });
+    await vi.waitFor(listening, patience);
+    if (this.#usesRedis)
+      await vi.waitFor(() => expect(this.output).toContain('Redis is reached'), patience);
     return /address=(http:\S+)/.exec(this.output)?.[1] ?? '';
   }
 
