@@ -97,6 +97,14 @@ it('separates the title from the name of a vCard, and puts the mobile number fir
   ]);
 });
 
+it('unescapes semicolons, commas and backslashes', async () => {
+  const card = vcardOf(String.raw`N:Lee\;Kim;Ann`, String.raw`NOTE:short\; dry\, a\\b; late`);
+  expect(await read(card)).toEqual([
+    ['NAME', 'NOTE'],
+    ['Ann Lee;Kim', String.raw`short; dry, a\b; late`],
+  ]);
+});
+
 it('keeps a damaged line, and a card that was cut off', async () => {
   expect(await read(`${vcardOf('FN:Ann', 'no colon')}BEGIN:VCARD\nFN:Bob`)).toEqual([
     ['NAME', '?'],

@@ -16,6 +16,12 @@ interface Property {
 /** These describe the card itself, or are taken together as the person's name. */
 const propertiesWithoutColumn = ['VERSION', 'PRODID', 'REV', 'NAME', 'PROFILE', 'N', 'FN'];
 
+/** RFC 2426 escapes a semicolon in any text, but ical.js unescapes it only in a calendar's. */
+const vcardDesign = {
+  ...ICAL.design.vcard3,
+  value: { ...ICAL.design.vcard3.value, text: ICAL.design.icalendar.value.text },
+};
+
 /** Reads vCards as a table with a row for each card, and a column for each kind of property. */
 export async function readVcards(text: string): Promise<Table> {
   const headings = new Set<string>();
@@ -58,7 +64,7 @@ function* cardsOf(text: string): Generator<Property[]> {
 /** A damaged line does not cost its card, and is shown in a column of its own. */
 function propertyOf(line: string): Property {
   try {
-    const [name, { type, pref }, valueType, ...values] = ICAL.parse.property(line, ICAL.design.vcard3);
+    const [name, { type, pref }, valueType, ...values] = ICAL.parse.property(line, vcardDesign);
     const parts = values.flat().map((part: unknown) => [part].flat().join(' ').trim());
     return {
       name: name.toUpperCase(),
