@@ -151,7 +151,7 @@ async function simulate(
   const onProgress = (count: number): void => {
     if (count >= 10) progress.show(tally.seeds / count, `${tally.seeds} of ${count} seeds`);
   };
-  const onNews = (line: string): void => (options.json ? err : out).exact(line);
+  const newsOutput = options.json ? err : out;
   const overdue = AbortSignal.timeout(
     Math.min(Math.ceil(schedule.budgetMs) + limits.budgetGraceMs, timerMsMax),
   );
@@ -160,8 +160,9 @@ async function simulate(
     schedule,
     tally,
     stopped: AbortSignal.any([interrupted, overdue]),
+    isTerminal: newsOutput.terminal,
     onProgress,
-    onNews,
+    onNews: (line) => newsOutput.exact(line),
   }).run();
   progress.end();
   if (interrupted.aborted) tally.noteInterruption();

@@ -7,7 +7,7 @@ let progress: ExplorationProgress;
 
 beforeEach(() => {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval', 'Date'] });
-  progress = new ExplorationProgress((line) => lines.push(line));
+  progress = new ExplorationProgress((line) => lines.push(line), { isTerminal: true });
 });
 afterEach(() => vi.useRealTimers());
 
@@ -48,4 +48,21 @@ it('doubles the interval, up to two minutes', () => {
   vi.advanceTimersByTime(400_000);
   const seconds = lines.splice(0).map((line) => Number(/\d+/.exec(line)));
   expect(seconds).toEqual([5, 10, 20, 40, 80, 160, 280, 400]);
+});
+
+it('writes six lines to a log in half an hour, and is never silent for ten minutes', () => {
+  new ExplorationProgress((line) => lines.push(line), { isTerminal: false }).beginStart();
+  vi.advanceTimersByTime(1_800_000);
+  const seconds = lines.splice(0).map((line) => Number(/\d+/.exec(line)));
+  expect(seconds).toEqual([5, 30, 180, 720, 1_260, 1_800]);
+});
+
+it.each([
+  ['every cause to a terminal', true, ['a', 'b', 'c', 'd', 'e']],
+  ['only the worst cause so far to a log', false, ['a', 'd']],
+])('prints %s', (_, isTerminal, expected) => {
+  progress = new ExplorationProgress((line) => lines.push(line), { isTerminal });
+  for (const [line, rank] of Object.entries({ a: 2, b: 3, c: 2, d: 1, e: 1 }))
+    progress.noteFinding(line, rank);
+  expect(lines.splice(0)).toEqual(expected);
 });

@@ -80,7 +80,7 @@ async function obey(simulation: Simulation, warning: string | undefined): Promis
         ...order,
         acceptAs: task.acceptAs,
         isOutOfTime,
-        onFailure: (line) => tell({ type: 'finding', line }),
+        onFailure: (line, rank) => tell({ type: 'finding', line, rank }),
         onActivity: activityReporter(),
       }),
     });

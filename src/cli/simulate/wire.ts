@@ -54,7 +54,7 @@ export const stopExplorationMessage = 'stop';
 
 /** What a worker tells of a running exploration. Unlike a report, it gets no response. */
 export type ExplorationNews =
-  | { readonly type: 'finding'; readonly line: string }
+  | { readonly type: 'finding'; readonly line: string; readonly rank: number }
   | { readonly type: 'activity'; readonly activity: string; readonly trials: number };
 
 /** A worker's first report, with what it has learned by starting the system. */

@@ -38,6 +38,8 @@ interface PoolOptions {
   /** Collects the result of the exploration and of each seed that passes. */
   readonly tally: SeedResultTally;
   readonly stopped: AbortSignal;
+  /** Whether `onNews` prints to a terminal. */
+  readonly isTerminal: boolean;
   onProgress(seedCount: number): void;
   onNews(line: string): void;
 }
@@ -68,7 +70,7 @@ export class SimulationWorkerPool {
 
   constructor(options: PoolOptions) {
     this.#options = options;
-    this.#progress = new ExplorationProgress(options.onNews);
+    this.#progress = new ExplorationProgress(options.onNews, options);
     this.#nextSeed = options.schedule.first;
     // Each worker listens to it.
     setMaxListeners(0, options.stopped);
@@ -149,7 +151,7 @@ export class SimulationWorkerPool {
   }
 
   #noteNews(order: SimulationWorkerInstruction, news: ExplorationNews): void {
-    if (news.type === 'finding') this.#options.onNews(news.line);
+    if (news.type === 'finding') this.#progress.noteFinding(news.line, news.rank);
     else if (isExploreOrder(order)) this.#progress.note(order.shard.index, news.activity, news.trials);
   }
 

@@ -32,6 +32,6 @@ export interface ExplorationRunOptions {
   isOutOfTime(): boolean;
   /** Gets what the search is doing, before each trial. */
   onActivity?(activity: string, trials: number): void;
-  /** Gets a line for each failure as soon as it is confirmed. */
-  onFailure?(line: string): void;
+  /** Gets a line for each cause as soon as it is confirmed, with the rank of its harm. */
+  onFailure?(line: string, rank: number): void;
 }

@@ -173,7 +173,7 @@ export class Simulation {
       toleratesServerErrors: source?.toleratesServerErrors === true,
     };
     const options = { seed, faults, ignore, isOutOfTime, ...currentAimOf(order, source) };
-    const announce = failureAnnouncer((line) => onFailure?.(this.#redact(line)));
+    const announce = failureAnnouncer((line, rank) => onFailure?.(this.#redact(line), rank));
     const listeners: Pick<StateExplorerOptions, 'onActivity' | 'onFinding'> = {
       onActivity: (activity, trials) => onActivity?.(this.#redact(activity), trials),
       onFinding: (evidence) => {

@@ -3,14 +3,16 @@ import type { FindingEvidence } from './finding.ts';
 import { usualRank } from './ranking.ts';
 
 /** Returns the function that prints a line for a failure at once, unless its cause has shown as much harm. */
-export function failureAnnouncer(print: (line: string) => void): (failure: FindingEvidence) => void {
+export function failureAnnouncer(
+  print: (line: string, rank: number) => void,
+): (failure: FindingEvidence) => void {
   const worstRanks = new Map<string, number>();
   const worstRankOf = (key: string): number => worstRanks.get(key) ?? Number.POSITIVE_INFINITY;
 
   return (failure) => {
     const { id, harm, title, rank = usualRank } = failure;
     const keys = causeKeysOf(failure);
-    if (keys.every((key) => rank < worstRankOf(key))) print(`Found ${id}: ${harm ?? title}`);
+    if (keys.every((key) => rank < worstRankOf(key))) print(`Found ${id}: ${harm ?? title}`, rank);
 
     for (const key of keys) worstRanks.set(key, Math.min(rank, worstRankOf(key)));
   };
