@@ -74,6 +74,23 @@ describe('the four example systems', () => {
     writers = await BackgroundWriteLoad.open(visit);
   });
 
+  it("leads from the gateway's root to the front page's introduction", async () => {
+    const root = await fetch(`http://${await bridge.published(8000)}/`, { redirect: 'manual' });
+    expect(root.headers.get('location')).toBe('http://localhost:8600/start');
+    expect((await visit.ask('GET', '/unknown')).status).toBe(404);
+
+    const consoleUrl = `http://${await bridge.published(8600)}`;
+    expect((await fetch(`${consoleUrl}/start`)).status).toBe(200);
+    expect((await fetch(`${consoleUrl}/manual/requirements.md`)).status).toBe(200);
+
+    const overview = async () => (await fetch(`${consoleUrl}/api/showcases`)).json();
+    const systems = ['echo', 'kvs', 'toystore', 'barbershop'].map((name) => ({
+      name,
+      readiness: expect.not.arrayContaining([false]),
+    }));
+    await expect.poll(overview, longPollOptions).toMatchObject({ access: 'deployed', systems });
+  });
+
   it('runs the console, ps, logs, events and transactions without holdfast up', async () => {
     const inConsole = (command: string) => exec('console', `holdfast ${command}`);
     expect(await inConsole('ps')).toMatch(/chat-3 +172\.18\.0\.\d+ +8210 +ready/);

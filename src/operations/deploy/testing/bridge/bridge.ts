@@ -21,7 +21,7 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { holdfastBin, repositoryRoot, runProgram } from '../podman.ts';
 
-const files = 'package.json holdfast.config.ts compose.yaml Dockerfile deploy src systems templates';
+const files = 'package.json holdfast.config.ts compose.yaml Dockerfile deploy docs src systems templates';
 const docker = '#!/bin/sh\n[ "$1" = compose ] || exit 125\nshift\nexec docker-compose "$@"\n';
 
 export class FakeDockerHost {
