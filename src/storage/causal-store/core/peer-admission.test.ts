@@ -298,3 +298,24 @@ describe('a verdict', () => {
     );
   });
 });
+
+describe('a peer that has every record of another incarnation of its node', () => {
+  const node = testNodeIdFromHexDigit('a');
+  const startOf = (id, start, after) =>
+    incarnationStartRecord(id, { address: x, node, start, stamp: 9, after });
+  const applied = parseVersionVector('a1 b1 c1 d1');
+  const greeting = greetingOf({ origin: testNodeIdFromHexDigit('c'), start: 2, applied });
+
+  it.each([
+    ['restored', 'was lost, and has a later start', startOf('b1', 3, 'a1')],
+    ['restored', 'was lost, and wins the tie', startOf('d1', 2, 'a1')],
+    ['open', 'was lost, and loses the tie', startOf('b1', 2, 'a1')],
+    ['open', 'succeeds it while its old link is still up', startOf('d1', 3, 'a1 c1')],
+  ])('is %s if that incarnation %s', (judgement, _, start) => {
+    expect(judged(stateOf([opened, startOf('c1', 2, 'a1'), start]), greeting)).toBe(judgement);
+  });
+
+  it('is open while its own first record is on its way', () => {
+    expect(judged(stateOf([opened]), greeting)).toBe('open');
+  });
+});

@@ -31,7 +31,20 @@ export function decidePeerAdmission(
     if (hasMemberNeverStarted(member)) return 'open';
     if (member.binding.node !== greeting.node) return 'rejoin';
   }
-  return forgotten === undefined ? 'open' : 'restored';
+  return forgotten !== undefined || isOutrankedByLostIncarnation(state, greeting) ? 'restored' : 'open';
+}
+
+/**
+ * Whether the node's current incarnation is one that never knew the peer's, because a restore has lost it.
+ * The peer can fetch the lost records, but its claims would never count, so no tombstone would be collected.
+ */
+function isOutrankedByLostIncarnation(
+  { nodes, claims }: State,
+  { node, origin }: PeerState['greeting'] & {},
+): boolean {
+  const current = nodes.current(node);
+  if (current === undefined || current === origin || nodes.nodeOf(origin) === undefined) return false;
+  return claims.covered(current, claims.latest(current), origin) === 0;
 }
 
 /**
