@@ -8,6 +8,7 @@ import {
 } from '../virtual-node/index.ts';
 import type { HttpOperationWithSchema, SimulatedCallSource } from './calls/call.ts';
 import type { SimulatedDiscovery } from './directory.ts';
+import { logSummaryOf } from './programs/log-summary.ts';
 import type { DatabaseSchemaSource } from './programs/migration/schema.ts';
 import type { NativeCodePolicy } from './programs/native-code.ts';
 import { programSiteFinder } from './programs/package-sites.ts';
@@ -112,7 +113,7 @@ function start(
   const onOutput = (text: string): void => {
     for (const line of process.isAlive ? text.trimEnd().split(/\n(?=\S)/) : []) {
       lastLine = line.replace(/^\d{4}-\S+ \S+ /, '').trim();
-      world.tell({ type: 'note', from: name, text: lastLine.split('\n', 1).join(), detail: lastLine });
+      world.tell({ type: 'note', from: name, text: logSummaryOf(lastLine), detail: lastLine });
     }
   };
 

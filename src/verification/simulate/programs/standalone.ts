@@ -14,6 +14,7 @@ import type { SimulatedDiscovery } from '../directory.ts';
 import type { SimulatedProgram } from '../programs.ts';
 import type { SimulationRunContext } from '../world.ts';
 import { limits } from './limits.ts';
+import { logSummaryOf } from './log-summary.ts';
 import type { NativeCodePolicy } from './native-code.ts';
 
 /** Describes an ordinary Node program, which is simulated without using Holdfast itself. */
@@ -200,13 +201,12 @@ class StandaloneInstance {
     const detail = stripVTControlCharacters(output).trim();
     if (detail === '') return;
 
-    const lines = detail.split('\n');
-    const firstLines = lines.slice(0, limits.outputLines / 2);
+    const firstLines = detail.split('\n', limits.outputLines / 2);
     this.#lastLines = [...this.#lastLines, ...firstLines].slice(-limits.outputLines);
 
     // Only lines that look like problems are kept, because most programs log each route and statement.
     if (/error|exception|fail|fatal|warn|"level":[456]0/i.test(detail)) {
-      this.#world.tell({ type: 'note', from: this.#program.instance, text: lines[0] ?? '', detail });
+      this.#world.tell({ type: 'note', from: this.#program.instance, text: logSummaryOf(detail), detail });
     }
   }
 
