@@ -58,7 +58,10 @@ export interface JobTable {
 }
 
 async function refuse({ name }: Enqueueable): Promise<never> {
-  throw new HoldfastError('internal', `The service has no job ${name}: list it in its "jobs".`);
+  throw new HoldfastError(
+    'internal',
+    `The service has no job ${name}: list it in its "jobs". Jobs cannot be used until "start" has returned.`,
+  );
 }
 
 export const unconfiguredJobTable: JobTable = { add: refuse, cancel: refuse };

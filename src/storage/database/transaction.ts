@@ -48,7 +48,11 @@ export interface Outbox {
 
 export const unconfiguredOutbox: Outbox = {
   async add(_tx, { name }) {
-    throw new HoldfastError('internal', `The service cannot publish ${name}: list it in its "publishes".`);
+    throw new HoldfastError(
+      'internal',
+      `The service cannot publish ${name}: list it in its "publishes". ` +
+        'Events cannot be published until "start" has returned.',
+    );
   },
   committed() {},
 };
