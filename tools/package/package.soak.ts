@@ -42,7 +42,9 @@ beforeAll(async () => {
   );
   await run('npm pack --silent --pack-destination ..');
   expect(await run('git status --porcelain')).toBe('');
-  const node = fs.readdirSync(path.join(clone, 'node_modules')).find((name) => /^node-.*64$/.test(name));
+
+  const nodePackages = Object.keys(readJson(clone, 'tools/runtime/package.json').optionalDependencies);
+  const node = nodePackages.find((name) => fs.existsSync(path.join(clone, 'node_modules', name)));
   const nodes = `node22@npm:${node}@22.19.0 node24@npm:${node}@24.15.0`;
   const npms = 'npm10@npm:npm@10 npm12@npm:npm@12';
   await terminal('tools').run(`npm init -y && npm install pnpm@10.26.0 ${nodes} ${npms} --force`);
