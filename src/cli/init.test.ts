@@ -43,7 +43,7 @@ it('gives an example its own dependencies, no tests, and no holdfast from a regi
   expect(name).toBe('my-shop');
   expect(dependencies).toMatchObject({ holdfast: expect.stringMatching(/^file:/), ws: expect.any(String) });
   expect(Object.keys(devDependencies)).toEqual(expect.arrayContaining(['react', 'vite', '@types/ws']));
-  expect(dependencies).toHaveProperty('ical-generator');
+  expect(Object.keys(dependencies)).toEqual(expect.arrayContaining(['ical-generator', 'ical.js']));
   expect(Object.keys(devDependencies).filter((each) => each in dependencies)).toEqual([]);
   expect(files().filter((file) => /test|soak/.test(file))).toEqual([]);
 });

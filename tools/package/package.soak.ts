@@ -119,7 +119,7 @@ describe('the package', { timeout }, () => {
   ];
 
   // pnpm lets a project import only what it declares.
-  it.each(casesOf(examples))(
+  it.each(examples)(
     'runs the example %s, installed with pnpm on Node 22.19',
     async (name, target, expected) => {
       await terminal('.', 22).run(`first/node_modules/.bin/holdfast init ${name} --example ${name}`);

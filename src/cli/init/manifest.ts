@@ -64,7 +64,7 @@ function buildCommand(page: string): string {
 }
 
 function importsOf(files: ProjectFiles, isChosen: (name: string) => boolean): string[] {
-  const packageName = /(?:from |import |import\(\s*|url\()['"]((?:@[\w-]+\/)?[\w-]+)[/'"]/g;
+  const packageName = /(?:from |import |import\(\s*|url\()['"]((?:@[\w.-]+\/)?\w[\w.-]*)[/'"]/g;
   return [...files]
     .filter(([name]) => /\.(tsx?|js|css)$/.test(name) && !name.includes('/dist/') && isChosen(name))
     .flatMap(([, content]) => [...String(content).matchAll(packageName)].map(([, name = '']) => name));
