@@ -1,6 +1,6 @@
 import { defineService, type ServiceDefinition } from '../../application/service/index.ts';
 import { clusterTls, useMutualTlsFor } from '../../foundation/tls/index.ts';
-import { consoleTokenOf, frontPagePath } from '../../operations/control/index.ts';
+import { consoleTokenOf } from '../../operations/control/index.ts';
 import { requireConsoleToken } from './access.ts';
 import { createAuditLogRecorder } from './audit.ts';
 import { addServiceContractRoutes } from './contracts.ts';
@@ -76,11 +76,9 @@ export function consoleService(): ServiceDefinition {
       addSlowStatementRoute(app, instanceClient);
       addApiFormRequestRoute(app, instanceClient, audit);
       addPageRoutes(app);
-      app.get('/api/front-page', () => ({ path: frontPage === undefined ? null : frontPagePath }));
-      if (frontPage !== undefined) {
-        const parts = { platform, control, poller, audit, log, onDrain, hasToken };
-        addFrontPageRoutes(app, { ...frontPage, ...parts, clusterKey: place.key });
-      }
+      const parts = { platform, control, poller, audit, log, onDrain, hasToken, clusterKey: place.key };
+      addFrontPageRoutes(app, frontPage && { ...frontPage, ...parts });
+
       poller.start();
       drills.follow();
       onDrain(() => {

@@ -127,6 +127,10 @@ export async function smokeTestStarterApp(user, config) {
     expect.stringMatching(/javascript/),
   ]);
   await script.arrayBuffer();
+
+  // The project has no showcase, so the front page's path leads to the console.
+  const frontPage = await fetch(new URL('/start', app.console), { headers });
+  expect(await frontPage.text()).toBe(page);
   return app;
 }
 

@@ -10,6 +10,7 @@ import type { FrontPageOverview, SystemOverview } from './wire.ts';
 
 const manualFolder = fileURLToPath(new URL('../../../../docs', import.meta.url));
 const manualPrefix = '/manual';
+const frontPageRoutes = [frontPagePath, `${frontPagePath}/*`];
 
 interface FrontPageOptions extends Omit<LiveRouteOptions, 'control' | 'dataFolder'>, FrontPageSettings {
   readonly control: SupervisorControlAddress | undefined;
@@ -17,10 +18,18 @@ interface FrontPageOptions extends Omit<LiveRouteOptions, 'control' | 'dataFolde
 }
 
 /** Serves the front page. Its files, the manual and the introduction need no token. */
-export function addFrontPageRoutes(app: FastifyInstance, options: FrontPageOptions): void {
+export function addFrontPageRoutes(app: FastifyInstance, options: FrontPageOptions | undefined): void {
+  app.get('/api/front-page', () => ({ path: options === undefined ? null : frontPagePath }));
+
+  // A project without a showcase has no front page, although the console's files include it.
+  if (options === undefined) {
+    for (const path of frontPageRoutes) app.get(path, (_, reply) => reply.redirect('/'));
+    return;
+  }
+
   const { control, dataFolder, gatewayPort, systems, poller, hasToken } = options;
 
-  for (const path of [frontPagePath, `${frontPagePath}/*`]) {
+  for (const path of frontPageRoutes) {
     app.get(path, withoutToken, (_, reply) => sendFile(reply, builtPageFolder, '/start/index.html'));
   }
   app.get('/assets/*', withoutToken, ({ url }, reply) => sendFile(reply, builtPageFolder, url));
