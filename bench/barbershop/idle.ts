@@ -1,6 +1,6 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempDisposableSync, readFileSync } from 'node:fs';
+import { mkdtempDisposableSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
@@ -8,6 +8,7 @@ import { setTimeout } from 'node:timers/promises';
 import { freePort } from 'holdfast/service/testing';
 import { printedLinkIn } from '../../systems/barbershop/testing/served-shop.ts';
 import { setUpOwner } from '../../systems/barbershop/testing/transfer/served.ts';
+import { findBaseline } from '../measure/baseline.ts';
 import { formatFigure, writeBenchmarkReport } from '../measure/report.ts';
 import { residentMib } from './memory.ts';
 
@@ -16,12 +17,12 @@ const idleMs = 180_000;
 
 /** Compares an idle shop's memory with that under the installed checkout in `BASELINE`. */
 export async function benchIdleBarbershop(): Promise<void> {
-  const baseline = process.env.BASELINE;
-  if (baseline === undefined) return console.log('Skipped: set BASELINE to an installed checkout.');
+  const baseline = findBaseline();
+  if (baseline === undefined) return;
 
   await using cleanup = new AsyncDisposableStack();
   const shops: ChildProcess[] = [];
-  for (const root of [baseline, path.resolve(import.meta.dirname, '../..')]) {
+  for (const root of [baseline.root, path.resolve(import.meta.dirname, '../..')]) {
     const data = cleanup.use(mkdtempDisposableSync(path.join(tmpdir(), 'holdfast-idle-'))).path;
     const first = await serve(root, data, cleanup);
     await setUpOwner(first.url, printedLinkIn(first.lines));
@@ -32,10 +33,9 @@ export async function benchIdleBarbershop(): Promise<void> {
   await setTimeout(idleMs);
   const [baselineMib = 0, ownMib = 0] = shops.map((shop) => Math.round(residentMib(shop)));
   const ratio = ownMib / baselineMib;
-  const { version } = JSON.parse(readFileSync(path.join(baseline, 'package.json'), 'utf8'));
   const figures = [
     formatFigure('idle memory', `${ownMib} MiB`),
-    formatFigure(`relative to ${version}`, ratio.toFixed(2)),
+    formatFigure(`relative to ${baseline.version}`, ratio.toFixed(2)),
   ];
   const method = [
     '`BASELINE=<checkout> npm run bench -- barbershop-idle` sets up a shop on SQLite under each checkout.',

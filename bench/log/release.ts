@@ -1,10 +1,10 @@
-import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { must } from 'holdfast/std';
 import type { KeyValueStoreCandidate } from '../kvs/candidates.ts';
 import { fillStore } from '../kvs/client.ts';
 import { createBenchDataFolder } from '../kvs/disk.ts';
 import { measureThroughput, throughputDataset, throughputRoundCount } from '../kvs/throughput.ts';
+import { findBaseline } from '../measure/baseline.ts';
 import type { LoadMetricsByCandidate } from '../measure/contest.ts';
 import { formatFigure, writeBenchmarkReport } from '../measure/report.ts';
 import { runBenchmarkRounds, throughputSummaryRows } from '../measure/rounds.ts';
@@ -17,19 +17,18 @@ type Contest = readonly [title: string, figures: LoadMetricsByCandidate];
 
 /** Compares kvs and the replicated log with those of the installed checkout in `BASELINE`. */
 export async function benchStoresAgainstRelease(): Promise<void> {
-  const baseline = process.env.BASELINE;
-  if (baseline === undefined) return console.log('Skipped: set BASELINE to an installed checkout.');
+  const baseline = findBaseline();
+  if (baseline === undefined) return;
 
-  const checkouts = { now: path.resolve(import.meta.dirname, '../..'), baseline: path.resolve(baseline) };
+  const checkouts = { now: path.resolve(import.meta.dirname, '../..'), baseline: baseline.root };
   const contests = [...(await compareKvs(checkouts)), ...(await compareLog(checkouts))];
   const rows = contests.map(([title, figures]) => ({
     ...must(throughputSummaryRows(figures, 'baseline')[0], 'a result'),
     title,
   }));
 
-  const { version } = JSON.parse(readFileSync(path.join(baseline, 'package.json'), 'utf8'));
   const table = [
-    `| | operations/s / ${version} | CPU / ${version} |`,
+    `| | operations/s / ${baseline.version} | CPU / ${baseline.version} |`,
     '|---|---:|---:|',
     ...rows.map(
       ({ title, ratio, cpuRatio }) => `| ${title} | ${ratio.toFixed(2)} | ${cpuRatio.toFixed(2)} |`,

@@ -1,6 +1,6 @@
-import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import { findBaseline } from '../measure/baseline.ts';
 import { formatFigure, writeBenchmarkReport } from '../measure/report.ts';
 import { type RunningTopology, withTopology } from '../measure/topology.ts';
 import { cpuMsOf, sumOverDescendants } from './process-tree.ts';
@@ -24,19 +24,18 @@ const inOwnNetwork = [
  * same time, because the speed of a shared machine drifts by more than they differ.
  */
 export async function benchIdleTopology(): Promise<void> {
-  const baseline = process.env.BASELINE;
-  if (baseline === undefined) return console.log('Skipped: set BASELINE to an installed checkout.');
+  const baseline = findBaseline();
+  if (baseline === undefined) return;
 
-  const [baselinePercent = 0, ownPercent = 0] = await withIsolatedTopology(baseline, (released) =>
+  const [baselinePercent = 0, ownPercent = 0] = await withIsolatedTopology(baseline.root, (released) =>
     withIsolatedTopology(path.resolve(import.meta.dirname, '../..'), (own) =>
       Promise.all([released, own].map(measureIdlePercent)),
     ),
   );
 
-  const { version } = JSON.parse(readFileSync(path.join(baseline, 'package.json'), 'utf8'));
   const figures = [
     formatFigure('idle CPU of all processes', `${ownPercent.toFixed(0)} % of a core`),
-    formatFigure(`relative to ${version}`, (ownPercent / baselinePercent).toFixed(2)),
+    formatFigure(`relative to ${baseline.version}`, (ownPercent / baselinePercent).toFixed(2)),
   ];
   const method = [
     '`BASELINE=<checkout> npm run bench -- idle` runs the default topology of both checkouts at once,',
