@@ -1,11 +1,10 @@
 import { once } from 'node:events';
-import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { readFile, writeFile } from 'node:fs/promises';
 import { createServer, type IncomingHttpHeaders, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { freePort, holdfastBin, TestProcess } from 'holdfast/service/testing';
+import { freePort, TestFolder } from 'holdfast/service/testing';
 import { keyHeader } from 'holdfast/std';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { KvsTestCluster } from './testing/cluster.ts';
@@ -16,31 +15,30 @@ import { limits } from './testing/limits.ts';
 
 const root = path.resolve(import.meta.dirname, '../..');
 
-const folders: string[] = [];
-let folder: string;
+const folders: TestFolder[] = [];
+let folder: TestFolder;
 let cluster: KvsTestCluster;
 
 beforeAll(async () => {
   cluster = await KvsTestCluster.start(3);
-  folder = await folderFor(cluster.replicas.map(({ port }) => port));
+  folder = folderFor(cluster.replicas.map(({ port }) => port));
 }, limits.testMs);
 
 afterAll(async () => {
   await cluster?.stop();
-  for (const each of folders) await rm(each, { recursive: true, force: true });
+  for (const each of folders) await each.close();
 });
 
 /** Creates a project folder whose config lists replicas at these ports. */
-async function folderFor(ports: readonly number[]): Promise<string> {
-  const made = await mkdtemp(path.join(tmpdir(), 'holdfast-kvs-cli-'));
-  folders.push(made);
+function folderFor(ports: readonly number[]): TestFolder {
   const url = (file: string): string => JSON.stringify(pathToFileURL(path.join(root, file)).href);
   const own = { instances: ports.length, ports };
   const config = `
     import { defineConfig } from ${url('src/operations/topology/index.ts')};
     import kvs from ${url('systems/kvs/system.ts')};
     export default defineConfig({ systems: [kvs], services: { kvs: ${JSON.stringify(own)} } });`;
-  await writeFile(path.join(made, 'holdfast.config.ts'), config);
+  const made = new TestFolder(config, { CLUSTER_KEY: 'of this machine' });
+  folders.push(made);
   return made;
 }
 
@@ -54,9 +52,8 @@ function kvs(...args: readonly string[]): Promise<Ran> {
   return kvsIn(folder, ...args);
 }
 
-async function kvsIn(cwd: string, ...args: readonly string[]): Promise<Ran> {
-  const env = { CLUSTER_KEY: 'of this machine', HOLDFAST_STARTED_AS: 'npx holdfast' };
-  const { code, out, err } = await new TestProcess([holdfastBin, 'kvs', ...args], { cwd, env }).result();
+async function kvsIn(project: TestFolder, ...args: readonly string[]): Promise<Ran> {
+  const { code, out, err } = await project.run('kvs', ...args);
   return { code: code ?? -1, out: out.trim(), err: err.trim() };
 }
 
@@ -67,7 +64,7 @@ it('put, get and delete keep causal order across commands and replicas', {
   expect(await kvs('put', 'greeting', '"hello"')).toEqual({ code: 0, out: `created on ${first}`, err: '' });
   const token = (await kvs('token')).out;
   expect(token).toMatch(/^[\w-]+$/);
-  expect(await readFile(path.join(folder, '.holdfast/kvs-token'), 'utf8')).toBe(`${token}\n`);
+  expect(await readFile(path.join(folder.data, 'kvs-token'), 'utf8')).toBe(`${token}\n`);
   expect(await kvs('put', 'a/b', 'no JSON', '--replica', '2', '--copies', '3')).toMatchObject({
     code: 0,
     out: `created on ${second}`,
@@ -81,7 +78,7 @@ it('put, get and delete keep causal order across commands and replicas', {
 });
 
 it('says what to do when a replica does not cover the last token', { timeout: limits.testMs }, async () => {
-  await writeFile(path.join(folder, '.holdfast/kvs-token'), 'AQEAAan12Y9gvUceAw\n');
+  await writeFile(path.join(folder.data, 'kvs-token'), 'AQEAAan12Y9gvUceAw\n');
   const refused = await kvs('get', 'greeting');
   expect(refused.code).toBe(1);
   expect(refused.err).toContain('--fresh');
@@ -89,7 +86,7 @@ it('says what to do when a replica does not cover the last token', { timeout: li
   expect(await kvs('token', '--fresh')).toEqual({ code: 0, out: '', err: '' });
   expect((await kvs('token')).out).toBe('');
   // `--fresh` discards the saved causal token even when the key does not exist.
-  await writeFile(path.join(folder, '.holdfast/kvs-token'), 'AQEAAan12Y9gvUceAw\n');
+  await writeFile(path.join(folder.data, 'kvs-token'), 'AQEAAan12Y9gvUceAw\n');
   expect((await kvs('get', 'none', '--fresh')).err).toContain('Key does not exist');
   expect((await kvs('token')).out).toBe('');
 });
@@ -176,7 +173,7 @@ it('skips a dead replica and a hanging one', { timeout: limits.testMs }, async (
 describe('a command whose replica drops the connection', () => {
   const seen: string[] = [];
   let stubs: readonly Server[];
-  let cwd: string;
+  let project: TestFolder;
 
   beforeAll(async () => {
     stubs = ['breaks', 'stands'].map((name) =>
@@ -189,7 +186,7 @@ describe('a command whose replica drops the connection', () => {
       }),
     );
     for (const stub of stubs) await once(stub.listen(0, '127.0.0.1'), 'listening');
-    cwd = await folderFor(stubs.map((stub) => (stub.address() as AddressInfo).port));
+    project = folderFor(stubs.map((stub) => (stub.address() as AddressInfo).port));
   });
 
   beforeEach(() => void seen.splice(0));
@@ -203,7 +200,7 @@ describe('a command whose replica drops the connection', () => {
     [['delete', 'a'], 'DELETE /kvs/a', 'kvs get <key>'],
     [['view', 'add', '127.0.0.1:1'], 'PUT /view', 'kvs view'],
   ])('%j reports an unknown outcome and is not retried after a disconnect', async (args, asked, look) => {
-    const ran = await kvsIn(cwd, ...args);
+    const ran = await kvsIn(project, ...args);
     expect(ran).toMatchObject({ code: 1, out: '' });
     expect(ran.err).toMatch(/ has not responded \(ECONNRESET\): it may or may not have been done\. /);
     expect(ran.err).toContain(look);
@@ -214,7 +211,7 @@ describe('a command whose replica drops the connection', () => {
     [['get', 'a'], 'GET /kvs/a'],
     [['view'], 'GET /view'],
   ])('after a dropped connection, %j is retried on the next replica', async (args, asked) => {
-    expect((await kvsIn(cwd, ...args)).code).toBe(0);
+    expect((await kvsIn(project, ...args)).code).toBe(0);
     expect(seen).toContain(`stands: ${asked}`);
   });
 });

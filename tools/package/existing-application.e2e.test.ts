@@ -1,9 +1,7 @@
 import { once } from 'node:events';
-import { globSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { holdfastBin, TestProcess } from 'holdfast/service/testing';
+import { TestFolder } from 'holdfast/service/testing';
 import { expect, it, onTestFinished } from 'vitest';
 import {
   giftCardGuideCliArguments,
@@ -16,20 +14,19 @@ import {
  * The recorded traffic and the OpenAPI document point to a decoy server, which must receive no connection.
  */
 async function giftCards() {
-  const cwd = mkdtempSync(join(tmpdir(), 'holdfast-cards-'));
+  const project = new TestFolder();
+  const cwd = project.path;
   const connections = [];
   const decoy = createServer((socket) => connections.push(socket.destroy())).listen(0, '127.0.0.1');
   await once(decoy, 'listening');
-  onTestFinished(() => {
+  onTestFinished(async () => {
     decoy.close();
-    rmSync(cwd, { recursive: true });
+    await project.close();
     expect(connections).toEqual([]);
   });
 
   const holdfast = async (...args) => {
-    const { code, out, err } = await new TestProcess([holdfastBin, ...args, '--workers', '1'], {
-      cwd,
-    }).result();
+    const { code, out, err } = await project.run(...args, '--workers', '1');
     return { code, text: out + err };
   };
   return {

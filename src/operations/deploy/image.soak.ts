@@ -5,8 +5,8 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { freePort } from '../../application/service/testing/index.ts';
-import { holdfastBin, Podman, repositoryRoot, runProgram } from './testing/podman.ts';
+import { freePort, holdfastBin, nodeOutput } from '../../application/service/testing/index.ts';
+import { Podman, repositoryRoot, runProgram } from './testing/podman.ts';
 import { longPollOptions } from './testing/visit.ts';
 
 const podman = new Podman();
@@ -25,7 +25,7 @@ it('runs a service of a new project, and stops it on SIGTERM', async () => {
   // Packing rewrites package.json for a moment, so it is done in a copy.
   const [copy, project] = [join(folder, 'copy'), join(folder, 'shop')];
   await runProgram('cp', ['-a', repositoryRoot, copy]);
-  await runProgram(process.execPath, [holdfastBin, 'init', project]);
+  await nodeOutput([holdfastBin, 'init', project]);
   await runProgram('npm', ['pack', '--pack-destination', project], { cwd: copy });
   const tarball = readdirSync(project).find((name) => name.endsWith('.tgz'));
   await runProgram('npm', ['install', `./${tarball}`], { cwd: project });

@@ -4,18 +4,18 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
+import { holdfastBin, nodeOutput } from '../../application/service/testing/index.ts';
 import { RedisServer } from '../../network/registry/testing/index.ts';
 import { PostgresCluster } from '../../storage/database/testing/postgres/index.ts';
 import { KubernetesControlPlane } from './testing/control-plane.ts';
-import { holdfastBin, Podman, repositoryRoot, runProgram } from './testing/podman.ts';
+import { Podman, repositoryRoot, runProgram } from './testing/podman.ts';
 import { ExampleSystemsClient, longPollOptions } from './testing/visit.ts';
 
 // biome-ignore lint/suspicious/noExplicitAny: Kubernetes objects
 type Item = any;
 
 const plane = new KubernetesControlPlane();
-const holdfast = (...args: string[]) =>
-  runProgram(process.execPath, [holdfastBin, ...args], { cwd: repositoryRoot });
+const holdfast = (...args: string[]) => nodeOutput([holdfastBin, ...args], { cwd: repositoryRoot });
 const kubectl = (...args: string[]) => plane.kubectl(['-n', 'holdfast', ...args]);
 const get = async (kinds: string): Promise<Item[]> =>
   JSON.parse(await kubectl('get', kinds, '-o=json')).items;

@@ -6,7 +6,6 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export const repositoryRoot = fileURLToPath(new URL('../../../..', import.meta.url));
-export const holdfastBin = join(repositoryRoot, 'src/cli/bin.mjs');
 
 export interface RunProgramOptions {
   readonly cwd?: string;

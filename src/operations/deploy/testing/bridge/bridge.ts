@@ -19,7 +19,7 @@ import { type AddressInfo, connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
-import { holdfastBin, repositoryRoot, runProgram } from '../podman.ts';
+import { repositoryRoot, runProgram } from '../podman.ts';
 
 const files = 'package.json holdfast.config.ts compose.yaml Dockerfile deploy docs src systems templates';
 const docker = '#!/bin/sh\n[ "$1" = compose ] || exit 125\nshift\nexec docker-compose "$@"\n';
@@ -68,7 +68,7 @@ export class FakeDockerHost {
 
   /** Runs `holdfast` on the host, and resolves to its standard output. */
   async holdfast(args: readonly string[]): Promise<string> {
-    const own = holdfastBin.replace(repositoryRoot, `${this.project}/`);
+    const own = join(this.project, 'src/cli/bin.mjs');
     return String(await runProgram(process.execPath, [own, ...args], { cwd: this.project, env: this.env }));
   }
 
