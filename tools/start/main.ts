@@ -8,5 +8,7 @@ process.env.MALLOC_MMAP_THRESHOLD_ ??= String(2 ** 20);
 process.env.MALLOC_TRIM_THRESHOLD_ ??= String(2 ** 21);
 // A small young generation saves memory in each process, and costs about a tenth more CPU under load.
 process.env.NODE_OPTIONS = `--max-semi-space-size=2 ${process.env.NODE_OPTIONS ?? ''}`.trim();
+// Exports of metrics every ten seconds would be a tenth of the idle CPU. The console does not use them.
+process.env.OTEL_METRIC_EXPORT_INTERVAL ??= '30000';
 
 await import(new URL('../../src/cli/bin.mjs', import.meta.url).href);
