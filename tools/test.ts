@@ -33,9 +33,14 @@ const e2eEndings = ['e2e', 'solo', ...testServerDependencies.map(({ name }) => n
   (name) => `.${name}.test.ts`,
 );
 const waitingFiles = everything && isE2e ? findWaitingTestFiles(root, e2eEndings) : [];
-const tier = isE2e
-  ? [...e2eEndings, '--exclude=**/*.solo.*', ...waitingFiles.map((file) => `--exclude=${file}`)]
-  : e2eEndings.map((ending) => `--exclude=**/*${ending}`);
+const e2eTier = [
+  ...e2eEndings,
+  '--exclude=**/*.solo.*',
+  ...waitingFiles.map((file) => `--exclude=${file}`),
+];
+// Quick tests have no deadlines, so a third worker may use the time in which the others wait.
+const quickTier = ['--maxWorkers=3', ...e2eEndings.map((ending) => `--exclude=**/*${ending}`)];
+const tier = isE2e ? e2eTier : quickTier;
 // A test that is named on the command line runs even if the server that it needs is missing, so that it shows
 // why it cannot pass.
 const leftOut =

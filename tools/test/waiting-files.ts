@@ -6,10 +6,14 @@ const patterns = [
   'src/servers/{gateway,registry}/**/*',
   'src/application/{background,events,jobs,service}/**/*',
   'src/storage/database/postgres/**/*',
-  'src/cli/{drill/run,tests/drill,tests/stopping}.*',
-  'systems/barbershop/chat/sockets.*',
-  'systems/kvs/survival/hostile-peer.*',
+  'src/cli/drill/{run,systems}.*',
+  'src/cli/tests/{app,crash,development,drill,rotation,slow-operations,stopping,transactions-console}.*',
+  'src/verification/simulate/programs/interruption.*',
+  'systems/barbershop/acceptance/{managed,month}.e2e.*',
+  'systems/barbershop/chat/{outage,sockets,user-changes}.*',
+  'systems/kvs/survival/{disk-full,hostile-peer}.*',
   'systems/toystore/{catalog/contract,order/given-up,load/command}.*',
+  'systems/toystore/front-end/*.e2e.*',
 ];
 
 /** The test files with one of these endings that mostly wait, relative to `root`. */
