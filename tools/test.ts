@@ -38,7 +38,7 @@ const e2eTier = [
   '--exclude=**/*.solo.*',
   ...waitingFiles.map((file) => `--exclude=${file}`),
 ];
-// Quick tests have no deadlines, so a third worker may use the time in which the others wait.
+// Quick tests must pass on an overloaded machine, so a third worker may use the time in which others wait.
 const quickTier = ['--maxWorkers=3', ...e2eEndings.map((ending) => `--exclude=**/*${ending}`)];
 const tier = isE2e ? e2eTier : quickTier;
 // A test that is named on the command line runs even if the server that it needs is missing, so that it shows

@@ -9,7 +9,7 @@ const patterns = [
   'src/cli/drill/{run,systems}.*',
   'src/cli/tests/{app,crash,development,drill,rotation,slow-operations,stopping,transactions-console}.*',
   'src/verification/simulate/programs/interruption.*',
-  'systems/barbershop/acceptance/{managed,month}.e2e.*',
+  'systems/barbershop/acceptance/{managed,month}.*',
   'systems/barbershop/chat/{outage,sockets,user-changes}.*',
   'systems/kvs/survival/{disk-full,hostile-peer}.*',
   'systems/toystore/{catalog/contract,order/given-up,load/command}.*',
