@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { describe, expect, it } from 'vitest';
 import { seedOf } from '../../../foundation/host/acceptance/index.ts';
 import { Prng } from '../../../foundation/std/index.ts';
@@ -16,7 +17,7 @@ describe('StreamFlowControl', () => {
       const arrived: number[] = [];
       let written = 0;
       for (let steps = 0; arrived.length < total || reader.unconsumedBytes > 0; steps++) {
-        expect(steps, `round ${round}, seed ${seed}`).toBeLessThan(100_000);
+        assert.ok(steps < 100_000, `round ${round}, seed ${seed}`);
         if (writer.accepts && written < total) {
           const size = Math.min(1 + prng.below(150), total - written);
           writer.put(Uint8Array.from({ length: size }, (_, index) => (written + index) % 251));
@@ -24,16 +25,19 @@ describe('StreamFlowControl', () => {
         }
         if (writer.sendable) {
           const bytes = writer.take(1 + prng.below(64));
-          expect(reader.received(bytes.length)).toBe(true);
+          assert.equal(reader.received(bytes.length), true);
           arrived.push(...bytes);
-          expect(reader.unconsumedBytes).toBeLessThanOrEqual(windowBytes);
+          assert.ok(reader.unconsumedBytes <= windowBytes);
         }
         if (prng.chance(0.5)) {
           const grant = reader.consumed(prng.below(reader.unconsumedBytes + 1));
-          expect(writer.granted(grant)).toBe(true);
+          assert.equal(writer.granted(grant), true);
         }
       }
-      expect(arrived).toEqual(Array.from({ length: total }, (_, index) => index % 251));
+      assert.deepEqual(
+        arrived,
+        Array.from({ length: total }, (_, index) => index % 251),
+      );
     }
   });
 

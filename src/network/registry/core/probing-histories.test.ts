@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import { describe, expect, it } from 'vitest';
 import { must, Prng } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
@@ -86,18 +87,18 @@ class History {
     // A duplicate or late response changes nothing.
     const nowMs = this.#nowMs;
     const late = this.#core.step({ type: 'probed', id, probe, nowMs, outcome: { ok: true } });
-    expect(late).toEqual([]);
+    assert.deepEqual(late, []);
   }
 
   #end(probe: number, id: string, ok: boolean): void {
     this.#inFlight.delete(probe);
     const known = must(this.#known.get(id), 'what is probed');
-    expect(known.probe).toBe(probe);
+    assert.equal(known.probe, probe);
     known.probe = undefined;
     known.failures = ok ? 0 : known.failures + 1;
     const outcome = ok ? ({ ok } as const) : ({ ok, why: 'refused' } as const);
     const effects = this.#step({ type: 'probed', id, probe, nowMs: this.#nowMs, outcome });
-    expect(effects.filter(({ type }) => type === 'put')).toHaveLength(ok ? 1 : 0);
+    assert.equal(effects.filter(({ type }) => type === 'put').length, ok ? 1 : 0);
   }
 
   #passTime(lateChance: number): void {
@@ -115,14 +116,14 @@ class History {
     this.#checkHold();
     const isOverdue = ({ probe, sinceMs }: Known): boolean =>
       probe !== undefined && this.#nowMs - sinceMs >= limits.probeTimeoutMs;
-    if (event.type === 'woken') expect([...this.#known.values()].filter(isOverdue)).toEqual([]);
+    if (event.type === 'woken') assert.deepEqual([...this.#known.values()].filter(isOverdue), []);
     this.figures.busiest = Math.max(this.figures.busiest, this.#inFlight.size);
-    expect(this.#inFlight.size).toBeLessThanOrEqual(limits.probesUnderWayMax);
-    expect(this.#core.size).toBe(this.#known.size);
+    assert.ok(this.#inFlight.size <= limits.probesUnderWayMax);
+    assert.equal(this.#core.size, this.#known.size);
     const differs = [...this.#known].filter(([id, { listed }]) => this.#core.isListed(id) !== listed);
-    expect(differs).toEqual([]);
+    assert.deepEqual(differs, []);
     // The core has a timer exactly when it has instances to probe.
-    expect(this.#wakeMs === undefined).toBe(this.#known.size === 0);
+    assert.equal(this.#wakeMs === undefined, this.#known.size === 0);
     return effects;
   }
 
@@ -171,8 +172,8 @@ class History {
     if (this.#holdEndMs === undefined) this.#isRecovering = false;
     const remainingMs = (this.#holdEndMs ?? 0) - this.#nowMs;
     const expected = this.#holdEndMs === undefined ? undefined : { failing, total, remainingMs };
-    expect(this.#core.heldAt(this.#nowMs)).toEqual(expected);
-    expect(due === 0 || remainingMs > 0).toBe(true);
+    assert.deepEqual(this.#core.heldAt(this.#nowMs), expected);
+    assert.ok(due === 0 || remainingMs > 0);
   }
 
   #check(effect: ProbingEffect): void {

@@ -38,8 +38,8 @@ function stateFrom({ writes, header }: StagedSnapshot): State {
 }
 
 function keysOf(state: State): string {
-  const lines = [...state.table.writes()].map((each) =>
-    JSON.stringify(Object.entries({ ...each, dependencies: [] }).toSorted()),
+  const lines = [...state.table.writes()].map(({ dependencies: _, ...fields }) =>
+    JSON.stringify(Object.entries(fields).sort(([one], [two]) => (one < two ? -1 : 1))),
   );
   return lines.sort().join('\n');
 }
