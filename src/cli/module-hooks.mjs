@@ -8,9 +8,14 @@ const relative = /^\.\.?\/[\w./-]+\.[jt]s$/;
 
 const isKnown = (url) => url.startsWith(own[0]) || url.startsWith(own[1]) || dependency.test(url);
 
+/** For a process that runs the sources. */
+export function registerResolveHook() {
+  module.registerHooks({ resolve });
+}
+
 export function registerModuleHooks() {
   const build = mustRunSources() ? undefined : openFreshSharedBuild();
-  if (build === undefined) return void module.registerHooks({ resolve });
+  if (build === undefined) return registerResolveHook();
 
   module.registerHooks({ resolve, load: (url, context, next) => loadFromBuild(build, url, context, next) });
   process.once('uncaughtExceptionMonitor', () => {

@@ -31,6 +31,8 @@ const longFiles = [
   'src/verification/simulate/{search,programs}/*.{e2e,postgres}.*',
   'systems/barbershop/**/*.{e2e,postgres,browser}.*',
   'simulations/*/**/*.{e2e,postgres}.*',
+  'simulations/scenarios/*/scenario.test.ts',
+  'src/cli/tests/systems.test.ts',
 ];
 
 /** Most short files wait more than they compute, so they leave the CPU to a long file in the other worker. */

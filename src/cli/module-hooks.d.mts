@@ -1,0 +1,2 @@
+export function registerResolveHook(): void;
+export function registerModuleHooks(): void;

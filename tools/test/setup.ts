@@ -1,0 +1,2 @@
+// vitest evaluates this file again for each test file, and its imports only once.
+import './worker.ts';
