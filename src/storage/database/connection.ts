@@ -8,7 +8,7 @@ import type {
   TransactionSession,
 } from './engine.ts';
 import { isTransientFailure } from './errors.ts';
-import { changesSchema, classifyStatement, type StatementClassification } from './operation.ts';
+import { classifyStatement, type StatementClassification } from './operation.ts';
 import { supersededAttemptError, throwIfAttemptSuperseded } from './replaced-attempt.ts';
 import { type DatabaseClockAndRandom, withRetries } from './retry.ts';
 import type { DatabaseTelemetry } from './telemetry.ts';
@@ -18,7 +18,7 @@ import { bindParameters } from './values/parameters.ts';
 import { convertComputedColumns } from './values/results.ts';
 import type { WarnOnce } from './warnings.ts';
 
-export interface ConnectionOptions extends Pick<BeginTransactionOptions, 'kind' | 'isSchemaOnly'> {
+export interface ConnectionOptions extends Pick<BeginTransactionOptions, 'kind'> {
   readonly engine: DatabaseEngine;
   readonly host: DatabaseClockAndRandom;
   readonly telemetry: DatabaseTelemetry;
@@ -83,17 +83,12 @@ export class KyselyConnection implements DatabaseConnection {
     );
   }
 
-  async begin(settings: Omit<BeginTransactionOptions, keyof ConnectionOptions>): Promise<void> {
-    const { engine, kind, isSchemaOnly, catalog, skipsCatalog } = this.#options;
+  async begin(settings: Omit<BeginTransactionOptions, 'kind'>): Promise<void> {
+    const { engine, kind, catalog, skipsCatalog } = this.#options;
     // PostgreSQL's name for snapshot isolation.
     const isolationLevel =
       settings.isolationLevel === 'snapshot' ? 'repeatable read' : settings.isolationLevel;
-    const session = await engine.begin({
-      ...settings,
-      ...(isolationLevel && { isolationLevel }),
-      kind,
-      isSchemaOnly,
-    });
+    const session = await engine.begin({ ...settings, ...(isolationLevel && { isolationLevel }), kind });
     this.#session = session;
     this.#isRetried = settings.isRetried === true;
     if (skipsCatalog || (kind !== 'migration' && kind !== 'rebuild')) return;
@@ -220,5 +215,7 @@ const commit = [
   { name: 'COMMIT', kind: 'write' },
   { sql: 'COMMIT', parameters: [] },
 ] as const;
+
+const changesSchema = (name: string): boolean => name === 'CREATE' || name === 'ALTER' || name === 'DROP';
 
 const misuse = (text: string): HoldfastError => new HoldfastError('internal', text);

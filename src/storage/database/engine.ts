@@ -34,8 +34,6 @@ export interface BeginTransactionOptions extends TransactionSettings {
    * - `migration lock` takes only that lock, on PostgreSQL, while statements run outside the transaction.
    */
   readonly kind?: 'exclusive' | 'migration' | 'rebuild' | 'migration lock' | undefined;
-  /** Whether this migration only creates, alters and drops, and so has no written values to check. */
-  readonly isSchemaOnly?: boolean | undefined;
   /** Whether the transaction runs again after a transient failure. */
   readonly isRetried?: boolean | undefined;
   /** Whether this transaction goes ahead of the other transactions that wait for a connection. */

@@ -31,7 +31,3 @@ export function classifyStatement(sql: string): StatementClassification {
   }
   return operations.get(keyword) ?? { name: 'OTHER', kind: 'other' };
 }
-
-/** `name` is that of a statement's classification. */
-export const changesSchema = (name: string): boolean =>
-  name === 'CREATE' || name === 'ALTER' || name === 'DROP';

@@ -1,7 +1,6 @@
 import { copyFileSync } from 'node:fs';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { sql } from '../index.ts';
-import { SqliteColumnTypeChecks } from '../sqlite/column-checks.ts';
 import { SqliteConnection } from '../sqlite/connection.ts';
 import { expectOldDatabaseAccepted, previousReleaseMigrations } from '../testing/migrations-acceptance.ts';
 import { openTestDatabaseWithMigrations, removeAfterTest, selectRows } from '../testing/open.ts';
@@ -72,32 +71,20 @@ it('an instance keeps writing while another drops a column, rebuilds a table and
   expect(await selectRows(old, 'SELECT * FROM users')).toContainEqual({ id: 1, name: null, is_new: true });
 });
 
-const schemaChanges = [
-  'CREATE TABLE tasks (id {id}, price NUMERIC)',
-  ['ALTER TABLE tasks ADD is_done {boolean}', 'CREATE INDEX done_tasks ON tasks (is_done)'],
-  'DROP INDEX done_tasks',
-];
-const wrongInsert = 'INSERT INTO tasks (is_done) VALUES (2)';
+it('an instance drops a column after another has dropped a table whose values it checked', async () => {
+  const { place } = await removeAfterTest(newSqlite());
+  const list = [
+    first,
+    "INSERT INTO users (name) VALUES ('joe')",
+    'DROP TABLE orders',
+    'ALTER TABLE users DROP COLUMN name',
+  ];
+  const db = await openTestDatabaseWithMigrations(place, list.slice(0, 2));
+  await openTestDatabaseWithMigrations(place, list.slice(0, 3));
 
-it('installs the column checks once after migrations that only change the schema', async () => {
-  const install = vi.spyOn(SqliteColumnTypeChecks.prototype, 'install');
-  onTestFinished(() => install.mockRestore());
+  await db.migrate('test', list);
 
-  const db = await openTestDatabaseWithMigrations({ file: ':memory:' }, schemaChanges);
-
-  await expect(selectRows(db, wrongInsert)).rejects.toThrow('takes a boolean');
-  expect(db.warnings).toContainEqual(expect.stringContaining('tasks.price is NUMERIC'));
-  expect(install).toHaveBeenCalledOnce();
-});
-
-it.each([
-  ['a statement', wrongInsert],
-  ['a list that also changes the schema', ['CREATE TABLE notes (text TEXT)', wrongInsert]],
-  ['a function', (tx) => sql.raw(wrongInsert).execute(tx)],
-])('checks the values that a migration writes in %s', async (_, migration) => {
-  const opening = openTestDatabaseWithMigrations({ file: ':memory:' }, [...schemaChanges, migration]);
-
-  await expect(opening).rejects.toThrow('takes a boolean');
+  expect(await selectRows(db, 'SELECT * FROM users')).toEqual([{ id: 1 }, { id: 2 }, { id: 4 }]);
 });
 
 it('a SQLite file of release 0b06e541 is adopted, and its columns keep their meaning', async () => {

@@ -6,7 +6,6 @@ import type { ConnectionOptions } from '../connection.ts';
 import { kyselyPropsOf } from '../dialect.ts';
 import { ForeignKeysEnforcedError } from '../errors.ts';
 import { isLockTimeout, retryWhileLocked } from '../lock-wait.ts';
-import { changesSchema, classifyStatement } from '../operation.ts';
 import { withRetries } from '../retry.ts';
 import { mapSqlSegments, stripSqlLiteralsAndComments } from '../sql-text.ts';
 import { columnTypePlaceholders, expandTypePlaceholders } from '../values/types.ts';
@@ -63,11 +62,6 @@ function lacksRecords({ history, plan }: CheckedHistory): boolean {
   const { names } = fileRecordsOf(plan, history.version);
   const lacksNames = names !== undefined && !isDeepStrictEqual(names, history.names);
   return lacksNames || unrecordedMigrations(history, plan.steps).length > 0;
-}
-
-function changesOnlySchema({ up }: MigrationStep): boolean {
-  if (typeof up === 'function') return false;
-  return [up].flat().every((statement) => changesSchema(classifyStatement(statement).name));
 }
 
 const identifier = String.raw`(?:"[^"]+"|[\p{L}\d_$]+)`;
@@ -212,7 +206,7 @@ export class Migrator {
     const { host, engine, telemetry } = this.#options;
     const isOutside = step.transaction === false && engine.system === 'postgresql';
     const applyAs = (kind: ConnectionOptions['kind']) => {
-      const builder = this.#db(kind, step).transaction();
+      const builder = this.#db(kind, typeof step.up === 'function').transaction();
       const attempt = () => builder.execute((tx) => this.#apply(step, tx, isOutside));
       return withRetries(host, attempt, telemetry.countRetry);
     };
@@ -304,10 +298,8 @@ export class Migrator {
   }
 
   /** Only a migration written as a function needs the catalog, which is costly to read after each change. */
-  #db(kind?: ConnectionOptions['kind'], step?: MigrationStep): Kysely<AnyTables> {
-    const skipsCatalog = typeof step?.up !== 'function';
-    const isSchemaOnly = step !== undefined && changesOnlySchema(step);
-    return new Kysely(kyselyPropsOf({ ...this.#options, kind, skipsCatalog, isSchemaOnly }));
+  #db(kind?: ConnectionOptions['kind'], usesCatalog = false): Kysely<AnyTables> {
+    return new Kysely(kyselyPropsOf({ ...this.#options, kind, skipsCatalog: !usesCatalog }));
   }
 }
 

@@ -103,8 +103,7 @@ class SqliteEngine implements DatabaseEngine {
     return result;
   }
 
-  async begin(options: BeginTransactionOptions): Promise<TransactionSession> {
-    const { kind, accessMode, isUrgent, isSchemaOnly = false } = options;
+  async begin({ kind, accessMode, isUrgent }: BeginTransactionOptions): Promise<TransactionSession> {
     const writer = this.#writer;
     const isMigration = kind === 'migration' || kind === 'rebuild';
     const endMs = this.#clock.nowMs() + (isMigration ? limits.migrationMsMax : limits.busyMs);
@@ -112,10 +111,7 @@ class SqliteEngine implements DatabaseEngine {
     await this.#takeLock(endMs, isUrgent);
     try {
       if (kind === 'rebuild') writer.native.exec('PRAGMA foreign_keys = OFF');
-      await this.#whenFree(
-        () => (isReadOnly ? writer.exec('BEGIN') : this.#beginWrite(isSchemaOnly)),
-        endMs,
-      );
+      await this.#whenFree(() => (isReadOnly ? writer.exec('BEGIN') : this.#beginWrite()), endMs);
       if (isReadOnly) writer.native.exec('PRAGMA query_only = ON');
       return this.#session(isReadOnly, kind);
     } catch (error) {
@@ -156,13 +152,10 @@ class SqliteEngine implements DatabaseEngine {
    * Begins a write. The column check triggers are certain to match the schema only while the database file's
    * write lock is held.
    */
-  #beginWrite(isSchemaOnly: boolean): void {
+  #beginWrite(): void {
     // An attempt that found the file busy may have got as far as BEGIN.
     if (this.#writer.native.isTransaction) this.#writer.exec('ROLLBACK');
     this.#writer.exec('BEGIN IMMEDIATE');
-    // Otherwise a new database would create the triggers of every table again for each migration.
-    if (isSchemaOnly) return;
-
     while (this.#checks?.isCurrent === false) {
       this.#writer.exec('ROLLBACK');
       this.#checks.install();
