@@ -15,8 +15,12 @@ export default defineConfig({
     // all test files, because starting a process for each file took as long as most tests do.
     isolate: false,
     experimental: { viteModuleRunner: false, nodeLoader: false },
-    // Otherwise a test that allocates many buffers makes V8 mark its worker's whole heap repeatedly.
-    execArgv: ['--external-memory-accounted-in-global-limit'],
+    execArgv: [
+      // Otherwise a test that allocates many buffers makes V8 mark its worker's whole heap repeatedly.
+      '--external-memory-accounted-in-global-limit',
+      // A test that measures memory first collects the garbage of earlier files.
+      '--expose-gc',
+    ],
     // The set-up hides imports from vitest, whose watch mode needs them.
     setupFiles: process.argv.includes('run') ? ['tools/test/setup.ts'] : [],
     // Tests start processes of their own, so more workers would make the slowest miss their deadlines.

@@ -1,6 +1,4 @@
 import { createHash } from 'node:crypto';
-import { setFlagsFromString } from 'node:v8';
-import { runInNewContext } from 'node:vm';
 import * as zlib from 'node:zlib';
 import * as fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
@@ -160,9 +158,7 @@ describe('a streamed response', () => {
       response.on('close', () => (isClosed = true));
     });
     expect(await calls.fetch('http://a/', patient).then(({ status }) => status)).toBe(200);
-    setFlagsFromString('--expose-gc');
-    const collect = runInNewContext('gc');
-    await expect.poll(() => collect() ?? isClosed, { timeout: 10_000 }).toBe(true);
+    await expect.poll(() => globalThis.gc() ?? isClosed, { timeout: 10_000 }).toBe(true);
   });
 
   it('a streamed response fails on abort, on timeoutMs, on silence and on a broken connection', async () => {

@@ -198,6 +198,7 @@ describe('watchers', () => {
   it('stalled watchers share the memory of their unread snapshot', async () => {
     await start({ warmingMs: 0 });
     await fill(400);
+    globalThis.gc();
     const beforeBytes = process.memoryUsage.rss();
     const sockets = await idlers(100);
     // 100 snapshots of 4 MB would be 400 MB.

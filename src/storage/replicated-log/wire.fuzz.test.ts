@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import type { Prng } from '../../foundation/std/index.ts';
 import { ByteReader, MalformedBytes } from '../../foundation/std/index.ts';
 import { forEachSeed, pickRandomElement } from '../../foundation/std/testing/index.ts';
@@ -52,6 +52,8 @@ const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: U
     ],
     ['remembered requests', randomRequests, (bytes) => new DeduplicationTable(100).restore([bytes])],
   ];
+
+beforeAll(() => globalThis.gc());
 
 describe.each(formats)('%s', (_, whole, read) => {
   it('valid encodings decode without error', () => {
