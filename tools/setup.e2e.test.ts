@@ -1,6 +1,6 @@
-import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
+import { runNodeSync } from 'holdfast/service/testing';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { createSetupScriptTestProject, type SetupScriptTestProject } from './setup/small-project.ts';
 
@@ -131,9 +131,9 @@ describe('concurrent and interrupted set-ups', () => {
   it('install only once, because the second waits for the first', async () => {
     project.registry.set('hold');
     const first = project.run();
-    await first.says('Installing');
+    await first.says(/Installing/);
     const second = project.run();
-    await second.says(`Another set-up (process ${first.pid}) is at work`);
+    await second.says(new RegExp(`Another set-up \\(process ${first.pid}\\) is at work`));
     project.registry.set('answer');
     expect((await first.ended).status).toBe(0);
     const waited = await second.ended;
@@ -143,7 +143,7 @@ describe('concurrent and interrupted set-ups', () => {
   });
 
   it('recover from the stale lock of a killed set-up', async () => {
-    const gone = spawnSync(process.execPath, ['-e', '']).pid;
+    const gone = runNodeSync(['-e', ''], { plain: true }).pid;
     const cache = path.join(project.root, '.cache');
     fs.mkdirSync(path.join(cache, `setup-${gone}`, 'node_modules'), { recursive: true });
     fs.writeFileSync(path.join(cache, 'setup.lock'), String(gone));

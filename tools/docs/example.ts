@@ -1,7 +1,6 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { nodeOutput } from 'holdfast/service/testing';
+import { nodeOutput, TestFolder } from 'holdfast/service/testing';
 import { expect, onTestFinished } from 'vitest';
 
 const root = path.resolve(import.meta.dirname, '../..');
@@ -13,21 +12,16 @@ export function readDocsSection(page: string, heading = ''): string {
 }
 
 /** Writes the files of a section's example into a new project. `main` is the last of them. */
-export function writeDocsExampleProject(section: string): { main: string; remove(): void } {
-  const folder = mkdtempSync(path.join(tmpdir(), 'holdfast-docs-'));
-  mkdirSync(path.join(folder, 'node_modules'));
-  symlinkSync(root, path.join(folder, 'node_modules/holdfast'), 'junction');
-  for (const library of ['node_modules/zod', 'node_modules/ws']) {
-    symlinkSync(path.join(root, library), path.join(folder, library), 'junction');
-  }
-  writeFileSync(path.join(folder, 'package.json'), '{ "type": "module" }');
+export function writeDocsExampleProject(section: string): { main: string; remove(): Promise<void> } {
+  const project = new TestFolder();
+  project.linkPackages('holdfast', 'zod', 'ws');
+  project.write('package.json', { type: 'module' });
+
   let main = '';
   for (const [, name = '', code = ''] of section.matchAll(/```ts\n\/\/ (\S+)\n(.*?)```/gs)) {
-    main = path.join(folder, name);
-    mkdirSync(path.dirname(main), { recursive: true });
-    writeFileSync(main, code);
+    main = project.write(name, code);
   }
-  return { main, remove: () => rmSync(folder, { recursive: true, force: true }) };
+  return { main, remove: () => project.close() };
 }
 
 /** Runs a section's example, and expects it to print the section's `text` block. */

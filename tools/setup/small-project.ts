@@ -1,10 +1,11 @@
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import http from 'node:http';
 import type { AddressInfo } from 'node:net';
 import os from 'node:os';
 import path from 'node:path';
+import { TestProcess } from 'holdfast/service/testing';
 
 /**
  * A test project for the set-up script, with two packages and an npm registry to install them from.
@@ -23,8 +24,8 @@ export interface SetupScriptTestProject {
 export interface SetupScriptRun {
   readonly pid: number;
   readonly ended: Promise<{ readonly status: number | null; readonly said: string }>;
-  /** Resolves once the set-up script has printed this text. */
-  says(text: string): Promise<void>;
+  /** Resolves once the set-up script has printed a match. */
+  says(pattern: RegExp): Promise<void>;
 }
 
 export interface FakeNpmRegistry {
@@ -150,37 +151,18 @@ async function startRegistry(packages: readonly Package[]) {
 }
 
 function runSetup(folder: string, registry: string): SetupScriptRun {
-  const child = spawn(process.execPath, [path.join(folder, 'project', 'tools', 'setup.mjs')], {
-    stdio: ['ignore', 'ignore', 'pipe'],
+  const setup = new TestProcess([path.join(folder, 'project', 'tools', 'setup.mjs')], {
+    plain: true,
     env: {
-      PATH: process.env.PATH,
       HOME: folder,
       npm_config_cache: path.join(folder, 'cache'),
       npm_config_registry: registry,
       npm_config_fetch_retries: '0',
     },
   });
-  let said = '';
-  const listeners = new Set<() => void>();
-  child.stderr.setEncoding('utf8').on('data', (chunk) => {
-    said += chunk;
-    for (const listener of listeners) listener();
-  });
-  const ended = new Promise<{ status: number | null; said: string }>((resolve) => {
-    child.on('close', (status) => resolve({ status, said }));
-  });
   return {
-    pid: child.pid ?? 0,
-    ended,
-    says(text) {
-      return new Promise((resolve, reject) => {
-        const look = (): void => {
-          if (said.includes(text)) resolve();
-        };
-        listeners.add(look);
-        look();
-        void ended.then(() => reject(new Error(`The set-up ended without saying "${text}": ${said}`)));
-      });
-    },
+    pid: setup.pid,
+    ended: setup.result().then(({ code, err }) => ({ status: code, said: err })),
+    says: (pattern) => setup.sees(pattern),
   };
 }

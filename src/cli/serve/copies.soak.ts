@@ -2,7 +2,7 @@
 // killed in turn, and then `payments` moves to processes of its own.
 
 import { randomUUID } from 'node:crypto';
-import { cpSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -20,9 +20,7 @@ function shopFolder(): TestFolder {
   const folder = new TestFolder();
   cpSync(join(root, 'templates'), folder.path, { recursive: true });
   folder.write('package.json', '{"type":"module"}');
-  mkdirSync(join(folder.path, 'node_modules'));
-  symlinkSync(root, join(folder.path, 'node_modules/holdfast'));
-  symlinkSync(join(root, 'node_modules/zod'), join(folder.path, 'node_modules/zod'));
+  folder.linkPackages('holdfast', 'zod');
   return folder;
 }
 

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { TestFolder } from './harness.ts';
@@ -10,9 +10,7 @@ export async function startTransactionsGuideExample({ hasConsole = false } = {})
   const guide = readFileSync(join(root, 'docs/guides/transactions.md'), 'utf8');
   const folder = new TestFolder();
   onTestFinished(() => folder.close());
-  mkdirSync(join(folder.path, 'node_modules'));
-  symlinkSync(root, join(folder.path, 'node_modules/holdfast'), 'junction');
-  symlinkSync(join(root, 'node_modules/zod'), join(folder.path, 'node_modules/zod'), 'junction');
+  folder.linkPackages('holdfast', 'zod');
   folder.write('package.json', '{ "type": "module" }');
   const own = hasConsole ? '{ port: 0 }' : 'false';
   const freePorts = `registry: { port: 0 }, gateway: { port: 0 }, collector: ${own}, console: ${own},`;

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { startTimeoutMs, TestFolder } from '../testing/harness.ts';
@@ -11,9 +11,7 @@ it(
     const guide = readFileSync(join(root, 'docs/guides/database.md'), 'utf8');
     const folder = new TestFolder();
     onTestFinished(() => folder.close());
-    mkdirSync(join(folder.path, 'node_modules'));
-    symlinkSync(root, join(folder.path, 'node_modules/holdfast'), 'junction');
-    symlinkSync(join(root, 'node_modules/zod'), join(folder.path, 'node_modules/zod'), 'junction');
+    folder.linkPackages('holdfast', 'zod');
     folder.write('package.json', '{ "type": "module" }');
     const freePorts = 'registry: { port: 0 }, gateway: { port: 0 }, collector: false, console: false,';
     for (const [, name = '', code = ''] of guide.matchAll(/```ts\n\/\/ (\S+)\n(.*?)```/gs)) {

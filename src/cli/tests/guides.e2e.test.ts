@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { startTimeoutMs, TestFolder, testWaitTimeoutMs } from '../testing/harness.ts';
@@ -20,11 +20,7 @@ function exampleOf(guide: string): { files: [name: string, code: string][]; line
 function newProject(): TestFolder {
   const folder = new TestFolder();
   onTestFinished(() => folder.close());
-  mkdirSync(join(folder.path, 'node_modules'));
-  symlinkSync(root, join(folder.path, 'node_modules/holdfast'), 'junction');
-  for (const name of ['zod', '@types']) {
-    symlinkSync(join(root, 'node_modules', name), join(folder.path, 'node_modules', name), 'junction');
-  }
+  folder.linkPackages('holdfast', 'zod', '@types');
   folder.write('package.json', '{ "type": "module" }');
   folder.write('tsconfig.json', readFileSync(join(root, 'templates/tsconfig.json'), 'utf8'));
   return folder;

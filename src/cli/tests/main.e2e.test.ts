@@ -1,7 +1,5 @@
-import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
 import { holdfastBin, nodeOutput } from '../../foundation/host/testing/index.ts';
 import { reservedSystems } from '../../operations/topology/index.ts';
@@ -110,12 +108,11 @@ describe('without a running topology', { timeout: testWaitTimeoutMs }, () => {
 });
 
 describe('bin.mjs', () => {
-  it('runs on the Node of the machine, which may be older', () => {
+  it('runs on the Node of the machine, which may be older', async () => {
     folder = new TestFolder();
-    const bin = fileURLToPath(new URL('../bin.mjs', import.meta.url));
     const older = ['/usr/bin/node', '/usr/local/bin/node'].find((file) => existsSync(file));
     if (older === undefined) return;
-    expect(execFileSync(older, [bin, '--version'], { encoding: 'utf8' })).toMatch(/^\d+\.\d+\.\d+\n$/);
+    expect(await nodeOutput([holdfastBin, '--version'], { node: older })).toMatch(/^\d+\.\d+\.\d+\n$/);
   });
 
   it('reserves the names of built-in commands that systems cannot override', () => {

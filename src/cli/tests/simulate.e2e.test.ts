@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { TestFolder } from '../testing/harness.ts';
@@ -9,9 +9,7 @@ const root = join(import.meta.dirname, '../../..');
 function shop() {
   const folder = new TestFolder();
   onTestFinished(() => folder.close());
-  mkdirSync(join(folder.path, 'node_modules'));
-  symlinkSync(root, join(folder.path, 'node_modules/holdfast'), 'junction');
-  symlinkSync(join(root, 'node_modules/zod'), join(folder.path, 'node_modules/zod'), 'junction');
+  folder.linkPackages('holdfast', 'zod');
   cpSync(join(root, 'templates/app'), join(folder.path, 'app'), { recursive: true });
   folder.write('package.json', '{ "type": "module" }');
   const ports = 'registry: { port: 0 }, gateway: { port: 0 }, collector: false, console: false,';

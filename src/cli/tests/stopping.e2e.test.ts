@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
-import type { TestProcess } from '../../foundation/host/testing/index.ts';
+import { spawnNode, type TestProcess } from '../../foundation/host/testing/index.ts';
 import { freePort } from '../../foundation/ports/index.ts';
 import {
   fixtureConfigText,
@@ -205,7 +205,8 @@ describe('the death of a parent process', { timeout: testWaitTimeoutMs }, () => 
   it.runIf(older !== undefined)('stops an up that bin.mjs started on another Node', async () => {
     folder = new TestFolder(fixtureConfigText("'echo-a': { main, port: 0 }"));
     for (const signal of ['SIGKILL', 'SIGTERM'] as const) {
-      const launcher = spawn(older ?? '', [bin, 'up'], {
+      const launcher = spawnNode([bin, 'up'], {
+        node: older,
         cwd: folder.path,
         stdio: 'ignore',
         detached: true,

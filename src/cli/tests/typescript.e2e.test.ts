@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, symlinkSync } from 'node:fs';
+import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, expect, it } from 'vitest';
@@ -13,17 +13,13 @@ const folder = new TestFolder(`import { defineConfig } from 'holdfast'; import {
 afterAll(() => folder.close());
 
 // The package `guards` has its own copy of Holdfast, as under pnpm.
-for (const path of ['src', 'node_modules', 'guards/node_modules/holdfast']) {
-  mkdirSync(join(folder.path, path), { recursive: true });
-}
 const copy = join(folder.path, 'guards/node_modules/holdfast');
 cpSync(join(repository, 'package.json'), join(copy, 'package.json'));
-mkdirSync(join(copy, 'src/entries/main'), { recursive: true });
 folder.write(
   'guards/node_modules/holdfast/src/entries/main/index.ts',
   'throw new Error("A second copy.");',
 );
-symlinkSync(repository, join(folder.path, 'node_modules/holdfast'));
+folder.linkPackages('holdfast');
 
 folder.write('package.json', '{ "type": "module" }');
 folder.write('tsconfig.json', '{ "compilerOptions": { "paths": { "@/*": ["./src/*"] } } }');

@@ -6,6 +6,7 @@ export {
   nodeOutput,
   runNodeSync,
   spawnNode,
+  TestFolder,
   TestProcess,
 } from '../../../foundation/host/testing/index.ts';
 export { freePort } from '../../../foundation/ports/index.ts';
@@ -26,7 +27,6 @@ export type {
 } from './otlp-sink.ts';
 export { type ExportedLog, type ExportedPoint, type ExportedSpan, OtlpSink } from './otlp-sink.ts';
 export { ServiceProcess, type ServiceProcessOptions } from './process.ts';
-export { TestFolder } from './project.ts';
 export type {
   /** @deprecated Use `RawResponse`. */
   RawResponse as RawAnswer,

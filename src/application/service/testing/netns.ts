@@ -4,6 +4,7 @@ import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { spawnNode } from '../../../foundation/host/testing/index.ts';
 import { limits } from './limits.ts';
 
 const run = promisify(execFile);
@@ -118,9 +119,8 @@ export class Network {
   async #add(socket: string, port: number): Promise<void> {
     const index = this.machines.length;
     const ip = `${subnet}.${index + 1}`;
-    const [program, ...args] = this.#switch as [string, ...string[]];
-    const node = [process.execPath, relay, socket, ip, String(port)];
-    const holder = spawn(program, [...args, 'unshare', '--net', ...node]);
+    const inNewNamespace = [...this.#switch, 'unshare', '--net'];
+    const holder = spawnNode([relay, socket, ip, String(port)], { prefix: inNewNamespace, plain: true });
     this.#holders.push(holder);
     await held(holder);
     const end = cable(index);

@@ -1,30 +1,26 @@
-import { spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { realpathSync } from 'node:fs';
 import { onTestFinished } from 'vitest';
+import { runNodeSync, TestFolder } from '../../host/testing/index.ts';
 
 const register = new URL('../../../entries/register/index.ts', import.meta.url).href;
 
 /** A folder with these files, which is removed after the test. An object is written as JSON. */
 export function createTestProject(files: Record<string, string | object>) {
-  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'holdfast-typescript-')));
-  onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+  const project = new TestFolder();
+  onTestFinished(() => project.close());
+  const folder = realpathSync(project.path);
 
-  const write = (name: string, content: string | object) => {
-    mkdirSync(dirname(join(folder, name)), { recursive: true });
-    writeFileSync(join(folder, name), typeof content === 'string' ? content : JSON.stringify(content));
-  };
+  const write = project.write.bind(project);
   for (const [name, content] of Object.entries({ 'package.json': { type: 'module' }, ...files })) {
     write(name, content);
   }
 
   /** Returns all that the program prints. */
   const run = (main = 'main.ts', loader = ['--import', register]) => {
-    const node = process.env.HOLDFAST_TEST_NODE ?? process.execPath;
+    const node = process.env.HOLDFAST_TEST_NODE;
     const args = ['--disable-warning=ExperimentalWarning', ...loader, main];
     const env = { ...process.env, NO_COLOR: '1', FORCE_COLOR: undefined };
-    const { stdout, stderr } = spawnSync(node, args, { cwd: folder, encoding: 'utf8', env });
+    const { stdout, stderr } = runNodeSync(args, { node, plain: true, cwd: folder, env });
     return (stdout + stderr).trim();
   };
   return { folder, write, run };

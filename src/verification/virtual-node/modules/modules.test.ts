@@ -1,28 +1,16 @@
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  realpathSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
-import { tmpdir } from 'node:os';
+import { existsSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { getGlobalDispatcher } from 'undici';
 import { expect, it, onTestFinished } from 'vitest';
-import { nodeOutput } from '../../../foundation/host/testing/index.ts';
+import { nodeOutput, TestFolder } from '../../../foundation/host/testing/index.ts';
 import { simulate } from '../../../operations/scenario/index.ts';
-
-const root = join(import.meta.dirname, '../../../..');
 
 /** A project whose service responds with the default export of `value.ts`, or with what that returns. */
 function project(files, env = {}) {
-  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'holdfast-project-')));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
-  mkdirSync(join(folder, 'node_modules'));
-  symlinkSync(root, join(folder, 'node_modules/holdfast'), 'junction');
-  symlinkSync(join(root, 'node_modules/undici'), join(folder, 'node_modules/undici'), 'junction');
+  const testFolder = new TestFolder();
+  onTestFinished(() => testFolder.close());
+  testFolder.linkPackages('holdfast', 'undici');
+  const folder = realpathSync(testFolder.path);
   const services = { a: { module: './service.ts', instances: 2, env } };
   const all = {
     'package.json': '{ "type": "module" }',
@@ -32,7 +20,7 @@ function project(files, env = {}) {
       export default { name: 'a', database: { migrations: ['CREATE TABLE t (n INTEGER)'] }, http };`,
     ...files,
   };
-  for (const [name, text] of Object.entries(all)) writeFileSync(join(folder, name), text);
+  for (const [name, text] of Object.entries(all)) testFolder.write(name, text);
   return folder;
 }
 

@@ -12,13 +12,14 @@
 // There is no `--build`, `cp`, `logs -f` or terminal. It needs root, `ip`, `catatonit` and `docker-compose`,
 // and takes PostgreSQL and Redis from PATH, or else from Debian's packages.
 
-import { type ChildProcess, spawn } from 'node:child_process';
+import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream';
+import { nodeOutput, spawnNode } from '../../../../foundation/host/testing/index.ts';
 import { repositoryRoot, runProgram } from '../podman.ts';
 
 const files = 'package.json holdfast.config.ts compose.yaml Dockerfile deploy docs src systems templates';
@@ -51,8 +52,9 @@ export class FakeDockerHost {
     // The fake Docker Engine is PID 1 of its namespaces, so no process outlives it. It exits when its stdin
     // closes.
     const namespaces = ['--net', '--mount', '--pid', '--fork', '--kill-child', '--mount-proc'];
-    const main = [process.execPath, join(import.meta.dirname, 'main.ts'), this.#folder];
-    const engine = spawn('unshare', [...namespaces, 'catatonit', '--', ...main], {
+    const engine = spawnNode([join(import.meta.dirname, 'main.ts'), this.#folder], {
+      prefix: ['unshare', ...namespaces, 'catatonit', '--'],
+      plain: true,
       stdio: ['pipe', 'pipe', 'inherit'],
     });
     this.#engine = engine;
@@ -67,9 +69,9 @@ export class FakeDockerHost {
   }
 
   /** Runs `holdfast` on the host, and resolves to its standard output. */
-  async holdfast(args: readonly string[]): Promise<string> {
+  holdfast(args: readonly string[]): Promise<string> {
     const own = join(this.project, 'src/cli/bin.mjs');
-    return String(await runProgram(process.execPath, [own, ...args], { cwd: this.project, env: this.env }));
+    return nodeOutput([own, ...args], { plain: true, cwd: this.project, env: this.env });
   }
 
   /** Resolves to a free `host:port` of this machine that leads to a published port. */

@@ -1,24 +1,16 @@
-import { mkdirSync, mkdtempSync, realpathSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { realpathSync } from 'node:fs';
 import { onTestFinished } from 'vitest';
+import { TestFolder } from '../../../../foundation/host/testing/index.ts';
 import { simulate } from '../../../../operations/scenario/index.ts';
-
-const root = join(import.meta.dirname, '../../../../..');
 
 /** A folder with these files and a few packages, which is removed after the test. */
 export function temporaryProject(files) {
-  const folder = realpathSync(mkdtempSync(join(tmpdir(), 'holdfast-program-')));
-  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const project = new TestFolder();
+  onTestFinished(() => project.close());
 
-  mkdirSync(join(folder, 'node_modules'));
-  for (const name of ['express', 'pg'])
-    symlinkSync(join(root, 'node_modules', name), join(folder, 'node_modules', name));
-  for (const [name, content] of Object.entries(files)) {
-    mkdirSync(dirname(join(folder, name)), { recursive: true });
-    writeFileSync(join(folder, name), content.constructor === Object ? JSON.stringify(content) : content);
-  }
-  return folder;
+  project.linkPackages('express', 'pg');
+  for (const [name, content] of Object.entries(files)) project.write(name, content);
+  return realpathSync(project.path);
 }
 
 /** A program that responds with what the body of an async function returns. */

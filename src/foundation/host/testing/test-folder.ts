@@ -1,7 +1,10 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
-import { holdfastBin, type ProcessResult, TestProcess } from '../../../foundation/host/testing/index.ts';
+import { dirname, join } from 'node:path';
+import { holdfastBin } from './node.ts';
+import { type ProcessResult, TestProcess } from './test-process.ts';
+
+const repositoryRoot = join(import.meta.dirname, '../../../..');
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -30,10 +33,23 @@ export class TestFolder {
     return join(this.path, '.holdfast');
   }
 
-  write(name: string, text: string): string {
+  /** Writes a file with its folders, and returns its path. Anything but text and bytes is written as JSON. */
+  write(name: string, content: string | object): string {
     const file = join(this.path, name);
-    writeFileSync(file, text);
+    const isRaw = typeof content === 'string' || content instanceof Uint8Array;
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, isRaw ? content : JSON.stringify(content));
     return file;
+  }
+
+  /** Lets the project import `holdfast`, or other packages of this checkout. */
+  linkPackages(...names: string[]): void {
+    for (const name of names) {
+      const target = name === 'holdfast' ? repositoryRoot : join(repositoryRoot, 'node_modules', name);
+      const link = join(this.path, 'node_modules', name);
+      mkdirSync(dirname(link), { recursive: true });
+      symlinkSync(target, link, 'junction');
+    }
   }
 
   /** Starts a command. With `detached`, the test can signal its process group as a terminal does. */
