@@ -96,6 +96,8 @@ export class ExampleSystemsClient {
       heard += data;
     });
     await Promise.all(sockets.map((socket) => once(socket, 'open')));
+    // Chat opens a socket before it admits the user, who gets only the messages from then on.
+    await expect.poll(() => heard, longPollOptions).toContain('has joined the conversation');
     sockets[0]?.send(JSON.stringify({ type: 'chat_message', message: 'A trim, please' }));
     await expect.poll(() => heard, longPollOptions).toContain('A trim, please');
     for (const socket of sockets) socket.close();
