@@ -83,6 +83,7 @@ export const testOnlyFolders: readonly string[] = [
  * layers, to exercise the folder as an application does.
  */
 export const allowedUpwardTestImports: Readonly<Record<string, readonly string[]>> = {
+  'foundation/typescript': ['foundation/host'],
   'application/background': [
     'application/api',
     'application/events',
