@@ -36,6 +36,9 @@ export async function openNotesTestDatabase(
   return database;
 }
 
+/** Longer than a test may run, so that the warnings which it compares do not depend on the machine's load. */
+const slowQueryMs = 3_600_000;
+
 /** Opens a database with these migrations, and collects its warnings. */
 export async function openTestDatabaseWithMigrations(
   place: DatabasePlace,
@@ -45,7 +48,13 @@ export async function openTestDatabaseWithMigrations(
   const warnings: string[] = [];
   const log = { info() {}, warn: (text: string) => warnings.push(text) } as unknown as Logger;
   const schema = { owner: 'test', migrations: list };
-  const database = await openDatabase(place, { host: databaseTestHost, log, schema, ...options });
+  const database = await openDatabase(place, {
+    host: databaseTestHost,
+    log,
+    schema,
+    slowQueryMs,
+    ...options,
+  });
   onTestFinished(() => database.destroy());
   return Object.assign(database, { warnings });
 }
