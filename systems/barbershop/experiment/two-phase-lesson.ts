@@ -9,6 +9,7 @@ import type {
   PictureBox,
   StepObservation,
 } from 'holdfast/topology';
+import type { TransactionDetails } from 'holdfast/transactions';
 import { BookedVisit } from './booked-visit.ts';
 import { signInStatusOf, type ThrowawayUser, ThrowawayUsers } from './throwaway-users.ts';
 
@@ -222,9 +223,13 @@ export class TwoPhaseCommitLesson implements Experiment {
     const { user, transactionId } = this.#requireInterrupted();
     await this.#context.act('start', 'gateway');
 
+    // A transaction is `committed` from its decision on, and a step once its participant has confirmed that.
     const findEnd = async (): Promise<string | false> => {
-      const state = (await this.#readTransaction(transactionId))?.state;
-      return (state === 'committed' || state === 'aborted') && state;
+      const transaction = await this.#readTransaction(transactionId);
+      if (transaction === undefined) return false;
+
+      const isConfirmed = transaction.steps.every((step) => step.state === 'committed');
+      return (isConfirmed || transaction.state === 'aborted') && transaction.state;
     };
     const state = await this.#context.waitFor('the transaction to end', findEnd, waitMaxMs);
     this.#interrupted = undefined;
@@ -246,7 +251,7 @@ export class TwoPhaseCommitLesson implements Experiment {
     return (await this.#read<{ id: string }[]>(service, 'locks'))?.map(({ id }) => id);
   }
 
-  #readTransaction(id: string): Promise<{ state: string; decision?: string } | undefined> {
+  #readTransaction(id: string): Promise<TransactionDetails | undefined> {
     return this.#read('gateway', `transactions/${id}`);
   }
 }
