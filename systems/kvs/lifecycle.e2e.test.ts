@@ -109,6 +109,13 @@ it('a replica at a new address catches up within 3 s of its start', {
   await joiner.stop();
 });
 
+/** A join that the removing replica has not yet heard of undoes a removal: see docs/reference/kvs.md. */
+async function untilKnownTo(remover, joiner) {
+  const written = responseCausalMetadataOf(await putKeyValue(joiner, 'joined', 1));
+  const hasWrite = async () => (await getKeyValue(remover, 'joined', written)).status === 200;
+  await until(hasWrite, 'the removing replica has a write of the joined one');
+}
+
 it('a replica that was removed stays out until it is added again or started again', {
   timeout: limits.testMs,
 }, async () => {
@@ -122,6 +129,7 @@ it('a replica that was removed stays out until it is added again or started agai
       (view) => !view.includes(third.address),
     );
 
+  await untilKnownTo(first, third);
   expect((await first.ask('DELETE', '/view', body)).status).toBe(200);
   await until(isOut, 'it is out');
   const untilMs = performance.now() + goneMs;
@@ -138,6 +146,7 @@ it('a replica that was removed stays out until it is added again or started agai
   const isBack = async (): Promise<boolean> =>
     (await getKeyValue(third, 'meanwhile', written)).status === 200;
   await until(isBack, 'it takes part again');
+  await untilKnownTo(second, third);
 
   expect((await second.ask('DELETE', '/view', body)).status).toBe(200);
   await until(isOut, 'it is out again');
