@@ -109,11 +109,10 @@ it('a replica at a new address catches up within 3 s of its start', {
   await joiner.stop();
 });
 
-/** A join that the removing replica has not yet heard of undoes a removal: see docs/reference/kvs.md. */
-async function untilKnownTo(remover, joiner) {
-  const written = responseCausalMetadataOf(await putKeyValue(joiner, 'joined', 1));
-  const hasWrite = async () => (await getKeyValue(remover, 'joined', written)).status === 200;
-  await until(hasWrite, 'the removing replica has a write of the joined one');
+async function untilWriteArrives(writer, reader, key) {
+  const written = responseCausalMetadataOf(await putKeyValue(writer, key, 1));
+  const hasWrite = async () => (await getKeyValue(reader, key, written)).status === 200;
+  await until(hasWrite, `${reader.address} has the write of ${key}`);
 }
 
 it('a replica that was removed stays out until it is added again or started again', {
@@ -129,7 +128,8 @@ it('a replica that was removed stays out until it is added again or started agai
       (view) => !view.includes(third.address),
     );
 
-  await untilKnownTo(first, third);
+  // A join that the removing replica has not yet heard of undoes a removal: see docs/reference/kvs.md.
+  await untilWriteArrives(third, first, 'joined');
   expect((await first.ask('DELETE', '/view', body)).status).toBe(200);
   await until(isOut, 'it is out');
   const untilMs = performance.now() + goneMs;
@@ -142,12 +142,9 @@ it('a replica that was removed stays out until it is added again or started agai
   await until(isIn, 'it is in again', backMs);
   // Adding the replica to the membership only starts its rejoin, which is complete once it has the writes
   // that it missed.
-  const written = responseCausalMetadataOf(await putKeyValue(first, 'meanwhile', 1));
-  const isBack = async (): Promise<boolean> =>
-    (await getKeyValue(third, 'meanwhile', written)).status === 200;
-  await until(isBack, 'it takes part again');
-  await untilKnownTo(second, third);
+  await untilWriteArrives(first, third, 'meanwhile');
 
+  await untilWriteArrives(third, second, 'joined');
   expect((await second.ask('DELETE', '/view', body)).status).toBe(200);
   await until(isOut, 'it is out again');
   await third.kill();
