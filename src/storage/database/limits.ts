@@ -91,6 +91,11 @@ export const limits = {
   /** How long a read waits for replicas to catch up before it goes to the primary. */
   replicaWaitMs: 50,
   /**
+   * The pause before a lagging replica is checked again. It is short because all replicas seem to lag while
+   * the primary has flushed only part of a WAL record, which usually ends with the next commit.
+   */
+  lagRecheckMs: 50,
+  /**
    * The number of WAL positions that are kept to measure lag and to serve stale reads. It covers ten minutes
    * of health checks.
    */

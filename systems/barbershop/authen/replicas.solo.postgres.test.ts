@@ -35,7 +35,7 @@ async function reads(): Promise<number[]> {
 it('at least 90 % of the reads go to the replicas, split evenly', { timeout: 60_000 }, async () => {
   const before = await reads();
   const client = async () => {
-    // A replica that lags once is skipped for half a second, which must be a small part of the run.
+    // A replica that lags is skipped until it has caught up, which must be a small part of the run.
     for (let round = 1; round <= 400; round++) {
       if (round % 20 === 0) await rate(`${1 + ((round / 20) % 5)}`);
       const path = round % 2 === 0 ? '/users/list/employee' : `/utilities/check?user_id=${ben.id}`;

@@ -56,7 +56,8 @@ export class ReadReplicaSelector {
   }
 
   skip(server: PostgresServerHandle, reason: Skipped['reason']): void {
-    this.#skipped.set(server, { reason, retryAtMs: this.#clock.nowMs() + limits.probeMs });
+    const pauseMs = reason === 'lag' ? limits.lagRecheckMs : limits.probeMs;
+    this.#skipped.set(server, { reason, retryAtMs: this.#clock.nowMs() + pauseMs });
   }
 
   /**
@@ -81,8 +82,8 @@ export class ReadReplicaSelector {
     if (skipped === undefined) return true;
     if (this.#clock.nowMs() >= skipped.retryAtMs) {
       // Check the skipped replica again in the background, so that a replica that keeps lagging does not
-      // delay reads.
-      this.skip(server, skipped.reason);
+      // delay reads. The longer pause keeps checks from piling up on a server that hangs.
+      this.#skipped.set(server, { ...skipped, retryAtMs: this.#clock.nowMs() + limits.probeMs });
       void this.#currentPosition()
         .then((current) => this.#reach(server, current, this.#clock.nowMs() + limits.replicaWaitMs))
         .then((connection) => {
