@@ -109,12 +109,6 @@ it('a replica at a new address catches up within 3 s of its start', {
   await joiner.stop();
 });
 
-async function untilWriteArrives(writer, reader, key) {
-  const written = responseCausalMetadataOf(await putKeyValue(writer, key, 1));
-  const hasWrite = async () => (await getKeyValue(reader, key, written)).status === 200;
-  await until(hasWrite, `${reader.address} has the write of ${key}`);
-}
-
 it('a replica that was removed stays out until it is added again or started again', {
   timeout: limits.testMs,
 }, async () => {
@@ -128,8 +122,6 @@ it('a replica that was removed stays out until it is added again or started agai
       (view) => !view.includes(third.address),
     );
 
-  // A join that the removing replica has not yet heard of undoes a removal: see docs/reference/kvs.md.
-  await untilWriteArrives(third, first, 'joined');
   expect((await first.ask('DELETE', '/view', body)).status).toBe(200);
   await until(isOut, 'it is out');
   const untilMs = performance.now() + goneMs;
@@ -142,9 +134,11 @@ it('a replica that was removed stays out until it is added again or started agai
   await until(isIn, 'it is in again', backMs);
   // Adding the replica to the membership only starts its rejoin, which is complete once it has the writes
   // that it missed.
-  await untilWriteArrives(first, third, 'meanwhile');
+  const written = responseCausalMetadataOf(await putKeyValue(first, 'meanwhile', 1));
+  const isBack = async (): Promise<boolean> =>
+    (await getKeyValue(third, 'meanwhile', written)).status === 200;
+  await until(isBack, 'it takes part again');
 
-  await untilWriteArrives(third, second, 'joined');
   expect((await second.ask('DELETE', '/view', body)).status).toBe(200);
   await until(isOut, 'it is out again');
   await third.kill();

@@ -248,8 +248,11 @@ export class ReplicaRejoiner {
       return;
     }
     try {
-      if (ledger.stage(chunk, highestPlausibleTimestamp(wallMs)))
-        ledger.publish(this.#rejoining(incoming, wallMs));
+      const isComplete = ledger.stage(chunk, highestPlausibleTimestamp(wallMs));
+      if (!isComplete) return;
+
+      if (incoming.isWhole && this.#wasRemovedWhileCopying()) this.lost(incoming);
+      else ledger.publish(this.#rejoining(incoming, wallMs));
     } catch (error) {
       if (!(error instanceof MalformedBytes)) throw error;
       this.lost(incoming);
@@ -293,6 +296,13 @@ export class ReplicaRejoiner {
   isIncoming({ from, epoch, isWhole }: IncomingSnapshot): boolean {
     const incoming = this.#incoming;
     return incoming?.from === from && incoming.epoch === epoch && incoming.isWhole === isWhole;
+  }
+
+  /** Whether the received snapshot has a removal of this incarnation, which a new identity would escape. */
+  #wasRemovedWhileCopying(): boolean {
+    const { staged, own } = this.#options.ledger;
+    const member = staged.header?.members.find(({ address }) => address === own.address);
+    return member?.presence.present === false && member.binding.node === own.origin;
   }
 
   /** The identity that this replica takes with the snapshot, or undefined if it keeps its own. */

@@ -50,8 +50,12 @@ export class PeerHandshake {
     const { applied, ...speaker } = greeting;
     peer.greeting = speaker;
     peer.forgotten = findRecordLostByPeer(this.#ledger.state, greeting);
+    peer.appliedAtHandshake = applied;
     this.judge(peer);
-    peer.offered = peer.judgement === 'open' ? applied : undefined;
+
+    peer.wasAcceptedAtHandshake = peer.judgement === 'open';
+    const isStranger = this.#ledger.state.members.get(peer.address) === undefined;
+    if (isStranger && !peer.wasAcceptedAtHandshake) peer.appliedAtHandshake = undefined;
     return isNew;
   }
 

@@ -40,7 +40,7 @@ export interface AddressToNodeBinding {
   /**
    * For a member, the node bound to its address; undefined means that a replica there must join first, unless
    * the address was in the initial member list. For a removed member, the incarnation that was removed, or
-   * its node id if it was admitted concurrently with the removal.
+   * its node id if it was still joining.
    */
   readonly node: string | undefined;
   readonly by: MembershipWriteVersion;

@@ -115,6 +115,12 @@ describe('the judgement of a greeting', () => {
       'rejoin',
     ],
     [
+      'is rejoin once a removed node restarts, although none of its records is known',
+      stateOf([removed]),
+      greetingOf({ origin: testNodeIdFromHexDigit('d'), start: 2 }),
+      'rejoin',
+    ],
+    [
       'is rejoin once a removed address is re-added',
       stateOf([opened, removed, memberChangeRecord('b3', { address: x, present: true, stamp: 51 })]),
       greetingOf(),

@@ -2,6 +2,7 @@ import type { HandshakeVerdict, HandshakeVerdictMessage, PeerHandshakeMessage } 
 import {
   compareMembershipVersions,
   hasMemberNeverStarted,
+  highestMembershipWriteRank,
   isMemberExplicitlyBound,
   type ReplicaMember,
 } from './members.ts';
@@ -18,14 +19,16 @@ import { versionVectorEntryOf, versionVectorIncludesRecord } from './vector.ts';
  */
 export function decidePeerAdmission(
   { state, group }: { readonly state: State; readonly group: number },
-  { address, greeting, forgotten }: PeerState,
+  peer: PeerState,
   /** Whether a replica is connected from that address now. */
   isThere: (address: string) => boolean,
 ): HandshakeVerdict {
+  const { address, greeting, forgotten } = peer;
   if (greeting === undefined || greeting.group !== group) return 'foreign';
   const member = state.members.get(address);
   if (member === undefined || !member.presence.present) {
     if (member !== undefined && wasRemoved(state, member, greeting)) return 'fenced';
+    if (member !== undefined && hasJoinedUnawareOfRemoval(state, member, peer)) return 'fenced';
     if (!hasMoved(state, greeting, isThere)) return 'rejoin';
   } else {
     if (hasMemberNeverStarted(member)) return 'open';
@@ -54,10 +57,30 @@ function isOutrankedByLostIncarnation(
 function wasRemoved(
   state: State,
   { binding }: ReplicaMember,
-  { node, origin }: PeerState['greeting'] & {},
+  { node, origin, start }: PeerState['greeting'] & {},
 ): boolean {
   if (binding.node === origin) return true;
-  return binding.node === node && (state.nodes.current(node) ?? origin) === origin;
+  if (binding.node !== node) return false;
+
+  const current = state.nodes.current(node);
+  return current === undefined ? start === 1 : current === origin;
+}
+
+/**
+ * Whether the peer completed a join that did not know of its removal. A join ends with a new incarnation,
+ * which the removal could not name. Unlike a restart's, it is the first of its node.
+ */
+function hasJoinedUnawareOfRemoval(state: State, { binding }: ReplicaMember, peer: PeerState): boolean {
+  return binding.node !== undefined && peer.greeting?.start === 1 && hasMissedOwnViewChange(state, peer);
+}
+
+/** Whether the peer has records of this store, but not the last one that added or removed its address. */
+function hasMissedOwnViewChange(state: State, { address, appliedAtHandshake }: PeerState): boolean {
+  const change = state.members.get(address)?.presence.by;
+  if (change?.rank !== highestMembershipWriteRank || appliedAtHandshake === undefined) return false;
+  if (versionVectorIncludesRecord(appliedAtHandshake, change)) return false;
+
+  return [...appliedAtHandshake.keys()].some((origin) => state.applied.has(origin));
 }
 
 /**
@@ -125,11 +148,13 @@ export function isMembershipOneSided(
 }
 
 /**
- * Whether this replica knows the peer's node, and knows that it was removed, replaced or restored. Its
- * snapshot can have keys whose tombstones were collected since.
+ * Whether this replica knows that the peer was removed, replaced or restored: it knows the peer's node, or a
+ * change of the view that the peer missed. Its snapshot can have keys whose tombstones were collected since.
  */
-export function isPeerKnownStale(state: State, { greeting, judgement }: PeerState): boolean {
-  return judgement !== 'open' && greeting !== undefined && state.nodes.current(greeting.node) !== undefined;
+export function isPeerKnownStale(state: State, peer: PeerState): boolean {
+  const { greeting, judgement } = peer;
+  if (judgement === 'open' || greeting === undefined) return false;
+  return state.nodes.current(greeting.node) !== undefined || hasMissedOwnViewChange(state, peer);
 }
 
 /** Whether a connected peer says that this replica was removed, or a member says that it was restored. */

@@ -13,8 +13,9 @@ export class PeerState {
   /** When the peer fell silent. Undefined while its messages arrive. */
   silentSinceMs: number | undefined;
   greeting: Omit<PeerHandshakeMessage, 'applied'> | undefined;
-  /** What the peer had applied at its handshake. It is kept only if its records were accepted then. */
-  offered: VersionVector | undefined;
+  /** It can be large, so it is kept only for an accepted peer, and for a current or former member. */
+  appliedAtHandshake: VersionVector | undefined;
+  wasAcceptedAtHandshake = false;
   /** The peer's incarnation in its latest handshake message, on this connection or an earlier one. */
   lastOrigin: string | undefined;
   /**
@@ -76,6 +77,11 @@ export class PeerState {
   stopTaking(): void {
     this.epoch++;
     this.takes = false;
+  }
+
+  /** What the peer had applied at its handshake, if its records were accepted then. */
+  get offered(): VersionVector | undefined {
+    return this.wasAcceptedAtHandshake ? this.appliedAtHandshake : undefined;
   }
 
   /** Whether the peer must be admitted: it has to rejoin, or does not know this replica. */

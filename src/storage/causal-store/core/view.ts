@@ -36,7 +36,7 @@ export function liveMembersOf(
     });
 }
 
-/** The incarnation at an address, as far as this replica knows. */
+/** The incarnation at an address as far as this replica knows, or else the node that was admitted there. */
 export function incarnationAt(
   { members, nodes }: State,
   exchange: PeerReplication,
@@ -47,5 +47,6 @@ export function incarnationAt(
   const peer = exchange.peer(address);
   // A disconnected peer may have restarted since its last handshake, so the incarnation that other replicas
   // reported takes precedence.
-  return peer?.isUp === true ? (peer.lastOrigin ?? current) : (current ?? peer?.lastOrigin);
+  const origin = peer?.isUp === true ? (peer.lastOrigin ?? current) : (current ?? peer?.lastOrigin);
+  return origin ?? node;
 }

@@ -1,0 +1,125 @@
+import { describe, expect, it } from 'vitest';
+import { limits } from './limits.ts';
+import { CausalStoreTestCluster, replicaAddressOf } from './testing/cluster.ts';
+
+const joiner = 'r2';
+
+function restart(cluster) {
+  cluster.host(joiner).crash('power');
+  cluster.restart(joiner);
+}
+
+function restartBlank(cluster) {
+  cluster.host(joiner).crash('power');
+  cluster.host(joiner).replaceDisk(undefined);
+  cluster.restart(joiner);
+}
+
+function add(cluster) {
+  cluster.changeView('r1', joiner, true);
+}
+
+function memberAt(cluster, name) {
+  return cluster.store(name).replica.ledger.state.members.get(replicaAddressOf(joiner));
+}
+
+/** Returns a cluster in which the joiner has just been admitted, as far as `remover` knows. */
+function admitted({ size, seed, remover }) {
+  const cluster = CausalStoreTestCluster.ready(size, { seed });
+  // A copy of this size takes longer than a removal.
+  for (const key of ['a', 'b', 'c', 'deleted']) cluster.put('r1', key, 'x'.repeat(300_000));
+  cluster.untilEqual();
+  cluster.changeView('r1', joiner, false);
+  cluster.runFor(1_000);
+
+  add(cluster);
+  const isAdmitted = () => {
+    const { presence, binding } = memberAt(cluster, remover);
+    return presence.present && binding.node !== undefined;
+  };
+  cluster.until(isAdmitted, 'the admission is known');
+  return cluster;
+}
+
+function deleteAndCollect(cluster) {
+  cluster.delete('r1', 'deleted');
+  cluster.until(() => cluster.tombstonesOf('r1') === 0, 'the tombstone is collected', 60_000);
+}
+
+function expectBackWithoutDeletedKey(cluster) {
+  cluster.runFor(3_000);
+  for (const name of cluster.names) {
+    expect(cluster.get(name, 'a').kind).toBe('found');
+    expect(cluster.get(name, 'deleted').kind).toBe('absent');
+  }
+}
+
+const hasInstalledCopy = (cluster) => cluster.eventsOf(joiner, 'snapshot-taken').length > 0;
+const seeds = [1, 2, 3];
+
+describe.each([
+  ['while it copies', () => true],
+  ['as its copy is installed', hasInstalledCopy],
+])('a joining replica that is removed %s', (_moment, isDue) => {
+  function removed(options) {
+    const cluster = admitted(options);
+    cluster.until(() => isDue(cluster), 'the moment of the removal');
+    expect(cluster.changeView(options.remover, joiner, false).kind).toBe('changed');
+    cluster.runFor(2 * limits.separatedMs);
+    return cluster;
+  }
+
+  describe.each(['r1', 'r3'])('at %s', (remover) => {
+    it.each(seeds)('stays out (seed %i)', (seed) => {
+      const cluster = removed({ size: 3, seed, remover });
+
+      for (const name of ['r1', 'r3']) expect(memberAt(cluster, name).presence.present).toBe(false);
+    });
+  });
+
+  describe.each([
+    ['is added again', add],
+    ['restarts', restart],
+    ['restarts with a blank disk', restartBlank],
+  ])('and then %s', (_way, bringBack) => {
+    it.each(seeds)('returns, and brings no deleted key back (seed %i)', (seed) => {
+      const cluster = removed({ size: 2, seed, remover: 'r1' });
+      deleteAndCollect(cluster);
+
+      bringBack(cluster);
+
+      expectBackWithoutDeletedKey(cluster);
+    });
+  });
+});
+
+it.each(seeds)(
+  'a replica that died as it joined, and was removed, brings no key back (seed %i)',
+  (seed) => {
+    const cluster = admitted({ size: 2, seed, remover: 'r1' });
+    cluster.until(() => hasInstalledCopy(cluster), 'the copy is installed');
+    cluster.host(joiner).crash('power');
+    cluster.runFor(2 * limits.lostMs);
+    cluster.changeView('r1', joiner, false);
+    deleteAndCollect(cluster);
+
+    cluster.restart(joiner);
+
+    expectBackWithoutDeletedKey(cluster);
+  },
+);
+
+it('a blank replica discards a copy that has its removal, and stays out', () => {
+  const cluster = CausalStoreTestCluster.ready(3);
+  for (let index = 0; index < 8; index++) cluster.put('r1', `key ${index}`, 'x'.repeat(900_000));
+  cluster.untilEqual();
+  restartBlank(cluster);
+  cluster.until(() => cluster.eventsOf(joiner, 'rejoining').length > 0, 'it asks to join');
+  cluster.runFor(5);
+
+  cluster.changeView('r1', joiner, false);
+  cluster.runFor(2 * limits.separatedMs);
+
+  expect(hasInstalledCopy(cluster)).toBe(false);
+  expect(memberAt(cluster, 'r1').presence.present).toBe(false);
+});
