@@ -91,10 +91,12 @@ export const limits = {
   /** How long a read waits for replicas to catch up before it goes to the primary. */
   replicaWaitMs: 50,
   /**
-   * The pause before a lagging replica is checked again. It is short because all replicas seem to lag while
-   * the primary has flushed only part of a WAL record, which usually ends with the next commit.
+   * The pause between the first checks of a lagging replica. It is short because all replicas seem to lag
+   * while the primary has flushed only part of a WAL record, which usually ends with the next commit.
    */
   lagRecheckMs: 50,
+  /** A lag counts as a new one after this long without any. */
+  lagForgottenMs: 1_000,
   /**
    * The number of WAL positions that are kept to measure lag and to serve stale reads. It covers ten minutes
    * of health checks.

@@ -23,7 +23,7 @@ async function afterLag() {
   const chosen = selector.choose(0);
   await vi.advanceTimersByTimeAsync(50);
   expect(await chosen).toBeUndefined();
-  return { selector, replayed };
+  return { selector, replica, replayed };
 }
 
 /** Reads every 10 ms, and returns which server got each read. A read that waited would never end. */
@@ -47,6 +47,16 @@ it('a replica that keeps lagging neither serves nor delays a read', async () => 
   const { selector } = await afterLag();
 
   expect(new Set(await readFor(selector, 1_000))).toEqual(new Set(['primary']));
+});
+
+it('a replica that has lagged for a second is checked only twice a second', async () => {
+  const { selector, replica } = await afterLag();
+  await readFor(selector, 1_000);
+  const checks = vi.spyOn(replica, 'acquire');
+
+  await readFor(selector, 1_100);
+
+  expect(checks).toHaveBeenCalledTimes(2);
 });
 
 it('a lagging replica that hangs is checked only twice a second', async () => {

@@ -16,6 +16,12 @@ interface Skipped {
   readonly retryAtMs: number;
 }
 
+/** A period in which a replica has lagged again and again. */
+interface LagPeriod {
+  readonly firstMs: number;
+  readonly lastMs: number;
+}
+
 /** The result is NULL once the server has been promoted. */
 const replayedSql = `SELECT CASE WHEN pg_is_in_recovery() THEN pg_last_wal_replay_lsn() - '0/0' END AS lsn`;
 
@@ -24,6 +30,7 @@ export class ReadReplicaSelector {
   readonly #cluster: PostgresHostGroup;
   readonly #clock: Clock;
   readonly #skipped = new Map<PostgresServerHandle, Skipped>();
+  readonly #lags = new Map<PostgresServerHandle, LagPeriod>();
   #turn = 0;
   #inFlight: Promise<unknown> = Promise.resolve();
   /**
@@ -56,8 +63,19 @@ export class ReadReplicaSelector {
   }
 
   skip(server: PostgresServerHandle, reason: Skipped['reason']): void {
-    const pauseMs = reason === 'lag' ? limits.lagRecheckMs : limits.probeMs;
+    const pauseMs = reason === 'lag' ? this.#recordLag(server) : limits.probeMs;
     this.#skipped.set(server, { reason, retryAtMs: this.#clock.nowMs() + pauseMs });
+  }
+
+  /** Returns the pause before the next check. It is long for a lag that recurs, which makes reads wait. */
+  #recordLag(server: PostgresServerHandle): number {
+    const nowMs = this.#clock.nowMs();
+    const period = this.#lags.get(server);
+    const isRecurring = period !== undefined && nowMs - period.lastMs < limits.lagForgottenMs;
+    const firstMs = isRecurring ? period.firstMs : nowMs;
+    this.#lags.set(server, { firstMs, lastMs: nowMs });
+
+    return nowMs - firstMs < limits.probeMs ? limits.lagRecheckMs : limits.probeMs;
   }
 
   /**
