@@ -30,6 +30,23 @@ it.each([
   }
 });
 
+it('converges after a cut-off replica has changed the membership of all that were readmitted', () => {
+  const cluster = CausalStoreTestCluster.ready(3);
+  const partition = cluster.isolate('r3');
+  cluster.runFor(4_000);
+  for (const name of ['r1', 'r2']) {
+    cluster.changeView('r3', name, false);
+    cluster.changeView('r3', name, true);
+  }
+  replaceDisks(cluster, ['r2', 'r1']);
+  cluster.put('r3', 'key', 1);
+
+  partition.mend();
+  cluster.runFor(2 * limits.separatedMs);
+
+  expect(cluster.get('r1', 'key').kind).toBe('found');
+});
+
 it('keeps its members while a new disk cannot join, and that replica says why it stays out', () => {
   const cluster = CausalStoreTestCluster.ready(3);
   cluster.put('r2', 'large', 'x'.repeat(500_000));

@@ -123,3 +123,18 @@ it('a blank replica discards a copy that has its removal, and stays out', () => 
   expect(hasInstalledCopy(cluster)).toBe(false);
   expect(memberAt(cluster, 'r1').presence.present).toBe(false);
 });
+
+it('a blank replica that starts after its removal returns, although it joined an unaware peer', () => {
+  const cluster = CausalStoreTestCluster.ready(3);
+  for (const name of [joiner, 'r3']) cluster.host(name).crash('power');
+  for (const name of [joiner, 'r3']) cluster.changeView('r1', name, false);
+  cluster.host('r1').crash('power');
+  cluster.host(joiner).replaceDisk(undefined);
+  for (const name of [joiner, 'r3']) cluster.restart(name);
+  cluster.runFor(4_000);
+
+  cluster.restart('r1');
+  cluster.runFor(2 * limits.separatedMs);
+
+  expect(memberAt(cluster, 'r1').presence.present).toBe(true);
+});

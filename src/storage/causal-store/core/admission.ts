@@ -9,12 +9,14 @@ import {
 import type { IncomingSnapshot, ReplicaEffect } from './events.ts';
 import type { PeerReplication } from './exchange.ts';
 import { describeExclusion } from './exclusion.ts';
+import { joiningNodeId } from './joining-node.ts';
 import { highestPlausibleTimestamp, type JournaledReplicaState } from './ledger.ts';
 import { isMemberExplicitlyBound } from './members.ts';
 import type { RejoiningReplicaIdentity } from './notes.ts';
 import type { PeerState } from './peer.ts';
 import {
   hasLostAcknowledgedRecords,
+  hasMissedOwnViewChange,
   isInSeparateGroup,
   isMembershipOneSided,
   isPeerKnownStale,
@@ -85,7 +87,7 @@ export class ReplicaRejoiner {
 
   /** Sends a join request to a peer that demands one, and tries the next such peer after a timeout. */
   join(nowMs: number): void {
-    const { exchange, newId, emit, isTrusted } = this.#options;
+    const { ledger, exchange, newId, emit, isTrusted } = this.#options;
     if (exchange.hasOpen) this.#lastOpenMs = nowMs;
     this.#repeatOutdatedHandshakes();
     this.#trackSeparation(nowMs);
@@ -101,7 +103,7 @@ export class ReplicaRejoiner {
       if (!this.#mustJoinThrough(peer, verdict, nowMs)) continue;
 
       const epoch = ++this.#epochs;
-      const node = newId();
+      const node = joiningNodeId(ledger.own.origin, newId());
       this.#lastAsked = from;
       this.#joining = { from, epoch, node, startedAtMs: nowMs, isRetry };
       this.#report({ type: 'rejoining', through: from, because: verdict.judgement });
@@ -132,8 +134,9 @@ export class ReplicaRejoiner {
     const { state, own } = this.#options.ledger;
     const { address, judgement, separateSinceMs = nowMs } = peer;
 
-    // Being alone suggests that this replica is the stale one, unless it knows that the peer is.
-    const aloneMs = isPeerKnownStale(state, peer) ? 0 : nowMs - this.#lastOpenMs;
+    // Being alone suggests that this replica is the stale one, unless there is a sign that the peer is.
+    const isPeerBehind = judgement !== 'open' && hasMissedOwnViewChange(state, peer);
+    const aloneMs = isPeerBehind || isPeerKnownStale(state, peer) ? 0 : nowMs - this.#lastOpenMs;
     const isPeerCopying =
       peer.admittedOrigin !== undefined && peer.admittedOrigin === peer.greeting?.origin;
     const isOutdated =

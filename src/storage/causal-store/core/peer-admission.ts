@@ -1,4 +1,5 @@
 import type { HandshakeVerdict, HandshakeVerdictMessage, PeerHandshakeMessage } from '../messages.ts';
+import { isNodeJoinedBy } from './joining-node.ts';
 import {
   compareMembershipVersions,
   hasMemberNeverStarted,
@@ -67,15 +68,16 @@ function wasRemoved(
 }
 
 /**
- * Whether the peer completed a join that did not know of its removal. A join ends with a new incarnation,
- * which the removal could not name. Unlike a restart's, it is the first of its node.
+ * Whether the removed incarnation has completed a join that did not know of the removal, and has not
+ * restarted since. A join ends with a new incarnation, which the removal could not name.
  */
 function hasJoinedUnawareOfRemoval(state: State, { binding }: ReplicaMember, peer: PeerState): boolean {
-  return binding.node !== undefined && peer.greeting?.start === 1 && hasMissedOwnViewChange(state, peer);
+  if (binding.node === undefined || peer.greeting?.start !== 1) return false;
+  return isNodeJoinedBy(peer.greeting.node, binding.node) && hasMissedOwnViewChange(state, peer);
 }
 
 /** Whether the peer has records of this store, but not the last one that added or removed its address. */
-function hasMissedOwnViewChange(state: State, { address, appliedAtHandshake }: PeerState): boolean {
+export function hasMissedOwnViewChange(state: State, { address, appliedAtHandshake }: PeerState): boolean {
   const change = state.members.get(address)?.presence.by;
   if (change?.rank !== highestMembershipWriteRank || appliedAtHandshake === undefined) return false;
   if (versionVectorIncludesRecord(appliedAtHandshake, change)) return false;
@@ -148,13 +150,11 @@ export function isMembershipOneSided(
 }
 
 /**
- * Whether this replica knows that the peer was removed, replaced or restored: it knows the peer's node, or a
- * change of the view that the peer missed. Its snapshot can have keys whose tombstones were collected since.
+ * Whether this replica knows the peer's node, and knows that it was removed, replaced or restored. Its
+ * snapshot can have keys whose tombstones were collected since.
  */
-export function isPeerKnownStale(state: State, peer: PeerState): boolean {
-  const { greeting, judgement } = peer;
-  if (judgement === 'open' || greeting === undefined) return false;
-  return state.nodes.current(greeting.node) !== undefined || hasMissedOwnViewChange(state, peer);
+export function isPeerKnownStale(state: State, { greeting, judgement }: PeerState): boolean {
+  return judgement !== 'open' && greeting !== undefined && state.nodes.current(greeting.node) !== undefined;
 }
 
 /** Whether a connected peer says that this replica was removed, or a member says that it was restored. */
