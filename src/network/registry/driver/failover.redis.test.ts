@@ -119,12 +119,17 @@ it('authenticates as a Redis user with the documented permissions, over TLS with
     const session = await openSession(url);
     await expect.poll(async () => (await session.answerToPut('a-0', 'i0')).why).toContain(reason);
   };
+  const connect = async (url) => {
+    const session = await openSession(url);
+    await expect.poll(() => session.list()).toMatchObject({ result: 'listing' });
+    return session;
+  };
 
   await expectRefusal(`rediss://${user}@127.0.0.1:${port}`, 'NODE_EXTRA_CA_CERTS');
   tls.setDefaultCACertificates([readFileSync(cert)]);
   await expectRefusal(`rediss://registry:wrong@127.0.0.1:${port}`, 'refuses the user or the password');
-  await (await openSession(`rediss://${user}@127.0.0.1:${port}/2`)).put('a-1', 'i1');
-  expect(await (await openSession(`rediss://:other@127.0.0.1:${port}/2`)).ids()).toContain('a-1');
+  await (await connect(`rediss://${user}@127.0.0.1:${port}/2`)).put('a-1', 'i1');
+  expect(await (await connect(`rediss://:other@127.0.0.1:${port}/2`)).ids()).toContain('a-1');
 
   const byName = tls.createServer({ key: readFileSync(key), cert: readFileSync(cert) });
   const named = once(byName, 'secureConnection');
