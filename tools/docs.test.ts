@@ -90,8 +90,8 @@ it('the examples in docs/reference/config.md load as a valid topology', async ()
   }
 });
 
-it('docs/guides/simulator.md shows what its example prints', async () => {
-  const guide = readFileSync(path.join(root, 'docs/guides/simulator.md'), 'utf8');
+it('docs/internals/simulator.md shows what its example prints', async () => {
+  const guide = readFileSync(path.join(root, 'docs/internals/simulator.md'), 'utf8');
   const [, code = '', output] = /```ts\n(.*?)```.*?```text\n(.*?)```/s.exec(guide) ?? [];
   const args = ['--input-type=module-typescript', '--eval', code];
   expect(await nodeOutput(args, { cwd: root, env: {}, plain: true })).toBe(output);

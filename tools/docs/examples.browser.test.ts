@@ -4,4 +4,4 @@ import { it } from 'vitest';
 import { expectDocsExampleOutput, readDocsSection } from './example.ts';
 
 it('the example with a browser prints what the guide shows', () =>
-  expectDocsExampleOutput(readDocsSection('guides/test-tools', 'Pages')));
+  expectDocsExampleOutput(readDocsSection('internals/test-tools', 'Pages')));

@@ -18,11 +18,11 @@ it.each([
   ['guides/streams', 'Files'],
   ['guides/cache', 'Invalidation'],
   ['guides/calling', 'A service without a contract'],
-  ['guides/journal', ''],
-  ['guides/link', ''],
+  ['internals/journal', ''],
+  ['internals/link', ''],
   ['guides/simulation', 'A scenario'],
   ['guides/transactions', ''],
-  ['guides/test-tools', 'Processes'],
+  ['internals/test-tools', 'Processes'],
   ['reference/errors', ''],
   ['reference/telemetry', ''],
 ])(
@@ -36,7 +36,7 @@ it('the example of the registry guide prints what the page shows', async () => {
   const registry = new ServiceProcess('src/servers/registry/main.ts', { env });
   onTestFinished(async () => void (await registry.kill()));
   await registry.start();
-  await expectDocsExampleOutput(readDocsSection('guides/registry'), {
+  await expectDocsExampleOutput(readDocsSection('internals/registry'), {
     ...env,
     HOLDFAST_REGISTRY: registry.url,
   });

@@ -4,4 +4,4 @@ import { it } from 'vitest';
 import { expectDocsExampleOutput, readDocsSection } from './example.ts';
 
 it('the example with network namespaces prints what the guide shows', () =>
-  expectDocsExampleOutput(readDocsSection('guides/test-tools', 'Network namespaces')));
+  expectDocsExampleOutput(readDocsSection('internals/test-tools', 'Network namespaces')));

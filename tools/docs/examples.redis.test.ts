@@ -4,4 +4,4 @@ import { it } from 'vitest';
 import { expectDocsExampleOutput, readDocsSection } from './example.ts';
 
 it('the example with Redis prints what the guide shows', () =>
-  expectDocsExampleOutput(readDocsSection('guides/registry', 'A private Redis')));
+  expectDocsExampleOutput(readDocsSection('internals/registry', 'A private Redis')));

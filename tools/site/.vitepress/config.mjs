@@ -11,16 +11,18 @@ const itemOf = (file, text = /^# (.*)/m.exec(read(file))[1]) => ({ text, link: `
 /** The manual's index is its navigation: a group for each heading, with the pages that it links to. */
 function manualGroups() {
   const listed = new Set();
-  return read('index.md')
-    .split('\n## ')
-    .slice(1)
-    .map((section) => ({
-      text: section.split('\n', 1)[0],
-      collapsed: false,
-      items: [...section.matchAll(/\]\(\.\/([^)#]+\.md)/g)]
-        .filter(([, file]) => !listed.has(file) && listed.add(file))
-        .map(([, file]) => itemOf(file)),
-    }));
+  const pagesOf = (text) =>
+    [...text.matchAll(/\]\(\.\/([^)#]+\.md)/g)]
+      .filter(([, file]) => !listed.has(file) && listed.add(file))
+      .map(([, file]) => itemOf(file));
+  const groupOf = (text, items) => ({ text: text.split('\n', 1)[0], collapsed: false, items });
+
+  const [, ...parts] = read('index.md').split('\n## ');
+  return parts.map((part) => {
+    const [introduction, ...sections] = part.split('\n### ');
+    const groups = sections.map((section) => groupOf(section, pagesOf(section)));
+    return groupOf(part, [...groups, ...pagesOf(introduction)]);
+  });
 }
 
 function apiGroups() {

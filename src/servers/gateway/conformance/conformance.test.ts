@@ -18,8 +18,8 @@ it('conformance cases have unique names, and every deviation names an existing c
   expect(differing.filter((name) => !names.has(name))).toEqual([]);
 });
 
-it('docs/reference/http-conformance.md lists every deviation of a service', () => {
-  const page = new URL('../../../../docs/reference/http-conformance.md', import.meta.url);
+it('docs/internals/http-conformance.md lists every deviation of a service', () => {
+  const page = new URL('../../../../docs/internals/http-conformance.md', import.meta.url);
   const rows = readFileSync(page, 'utf8').split('\n');
   const groups = Map.groupBy(knownHttpConformanceDeviations.service, ([, { why }]) => why);
   const expected = [...groups].map(([why, differences]) => {
