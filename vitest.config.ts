@@ -1,5 +1,6 @@
 import path from 'node:path';
 import { defineConfig } from 'vitest/config';
+import { hangTimeouts } from './tools/test/limits.ts';
 import { LongFirstSequencer } from './tools/test/long-first.ts';
 
 // Shares a compile cache among the tests and the thousands of processes that they start. Without it, each
@@ -26,9 +27,8 @@ export default defineConfig({
     // Tests start processes of their own, so more workers would make the slowest miss their deadlines.
     maxWorkers: 2,
     sequence: { sequencer: LongFirstSequencer },
-    // These timeouts only catch a hang, even on an overloaded machine. A test of a deadline sets its own.
-    expect: { poll: { timeout: 60_000 } },
-    testTimeout: 180_000,
-    hookTimeout: 180_000,
+    expect: { poll: { timeout: hangTimeouts.pollMs } },
+    testTimeout: hangTimeouts.testMs,
+    hookTimeout: hangTimeouts.testMs,
   },
 });

@@ -11,7 +11,7 @@ function simulate(...args: string[]) {
 }
 
 describe('the simulation command', () => {
-  it('prints a summary last and reports the result in its exit code', { timeout: 120_000 }, () => {
+  it('prints a summary last and reports the result in its exit code', () => {
     expect(simulate('--scenario=registry', '--seeds=2')).toMatchObject({
       status: 0,
       last: '1 passed, 0 failed',

@@ -20,7 +20,7 @@ async function run(
   return { ...sum, lines };
 }
 
-describe('npm run sim', { timeout: 120_000 }, () => {
+describe('npm run sim', () => {
   it('runs every scenario, the regressions first, and the canaries', async () => {
     const { passed, failed, lines } = await run({ seeds: 1 }, new Map([['registry', [1404]]]));
     expect([passed, failed]).toEqual([7, 0]);

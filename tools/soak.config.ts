@@ -1,5 +1,6 @@
 import path from 'node:path';
 import { defineConfig } from 'vitest/config';
+import { hangTimeouts } from './test/limits.ts';
 
 /**
  * `npm run soak`: runs the long tests on real processes, one at a time so that they do not disturb each
@@ -17,6 +18,7 @@ export default defineConfig({
     experimental: { viteModuleRunner: false, nodeLoader: false },
     fileParallelism: false,
     testTimeout: 15 * 60_000,
-    hookTimeout: 60_000,
+    hookTimeout: hangTimeouts.testMs,
+    expect: { poll: { timeout: hangTimeouts.pollMs } },
   },
 });

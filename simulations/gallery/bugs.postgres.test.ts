@@ -14,7 +14,6 @@ it.each(buggyExampleApps)(
     expect(found.cause?.message).toContain(failure);
     await simulateBuggyExampleApp(name, { isFixed: true, seed: found.seed, seeds: 1, postgres });
   },
-  60_000,
 );
 
 it.each(buggyExampleApps)(
@@ -31,5 +30,4 @@ it.each(buggyExampleApps)(
     const [{ shortId, differsIn }] = exploration.findings;
     expect(fullIds[name]).toContain(`${shortId}:${differsIn.join('+')}`);
   },
-  120_000,
 );

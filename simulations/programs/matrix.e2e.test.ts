@@ -12,5 +12,4 @@ it.each(['fastify-postgres.mjs', 'nest-typeorm.mjs'])(
     expect(message).toContain('Money was');
     await simulate({ ...options, env: {}, seed });
   },
-  180_000,
 );

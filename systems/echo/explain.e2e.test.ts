@@ -5,7 +5,7 @@ let running: RunningTopology;
 
 beforeAll(async () => {
   running = await RunningTopology.start('http');
-}, 60_000);
+});
 
 afterAll(() => running.close());
 
@@ -16,7 +16,7 @@ interface Caller {
   }[];
 }
 
-describe('holdfast calls explain', { timeout: 30_000 }, () => {
+describe('holdfast calls explain', () => {
   it('shows every caller of a service with its view of each instance', async () => {
     const [b] = running.addressesOf('echo-b');
     for (let index = 0; index < 5; index++) await fetch(`${b}/call-echo?msg=x`);

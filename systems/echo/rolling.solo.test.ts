@@ -40,5 +40,5 @@ describe('a rolling restart, B calling A over gRPC', () => {
     expect(ofA.flatMap(({ failures }) => failures).join('\n')).toBe('');
     expect(ofB.flatMap(({ failures }) => failures).join('\n')).toBe('');
     for (const { sent } of [...ofA, ...ofB]) expect(sent).toBeGreaterThan(10);
-  }, 90_000);
+  });
 });

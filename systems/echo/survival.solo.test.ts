@@ -22,7 +22,7 @@ describe('over gRPC at 200 requests/s', () => {
     const { failures, sent } = await runEchoLoadUntil(made.callEcho, 200, killTwice(made));
     expect(failures).toEqual([]);
     expect(sent).toBeGreaterThan(300);
-  }, 60_000);
+  });
 });
 
 /** Kills both instances in turn, restarting the first in between. */
@@ -45,7 +45,7 @@ describe('a registry outage', () => {
     await warmUpEchoCalls(made.callEcho);
     const { failures } = await runEchoLoadUntil(made.callEcho, 200, registryAway(made, 8_000));
     expect(failures).toEqual([]);
-  }, 60_000);
+  });
 });
 
 async function registryAway(made: EchoTestCluster, forMs: number): Promise<void> {

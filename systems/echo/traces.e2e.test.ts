@@ -16,7 +16,7 @@ describe('a request that is retried downstream', () => {
     gateway = await new ServiceProcess('src/servers/gateway/main.ts', {
       env: { ...cluster.env, HOLDFAST_ROUTES: JSON.stringify(routes) },
     }).start();
-  }, 60_000);
+  });
 
   afterAll(async () => {
     await Promise.all([gateway?.kill(), cluster?.stop()]);
@@ -77,5 +77,5 @@ describe('a request that is retried downstream', () => {
     expect(JSON.stringify(sink.spans)).not.toContain('secret');
     const line = await sink.find(({ logs }) => logs.find((each) => each.traceId === traceId));
     expect(trace.map(({ spanId }) => spanId)).toContain(line.spanId);
-  }, 60_000);
+  });
 });

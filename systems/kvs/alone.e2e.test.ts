@@ -5,7 +5,6 @@ import { gzipSync } from 'node:zlib';
 import { freePort, until } from 'holdfast/service/testing';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { KvsInstanceProcess } from './testing/instance.ts';
-import { limits } from './testing/limits.ts';
 
 /** Tests the responses of a standalone store, including the routes that do not use the store. */
 
@@ -15,7 +14,7 @@ let kvs: KvsInstanceProcess;
 beforeAll(async () => {
   folder = await mkdtemp(path.join(tmpdir(), 'holdfast-kvs-'));
   kvs = await new KvsInstanceProcess(await freePort(), { DATA_DIR: folder }).start();
-}, limits.testMs);
+});
 
 afterAll(async () => {
   await kvs?.kill();
@@ -201,9 +200,7 @@ it('a standalone store has no view and accepts only one copy', async () => {
   expect((await kvs.ask('PUT', '/kvs/c', { value: 1, copies: 1 })).status).toBe(201);
 });
 
-it('a full disk refuses writes with Retry-After but serves reads, then recovers', {
-  timeout: limits.testMs,
-}, async () => {
+it('a full disk refuses writes with Retry-After but serves reads, then recovers', async () => {
   await kvs.ask('PUT', '/kvs/before', { value: 1 });
   await kvs.inject({ kind: 'disk', full: true });
   try {
@@ -225,32 +222,22 @@ it('a full disk refuses writes with Retry-After but serves reads, then recovers'
   await until(write, 'writes are taken again');
 });
 
-it(
-  'all acknowledged writes survive kill -9',
-  async () => {
-    for (let count = 0; count < 20; count++) await kvs.ask('PUT', `/kvs/durable${count}`, { value: count });
-    await kvs.kill();
-    await kvs.start();
-    for (let count = 0; count < 20; count++) {
-      expect((await kvs.ask('GET', `/kvs/durable${count}`)).body.value).toBe(count);
-    }
-  },
-  limits.testMs,
-);
+it('all acknowledged writes survive kill -9', async () => {
+  for (let count = 0; count < 20; count++) await kvs.ask('PUT', `/kvs/durable${count}`, { value: count });
+  await kvs.kill();
+  await kvs.start();
+  for (let count = 0; count < 20; count++) {
+    expect((await kvs.ask('GET', `/kvs/durable${count}`)).body.value).toBe(count);
+  }
+});
 
-it(
-  'a second instance on the same data folder exits with a one-line error',
-  async () => {
-    const second = new KvsInstanceProcess(await freePort(), { DATA_DIR: folder }).spawn();
-    expect(await second.ended()).toBe(1);
-    expect(second.lines).toHaveLength(1);
-  },
-  limits.testMs,
-);
+it('a second instance on the same data folder exits with a one-line error', async () => {
+  const second = new KvsInstanceProcess(await freePort(), { DATA_DIR: folder }).spawn();
+  expect(await second.ended()).toBe(1);
+  expect(second.lines).toHaveLength(1);
+});
 
-it('exits with a one-line error and creates no files when its port is in use', {
-  timeout: limits.testMs,
-}, async () => {
+it('exits with a one-line error and creates no files when its port is in use', async () => {
   const data = path.join(folder, 'never');
   const second = new KvsInstanceProcess(kvs.port, { DATA_DIR: data }).spawn();
   expect(await second.ended()).toBe(1);

@@ -9,7 +9,6 @@ import { keyHeader } from 'holdfast/std';
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { KvsTestCluster } from './testing/cluster.ts';
 import { KvsInstanceProcess } from './testing/instance.ts';
-import { limits } from './testing/limits.ts';
 
 /** Runs the `holdfast kvs` commands against live replicas. */
 
@@ -22,7 +21,7 @@ let cluster: KvsTestCluster;
 beforeAll(async () => {
   cluster = await KvsTestCluster.start(3);
   folder = folderFor(cluster.replicas.map(({ port }) => port));
-}, limits.testMs);
+});
 
 afterAll(async () => {
   await cluster?.stop();
@@ -57,9 +56,7 @@ async function kvsIn(project: TestFolder, ...args: readonly string[]): Promise<R
   return { code: code ?? -1, out: out.trim(), err: err.trim() };
 }
 
-it('put, get and delete keep causal order across commands and replicas', {
-  timeout: limits.testMs,
-}, async () => {
+it('put, get and delete keep causal order across commands and replicas', async () => {
   const [first = '', second = ''] = cluster.addresses;
   expect(await kvs('put', 'greeting', '"hello"')).toEqual({ code: 0, out: `created on ${first}`, err: '' });
   const token = (await kvs('token')).out;
@@ -77,7 +74,7 @@ it('put, get and delete keep causal order across commands and replicas', {
   expect(gone).toEqual({ code: 1, out: '', err: `${first}: Key does not exist (404).` });
 });
 
-it('says what to do when a replica does not cover the last token', { timeout: limits.testMs }, async () => {
+it('says what to do when a replica does not cover the last token', async () => {
   await writeFile(path.join(folder.data, 'kvs-token'), 'AQEAAan12Y9gvUceAw\n');
   const refused = await kvs('get', 'greeting');
   expect(refused.code).toBe(1);
@@ -91,7 +88,7 @@ it('says what to do when a replica does not cover the last token', { timeout: li
   expect((await kvs('token')).out).toBe('');
 });
 
-it('shows and changes the view', { timeout: limits.testMs }, async () => {
+it('shows and changes the view', async () => {
   expect((await kvs('view')).out.split('\n')).toEqual(cluster.addresses);
   const other = `127.0.0.1:${await freePort()}`;
   expect((await kvs('view', 'add', other)).out).toBe(`${other}: added`);
@@ -99,9 +96,7 @@ it('shows and changes the view', { timeout: limits.testMs }, async () => {
   expect(await kvs('view', 'remove', other)).toMatchObject({ code: 1 });
 });
 
-it('view explains its failure on a standalone store and on a proxy', {
-  timeout: limits.testMs,
-}, async () => {
+it('view explains its failure on a standalone store and on a proxy', async () => {
   const alone = await new KvsInstanceProcess(await freePort(), {}).start();
   const ran = await kvs('view', '--replica', alone.address);
   await alone.kill();
@@ -124,20 +119,20 @@ it.each([
   [['view', 'grow', 'x'], 'Usage: npx holdfast kvs view'],
   [['get', 'a', '--replica', '4'], 'There is no replica 4: they are numbered from 1 to 3.'],
   [['get', 'a', '--replica', 'x'], '--replica is a number from 1 on or host:port, not "x".'],
-])('%j exits 2 with a usage hint', { timeout: limits.testMs }, async (args, message) => {
+])('%j exits 2 with a usage hint', async (args, message) => {
   const ran = await kvs(...args);
   expect(ran.code).toBe(2);
   expect(ran.err).toContain(message);
 });
 
-it('put and get accept keys with special characters', { timeout: limits.testMs }, async () => {
+it('put and get accept keys with special characters', async () => {
   for (const key of ['.', '..', 'a?b#c%', '💐']) {
     expect((await kvs('put', key, JSON.stringify(key))).code).toBe(0);
     expect((await kvs('get', key)).out).toBe(JSON.stringify(key));
   }
 });
 
-it('get and put never send the cluster key', { timeout: limits.testMs }, async () => {
+it('get and put never send the cluster key', async () => {
   const seen: IncomingHttpHeaders[] = [];
   const stranger = createServer((request, response) => {
     seen.push(request.headers);
@@ -151,7 +146,7 @@ it('get and put never send the cluster key', { timeout: limits.testMs }, async (
   expect(seen.map((headers) => headers[keyHeader])).toEqual([undefined, undefined]);
 });
 
-it('goes to the next replica when one is down', { timeout: limits.testMs }, async () => {
+it('goes to the next replica when one is down', async () => {
   await kvs('put', 'shared', '1', '--copies', '3');
   await cluster.at(0).kill();
   expect(await kvs('get', 'shared')).toMatchObject({ code: 0, out: '1' });
@@ -160,7 +155,7 @@ it('goes to the next replica when one is down', { timeout: limits.testMs }, asyn
   expect(down.err).toContain('cannot be reached (ECONNREFUSED)');
 });
 
-it('skips a dead replica and a hanging one', { timeout: limits.testMs }, async () => {
+it('skips a dead replica and a hanging one', async () => {
   cluster.at(1).pause();
   try {
     const out = `created on ${cluster.at(2).address}`;

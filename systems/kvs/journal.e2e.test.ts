@@ -5,7 +5,6 @@ import { freePort, until } from 'holdfast/service/testing';
 import { afterEach, expect, it } from 'vitest';
 import { getKeyValue, KvsTestCluster, putKeyValue, responseCausalMetadataOf } from './testing/cluster.ts';
 import { KvsInstanceProcess } from './testing/instance.ts';
-import { limits } from './testing/limits.ts';
 
 /** Tests what is logged and served when a journal is corrupt. */
 
@@ -29,7 +28,7 @@ async function damage(folder: string, text: string): Promise<void> {
   throw new Error(`There is no ${text} in ${folder}.`);
 }
 
-it('a corrupt journal is logged and its intact part served', { timeout: limits.testMs }, async () => {
+it('a corrupt journal is logged and its intact part served', async () => {
   const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-kvs-'));
   const kvs = await new KvsInstanceProcess(await freePort(), { DATA_DIR: folder }).start();
   endings.push(async () => {
@@ -48,7 +47,7 @@ it('a corrupt journal is logged and its intact part served', { timeout: limits.t
   expect((await kvs.ask('PUT', '/kvs/after', { value: 2 })).status).toBeLessThan(300);
 });
 
-it('a replica recovers corrupted records from its peers', { timeout: limits.testMs }, async () => {
+it('a replica recovers corrupted records from its peers', async () => {
   const cluster = await KvsTestCluster.start(2);
   endings.push(() => cluster.stop());
   const [first, second] = cluster.replicas as [KvsInstanceProcess, KvsInstanceProcess];

@@ -8,7 +8,6 @@ import {
   responseCausalMetadataOf,
 } from './testing/cluster.ts';
 import type { KvsInstanceProcess } from './testing/instance.ts';
-import { limits } from './testing/limits.ts';
 
 /** Replicas that die, come back, join and are removed. */
 
@@ -31,9 +30,9 @@ beforeAll(async () => {
   for (let count = 0; count < keys; count++) {
     metadata = responseCausalMetadataOf(await putKeyValue(first, `k${count}`, count, metadata));
   }
-}, limits.testMs);
+});
 
-beforeEach(() => cluster.whole(), limits.testMs);
+beforeEach(() => cluster.whole());
 
 afterAll(() => cluster?.stop());
 
@@ -73,7 +72,6 @@ async function expectAll(replica: KvsInstanceProcess, token: unknown): Promise<v
 describe('a replica that dies', () => {
   it.each(['SIGTERM', 'SIGSTOP'] as const)(
     'a replica that dies by %s leaves the other views within 6 s, without traffic',
-    { timeout: limits.testMs },
     async (signal) => {
       if (signal === 'SIGSTOP') third.pause();
       else await third.stop(signal);
@@ -86,7 +84,6 @@ describe('a replica that dies', () => {
 
   it.each(['its disk', 'an empty disk'])(
     'a killed replica leaves the views in 6 s and catches up within 3 s of a start with %s',
-    { timeout: limits.testMs },
     async (disk) => {
       await third.kill();
       await until(() => areViews([first, second], [first, second]), 'the views are without it', goneMs);
@@ -99,9 +96,7 @@ describe('a replica that dies', () => {
   );
 });
 
-it('a replica at a new address catches up within 3 s of its start', {
-  timeout: limits.testMs,
-}, async () => {
+it('a replica at a new address catches up within 3 s of its start', async () => {
   const joiner = await cluster.joiner();
   expect(await start(joiner, metadata)).toBeLessThan(joinedMs);
   await expectAll(joiner, metadata);
@@ -109,9 +104,7 @@ it('a replica at a new address catches up within 3 s of its start', {
   await joiner.stop();
 });
 
-it('a replica that was removed stays out until it is added again or started again', {
-  timeout: limits.testMs,
-}, async () => {
+it('a replica that was removed stays out until it is added again or started again', async () => {
   const body = { 'socket-address': third.address };
   const isIn = async (): Promise<boolean> =>
     (await Promise.all([first, second].map(fetchClusterView))).every((view) =>
@@ -146,9 +139,7 @@ it('a replica that was removed stays out until it is added again or started agai
   await until(isIn, 'its start brings it back', backMs);
 });
 
-it('acknowledged writes survive kill -9 of all replicas at once', {
-  timeout: limits.testMs,
-}, async () => {
+it('acknowledged writes survive kill -9 of all replicas at once', async () => {
   const written = new Map<string, number>();
   let isOver = false;
   const writers = cluster.replicas.map(async (replica, index) => {

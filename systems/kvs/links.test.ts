@@ -2,7 +2,6 @@ import { connect } from 'node:net';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { fetchClusterView, KvsTestCluster } from './testing/cluster.ts';
 import { KvsInstanceProcess } from './testing/instance.ts';
-import { limits } from './testing/limits.ts';
 
 /** Tests access control on replicas that have a cluster key. */
 
@@ -11,13 +10,11 @@ let cluster: KvsTestCluster;
 
 beforeAll(async () => {
   cluster = await KvsTestCluster.start(2, { CLUSTER_KEY: key });
-}, limits.testMs);
+});
 
 afterAll(() => cluster?.stop());
 
-it('a replica with a wrong or missing cluster key is refused, and both sides log why', {
-  timeout: limits.testMs,
-}, async () => {
+it('a replica with a wrong or missing cluster key is refused, and both sides log why', async () => {
   const strangers = [];
   for (const other of ['another-key', '']) {
     const { port } = await cluster.joiner();
@@ -51,7 +48,7 @@ it('garbage after the link preamble closes only that connection', async () => {
   expect((await cluster.at(0).ask('GET', '/health')).status).toBe(200);
 });
 
-it('a replica drains on SIGTERM despite open peer links', { timeout: limits.testMs }, async () => {
+it('a replica drains on SIGTERM despite open peer links', async () => {
   const [, second] = cluster.replicas as [KvsInstanceProcess, KvsInstanceProcess];
   expect(await second.stop('SIGTERM')).toBe(0);
   expect(second.lines.at(-1)).toContain('stopped');

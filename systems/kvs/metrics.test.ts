@@ -39,4 +39,4 @@ it('a replica exports membership, replication and journal metrics', async () => 
     );
     return new Set(knowing.map(({ resource }) => resource['service.instance.id'])).size === 2 || undefined;
   });
-}, 60_000);
+});

@@ -12,7 +12,6 @@ import {
   openApiDocumentedRoutes,
 } from './testing/contract.ts';
 import { KvsInstanceProcess } from './testing/instance.ts';
-import { limits } from './testing/limits.ts';
 
 /** Checks the OpenAPI document against live replicas. */
 
@@ -25,7 +24,7 @@ const seen = new Set<string>();
 beforeAll(async () => {
   cluster = await KvsTestCluster.start(3, { CLUSTER_KEY: key });
   at = cluster.at(0);
-}, limits.testMs);
+});
 
 afterAll(() => cluster?.stop());
 
@@ -58,9 +57,7 @@ const elsewhere = [
   'PUT /view 409',
 ];
 
-it('every documented response occurs and matches its schema', {
-  timeout: limits.testMs,
-}, async () => {
+it('every documented response occurs and matches its schema', async () => {
   const forged = { 'causal-metadata': 'forged' };
   const large = { value: 'x'.repeat(1024 * 1024) };
   for (const path of ['/hello', '/test', '/health', '/ready']) await ask(`GET ${path}`, path);

@@ -9,7 +9,6 @@ import {
   responseCausalMetadataOf,
 } from './testing/cluster.ts';
 import type { KvsInstanceProcess } from './testing/instance.ts';
-import { limits } from './testing/limits.ts';
 
 /** Tests replicas during a network partition and after it heals. */
 
@@ -25,12 +24,12 @@ beforeAll(async () => {
   cluster = await KvsTestCluster.start(3);
   alone = cluster.at(0);
   others = [cluster.at(1), cluster.at(2)];
-}, limits.testMs);
+});
 
 afterEach(async () => {
   await cluster.heal();
   await cluster.whole();
-}, limits.testMs);
+});
 
 afterAll(() => cluster?.stop());
 
@@ -44,9 +43,7 @@ async function common(key: string, value: unknown): Promise<unknown> {
 }
 
 describe('a replica partitioned from all others', () => {
-  it('an isolated replica serves reads and writes without waiting', {
-    timeout: limits.testMs,
-  }, async () => {
+  it('an isolated replica serves reads and writes without waiting', async () => {
     await cluster.isolate(alone);
     let metadata: unknown = null;
     const latenciesMs: number[] = [];
@@ -62,18 +59,14 @@ describe('a replica partitioned from all others', () => {
     expect(latenciesMs.sort((one, two) => one - two)[25]).toBeLessThan(500);
   });
 
-  it("an isolated replica reports a write's copies as unconfirmed", {
-    timeout: limits.testMs,
-  }, async () => {
+  it("an isolated replica reports a write's copies as unconfirmed", async () => {
     await cluster.isolate(alone);
     const told = await alone.ask('PUT', '/kvs/copies', { value: 1, copies: 2 });
     expect(told).toMatchObject({ status: 202, body: { result: 'created', replication: 'unconfirmed' } });
     expect((await getKeyValue(alone, 'copies', responseCausalMetadataOf(told))).status).toBe(200);
   });
 
-  it('a partitioned replica and its peers drop each other, then reconnect after healing', {
-    timeout: limits.testMs,
-  }, async () => {
+  it('a partitioned replica and its peers drop each other, then reconnect after healing', async () => {
     await cluster.isolate(alone);
     const rest = others.map(({ address }) => address);
     const isApart = async (): Promise<boolean> => {
@@ -90,9 +83,7 @@ describe('a replica partitioned from all others', () => {
 });
 
 describe('a healed partition', () => {
-  it('healing delays replication, so a stale replica refuses newer metadata and serves older', {
-    timeout: limits.testMs,
-  }, async () => {
+  it('healing delays replication, so a stale replica refuses newer metadata and serves older', async () => {
     const [b] = others;
     const before = await common('x', 'old');
     await cluster.isolateForLong(alone);
@@ -116,9 +107,7 @@ describe('a healed partition', () => {
     expect(firstMs).toBeLessThan(6_500);
   });
 
-  it('after healing, replicas converge on all writes, deletes and view changes', {
-    timeout: limits.testMs,
-  }, async () => {
+  it('after healing, replicas converge on all writes, deletes and view changes', async () => {
     const [b] = others;
     const base = await common('both', 0);
     expect((await putKeyValue(alone, 'deleted', 1, base)).status).toBe(201);

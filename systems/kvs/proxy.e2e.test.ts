@@ -9,7 +9,6 @@ import { createServer, type Server } from 'node:net';
 import { freePort } from 'holdfast/service/testing';
 import { afterEach, beforeAll, expect, it } from 'vitest';
 import { KvsInstanceProcess } from './testing/instance.ts';
-import { limits } from './testing/limits.ts';
 
 /** Tests an instance in forwarding mode. */
 
@@ -26,7 +25,7 @@ beforeAll(async () => {
   return async () => {
     await Promise.all([main?.kill(), proxy.kill()]);
   };
-}, limits.testMs);
+});
 
 afterEach(() => void stub?.close());
 
@@ -88,7 +87,7 @@ it('the proxy serves /health and /ready itself', async () => {
   expect((await proxy.ask('GET', '/ready')).status).toBe(200);
 });
 
-it('the proxy forwards requests and relays the responses', { timeout: limits.testMs }, async () => {
+it('the proxy forwards requests and relays the responses', async () => {
   main = await new KvsInstanceProcess(mainPort, {}).start();
   const asked: readonly (readonly [string, string, unknown?])[] = [
     ['PUT', '/kvs/a%2Fb%20%3F', { value: { n: 1 } }],

@@ -4,7 +4,7 @@ import { expect, it, onTestFinished } from 'vitest';
 it.each([
   ['QUOTA_MIB', { QUOTA_MIB: '2' }, 4],
   ['a quarter of the heap', { NODE_OPTIONS: '--max-old-space-size=64' }, 33],
-])('responds 507 beyond %s, until a key is deleted', { timeout: 60_000 }, async (_quota, env, fitting) => {
+])('responds 507 beyond %s, until a key is deleted', async (_quota, env, fitting) => {
   const store = new ServiceProcess('systems/kvs/replica/main.ts', {
     env: { ...env, DATA_DIR: ':memory:' },
   });

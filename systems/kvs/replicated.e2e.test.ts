@@ -7,7 +7,6 @@ import {
   putKeyValue,
   responseCausalMetadataOf,
 } from './testing/cluster.ts';
-import { limits } from './testing/limits.ts';
 
 /** Tests the responses of three healthy replicas. */
 
@@ -15,7 +14,7 @@ let cluster: KvsTestCluster;
 
 beforeAll(async () => {
   cluster = await KvsTestCluster.start(3);
-}, limits.testMs);
+});
 
 afterAll(() => cluster?.stop());
 

@@ -24,4 +24,4 @@ it('the trace of a write shows the replica that confirmed the second copy', asyn
   expect(write).toMatchObject({ traceId: copy.traceId, attributes: { 'url.path': '/kvs/safe' } });
   const instanceOf = ({ resource }: typeof copy) => resource['service.instance.id'];
   expect([write, copy].map(instanceOf)).toEqual(cluster.replicas.map(({ port }) => `kvs-${port}`));
-}, 60_000);
+});

@@ -1,7 +1,6 @@
 import { rm, writeFile } from 'node:fs/promises';
 import path from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { limits } from './testing/limits.ts';
 import { ToystoreUnderTest } from './testing/toystore.ts';
 
 // The store was written by 0.5.0, which sold 2 Tux (with the key "first"), 5 Lego and 1 Tux, and was killed.
@@ -10,7 +9,7 @@ let store: ToystoreUnderTest;
 
 beforeAll(async () => {
   store = await ToystoreUnderTest.start({ archive, toys: { Tux: 100, 'Red Fox': 40 } });
-}, limits.testMs);
+});
 
 afterAll(() => store?.stop());
 
@@ -56,39 +55,31 @@ it('a direct take invalidates the cache', async () => {
   expect(await read('/products/Red%20Fox')).toMatchObject({ quantity: 34 });
 });
 
-it(
-  'applies a changed price to later orders only, and keeps the stock',
-  async () => {
-    await store.order('Tux');
-    expect(await read('/products/Tux')).toMatchObject({ price: 15.99 });
+it('applies a changed price to later orders only, and keeps the stock', async () => {
+  await store.order('Tux');
+  expect(await read('/products/Tux')).toMatchObject({ price: 15.99 });
 
-    await restartCatalogWith('Tux,20.5,7');
-    await store.catalog.line(/price changed.*Tux.*15\.99.*20\.5/);
-    await expect.poll(() => read('/products/Tux')).toEqual({ name: 'Tux', price: 20.5, quantity: 96 });
+  await restartCatalogWith('Tux,20.5,7');
+  await store.catalog.line(/price changed.*Tux.*15\.99.*20\.5/);
+  await expect.poll(() => read('/products/Tux')).toEqual({ name: 'Tux', price: 20.5, quantity: 96 });
 
-    await store.order('Tux');
-    expect([await read('/orders/3'), await read('/orders/4')]).toMatchObject([
-      { price: 15.99 },
-      { price: 20.5 },
-    ]);
-  },
-  limits.testMs,
-);
+  await store.order('Tux');
+  expect([await read('/orders/3'), await read('/orders/4')]).toMatchObject([
+    { price: 15.99 },
+    { price: 20.5 },
+  ]);
+});
 
 it.each([
   ['faulty', 'Tux,1,1\nDrum,cheap,1', /WARN.*toys\.csv.*line 3/],
   ['missing', undefined, /WARN.*cannot be read.*toys\.csv/],
-])(
-  'warns of a %s file, and starts unchanged',
-  async (_what, rows, warning) => {
-    await restartCatalogWith(rows);
+])('warns of a %s file, and starts unchanged', async (_what, rows, warning) => {
+  await restartCatalogWith(rows);
 
-    await store.catalog.line(warning);
-    const { body } = await store.catalog.ask('GET', '/products/Tux');
-    expect(body.data).toEqual({ name: 'Tux', price: 20.5, quantity: 95 });
-  },
-  limits.testMs,
-);
+  await store.catalog.line(warning);
+  const { body } = await store.catalog.ask('GET', '/products/Tux');
+  expect(body.data).toEqual({ name: 'Tux', price: 20.5, quantity: 95 });
+});
 
 it('counts direct takes apart from orders, also after a restart', async () => {
   const accounts = await store.catalog.accounts();

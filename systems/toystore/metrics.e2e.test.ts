@@ -31,4 +31,4 @@ it('exports leadership, lag and cache metrics, all of them documented', async ()
   const page = readFileSync(new URL('../../docs/reference/telemetry.md', import.meta.url), 'utf8');
   const names = new Set(sink.points.map(({ name }) => name));
   expect([...names].filter((name) => !page.includes(`\`${name}\``))).toEqual([]);
-}, 60_000);
+});

@@ -1,6 +1,5 @@
 import { type ExportedSpan, OtlpSink, ServiceProcess } from 'holdfast/service/testing';
 import { afterEach, expect, it } from 'vitest';
-import { limits } from './testing/limits.ts';
 import { ToystoreUnderTest } from './testing/toystore.ts';
 
 let sink: OtlpSink;
@@ -13,7 +12,7 @@ afterEach(async () => {
   sink.stop();
 });
 
-it('an order is one trace, from the gateway to the catalog', { timeout: limits.testMs }, async () => {
+it('an order is one trace, from the gateway to the catalog', async () => {
   sink = await OtlpSink.start();
   const env = { OTEL_EXPORTER_OTLP_ENDPOINT: sink.url, OTEL_TRACES_SAMPLER: 'parentbased_always_on' };
   store = await ToystoreUnderTest.start({ env });

@@ -50,7 +50,7 @@ it('signs in with a cookie, uploads, and follows a stream from another instance 
   page.on('pageerror', (error) => errors.push(error));
   await page.goto(`${gateway.url}/app/`);
   expect(errors).toEqual([]);
-  const poll = (code: string) => expect.poll(() => page.evaluate(code), { timeout: 20_000 });
+  const poll = (code: string) => expect.poll(() => page.evaluate(code));
 
   await poll('add().catch(({ code }) => code)').toBe('unauthenticated');
   await page.evaluate("album.signIn({ name: 'ada' }).then(() => void follow())");
@@ -60,7 +60,7 @@ it('signs in with a cookie, uploads, and follows a stream from another instance 
 
   const streaming = await page.evaluate('photos[0].pid');
   let count = 1;
-  await expect.poll(() => ++count && page.evaluate('add()'), { timeout: 20_000 }).not.toBe(streaming);
+  await expect.poll(() => ++count && page.evaluate('add()')).not.toBe(streaming);
   await poll('photos.length').toBe(count);
 
   await instances.find(({ pid }) => pid === streaming)?.kill();
@@ -72,4 +72,4 @@ it('signs in with a cookie, uploads, and follows a stream from another instance 
 
   expect(await page.evaluate('album.leave.response().then(({ status }) => status)')).toBe(303);
   await poll('add().catch(({ code }) => code)').toBe('unauthenticated');
-}, 120_000);
+});

@@ -14,7 +14,7 @@ it('adds at most 5 KB after gzip to a page with the contracts that init writes',
   external.push('holdfast');
   const own = await bundleForBrowser(`${contracts} window.used = contracts;`, { external });
   expect(gzipSync(code).length - gzipSync(own).length).toBeLessThanOrEqual(5_000);
-}, 60_000);
+});
 
 const Shop = defineApi('shop', {
   pay: { http: 'POST /pay', idempotencyKey: 'header' },

@@ -25,10 +25,8 @@ it.each([
   ['internals/test-tools', 'Processes'],
   ['reference/errors', ''],
   ['reference/telemetry', ''],
-])(
-  'the example of %s prints what the page shows',
-  (page, heading) => expectDocsExampleOutput(readDocsSection(page, heading)),
-  60_000,
+])('the example of %s prints what the page shows', (page, heading) =>
+  expectDocsExampleOutput(readDocsSection(page, heading)),
 );
 
 it('the example of the registry guide prints what the page shows', async () => {
@@ -80,4 +78,4 @@ it("the tutorial's scenario finds its bug, and passes with its fix", async () =>
   const handler = /```js\n(.*?)```/s.exec(fix)[1];
   writeFileSync(fixed, readFileSync(broken, 'utf8').replace(/async spend.*?\n {4}\},\n/s, handler));
   expect(await run(fixed)).toMatchObject({ seeds: 20, warnings: [] });
-}, 120_000);
+});

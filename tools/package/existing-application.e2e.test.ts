@@ -48,7 +48,7 @@ it('goes from a recording to a fix, as the guide does', async () => {
 
   correct();
   expect(await holdfast(...giftCardGuideCliArguments, '--seeds', '3')).toMatchObject({ code: 0 });
-}, 180_000);
+});
 
 it('finds the same bug from an OpenAPI document', async () => {
   const { holdfast } = await giftCards();
@@ -59,4 +59,4 @@ it('finds the same bug from an OpenAPI document', async () => {
   );
   expect(text).toContain('after reading `cards` (server.js:13)');
   expect(code).toBe(1);
-}, 180_000);
+});

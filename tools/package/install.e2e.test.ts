@@ -18,7 +18,7 @@ import {
 } from './testing/user.ts';
 
 const work = fs.realpathSync(fs.mkdtempSync(path.join(os.tmpdir(), 'holdfast-install-')));
-afterAll(() => fs.promises.rm(work, { recursive: true, force: true }), 120_000);
+afterAll(() => fs.promises.rm(work, { recursive: true, force: true }));
 
 /** Opens a terminal with this checkout's Node on its PATH, so that no Node is downloaded. */
 function terminal(folder) {

@@ -1,2 +1,3 @@
 // vitest evaluates this file again for each test file, and its imports only once.
+import './seed.ts';
 import './worker.ts';

@@ -17,6 +17,7 @@ import { npmScriptsRule } from './rules/scripts.ts';
 import { fileLengthRule } from './rules/size.ts';
 import { erasableSyntaxRule } from './rules/syntax.ts';
 import { exampleSystemImportsRule } from './rules/systems.ts';
+import { testTimeoutsRule } from './rules/timeouts.ts';
 import { todoCommentRule } from './rules/todo.ts';
 import { lineWidthRule } from './rules/width.ts';
 
@@ -39,6 +40,7 @@ export const lintRules: readonly LintRule[] = [
     lineWidthRule,
     fileNamingRule,
     serverTestFileNameRule,
+    testTimeoutsRule,
     todoCommentRule,
   ],
   ...[npmScriptsRule, packageExportsRule, brokenLinksRule, architectureDocRule],

@@ -3,7 +3,7 @@ import { runNodeSync } from 'holdfast/service/testing';
 import { expect, it } from 'vitest';
 
 // Tests are not type-checked, so assertions about types belong in the fixtures.
-it('compiles the fixtures with exactly the expected errors', { timeout: 120_000 }, () => {
+it('compiles the fixtures with exactly the expected errors', () => {
   const tsc = fileURLToPath(new URL('../../node_modules/typescript/bin/tsc', import.meta.url));
   const result = runNodeSync([tsc, '--singleThreaded', '-p', import.meta.dirname], { plain: true });
   expect(result).toMatchObject({ stdout: '', status: 0 });

@@ -21,4 +21,4 @@ it('keeps no finished run in memory, although a process was logging when it ende
   await setImmediate();
   collectGarbage();
   expect(loggers.map((logger) => logger.deref() !== undefined)).toEqual([false, false, false]);
-}, 120_000);
+});

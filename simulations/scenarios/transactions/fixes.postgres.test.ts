@@ -128,19 +128,15 @@ const fixes = [
   },
 ];
 
-it.each(fixes)(
-  'finds the bug that $bug',
-  async ({ scenario, failure, ...change }) => {
-    const broken = loadMutant(
-      { folder: 'application/transactions', entry: 'index.ts' },
-      { name: 'fix', ...change },
-    );
-    const found = await simulate({ ...scenario(broken), postgres: postgresUrl, seeds: 300 }).catch(
-      (error) => error,
-    );
-    expect(found.cause?.message).toContain(failure);
-    const fixed = scenario(library);
-    await simulate({ ...fixed, postgres: postgresUrl, seed: found.seed });
-  },
-  60_000,
-);
+it.each(fixes)('finds the bug that $bug', async ({ scenario, failure, ...change }) => {
+  const broken = loadMutant(
+    { folder: 'application/transactions', entry: 'index.ts' },
+    { name: 'fix', ...change },
+  );
+  const found = await simulate({ ...scenario(broken), postgres: postgresUrl, seeds: 300 }).catch(
+    (error) => error,
+  );
+  expect(found.cause?.message).toContain(failure);
+  const fixed = scenario(library);
+  await simulate({ ...fixed, postgres: postgresUrl, seed: found.seed });
+});

@@ -22,7 +22,7 @@ describe.each([
 
     const notes = app.database('shop').selectFrom('notes').selectAll().orderBy('what');
     await expect
-      .poll(() => notes.execute(), { timeout: 15_000 })
+      .poll(() => notes.execute())
       .toEqual(['event', 'job', 'later child', 'waiting child'].map((what) => ({ what, price: 1250 })));
   });
 });

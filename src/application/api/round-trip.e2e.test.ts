@@ -117,7 +117,7 @@ beforeAll(async () => {
     }),
   ];
   app = await startServices(services, { env: { LOG_LEVEL: 'silent' } });
-}, 60_000);
+});
 afterAll(() => app.stop());
 
 describe.each([
@@ -125,9 +125,7 @@ describe.each([
   ['a link', { timeoutMs: 20_000 }],
   ['fetch', {}],
 ])('a value sent over %s', (transport, options) => {
-  it(`a value round-trips unchanged, or is refused with its field name (SEED=${seed})`, {
-    timeout: 120_000,
-  }, async () => {
+  it(`a value round-trips unchanged, or is refused with its field name (SEED=${seed})`, async () => {
     const client =
       transport === 'fetch' ? createFetchClient(Echo, { baseUrl: app.address('echo') }) : app.client(Echo);
     const arrived = { body: 0, query: 0, path: 0 };

@@ -22,11 +22,11 @@ it('delivers an event that commits after later ones, without holding those up', 
     await slow.publish(Ticked, 1);
     await database.transaction().execute((tx) => tx.publish(Ticked, 2));
     const keepAlive = () => slow.selectNoFrom((eb) => eb.lit(1).as('one')).execute();
-    await expect.poll(() => keepAlive().then(() => seen), { timeout: 10_000 }).toEqual([2]);
+    await expect.poll(() => keepAlive().then(() => seen)).toEqual([2]);
   });
   await shop.delivered();
   expect(seen).toEqual([2, 1]);
-}, 30_000);
+});
 
 it('does not handle an event again that another worker has handled under the same version', async () => {
   const Ticked = defineEvent('clock.ticked', z.number());
@@ -53,7 +53,7 @@ it('does not handle an event again that another worker has handled under the sam
   await shop.delivered();
   const seen = await database.selectFrom('seen').select('n').orderBy('n').execute();
   expect(seen.map(({ n }) => n)).toEqual([1, 2, 3]);
-}, 30_000);
+});
 
 it('does not handle a parked event again that another worker has handled after a failover', async () => {
   const Ticked = defineEvent('clock.ticked', z.number());
@@ -95,4 +95,4 @@ it('does not handle a parked event again that another worker has handled after a
   await shop.delivered();
   const seen = await database.selectFrom('seen').select('n').orderBy('n').execute();
   expect(seen.map(({ n }) => n)).toEqual([1, 2]);
-}, 30_000);
+});

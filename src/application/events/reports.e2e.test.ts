@@ -8,7 +8,7 @@ import { defineService } from '../service/index.ts';
 import { defineEvent, enablePublishing, openFeed, withEvents } from './index.ts';
 
 const Sold = defineEvent('till.sold', z.object({ n: z.int() }));
-const poll = (read) => expect.poll(read, { timeout: 15_000 });
+const poll = (read) => expect.poll(read);
 
 /** Starts a producer and its consumers in one service, and records what it logs. */
 async function tillWith(options, place) {

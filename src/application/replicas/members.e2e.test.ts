@@ -5,8 +5,6 @@ import { freePort } from '../service/testing/index.ts';
 import { replicaMembersPath } from './log-routes.ts';
 import { replicate } from './replicate.ts';
 
-const patiently = { timeout: 20_000 };
-
 async function startCounter(port, ports) {
   const replica = {};
   const definition = defineService({
@@ -37,14 +35,14 @@ async function startCounter(port, ports) {
   return replica;
 }
 
-it('readiness and forwarding follow the stored members', { timeout: 60_000 }, async () => {
+it('readiness and forwarding follow the stored members', async () => {
   const ports = [await freePort(), await freePort()];
   const first = await startCounter(ports[0], ports.slice(0, 1));
   expect(await first.counter.propose()).toBe(1);
 
   const second = await startCounter(ports[1], ports);
   await expect
-    .poll(() => second.ask('/ready'), patiently)
+    .poll(() => second.ask('/ready'))
     .toMatchObject({ code: 503, problem: expect.stringContaining('add 2') });
   expect(await second.ask('/health')).toMatchObject({ code: 200 });
 
@@ -52,7 +50,7 @@ it('readiness and forwarding follow the stored members', { timeout: 60_000 }, as
   expect(await add('nowhere')).toMatchObject({ code: 400 });
   expect(await first.counter.propose()).toBe(2);
   await add(`127.0.0.1:${ports[1]}`);
-  await expect.poll(() => second.ask('/_holdfast/replica'), patiently).toMatchObject({ isLeading: true });
+  await expect.poll(() => second.ask('/_holdfast/replica')).toMatchObject({ isLeading: true });
   expect(await second.ask('/ready')).toMatchObject({ code: 200 });
 
   // The configuration of the first replica does not name the leader.

@@ -61,7 +61,7 @@ it('keeps the id, members, keys, Sets, Maps and bigints of a log of 0.7.0', asyn
   const ports = [await freePort(), await freePort(), await freePort(), await freePort()];
   const replicas = await Promise.all(ports.slice(0, 3).map((port) => startReplica(folder, port, ports)));
   for (const { status } of replicas) {
-    await expect.poll(status, { timeout: 20_000 }).toMatchObject({
+    await expect.poll(status).toMatchObject({
       logId: 'c8926039cdc8',
       hasLeader: true,
       members: [{ id: 1 }, { id: 2 }, { id: 3 }],
@@ -78,4 +78,4 @@ it('keeps the id, members, keys, Sets, Maps and bigints of a log of 0.7.0', asyn
     total: 203,
     note: { $type: 'Set', value: 'not a set' },
   });
-}, 60_000);
+});

@@ -34,7 +34,7 @@ it('transactions in flight stay atomic in a PostgreSQL failover', async () => {
       }
     }
   });
-  const eventually = (read) => expect.poll(read, { timeout: 30_000 });
+  const eventually = (read) => expect.poll(read);
   await eventually(() => acknowledged.length).toBeGreaterThan(20);
   await cluster.primary.kill();
   await cluster.promote();
@@ -51,4 +51,4 @@ it('transactions in flight stay atomic in a PostgreSQL failover', async () => {
   expect(await ids('a')).toEqual(committed);
   expect(await ids('b')).toEqual(committed);
   expect(committed).toEqual(expect.arrayContaining(acknowledged));
-}, 120_000);
+});

@@ -102,4 +102,4 @@ it('blocks a guarded read while a commit is visible on a replica but not yet on 
   await requireReplica('');
   expect(await read).toEqual(['x']);
   await committing;
-}, 60_000);
+});

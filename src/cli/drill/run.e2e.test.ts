@@ -188,7 +188,7 @@ it.concurrent('keeps sending heartbeats to up while the clients run their checks
   };
   const start = async (): Promise<Clients> => ({ ...clients, check });
   expect(await runDrill(optionsWith(start, { ...control.client, tell }))).toMatchObject({ kind: 'judged' });
-}, 30_000);
+});
 
 it.concurrent('reports why the clients could not start', async (test) => {
   const { told, optionsWith } = await setUp(test);

@@ -1,5 +1,5 @@
 import { afterEach, expect, it } from 'vitest';
-import { startTimeoutMs, systemConfigText, TestFolder } from '../testing/harness.ts';
+import { systemConfigText, TestFolder } from '../testing/harness.ts';
 
 /**
  * Proves that a drill can fail. The console's tests cover a passing drill, and `npm run soak` runs all
@@ -9,9 +9,7 @@ import { startTimeoutMs, systemConfigText, TestFolder } from '../testing/harness
 let folder: TestFolder;
 afterEach(() => folder.close());
 
-const testMs = 3 * startTimeoutMs;
-
-it('the partition drill fails for a kvs that loses writes', { timeout: testMs }, async () => {
+it('the partition drill fails for a kvs that loses writes', async () => {
   folder = new TestFolder(systemConfigText('kvs'));
   await folder.up(['--break', 'lost-write']);
   const { code, out } = await folder.run('drill', 'partition');

@@ -33,7 +33,7 @@ async function variablesOf(database) {
   return env;
 }
 
-describe.each(['SQLite', 'PostgreSQL'])('on %s', { timeout: 120_000 }, (database) => {
+describe.each(['SQLite', 'PostgreSQL'])('on %s', (database) => {
   it.each(['up', 'serve', 'run', 'embedded'])('every command works or refuses beside %s', async (way) => {
     const env = await variablesOf(database);
     const project = new UsersProject();
@@ -59,7 +59,7 @@ describe.each(['SQLite', 'PostgreSQL'])('on %s', { timeout: 120_000 }, (database
   });
 });
 
-it('backs up one moment of a busy serve in its DATA_DIR', { timeout: 120_000 }, async () => {
+it('backs up one moment of a busy serve in its DATA_DIR', async () => {
   const project = new UsersProject();
   const env = { DATA_DIR: 'volume' };
   expect(await project.command('db migrate', env)).toEqual(works(/was migrated/));
@@ -96,9 +96,7 @@ it('backs up one moment of a busy serve in its DATA_DIR', { timeout: 120_000 }, 
   expect(restored.output()).toMatch(/staff uses .*other.* and so not its data in .*volume/);
 });
 
-it('starts nothing on half-restored data, and serves PostgreSQL without a data folder', {
-  timeout: 120_000,
-}, async () => {
+it('starts nothing on half-restored data, and serves PostgreSQL without a data folder', async () => {
   const env = await variablesOf('PostgreSQL');
   const interrupted = new UsersProject();
   mkdirSync(interrupted.data);

@@ -1,12 +1,9 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { holdfastBin, TestProcess } from '../../foundation/host/testing/index.ts';
 import { freePort } from '../../foundation/ports/index.ts';
-import { startTimeoutMs } from '../testing/harness.ts';
 import { createTestAppFolder } from './testing/app.ts';
 
-it('stops when the launcher that runs it on a newer Node is killed', {
-  timeout: 2 * startTimeoutMs,
-}, async () => {
+it('stops when the launcher that runs it on a newer Node is killed', async () => {
   const folder = createTestAppFolder();
   onTestFinished(() => folder.close());
   const port = await freePort();
@@ -18,7 +15,7 @@ it('stops when the launcher that runs it on a newer Node is killed', {
     env: { HOST: '127.0.0.1', PORT: String(port) },
   });
   const status = () => fetch(`http://127.0.0.1:${port}/ready`).then(({ status }) => status, String);
-  await expect.poll(status, { timeout: startTimeoutMs }).toBe(200);
+  await expect.poll(status).toBe(200);
 
   await launcher.kill();
   // The output ends only when `serve` has exited too.

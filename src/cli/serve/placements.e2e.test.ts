@@ -7,7 +7,7 @@ import { json } from 'node:stream/consumers';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { WebSocket } from 'ws';
 import { freePort } from '../../foundation/ports/index.ts';
-import { startTimeoutMs, type TestFolder } from '../testing/harness.ts';
+import type { TestFolder } from '../testing/harness.ts';
 import { createTestAppFolder, sendTestRequest, startServeProcess, withBearerToken } from './testing/app.ts';
 
 const CLUSTER_KEY = 'the-key-of-this-test';
@@ -41,7 +41,7 @@ describe.each(Object.entries(placements))('%s', (_name, start) => {
   let url: string;
   beforeAll(async () => {
     ({ folder, url } = await start());
-  }, 2 * startTimeoutMs);
+  });
   afterAll(() => folder.close());
 
   it('copies the input and the output of a call, whichever side changes them afterwards', async () => {

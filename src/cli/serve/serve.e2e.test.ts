@@ -15,7 +15,7 @@ import {
 
 const CLUSTER_KEY = 'the-key-of-this-test';
 
-describe('two copies on one SQLite folder', { timeout: startTimeoutMs }, () => {
+describe('two copies on one SQLite folder', () => {
   const folder = createTestAppFolder();
   let keyed: RunningServeProcess;
   let keyless: RunningServeProcess;
@@ -24,7 +24,7 @@ describe('two copies on one SQLite folder', { timeout: startTimeoutMs }, () => {
       startServeProcess(folder, { CLUSTER_KEY, HOLDFAST_METRICS_TOKEN: 'scraper' }),
       startServeProcess(folder),
     ]);
-  }, startTimeoutMs);
+  });
   afterAll(() => folder.close());
 
   it('keeps the files where up has them', () => {
@@ -74,7 +74,8 @@ describe('two copies on one SQLite folder', { timeout: startTimeoutMs }, () => {
     later.cli.child.kill('SIGTERM');
   });
 
-  it('wakes a stream on one copy with a notification from the other', async () => {
+  // Promise: a notification wakes a watcher, which would otherwise wait for 30 s.
+  it('wakes a stream on one copy with a notification from the other', { timeout: 20_000 }, async () => {
     const reader = (await fetch(`${keyless.url}/bell`)).body
       .pipeThrough(new TextDecoderStream())
       .getReader();
@@ -84,7 +85,7 @@ describe('two copies on one SQLite folder', { timeout: startTimeoutMs }, () => {
     await sendTestRequest(`${keyed.url}/bell`, { method: 'POST' });
     while (!text.includes('data: 1')) text += (await reader.read()).value;
     await reader.cancel();
-  }, 20_000);
+  });
 
   it("lets the operators' commands attach with the key, and not without it", async () => {
     const attached = folder.start(['jobs', 'ls'], { HOLDFAST_SERVE: keyed.url, CLUSTER_KEY });
@@ -126,7 +127,7 @@ describe('two copies on one SQLite folder', { timeout: startTimeoutMs }, () => {
   });
 });
 
-it('names everything that cannot run in one process', { timeout: startTimeoutMs }, async () => {
+it('names everything that cannot run in one process', async () => {
   const folder = new TestFolder(`export default {
     services: {
       legacy: { command: 'node legacy.js' },

@@ -11,7 +11,7 @@ const drill = new URL('./fixture-drill.ts', import.meta.url).href;
 export const fixtureServiceUrl = new URL('./fixture-service.ts', import.meta.url).href;
 
 /** The timeout of every wait, which only a failure reaches. */
-export const testWaitTimeoutMs = 20_000;
+export const testWaitTimeoutMs = 60_000;
 /** The timeout for a whole system to start. */
 export const startTimeoutMs = 60_000;
 
@@ -76,6 +76,7 @@ export const twoServicesConfig = "'echo-a': { main, port: 0, instances: 2 }, 'ec
 /** Resolves once all the processes have exited. Fails if any is still running at the timeout. */
 export async function untilExited(pids: readonly number[], timeoutMs: number): Promise<void> {
   expect(pids.length).toBeGreaterThan(0);
+  // Promise: when a parent process dies, its children are gone within two seconds.
   await expect
     .poll(() => pids.filter((pid) => isProcessRunning(pid)), { timeout: timeoutMs, interval: 10 })
     .toEqual([]);

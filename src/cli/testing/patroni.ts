@@ -6,7 +6,7 @@ import type { TestFolder } from './harness.ts';
 
 /** Waits for a primary and two streaming replicas, and returns the primary's name. */
 export async function waitForPostgresPrimary({ data }: TestFolder): Promise<string> {
-  const poll = { timeout: 60_000, interval: 300 };
+  const poll = { interval: 300 };
   await expect.poll(() => databaseNodesInRole(data, 'postgres', 'replica'), poll).toHaveLength(2);
   await expect.poll(() => databaseNodesInRole(data, 'postgres', 'primary'), poll).toHaveLength(1);
   return String(await databaseNodesInRole(data, 'postgres', 'primary'));

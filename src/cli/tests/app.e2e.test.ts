@@ -1,7 +1,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { startTimeoutMs, TestFolder, untilExited } from '../testing/harness.ts';
+import { TestFolder, untilExited } from '../testing/harness.ts';
 
 let folder: TestFolder;
 afterEach(() => folder.close());
@@ -48,7 +48,7 @@ const service = (body = '') => `
   ${body}
   export default { name: 'other-name', http(app) { app.get('/', () => word + (process.env.MARK ?? '')); } };`;
 
-describe('command services', { timeout: 2 * startTimeoutMs }, () => {
+describe('command services', () => {
   it('Express and Python are routed, health-checked, drained, and pass the kill drill', async () => {
     project(
       `web: { command: 'node web.js', args: ['two words'], instances: 2 },
@@ -86,7 +86,7 @@ describe('command services', { timeout: 2 * startTimeoutMs }, () => {
   });
 });
 
-describe('up --watch', { timeout: 2 * startTimeoutMs }, () => {
+describe('up --watch', () => {
   it('restarts affected services without a failed request, unless the new code is broken', async () => {
     project(`words: { module: './words.ts', instances: 2 }, py: { command: 'python3 app.py' }`, {
       'words.ts': service(),
@@ -127,7 +127,7 @@ describe('up --watch', { timeout: 2 * startTimeoutMs }, () => {
   });
 });
 
-describe('a service that crashes right after it is ready', { timeout: startTimeoutMs }, () => {
+describe('a service that crashes right after it is ready', () => {
   it('up does not report the crash-looping service as ready', async () => {
     project(`words: { module: './words.ts' }`, {
       'words.ts': `export default { name: 'words', http(app) {

@@ -4,16 +4,16 @@ import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { afterEach, expect, it, onTestFinished } from 'vitest';
 import { BackupTestProject } from '../testing/backup-project.ts';
-import { fixtureConfigText, TestFolder, testWaitTimeoutMs, twoServicesConfig } from '../testing/harness.ts';
+import { fixtureConfigText, TestFolder, twoServicesConfig } from '../testing/harness.ts';
 
 const projects = [];
 function project(name) {
   projects.push(new BackupTestProject(name));
   return projects.at(-1);
 }
-afterEach(() => Promise.all(projects.splice(0).map((each) => each.close())), 30_000);
+afterEach(() => Promise.all(projects.splice(0).map((each) => each.close())));
 
-const poll = { timeout: testWaitTimeoutMs, interval: 5 };
+const poll = { interval: 5 };
 const partials = ({ path }) => fs.readdirSync(path).filter((name) => name.endsWith('.partial'));
 const states = async (folder) => (await folder.rows()).map(({ state }) => state);
 
@@ -56,7 +56,7 @@ it('backs up one moment of running services, and restores it in another folder',
   expect(copies).toContain(before);
   expect(sources).toEqual(expect.arrayContaining(copies));
   expect(sources).not.toContain(acknowledged);
-}, 60_000);
+});
 
 it('starts again only what it stopped, after an error and after kill -9', async () => {
   const folder = project();
@@ -76,7 +76,7 @@ it('starts again only what it stopped, after an error and after kill -9', async 
   await expect.poll(() => states(folder), poll).toEqual(['ready', 'stopped']);
   await expect.poll(() => partials(folder), poll).toEqual([]);
   expect(fs.existsSync(join(folder.path, 'a.tgz'))).toBe(false);
-}, 60_000);
+});
 
 it('stops a gateway that has a transaction log, and restores that log', async () => {
   const folder = new TestFolder(fixtureConfigText(twoServicesConfig));
@@ -92,7 +92,7 @@ it('stops a gateway that has a transaction log, and restores that log', async ()
   fs.writeFileSync(log, 'new');
   expect((await folder.run('restore', 'a.tgz', '--yes')).code).toBe(0);
   expect(fs.readFileSync(log, 'utf8')).toBe('old');
-}, 60_000);
+});
 
 it.runIf(fs.existsSync('/dev/shm'))(
   'restores into a store that is a link to another file system',
@@ -108,7 +108,6 @@ it.runIf(fs.existsSync('/dev/shm'))(
     expect(await folder.run('restore', 'a.tgz', '--yes')).toMatchObject({ code: 0, err: '' });
     expect([fs.readFileSync(note, 'utf8'), fs.readdirSync(disk)]).toEqual(['old', ['source']]);
   },
-  60_000,
 );
 
 it('names the services whose DATABASE_FILE in .env is outside the backup', async () => {
@@ -119,7 +118,7 @@ it('names the services whose DATABASE_FILE in .env is outside the backup', async
   expect((await folder.run('backup', 'a.tgz')).err).toContain('It lacks the databases of source, copy,');
   folder.write('.env', 'DATABASE_FILE=.holdfast/data/app.sqlite');
   expect((await folder.run('backup', 'b.tgz')).err).toBe('');
-}, 60_000);
+});
 
 it('changes nothing unless the archive is intact, fits the project and is confirmed', async () => {
   const folder = project();
@@ -141,7 +140,7 @@ it('changes nothing unless the archive is intact, fits the project and is confir
   await refused('another project. If that is intended, add --name numbers', 'a.tgz', '--yes');
   expect((await folder.run('restore', 'a.tgz', '--yes', '--name', 'numbers')).code).toBe(0);
   expect([fs.readFileSync(note, 'utf8'), fs.existsSync(later)]).toEqual(['old', false]);
-}, 60_000);
+});
 
 it('keeps up from starting on a restore that was killed, until the restore is repeated', async () => {
   const folder = project();
@@ -158,7 +157,7 @@ it('keeps up from starting on a restore that was killed, until the restore is re
   expect((await folder.run('restore', 'a.tgz', '--yes')).code).toBe(0);
   expect(fs.readdirSync(join(folder.data, 'data/source'))).toEqual(['note']);
   await folder.up();
-}, 60_000);
+});
 
 it('needs about the same memory for ten times the data', async () => {
   const folder = project();
@@ -175,4 +174,4 @@ it('needs about the same memory for ten times the data', async () => {
     peaks.push(Math.max(await peakMiB('backup'), await peakMiB('restore')));
   }
   expect(peaks[1]).toBeLessThan(peaks[0] + 100);
-}, 120_000);
+});

@@ -5,7 +5,7 @@ import { waitForPostgresPrimary } from '../testing/patroni.ts';
 
 const first = new BackupTestProject();
 const second = new BackupTestProject();
-afterEach(() => Promise.all([first.close(), second.close()]), 60_000);
+afterEach(() => Promise.all([first.close(), second.close()]));
 
 it('backs up the running engines, and restores them in another folder', async () => {
   await first.up(['--engines']);

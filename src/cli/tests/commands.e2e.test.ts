@@ -15,13 +15,13 @@ let folder: TestFolder;
 beforeAll(async () => {
   folder = new TestFolder(fixtureConfigText(twoServicesConfig));
   await folder.up();
-}, testWaitTimeoutMs);
+});
 afterAll(() => folder.close());
 
 const ready = (instance: string) =>
-  expect.poll(async () => (await folder.row(instance)).state, { timeout: testWaitTimeoutMs }).toBe('ready');
+  expect.poll(async () => (await folder.row(instance)).state).toBe('ready');
 
-describe('commands on a running topology', { timeout: testWaitTimeoutMs }, () => {
+describe('commands on a running topology', () => {
   it('ps shows a table', async () => {
     const { code, out } = await folder.run('ps');
     expect(code).toBe(0);
@@ -89,7 +89,7 @@ describe('commands on a running topology', { timeout: testWaitTimeoutMs }, () =>
     );
     try {
       const up = await own.up(['--verbose']);
-      await expect.poll(() => up.out.match(/INFO listed/g), { timeout: testWaitTimeoutMs }).toHaveLength(2);
+      await expect.poll(() => up.out.match(/INFO listed/g)).toHaveLength(2);
       const before = up.out.length;
       expect((await own.run('restart', 'late')).code).toBe(0);
       const told = up.out.slice(before).match(/late-\d .*?INFO (?:draining|listed)/g);

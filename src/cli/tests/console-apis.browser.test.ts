@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { barriersOf, openBrowser } from '../../application/service/testing/browser/index.ts';
-import { startTimeoutMs, TestFolder, testWaitTimeoutMs } from '../testing/harness.ts';
+import { TestFolder, testWaitTimeoutMs } from '../testing/harness.ts';
 
 const notes = `
   import { defineApi, implement } from '${import.meta.resolve('holdfast')}';
@@ -41,42 +41,38 @@ let address: URL;
 beforeAll(async () => {
   folder.write('notes.ts', notes);
   address = new URL(/See it all: (\S+)/.exec((await folder.up()).out)?.[1] ?? '');
-}, startTimeoutMs);
+});
 
 afterAll(() => folder.close());
 
-it(
-  'sends a request from a form, shows the response, and links to its trace',
-  async () => {
-    const browser = await openBrowser();
-    onTestFinished(() => browser.close());
-    const page = await browser.newPage();
-    page.setDefaultTimeout(testWaitTimeoutMs);
-    await page.goto(address.href);
-    await page.getByRole('link', { name: 'APIs' }).click();
-    await page.getByText('Send a request to notes').click();
-    const send = async (expected: RegExp) => {
-      await page.getByRole('button', { name: 'Send' }).click();
-      await expect.poll(() => page.locator('.sending [role=status]').innerText()).toMatch(expected);
-    };
-    await page.getByLabel('id integer').fill('7');
-    await send(/^401 from notes-1/);
-    await page.getByLabel('User id').fill('ada');
-    await send(/^400 .*"field": "text"/s);
-    await page.getByLabel('text string').fill('buy tea');
-    await page.getByLabel('colour').selectOption('blue');
-    await page.getByLabel('tags').fill('[shop]');
-    await send(/^tags is not valid JSON/);
-    await page.getByLabel('tags').fill('["shop"]');
-    await page.getByLabel('Headers').fill('X-Device: phone');
-    await send(/^200 .*x-device: phone.*"id": 7.*"buy tea".*"blue".*"shop".*"isPinned": false.*"ada"/s);
-    expect(await barriersOf(page, 'light')).toEqual([]);
+it('sends a request from a form, shows the response, and links to its trace', async () => {
+  const browser = await openBrowser();
+  onTestFinished(() => browser.close());
+  const page = await browser.newPage();
+  page.setDefaultTimeout(testWaitTimeoutMs);
+  await page.goto(address.href);
+  await page.getByRole('link', { name: 'APIs' }).click();
+  await page.getByText('Send a request to notes').click();
+  const send = async (expected: RegExp) => {
+    await page.getByRole('button', { name: 'Send' }).click();
+    await expect.poll(() => page.locator('.sending [role=status]').innerText()).toMatch(expected);
+  };
+  await page.getByLabel('id integer').fill('7');
+  await send(/^401 from notes-1/);
+  await page.getByLabel('User id').fill('ada');
+  await send(/^400 .*"field": "text"/s);
+  await page.getByLabel('text string').fill('buy tea');
+  await page.getByLabel('colour').selectOption('blue');
+  await page.getByLabel('tags').fill('[shop]');
+  await send(/^tags is not valid JSON/);
+  await page.getByLabel('tags').fill('["shop"]');
+  await page.getByLabel('Headers').fill('X-Device: phone');
+  await send(/^200 .*x-device: phone.*"id": 7.*"buy tea".*"blue".*"shop".*"isPinned": false.*"ada"/s);
+  expect(await barriersOf(page, 'light')).toEqual([]);
 
-    await page.getByRole('link', { name: 'View trace' }).click();
-    await page.getByRole('heading', { name: 'PUT /notes/:id' }).waitFor();
-  },
-  startTimeoutMs,
-);
+  await page.getByRole('link', { name: 'View trace' }).click();
+  await page.getByRole('heading', { name: 'PUT /notes/:id' }).waitFor();
+});
 
 async function post(operation: string, body: object, { origin, search }: Partial<URL> = address) {
   const response = await fetch(`${address.origin}/api/contracts/${operation}${search}`, {

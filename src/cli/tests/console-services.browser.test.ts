@@ -112,8 +112,7 @@ async function openScreen(name: string, url = address): Promise<Page> {
 
 it('the console and the command line show queues and dead letters, and act on them', async () => {
   const jobs = (...args: string[]) => folder.run('jobs', ...args);
-  const shown = (...args: string[]) =>
-    expect.poll(async () => (await jobs(...args)).out, { timeout: testWaitTimeoutMs });
+  const shown = (...args: string[]) => expect.poll(async () => (await jobs(...args)).out);
 
   const { id } = JSON.parse((await jobs('run', 'mail', 'send', '"tea"', '--json')).out);
   await shown('ls').toMatch(
@@ -160,9 +159,7 @@ it('the console and the command line show operations, lag and dead letters', asy
   const listed = { code: 0, out: expect.stringMatching(/till +1 +stock +till.sold +tea +1 +no tea/) };
   expect(await events('ls')).toMatchObject(listed);
   expect((await events('retry', 'till', 'all')).out).toBe('Retrying 1 dead letter.\n');
-  await expect
-    .poll(() => events('skip', 'till', '1'), { timeout: testWaitTimeoutMs })
-    .toMatchObject({ code: 0 });
+  await expect.poll(() => events('skip', 'till', '1')).toMatchObject({ code: 0 });
   expect(await events('skip', 'till', '1')).toMatchObject({
     code: 1,
     err: 'till has no dead letter 1.\n',

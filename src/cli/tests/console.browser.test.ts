@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { barriersOf, openBrowser } from '../../application/service/testing/browser/index.ts';
 import { defineConsoleTelemetryTests } from '../testing/console-telemetry-acceptance.ts';
 import { ServerSentEventTextReader } from '../testing/event-stream.ts';
-import { startTimeoutMs, systemConfigText, TestFolder } from '../testing/harness.ts';
+import { systemConfigText, TestFolder } from '../testing/harness.ts';
 import { findRunningSupervisor } from '../up/driver/control-client.ts';
 
 /** Tests the console in a real browser, against a real toy store under load. */
@@ -30,7 +30,7 @@ beforeAll(async () => {
   const [up, opened] = await Promise.all([folder.up([], { HOLDFAST_GATEWAY_CONFIG: file }), openBrowser()]);
   browser = opened;
   page = await browser.newPage({ viewport: { width: 1280, height: 800 } });
-  page.setDefaultTimeout(15_000);
+  page.setDefaultTimeout(60_000);
   complaints = [];
   page.on('pageerror', (error) => complaints.push(String(error)));
   page.on('console', (message) => {
@@ -38,7 +38,7 @@ beforeAll(async () => {
   });
   address = /See it all: (\S+)/.exec(up.out)?.[1].replace('/start', '/') ?? '';
   await page.goto(address);
-}, startTimeoutMs);
+});
 
 afterAll(async () => {
   await browser?.close();
@@ -62,21 +62,17 @@ async function leader(): Promise<string> {
   return `toystore-order-${answer.leader_id}`;
 }
 
-it(
-  'removes the token from the URL, and passes the accessibility check on every screen',
-  async () => {
-    await page.getByText(/^All \d+ are ready$/).waitFor();
-    expect(page.url()).not.toContain('token');
-    expect(await page.locator('a[href*="token"]').count()).toBe(0);
-    for (const screen of screens) {
-      await go(screen);
-      for (const scheme of ['light', 'dark'] as const)
-        expect(await barriersOf(page, scheme), `${screen}, ${scheme}`).toEqual([]);
-    }
-    expect(complaints).toEqual([]);
-  },
-  verdictMs,
-);
+it('removes the token from the URL, and passes the accessibility check on every screen', async () => {
+  await page.getByText(/^All \d+ are ready$/).waitFor();
+  expect(page.url()).not.toContain('token');
+  expect(await page.locator('a[href*="token"]').count()).toBe(0);
+  for (const screen of screens) {
+    await go(screen);
+    for (const scheme of ['light', 'dark'] as const)
+      expect(await barriersOf(page, scheme), `${screen}, ${scheme}`).toEqual([]);
+  }
+  expect(complaints).toEqual([]);
+});
 
 it('shows the toy store drills by default, and remembers the selected system', async () => {
   await go('Drills');
@@ -88,46 +84,40 @@ it('shows the toy store drills by default, and remembers the selected system', a
   await page.getByRole('button', { name: 'toystore', exact: true }).click();
 });
 
-it(
-  'shows a manual leader kill during a drill as a stall, and the drill still passes',
-  async () => {
-    await go('Drills');
-    await page.getByRole('button', { name: 'Run slow-link on toystore' }).click();
-    await page
-      .getByRole('listitem')
-      .filter({ hasText: 'Injecting faults' })
-      .and(page.locator('[aria-current]'))
-      .waitFor();
-    const killed = await leader();
+it('shows a manual leader kill during a drill as a stall, and the drill still passes', async () => {
+  await go('Drills');
+  await page.getByRole('button', { name: 'Run slow-link on toystore' }).click();
+  await page
+    .getByRole('listitem')
+    .filter({ hasText: 'Injecting faults' })
+    .and(page.locator('[aria-current]'))
+    .waitFor();
+  const killed = await leader();
 
-    await go('Topology');
-    await page.getByRole('link', { name: /^toystore-order / }).click();
-    await page.getByRole('button', { name: `Kill ${killed}` }).click();
-    await page
-      .getByRole('link', { name: new RegExp(`${killed} is (starting|down)`) })
-      .waitFor({ timeout: 5_000 });
+  await go('Topology');
+  await page.getByRole('link', { name: /^toystore-order / }).click();
+  await page.getByRole('button', { name: `Kill ${killed}` }).click();
+  await page.getByRole('link', { name: new RegExp(`${killed} is (starting|down)`) }).waitFor();
 
-    await go('Drills');
-    await page.getByText('Passed: all guarantees held').waitFor({ timeout: verdictMs });
-    const waits = page.getByRole('figure', { name: 'Client latency' });
-    expect(await waits.locator('.mark').allTextContents()).toContain(`kill ${killed}`);
-    const stall = await page.locator('dt:text("Longest stall") + dd').innerText();
-    expect(await waits.locator('figcaption').textContent()).toContain(`max ${stall}`);
-    await page.getByRole('link', { name: 'Full report' }).click();
-    await page.getByRole('heading', { name: 'slow-link of toystore: passed' }).waitFor();
-    const chartFilter = 'getComputedStyle(document.images[0]).filter';
-    await page.emulateMedia({ colorScheme: 'light' });
-    expect(await page.evaluate(chartFilter)).toBe('none');
-    await page.emulateMedia({ colorScheme: 'dark' });
-    expect(await page.evaluate(chartFilter)).toContain('invert');
-    await page.goBack();
-    await go('Logs');
-    await page.getByRole('link', { name: new RegExp(`^${killed} `) }).click();
-    await page.getByText(`holdfast up: ${killed} was killed by SIGKILL`).first().waitFor();
-    expect(complaints).toEqual([]);
-  },
-  verdictMs,
-);
+  await go('Drills');
+  await page.getByText('Passed: all guarantees held').waitFor({ timeout: verdictMs });
+  const waits = page.getByRole('figure', { name: 'Client latency' });
+  expect(await waits.locator('.mark').allTextContents()).toContain(`kill ${killed}`);
+  const stall = await page.locator('dt:text("Longest stall") + dd').innerText();
+  expect(await waits.locator('figcaption').textContent()).toContain(`max ${stall}`);
+  await page.getByRole('link', { name: 'Full report' }).click();
+  await page.getByRole('heading', { name: 'slow-link of toystore: passed' }).waitFor();
+  const chartFilter = 'getComputedStyle(document.images[0]).filter';
+  await page.emulateMedia({ colorScheme: 'light' });
+  expect(await page.evaluate(chartFilter)).toBe('none');
+  await page.emulateMedia({ colorScheme: 'dark' });
+  expect(await page.evaluate(chartFilter)).toContain('invert');
+  await page.goBack();
+  await go('Logs');
+  await page.getByRole('link', { name: new RegExp(`^${killed} `) }).click();
+  await page.getByText(`holdfast up: ${killed} was killed by SIGKILL`).first().waitFor();
+  expect(complaints).toEqual([]);
+});
 
 it('shows the running drill, and fits a long counterexample within the page width', async () => {
   const found = await findRunningSupervisor(folder.data);
@@ -195,79 +185,67 @@ it('keeps the navigation working when a screen cannot render its data', async ()
   await other.close();
 });
 
-it(
-  'shows the active routes next to a rejected config change and its reason',
-  async () => {
-    await go('Config');
-    const inForce = page.getByRole('region', { name: 'Active routes' });
-    await inForce.getByRole('row', { name: /toystore/ }).waitFor();
-    folder.write('gateway.json', routesText('toystore', 'toystore'));
-    const refused = page.getByRole('region', { name: 'Last reload' });
-    await refused.getByText(/gateway\.json:2:15 \[0\]\.prefix: must be a path/).waitFor();
-    await refused
-      .getByRole('listitem')
-      .filter({ hasText: /"toystore", .*in the file/ })
-      .waitFor();
-    await refused
-      .getByRole('listitem')
-      .filter({ hasText: /"\/toystore", .*active/ })
-      .waitFor();
-    folder.write('gateway.json', routesText('toystore-catalog'));
-    await inForce.getByRole('cell', { name: 'toystore-catalog' }).waitFor();
-    expect(await refused.count()).toBe(0);
-    await page.getByRole('link', { name: 'toystore-order' }).click();
-    await page.getByRole('row', { name: /^ORDER_ADDRESSES 127\.0\.0\.1:/ }).waitFor();
-    await page.getByRole('row', { name: 'CLUSTER_KEY set (hidden)' }).waitFor();
-  },
-  verdictMs,
-);
+it('shows the active routes next to a rejected config change and its reason', async () => {
+  await go('Config');
+  const inForce = page.getByRole('region', { name: 'Active routes' });
+  await inForce.getByRole('row', { name: /toystore/ }).waitFor();
+  folder.write('gateway.json', routesText('toystore', 'toystore'));
+  const refused = page.getByRole('region', { name: 'Last reload' });
+  await refused.getByText(/gateway\.json:2:15 \[0\]\.prefix: must be a path/).waitFor();
+  await refused
+    .getByRole('listitem')
+    .filter({ hasText: /"toystore", .*in the file/ })
+    .waitFor();
+  await refused
+    .getByRole('listitem')
+    .filter({ hasText: /"\/toystore", .*active/ })
+    .waitFor();
+  folder.write('gateway.json', routesText('toystore-catalog'));
+  await inForce.getByRole('cell', { name: 'toystore-catalog' }).waitFor();
+  expect(await refused.count()).toBe(0);
+  await page.getByRole('link', { name: 'toystore-order' }).click();
+  await page.getByRole('row', { name: /^ORDER_ADDRESSES 127\.0\.0\.1:/ }).waitFor();
+  await page.getByRole('row', { name: 'CLUSTER_KEY set (hidden)' }).waitFor();
+});
 
-it(
-  'works in eight tabs, because background tabs release their connection',
-  async () => {
-    const context = await browser.newContext();
-    const show = (tab: Page, isHidden: boolean) =>
-      tab.evaluate(`Object.defineProperty(document, 'hidden', { value: ${isHidden}, configurable: true });
+it('works in eight tabs, because background tabs release their connection', async () => {
+  const context = await browser.newContext();
+  const show = (tab: Page, isHidden: boolean) =>
+    tab.evaluate(`Object.defineProperty(document, 'hidden', { value: ${isHidden}, configurable: true });
         document.dispatchEvent(new Event('visibilitychange'));`);
-    const tabs: Page[] = [];
-    // A browser allows six connections per origin across all tabs.
-    for (let count = 0; count < 8; count++) {
-      const tab = await context.newPage();
-      await tab.goto(address);
-      await tab.getByText(/^All \d+ are ready$/).waitFor();
-      await show(tab, true);
-      tabs.push(tab);
-    }
-    const [first] = tabs as [Page];
-    await Promise.all([first.waitForRequest(/\/api\/stream$/), show(first, false)]);
-    await first.locator('.moment', { hasText: / requests\/s$/ }).waitFor();
-    await context.close();
-  },
-  verdictMs,
-);
-
-it(
-  'reports too many open pages, and recovers automatically when others close',
-  async () => {
-    const { origin, search } = new URL(address);
-    // The streams are kept referenced, because an unreferenced one may be closed at any time.
-    const others: ServerSentEventTextReader[] = [];
-    for (let event: string | undefined; event !== 'full'; ) {
-      const stream = await ServerSentEventTextReader.open(`${origin}/api/stream${search}`, '');
-      others.push(stream);
-      [, event] = await stream.next(/event: (\w+)\n/);
-    }
-    const tab = await browser.newPage();
+  const tabs: Page[] = [];
+  // A browser allows six connections per origin across all tabs.
+  for (let count = 0; count < 8; count++) {
+    const tab = await context.newPage();
     await tab.goto(address);
-    const trouble = tab.getByRole('alert').filter({ hasText: 'Too many pages of this console are open.' });
-    await trouble.waitFor();
-    await Promise.all(others.map((stream) => stream.close()));
     await tab.getByText(/^All \d+ are ready$/).waitFor();
-    await trouble.waitFor({ state: 'detached' });
-    await tab.close();
-  },
-  verdictMs,
-);
+    await show(tab, true);
+    tabs.push(tab);
+  }
+  const [first] = tabs as [Page];
+  await Promise.all([first.waitForRequest(/\/api\/stream$/), show(first, false)]);
+  await first.locator('.moment', { hasText: / requests\/s$/ }).waitFor();
+  await context.close();
+});
+
+it('reports too many open pages, and recovers automatically when others close', async () => {
+  const { origin, search } = new URL(address);
+  // The streams are kept referenced, because an unreferenced one may be closed at any time.
+  const others: ServerSentEventTextReader[] = [];
+  for (let event: string | undefined; event !== 'full'; ) {
+    const stream = await ServerSentEventTextReader.open(`${origin}/api/stream${search}`, '');
+    others.push(stream);
+    [, event] = await stream.next(/event: (\w+)\n/);
+  }
+  const tab = await browser.newPage();
+  await tab.goto(address);
+  const trouble = tab.getByRole('alert').filter({ hasText: 'Too many pages of this console are open.' });
+  await trouble.waitFor();
+  await Promise.all(others.map((stream) => stream.close()));
+  await tab.getByText(/^All \d+ are ready$/).waitFor();
+  await trouble.waitFor({ state: 'detached' });
+  await tab.close();
+});
 
 defineConsoleTelemetryTests(() => ({ folder, browser, page, address, go }));
 

@@ -2,13 +2,7 @@ import { readFileSync } from 'node:fs';
 import { type IncomingHttpHeaders, request } from 'node:http';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { ServerSentEventTextReader } from '../testing/event-stream.ts';
-import {
-  fixtureConfigText,
-  startTimeoutMs,
-  TestFolder,
-  testWaitTimeoutMs,
-  twoServicesConfig,
-} from '../testing/harness.ts';
+import { fixtureConfigText, TestFolder, twoServicesConfig } from '../testing/harness.ts';
 
 /** Black-box tests of the console's HTTP API. console.browser.test.ts tests its page. */
 
@@ -50,7 +44,7 @@ beforeAll(async () => {
   address = new URL(/See it all: (\S+)/.exec(up.out)?.[1] ?? '');
   const entered = await ask(address.pathname + address.search);
   cookie = entered.headers['set-cookie']?.[0]?.split(';')[0] ?? '';
-}, startTimeoutMs);
+});
 afterAll(() => folder.close());
 
 describe('console access control', () => {
@@ -84,7 +78,7 @@ describe('console access control', () => {
   });
 });
 
-describe('console actions', { timeout: testWaitTimeoutMs }, () => {
+describe('console actions', () => {
   it('streams the state of a stopped instance, and audits who stopped it', async () => {
     const stream = await ServerSentEventTextReader.open(`${address.origin}/api/stream`, cookie);
     await stream.next(/"instance":"echo-a-1"/);

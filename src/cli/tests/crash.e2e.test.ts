@@ -2,18 +2,12 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
-import {
-  fixtureConfigText,
-  fixtureServiceUrl,
-  startTimeoutMs,
-  TestFolder,
-  testWaitTimeoutMs,
-} from '../testing/harness.ts';
+import { fixtureConfigText, fixtureServiceUrl, startTimeoutMs, TestFolder } from '../testing/harness.ts';
 
 let folder: TestFolder;
 afterEach(() => folder.close());
 
-describe('holdfast up with services that do not get ready', { timeout: 30_000 }, () => {
+describe('holdfast up with services that do not get ready', () => {
   it('names them with the last error of a crashed one, and stops waiting after 15 s', async () => {
     const service = (mode: string): string => `{ main, port: 0, env: { MODE: '${mode}' } }`;
     const services = `'echo-a': ${service('crash')}, 'echo-b': ${service('')}, 'echo-c': ${service('slow')}`;
@@ -21,7 +15,7 @@ describe('holdfast up with services that do not get ready', { timeout: 30_000 },
     const up = folder.start(['up']);
     await up.sees(/echo-a-1 exited with code 1\. It is started again until it works/);
     await expect
-      .poll(async () => (await folder.row('echo-a-1')).problem, { timeout: testWaitTimeoutMs })
+      .poll(async () => (await folder.row('echo-a-1')).problem)
       .toMatch(/^exited with code 1, \d+ times: Error: no disk for echo-a-1$/);
     expect((await folder.row('echo-b-1')).state).toBe('ready');
 
@@ -58,9 +52,7 @@ describe('holdfast up with services that do not get ready', { timeout: 30_000 },
     expect(up.out.match(/service +instance/g)).toHaveLength(1);
   });
 
-  it('names slow services in one line, and prints the table once they are ready', {
-    timeout: 2 * startTimeoutMs,
-  }, async () => {
+  it('names slow services in one line, and prints the table once they are ready', async () => {
     const service = "{ main: new URL('./slow.ts', import.meta.url), port: 0 }";
     folder = new TestFolder(fixtureConfigText(`'echo-a': ${service}`));
     const wanted = Promise.withResolvers<void>();

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, readdirSync, symlinkSync, unlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { fixtureConfigText, TestFolder, testWaitTimeoutMs } from '../testing/harness.ts';
+import { fixtureConfigText, TestFolder } from '../testing/harness.ts';
 
 /** Tests the handling of files in the data folder that another program has changed. */
 let folder: TestFolder;
@@ -17,7 +17,7 @@ function stopped(name: string, content: string): void {
   writeFileSync(place(name), content);
 }
 
-describe('up.json', { timeout: testWaitTimeoutMs }, () => {
+describe('up.json', () => {
   it('a running up restores its run file after it is corrupted or removed', async () => {
     folder = new TestFolder(fixtureConfigText(services));
     const up = await folder.up();
@@ -27,7 +27,7 @@ describe('up.json', { timeout: testWaitTimeoutMs }, () => {
     const { code, err } = await folder.run('up');
     expect([code, err]).toEqual([1, expect.stringContaining(`runs already (pid ${up.pid})`)]);
     unlinkSync(place('up.json'));
-    await expect.poll(() => existsSync(place('up.json')), { timeout: testWaitTimeoutMs }).toBe(true);
+    await expect.poll(() => existsSync(place('up.json'))).toBe(true);
     expect(await folder.run('down')).toMatchObject({ code: 0, out: expect.stringMatching(/^Stopped 3/) });
   });
 
@@ -57,7 +57,7 @@ describe('up.json', { timeout: testWaitTimeoutMs }, () => {
   });
 });
 
-describe('cluster.key', { timeout: testWaitTimeoutMs }, () => {
+describe('cluster.key', () => {
   const mend = 'remove it, and the next holdfast up makes a new one.\n';
   const rule = 'one line of 1 to 512 printable ASCII characters without spaces';
 
@@ -101,7 +101,7 @@ describe('cluster.key', { timeout: testWaitTimeoutMs }, () => {
   });
 });
 
-describe("an instance's log file", { timeout: testWaitTimeoutMs }, () => {
+describe("an instance's log file", () => {
   it.runIf(existsSync('/dev/full'))('resumes after a temporary write failure', async () => {
     folder = new TestFolder(fixtureConfigText("'echo-a': { main, port: 0, env: { MODE: 'chatty' } }"));
     mkdirSync(place('logs'), { recursive: true });
@@ -112,17 +112,15 @@ describe("an instance's log file", { timeout: testWaitTimeoutMs }, () => {
     );
     unlinkSync(place('logs/echo-a-1.log'));
     await expect
-      .poll(async () => (await folder.run('logs', 'echo-a')).out, { timeout: testWaitTimeoutMs })
+      .poll(async () => (await folder.run('logs', 'echo-a')).out)
       .toMatch(/^echo-a-1 \| \.\.\. \d+ lines are missing here: this file could not be written\.\n/m);
   });
 });
 
-it("strips control sequences from a service's error output", { timeout: testWaitTimeoutMs }, async () => {
+it("strips control sequences from a service's error output", async () => {
   folder = new TestFolder(fixtureConfigText("'echo-a': { main, port: 0, env: { MODE: 'garish' } }"));
   folder.start(['up']);
-  await expect
-    .poll(async () => (await folder.run('ps')).out, { timeout: testWaitTimeoutMs })
-    .toContain('no disk');
+  await expect.poll(async () => (await folder.run('ps')).out).toContain('no disk');
   const { out } = await folder.run('ps');
   const { err } = await folder.run('restart', 'echo-a');
   for (const text of [out, err]) {

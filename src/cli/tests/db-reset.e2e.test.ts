@@ -20,9 +20,7 @@ it('watch mode names an edited migration once, refreshes types, and goes on afte
 
   writeTable('whole TEXT');
   await up.sees(/db reset notes/);
-  await expect
-    .poll(async () => (await folder.row('notes-1')).restarts, { timeout: 30_000 })
-    .toBeGreaterThan(2);
+  await expect.poll(async () => (await folder.row('notes-1')).restarts).toBeGreaterThan(2);
   expect(up.out.match(/^notes-1 .*was edited/gm)).toHaveLength(1);
 
   const onPostgres = folder.start(['db', 'reset'], { DATABASE_URL: 'postgres://127.0.0.1:1/none' });
@@ -37,4 +35,4 @@ it('watch mode names an edited migration once, refreshes types, and goes on afte
   expect(old.prepare('SELECT half FROM notes').all()).toEqual([]);
   await up.sees(/notes.tables.ts has the new table types/);
   expect(readFileSync(join(folder.path, 'notes.tables.ts'), 'utf8')).toContain('whole');
-}, 90_000);
+});

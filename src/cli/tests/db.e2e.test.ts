@@ -51,7 +51,7 @@ it('status changes nothing, and migrate applies what is pending', async () => {
     code: 1,
     err: expect.stringContaining('The migrations of notes were reordered'),
   });
-}, 60_000);
+});
 
 it('db explains an unknown command, an unknown service or a missing database', async () => {
   const { folder } = project();
@@ -65,7 +65,7 @@ it('db explains an unknown command, an unknown service or a missing database', a
   for (const [args, code, text] of failures) {
     expect(await folder.run('db', ...args)).toEqual({ code, out: '', err: expect.stringContaining(text) });
   }
-}, 60_000);
+});
 
 it('db migrate finds every example service that has a database', async () => {
   const folder = new TestFolder(systemConfigText(['echo', 'kvs', 'toystore', 'barbershop']));
@@ -75,7 +75,7 @@ it('db migrate finds every example service that has a database', async () => {
   expect(out.replace(/ was migrated from version 0 .*/g, '')).toBe(
     'authen\nchat\nbooking\nanalytics is up to date, at version 0.\n',
   );
-}, 60_000);
+});
 
 it('types writes the tables, and --check fails until they match the migrations', async () => {
   const { folder, declare } = project();

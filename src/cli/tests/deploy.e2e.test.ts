@@ -2,9 +2,9 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { freePort } from '../../application/service/testing/index.ts';
-import { TestFolder, testWaitTimeoutMs } from '../testing/harness.ts';
+import { TestFolder } from '../testing/harness.ts';
 
-const patiently = { timeout: testWaitTimeoutMs, interval: 200 };
+const patiently = { interval: 200 };
 
 function project(orders: string, rest = ''): TestFolder {
   const folder = new TestFolder(
@@ -28,7 +28,7 @@ it('render refuses a shared SQLite database, and never replaces a file written b
   const rendered = await single.run('render', 'kubernetes', '--name', 'shop');
   expect(rendered.out).toContain('with: cluster-key, postgres-orders, redis-registry.');
   expect(existsSync(join(single.path, 'Dockerfile'))).toBe(true);
-}, 60_000);
+});
 
 it('run starts single processes; ps, logs and a read-only console work without up', async () => {
   const server = 'require("http").createServer((_, r) => r.end()).listen(process.env.PORT, "127.0.0.1")';
@@ -74,4 +74,4 @@ it('run starts single processes; ps, logs and a read-only console work without u
   expect(await Promise.all([orders.exit, legacy.exit])).toMatchObject([{ code: 0 }, { code: 0 }]);
   await following.sees(/orders-1.*INFO draining/);
   expect(await output('ps')).not.toMatch(/orders|legacy/);
-}, 90_000);
+});

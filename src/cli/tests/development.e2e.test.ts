@@ -58,9 +58,7 @@ function project() {
 // The pause exceeds the deadlines, the registry's lease, and the idle timeout of its streams.
 const pauseMs = 8_000;
 
-it('a breakpoint in a transaction trips no deadline, retry or lease', {
-  timeout: 3 * startTimeoutMs,
-}, async () => {
+it('a breakpoint in a transaction trips no deadline, retry or lease', async () => {
   const { folder, get } = project();
   expect((await folder.run('up', '--inspect', 'nope')).err).toContain('(front, back), not "nope"');
   const up = await folder.up(['--inspect', 'back']);
@@ -71,25 +69,23 @@ it('a breakpoint in a transaction trips no deadline, retry or lease', {
   const pauses = () => events.filter(({ method }) => method === 'Debugger.paused').length;
   await once(socket, 'open');
   socket.send('{"id":1,"method":"Debugger.enable"}');
-  await expect.poll(() => events.some(({ id }) => id === 1), { timeout: startTimeoutMs }).toBe(true);
+  await expect.poll(() => events.some(({ id }) => id === 1)).toBe(true);
 
   const before = up.out.length;
   const response = get('/count');
-  await expect.poll(pauses, { timeout: startTimeoutMs }).toBe(1);
+  await expect.poll(pauses).toBe(1);
   await setTimeout(pauseMs);
   socket.send('{"id":2,"method":"Debugger.resume"}');
   expect(await response).toBe('200 1');
   expect(up.out.slice(before)).not.toMatch(/WARN|ERROR|expired/);
 
   get('/count').catch(() => {});
-  await expect.poll(pauses, { timeout: startTimeoutMs }).toBe(2);
+  await expect.poll(pauses).toBe(2);
   up.child.kill('SIGINT');
   expect(await up.exit).toEqual({ code: 0, signal: null });
 });
 
-it('--watch routes a new operation, and keeps the routes of a broken config', {
-  timeout: 2 * startTimeoutMs,
-}, async () => {
+it('--watch routes a new operation, and keeps the routes of a broken config', async () => {
   const { folder, get } = project();
   const up = await folder.up(['--watch']);
   await up.sees(/Watching for changes/);
@@ -98,7 +94,7 @@ it('--watch routes a new operation, and keeps the routes of a broken config', {
   folder.write('front.ts', front('added: () => 7'));
   folder.write('contracts.ts', contracts("added: { http: 'GET /added', output }"));
   await up.sees(/The gateway gets the new routes/, startTimeoutMs);
-  await expect.poll(() => get('/added'), { timeout: startTimeoutMs }).toBe('200 7');
+  await expect.poll(() => get('/added')).toBe('200 7');
   folder.write('contracts.ts', 'export const = ;');
   await up.sees(/The gateway keeps its routes:\n.*contracts\.ts:1/, startTimeoutMs);
   expect(await get('/added')).toBe('200 7');

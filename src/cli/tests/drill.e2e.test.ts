@@ -1,19 +1,18 @@
 import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { DrillEvent } from '../../operations/control/index.ts';
-import { fixtureConfigText, TestFolder, testWaitTimeoutMs, twoServicesConfig } from '../testing/harness.ts';
+import { fixtureConfigText, TestFolder, twoServicesConfig } from '../testing/harness.ts';
 
-const testMs = 2 * testWaitTimeoutMs;
 let folder: TestFolder;
 
 /** Returns the distinct states of all processes. */
 const states = async () => [...new Set((await folder.rows()).map(({ state }) => state))];
 
-describe('holdfast drill on a running topology', { timeout: testMs }, () => {
+describe('holdfast drill on a running topology', () => {
   beforeAll(async () => {
     folder = new TestFolder(fixtureConfigText(twoServicesConfig));
     await folder.up();
-  }, testWaitTimeoutMs);
+  });
   afterAll(() => folder.close());
 
   it('kills each redundant instance under load, and reports a verdict', async () => {
@@ -156,7 +155,7 @@ describe('holdfast drill on a running topology', { timeout: testMs }, () => {
   });
 });
 
-describe('holdfast drill', { timeout: testMs }, () => {
+describe('holdfast drill', () => {
   beforeAll(() => {
     folder = new TestFolder(fixtureConfigText(twoServicesConfig));
   });

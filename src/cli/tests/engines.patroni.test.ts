@@ -29,7 +29,7 @@ const service = `
   });`;
 
 let folder: TestFolder;
-afterEach(() => folder.close(), 30_000);
+afterEach(() => folder.close());
 
 /** Finds the database server processes by their working directory, which is inside the data folder. */
 function enginePids(): number[] {
@@ -50,7 +50,7 @@ it('runs the engines for a service, keeps their data, and leaves no process behi
   const engines = (await folder.rows()).filter(({ role }) => role === 'engine');
   expect(engines.map(({ state }) => state)).toEqual(Array(10).fill('ready'));
   await request('/', 'POST');
-  await expect.poll(() => request('/cached'), { timeout: testWaitTimeoutMs }).toEqual(['cached']);
+  await expect.poll(() => request('/cached')).toEqual(['cached']);
   expect((await folder.run('db', 'status')).out).toMatch(/notes +postgres.* primary/);
   const pids = [...enginePids(), ...(await folder.pids())];
   expect(pids).toContain(postmasterPid(folder, await waitForPostgresPrimary(folder)));

@@ -25,7 +25,7 @@ it('the toy store sends only responses that its OpenAPI document describes', asy
   // cause.
   if (openApiConformanceSeed === 1)
     expect(statuses).toEqual({ products: [200], product: found, ...purchases, order: all });
-}, 180_000);
+});
 
 it('the barbershop sends only responses that its OpenAPI document describes', async () => {
   const { services } = (await system('barbershop/system.ts')).default;

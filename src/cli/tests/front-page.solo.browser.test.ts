@@ -9,8 +9,8 @@ import { systemConfigText, TestFolder } from '../testing/harness.ts';
 
 /** Uses the front page of the four example systems, on real processes. */
 
-vi.setConfig({ testTimeout: 180_000, hookTimeout: 240_000 });
-const patiently = { timeout: 60_000, interval: 250 };
+vi.setConfig({ hookTimeout: 240_000 });
+const patiently = { interval: 250 };
 const systems = ['echo', 'kvs', 'toystore', 'barbershop'];
 
 let folder: TestFolder;

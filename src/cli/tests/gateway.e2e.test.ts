@@ -1,11 +1,11 @@
 import { readFileSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
-import { fixtureConfigText, TestFolder, testWaitTimeoutMs, twoServicesConfig } from '../testing/harness.ts';
+import { fixtureConfigText, TestFolder, twoServicesConfig } from '../testing/harness.ts';
 
 let folder: TestFolder;
 afterEach(() => folder.close());
 
-describe('holdfast gateway', { timeout: testWaitTimeoutMs }, () => {
+describe('holdfast gateway', () => {
   it('explain shows the route of a URL, and queries a running gateway for instances', async () => {
     const config = fixtureConfigText(twoServicesConfig).replace(
       '  load,',

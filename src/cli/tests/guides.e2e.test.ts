@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { startTimeoutMs, TestFolder, testWaitTimeoutMs } from '../testing/harness.ts';
+import { TestFolder } from '../testing/harness.ts';
 
 const root = join(import.meta.dirname, '../../..');
 
@@ -50,44 +50,36 @@ const patternOf = (output: string): RegExp =>
   );
 
 // One run checks all examples, because most of its time goes into Holdfast's own sources.
-it(
-  'the examples of the guides compile',
-  async () => {
-    const folder = newProject();
-    for (const guide of guides) {
-      mkdirSync(join(folder.path, guide));
-      for (const [name, code] of exampleOf(guide).files) folder.write(join(guide, name), code);
-    }
+it('the examples of the guides compile', async () => {
+  const folder = newProject();
+  for (const guide of guides) {
+    mkdirSync(join(folder.path, guide));
+    for (const [name, code] of exampleOf(guide).files) folder.write(join(guide, name), code);
+  }
 
-    const tsc = join(root, 'node_modules/typescript/bin/tsc');
-    const compiled = await folder.run('node', tsc, '--singleThreaded');
-    expect(compiled).toMatchObject({ code: 0, out: '' });
-  },
-  startTimeoutMs,
-);
+  const tsc = join(root, 'node_modules/typescript/bin/tsc');
+  const compiled = await folder.run('node', tsc, '--singleThreaded');
+  expect(compiled).toMatchObject({ code: 0, out: '' });
+});
 
-it.each(guides)(
-  'the example of the guide %s runs as written',
-  async (guide) => {
-    const { files, lines } = exampleOf(guide);
-    const folder = newProject();
-    for (const [name, code] of files) folder.write(name, code);
-    folder.write('free.mjs', configWithFreePorts);
+it.each(guides)('the example of the guide %s runs as written', async (guide) => {
+  const { files, lines } = exampleOf(guide);
+  const folder = newProject();
+  for (const [name, code] of files) folder.write(name, code);
+  folder.write('free.mjs', configWithFreePorts);
 
-    expect(lines.filter((line) => line.includes(' # '))).not.toEqual([]);
-    let [gateway, token] = ['', ''];
-    for (const line of lines) {
-      const [command = '', output] = line.split(/ +# /);
-      const run = async (): Promise<string> =>
-        command.startsWith('npx')
-          ? (await folder.run(...command.split(' ').slice(2))).out
-          : curl(command, gateway, token);
-      if (command === 'npx holdfast up') {
-        await folder.up(['--config', 'free.mjs']);
-        gateway = `http://127.0.0.1:${(await folder.row('gateway')).port}`;
-      } else if (output === undefined) token = await run();
-      else await expect.poll(run, { timeout: testWaitTimeoutMs }).toMatch(patternOf(output));
-    }
-  },
-  startTimeoutMs,
-);
+  expect(lines.filter((line) => line.includes(' # '))).not.toEqual([]);
+  let [gateway, token] = ['', ''];
+  for (const line of lines) {
+    const [command = '', output] = line.split(/ +# /);
+    const run = async (): Promise<string> =>
+      command.startsWith('npx')
+        ? (await folder.run(...command.split(' ').slice(2))).out
+        : curl(command, gateway, token);
+    if (command === 'npx holdfast up') {
+      await folder.up(['--config', 'free.mjs']);
+      gateway = `http://127.0.0.1:${(await folder.row('gateway')).port}`;
+    } else if (output === undefined) token = await run();
+    else await expect.poll(run).toMatch(patternOf(output));
+  }
+});

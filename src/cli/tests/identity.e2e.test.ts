@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { Agent, request } from 'undici';
 import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
-import { startTimeoutMs, TestFolder, testWaitTimeoutMs } from '../testing/harness.ts';
+import { TestFolder } from '../testing/harness.ts';
 
 const module = fileURLToPath(new URL('../testing/identity-app.ts', import.meta.url));
 const configOf = (rest = '') => `const service = { module: '${module}' };
@@ -12,7 +12,6 @@ const configOf = (rest = '') => `const service = { module: '${module}' };
     registry: { port: 0 }, gateway: { port: 0 }, collector: { port: 0 }, console: { port: 0 }, ${rest} };`;
 const folder = new TestFolder(configOf());
 const read = (file) => readFileSync(join(folder.data, file), 'utf8');
-const soon = { timeout: testWaitTimeoutMs };
 let ports: Record<string, number>;
 let consoleUrl: URL;
 
@@ -21,7 +20,7 @@ beforeAll(async () => {
   await folder.up([], { HOLDFAST_METRICS_TOKEN: 'read-only' });
   ports = Object.fromEntries((await folder.rows()).map(({ service, port }) => [service, port]));
   consoleUrl = new URL((await folder.run('console')).out.trim());
-}, startTimeoutMs);
+});
 afterAll(() => folder.close());
 
 /** Sends a request with the cluster key and the certificate in `home`. */
@@ -46,13 +45,13 @@ it('a handler knows its caller, over HTTP and over a link', async () => {
   const overHttp = await as('mail', 'payments', 'POST /rpc/rates', {});
   expect(JSON.parse(overHttp.text)).toEqual({ caller: 'mail', isOverLink: false });
   for (const caller of ['orders', 'mail'])
-    await expect.poll(() => attempt(caller, 'rates'), soon).toEqual({ caller, isOverLink: true });
+    await expect.poll(() => attempt(caller, 'rates')).toEqual({ caller, isOverLink: true });
 });
 
 it('an operation refuses a service that it does not list, over HTTP and over a link', async () => {
   expect(await attempt('orders', 'charge')).toMatchObject({ caller: 'orders' });
   expect(await as('mail', 'payments', 'POST /rpc/charge', {})).toMatchObject({ status: 403 });
-  await expect.poll(() => attempt('mail', 'rates'), soon).toMatchObject({ isOverLink: true });
+  await expect.poll(() => attempt('mail', 'rates')).toMatchObject({ isOverLink: true });
   expect(await attempt('mail', 'charge')).toMatch(/^permission_denied: .*refuses mail.*callers of charge/);
 });
 
@@ -64,10 +63,10 @@ it('only a listed service may call on behalf of a user', async () => {
 it('only listed services run actions and read events', async () => {
   for (const service of ['mail', 'orders']) await attempt(service, 'pay');
   const sagasOf = async (service) => (await as('operator', service, 'GET /_holdfast/transactions')).text;
-  await expect.poll(() => sagasOf('mail'), soon).toContain('allow.actions');
-  await expect.poll(() => attempt('orders', 'events'), soon).toEqual([5]);
+  await expect.poll(() => sagasOf('mail')).toContain('allow.actions');
+  await expect.poll(() => attempt('orders', 'events')).toEqual([5]);
   expect(await attempt('mail', 'events')).toEqual([]);
-  await expect.poll(() => read('logs/mail-1.log'), soon).toContain('allow.events');
+  await expect.poll(() => read('logs/mail-1.log')).toContain('allow.events');
 });
 
 it('a listed service cannot act as another coordinator or consumer', async () => {
@@ -129,7 +128,7 @@ it('the shared certificate is refused, as a client and at the start of a service
 it('the console works, and its token cannot be derived from the cluster key', async () => {
   const logs = (token) => fetch(`${consoleUrl.origin}/api/telemetry/logs?token=${token}`);
   const own = async () => (await logs(consoleUrl.searchParams.get('token'))).text();
-  await expect.poll(own, soon).toContain('payments');
+  await expect.poll(own).toContain('payments');
   const derived = createHmac('sha256', read('cluster.key').trim()).update('console').digest('base64url');
   expect((await logs(derived.slice(0, 32))).status).toBe(401);
 });

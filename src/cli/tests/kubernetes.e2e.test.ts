@@ -58,23 +58,19 @@ it.each([
   ['--ingress=nginx --proxies=ingress-nginx', [false, false, true]],
   ['--route=infra/public --proxies=127.0.0.0/24', [false, false, true]],
   ['--route=infra/public --proxies=192.0.2.0/24', [false, true, true]],
-])(
-  'with %s, only the proxies can give each client its own rate limit',
-  async (flags, expected) => {
-    const folder = project();
-    const port = await start(folder, (await render(folder, flags))['Deployment gateway'], {
-      'cluster-key': 'k',
-    });
-    const limited = [];
-    // The third request comes from the first client again, with a spoofed address in X-Forwarded-For.
-    for (const client of ['203.0.113.1', '203.0.113.2', 'unknown, 203.0.113.3, 203.0.113.1']) {
-      const headers = { 'x-forwarded-for': client };
-      limited.push((await statusOf(http, { port, path: '/orders', headers })) === 429);
-    }
-    expect(limited).toEqual(expected);
-  },
-  60_000,
-);
+])('with %s, only the proxies can give each client its own rate limit', async (flags, expected) => {
+  const folder = project();
+  const port = await start(folder, (await render(folder, flags))['Deployment gateway'], {
+    'cluster-key': 'k',
+  });
+  const limited = [];
+  // The third request comes from the first client again, with a spoofed address in X-Forwarded-For.
+  for (const client of ['203.0.113.1', '203.0.113.2', 'unknown, 203.0.113.3, 203.0.113.1']) {
+    const headers = { 'x-forwarded-for': client };
+    limited.push((await statusOf(http, { port, path: '/orders', headers })) === 429);
+  }
+  expect(limited).toEqual(expected);
+});
 
 it("serves the PodMonitor's request with the metrics token, under service identity", async () => {
   const folder = project('serviceIdentity: true');
@@ -105,7 +101,7 @@ it("serves the PodMonitor's request with the metrics token, under service identi
       200, 403,
     ]);
   }
-}, 120_000);
+});
 
 it('lets only the proxies and the scraper in, and refuses an ingress without its proxies', async () => {
   const folder = project();
@@ -131,4 +127,4 @@ it('lets only the proxies and the scraper in, and refuses an ingress without its
     const refused = await folder.run('render', 'kubernetes', ...flags);
     expect(refused).toMatchObject({ code: 2, err: expect.stringContaining(sentence) });
   }
-}, 60_000);
+});

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vites
 import { freePort } from '../../application/service/testing/index.ts';
 import type { TestProcess } from '../../foundation/host/testing/index.ts';
 import type { ProcessStatusRow } from '../../operations/control/index.ts';
-import { fixtureConfigText, startTimeoutMs, systemConfigText, TestFolder } from '../testing/harness.ts';
+import { fixtureConfigText, systemConfigText, TestFolder } from '../testing/harness.ts';
 
 describe.each([
   ['up --lab', true],
@@ -31,7 +31,7 @@ describe.each([
     up = await folder.up([...command.split(' ').slice(1), '--no-demo'], { SLEEP_DURATION_S: '5' });
     rows = await folder.rows();
     expect(await statusOf('toystore', 'POST', '/orders', { name: 'Fox', quantity: 2 })).toBe(200);
-  }, 2 * startTimeoutMs);
+  });
 
   afterAll(() => folder?.close());
 
@@ -126,34 +126,26 @@ describe.each([
     );
   });
 
-  it(
-    'chat trusts no caller before it has reached authen, which may have refused the lab',
-    async () => {
-      const listChats = () => statusOf('chat', 'GET', '/chats/list/all');
-      expect(await listChats()).toBe(isLab ? 200 : 401);
-      await folder.run('stop', 'authen');
-      expect(await listChats()).toBe(isLab ? 200 : 401);
+  it('chat trusts no caller before it has reached authen, which may have refused the lab', async () => {
+    const listChats = () => statusOf('chat', 'GET', '/chats/list/all');
+    expect(await listChats()).toBe(isLab ? 200 : 401);
+    await folder.run('stop', 'authen');
+    expect(await listChats()).toBe(isLab ? 200 : 401);
 
-      await folder.run('restart', 'chat');
-      rows = await folder.rows();
-      expect(await listChats()).toBe(isLab ? 503 : 401);
-    },
-    startTimeoutMs,
-  );
+    await folder.run('restart', 'chat');
+    rows = await folder.rows();
+    expect(await listChats()).toBe(isLab ? 503 : 401);
+  });
 });
 
-it(
-  'up --lab stops everything if a service refuses to start',
-  async () => {
-    const folder = new TestFolder(
-      fixtureConfigText("shop: { main: new URL('./shop.mjs', import.meta.url), port: 0 }"),
-    );
-    onTestFinished(() => folder.close());
-    folder.write('shop.mjs', 'process.exit(1);');
+it('up --lab stops everything if a service refuses to start', async () => {
+  const folder = new TestFolder(
+    fixtureConfigText("shop: { main: new URL('./shop.mjs', import.meta.url), port: 0 }"),
+  );
+  onTestFinished(() => folder.close());
+  folder.write('shop.mjs', 'process.exit(1);');
 
-    const { code, out } = await folder.run('up', '--lab');
-    expect(out).toContain('shop-1 did not start with --lab: stopping.');
-    expect(code).toBe(1);
-  },
-  startTimeoutMs,
-);
+  const { code, out } = await folder.run('up', '--lab');
+  expect(out).toContain('shop-1 did not start with --lab: stopping.');
+  expect(code).toBe(1);
+});

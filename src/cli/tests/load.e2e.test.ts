@@ -1,13 +1,13 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { fixtureConfigText, TestFolder, testWaitTimeoutMs, twoServicesConfig } from '../testing/harness.ts';
+import { fixtureConfigText, TestFolder, twoServicesConfig } from '../testing/harness.ts';
 
 let folder: TestFolder;
 
-describe('holdfast load on a running topology', { timeout: testWaitTimeoutMs }, () => {
+describe('holdfast load on a running topology', () => {
   beforeAll(async () => {
     folder = new TestFolder(fixtureConfigText(twoServicesConfig));
     await folder.up();
-  }, testWaitTimeoutMs);
+  });
   afterAll(() => folder.close());
 
   it('passes the options and instances to the load generator, and shows progress', async () => {
@@ -24,9 +24,7 @@ describe('holdfast load on a running topology', { timeout: testWaitTimeoutMs }, 
   it('kills an instance, which is started again', async () => {
     const { restarts } = await folder.row('echo-a-2');
     expect(await folder.run('load', 'pair', '--kill', 'echo-a-2')).toMatchObject({ code: 0 });
-    await expect
-      .poll(async () => (await folder.row('echo-a-2')).state, { timeout: testWaitTimeoutMs })
-      .toBe('ready');
+    await expect.poll(async () => (await folder.row('echo-a-2')).state).toBe('ready');
     expect((await folder.row('echo-a-2')).restarts).toBe(restarts + 1);
     const unknown = await folder.run('load', 'pair', '--kill', 'echo-c');
     expect(unknown).toMatchObject({ code: 1, err: expect.stringMatching(/^There is no .* echo-c\./) });
@@ -41,7 +39,7 @@ describe('holdfast load on a running topology', { timeout: testWaitTimeoutMs }, 
   });
 });
 
-describe('holdfast load', { timeout: testWaitTimeoutMs }, () => {
+describe('holdfast load', () => {
   beforeAll(() => {
     folder = new TestFolder(fixtureConfigText(twoServicesConfig));
   });

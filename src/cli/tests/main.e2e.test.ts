@@ -4,12 +4,12 @@ import { afterEach, describe, expect, it } from 'vitest';
 import { holdfastBin, nodeOutput } from '../../foundation/host/testing/index.ts';
 import { reservedSystems } from '../../operations/topology/index.ts';
 import { builtinCommands } from '../builtins/index.ts';
-import { fixtureConfigText, TestFolder, testWaitTimeoutMs, twoServicesConfig } from '../testing/harness.ts';
+import { fixtureConfigText, TestFolder, twoServicesConfig } from '../testing/harness.ts';
 
 let folder: TestFolder;
 afterEach(() => folder.close());
 
-describe('holdfast --help', { timeout: testWaitTimeoutMs }, () => {
+describe('holdfast --help', () => {
   it('lists the commands, system commands, options and examples within 100 columns', async () => {
     folder = new TestFolder(fixtureConfigText(twoServicesConfig));
     const { code, out, err } = await folder.run('--help');
@@ -59,7 +59,7 @@ describe('holdfast --help', { timeout: testWaitTimeoutMs }, () => {
   });
 });
 
-describe('command-line usage errors', { timeout: testWaitTimeoutMs }, () => {
+describe('command-line usage errors', () => {
   it.each([
     [['pss'], 'There is no command pss. Did you mean ps? See: npx holdfast --help\n'],
     [['pari'], 'There is no command pari. Did you mean pair? See: npx holdfast --help\n'],
@@ -77,7 +77,7 @@ describe('command-line usage errors', { timeout: testWaitTimeoutMs }, () => {
   });
 });
 
-describe('without a running topology', { timeout: testWaitTimeoutMs }, () => {
+describe('without a running topology', () => {
   it.each(['ps', 'stop x', 'kill x', 'logs'])('%s exits with code 1 and a hint', async (command) => {
     folder = new TestFolder(fixtureConfigText(twoServicesConfig));
     const { code, out, err } = await folder.run(...command.split(' '));

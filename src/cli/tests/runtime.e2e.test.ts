@@ -22,7 +22,7 @@ it('supports Node 22.19 and 24 or newer', () => {
   expect(versions.filter(isSupportedNodeVersion)).toEqual(['22.19.0', '24.0.0', '26.10.0']);
 });
 
-it('unpacks a runtime only if it has the pinned integrity', { timeout: 60_000 }, () => {
+it('unpacks a runtime only if it has the pinned integrity', () => {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'holdfast runtime '));
   onTestFinished(() => fs.rmSync(folder, { recursive: true }));
   fs.mkdirSync(path.join(folder, 'package/bin'), { recursive: true });

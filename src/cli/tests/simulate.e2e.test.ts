@@ -34,7 +34,7 @@ it('passes the shop, with the same trace in one worker and in two', async () => 
     (await folder.run('simulate', '--seeds', '4', '--workers', '1', '--json')).out,
   );
   expect(out).toContain(`trace ${traceHash}`);
-}, 120_000);
+});
 
 it('finds a missing compensation, and prints a command that replays it', async () => {
   const { folder, edit } = shop();
@@ -43,7 +43,7 @@ it('finds a missing compensation, and prints a command that replays it', async (
   expect(err).toMatch(/^Seed 1 fails without any fault: The charges differ.*seed-1\.html\n/s);
   expect(err).toContain('Replay it with: npx holdfast simulate --seed 1\n');
   expect(code).toBe(1);
-}, 120_000);
+});
 
 it('generates calls that the shop passes, with the settings of its scenario', async () => {
   const { folder, edit } = shop();
@@ -53,7 +53,7 @@ it('generates calls that the shop passes, with the settings of its scenario', as
   expect(out).toMatch(/mail\.inbox.*orders\.place.*payments\.refund.*Faults: delay \d+\.\n5 seeds passed/s);
   expect(out).toMatch(/Explored 4 of 4 operations.* ran only undisturbed/);
   expect(code).toBe(0);
-}, 120_000);
+});
 
 it('reports a finding as JSON and JUnit, with a command that replays it', async () => {
   const { folder, edit } = shop();
@@ -75,7 +75,7 @@ it('reports a finding as JSON and JUnit, with a command that replays it', async 
     /failures="1".*name="error:mail.inbox"><failure.*&#60;broken&#62;/s,
   );
   expect(code).toBe(1);
-}, 120_000);
+});
 
 it.each([
   [['--budget', '2m'], '--budget must be a whole number from 1, not "2m".'],
@@ -92,4 +92,4 @@ it('runs the same scenario in a drill of real processes', async () => {
   await folder.up();
   const { out } = await folder.run('drill', 'kill');
   expect(out).toMatch(/[1-9]\d+ operations.*workload +kept.*invariant +kept/s);
-}, 180_000);
+});

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { startTimeoutMs, TestFolder } from '../testing/harness.ts';
+import { TestFolder } from '../testing/harness.ts';
 
 const imports = `
   import { defineApi, implement } from '${import.meta.resolve('holdfast')}';
@@ -38,31 +38,27 @@ const config = `
     registry: { port: 0 }, gateway: { port: 0 }, console: false, collector: false,
   };`;
 
-it(
-  'returns the result of a PUT that takes 2.5 s with default settings, but 504 with a timeout of 2 s',
-  async () => {
-    const folder = new TestFolder(config);
-    onTestFinished(() => folder.close());
-    const files = { contracts, front, slow: sleeper('Slow'), lone: sleeper('Lone') };
-    for (const [name, text] of Object.entries(files)) folder.write(`${name}.ts`, text);
-    await folder.up();
-    const [gateway, direct] = [await folder.row('gateway'), await folder.row('front-1')];
-    const send = async (port: number, method: string, path: string, waitMs = 2_500) => {
-      const body = JSON.stringify({ waitMs });
-      const response = await fetch(`http://127.0.0.1:${port}${path}`, { method, body });
-      return response.ok ? response.json() : response.status;
-    };
-    // Fast responses shorten the attempt timeout of the typed calls, so that the slow ones are retried.
-    for (let count = 0; count < 200; count++) await send(direct.port, 'POST', '/front', 0);
-    const responses = await Promise.all([
-      send(gateway.port, 'PUT', '/slow'),
-      send(gateway.port, 'PUT', '/lone'),
-      send(gateway.port, 'POST', '/front'),
-      send(direct.port, 'POST', '/front'),
-      send(gateway.port, 'PUT', '/plain/lone'),
-      send(gateway.port, 'PUT', '/strict/lone'),
-    ]);
-    expect(responses).toEqual(['done', 'done', 'done', 'done', 'done', 504]);
-  },
-  startTimeoutMs,
-);
+it('completes a PUT of 2.5 s with default settings, but responds 504 with a timeout of 2 s', async () => {
+  const folder = new TestFolder(config);
+  onTestFinished(() => folder.close());
+  const files = { contracts, front, slow: sleeper('Slow'), lone: sleeper('Lone') };
+  for (const [name, text] of Object.entries(files)) folder.write(`${name}.ts`, text);
+  await folder.up();
+  const [gateway, direct] = [await folder.row('gateway'), await folder.row('front-1')];
+  const send = async (port: number, method: string, path: string, waitMs = 2_500) => {
+    const body = JSON.stringify({ waitMs });
+    const response = await fetch(`http://127.0.0.1:${port}${path}`, { method, body });
+    return response.ok ? response.json() : response.status;
+  };
+  // Fast responses shorten the attempt timeout of the typed calls, so that the slow ones are retried.
+  for (let count = 0; count < 200; count++) await send(direct.port, 'POST', '/front', 0);
+  const responses = await Promise.all([
+    send(gateway.port, 'PUT', '/slow'),
+    send(gateway.port, 'PUT', '/lone'),
+    send(gateway.port, 'POST', '/front'),
+    send(direct.port, 'POST', '/front'),
+    send(gateway.port, 'PUT', '/plain/lone'),
+    send(gateway.port, 'PUT', '/strict/lone'),
+  ]);
+  expect(responses).toEqual(['done', 'done', 'done', 'done', 'done', 504]);
+});

@@ -7,13 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it } from 'vitest';
 import { spawnNode, type TestProcess } from '../../foundation/host/testing/index.ts';
 import { freePort } from '../../foundation/ports/index.ts';
-import {
-  fixtureConfigText,
-  TestFolder,
-  testWaitTimeoutMs,
-  twoServicesConfig,
-  untilExited,
-} from '../testing/harness.ts';
+import { fixtureConfigText, TestFolder, twoServicesConfig, untilExited } from '../testing/harness.ts';
 import { isProcessRunning } from '../up/driver/processes.ts';
 
 let folder: TestFolder;
@@ -23,7 +17,7 @@ const stubborn = "'echo-a': { main, port: 0, env: { MODE: 'stubborn' } }, 'echo-
 /** This is longer than the window in which repeated signals count as one. */
 const pressAgainMs = 60;
 
-describe('stopping', { timeout: testWaitTimeoutMs }, () => {
+describe('stopping', () => {
   it.each(['SIGINT', 'SIGTERM', 'SIGHUP'] as const)(
     '%s drains the gateway first, the registry late and the collector last',
     async (signal) => {
@@ -98,7 +92,7 @@ describe('stopping', { timeout: testWaitTimeoutMs }, () => {
   });
 });
 
-describe('a killed up', { timeout: testWaitTimeoutMs }, () => {
+describe('a killed up', () => {
   it('ends all children within 2 s, even if they are paused or ignore SIGTERM', async () => {
     const services = `${stubborn}, 'echo-c': { main, port: 0 }`;
     folder = new TestFolder(fixtureConfigText(services));
@@ -147,7 +141,7 @@ describe('a killed up', { timeout: testWaitTimeoutMs }, () => {
   });
 });
 
-describe("a service's child process", { timeout: testWaitTimeoutMs }, () => {
+describe("a service's child process", () => {
   /** Starts `up` and resolves with the pid of a process that echo-a started. */
   const grandchild = async (): Promise<{ up: TestProcess; pid: number }> => {
     folder = new TestFolder(fixtureConfigText("'echo-a': { main, port: 0, env: { MODE: 'parent' } }"));
@@ -175,16 +169,14 @@ describe("a service's child process", { timeout: testWaitTimeoutMs }, () => {
   });
 });
 
-describe('the death of a parent process', { timeout: testWaitTimeoutMs }, () => {
+describe('the death of a parent process', () => {
   const bin = fileURLToPath(new URL('../bin.mjs', import.meta.url));
   const older = ['/usr/bin/node', '/usr/local/bin/node'].find((file) => existsSync(file));
 
   const allReady = async (): Promise<number[]> => {
-    await expect
-      .poll(() => existsSync(join(folder.data, 'up.json')), { timeout: testWaitTimeoutMs })
-      .toBe(true);
+    await expect.poll(() => existsSync(join(folder.data, 'up.json'))).toBe(true);
     const states = async (): Promise<string[]> => (await folder.rows()).map(({ state }) => state);
-    await expect.poll(states, { timeout: testWaitTimeoutMs }).toEqual(['ready', 'ready', 'ready']);
+    await expect.poll(states).toEqual(['ready', 'ready', 'ready']);
     return folder.pids();
   };
 

@@ -13,9 +13,9 @@ beforeAll(async () => {
   const up = folder.start(['up', '--no-demo']);
   await up.sees(/All \d+ are ready/, 3 * startTimeoutMs);
   gateway = `http://127.0.0.1:${(await folder.row('gateway')).port}`;
-}, 4 * startTimeoutMs);
+}, 240_000);
 
-afterAll(() => folder.close(), startTimeoutMs);
+afterAll(() => folder.close());
 
 async function send(method, path, body, headers = {}) {
   const response = await fetch(gateway + path, { method, headers, body: JSON.stringify(body) });
@@ -23,10 +23,9 @@ async function send(method, path, body, headers = {}) {
 }
 
 /** A process that has just started on a slow machine may miss the deadline of its first requests. */
-const warm = (path) =>
-  expect.poll(async () => (await send('GET', path)).status, { timeout: startTimeoutMs });
+const warm = (path) => expect.poll(async () => (await send('GET', path)).status);
 
-describe('through the gateway', { timeout: 2 * startTimeoutMs }, () => {
+describe('through the gateway', () => {
   it('echo: B calls A', async () => {
     await warm('/echo-b/call-echo?msg=first').toBe(200);
     expect(await send('GET', '/echo-b/call-echo?msg=hi')).toMatchObject({ service_a: { echo: 'hi' } });
@@ -37,7 +36,7 @@ describe('through the gateway', { timeout: 2 * startTimeoutMs }, () => {
     expect((await folder.run('kvs', 'put', 'toy', '"Tux"')).code).toBe(0);
     for (const replica of ['1', '2', '3']) {
       const read = async () => (await folder.run('kvs', 'get', 'toy', '--replica', replica)).out;
-      await expect.poll(read, { timeout: startTimeoutMs }).toContain('Tux');
+      await expect.poll(read).toContain('Tux');
     }
   });
 

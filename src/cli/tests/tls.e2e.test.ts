@@ -3,13 +3,7 @@ import { readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Agent, request } from 'undici';
 import { expect, it, onTestFinished } from 'vitest';
-import {
-  fixtureConfigText,
-  startTimeoutMs,
-  systemConfigText,
-  TestFolder,
-  twoServicesConfig,
-} from '../testing/harness.ts';
+import { fixtureConfigText, systemConfigText, TestFolder, twoServicesConfig } from '../testing/harness.ts';
 
 function folderWith(config?: string) {
   const folder = new TestFolder(config);
@@ -44,33 +38,29 @@ it('a production topology refuses to expose the cluster key unless the network i
   await trusted.sees(/On 192\.0\.2\.1: /);
 });
 
-it(
-  'up runs a topology with mutual TLS on another address, and the CLI and the console reach it',
-  async () => {
-    const files = "cert: '.holdfast/tls/cluster/tls.crt', key: '.holdfast/tls/cluster/tls.key'";
-    const rest = `collector: { port: 0 }, console: { port: 0 }, host: '127.0.0.2',
+it('up runs a topology with mutual TLS on another address, and the CLI and console reach it', async () => {
+  const files = "cert: '.holdfast/tls/cluster/tls.crt', key: '.holdfast/tls/cluster/tls.key'";
+  const rest = `collector: { port: 0 }, console: { port: 0 }, host: '127.0.0.2',
       tls: { ${files}, ca: '.holdfast/tls/cluster/ca.crt' },`;
-    const config = systemConfigText('echo', rest).replace('gateway: {', `gateway: { tls: { ${files} },`);
-    const { folder, read } = folderWith(config);
-    await folder.run('certs', '--hosts', '127.0.0.2');
-    const up = await folder.up();
-    const rows = await folder.rows();
-    const portOf = (name: string) => rows.find(({ instance }) => instance === name)?.port;
-    const dispatcher = new Agent({ connect: { ca: read('ca.crt') } });
-    onTestFinished(() => dispatcher.destroy());
-    const url = `https://127.0.0.2:${portOf('gateway')}/echo-b/call-echo?msg=hello`;
-    expect(await (await request(url, { dispatcher })).body.text()).toContain('hello');
-    expect((await fetch(`http://127.0.0.2:${portOf('echo-a-1')}/echo?msg=x`)).status).toBe(403);
+  const config = systemConfigText('echo', rest).replace('gateway: {', `gateway: { tls: { ${files} },`);
+  const { folder, read } = folderWith(config);
+  await folder.run('certs', '--hosts', '127.0.0.2');
+  const up = await folder.up();
+  const rows = await folder.rows();
+  const portOf = (name: string) => rows.find(({ instance }) => instance === name)?.port;
+  const dispatcher = new Agent({ connect: { ca: read('ca.crt') } });
+  onTestFinished(() => dispatcher.destroy());
+  const url = `https://127.0.0.2:${portOf('gateway')}/echo-b/call-echo?msg=hello`;
+  expect(await (await request(url, { dispatcher })).body.text()).toContain('hello');
+  expect((await fetch(`http://127.0.0.2:${portOf('echo-a-1')}/echo?msg=x`)).status).toBe(403);
 
-    expect(await folder.run('calls', 'explain', 'echo-a')).toMatchObject({
-      code: 0,
-      out: expect.stringContaining('echo-a-1'),
-    });
-    expect((await folder.run('eject', 'echo-a-1')).code).toBe(0);
-    const token = /token=(\S+)/.exec(up.out)?.[1];
-    const logs = async () =>
-      (await fetch(`http://127.0.0.1:${portOf('console')}/api/telemetry/logs?token=${token}`)).text();
-    await expect.poll(logs, { timeout: 20_000 }).toContain('echo-b');
-  },
-  startTimeoutMs,
-);
+  expect(await folder.run('calls', 'explain', 'echo-a')).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('echo-a-1'),
+  });
+  expect((await folder.run('eject', 'echo-a-1')).code).toBe(0);
+  const token = /token=(\S+)/.exec(up.out)?.[1];
+  const logs = async () =>
+    (await fetch(`http://127.0.0.1:${portOf('console')}/api/telemetry/logs?token=${token}`)).text();
+  await expect.poll(logs).toContain('echo-b');
+});

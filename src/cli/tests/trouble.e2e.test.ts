@@ -2,12 +2,12 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import { fixtureConfigText, TestFolder, testWaitTimeoutMs, twoServicesConfig } from '../testing/harness.ts';
+import { fixtureConfigText, TestFolder, twoServicesConfig } from '../testing/harness.ts';
 
 let folder: TestFolder;
 afterEach(() => folder.close());
 
-describe('a port that is taken', { timeout: testWaitTimeoutMs }, () => {
+describe('a port that is taken', () => {
   it('up names the process that holds the port, and a remedy', async () => {
     const server = createServer().listen(0, '127.0.0.1');
     await new Promise((resolve) => server.once('listening', resolve));
@@ -26,7 +26,7 @@ describe('a port that is taken', { timeout: testWaitTimeoutMs }, () => {
   });
 });
 
-describe('a data folder that cannot be written', { timeout: testWaitTimeoutMs }, () => {
+describe('a data folder that cannot be written', () => {
   it.each([
     ['below a file', (path: string) => join(path, 'holdfast.config.ts', 'data'), 'ENOTDIR'],
     ['in /proc', () => '/proc/holdfast', 'ENOENT'],
@@ -43,7 +43,7 @@ describe('a data folder that cannot be written', { timeout: testWaitTimeoutMs },
   });
 });
 
-it('reports only the taken port among those of a service', { timeout: testWaitTimeoutMs }, async () => {
+it('reports only the taken port among those of a service', async () => {
   const server = createServer().listen(0, '127.0.0.1');
   await new Promise((resolve) => server.once('listening', resolve));
   const { port } = server.address() as AddressInfo;
@@ -54,7 +54,7 @@ it('reports only the taken port among those of a service', { timeout: testWaitTi
   expect(err).toContain(`Port ${port} is taken by`);
 });
 
-describe('config errors', { timeout: testWaitTimeoutMs }, () => {
+describe('config errors', () => {
   const numbered = fixtureConfigText(twoServicesConfig).split('\n');
   const lineOf = (text: string): number => numbered.findIndex((line) => line.includes(text)) + 1;
   const services = lineOf('services:');

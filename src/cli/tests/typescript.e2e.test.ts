@@ -61,4 +61,4 @@ it("simulates it, with the source's lines in stack traces", async () => {
   const cli = folder.start(['simulate', '--seeds', '1', '--workers', '1'], { BROKEN: 'true' });
   expect((await cli.exit).code).toBe(1);
   expect(cli.out + cli.err).toMatch(/Meter\.read \(.*src\/tiers\.ts:5:/);
-}, 60_000);
+});

@@ -1,13 +1,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
-import {
-  fixtureConfigText,
-  startTimeoutMs,
-  TestFolder,
-  testWaitTimeoutMs,
-  twoServicesConfig,
-} from '../testing/harness.ts';
+import { fixtureConfigText, startTimeoutMs, TestFolder, twoServicesConfig } from '../testing/harness.ts';
 
 let folder: TestFolder;
 afterEach(() => folder.close());
@@ -17,7 +11,7 @@ const answerOf = async (
 ): Promise<{ pid: number; args: string[]; env: Record<string, string> }> =>
   (await fetch(`http://127.0.0.1:${port}/x`)).json() as never;
 
-describe('holdfast up', { timeout: testWaitTimeoutMs }, () => {
+describe('holdfast up', () => {
   it('starts the registry first, then all others, and prints a table and suggestions', async () => {
     folder = new TestFolder(fixtureConfigText(twoServicesConfig));
     const up = await folder.up(['--verbose']);
@@ -113,7 +107,7 @@ describe('holdfast up', { timeout: testWaitTimeoutMs }, () => {
   });
 
   it('retries loading demo data on later starts until it has completed once', {
-    timeout: 4 * startTimeoutMs,
+    timeout: 240_000,
   }, async () => {
     // Loading the demo data fails at the first start, is interrupted at the second, and succeeds at the
     // third.
@@ -162,15 +156,13 @@ describe('holdfast up', { timeout: testWaitTimeoutMs }, () => {
     up.child.stderr?.destroy();
     const { pid } = await folder.row('echo-a-1');
     expect((await folder.run('kill', 'echo-a-1')).code).toBe(0);
-    await expect
-      .poll(async () => (await folder.row('echo-a-1')).state, { timeout: testWaitTimeoutMs })
-      .toBe('ready');
+    await expect.poll(async () => (await folder.row('echo-a-1')).state).toBe('ready');
     expect((await folder.row('echo-a-1')).pid).not.toBe(pid);
     expect((await folder.pids())[0]).toBe(before);
   });
 });
 
-describe('a second holdfast up', { timeout: testWaitTimeoutMs }, () => {
+describe('a second holdfast up', () => {
   it('shows the running processes and exits without affecting them', async () => {
     folder = new TestFolder(fixtureConfigText(twoServicesConfig));
     const first = await folder.up();

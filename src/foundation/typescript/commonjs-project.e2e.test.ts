@@ -30,20 +30,16 @@ it('runs imports in place, with cycles, callable namespaces and the globals of C
       throw new Error('here');`,
   });
   expect(run()).toMatch(/^set A called default whole true true\n.*Error: here\n +at [^\n]*main\.ts:5:13/s);
-}, 60_000);
+});
 
 it.each([
   [{}, 'String'],
   [{ strict: true }, 'Object'],
-])(
-  'with %j, the metadata of a nullable string is %s',
-  (options, name) => {
-    const main = `Reflect.metadata = (_key, type) => () => console.log(type.name);
+])('with %j, the metadata of a nullable string is %s', (options, name) => {
+  const main = `Reflect.metadata = (_key, type) => () => console.log(type.name);
     const column = () => {}; class Row { @column note: string | null; }`;
-    expect(commonJsProject({ 'main.ts': main }, options).run()).toBe(name);
-  },
-  60_000,
-);
+  expect(commonJsProject({ 'main.ts': main }, options).run()).toBe(name);
+});
 
 it('keeps running what only an ES module could, and lets one import the rest', () => {
   const { run } = commonJsProject({
@@ -57,4 +53,4 @@ it('keeps running what only an ES module could, and lets one import the rest', (
       import('./service').then((again) => console.log(service, modern, late, again.default));`,
   });
   expect(run()).toBe('called modern late called');
-}, 60_000);
+});

@@ -107,7 +107,7 @@ it("behaves as Node's fetch does, for the caller and for the service", async () 
     }),
     { numRuns: 400 },
   );
-}, 60_000);
+});
 
 const serving = async (handler: TestRequestHandler) => stage.calls([await stage.http(handler)]);
 
@@ -158,7 +158,7 @@ describe('a streamed response', () => {
       response.on('close', () => (isClosed = true));
     });
     expect(await calls.fetch('http://a/', patient).then(({ status }) => status)).toBe(200);
-    await expect.poll(() => globalThis.gc() ?? isClosed, { timeout: 10_000 }).toBe(true);
+    await expect.poll(() => globalThis.gc() ?? isClosed).toBe(true);
   });
 
   it('a streamed response fails on abort, on timeoutMs, on silence and on a broken connection', async () => {

@@ -165,6 +165,6 @@ it('links keep their guarantees and converge under random faults', { timeout: 40
   }
 });
 
-it('the link simulation gives the same trace for the same seed', { timeout: 100_000 }, () => {
+it('the link simulation gives the same trace for the same seed', () => {
   expect(runSeeds(scenario, { firstSeed: 100, seeds: 2, twice: true }).failures).toEqual([]);
 });

@@ -45,7 +45,7 @@ it('Compose gives each service its own role, also for the databases of an earlie
   // An earlier Compose file gives the role `app` its password again.
   expect(await as('app', 'orders', 'SELECT id FROM notes')).toHaveLength(2);
   expect(await as('app', 'retired', 'SELECT id FROM notes')).toHaveLength(1);
-}, 60_000);
+});
 
 it('no service of compose.yaml mounts the secrets of another', () => {
   const text = readFileSync(new URL('../../../compose.yaml', import.meta.url), 'utf8');

@@ -6,16 +6,15 @@ import { type ConsoleUnderTest, openSyntheticConsole } from './testing/watched.t
 /** Tests the map and the charts with more services than fit into the window. */
 
 const services = 48;
-const timeout = 30_000;
 
 let watched: ConsoleUnderTest;
 beforeAll(async () => {
   watched = await openSyntheticConsole(services, 1);
   await watched.page.setViewportSize({ width: 1280, height: 800 });
-}, timeout);
+});
 afterAll(() => watched?.close());
 
-const soon = <Value>(read: () => Promise<Value>) => expect.poll(read, { timeout: timeout / 2 });
+const soon = <Value>(read: () => Promise<Value>) => expect.poll(read);
 
 const boxOf = (service: number): Locator =>
   watched.page.getByRole('link', { name: new RegExp(`^s${service} `) });
@@ -32,7 +31,7 @@ async function openMap(): Promise<void> {
   expect([await isInView(0), await isInView(services - 1)]).toEqual([true, false]);
 }
 
-it('the map fits all services on demand, and keeps the selection in view', { timeout }, async () => {
+it('the map fits all services on demand, and keeps the selection in view', async () => {
   const { page } = watched;
   await openMap();
   await page.getByRole('button', { name: 'Fit View' }).click();
@@ -46,7 +45,7 @@ it('the map fits all services on demand, and keeps the selection in view', { tim
   expect((await boxOf(services - 1).boundingBox())?.y).toBeLessThan(drawer.y);
 });
 
-it('the map scrolls to the service with the keyboard focus', { timeout }, async () => {
+it('the map scrolls to the service with the keyboard focus', async () => {
   const { page } = watched;
   await openMap();
   await page.getByRole('button', { name: 'Zoom In' }).focus();
@@ -57,7 +56,7 @@ it('the map scrolls to the service with the keyboard focus', { timeout }, async 
   await soon(() => isInView(services - 1)).toBe(true);
 });
 
-it('charts share one cursor, and follow the colour scheme', { timeout }, async () => {
+it('charts share one cursor, and follow the colour scheme', async () => {
   const { page } = watched;
   await watched.go('/');
   /** Whether the first chart contains the current fill colour of the style sheet. */

@@ -53,7 +53,7 @@ const ask = async (service: RunningService, path: string, method = 'GET') => {
 const alive: RequestListener = (_, response) => response.end('{}');
 const silent: RequestListener = () => {};
 
-describe('gateway contract with legacy clients', { timeout: 30_000 }, () => {
+describe('gateway contract with legacy clients', () => {
   it('returns 504 on a timeout, after retrying a GET but not a POST on another instance', async () => {
     const asked: string[] = [];
     const sleepy: RequestListener = ({ method, socket }) => asked.push(`${method} ${socket.localPort}`);
@@ -159,9 +159,9 @@ describe('gateway contract with legacy clients', { timeout: 30_000 }, () => {
       await ask(service, '/authen/x');
       return lines.some((line) => line.includes(text));
     };
-    await expect.poll(() => isLogged(tripped), { timeout: 10_000, interval: 1 }).toBe(true);
+    await expect.poll(() => isLogged(tripped), { interval: 1 }).toBe(true);
     isWell = true;
-    await expect.poll(() => isLogged('restored'), { timeout: 15_000, interval: 20 }).toBe(true);
+    await expect.poll(() => isLogged('restored'), { interval: 20 }).toBe(true);
   });
 
   it('logs one alert per second when an instance exceeds its load threshold', async () => {
@@ -220,7 +220,7 @@ it('with keepLateAttempts lets the first attempt win, unless its retry fails fir
   };
   expect(await Promise.all([put('retry hangs'), put('retry fails')])).toEqual(['first', 'second']);
   expect(bodies.sort()).toEqual(['retry fails', 'retry fails', 'retry hangs', 'retry hangs']);
-}, 30_000);
+});
 
 it.each(['normal', 'sheddable'])('open event streams do not block %s requests', async (priority) => {
   const events: RequestListener = ({ url }, response) => {

@@ -127,12 +127,12 @@ describe.each([
     expect(checkLinearizable(registerModel(), history).type).toBe('linearizable');
     expect(unknown.length).toBeGreaterThan(0);
     expect(unknown.length).toBeLessThan(history.length / 2);
-  }, 60_000);
+  });
 
   it('are not linearizable if a slow PUT or DELETE is repeated', async () => {
     const history = await historyThrough(connect, true);
     expect(checkLinearizable(registerModel(), history).type).toBe('not-linearizable');
-  }, 60_000);
+  });
 
   it('are repeated after a lost connection', async () => {
     const { ports, seen } = await firstThen((response) => response.destroy(), 204);
@@ -205,7 +205,7 @@ describe.each([
     const writes = [];
     const write = async (database, context) => {
       const { attempt } = context;
-      if (attempt === 1) await vi.waitUntil(() => mayProceed(context), 10_000);
+      if (attempt === 1) await vi.waitUntil(() => mayProceed(context), 60_000);
       await run(database, (db) => db.insertInto('notes').values({ attempt }).execute());
     };
     const put = (_, { database }) => {
@@ -238,7 +238,7 @@ describe.each([
     const caller = new AbortController();
     const { client, writes, rows } = await start(() => caller.signal.aborted);
     const call = client.put(undefined, { signal: caller.signal });
-    await vi.waitUntil(() => writes.length === 1, 10_000);
+    await vi.waitUntil(() => writes.length === 1, 60_000);
     caller.abort();
 
     await expect(call).rejects.toMatchObject({ code: 'cancelled' });

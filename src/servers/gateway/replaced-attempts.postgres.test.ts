@@ -36,7 +36,7 @@ const writes = [
 it('an attempt that the gateway has replaced stores no row, event or job', async () => {
   const attempts = [];
   const write = async (database, context) => {
-    if (context.attempt === 1) await vi.waitUntil(() => context.isReplaced, 15_000);
+    if (context.attempt === 1) await vi.waitUntil(() => context.isReplaced, 60_000);
     return Promise.allSettled(writes.map((each) => each(database, context.attempt)));
   };
   const put = (_, { database }) => {

@@ -124,7 +124,7 @@ it('serves a renewed certificate without a restart', async () => {
   };
   expect(await served()).toBe('shop');
   web.mount('shop', web.issue('renewed'));
-  await expect.poll(served, { timeout: 10_000 }).toBe('renewed');
+  await expect.poll(served).toBe('renewed');
 });
 
 it('reaches an https:// upstream from routes and calls, and explains a bad certificate', async () => {

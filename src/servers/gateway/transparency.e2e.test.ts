@@ -145,7 +145,7 @@ describe.each(hosts)('with an instance on %s', (host) => {
       }),
       { numRuns: 200 },
     );
-  }, 60_000);
+  });
 
   const metadata = fields(
     ['x-a', 'x-b', 'x-c-bin', 'set-cookie'],
@@ -218,7 +218,7 @@ describe.each(hosts)('with an instance on %s', (host) => {
       }),
       { numRuns: 200 },
     );
-  }, 60_000);
+  });
 
   it("rewrites Location and cookie paths to the route's prefix, unless disabled", async () => {
     const server = http.createServer(({ headers }, response) => {

@@ -28,8 +28,7 @@ afterEach(async () => {
   await Promise.all(registries.splice(0).map((registry) => registry.stop()));
 });
 
-const until = (check: () => void, timeout = 10_000): Promise<void> =>
-  vi.waitFor(check, { timeout, interval: 10 });
+const until = (check: () => void): Promise<void> => vi.waitFor(check, { timeout: 60_000, interval: 10 });
 
 describe('registry client', () => {
   it('registers an instance, publishes each state change, and deregisters it', async () => {

@@ -18,14 +18,14 @@ afterAll(async () => {
 });
 
 const until = (check: () => void | Promise<void>): Promise<void> =>
-  vi.waitFor(check, { timeout: 15_000, interval: 10 });
+  vi.waitFor(check, { timeout: 60_000, interval: 10 });
 
 async function listed(registry: RegistryUnderTest): Promise<readonly string[]> {
   const { body } = await registry.ask('GET', '/v1/services/a');
   return body.instances.map(({ id }: { id: string }) => id).sort();
 }
 
-describe('a registry outage', { timeout: 60_000, concurrent: true }, () => {
+describe('a registry outage', { concurrent: true }, () => {
   it("does not change a watcher's view when the registry restarts empty", async () => {
     const first = await RegistryUnderTest.start();
     for (const id of ['a-1', 'a-2']) {
@@ -86,7 +86,7 @@ describe('a registry outage', { timeout: 60_000, concurrent: true }, () => {
   });
 });
 
-describe('a hundred watchers', { timeout: 60_000, concurrent: true }, () => {
+describe('a hundred watchers', { concurrent: true }, () => {
   it('every watcher sees each change, and reconnects after a registry restart', async () => {
     const first = await RegistryUnderTest.start();
     const watchers = Array.from({ length: 100 }, () => startClient([first.address]));

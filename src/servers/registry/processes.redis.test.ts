@@ -80,7 +80,7 @@ class RegistryProcess {
 }
 
 const until = (check: () => void | Promise<void>): Promise<void> =>
-  vi.waitFor(check, { timeout: 15_000, interval: 10 });
+  vi.waitFor(check, { timeout: 60_000, interval: 10 });
 const names = (watch: RawWatchClient): string[] => watch.events.map(({ event }) => event);
 const revisions = (watch: RawWatchClient): number[] =>
   watch.events.filter(({ event }) => event === 'change').map(({ data }) => data.revision);
@@ -94,7 +94,7 @@ function startClient(registries: readonly RegistryProcess[], watch = 'a'): Regis
   return client;
 }
 
-describe('two registries on one Redis', { timeout: 60_000 }, () => {
+describe('two registries on one Redis', () => {
   it('a watch resumes at the other registry, and after both have restarted', async () => {
     const [one, two] = await Promise.all([RegistryProcess.start(), RegistryProcess.start()]);
     const watch = one.watch();

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { RegistryUnderTest } from './testing/registry-under-test.ts';
 
-describe("the registry's Redis settings", { timeout: 60_000 }, () => {
+describe("the registry's Redis settings", () => {
   it.each([
     ['http://secret@127.0.0.1', {}, /^REDIS_URL must be an address such as redis:/],
     ['redis://user:secret@127.0.0.1:6379/first', {}, /^REDIS_URL must be an address such as redis:/],

@@ -87,6 +87,7 @@ describe('the registry', () => {
 
   it('drops an instance that is not renewed', async () => {
     await registry.put('a-1', { leaseMs: 1000 });
+    // Promise: an instance is removed when its own lease ends.
     await vi.waitFor(
       async () => expect((await registry.ask('GET', '/v1/services/a')).body.instances).toEqual([]),
       { timeout: 3000 },
@@ -146,7 +147,7 @@ describe('the registry', () => {
     const held = async () => (await registry.ask('GET', '/v1/services')).body.held;
     await vi.waitFor(
       async () => expect(await held()).toEqual({ silent: 4, total: 4, remainingMs: expect.any(Number) }),
-      { timeout: 15_000, interval: 10 },
+      { timeout: 60_000, interval: 10 },
     );
   });
 });

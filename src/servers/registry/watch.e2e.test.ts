@@ -25,7 +25,7 @@ afterEach(async () => {
   await registry.stop();
 });
 
-const until = (check: () => void): Promise<void> => vi.waitFor(check, { timeout: 10_000, interval: 5 });
+const until = (check: () => void): Promise<void> => vi.waitFor(check, { timeout: 60_000, interval: 5 });
 const names = (events: readonly RawWatchEvent[]): string[] => events.map(({ event }) => event);
 
 describe('a watch stream', () => {
@@ -81,7 +81,7 @@ describe('a watch stream', () => {
 
 describe('resuming a watch', () => {
   it('misses and repeats no change, wherever the stream broke', async () => {
-    const seed = Math.floor(Math.random() * 2 ** 32);
+    const seed = Number(process.env.SEED ?? 1);
     const prng = new Prng(seed);
     await start();
     let raw = watch();

@@ -134,6 +134,6 @@ it('never serves an overwritten value under random faults', { timeout: 200_000 }
   }
 });
 
-it('gives the same trace for the same seed', { timeout: 100_000 }, () => {
+it('gives the same trace for the same seed', () => {
   expect(runSeeds(scenario, { firstSeed: 1000, seeds: 3, twice: true }).failures).toEqual([]);
 });

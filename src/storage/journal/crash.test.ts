@@ -50,31 +50,25 @@ function recover({ simulation, subject }: Play, cutAfter: number): string | unde
 
 describe('a journal crash at any moment', () => {
   const seeds = [1, 2];
-  it.each<CrashKind>(['power', 'process'])(
-    'loses no durable record (%s crash)',
-    { timeout: 120_000 },
-    (kind) => {
-      let crashes = 0;
-      for (const seed of seeds) {
-        for (let moment = 1; ; moment++) {
-          const story = play(seed);
-          for (let events = 0; events < moment; events++) story.simulation.step();
-          if (story.ended()) break;
-          story.subject.host.crash(kind);
-          const problem = recover(story, (moment * 7) % 60);
-          expect(problem, `seed ${seed}, event ${moment}`).toBe(undefined);
-          crashes++;
-        }
+  it.each<CrashKind>(['power', 'process'])('loses no durable record (%s crash)', (kind) => {
+    let crashes = 0;
+    for (const seed of seeds) {
+      for (let moment = 1; ; moment++) {
+        const story = play(seed);
+        for (let events = 0; events < moment; events++) story.simulation.step();
+        if (story.ended()) break;
+        story.subject.host.crash(kind);
+        const problem = recover(story, (moment * 7) % 60);
+        expect(problem, `seed ${seed}, event ${moment}`).toBe(undefined);
+        crashes++;
       }
-      // This many crash points are enough to interrupt every disk operation, both while it runs and at its
-      // completion.
-      expect(crashes).toBeGreaterThan(200);
-    },
-  );
+    }
+    // This many crash points are enough to interrupt every disk operation, both while it runs and at its
+    // completion.
+    expect(crashes).toBeGreaterThan(200);
+  });
 
-  it('loses nothing between the rename of a snapshot and the directory sync', {
-    timeout: 120_000,
-  }, () => {
+  it('loses nothing between the rename of a snapshot and the directory sync', () => {
     let crashes = 0;
     for (let moment = 1; ; moment++) {
       const reach = (): Play => {

@@ -50,7 +50,7 @@ function numbersInJournal(): Promise<number[]> {
   });
 }
 
-it('keeps every record reported as durable before a SIGKILL', { timeout: 60_000 }, async () => {
+it('keeps every record reported as durable before a SIGKILL', async () => {
   let durable = -1;
   for (const count of [1, 100, 500, 50]) {
     const printed = await appendAndKill(count);

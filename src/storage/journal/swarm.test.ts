@@ -7,7 +7,7 @@ import { journalScenario } from './testing/scenario.ts';
 const firstSeed = seedOf(import.meta.url);
 const seeds = process.env.SEED === undefined ? 60 : 1;
 
-describe('a journal under random disk faults', { timeout: 120_000 }, () => {
+describe('a journal under random disk faults', () => {
   it('recovers every durable record, and none that was not appended', () => {
     const { runs, failures } = runSeeds(journalScenario(), { seeds, firstSeed });
     const [failure] = failures;
@@ -25,7 +25,7 @@ describe('a journal under random disk faults', { timeout: 120_000 }, () => {
 });
 
 /** Checks that the simulation would catch a journal that omits a sync, by using a disk that omits it. */
-describe('the simulation detects a disk that breaks durability', { timeout: 120_000 }, () => {
+describe('the simulation detects a disk that breaks durability', () => {
   const lies: Record<string, (disk: Disk) => Partial<Disk>> = {
     'writes do not go through': (disk) => ({
       open: (path, { create }, done) => disk.open(path, { create }, done),

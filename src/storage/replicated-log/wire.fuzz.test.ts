@@ -78,7 +78,7 @@ describe.each(formats)('%s', (_, whole, read) => {
     });
     // A forged length must not cause an allocation.
     expect(process.memoryUsage().arrayBuffers - before).toBeLessThan(64 * 1024 * 1024);
-  }, 5_000);
+  });
 });
 
 function flipped(prng: Prng, bytes: Buffer): Buffer {

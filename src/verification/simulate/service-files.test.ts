@@ -41,14 +41,14 @@ it('shows the files of a service to the invariant, but not to the disk or the ne
     invariant: () => readFileSync(letter, 'utf8') === 'Dear customer',
   });
   expect(existsSync(letter)).toBe(false);
-}, 120_000);
+});
 
 it('restores the files of a service together with its tables', async () => {
   expect(await simulate({ ...letterWriter().options, seeds: 0 })).toMatchObject({
     result: 'passed',
     warnings: [],
   });
-}, 120_000);
+});
 
 /** Simulates one call of a handler, and then the rest of a workload. */
 const simulateOneCall = (folder: string, write: () => Promise<void>, afterwards: () => void) =>

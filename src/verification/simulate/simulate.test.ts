@@ -73,7 +73,7 @@ it('lets a workload upload, download and read a stream', async () => {
   const services = [implement(api, { handlers })];
   await simulate({ services, workload, invariant: () => true, faults: [], seeds: 1 });
   expect(results).toEqual(['up', 'down', [1, 2], 'found']);
-}, 60_000);
+});
 
 it('passes correct services, the same way for the same seeds', async () => {
   const options = { ...counter({ idempotencyKey: (id) => id }), seeds: 20 };

@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { databases } from '../testing/databases.ts';
 import { cut, smallShopOn } from '../testing/small-shop.ts';
 import { book, hold, walkIn } from '../testing/steps.ts';
@@ -11,8 +11,6 @@ async function hireTwo(shop) {
   await shop.owner.saveService({ ...cut, id: 1, barber_terms });
   return { junior, master };
 }
-
-vi.setConfig({ testTimeout: 120_000 });
 
 describe.each(databases)('own prices and durations on %s', (_, newDatabase) => {
   const shop = smallShopOn(newDatabase);

@@ -7,7 +7,6 @@ import { cut, smallShopOn } from '../testing/small-shop.ts';
 import { minuteMs, walkIn } from '../testing/steps.ts';
 import { BrowserUser } from '../testing/visitor.ts';
 
-vi.setConfig({ testTimeout: 180_000, hookTimeout: 120_000 });
 const shop = smallShopOn();
 let browser: Browser;
 let junior: Awaited<ReturnType<typeof shop.newBarber>>;
@@ -158,7 +157,7 @@ it('says when a hold has expired, when only the link is left, and when that was 
   await guest.submit({ 'Your name': 'Lou', Email: 'lou@example.com' }, 'Book this time');
   const { access: first } = await shop.mail.next('lou@example.com', 'Please confirm');
   // The 30 minutes begin once the shop has noted that the mail is sent.
-  await vi.waitUntil(async () => (await shop.guest.visit(first)).held_until < shop.at('22:00', 0), 30_000);
+  await vi.waitUntil(async () => (await shop.guest.visit(first)).held_until < shop.at('22:00', 0), 60_000);
   await shop.pass(31 * minuteMs);
   await guest.sees('The hold has expired');
   await guest.press('Try again');

@@ -5,7 +5,7 @@ import { bookingAcceptance } from './testing/booking.ts';
 let shop: BarbershopUnderTest;
 beforeAll(async () => {
   shop = await BarbershopUnderTest.startSmall({ BOOKING_CONFIRM_S: '4' }, { booking: 2 });
-}, 90_000);
-afterAll(() => shop?.stop(), 30_000);
+});
+afterAll(() => shop?.stop());
 
 bookingAcceptance(() => ({ shop, isLab: false }));

@@ -9,10 +9,10 @@ let shop: BarbershopUnderTest;
 beforeAll(async () => {
   place = await newPostgres();
   shop = await BarbershopUnderTest.startSmall({ BOOKING_CONFIRM_S: '4', ...place.env }, { booking: 2 });
-}, 90_000);
+});
 afterAll(async () => {
   await shop?.stop();
   await place?.remove();
-}, 30_000);
+});
 
 bookingAcceptance(() => ({ shop, isLab: false }));

@@ -34,7 +34,7 @@ function chatCrashAcceptance(stage) {
     expect(second.messages).toEqual(first.messages);
     expect(new Set(first.messages.map(({ id }) => id)).size).toBe(300);
     await Promise.all([first, second].map(({ heard }) => heard.at(-1)?.leave()));
-  }, 40_000);
+  });
 
   it('loses and duplicates no message of 200 clients when one, then all, instances are killed', async () => {
     const { shop } = stage();
@@ -50,7 +50,7 @@ function chatCrashAcceptance(stage) {
     await shop.kill('chat');
     await crowd.says(400);
     expect(await crowd.leave()).toEqual([]);
-  }, 90_000);
+  });
 
   it("updates presence within seconds when a user's instance dies", async () => {
     const { shop, anna, ben } = stage();
@@ -58,16 +58,17 @@ function chatCrashAcceptance(stage) {
     const status = () =>
       fetch(`http://${shop.addressOf('chat-1')}/utilities/status`).catch(() => undefined);
     // The previous test killed this instance.
-    await expect.poll(async () => (await status())?.status, { timeout: 15_000 }).toBe(202);
+    await expect.poll(async () => (await status())?.status).toBe(202);
     const at = (instance: string, by: TestUser) =>
       new RecordingChatClient(`ws://${shop.addressOf(instance)}/chat/${url.slice(-8)}?live=1`, by.headers);
     const dying = at('chat-2', anna);
     const other = at('chat-1', ben);
     const there = () => other.heard.findLast(({ type }) => type === 'presence')?.user_ids;
-    await expect.poll(there, { timeout: 5_000 }).toEqual([anna.id, ben.id]);
+    await expect.poll(there).toEqual([anna.id, ben.id]);
     await shop.kill('chat-2');
     await dying.closed;
+    // Promise: a user leaves the presence list within three seconds if their instance dies.
     await expect.poll(there, { timeout: 5_000 }).toEqual([ben.id]);
     await other.leave();
-  }, 40_000);
+  });
 }

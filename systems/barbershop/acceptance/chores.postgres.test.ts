@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { limits } from '../booking/limits.ts';
 import { databases, queryBooking } from '../testing/databases.ts';
 import { shopSettings } from '../testing/managed-shop.ts';
@@ -20,8 +20,6 @@ async function reminderLeadDaysOf(shop, visits): Promise<number[]> {
   const dueMsById = new Map(jobs.map(({ key, due }) => [Number(key), Number(due)]));
   return visits.map((visit) => (Date.parse(visit.starts_at) - dueMsById.get(visit.id)) / dayMs);
 }
-
-vi.setConfig({ testTimeout: 120_000 });
 
 describe.each(databases)('chores on %s', (_, newDatabase) => {
   const shop = smallShopOn(newDatabase);
@@ -76,7 +74,7 @@ describe.each(databases)('chores on %s', (_, newDatabase) => {
     const signedIn = { headers: { authorization: `Bearer ${token}` } };
     await guest.authen.setEmail({ email }, signedIn);
     await guest.authen.verifyEmail((await mail.next(email, 'Confirm your email')).access, signedIn);
-    await expect.poll(() => guest.visit(access), { timeout: 30_000 }).toMatchObject({ customer_id: id });
+    await expect.poll(() => guest.visit(access)).toMatchObject({ customer_id: id });
     expect(await guest.ratingMails(access)).toEqual({ is_on: false });
 
     await completed(shop, barber, '09:00', as(email, 'Junior'));

@@ -1,5 +1,5 @@
 import { randomUUID } from 'node:crypto';
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { databases } from '../testing/databases.ts';
 import { smallShopOn } from '../testing/small-shop.ts';
 import { dayMs } from '../testing/steps.ts';
@@ -24,8 +24,6 @@ const sendCode = ({ gateway }, input, headers = { origin: gateway }) =>
     headers,
     body: JSON.stringify(input),
   });
-
-vi.setConfig({ testTimeout: 120_000 });
 
 describe.each(databases)('confirmation codes on %s', (database, newDatabase) => {
   const shop = smallShopOn(newDatabase);

@@ -8,7 +8,7 @@ import { BrowserUser } from '../testing/visitor.ts';
 /** Set SCREENSHOTS to a folder to save screenshots there. */
 it('an admin compares barbers, and a barber sees only their own statistics', async () => {
   const [shop, browser] = await Promise.all([BarbershopUnderTest.startSmall(), openBrowser()]);
-  onTestFinished(() => browser.close().then(() => shop.stop()), 30_000);
+  onTestFinished(() => browser.close().then(() => shop.stop()));
   const addressOf = (name: string) =>
     `http://${name === 'gateway' ? shop.gateway : shop.addressOf(`${name}-1`)}`;
   await demo({ addressOf, clusterKey: await shop.clusterKey(), print() {} });
@@ -40,4 +40,4 @@ it('an admin compares barbers, and a barber sees only their own statistics', asy
 
   const rosa = await visit('rosa', 375);
   expect(await rosa.getByRole('main').innerText()).not.toMatch(/Theo|Amara/);
-}, 120_000);
+});

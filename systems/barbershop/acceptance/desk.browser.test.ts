@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { openBrowser } from 'holdfast/service/testing/browser';
 import type { Browser } from 'playwright-core';
-import { afterAll, beforeAll, expect, it, onTestFinished, vi } from 'vitest';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { allDayWorkingHours } from '../testing/booking.ts';
 import { parseCalendar } from '../testing/mail-server.ts';
 import { password, shopSettings } from '../testing/managed-shop.ts';
@@ -10,7 +10,6 @@ import { cut, smallShopOn } from '../testing/small-shop.ts';
 import { walkIn } from '../testing/steps.ts';
 import { BrowserUser } from '../testing/visitor.ts';
 
-vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
 const shop = smallShopOn();
 const time_zone = 'Europe/London';
 let browser: Browser;
@@ -190,7 +189,7 @@ it('scrolls by a swipe, and drags a visit and its edge after a long press', asyn
     window.setTimeout = (run, ms) => setTimeout(run, 100 * ms);
   });
   await slide(entryOf('Fay'), { minutes: -60 }, { isPressed: false });
-  await expect.poll(scrollTop, { timeout: 10_000 }).toBeGreaterThan(0);
+  await expect.poll(scrollTop).toBeGreaterThan(0);
   expect(await page.getByRole('dialog').count()).toBe(0);
 });
 

@@ -27,12 +27,12 @@ it('publishes users, ratings, chats and messages, without text or names of custo
   const chatter = chat.connect(1, identifier, anna.headers);
   await chatter.opened;
   chatter.say('private');
-  await expect.poll(() => chats, { timeout: 10_000 }).toHaveLength(2);
+  await expect.poll(() => chats).toHaveLength(2);
   await authen.ask('DELETE', `/users/delete/${anna.id}`, anna);
   const boss = await authen.joinAsAdmin('boss');
 
   await expect
-    .poll(() => users, { timeout: 10_000 })
+    .poll(() => users)
     .toEqual([
       ['authen.user-created', { userId: anna.id, userType: 'customer' }],
       [
@@ -45,7 +45,7 @@ it('publishes users, ratings, chats and messages, without text or names of custo
       ['authen.user-type-changed', { userId: boss.id, userType: 'admin' }],
     ]);
   await expect
-    .poll(() => chats, { timeout: 10_000 })
+    .poll(() => chats)
     .toEqual([
       ['chat.started', { chatId, customerId: anna.id, employeeId: ben.id }],
       ['chat.message-sent', { chatId, userId: anna.id, seq: 1, atMs: expect.any(Number) }],
@@ -55,4 +55,4 @@ it('publishes users, ratings, chats and messages, without text or names of custo
       ],
       ['chat.deleted', { chatId }],
     ]);
-}, 60_000);
+});

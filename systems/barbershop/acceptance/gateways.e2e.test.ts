@@ -31,4 +31,4 @@ it('trusts a gateway that is added later and sends it revocations', async () => 
   await signOut(dora);
   await shop.halt('chat');
   expect([await status(dora), await status(carl), await status(anna)]).toEqual([401, 401, 503]);
-}, 60_000);
+});

@@ -34,5 +34,5 @@ function trustedUserAcceptance(stage) {
     const { body } = await ask(ben, 'DELETE', `/accounts/${ben.id}?mode=saga&grace_s=600`);
     expect((await ask(undefined, 'POST', `/transactions/${body.transaction_id}/cancel`)).status).toBe(202);
     await reaches(body.transaction_id, 'aborted');
-  }, 30_000);
+  });
 }

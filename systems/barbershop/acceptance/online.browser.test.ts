@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import type { ServiceProcess } from 'holdfast/service/testing';
 import { openBrowser } from 'holdfast/service/testing/browser';
 import type { Browser } from 'playwright-core';
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { readTranslations } from '../languages/files.ts';
 import { allDayWorkingHours } from '../testing/booking.ts';
 import { accountOf, password, shopSettings, tokenIn, visitorAt } from '../testing/managed-shop.ts';
@@ -16,7 +16,6 @@ let served: ServiceProcess;
 let browser: Browser;
 let api: ReturnType<typeof visitorAt>;
 let owner: ReturnType<typeof personAt>;
-vi.setConfig({ testTimeout: 120_000, hookTimeout: 120_000 });
 
 beforeAll(async () => {
   served = await shop.serve();

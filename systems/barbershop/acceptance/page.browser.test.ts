@@ -1,6 +1,6 @@
 import { openBrowser } from 'holdfast/service/testing/browser';
 import type { Browser } from 'playwright-core';
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { demo } from '../demo/demo.ts';
 import { DemoClient } from '../demo/guest.ts';
 import { BarbershopUnderTest } from '../testing/barbershop.ts';
@@ -9,8 +9,6 @@ import { BrowserUser } from '../testing/visitor.ts';
 import { pageSessionAcceptance } from './testing/page-session.ts';
 
 /** Tests the web front end in a real browser against the whole barbershop. */
-
-vi.setConfig({ testTimeout: 90_000, hookTimeout: 90_000 });
 
 const script = '<img src=x onerror=alert(1)>';
 
@@ -86,12 +84,10 @@ it('two users see every message once and in order despite going offline and inst
 
   await Promise.all([shop.kill('chat-1'), shop.kill('chat-2')]);
   await Promise.all([anna.say('Ten is fine'), barber.say('Or eleven')]);
-  // Allow time for an instance to restart and for the page to reconnect.
-  const patience = { timeout: 30_000 };
-  await expect.poll(async () => (await anna.said()).length, patience).toBe(all.length + 2);
+  await expect.poll(async () => (await anna.said()).length).toBe(all.length + 2);
   const said = await anna.said();
   expect(new Set(said)).toEqual(new Set([...all, 'Ten is fine', 'Or eleven']));
-  await expect.poll(() => barber.said(), patience).toEqual(said);
+  await expect.poll(() => barber.said()).toEqual(said);
   expect(await anna.page.getByText('Not sent yet').count()).toBe(0);
   expect([anna.complaints, barber.complaints]).toEqual([[], []]);
   await anna.context.close();
@@ -118,7 +114,7 @@ it('replaces a WebSocket that goes silent without closing', async () => {
   await ofBen.say(chat, 'Hello Gwen');
   // The page polls the chat list periodically and whenever it becomes visible.
   await gwen.page.evaluate("void document.dispatchEvent(new Event('visibilitychange'))");
-  await expect.poll(() => gwen.said(), { timeout: 30_000 }).toEqual(['Hello', 'Hello Gwen']);
+  await expect.poll(() => gwen.said()).toEqual(['Hello', 'Hello Gwen']);
   await gwen.context.close();
 });
 
@@ -147,7 +143,7 @@ it('a chat reconnects when another tab replaces the token during the reconnectio
   await hugo.page.evaluate("dispatchEvent(new Event('offline'))");
   await expect.poll(() => refused).toBeGreaterThan(0);
   await ofBen.say(chat, 'Hello Hugo');
-  await expect.poll(() => hugo.said(), { timeout: 10_000 }).toEqual(['Hello Hugo']);
+  await expect.poll(() => hugo.said()).toEqual(['Hello Hugo']);
   await hugo.context.close();
 });
 

@@ -5,7 +5,7 @@ import { expectManagedShopToCarryOn, fixtureOf, managedReleases } from './testin
 
 it('carries on the appointments, sagas, reminder and warehouse of 0.4.0 on SQLite', async () => {
   await expectReleasedDataToCarryOn('sqlite');
-}, 120_000);
+});
 
 it.each(managedReleases)(
   'carries on a managed shop of %s on SQLite, with its links and its work in flight',
@@ -14,19 +14,12 @@ it.each(managedReleases)(
       await extract({ file: `${fixtureOf(release)}/data-sqlite.tgz`, cwd: folder, preserveOwner: false });
     });
   },
-  120_000,
 );
 
-it.each(managedReleases)(
-  'restores a backup of %s',
-  async (release) => {
-    await expectManagedShopToCarryOn(release, 'sqlite', async (shop) => {
-      expect(await shop.run(['restore', `${fixtureOf(release)}/backup-sqlite.tgz`, '--yes'])).toMatchObject(
-        {
-          code: 0,
-        },
-      );
+it.each(managedReleases)('restores a backup of %s', async (release) => {
+  await expectManagedShopToCarryOn(release, 'sqlite', async (shop) => {
+    expect(await shop.run(['restore', `${fixtureOf(release)}/backup-sqlite.tgz`, '--yes'])).toMatchObject({
+      code: 0,
     });
-  },
-  120_000,
-);
+  });
+});

@@ -13,7 +13,7 @@ it('carries on the appointments, sagas, reminder and warehouse of 0.4.0 on Postg
     await askPostgres(await readFile(`${folder}/database.sql`, 'utf8'), database.place.url);
     return database.place.url;
   });
-}, 120_000);
+});
 
 it.each(managedReleases)(
   'carries on a managed shop of %s on PostgreSQL, with its links and its work in flight',
@@ -27,5 +27,4 @@ it.each(managedReleases)(
       return database.place.url;
     });
   },
-  120_000,
 );

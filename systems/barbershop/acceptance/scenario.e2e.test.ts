@@ -16,7 +16,7 @@ it('signs up, books, chats and deletes accounts under simulated faults', async (
     http.replace(' ', ' /booking').replace(':id', '*'),
   );
   expect(routes.filter((route) => !outcomes[route]?.ok)).toEqual([]);
-}, 120_000);
+});
 
 it("puts one reminder into the customer's chat, a day before a confirmed appointment", async () => {
   await simulate({
@@ -46,4 +46,4 @@ it("puts one reminder into the customer's chat, a day before a confirmed appoint
     },
     invariant: ({ result }) => void expect(result).toEqual([0, 1]),
   });
-}, 120_000);
+});

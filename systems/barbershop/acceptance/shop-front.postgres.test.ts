@@ -1,4 +1,4 @@
-import { describe, expect, it, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { databases } from '../testing/databases.ts';
 import { ServedShop } from '../testing/served-shop.ts';
 import { cut, smallShopOn } from '../testing/small-shop.ts';
@@ -7,8 +7,6 @@ import { logo } from '../testing/steps.ts';
 const face = { title: '', colour: null, privacy: '', imprint: '' };
 const png = (...parts) => ({ file: new Blob(parts, { type: 'image/png' }) });
 const bytesAt = async ({ gateway }, path) => (await fetch(gateway + path)).bytes();
-
-vi.setConfig({ testTimeout: 120_000 });
 
 describe.each(databases)('the shop front on %s', (database, newDatabase) => {
   const shop = smallShopOn(newDatabase);

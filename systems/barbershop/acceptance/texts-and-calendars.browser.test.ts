@@ -42,7 +42,7 @@ it('lets a guest and the desk turn texts off, and shows the owner what was not s
   await person.inspect('own-texts', 'Reminders by text message are off.');
 
   await shop.pass(2 * dayMs);
-  await expect.poll(async () => (await shop.owner.texts()).unsent, { timeout: 60_000 }).toHaveLength(1);
+  await expect.poll(async () => (await shop.owner.texts()).unsent).toHaveLength(1);
   await person.signIn();
   await person.open('/shop/texts');
   await person.submit({ 'Texts a day': '20' }, 'Save limit');

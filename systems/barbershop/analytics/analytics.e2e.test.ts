@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { DuckDBInstance } from '@duckdb/node-api';
 import { parse } from 'csv-parse/sync';
-import { afterAll, beforeAll, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, expect, it } from 'vitest';
 import { schemaVersion3FixtureUrl } from '../acceptance/testing/upgrade.ts';
 import type { DemoClient } from '../demo/guest.ts';
 import { BarbershopUnderTest, singleInstances } from '../testing/barbershop.ts';
@@ -16,8 +16,6 @@ import {
 } from './testing/crashes.ts';
 import { expectedBarberMetrics } from './testing/ledger.ts';
 import { AnalyticsTestWorkload } from './testing/workload.ts';
-
-vi.setConfig({ testTimeout: 180_000, hookTimeout: 90_000 });
 
 let shop: BarbershopUnderTest;
 let admin: DemoClient;
@@ -118,9 +116,7 @@ it('does not advance as_of while a source is down, but loads the other sources',
   await shop.halt('booking');
   const stoppedAt = new Date().toISOString();
   const late = await newUser('employee');
-  await expect
-    .poll(async () => (await ask(late, 'GET', `/analytics/barbers/${late.id}`)).status, { timeout: 30_000 })
-    .toBe(200);
+  await expect.poll(async () => (await ask(late, 'GET', `/analytics/barbers/${late.id}`)).status).toBe(200);
   const asOf = async () => (await ask(first, 'GET', `/analytics/barbers/${first.id}`)).body.as_of;
   expect((await asOf()) < stoppedAt).toBe(true);
   expect(await shop.run('etl')).toMatchObject({

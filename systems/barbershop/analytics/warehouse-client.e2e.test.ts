@@ -4,13 +4,11 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { nodeHost } from 'holdfast/host/node';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import { emptyEtlRowBatch } from '../contracts/warehouse.ts';
 import { EtlPipeline } from './etl.ts';
 import { limits } from './limits.ts';
 import { WarehouseClient } from './warehouse-client.ts';
-
-vi.setConfig({ testTimeout: 60_000 });
 
 const barber = { ...emptyEtlRowBatch(), barbers: [[1, 'Ann', 'Lee', 0, false]] };
 const children = [];
@@ -47,7 +45,7 @@ async function open() {
 
   const rest = async (ms = limits.idleMs) => {
     clock.advance(ms);
-    await expect.poll(() => children.some(isRunning), { timeout: 30_000 }).toBe(false);
+    await expect.poll(() => children.some(isRunning)).toBe(false);
   };
   return { warehouse, checkpoints, settings, host, clock, rest };
 }

@@ -40,7 +40,7 @@ it('instances started together on an empty folder lose no sign-up when they are 
     const { status } = await again.ask('POST', '/authen/signin', named(username));
     expect([username, status]).toEqual([username, 200]);
   }
-}, 60_000);
+});
 
 it('exits with a one-line error on invalid configuration or an unusable database', async () => {
   const wrong = instance({ GATEWAYS: 'here' }).spawn();

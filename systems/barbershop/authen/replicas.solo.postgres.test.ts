@@ -32,7 +32,7 @@ async function reads(): Promise<number[]> {
   );
 }
 
-it('at least 90 % of the reads go to the replicas, split evenly', { timeout: 60_000 }, async () => {
+it('at least 90 % of the reads go to the replicas, split evenly', async () => {
   const before = await reads();
   const client = async () => {
     // A replica that lags is skipped until it has caught up, which must be a small part of the run.

@@ -43,9 +43,9 @@ it('delivers pending revocations to a gateway when it comes back', async () => {
   const revocation = await signOut();
   const after = Date.now();
   const said = () => authen.logged.join('');
-  await expect.poll(said, { timeout: 5_000 }).toMatch(/WARN .*is not receiving user changes/);
+  await expect.poll(said).toMatch(/WARN .*is not receiving user changes/);
   await openGateway();
-  await expect.poll(() => heard.length, { timeout: 5_000 }).toBeGreaterThan(0);
+  await expect.poll(() => heard.length).toBeGreaterThan(0);
   expect(heard[0]?.pathname).toBe(revocation);
   const untilMs = Number(heard[0]?.searchParams.get('until_ms'));
   expect(untilMs).toBeGreaterThanOrEqual(before);
@@ -58,7 +58,7 @@ it('sends a revocation before the sign-out response and again after a gateway re
   const revocation = await signOut();
   expect(heard.map(({ pathname }) => pathname)).toEqual([revocation]);
   kid = 'second';
-  await expect.poll(() => heard.length, { timeout: 5_000 }).toBe(2);
+  await expect.poll(() => heard.length).toBe(2);
   expect(heard[1]?.href).toBe(heard[0]?.href);
 });
 

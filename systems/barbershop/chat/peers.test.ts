@@ -21,6 +21,6 @@ it('links to the instances that the registry lists later', async () => {
   chat.connect(1, `${identifier}?live=1`, ben.headers);
   // Presence is not stored in the database: it is sent only over the connections between chat instances.
   await expect
-    .poll(() => here.heard.findLast(({ user_ids }) => user_ids)?.user_ids, { timeout: 5_000 })
+    .poll(() => here.heard.findLast(({ user_ids }) => user_ids)?.user_ids)
     .toEqual([anna.id, ben.id]);
 });

@@ -140,16 +140,16 @@ describe('a WebSocket', () => {
     await slow.opened;
     slow.socket.pause();
     const quick = chat.connect(0, `${identifier}?after=0`, anna.headers);
-    await expect.poll(() => quick.lastSeq, { timeout: 10_000 }).toBe(count);
-    await expect.poll(() => chat.logged.join(), { timeout: 15_000 }).toContain('a member was too slow');
+    await expect.poll(() => quick.lastSeq).toBe(count);
+    await expect.poll(() => chat.logged.join()).toContain('a member was too slow');
     slow.socket.resume();
     expect(await slow.closed).toBe(4001);
     expect(slow.lastSeq).toBeLessThan(count);
     const back = chat.connect(1, `${identifier}?after=${slow.lastSeq}`, anna.headers);
-    await expect.poll(() => back.lastSeq, { timeout: 10_000 }).toBe(count);
+    await expect.poll(() => back.lastSeq).toBe(count);
     const seqs = [...slow.messages, ...back.messages].map(({ seq }) => seq);
     expect(seqs).toEqual(Array.from({ length: count }, (_, index) => index + 1));
-  }, 30_000);
+  });
 });
 
 describe('a ticket', () => {

@@ -48,4 +48,4 @@ it("rewrites each service's file once for an hour's deletions, and at a stop", a
   await stopped;
   expect(filesWith('Gone-')).toEqual([]);
   expect(filesWith(barber.username)).not.toEqual([]);
-}, 120_000);
+});

@@ -4,8 +4,6 @@ import { demo } from './demo.ts';
 import { DemoClient, type DemoUser } from './guest.ts';
 import { sendJsonRequest } from './request.ts';
 
-vi.setConfig({ testTimeout: 120_000, hookTimeout: 90_000 });
-
 const password = 'barbershop';
 const owner = { password: 'of its own', first_name: 'A', last_name: 'B' };
 

@@ -59,9 +59,7 @@ export function createBookingTestClient(stage: () => Pick<BarbershopFixture, 'sh
         (slot: Body) => slot.starts_at,
       ),
     reaches: (id: string | null, state: string) =>
-      expect
-        .poll(async () => (await get(undefined, `/transactions/${id}`)).state, { timeout: 20_000 })
-        .toBe(state),
+      expect.poll(async () => (await get(undefined, `/transactions/${id}`)).state).toBe(state),
     async said(by: TestUser): Promise<string[]> {
       const [chat] = await get(by, '/chat/chats/list/my');
       return chat === undefined

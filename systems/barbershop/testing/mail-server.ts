@@ -93,7 +93,7 @@ export async function startMailServer() {
           const index = unread.findIndex((mail) => mail.to === to && mail.subject.startsWith(subject));
           return index >= 0 && unread.splice(index, 1)[0];
         },
-        { timeout: 30_000, interval: 10 },
+        { timeout: 60_000, interval: 10 },
       ),
     close: () => new Promise((resolve) => server.close(resolve)),
   };

@@ -67,7 +67,7 @@ export class RollingUpgradeFixture {
     await this.#running.get(instance)?.stop();
     this.#running.set(instance, next);
     await next.start();
-    const poll = { timeout: 30_000, message: instance };
+    const poll = { message: instance };
     await expect.poll(async () => (await next.ask('GET', '/ready')).status, poll).toBe(200);
     if (!/-\d$/.test(instance)) return;
     const listed = async () => (await this.askInternal('registry', 'GET', '/v1/services')).text;

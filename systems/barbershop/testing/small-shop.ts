@@ -101,7 +101,7 @@ class SmallShop {
 /** Starts a shop for the tests of the enclosing suite. */
 export function smallShopOn(newDatabase?: NewDatabase, variables = {}): SmallShop {
   const shop = new SmallShop();
-  beforeAll(() => shop.start(newDatabase, variables), 120_000);
-  afterAll(shop.stop, 60_000);
+  beforeAll(() => shop.start(newDatabase, variables));
+  afterAll(shop.stop);
   return shop;
 }

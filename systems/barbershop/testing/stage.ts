@@ -2,8 +2,6 @@ import { must } from 'holdfast/std';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { BarbershopUnderTest, type Instances } from './barbershop.ts';
 
-const startMs = 60_000;
-
 /** The password of every test user. Tests search for it in places where it must not appear. */
 export const testPassword = 'known to me alone';
 export const testUserFirstAndLastName = { first_name: 'Anna', last_name: 'Dunn' };
@@ -47,7 +45,7 @@ export function openBarbershopFixture({
     const anna = await signUpAndSignIn(place, 'anna');
     const ben = await signUpAndSignIn(place, 'ben', { type: 'employee' });
     stage = { ...place, anna, ben, carl: await signUpAndSignIn(place, 'carl') };
-  }, startMs);
+  });
   afterAll(() => shop?.stop());
   return () => must(stage, 'a stage while tests run');
 }

@@ -3,7 +3,7 @@ import type { Browser, BrowserContext, Page } from 'playwright-core';
 import type { DemoUser } from '../demo/guest.ts';
 
 /** How long a test waits for something to appear. The first load of a page on a busy machine is slow. */
-const pageMs = 45_000;
+const pageMs = 60_000;
 
 /** A user with a separate browser context on the barbershop's page. */
 export class BrowserUser {

@@ -12,7 +12,7 @@ let front: Server | undefined;
 
 beforeAll(async () => {
   replica = await new KvsInstanceProcess(await freePort(), {}).start();
-}, limits.testMs);
+});
 afterEach(() => void front?.close());
 afterAll(() => replica?.kill());
 
@@ -51,20 +51,19 @@ it('cleanup deletes writes whose response was lost and retries failed deletes', 
 
 it('all sessions share one wait for a dead replica, and cleanup reports it', async () => {
   const away = `127.0.0.1:${await freePort()}`;
-  const options = { addresses: [replica.address, away], sessions: 30, restMs: 50, settleMaxMs: 2_000 };
+  // Waiting for these sessions one by one would take four minutes, which the test's timeout does not allow.
+  const options = { addresses: [replica.address, away], sessions: 120, restMs: 200, settleMaxMs: 2_000 };
   const clients = new KvsLoadClients({ ...options, prefix: 'away-' }).start();
   const areServed = async (): Promise<boolean> => clients.sessions.every(({ answered }) => answered > 0);
   await until(areServed, 'all are served', limits.waitMs);
   await clients.stop();
   const [convergence, lost] = await clients.check();
-  expect(convergence?.counterExample).toHaveLength(30);
+  expect(convergence?.counterExample).toHaveLength(120);
   expect(convergence?.counterExample?.[0]).toBe(`${away} never caught up with what away-s0 saw.`);
   expect(lost?.notJudged).toMatch(/^Not every replica has caught up yet/);
   await expect(clients.clean()).rejects.toThrow(`${away} does not delete away-`);
   expect(await keysLeft('away-')).toBe(0);
-  // This timeout checks that the sessions are awaited concurrently: waiting for them one by one would take a
-  // minute.
-}, 45_000);
+});
 
 it.each([
   [1, { counterExample: [] }],

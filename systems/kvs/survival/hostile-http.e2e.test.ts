@@ -22,7 +22,7 @@ let other: KvsInstanceProcess;
 beforeAll(async () => {
   cluster = await KvsTestCluster.start(2);
   [replica, other] = cluster.replicas as [KvsInstanceProcess, KvsInstanceProcess];
-}, 120_000);
+});
 
 afterAll(() => cluster?.stop());
 
@@ -95,7 +95,7 @@ describe('forged causal metadata', () => {
     }
     expect((await getKeyValue(replica, 'own')).body.value).toBe(1);
     await expectWell();
-  }, 60_000);
+  });
 });
 
 describe('unusual keys', () => {
@@ -215,5 +215,5 @@ describe('malformed HTTP', () => {
     expect(heard).not.toMatch(/^HTTP\/1.1 (2|50[0-4])/);
   });
 
-  it('malformed HTTP does not affect other clients', () => expectWell(), 60_000);
+  it('malformed HTTP does not affect other clients', () => expectWell());
 });

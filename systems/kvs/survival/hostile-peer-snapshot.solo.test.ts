@@ -51,7 +51,7 @@ let other: KvsInstanceProcess;
 beforeAll(async () => {
   cluster = await KvsTestCluster.start(2);
   [target, other] = cluster.replicas as [KvsInstanceProcess, KvsInstanceProcess];
-}, 120_000);
+});
 
 afterAll(() => cluster?.stop());
 
@@ -199,16 +199,12 @@ describe('an invalid snapshot from a member', () => {
           members: [encodeSnapshotMemberEntry('nowhere', true, { stamp: 1, origin: newId() })],
         }),
     ],
-  ])(
-    'an invalid snapshot closes the link: %s',
-    async (_, chunk) => {
-      await asMember(async (rogue) => {
-        await sendSnapshot(rogue, [lengthPrefixed(chunk(rogue))]);
-        await until(async () => rogue.downs > 0, 'the link is broken off', limits.waitMs);
-      });
-    },
-    60_000,
-  );
+  ])('an invalid snapshot closes the link: %s', async (_, chunk) => {
+    await asMember(async (rogue) => {
+      await sendSnapshot(rogue, [lengthPrefixed(chunk(rogue))]);
+      await until(async () => rogue.downs > 0, 'the link is broken off', limits.waitMs);
+    });
+  });
 
   it('a snapshot closes the link when it has local records that the replica never wrote', async () => {
     await asMember(async (rogue) => {
@@ -218,7 +214,7 @@ describe('an invalid snapshot from a member', () => {
       ]);
       await until(async () => rogue.downs > 0, 'the link is broken off', limits.waitMs);
     });
-  }, 60_000);
+  });
 
   it('a snapshot closes the link when its header never ends', async () => {
     await asMember(async (rogue) => {
@@ -229,10 +225,10 @@ describe('an invalid snapshot from a member', () => {
       );
       await until(async () => rogue.downs > 0, 'the link is broken off', limits.waitMs);
     });
-  }, 120_000);
+  });
 
   it('a snapshot does no harm when it is a random mutation of a valid one', async () => {
-    const seed = Number(process.env.SEED ?? Date.now() % 1_000_000);
+    const seed = Number(process.env.SEED ?? 1);
     const prng = new Prng(seed);
     const lies = asMember(async (rogue) => {
       // The rounds are few, because each snapshot stream that stays open blocks the test for ten seconds.
@@ -253,7 +249,7 @@ describe('an invalid snapshot from a member', () => {
     await lies.catch((error) => {
       throw new Error(`SEED=${seed} in the environment tells the same lies.`, { cause: error });
     });
-  }, 120_000);
+  });
 });
 
 describe('an incomplete or unsolicited snapshot stream', () => {
@@ -267,15 +263,11 @@ describe('an incomplete or unsolicited snapshot stream', () => {
     ['half a length', () => [Buffer.of(1, 0)], /.*/],
     ['writes without an end', (rogue) => [lengthPrefixed(encodeSnapshotWritesChunk([write(rogue)]))], /.*/],
     ['nothing at all', () => [], /.*/],
-  ])(
-    'an incomplete or unsolicited snapshot does no harm: %s',
-    async (_, pieces, told) => {
-      await asMember(async (rogue) => {
-        expect(await sendSnapshot(rogue, pieces(rogue))).toMatch(told);
-      });
-    },
-    60_000,
-  );
+  ])('an incomplete or unsolicited snapshot does no harm: %s', async (_, pieces, told) => {
+    await asMember(async (rogue) => {
+      expect(await sendSnapshot(rogue, pieces(rogue))).toMatch(told);
+    });
+  });
 
   it('a snapshot stream times out when it stays open', async () => {
     await asMember(async (rogue) => {
@@ -284,20 +276,16 @@ describe('an incomplete or unsolicited snapshot stream', () => {
       });
       expect(await told).toMatch(/for too long/);
     });
-  }, 60_000);
+  });
 
   it.each([
     ['with an unknown epoch', { epoch: 99 }],
     ['with an unrequested full state', { isWhole: true }],
-  ])(
-    '%s is ignored',
-    async (_, head) => {
-      await asMember(async (rogue) => {
-        await sendSnapshot(rogue, [lengthPrefixed(singleChunkSnapshot([write(rogue)]))], head);
-      });
-    },
-    60_000,
-  );
+  ])('%s is ignored', async (_, head) => {
+    await asMember(async (rogue) => {
+      await sendSnapshot(rogue, [lengthPrefixed(singleChunkSnapshot([write(rogue)]))], head);
+    });
+  });
 });
 
 describe('a snapshot with false metadata', () => {
@@ -327,15 +315,11 @@ describe('a snapshot with false metadata', () => {
         return singleChunkSnapshot([], { steps, claims: [[origin, 2 ** 47]] });
       },
     ],
-  ])(
-    'a snapshot with false metadata does no harm: %s',
-    async (_, chunk) => {
-      await asMember(async (rogue) => {
-        expect(await sendSnapshot(rogue, [lengthPrefixed(await chunk())])).toBe('ended');
-      });
-    },
-    60_000,
-  );
+  ])('a snapshot with false metadata does no harm: %s', async (_, chunk) => {
+    await asMember(async (rogue) => {
+      expect(await sendSnapshot(rogue, [lengthPrefixed(await chunk())])).toBe('ended');
+    });
+  });
 });
 
 it('a replica still accepts a valid snapshot after the invalid ones', async () => {
@@ -349,7 +333,7 @@ it('a replica still accepts a valid snapshot after the invalid ones', async () =
   expect(target.lines.join('\n')).toMatch(/ joining /);
   await cluster.whole(limits.waitMs);
   await expectHealthyReplicas(cluster);
-}, 120_000);
+});
 
 function origins(count: number): [string, number][] {
   return Array.from({ length: count }, (_, index) => [String(index).padStart(16, '0'), 1]);

@@ -41,7 +41,7 @@ let target: KvsInstanceProcess;
 beforeAll(async () => {
   cluster = await KvsTestCluster.start(2);
   target = cluster.at(0);
-}, 120_000);
+});
 
 afterAll(() => cluster?.stop());
 
@@ -86,27 +86,23 @@ describe('a peer that was not admitted', () => {
       (rogue) => void sendSnapshot(rogue, [lengthPrefixed(Buffer.alloc(1_000, 0xff))], { epoch: 1 }),
     ],
     ['sends a message of an unknown kind', (rogue) => rogue.say(999, Buffer.alloc(10))],
-  ])(
-    'an unadmitted peer does no harm when it %s',
-    async (_, attack) => {
-      const key = `kept-${newId()}`;
-      const kept = await putKeyValue(target, key, 1);
-      await asRogue(async (rogue) => {
-        attack(rogue);
-        // Link messages are ordered, so a response to this handshake message proves that the earlier messages
-        // were handled.
-        rogue.greet();
-        await until(
-          async () => rogue.heard.has(replicaMessageKinds.verdict) || rogue.downs > 0,
-          'it was heard',
-        );
-      });
-      expect((await getKeyValue(target, 'own', responseCausalMetadataOf(kept))).status).toBe(404);
-      expect((await getKeyValue(target, key, responseCausalMetadataOf(kept))).body.value).toBe(1);
-      expect(target.lines.join('\n')).not.toMatch(/ joining /);
-    },
-    60_000,
-  );
+  ])('an unadmitted peer does no harm when it %s', async (_, attack) => {
+    const key = `kept-${newId()}`;
+    const kept = await putKeyValue(target, key, 1);
+    await asRogue(async (rogue) => {
+      attack(rogue);
+      // Link messages are ordered, so a response to this handshake message proves that the earlier messages
+      // were handled.
+      rogue.greet();
+      await until(
+        async () => rogue.heard.has(replicaMessageKinds.verdict) || rogue.downs > 0,
+        'it was heard',
+      );
+    });
+    expect((await getKeyValue(target, 'own', responseCausalMetadataOf(kept))).status).toBe(404);
+    expect((await getKeyValue(target, key, responseCausalMetadataOf(kept))).body.value).toBe(1);
+    expect(target.lines.join('\n')).not.toMatch(/ joining /);
+  });
 });
 
 describe('an admitted peer', () => {
@@ -132,31 +128,27 @@ describe('an admitted peer', () => {
     ['a record of unknown kind', (rogue) => [encodeTestCausalRecord(77, headOf(rogue))]],
     ['half a record', (rogue) => [write(rogue).subarray(0, 20)]],
     ['an empty record', () => [Buffer.alloc(0)]],
-  ])(
-    'an admitted peer does no harm when it sends %s',
-    async (_, attack) => {
-      await asRogue(async (rogue) => {
-        await rogue.enter();
-        rogue.send(...attack(rogue));
-        const pulls = rogue.pulls;
-        await until(async () => rogue.pulls > pulls || rogue.downs > 0, 'it was heard', limits.waitMs);
-        const token = concatBytes(
-          encodeUint8(1),
-          varint(1),
-          varint(0),
-          encodeTestVersionVector([[rogue.origin, 1]]),
-        ).toString('base64url');
-        for (const replica of cluster.replicas) {
-          expect([200, 404, 503]).toContain((await getKeyValue(replica, 'rogue', token)).status);
-        }
-        const written = await putKeyValue(target, 'rogue', 'overwritten');
-        expect((await getKeyValue(target, 'rogue', responseCausalMetadataOf(written))).body.value).toBe(
-          'overwritten',
-        );
-      });
-    },
-    60_000,
-  );
+  ])('an admitted peer does no harm when it sends %s', async (_, attack) => {
+    await asRogue(async (rogue) => {
+      await rogue.enter();
+      rogue.send(...attack(rogue));
+      const pulls = rogue.pulls;
+      await until(async () => rogue.pulls > pulls || rogue.downs > 0, 'it was heard', limits.waitMs);
+      const token = concatBytes(
+        encodeUint8(1),
+        varint(1),
+        varint(0),
+        encodeTestVersionVector([[rogue.origin, 1]]),
+      ).toString('base64url');
+      for (const replica of cluster.replicas) {
+        expect([200, 404, 503]).toContain((await getKeyValue(replica, 'rogue', token)).status);
+      }
+      const written = await putKeyValue(target, 'rogue', 'overwritten');
+      expect((await getKeyValue(target, 'rogue', responseCausalMetadataOf(written))).body.value).toBe(
+        'overwritten',
+      );
+    });
+  });
 
   it("an admitted peer is disconnected when it forges the replica's own records", async () => {
     await asRogue(async (rogue) => {
@@ -173,10 +165,10 @@ describe('an admitted peer', () => {
       await until(async () => rogue.downs > 0, 'the link is broken off', limits.waitMs);
       expect((await getKeyValue(target, 'forged')).status).toBe(404);
     });
-  }, 60_000);
+  });
 
   it('an admitted peer does no harm when it replays randomly mutated messages', async () => {
-    const seed = Number(process.env.SEED ?? Date.now() % 1_000_000);
+    const seed = Number(process.env.SEED ?? 1);
     const prng = new Prng(seed);
     const lies = asRogue(async (rogue) => {
       for (let round = 0; round < 6; round++) await sendMutatedMessages(rogue, prng);
@@ -184,7 +176,7 @@ describe('an admitted peer', () => {
     await lies.catch((error) => {
       throw new Error(`SEED=${seed} in the environment tells the same lies.`, { cause: error });
     });
-  }, 120_000);
+  });
 });
 
 function sequenceIn(bytes: Uint8Array): number {

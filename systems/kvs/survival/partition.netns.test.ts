@@ -20,7 +20,7 @@ let third: ReplicaUnderTest;
 beforeAll(async () => {
   cluster = await NetworkNamespaceCluster.start(3);
   [alone, second, third] = cluster.replicas as [ReplicaUnderTest, ReplicaUnderTest, ReplicaUnderTest];
-}, 60_000);
+});
 
 afterAll(() => cluster?.stop());
 
@@ -74,7 +74,7 @@ it('an unplugged replica keeps serving, leaves the views and converges when reco
       }
     }
   }
-}, 60_000);
+});
 
 it('after writes on both sides of a partition, replicas stay stale for 2.5 s, then converge', async () => {
   const [one, two] = ['10.77.0.9:8090', '10.77.0.10:8090'];
@@ -138,7 +138,7 @@ it('after writes on both sides of a partition, replicas stay stale for 2.5 s, th
   expect([is1, is2, deleted]).toEqual([1, 2, null]);
   expect(['left', 'right']).toContain(both);
   for (const address of [one, two]) expect((await second.changeView('DELETE', address)).status).toBe(200);
-}, 60_000);
+});
 
 function since(momentMs: number): number {
   return performance.now() - momentMs;

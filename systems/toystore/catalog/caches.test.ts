@@ -34,4 +34,4 @@ it('invalidates a product in subscribed caches before responding to its purchase
     await new Promise<void>((resolve) => feed.close(resolve));
     await catalog.remove();
   }
-}, 60_000);
+});

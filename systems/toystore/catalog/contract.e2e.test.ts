@@ -11,7 +11,7 @@ let catalog: CatalogProcess;
 
 beforeAll(async () => {
   catalog = await CatalogProcess.start();
-}, 60_000);
+});
 
 afterAll(() => catalog?.remove());
 
@@ -167,7 +167,7 @@ describe('with a cluster key', () => {
   let guarded: CatalogProcess;
   beforeAll(async () => {
     guarded = await CatalogProcess.start({ env: { CLUSTER_KEY: key } });
-  }, 60_000);
+  });
   afterAll(() => guarded?.remove());
 
   it('internal routes return 401 without the key, while products stay public', async () => {
@@ -203,4 +203,4 @@ it('restocks only the products that are low on stock', async () => {
   } finally {
     await stocked.remove();
   }
-}, 60_000);
+});

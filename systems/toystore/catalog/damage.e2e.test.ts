@@ -38,7 +38,7 @@ it('discards a torn last journal entry and logs an error', async () => {
   await catalog.start();
   expect(catalog.lines.join('\n')).not.toContain('damaged');
   expect(await catalog.left('Tux')).toBe(97);
-}, 60_000);
+});
 
 it('refuses to start after losing acknowledged purchases until ACCEPT_LOSS is set', async () => {
   const DATA_DIR = await spoilt('second');
@@ -46,4 +46,4 @@ it('refuses to start after losing acknowledged purchases until ACCEPT_LOSS is se
   const catalog = await started({ DATA_DIR, ACCEPT_LOSS: 'on' });
   await catalog.line(/ERROR .*status=damaged /);
   expect(await catalog.left('Tux')).toBe(99);
-}, 60_000);
+});

@@ -32,7 +32,7 @@ it('refuses purchases but serves reads under an injected full disk, then recover
   await catalog.kill();
   await catalog.start();
   expect(await catalog.left('Tux')).toBe(97);
-}, 120_000);
+});
 
 // Mounting a small disk needs root. Without it, only the injected fault above is tested.
 if (mayMount) {

@@ -57,7 +57,7 @@ function left(simulation: Simulation, catalog: Catalog): number[] {
 const idsFrom = (from: number, count: number): string[] =>
   Array.from({ length: count }, (_, index) => `${from + index}`.padStart(100, 'x'));
 
-it('compacts its journal and restores all state after a power loss', { timeout: 60_000 }, () => {
+it('compacts its journal and restores all state after a power loss', () => {
   const simulation = createSimulation({ seed: 1 });
   const events: string[] = [];
   const observe = ({ type }: JournalEvent): number => events.push(type);

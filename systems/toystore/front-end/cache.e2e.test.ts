@@ -1,5 +1,4 @@
 import { afterEach, expect, it } from 'vitest';
-import { limits } from './testing/limits.ts';
 import { FrontEndFixture } from './testing/store.ts';
 
 /** Tests when products are served from the cache, and that they are never stale. */
@@ -12,9 +11,7 @@ const read = async (name: string): Promise<unknown> =>
   (await store.frontEnd.ask('GET', `/products/${name}`)).body.data;
 const held = async (): Promise<unknown> => (await store.frontEnd.ask('GET', '/cache')).body.data;
 
-it('caches a product until it changes, and the next read returns the new value', {
-  timeout: limits.testMs,
-}, async () => {
+it('caches a product until it changes, and the next read returns the new value', async () => {
   store = await FrontEndFixture.start({ CACHE_SIZE: '2' });
   await store.cached();
   const asksOfFiveRounds = async (): Promise<readonly string[]> => {
@@ -48,7 +45,7 @@ it('caches a product until it changes, and the next read returns the new value',
   expect(await held()).toMatchObject({ held: ['a/b c%2F+?ü'] });
 });
 
-it('queries the catalog on every read when the cache is off', { timeout: limits.testMs }, async () => {
+it('queries the catalog on every read when the cache is off', async () => {
   store = await FrontEndFixture.start({ CACHE: 'off' });
   await read('Tux');
   await read('Tux');
@@ -57,9 +54,7 @@ it('queries the catalog on every read when the cache is off', { timeout: limits.
   expect((await store.frontEnd.ask('POST', '/invalidation/Tux')).status).toBe(200);
 });
 
-it('waits through a catalog restart and returns 503 when the catalog stays down', {
-  timeout: limits.testMs,
-}, async () => {
+it('waits through a catalog restart and returns 503 when the catalog stays down', async () => {
   store = await FrontEndFixture.start();
   await store.cached();
   await store.catalog.stop();

@@ -1,5 +1,4 @@
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { limits } from './testing/limits.ts';
 import { FrontEndFixture } from './testing/store.ts';
 
 /** Tests the front end's responses, route by route. */
@@ -11,7 +10,7 @@ const strange = 'a/b c%2F+?ü';
 
 beforeAll(async () => {
   store = await FrontEndFixture.start({ CLUSTER_KEY: 'secret' });
-}, limits.testMs);
+});
 
 afterAll(() => store?.stop());
 

@@ -1,5 +1,4 @@
 import { afterAll, afterEach, beforeAll, expect, it } from 'vitest';
-import { limits } from './testing/limits.ts';
 import { FrontEndFixture } from './testing/store.ts';
 
 /** Tests orders during leader failover, which clients must notice only as latency. */
@@ -8,7 +7,7 @@ let store: FrontEndFixture;
 
 beforeAll(async () => {
   store = await FrontEndFixture.start();
-}, limits.testMs);
+});
 
 afterAll(() => store?.stop());
 

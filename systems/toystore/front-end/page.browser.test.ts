@@ -1,12 +1,10 @@
 import { openBrowser } from 'holdfast/service/testing/browser';
 import type { Browser, BrowserContext, Page } from 'playwright-core';
-import { afterAll, afterEach, beforeAll, beforeEach, expect, it, vi } from 'vitest';
+import { afterAll, afterEach, beforeAll, beforeEach, expect, it } from 'vitest';
 import { limits } from './testing/limits.ts';
 import { FrontEndFixture } from './testing/store.ts';
 
 /** Tests the shop's web page in a real browser. */
-
-vi.setConfig({ testTimeout: limits.testMs });
 
 let store: FrontEndFixture;
 let browser: Browser;
@@ -19,7 +17,7 @@ beforeAll(async () => {
   store.catalog.products.set('Elephant', { price: 29.9, quantity: 100 });
   store.catalog.products.set('<img src=x onerror="alert(1)">', { price: 1, quantity: 0 });
   browser = await openBrowser();
-}, limits.testMs);
+});
 
 afterAll(async () => {
   await browser?.close();
@@ -154,9 +152,7 @@ it('retries a purchase with the same idempotency key after a lost response', asy
   expect(new Set(keys).size).toBe(1);
 });
 
-it('warns while the front end or the catalog is down, and recovers automatically', {
-  timeout: limits.testMs,
-}, async () => {
+it('warns while the front end or the catalog is down, and recovers automatically', async () => {
   await store.frontEnd.kill();
   await page.getByText('The connection is lost.').waitFor();
   await store.frontEnd.start();

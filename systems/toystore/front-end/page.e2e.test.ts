@@ -1,7 +1,6 @@
 import { get, type IncomingMessage } from 'node:http';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { limits as bounds } from './limits.ts';
-import { limits } from './testing/limits.ts';
 import { FrontEndFixture } from './testing/store.ts';
 
 /** Tests the web page's static files, and the event stream that keeps the page up to date. */
@@ -10,7 +9,7 @@ let store: FrontEndFixture;
 
 beforeAll(async () => {
   store = await FrontEndFixture.start();
-}, limits.testMs);
+});
 
 afterAll(() => store?.stop());
 
@@ -35,9 +34,7 @@ it.each(['/page', '/page/', '/page/index.html', '/page/../limits.ts', '/favicon.
   },
 );
 
-it('the event stream sends the catalog, then changes, and ends when the service drains', {
-  timeout: limits.testMs,
-}, async () => {
+it('the event stream sends the catalog, then changes, and ends when the service drains', async () => {
   await store.cached();
   const stream = await open();
   const told = textOf(stream);

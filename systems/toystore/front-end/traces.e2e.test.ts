@@ -1,6 +1,5 @@
 import { OtlpSink } from 'holdfast/service/testing';
 import { afterEach, expect, it } from 'vitest';
-import { limits } from './testing/limits.ts';
 import { FrontEndFixture } from './testing/store.ts';
 
 let sink: OtlpSink;
@@ -24,7 +23,7 @@ async function start(): Promise<FrontEndFixture> {
 
 const buy = () => store?.frontEnd.ask('POST', '/orders', { name: 'Tux', quantity: 1 });
 
-it("an order's trace shows the replica tried before the leader", { timeout: limits.testMs }, async () => {
+it("an order's trace shows the replica tried before the leader", async () => {
   const { orders } = await start();
   orders.successor = 2;
   expect((await buy())?.status).toBe(200);
@@ -43,9 +42,7 @@ it("an order's trace shows the replica tried before the leader", { timeout: limi
   ]);
 });
 
-it('leader polling creates no spans while a replica is down', {
-  timeout: limits.testMs,
-}, async () => {
+it('leader polling creates no spans while a replica is down', async () => {
   const { orders } = await start();
   await orders.stopReplica(1);
   // An idle front end polls the followers only when it has lost the leader.

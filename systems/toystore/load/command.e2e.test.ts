@@ -78,18 +78,14 @@ const faults: readonly (readonly [FakeToystoreFault, RegExp])[] = [
 ];
 
 describe('the load command against a store with an intermittent order fault', () => {
-  it.concurrent.each(faults)(
-    'exits with code 1 when the store %s',
-    async (fault, expected) => {
-      const store = await startStore(fault);
-      const { code, err, files } = await runLoadTestCommand(store, few);
-      expect(code).toBe(1);
-      expect(err).toMatch(expected);
-      expect(err).toMatch(/\nFAILED: a guarantee was violated, see above\.$/);
-      expect(JSON.parse(files['results.json'])).toMatchObject({ ok: false });
-    },
-    60_000,
-  );
+  it.concurrent.each(faults)('exits with code 1 when the store %s', async (fault, expected) => {
+    const store = await startStore(fault);
+    const { code, err, files } = await runLoadTestCommand(store, few);
+    expect(code).toBe(1);
+    expect(err).toMatch(expected);
+    expect(err).toMatch(/\nFAILED: a guarantee was violated, see above\.$/);
+    expect(JSON.parse(files['results.json'])).toMatchObject({ ok: false });
+  });
 });
 
 describe('the load command with --kill', () => {

@@ -26,4 +26,4 @@ it('load-tests a running topology with and without the cache while replicas are 
   expect(text).toContain('Cache off: the same again, with a front end that queries the catalog each time.');
   expect(text).toMatch(/replicas? (was|were) killed, \d as the leader: no client noticed\./);
   expect(text).toContain('The 3 replicas hold the same orders, once each, in order.');
-}, 60_000);
+});

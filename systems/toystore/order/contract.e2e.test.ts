@@ -2,7 +2,6 @@ import { isDeepStrictEqual } from 'node:util';
 import { type ServiceProcess, type ServiceResponse, until } from 'holdfast/service/testing';
 import { keyHeader } from 'holdfast/std';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { limits } from '../testing/limits.ts';
 import { ToystoreUnderTest } from '../testing/toystore.ts';
 
 const key = { [keyHeader]: 'a-key' };
@@ -16,7 +15,7 @@ beforeAll(async () => {
   });
   replica = store.replica(1);
   for (const { name, quantity } of orders) expect((await buy({ name, quantity })).status).toBe(200);
-}, limits.testMs);
+});
 
 afterAll(() => store?.stop());
 
@@ -210,7 +209,7 @@ describe('the other forms of a purchase', () => {
   });
 });
 
-describe('after replicas have crashed', { timeout: limits.testMs }, () => {
+describe('after replicas have crashed', () => {
   it('GET /synchronize responds once a restarted replica has the orders that it missed', async () => {
     await replica.kill();
     const missed = (await buy({ toy_name: 'Tux', quantity: 1 })).body.data;

@@ -6,12 +6,11 @@ import { ToystoreUnderTest } from '../testing/toystore.ts';
 
 const tux = { name: 'Tux', quantity: 2 };
 const key = { 'idempotency-key': 'for long' };
-const timeout = limits.testMs;
 let store: ToystoreUnderTest;
 
 beforeAll(async () => {
   store = await ToystoreUnderTest.start({ toys: { Tux: 100 } });
-}, timeout);
+});
 
 afterAll(() => store?.stop());
 
@@ -30,7 +29,7 @@ async function expectNothingSold(): Promise<void> {
   expect(await store.exports()).toEqual(Array(3).fill('number,name,quantity\n'));
 }
 
-it('fails an order when the catalog is too slow, and never places it later', { timeout }, async () => {
+it('fails an order when the catalog is too slow, and never places it later', async () => {
   store.catalog.pause();
   const headers = { ...key, 'x-holdfast-timeout-ms': '3000' };
   const { status, body } = await store.askLeader('POST', '/orders', tux, headers);
@@ -41,7 +40,7 @@ it('fails an order when the catalog is too slow, and never places it later', { t
   await expectNothingSold();
 });
 
-it('places no order for a client that has disconnected', { timeout }, async () => {
+it('places no order for a client that has disconnected', async () => {
   const [before] = await stockTaken();
   store.catalog.pause();
   await until(async () => {
@@ -56,7 +55,7 @@ it('places no order for a client that has disconnected', { timeout }, async () =
   await expectNothingSold();
 });
 
-it('keeps orders and idempotency keys when all replicas are killed', { timeout }, async () => {
+it('keeps orders and idempotency keys when all replicas are killed', async () => {
   const first = { data: { order_number: 0 } };
   expect((await store.askLeader('POST', '/orders', tux, key)).body).toEqual(first);
   await Promise.all(store.replicas.map((replica) => replica.kill()));

@@ -4,7 +4,7 @@ import { orderSimulationViolationsOf } from './testing/verdict.ts';
 
 const seeds = 30;
 
-it(`no order is lost, duplicated or altered in ${seeds} random schedules`, { timeout: 120_000 }, () => {
+it(`no order is lost, duplicated or altered in ${seeds} random schedules`, () => {
   let orders = 0;
   for (let seed = 1; seed <= seeds; seed++) {
     const schedule = new OrderSimulation(seed);

@@ -1,7 +1,5 @@
 /** Timeouts of the tests. Only a failing test takes this long. */
 export const limits = {
-  /** Timeout of a whole test that starts processes. */
-  testMs: 120_000,
   /** Timeout for an order that no client waits for to be abandoned and its stock released. */
   givenUpMs: 60_000,
   /** Timeout for a partition of a replica to take effect, and to heal. */

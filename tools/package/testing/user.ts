@@ -99,7 +99,7 @@ export async function startProjectTopology({ cwd, env, run }, config = 'holdfast
       const address = new URL(/See it all: (\S+)/.exec(output)[1]);
       const logs = new URL(`/api/telemetry/logs${address.search}&text=listening`, address);
       const collected = () => fetch(logs).then((response) => response.text());
-      await expect.poll(collected, { timeout: 30_000 }).toContain('listening');
+      await expect.poll(collected).toContain('listening');
       await holdfast('down');
       expect(await exit).toEqual([0, null]);
     },
@@ -110,10 +110,8 @@ export async function startProjectTopology({ cwd, env, run }, config = 'holdfast
 export async function smokeTestStarterApp(user, config) {
   const app = await startProjectTopology(user, config);
   const order = '{"id":"o1","email":"ada@example.com","cents":250}';
-  await expect.poll(() => app.post('/orders', order), { timeout: 20_000 }).toBe('{"payment":1}');
-  await expect
-    .poll(() => app.get('/mail/ada@example.com'), { timeout: 20_000 })
-    .toBe('["Order o1 is paid."]');
+  await expect.poll(() => app.post('/orders', order)).toBe('{"payment":1}');
+  await expect.poll(() => app.get('/mail/ada@example.com')).toBe('["Order o1 is paid."]');
   expect(Object.keys(JSON.parse(await app.holdfast('openapi')).paths)).toEqual([
     '/orders',
     '/mail/{email}',

@@ -47,15 +47,15 @@ const front = implement(Front, {
 let app: TestServices;
 beforeAll(async () => {
   app = await startServices([slow, slow, front]);
-}, 30_000);
+});
 afterAll(() => app.stop());
 
 it('gives files and abortable operations the default timeout of a typed call', async () => {
   // Unlike a typed client, fetch passes on no deadline.
   expect(await (await fetch(`${app.address('front')}/all`)).json()).toEqual(['found', 'stored', 'ab']);
-}, 30_000);
+});
 
 it("sends one request when a call allows more time than its operation's timeoutMs", async () => {
   expect(await app.client(Slow).stated(undefined, { timeoutMs: 10_000 })).toBe('run 1');
   expect(statedRuns).toBe(1);
-}, 30_000);
+});

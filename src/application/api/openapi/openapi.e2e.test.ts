@@ -118,4 +118,4 @@ it('yields a working client with openapi-typescript', async () => {
   await node(join(root, 'node_modules/typescript/bin/tsc'), ...options.split(' '));
   const printed = JSON.parse(await node('use.ts', services.address('parts')));
   expect(printed).toEqual(['wheel', [1], '1970-01-01T00:00:00.000Z', [422, 400]]);
-}, 60_000);
+});

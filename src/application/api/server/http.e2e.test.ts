@@ -82,9 +82,9 @@ beforeAll(async () => {
   for (const api of [Plain, Own]) {
     // Wait until calls use the binary link protocol, whose responses, unlike HTTP's, have no Date header.
     const date = async () => (await app.client(api).put.response({ id: 0 })).headers.date;
-    await vi.waitFor(async () => expect(await date()).toBeUndefined(), 20_000);
+    await vi.waitFor(async () => expect(await date()).toBeUndefined(), 60_000);
   }
-}, 60_000);
+});
 afterAll(() => app.stop());
 
 describe.each([
@@ -288,5 +288,4 @@ it.each([Plain, Own])(
       if (seed === 1) expect([...unseen], path).toEqual([]);
     }
   },
-  60_000,
 );

@@ -88,7 +88,6 @@ beforeAll(async () => {
 });
 afterAll(() => app.stop());
 const request = (path, init?) => fetch(app.address('media') + path, init);
-const slowly = { timeout: 20_000 };
 
 it('sends items as server-sent events, and an immediate failure as a status', async () => {
   const text = await (
@@ -118,7 +117,7 @@ it('asks for no items while the client does not read, and ends the generator whe
     expect(state.flooded).toBeLessThan(1_000);
     break;
   }
-  await expect.poll(() => state.ended, slowly).toEqual([true]);
+  await expect.poll(() => state.ended).toEqual([true]);
 });
 
 it('ends a waiting stream with the reason of its signal', async () => {
@@ -140,7 +139,10 @@ it('resumes a stream with a cursor after a drain, and fails a feed without one',
   await expect(Array.fromAsync(plain)).rejects.toMatchObject({ code: 'unavailable' });
 });
 
-it('wakes the watchers of every instance, once the transaction has committed', slowly, async () => {
+// Promise: a notification wakes a watcher, which would otherwise wait for 30 s.
+it('wakes the watchers of every instance, once the transaction has committed', {
+  timeout: 20_000,
+}, async () => {
   const watchers = Array.from({ length: 8 }, () => app.client(Media).watch());
   for (const each of watchers) expect((await each.next()).value).toBe(0);
   await request('/bump', { method: 'POST' });
@@ -204,41 +206,37 @@ it('refuses an idempotency key that was used with another raw body', async () =>
   expect(statuses).toEqual([200, 200, 409]);
 });
 
-it(
-  "runs a stream's finally before stop, and stops although another ignores its signal",
-  slowly,
-  async () => {
-    const resumable = { stream: z.int(), cursor: (n) => n };
-    const Room = defineApi('room', { follow: resumable, deaf: resumable });
-    const order = [];
-    const room = implement(Room, {
-      database: { migrations: ['CREATE TABLE departures (n INTEGER)'] },
-      stop: () => order.push('stop'),
-      handlers: {
-        async *follow(_, { signal, database }) {
-          try {
-            yield 1;
-            await sleep(60_000, undefined, { signal });
-          } finally {
-            await sleep(500);
-            await database.insertInto('departures').values({ n: 1 }).execute();
-            order.push('left');
-          }
-        },
-        async *deaf() {
+it("runs a stream's finally before stop, and stops although another ignores its signal", async () => {
+  const resumable = { stream: z.int(), cursor: (n) => n };
+  const Room = defineApi('room', { follow: resumable, deaf: resumable });
+  const order = [];
+  const room = implement(Room, {
+    database: { migrations: ['CREATE TABLE departures (n INTEGER)'] },
+    stop: () => order.push('stop'),
+    handlers: {
+      async *follow(_, { signal, database }) {
+        try {
           yield 1;
-          await new Promise(() => {});
-        },
+          await sleep(60_000, undefined, { signal });
+        } finally {
+          await sleep(500);
+          await database.insertInto('departures').values({ n: 1 }).execute();
+          order.push('left');
+        }
       },
-    });
-    await using own = await startServices([room], { env });
-    await Promise.all([own.client(Room).follow().next(), own.client(Room).deaf().next()]);
-    await own.stop('room');
-    expect(order).toEqual(['left', 'stop']);
-  },
-);
+      async *deaf() {
+        yield 1;
+        await new Promise(() => {});
+      },
+    },
+  });
+  await using own = await startServices([room], { env });
+  await Promise.all([own.client(Room).follow().next(), own.client(Room).deaf().next()]);
+  await own.stop('room');
+  expect(order).toEqual(['left', 'stop']);
+});
 
-it('cancels the web stream of a download when its client leaves', slowly, async () => {
+it('cancels the web stream of a download when its client leaves', async () => {
   const Relay = defineApi('relay', { get: { http: 'GET /', download: terms } });
   const cancelled = Promise.withResolvers();
   const body = new ReadableStream({

@@ -82,5 +82,4 @@ it.each(transactionalHandlerKinds)(
     const events = await askPostgres(`SELECT count(*) FROM ${noted}`, service.url);
     expect({ failed, events, tables: await askPostgres(tableSnapshotSql, service.url) }).toEqual(expected);
   },
-  60_000,
 );

@@ -77,7 +77,7 @@ it('keeps a parked event whose release it read before a failover lost it', async
   await clock.database.updateTable('holdfast_event_parked').set({ due: 0 }).execute();
   await clock.publish(3);
   await expect.poll(clock.seen).toEqual([1, 2, 3]);
-}, 40_000);
+});
 
 it('lets no event overtake a parked one whose release it read before a failover lost it', async () => {
   const clock = await startParked();
@@ -85,4 +85,4 @@ it('lets no event overtake a parked one whose release it read before a failover 
   await clock.publish(2);
   await expect.poll(clock.parked).toHaveLength(2);
   expect(await clock.seen()).toEqual([]);
-}, 40_000);
+});

@@ -50,7 +50,7 @@ const sink = (check: (step: z.infer<typeof Step>) => unknown = () => {}, terms: 
   });
 
 const steps = (key: string, ...numbers: number[]) => numbers.map((n) => ({ key, n }));
-const poll = <T>(read: () => T) => expect.poll(read, { timeout: 15_000 });
+const poll = <T>(read: () => T) => expect.poll(read);
 
 let shop: TestServices;
 let newPlace: () => Promise<TestPlace>;
@@ -81,7 +81,7 @@ async function operate(service: string, action: string, id: unknown): Promise<nu
 /** Tests the guarantees of events on the given database (SQLite or PostgreSQL). */
 export function defineEventAcceptanceTests(database: () => Promise<TestPlace>): void {
   const test = (name: string, run: () => Promise<void>): void =>
-    it(name, { timeout: 60_000 }, () => {
+    it(name, () => {
       newPlace = database;
       return run();
     });

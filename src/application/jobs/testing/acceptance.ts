@@ -23,7 +23,7 @@ export function defineJobAcceptanceTests(database): void {
   const start = (job, instances) =>
     startJobService(database, { jobs: { work: { on: IntegerTestJob, ...job } } }, instances);
   for (const [name, tests] of Object.entries({ enqueuing, keys, failures, limits, leases }))
-    describe(name, { timeout: 30_000 }, () => tests(start));
+    describe(name, () => tests(start));
 }
 
 function enqueuing(start): void {

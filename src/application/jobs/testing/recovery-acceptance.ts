@@ -24,7 +24,7 @@ export function defineJobRecoveryTests(database): void {
   const start = (job, others) =>
     startJobService(database, { jobs: { work: { on: IntegerTestJob, ...job }, ...others } });
   for (const [name, tests] of Object.entries({ returning, neighbours, stalls }))
-    describe(name, { timeout: 30_000 }, () => tests(start));
+    describe(name, () => tests(start));
 }
 
 function returning(start): void {

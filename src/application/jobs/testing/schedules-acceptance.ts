@@ -28,8 +28,8 @@ export function defineScheduleAcceptanceTests(database): void {
     const hours = async () => (await shop.seen()).map((ms) => (ms - zeroMs) / hourMs);
     return { ...shop, moveTo, runAt, hours };
   }
-  describe('due times', { timeout: 30_000 }, () => dueTimes(start));
-  describe('releases', { timeout: 30_000 }, () => releases(start));
+  describe('due times', () => dueTimes(start));
+  describe('releases', () => releases(start));
 }
 
 function dueTimes(start): void {

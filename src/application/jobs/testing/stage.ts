@@ -7,7 +7,7 @@ import { defineJob } from '../index.ts';
 export const IntegerTestJob = defineJob('work', z.int());
 export const GroupedTestJob = defineJob('grouped', z.int(), { group: (n) => Math.floor(n / 100) });
 
-export const expectEventually = (read) => expect.poll(read, { timeout: 15_000, interval: 10 });
+export const expectEventually = (read) => expect.poll(read, { interval: 10 });
 export const integerRange = (count, from = 0) => Array.from({ length: count }, (_, n) => from + n);
 export const recordJobPayloadHandler = ({ payload }, { tx }) =>
   tx.insertInto('seen').values({ n: payload }).execute();

@@ -200,5 +200,5 @@ describe('clients that are unaware of a drain', () => {
       expect(outcomes.flatMap(({ wrong }) => wrong)).toEqual([]);
       expect(outcomes.reduce((sum, { served }) => sum + served, 0)).toBe(done.length);
     }
-  }, 90_000);
+  });
 });

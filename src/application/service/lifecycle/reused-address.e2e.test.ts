@@ -142,9 +142,7 @@ it('serves a request whose target-service header a proxy copied from its own req
 it('uses a link when the process at the address is the registered incarnation', async () => {
   const { calls } = callsTo(await start('payments'));
   const request = { ...post, path: '/link-only', link: { route: 'POST /link-only' } };
-  await expect
-    .poll(async () => (await calls.request('payments', request)).status, { timeout: timeoutMs })
-    .toBe(200);
+  await expect.poll(async () => (await calls.request('payments', request)).status).toBe(200);
 });
 
 it('accepts requests addressed to the name in HOLDFAST_SERVICE', async () => {

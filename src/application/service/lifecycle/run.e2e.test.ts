@@ -41,7 +41,7 @@ class Running extends TestProcess {
   }
 
   async port(): Promise<number> {
-    await expect.poll(() => this.output, { timeout: 10_000 }).toMatch(/listening port=\d+/);
+    await expect.poll(() => this.output).toMatch(/listening port=\d+/);
     return Number(/listening port=(\d+)/.exec(this.output)?.[1]);
   }
 
@@ -190,7 +190,7 @@ describe('a service with an IPC channel to its parent', () => {
 
   it('exits when the parent is gone during start-up', async () => {
     const subject = run({}, { hasChannel: true });
-    await expect.poll(() => subject.messages.length, { timeout: 10_000 }).toBeGreaterThan(0);
+    await expect.poll(() => subject.messages.length).toBeGreaterThan(0);
     subject.child.disconnect();
     expect(await subject.exited()).toBe(0);
   });

@@ -111,11 +111,11 @@ it('keeps its certificate while the files are inconsistent, and reloads them aft
   const logAfter = async (client: ConnectionOptions) => [await ask(url('/secret'), client), logged.join()];
   writeFileSync(HOLDFAST_TLS_KEY, authority.issue('half').key);
   await expect
-    .poll(() => logAfter(authority.issue('peer')), { timeout: 10_000 })
+    .poll(() => logAfter(authority.issue('peer')))
     .toEqual(['200 secret', expect.stringMatching(/tls.key is not the key of.*stays in use/)]);
   authority.mount('rotating', stranger.issue('renewed'));
   await expect
-    .poll(() => logAfter(stranger.issue('peer')), { timeout: 10_000 })
+    .poll(() => logAfter(stranger.issue('peer')))
     .toEqual(['200 secret', expect.stringMatching(/reloaded.*CN=renewed/)]);
 });
 

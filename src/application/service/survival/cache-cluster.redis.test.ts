@@ -9,8 +9,7 @@ import { DistributedCache } from '../../../storage/cache/index.ts';
 import { freePort } from '../testing/index.ts';
 
 const { clock } = nodeHost({ faultsAllowed: false });
-const poll = { timeout: 20_000, interval: 100 };
-const timeout = 60_000;
+const poll = { interval: 100 };
 const keys = Array.from({ length: 60 }, (_, index) => `key-${index}`);
 const redisKey = (key: string) => `holdfast:test:${key}`;
 const cli = (...args: unknown[]) => promisify(execFile)('redis-cli', args.map(String));
@@ -83,7 +82,7 @@ beforeAll(async () => {
     redis: servers[0]?.url,
     isCurrent,
   });
-}, timeout);
+});
 
 afterAll(async () => {
   cache.close();
@@ -111,10 +110,10 @@ beforeEach(async () => {
     return readers.then(() => seen);
   };
   await allHit();
-}, timeout);
+});
 afterEach(async () => expect((await stopLoad()).reads).toBeGreaterThan(0));
 
-it('follows ASK while a slot migrates, and MOVED after it', { timeout }, async () => {
+it('follows ASK while a slot migrates, and MOVED after it', async () => {
   const key = keys[0] as string;
   const slot = String(await slotOf(key));
   const [from] = await holdersOf(key);
@@ -140,7 +139,7 @@ it('follows ASK while a slot migrates, and MOVED after it', { timeout }, async (
   await expect.poll(redirects, poll).not.toContain('MOVED');
 });
 
-it("survives kill -9 of a primary, and rejects its replica's stale entry", { timeout }, async () => {
+it("survives kill -9 of a primary, and rejects its replica's stale entry", async () => {
   const key = keys[1] as string;
   const [primary, replica] = await holdersOf(key);
   const inReplica = () => cli('-c', '-p', replica.port, 'GET', redisKey(key)).then(({ stdout }) => stdout);
@@ -160,7 +159,7 @@ it("survives kill -9 of a primary, and rejects its replica's stale entry", { tim
   await primary.start();
 });
 
-it('gives readers no error through a failover', { timeout }, async () => {
+it('gives readers no error through a failover', async () => {
   const [primary] = await holdersOf(keys[2] as string);
   await primary.kill();
   expect(await misses()).toContain(keys[2]);
@@ -168,7 +167,7 @@ it('gives readers no error through a failover', { timeout }, async () => {
   await primary.start();
 });
 
-it('waits only briefly for a primary that hangs, and moves to its replica', { timeout }, async () => {
+it('waits only briefly for a primary that hangs, and moves to its replica', async () => {
   const [primary] = await holdersOf(keys[3] as string);
   primary.pause();
   const first = cache.get(keys[3] as string);

@@ -13,7 +13,7 @@ let chain: ServiceChainFixture;
 
 beforeAll(async () => {
   chain = await ServiceChainFixture.start();
-}, 90_000);
+});
 
 afterAll(() => chain?.close());
 

@@ -4,8 +4,6 @@ import { ejectionAndRecoveryScenario, fastFailureScenario } from './testing/fail
 import { flappingScenario } from './testing/flapping.ts';
 import { outageScenario } from './testing/outage.ts';
 
-const timeoutMs = 90_000;
-
 describe('one instance of three', () => {
   it.each([
     { balance: 'p2c', kills: 3, perS: 250, delayMs: 100 },
@@ -22,7 +20,6 @@ describe('one instance of three', () => {
       // At least one kill hit requests in flight, so the test did not just kill an idle process.
       expect(figures.killsFelt).toBeGreaterThan(0);
     },
-    timeoutMs,
   );
 
   it.each(['cold', 'warm'] as const)(
@@ -38,55 +35,42 @@ describe('one instance of three', () => {
       expect(figures.postFailures.length).toBeLessThanOrEqual(10);
       expect(figures.postsRepeated).toEqual([]);
     },
-    timeoutMs,
   );
 
-  it(
-    'an instance that responds 500 faster than others succeed gets under 10 % of calls',
-    async () => {
-      const figures = await fastFailureScenario({ delayMs: 5, lastsMs: 2_000, perS: 150 });
-      expect(figures.failures).toEqual([]);
-      expect(figures.calls).toBeGreaterThan(300);
-      expect(figures.share).toBeLessThan(0.1);
-    },
-    timeoutMs,
-  );
+  it('an instance that responds 500 faster than others succeed gets under 10 % of calls', async () => {
+    const figures = await fastFailureScenario({ delayMs: 5, lastsMs: 2_000, perS: 150 });
+    expect(figures.failures).toEqual([]);
+    expect(figures.calls).toBeGreaterThan(300);
+    expect(figures.share).toBeLessThan(0.1);
+  });
 
-  it(
-    'an instance is ejected while it keeps failing, and restored by a probe once healed',
-    async () => {
-      const figures = await ejectionAndRecoveryScenario({ delayMs: 100, perS: 250 });
-      expect(figures.failures).toEqual([]);
-      expect(figures.story[0]).toBe('ejected');
-      expect(figures.story.at(-1)).toBe('restored');
-      // Only circuit breaker probes reach the ejected instance, one at a time. On a busy machine the first
-      // probe may fail.
-      expect(figures.story.filter((event) => event === 'probing')).toHaveLength(
-        figures.attemptsWhileOut.length,
-      );
-      for (const attempt of figures.attemptsWhileOut) expect(attempt).toMatch(/^probe: /);
-      expect(figures.attemptsWhileOut.at(-1)).toBe('probe: ok');
-    },
-    timeoutMs,
-  );
+  it('an instance is ejected while it keeps failing, and restored by a probe once healed', async () => {
+    const figures = await ejectionAndRecoveryScenario({ delayMs: 100, perS: 250 });
+    expect(figures.failures).toEqual([]);
+    expect(figures.story[0]).toBe('ejected');
+    expect(figures.story.at(-1)).toBe('restored');
+    // Only circuit breaker probes reach the ejected instance, one at a time. On a busy machine the first
+    // probe may fail.
+    expect(figures.story.filter((event) => event === 'probing')).toHaveLength(
+      figures.attemptsWhileOut.length,
+    );
+    for (const attempt of figures.attemptsWhileOut) expect(attempt).toMatch(/^probe: /);
+    expect(figures.attemptsWhileOut.at(-1)).toBe('probe: ok');
+  });
 });
 
 describe('an outage of all instances', () => {
-  it(
-    'an outage of all instances fails calls fast, and ends soon after one is back',
-    async () => {
-      const figures = await outageScenario({ downMs: 2_000, perS: 100 });
-      expect(figures.down.length).toBeGreaterThan(100);
-      expect(figures.downFailures).toHaveLength(figures.down.length);
-      expect(figures.downP99Ms).toBeLessThan(500);
-      expect(figures.downUnsent).toHaveLength(figures.down.length);
-      for (const sentence of figures.sentences) {
-        expect(sentence).toMatch(/^subject-N at N\.N\.N\.N:N cannot be reached \(/);
-      }
-      expect(figures.firstSuccessMs).toBeLessThan(6_000);
-      expect(figures.after).toBeGreaterThan(50);
-      expect(figures.afterFailures).toEqual([]);
-    },
-    timeoutMs,
-  );
+  it('an outage of all instances fails calls fast, and ends soon after one is back', async () => {
+    const figures = await outageScenario({ downMs: 2_000, perS: 100 });
+    expect(figures.down.length).toBeGreaterThan(100);
+    expect(figures.downFailures).toHaveLength(figures.down.length);
+    expect(figures.downP99Ms).toBeLessThan(500);
+    expect(figures.downUnsent).toHaveLength(figures.down.length);
+    for (const sentence of figures.sentences) {
+      expect(sentence).toMatch(/^subject-N at N\.N\.N\.N:N cannot be reached \(/);
+    }
+    expect(figures.firstSuccessMs).toBeLessThan(6_000);
+    expect(figures.after).toBeGreaterThan(50);
+    expect(figures.afterFailures).toEqual([]);
+  });
 });

@@ -15,6 +15,5 @@ describe('retry amplification at 500 requests/s', () => {
       expect(figures.seen).toBeLessThanOrEqual(figures.attempts);
       if (trouble !== 'is not listening') expect(figures.seen).toBeGreaterThanOrEqual(figures.calls);
     },
-    60_000,
   );
 });

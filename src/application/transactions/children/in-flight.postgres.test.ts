@@ -15,9 +15,7 @@ it.each([
   await using app = await startServices([service], { database: async () => place });
   const all = (table) => app.database('shop').selectFrom(table).selectAll().execute();
   const states = async () => (await all('holdfast_shop_log')).map(({ state }) => state).sort();
-  await expect
-    .poll(states, { timeout: 15_000 })
-    .toEqual(['aborted', 'committed', 'committed', 'committed']);
+  await expect.poll(states).toEqual(['aborted', 'committed', 'committed', 'committed']);
 
   const notesOf = (saga, verb) => ['first', 'a', 'b', '0', '1'].map((item) => `${saga}: ${verb} ${item}`);
   const held = ['hold first', 'hold a', 'hold 1', 'free b'].flatMap((saga) => notesOf(saga, 'hold'));

@@ -7,7 +7,7 @@ import { defineSaga, defineTwoPhaseCommit } from '../index.ts';
 import { transactionEndpointPaths } from '../wire.ts';
 import { openTransactionFixture } from './stage.ts';
 
-export const pollExpectation = (read) => expect.poll(read, { timeout: 10_000, interval: 20 });
+export const pollExpectation = (read) => expect.poll(read, { interval: 20 });
 export const textTableMigration = (name) => [`CREATE TABLE ${name} (id {id}, text TEXT NOT NULL)`];
 export const sagaStepThatInsertsText =
   (name, text) =>

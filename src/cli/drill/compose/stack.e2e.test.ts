@@ -1,7 +1,7 @@
 import { chmodSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { fixtureServiceUrl, TestFolder, testWaitTimeoutMs } from '../../testing/harness.ts';
+import { fixtureServiceUrl, TestFolder } from '../../testing/harness.ts';
 
 // src/operations/deploy/bridge.soak.ts runs the drills with the real Docker Compose.
 
@@ -37,41 +37,31 @@ const drill = (...args: string[]) =>
   folder.start(['drill', ...args, '--compose'], { PATH: folder.path }, { detached: true });
 const read = (name: string) => readFileSync(join(folder.path, name), 'utf8');
 
-it(
-  "starts the containers that it killed, and reports the results of the container's clients",
-  async () => {
-    const cli = drill('kill');
-    expect((await cli.exit).code, cli.err).toBe(1);
-    expect(read('commands.log')).toBe(
-      'kill web-1\nrestart --no-deps web-1\nkill web-2\nrestart --no-deps web-2\n',
-    );
-    const report = JSON.parse(read('.holdfast/drills/shop-kill.json'));
-    expect(report.operations).toBeGreaterThan(0);
-    expect(report.longestStallMs).toBeGreaterThanOrEqual(300);
-    expect(report.checks).toEqual([
-      { name: 'no-errors', counterExample: [] },
-      { name: 'addresses', counterExample: ['http://web-1:8085', 'http://web-2:8085'] },
-    ]);
-  },
-  3 * testWaitTimeoutMs,
-);
+it("starts the containers that it killed, and reports the results of the container's clients", async () => {
+  const cli = drill('kill');
+  expect((await cli.exit).code, cli.err).toBe(1);
+  expect(read('commands.log')).toBe(
+    'kill web-1\nrestart --no-deps web-1\nkill web-2\nrestart --no-deps web-2\n',
+  );
+  const report = JSON.parse(read('.holdfast/drills/shop-kill.json'));
+  expect(report.operations).toBeGreaterThan(0);
+  expect(report.longestStallMs).toBeGreaterThanOrEqual(300);
+  expect(report.checks).toEqual([
+    { name: 'no-errors', counterExample: [] },
+    { name: 'addresses', counterExample: ['http://web-1:8085', 'http://web-2:8085'] },
+  ]);
+});
 
-it(
-  'unpauses the container and removes the test data when Ctrl-C reaches its process group',
-  async () => {
-    const cli = drill('pause');
-    // The drill prints the fault before it pauses the container.
-    await expect
-      .poll(() => read('containers.json'), { timeout: testWaitTimeoutMs, interval: 10 })
-      .toContain('paused');
-    process.kill(-cli.pid, 'SIGINT');
-    expect((await cli.exit).code).toBe(1);
-    expect(cli.err).toBe('All faults are removed. There is no verdict.\n');
-    expect(read('commands.log')).toBe('pause web-1\nunpause web-1\n');
-    expect(existsSync(join(folder.path, 'cleaned'))).toBe(true);
-  },
-  3 * testWaitTimeoutMs,
-);
+it('unpauses the container and removes the test data when Ctrl-C reaches its process group', async () => {
+  const cli = drill('pause');
+  // The drill prints the fault before it pauses the container.
+  await expect.poll(() => read('containers.json'), { interval: 10 }).toContain('paused');
+  process.kill(-cli.pid, 'SIGINT');
+  expect((await cli.exit).code).toBe(1);
+  expect(cli.err).toBe('All faults are removed. There is no verdict.\n');
+  expect(read('commands.log')).toBe('pause web-1\nunpause web-1\n');
+  expect(existsSync(join(folder.path, 'cleaned'))).toBe(true);
+});
 
 it.each([
   ['partition', running, 'The drill partition needs the fault injection or timing of holdfast up.'],

@@ -1,7 +1,7 @@
 import { expect, onTestFinished } from 'vitest';
 import { TestProcess } from '../../../foundation/host/testing/index.ts';
 import { freePort } from '../../../foundation/ports/index.ts';
-import { startTimeoutMs, TestFolder } from '../../testing/harness.ts';
+import { TestFolder } from '../../testing/harness.ts';
 
 type Variables = Readonly<Record<string, string>>;
 
@@ -77,7 +77,7 @@ export class UsersProject extends TestFolder {
       (way !== 'up' || /All \d+ are ready after/.test(output())) &&
       (await responds('staff')) &&
       responds('forum');
-    await expect.poll(() => hasFailed() || isUp(), { timeout: startTimeoutMs }).toBe(true);
+    await expect.poll(() => hasFailed() || isUp()).toBe(true);
 
     return {
       isReady: !hasFailed(),

@@ -15,7 +15,9 @@ import { RegistryStoreTestClient } from '../testing/store-stage.ts';
 import { redisAddress } from './redis/address.ts';
 import { RedisStore } from './redis-store.ts';
 
-const within = (timeout: number, check: () => unknown) => vi.waitFor(check, { timeout, interval: 20 });
+const until = (check: () => unknown) => vi.waitFor(check, { timeout: 60_000, interval: 20 });
+// Promise: the registry recovers within 5 s once its address names the new primary.
+const withinRecovery = (check: () => unknown) => vi.waitFor(check, { timeout: 5_000, interval: 20 });
 
 async function startServer(...options: string[]): Promise<RedisServer> {
   const server = await RedisServer.start(['--repl-diskless-sync-delay', '0', ...options]);
@@ -33,8 +35,7 @@ async function openSession(url: string): Promise<RegistryStoreTestClient> {
     holdMs: limits.massExpiryHoldMs,
     recoverMs: limits.massExpiryRecoverMs,
     pass: (ms: number) => after(testHost.clock, ms),
-    until: async (condition: () => boolean) =>
-      void (await within(5_000, () => expect(condition()).toBe(true))),
+    until: async (condition: () => boolean) => void (await until(() => expect(condition()).toBe(true))),
     stall: async () => {},
     close: async () => {},
   };
@@ -58,41 +59,33 @@ it.each([
   ['a replica of its successor', (port: number) => ['REPLICAOF', '127.0.0.1', String(port)], false],
   ['a replica that is cut off', (port: number) => ['REPLICAOF', '127.0.0.1', String(port)], true],
   ['a primary without replicas', () => ['CONFIG', 'SET', 'min-replicas-to-write', '1'], true],
-])(
-  'recovers within 5 s when the primary becomes %s',
-  async (_what, demote, isCutOff) => {
-    const old = await startServer();
-    const next = await startServer('--replicaof', '127.0.0.1', String(old.port));
-    let primary = old;
-    const port = await relay(createServer(), 'connection', () => primary);
-    const session = await openSession(`redis://127.0.0.1:${port}`);
-    await session.put('a-1', 'i1');
-    await within(10_000, async () =>
-      expect(await next.command('HLEN', 'holdfast:registry:instances')).toBe(1),
-    );
+])('recovers within 5 s when the primary becomes %s', async (_what, demote, isCutOff) => {
+  const old = await startServer();
+  const next = await startServer('--replicaof', '127.0.0.1', String(old.port));
+  let primary = old;
+  const port = await relay(createServer(), 'connection', () => primary);
+  const session = await openSession(`redis://127.0.0.1:${port}`);
+  await session.put('a-1', 'i1');
+  await until(async () => expect(await next.command('HLEN', 'holdfast:registry:instances')).toBe(1));
 
-    await next.command('REPLICAOF', 'NO', 'ONE');
-    if (isCutOff) await old.command('CONFIG', 'SET', 'masterauth', 'wrong', 'masteruser', 'nobody');
-    await old.command(...demote(next.port));
-    // The address switches to the new primary later, as a DNS record does. Open connections stay on the old
-    // primary.
-    await within(5_000, async () =>
-      expect((await session.answerToPut('a-2', 'i2')).result).toBe('unavailable'),
-    );
-    await after(testHost.clock, 500);
-    primary = next;
+  await next.command('REPLICAOF', 'NO', 'ONE');
+  if (isCutOff) await old.command('CONFIG', 'SET', 'masterauth', 'wrong', 'masteruser', 'nobody');
+  await old.command(...demote(next.port));
+  // The address switches to the new primary later, as a DNS record does. Open connections stay on the old
+  // primary.
+  await until(async () => expect((await session.answerToPut('a-2', 'i2')).result).toBe('unavailable'));
+  await after(testHost.clock, 500);
+  primary = next;
 
-    await within(5_000, async () => {
-      await session.put('a-2', 'i2');
-      expect(await session.ids()).toMatch(/a-1.*a-2/);
-    });
-    // Only this query's connection is left on the old primary, so the change feed has moved too.
-    await within(5_000, async () =>
-      expect(await old.command('CLIENT', 'LIST')).not.toMatch(/cmd=(xread|eval)/),
-    );
-  },
-  30_000,
-);
+  await withinRecovery(async () => {
+    await session.put('a-2', 'i2');
+    expect(await session.ids()).toMatch(/a-1.*a-2/);
+  });
+  // Only this query's connection is left on the old primary, so the change feed has moved too.
+  await withinRecovery(async () =>
+    expect(await old.command('CLIENT', 'LIST')).not.toMatch(/cmd=(xread|eval)/),
+  );
+});
 
 it('authenticates as a Redis user with the documented permissions, over TLS with a private CA', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'holdfast-tls-'));
@@ -135,4 +128,4 @@ it('authenticates as a Redis user with the documented permissions, over TLS with
   const named = once(byName, 'secureConnection');
   await openSession(`rediss://${user}@localhost:${await relay(byName, 'secureConnection', () => server)}`);
   expect((await named)[0].servername).toBe('localhost');
-}, 30_000);
+});

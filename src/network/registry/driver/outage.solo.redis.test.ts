@@ -18,7 +18,7 @@ afterEach(async () => {
 });
 
 const until = (check: () => void | Promise<void>): Promise<void> =>
-  vi.waitFor(check, { timeout: 15_000, interval: 10 });
+  vi.waitFor(check, { timeout: 60_000, interval: 10 });
 
 async function startServer(...options: string[]): Promise<RedisServer> {
   const server = await RedisServer.start(options);
@@ -69,7 +69,7 @@ async function expectUnavailable(session: RegistryStoreTestClient, why: RegExp):
 const revisions = (watch: WatchFrameRecorder): number[] =>
   watch.frames.flatMap((frame) => (frame.type === 'change' ? [frame.position.revision] : []));
 
-describe('while Redis is down', { timeout: 60_000 }, () => {
+describe('while Redis is down', () => {
   it('rejects all operations from startup, and recovers when Redis starts', async () => {
     const server = await startServer();
     await server.kill();
@@ -138,7 +138,7 @@ describe('while Redis is down', { timeout: 60_000 }, () => {
   });
 });
 
-describe('when Redis comes back', { timeout: 60_000 }, () => {
+describe('when Redis comes back', () => {
   it('a Redis restart without data starts a warming epoch in which instances re-register', async () => {
     const server = await startServer();
     const session = await openSession(server.url);
@@ -186,7 +186,7 @@ describe('when Redis comes back', { timeout: 60_000 }, () => {
   });
 });
 
-describe('a Redis that rejects writes', { timeout: 60_000 }, () => {
+describe('a Redis that rejects writes', () => {
   const refused = (session: RegistryStoreTestClient, why: RegExp) =>
     until(async () => {
       const outcome: PutOutcome = await session.answerToPut('a-1', 'i1', { port: 9 });

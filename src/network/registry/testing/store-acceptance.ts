@@ -10,10 +10,8 @@ import {
 /** A lease that is long enough not to expire during a test on a busy machine. */
 const longMs = 60_000;
 const shortMs = 1_000;
-/** Tests that use real time can be slow on a busy machine. */
-const testMs = 60_000;
 /** Each test has its own store, so those that mostly wait run concurrently. */
-const waiting = { timeout: testMs, concurrent: true };
+const waiting = { concurrent: true };
 
 type Play = (session: RegistryStoreTestClient) => Promise<void>;
 
@@ -31,7 +29,7 @@ export function defineRegistryStoreTests(name: string, make: RegistryStoreFixtur
   };
   const settled = { warmingMs: 0 };
 
-  describe(`RegistryStore, ${name}: listing`, { timeout: testMs }, () => {
+  describe(`RegistryStore, ${name}: listing`, () => {
     it(
       'assigns a revision to every change, but not to a renewal',
       on(longMs, settled, async (session) => {

@@ -7,7 +7,6 @@ import { join } from 'node:path';
 import { vi } from 'vitest';
 import { freePort } from '../../../application/service/testing/index.ts';
 import { runProgram } from './podman.ts';
-import { longPollOptions } from './visit.ts';
 
 /** A Kubernetes API server, controller manager and scheduler on loopback. There is no kubelet. */
 export class KubernetesControlPlane {
@@ -41,7 +40,7 @@ export class KubernetesControlPlane {
       --token-auth-file=tokens.csv --authorization-mode=RBAC --service-cluster-ip-range=10.96.0.0/16
       --service-account-key-file=accounts.key --service-account-signing-key-file=accounts.key
       --service-account-issuer=test --disable-admission-plugins=TaintNodesByCondition`);
-    await vi.waitFor(() => this.kubectl(['get', '--raw=/readyz']), longPollOptions);
+    await vi.waitFor(() => this.kubectl(['get', '--raw=/readyz']), { timeout: 60_000, interval: 500 });
     const common = `${this.#config} --leader-elect=false --secure-port=0`;
     this.#spawn(`kube-controller-manager ${common} --controllers=*,-node-lifecycle-controller`);
     this.#spawn(`kube-scheduler ${common}`);

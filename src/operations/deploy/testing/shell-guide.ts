@@ -59,7 +59,7 @@ export class PersistentBashSession {
     const pattern = patternOf(expected ?? '');
     const isEventual = /^(holdfast logs|api \S+ GET \/transactions)/m.test(script);
     if (isEventual) {
-      const waiting = { message: heading, timeout: 60_000, interval: 500 };
+      const waiting = { message: heading, interval: 500 };
       await expect.poll(() => this.run(script), waiting).toMatch(pattern);
     } else {
       expect(await this.run(script), heading).toMatch(pattern);

@@ -2,7 +2,7 @@ import { once } from 'node:events';
 import { expect } from 'vitest';
 import { WebSocket } from 'ws';
 
-export const longPollOptions = { timeout: 60_000, interval: 500 };
+export const longPollOptions = { interval: 500 };
 
 // biome-ignore lint/suspicious/noExplicitAny: tests compare whole bodies
 type Body = any;

@@ -1,7 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
 import { expect, vi } from 'vitest';
-import { type ExampleSystemsClient, longPollOptions } from './visit.ts';
+import type { ExampleSystemsClient } from './visit.ts';
 
 /** Makes one write, and resolves to the check that it is still there. */
 type Writer = (count: number) => Promise<() => Promise<void>>;
@@ -78,14 +78,14 @@ export class BackgroundWriteLoad {
       Object.keys(this.#writers).filter(
         (name) => this.acknowledged.slice(from).filter(({ store }) => store === name).length < 2,
       );
-    await expect.poll(stalled, longPollOptions).toEqual([]);
+    await expect.poll(stalled, { interval: 500 }).toEqual([]);
   }
 
   /** Reads every acknowledged write back. A replica may lag, so each read is retried for a while. */
   async verify(): Promise<void> {
     const queue = [...this.acknowledged].values();
     const read = async (): Promise<void> => {
-      for (const { check } of queue) await vi.waitFor(check, longPollOptions);
+      for (const { check } of queue) await vi.waitFor(check, { timeout: 60_000, interval: 500 });
     };
     await Promise.all(Array.from({ length: readers }, read));
   }

@@ -4,7 +4,7 @@ import { ScratchPostgres } from '../scratch/postgres.ts';
 import { compares } from '../testing/compares.ts';
 
 // PostgreSQL starts once, which takes seconds.
-beforeAll(async () => (await ScratchPostgres.open()).close(), 180_000);
+beforeAll(async () => (await ScratchPostgres.open()).close());
 
 describe('migrations', () => {
   const first = `CREATE TABLE "notes" (id {id}, text VARCHAR(9) NOT NULL DEFAULT 'a, b; c', n INTEGER)`;

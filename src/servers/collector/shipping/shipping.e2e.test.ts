@@ -14,8 +14,7 @@ import { listTelemetryFileStartTimes, telemetryFilePathOf } from '../store/folde
 import { startCollector } from '../testing/collector.ts';
 import { encodeOtlpLogsRequest } from '../testing/messages.ts';
 
-vi.setConfig({ testTimeout: 60_000 });
-const eventually = (read) => expect.poll(read, { timeout: 20_000 });
+const eventually = (read) => expect.poll(read);
 const lines = (...bodies) => bodies.map((body) => ({ timeMs: Date.now(), body }));
 
 /** An HTTPS server with a private CA. `respond` returns the status and the body. */

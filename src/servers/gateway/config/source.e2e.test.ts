@@ -30,7 +30,7 @@ it('prefers the config file to HOLDFAST_ROUTES, and applies the environment on r
     opened.watch({ clock, changed: (rules) => changes.push(rules), refused: expect.unreachable });
     expect(opened.rules.routes).toEqual([]);
     writeFileSync(file, '{"routes":[{"prefix":"/a","service":"a"}]}');
-    await expect.poll(() => changes.length, { timeout: 10_000 }).toBe(1);
+    await expect.poll(() => changes.length).toBe(1);
     expect(changes[0]?.routes).toMatchObject([{ service: 'a', attemptTimeoutMs: 50 }]);
     opened.close();
   } finally {

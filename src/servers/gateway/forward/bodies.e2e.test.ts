@@ -121,7 +121,7 @@ describe('body forwarding', () => {
           before = written;
           return isStill;
         },
-        { interval: 200, timeout: 10_000 },
+        { interval: 200 },
       )
       .toBe(true);
     expect([written < 32 * mebibyte, isDone]).toEqual([true, false]);
@@ -130,7 +130,7 @@ describe('body forwarding', () => {
       taken += text.length;
     });
     connection.socket.resume();
-    await expect.poll(() => taken, { timeout: 10_000 }).toBeGreaterThan(64 * mebibyte);
+    await expect.poll(() => taken).toBeGreaterThan(64 * mebibyte);
     expect(isDone).toBe(true);
   });
 

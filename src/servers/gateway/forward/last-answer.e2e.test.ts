@@ -2,7 +2,7 @@ import { setTimeout as after } from 'node:timers/promises';
 import { expect, it } from 'vitest';
 import { connectRawClient, startGatewayForUpstreamPort, startHttpUpstream } from '../testing/stage.ts';
 
-it('delivers the whole last response to a late reader before closing', { timeout: 60_000 }, async () => {
+it('delivers the whole last response to a late reader before closing', async () => {
   const { port } = await startHttpUpstream(({ url }, response) => {
     const size = Number(url?.slice(1));
     response.setHeader('content-length', size);

@@ -57,7 +57,7 @@ class Clients {
   /** Waits for `count` more successful responses. */
   async getAnswers(count: number): Promise<void> {
     const wanted = this.#answers + count;
-    await expect.poll(() => this.#answers, { timeout: 20_000 }).toBeGreaterThan(wanted);
+    await expect.poll(() => this.#answers).toBeGreaterThan(wanted);
   }
 
   async failures(): Promise<readonly unknown[]> {
@@ -83,7 +83,7 @@ class Clients {
   }
 }
 
-describe('gateway workers', { timeout: 60_000 }, () => {
+describe('gateway workers', () => {
   it('all workers share one rate limit per client', async () => {
     const { url } = await threeWorkers({ rateLimit: { perS: 0.001, burst: 20 } });
     const statuses = await Promise.all(Array.from({ length: 60 }, () => askAnew(`${url}/up/x`)));

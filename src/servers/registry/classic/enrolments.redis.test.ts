@@ -43,7 +43,7 @@ registrationStoreAcceptance('in Redis', async () => {
   return { enrolments: await reopen(), reopen, settle, close };
 });
 
-describe('enrolments in Redis', { timeout: 60_000 }, () => {
+describe('enrolments in Redis', () => {
   let prefix = '';
   const stores: RedisStore[] = [];
   const lost: number[] = [];
@@ -130,7 +130,7 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
     const elsewhere = await open();
     expect(await idsKept(elsewhere)).toEqual([1, 2]);
     way.heal();
-    await vi.waitFor(async () => expect(await idsKept(enrolments)).toEqual([1, 2]), { timeout: 15_000 });
+    await vi.waitFor(async () => expect(await idsKept(enrolments)).toEqual([1, 2]), { timeout: 60_000 });
   });
 
   it('fails immediately when Redis refuses connections', async () => {
@@ -139,12 +139,14 @@ describe('enrolments in Redis', { timeout: 60_000 }, () => {
     const store = new RedisStore({ host: testHost, address });
     stores.push(store);
     const enrolments = new RedisRegistrationStore(store, nothingLost);
-    await vi.waitFor(async () =>
-      expect(await enrolments.add(testInstanceRegistration(1))).toEqual({
-        result: 'failed',
-        noRoom: false,
-        why: expect.stringMatching(/^Redis at 127\.0\.0\.1:1 cannot be used: .*ECONNREFUSED/),
-      }),
+    await vi.waitFor(
+      async () =>
+        expect(await enrolments.add(testInstanceRegistration(1))).toEqual({
+          result: 'failed',
+          noRoom: false,
+          why: expect.stringMatching(/^Redis at 127\.0\.0\.1:1 cannot be used: .*ECONNREFUSED/),
+        }),
+      60_000,
     );
     expect(await enrolments.list()).toMatchObject({ result: 'failed' });
   });

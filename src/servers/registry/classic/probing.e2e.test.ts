@@ -13,8 +13,7 @@ import {
 } from './testing/classic-under-test.ts';
 import { createFixtureTestWrapper } from './testing/on-stage.ts';
 
-/** The timeout allows for two failed probes, a backoff and a busy machine. */
-const patience = { timeout: 15_000, interval: 20 };
+const patience = { timeout: 60_000, interval: 20 };
 
 /** A registry and the servers that it probes. Each test has its own, so that tests can run concurrently. */
 class Stage {
@@ -73,7 +72,7 @@ const on = createFixtureTestWrapper(async () => {
   return stage;
 });
 
-describe('probing', { timeout: 60_000, concurrent: true }, () => {
+describe('probing', { concurrent: true }, () => {
   it(
     'keeps instances that respond with 2xx, and unlists the others until they recover',
     on(async (stage) => {

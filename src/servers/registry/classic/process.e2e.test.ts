@@ -4,9 +4,9 @@ import { describe, expect, it, vi } from 'vitest';
 import { expectLabRegistrationsApart } from './testing/lab-acceptance.ts';
 import { testWithProcesses } from './testing/process-stage.ts';
 
-const patience = { timeout: 20_000, interval: 20 };
+const patience = { timeout: 60_000, interval: 20 };
 
-describe('a registry process', { timeout: 90_000, concurrent: true }, () => {
+describe('a registry process', { concurrent: true }, () => {
   it(
     'restores its classic registrations after SIGKILL and a restart',
     testWithProcesses(async (stage) => {

@@ -10,7 +10,7 @@ import { expectLabRegistrationsApart } from './testing/lab-acceptance.ts';
 import { type ProcessFixture, testWithProcesses } from './testing/process-stage.ts';
 import type { SpawnedRegistry } from './testing/spawned-registry.ts';
 
-const patience = { timeout: 20_000, interval: 20 };
+const patience = { timeout: 60_000, interval: 20 };
 
 async function unregister(registry: SpawnedRegistry, service: string): Promise<void> {
   const [instance] = await registry.listed(service);
@@ -33,7 +33,7 @@ async function leaseEnd(env: Record<string, string>, service: string, { host }: 
 }
 
 // These tests use the Redis at 127.0.0.1:6379, with a key prefix of their own.
-describe('registry processes on one Redis', { timeout: 90_000, concurrent: true }, () => {
+describe('registry processes on one Redis', { concurrent: true }, () => {
   const shared = (play: (stage: ProcessFixture, env: Record<string, string>) => Promise<void>) =>
     testWithProcesses(async (stage) => {
       const prefix = uniqueKeyPrefix();

@@ -16,7 +16,7 @@ import { listStoredRegistrations, testInstanceRegistration } from './testing/enr
 import { FaultyRedisProxy } from './testing/redis-between.ts';
 
 // These tests use the Redis at 127.0.0.1:6379, with a key prefix of their own.
-const patience = { timeout: 20_000, interval: 20 };
+const patience = { timeout: 60_000, interval: 20 };
 const log = createLogger({ format: 'text', level: 'info', write: () => {} });
 const nothingLost = () => expect.unreachable('Redis loses nothing here');
 let prefix: string;
@@ -55,7 +55,7 @@ const keptElsewhere = async (): Promise<readonly string[]> =>
     ({ id }) => id,
   );
 
-describe('a registration whose Redis response is lost', { timeout: 60_000 }, () => {
+describe('a registration whose Redis response is lost', () => {
   it('rejects and rolls back the registration, and accepts a retry', async () => {
     const registration = parseInstanceRegistration({ host: server.host, type: 'authen' });
     way.loseAnswers();

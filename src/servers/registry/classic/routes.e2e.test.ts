@@ -287,9 +287,7 @@ describe('a full disk', () => {
 });
 
 describe('the classic registration limit', () => {
-  it('returns 429 beyond 1000 instances, but lets an existing one register again', {
-    timeout: 60_000,
-  }, async () => {
+  it('returns 429 beyond 1000 instances, but lets an existing one register again', async () => {
     await start({ CLUSTER_KEY: 'k3y' });
     const one = (index: number) =>
       postInstanceRegistration(registry, { host: `127.0.0.1:${10_000 + index}`, type: 'many' }, withKey);

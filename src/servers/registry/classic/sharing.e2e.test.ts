@@ -8,7 +8,7 @@ import { parseInstanceRegistration } from './registration.ts';
 import { FakeHealthProbeTarget } from './testing/classic-under-test.ts';
 import { createFixtureTestWrapper } from './testing/on-stage.ts';
 
-const patience = { timeout: 20_000, interval: 20 };
+const patience = { timeout: 60_000, interval: 20 };
 
 /** Two registries that share one store and one set of stored registrations. */
 class Stage {
@@ -71,7 +71,7 @@ const on = createFixtureTestWrapper(async () => {
   return stage;
 });
 
-describe('two registries with shared storage', { timeout: 60_000, concurrent: true }, () => {
+describe('two registries with shared storage', { concurrent: true }, () => {
   it(
     'both registries use one incarnation, and either keeps the instance listed alone',
     on(async (stage) => {

@@ -6,8 +6,6 @@ export interface RegistryKillTestOptions {
   readonly instances: number;
   readonly watchers: number;
   readonly kills: number;
-  /** The timeout for all watchers to converge on the real state. */
-  readonly exactMsMax: number;
 }
 
 /**
@@ -18,13 +16,12 @@ export async function runRegistryKillTest({
   instances,
   watchers,
   kills,
-  exactMsMax,
 }: RegistryKillTestOptions): Promise<void> {
   const registry = await RegistryProcess.start();
   const population = new RegistryChurnFixture(registry.address);
   const exact = async (): Promise<void> => {
     await vi.waitFor(() => expect(population.wrongWatchers).toBe(0), {
-      timeout: exactMsMax,
+      timeout: 60_000,
       interval: 50,
     });
     expect(population.faults).toEqual([]);

@@ -56,7 +56,7 @@ function opened(starts: number) {
   return { outcome, events: events.filter(({ type }) => type === 'many-starts') };
 }
 
-describe('a store near its limit of starts', { timeout: 60_000 }, () => {
+describe('a store near its limit of starts', () => {
   it('opens with a warning when the store is near its limit of starts', () => {
     expect(opened(limits.startsWarn - 2)).toMatchObject({ outcome: { ok: true }, events: [] });
     const { outcome, events } = opened(limits.startsWarn);

@@ -51,7 +51,7 @@ it('writes follow a promoted replica: none is lost or doubled, and reads return 
   expect(new Set(texts).size).toBe(texts.length);
   const select = db.replica().selectNoFrom(sql<number>`inet_server_port()`.as('port'));
   for (const { port } of cluster.replicas) await expect.poll(() => select.execute()).toEqual([{ port }]);
-}, 40_000);
+});
 
 it('a lost response to COMMIT is unknown after a crash or a failover, which reuse ids', async () => {
   const cluster = await removeAfterTest(PostgresCluster.start({ replicas: 2 }));
@@ -84,4 +84,4 @@ it('a lost response to COMMIT is unknown after a crash or a failover, which reus
   await promoted;
   await insertTestNote(db, 'c');
   expect(await selectTestNoteTexts(db)).toEqual(['resolved', 'a', 'b', 'c']);
-}, 40_000);
+});

@@ -72,4 +72,4 @@ it('TLS is used where it is demanded, and a failed verification says what to add
     const select = 'SELECT ssl FROM pg_stat_ssl WHERE pid = pg_backend_pid()';
     expect(await selectRows(await open(query), select)).toEqual([{ ssl: true }]);
   }
-}, 40_000);
+});

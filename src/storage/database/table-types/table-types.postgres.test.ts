@@ -52,4 +52,4 @@ test('reads types from PostgreSQL where SQLite cannot run the migrations, and to
   expect(await selectRows(db, insert)).toEqual([
     { moods: '{calm}', tags: ['a'], visits: [new Date('2020-01-01')], big: ['1'], price: '1.5' },
   ]);
-}, 30_000);
+});

@@ -113,7 +113,6 @@ it.each(['UTC', 'America/St_Johns'])(
     );
     expect(databases[0].warnings).toEqual([]);
   },
-  60_000,
 );
 
 it('any value in any column is stored alike, or SQLite refuses it or warns', async () => {

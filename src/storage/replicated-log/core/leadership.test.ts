@@ -78,29 +78,25 @@ describe('a leader', () => {
   it.each([
     ['proposals', limits.proposalsMax, 0],
     ['bytes', limits.proposalBytesMax / limits.commandBytesMax, limits.commandBytesMax],
-  ])(
-    'refuses a proposal as busy while too many %s are in flight',
-    (_, most, bytes) => {
-      const network = ManuallySteppedRaftNetwork.ready(['r1']);
-      network.elect('r1');
-      network.settle();
-      const propose = (requester: string): void => {
-        const proposal = { requester, command: new Uint8Array(bytes), request: '' };
-        network.do('r1', { type: 'propose', proposal });
-      };
-      for (let at = 0; at < most; at++) propose('one that fits');
-      expect(network.answers.size).toBe(0);
-      propose('one more');
-      expect(network.answers.get('one more')).toEqual({ kind: 'refused', why: 'busy' });
-      network.do('r1', { type: 'flush' });
-      network.settle();
-      propose('one later');
-      network.do('r1', { type: 'flush' });
-      network.settle();
-      expect(network.answers.get('one later')).toMatchObject({ kind: 'applied' });
-    },
-    30_000,
-  );
+  ])('refuses a proposal as busy while too many %s are in flight', (_, most, bytes) => {
+    const network = ManuallySteppedRaftNetwork.ready(['r1']);
+    network.elect('r1');
+    network.settle();
+    const propose = (requester: string): void => {
+      const proposal = { requester, command: new Uint8Array(bytes), request: '' };
+      network.do('r1', { type: 'propose', proposal });
+    };
+    for (let at = 0; at < most; at++) propose('one that fits');
+    expect(network.answers.size).toBe(0);
+    propose('one more');
+    expect(network.answers.get('one more')).toEqual({ kind: 'refused', why: 'busy' });
+    network.do('r1', { type: 'flush' });
+    network.settle();
+    propose('one later');
+    network.do('r1', { type: 'flush' });
+    network.settle();
+    expect(network.answers.get('one later')).toMatchObject({ kind: 'applied' });
+  });
 
   it('sends a lagging follower one snapshot, then the entries after it', () => {
     const network = led({ buffers: { trailingEntriesMax: 2 } });

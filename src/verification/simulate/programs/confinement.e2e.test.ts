@@ -76,14 +76,14 @@ it('keeps a program, its migration and native child processes from the servers t
     '220 s',
   ]);
   expect(connections).toEqual([]);
-}, 120_000);
+});
 
 it('intercepts a migration in Node where there are no namespaces', async () => {
   const { folder, connections } = await withDecoys(files);
   const program = { migrate: 'npm run migrate', env: withoutNamespaces(folder) };
   expect((await simulateAndCollectResponses(folder, { program }))[0]).toEqual([3, 3, 3, '+PONG', '220 s']);
   expect(connections).toEqual([]);
-}, 120_000);
+});
 
 it.each(['sh native.sh', 'node parent.js'])(
   'refuses `%s` where there are no namespaces',
@@ -99,7 +99,6 @@ it.each(['sh native.sh', 'node parent.js'])(
     );
     expect(connections).toEqual([]);
   },
-  120_000,
 );
 
 it('keeps SQL within its database', () => {

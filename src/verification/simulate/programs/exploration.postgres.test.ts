@@ -1,12 +1,11 @@
 import { readFileSync } from 'node:fs';
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { formatJunitXml } from '../report/junit.ts';
 import { expectResultToSurvive, exploreProgram } from './testing/explore.ts';
 import releasedIds from './testing/finding-ids-0.4.0.json' with { type: 'json' };
 import { noisyPrograms } from './testing/noisy-programs.ts';
 import { plainPrograms } from './testing/plain-programs.ts';
 
-vi.setConfig({ testTimeout: 180_000 });
 const doubleSpend = plainPrograms['double spend'];
 const accepting = (ids) => Object.fromEntries(ids.map((id) => [id, 'It is known.']));
 

@@ -31,7 +31,7 @@ function simulate(files, ...args) {
   return { cwd, command, ended: Promise.all([json(command.stdout), once(command, 'exit')]) };
 }
 
-it('ends a migration at SIGTERM, and reports the run as incomplete', { timeout }, async () => {
+it('ends a migration at SIGTERM, and reports the run as incomplete', async () => {
   const { cwd, command, ended } = simulate({}, '--migrate', 'node endless.js');
   await vi.waitUntil(() => existsSync(join(cwd, 'started')), timeout);
 
@@ -49,12 +49,8 @@ it.each([
     { 'main.js': `${server}.on('request', async () => { ${slowWork} });` },
     ['calm.mjs', '--no-explore'],
   ],
-])(
-  'ends %s that outlasts --budget, and reports the run as incomplete',
-  { timeout },
-  async (_, files, args) => {
-    const [report, [code]] = await simulate(files, ...args, '--budget', '1', '--strict').ended;
-    expect(report).toMatchObject({ result: 'incomplete', untested: [{ remedy: 'Raise --budget.' }] });
-    expect(code).toBe(1);
-  },
-);
+])('ends %s that outlasts --budget, and reports the run as incomplete', async (_, files, args) => {
+  const [report, [code]] = await simulate(files, ...args, '--budget', '1', '--strict').ended;
+  expect(report).toMatchObject({ result: 'incomplete', untested: [{ remedy: 'Raise --budget.' }] });
+  expect(code).toBe(1);
+});

@@ -134,7 +134,7 @@ it('only warns when a call from OpenAPI needs an outside API', async () => {
   const programs = { app: { main: 'main.js', openapi: 'api.json', cwd } };
   const { warnings } = await simulate({ programs, postgres, seeds: 0 });
   expect(warnings).toContainEqual(expect.stringMatching(/main.js:1:\d+: it connected to pay.invalid:443/));
-}, 60_000);
+});
 
 it('lists folders, and reports a network and an idle event loop, as libraries expect', async () => {
   const folder = temporaryProject({
@@ -206,7 +206,7 @@ it('finds a race in a recorded program that checks the origin, and refuses with 
   expect(message).toMatch(
     /1 finding:\n\n 1\. .*`names` has a row more.*\n +Id: +race:POST-.names-names:names\n/,
   );
-}, 60_000);
+});
 
 it('runs none of a program after the simulation has ended', async () => {
   const folder = temporaryProject({

@@ -1,14 +1,12 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { holdfastBin, nodeOutput } from '../../../foundation/host/testing/index.ts';
 import { postgresUrl } from '../../../storage/database/testing/postgres/index.ts';
 import { describeExplorationCoverage } from '../report/exploration.ts';
 import { filesOfProgram } from './testing/disguise.ts';
 import { exploreProgram } from './testing/explore.ts';
 import { temporaryProject } from './testing/project.ts';
-
-vi.setConfig({ testTimeout: 180_000 });
 
 /** The race that is met first only causes an error. The other one loses a vote. */
 const poll = {

@@ -1,5 +1,5 @@
 import { pbkdf2Sync, scryptSync } from 'node:crypto';
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { postgresUrl as postgres } from '../../../storage/database/testing/postgres/index.ts';
 import { exploreProgram } from './testing/explore.ts';
 import {
@@ -7,8 +7,6 @@ import {
   simulateAndCollectResponses,
   temporaryProject,
 } from './testing/project.ts';
-
-vi.setConfig({ testTimeout: 180_000 });
 
 it('begins each trial with the files that belong to its tables', async () => {
   const program = {

@@ -1,7 +1,5 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { exploreProgram } from '../programs/testing/explore.ts';
-
-vi.setConfig({ testTimeout: 180_000 });
 
 /** `refuse` ends the handler of a name that is taken. */
 const registrar = (refuse) => ({

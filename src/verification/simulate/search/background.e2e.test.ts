@@ -1,6 +1,6 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { afterAll, expect, it, vi } from 'vitest';
+import { afterAll, expect, it } from 'vitest';
 import { simulate } from '../../../operations/scenario/index.ts';
 import {
   batchesFixture,
@@ -10,7 +10,6 @@ import {
   talliesFixture,
 } from '../testing/fixtures/background.ts';
 
-vi.setConfig({ testTimeout: 180_000 });
 const reportFolder = mkdtempSync(`${tmpdir()}/holdfast-pages-`);
 afterAll(() => rmSync(reportFolder, { recursive: true }));
 

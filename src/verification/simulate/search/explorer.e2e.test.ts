@@ -1,6 +1,6 @@
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { afterAll, expect, it, vi } from 'vitest';
+import { afterAll, expect, it } from 'vitest';
 import { z } from 'zod';
 import { defineApi, implement } from '../../../application/api/index.ts';
 import { simulate } from '../../../operations/scenario/index.ts';
@@ -33,7 +33,6 @@ import {
   statusesFixture,
 } from '../testing/fixtures/effects.ts';
 
-vi.setConfig({ testTimeout: 180_000 });
 const reportFolder = mkdtempSync(`${tmpdir()}/holdfast-pages-`);
 afterAll(() => rmSync(reportFolder, { recursive: true }));
 

@@ -1,7 +1,5 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { exploreProgram } from '../programs/testing/explore.ts';
-
-vi.setConfig({ testTimeout: 180_000 });
 
 it('lets a sleeping worker finish, although the recorded cancellation must not wait for it', async () => {
   const { failures } = await exploreProgram(

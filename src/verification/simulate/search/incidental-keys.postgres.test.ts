@@ -36,4 +36,4 @@ it('leaves out a two-level cache and a buffered counter, and finds the race besi
 
   expect(failures.map(({ id }) => id)).toEqual(['race:POST-/add-redis.app:redis.app.value']);
   expect(exploration.untested.map(({ subject }) => subject)).toEqual(['app:a:*', 'app:b:*']);
-}, 180_000);
+});

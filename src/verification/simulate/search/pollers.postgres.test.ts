@@ -1,7 +1,5 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { exploreProgram } from '../programs/testing/explore.ts';
-
-vi.setConfig({ testTimeout: 180_000 });
 
 /** `poll` runs every 2 s, in one instance at a time, and copies events. */
 const relay = (poll) => ({

@@ -1,8 +1,6 @@
-import { expect, it, vi } from 'vitest';
+import { expect, it } from 'vitest';
 import { exploreProgram } from '../programs/testing/explore.ts';
 import { expectOverwriteToBeFound, publisher } from '../testing/sleeping-worker.ts';
-
-vi.setConfig({ testTimeout: 180_000 });
 
 it.each([
   { schedule: 'setInterval(work, 60000)' },

@@ -1,10 +1,9 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { afterAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 import { simulate } from '../../../operations/scenario/index.ts';
 import { every, OrdersApi, timedOrdersFixture, timerWork, weekly } from '../testing/fixtures/timers.ts';
 
-vi.setConfig({ testTimeout: 180_000 });
 const reportFolder = mkdtempSync(`${tmpdir()}/holdfast-pages-`);
 afterAll(() => rmSync(reportFolder, { recursive: true }));
 

@@ -69,7 +69,7 @@ it('evaluates the modules of a project as Node does', async () => {
   });
   const real = JSON.parse(await nodeOutput([join(folder, 'print.ts')], { plain: true }));
   expect(await responses(folder)).toEqual([real, real]);
-}, 60_000);
+});
 
 it('gives the services the .env of the project, and never the database that the config names', async () => {
   const DATABASE_FILE = join(project({}), 'real.sqlite');
@@ -82,7 +82,7 @@ it('gives the services the .env of the project, and never the database that the 
   const folder = project(files, { DATABASE_FILE, DATABASE_URL: 'postgres://real.example.com/a' });
   expect(await responses(folder)).toEqual(Array(2).fill(['config', 'later']));
   expect([existsSync(DATABASE_FILE), process.env.LOADED]).toEqual([false, undefined]);
-}, 60_000);
+});
 
 it("keeps undici's global dispatcher apart for each instance", async () => {
   const folder = project({
@@ -96,4 +96,4 @@ it("keeps undici's global dispatcher apart for each instance", async () => {
   const externals = { 'https://echo.example.com': ({ url }) => Response.json([new URL(url).pathname]) };
   expect(await responses(folder, { externals })).toEqual([['/a-1'], ['/a-2']]);
   expect(getGlobalDispatcher()).toBe(before);
-}, 60_000);
+});

@@ -15,34 +15,23 @@ import { atomicVisibilityAcceptance } from './visibility.ts';
  */
 export function bookingAcceptance(stage: () => Pick<BarbershopFixture, 'shop' | 'isLab'>): void {
   const shop = createBookingTestClient(stage);
-  const timeout = 60_000;
   atomicVisibilityAcceptance(stage);
-  it('books, confirms, cancels and completes, with notices in the chat', { timeout }, () => confirms(shop));
-  it('refuses invalid and unauthorized requests', { timeout }, () => refuses(shop));
-  it('frees a slot that is declined or not confirmed in time', { timeout }, () => releases(shop));
-  it('gives a slot to one of 200 concurrent requests', { timeout }, () => hasOneWinner(shop, stage()));
-  it('deletes an account at once, unless it has upcoming appointments', { timeout }, () =>
-    deletesAtOnce(shop),
-  );
-  it('deletes an account after a grace period, unless that is cancelled', { timeout }, () =>
-    deletesLater(shop),
-  );
-  it('leaves no chat or appointment that was created during a deletion', { timeout }, () =>
-    leavesNoOrphan(shop),
-  );
-  it('removes appointments after a plain delete', { timeout }, () => erasesAfterPlainDelete(shop));
-  it('deletes nothing while a participant is down; a saga waits for it', { timeout }, () =>
-    survivesOutage(shop, stage()),
-  );
-  it('keeps a 30-day grace period through a kill of the gateway', { timeout }, () =>
-    keepsTimer(shop, stage()),
-  );
+  it('books, confirms, cancels and completes, with notices in the chat', () => confirms(shop));
+  it('refuses invalid and unauthorized requests', () => refuses(shop));
+  it('frees a slot that is declined or not confirmed in time', () => releases(shop));
+  it('gives a slot to one of 200 concurrent requests', () => hasOneWinner(shop, stage()));
+  it('deletes an account at once, unless it has upcoming appointments', () => deletesAtOnce(shop));
+  it('deletes an account after a grace period, unless that is cancelled', () => deletesLater(shop));
+  it('leaves no chat or appointment that was created during a deletion', () => leavesNoOrphan(shop));
+  it('removes appointments after a plain delete', () => erasesAfterPlainDelete(shop));
+  it('deletes nothing while a participant is down; a saga waits for it', () =>
+    survivesOutage(shop, stage()));
+  it('keeps a 30-day grace period through a kill of the gateway', () => keepsTimer(shop, stage()));
 }
 
 type Shop = ReturnType<typeof createBookingTestClient>;
 const notice = (state: string, hour: number): string =>
   `Appointment ${state}: ${bookingDate} ${hour}:00 (UTC).`;
-const patience = { timeout: 15_000 };
 
 async function confirms({ newUser, newBarber, book, act, free, get, said, reaches }: Shop): Promise<void> {
   const anna = await newUser();
@@ -68,7 +57,7 @@ async function confirms({ newUser, newBarber, book, act, free, get, said, reache
   expect((await act(anna, body, 'cancel')).body.state).toBe('cancelled');
   expect(await free(anna, ben)).toContain(bookingTimeAt(10));
   await expect
-    .poll(() => said(ben), patience)
+    .poll(() => said(ben))
     .toEqual(['requested', 'confirmed', 'cancelled'].map((state) => notice(state, 10)));
   for (const [hour, action] of [
     [15, 'complete'],
@@ -295,9 +284,9 @@ async function erasesAfterPlainDelete({
   const ben = await newBarber();
   const { body } = await book(anna, ben, bookingTimeAt(10));
   expect((await ask(anna, 'DELETE', `/authen/users/delete/${anna.id}`)).status).toBe(204);
-  await expect.poll(() => get(ben, '/booking/appointments'), patience).toEqual([]);
+  await expect.poll(() => get(ben, '/booking/appointments')).toEqual([]);
   await reaches(body.transaction_id, 'aborted');
-  await expect.poll(() => get(ben, '/chat/chats/list/my'), patience).toEqual([]);
+  await expect.poll(() => get(ben, '/chat/chats/list/my')).toEqual([]);
 }
 
 async function survivesOutage(
@@ -334,9 +323,7 @@ async function keepsTimer(
   await reaches(body.transaction_id, 'waiting');
   await shop.kill('gateway');
   await reaches(body.transaction_id, 'waiting');
-  await expect
-    .poll(async () => (await ask(anna, 'GET', '/authen/authen/deletions')).body, patience)
-    .toHaveLength(1);
+  await expect.poll(async () => (await ask(anna, 'GET', '/authen/authen/deletions')).body).toHaveLength(1);
   expect((await ask(anna, 'POST', `/transactions/${body.transaction_id}/cancel`)).status).toBe(202);
   await reaches(body.transaction_id, 'aborted');
 }

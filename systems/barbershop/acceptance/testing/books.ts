@@ -4,7 +4,6 @@ import { allDayWorkingHours } from '../../testing/booking.ts';
 import { shopSettings } from '../../testing/managed-shop.ts';
 import { book, completed, minuteMs, verify, walkIn } from '../../testing/steps.ts';
 
-const patience = { timeout: 30_000 };
 const deletions = ['/accounts/#', '/accounts/#?mode=saga', '/authen/users/delete/#'];
 
 export function booksAcceptance(shop): void {
@@ -24,7 +23,7 @@ export function booksAcceptance(shop): void {
       for (const person of [user, barber]) await person.ask('DELETE', path.replace('#', person.id));
       const name = `Former barber ${barber.id}`;
       await expect
-        .poll(async () => (await rowsOf(owner.exportVisits)).find((row) => row.id === `${id}`), patience)
+        .poll(async () => (await rowsOf(owner.exportVisits)).find((row) => row.id === `${id}`))
         .toMatchObject({
           barber: name,
           customer: '',
@@ -50,9 +49,7 @@ export function booksAcceptance(shop): void {
 
     const stranded = async () =>
       (await owner.calendar(today())).without_barber.find((each) => each.id === id);
-    await expect
-      .poll(stranded, patience)
-      .toMatchObject({ state: 'confirmed', barber: `Former barber ${barber.id}` });
+    await expect.poll(stranded).toMatchObject({ state: 'confirmed', barber: `Former barber ${barber.id}` });
     await shop.app.delivered();
     await owner.move({ id, employee_id: other.id, starts_at });
     expect(await stranded()).toBeUndefined();
@@ -64,7 +61,7 @@ export function booksAcceptance(shop): void {
     const { id } = await owner.enter(walkIn(barber, at('10:00')));
     await barber.ask('DELETE', `/accounts/${barber.id}?mode=saga&grace_s=600`);
     await expect
-      .poll(async () => (await owner.shop()).barbers.map((each) => each.id), patience)
+      .poll(async () => (await owner.shop()).barbers.map((each) => each.id))
       .not.toContain(barber.id);
 
     const closed = { employee_id: null, starts_at: at('09:00'), ends_at: at('11:00') };

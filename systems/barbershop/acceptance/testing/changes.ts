@@ -10,11 +10,8 @@ const chatInstances = ['chat-1', 'chat-2', 'chat-3'];
 export function userChangeGatewayAcceptance(stage: () => BarbershopFixture): void {
   it('shares a user lookup among all chat instances', () => sharesUsers(stage()));
   it('closes the chat connections of a user who signs out', () => endsSessions(stage()));
-  it(
-    'deletes the chats of a user who is deleted while all chat instances are down',
-    () => deletesChats(stage()),
-    40_000,
-  );
+  it('deletes the chats of a user who is deleted while all chat instances are down', () =>
+    deletesChats(stage()));
 }
 
 async function sharesUsers(stage: BarbershopFixture): Promise<void> {
@@ -25,7 +22,7 @@ async function sharesUsers(stage: BarbershopFixture): Promise<void> {
     await expectResponses(stage, '/chat', headers, [['GET', '/chats/list/my', 200, []]]);
     return new Set(saying(`"Using cached data for user#${id}"`).map((line) => line.split(' ')[0])).size;
   };
-  await expect.poll(instancesThatKnow, { timeout: 10_000 }).toBe(chatInstances.length);
+  await expect.poll(instancesThatKnow).toBe(chatInstances.length);
   const times = saying(`"Cached data for user#${id}"`).length;
   expect(times).toBeGreaterThan(0);
   expect(times).toBeLessThan(chatInstances.length);
@@ -61,7 +58,7 @@ async function deletesChats(stage: BarbershopFixture): Promise<void> {
   ]);
   await killed;
   const list = async () => (await shop.ask('GET', '/chat/chats/list/my', undefined, ben.headers)).text;
-  await expect.poll(list, { timeout: 15_000 }).toMatch(/^\[/);
-  await expect.poll(list, { timeout: 5_000 }).not.toContain(`"customer_id":${user.id},`);
+  await expect.poll(list).toMatch(/^\[/);
+  await expect.poll(list).not.toContain(`"customer_id":${user.id},`);
   expect(await new RecordingChatClient(url, ben.headers).closed).toBe(1008);
 }

@@ -205,7 +205,7 @@ export function guestAcceptance(shop): void {
         });
         expect((await user.ask('DELETE', path.replace('#', user.id))).status).toBeLessThan(300);
       }
-      await expect.poll(() => storedText(shop), { timeout: 30_000 }).not.toContain('erased');
+      await expect.poll(() => storedText(shop)).not.toContain('erased');
     },
   );
 }

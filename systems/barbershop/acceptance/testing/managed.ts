@@ -69,7 +69,6 @@ const suites = [
  * with the variables in its `env`.
  */
 export function managedShopAcceptance(database): void {
-  vi.setConfig({ testTimeout: 60_000, hookTimeout: 90_000 });
   beforeAll(() => void vi.stubEnv('PASSWORD_MEMORY_KIB', '8'));
   afterAll(() => void vi.unstubAllEnvs());
 

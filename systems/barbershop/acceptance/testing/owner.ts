@@ -166,7 +166,7 @@ export function changeAcceptance(shop): void {
     await owner.mark({ id, action: 'confirm' });
     const notices = () => shop.app.database('chat').selectFrom('messages').select('text').execute();
     await expect
-      .poll(notices, { timeout: 30_000 })
+      .poll(notices)
       .toContainEqual({ text: `Appointment confirmed: ${shop.date()} 15:00 (UTC).` });
   });
 }

@@ -86,7 +86,5 @@ export async function keepSeries({ barber, dateIn }) {
   await barber.press('Cancel appointment');
   await barber.tick('Also cancel all later');
   await barber.press('Yes, cancel appointment');
-  await expect
-    .poll(() => barber.page.locator('[data-state=cancelled]').count(), { timeout: 30_000 })
-    .toBe(3);
+  await expect.poll(() => barber.page.locator('[data-state=cancelled]').count()).toBe(3);
 }

@@ -45,9 +45,7 @@ export async function expectReleasedDataToCarryOn(engine, restore = undefined) {
   expect(requests).toMatchObject([{ customer: 'Anna Old', barber: 'Ben Old' }]);
 
   const reaches = ({ transaction_id: id }, state) =>
-    expect
-      .poll(async () => (await guest.ask('GET', `/transactions/${id}`)).body.state, { timeout: 30_000 })
-      .toBe(state);
+    expect.poll(async () => (await guest.ask('GET', `/transactions/${id}`)).body.state).toBe(state);
   await reaches(await ben.confirm({ id: `${requests[0].id}` }), 'committed');
   await reaches(released.deletion, 'waiting');
   await carl.ask('POST', `/transactions/${released.deletion.transaction_id}/cancel`);
@@ -56,6 +54,6 @@ export async function expectReleasedDataToCarryOn(engine, restore = undefined) {
   offsetMs = Date.parse('2097-01-06T12:00Z') - now();
   const messages = served.database('chat').selectFrom('messages').select('text');
   await expect
-    .poll(() => messages.execute(), { timeout: 30_000 })
+    .poll(() => messages.execute())
     .toContainEqual({ text: 'Appointment reminder: 2097-01-07 13:00 (Europe/Chisinau).' });
 }

@@ -12,7 +12,6 @@ import { transferAt } from '../../testing/transfer/steps.ts';
 
 export const managedReleases = ['0.5.0', '0.6.0', '0.7.0'];
 export const fixtureOf = (release) => `${import.meta.dirname}/../../testdata/${release}`;
-const patience = { timeout: 30_000 };
 const rowsOf = (text) => parse(text, { bom: true, columns: true });
 
 /** `load` fills the shop's data folder, and returns the URL of its database server, if it has one. */
@@ -39,9 +38,7 @@ export async function expectManagedShopToCarryOn(release, engine, load) {
     return { headers, ...visitorAt(gateway, headers) };
   };
   const reaches = ({ transaction_id: id }, state) =>
-    expect
-      .poll(async () => (await guest.ask('GET', `/transactions/${id}`)).body.state, patience)
-      .toBe(state);
+    expect.poll(async () => (await guest.ask('GET', `/transactions/${id}`)).body.state).toBe(state);
 
   const owner = await signIn();
   await expectSameRecords(owner, released);

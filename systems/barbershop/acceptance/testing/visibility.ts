@@ -27,7 +27,6 @@ export function atomicVisibilityAcceptance(stage: () => Pick<BarbershopFixture, 
 
   it.each(participants)(
     'no service shows the data of a user once %s has committed the deletion',
-    { timeout: 60_000 },
     async (first) => {
       const anna = await newUser();
       const ben = await newBarber();

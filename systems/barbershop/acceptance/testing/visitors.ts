@@ -68,9 +68,7 @@ export function visitorLimitAcceptance(shop): void {
     await booker.book({ employee_id: barber.id, starts_at: shop.at('15:00', 0) });
 
     const overview = async (query) => (await barber.ask('GET', `/chat/chats/overview${query}`)).body;
-    await expect
-      .poll(async () => (await overview('')).map(({ unread }) => unread).sort(), { timeout: 30_000 })
-      .toEqual([2, 3]);
+    await expect.poll(async () => (await overview('')).map(({ unread }) => unread).sort()).toEqual([2, 3]);
     expect(await overview('?notices=skip')).toMatchObject([
       { unread: 1, last: { seq: 1, text: 'Running late' } },
       { unread: 0 },
@@ -187,7 +185,7 @@ export function familyAcceptance(shop): void {
     await eva.withdraw({ id: son.id });
     expect((await shop.mail.next(email, 'Cancelled')).text).toMatch(/^Hello Eva Lind,.*For Max Lind/s);
     const lastNotice = async () => (await eva.ask('GET', '/chat/chats/overview')).body[0]?.last?.text;
-    await expect.poll(lastNotice, { timeout: 30_000 }).toContain('Appointment cancelled');
+    await expect.poll(lastNotice).toContain('Appointment cancelled');
   });
 
   it('keeps a child who first came as a guest with a parent whose address changes', async () => {

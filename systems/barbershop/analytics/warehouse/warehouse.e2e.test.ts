@@ -59,7 +59,6 @@ it.each(['in order', 'shuffled'])(
       }
     }
   },
-  60_000,
 );
 
 it.each(['Pacific/Kiritimati', 'America/Los_Angeles'])(
@@ -92,7 +91,6 @@ it.each(['Pacific/Kiritimati', 'America/Los_Angeles'])(
       if (index < 3) expect(await queryBarberReport(warehouse, 2, range)).toMatchObject(day);
     }
   },
-  60_000,
 );
 
 it('a batch that fails leaves neither its rows nor its checkpoint', async () => {

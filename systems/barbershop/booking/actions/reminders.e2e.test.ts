@@ -53,4 +53,4 @@ it('reminds once a day before, and not after a cancellation or during or after a
   expect(await remindedAfter(1)).toMatchObject([reminder(1), reminder(4)]);
   for (const queue of (await app.jobs('booking')).queues)
     expect(queue).toMatchObject({ delayed: 0, dead: 0 });
-}, 30_000);
+});

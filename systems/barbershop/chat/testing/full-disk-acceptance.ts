@@ -19,7 +19,6 @@ export function fullDiskAcceptance(name: string, placeIn: (folder: string) => Pr
         disk.remove();
       }
     },
-    60_000,
   );
 }
 

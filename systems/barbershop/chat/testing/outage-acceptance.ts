@@ -48,7 +48,7 @@ export function databaseOutageAcceptance(
       detail: 'The database cannot be used right now: try again in a moment.',
       id: frameId,
     });
-    await expect.poll(() => first.heard, { timeout: patienceMs }).toContainEqual(refused('c'));
+    await expect.poll(() => first.heard).toContainEqual(refused('c'));
     expect(first.heard).toContainEqual(refused('b'));
     await end();
 
@@ -64,5 +64,5 @@ export function databaseOutageAcceptance(
       [2, 'not in vain'],
       [3, 'after'],
     ]);
-  }, 60_000);
+  });
 }

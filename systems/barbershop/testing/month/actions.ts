@@ -8,7 +8,7 @@ import { priceOf, services, timeOf, zone } from './model.ts';
 
 // Each action does something to the shop, and tells the model.
 
-const patience = { timeout: 60_000, interval: 20 };
+const patience = { interval: 20 };
 export const placementOf = ({ barber, day, hour }) => ({
   employee_id: barber.id,
   starts_at: timeOf(day, hour).toISO(),

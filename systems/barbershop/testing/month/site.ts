@@ -42,7 +42,7 @@ export async function startNginx(folder, shopPort) {
   });
   await once(nginx, 'spawn');
   onTestFinished(() => nginx.kill() && once(nginx, 'exit'));
-  await vi.waitUntil(() => existsSync(join(folder, 'nginx.pid')), 30_000);
+  await vi.waitUntil(() => existsSync(join(folder, 'nginx.pid')), 60_000);
   return { url: `https://127.0.0.1:${port}`, ca: readFileSync(join(folder, 'fullchain.pem')) };
 }
 

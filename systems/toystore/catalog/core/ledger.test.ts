@@ -75,9 +75,7 @@ function runHistory(seed: number): void {
   expect(bytesOf(replayed), `seed ${seed}`).toEqual(bytesOf(ledger));
 }
 
-it('the ledger matches a simple model, and replaying its entries reproduces it', {
-  timeout: 60_000,
-}, () => {
+it('the ledger matches a simple model, and replaying its entries reproduces it', () => {
   for (let seed = 1; seed <= 60; seed++) runHistory(seed);
 });
 
@@ -141,9 +139,7 @@ describe('a request', () => {
     expect(left(ledger)).toEqual([14, 15, 0]);
   });
 
-  it('a request is evicted oldest first when too many remain unsettled', {
-    timeout: 60_000,
-  }, () => {
+  it('a request is evicted oldest first when too many remain unsettled', () => {
     const ledger = opened();
     for (let count = 0; count <= limits.verdictsMax; count++) take(ledger, `t${count}`, 1_000);
     expect(ledger.verdicts.size).toBe(limits.verdictsMax);

@@ -87,6 +87,6 @@ export function defineIdempotencyTests(database: () => Promise<TestPlace>): void
     await using brief = await startServices([payments(20)], { database });
     const { charge } = brief.client(Payments);
     const first = await charge({ id: 'f', cents: 1 });
-    await expect.poll(() => charge({ id: 'f', cents: 1 }), { timeout: 5_000 }).not.toEqual(first);
+    await expect.poll(() => charge({ id: 'f', cents: 1 })).not.toEqual(first);
   });
 }

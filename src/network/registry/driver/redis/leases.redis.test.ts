@@ -169,7 +169,7 @@ async function ticks(both: Both): Promise<void> {
   await both.tick();
 }
 
-describe('leases in Redis', { timeout: 60_000 }, () => {
+describe('leases in Redis', () => {
   it('Redis leases make the same decisions as the in-memory core on random histories', async () => {
     const first = seedOf(import.meta.url);
     for (let seed = first; seed < first + 3; seed++) {

@@ -28,7 +28,7 @@ it('accepts salts, timestamps and replaced rows, and generates text for a patter
     'blog.redeem',
   ]);
   expect(warnings).toEqual([]);
-}, 120_000);
+});
 
 it.each([
   ['500', 'error:blog.read', /blog\.read\(.*\) responded with 500/],
@@ -44,10 +44,8 @@ it.each([
   ],
   ['lock', 'background:transaction-has-left-a-lock-at-blog', /A transaction has left a lock at blog/],
   ['event', 'background:consumer-index-of-blog', /The consumer index of blog keeps failing/],
-])(
-  'finds the bug "%s" without a scenario',
-  (bug, id, message) => expect(run(bug, 0, id)).rejects.toThrow(message),
-  120_000,
+])('finds the bug "%s" without a scenario', (bug, id, message) =>
+  expect(run(bug, 0, id)).rejects.toThrow(message),
 );
 
 it('calls a service that has its own authenticate anonymously, or as the given users', async () => {
@@ -58,4 +56,4 @@ it('calls a service that has its own authenticate anonymously, or as the given u
   };
   expect((await simulate(team)).warnings).toEqual([expect.stringMatching(/^team\.me never succeeded/)]);
   expect((await simulate({ ...team, users: [{ id: '1', profile: {} }] })).warnings).toEqual([]);
-}, 120_000);
+});

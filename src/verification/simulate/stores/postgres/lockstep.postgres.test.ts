@@ -130,7 +130,7 @@ it('finds that a repeated call adds to a NUMERIC column', async () => {
       reportFolder,
     }),
   ).rejects.toThrow('each delivery changes the table totals of blog');
-}, 120_000);
+});
 
 it('names the PostgreSQL server in the error when it is unusable', async () => {
   const options = { services: [bank], workload() {}, invariant() {} };

@@ -48,4 +48,4 @@ it('observes the same tables, rows and times as a run that probes each statement
 
   recall.mockReturnValue(undefined);
   expect(cached).toEqual(await observe());
-}, 180_000);
+});

@@ -61,5 +61,4 @@ it.runIf(process.platform === 'linux')(
     });
     expect([read('real.txt'), read('../real.txt')]).toEqual(['real', 'real']);
   },
-  60_000,
 );

@@ -2,7 +2,7 @@ export const minutes = (count) => count * 60_000;
 export const period = (from, to) => ({ startsAtMs: minutes(from), endsAtMs: minutes(to) });
 
 /** The options of a property. Its seed is fixed, so every run tries the same cases. */
-export const seeded = { seed: 1, numRuns: 200 };
+export const seeded = { seed: Number(process.env.SEED ?? 1), numRuns: 200 };
 
 /** A confirmed appointment between two minutes. */
 export const visit = (from, to, more = {}) => ({

@@ -78,7 +78,7 @@ export function userCacheAcceptance(name: string, startNodes: () => Promise<Cach
     );
     const shards = nodes.places.flatMap((place) => [...(place.shards?.values() ?? [])]);
     const areReached = () => Promise.all(shards.map((shard) => shard.get('1').then(() => true, String)));
-    await expect.poll(areReached, { timeout: 10_000 }).toEqual(shards.map(() => true));
+    await expect.poll(areReached).toEqual(shards.map(() => true));
   });
   afterEach(async () => {
     for (const cache of caches) cache.close();
@@ -143,11 +143,11 @@ export function userCacheAcceptance(name: string, startNodes: () => Promise<Cach
         await Promise.all(probes.map((key) => caches[0]?.set(key, probe)));
         return Promise.all(probes.map((key) => caches[0]?.get(key)));
       };
-      await expect.poll(reachable, { timeout: 10_000 }).not.toContain(undefined);
+      await expect.poll(reachable).not.toContain(undefined);
       expect(await findAll()).toEqual(ids.map((id) => (lost.includes(id) ? 1 : 0)));
       // Once the stale entries have been replaced, every lookup is a cache hit again.
-      await expect.poll(() => findAll().then(() => asked), { timeout: 5_000 }).toEqual([]);
-    }, 30_000);
+      await expect.poll(() => findAll().then(() => asked)).toEqual([]);
+    });
 
     it('the cache serves every user while a shard is unresponsive', async () => {
       const { asked, findAll } = peopleAt(0);
