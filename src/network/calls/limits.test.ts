@@ -3,9 +3,9 @@ import { expect, it } from 'vitest';
 import { connectionIdleMs } from '../../foundation/tls/index.ts';
 import { limits } from './limits.ts';
 
-it('the limits listed in the calling guide match the code', () => {
-  const guide = readFileSync(new URL('../../../docs/guides/calling.md', import.meta.url), 'utf8');
-  const told = [...guide.matchAll(/^\| `(\w+)` \| ([\d.]+) \|/gm)].map(([, name, value]) => [
+it('the limits listed in the reference of calls match the code', () => {
+  const page = readFileSync(new URL('../../../docs/reference/calls.md', import.meta.url), 'utf8');
+  const told = [...page.matchAll(/^\| `(\w+)` \| ([\d.]+) \|/gm)].map(([, name, value]) => [
     name,
     Number(value),
   ]);
