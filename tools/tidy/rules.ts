@@ -7,6 +7,7 @@ import { importViaIndexRule } from './rules/entry.ts';
 import { packageExportsRule } from './rules/exports.ts';
 import { floorsRule } from './rules/floors.ts';
 import { functionLengthRule } from './rules/function-size.ts';
+import { internalImportsRule } from './rules/internal.ts';
 import { brokenLinksRule } from './rules/links.ts';
 import { fileNamingRule } from './rules/names.ts';
 import { serverTestFileNameRule } from './rules/needed-server.ts';
@@ -29,6 +30,7 @@ export const lintRules: readonly LintRule[] = [
     realHostImportRule,
     noVerificationImportsRule,
     exampleSystemImportsRule,
+    internalImportsRule,
     floorsRule,
     bookingSqlRule,
     declaredDependenciesRule,

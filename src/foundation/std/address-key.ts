@@ -1,7 +1,6 @@
 /**
  * Returns one key for all addresses of a client: an IPv4 address in either of its two forms, or the first 64
  * bits of an IPv6 address, because a client usually owns the whole prefix. Cache it per connection.
- * @internal
  */
 export function addressKey(address: string): string {
   if (!address.includes(':')) return address;

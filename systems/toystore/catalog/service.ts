@@ -2,7 +2,6 @@ import { type AddressInfo, isIPv6 } from 'node:net';
 import type { FastifyInstance } from 'fastify';
 import { InvalidationSource } from 'holdfast/cache';
 import { linkMagic } from 'holdfast/link';
-import { newIncarnation } from 'holdfast/registry';
 import {
   announcedHost,
   defineService,
@@ -96,7 +95,7 @@ function sourceAt(app: FastifyInstance, { host, env, log, meter }: ServiceContex
   return new InvalidationSource({
     host,
     address: `${isIPv6(own) ? `[${own}]` : own}:${port}`,
-    session: newIncarnation(host),
+    session: crypto.randomUUID(),
     clusterKey: env.clusterKey,
     observe: toAll(logCatalogEvents(log), countEvents(meter)),
   });

@@ -1,5 +1,4 @@
 import { Cache, InvalidationFeed } from 'holdfast/cache';
-import { newIncarnation } from 'holdfast/registry';
 import type { ServiceContext } from 'holdfast/service';
 import { toAll } from 'holdfast/std';
 import { countEvents, watchCache } from 'holdfast/telemetry';
@@ -26,7 +25,7 @@ export class CachedProductReader {
   constructor(context: ServiceContext, cacheEntries: number | undefined) {
     const { host, meter } = context;
     this.#context = context;
-    this.#session = newIncarnation(host);
+    this.#session = crypto.randomUUID();
     if (cacheEntries === undefined) return;
     this.#each = new Cache({ clock: host.clock, entriesMax: cacheEntries });
     this.#whole = new Cache({ clock: host.clock, entriesMax: 1 });

@@ -2,8 +2,7 @@ import { defineImportLintRule } from '../import-rule.ts';
 import { exampleSystemNameOf, isPathInFolder, srcFolderOf } from '../layout.ts';
 
 /**
- * An example system is written as any user would write it: it imports only its own files, npm packages, and
- * Holdfast by its package name.
+ * An example system imports only its own files, npm packages, and Holdfast by its package name.
  */
 export const exampleSystemImportsRule = defineImportLintRule('systems', ({ from, to }) => {
   const own = exampleSystemNameOf(from);
