@@ -18,7 +18,6 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   journal: async () => (await import('./journal/bench.ts')).benchJournal(),
   checkers: async () => (await import('./checkers/bench.ts')).benchConsistencyCheckers(),
   kvs: async () => (await import('./kvs/bench.ts')).benchKvs(),
-  'kvs-visibility': async () => (await import('./kvs/visibility.ts')).benchKvsReplicationLag(),
   'kvs-million': async () => (await import('./kvs/million.ts')).benchKvsMillionKeys(),
   log: async () => (await import('./log/bench.ts')).benchReplicatedLog(),
   'stores-release': async () => (await import('./log/release.ts')).benchStoresAgainstRelease(),
@@ -31,18 +30,13 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   api: async () => (await import('./api/bench.ts')).benchTypedApiOverhead(),
   endpoints: async () => (await import('./endpoints/bench.ts')).benchEndpoints(),
   shop: async () => (await import('./shop/bench.ts')).benchShop(),
-  'shop-growth': async () => (await import('./shop/growth.ts')).benchShopWithMillionOrders(),
   jobs: async () => (await import('./jobs/bench.ts')).benchJobs(),
   events: async () => (await import('./events/bench.ts')).benchEvents(),
   transactions: async () => (await import('./transactions/bench.ts')).benchTransactions(),
   'fan-out': async () => (await import('./transactions/fan-out.ts')).benchWorkflowFanOut(),
-  analytics: async () => (await import('./analytics/bench.ts')).benchAnalytics(),
   barbershop: async () => (await import('./barbershop/bench.ts')).benchBarbershop(),
-  'barbershop-import': async () => (await import('./barbershop/import.ts')).benchBarbershopImport(),
   'barbershop-idle': async () => (await import('./barbershop/idle.ts')).benchIdleBarbershop(),
-  programs: async () => (await import('./programs/bench.ts')).benchProgramSimulation(),
   exploration: async () => (await import('./exploration/bench.ts')).benchExploration(),
-  simulate: async () => (await import('./simulate/bench.ts')).benchSimulate(),
 };
 
 const chosen = process.argv.slice(2);

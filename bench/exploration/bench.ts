@@ -6,7 +6,7 @@ import { writeBenchmarkReport } from '../measure/report.ts';
 import { unusedRowCount, writeGiftCardProject } from './gift-cards.ts';
 
 const current = join(import.meta.dirname, '../..');
-const released = process.env.HOLDFAST_BENCH_RELEASED;
+const released = process.env.BASELINE;
 const rounds = 2;
 
 const correct = ['--program', 'correct.js', '--schema', 'small.sql'];
@@ -92,6 +92,6 @@ function cpuSecondsOf(folder: string, checkout: string, flags: string[]): number
 const method = [
   '`npm run bench -- exploration`. The command runs with its defaults, which are 5 random seeds after a',
   'passing exploration. CPU time includes the workers and their PostgreSQL servers.',
-  '`HOLDFAST_BENCH_RELEASED` names an installed checkout of 0.6.0. The versions take turns, and each has',
+  '`BASELINE` names an installed checkout of 0.6.0. The versions take turns, and each has',
   `the best of ${rounds} runs, the first of which fills its compile cache.`,
 ];

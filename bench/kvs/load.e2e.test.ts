@@ -9,7 +9,6 @@ import { text } from 'node:stream/consumers';
 import { expect, it, onTestFinished } from 'vitest';
 import { countCorruptKeys, createKeyValueBenchClient, fillStore } from './client.ts';
 import { generateKeyValueLoad } from './load.ts';
-import { probeWriteVisibility } from './probe.ts';
 import { startEtcd } from './stores/etcd.ts';
 import { startKvs } from './stores/kvs.ts';
 import { startRedis } from './stores/redis.ts';
@@ -42,8 +41,6 @@ it.for([
     expect(await countCorruptKeys(target, dataset)).toBe(dataset.keys);
     if (protocol !== 'redis') {
       expect((await generateKeyValueLoad(target, { ...load, operation: 'get' })).errors).not.toEqual({});
-      const probed = await probeWriteVisibility(target, { ...dataset, perS: 100, durationMs: 400 });
-      expect(probed).toMatchObject({ written: 40, seen: 10, lost: 0, late: 0, unwatched: 0 });
     }
     await fillStore(target, dataset);
     for (const operation of ['put', 'get'] as const) {

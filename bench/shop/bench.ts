@@ -24,7 +24,7 @@ import {
 } from './shops.ts';
 
 const rounds = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 3);
-const released = process.env.HOLDFAST_BENCH_RELEASED;
+const released = process.env.BASELINE;
 const firstOrders = 1_000;
 const warmUpOrders = 5_000;
 const ordersPerRound = 2_000;
@@ -176,7 +176,7 @@ const method = [
   '`npm run bench -- shop`. All shops run at once on one PostgreSQL server with fsync on, and are loaded in',
   `turn by ${shopLoadClientCount} customers in a closed loop. The customers share the two cores.`,
   `After ${warmUpOrders} orders, medians of ${rounds} rounds of ${ordersPerRound}.`,
-  '`HOLDFAST_BENCH_RELEASED` names an installed checkout of 0.7.0, whose `serve` is measured too.',
+  '`BASELINE` names an installed checkout of 0.7.0, whose `serve` is measured too.',
   'A round ends when the last order has its mail.',
   `Idle figures are taken over ${idleS.measured} s, at least ${idleS.before} s after the start.`,
   '',

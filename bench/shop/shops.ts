@@ -36,7 +36,7 @@ export async function startPostgres(): Promise<PostgresCluster> {
   return postgres;
 }
 
-export const shopDatabaseUrlOf = ({ postgres, name }: ShopStorageConfig, service = 'all'): string =>
+const shopDatabaseUrlOf = ({ postgres, name }: ShopStorageConfig, service = 'all'): string =>
   `postgres://postgres@${postgres?.primary.name}/${name}_${service}`;
 
 async function createDatabase(place: ShopStorageConfig, service = 'all'): Promise<string> {

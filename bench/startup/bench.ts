@@ -11,7 +11,7 @@ import { type FirstStart, measureFirstStart } from './first-start.ts';
 
 const runs = Number(process.env.HOLDFAST_BENCH_ROUNDS ?? 7);
 /** An installed checkout of the release to compare with. */
-const released = process.env.HOLDFAST_BENCH_RELEASED;
+const released = process.env.BASELINE;
 
 interface Run {
   readonly readyMs: number;
@@ -163,7 +163,7 @@ function write(
         'with its build up to date, to the line of',
         '`up` that says all are ready. Memory is VmRSS, shared pages of the Node binary included, medians.',
         'The plain service has one route, registers and exports telemetry; it and Fastify start from a warm',
-        'compile cache. `HOLDFAST_BENCH_RELEASED` names an installed checkout of 0.7.0, started in turn.',
+        'compile cache. `BASELINE` names an installed checkout of 0.7.0, started in turn.',
       ],
     },
   ]);

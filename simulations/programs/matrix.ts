@@ -7,7 +7,7 @@ import type { FaultKind, ProgramOptions, SimulateOptions } from 'holdfast/simula
 // Each program implements the same wallet with different libraries, and has one bug that the variable BUG
 // turns on.
 
-export const thirdPartyLibrariesFolder = join(import.meta.dirname, 'libraries');
+const thirdPartyLibrariesFolder = join(import.meta.dirname, 'libraries');
 
 interface Entry extends ProgramOptions {
   /** The faults that are needed to trigger the program's bug. */

@@ -2,7 +2,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { Prng } from 'holdfast/std';
 import type { ExportedRows } from '../../contracts/warehouse.ts';
 
-export const messagesPerChat = 40;
+const messagesPerChat = 40;
 const dayMs = 86_400_000;
 
 export interface SampleChatWithMessages {
