@@ -5,6 +5,7 @@ import { BookingWithTransferApi } from '../contracts/transfer.ts';
 import barbershop from '../system.ts';
 import { allDayWorkingHours } from './booking.ts';
 import { startMailServer } from './mail-server.ts';
+import { hangMs } from './steps.ts';
 
 export const password = 'a long secret';
 export const tokenIn = ({ url }) => new URL(url).hash.slice(1);
@@ -50,9 +51,6 @@ const system = {
   serve: { ...barbershop.serve, services: { ...barbershop.serve.services, analytics } },
 };
 
-/** The mails of a whole test can be waiting, so this only catches a hang. */
-const jobsHangMs = 50_000;
-
 const from = (address) => ({ 'x-forwarded-for': address });
 
 async function setUp(owner) {
@@ -67,6 +65,11 @@ async function setUp(owner) {
   });
 }
 
+/** The services of a shop that has no owner yet. */
+export function startEmptyShop(database, env = inProcessShopEnv) {
+  return startServices({ systems: [system] }, { env, database });
+}
+
 /** A new shop in this process, as `holdfast serve` runs it, with an owner, two services and a mail server. */
 export async function startManagedShop(database, variables = {}) {
   const mail = await startMailServer();
@@ -77,7 +80,7 @@ export async function startManagedShop(database, variables = {}) {
     PUBLIC_URL: 'https://shop.example',
     HOLDFAST_TRUSTED_PEERS: '127.0.0.1',
   };
-  const app = await startServices({ systems: [system] }, { env, database });
+  const app = await startEmptyShop(database, env);
   const gateway = app.address('gateway');
   // The test plays the proxy. Each user has a network address, and the guest has a new one each day.
   const guest = visitorAt(gateway, async () => from(`10.0.${Math.floor(offsetMs / 86_400_000) % 256}.1`));
@@ -120,13 +123,14 @@ export async function startManagedShop(database, variables = {}) {
       await guest.authen.signUp(account);
       return signedIn(account.username, await guest.authen.signIn(account), address);
     },
+    runJobs: () => app.runJobs(hangMs),
     /** Runs the jobs that are due before and after the time passes. Users sign in again afterwards. */
     async pass(ms, { runsJobsFirst = true } = {}) {
-      if (runsJobsFirst) await app.runJobs(jobsHangMs);
+      if (runsJobsFirst) await app.runJobs(hangMs);
       offsetMs += ms;
       tokens.clear();
       app.moveClock(ms);
-      await app.runJobs(jobsHangMs);
+      await app.runJobs(hangMs);
     },
     /** Moves to the next noon that is over a day away, so that no test meets a midnight or a used quota. */
     nextDay() {

@@ -2,6 +2,8 @@ import { allDayWorkingHours } from './booking.ts';
 
 export const minuteMs = 60_000;
 export const dayMs = 86_400_000;
+/** How long to wait for jobs and events. A single mail may take the 10 s that the default allows for all. */
+export const hangMs = 60_000;
 
 export const hold = (shop, barber, time, email, more = {}) =>
   shop.guest.reserve({
@@ -22,7 +24,7 @@ export async function book(shop, barber, time, email, more = {}) {
 export async function verify({ mail, app }, user, email) {
   await user.authen.setEmail({ email });
   await user.authen.verifyEmail((await mail.next(email, 'Confirm your email')).access);
-  await app.delivered();
+  await app.delivered(hangMs);
 }
 
 /** A barber who has one time a day. */

@@ -2,7 +2,7 @@ import { parse } from 'csv-parse/sync';
 import { expect, it, onTestFinished } from 'vitest';
 import { allDayWorkingHours } from '../../testing/booking.ts';
 import { shopSettings } from '../../testing/managed-shop.ts';
-import { book, completed, minuteMs, verify, walkIn } from '../../testing/steps.ts';
+import { book, completed, hangMs, minuteMs, verify, walkIn } from '../../testing/steps.ts';
 
 const deletions = ['/accounts/#', '/accounts/#?mode=saga', '/authen/users/delete/#'];
 
@@ -50,7 +50,7 @@ export function booksAcceptance(shop): void {
     const stranded = async () =>
       (await owner.calendar(today())).without_barber.find((each) => each.id === id);
     await expect.poll(stranded).toMatchObject({ state: 'confirmed', barber: `Former barber ${barber.id}` });
-    await shop.app.delivered();
+    await shop.app.delivered(hangMs);
     await owner.move({ id, employee_id: other.id, starts_at });
     expect(await stranded()).toBeUndefined();
   });

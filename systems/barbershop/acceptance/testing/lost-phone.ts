@@ -63,7 +63,7 @@ export function lostPhoneAcceptance(shop): void {
 
     shop.mail.state.isDown = true;
     await user.authen.verifyEmail(access);
-    await shop.app.runJobs();
+    await shop.runJobs();
     shop.mail.state.isDown = false;
     await shop.pass(5 * minuteMs);
 

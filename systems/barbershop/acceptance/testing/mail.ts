@@ -7,7 +7,7 @@ import { book, dayMs, hold, minuteMs, storedText, verify, walkIn } from '../../t
 
 export function mailAcceptance(shop): void {
   async function undeliveredTo(address, service = shop.owner) {
-    await shop.app.runJobs();
+    await shop.runJobs();
     return (await service.undeliveredMails()).filter(({ to }) => to === address);
   }
 
@@ -51,7 +51,7 @@ export function mailAcceptance(shop): void {
     shop.mail.state.isDown = true;
     onTestFinished(() => void Object.assign(shop.mail.state, { isDown: false }));
     const { id, customer_id } = await hold(shop, barber, '10:00', 'claimed@example.com', { phone: '555' });
-    await shop.app.runJobs();
+    await shop.runJobs();
     expect((await barber.calendar({ from: shop.date(0) })).unmailed_holds).toMatchObject([{ id }]);
 
     await barber.mark({ id, action: 'confirmHold' });
@@ -93,10 +93,10 @@ export function mailAcceptance(shop): void {
     await mail.next('chair@example.com', 'Booking moved to another barber');
 
     const own = await barber.enter(walkIn(barber, at('11:00')));
-    await shop.app.runJobs();
+    await shop.runJobs();
     await barber.setBarberMails({ id: barber.id, is_on: false });
     await owner.mark({ id: own.id, action: 'cancel' });
-    await shop.app.runJobs();
+    await shop.runJobs();
     expect(mail.unreadBy('chair@example.com')).toEqual([]);
   });
 }
@@ -132,7 +132,7 @@ export function failedAddressAcceptance(shop): void {
     const email = 'invited@undelivered.example';
     shop.mail.state.refusals.set(email, '5.2.1 Mailbox disabled');
     const token = tokenIn(await shop.owner.authen.invite({ email }));
-    await shop.app.runJobs();
+    await shop.runJobs();
     expect((await shop.owner.authen.undeliveredMails())[0]).toMatchObject({ to: email });
 
     const { user_id: id } = await shop.guest.authen.join({ ...accountOf('unmailed'), token });

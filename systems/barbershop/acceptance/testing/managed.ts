@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, beforeEach, describe, vi } from 'vitest';
 import { startManagedShop } from '../../testing/managed-shop.ts';
+import { migratedDatabasesOn } from '../../testing/migrated-databases.ts';
 import { booksAcceptance, chairAcceptance } from './books.ts';
 import { faceAcceptance, languageAcceptance } from './face.ts';
 import { guestAcceptance, waitingListAcceptance } from './guest.ts';
@@ -29,50 +30,60 @@ import { textAcceptance, textChoiceAcceptance, textProviderAcceptance } from './
 import { transferAcceptance } from './transfer.ts';
 import { familyAcceptance, phoneAcceptance, visitorLimitAcceptance } from './visitors.ts';
 
-const suites = [
-  guestAcceptance,
-  waitingListAcceptance,
-  accessAcceptance,
-  overlapAcceptance,
-  changeAcceptance,
-  deskAcceptance,
-  visitorLimitAcceptance,
-  familyAcceptance,
-  phoneAcceptance,
-  sessionAcceptance,
-  lostPhoneAcceptance,
-  strangerAcceptance,
-  booksAcceptance,
-  chairAcceptance,
-  mailAcceptance,
-  failedAddressAcceptance,
-  transferAcceptance,
-  movingInAcceptance,
-  mergeAcceptance,
-  quietChangeAcceptance,
-  languageAcceptance,
-  faceAcceptance,
-  regularAcceptance,
-  seriesAcceptance,
-  seriesCustomerAcceptance,
-  houseRuleAcceptance,
-  textAcceptance,
-  textChoiceAcceptance,
-  textProviderAcceptance,
-  privateCalendarAcceptance,
-  roleAcceptance,
-  modeAcceptance,
-];
+/** Each part has a test file for each database, so that no file holds a worker for long. */
+const suitesByPart = {
+  desk: [
+    guestAcceptance,
+    waitingListAcceptance,
+    accessAcceptance,
+    overlapAcceptance,
+    changeAcceptance,
+    deskAcceptance,
+    roleAcceptance,
+    modeAcceptance,
+  ],
+  people: [
+    visitorLimitAcceptance,
+    familyAcceptance,
+    phoneAcceptance,
+    sessionAcceptance,
+    lostPhoneAcceptance,
+    strangerAcceptance,
+    languageAcceptance,
+    faceAcceptance,
+  ],
+  records: [
+    booksAcceptance,
+    chairAcceptance,
+    transferAcceptance,
+    movingInAcceptance,
+    mergeAcceptance,
+    regularAcceptance,
+    seriesAcceptance,
+    seriesCustomerAcceptance,
+  ],
+  messages: [
+    mailAcceptance,
+    failedAddressAcceptance,
+    quietChangeAcceptance,
+    houseRuleAcceptance,
+    textAcceptance,
+    textChoiceAcceptance,
+    textProviderAcceptance,
+    privateCalendarAcceptance,
+  ],
+};
 
 /**
  * Tests a managed shop through its gateway, with a real SMTP server. Each suite gets a new shop,
  * with the variables in its `env`.
  */
-export function managedShopAcceptance(database): void {
+export function managedShopAcceptance(part: keyof typeof suitesByPart, engine): void {
   beforeAll(() => void vi.stubEnv('PASSWORD_MEMORY_KIB', '8'));
   afterAll(() => void vi.unstubAllEnvs());
+  const database = migratedDatabasesOn(engine);
 
-  for (const suite of suites) {
+  for (const suite of suitesByPart[part]) {
     describe(suite.name, () => {
       const shop = {};
       beforeAll(async () => void Object.assign(shop, await startManagedShop(database, suite.env)));

@@ -65,7 +65,7 @@ function lastingMerges(shop): void {
 
 function jointMails(shop): void {
   async function expectOneMail(email, subject) {
-    await shop.app.runJobs();
+    await shop.runJobs();
     expect(shop.mail.unreadBy(email)).toEqual([expect.stringMatching(subject)]);
     return shop.mail.next(email, '');
   }
@@ -109,7 +109,7 @@ function mailContents(shop): void {
     const email = 'code@example.com';
     shop.mail.state.refusals.set(email, '5.1.1 No such user');
     await hold(shop, barber, '09:00', email, { request_id: 'a request with a code' });
-    await shop.app.runJobs();
+    await shop.runJobs();
     const stored = await storedText(shop);
 
     shop.mail.state.refusals.clear();

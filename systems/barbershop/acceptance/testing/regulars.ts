@@ -157,7 +157,7 @@ export function seriesCustomerAcceptance(shop): void {
     expect(cancelled.events).toMatchObject(booked.events.map(({ uid }) => ({ uid, status: 'CANCELLED' })));
     await shop.mail.next('shears@example.com', 'Series cancelled');
 
-    await shop.app.runJobs();
+    await shop.runJobs();
     expect(shop.mail.unreadBy('often@example.com')).toEqual([expect.stringMatching(/^Booked/)]);
     expect(shop.mail.unreadBy('shears@example.com')).toEqual([expect.stringMatching(/^New booking/)]);
   });
@@ -168,7 +168,7 @@ export function seriesCustomerAcceptance(shop): void {
     shop.mail.state.isDown = true;
     const [first, ...kept] = await barber.bookSeries({ id, every_weeks: 1, count: 3 });
     await barber.mark({ id: first.id, action: 'cancel' });
-    await shop.app.runJobs();
+    await shop.runJobs();
     shop.mail.state.isDown = false;
     await shop.pass(5 * minuteMs);
 

@@ -98,7 +98,7 @@ function visitImports(shop, transfer): void {
       withBarber(barber, { sends_reminders: true }),
     );
 
-    await shop.app.runJobs();
+    await shop.runJobs();
     expect(subjects('reminded')).toEqual([]);
 
     await shop.pass(2 * 86_400_000);

@@ -1,0 +1,4 @@
+import { sqliteEngine } from '../testing/migrated-databases.ts';
+import { managedShopAcceptance } from './testing/managed.ts';
+
+managedShopAcceptance('desk', sqliteEngine);

@@ -1,0 +1,4 @@
+import { postgresEngine } from '../testing/postgres-engine.ts';
+import { managedShopAcceptance } from './testing/managed.ts';
+
+managedShopAcceptance('desk', postgresEngine);

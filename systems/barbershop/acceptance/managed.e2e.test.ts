@@ -1,4 +1,0 @@
-import { newSqlite } from 'holdfast/testing';
-import { managedShopAcceptance } from './testing/managed.ts';
-
-managedShopAcceptance(newSqlite);

@@ -1,4 +1,0 @@
-import { newPostgres } from 'holdfast/database/testing/postgres';
-import { managedShopAcceptance } from './testing/managed.ts';
-
-managedShopAcceptance(newPostgres);
