@@ -84,6 +84,11 @@ export const limits = {
   /** The limit on the whole drain when the parent process is gone. */
   orphanDrainMs: 900,
   /**
+   * When an orphaned process exits even if its drain hangs. A stuck request uses all of `orphanDrainMs`, so
+   * this leaves a busy machine time to close, within the two seconds that `holdfast up` relies on.
+   */
+  orphanExitMs: 1_700,
+  /**
    * After a failed assertion, how long the process waits for the error response to be sent before it exits.
    */
   bugAnswerMs: 100,

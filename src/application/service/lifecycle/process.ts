@@ -86,7 +86,7 @@ class ProcessLifecycle {
   async #stop(timeoutMs: number | undefined): Promise<void> {
     if (timeoutMs !== undefined) {
       // An orphaned process must exit by its deadline, even if the drain hangs.
-      setTimeout(() => process.exit(1), timeoutMs + limits.bugAnswerMs);
+      setTimeout(() => process.exit(1), limits.orphanExitMs);
     }
     if (this.#isStopping) return;
     this.#isStopping = true;

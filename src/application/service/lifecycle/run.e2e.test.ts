@@ -24,6 +24,10 @@ const main = `
       app.addHook('onRequest', async (request) => log.info('reached', { path: request.url }));
       app.get('/slow', () => released.then(() => ({ done: true })));
       app.get('/stuck', () => new Promise(() => {}));
+      app.get('/stuck-then-stalled', () => new Promise(() => {
+        const stall = () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);
+        process.once('disconnect', () => setTimeout(stall, 850));
+      }));
       app.get('/assert', () => assert(false, 'never'));
       app.get('/throw', () => { setImmediate(() => { throw new Error('thrown late'); }); return {}; });
       app.get('/reject', () => { Promise.reject(new Error('rejected')); return {}; });
@@ -186,6 +190,14 @@ describe('a service with an IPC channel to its parent', () => {
     // The next `holdfast up` relies on orphaned processes exiting within two seconds.
     expect(performance.now() - startedAtMs).toBeLessThan(2_000);
     expect(subject.output).toMatch(/cut off under_way=1/);
+  });
+
+  it('still exits with 0 when the parent is gone and the process stalls as its drain ends', async () => {
+    const subject = run({}, { hasChannel: true });
+    await subject.ask('/stuck-then-stalled');
+    subject.child.disconnect();
+    expect(await subject.exited()).toBe(0);
+    expect(subject.output).toMatch(/stopped\n$/);
   });
 
   it('exits when the parent is gone during start-up', async () => {
