@@ -40,6 +40,8 @@ describe('holdfast calls explain', () => {
 
   it('shows that a hanging instance is picked less often', async () => {
     const [b] = running.addressesOf('echo-b');
+    // A running registry would remove the instance when its lease ends, and its picks with it.
+    await running.output('pause', 'registry');
     await running.output('pause', 'echo-a-1');
     try {
       for (let index = 0; index < 12; index++)
@@ -50,6 +52,7 @@ describe('holdfast calls explain', () => {
       expect(other).toBeGreaterThan(paused);
     } finally {
       await running.output('resume', 'echo-a-1');
+      await running.output('resume', 'registry');
     }
   });
 

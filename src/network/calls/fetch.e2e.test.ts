@@ -157,7 +157,9 @@ describe('a streamed response', () => {
       response.writeHead(200, { 'content-type': 'text/event-stream' }).write(Buffer.alloc(mebibyte));
       response.on('close', () => (isClosed = true));
     });
-    expect(await calls.fetch('http://a/', patient).then(({ status }) => status)).toBe(200);
+    // The call's timeout would close the connection too, so it outlasts the test.
+    const init = { holdfast: { timeoutMs: 600_000 } };
+    expect(await calls.fetch('http://a/', init).then(({ status }) => status)).toBe(200);
     await expect.poll(() => globalThis.gc() ?? isClosed).toBe(true);
   });
 

@@ -1,6 +1,9 @@
 import { connect, type Socket } from 'node:net';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { manualClock } from '../../foundation/host/testing/index.ts';
 import { Prng } from '../../foundation/std/index.ts';
+import { limits } from '../../network/registry/index.ts';
 import {
   type RawWatchClient,
   type RawWatchEvent,
@@ -8,10 +11,21 @@ import {
 } from './testing/registry-under-test.ts';
 
 let registry: RegistryUnderTest;
+/** No lease, warm-up or watcher's time ends, however slow the machine is, unless a test advances this. */
+let clock: ReturnType<typeof manualClock>;
 const watches: RawWatchClient[] = [];
 
 async function start(options: Parameters<typeof RegistryUnderTest.start>[0] = {}): Promise<void> {
-  registry = await RegistryUnderTest.start(options);
+  clock = manualClock();
+  registry = await RegistryUnderTest.start({ ...options, clock });
+  // The first tick ends a warm-up of 0 ms.
+  await clock.advance(limits.tickMs);
+}
+
+/** A drain waits for timers, so the clock follows the real one meanwhile. */
+async function stop(): Promise<void> {
+  const stopped = registry.stop().then(() => true);
+  while (!(await Promise.race([stopped, sleep(100, false)]))) await clock.advance(100);
 }
 
 function watch(path?: string, lastEventId?: string): RawWatchClient {
@@ -22,7 +36,7 @@ function watch(path?: string, lastEventId?: string): RawWatchClient {
 
 afterEach(async () => {
   for (const raw of watches.splice(0)) raw.break();
-  await registry.stop();
+  await stop();
 });
 
 const until = (check: () => void): Promise<void> => vi.waitFor(check, { timeout: 60_000, interval: 5 });
@@ -42,6 +56,7 @@ describe('a watch stream', () => {
     await registry.put('b-1', {}, 'b');
     await registry.put('a-1', { state: 'draining' });
     await registry.remove('a-1');
+    await clock.advance(1500);
     await until(() => expect(names(raw.events)).toEqual(['snapshot', 'change', 'change', 'settled']));
     expect(raw.events[1]?.data).toMatchObject({
       kind: 'put',
@@ -74,6 +89,7 @@ describe('a watch stream', () => {
     const raw = watch('/v1/watch?service=quiet');
     await until(() => expect(names(raw.events)).toEqual(['snapshot']));
     for (let index = 0; index < 5; index++) await registry.put(`a-${index}`);
+    await clock.advance(limits.keepAliveMs);
     await until(() => expect(raw.lastEventId).toMatch(/-5$/));
     expect(names(raw.events)).toEqual(['snapshot']);
   });
@@ -131,7 +147,7 @@ describe('resuming a watch', () => {
     await until(() => expect(names(after.events)).toEqual(['snapshot']));
     expect(after.events[0]?.data).toMatchObject({ revision: 30, instances: [{ port: 30 }] });
     const { port } = registry;
-    await registry.stop();
+    await stop();
     await start({ port });
     const restarted = watch('/v1/watch', after.lastEventId);
     await until(() => expect(names(restarted.events)).toEqual(['snapshot']));
@@ -150,7 +166,7 @@ async function fill(count: number): Promise<void> {
   const metadata = Object.fromEntries(
     Array.from({ length: 32 }, (_, n) => [`${n}`.padEnd(64, 'k'), 'x'.repeat(256)]),
   );
-  for (let n = 0; n < count; n++) await registry.put(`a-${n}`, { metadata, leaseMs: 60_000 });
+  for (let n = 0; n < count; n++) await registry.put(`a-${n}`, { metadata });
 }
 
 /** Opens connections that request watch streams, and stop reading once the response begins. */
@@ -213,6 +229,7 @@ describe('watchers', () => {
     for (let port = 1; port <= 20; port++) {
       await registry.put('a-1', { port });
       all.push(...(await idlers(1)));
+      await clock.advance(100);
     }
     await until(() => expect(registry.logged.join('')).toMatch(/watcher cut off.*the furthest behind/));
     const reading = watch();
@@ -230,10 +247,11 @@ describe('watchers', () => {
     await fill(700);
     const reading = watch();
     const sockets = await idlers(2, 3);
+    await until(() => expect(names(reading.events)).toContain('snapshot'));
+    await clock.advance(limits.keepAliveMs);
     await until(() => expect(registry.logged.join('')).toMatch(/watcher cut off.*for too long/));
     for (const socket of sockets) socket.resume();
     await until(() => expect(sockets.every(({ closed }) => closed)).toBe(true));
-    await until(() => expect(names(reading.events)).toContain('snapshot'));
     expect(reading.closed).toBe(false);
   });
 
@@ -242,7 +260,7 @@ describe('watchers', () => {
     const raws = Array.from({ length: 10 }, () => watch());
     await until(() => expect(raws.every((raw) => raw.events.length === 1)).toBe(true));
     const startedMs = performance.now();
-    await registry.stop();
+    await stop();
     expect(performance.now() - startedMs).toBeLessThan(3000);
     await until(() => expect(raws.every((raw) => raw.closed)).toBe(true));
   });

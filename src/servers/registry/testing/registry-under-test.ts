@@ -1,5 +1,6 @@
 import * as http from 'node:http';
 import { type RunningService, startService } from '../../../application/service/index.ts';
+import type { Clock } from '../../../foundation/host/index.ts';
 import { nodeHost } from '../../../foundation/host/node/index.ts';
 import { createLogger } from '../../../foundation/telemetry/index.ts';
 import { type RegistryServiceOptions, registryService } from '../service.ts';
@@ -26,15 +27,16 @@ export class RegistryUnderTest {
 
   static async start(
     options: RegistryServiceOptions & {
+      readonly clock?: Clock;
       readonly port?: number;
       readonly key?: string;
       readonly variables?: Variables;
     } = {},
   ): Promise<RegistryUnderTest> {
-    const { port = 0, key, variables, ...rest } = options;
+    const { clock = testHost.clock, port = 0, key, variables, ...rest } = options;
     const logged: string[] = [];
     const service = await startService(registryService(rest), {
-      host: testHost,
+      host: { ...testHost, clock },
       env: { ...variables, PORT: String(port), CLUSTER_KEY: key },
       log: createLogger({ format: 'text', level: 'info', write: (line) => logged.push(line) }),
     });
