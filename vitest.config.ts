@@ -1,7 +1,7 @@
 import path from 'node:path';
 import { defineConfig } from 'vitest/config';
 import { hangTimeouts } from './tools/test/limits.ts';
-import { LongFirstSequencer } from './tools/test/long-first.ts';
+import { LongestFirstSequencer } from './tools/test/longest-first.ts';
 
 // Shares a compile cache among the tests and the thousands of processes that they start. Without it, each
 // process would compile all of its code.
@@ -24,9 +24,9 @@ export default defineConfig({
     ],
     // The set-up hides imports from vitest, whose watch mode needs them.
     setupFiles: process.argv.includes('run') ? ['tools/test/setup.ts'] : [],
-    // Tests start processes of their own, so more workers would make the slowest miss their deadlines.
+    // Tests start processes of their own. tools/test.ts sets the number for a whole tier.
     maxWorkers: 2,
-    sequence: { sequencer: LongFirstSequencer },
+    sequence: { sequencer: LongestFirstSequencer },
     expect: { poll: { timeout: hangTimeouts.pollMs } },
     testTimeout: hangTimeouts.testMs,
     hookTimeout: hangTimeouts.testMs,

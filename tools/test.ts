@@ -5,13 +5,14 @@
 
 import path from 'node:path';
 import { ensureSharedBuild } from './build/ensure.ts';
+import { startCpuTimer } from './test/cpu-time.ts';
 import { formatTestSummaryLine, sumTestRunOutcomes, type TestRunOutcome } from './test/outcome.ts';
 import { excludeTestsWithoutServer, testServerDependencies } from './test/servers.ts';
 import { runAllSimulationScenarios } from './test/simulation.ts';
 import { runVitest } from './test/vitest.ts';
-import { findWaitingTestFiles } from './test/waiting-files.ts';
 
 const root = path.resolve(import.meta.dirname, '..');
+const describeCpuTime = startCpuTimer();
 const isE2e = process.argv.includes('--e2e');
 const simulationOptions = isE2e ? ['--seeds=25'] : ['--seeds=3', '--quick'];
 const shard = process.argv.filter((arg) => arg.startsWith('--shard='));
@@ -32,40 +33,45 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) {
 const e2eEndings = ['e2e', 'solo', ...testServerDependencies.map(({ name }) => name)].map(
   (name) => `.${name}.test.ts`,
 );
-const waitingFiles = everything && isE2e ? findWaitingTestFiles(root, e2eEndings) : [];
-const e2eTier = [
-  ...e2eEndings,
-  '--exclude=**/*.solo.*',
-  ...waitingFiles.map((file) => `--exclude=${file}`),
-];
-// Quick tests must pass on an overloaded machine, so a third worker may use the time in which others wait.
-const quickTier = ['--maxWorkers=3', ...e2eEndings.map((ending) => `--exclude=**/*${ending}`)];
-const tier = isE2e ? e2eTier : quickTier;
+const e2eTier = [...e2eEndings, '--exclude=**/*.solo.*'];
+const quickTier = e2eEndings.map((ending) => `--exclude=**/*${ending}`);
+// Most files also wait, so it takes three workers to keep two cores busy.
+const tier = [...(isE2e ? e2eTier : quickTier), '--maxWorkers=3'];
 // A test that is named on the command line runs even if the server that it needs is missing, so that it shows
 // why it cannot pass.
 const leftOut =
   everything && isE2e ? await excludeTestsWithoutServer(root, isCi) : { args: [], remarks: [] };
-const oneWorker = ['--maxWorkers=1', '--passWithNoTests', ...leftOut.args, ...shard];
+const ofWholeTier = ['--reporter=./tools/test/duration-reporter.ts', ...leftOut.args, ...shard];
+
+/** These solo files need little CPU, so they do not disturb one another. */
+const waitingSoloFiles = [
+  'src/network/registry/driver/outage.solo.redis.test.ts',
+  'src/network/registry/driver/store.solo.redis.test.ts',
+  'systems/kvs/survival/hostile-peer-snapshot.solo.test.ts',
+];
+/** Solo files have real deadlines, which they would miss if other tests shared the cores. */
+const soloRuns = [
+  [...waitingSoloFiles, `--maxWorkers=${waitingSoloFiles.length}`],
+  ['.solo.', ...waitingSoloFiles.map((file) => `--exclude=${file}`), '--maxWorkers=1'],
+];
 
 // The build takes longer than a few quick test files would gain from it.
 const isQuickFile = (arg: string): boolean =>
   arg.endsWith('.test.ts') && !e2eEndings.some((ending) => arg.endsWith(ending));
 if (everything || !args.every(isQuickFile)) ensureSharedBuild();
 
-const tests = runVitest(root, everything ? [...tier, ...leftOut.args, ...shard] : args, { strict });
+const tests = runVitest(root, everything ? [...tier, ...ofWholeTier] : args, { strict });
 const simulation =
   everything && isFirstShard ? runAllSimulationScenarios(root, simulationOptions, tests) : undefined;
-const outcomes: TestRunOutcome[] = [];
-if (waitingFiles.length > 0) {
-  // These tests need little CPU, so they get an additional worker.
-  outcomes.push(await runVitest(root, [...waitingFiles, ...oneWorker], { strict, printAfter: tests }));
-}
-outcomes.push(await tests, { passed: 0, failed: 0, remarks: leftOut.remarks });
+const outcomes: TestRunOutcome[] = [await tests, { passed: 0, failed: 0, remarks: leftOut.remarks }];
 const simulated = await simulation;
 if (simulated !== undefined && !interrupted) outcomes.push(simulated);
-if (everything && isE2e && !interrupted) {
-  // These tests have real deadlines, which they would miss if other tests shared the cores.
-  outcomes.push(await runVitest(root, ['.solo.', ...oneWorker], { strict }));
+if (everything && isE2e) {
+  for (const soloRun of soloRuns) {
+    if (interrupted) break;
+    outcomes.push(await runVitest(root, [...soloRun, '--passWithNoTests', ...ofWholeTier], { strict }));
+  }
+  console.log(`\n${describeCpuTime()}`);
 }
 
 if (interrupted) outcomes.push({ passed: 0, failed: 1, remarks: ['Interrupted: not everything ran.'] });

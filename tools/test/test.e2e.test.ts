@@ -5,6 +5,7 @@ import { runNodeSync } from 'holdfast/service/testing';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 
 const tools = path.resolve(import.meta.dirname, '..');
+const passingTest = "import { it } from 'vitest';\nit('works', () => {});";
 let root: string;
 
 beforeEach(() => {
@@ -64,23 +65,64 @@ describe('npm test', () => {
     expect(npmTest(['--e2e']).end).toEqual(['5 passed, 0 failed']);
   });
 
-  it('runs a test that mostly waits once, and shows its output and its failure', () => {
-    const passing = "import { it } from 'vitest';\nit('works', () => {});";
-    write('src/slow.e2e.test.ts', passing);
-    write('src/network/calls/quick.test.ts', passing);
-    write('src/network/calls/tight.solo.test.ts', passing);
+  it('runs the waiting solo files beside one another, and then the others alone', () => {
+    const meeting = (own, other) => `
+      import fs from 'node:fs';
+      import { expect, it } from 'vitest';
+      it('meets', async () => {
+        fs.writeFileSync('${own}', '');
+        await expect.poll(() => fs.existsSync('${other}'), { timeout: 60_000 }).toBe(true);
+      }, 180_000);`;
+    write('src/slow.e2e.test.ts', passingTest);
+    write('src/tight.solo.test.ts', passingTest);
+    write('src/network/registry/driver/store.solo.redis.test.ts', meeting('store', 'outage'));
+    write('src/network/registry/driver/outage.solo.redis.test.ts', meeting('outage', 'store'));
     write(
-      'src/network/calls/wait.e2e.test.ts',
-      "import { it } from 'vitest';\nit('waits', () => { console.log('Waiting.'); throw new Error('no'); });",
+      'tools/test/servers.ts',
+      `export const testServerDependencies = [{ name: 'redis' }];
+       export const excludeTestsWithoutServer = () => ({ args: [], remarks: [] });`,
     );
 
-    const { status, end, all } = npmTest(['--e2e']);
-    expect(end).toEqual([
-      expect.stringMatching(/^Failed: src\/network\/calls\/wait.e2e.test.ts > waits/),
-      '5 passed, 1 failed',
-    ]);
-    expect(all).toContain('Waiting.\n');
-    expect(status).toBe(1);
+    const { end, all } = npmTest(['--e2e']);
+    expect(end).toEqual(['7 passed, 0 failed']);
+    expect(all).toMatch(/slow\.e2e.*store\.solo.*tight\.solo/s);
+  });
+
+  it('runs each file of the long tier in exactly one shard, and prints the CPU time', () => {
+    for (const name of ['a.e2e', 'b.e2e', 'c.solo']) write(`src/${name}.test.ts`, passingTest);
+
+    const runs = ['1/2', '2/2'].map((shard) => npmTest(['--e2e', `--shard=${shard}`]));
+
+    expect(runs.map(({ end }) => end)).toEqual([['5 passed, 0 failed'], ['1 passed, 0 failed']]);
+    expect(runs[0].all).toMatch(/^CPU time of the machine: \d+ s in [\d.]+ minutes, \d+ % of \d+ cores/m);
+  });
+
+  it('starts the listed files first, from the longest', () => {
+    write(
+      'vitest.config.ts',
+      `import { LongestFirstSequencer as sequencer } from './tools/test/longest-first.ts';
+       export default { test: { include: ['src/**/*.test.ts'], maxWorkers: 1, sequence: { sequencer } } };`,
+    );
+    for (const name of ['long', 'longest']) write(`src/${name}.test.ts`, passingTest);
+    write('tools/test/durations.json', '{ "src/long.test.ts": 5, "src/longest.test.ts": 50 }');
+
+    expect(npmTest(['src/']).all).toMatch(/longest\.test.*long\.test.*fine\.test/s);
+  });
+
+  it('rewrites the list of durations from a run, with hooks, and keeps the other tier', () => {
+    const slowHook = 'beforeAll(() => new Promise((resolve) => setTimeout(resolve, 3_000)));';
+    write('src/hook.test.ts', `import { beforeAll } from 'vitest';\n${passingTest}\n${slowHook}`);
+    write('src/slow.e2e.test.ts', passingTest);
+    write('tools/test/durations.json', '{ "src/slow.e2e.test.ts": 9, "src/gone.test.ts": 9 }');
+    const update = () => runNodeSync(['tools/test/update-durations.ts'], { cwd: root, plain: true });
+    expect(update()).toMatchObject({ status: 1, stderr: expect.stringContaining('No whole tier has run') });
+
+    npmTest();
+    update();
+
+    const durations = JSON.parse(fs.readFileSync(path.join(root, 'tools/test/durations.json'), 'utf8'));
+    expect(durations).toMatchObject({ 'src/hook.test.ts': expect.any(Number), 'src/slow.e2e.test.ts': 9 });
+    expect(Object.keys(durations)).not.toContain('src/gone.test.ts');
   });
 
   it('starts no further tests after SIGTERM', () => {

@@ -21,31 +21,19 @@ interface Report {
 interface VitestRunOptions {
   /** Whether a skipped test counts as failed, as it does in CI. */
   readonly strict: boolean;
-  /** Another run that uses the terminal. The output is held back until that run has ended. */
-  readonly printAfter?: Promise<unknown>;
 }
 
 export async function runVitest(
   root: string,
   args: readonly string[],
-  { strict, printAfter }: VitestRunOptions,
+  { strict }: VitestRunOptions,
 ): Promise<TestRunOutcome> {
   const folder = fs.mkdtempSync(path.join(os.tmpdir(), 'holdfast-test-'));
   try {
     const file = path.join(folder, 'report.json');
     const program = path.join(root, 'node_modules', 'vitest', 'vitest.mjs');
     const reporters = ['--reporter=default', '--reporter=json', `--outputFile.json=${file}`];
-    const logFile = path.join(folder, 'output.log');
-    const log = printAfter === undefined ? undefined : fs.openSync(logFile, 'a');
-    const end = await runNode([program, 'run', ...reporters, ...args], {
-      cwd: root,
-      stdio: log === undefined ? 'inherit' : ['ignore', log, log],
-    });
-    if (log !== undefined) {
-      fs.closeSync(log);
-      await printAfter;
-      process.stdout.write(fs.readFileSync(logFile));
-    }
+    const end = await runNode([program, 'run', ...reporters, ...args], { cwd: root, stdio: 'inherit' });
 
     const report = fs.existsSync(file) ? (JSON.parse(fs.readFileSync(file, 'utf8')) as Report) : undefined;
     return vitestRunOutcomeOf(root, report, end, strict);
