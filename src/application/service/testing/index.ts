@@ -6,6 +6,7 @@ export {
   nodeOutput,
   runNodeSync,
   spawnNode,
+  steadyHost,
   TestFolder,
   TestProcess,
 } from '../../../foundation/host/testing/index.ts';

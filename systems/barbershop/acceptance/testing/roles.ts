@@ -1,74 +1,31 @@
+import { request } from 'undici';
 import { expect, it } from 'vitest';
 import { GatewayApi } from '../../contracts/gateway.ts';
 import barbershop from '../../system.ts';
 import { joinWaitingList, logo, newBusyBarber } from '../../testing/steps.ts';
+import {
+  routesByAudience,
+  routesByHolder,
+  routesByReaders,
+  routesOfUninvitedBarbers,
+  routesWithOwnRecords,
+} from './access-table.ts';
 
 const roles = ['stranger', 'customer', 'barber', 'owner'];
 
-/**
- * Who gets past each route's check of access in a managed shop. Every id in a request is that of another
- * person's record, so a route for one's own records is listed under `nobody`.
- */
-const routesByAudience = {
-  all: {
-    authen: `signUp signIn barbers barbersAlias readLink join resetPassword signInByLink forgotPassword
-      status keys`,
-    booking: `shop legalTexts logo cover portrait times nextTimes quote releaseHold holdStatus regular
-      forgetDevice status`,
-    chat: 'status',
-    analytics: 'status',
-  },
-  'stranger customer': { booking: 'reserve joinWaitingList' },
-  customer: { booking: 'book', chat: 'start' },
-  barber: { booking: 'setHours' },
-  'customer barber owner': {
-    authen:
-      'refresh changePassword deletions verifyEmail email setEmail setLanguage rememberDevice signOut',
-    booking: 'hours slots appointments myVisits',
-    chat: 'mine connect overview',
-  },
-  'barber owner': {
-    authen: 'check',
-    booking: `calendar changes blocks deskTimes enter move mark amend customers customer saveCustomer
-      seriesDates bookSeries cancelSeries report exportReport unmarked completeUnmarked
-      duplicates previewMerge mergeCustomers saveStaffNote customerTexts setCustomerTexts`,
-  },
-  nobody: {
-    authen: `sleep resumeSession roster mode isLastOwner contacts disableBarber setMeanRating ownerLink
-      demoOwnerLink demoAccounts demoLink`,
-    booking: `confirm decline complete noShow cancel visit otherTimes accept reschedule withdraw rate
-      forgetGuest waitingEntry confirmWaiting leaveWaitingList feed setGuestLanguage rememberGuest
-      reserveAsRegular acceptByCode quoteMove ratingMails setRatingMails ownTexts setOwnTexts`,
-    chat: 'ticket messages markRead',
-  },
-  // These come last, because some of them remove the records.
-  owner: {
-    analytics: 'runEtl barbers barber',
-    booking: `saveSettings saveService removeService saveHours addBlock removeBlock testMail exportVisits
-      undeliveredMails resendMail dismissMail barberMails setBarberMails feedAddress renewFeed revokeFeed
-      previewImport runImport exportCustomers exportAppointments exportCustomer formerBarbers
-      forgetFormerBarber saveFace saveLogo removeLogo orderServices readiness
-      saveCover removeCover savePortrait removePortrait unremindedImports remindImports
-      texts saveTextLimit testText failingCalendars privateCalendars addPrivateCalendar
-      refreshPrivateCalendar removePrivateCalendar
-      importedNotes hideImportedNotes depart blockCustomer unblockCustomer eraseGuest`,
-    chat: 'all remove',
-    gateway: 'cancel deleteAccount',
-    authen: `users rate team invite revokeInvitation passwordLink reinstate setMode undeliveredMails
-      resendMail dismissMail remove`,
-  },
-};
-
-const listed = Object.entries(routesByAudience).flatMap(([audience, services]) =>
+const routesOf = (services) =>
   Object.entries(services).flatMap(([service, names]) =>
-    names
-      .split(/\s+/)
-      .map((name) => [
-        `${service}.${name}`,
-        roles.filter((role) => audience === 'all' || audience.includes(role)),
-      ]),
-  ),
-);
+    names.split(/\s+/).map((name) => `${service}.${name}`),
+  );
+
+/** Maps each route of a table to the roles of its audience. */
+function rolesByRoute(table) {
+  const rows = Object.entries(table).flatMap(([audience, services]) => {
+    const members = roles.filter((role) => audience === 'all' || audience.includes(role));
+    return routesOf(services).map((route) => [route, members]);
+  });
+  return new Map(rows);
+}
 
 const apis = [...Object.values(barbershop.services).map(({ api }) => api), GatewayApi];
 const served = new Map(
@@ -80,14 +37,14 @@ const served = new Map(
   ),
 );
 
-/** Makes records that belong to none of the roles, and returns the id and the input for a route. */
-async function othersRecords(shop) {
+/** Makes records that belong to none of the roles. */
+async function makeRecords(shop) {
   const barber = await newBusyBarber(shop);
-  const user = await shop.newUser();
+  const user = await shop.newUser({ first_name: 'Confidential' });
   const leaver = await shop.newUser();
   const order = { employee_id: barber.id, service_ids: [1], starts_at: shop.at('10:00') };
   const visit = await user.reserve(order);
-  const entry = await joinWaitingList(shop, barber, 'roles@example.com');
+  const entry = await joinWaitingList(shop, barber, `confidential-${user.id}@example.com`);
   await user.ask('POST', `/chat/chats/start?employee_id=${barber.id}`);
   const [chat] = (await user.ask('GET', '/chat/chats/list/my')).body;
   await barber.addBlock({ employee_id: barber.id, starts_at: shop.at('01:00'), ends_at: shop.at('02:00') });
@@ -105,6 +62,11 @@ async function othersRecords(shop) {
     .returning('id')
     .executeTakeFirst();
 
+  return { barber, user, leaver, order, visit, entry, chat, block, deletion, calendar };
+}
+
+/** Returns a function that gives the input with which a route names the records. */
+function inputsFor(shop, { barber, user, leaver, order, visit, entry, chat, block, deletion, calendar }) {
   const ids = {
     '/chats/': chat.id,
     '/visits/': visit.id,
@@ -122,10 +84,14 @@ async function othersRecords(shop) {
     ...order,
     ends_at: shop.at('11:00'),
     from: shop.date(),
+    to: shop.date(),
     date: shop.date(),
     stars: 1,
     language: 'en',
     seq: 0,
+    every_weeks: 1,
+    count: 2,
+    other_id: user.id,
     calendar_id: calendar.id,
     user_id: user.id,
   };
@@ -138,6 +104,10 @@ async function othersRecords(shop) {
     'booking.setRatingMails': { is_on: false },
     'booking.setOwnTexts': { is_on: false },
     'booking.setCustomerTexts': { is_on: false },
+    'booking.customers': { text: 'Confidential' },
+    'booking.mark': { action: 'undo' },
+    'booking.saveStaffNote': { staff_note: '' },
+    'booking.saveCustomer': { name: 'Confidential', notes: '' },
     'booking.feed': { token: 'guessed' },
   };
   return (route, path) => {
@@ -146,24 +116,60 @@ async function othersRecords(shop) {
   };
 }
 
-async function isAdmitted(gateway, headers, { method, path }, input) {
-  const url = `${gateway}${path.replace(/:(\w+)/g, (_, name) => input[name])}?${new URLSearchParams(input)}`;
-  const body = ['GET', 'DELETE'].includes(method) ? undefined : JSON.stringify(input);
-  const response = await fetch(url, { method, headers, body });
-  expect(response.status, `${method} ${path}`).toBeLessThan(500);
-  if (response.ok) return response.body?.cancel().then(() => true) ?? true;
+/** `send` requests new records through a route, and tells whether the response shows them. */
+async function othersRecords(shop) {
+  const records = await makeRecords(shop);
+  const { barber, user, chat } = records;
+  const inputFor = inputsFor(shop, records);
+  const customerMarks = new RegExp(`confidential|${chat.identifier}|"customer_id":${user.id}\\b`, 'i');
+  // A barber's name is public, but in a report it stands beside their revenue.
+  const marksIn = (path) =>
+    path.includes('/report') ? new RegExp(`${barber.username}\\b`) : customerMarks;
 
-  const isHidden = (await response.text()).includes('not found');
-  return !isHidden && ![401, 403, 404].includes(response.status);
+  async function send(caller, route) {
+    const { method, path } = served.get(route);
+    const input = inputFor(route, path);
+    const { status, text } = await ask(shop.gateway, await caller.headers(), method, path, input);
+    expect(status, route).toBeLessThan(500);
+
+    const isHidden = status >= 400 && text.includes('not found');
+    return { isAdmitted: !isHidden && ![401, 403, 404].includes(status), sees: marksIn(path).test(text) };
+  }
+  return { send, holders: { customer: user, barber } };
+}
+
+async function ask(gateway, headers, method, path, input) {
+  const url = `${gateway}${path.replace(/:(\w+)/g, (_, name) => input[name])}?${new URLSearchParams(input)}`;
+  const json = ['GET', 'DELETE'].includes(method) ? undefined : JSON.stringify(input);
+  const response = await request(url, { method, headers, body: json });
+
+  const isEndless = response.headers['content-type']?.startsWith('text/event-stream');
+  if (isEndless) response.body.on('error', () => {}).destroy();
+  return { status: response.statusCode, text: isEndless ? '' : await response.body.text() };
 }
 
 export function roleAcceptance(shop): void {
   it('lists every route in the table of roles', () => {
-    expect(listed.map(([route]) => route).sort()).toEqual([...served.keys()].sort());
+    const listed = Object.values(routesByAudience).flatMap(routesOf);
+    expect(listed.sort()).toEqual([...served.keys()].sort());
   });
 
-  it('admits exactly the listed roles to every route', async () => {
-    const inputFor = await othersRecords(shop);
+  it('lets a customer and a barber reach their own records', async () => {
+    const { send, holders } = await othersRecords(shop);
+
+    for (const [role, holder] of Object.entries(holders)) {
+      for (const route of routesOf(routesWithOwnRecords))
+        expect.soft(await send(holder, route), `${route} for the ${role}`).toMatchObject({ sees: true });
+      for (const route of routesOf(routesByHolder[role]))
+        expect
+          .soft(await send(holder, route), `${route} for the ${role}`)
+          .toMatchObject({ isAdmitted: true });
+    }
+  });
+
+  it("admits exactly the listed roles to every route, and shows others' records only as listed", async () => {
+    const { send } = await othersRecords(shop);
+    const readersByRoute = rolesByRoute(routesByReaders);
     const callers = {
       stranger: { headers: () => ({}) },
       customer: await shop.newUser(),
@@ -171,22 +177,30 @@ export function roleAcceptance(shop): void {
       owner: shop.owner,
     };
 
-    for (const [route, expected] of listed) {
-      const target = served.get(route);
-      const admitted = [];
+    for (const [route, audience] of rolesByRoute(routesByAudience)) {
+      const found = { audience: [], readers: [] };
       for (const role of roles) {
-        if (
-          await isAdmitted(
-            shop.gateway,
-            await callers[role].headers(),
-            target,
-            inputFor(route, target.path),
-          )
-        )
-          admitted.push(role);
+        const { isAdmitted, sees } = await send(callers[role], route);
+        if (isAdmitted) found.audience.push(role);
+        if (sees) found.readers.push(role);
       }
-      expect.soft(admitted, route).toEqual(expected);
+      expect.soft(found, route).toEqual({ audience, readers: readersByRoute.get(route) ?? [] });
       if (route === 'authen.signOut') await shop.pass(1_000);
     }
+  });
+
+  it('keeps a barber who has signed up in an open shop from the records of others', async () => {
+    const { send } = await othersRecords(shop);
+    await shop.owner.authen.setMode({ mode: 'open' });
+    const uninvited = await shop.newUser({ user_type: 'employee', last_name: 'Doe' });
+
+    const admitted = [];
+    for (const route of routesOf({ booking: routesByAudience['barber owner'].booking })) {
+      const { isAdmitted, sees } = await send(uninvited, route);
+      if (isAdmitted) admitted.push(route);
+      expect.soft(sees, route).toBe(false);
+    }
+
+    expect(admitted).toEqual(routesOf(routesOfUninvitedBarbers));
   });
 }

@@ -1,0 +1,37 @@
+import { once } from 'node:events';
+import { mkdtempSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { expect, it, onTestFinished } from 'vitest';
+import { findLogs } from './query/logs.ts';
+import { startCollector } from './testing/collector.ts';
+import { encodeOtlpLogsRequest } from './testing/messages.ts';
+import { createTestLogQuery, TelemetryStoreUnderTest } from './testing/store.ts';
+
+it('a log line is in the store when it is acknowledged, and is then shipped to Logstash', async () => {
+  const shipped = [];
+  const logstash = createServer(async (request, response) => {
+    shipped.push(await text(request));
+    response.end('ok');
+  });
+  await once(logstash.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => logstash.close().closeAllConnections());
+
+  const folder = mkdtempSync(join(tmpdir(), 'holdfast-collector-'));
+  const store = new TelemetryStoreUnderTest({ folder });
+  onTestFinished(() => store.remove());
+  const LOGSTASH_URL = `http://127.0.0.1:${logstash.address().port}`;
+  const collector = await startCollector({ HOLDFAST_DATA: folder, LOGSTASH_URL });
+  onTestFinished(() => collector.stop());
+
+  const { status } = await collector.send(
+    'logs',
+    encodeOtlpLogsRequest([{ timeMs: Date.now(), body: 'kept' }]),
+  );
+
+  expect(status).toBe(200);
+  expect(findLogs(store.archive, createTestLogQuery()).records).toMatchObject([{ body: 'kept' }]);
+  await expect.poll(() => shipped.join()).toContain('"message":"kept"');
+});

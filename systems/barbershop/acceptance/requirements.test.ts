@@ -1,0 +1,206 @@
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
+import { newSqlite } from 'holdfast/testing';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { RecordingChatClient } from '../load/chatter.ts';
+import barbershop from '../system.ts';
+import { accountOf, startManagedShop } from '../testing/managed-shop.ts';
+import { completed, hangMs, walkIn } from '../testing/steps.ts';
+import { plainRoutesByAudience } from './testing/access-table.ts';
+import { roleAcceptance } from './testing/roles.ts';
+
+/** Tests the requirements of the barbershop and its table of access, on one shop in this process. */
+
+const shop = {};
+/** The routes that the shop's own code has added to Fastify, without a contract. */
+const plainRoutes = [];
+
+function recordPlainRoutes({ fastify }) {
+  fastify.addHook('onRoute', ({ method, url }) => {
+    // The first lines are the message and this hook.
+    const callers = new Error().stack.split('\n').slice(2);
+    const isOwn = callers.some(
+      (line) => line.includes('/systems/barbershop/') && !line.includes('at async '),
+    );
+    if (isOwn && method !== 'HEAD') plainRoutes.push(`${method} ${url}`);
+  });
+}
+
+beforeAll(async () => {
+  vi.stubEnv('PASSWORD_MEMORY_KIB', '8');
+  subscribe('fastify.initialization', recordPlainRoutes);
+  Object.assign(shop, await startManagedShop(newSqlite));
+  await shop.nextDay();
+});
+
+afterAll(() => {
+  unsubscribe('fastify.initialization', recordPlainRoutes);
+  vi.unstubAllEnvs();
+  return shop.stop?.();
+});
+
+const refusalOf = (request) =>
+  request.then(
+    () => 'accepted',
+    ({ reason }) => reason,
+  );
+
+/** A new customer, with a chat and an appointment at 10:00 with a new barber. */
+async function newPair() {
+  const barber = await shop.newBarber();
+  const customer = await shop.newUser();
+  const slot = { employee_id: barber.id, starts_at: shop.at('10:00') };
+  const { body } = await customer.ask('POST', `/chat/chats/start?employee_id=${barber.id}`);
+  return { barber, customer, slot, appointment: await customer.book(slot), chatUrl: body.connect_url };
+}
+
+function connect(url, headers) {
+  const client = new RecordingChatClient(url, headers);
+  onTestFinished(() => client.leave());
+  return client;
+}
+
+it('the gateway of `holdfast up` has timeouts, a task limit, a rate limit and a load alert', () => {
+  const policy = { attemptTimeoutMs: 2_000, inFlightMax: 10, loadAlertPerS: 5 };
+
+  expect(barbershop.services.authen.instances).toBe(2);
+  expect(barbershop.gateway).toMatchObject({
+    defaults: { rateLimit: { perS: 200 } },
+    services: { authen: policy, chat: policy },
+  });
+  expect(barbershop.gateway.services.authen.idempotent).toEqual(['PUT /*', 'DELETE /*']);
+});
+
+it('a user needs the right password and a token, and X-User is not believed', async () => {
+  const { id, username } = await shop.newUser();
+  const signIn = shop.guest.authen.signIn({ username, password: 'a wrong secret' });
+  expect(await refusalOf(signIn)).toBe('wrong');
+
+  for (const service of ['chat', 'booking']) {
+    const path = { chat: '/chats/list/my', booking: '/appointments' }[service];
+    const response = await fetch(shop.app.address(service) + path, { headers: { 'x-user': `${id}` } });
+    expect(response.status, service).toBe(401);
+  }
+});
+
+it('nobody signs up as a barber of a managed shop', async () => {
+  const account = { ...accountOf('intruder'), last_name: 'Doe', user_type: 'employee' };
+
+  const { status } = await shop.guest.ask('POST', '/authen/authen/signup', account);
+
+  expect(status).toBeOneOf([400, 403]);
+});
+
+describe('a taken time', () => {
+  it('is refused to another customer until its appointment is cancelled', async () => {
+    const { customer, slot, appointment } = await newPair();
+    const other = await shop.newUser();
+
+    expect(await other.ask('POST', '/booking/appointments', slot)).toMatchObject({ status: 409 });
+    expect(await refusalOf(other.reserve({ ...slot, service_ids: [1] }))).toBe('taken');
+
+    expect(await customer.cancel({ id: `${appointment.id}` })).toMatchObject({ state: 'cancelled' });
+    expect(await other.book(slot)).toMatchObject({ customer_id: other.id });
+  });
+
+  it('is refused to a visit that is entered, moved or made longer', async () => {
+    const { barber, slot } = await newPair();
+    const other = await shop.newUser();
+    const { id } = await other.reserve({ ...slot, starts_at: shop.at('09:00'), service_ids: [1] });
+
+    expect({
+      entered: await refusalOf(barber.enter(walkIn(barber, slot.starts_at))),
+      moved: await refusalOf(barber.move({ id, ...slot })),
+      rescheduled: await refusalOf(other.reschedule({ id, ...slot })),
+      longer: await refusalOf(barber.amend({ id, minutes: 90 })),
+    }).toEqual({ entered: 'taken', moved: 'taken', rescheduled: 'taken', longer: 'taken' });
+  });
+});
+
+it('only the members of a chat may connect to it', async () => {
+  const { barber, customer, chatUrl } = await newPair();
+  const callers = { barber, customer, other: await shop.newUser(), owner: shop.owner };
+
+  const admitted = [];
+  for (const [role, caller] of Object.entries(callers)) {
+    const { heard } = connect(`${chatUrl}?after=0`, await caller.headers());
+    await expect.poll(() => heard.length, { interval: 5 }).toBeGreaterThan(0);
+    if (heard[0].detail === undefined) admitted.push(role);
+  }
+
+  expect(admitted).toEqual(['barber', 'customer']);
+});
+
+describe('the deletion of a user', () => {
+  async function recordsOf({ id }) {
+    const rowsOf = (service, table, column) =>
+      shop.app.database(service).selectFrom(table).select('id').where(column, '=', id).execute();
+    return {
+      users: (await rowsOf('authen', 'users', 'id')).length,
+      chats: (await rowsOf('chat', 'chats', 'customer_id')).length,
+      customers: (await rowsOf('booking', 'customers', 'id')).length,
+    };
+  }
+  const none = { users: 0, chats: 0, customers: 0 };
+
+  it('happens in no service or in all, by two-phase commit', async () => {
+    const { customer, appointment } = await newPair();
+    const remove = () => customer.ask('DELETE', `/accounts/${customer.id}`);
+
+    // Booking refuses while the customer has an upcoming appointment.
+    expect(await remove()).toMatchObject({ status: 409 });
+    expect(await recordsOf(customer)).toEqual({ users: 1, chats: 1, customers: 1 });
+
+    await customer.cancel({ id: `${appointment.id}` });
+    expect(await remove()).toMatchObject({ status: 204 });
+    await expect.poll(() => recordsOf(customer)).toEqual(none);
+    expect(await customer.ask('GET', '/chat/chats/list/my')).toMatchObject({ status: 401 });
+  });
+
+  it('reaches all services, by a saga', async () => {
+    const { customer } = await newPair();
+
+    expect(await customer.ask('DELETE', `/accounts/${customer.id}?mode=saga`)).toMatchObject({
+      status: 202,
+    });
+
+    await shop.app.runSagas(hangMs);
+    expect(await recordsOf(customer)).toEqual(none);
+  });
+});
+
+it("the ETL loads a barber's visits and messages into the warehouse", async () => {
+  const { barber, chatUrl } = await newPair();
+  await completed(shop, barber, '08:00');
+  const client = connect(chatUrl, await barber.headers());
+  await client.opened;
+  client.say('Welcome');
+  await expect.poll(() => JSON.stringify(client.messages), { interval: 5 }).toContain('Welcome');
+
+  await expect.poll(() => shop.owner.ask('POST', '/analytics/etl/run')).toMatchObject({ status: 200 });
+
+  const { body } = await barber.ask('GET', `/analytics/barbers/${barber.id}`);
+  expect(body).toMatchObject({ messages_sent: 1, completed: 1, revenue: 20.1 });
+});
+
+describe('access', () => {
+  const rowsOf = (services) =>
+    Object.entries(services).flatMap(([service, routes]) => routes.map((route) => ({ service, route })));
+
+  it('lists every route that is in no contract', () => {
+    const listed = Object.values(plainRoutesByAudience).flatMap(rowsOf);
+
+    expect(plainRoutes.toSorted()).toEqual(listed.map(({ route }) => route).sort());
+  });
+
+  it("refuses even the owner's token on the routes for services", async () => {
+    for (const { service, route } of rowsOf(plainRoutesByAudience.services)) {
+      const [method, path] = route.replaceAll(':', '').split(' ');
+      const headers = await shop.owner.headers();
+      const response = await fetch(shop.app.address(service) + path, { method, headers });
+      expect.soft(response.status, `${service}: ${route}`).toBe(401);
+    }
+  });
+
+  // This comes last, because it opens the shop.
+  roleAcceptance(shop);
+});
