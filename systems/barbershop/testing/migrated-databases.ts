@@ -16,19 +16,19 @@ export const sqliteEngine = { create: newSqlite, copy: copySqlite };
  * that copies them, which needs much less CPU. Tests of migrations and upgrades use empty databases instead.
  */
 export function migratedDatabasesOn(engine) {
+  /** In the order in which the services ask for them, which is the same in every shop. */
   const templates = [];
   let copyCount = 0;
 
   beforeAll(async () => {
     const app = await startEmptyShop(async () => {
-      const template = await engine.create();
+      const template = engine.create();
       templates.push(template);
-      return { ...template, remove: async () => {} };
+      return { ...(await template), remove: async () => {} };
     });
     await app.stop();
   });
-  afterAll(() => Promise.all(templates.map((template) => template.remove())));
+  afterAll(() => Promise.all(templates.map(async (template) => (await template).remove())));
 
-  // The services of every shop ask for their databases in the same order.
-  return () => engine.copy(templates[copyCount++ % templates.length]);
+  return async () => engine.copy(await templates[copyCount++ % templates.length]);
 }
