@@ -50,7 +50,10 @@ class Stage {
   }
 
   until(service: string, expected: boolean): Promise<void> {
-    return vi.waitFor(async () => expect(await this.isListed(service), service).toBe(expected), patience);
+    const check = async () => expect(await this.isListed(service), service).toBe(expected);
+    if (expected) return vi.waitFor(check, patience);
+    // Promise: two failed probes unlist an instance. The end of its lease would take 20 s.
+    return vi.waitFor(check, { timeout: 15_000, interval: 20 });
   }
 
   async removeListed(service: string) {
