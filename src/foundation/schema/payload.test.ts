@@ -35,6 +35,10 @@ it.each([
 
 const email = z.string().transform((text) => text.toLowerCase());
 const Contact = z.object({ email });
+const Phone = z.object({ phone: z.string() });
+const PhoneAndEmail = Phone.extend({ email });
+const PhoneOrEmail = z.union([Phone, Contact]);
+const bob = { phone: '1', email: 'Bob' };
 const Tagged = z.union([
   Priced.extend({ kind: z.literal('paid') }),
   Bare.extend({ kind: z.literal('free') }),
@@ -52,6 +56,29 @@ it.each([
     Tagged,
     { id: 'a', kind: 'free' },
   ],
+  ['an earlier branch that does not name the field', PhoneAndEmail, bob, PhoneOrEmail, { phone: '1' }],
+  ['the branch that names the field', Contact, { email: 'B' }, PhoneOrEmail, { email: 'b' }],
+  [
+    "valibot's earlier branch",
+    v.object({ id: v.string(), price: ValibotOrder.options[0].entries.price }),
+    large,
+    v.union(ValibotOrder.options.toReversed()),
+    { id: 'a' },
+  ],
+  [
+    'a branch that names the field, but needs another',
+    PhoneAndEmail,
+    bob,
+    z.union([Contact.extend({ name: z.string() }), Phone]),
+    { phone: '1' },
+  ],
+  [
+    'a narrower branch beside a field that is kept',
+    z.object({ price, to: PhoneAndEmail }),
+    { price: 101, to: bob },
+    z.object({ price, to: PhoneOrEmail }),
+    { price: 10_100, to: { phone: '1' } },
+  ],
   ['a renamed field', Contact, { email: 'A' }, Contact.transform(({ email: to }) => ({ to })), { to: 'a' }],
   ['a pipe into a narrower schema', Priced, { id: 'a', price: 5 }, Priced.pipe(Bare), { id: 'a' }],
   ['transformed keys', z.record(z.string(), email), { A: 'B' }, z.record(email, email), { a: 'b' }],
@@ -66,6 +93,13 @@ it.each([
   const { text } = await passOn(sender, json, receiver);
 
   expect(await decodePayload(receiver, text)).toEqual({ value });
+});
+
+it('refuses to drop a field of a payload that was stored in its transformed form', async () => {
+  const { text } = await passOn(Priced, large);
+  const { value } = await decodePayload(Priced, text);
+
+  expect((await encodePayload(Order, value)).problems).toMatchObject([{ field: 'price' }]);
 });
 
 it('reads a payload from which 0.7.0 has dropped a field', async () => {

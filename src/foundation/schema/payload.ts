@@ -2,7 +2,7 @@
 import { validateAndEncodeInput, validateEncodedInput } from './input.ts';
 import {
   keepingFields,
-  parsedFieldPathsOf,
+  parsedFieldsOf,
   payloadMarkOf,
   preparePassedPayload,
   problemsOfDroppedFields,
@@ -24,17 +24,18 @@ interface StorablePayload {
 export type EncodedPayload = StorablePayload | { readonly problems: readonly FieldProblem[] };
 
 export async function encodePayload(schema: Schema, given: unknown): Promise<EncodedPayload> {
-  const parsedPaths = parsedFieldPathsOf(schema, given);
+  const parsedFields = parsedFieldsOf(schema, given);
   const prepared = hasRepeatedTransforms(schema, given)
     ? await preparePassedPayload(schema, given)
     : { value: { handed: given, keptPaths: [] } };
   if (prepared.problems !== undefined) return prepared;
 
   const { handed, keptPaths } = prepared.value;
-  const encoded = await validateAndEncodeInput(keepingFields(schema, keptPaths), handed);
+  const reader = keepingFields(schema, keptPaths);
+  const encoded = await validateAndEncodeInput(reader, handed);
   if (encoded.problems !== undefined) return encoded;
 
-  const problems = problemsOfDroppedFields(parsedPaths, encoded.value);
+  const problems = await problemsOfDroppedFields(reader, parsedFields, handed, encoded.value);
   if (problems.length > 0) return { problems };
 
   const jsonText = JSON.stringify(encoded.json);

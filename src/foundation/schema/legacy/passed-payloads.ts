@@ -23,7 +23,7 @@ import {
 import { pathOf, rootPlaceOf, valueAt, valueAtPath, withValuesAt } from './places.ts';
 import { copyOfPlainData } from './snapshot.ts';
 import { transformPlacesOf } from './transform-places.ts';
-import { recordedResultAt } from './transform-results.ts';
+import { recordedResultAt, type TransformResult } from './transform-results.ts';
 
 const markPrefix = 'transformed ';
 
@@ -57,31 +57,60 @@ export function keepingFields<T>(schema: Schema<unknown, T>, keptPaths: Paths): 
   return { '~standard': { version: 1, vendor: 'holdfast', validate } };
 }
 
+/** A field that a transform has produced. */
+export interface ParsedField {
+  readonly path: readonly string[];
+  /** What the transform was given. It is unknown for a value that was stored in its transformed form. */
+  readonly argument: TransformResult['argument'];
+}
+
 /**
  * The fields that a transform has produced, and that this schema transforms too, within a union or a `catch`.
  * Those within an object that it transforms as a whole are left out, because that may rename or remove them.
  */
-export const parsedFieldPathsOf = (schema: Schema, given: unknown): Paths =>
+export const parsedFieldsOf = (schema: Schema, given: unknown): ParsedField[] =>
   transformPlacesOf(schema, rootPlaceOf(given))
     .filter(({ outer, hasAlternative }) => hasAlternative && outer === undefined)
-    .filter(({ place }) => recordedResultAt(place) !== undefined)
-    .map(({ place }) => pathOf(place));
+    .flatMap(({ place }) => {
+      const result = recordedResultAt(place);
+      if (result === undefined) return [];
+      return { path: pathOf(place), argument: result.origin && result.argument };
+    });
 
 const droppedMessage =
   'would be missing, because the schema does not keep its transformed value: ' +
   'give the payload a schema for the transformed values';
 
-/** If a field's checks reject its transformed value, a `catch` or another branch of a union may drop it. */
-export function problemsOfDroppedFields(paths: Paths, output: unknown): FieldProblem[] {
-  const isDropped = (path: readonly string[]): boolean => {
-    const key = path.at(-1);
-    const holder = valueAtPath(output, path.slice(0, -1));
-    return key !== undefined && !(isObject(holder) && key in holder);
-  };
-  return paths
-    .filter(isDropped)
+function hasFieldAt(root: unknown, path: readonly string[]): boolean {
+  const key = path.at(-1);
+  const holder = valueAtPath(root, path.slice(0, -1));
+  return key === undefined || (isObject(holder) && key in holder);
+}
+
+/**
+ * If a field's checks reject its transformed value, a `catch` or another branch of a union may drop it. A
+ * field is lost by its transform only if the schema would have kept it before that transform.
+ */
+export async function problemsOfDroppedFields(
+  schema: Schema,
+  fields: readonly ParsedField[],
+  given: unknown,
+  output: unknown,
+): Promise<FieldProblem[]> {
+  const dropped = fields.filter(({ path }) => !hasFieldAt(output, path));
+  if (dropped.length === 0) return [];
+
+  const asReceived = fields.flatMap(({ path, argument }) =>
+    argument ? { path, value: argument.value } : [],
+  );
+  const parsed = await parseCopy(schema, withValuesAt(given, asReceived));
+  const isNarrowedAway = ({ path, argument }: ParsedField): boolean =>
+    argument !== undefined && parsed !== undefined && !hasFieldAt(parsed.value, path);
+
+  return dropped
+    .filter((field) => !isNarrowedAway(field))
     .slice(0, limits.problemsMax)
-    .map((path) => fieldProblemAt(path, droppedMessage));
+    .map(({ path }) => fieldProblemAt(path, droppedMessage));
 }
 
 export interface PassedPayload {
