@@ -70,6 +70,8 @@ export const limits = {
 
   /** A due time of a schedule counts as missed when it is this late. */
   missedAfterMs: 10_000,
+  /** A schedule waits for a clock that has gone back by at most this much, so that no due time runs twice. */
+  clockStepBackMsMax: 3_600_000,
   /** The maximum number of runs of one schedule that may be waiting to start. */
   backlogMax: 100,
 

@@ -18,6 +18,8 @@ interface Entry extends ScheduleTiming {
   readonly times: ScheduleDueTimes;
   /** When this instance next reads the schedule's row. */
   checkAtMs: number;
+  /** When this instance last read the schedule's row. */
+  checkedAtMs: number;
   contest?: Contest | undefined;
 }
 
@@ -65,7 +67,7 @@ export class ScheduleRunner {
       if (!timing) return [];
       const times = scheduleDueTimesOf(name, timing, this.#startedMs);
       for (const warning of times.warnings) context.log.warn(warning);
-      return { ...timing, name, times, checkAtMs: 0 };
+      return { ...timing, name, times, checkAtMs: 0, checkedAtMs: this.#startedMs };
     });
   }
 
@@ -79,7 +81,7 @@ export class ScheduleRunner {
   async adopt(): Promise<void> {
     for (const entry of this.#entries) {
       entry.checkAtMs = await this.#store.transaction(async (query) => {
-        const row = await this.#store.lockQueue(query, entry.name);
+        const row = await this.#lockRow(query, entry);
         const nextMs = this.#firstMs(entry, row, this.#nowMs() + 1);
         return this.#save(query, entry, nextMs);
       });
@@ -99,10 +101,13 @@ export class ScheduleRunner {
 
   async fire(onRun: (name: string) => void): Promise<void> {
     for (const entry of this.#entries) {
-      if (entry.checkAtMs > this.#nowMs()) continue;
+      const nowMs = this.#nowMs();
+      const hasClockGoneBack = entry.checkedAtMs > nowMs + limits.clockStepBackMsMax;
+      if (entry.checkAtMs > nowMs && !hasClockGoneBack) continue;
 
       const fired = await this.#store.transaction((query) => this.#fire(query, entry));
       entry.checkAtMs = fired.checkAtMs;
+      entry.checkedAtMs = nowMs;
       entry.contest = fired.contest;
 
       const { runCount = 0, warning } = fired;
@@ -114,7 +119,7 @@ export class ScheduleRunner {
 
   async #fire(query: RunSql, entry: Entry): Promise<Fired> {
     const { name, times, catchUp, overlap } = entry;
-    const row = await this.#store.lockQueue(query, name);
+    const row = await this.#lockRow(query, entry);
     const nowMs = this.#nowMs();
 
     const storesOtherSchedule = row.schedule !== times.text && row.next !== null;
@@ -148,6 +153,26 @@ export class ScheduleRunner {
 
     const checkAtMs = dueMs > nowMs ? dueMs : nowMs + limits.pollMs;
     return { checkAtMs, runCount: runs.length, warning };
+  }
+
+  /** Locks the schedule's row, and forgets its times if a clock that was far ahead has written them. */
+  async #lockRow(query: RunSql, { name, times }: Entry): Promise<JobQueueRow> {
+    const row = await this.#store.lockQueue(query, name);
+    const latestMs = this.#nowMs() + limits.clockStepBackMsMax;
+
+    const hasRunAhead = row.fired !== null && row.fired > latestMs;
+    // The wrong clock may have been corrected before the schedule was due.
+    const waitsAhead = row.schedule === times.text && row.next !== null && row.next > times.after(latestMs);
+    if (!hasRunAhead && !waitsAhead) return row;
+
+    const next = new Date(row.next ?? latestMs).toJSON();
+    const error = `It was waiting for ${next}, because a clock was ahead. It continues from now.`;
+    this.#context.log.warn({ status: 'schedule reset', schedule: name, error });
+
+    const text = 'UPDATE holdfast_job_queues SET fired = :fired WHERE service = :service AND name = :name';
+    const fired = hasRunAhead ? null : row.fired;
+    await query(text, { name, fired });
+    return { ...row, fired, next: null };
   }
 
   /** Applies `catchUp`: returns the first due time from `firstMs` on that is to become a run. */
@@ -191,10 +216,8 @@ export class ScheduleRunner {
   #firstMs(entry: Entry, { schedule, next, fired }: JobQueueRow, fromMs: number): number {
     if (schedule === entry.times.text && next !== null) return next;
 
-    // A `fired` time far in the future comes from a wrong clock, and must not stop the schedule.
-    const firedMs = Math.min(fired ?? 0, this.#nowMs() + limits.missedAfterMs);
     const changeMs = Math.min(fromMs, next ?? Infinity);
-    return entry.times.after(Math.max(firedMs, changeMs - 1));
+    return entry.times.after(Math.max(fired ?? 0, changeMs - 1));
   }
 
   /** How many runs may be added. A run that waits for a retry does not block others. */

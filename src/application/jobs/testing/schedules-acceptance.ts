@@ -1,4 +1,4 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { expectEventually, integerRange, recordJobPayloadHandler, startJobService } from './stage.ts';
 
 const hourMs = 3_600_000;
@@ -30,6 +30,7 @@ export function defineScheduleAcceptanceTests(database): void {
   }
   describe('due times', () => dueTimes(start));
   describe('releases', () => releases(start));
+  describe('a clock that goes back', () => clockGoingBack(start));
 }
 
 function dueTimes(start): void {
@@ -137,5 +138,58 @@ function releases(start): void {
     await shop.add({ schedules: {} });
     await shop.runAt(1);
     expect([await shop.hours(), await shop.queue()]).toEqual([[], undefined]);
+  });
+}
+
+function clockGoingBack(start): void {
+  function setClockBack(hours) {
+    const { now } = Date;
+    const clock = vi.spyOn(Date, 'now').mockImplementation(() => now() - hours * hourMs);
+    onTestFinished(() => clock.mockRestore());
+  }
+  const warningsOf = ({ lines }) => lines.filter(({ status }) => status === 'schedule reset');
+
+  it.each([
+    ['keeps running', false],
+    ['is restarted', true],
+  ])(
+    'warns and continues from now, if the clock was a day ahead and the service %s',
+    async (_, restarts) => {
+      const shop = await start(hourly());
+      await shop.runAt(25.5);
+      if (restarts) await shop.all.stop('shop');
+      setClockBack(24);
+      if (restarts) await shop.add(hourly());
+
+      await shop.runAt(1.6, 2, 3);
+      expect(await shop.hours()).toEqual([25, 2, 3]);
+      expect(warningsOf(shop)).toMatchObject([{ schedule: 'tick' }]);
+    },
+  );
+
+  it('continues from now, if the clock was corrected before the first run', async () => {
+    const shop = await start(hourly());
+    await shop.all.stop('shop');
+    setClockBack(24);
+    await shop.add(hourly());
+
+    await shop.runAt(-23);
+    expect(await shop.hours()).toEqual([-23]);
+    expect(warningsOf(shop)).toHaveLength(1);
+  });
+
+  it.each([
+    ['the same schedule', '0 * * * *', [1, 2]],
+    ['a changed schedule', '0,30 * * * *', [1, 1.5, 2]],
+  ])('runs no due time of %s twice after a small step back', async (_, cron, hours) => {
+    const shop = await start(hourly());
+    await shop.runAt(1);
+    await shop.all.stop('shop');
+    setClockBack(0.9);
+    await shop.add(hourly({ cron }));
+
+    await shop.runAt(0.5, 1, 1.5, 2);
+    expect(await shop.hours()).toEqual(hours);
+    expect(warningsOf(shop)).toEqual([]);
   });
 }
