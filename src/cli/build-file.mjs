@@ -49,9 +49,9 @@ export function encodeSharedBuild(inputs, modules) {
  * for a URL that is not in the build.
  */
 export function openFreshSharedBuild() {
-  if (!fs.existsSync(sharedBuildFile)) return undefined;
+  const descriptor = openIfReadable(sharedBuildFile);
+  if (descriptor === undefined) return undefined;
 
-  const descriptor = fs.openSync(sharedBuildFile);
   const close = () => fs.closeSync(descriptor);
   const index = readFreshIndex(descriptor);
   if (index === undefined) {
@@ -66,6 +66,15 @@ export function openFreshSharedBuild() {
     return { format, code: read(descriptor, codeOffset + offset, length).toString() };
   };
   return { moduleAt, close };
+}
+
+function openIfReadable(file) {
+  try {
+    return fs.openSync(file);
+  } catch {
+    // There is no build, or it belongs to another user, or Node's permission model hides it.
+    return undefined;
+  }
 }
 
 function readFreshIndex(descriptor) {

@@ -24,8 +24,12 @@ export function returnStartGarbageWhenIdle() {
 
 /** The inspector needs no V8 flag. Any such flag makes V8 reject the cached code of Node's own modules. */
 function collectAllGarbage() {
-  const session = new (process.getBuiltinModule('node:inspector').Session)();
-  session.connect();
-  // Disconnecting inside the callback would deadlock.
-  session.post('HeapProfiler.collectGarbage', () => setImmediate(() => session.disconnect()));
+  try {
+    const session = new (process.getBuiltinModule('node:inspector').Session)();
+    session.connect();
+    // Disconnecting inside the callback would deadlock.
+    session.post('HeapProfiler.collectGarbage', () => setImmediate(() => session.disconnect()));
+  } catch {
+    // Node's permission model refuses the inspector. V8 then returns the garbage in its own time.
+  }
 }

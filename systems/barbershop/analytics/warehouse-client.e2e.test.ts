@@ -78,6 +78,18 @@ it('ends the process after an idle minute, and starts it again for a report', as
   expect(children).toHaveLength(2);
 });
 
+it("runs in analytics' own process if Node's permission model forbids a child process", async () => {
+  process.permission = { has: (scope) => scope !== 'child' };
+  onTestFinished(() => void delete process.permission);
+  const { warehouse, rest } = await open();
+
+  await warehouse.call('load', barber);
+  await rest();
+
+  expect(await warehouse.call('allBarbersReport', {})).toMatchObject([{ first_name: 'Ann' }]);
+  expect(children).toEqual([]);
+});
+
 it('serves the calls that arrive while the process is ending from one new process', async () => {
   const { warehouse, clock } = await open();
   clock.advance(limits.idleAfterOpeningMs);

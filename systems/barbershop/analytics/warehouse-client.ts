@@ -7,7 +7,7 @@ import { warehouseInUseError } from './errors.ts';
 import { limits } from './limits.ts';
 import type { EtlCheckpoint } from './warehouse/warehouse.ts';
 import type { OperationArguments, OperationName, OperationResult } from './warehouse/wire.ts';
-import { WarehouseProcess } from './warehouse-process.ts';
+import { type OpenWarehouse, WarehouseProcess } from './warehouse-process.ts';
 
 export interface WarehouseSettings {
   readonly file: string;
@@ -24,7 +24,7 @@ export class WarehouseClient {
   readonly #host: Host;
   /** Keeps a second instance out, also while no process has the file open. */
   readonly #lock: DiskLock;
-  #running: Promise<WarehouseProcess> | undefined;
+  #running: Promise<OpenWarehouse> | undefined;
   #previousEnded: Promise<void> = Promise.resolve();
   #callsInFlight = 0;
   #keptUntilMs = 0;
@@ -130,7 +130,7 @@ export class WarehouseClient {
     }
   }
 
-  #startProcess(): Promise<WarehouseProcess> {
+  #startProcess(): Promise<OpenWarehouse> {
     const running = this.#previousEnded.then(() => this.#openInNewProcess());
     const forget = (): void => {
       if (this.#running === running) this.#running = undefined;
@@ -140,8 +140,14 @@ export class WarehouseClient {
     return running;
   }
 
-  async #openInNewProcess(): Promise<WarehouseProcess> {
-    const child = new WarehouseProcess((share) => this.#onRebuildShare?.(share));
+  async #openInNewProcess(): Promise<OpenWarehouse> {
+    // The process only saves memory, so analytics does without it where Node's permission model forbids it.
+    const mayStartProcess = process.permission?.has('child') ?? true;
+    const Runner = mayStartProcess
+      ? WarehouseProcess
+      : (await import('./embedded-warehouse.ts')).EmbeddedWarehouse;
+
+    const child = new Runner((share) => this.#onRebuildShare?.(share));
     try {
       await child.call('open', this.file, this.#memoryMb);
       return child;

@@ -8,6 +8,9 @@ import type {
   WarehouseRequest,
 } from './warehouse/wire.ts';
 
+/** The warehouse from its opening until its file is released. */
+export type OpenWarehouse = Pick<WarehouseProcess, 'ended' | 'call' | 'end'>;
+
 /** One run of the process in which DuckDB has the warehouse open. */
 export class WarehouseProcess {
   /** Resolves when the process has ended, and so has released the file. */
