@@ -34,6 +34,7 @@ import {
   type BackupPlan,
   changedDuringCopyError,
   type ProjectDataLocation,
+  postgresBackupAdvice,
   processesThatMayUseDatabase,
   type RestorePlan,
   type StoreEntries,
@@ -89,7 +90,7 @@ export class LocalDataFolderLocation implements ProjectDataLocation {
     const stores = this.#stores.filter(hasData);
     if (stores.length === 0) {
       const names = this.elsewhere.join(', ');
-      const why = names && ` The databases of ${names} are kept elsewhere.`;
+      const why = names && ` The databases of ${names} are kept elsewhere. ${postgresBackupAdvice}`;
       throw commandError(`There is no data in ${this.name} to back up.${why}`);
     }
 

@@ -56,3 +56,6 @@ export function processesThatMayUseDatabase({ processes, gateway }: Topology): P
   const coordinates = gateway.routes.some((route) => route.transaction);
   return processes.filter(({ role }) => role === 'service' || (role === 'gateway' && coordinates));
 }
+
+/** Follows a sentence about databases that are kept elsewhere. */
+export const postgresBackupAdvice = 'Back up a PostgreSQL database with pg_dump.';

@@ -7,7 +7,7 @@ import { verifyBackupArchive, writeBackupArchive } from '../backup/archive.ts';
 import { syncFolder } from '../backup/files.ts';
 import { openProjectDataLocation } from '../backup/open-site.ts';
 import { runWithServicesStopped } from '../backup/pause.ts';
-import type { ProjectDataLocation } from '../backup/site.ts';
+import { type ProjectDataLocation, postgresBackupAdvice } from '../backup/site.ts';
 import { type CliCommandHandler, type CommandInvocation, commandError, exitCodes } from '../invocation.ts';
 
 /** The command `holdfast backup <file>`, which writes the project's data to an archive. */
@@ -29,6 +29,7 @@ export const runBackupCommand: CliCommandHandler = async (invocation) => {
     out.line(`Wrote and verified ${name} (${size}), a backup of ${site.name}.`);
     if (site.elsewhere.length > 0) {
       err.line(`It lacks the databases of ${site.elsewhere.join(', ')}, which are kept elsewhere.`);
+      err.line(postgresBackupAdvice);
     }
     if (problem === undefined) return exitCodes.fine;
     err.line(`Not everything that was stopped for it is ready again: ${problem}`);
