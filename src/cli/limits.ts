@@ -24,8 +24,8 @@ export const limits = {
   inspectStopMs: 2_000,
   /** File changes this close together are one change for `up --watch`. */
   watchDebounceMs: 100,
-  /** How long `up --watch` may take to check a service's files. */
-  watchCheckMaxMs: 30_000,
+  /** How long `up` may take to check a process's files before it restarts the process. */
+  sourceCheckMaxMs: 30_000,
   /** How long a process may drain before it is killed. */
   drainMaxMs: 12_000,
   /** How long `up` waits for its last log lines to be exported. */

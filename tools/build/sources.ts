@@ -10,6 +10,9 @@ const programs = ['{src,systems}/**/main.ts', 'src/cli/run/claim.ts', 'src/entri
 /** Files that are loaded by their URL, which a bundler cannot follow. */
 const modulesLoadedByUrl = ['systems/*/system.ts', 'systems/*/*/{served,showcase,route}.ts'];
 
+/** A user's files run from their sources, because a bundle changes import order and `import.meta`. */
+const shippedFolder = /^(src|systems\/(echo|kvs|toystore|barbershop))\//;
+
 /** The simulator knows stack frames by their paths, and the rest is not part of a running system. */
 const sourceOnlyFolder = /^src\/verification\/|\/(testing|acceptance|page)\//;
 
@@ -41,7 +44,7 @@ export function isBuilt(file: string, specifier: string, importer: string): bool
 
 function isBuiltOwnFile(file: string): boolean {
   const name = path.relative(repositoryRoot, file).replaceAll(path.sep, '/');
-  return /\.[jt]s$/.test(name) && !sourceOnlyFolder.test(name);
+  return /\.[jt]s$/.test(name) && shippedFolder.test(name) && !sourceOnlyFolder.test(name);
 }
 
 function find(patterns: readonly string[]): string[] {

@@ -1,4 +1,6 @@
 import fs from 'node:fs';
+import path from 'node:path';
+import type { TestProcess } from 'holdfast/service/testing';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { CheckoutCopy } from './testing/checkout-copy.ts';
 
@@ -10,6 +12,7 @@ export default {
     'echo-b': { port: 0 },
     mine: { module: './mine.ts' },
   },
+  routes: [{ path: '/nothing', methods: ['DELETE'], transaction: './route.ts' }],
   registry: { port: 0 }, gateway: { port: 0 }, collector: { port: 0 }, console: { port: 0 },
 };`;
 
@@ -44,6 +47,14 @@ export default defineService({
   },
 });`;
 
+const transactionRoute = `import { defineTransactionRoute } from 'holdfast/transactions';
+export default defineTransactionRoute({ transactions: [], start() {} });`;
+
+const userProgram = `import './first.ts';
+import 'data:text/javascript,globalThis.order.push("second")';
+import { must } from 'holdfast/std';
+console.log(must(globalThis.order, 'an order').join(), import.meta.main);`;
+
 const preload = ['--import', './src/cli/preload.mjs'];
 const builtFrame = /built-unless-HOLDFAST_BUILD=off/;
 const sourceFrame = /src\/foundation\/std\/[\w-]+\.ts:\d+/;
@@ -54,6 +65,9 @@ beforeAll(() => {
   checkout = new CheckoutCopy();
   checkout.write('holdfast.config.ts', config);
   checkout.write('mine.ts', userService);
+  checkout.write('systems/mine/first.ts', "globalThis.order = ['first'];");
+  checkout.write('systems/mine/main.ts', userProgram);
+  checkout.write('route.ts', transactionRoute);
   checkout.write('crash.mjs', "import { must } from 'holdfast/std'; must(undefined, 'a value');");
 });
 afterAll(() => checkout.close());
@@ -61,6 +75,7 @@ afterAll(() => checkout.close());
 async function start(...flags) {
   const up = checkout.node(['tools/start/main.ts', 'up', ...flags]);
   expect(await up.line(/ are ready/, 0, 120_000), up.output).toContain('All 7 are ready');
+  return up;
 }
 
 async function get(service, path) {
@@ -89,6 +104,32 @@ describe('npm start', () => {
     });
     expect((await get('mine', '/refusal')).status).toBe(404);
     await expect.poll(() => textOf('echo-b', '/call-echo?msg=hello')).toContain('"echo":"hello"');
+  });
+
+  it("runs a user's program below systems/ from its sources", async () => {
+    const { out } = await checkout.node([...preload, 'systems/mine/main.ts']).result();
+    expect(out).toBe('first,second true\n');
+  });
+
+  it.each([
+    ['a preload is gone', 'src/entries/register/index.ts', undefined, 'register/index.ts is gone'],
+    ['an import is missing', 'mine.ts', "import './absent.ts';", 'absent.ts'],
+    ['a module has a syntax error', 'mine.ts', 'export const = ;', 'mine.ts cannot be loaded'],
+  ])('refuses a restart before it stops anything, if %s', async (_, name, text, problem) => {
+    const pids = async () => JSON.parse(await checkout.holdfast('ps', '--json')).map(({ pid }) => pid);
+    const before = await pids();
+    // Moving the folder keeps the change time of its file, and so the shared build.
+    const moved = text === undefined ? path.dirname(checkout.path(name)) : checkout.path(name);
+    fs.renameSync(moved, `${moved}.kept`);
+    if (text !== undefined) checkout.write(name, text);
+
+    const { code, err } = await checkout.node(['src/cli/bin.mjs', 'restart', 'gateway', 'mine']).result();
+    fs.renameSync(`${moved}.kept`, moved);
+
+    expect(code).toBe(1);
+    expect(err).toContain('Nothing was restarted, because mine could not start again.');
+    expect(err).toContain(problem);
+    expect(await pids()).toEqual(before);
   });
 
   it('keeps a call that is made only for the error that it throws', async () => {
@@ -126,14 +167,50 @@ describe('npm start', () => {
   });
 });
 
-describe('the shared build', () => {
-  afterEach(() => checkout.stopProcesses());
+describe('npm start -- --watch', () => {
+  let up: TestProcess;
+  beforeAll(async () => {
+    up = await start('--watch');
+    await up.sees(/Watching for changes/);
+  });
+  afterAll(() => checkout.stopProcesses());
 
-  it('is not used under --watch', async () => {
-    await start('--watch');
+  /** Saves a file, and returns the processes that had been restarted when `up` said its last word. */
+  async function restartedBy(name, lastWord) {
+    const before = up.output.length;
+    fs.appendFileSync(checkout.path(name), '\n');
+    const said = () => up.output.slice(before);
+    await expect.poll(said).toContain(lastWord);
+    return [...said().matchAll(/([\w-]+) runs the new code/g)].map(([, service]) => service);
+  }
+
+  it('runs the sources', async () => {
     expect(await crash()).toMatch(builtFrame);
     expect(await textOf('mine', '/stack')).toMatch(sourceFrame);
   });
+
+  it.each([
+    ['its thread', 'src/servers/gateway/coordinator/service.ts', 'gateway'],
+    ['a transaction that a route names', 'route.ts', 'gateway'],
+    ['a showcase', 'systems/echo/experiment/showcase.ts', 'console'],
+  ])('restarts a server after an edit of %s', async (_, name, server) => {
+    expect(await restartedBy(name, `${server} runs the new code`)).toEqual([server]);
+  });
+
+  it('names up itself, which it cannot restart', async () => {
+    const name = 'src/cli/up/core/supervisor.ts';
+    expect(await restartedBy(name, `holdfast up itself keeps the earlier ${name}`)).toEqual([]);
+  });
+
+  it('says that a change to the processes of a system needs a new up', async () => {
+    checkout.edit('systems/echo/system.ts', "'echo-b': {", "'echo-b': { weight: 2,");
+    await up.sees(/The processes of the config have changed: restart holdfast up/);
+  });
+});
+
+describe('the shared build', () => {
+  beforeAll(() => checkout.build());
+  afterEach(() => checkout.stopProcesses());
 
   it('stays with a running process when a newer one replaces it', async () => {
     const file = 'systems/echo/service-a/delay.ts';

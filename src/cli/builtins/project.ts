@@ -64,7 +64,7 @@ export const projectCommands: readonly BuiltinCommand[] = [
     summary: 'start what the config describes and keep it running, until Ctrl-C',
     group: running,
     options: [
-      ['--watch', 'restart the services that a changed file affects, one instance at a time'],
+      ['--watch', 'restart the processes that a changed file affects, one instance at a time'],
       ['--inspect <service>', 'open a service to a debugger; a breakpoint trips no timeout'],
       ['--verbose', 'also show the routine log lines of the start and the stop'],
       [

@@ -34,6 +34,7 @@ import { OrphanWatchdog } from './driver/guard.ts';
 import { FaultInjector } from './driver/injector.ts';
 import { CombinedProcessLog } from './driver/log.ts';
 import { watchParentProcesses } from './driver/parents.ts';
+import { checkRestartable } from './driver/restart-check.ts';
 import {
   maintainSupervisorPidFile,
   type SupervisorPidRecord,
@@ -219,7 +220,9 @@ export class TopologyRun {
       act: async ({ action, names }, who) => {
         if (this.#draining) throw new HoldfastError('failed_precondition', 'Everything is stopping.');
         const chosen = this.#fleet.named(names);
-        for (const { spec } of chosen) checkEngineAction(spec, action);
+        const specs = chosen.map(({ spec }) => spec);
+        for (const spec of specs) checkEngineAction(spec, action);
+        if (action === 'restart') await checkRestartable(specs, this.#settings);
         if (who === 'operator') this.#remember('action', `${action} ${names.join(' ')}`);
         if (action === 'eject' || action === 'restore')
           return { results: await this.#ejector.act(chosen, action, this.#fleet) };

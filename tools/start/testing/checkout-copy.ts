@@ -12,10 +12,18 @@ export class CheckoutCopy {
   readonly #running: TestProcess[] = [];
 
   constructor() {
+    this.copySources();
+    fs.symlinkSync(path.join(root, 'node_modules'), this.path('node_modules'));
+  }
+
+  copySources(): void {
     const filter = (file: string): boolean => !/\.(test|soak)\.ts$|\/(testdata|node_modules)$/.test(file);
     for (const name of copied)
       fs.cpSync(path.join(root, name), this.path(name), { recursive: true, filter });
-    fs.symlinkSync(path.join(root, 'node_modules'), this.path('node_modules'));
+  }
+
+  removeSources(): void {
+    for (const name of copied) fs.rmSync(this.path(name), { recursive: true, force: true });
   }
 
   path(name: string): string {
@@ -23,6 +31,7 @@ export class CheckoutCopy {
   }
 
   write(name: string, text: string): void {
+    fs.mkdirSync(path.dirname(this.path(name)), { recursive: true });
     fs.writeFileSync(this.path(name), text);
   }
 

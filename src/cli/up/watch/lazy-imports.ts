@@ -4,12 +4,17 @@ import { type AnyNode, parse } from 'acorn';
 import { resolveSourceFile } from '../../../foundation/typescript/index.ts';
 
 /**
- * Returns the project's files that a module's JavaScript loads with `import()` or `require()`. A relative
- * path with a computed part stands for every file that it can match.
+ * Returns the project's files that a module's JavaScript loads with `import()` or `require()`, or hands to a
+ * constructor, as in `new Worker(new URL('./thread.ts', import.meta.url))`. A relative path with a computed
+ * part stands for every file that it can match.
  */
 export function lazilyLoadedFiles(code: string, file: string): string[] {
   const specifiers = [...nodesOf(parseOrUndefined(code))].flatMap((node) => {
     if (node.type === 'ImportExpression') return patternOf(node.source);
+    if (node.type === 'NewExpression') {
+      const [first] = node.arguments;
+      return isUrlBesideModule(first) ? patternOf(first) : [];
+    }
     const isRequire =
       node.type === 'CallExpression' && node.callee.type === 'Identifier' && node.callee.name === 'require';
     return isRequire ? patternOf(node.arguments[0]) : [];
@@ -23,6 +28,11 @@ export function lazilyLoadedFiles(code: string, file: string): string[] {
     const pattern = `${specifier.replace(/\.([cm]?[jt]sx?|json)$/, '')}.{js,cjs,mjs,ts,cts,mts,tsx,json}`;
     return globSync(pattern, { cwd: dirname(file) }).map((match) => resolve(dirname(file), match));
   });
+}
+
+function isUrlBesideModule(node: AnyNode | undefined): boolean {
+  const base = node?.type === 'NewExpression' ? node.arguments[1] : undefined;
+  return base?.type === 'MemberExpression' && base.object.type === 'MetaProperty';
 }
 
 /** Returns the text of an expression, with `*` for each computed part. */

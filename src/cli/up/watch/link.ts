@@ -1,15 +1,16 @@
-// Loads and links the ES module named on the command line without running any of it. Sends its parent the
-// files that the module consists of, and fails as Node would on a syntax error or a missing import.
+// Loads and links the ES modules named on the command line without running any of them. Sends its parent the
+// files that they consist of, and fails as Node would on a syntax error or a missing import.
 
 import { readFileSync } from 'node:fs';
 import { registerHooks } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { enableTypeScript, stripTypes } from '../../../foundation/typescript/index.ts';
+import { linkWithoutRunning } from '../linking/link-only.ts';
 import { lazilyLoadedFiles } from './lazy-imports.ts';
 
 const files = new Set<string>();
-/** The entry point, then the targets of `import()` and `require()`, which linking does not follow. */
-const entries = new Set([pathToFileURL(process.argv[2] ?? '').href]);
+/** The entry points, then the modules that are loaded later, which linking does not follow. */
+const entries = new Set(process.argv.slice(2).map((file) => pathToFileURL(file).href));
 
 enableTypeScript();
 registerHooks({
@@ -21,7 +22,7 @@ registerHooks({
     const text = loaded.source
       ? Buffer.from(loaded.source as string).toString()
       : readFileSync(file, 'utf8');
-    if (!/\b(import|require)\s*\(/.test(text)) return loaded;
+    if (!/\b(import|require|URL)\s*\(/.test(text)) return loaded;
 
     const code = loaded.format?.endsWith('-typescript') ? stripTypes(text) : text;
     for (const lazy of lazilyLoadedFiles(code, file)) {
@@ -32,14 +33,10 @@ registerHooks({
   },
 });
 
-const source = (code: string): string => `data:text/javascript,${encodeURIComponent(code)}`;
 let failure: unknown;
 for (const entry of entries) {
-  // Node links all modules before it runs the first, and the first one here throws, so none of the user's
-  // code runs.
-  const imports = [source('throw "linked"'), entry].map((url) => `import ${JSON.stringify(url)};`);
-  const thrown: unknown = await import(source(imports.join(''))).catch((error: unknown) => error);
-  if (thrown !== 'linked') failure ??= thrown;
+  const error = await linkWithoutRunning(entry);
+  failure ??= error;
 }
 await new Promise((resolve) => process.send?.([...files], resolve));
 process.disconnect?.();

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { existsSync, globSync, readFileSync, statSync } from 'node:fs';
-import { basename, dirname, extname, join, resolve } from 'node:path';
+import { basename, dirname, extname, join, resolve, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { GatewayConfig, ProcessSpec } from '../../../operations/topology/index.ts';
 import { isGeneratedTableTypes, tableTypesFileOf } from '../../db-types.ts';
@@ -26,17 +26,28 @@ const syntaxChecks: Readonly<Record<string, readonly string[]>> = {
   '.py': ['python3', '-c', 'import ast, sys; ast.parse(open(sys.argv[1], "rb").read(), sys.argv[1])'],
 };
 
+/** What `up` has taken from the config. */
+export interface ConfigContents {
+  readonly gateway: GatewayConfig;
+  /** The processes as JSON, which is only compared. */
+  readonly processesText: string;
+}
+
 /**
- * Finds and checks a service's source files. For a `command` service, only the files in `changed` are
- * checked.
+ * Finds and checks a process's source files. `named` are the modules that the config tells it to load. For a
+ * `command` service, only the files in `changed` are checked.
  */
 export async function checkServiceSources(
   { main, program }: ProcessSpec,
+  named: readonly string[],
   folder: string,
   changed: ReadonlySet<string>,
 ): Promise<ServiceSourceFiles> {
-  if (program?.command === undefined)
-    return importedFiles(resolve(folder, program?.module ?? fileURLToPath(main)));
+  if (program?.command === undefined) {
+    const entries = [program?.module ?? fileURLToPath(main), ...named];
+    return importedFiles(entries.map((entry) => resolve(folder, entry)));
+  }
+
   const files = commandFiles(program.command, program.watch, folder);
   for (const file of files.filter((each) => changed.has(each))) {
     const check = syntaxChecks[extname(file)];
@@ -46,19 +57,22 @@ export async function checkServiceSources(
   return { files, error: undefined };
 }
 
-/** Finds and checks the files that a module imports, and the module itself. */
-export async function importedFiles(file: string): Promise<ServiceSourceFiles> {
-  const { message = [], error } = await run([process.execPath, link, file]);
+/** Finds and checks these modules and the files that they import. Packages are left out. */
+export async function importedFiles(entries: readonly string[]): Promise<ServiceSourceFiles> {
+  const editable = entries.filter((file) => !file.split(sep).includes('node_modules'));
+  if (editable.length === 0) return { files: [], error: undefined };
+
+  const { message = [], error } = await run([process.execPath, link, ...editable]);
   return { files: message as readonly string[], error };
 }
 
-/** Loads the config again. Resolves to the gateway's configuration, or to a description of what is wrong. */
-export async function reloadGatewayConfig(
+/** Loads the config again. Resolves to its contents, or to a description of what is wrong. */
+export async function reloadConfig(
   file: string,
   systems: readonly string[],
-): Promise<GatewayConfig | string> {
-  const { message, error } = await run([process.execPath, printRoutes, file, ...systems]);
-  return error ?? (message as GatewayConfig | undefined) ?? 'The config could not be loaded.';
+): Promise<ConfigContents | string> {
+  const { message, error } = await run([process.execPath, printRoutes, '--processes', file, ...systems]);
+  return error ?? (message as ConfigContents | undefined) ?? 'The config could not be loaded.';
 }
 
 /** Runs `holdfast db types` if the service has generated types. Resolves to a line about any change. */
@@ -107,7 +121,7 @@ function run(command: readonly string[]): Promise<{ message: unknown; error: str
   const child = spawn(program, args, {
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
     env: { ...process.env, NODE_NO_WARNINGS: '1' },
-    timeout: limits.watchCheckMaxMs,
+    timeout: limits.sourceCheckMaxMs,
   });
   let message: unknown;
   let output = '';

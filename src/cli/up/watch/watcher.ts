@@ -1,6 +1,8 @@
 import { type FSWatcher, watch } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { describeError, must } from '../../../foundation/std/index.ts';
+import type { GatewayConfig, ProcessSpec } from '../../../operations/topology/index.ts';
 import { limits } from '../../limits.ts';
 import { displayPath } from '../../workspace.ts';
 import { applyActionToProcesses } from '../driver/act.ts';
@@ -12,11 +14,12 @@ import {
   checkServiceSources,
   importedFiles,
   refreshTableTypes,
-  reloadGatewayConfig,
+  reloadConfig,
   type ServiceSourceFiles,
 } from './sources.ts';
 
-export interface SourceWatcherOptions extends Pick<UpCommandOptions, 'configFile' | 'systems'> {
+export interface SourceWatcherOptions
+  extends Pick<UpCommandOptions, 'configFile' | 'systems' | 'topology'> {
   readonly routes: GatewayRoutesFile | undefined;
   readonly say: (text: string) => void;
   readonly isStopping: () => boolean;
@@ -24,15 +27,21 @@ export interface SourceWatcherOptions extends Pick<UpCommandOptions, 'configFile
 
 const isModule = (file: string): boolean => /\.[cm]?[jt]sx?$/.test(file);
 
+const upCommandFile = fileURLToPath(new URL('../../commands/up.ts', import.meta.url));
+
 /**
- * `up --watch`: restarts the services that a changed file belongs to, one instance at a time. A service whose
- * files fail their check is not restarted, so its old instances keep serving. The gateway's routes follow
- * the config and the contracts that it imports.
+ * `up --watch`: restarts the services and servers that a changed file belongs to, one instance at a time. One
+ * whose files fail their check is not restarted, so its old instances keep serving. The gateway's routes
+ * follow the config and the contracts that it imports. `up` cannot restart itself, and says when it should.
  */
 export class SourceWatcher {
   readonly #fleet: ProcessFleet;
   readonly #options: SourceWatcherOptions;
   #config: ServiceSourceFiles = { files: [], error: undefined };
+  #gateway: GatewayConfig;
+  /** The config's processes when it was last loaded. */
+  #processesText: string | undefined;
+  #ownFiles: readonly string[] = [];
   readonly #folder: string;
   readonly #services: ReadonlyMap<string, readonly SupervisedProcess[]>;
   readonly #sources = new Map<string, ServiceSourceFiles>();
@@ -47,8 +56,8 @@ export class SourceWatcher {
     this.#options = options;
     this.#fleet = fleet;
     this.#folder = dirname(options.configFile);
-    const services = fleet.members.filter(({ spec }) => spec.role === 'service');
-    this.#services = Map.groupBy(services, ({ spec }) => spec.service);
+    this.#gateway = options.topology.gateway;
+    this.#services = Map.groupBy(fleet.members, ({ spec }) => spec.service);
   }
 
   start(): void {
@@ -56,9 +65,14 @@ export class SourceWatcher {
     this.#enqueue(async () => {
       for (const service of this.#services.keys()) {
         const { files } = await this.#inspect(service, new Set());
-        if (files.length === 0) this.#say(`${service} is not watched: list its files in \`watch\`.`);
+        const isCommand = this.#specOf(service).program?.command !== undefined;
+        if (isCommand && files.length === 0)
+          this.#say(`${service} is not watched: list its files in \`watch\`.`);
       }
-      await this.#inspectConfig();
+
+      this.#ownFiles = (await importedFiles([upCommandFile])).files;
+      this.#watch(this.#ownFiles);
+      await this.#reloadConfig();
       this.#say('Watching for changes.');
     });
   }
@@ -71,9 +85,23 @@ export class SourceWatcher {
     this.#work = this.#work.then(work).catch((error) => this.#say(`--watch: ${describeError(error)}`));
   }
 
+  #specOf(service: string): ProcessSpec {
+    return must(this.#services.get(service)?.[0], 'an instance').spec;
+  }
+
+  /** The modules that a server loads because the config names them. */
+  #modulesNamedFor({ role }: ProcessSpec): string[] {
+    if (role === 'gateway') return this.#gateway.routes.flatMap(({ transaction }) => transaction ?? []);
+    if (role !== 'console') return [];
+    return this.#options.topology.systems.flatMap(({ showcase }) =>
+      showcase ? fileURLToPath(showcase) : [],
+    );
+  }
+
   async #inspect(service: string, changed: ReadonlySet<string>): Promise<ServiceSourceFiles> {
-    const { spec } = must(this.#services.get(service)?.[0], 'an instance');
-    const { files, error } = await checkServiceSources(spec, this.#folder, changed);
+    const spec = this.#specOf(service);
+    const named = this.#modulesNamedFor(spec);
+    const { files, error } = await checkServiceSources(spec, named, this.#folder, changed);
     // The earlier files stay watched, because a failed check may not have reached all of them.
     const earlier = error === undefined ? [] : (this.#sources.get(service)?.files ?? []);
     const sources = { files: [...new Set([...files, ...earlier])], error };
@@ -125,32 +153,55 @@ export class SourceWatcher {
       else this.#say(`${service} is not restarted:\n${checked.error}`);
     }
     // Routes are updated after the restarts, so that a new route leads to instances that serve it.
-    await this.#updateRoutes(changed);
+    await this.#applyConfig(changed);
+
+    const ownFile = this.#ownFiles.find((file) => changed.has(file));
+    if (ownFile !== undefined) {
+      const name = displayPath(ownFile, this.#folder);
+      this.#say(`holdfast up itself keeps the earlier ${name}, until you restart it.`);
+    }
   }
 
-  async #inspectConfig(): Promise<void> {
-    const { files, error } = await importedFiles(this.#options.configFile);
+  /** Resolves to what is wrong with the config, if anything. */
+  async #reloadConfig(): Promise<string | undefined> {
+    const { configFile, systems = [] } = this.#options;
+    const { files, error } = await importedFiles([configFile]);
     this.#config = { files: [...new Set([...files, ...this.#config.files])], error };
     this.#watch(this.#config.files);
+
+    const contents = await reloadConfig(configFile, systems);
+    if (typeof contents === 'string') return contents;
+
+    this.#gateway = contents.gateway;
+    this.#processesText = contents.processesText;
+    return undefined;
   }
 
-  async #updateRoutes(changed: ReadonlySet<string>): Promise<void> {
-    const { routes, systems = [] } = this.#options;
+  async #applyConfig(changed: ReadonlySet<string>): Promise<void> {
+    const { routes, configFile } = this.#options;
     const { files, error } = this.#config;
     const isCause = (file: string): boolean =>
       files.includes(file) || (error !== undefined && isModule(file));
-    if (routes === undefined || this.#options.isStopping() || ![...changed].some(isCause)) return;
-    await this.#inspectConfig();
-    const gateway = await reloadGatewayConfig(this.#options.configFile, systems);
-    if (typeof gateway === 'string') {
-      this.#say(`The gateway keeps its routes:\n${gateway}`);
-    } else if (routes.write(gateway)) this.#say('The gateway gets the new routes.');
+    if (this.#options.isStopping() || ![...changed].some(isCause)) return;
+
+    const processesBefore = this.#processesText;
+    const problem = await this.#reloadConfig();
+    if (this.#processesText !== processesBefore && !changed.has(configFile)) {
+      this.#say('The processes of the config have changed: restart holdfast up to apply that.');
+    }
+
+    if (routes === undefined) return;
+    if (problem !== undefined) return this.#say(`The gateway keeps its routes:\n${problem}`);
+    if (!routes.write(this.#gateway)) return;
+
+    // A new route may name a module of its own.
+    await this.#inspect('gateway', changed);
+    this.#say('The gateway gets the new routes.');
   }
 
   async #restart(service: string, file: string): Promise<void> {
     this.#say(`${file} has changed: restarting ${service}.`);
-    const { spec } = must(this.#services.get(service)?.[0], 'an instance');
-    const refreshing = refreshTableTypes(spec, this.#options.configFile);
+    const refreshing = refreshTableTypes(this.#specOf(service), this.#options.configFile);
     const members = (this.#services.get(service) ?? []).filter(({ view }) => view.state !== 'stopped');
     // Unready instances restart first, so that the last ready one is never stopped before them.
     const isReady = ({ view }: SupervisedProcess): number => Number(view.state === 'ready');

@@ -118,8 +118,11 @@ export class TransactionCoordinatorThread {
     const { port1, port2: messagePort } = new MessageChannel();
     host.messages?.include(port1);
     const workerData: CoordinatorThreadData = { modules, secret: this.#secret, messagePort };
-    const main = new URL('./main.ts', import.meta.url);
-    const worker = new Worker(main, { workerData, transferList: [messagePort], env: { ...env.variables } });
+    const worker = new Worker(new URL('./main.ts', import.meta.url), {
+      workerData,
+      transferList: [messagePort],
+      env: { ...env.variables },
+    });
     worker.on('error', (error) => log.error({ status: 'coordinator failed', error }));
     const report = await new Promise<CoordinatorStartupMessage>((resolve) => {
       worker.once('message', resolve);
