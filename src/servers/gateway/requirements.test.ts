@@ -64,7 +64,11 @@ it('sends requests to the instances in turn', async () => {
 
 it('retries a GET that timed out on another instance, but not a POST or a PATCH', async () => {
   const heard = [];
-  const silent = (name) => (request) => heard.push(`${request.method} ${name}`);
+  const attempts = [];
+  const silent = (name) => (request) => {
+    heard.push(`${request.method} ${name}`);
+    attempts.push(request.headers['x-holdfast-attempt']);
+  };
   const { ask, logged } = await startBefore([silent('a'), silent('b')], { attemptTimeoutMs: 100 });
 
   for (const method of ['POST', 'PATCH', 'GET']) expect(await ask(method)).toMatch(/^504/);
@@ -75,6 +79,8 @@ it('retries a GET that timed out on another instance, but not a POST or a PATCH'
     expect.stringContaining('PATCH'),
     expect.stringContaining('POST'),
   ]);
+  // The header keeps the next hop from retrying the retry.
+  expect(attempts).toEqual([undefined, undefined, undefined, '2']);
   expect(logged()).toContain('Attempt 1');
 });
 

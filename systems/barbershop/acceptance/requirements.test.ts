@@ -140,6 +140,14 @@ describe('the deletion of a user', () => {
       customers: (await rowsOf('booking', 'customers', 'id')).length,
     };
   }
+
+  /** Chat also erases a user when authen reports the change, so its tables do not show that it took part. */
+  async function stepsInChatOf({ id }) {
+    const rows = await shop.app.database('chat').selectFrom('holdfast_chat_steps').select('data').execute();
+    const steps = rows.map(({ data }) => JSON.parse(data)).filter(({ input }) => input?.userId === id);
+    return steps.map(({ action, state }) => `${action} ${state}`);
+  }
+
   const none = { users: 0, chats: 0, customers: 0 };
 
   it('happens in no service or in all, by two-phase commit', async () => {
@@ -152,7 +160,9 @@ describe('the deletion of a user', () => {
 
     await customer.cancel({ id: `${appointment.id}` });
     expect(await remove()).toMatchObject({ status: 204 });
-    await expect.poll(() => recordsOf(customer)).toEqual(none);
+    await shop.app.runSagas(hangMs);
+    expect(await recordsOf(customer)).toEqual(none);
+    expect(await stepsInChatOf(customer)).toContain('delete-account committed');
     expect(await customer.ask('GET', '/chat/chats/list/my')).toMatchObject({ status: 401 });
   });
 
@@ -165,6 +175,7 @@ describe('the deletion of a user', () => {
 
     await shop.app.runSagas(hangMs);
     expect(await recordsOf(customer)).toEqual(none);
+    expect((await stepsInChatOf(customer)).sort()).toEqual(['erase-chats done', 'hide-chats done']);
   });
 });
 

@@ -13,6 +13,16 @@ async function startControl(options = {}) {
   return { ...control, done };
 }
 
+it('a drill that has ended can inject no more faults', async () => {
+  const { client, done } = await startControl();
+  await client.hold(request);
+  await client.stop();
+
+  await expect(client.impose({})).rejects.toThrow('No drill is running');
+
+  expect(done).toEqual(['revive', 'impose {}']);
+});
+
 it.each([
   ['is stopped', {}, (control) => control.client.stop()],
   ['loses its connection', {}, (control) => control.close()],
@@ -24,14 +34,4 @@ it.each([
   await end(control);
 
   await expect.poll(() => control.done).toEqual(['revive', 'impose {}']);
-});
-
-it('a drill that has ended can inject no more faults', async () => {
-  const { client, done } = await startControl();
-  await client.hold(request);
-  await client.stop();
-
-  await expect(client.impose({})).rejects.toThrow('No drill is running');
-
-  expect(done).toEqual(['revive', 'impose {}']);
 });
