@@ -6,6 +6,7 @@ export {
   type Refusing,
 } from './append-queue.ts';
 export { type Damage, describeDamage } from './damage.ts';
+export { DiskHealth } from './disk-health.ts';
 export { type JournalEvent, makesRoom } from './events.ts';
 export type { Journal, Refusal, SnapshotOutcome } from './journal.ts';
 export { limits as journalLimits } from './limits.ts';

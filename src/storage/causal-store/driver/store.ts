@@ -1,7 +1,7 @@
 import type { Connection, ConnectionHandlers, Host, Timer } from '../../../foundation/host/index.ts';
 import { drive, HoldfastError, type Observe } from '../../../foundation/std/index.ts';
 import { type MessageTraces, parseAddress } from '../../../network/link/index.ts';
-import { AppendQueue, type Journal } from '../../journal/index.ts';
+import { AppendQueue, DiskHealth, type Journal } from '../../journal/index.ts';
 import type {
   CausalStoreRequest,
   CausalStoreResult,
@@ -18,7 +18,6 @@ import type { Page } from '../core/sorted-keys.ts';
 import { limits } from '../limits.ts';
 import { decodeToken, encodeCausalToken } from '../token.ts';
 import { JournalCompactor } from './compactor.ts';
-import { FlushWatch } from './flush-watch.ts';
 import { PeerLinks } from './peers.ts';
 import { writeQuarantineFile } from './quarantine-file.ts';
 import type { KeyVersion, StoreEvent, StoreResult } from './results.ts';
@@ -62,7 +61,7 @@ export class CausalStore {
   readonly #peers: PeerLinks | undefined;
   readonly #compactor: JournalCompactor | undefined;
   readonly #step: (event: ReplicaEvent) => void;
-  readonly #flushes: FlushWatch;
+  readonly #disk = new DiskHealth(limits.flushOverdueMs);
   #timer: Timer | undefined;
   #timerMs = Number.POSITIVE_INFINITY;
   #isClosed = false;
@@ -73,12 +72,11 @@ export class CausalStore {
     this.#replica = replica;
     this.#group = replica.ledger.group;
     this.#step = drive(replica, (effect) => this.#run(effect));
-    this.#flushes = new FlushWatch((problem) => observe({ type: 'disk-health', problem }));
     this.#appends = new AppendQueue({
       clock: host.clock,
       journal,
       onDurable: (appends) => {
-        this.#flushes.flushed(appends);
+        this.#disk.flushed(appends);
         this.#do({ type: 'durable', appends });
         this.#peers?.resumeSnapshots();
       },
@@ -212,7 +210,7 @@ export class CausalStore {
 
   /** The live members. `problem` says why this replica takes no part, if so, and what to do. */
   status(): { readonly view: readonly string[]; readonly problem: string | undefined } {
-    const problem = this.#flushes.problem ?? describeExclusion(this.#replica.exchange);
+    const problem = this.#disk.problem ?? describeExclusion(this.#replica.exchange);
     return { view: this.view(), problem };
   }
 
@@ -221,7 +219,7 @@ export class CausalStore {
    * wait, and may be refused.
    */
   get isReady(): boolean {
-    return !this.#replica.clients.awaitsFirstCopy && this.#flushes.problem === undefined;
+    return !this.#replica.clients.awaitsFirstCopy && !this.#disk.isOverdue;
   }
 
   /** The size of the store, as it counts towards `quotaBytes`. */
@@ -272,7 +270,8 @@ export class CausalStore {
     const { clock } = this.#parts.host;
     const nowMs = clock.nowMs();
     this.#step({ nowMs, wallMs: clock.wallMs(), ...event } as ReplicaEvent);
-    this.#flushes.check(nowMs, this.#parts.journal?.isFull === true);
+    const hasDiskChanged = this.#disk.check(nowMs, this.#parts.journal?.isFull === true);
+    if (hasDiskChanged) this.#parts.observe({ type: 'disk-health', problem: this.#disk.problem });
     this.#peers?.flushSoon();
     this.#arm();
   }
@@ -280,7 +279,7 @@ export class CausalStore {
   #run(effect: ReplicaEffect): void {
     switch (effect.type) {
       case 'append':
-        this.#flushes.appended();
+        this.#disk.appended();
         this.#appends.append(effect.bytes);
         break;
       case 'answer':

@@ -1,7 +1,7 @@
+import type { DiskHealth } from '../../journal/index.ts';
 import { type LogBuffers, limits } from '../limits.ts';
 import type { RaftMessage } from '../messages.ts';
 import type { AppliedStateMachine } from './applied-state.ts';
-import type { DiskHealth } from './disk-health.ts';
 import type { Member } from './entry.ts';
 import type { Change, RaftProposal, RequestCorrelationHandle } from './events.ts';
 import { dueIdentityEntry, type FoundingOptions, firstEntryOfTerm } from './founding.ts';

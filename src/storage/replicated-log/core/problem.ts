@@ -1,5 +1,4 @@
-import { limits } from '../limits.ts';
-import type { DiskHealth } from './disk-health.ts';
+import type { DiskHealth } from '../../journal/index.ts';
 import { compareLogPositions, type Member } from './entry.ts';
 import type { RaftPersistentState } from './persistent-state.ts';
 import type { ReplicaRecovery } from './recovery.ts';
@@ -46,12 +45,7 @@ export function describeReplicaProblem(circumstances: ReplicaCircumstances): str
       `npx holdfast members <service> add ${state.id}`
     );
   }
-  if (disk.isOverdue) {
-    return (
-      `The disk has completed no write for ${limits.flushOverdueMs / 1000} s or more, so this replica ` +
-      'cannot vote or store entries. Check the disk, or replace it and start with an empty data folder.'
-    );
-  }
+  if (disk.isOverdue) return disk.problem;
   if (disk.isFull)
     return 'The disk is full, so this replica cannot vote or store entries. Free some space.';
   if (recovery?.isInProgress === true) return describeRecovery(recovery);

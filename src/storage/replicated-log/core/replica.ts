@@ -1,10 +1,10 @@
 import { type Core, MalformedBytes, Prng } from '../../../foundation/std/index.ts';
+import type { DiskHealth } from '../../journal/index.ts';
 import { type LogBuffers, limits } from '../limits.ts';
 import type { StateMachine } from '../machine.ts';
 import { decodeRaftMessage, identityAnnouncedBy } from '../messages.ts';
 import { AppliedStateMachine, type WatchApplied } from './applied-state.ts';
 import { type RaftRole, RaftRoleMachine } from './consensus.ts';
-import { DiskHealth } from './disk-health.ts';
 import { RaftElection } from './election.ts';
 import type { Member, Seat } from './entry.ts';
 import type { ReplicaEffect, ReplicaEvent } from './events.ts';
@@ -22,6 +22,7 @@ export interface ReplicaOptions {
   readonly seed: number;
   readonly machine: StateMachine;
   readonly buffers: LogBuffers;
+  readonly disk: DiskHealth;
   /**
    * How long a replica with an intact disk waits for its peers to report whether it has lost votes or
    * entries.
@@ -46,7 +47,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
   readonly applied: AppliedStateMachine;
   readonly #options: ReplicaOptions;
   readonly #outbox = new ReplicaEffectBuffer();
-  readonly #disk = new DiskHealth();
+  readonly #disk: DiskHealth;
   readonly #election: RaftElection;
   readonly #consensus: RaftRoleMachine;
   readonly #peers: PeerIdentities;
@@ -67,12 +68,16 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
   constructor(options: ReplicaOptions) {
     const { id, seats, machine, buffers } = options;
     this.#options = options;
+    this.#disk = options.disk;
     const outbox = this.#outbox;
     this.state = new RaftPersistentState({
       id,
       seats,
       batchBytesMax: buffers.batchBytesMax,
-      append: (record) => outbox.push({ type: 'append', record }),
+      append: (record) => {
+        this.#disk.appended();
+        outbox.push({ type: 'append', record });
+      },
     });
     outbox.belongTo(this.state);
     this.applied = new AppliedStateMachine(machine, buffers.requestsMax, options.watch);
@@ -169,7 +174,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     for (const address of this.#outbox.linked) this.#outbox.announceIdentity(address);
     if (this.#consensus.hasLeader) this.#inquiry.end();
 
-    this.#disk.check(event.nowMs, this.state.isAllDurable);
+    this.#disk.check(event.nowMs);
     this.#persistMarks();
     this.#reportStatus();
     return this.#outbox.effects;
@@ -205,7 +210,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
         if (this.#recovery?.isInProgress === false) consensus.paused(event.pausedMs);
         break;
       case 'durable':
-        this.#disk.flushed();
+        this.#disk.flushed(event.records);
         this.state.durable(event.records);
         this.#endRecovery();
         break;

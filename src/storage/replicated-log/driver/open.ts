@@ -2,6 +2,7 @@ import type { Host } from '../../../foundation/host/index.ts';
 import { HoldfastError, ignore, MalformedBytes, type Observe } from '../../../foundation/std/index.ts';
 import { type HandleTraced, MessageTraces } from '../../../network/link/index.ts';
 import {
+  DiskHealth,
   type Journal,
   type JournalEvent,
   makesRoom,
@@ -227,6 +228,7 @@ class Opening {
       seed: host.random.u32(),
       newLogId: () => 1 + Buffer.from(host.random.bytes(6)).readUIntBE(0, 6),
       machine,
+      disk: new DiskHealth(limits.flushOverdueMs),
       buffers: this.#buffers,
       recallPatienceMs,
       firstStartPatienceMs: this.#options.firstStartPatienceMs,

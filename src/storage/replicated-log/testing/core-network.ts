@@ -1,4 +1,5 @@
 import { drive, must } from '../../../foundation/std/index.ts';
+import { DiskHealth } from '../../journal/index.ts';
 import type {
   Change,
   ChangeResult,
@@ -122,6 +123,7 @@ export class ManuallySteppedRaftNetwork {
       seed: this.idOf(address),
       newLogId: () => ++this.#logIds,
       machine: list,
+      disk: new DiskHealth(limits.flushOverdueMs),
       buffers: this.buffers,
       recallPatienceMs,
     });
