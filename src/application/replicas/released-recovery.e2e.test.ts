@@ -64,9 +64,12 @@ it('completes the recovery that a replica of 0.8.0 had begun, from trimmed journ
   const ports = [await freePort(), await freePort(), await freePort()];
   const variables = { REPLICA_ADDRESSES: ports.map((port) => `127.0.0.1:${port}`).join() };
 
+  const first = await startReplica(folder, ports[0], variables);
+  expect(first.log.status().problem).toContain('waits for replica 2');
+  expect(await first.readiness()).toBe(503);
+
   const second = await startReplica(folder, ports[1], variables);
   const third = await startReplica(folder, ports[2], variables);
-  const first = await startReplica(folder, ports[0], variables);
   for (const replica of [first, second, third]) {
     await expect.poll(() => replica.texts).toEqual(storedTexts);
     expect(replica.log.status()).toMatchObject({

@@ -64,9 +64,16 @@ export const limits = {
   intactFloorMs: 3_000,
   /**
    * How long a member with an empty disk waits for the remaining members, when a majority has responded and
-   * all responders have empty disks too.
+   * all responders have empty disks too. One that has lost data waits as long for replicas that only its
+   * configuration names.
    */
   firstStartPatienceMs: 5_000,
+  /**
+   * A member with an empty disk is ready once it has found no peer with data for this long, unless it must
+   * wait for all members. A script can then start a new log one replica at a time.
+   */
+  blankReadyMs: 1_000,
+  recoveryMarkerBytesMax: 64 * 1024,
   /**
    * Once a member has made this many votes and entries durable, its peers must have a record of it, unless
    * they started their log without it. Peers persist such counts ten times a second.

@@ -1,6 +1,7 @@
 import { ByteReader, ByteWriter, MalformedBytes } from '../../foundation/std/index.ts';
 import type { TermAndVote } from './core/ballot.ts';
 import type { LogEntry, LogPosition, Seat } from './core/entry.ts';
+import type { RecoveryTarget } from './core/witnesses.ts';
 import { readLogId, readMembership, readRaftEntries, wireVersion, writeMembership } from './wire.ts';
 
 /**
@@ -139,6 +140,21 @@ export function decodeRaftSnapshotChunk(bytes: Uint8Array): SnapshotChunk {
 
 export function isEntriesChunk(encoded: Uint8Array): boolean {
   return encoded[0] === chunkKinds.entries;
+}
+
+export function encodeRecoveryTarget({ last, seats }: RecoveryTarget): Uint8Array {
+  writer.varint(wireVersion);
+  writer.varint(last.term);
+  writer.varint(last.index);
+  writeMembership(writer, seats);
+  return writer.take();
+}
+
+/** Returns undefined for the format of a later release. */
+export function decodeRecoveryTarget(bytes: Uint8Array): RecoveryTarget | undefined {
+  const reader = new ByteReader(bytes);
+  if (reader.varint() !== wireVersion) return undefined;
+  return { last: { term: reader.varint(), index: reader.varint() }, seats: readMembership(reader) };
 }
 
 function writeHead({ id, ballot, mark, marks, base, seats, logId }: RaftSnapshotHeader): void {

@@ -2,6 +2,7 @@ import type { RaftSnapshotHeader } from '../records.ts';
 import type { SnapshotStateChunks } from './applied-state.ts';
 import type { Member } from './entry.ts';
 import type { DiskIntegrityState } from './recovery.ts';
+import type { RecoveryTarget } from './witnesses.ts';
 
 /** An opaque token for a request. The replica returns it with the response. */
 export type RequestCorrelationHandle = unknown;
@@ -22,7 +23,11 @@ export interface ReceivedSnapshot {
 }
 
 export type ReplicaEvent = { readonly nowMs: number } & (
-  | { readonly type: 'start'; readonly condition: DiskIntegrityState }
+  | {
+      readonly type: 'start';
+      readonly condition: DiskIntegrityState;
+      readonly target?: RecoveryTarget | undefined;
+    }
   /** The time given by `wakeAtMs` has come. */
   | { readonly type: 'wake' }
   /** The end of an event-loop turn in which a command was proposed. */
@@ -87,9 +92,9 @@ export type ReplicaEffect =
   | { readonly type: 'save-snapshot' }
   /**
    * Asks the driver to write the recovery marker, a file that records that this disk has lost votes or
-   * entries. The driver confirms with `doubt-noted`.
+   * entries, and what it must reach once that is known. The driver confirms with `doubt-noted`.
    */
-  | { readonly type: 'note-doubt' }
+  | { readonly type: 'note-doubt'; readonly target?: RecoveryTarget | undefined }
   /**
    * The leader contradicts the applied entry at `index`. The driver must stop the replica, and keep its
    * journal in a side folder.

@@ -7,6 +7,8 @@ import type { Member, Seat } from './entry.ts';
  * share a member.
  */
 export class RaftMembership {
+  /** The members that were configured at start-up. */
+  readonly configured: readonly Member[];
   /** The configurations in index order. The first is at or before the log's base. */
   #history: { readonly index: number; readonly seats: readonly Seat[] }[];
   /**
@@ -15,6 +17,7 @@ export class RaftMembership {
   readonly #addresses: ReadonlyMap<number, string>;
 
   constructor(seats: readonly Seat[], index = 0) {
+    this.configured = seats;
     this.#history = [{ index, seats }];
     this.#addresses = new Map(seats.map(({ id, address }) => [id, address]));
   }
@@ -39,6 +42,11 @@ export class RaftMembership {
 
   seatOf(id: number): Seat | undefined {
     return this.seats.find((seat) => seat.id === id);
+  }
+
+  /** Where the replica with this id is: the configuration says, or else the log. */
+  addressOf(id: number): string | undefined {
+    return this.#addresses.get(id) ?? this.seatOf(id)?.address;
   }
 
   at(address: string): Seat | undefined {
@@ -68,7 +76,7 @@ export class RaftMembership {
   }
 
   change(index: number, seats: readonly Seat[]): void {
-    this.#history.push({ index, seats: this.#withCurrentAddresses(seats) });
+    this.#history.push({ index, seats: this.withCurrentAddresses(seats) });
   }
 
   /** Forgets the configurations from `index` on, because the log is truncated there. */
@@ -83,10 +91,10 @@ export class RaftMembership {
   }
 
   reset(index: number, seats: readonly Seat[]): void {
-    this.#history = [{ index, seats: this.#withCurrentAddresses(seats) }];
+    this.#history = [{ index, seats: this.withCurrentAddresses(seats) }];
   }
 
-  #withCurrentAddresses(seats: readonly Seat[]): readonly Seat[] {
+  withCurrentAddresses(seats: readonly Seat[]): readonly Seat[] {
     return seats.map((seat) => ({ ...seat, address: this.#addresses.get(seat.id) ?? seat.address }));
   }
 

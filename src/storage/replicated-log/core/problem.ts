@@ -10,6 +10,8 @@ interface ReplicaCircumstances {
   readonly linked: ReadonlySet<string>;
   /** The addresses of the peers that are bound to another log. */
   readonly foreign: readonly string[];
+  /** The connected peers whose id belongs to another address. */
+  readonly misplaced: readonly Member[];
   readonly isMember: boolean;
   readonly isStranger: boolean;
   readonly isVoter: boolean;
@@ -48,22 +50,44 @@ export function describeReplicaProblem(circumstances: ReplicaCircumstances): str
   if (disk.isOverdue) return disk.problem;
   if (disk.isFull)
     return 'The disk is full, so this replica cannot vote or store entries. Free some space.';
-  if (recovery?.isInProgress === true) return describeRecovery(recovery);
+  if (recovery?.isInProgress === true) return describeRecovery(recovery, circumstances.linked);
   if (!hasLeader) return describeMissingLeader(circumstances);
-  if (isVoter) return undefined;
-  return 'This replica is not a voter. If it is being added, it becomes one when it has copied the log.';
+  if (!isVoter) {
+    return 'This replica is not a voter. If it is being added, it becomes one when it has copied the log.';
+  }
+  return recovery?.lacksCopy === true
+    ? 'This replica is copying the log, and is ready when it has it.'
+    : undefined;
 }
 
-function describeRecovery({ awaited, condition }: ReplicaRecovery): string {
+function describeRecovery(recovery: ReplicaRecovery, linked: ReadonlySet<string>): string {
+  const { awaited, condition } = recovery;
   if (awaited.length === 0) {
     return 'This replica stays out until it has recorded a loss of data. If this lasts, check its disk.';
   }
 
   const why = condition === 'doubted' ? 'may have lost data' : 'is starting';
-  return `This replica ${why}, and stays out while it waits for ${listMembers(awaited)}. ${reconnect}`;
+  const sentences = [
+    `This replica ${why}, and stays out while it waits for ${listMembers(awaited)}.`,
+    reconnect,
+  ];
+  if (condition === 'doubted' && awaited.some(({ address }) => linked.has(address))) {
+    sentences.push('If this replica has a new address, restart the others with it in their lists.');
+  }
+  if (recovery.awaitsListedReplica) {
+    sentences.push('If a listed replica has been removed, restart this one without it in the list.');
+  }
+  return sentences.join(' ');
 }
 
-function describeMissingLeader({ state, recovery, linked }: ReplicaCircumstances): string {
+function describeMissingLeader({ state, recovery, linked, misplaced }: ReplicaCircumstances): string {
+  if (misplaced.length > 0) {
+    return (
+      `There is no leader, and this replica ignores ${listMembers(misplaced)}, because it knows another ` +
+      'address for that id. Stop an old machine, or restart this replica with the new address in its list.'
+    );
+  }
+
   const { id, membership, log } = state;
   const isReachable = (voter: Member): boolean => voter.id === id || linked.has(voter.address);
   const unreachable = membership.voters.filter((voter) => !isReachable(voter));

@@ -1,9 +1,7 @@
 import { limits } from '../limits.ts';
-import type { RaftMessage } from '../messages.ts';
-import { compareLogPositions, type LogPosition, type Seat } from './entry.ts';
+import { compareLogPositions, type LogPosition, type Member } from './entry.ts';
 import type { RaftPersistentState } from './persistent-state.ts';
-
-export type RecoveryResponse = Extract<RaftMessage, { kind: 'recalled' }> & { readonly id: number };
+import { findWitnesses, type RecoveryResponse, type RecoveryTarget, type Witnesses } from './witnesses.ts';
 
 /**
  * `doubted`: the disk is damaged, or an earlier process left a recovery marker on it to record a loss of
@@ -18,6 +16,8 @@ export type ReplicaRecoveryStatus =
    * again.
    */
   | 'forgotten'
+  /** The replica is about to copy the log. Its `target` must be recorded first. */
+  | 'targeted'
   /** The peers started a new log without this replica. The two logs must not be mixed. */
   | 'stranger'
   /** The replica participates again. */
@@ -36,6 +36,9 @@ export type ReplicaRecoveryStatus =
  *
  * Rounds repeat until the log has reached the floor, and may lower it. A peer can lose the entries that it
  * reported, and a floor that no log reaches would prevent every election.
+ *
+ * A copy passes through every earlier membership, in which this replica may even be the only voter. So the
+ * floor and the members of that time are stored before the copy begins, and outlast a restart.
  *
  * A new group starts the same way: every replica finds that all disks are empty.
  */
@@ -57,6 +60,10 @@ export class ReplicaRecovery {
   /** When the responses were last evaluated. */
   #judgedMs = 0;
   #floor: LogPosition | undefined;
+  #target: RecoveryTarget | undefined;
+  #isTargetCurrent = false;
+  /** Whether a peer has announced the id of a log. */
+  #hasHeardOfLog = false;
   /** The result of the recovery is being written to disk. */
   #isBeingNoted = false;
   #isOver = false;
@@ -74,7 +81,9 @@ export class ReplicaRecovery {
     this.#timeoutMs = timeoutMs;
   }
 
-  start(nowMs: number): void {
+  /** `target` is the one that an earlier process has stored and not reached. */
+  start(nowMs: number, target: RecoveryTarget | undefined): void {
+    this.#target = target;
     this.#sinceMs = nowMs;
     this.#roundSinceMs = nowMs;
     this.#requestAtMs = nowMs;
@@ -90,9 +99,36 @@ export class ReplicaRecovery {
     return !this.#isOver || this.#floor !== undefined;
   }
 
-  /** The voters that have not responded in the current round. */
-  get awaited(): readonly Seat[] {
+  /** Whether this disk has lost data, and does not have all of it back yet. */
+  get lacksCopy(): boolean {
+    return this.#condition === 'doubted' && this.isQuerying;
+  }
+
+  /** Whether the disk has all that it may have held, or the group appears to be new. */
+  get isReady(): boolean {
+    if (this.#condition !== 'blank' || this.#isOver) return !this.lacksCopy;
+
+    const awaitsAllMembers = this.#firstStartMs === Number.POSITIVE_INFINITY;
+    return !awaitsAllMembers && this.#judgedMs - this.#sinceMs >= limits.blankReadyMs;
+  }
+
+  /** The replicas that are being queried. */
+  get queried(): readonly Member[] {
+    return this.isQuerying ? this.#others() : [];
+  }
+
+  /** The replicas that have not responded in the current round. */
+  get awaited(): readonly Member[] {
     return this.#others().filter(({ address }) => !this.#responded.has(address));
+  }
+
+  /** Whether a replica that only the configuration names has not responded. */
+  get awaitsListedReplica(): boolean {
+    return this.#witnesses().listed.some(({ address }) => !this.#responded.has(address));
+  }
+
+  get target(): RecoveryTarget | undefined {
+    return this.#target;
   }
 
   /** Whether a silent peer or the floor was given up. That is safe only if the disk is intact. */
@@ -125,7 +161,7 @@ export class ReplicaRecovery {
    * Returns the members to query now. This includes those that have responded, since the membership may have
    * changed.
    */
-  due(nowMs: number): readonly Seat[] {
+  due(nowMs: number): readonly Member[] {
     if (!this.isQuerying || nowMs < this.#requestAtMs) return [];
     this.#requestAtMs = nowMs + limits.recallEveryMs;
     return this.#others();
@@ -140,6 +176,11 @@ export class ReplicaRecovery {
     if (!this.isQuerying) return;
     this.#responses.set(from, response);
     this.#responded.add(from);
+  }
+
+  /** A peer has a log, even if it does not respond, as when it knows this replica at another address. */
+  heardOfLog(): void {
+    this.#hasHeardOfLog = true;
   }
 
   noted(): void {
@@ -162,6 +203,7 @@ export class ReplicaRecovery {
       return 'forgotten';
     }
     if (!this.#isRoundOver(nowMs)) return 'waiting';
+    if (this.#setTarget()) return 'targeted';
 
     this.#isOver = true;
     this.#abstain(responses);
@@ -182,7 +224,20 @@ export class ReplicaRecovery {
     if (responses.some(({ mark }) => mark > this.#state.mark)) return true;
     // If any peer has data, this is not a new cluster, so this empty disk must have replaced one that had
     // data.
-    return this.#condition === 'blank' && responses.some(({ isBlank }) => !isBlank);
+    const hasPeerData = this.#hasHeardOfLog || responses.some(({ isBlank }) => !isBlank);
+    return this.#condition === 'blank' && hasPeerData;
+  }
+
+  /** Returns whether there is a new target, which must be stored. */
+  #setTarget(): boolean {
+    const last = this.#bestReported();
+    const isBehind = compareLogPositions(this.#state.log.last, last) < 0;
+    if (this.#condition !== 'doubted' || !isBehind || this.#isTargetCurrent) return false;
+
+    this.#target = { last, seats: this.#witnesses().seats };
+    this.#isTargetCurrent = true;
+    this.#isBeingNoted = true;
+    return true;
   }
 
   /**
@@ -202,21 +257,24 @@ export class ReplicaRecovery {
   }
 
   get #enoughAtMs(): number {
-    if (this.#condition === 'doubted') return Number.POSITIVE_INFINITY;
-    const isNew = this.#condition === 'blank';
-    return this.#roundSinceMs + (isNew ? this.#firstStartMs : this.#timeoutMs);
+    const isIntact = this.#condition === 'whole';
+    return this.#roundSinceMs + (isIntact ? this.#timeoutMs : this.#firstStartMs);
   }
 
   #isRoundOver(nowMs: number): boolean {
     if (this.awaited.length === 0) return true;
     if (nowMs < this.#enoughAtMs) return false;
-    // With an empty disk, a majority must have responded, because only a majority of empty disks proves a new
-    // cluster.
+    if (this.#condition === 'whole') return true;
+
+    const lacksMember = this.#witnesses().members.some(({ address }) => !this.#responded.has(address));
+    if (this.#condition === 'doubted' && lacksMember) return false;
+
+    // The disk does not say who else there is, so a majority of the configured replicas must have responded.
     const { membership, id } = this.#state;
-    return (
-      this.#condition !== 'blank' ||
-      membership.isMajority((voter) => voter.id === id || this.#responses.has(voter.address))
+    const heard = membership.configured.filter(
+      (each) => each.id === id || this.#responses.has(each.address),
     );
+    return 2 * heard.length > membership.configured.length;
   }
 
   /** Gives up the vote in every term in which this replica may have cast one that its disk lacks. */
@@ -239,11 +297,7 @@ export class ReplicaRecovery {
 
   /** Sets or lowers the floor to the best log of this round, and begins the next round. */
   #endRound(nowMs: number): void {
-    let best = this.#state.log.last;
-    for (const { address } of this.#others()) {
-      const response = this.#responded.has(address) ? this.#responses.get(address) : undefined;
-      if (response !== undefined && compareLogPositions(response.last, best) > 0) best = response.last;
-    }
+    const best = this.#bestReported();
     if (this.#floor === undefined || compareLogPositions(best, this.#floor) < 0) this.#floor = best;
 
     this.#hasTimedOut ||= this.awaited.length > 0;
@@ -251,20 +305,28 @@ export class ReplicaRecovery {
     this.#roundSinceMs = nowMs;
   }
 
-  /**
-   * The other voters, according to the voter with the most up-to-date log. So a leader that has removed
-   * itself counts until another voter has that entry, and with it all that the leader helped to commit.
-   */
-  #others(): readonly Seat[] {
-    const { log, membership, id } = this.#state;
-    let last = log.last;
-    let seats = membership.seats;
-    for (const response of this.#responses.values()) {
-      const isVoter = response.seats.some((seat) => seat.id === response.id && seat.isVoter);
-      if (!isVoter || compareLogPositions(response.last, last) <= 0) continue;
-      last = response.last;
-      seats = response.seats;
+  /** The end of the most up-to-date log of this round, including this replica's own. */
+  #bestReported(): LogPosition {
+    let best = this.#state.log.last;
+    for (const { address } of this.#others()) {
+      const response = this.#responded.has(address) ? this.#responses.get(address) : undefined;
+      if (response !== undefined && compareLogPositions(response.last, best) > 0) best = response.last;
     }
-    return seats.filter((seat) => seat.isVoter && seat.id !== id);
+    return best;
+  }
+
+  #others(): readonly Member[] {
+    const { members, listed } = this.#witnesses();
+    return [...members, ...listed];
+  }
+
+  #witnesses(): Witnesses {
+    const hasLostData = this.#condition === 'doubted';
+    return findWitnesses({
+      state: this.#state,
+      responses: this.#responses,
+      target: this.#target,
+      hasLostData,
+    });
   }
 }

@@ -11,9 +11,12 @@ import type { ReplicaEffect, ReplicaEvent } from './events.ts';
 import { type AnnouncedIdentity, PeerIdentities } from './identity.ts';
 import { MembershipInquiry } from './membership-inquiry.ts';
 import { ReplicaEffectBuffer } from './outbox.ts';
+import { PeerAddresses } from './peer-addresses.ts';
 import { RaftPersistentState } from './persistent-state.ts';
 import { describeReplicaProblem } from './problem.ts';
-import { type DiskIntegrityState, ReplicaRecovery } from './recovery.ts';
+import { ReplicaRecovery } from './recovery.ts';
+import { StatusChanges } from './status-changes.ts';
+import { reportedSeats } from './witnesses.ts';
 
 export interface ReplicaOptions {
   readonly id: number;
@@ -51,19 +54,12 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
   readonly #election: RaftElection;
   readonly #consensus: RaftRoleMachine;
   readonly #peers: PeerIdentities;
+  readonly #addresses: PeerAddresses;
   readonly #inquiry: MembershipInquiry;
+  readonly #statusChanges = new StatusChanges();
   #recovery: ReplicaRecovery | undefined;
   #isStranger = false;
   #marksAtMs = Number.POSITIVE_INFINITY;
-  #reported: Shown = {
-    role: 'follower',
-    term: 0,
-    leader: undefined,
-    isLeading: false,
-    seatsAt: 0,
-    isMember: true,
-    isReady: true,
-  };
 
   constructor(options: ReplicaOptions) {
     const { id, seats, machine, buffers } = options;
@@ -83,6 +79,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     this.applied = new AppliedStateMachine(machine, buffers.requestsMax, options.watch);
     this.#election = new RaftElection(this.state, new Prng(options.seed));
     this.#peers = new PeerIdentities(this.state.identity);
+    this.#addresses = new PeerAddresses(this.state.membership);
     this.#inquiry = new MembershipInquiry(this.state);
     this.#consensus = new RaftRoleMachine({
       state: this.state,
@@ -120,9 +117,16 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     return this.#consensus.hasLeader || this.#inquiry.isMember;
   }
 
-  /** Whether this replica should be sent requests. A learner may have no data yet. */
+  /** Whether this replica should be sent requests, and a rollout may go on to the next one. */
   get isReady(): boolean {
-    return this.isMember && this.#inquiry.isVoter && !this.#disk.isOverdue;
+    const hasCopy = this.#recovery?.isReady !== false;
+    return hasCopy && this.isMember && this.#inquiry.isVoter && !this.#disk.isOverdue;
+  }
+
+  /** The replicas to which this one needs links. */
+  get peers(): readonly Member[] {
+    const { id, membership } = this.state;
+    return [...membership.seats, ...(this.#recovery?.queried ?? [])].filter((peer) => peer.id !== id);
   }
 
   /** Whether this replica would store a vote or an entry now. */
@@ -142,6 +146,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
       recovery: this.#recovery,
       linked: this.#outbox.linked,
       foreign: this.#peers.foreign,
+      misplaced: this.#addresses.misplaced,
       isMember: this.isMember,
       isStranger: this.#isStranger,
       isVoter: this.#inquiry.isVoter,
@@ -184,7 +189,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     const consensus = this.#consensus;
     switch (event.type) {
       case 'start':
-        this.#start(event.condition);
+        this.#start(event);
         break;
       case 'wake':
         this.#wake();
@@ -201,6 +206,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
       case 'link-down':
         this.#outbox.unlink(event.address);
         this.#peers.unlink(event.address);
+        this.#addresses.unlink(event.address);
         consensus.linkDown(event.address);
         break;
       case 'message':
@@ -246,10 +252,10 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
     }
   }
 
-  #start(condition: DiskIntegrityState): void {
+  #start({ condition, target }: Extract<ReplicaEvent, { type: 'start' }>): void {
     const { recallPatienceMs, firstStartPatienceMs } = this.#options;
     this.#recovery = new ReplicaRecovery(this.state, condition, recallPatienceMs, firstStartPatienceMs);
-    this.#recovery.start(this.#outbox.nowMs);
+    this.#recovery.start(this.#outbox.nowMs, target);
     if (condition === 'doubted') this.#outbox.report({ type: 'doubt', why: 'damaged' });
     this.#recover();
   }
@@ -284,6 +290,7 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
       outbox.report({ type: 'doubt', why: wasBlank ? 'blank' : 'old-copy' });
       outbox.push({ type: 'note-doubt' });
     }
+    if (verdict === 'targeted') outbox.push({ type: 'note-doubt', target: recovery.target });
     if (verdict === 'stranger' && !this.#isStranger) outbox.report({ type: 'stranger' });
     this.#isStranger = verdict === 'stranger';
     if (verdict !== 'done') return;
@@ -318,7 +325,8 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
       this.#onIdentity(from, identity);
       return;
     }
-    if (!this.#peers.accepts(from, message.kind)) return;
+    const peer = { id: sender.id, address: from };
+    if (!this.#peers.accepts(from, message.kind) || !this.#addresses.admit(peer)) return;
 
     if (message.kind === 'recall') {
       this.#sendRecoveryResponse(from, sender.id);
@@ -330,13 +338,14 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
       this.#recovery?.answered(from, { ...message, id: sender.id });
       this.#recover();
     } else if (this.#recovery?.isInProgress === false) {
-      // Also accepts a sender that is not a member yet: the entry that adds it may be in this very message.
-      this.#consensus.hear({ id: sender.id, address: from }, message);
+      this.#consensus.hear(peer, message);
     }
   }
 
   #onIdentity(from: string, identity: AnnouncedIdentity): void {
     this.#peers.hear(from, identity);
+    const isFromMember = this.state.membership.at(from) !== undefined;
+    if (isFromMember && identity.logId !== undefined) this.#recovery?.heardOfLog();
 
     const { foreign } = this.#peers;
     const isOutnumbered = this.state.membership.isMajority(({ address }) => foreign.includes(address));
@@ -344,15 +353,15 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
   }
 
   #sendRecoveryResponse(to: string, id: number): void {
-    const { term, log, isBlank, membership, marks } = this.state;
-    const { last } = log;
-    const mark = marks.of(id);
-    this.#outbox.send(to, { kind: 'recalled', term, last, isBlank, mark, seats: membership.seats });
+    const { term, log, isBlank, marks } = this.state;
+    const seats = reportedSeats(this.state, this.#recovery?.lacksCopy === true);
+    this.#outbox.send(to, { kind: 'recalled', term, last: log.last, isBlank, mark: marks.of(id), seats });
   }
 
   #install({ from, received }: Extract<ReplicaEvent, { type: 'snapshot-received' }>): void {
     if (this.#recovery?.isInProgress !== false || !this.#peers.accepts(from, 'append')) return;
-    this.#consensus.install({ id: received.head.id, address: from }, received);
+    const leader = { id: received.head.id, address: from };
+    if (this.#addresses.admit(leader)) this.#consensus.install(leader, received);
   }
 
   /** Entries covered by a snapshot are kept in memory only for followers that lag slightly. */
@@ -370,26 +379,15 @@ export class Replica implements Core<ReplicaEvent, ReplicaEffect> {
 
   /** Called after every step. Reports the status only if it has changed. */
   #reportStatus(): void {
-    const { membership, term } = this.state;
-    const shown = this.#reported;
-    const { role, leader, isLeading, isMember, isReady } = this;
-    const isSame = shown.role === role && shown.leader === leader?.id && shown.isLeading === isLeading;
-    const hasSameMembers = shown.seatsAt === membership.index && shown.isMember === isMember;
-    if (isSame && hasSameMembers && shown.term === term && shown.isReady === isReady) return;
-
-    const seatsAt = membership.index;
-    this.#reported = { role, term, leader: leader?.id, isLeading, seatsAt, isMember, isReady };
-    this.#outbox.push({ type: 'status' });
+    const isNew = this.#statusChanges.note({
+      role: this.role,
+      term: this.state.term,
+      leader: this.leader?.id,
+      isLeading: this.isLeading,
+      seatsAt: this.state.membership.index,
+      isMember: this.isMember,
+      notReadyReason: this.isReady ? undefined : this.problem,
+    });
+    if (isNew) this.#outbox.push({ type: 'status' });
   }
-}
-
-/** The last reported status. */
-interface Shown {
-  readonly role: RaftRole;
-  readonly term: number;
-  readonly leader: number | undefined;
-  readonly isLeading: boolean;
-  readonly seatsAt: number;
-  readonly isMember: boolean;
-  readonly isReady: boolean;
 }

@@ -14,6 +14,7 @@ import type { WatchApplied } from '../core/applied-state.ts';
 import { isMemberId, type Member } from '../core/entry.ts';
 import type { DiskIntegrityState } from '../core/recovery.ts';
 import { Replica } from '../core/replica.ts';
+import type { RecoveryTarget } from '../core/witnesses.ts';
 import { type LogBuffers, limits } from '../limits.ts';
 import type { StateMachine } from '../machine.ts';
 import { decodeRaftJournalRecord } from '../records.ts';
@@ -27,7 +28,8 @@ export interface ReplicatedLogOptions {
   readonly id: number;
   /**
    * All replicas at the first start, including this one. Later the log holds the membership, and this list
-   * only updates their addresses.
+   * says where they are: a replica counts only from its address here. Keep every member in it, because a
+   * replica that has lost its disk knows no others.
    */
   readonly members: readonly Member[];
   /** The journal's folder. If undefined, nothing outlives the process. */
@@ -47,7 +49,7 @@ export interface ReplicatedLogOptions {
   readonly recallPatienceMs?: number | undefined;
   /**
    * How long a majority of empty disks waits for the other members before it starts a new log; 5 s by
-   * default. `Infinity` waits for all of them.
+   * default. `Infinity` waits for all of them, and an empty replica is not ready meanwhile.
    */
   readonly firstStartPatienceMs?: number | undefined;
   /** Adds a span to a proposal's trace when the proposal is replicated to this replica. */
@@ -74,6 +76,7 @@ class Opening {
   readonly #marker: PendingRecoveryMarkerFile | undefined;
   #replaying: Replaying;
   #needsRecovery = false;
+  #recoveryTarget: RecoveryTarget | undefined;
   #log: ReplicatedLog | undefined;
 
   constructor(options: ReplicatedLogOptions, done: (opened: OpenedLog) => void) {
@@ -90,10 +93,15 @@ class Opening {
       this.#options.host.clock.setTimer(0, () => this.#run(undefined));
       return;
     }
-    this.#marker.read((isThere, failure) => {
-      this.#needsRecovery = isThere;
-      if (failure === undefined) this.#open('stop');
-      else this.#fail(`The folder ${this.#options.folder} cannot be read: ${failure} See to the disk.`);
+    this.#marker.read((marker) => {
+      if (marker.kind === 'unreadable') {
+        this.#fail(`The folder ${this.#options.folder} cannot be read: ${marker.failure} See to the disk.`);
+        return;
+      }
+
+      this.#needsRecovery = marker.kind === 'present';
+      if (marker.kind === 'present') this.#recoveryTarget = marker.target;
+      this.#open('stop');
     });
   }
 
@@ -133,7 +141,7 @@ class Opening {
     else if (onDamage === 'truncate') this.#replaceDamagedJournal();
     else {
       this.#needsRecovery = true;
-      this.#marker?.write((failure) => {
+      this.#marker?.write(undefined, (failure) => {
         if (failure === undefined) this.#open('truncate');
         else this.#fail(`${message} That cannot be written down: ${failure} See to the disk.`);
       });
@@ -184,6 +192,7 @@ class Opening {
       host,
       replica,
       condition: this.#conditionOf(replica),
+      recoveryTarget: this.#recoveryTarget,
       journal,
       note: this.#marker,
       snapshotBytes,

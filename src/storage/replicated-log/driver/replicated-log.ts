@@ -14,6 +14,7 @@ import type {
 } from '../core/events.ts';
 import type { DiskIntegrityState } from '../core/recovery.ts';
 import type { Replica } from '../core/replica.ts';
+import type { RecoveryTarget } from '../core/witnesses.ts';
 import { type LogBuffers, limits } from '../limits.ts';
 import { createSnapshotSource } from '../snapshot.ts';
 import { PeerLinks, type UntimestampedReplicaEvent } from './peers.ts';
@@ -53,7 +54,10 @@ export interface LogStatus {
   readonly members: readonly Seat[];
   /** False if this replica knows that it was removed, or never added. */
   readonly isMember?: boolean;
-  /** False while this replica is not a voter, or a flush of its disk is overdue. `problem` says which. */
+  /**
+   * False while this replica is not a voter, an empty or damaged disk lacks its copy of the log, or a flush
+   * is overdue. `problem` says which.
+   */
   readonly isReady?: boolean;
   /** False while this replica can store no vote or entry: its disk is full or hangs, or it is recovering. */
   readonly canWrite?: boolean;
@@ -69,6 +73,7 @@ export interface ReplicatedLogDependencies {
   readonly host: Host;
   readonly replica: Replica;
   readonly condition: DiskIntegrityState;
+  readonly recoveryTarget?: RecoveryTarget | undefined;
   readonly journal: Journal | undefined;
   readonly note: PendingRecoveryMarkerFile | undefined;
   readonly snapshotBytes: number;
@@ -124,7 +129,8 @@ export class ReplicatedLog {
   /** Starts the replica. Call it once, right after construction. */
   start(): void {
     this.#keepLinks();
-    this.#dispatch({ type: 'start', condition: this.#parts.condition });
+    const { condition, recoveryTarget } = this.#parts;
+    this.#dispatch({ type: 'start', condition, target: recoveryTarget });
     this.#reportProgress();
   }
 
@@ -230,7 +236,7 @@ export class ReplicatedLog {
         else this.#snapshots.save();
         break;
       case 'note-doubt':
-        this.#writeMarker();
+        this.#writeMarker(effect.target);
         break;
       case 'diverged':
         this.#hasDiverged = true;
@@ -294,6 +300,8 @@ export class ReplicatedLog {
     this.#timer = clock.setTimer(wakeAtMs - clock.nowMs(), () => {
       this.#timerMs = Number.POSITIVE_INFINITY;
       this.#dispatch({ type: 'wake' });
+      // A recovery queries other replicas as it learns of them.
+      if (!this.#isClosed) this.#keepLinks();
       if (this.#snapshots !== undefined) this.#snapshots.whenDue();
       // Without a journal, entries can be dropped without taking a snapshot.
       else this.#dispatch({ type: 'shortened', index: this.#replica.applied.index });
@@ -332,25 +340,23 @@ export class ReplicatedLog {
   }
 
   #keepLinks(): void {
-    const { state } = this.#replica;
-    const others = state.membership.seats.filter(({ id }) => id !== state.id);
-    this.#peers.keep(others.map(({ address }) => address));
+    this.#peers.keep(this.#replica.peers.map(({ address }) => address));
   }
 
   /**
    * Retries until the recovery marker is written. Until then the replica neither votes nor acknowledges
    * entries.
    */
-  #writeMarker(): void {
+  #writeMarker(target: RecoveryTarget | undefined): void {
     const { note, host } = this.#parts;
     if (note === undefined) {
       this.#later({ type: 'doubt-noted' });
       return;
     }
-    note.write((failure) => {
+    note.write(target, (failure) => {
       this.#reportMarker(failure);
       if (failure === undefined) this.#dispatch({ type: 'doubt-noted' });
-      else if (!this.#isClosed) host.clock.setTimer(limits.shortenRetryMs, () => this.#writeMarker());
+      else if (!this.#isClosed) host.clock.setTimer(limits.shortenRetryMs, () => this.#writeMarker(target));
     });
   }
 

@@ -76,8 +76,9 @@ it('a replica is ready again when its overdue flush completes', () => {
 
 it('a slow disk that is never idle is not overdue', () => {
   const cluster = slowCluster();
+  const statusesAtStart = cluster.statuses.length;
   cluster.keepProposing(50);
   cluster.simulation.runFor(40_000);
-  expect(cluster.statuses.filter(({ isReady }) => !isReady)).toEqual([]);
+  expect(cluster.statuses.slice(statusesAtStart).filter(({ isReady }) => !isReady)).toEqual([]);
   expect(cluster.log('n3').status()).toMatchObject({ isLeading: true, term: 1 });
 });

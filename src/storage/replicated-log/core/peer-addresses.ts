@@ -1,0 +1,34 @@
+import type { Member } from './entry.ts';
+import type { RaftMembership } from './membership.ts';
+
+/**
+ * Counts a member's id only from that member's address, as its link announces it. Otherwise a replica that
+ * has moved, and its old machine, would each vote under the same id. The new machine has an empty disk, so it
+ * stays out until every voter responds to it, and by then none of them listens to the old one.
+ */
+export class PeerAddresses {
+  readonly #membership: RaftMembership;
+  /** The id that each refused peer claims, by its address. */
+  readonly #refused = new Map<string, number>();
+
+  constructor(membership: RaftMembership) {
+    this.#membership = membership;
+  }
+
+  /** The connected peers whose id belongs to another address. */
+  get misplaced(): readonly Member[] {
+    return [...this.#refused].map(([address, id]) => ({ id, address }));
+  }
+
+  /** An unknown id is admitted, because the entry that adds it may be in this very message. */
+  admit({ id, address }: Member): boolean {
+    const isAdmitted = (this.#membership.addressOf(id) ?? address) === address;
+    if (isAdmitted) this.#refused.delete(address);
+    else this.#refused.set(address, id);
+    return isAdmitted;
+  }
+
+  unlink(address: string): void {
+    this.#refused.delete(address);
+  }
+}
