@@ -1,5 +1,6 @@
-import type { ReplicatedLog } from 'holdfast/replicated-log';
+import type { Member, ReplicatedLog } from 'holdfast/replicated-log';
 import type { Simulation } from 'holdfast/simulator';
+import { memberOf } from './group-replica.ts';
 import type { ReplicatedListHistory } from './history.ts';
 import { decodeListPosition } from './machine.ts';
 import type { RaftScenarioParameters } from './plan.ts';
@@ -44,7 +45,8 @@ export class ReplicatedListClient {
 
   #draw(): SimulatedRaftReplica {
     const { replicas, simulation } = this.#options;
-    return replicas[simulation.prng.below(replicas.length)] as SimulatedRaftReplica;
+    const inService = replicas.filter(({ isInService }) => isInService);
+    return inService[simulation.prng.below(inService.length)] as SimulatedRaftReplica;
   }
 
   #later(): void {
@@ -99,9 +101,10 @@ export class ReplicatedListClient {
   #ask(log: ReplicatedLog, input: string | undefined, done: (output: number | undefined) => void): void {
     const { simulation, plan, replicas } = this.#options;
     const at = this.#at;
-    const lost = (leader: number | undefined): void => {
+    const lost = (leader: Member | undefined): void => {
       if (!simulation.prng.chance(plan.stayChance)) {
-        this.#at = replicas.find(({ id }) => id === leader) ?? this.#draw();
+        this.#at =
+          replicas.find((replica) => memberOf(replica).address === leader?.address) ?? this.#draw();
       }
       done(undefined);
     };
@@ -111,7 +114,7 @@ export class ReplicatedListClient {
     }
     const answered = (answer: Parameters<Parameters<ReplicatedLog['propose']>[1]>[0]): void => {
       if (answer.kind === 'applied') done(decodeListPosition(answer.result));
-      else lost(answer.kind === 'not-leader' ? answer.leader?.id : undefined);
+      else lost(answer.kind === 'not-leader' ? answer.leader : undefined);
     };
     log.propose(Buffer.from(input), answered, input);
   }

@@ -1,6 +1,7 @@
 import type { Simulation } from 'holdfast/simulator';
 import { GroupFaultSchedule, slowFlushMs } from '../group-fault-schedule.ts';
-import { raftMemberOf, type SimulatedRaftReplica } from './replica.ts';
+import { memberOf } from './group-replica.ts';
+import type { SimulatedRaftReplica } from './replica.ts';
 
 const hangMs = 3_600_000;
 const checkEveryMs = 500;
@@ -62,7 +63,7 @@ export class SingleDiskFaults {
       }
       if (!isSlowed) learner.machine.faults.inject({ kind: 'disk', delayMs: slowFlushMs });
       isSlowed = true;
-      log.changeMembers({ kind: 'add', ...raftMemberOf(learner.id) }, () => {});
+      log.changeMembers({ kind: 'add', ...memberOf(learner) }, () => {});
       return false;
     });
   }
@@ -70,7 +71,8 @@ export class SingleDiskFaults {
   #repairWhenNoticed(replica: SimulatedRaftReplica): void {
     this.#simulation.after(checkEveryMs, () => {
       const core = replica.log?.replica;
-      const hasNoticed = core === undefined || (core.role !== 'leader' && !core.canWrite);
+      const owesHandover = core?.role === 'leader' && core.state.membership.voters.length > 1;
+      const hasNoticed = core === undefined || (!owesHandover && !core.canWrite);
       const hasNothingToNotice = this.#isOver && core?.state.isAllDurable === true;
       if (!hasNoticed && !hasNothingToNotice) {
         this.#repairWhenNoticed(replica);

@@ -1,15 +1,10 @@
-import type { Member, ReplicatedLog } from 'holdfast/replicated-log';
-import type { SimulatedHost, Simulation } from 'holdfast/simulator';
+import type { Member } from 'holdfast/replicated-log';
+import type { Simulation } from 'holdfast/simulator';
 import { type GroupFault, GroupFaultSchedule } from '../group-fault-schedule.ts';
+import { type GroupReplica, memberOf, restartReplica } from './group-replica.ts';
 
-/** A replica of a log, across its incarnations. */
-export interface GroupReplica {
-  readonly id: number;
-  readonly machine: SimulatedHost;
-  readonly log: ReplicatedLog | undefined;
-  /** The members that it is given at its next start. */
-  configured: readonly Member[];
-}
+/** How long after the last fault an operator looks for replicas that are not ready. */
+const inspectionMs = 15_000;
 
 /** Faults that concern a whole group of replicas. None of them may lose an entry. */
 export class ReplicaGroupFaults {
@@ -23,15 +18,28 @@ export class ReplicaGroupFaults {
     this.#schedule = new GroupFaultSchedule(simulation);
   }
 
-  /** Wipes and new configurations are safe only if `isIntact`: no other fault changes disks or members. */
-  start(fault: GroupFault | undefined, isIntact: boolean, memberOf: (id: number) => Member): void {
+  /** Wipes and new configurations are safe only if `isIntact`: nothing else loses disks or removes members. */
+  start(fault: GroupFault | undefined, isIntact: boolean, memberWithId: (id: number) => Member): void {
     if (fault === 'slow-flushes') this.#schedule.slowDownFlushes(this.#replicas);
     if (fault === 'wiped-majority' && isIntact) this.#wipeMajority();
-    if (fault === 'changed-configurations' && isIntact) this.#changeConfigurations(memberOf);
+    if (fault === 'changed-configurations' && isIntact) this.#changeConfigurations(memberWithId);
   }
 
   stop(): void {
     this.#schedule.stop();
+    this.#simulation.after(inspectionMs, () => this.#correctConfigurations());
+  }
+
+  /** After a torn write, a replica may wait for a listed replica that does not exist, and says so. */
+  #correctConfigurations(): void {
+    const ids = this.#replicas.map(({ id }) => id);
+    for (const replica of this.#replicas) {
+      const listsUnknownReplica = replica.configured.some(({ id }) => !ids.includes(id));
+      if (!listsUnknownReplica || replica.log?.replica.isReady !== false) continue;
+
+      replica.configured = this.#replicas.map(memberOf);
+      restartReplica(replica);
+    }
   }
 
   /**
@@ -49,7 +57,7 @@ export class ReplicaGroupFaults {
   }
 
   /** Restarts each replica with other members in its configuration. */
-  #changeConfigurations(memberOf: (id: number) => Member): void {
+  #changeConfigurations(memberWithId: (id: number) => Member): void {
     const { prng } = this.#simulation;
     const ids = Array.from({ length: this.#replicas.length + 2 }, (_, index) => index + 1);
 
@@ -60,9 +68,8 @@ export class ReplicaGroupFaults {
         const hasStoredMembers = state !== undefined && state.everApplied > 0 && state.isAllDurable;
         if (!hasStoredMembers) return false;
 
-        replica.configured = ids.filter((id) => id === replica.id || prng.chance(0.4)).map(memberOf);
-        replica.machine.crash('process');
-        replica.machine.restart();
+        replica.configured = ids.filter((id) => id === replica.id || prng.chance(0.4)).map(memberWithId);
+        restartReplica(replica);
         return true;
       });
     }
@@ -74,7 +81,10 @@ export class ReplicaGroupFaults {
 
     return this.#replicas.find(({ log }) => {
       if (log?.replica.isLeading !== true) return false;
-      return log.replica.state.isAllDurable && !log.replica.state.hasUnwritten;
+
+      const { state } = log.replica;
+      const hasGrown = state.membership.voters.length === this.#replicas.length;
+      return hasGrown && state.isAllDurable && !state.hasUnwritten;
     });
   }
 }

@@ -40,7 +40,8 @@ export class ReplicatedListHistory {
         return `"${text}" was acknowledged at ${place}, where "${texts[place]}" is`;
     }
     const verdict = checkLinearizable(listModel, this.#operations);
-    if (verdict.type !== 'not-linearizable') return undefined;
+    if (verdict.type === 'linearizable') return undefined;
+    if (verdict.type === 'undecided') return `Undecided: the checker gave up after ${verdict.steps} steps`;
     return `Not linearizable:\n${verdict.counterExample.lines.join('\n')}`;
   }
 }

@@ -109,8 +109,8 @@ export const replicatedLogMutants: readonly ReplicatedLogMutant[] = [
     bug: 'a majority of empty disks starts a new log, although it was told to wait for all members',
     foundBy: 'any',
     file: 'core/recovery.ts',
-    from: 'isNew ? this.#firstStartMs',
-    to: 'isNew ? limits.firstStartPatienceMs',
+    from: 'this.#timeoutMs : this.#firstStartMs',
+    to: 'this.#timeoutMs : limits.firstStartPatienceMs',
   },
   {
     name: 'floor-ignored',
@@ -119,5 +119,32 @@ export const replicatedLogMutants: readonly ReplicatedLogMutant[] = [
     file: 'core/election.ts',
     from: 'if (floor !== undefined && compareLogPositions(last, floor) < 0) return false;',
     to: '',
+  },
+  {
+    name: 'old-members-believed',
+    bug: 'a replica that has copied only the beginning of the log asks only the members of that time',
+    foundBy: 'any',
+    file: 'core/witnesses.ts',
+    from: 'const areCurrent = !hasLostData ||',
+    to: 'const areCurrent = voters.length > 0 ||',
+    besides: [
+      { file: 'core/witnesses.ts', from: 'if (target !== undefined) reports.push(target);', to: '' },
+    ],
+  },
+  {
+    name: 'any-address-counts',
+    bug: 'a replica that has moved and its old machine both vote',
+    foundBy: 'any',
+    file: 'core/peer-addresses.ts',
+    from: 'return isAdmitted;',
+    to: 'return true;',
+  },
+  {
+    name: 'ready-without-copy',
+    bug: 'a replica with an empty disk is ready, so a rollout replaces the next disk',
+    foundBy: 'any',
+    file: 'core/replica.ts',
+    from: 'return hasCopy && this.isMember',
+    to: 'return this.isMember',
   },
 ];

@@ -1,6 +1,7 @@
 import type { LogBuffers } from 'holdfast/replicated-log';
 import type { Prng } from 'holdfast/std';
 import { groupFaults } from '../group-fault-schedule.ts';
+import { idleOperator, type OperatorPlan } from './operator-plan.ts';
 
 /** Each fault gets one run in eight. */
 const logFaults = [...groupFaults, 'hung-disk', 'slow-learner'] as const;
@@ -28,21 +29,24 @@ export interface RaftScenarioParameters {
   readonly leaderLifeMs: number;
   /** See `ReplicaGroupFaults` and `SingleDiskFaults`. */
   readonly groupFault: LogFault | undefined;
+  readonly operator: OperatorPlan;
 }
 
-export function randomRaftParameters(prng: Prng): RaftScenarioParameters {
+export function randomRaftParameters(prng: Prng, operator = idleOperator): RaftScenarioParameters {
   const leaderLifeMs = prng.chance(0.3) ? 2 + prng.below(60) : 0;
   const groupFault = logFaults[prng.below(8)];
+  const usualSize = prng.chance(0.25) ? 5 : 3;
   return {
+    operator,
     leaderLifeMs,
     groupFault,
-    size: prng.chance(0.25) || groupFault === 'slow-learner' ? 5 : 3,
+    size: groupFault === 'slow-learner' ? 5 : (operator.size ?? usualSize),
     clients: 1 + prng.below(5),
     thinkMs: [20, 100, 500][prng.below(3)] ?? 100,
     readChance: [0, 0.3, 0.8][prng.below(3)] ?? 0.3,
     stayChance: prng.fraction() * 0.5,
     buffers: prng.chance(0.6) || leaderLifeMs > 0 ? drawBuffers(prng, leaderLifeMs > 0, groupFault) : {},
-    changeEveryMs: prng.chance(0.25) ? 2_000 + prng.below(8_000) : 0,
+    changeEveryMs: prng.chance(0.25) || operator.shrinks ? 2_000 + prng.below(8_000) : 0,
   };
 }
 

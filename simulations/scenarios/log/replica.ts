@@ -8,13 +8,12 @@ import type {
 } from 'holdfast/replicated-log';
 import type { SimulatedHost, Simulation } from 'holdfast/simulator';
 import { assert } from 'holdfast/std';
+import { peerPort } from './group-replica.ts';
 import { AppendListStateMachine } from './machine.ts';
 import { RestoreLimit } from './restore-limit.ts';
 
-const raftReplicaPort = 8111;
-
 export function raftMemberOf(id: number): Member {
-  return { id, address: `n${id}:${raftReplicaPort}` };
+  return { id, address: `n${id}:${peerPort}` };
 }
 
 const folder = '/data';
@@ -27,6 +26,7 @@ export interface SimulatedRaftReplicaOptions {
   readonly machine: SimulatedHost;
   readonly id: number;
   readonly members: readonly Member[];
+  readonly isInService: boolean;
   readonly open: typeof openReplicatedLog;
   readonly buffers: ReplicatedLogOptions['buffers'];
   readonly recallPatienceMs: number | undefined;
@@ -42,6 +42,7 @@ export class SimulatedRaftReplica {
   readonly machine: SimulatedHost;
   /** The members that it is given at its next start. */
   configured: readonly Member[];
+  isInService: boolean;
   readonly #options: SimulatedRaftReplicaOptions;
   readonly #restoreLimit = new RestoreLimit();
   #log: ReplicatedLog | undefined;
@@ -53,9 +54,10 @@ export class SimulatedRaftReplica {
     this.name = options.machine.name;
     this.machine = options.machine;
     this.configured = options.members;
+    this.isInService = options.isInService;
     options.machine.boot((host) => {
       this.#log = undefined;
-      this.#run(host);
+      if (this.isInService) this.#run(host);
     });
   }
 
@@ -124,7 +126,7 @@ export class SimulatedRaftReplica {
 
 function listen(host: Host, log: ReplicatedLog): void {
   host.network.listen(
-    { host: '0.0.0.0', port: raftReplicaPort },
+    { host: '0.0.0.0', port: peerPort },
     (connection) => log.accept(connection),
     (outcome) => {
       if (!outcome.ok) host.clock.setTimer(retryMs, () => listen(host, log));

@@ -1,14 +1,22 @@
-import type { ReplicatedLog } from 'holdfast/replicated-log';
 import { openReplicatedLog } from 'holdfast/replicated-log';
-import { type Scenario, type Simulation, type Subject, swarm } from 'holdfast/simulator';
+import {
+  type Scenario,
+  type SimulatedHost,
+  type Simulation,
+  type Subject,
+  swarm,
+} from 'holdfast/simulator';
 import { must } from 'holdfast/std';
 import { RaftInvariantChecks } from './checks.ts';
 import { ReplicatedListClient } from './client.ts';
 import { SingleDiskFaults } from './disk-faults.ts';
 import { randomReplicatedLogFaults, replacedDiskFaults, slowNetworkFaultProfile } from './faults.ts';
 import { ReplicaGroupFaults } from './group-faults.ts';
+import { addMissingMember, leaderAmong, memberOf } from './group-replica.ts';
 import { ReplicatedListHistory } from './history.ts';
 import { loadMutatedReplicatedLog, type ReplicatedLogMutant } from './mutants.ts';
+import { LogOperator } from './operator.ts';
+import { hasProcedures, randomOperatorPlan } from './operator-plan.ts';
 import { type RaftScenarioParameters, randomRaftParameters, shortLivedLeaderParameters } from './plan.ts';
 import { raftMemberOf, SimulatedRaftReplica } from './replica.ts';
 
@@ -36,11 +44,11 @@ export function replicatedLogScenario(mutant?: ReplicatedLogMutant): Scenario {
     safetyMs: 15_000,
     convergenceMs,
     run: (simulation) => {
-      const { prng } = simulation;
+      const { prng, seed } = simulation;
       const plan =
         mutant?.needsShortLivedLeaders === true
           ? shortLivedLeaderParameters(prng)
-          : randomRaftParameters(prng);
+          : randomRaftParameters(prng, randomOperatorPlan(seed, damagesDisks(simulation)));
       return new LogSubject(simulation, plan, must(open, 'the log'), recallPatienceMsFor(simulation, plan));
     },
   };
@@ -64,6 +72,11 @@ export function restoredLogScenario(): Scenario {
   };
 }
 
+function damagesDisks({ profile }: Simulation): boolean {
+  const { wipeChance, restoreChance, corruptEveryMs } = profile.schedule;
+  return wipeChance > 0 || restoreChance > 0 || corruptEveryMs > 0;
+}
+
 /** Chooses how long a starting replica with an intact disk waits for its peers. */
 function recallPatienceMsFor({ profile }: Simulation, plan: RaftScenarioParameters): number | undefined {
   // A disk that has lost data can look intact. That is safe only if its replica waits for every peer.
@@ -79,7 +92,10 @@ class LogSubject implements Subject {
   readonly #plan: RaftScenarioParameters;
   readonly #checks = new RaftInvariantChecks();
   readonly #history = new ReplicatedListHistory();
-  readonly #replicas: readonly SimulatedRaftReplica[];
+  readonly #replicas: SimulatedRaftReplica[];
+  /** Like `#replicas`, and with the old machine of a replica that has moved. */
+  readonly #machines: SimulatedRaftReplica[] = [];
+  readonly #operator: LogOperator<SimulatedRaftReplica>;
   readonly #clients: readonly ReplicatedListClient[];
   readonly #groupFaults: ReplicaGroupFaults;
   readonly #diskFaults: SingleDiskFaults;
@@ -95,34 +111,44 @@ class LogSubject implements Subject {
   ) {
     this.#simulation = simulation;
     this.#plan = plan;
-    const { wipeChance, restoreChance, corruptEveryMs } = simulation.profile.schedule;
-    const isIntact = [wipeChance, restoreChance, corruptEveryMs, plan.changeEveryMs].every(
-      (rate) => rate === 0,
-    );
+    const { operator } = plan;
+    const losesDisks = damagesDisks(simulation) || operator.moves || operator.rollsOut;
+    const isIntact = !losesDisks && plan.changeEveryMs === 0;
     const isWiped = plan.groupFault === 'wiped-majority';
-    const isPlainRaft = isIntact && !isWiped && plan.groupFault !== 'slow-learner';
+    const isPlainRaft = isIntact && !isWiped && !operator.grows && plan.groupFault !== 'slow-learner';
+    const awaitsPeers = isWiped || hasProcedures(operator);
 
-    const ids = Array.from({ length: plan.size }, (_, index) => index + 1);
-    const members = ids.map(raftMemberOf);
-    this.#replicas = ids.map(
-      (id) =>
-        new SimulatedRaftReplica({
-          simulation,
-          machine: simulation.host(`n${id}`),
-          id,
-          members,
-          open,
-          buffers: plan.buffers,
-          recallPatienceMs,
-          applied: (by, index, term, command) => {
-            if (isPlainRaft) this.#checks.looksAtCandidates(this.#replicas, index, term);
-            this.#checks.applied(by, index, term, command);
-          },
-          leads: (...who) => this.#onLeader(...who),
-          firstStartPatienceMs: isWiped ? Number.POSITIVE_INFINITY : undefined,
-        }),
-    );
-    const options = { simulation, plan, replicas: this.#replicas, history: this.#history };
+    const members = Array.from({ length: plan.size }, (_, index) => raftMemberOf(index + 1));
+    const addMachine = (name: string, id: number, isInService: boolean): SimulatedRaftReplica => {
+      const machine = simulation.host(name);
+      const replica = new SimulatedRaftReplica({
+        simulation,
+        machine,
+        id,
+        members,
+        isInService,
+        open,
+        buffers: plan.buffers,
+        recallPatienceMs,
+        applied: (by, index, term, command) => {
+          if (isPlainRaft) this.#checks.looksAtCandidates(this.#replicas, index, term);
+          this.#checks.applied(by, index, term, command);
+        },
+        leads: (...who) => this.#onLeader(machine, ...who),
+        firstStartPatienceMs: awaitsPeers ? Number.POSITIVE_INFINITY : undefined,
+      });
+      this.#machines.push(replica);
+      return replica;
+    };
+    this.#replicas = members.map(({ id }) => addMachine(`n${id}`, id, !operator.grows));
+    this.#operator = new LogOperator({
+      simulation,
+      plan: operator,
+      replicas: this.#replicas,
+      newMachineFor: (id) => addMachine('moved', id, false),
+    });
+
+    const options = { simulation, plan, replicas: this.#machines, history: this.#history };
     this.#clients = Array.from(
       { length: plan.clients },
       (_, at) => new ReplicatedListClient(`c${at + 1}`, options),
@@ -137,8 +163,8 @@ class LogSubject implements Subject {
   }
 
   invariant(): string | undefined {
-    this.#checks.looksAtLeaders(this.#replicas);
-    if (++this.#events % lookEvery === 0) this.#checks.looksAtPairs(this.#replicas);
+    this.#checks.looksAtLeaders(this.#machines);
+    if (++this.#events % lookEvery === 0) this.#checks.looksAtPairs(this.#machines);
     return this.#checks.problem;
   }
 
@@ -148,6 +174,7 @@ class LogSubject implements Subject {
 
   stopLoad(): void {
     this.#isLoaded = false;
+    this.#operator.stop();
     this.#groupFaults.stop();
     this.#diskFaults.stop();
     for (const client of this.#clients) client.stop();
@@ -163,12 +190,11 @@ class LogSubject implements Subject {
     return this.#history.broken(this.#replicas.map(({ texts }) => texts));
   }
 
-  #onLeader(id: number, term: number): void {
+  #onLeader(machine: SimulatedHost, id: number, term: number): void {
     this.#checks.leads(id, term);
     const { prng } = this.#simulation;
     const { leaderLifeMs } = this.#plan;
     if (leaderLifeMs === 0 || !this.#isLoaded || prng.chance(0.2)) return;
-    const machine = this.#simulation.host(`n${id}`);
     this.#simulation.after(2 * leaderLifeMs * prng.fraction(), () => {
       if (machine.up && this.#isLoaded) machine.crash('process');
       this.#simulation.after(500 * prng.fraction(), () => {
@@ -181,9 +207,11 @@ class LogSubject implements Subject {
     const { hung } = this.#diskFaults;
     if (hung !== undefined) return `the disk of ${hung.name} hangs, and it has not handed over`;
 
-    const leader = this.#leader();
+    const leader = leaderAmong(this.#replicas);
     if (leader === undefined) return 'there is no leader';
-    this.#restoreMembers(leader);
+    if (this.#operator.mayChangeMembers) addMissingMember(leader, this.#replicas);
+    if (!this.#operator.isDone) return 'the operator has not finished';
+
     const { last, members } = leader.status();
     if (members.filter(({ isVoter }) => isVoter).length < this.#plan.size) return 'a member is not a voter';
     for (const { log, name } of this.#replicas) {
@@ -195,37 +223,28 @@ class LogSubject implements Subject {
       : `${leader.status().id} leads, not the highest`;
   }
 
-  #leader(): ReplicatedLog | undefined {
-    const leaders = this.#replicas.flatMap(({ log }) => (log?.status().isLeading === true ? [log] : []));
-    return leaders.sort((one, other) => other.status().term - one.status().term)[0];
-  }
-
   #changeMembersRandomly(): void {
     const simulation = this.#simulation;
-    const plan = this.#plan;
-    simulation.after(simulation.prng.fraction() * 2 * plan.changeEveryMs, () => {
+    simulation.after(simulation.prng.fraction() * 2 * this.#plan.changeEveryMs, () => {
       if (!this.#isLoaded) return;
-      const leader = this.#leader();
-      const id = 1 + simulation.prng.below(plan.size);
-      if (leader !== undefined) {
-        const isThere = leader.status().members.some((member) => member.id === id);
-        simulation.note('', isThere ? 'remove' : 'add', `${id}`);
-        const change = isThere ? ({ kind: 'remove', id } as const) : this.#addition(id);
-        // Keep at least three members, so that one failure is tolerated.
-        if (!isThere || leader.status().members.length > 3) leader.changeMembers(change, () => {});
-      }
+      const replica = must(this.#replicas[simulation.prng.below(this.#plan.size)], 'a replica');
+      if (this.#operator.mayChangeMembers) this.#addOrRemove(replica);
       this.#changeMembersRandomly();
     });
   }
 
-  /** At the end, re-adds all removed replicas. */
-  #restoreMembers(leader: ReplicatedLog): void {
-    const { members } = leader.status();
-    const missing = this.#replicas.find(({ id }) => members.every((member) => member.id !== id));
-    if (missing !== undefined) leader.changeMembers(this.#addition(missing.id), () => {});
-  }
+  #addOrRemove(replica: SimulatedRaftReplica): void {
+    const leader = leaderAmong(this.#replicas);
+    if (leader === undefined) return;
 
-  #addition(id: number): { readonly kind: 'add'; readonly id: number; readonly address: string } {
-    return { kind: 'add', ...raftMemberOf(id) };
+    const { id } = replica;
+    const { members } = leader.status();
+    const isMember = members.some((member) => member.id === id);
+    this.#simulation.note('', isMember ? 'remove' : 'add', `${id}`);
+
+    // A disk that may be damaged at any time must never be the only one with an entry.
+    const membersMin = damagesDisks(this.#simulation) ? 3 : 1;
+    if (!isMember) leader.changeMembers({ kind: 'add', ...memberOf(replica) }, () => {});
+    else if (members.length > membersMin) leader.changeMembers({ kind: 'remove', id }, () => {});
   }
 }

@@ -7,7 +7,12 @@ import { catalogHostName, catalogPort } from './catalog.ts';
 import { SimulatedCatalogClient } from './catalog-line.ts';
 import { type OrderOutcome, SimulatedOrderClient } from './order-line.ts';
 import type { ToystoreScenarioParameters } from './plan.ts';
-import { type OrderServiceRequest, orderClusterMembers, orderReplicaName } from './replica.ts';
+import {
+  type OrderServiceRequest,
+  orderClusterMembers,
+  orderReplicaName,
+  spareMachineName,
+} from './replica.ts';
 
 const port = 8100;
 
@@ -89,6 +94,7 @@ export class SimulatedFrontEnd {
     const { name } = this.machine;
     const cache = new Cache<StockedProduct>({ clock: host.clock, entriesMax: 2 });
     const replicas = orderClusterMembers(this.#plan).map(({ id }) => orderReplicaName(id));
+    if (this.#plan.operator.moves) replicas.unshift(spareMachineName);
     return {
       orders: new SimulatedOrderClient({ host, replicas: replicas.reverse(), checkMs: this.#plan.checkMs }),
       catalog: new SimulatedCatalogClient(this.#simulation, host, name),

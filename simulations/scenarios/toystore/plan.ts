@@ -1,6 +1,7 @@
 import type { LogBuffers } from 'holdfast/replicated-log';
 import type { Prng } from 'holdfast/std';
 import type { Product } from '../../../systems/toystore/catalog/core/entries.ts';
+import type { OperatorPlan } from '../log/operator-plan.ts';
 
 const toyPrice = 15.99;
 
@@ -11,6 +12,7 @@ export function recordedPriceOf(quantity: number): number | undefined {
 
 /** The parameters of one run. */
 export interface ToystoreScenarioParameters {
+  readonly operator: OperatorPlan;
   readonly replicas: number;
   readonly frontEnds: number;
   readonly customers: number;
@@ -32,11 +34,12 @@ export interface ToystoreScenarioParameters {
   readonly buffers: Partial<LogBuffers>;
 }
 
-export function randomToystoreParameters(prng: Prng): ToystoreScenarioParameters {
+export function randomToystoreParameters(prng: Prng, operator: OperatorPlan): ToystoreScenarioParameters {
   const toys = [40, 15, 5].slice(0, 1 + prng.below(3));
+  const usualReplicas = prng.chance(0.2) ? 4 : 3;
   return {
-    // A fourth replica allows one to be removed and added again.
-    replicas: prng.chance(0.2) ? 4 : 3,
+    operator,
+    replicas: operator.size ?? usualReplicas,
     frontEnds: 1 + prng.below(2),
     customers: 2 + prng.below(4),
     thinkMs: [100, 200, 800][prng.below(3)] ?? 200,

@@ -9,12 +9,12 @@ import type {
   PurchaseRequest,
 } from '../../../systems/toystore/order/order-replica.ts';
 import { OrderReplicaChecker } from '../../../systems/toystore/order/testing/replica-watch.ts';
+import { peerPort } from '../log/group-replica.ts';
 import { SimulatedCatalogClient } from './catalog-line.ts';
 import { serveSimulatedRequests } from './exchange.ts';
 import type { ToystoreScenarioParameters } from './plan.ts';
 
-/** The port for traffic between replicas, and the one for requests from front ends. */
-const peerPort = 8111;
+/** The port for requests from front ends. */
 export const orderServicePort = 8211;
 
 /** A replica that cannot open its disk is started again after a while, as a supervisor would. */
@@ -40,6 +40,9 @@ export function orderReplicaName(id: number): string {
   return `order-${id}`;
 }
 
+/** The machine to which a replica may move. */
+export const spareMachineName = 'order-spare';
+
 export function orderClusterMembers({ replicas }: ToystoreScenarioParameters): readonly Member[] {
   return Array.from({ length: replicas }, (_, index) => orderClusterMemberById(index + 1));
 }
@@ -57,6 +60,7 @@ export class SimulatedOrderReplica {
   readonly machine: SimulatedHost;
   /** The members that it is given at its next start. */
   configured: readonly Member[];
+  isInService: boolean;
   readonly #simulation: Simulation;
   readonly #plan: ToystoreScenarioParameters;
   readonly #code: OrderServiceImplementation;
@@ -69,7 +73,11 @@ export class SimulatedOrderReplica {
     simulation: Simulation,
     plan: ToystoreScenarioParameters,
     code: OrderServiceImplementation,
-    id: number,
+    {
+      id,
+      name,
+      isInService,
+    }: { readonly id: number; readonly name: string; readonly isInService: boolean },
   ) {
     this.#simulation = simulation;
     this.#plan = plan;
@@ -77,10 +85,11 @@ export class SimulatedOrderReplica {
     this.#book = new code.OrderBook();
     this.id = id;
     this.configured = orderClusterMembers(plan);
-    this.machine = simulation.host(orderReplicaName(id));
+    this.isInService = isInService;
+    this.machine = simulation.host(name);
     this.machine.boot((host) => {
       this.#log = undefined;
-      this.#run(host);
+      if (this.isInService) this.#run(host);
     });
   }
 
@@ -162,7 +171,7 @@ function serveOrders(
   serveSimulatedRequests<OrderServiceRequest, OrderReply>(host, orderServicePort, (question, reply) => {
     const tell = (answer: OrderResult | FindOrderResult): void => {
       const { leader } = log.status();
-      reply({ answer, leader: leader && orderReplicaName(leader.id) });
+      reply({ answer, leader: leader?.address.split(':')[0] });
     };
     if (question.kind === 'find') {
       replica.find(question.number, tell);

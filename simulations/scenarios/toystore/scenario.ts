@@ -2,6 +2,9 @@ import type { Scenario, Simulation, Subject } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
 import { quantityLeft } from '../../../systems/toystore/catalog/core/stock.ts';
 import type { OrderBook } from '../../../systems/toystore/order/core/book.ts';
+import { addMissingMember, leaderAmong } from '../log/group-replica.ts';
+import { LogOperator } from '../log/operator.ts';
+import { randomOperatorPlan } from '../log/operator-plan.ts';
 import { SimulatedCatalog } from './catalog.ts';
 import { realToystoreImplementation, type ToystoreImplementation } from './code.ts';
 import { SimulatedCustomer } from './customer.ts';
@@ -10,7 +13,7 @@ import { SimulatedFrontEnd } from './front-end.ts';
 import { ToystoreRequestHistory } from './history.ts';
 import { loadMutatedToystore, type ToystoreMutant } from './mutants.ts';
 import { randomToystoreParameters } from './plan.ts';
-import { SimulatedOrderReplica } from './replica.ts';
+import { orderReplicaName, SimulatedOrderReplica, spareMachineName } from './replica.ts';
 import { ToystoreFaultInjector } from './troubles.ts';
 
 /** Convergence is checked only once per this many simulation events, because the check is slow. */
@@ -42,7 +45,10 @@ export function toystoreScenario(mutant?: ToystoreMutant): Scenario {
 class ToystoreSubject implements Subject {
   readonly #history: ToystoreRequestHistory;
   readonly #catalog: SimulatedCatalog;
-  readonly #replicas: readonly SimulatedOrderReplica[];
+  readonly #replicas: SimulatedOrderReplica[];
+  /** Like `#replicas`, and with the old machine of a replica that has moved. */
+  readonly #machines: SimulatedOrderReplica[] = [];
+  readonly #operator: LogOperator<SimulatedOrderReplica>;
   readonly #frontEnds: readonly SimulatedFrontEnd[];
   readonly #customers: readonly SimulatedCustomer[];
   readonly #troubles: ToystoreFaultInjector;
@@ -50,14 +56,25 @@ class ToystoreSubject implements Subject {
   #lacking: string | undefined = 'not looked at yet';
 
   constructor(simulation: Simulation, { openCatalog, ...orderCode }: ToystoreImplementation) {
-    const plan = randomToystoreParameters(simulation.prng);
+    const plan = randomToystoreParameters(simulation.prng, randomOperatorPlan(simulation.seed, false));
     const history = new ToystoreRequestHistory(simulation);
     this.#history = history;
     this.#catalog = new SimulatedCatalog(simulation, plan, openCatalog);
-    this.#replicas = Array.from(
-      { length: plan.replicas },
-      (_, at) => new SimulatedOrderReplica(simulation, plan, orderCode, at + 1),
-    );
+
+    const addMachine = (name: string, id: number, isInService: boolean): SimulatedOrderReplica => {
+      const replica = new SimulatedOrderReplica(simulation, plan, orderCode, { id, name, isInService });
+      this.#machines.push(replica);
+      return replica;
+    };
+    const ids = Array.from({ length: plan.replicas }, (_, index) => index + 1);
+    this.#replicas = ids.map((id) => addMachine(orderReplicaName(id), id, !plan.operator.grows));
+    this.#operator = new LogOperator({
+      simulation,
+      plan: plan.operator,
+      replicas: this.#replicas,
+      newMachineFor: (id) => addMachine(spareMachineName, id, false),
+    });
+
     const frontEnds = Array.from(
       { length: plan.frontEnds },
       (_, at) => new SimulatedFrontEnd(simulation, plan, `front-${at + 1}`),
@@ -68,16 +85,22 @@ class ToystoreSubject implements Subject {
       { length: plan.customers },
       (_, at) => new SimulatedCustomer(`c${at + 1}`, options),
     );
-    this.#troubles = new ToystoreFaultInjector(simulation, this.#replicas, this.#catalog.machine);
+    this.#troubles = new ToystoreFaultInjector(simulation, {
+      replicas: this.#replicas,
+      catalog: this.#catalog.machine,
+      operator: this.#operator,
+      plan: plan.operator,
+    });
   }
 
   invariant(): string | undefined {
-    for (const { problem } of this.#replicas) if (problem !== undefined) return problem;
+    for (const { problem } of this.#machines) if (problem !== undefined) return problem;
     return this.#history.problem;
   }
 
   stopLoad(): void {
     for (const customer of this.#customers) customer.stop();
+    this.#operator.stop();
     this.#troubles.stop();
   }
 
@@ -98,9 +121,11 @@ class ToystoreSubject implements Subject {
     if (this.#customers.some(({ isWaiting }) => isWaiting)) return 'a customer waits';
     if (this.#catalog.holdings === undefined) return 'the catalog is not open';
     if (this.#frontEnds.some(({ isLive }) => !isLive)) return 'a front end does not hear of changes';
-    const { leader } = this.#troubles;
+    const leader = leaderAmong(this.#replicas);
     if (leader === undefined) return 'there is no leader';
-    this.#troubles.bringBack(leader);
+    if (this.#operator.mayChangeMembers) addMissingMember(leader, this.#replicas);
+    if (!this.#operator.isDone) return 'the operator has not finished';
+
     const { last, members } = leader.status();
     if (members.filter(({ isVoter }) => isVoter).length < this.#replicas.length)
       return 'a member is not a voter';

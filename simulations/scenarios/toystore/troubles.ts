@@ -1,12 +1,21 @@
-import type { ReplicatedLog } from 'holdfast/replicated-log';
 import type { DiskImage, SimulatedHost, Simulation } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
 import { randomGroupFault } from '../group-fault-schedule.ts';
 import { ReplicaGroupFaults } from '../log/group-faults.ts';
+import { addMissingMember, leaderAmong } from '../log/group-replica.ts';
+import type { LogOperator } from '../log/operator.ts';
+import { hasProcedures, type OperatorPlan } from '../log/operator-plan.ts';
 import { orderClusterMemberById, type SimulatedOrderReplica } from './replica.ts';
 
 const leaderPauseMs = 30_000;
 const imageEveryMs = 500;
+
+export interface ToystoreFaultTargets {
+  readonly replicas: readonly SimulatedOrderReplica[];
+  readonly catalog: SimulatedHost;
+  readonly operator: LogOperator<SimulatedOrderReplica>;
+  readonly plan: OperatorPlan;
+}
 
 /** Faults specific to the toy store, in addition to those of any host. Each run has some of them. */
 export class ToystoreFaultInjector {
@@ -17,17 +26,19 @@ export class ToystoreFaultInjector {
   /** A host that stays paused after the customers' load has ended. */
   #paused: SimulatedHost | undefined;
 
-  constructor(simulation: Simulation, replicas: readonly SimulatedOrderReplica[], catalog: SimulatedHost) {
+  constructor(simulation: Simulation, { replicas, catalog, operator, plan }: ToystoreFaultTargets) {
     this.#simulation = simulation;
     this.#replicas = replicas;
     const { prng } = simulation;
-    const damagesDisks = prng.chance(0.3);
+    // A disk that is damaged at any time must never be the only one with an order.
+    const damagesDisks = prng.chance(0.3) && replicas.length > 1 && !hasProcedures(plan);
     if (damagesDisks) this.#damageDisks();
     if (prng.chance(0.15)) simulation.after(prng.below(10_000), () => this.#pauseLeader());
     if (prng.chance(0.25)) simulation.after(prng.below(8_000), () => this.#cutOff(catalog));
-    if (replicas.length > 3) this.#changeMembers(1_000 + prng.below(3_000));
+    const changesMembers = replicas.length > 3 || plan.shrinks;
+    if (changesMembers) this.#changeMembers(operator, 1_000 + prng.below(3_000));
 
-    const isIntact = !damagesDisks && replicas.length <= 3;
+    const isIntact = !damagesDisks && !changesMembers && !plan.moves && !plan.rollsOut;
     this.#groupFaults = new ReplicaGroupFaults(simulation, replicas);
     this.#groupFaults.start(randomGroupFault(prng), isIntact, orderClusterMemberById);
   }
@@ -40,20 +51,6 @@ export class ToystoreFaultInjector {
     for (const { machine } of this.#replicas) if (machine.up) machine.faults.healAll();
     // The simulation now resumes all hosts, so pause this one again until its time is up.
     this.#simulation.after(0, () => this.#paused?.pause());
-  }
-
-  /** The current leader, as far as it can be determined. */
-  get leader(): ReplicatedLog | undefined {
-    const leaders = this.#replicas.flatMap(({ log }) => (log?.status().isLeading === true ? [log] : []));
-    return leaders.sort((one, other) => other.status().term - one.status().term)[0];
-  }
-
-  /** At the end, re-adds all removed replicas. */
-  bringBack(leader: ReplicatedLog): void {
-    const { members } = leader.status();
-    const missing = this.#replicas.find(({ id }) => members.every((member) => member.id !== id));
-    if (missing !== undefined)
-      leader.changeMembers({ kind: 'add', ...orderClusterMemberById(missing.id) }, () => {});
   }
 
   /**
@@ -84,7 +81,8 @@ export class ToystoreFaultInjector {
   }
 
   #pauseLeader(): void {
-    const machine = this.#replicas.find(({ id }) => id === this.leader?.status().id)?.machine;
+    const leader = leaderAmong(this.#replicas);
+    const machine = this.#replicas.find(({ id }) => id === leader?.status().id)?.machine;
     if (machine === undefined || this.#isOver) return;
     machine.pause();
     this.#paused = machine;
@@ -100,12 +98,12 @@ export class ToystoreFaultInjector {
     this.#simulation.after(prng.below(14_000), () => partition.mend());
   }
 
-  #changeMembers(everyMs: number): void {
+  #changeMembers(operator: LogOperator<SimulatedOrderReplica>, everyMs: number): void {
     this.#repeat(everyMs, () => {
-      const { leader } = this;
+      const leader = leaderAmong(this.#replicas);
       const members = leader?.status().members ?? [];
-      if (leader === undefined) return;
-      if (members.length < this.#replicas.length) this.bringBack(leader);
+      if (leader === undefined || !operator.mayChangeMembers) return;
+      if (members.length < this.#replicas.length) addMissingMember(leader, this.#replicas);
       else {
         const { id } = must(this.#replicas[this.#simulation.prng.below(members.length)], 'a replica');
         leader.changeMembers({ kind: 'remove', id }, (answer) => {
