@@ -65,6 +65,24 @@ export const transactionsMutants: readonly TransactionsMutant[] = [
     foundBy: /Atomic visibility/,
     firstSeed: 51,
   },
+  {
+    name: 'commit-not-skippable',
+    bug: 'no command ends a commit that a participant has forgotten',
+    file: 'core/resolution.ts',
+    from: 'return isCommitFailing ? participantsAwaitingDecision(record) : [];',
+    to: 'return [];',
+    foundBy: /Not finished: 2pc/,
+    firstSeed: 10,
+  },
+  {
+    name: 'skipped-commit-hidden',
+    bug: 'a commit that an operator has given up is shown as committed',
+    file: 'core/record.ts',
+    from: "kind === '2pc' && hasAbandonedStep ? 'abandoned' : 'committed'",
+    to: "'committed'",
+    foundBy: /Reported as committed everywhere/,
+    firstSeed: 10,
+  },
 ];
 
 export const loadMutatedTransactions = (mutant: TransactionsMutant): TransactionsLibrary =>

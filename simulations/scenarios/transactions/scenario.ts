@@ -1,8 +1,12 @@
 /**
  * The production coordinator and participants, two instances each, under every fault of `simulate`. Stalls
  * and clock jumps outlast the lease, so two coordinators often both believe that they own a transaction.
+ * Most runs go on with more transactions, an operator, and often a database that goes back.
  */
 import type { Simulated, SimulateOptions } from 'holdfast/simulate';
+import { ensure, invariant, type WorkloadResult } from './invariant.ts';
+import { TransactionOperator } from './operator.ts';
+import { rollBack } from './rollback.ts';
 import {
   type ScenarioTransactionInput,
   scenarioItemIds,
@@ -10,28 +14,30 @@ import {
   transactionScenarioServices,
 } from './services.ts';
 
-/** The outcomes that clients received, by transaction. */
-interface ClientOutcomes {
-  readonly started: Set<string>;
-  readonly outcomes: Map<string, 'commit' | 'abort'>;
-  readonly signalled: Set<string>;
+async function workload(simulated: Simulated): Promise<WorkloadResult> {
+  const told: WorkloadResult = {
+    started: new Set(),
+    outcomes: new Map(),
+    signalled: new Set(),
+    keysUsed: 0,
+  };
+  const { random } = simulated;
+  const { remove, saga, read } = clientsOf(simulated, told);
+  await Promise.all([remove(1), remove(2), saga(3), saga(4), read()]);
+  if (random.chance(0.4)) return told;
+
+  const setBack = [undefined, 'coordinator', 'a', 'a', 'b'][random.below(5)];
+  let isLoadOver = false;
+  const operator = new TransactionOperator(simulated).work(() => isLoadOver);
+  const rollback = setBack === undefined ? undefined : rollBack(simulated, setBack);
+  await Promise.all([remove(5), saga(6), rollback]);
+  isLoadOver = true;
+
+  await operator;
+  return { ...told, rollback: await rollback };
 }
 
-interface Logged {
-  readonly id: string;
-  readonly kind: string;
-  readonly input: ScenarioTransactionInput;
-  readonly decision?: 'commit' | 'abort';
-  readonly finishedMs?: number;
-  readonly steps: readonly { readonly name: string; readonly result?: unknown }[];
-}
-
-function ensure(condition: boolean, text: string): void {
-  if (!condition) throw new Error(text);
-}
-
-async function workload({ request, random, sleep }: Simulated): Promise<ClientOutcomes> {
-  const told: ClientOutcomes = { started: new Set(), outcomes: new Map(), signalled: new Set() };
+function clientsOf({ request, random, sleep }: Simulated, told: WorkloadResult) {
   const pick = <T>(choices: readonly T[]): T => choices[random.below(choices.length)] as T;
   const send = (service: string, method: string, path: string, json?: unknown) =>
     request(service, { method, path, json }).catch(() => undefined);
@@ -40,6 +46,7 @@ async function workload({ request, random, sleep }: Simulated): Promise<ClientOu
     key: number,
     job: ScenarioTransactionInput,
   ): Promise<string | undefined> => {
+    told.keysUsed++;
     await sleep(random.below(50));
     const response = await send('coordinator', 'PUT', `/start/${name}/${key}`, job);
     const [id] = response?.status === 200 ? (response.json() as string[]) : [];
@@ -84,50 +91,10 @@ async function workload({ request, random, sleep }: Simulated): Promise<ClientOu
       for (const n of scenarioItemIds) if (!seen.includes(n)) gone.add(n);
     }
   };
-  await Promise.all([remove(1), remove(2), saga(3), saga(4), read()]);
-  return told;
+  return { remove, saga, read };
 }
 
-async function invariant({
-  database,
-  result: told,
-}: Simulated & { readonly result: ClientOutcomes }): Promise<void> {
-  const all = (service: string, table: string) => database(service).selectFrom(table).selectAll().execute();
-  const records = (await all('coordinator', 'holdfast_coordinator_log')).map(
-    ({ data }): Logged => JSON.parse(data),
-  );
-  const effects = [];
-  for (const service of ['coordinator', 'a', 'b']) effects.push(...(await all(service, 'effects')));
-  ensure(records.length <= 4, 'Each effect once: a key started two transactions.');
-  for (const id of told.started)
-    ensure(
-      records.some((each) => each.id === id),
-      `${id} was lost.`,
-    );
-  for (const { id, kind, decision, finishedMs, input, steps } of records) {
-    const own: string[] = effects.filter((each) => each.transaction_id === id).map(({ what }) => what);
-    const about = `${kind} ${id.slice(0, 6)} (${decision}) has the effects [${own.join(', ')}].`;
-    ensure(new Set(own).size === own.length, `Each effect once: ${about}`);
-    const done = own.filter((what) => !what.startsWith('undo '));
-    const undone = own.filter((what) => what.startsWith('undo ')).map((what) => what.slice('undo '.length));
-    const whole = kind === 'saga' ? 'a,b,first,last,pivot' : 'commit a,commit b,prepare a,prepare b';
-    const isWhole = undone.length === 0 && done.sort().join() === whole && !input.refuser;
-    const isNothing = done.sort().join() === undone.sort().join();
-    ensure(decision === 'commit' ? isWhole : isNothing, `All or nothing: ${about}`);
-    ensure(finishedMs !== undefined, `Not finished: ${about}`);
-    ensure(
-      (told.outcomes.get(id) ?? decision) === decision,
-      `A client received the opposite outcome: ${about}`,
-    );
-    const hasSignal = steps.some(({ name, result }) => name === 'signal' && result === 'go');
-    ensure(!told.signalled.has(id) || hasSignal || decision === 'abort', `A signal was lost: ${about}`);
-  }
-  for (const service of ['a', 'b']) {
-    ensure((await all(service, `holdfast_${service}_locks`)).length === 0, `A lock is left at ${service}.`);
-  }
-}
-
-export const transactionsScenario = (library: TransactionsLibrary): SimulateOptions<ClientOutcomes> => ({
+export const transactionsScenario = (library: TransactionsLibrary): SimulateOptions<WorkloadResult> => ({
   services: transactionScenarioServices(library),
   workload,
   invariant,

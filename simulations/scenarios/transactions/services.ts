@@ -12,6 +12,7 @@ export interface ScenarioTransactionInput {
 }
 
 export const scenarioItemIds = [0, 1];
+export const participantNames = ['a', 'b'];
 
 /** The table has no unique constraint, which would hide a duplicated effect. */
 const effects = 'CREATE TABLE effects (id {id}, transaction_id TEXT, what TEXT)';
@@ -85,6 +86,7 @@ function coordinator({
         '/start/:name/:key',
         async ({ params: { name, key }, body }) => [await clients[name].start(body, { key })],
       );
+      app.get('/cluster-key', () => [context.env.clusterKey]);
       app.get<ById>('/wait/:id', ({ params }) => clients.remove.wait(params.id));
       app.put<ById>('/cancel/:id', ({ params }) => clients.saga.cancel(params.id));
       app.put<ById>('/signal/:id', ({ params }) => clients.saga.signal(params.id, 'signal', 'go'));

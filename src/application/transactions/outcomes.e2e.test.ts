@@ -231,6 +231,35 @@ it('ends as abandoned, with the other steps compensated, when an operator skips 
   expect(await readTextRows(shop, 't')).toEqual(['hold', 'free']);
 });
 
+describe('a commit that a participant has forgotten', () => {
+  const x = { keys: () => ['k'], commit: fail };
+  const both = defineTwoPhaseCommit('x', { participants: ['shop'] });
+
+  it('ends as abandoned when an operator skips that participant', async () => {
+    const shop = await shopWith({ both }, { x });
+    const id = await shop.both.start();
+    await shop.both.wait(id);
+    await shop.database.deleteFrom('holdfast_shop_steps').execute();
+    await shop.database.deleteFrom('holdfast_shop_locks').execute();
+    expect(await shop.both.status(id)).toMatchObject({ skippable: 'shop', mayAbort: false });
+
+    const reason = 'Restored from a backup.';
+    const status = async (action, step) => (await shop.operate(id, action, { step, reason })).status;
+    expect([await status('abort', 'shop'), await status('skip', 'other')]).toEqual([409, 409]);
+    expect([await status('skip', 'shop'), await status('skip', 'shop')]).toEqual([200, 409]);
+
+    const cause = expect.stringContaining('given that up at shop');
+    await expect(shop.both.wait(id)).rejects.toMatchObject({ code: 'unknown', message: cause });
+    expect(await shop.both.status(id)).toMatchObject({
+      state: 'abandoned',
+      cause,
+      steps: [{ name: 'shop', state: 'abandoned' }],
+      resolutions: [{ action: 'skip', step: 'shop', reason }],
+    });
+    await pollExpectation(() => metricsOf(shop)).toMatch(/transactions_finished_total.*"abandoned".* 1$/m);
+  });
+});
+
 describe('locks', () => {
   const x = { keys: () => ['k'], commit: sagaStepThatInsertsText('t', 'commit'), abort: fail };
   const both = defineTwoPhaseCommit('x', { participants: ['shop'] });

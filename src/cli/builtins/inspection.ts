@@ -161,7 +161,7 @@ export const inspectionCommands: readonly BuiltinCommand[] = [
       ['npx holdfast transactions cancel <id>', 'compensate it, unless its pivot has begun'],
       [
         'npx holdfast transactions skip <id> <step> --reason ...',
-        'give up a failing compensation or late step',
+        'give up a failing compensation, late step or commit',
       ],
       [
         'npx holdfast transactions abort <id> <step> --reason ...',

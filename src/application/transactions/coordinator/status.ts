@@ -7,8 +7,7 @@ import {
   type TransactionState,
   transactionStateOf,
 } from '../core/record.ts';
-import { mayOperatorAbortSaga, mayOperatorSkipSagaStep } from '../core/resolution.ts';
-import { currentSagaStep } from '../core/saga.ts';
+import { mayOperatorAbortSaga, skippableSteps } from '../core/resolution.ts';
 
 /**
  * The status that anyone who knows the transaction's id may see. It contains no input, results or error
@@ -36,7 +35,7 @@ export interface TransactionDetails extends TransactionStatus {
   /** For a child saga: its parent, and its position among the parent's items or loop iterations. */
   readonly parent?: { readonly id: string; readonly position: number } | undefined;
   readonly decision?: 'commit' | 'abort' | undefined;
-  /** Why the transaction was aborted. */
+  /** Why the transaction was aborted or abandoned. */
   readonly cause?: string | undefined;
   readonly startedBy?: string | undefined;
   readonly traceId?: string | undefined;
@@ -74,7 +73,7 @@ export function transactionDetailsOf(record: TransactionRecord): TransactionDeta
     cause: record.cause?.message,
     traceId: parseTraceparent(record.traceparent, undefined)?.traceId,
     nextMs: record.isLeased ? undefined : (record.dueMs ?? undefined),
-    skippable: mayOperatorSkipSagaStep(record) ? currentSagaStep(record)?.name : undefined,
+    skippable: skippableSteps(record)[0],
     mayAbort: mayOperatorAbortSaga(record),
     resolutions: record.resolutions,
     mayRetry: record.failures > 0,

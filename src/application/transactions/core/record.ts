@@ -39,7 +39,7 @@ export interface TransactionRecord {
    * detects. A saga is compensated after `abort`.
    */
   decision?: 'commit' | 'abort';
-  /** Why the transaction was aborted. */
+  /** Why the transaction was aborted or abandoned. */
   cause?: Failure;
   isCancelled?: boolean;
   /** Consecutive failed attempts. */
@@ -166,8 +166,10 @@ export type TransactionState = (typeof transactionStates)[number];
 export function transactionStateOf(record: TransactionRecord): TransactionState {
   const { decision, failures, finishedMs, kind, steps } = record;
   if (failures >= limits.stuckAfterFailures) return 'stuck';
-  if (decision === 'commit') return 'committed';
-  if (finishedMs !== undefined && steps.some(({ state }) => state === 'abandoned')) return 'abandoned';
+
+  const hasAbandonedStep = steps.some(({ state }) => state === 'abandoned');
+  if (decision === 'commit') return kind === '2pc' && hasAbandonedStep ? 'abandoned' : 'committed';
+  if (finishedMs !== undefined && hasAbandonedStep) return 'abandoned';
   if (decision === 'abort') return kind === 'saga' && finishedMs === undefined ? 'compensating' : 'aborted';
   if (record.isCancelled === true) return 'compensating';
 

@@ -1,10 +1,10 @@
 /**
  * The coordinator's transitions of two-phase commit with presumed abort (Mohan, Lindsay and Obermarck, 1986).
  * Votes are not logged: a coordinator that finds an undecided transaction aborts it. A commit is repeated
- * until every participant has acknowledged it. An abort is sent once, because a participant that misses it
- * queries the coordinator.
+ * until every participant has acknowledged it, or an operator has given it up. An abort is sent once, because
+ * a participant that misses it queries the coordinator.
  */
-import { assert } from '../../../foundation/std/index.ts';
+import { assert, must } from '../../../foundation/std/index.ts';
 import {
   backOffTransaction,
   cancellationFailure,
@@ -56,7 +56,24 @@ export function decideTwoPhaseCommit(
 
 /** The participants that have not yet acknowledged the decision. */
 export const participantsAwaitingDecision = ({ steps }: TransactionRecord): string[] =>
-  steps.filter(({ state }) => state !== 'committed' && state !== 'skipped').map(({ name }) => name);
+  steps
+    .filter(({ state }) => !['committed', 'skipped', 'abandoned'].includes(state))
+    .map(({ name }) => name);
+
+/**
+ * Stops repeating the commit to a participant. The decision stays, so a participant that still holds its
+ * vote commits when it asks.
+ */
+export function abandonCommitAt(record: TransactionRecord, participant: string): void {
+  must(
+    record.steps.find(({ name }) => name === participant),
+    'the participant',
+  ).state = 'abandoned';
+
+  const names = record.steps.filter(({ state }) => state === 'abandoned').map(({ name }) => name);
+  const message = `The decision was to commit, but an operator has given that up at ${names.join(' and ')}.`;
+  record.cause = { code: 'unknown', message, step: participant };
+}
 
 /** `errors` has the participants that did not acknowledge the decision. */
 export function recordDecisionAcknowledgements(

@@ -115,10 +115,14 @@ function List({ transactions }: Pick<TransactionList, 'transactions'>) {
   );
 }
 
+function skipLabelOf({ kind, decision, skippable }: TransactionDetails): string {
+  if (kind === '2pc') return `Skip the commit at ${skippable}`;
+  return decision === 'abort' ? `Skip the compensation of ${skippable}` : `Skip ${skippable}`;
+}
+
 function Resolutions({ details, path }: { readonly details: TransactionDetails; readonly path: string }) {
-  const { skippable: step, mayAbort, decision, resolutions = [] } = details;
-  const skip = decision === 'abort' ? `Skip the compensation of ${step}` : `Skip ${step}`;
-  const choices = [{ label: skip, path: `${path}/skip`, body: { step } }];
+  const { skippable: step, mayAbort, resolutions = [] } = details;
+  const choices = [{ label: skipLabelOf(details), path: `${path}/skip`, body: { step } }];
   if (mayAbort)
     choices.push({ label: `Abort: ${step} had no effect`, path: `${path}/abort`, body: { step } });
   return (
