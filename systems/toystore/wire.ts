@@ -3,6 +3,12 @@
 /** On the catalog's response to a reservation: the price of one toy. */
 export const priceHeader = 'x-toy-price';
 
+/** On the same response: the toys of all kinds that reservations hold, including this one. */
+export const unitsTakenHeader = 'x-units-taken';
+
+/** On the catalog's 409 for a request whose id lies below those that the order service has settled. */
+export const settledHeader = 'x-request-settled';
+
 /** On the response to /ping, from an order replica that can read prices in the log. 0.5.0 cannot. */
 export const readsPricesHeader = 'x-reads-prices';
 

@@ -79,12 +79,12 @@ function verdictIn(
 ): CatalogReservationResult {
   switch (answer?.kind) {
     case 'taken':
-      return { kind: 'taken', price };
+      return { kind: 'taken', price, unitsTaken: answer.unitsTaken };
     case 'refused':
       return answer;
     case 'released':
     case 'settled':
-      return { kind: 'released' };
+      return { kind: answer.kind };
     default:
       return { kind: 'unanswered' };
   }

@@ -19,7 +19,7 @@ export type CatalogRequest =
   | { readonly kind: 'look'; readonly name: string };
 
 export type CatalogResponse =
-  | StockReservationResult
+  | (StockReservationResult & { readonly unitsTaken?: number })
   | { readonly kind: 'seen'; readonly holding: StockedProduct };
 
 /** Requests and responses are datagrams, which can fail in more ways than HTTP. */
@@ -120,7 +120,7 @@ function answer(
 ): void {
   switch (question.kind) {
     case 'take':
-      catalog.take(question.order, reply);
+      catalog.take(question.order, (result, unitsTaken) => reply({ ...result, unitsTaken }));
       return;
     case 'release':
       catalog.release(question.request, reply);

@@ -54,8 +54,21 @@ export class SimulatedCustomer {
     const earlier = this.#bought[prng.below(this.#bought.length + 1)];
     if (prng.chance(plan.buyChance)) this.#buy(this.#newPurchase());
     else if (earlier === undefined) this.#look();
-    else if (prng.chance(0.2)) this.#buy(earlier);
-    else this.#find(earlier);
+    else if (!prng.chance(0.2)) this.#find(earlier);
+    else if (earlier.quantity % 3 === 0) this.#reuseKeyOf(earlier);
+    else this.#buy(earlier);
+  }
+
+  /** Sends another quantity under the key of a confirmed order. */
+  #reuseKeyOf(earlier: Purchase): void {
+    const wish = { ...earlier, quantity: earlier.quantity + 1, timeoutMs: this.#patienceMs() };
+    this.#ask<OrderOutcome>(
+      (frontEnd, done) => frontEnd.order({ kind: 'order', wish }, done),
+      (outcome) => {
+        this.#options.history.reusedKey(earlier.key, outcome);
+        this.#end();
+      },
+    );
   }
 
   #newPurchase(): Purchase {

@@ -73,6 +73,11 @@ export class ToystoreRequestHistory {
     };
   }
 
+  /** Records the outcome of another purchase under the key of a confirmed order. */
+  reusedKey(key: string, outcome: OrderOutcome | undefined): void {
+    if (outcome?.kind === 'accepted') this.#problem ??= `Reused key: ${key} confirms another purchase`;
+  }
+
   /** Records the lookup of an order. */
   finds(client: string, number: number): (outcome: OrderOutcome | undefined) => void {
     const callMs = this.#simulation.nowMs;

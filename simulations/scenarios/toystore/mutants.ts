@@ -8,6 +8,8 @@ export const toystoreCheckFailureTexts = {
   coherence: 'Stale read: ',
   'nobody waits': 'nobody waits for it',
   'told too early': 'before that is committed',
+  'reused key': 'Reused key: ',
+  'unreported loss': 'Not reported: ',
 } as const;
 
 /** A mistake planted in the source of a service of the toy store, and the check that has to find it. */
@@ -128,6 +130,24 @@ const orderMutants: readonly ToystoreMutant[] = [
     to:
       "this.#notifyAll(purchase, { kind: 'failed', why: 'late' });\n" +
       "      this.#propose(purchase, 'deciding', { kind: 'abandoned', request });\n    } else if (waiting",
+  },
+  {
+    name: 'reused-key-confirmed',
+    bug: 'another purchase under the key of an order gets the number of that order',
+    service: 'order',
+    foundBy: 'reused key',
+    file: 'core/purchase-coordinator.ts',
+    from: '} else if (isKeyReused) {',
+    to: '} else if (false) {',
+  },
+  {
+    name: 'lost-part-unreported',
+    bug: 'the store goes on without a word when its catalog or its orders are lost',
+    service: 'order',
+    foundBy: 'unreported loss',
+    file: 'order-replica.ts',
+    from: 'audit(result.unitsTaken);',
+    to: ';',
   },
 ];
 

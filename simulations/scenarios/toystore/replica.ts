@@ -8,6 +8,7 @@ import type {
   OrderReplica,
   PurchaseRequest,
 } from '../../../systems/toystore/order/order-replica.ts';
+import type { StoreDisagreement } from '../../../systems/toystore/order/stock-audit.ts';
 import { OrderReplicaChecker } from '../../../systems/toystore/order/testing/replica-watch.ts';
 import { peerPort } from '../log/group-replica.ts';
 import { SimulatedCatalogClient } from './catalog-line.ts';
@@ -68,6 +69,8 @@ export class SimulatedOrderReplica {
   #book: OrderBook;
   /** The first invariant violation by this replica's purchase coordinator. */
   problem: string | undefined;
+  /** The first disagreement with the catalog that this replica has reported. */
+  disagreement: StoreDisagreement | undefined;
 
   constructor(
     simulation: Simulation,
@@ -150,7 +153,10 @@ export class SimulatedOrderReplica {
         };
         const watch = new OrderReplicaChecker({ clock, book, log, onBroken });
         const catalog = new SimulatedCatalogClient(this.#simulation, host, name);
-        replica = new this.#code.OrderReplica({ clock, catalog, log: watch.log, book });
+        const onDisagreement = (disagreement: StoreDisagreement): void => {
+          this.disagreement ??= disagreement;
+        };
+        replica = new this.#code.OrderReplica({ clock, catalog, log: watch.log, book, onDisagreement });
         host.network.listen(
           { host: '0.0.0.0', port: peerPort },
           (connection) => log.accept(connection),

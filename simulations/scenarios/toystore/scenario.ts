@@ -11,6 +11,7 @@ import { SimulatedCustomer } from './customer.ts';
 import { randomToystoreFaults } from './faults.ts';
 import { SimulatedFrontEnd } from './front-end.ts';
 import { ToystoreRequestHistory } from './history.ts';
+import { checkLossIsReported } from './lost-part.ts';
 import { loadMutatedToystore, type ToystoreMutant } from './mutants.ts';
 import { randomToystoreParameters } from './plan.ts';
 import { orderReplicaName, SimulatedOrderReplica, spareMachineName } from './replica.ts';
@@ -18,6 +19,8 @@ import { ToystoreFaultInjector } from './troubles.ts';
 
 /** Convergence is checked only once per this many simulation events, because the check is slow. */
 const lookEvery = 200;
+/** The share of runs that end with the loss of the catalog or of all orders. */
+const lostPartChance = 0.2;
 
 /**
  * Simulates the whole toy store: front ends with their caches, the catalog, the order replicas with their
@@ -43,6 +46,8 @@ export function toystoreScenario(mutant?: ToystoreMutant): Scenario {
 }
 
 class ToystoreSubject implements Subject {
+  readonly #simulation: Simulation;
+  readonly #toy: string;
   readonly #history: ToystoreRequestHistory;
   readonly #catalog: SimulatedCatalog;
   readonly #replicas: SimulatedOrderReplica[];
@@ -58,6 +63,8 @@ class ToystoreSubject implements Subject {
   constructor(simulation: Simulation, { openCatalog, ...orderCode }: ToystoreImplementation) {
     const plan = randomToystoreParameters(simulation.prng, randomOperatorPlan(simulation.seed, false));
     const history = new ToystoreRequestHistory(simulation);
+    this.#simulation = simulation;
+    this.#toy = must(plan.toys[0], 'a toy').name;
     this.#history = history;
     this.#catalog = new SimulatedCatalog(simulation, plan, openCatalog);
 
@@ -114,7 +121,24 @@ class ToystoreSubject implements Subject {
     const [first, ...others] = [...books.values()].map(bytesOf);
     if (others.some((other) => !other.equals(must(first, 'a book'))))
       return 'The replicas have different books';
-    return this.#history.broken(books) ?? this.#stockProblem();
+    return (
+      this.#history.broken(books) ?? this.#stockProblem() ?? this.#falseAlarm() ?? this.#unreportedLoss()
+    );
+  }
+
+  #falseAlarm(): string | undefined {
+    const { disagreement } = this.#machines.find((replica) => replica.disagreement !== undefined) ?? {};
+    return disagreement && `False alarm: ${JSON.stringify(disagreement)}`;
+  }
+
+  #unreportedLoss(): string | undefined {
+    if (!this.#simulation.prng.chance(lostPartChance)) return undefined;
+    return checkLossIsReported(this.#simulation, {
+      catalog: this.#catalog.machine,
+      replicas: this.#replicas,
+      frontEnd: must(this.#frontEnds[0], 'a front end'),
+      toy: this.#toy,
+    });
   }
 
   #look(): string | undefined {

@@ -65,9 +65,16 @@ export class Catalog {
     this.#restocking = this.#restockLater();
   }
 
-  /** Reserves stock for a request. A repeated request reserves no more. */
-  take(order: Order, done: (result: StockReservationResult) => void): void {
-    this.#settle(this.#parts.ledger.take(order), done);
+  /**
+   * Reserves stock for a request. A repeated request reserves no more. `unitsTaken` is what all reservations
+   * held once this one was decided.
+   */
+  take(order: Order, done: (result: StockReservationResult, unitsTaken: number) => void): void {
+    const { ledger } = this.#parts;
+    const decision = ledger.take(order);
+    const isNewlyTaken = decision.entry?.kind === 'taken';
+    const unitsTaken = ledger.stock.unitsTaken + (isNewlyTaken ? order.quantity : 0);
+    this.#settle(decision, (result) => done(result, unitsTaken));
   }
 
   /** Releases the stock that a request reserved, and prevents the request from reserving stock later. */

@@ -2,9 +2,10 @@ import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { admitsLabClients, guardUnlessLab, type ServiceContext } from 'holdfast/service';
 import { unreachable } from 'holdfast/std';
 import { purchaseRefusalResponses, sendError } from '../errors.ts';
-import { priceHeader } from '../wire.ts';
+import { priceHeader, settledHeader, unitsTakenHeader } from '../wire.ts';
 import type { Catalog, StockReservationResult } from './catalog.ts';
 import type { ProductQuantity } from './core/entries.ts';
+import type { Order } from './core/ledger.ts';
 import { quantityLeft, type Stock, type StockedProduct } from './core/stock.ts';
 import { limits } from './limits.ts';
 import { productsToCsv } from './products-file.ts';
@@ -67,12 +68,13 @@ export function addStockLedgerRoutes(
       if (!('id' in take)) return withdraw(catalog, take, reply);
 
       const order = isLab && (await lacksKey(request, reply)) ? asLabReservation(take) : take;
-      const result = await new Promise<StockReservationResult>((resolve) => catalog.take(order, resolve));
+      const { result, unitsTaken } = await reserve(catalog, order);
       if (result.kind !== 'taken') return sendRefusal(reply, result);
 
       // Echo the id as it was sent, since a number may have arrived as a string.
       const { request_id } = body as { readonly request_id: unknown };
       reply.header(priceHeader, catalog.priceOf(result.pieces.name));
+      reply.header(unitsTakenHeader, unitsTaken);
       return { data: { request_id, ...result.pieces } };
     });
     app.delete<{ Params: { id: string } }>(`/orders/:id${end}`, guard, async ({ params }, reply) => {
@@ -86,6 +88,15 @@ export function addStockLedgerRoutes(
       return { data: await read(catalog, (stock) => stock.holdings.map(accountOf)) };
     });
   }
+}
+
+function reserve(
+  catalog: Catalog,
+  order: Order,
+): Promise<{ result: StockReservationResult; unitsTaken: number }> {
+  return new Promise((resolve) =>
+    catalog.take(order, (result, unitsTaken) => resolve({ result, unitsTaken })),
+  );
 }
 
 async function withdraw(catalog: Catalog, pieces: ProductQuantity, reply: FastifyReply) {
@@ -122,6 +133,7 @@ function sendRefusal(
     case 'released':
       return sendError(reply, 409, 'the request was released: it takes no stock any more');
     case 'settled':
+      reply.header(settledHeader, 'true');
       return sendError(reply, 409, 'the request was settled long ago: it takes no stock any more');
     case 'unwritten':
       reply.header('retry-after', String(limits.retryAfterS));

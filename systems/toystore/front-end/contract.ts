@@ -61,7 +61,12 @@ const notFound = { not_found: { status: 404 } };
 const purchase = {
   headers: z.object({ 'Idempotency-Key': z.string().optional() }),
   output: successOf(z.object({ order_number: z.int() })),
-  errors: { ...notFound, out_of_stock: { status: 400 }, key_too_large: { status: 431 } },
+  errors: {
+    ...notFound,
+    out_of_stock: { status: 400 },
+    key_reused: { status: 409 },
+    key_too_large: { status: 431 },
+  },
   timeoutMs: toystoreRequestTimeoutMs,
 };
 

@@ -86,6 +86,7 @@ export class OrderServiceClient {
 const reasons = new Map([
   [400, 'out_of_stock'],
   [404, 'not_found'],
+  [409, 'key_reused'],
   [431, 'key_too_large'],
 ]);
 

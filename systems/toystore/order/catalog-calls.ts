@@ -2,7 +2,7 @@ import { CallContext, type CallResponse, type RequestOptions } from 'holdfast/ca
 import { keyHeaders, type ServiceContext } from 'holdfast/service';
 import { describeError } from 'holdfast/std';
 import { catalogServiceName } from '../addresses.ts';
-import { priceHeader } from '../wire.ts';
+import { priceHeader, settledHeader, unitsTakenHeader } from '../wire.ts';
 import type { CatalogReservationResult } from './core/events.ts';
 import { limits } from './limits.ts';
 import type { CatalogClient } from './order-replica.ts';
@@ -49,6 +49,12 @@ export function catalogClient({ calls, host, env, log }: ServiceContext): Catalo
   };
 }
 
+/** An earlier release of the catalog does not send the header. */
+function numberIn(header: unknown): number | undefined {
+  const number = Number(header);
+  return Number.isFinite(number) ? number : undefined;
+}
+
 /** Returns undefined if the response is not a definite outcome, so that the call has to be retried. */
 function verdictOf(
   { status, headers }: CallResponse,
@@ -56,16 +62,18 @@ function verdictOf(
 ): CatalogReservationResult | undefined {
   if (isRelease) return status === 200 ? { kind: 'released' } : undefined;
   switch (status) {
-    case 200: {
-      const price = Number(headers[priceHeader]);
-      return { kind: 'taken', price: Number.isFinite(price) ? price : undefined };
-    }
+    case 200:
+      return {
+        kind: 'taken',
+        price: numberIn(headers[priceHeader]),
+        unitsTaken: numberIn(headers[unitsTakenHeader]),
+      };
     case 404:
       return { kind: 'refused', why: 'unknown-product' };
     case 400:
       return { kind: 'refused', why: 'not-enough-stock' };
     case 409:
-      return { kind: 'released' };
+      return { kind: settledHeader in headers ? 'settled' : 'released' };
     default:
       return undefined;
   }

@@ -33,6 +33,9 @@ export const limits = {
    */
   catalogTimeoutMs: 5_000,
 
+  /** How often a lasting disagreement between the catalog and the orders is logged. */
+  disagreementEveryMs: 600_000,
+
   /** The timeout of an HTTP request to another replica. */
   peerTimeoutMs: 1_000,
   /** How long GET /synchronize waits for a leader, and for the missing orders. */

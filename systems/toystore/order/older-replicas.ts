@@ -33,7 +33,9 @@ export function withholdPricesFromOlderReplicas(
       const onResult: typeof done = (result) => {
         if (result.kind !== 'taken' || book.hasPrices) return done(result);
         asking ??= doAllReadPrices();
-        void asking.then((mayRecordPrice) => done(mayRecordPrice ? result : { kind: 'taken' }));
+        void asking.then((mayRecordPrice) =>
+          done(mayRecordPrice ? result : { ...result, price: undefined }),
+        );
       };
       catalog.take(request, onResult, traceparent);
     },

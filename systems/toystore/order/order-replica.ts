@@ -1,6 +1,6 @@
 import type { Clock, Timer } from 'holdfast/host';
 import type { LogStatus, Proposed, ReplicatedLog } from 'holdfast/replicated-log';
-import { drive, unreachable } from 'holdfast/std';
+import { drive, ignore, unreachable } from 'holdfast/std';
 import type { OrderBook } from './core/book.ts';
 import { decodePurchaseRequestState, encodeOrderBookCommand } from './core/commands.ts';
 import type {
@@ -16,6 +16,7 @@ import type { Order } from './core/orders.ts';
 import { PurchaseCoordinator } from './core/purchase-coordinator.ts';
 import { idempotencyDigestOf } from './digest.ts';
 import { limits } from './limits.ts';
+import { StockAudit, type StoreDisagreement } from './stock-audit.ts';
 
 /** The service that holds the stock. Its requests are idempotent. */
 export interface CatalogClient {
@@ -37,13 +38,14 @@ export interface OrderReplicaOptions {
   readonly log: OrderLog;
   /** The state machine to which the replicated log applies its commands. */
   readonly book: OrderBook;
+  readonly onDisagreement?: ((disagreement: StoreDisagreement) => void) | undefined;
 }
 
 export interface PurchaseRequest {
   readonly name: string;
   /** A whole number, 1 or more. */
   readonly quantity: number;
-  /** The `Idempotency-Key`, any string. Requests with the same key are the same order. */
+  /** The `Idempotency-Key`, any string. A repeat with the same toy and quantity is the same order. */
   readonly key: string;
   /** How long the caller waits for the result; 10 s by default. */
   readonly timeoutMs?: number | undefined;
@@ -68,6 +70,7 @@ export type FindOrderResult =
 export class OrderReplica {
   readonly #options: OrderReplicaOptions;
   readonly #coordinator: PurchaseCoordinator;
+  readonly #audit: StockAudit;
   readonly #step: (event: PurchaseCoordinatorEvent) => void;
   /** The waiting clients, by the ticket number that identifies each. */
   readonly #waiting = new Map<number, Customer>();
@@ -80,6 +83,7 @@ export class OrderReplica {
   constructor(options: OrderReplicaOptions) {
     this.#options = options;
     this.#coordinator = new PurchaseCoordinator(options.book);
+    this.#audit = new StockAudit({ ...options, onDisagreement: options.onDisagreement ?? ignore });
     this.#step = drive(this.#coordinator, (effect) => this.#run(effect));
     this.onStatus(options.log.status());
   }
@@ -193,7 +197,7 @@ export class OrderReplica {
         const { id, request, ticket } = effect;
         const done = (result: CatalogReservationResult) =>
           this.#dispatch({ type: 'catalog-responded', id, result });
-        if (request.kind === 'take') this.#options.catalog.take(request, done, this.#traceOf(ticket));
+        if (request.kind === 'take') this.#reserve(request, done, this.#traceOf(ticket));
         else this.#options.catalog.release(request.request, done);
         return;
       }
@@ -203,6 +207,15 @@ export class OrderReplica {
       default:
         unreachable(effect);
     }
+  }
+
+  #reserve(...[request, done, traceparent]: Parameters<CatalogClient['take']>): void {
+    const audit = this.#audit.begin(request);
+    const onResult = (result: CatalogReservationResult): void => {
+      if (result.kind === 'taken' && result.unitsTaken !== undefined) audit(result.unitsTaken);
+      done(result);
+    };
+    this.#options.catalog.take(request, onResult, traceparent);
   }
 
   #traceOf(ticket: number | undefined): string | undefined {
@@ -216,7 +229,11 @@ export class OrderReplica {
   #respond(ticket: number, result: OrderResult): void {
     const done = this.#waiting.get(ticket)?.done;
     if (done === undefined) return;
-    if (result.kind !== 'failed' || result.why === 'late') {
+
+    const isAlreadySettled = result.kind === 'failed' && result.why === 'already-settled';
+    if (isAlreadySettled) this.#audit.report({ kind: 'already-settled' });
+
+    if (result.kind !== 'failed' || result.why === 'late' || isAlreadySettled) {
       this.#waiting.delete(ticket);
       done(result);
       return;

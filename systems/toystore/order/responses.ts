@@ -9,6 +9,11 @@ const failures = {
   late: 'the order could not be completed in time: it was given up, and nothing was bought',
   busy: 'too much is in flight: nothing was bought; try again in a moment',
   full: 'the disk is full: nothing was bought; free disk space, or try again later',
+  'key-reused':
+    'this Idempotency-Key was used for another toy or quantity: nothing was bought; use a new key',
+  'already-settled':
+    "the store's orders are older than its catalog: nothing was bought; its operator must restore both " +
+    'from the same backup',
 } as const;
 
 /** Sends the result of a purchase or of an order query. */
@@ -33,6 +38,8 @@ export function sendOrderResult(
         'too many orders are looked up',
       );
     case 'failed': {
+      if (result.why === 'key-reused') return sendError(reply, 409, failures[result.why]);
+
       // Insufficient Storage (RFC 4918, 11.5): the caller waits for another replica to lead.
       const [status, retryAfterS] =
         result.why === 'full' ? [507, limits.fullRetryAfterS] : [503, limits.retryAfterS];

@@ -1,6 +1,6 @@
 import { defineService } from 'holdfast';
 import { openLog } from 'holdfast/replicas';
-import type { ServiceDefinition } from 'holdfast/service';
+import { admitsLabClients, type ServiceContext, type ServiceDefinition } from 'holdfast/service';
 import { catalogServiceName } from '../addresses.ts';
 import { errorBody } from '../errors.ts';
 import { acceptForms } from '../forms.ts';
@@ -13,6 +13,7 @@ import { OrderReplica } from './order-replica.ts';
 import { peersOf } from './peers.ts';
 import { addReplicationRoutes } from './replication-routes.ts';
 import { addOrderRoutes, addPublicRoutes } from './routes.ts';
+import { describeDisagreement, type StoreDisagreement } from './stock-audit.ts';
 
 /**
  * One replica of the order service. `exit` must end the process at once, because no further write may be
@@ -40,7 +41,8 @@ export function orderService(environment: OrderEnvironment, exit: () => void): S
 
       const peers = peersOf(log, context);
       const stock = withholdPricesFromOlderReplicas(catalogClient(context), book, peers);
-      replica = new OrderReplica({ clock: context.host.clock, catalog: stock, log, book });
+      const onDisagreement = (found: StoreDisagreement): void => logDisagreement(context, found);
+      replica = new OrderReplica({ clock: context.host.clock, catalog: stock, log, book, onDisagreement });
 
       acceptForms(app);
       addPublicRoutes(app, { book, log, replica, peers });
@@ -51,4 +53,10 @@ export function orderService(environment: OrderEnvironment, exit: () => void): S
       app.addHook('onClose', async () => replica?.close());
     },
   });
+}
+
+function logDisagreement({ env, log }: ServiceContext, disagreement: StoreDisagreement): void {
+  // The clients of a lab reserve stock at the catalog without an order.
+  if (disagreement.kind === 'orders-older' && admitsLabClients(env)) return;
+  log.error({ status: 'catalog and orders disagree', error: describeDisagreement(disagreement) });
 }

@@ -20,9 +20,18 @@ export function quantityLeft({ quantity, restocked, taken, released, withdrawn }
 /** The products in their original order. Invariant: no product's stock is negative. */
 export class Stock {
   readonly #holdings = new Map<string, StockedProduct>();
+  #unitsTaken = 0;
 
   constructor(holdings: readonly StockedProduct[]) {
-    for (const holding of holdings) this.#holdings.set(holding.name, holding);
+    for (const holding of holdings) {
+      this.#holdings.set(holding.name, holding);
+      this.#unitsTaken += holding.taken - holding.released;
+    }
+  }
+
+  /** The units of all products that were reserved and not released. */
+  get unitsTaken(): number {
+    return this.#unitsTaken;
   }
 
   get holdings(): readonly StockedProduct[] {
@@ -64,5 +73,7 @@ export class Stock {
     const after = { ...before, [what]: before[what] + quantity };
     assert(quantityLeft(after) >= 0, 'no more is taken than there is');
     this.#holdings.set(name, after);
+    if (what === 'taken') this.#unitsTaken += quantity;
+    if (what === 'released') this.#unitsTaken -= quantity;
   }
 }

@@ -48,6 +48,11 @@ export class OrderBook implements StateMachine {
     return this.#orders.hasPrices;
   }
 
+  /** The toys of all kinds that were ordered. */
+  get unitsOrdered(): number {
+    return this.#orders.units;
+  }
+
   get open(): Iterable<UnresolvedPurchase> {
     return this.#open.values();
   }
@@ -56,6 +61,11 @@ export class OrderBook implements StateMachine {
   get settledBelow(): number {
     for (const request of this.#open.keys()) return request;
     return this.#lastRequest + 1;
+  }
+
+  /** Whether this is the latest request, and no other one can hold stock without an order. */
+  isOnlyOpenRequest(request: number): boolean {
+    return request === this.#lastRequest && this.#open.size === 1 && this.#open.has(request);
   }
 
   /** Returns the number of the order with this idempotency key, among the latest million orders. */

@@ -41,10 +41,17 @@ export type ProposalOutcome =
 
 /** The catalog's response to a reservation or a release. */
 export type CatalogReservationResult =
-  | { readonly kind: 'taken'; readonly price?: number | undefined }
+  /** `unitsTaken`: what all reservations hold, including this one. */
+  | {
+      readonly kind: 'taken';
+      readonly price?: number | undefined;
+      readonly unitsTaken?: number | undefined;
+    }
   | { readonly kind: 'refused'; readonly why: PurchaseRefusal }
   /** The catalog holds no stock for the request and will never reserve any. */
   | { readonly kind: 'released' }
+  /** Like `released`, because the catalog was told that every request up to this one has its outcome. */
+  | { readonly kind: 'settled' }
   /** The outcome is unknown: the catalog may have executed the request. */
   | { readonly kind: 'unanswered' };
 
@@ -80,8 +87,11 @@ export type CatalogRequest =
 export type OrderResult =
   | { readonly kind: 'accepted'; readonly number: number }
   | { readonly kind: 'refused'; readonly why: PurchaseRefusal }
-  /** The purchase failed: no order exists, and none will be created. */
-  | { readonly kind: 'failed'; readonly why: 'late' | 'busy' | 'full' }
+  /**
+   * The purchase failed: no order exists, and none will be created. `key-reused`: its key belongs to another
+   * purchase. `already-settled`: the catalog has settled purchases that the orders lack.
+   */
+  | { readonly kind: 'failed'; readonly why: 'late' | 'busy' | 'full' | 'key-reused' | 'already-settled' }
   /**
    * The outcome is unknown here: retry at the leader, with the same key. `mayHaveExecuted`: the order may
    * already exist, or be placed even without a retry.

@@ -67,9 +67,15 @@ export class OrderTable {
   readonly #pages: Page[] = [];
   #length = 0;
   #hasPrices = false;
+  #units = 0;
 
   get hasPrices(): boolean {
     return this.#hasPrices;
+  }
+
+  /** The sum of all quantities. */
+  get units(): number {
+    return this.#units;
   }
 
   /** Appends an order and returns its number. */
@@ -89,6 +95,7 @@ export class OrderTable {
     page.quantities[at] = quantity;
     page.prices[at] = price ?? Number.NaN;
     this.#hasPrices ||= price !== undefined;
+    this.#units += quantity;
     return number;
   }
 

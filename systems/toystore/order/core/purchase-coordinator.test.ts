@@ -31,6 +31,19 @@ describe('a purchase', () => {
     expect(scene.news()).toContain('tell 1 refused not-enough-stock');
   });
 
+  it('a purchase keeps its key from one of another quantity, while it is pending and afterwards', () => {
+    const other = { key: idempotencyDigestOf('a'), name: 'Tux', quantity: 2, offset: 0, untilMs: 60_000 };
+    scene.order(1, 'a');
+    scene.step({ type: 'ordered', ticket: 2, ...other });
+    expect(scene.news()).toBe('propose intent, tell 2 failed key-reused');
+
+    scene.commit();
+    scene.answer('taken');
+    scene.commit();
+    scene.step({ type: 'ordered', ticket: 3, ...other });
+    expect(scene.news()).toContain('tell 1 accepted 0, tell 3 failed key-reused');
+  });
+
   it('a purchase is shared by all requests with its key, at any stage', () => {
     scene.order(1, 'a');
     scene.order(2, 'a');

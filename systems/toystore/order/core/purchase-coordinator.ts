@@ -104,8 +104,13 @@ export class PurchaseCoordinator implements Core<PurchaseCoordinatorEvent, Purch
     const { ticket, key, name, quantity, offset, untilMs, nowMs } = request;
     const known = this.#byKey.get(key);
     const number = known === undefined ? this.#book.orderWith(key) : undefined;
+    const first = number === undefined ? known : this.#book.orders.at(number);
+    const isKeyReused = first !== undefined && (first.name !== name || first.quantity !== quantity);
+
     if (!this.#isLeading) {
       this.#respond(ticket, { kind: 'elsewhere' });
+    } else if (isKeyReused) {
+      this.#respond(ticket, { kind: 'failed', why: 'key-reused' });
     } else if (number !== undefined) {
       this.#respond(ticket, { kind: 'accepted', number });
     } else if (known === undefined && this.#purchases.size >= limits.purchasesMax) {
@@ -171,7 +176,7 @@ export class PurchaseCoordinator implements Core<PurchaseCoordinatorEvent, Purch
         this.#advance(purchase, nowMs);
         return;
       case 'abandoned':
-        this.#notifyAll(purchase, { kind: 'failed', why: 'late' });
+        this.#notifyAll(purchase, { kind: 'failed', why: purchase.failure });
         this.#byKey.delete(purchase.key);
         purchase.stage = 'releasing';
         this.#queue.add(purchase);
@@ -198,7 +203,8 @@ export class PurchaseCoordinator implements Core<PurchaseCoordinatorEvent, Purch
       else this.#queue.add(purchase);
     } else if (result.kind === 'refused') {
       this.#propose(purchase, 'deciding', { kind: 'refused', request, why: result.why });
-    } else if (result.kind === 'released') {
+    } else if (result.kind === 'released' || result.kind === 'settled') {
+      if (result.kind === 'settled') purchase.failure = 'already-settled';
       this.#propose(purchase, 'deciding', { kind: 'abandoned', request });
     } else {
       if (result.kind === 'taken') purchase.price = result.price;

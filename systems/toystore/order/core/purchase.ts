@@ -44,6 +44,8 @@ export class Purchase {
    * replica learning of it.
    */
   mayBeAccepted = false;
+  /** Why the purchase has failed, if it is abandoned. */
+  failure: 'late' | 'already-settled' = 'late';
   /** The price of one toy, which the catalog reports with the reservation. */
   price: number | undefined;
 

@@ -57,6 +57,7 @@ export class OrderReplicaChecker {
   /** Checks that a reported failure holds regardless of which replica leads later. */
   #checkAnswer(key: IdempotencyDigest, answer: OrderResult): void {
     if (answer.kind === 'accepted' || answer.kind === 'elsewhere') return;
+    if (answer.kind === 'failed' && answer.why === 'key-reused') return;
     const { book, onBroken } = this.#options;
     const isOpen = [...book.open].some((open) => open.key === key && !open.isAbandoned);
     if (isOpen) onBroken(`${key} is told ${answer.kind} before that is committed`);
