@@ -23,6 +23,8 @@ export interface ToystoreOptions {
   readonly machines?: readonly Machine[];
   /** The number of further order replicas, which are neither started nor members. */
   readonly spares?: number;
+  /** The checkout whose programs run. By default it is this one. */
+  readonly root?: string;
 }
 
 const ids = [1, 2, 3];
@@ -56,6 +58,7 @@ export class ToystoreUnderTest {
     env = {},
     machines = [],
     spares = 0,
+    root = '',
   }: ToystoreOptions = {}): Promise<ToystoreUnderTest> {
     const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-toystore-'));
     if (archive !== undefined) await extract({ file: archive, cwd: folder, maxDecompressionRatio: 10_000 });
@@ -64,7 +67,9 @@ export class ToystoreUnderTest {
       ...(toys === undefined ? {} : { toys }),
       env: archive === undefined ? env : { ...env, DATA_DIR: path.join(folder, 'catalog') },
       machine: shelf,
+      root,
     });
+    const mainOf = (part: string): string => path.join(root, 'systems/toystore', part, 'main.ts');
     const places: Record<string, string> = {
       CATALOG_HOST: catalog.host,
       CATALOG_PORT: String(catalog.port),
@@ -77,7 +82,7 @@ export class ToystoreUnderTest {
     const replicas = ids.map((id, index) => {
       const port = Number(places[`ORDER_PORT_${id}`]);
       const own = { ...places, ORDER_ID: String(id), DATA_DIR: folder };
-      return new ServiceProcess('systems/toystore/order/main.ts', {
+      return new ServiceProcess(mainOf('order'), {
         port,
         machine: machines[index],
         env: own,
@@ -91,10 +96,10 @@ export class ToystoreUnderTest {
     }
     for (const port of sparePorts) {
       const own = { ...places, DATA_DIR: folder };
-      replicas.push(new ServiceProcess('systems/toystore/order/main.ts', { port, env: own }));
+      replicas.push(new ServiceProcess(mainOf('order'), { port, env: own }));
     }
 
-    const frontEnd = new ServiceProcess('systems/toystore/front-end/main.ts', {
+    const frontEnd = new ServiceProcess(mainOf('front-end'), {
       port: await freePort(),
       machine: till,
       env: places,

@@ -29,6 +29,8 @@ export class CatalogProcess extends ServiceProcess {
       readonly toys?: Readonly<Record<string, number>>;
       readonly env?: Readonly<Record<string, string>>;
       readonly machine?: Machine | undefined;
+      /** The checkout whose program runs. By default it is this one. */
+      readonly root?: string;
     } = {},
   ): Promise<CatalogProcess> {
     const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-toystore-catalog-'));
@@ -38,15 +40,20 @@ export class CatalogProcess extends ServiceProcess {
       const lines = Object.entries(options.toys).map(([name, quantity]) => `${name},15.99,${quantity}`);
       await writeFile(env.CATALOG_CSV, ['name,price,quantity', ...lines].join('\n'));
     }
-    const catalog = new CatalogProcess(folder, { port: await freePort(), machine: options.machine, env });
+    const main = path.join(options.root ?? '', 'systems/toystore/catalog/main.ts');
+    const catalog = new CatalogProcess(main, folder, {
+      port: await freePort(),
+      machine: options.machine,
+      env,
+    });
     return catalog.start().catch(async (error: unknown) => {
       await catalog.remove();
       throw error;
     });
   }
 
-  private constructor(folder: string, options: ServiceProcessOptions) {
-    super('systems/toystore/catalog/main.ts', options);
+  private constructor(main: string, folder: string, options: ServiceProcessOptions) {
+    super(main, options);
     this.folder = folder;
   }
 
