@@ -18,7 +18,7 @@ export class ReplicaGroupFaults {
     this.#schedule = new GroupFaultSchedule(simulation);
   }
 
-  /** Wipes and new configurations are safe only if `isIntact`: nothing else loses disks or removes members. */
+  /** Wipes and new lists are safe only if `isIntact`: nothing else loses disks or removes members. */
   start(fault: GroupFault | undefined, isIntact: boolean, memberWithId: (id: number) => Member): void {
     if (fault === 'slow-flushes') this.#schedule.slowDownFlushes(this.#replicas);
     if (fault === 'wiped-majority' && isIntact) this.#wipeMajority();
