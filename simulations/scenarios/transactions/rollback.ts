@@ -38,13 +38,18 @@ export async function rollBack(simulated: Simulated, service: string): Promise<R
     const latest = await readTables(tx, names);
     for (const [name, rows] of copy) {
       await tx.deleteFrom(name).execute();
-      if (rows.length > 0) await tx.insertInto(name).values(rows).execute();
+      const values = name === 'effects' ? rows.map(withoutGeneratedId) : rows;
+      if (values.length > 0) await tx.insertInto(name).values(values).execute();
     }
 
     const changed = names.flatMap((name) => [...onlyIn(latest, copy, name), ...onlyIn(copy, latest, name)]);
     const transactionIds = new Set(changed.map((row) => row.transaction_id ?? row.id));
     return { service, transactionIds, lostEffects: onlyIn(latest, copy, 'effects') };
   });
+}
+
+function withoutGeneratedId({ transaction_id, what }: Row): Row {
+  return { transaction_id, what };
 }
 
 function bookkeepingTablesOf(service: string): string[] {
