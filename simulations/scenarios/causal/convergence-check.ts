@@ -1,7 +1,6 @@
 import type { StoreResult } from 'holdfast/causal-store';
 import type { CausalHistory, CausalSession } from 'holdfast/checkers';
 import type { Simulation } from 'holdfast/simulator';
-import type { QuarantinedWrite, QuarantineFileContents } from './durability-check.ts';
 import type { SimulatedCausalReplica } from './replica.ts';
 
 /** Longer than it takes to exchange everything after a partition, and to retry writes to a full disk. */
@@ -27,18 +26,16 @@ const key = 'after';
 type Success = Extract<StoreResult, { readonly token: string }>;
 
 /**
- * Checks the store after all faults are healed and it has settled. Writes reported as quarantined must be in
- * a quarantine file. Then each replica accepts a write that all replicas store durably, and every other
- * replica must serve it at once. Finally the write is deleted everywhere.
+ * Checks the store after all faults are healed and it has settled. Each replica accepts a write that all
+ * replicas store durably, and every other replica must serve it at once. Finally the write is deleted
+ * everywhere.
  */
-export class ConvergenceCheck implements QuarantineFileContents {
+export class ConvergenceCheck {
   readonly #options: ConvergenceCheckOptions;
   #phase: 'new' | 'quiet' | 'ready' | 'asking' | 'over' = 'new';
   #token = '';
   /** The latest time at which a link can still be stalled. */
   #stalledUntilMs = 0;
-  setAside: readonly QuarantinedWrite[] = [];
-  isIllegible = false;
 
   constructor(options: ConvergenceCheckOptions) {
     this.#options = options;
@@ -61,29 +58,9 @@ export class ConvergenceCheck implements QuarantineFileContents {
       });
     } else if (this.#phase === 'ready') {
       this.#phase = 'asking';
-      this.#readQuarantined([...this.#options.replicas], []);
+      this.#writeAt(0);
     }
     return this.#phase === 'over' ? undefined : `the aftermath is ${this.#phase}`;
-  }
-
-  #readQuarantined(left: SimulatedCausalReplica[], found: QuarantinedWrite[]): void {
-    const replica = left.pop();
-    if (replica === undefined) {
-      this.setAside = found;
-      this.#writeAt(0);
-      return;
-    }
-    replica.readQuarantine((texts) => {
-      const lines = texts.flatMap((text) => text.split('\n').flatMap(setAsideIn));
-      if (replica.hasRottenQuarantine) this.isIllegible = true;
-      else if (lines.length < replica.quarantined) {
-        const { name, quarantined } = replica;
-        this.#options.onBroken(
-          `what ${name} set aside is lost: of ${quarantined} writes ${lines.length} are in its files`,
-        );
-      }
-      this.#readQuarantined(left, [...found, ...lines]);
-    });
   }
 
   #writeAt(index: number): void {
@@ -171,14 +148,5 @@ export class ConvergenceCheck implements QuarantineFileContents {
     this.#options.onBroken(
       `${replica.name} must respond after healing, but returned ${resultText} to a ${what}`,
     );
-  }
-}
-
-/** Parses a line of a quarantine file. Returns nothing for a line torn by a power cut. */
-function setAsideIn(line: string): QuarantinedWrite[] {
-  try {
-    return [JSON.parse(line) as QuarantinedWrite];
-  } catch {
-    return [];
   }
 }

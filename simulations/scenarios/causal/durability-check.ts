@@ -11,110 +11,115 @@ export interface AcknowledgedWrite {
   readonly atMs: number;
 }
 
-/** A write as it appears in a replica's quarantine file. */
-export interface QuarantinedWrite {
-  readonly key: string;
-  readonly stamp: number;
-  readonly dot: string;
+interface KnownWrite {
+  readonly write: Write;
+  /** The records that its replica had applied before it, if that was observed. */
+  seen: ReadonlyMap<string, number> | undefined;
+  /** When each disk is known to have held it, most recently. */
+  readonly heldMs: Map<SimulatedCausalReplica, number>;
 }
 
-/** The contents of all replicas' quarantine files. */
-export interface QuarantineFileContents {
-  readonly setAside: readonly QuarantinedWrite[];
-  /** Whether some of the contents are corrupt. */
-  readonly isIllegible: boolean;
-}
-
-type Version = ReturnType<typeof versionOf>;
+type Dot = Pick<Write, 'origin' | 'sequence'>;
 
 /**
- * Checks that every acknowledged write survives. It is not enough that a version vector covers the write's
- * dot (origin and sequence number), because the writes of an abandoned incarnation also count as covered. The
- * write, or a later write to its key, must determine the key's value or be in a quarantine file. Only a write
- * that was durable on a single disk may be lost, and only with that disk.
+ * Checks that an acknowledged write or delete is lost only with every disk that held it. Otherwise it, or a
+ * later write, must decide its key. The one exception is a value that outlives a delete which never saw it,
+ * and only if `hasJoins` says that replicas may have been outside each other's store.
  */
 export class DurabilityCheck {
+  readonly #hasJoins: () => boolean;
   /** Every write that some replica has applied, by its dot (origin and sequence number). */
-  readonly #writes = new Map<string, Write>();
+  readonly #writes = new Map<string, KnownWrite>();
+  readonly #writesOfKey = new Map<string, KnownWrite[]>();
   readonly #acknowledged: AcknowledgedWrite[] = [];
 
-  applied(write: Write): void {
-    this.#writes.set(nameOf(write), write);
+  constructor(hasJoins: () => boolean) {
+    this.#hasJoins = hasJoins;
+  }
+
+  /** `before` is the replica's vector, if it is applying its own new write. */
+  held(write: Write, by: SimulatedCausalReplica, atMs: number, before?: ReadonlyMap<string, number>): void {
+    const known = this.#writes.get(nameOf(write)) ?? this.#add(write);
+    known.heldMs.set(by, atMs);
+    if (before !== undefined) known.seen = new Map(before);
   }
 
   made(acknowledged: AcknowledgedWrite): void {
     this.#acknowledged.push(acknowledged);
   }
 
+  /** Returns a value that is visible at a replica which has applied a write that replaced it. */
+  returnedValue(name: string, state: State): string | undefined {
+    for (const held of state.table.writes()) {
+      if (held.value === undefined) continue;
+      const replacement = this.#writesOfKey
+        .get(held.key)
+        ?.findLast((known) => hasSeen(known, held) && state.covers(known.write));
+      if (replacement === undefined) continue;
+      const replacedBy = nameOf(replacement.write);
+      return `${name} has ${held.key}, which ${replacedBy} replaced, again as of ${nameOf(held)}`;
+    }
+    return undefined;
+  }
+
   /** Returns the guarantee, if any, that the replicas' final state violates. */
-  broken(state: State | undefined, kept: QuarantineFileContents): string | undefined {
-    const later = new Later(this.#writes.values(), kept);
+  broken(state: State): string | undefined {
     for (const { token, by, copies, atMs } of this.#acknowledged) {
-      if (copies < 2 && by.mayHaveLost(atMs)) continue;
       const dots = decodeToken(token, 0);
       const [dot] = dots === 'unknown' ? [] : dots;
-      const write = dot === undefined ? undefined : this.#writes.get(nameOf(dot));
-      const isThere = dot !== undefined && state?.covers(dot) === true;
-      if (isThere && write !== undefined && this.#isKept(write, state.table, later)) continue;
-      const what = JSON.stringify(write ?? dots);
+      const known = dot && this.#writes.get(nameOf(dot));
+      if (known !== undefined && state.covers(known.write) && this.#isKept(known, state)) continue;
+
+      const holders: [SimulatedCausalReplica, number][] = [[by, atMs], ...(known?.heldMs ?? [])];
+      const diskCount = new Set(holders.map(([replica]) => replica)).size;
+      const areAllLost = holders.every(([replica, heldMs]) => replica.mayHaveLost(heldMs));
+      if (areAllLost && (diskCount >= copies || this.#hasJoins())) continue;
+
+      const what = JSON.stringify(known?.write ?? dots);
       return `a write that ${by.name} acknowledged on ${copies} disks is lost: ${what}`;
     }
     return undefined;
   }
 
-  #isKept(write: Write, table: State['table'], later: Later): boolean {
-    if (this.isInEffect(write, table) || later.isSetAside(write)) return true;
-    return table.get(write.key) === undefined && (write.value === undefined || later.isDeleted(write));
-  }
-
   /** Whether the write, or a later one, determines its key's value. */
-  isInEffect(dot: Pick<Write, 'origin' | 'sequence'>, table: State['table']): boolean {
-    const write = this.#writes.get(nameOf(dot));
-    const decides = write === undefined ? undefined : table.get(write.key);
-    return write !== undefined && decides !== undefined && covers(versionOf(decides), write);
+  isInEffect(dot: Dot, table: State['table']): boolean {
+    const write = this.#writes.get(nameOf(dot))?.write;
+    const decides = write && table.get(write.key);
+    return write !== undefined && decides !== undefined && !isEarlier(decides, write);
+  }
+
+  #isKept(known: KnownWrite, { table }: State): boolean {
+    const { write } = known;
+    if (this.isInEffect(write, table)) return true;
+
+    const held = table.get(write.key);
+    const isDeleteSince = (each: KnownWrite): boolean =>
+      each.write.value === undefined && !isEarlier(each.write, write);
+    const deletes = this.#writesOfKey.get(write.key)?.filter(isDeleteSince) ?? [];
+    if (held?.value === undefined) return deletes.length > 0;
+
+    return this.#hasJoins() && !hasSeen(known, held) && deletes.some((each) => !hasSeen(each, held));
+  }
+
+  #add(write: Write): KnownWrite {
+    const known: KnownWrite = { write, seen: undefined, heldMs: new Map() };
+    this.#writes.set(nameOf(write), known);
+    const ofKey = this.#writesOfKey.get(write.key) ?? [];
+    ofKey.push(known);
+    this.#writesOfKey.set(write.key, ofKey);
+    return known;
   }
 }
 
-/** By key, the writes that may have replaced another write without being the key's final value. */
-class Later {
-  readonly #deletes = new Map<string, Version[]>();
-  readonly #quarantined = new Map<string, Version[]>();
-
-  readonly #isIllegible: boolean;
-
-  constructor(writes: Iterable<Write>, { setAside, isIllegible }: QuarantineFileContents) {
-    this.#isIllegible = isIllegible;
-    for (const write of writes) {
-      if (write.value === undefined) add(this.#deletes, write.key, versionOf(write));
-    }
-    for (const { key, stamp, dot } of setAside) {
-      const [origin = '', sequence] = dot.split(':');
-      add(this.#quarantined, key, { stamp, origin, sequence: Number(sequence) });
-    }
-  }
-
-  isDeleted(write: Write): boolean {
-    return this.#deletes.get(write.key)?.some((version) => covers(version, write)) === true;
-  }
-
-  isSetAside(write: Write): boolean {
-    return (
-      this.#isIllegible ||
-      this.#quarantined.get(write.key)?.some((version) => covers(version, write)) === true
-    );
-  }
+function hasSeen({ seen }: KnownWrite, earlier: Write): boolean {
+  const { origin, sequence } = versionOf(earlier);
+  return (seen?.get(origin) ?? 0) >= sequence;
 }
 
-function add(lists: Map<string, Version[]>, key: string, version: Version): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [version]);
-  else list.push(version);
+function isEarlier(one: Write, other: Write): boolean {
+  return compareVersions(versionOf(one), versionOf(other)) < 0;
 }
 
-function covers(version: Version, write: Write): boolean {
-  return compareVersions(version, versionOf(write)) >= 0;
-}
-
-function nameOf({ origin, sequence }: Pick<Write, 'origin' | 'sequence'>): string {
+function nameOf({ origin, sequence }: Dot): string {
   return `${origin}:${sequence}`;
 }

@@ -29,10 +29,11 @@ function powerCuts({ network, disk, clock, schedule }: FaultProfile, prng: Prng)
   };
 }
 
-/** Repeatedly restores one disk from a copy or replaces it with an empty one. */
+/** Repeatedly restores disks from copies or replaces them with empty ones. */
 function oldDisks({ network, disk, clock, schedule }: FaultProfile, prng: Prng): FaultProfile {
   const often = { crashEveryMs: 500 + prng.below(2_000), powerChance: 1, downMsMax: 500 };
-  const damage = { wipeChance: prng.fraction() * 0.4, restoreChance: 0.7, damagedHostsMax: 1 };
+  const damagedHostsMax = prng.chance(0.5) ? 1 : 9;
+  const damage = { wipeChance: prng.fraction() * 0.4, restoreChance: 0.7, damagedHostsMax };
   return { network, disk, clock, schedule: { ...schedule, ...wholeDisks, ...often, ...damage } };
 }
 

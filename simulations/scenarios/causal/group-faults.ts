@@ -14,11 +14,10 @@ export class CausalGroupFaults {
     this.#schedule = new GroupFaultSchedule(simulation);
   }
 
-  /** Wipes and new configurations are safe only if `isIntact`: no other fault changes disks or members. */
-  start(fault: GroupFault | undefined, isIntact: boolean): void {
+  start(fault: GroupFault | undefined): void {
     if (fault === 'slow-flushes') this.#slowDownFlushes();
-    if (fault === 'wiped-majority' && isIntact) this.#wipeMajority();
-    if (fault === 'changed-configurations' && isIntact) this.#changeConfigurations();
+    if (fault === 'wiped-majority') this.#wipeMajority();
+    if (fault === 'changed-configurations') this.#changeConfigurations();
   }
 
   /** Ends slow flushes too, because the convergence check requires prompt responses. */
@@ -32,45 +31,30 @@ export class CausalGroupFaults {
     this.#schedule.slowDownFlushes(this.#replicas);
   }
 
-  /** Wipes every disk but one that has all records. */
   #wipeMajority(): void {
     this.#schedule.sometime(() => {
-      const kept = this.#replicas.find((one) => this.#replicas.every((other) => hasAllOf(one, other)));
-      if (kept === undefined) return false;
-
-      this.#schedule.wipeAllBut(kept, this.#replicas);
+      const kept = this.#replicas[this.#simulation.prng.below(this.#replicas.length)];
+      if (kept !== undefined) this.#schedule.wipeAllBut(kept, this.#replicas);
       return true;
     });
   }
 
-  /** Restarts each replica with other members in its configuration, one of which may not exist. */
+  /**
+   * Restarts each replica with other members in its configuration, one of which may not exist. Each still
+   * names the next in a ring, because replicas with empty disks could not find each other otherwise.
+   */
   #changeConfigurations(): void {
     const { prng } = this.#simulation;
-    const addresses = [...this.#replicas.map(({ address }) => address), `absent:${causalReplicaPort}`];
-
-    for (const replica of this.#replicas) {
+    for (const [index, replica] of this.#replicas.entries()) {
+      const next = (index + 1) % this.#replicas.length;
       this.#schedule.sometime(() => {
-        // A record is applied only once it is durable, and the first one follows the members.
-        const hasStoredMembers = (replica.store?.replica.ledger.state.applied.size ?? 0) > 0;
-        if (!hasStoredMembers) return false;
-
-        replica.configured = addresses.filter((address) => address === replica.address || prng.chance(0.4));
+        const addresses = [...this.#replicas.map(({ address }) => address), `absent:${causalReplicaPort}`];
+        const isKept = (position: number): boolean => position === index || position === next;
+        replica.configured = addresses.filter((_, position) => isKept(position) || prng.chance(0.4));
         replica.machine.crash('process');
         replica.machine.restart();
         return true;
       });
     }
   }
-}
-
-function hasAllOf(
-  { store: one }: SimulatedCausalReplica,
-  { store: other }: SimulatedCausalReplica,
-): boolean {
-  if (one === undefined || other === undefined) return false;
-
-  const { state } = one.replica.ledger;
-  return [...other.replica.ledger.intake.accepted].every(([origin, sequence]) =>
-    state.covers({ origin, sequence }),
-  );
 }

@@ -10,6 +10,7 @@ export const causalCheckFailureTexts = {
   'forgotten deletes stay': ', again as of ',
   'monotone tokens': 'covers the token',
   durability: ' is lost: ',
+  'removals stay': ' is undone',
   availability: ' must respond ',
   convergence: 'Not converged',
 } as const;
@@ -19,10 +20,8 @@ export const causalCheckFailureTexts = {
  *
  * Runs of this size do not trigger the following bugs, so tests beside the source cover them:
  * - stability after one round of claims instead of two (`claims.test.ts`);
- * - trusting a restored disk or a removed replica (`peer-admission.test.ts`);
- * - resubmitting a write that may have been deleted (`rejoin.test.ts`);
- * - missing a change during a scan (`scan.test.ts`), since tables here are read in one turn;
- * - not saving quarantined writes (`disk.e2e.test.ts`), which occur in only one run in 150.
+ * - leaving out of a snapshot what was sent to the peer, and dropped there (`replica.test.ts`);
+ * - missing a change during a scan (`scan.test.ts`), since tables here are read in one turn.
  *
  * Accepting a response to an earlier request and skipping the delay after a partition do not affect safety
  * (`store.test.ts`).
@@ -85,10 +84,10 @@ export const causalStoreMutants: readonly CausalStoreMutant[] = [
     name: 'closed-incarnation-forgotten',
     bug: 'a start does not claim the incarnation that ended',
     foundBy: 'convergence',
-    file: 'core/replica.ts',
-    from: "kind: 'opening',\n      dependencies: versionVectorToRecordIds(applied),",
-    to: `kind: 'opening',
-      dependencies: versionVectorToRecordIds(applied).filter(({ origin }) => origin !== was?.origin),`,
+    file: 'core/own-records.ts',
+    from: 'versionVectorToRecordIds(state.applied),',
+    to: `versionVectorToRecordIds(state.applied)
+        .filter(({ origin }) => origin !== state.nodes.current(own.node)),`,
   },
   {
     name: 'dependencies-ignored',
@@ -146,36 +145,53 @@ export const causalStoreMutants: readonly CausalStoreMutant[] = [
     }`,
   },
   {
-    name: 'deleted-kept-at-rejoin',
-    bug: 'a replica that comes back keeps keys that were deleted meanwhile',
+    name: 'deleted-kept-at-merge',
+    bug: 'a merge keeps a value that the peer has deleted',
+    foundBy: 'forgotten deletes stay',
+    file: 'core/merge.ts',
+    from: 'unlessSeenBy(theirs, own)',
+    to: 'own',
+  },
+  {
+    name: 'unmarked-merge',
+    bug: 'a write outlives a collected delete at one replica, and the others are not told',
     foundBy: 'equal vectors, equal states',
-    file: 'core/rejoin.ts',
-    from: '  for (const write of staged.writes) state.table.apply(write);',
-    to: '  for (const write of [...old.table.writes(), ...staged.writes]) state.table.apply(write);',
+    file: 'core/merge.ts',
+    from: 'if (needsMark) {',
+    to: 'if (false) {',
+  },
+  {
+    name: 'groups-stay-apart',
+    bug: 'a replica that has a peer never asks another to admit it',
+    foundBy: 'convergence',
+    file: 'core/admission.ts',
+    from: 'if (!isUp || !isWanted ||',
+    to: 'if (exchange.hasOpen || !isUp || !isWanted ||',
+  },
+  {
+    name: 'removal-undone',
+    bug: 'a removed process is admitted again',
+    foundBy: 'removals stay',
+    file: 'core/peer-admission.ts',
+    from: "return 'fenced';",
+    to: "return 'rejoin';",
   },
   {
     name: 'other-node-believed',
     bug: 'a new disk is taken from as if it were the old one',
     foundBy: 'convergence',
     file: 'core/peer-admission.ts',
-    from: "if (member.binding.node !== greeting.node) return 'rejoin';",
-    to: '',
+    from: 'hasMemberNeverStarted(member) || member.binding.node === greeting.node',
+    to: 'true',
   },
   {
-    name: 'snapshot-beyond-sent',
-    bug: 'a snapshot leaves out what was sent to a peer, and dropped there',
-    foundBy: 'equal vectors, equal states',
-    file: 'core/exchange.ts',
-    from: 'this.#sendSnapshot(peer, peer.outgoing.epoch, peer.outgoing.had);',
-    to: 'this.#sendSnapshot(peer, peer.outgoing.epoch, peer.outgoing.sent);',
-  },
-  {
-    name: 'surplus-dropped',
-    bug: 'a replica that comes back hands in nothing of what only it has',
+    name: 'old-write-dropped',
+    bug: 'a merge drops the writes that are older than a collected delete of any key',
     foundBy: 'durability',
-    file: 'core/rejoin.ts',
-    from: "if (verdict === 'wins') again.push(write);",
-    to: "if (verdict === 'wins' && write.value === undefined) again.push(write);",
+    file: 'core/merge.ts',
+    from: 'function unlessSeenBy({ state }: MergeSide, write: Write | undefined): Write | undefined {',
+    to: `function unlessSeenBy({ state, horizon }: MergeSide, write: Write | undefined): Write | undefined {
+  if (write !== undefined && versionOf(write).stamp <= horizon) return undefined;`,
   },
   {
     name: 'silent-when-cut-off',

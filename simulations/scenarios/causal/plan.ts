@@ -1,11 +1,17 @@
 import type { CausalStoreOptions } from 'holdfast/causal-store';
 import type { Prng } from 'holdfast/std';
 
+const operatorActions = ['add', 'remove', 'remove-unreachable', 'start-new', 'start-copy', 'move'] as const;
+
+export type OperatorAction = (typeof operatorActions)[number];
+
 /** The parameters of one run. */
 export interface CausalScenarioParameters {
   readonly replicas: readonly string[];
   readonly sessions: number;
   readonly keys: readonly string[];
+  /** How often a put has a new key. Later requests use those keys as often. */
+  readonly freshKeyChance: number;
   /** The number of puts and of deletes in ten requests. The rest are gets. */
   readonly puts: number;
   readonly deletes: number;
@@ -15,8 +21,9 @@ export interface CausalScenarioParameters {
   readonly moveChance: number;
   /** The maximum number of durable copies that a write requests. */
   readonly copiesMax: number;
-  /** Mean time between an operator's membership changes; 0 for none. */
-  readonly viewChangeEveryMs: number;
+  /** The kinds of action that the operator takes in this run, and the mean time between two. */
+  readonly actions: readonly OperatorAction[];
+  readonly actionEveryMs: number;
   /** Mean time between power cuts of all replicas at once; 0 for none. */
   readonly blackoutEveryMs: number;
   /** Small buffers fill up occasionally, which causes snapshots for lagging peers and dropped records. */
@@ -24,18 +31,20 @@ export interface CausalScenarioParameters {
 }
 
 export function randomCausalScenarioParameters(prng: Prng): CausalScenarioParameters {
-  const size = 3 + prng.below(prng.chance(0.25) ? 7 : 3);
+  const size = 2 + prng.below(prng.chance(0.15) ? 8 : 3);
   const keys = 1 + prng.below(prng.chance(0.5) ? 2 : 8);
   return {
     replicas: Array.from({ length: size }, (_, index) => `r${index + 1}`),
     sessions: 2 + prng.below(5),
     keys: Array.from({ length: keys }, (_, index) => `k${index + 1}`),
+    freshKeyChance: [0, 0.3, 0.9][prng.below(3)] ?? 0,
     puts: 2 + prng.below(4),
     deletes: prng.below(4),
     thinkMs: [20, 100, 500][prng.below(3)] ?? 100,
     moveChance: [0.02, 0.3, 1][prng.below(3)] ?? 0.3,
     copiesMax: 1 + prng.below(2),
-    viewChangeEveryMs: prng.chance(0.3) ? 1_000 + prng.below(6_000) : 0,
+    actions: prng.chance(0.6) ? operatorActions.filter(() => prng.chance(0.4)) : [],
+    actionEveryMs: 1_000 + prng.below(4_000),
     blackoutEveryMs: prng.chance(0.15) ? 1_000 + prng.below(5_000) : 0,
     buffers: prng.chance(0.5) ? drawBuffers(prng) : {},
   };

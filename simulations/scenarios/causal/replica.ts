@@ -8,7 +8,7 @@ import {
 import type { ReplicaState, ReplicasChecker } from 'holdfast/checkers';
 import type { Host } from 'holdfast/host';
 import { type SimulatedHost, type Simulation, TraceHash } from 'holdfast/simulator';
-import { readFilesWithPrefix, removeFilesInFolder } from './files.ts';
+import { removeFilesInFolder } from './files.ts';
 
 export const causalReplicaPort = 8090;
 
@@ -24,8 +24,13 @@ export interface SimulatedCausalReplicaOptions {
   readonly checker: ReplicasChecker;
   readonly open: typeof openCausalStore;
   readonly buffers: CausalStoreOptions['buffers'];
-  /** Called, perhaps more than once, with each write that takes effect. */
-  readonly onWrite: (write: Write) => void;
+  /** Called with each write that this disk holds. `before` is the vector before a new local write. */
+  readonly onWrite: (
+    write: Write,
+    by: SimulatedCausalReplica,
+    before?: ReadonlyMap<string, number>,
+  ) => void;
+  readonly onCollected: (tombstone: Write) => void;
 }
 
 /** One replica of the store on its machine, across all its incarnations. */
@@ -38,8 +43,9 @@ export class SimulatedCausalReplica {
   #store: CausalStore | undefined;
   /** The corruption that the replica has reported in its journal files. */
   readonly #found: { readonly file: string; readonly atMs: number }[] = [];
-  /** The number of writes reported as quarantined in this incarnation. */
-  quarantined = 0;
+  readonly #firstStartMs: number;
+  #port = causalReplicaPort;
+  startCount = 0;
   /** Whether this run slows the disk down. */
   hasSlowDisk = false;
 
@@ -48,15 +54,16 @@ export class SimulatedCausalReplica {
     this.name = options.machine.name;
     this.machine = options.machine;
     this.configured = options.list;
+    this.#firstStartMs = options.simulation.nowMs;
     options.machine.boot((host) => {
       this.#store = undefined;
-      this.quarantined = 0;
+      this.startCount++;
       this.#run(host);
     });
   }
 
   get address(): string {
-    return `${this.name}:${causalReplicaPort}`;
+    return `${this.name}:${this.#port}`;
   }
 
   /** Undefined while the replica is down or still replaying its journal. */
@@ -71,7 +78,7 @@ export class SimulatedCausalReplica {
 
   /** Whether the replica has been healthy for this long, and so must respond to every request. */
   isWellSince(ms: number): boolean {
-    return this.#options.machine.ailedMs <= ms;
+    return this.#options.machine.ailedMs <= ms && this.#firstStartMs <= ms;
   }
 
   /**
@@ -87,16 +94,26 @@ export class SimulatedCausalReplica {
     });
   }
 
-  /** Reads all quarantine files. */
-  readQuarantine(done: (texts: readonly string[]) => void): void {
-    readFilesWithPrefix(this.#options.machine.disk, folder, 'quarantine-', done);
+  /** Whether this replica is connected to the other's running process. */
+  hasHeardFrom(other: SimulatedCausalReplica): boolean {
+    const peer = this.store?.replica.exchange.peer(other.address);
+    return peer?.isUp === true && peer.greeting !== undefined && peer.greeting.origin === other.#origin;
   }
 
-  /** Whether a quarantine file on this disk may be corrupt. */
-  get hasRottenQuarantine(): boolean {
-    return this.#options.machine.damages.some(
-      (damage) => damage.kind === 'rot' && damage.path.startsWith(`${folder}/quarantine-`),
-    );
+  moveToAnotherPort(): void {
+    this.machine.crash('process');
+    this.#port++;
+    this.machine.restart();
+  }
+
+  copyDiskOf(original: SimulatedCausalReplica): void {
+    this.machine.crash('power');
+    this.machine.replaceDisk(original.machine.diskImage());
+    this.machine.restart();
+  }
+
+  get #origin(): string | undefined {
+    return this.store?.replica.ledger.own.origin;
   }
 
   state(): ReplicaState | undefined {
@@ -115,7 +132,7 @@ export class SimulatedCausalReplica {
   }
 
   #run(host: Host): void {
-    const { simulation, machine, checker, open, buffers, onWrite } = this.#options;
+    const { simulation, machine, checker, open, buffers, onWrite, onCollected } = this.#options;
     const { name } = this;
     open(
       {
@@ -135,7 +152,6 @@ export class SimulatedCausalReplica {
         },
         observe: (event) => {
           if (event.type === 'committed') return;
-          if (event.type === 'quarantined') this.quarantined += event.writes;
           if (event.type === 'damage') {
             this.#found.push({ file: event.damage.file, atMs: simulation.nowMs });
           }
@@ -143,11 +159,12 @@ export class SimulatedCausalReplica {
         },
         watch: {
           applying: (record, state) => {
-            if (record.kind === 'write') onWrite(record);
+            if (record.kind === 'write')
+              onWrite(record, this, record.origin === this.#origin ? state.applied : undefined);
             const { origin, sequence, dependencies } = record;
             checker.applying(name, { origin, sequence, dependencies, content: contentOf(record) }, state);
           },
-          collected: (write) => checker.forgotten({ ...write, version: versionOf(write) }),
+          collected: onCollected,
         },
       },
       (opened) => {
@@ -164,19 +181,19 @@ export class SimulatedCausalReplica {
         this.#store = opened.store;
         // Report all recovered writes, because `onWrite` never saw those that were durable but not yet
         // applied when the last incarnation ended.
-        for (const write of opened.store.replica.ledger.state.table.writes()) onWrite(write);
-        listen(host, opened.store);
+        for (const write of opened.store.replica.ledger.state.table.writes()) onWrite(write, this);
+        listen(host, opened.store, this.#port);
       },
     );
   }
 }
 
-function listen(host: Host, store: CausalStore): void {
+function listen(host: Host, store: CausalStore, port: number): void {
   host.network.listen(
-    { host: '0.0.0.0', port: causalReplicaPort },
+    { host: '0.0.0.0', port },
     (connection) => store.accept(connection),
     (outcome) => {
-      if (!outcome.ok) host.clock.setTimer(retryMs, () => listen(host, store));
+      if (!outcome.ok) host.clock.setTimer(retryMs, () => listen(host, store, port));
     },
   );
 }

@@ -1,4 +1,4 @@
-import { decodeToken, openCausalStore, type Write } from 'holdfast/causal-store';
+import { decodeToken, openCausalStore, versionOf, type Write } from 'holdfast/causal-store';
 import { CausalHistory, checkCausal, type ReplicaState, ReplicasChecker } from 'holdfast/checkers';
 import type { Scenario, Simulation, Subject } from 'holdfast/simulator';
 import { must } from 'holdfast/std';
@@ -8,6 +8,7 @@ import { DurabilityCheck } from './durability-check.ts';
 import { randomCausalStoreFaults } from './faults.ts';
 import { CausalGroupFaults } from './group-faults.ts';
 import { type CausalStoreMutant, loadMutatedCausalStore } from './mutants.ts';
+import { CausalOperator } from './operator.ts';
 import { type CausalScenarioParameters, randomCausalScenarioParameters } from './plan.ts';
 import { causalReplicaPort, SimulatedCausalReplica } from './replica.ts';
 import { CausalClientSession } from './session.ts';
@@ -18,12 +19,9 @@ import { CausalClientSession } from './session.ts';
  */
 const lookEvery = 200;
 
-/** After healing, the operator adds the removed replicas again at random intervals of up to this length. */
-const restoreMembersMsMax = 5_000;
-
 /**
- * Runs three to nine production replicas, links and journals included, under network, disk, clock and process
- * faults. Clients move between replicas, and an operator occasionally removes and adds members. During the
+ * Runs two to ten production replicas, links and journals included, under network, disk, clock and process
+ * faults. Clients move between replicas, and an operator removes, adds, copies and moves replicas. During the
  * run, invariants are checked and healthy replicas must respond. At the end the clients' history must be
  * causally consistent, no acknowledged write may be missing, and after all faults are healed the replicas
  * must all respond and converge, with no tombstones left.
@@ -49,12 +47,14 @@ class CausalSubject implements Subject {
   readonly #plan: CausalScenarioParameters;
   readonly #checker = new ReplicasChecker();
   readonly #history = new CausalHistory();
-  readonly #replicas: readonly SimulatedCausalReplica[];
+  readonly #replicas: SimulatedCausalReplica[];
   readonly #sessions: readonly CausalClientSession[];
-  readonly #promises = new DurabilityCheck();
+  readonly #promises = new DurabilityCheck(() => this.#hasJoins);
   readonly #convergence: ConvergenceCheck;
   readonly #groupFaults: CausalGroupFaults;
-  readonly #removed = new Set<SimulatedCausalReplica>();
+  readonly #operator: CausalOperator;
+  /** Whether an operator or a lost disk can put a replica outside its peers' store in this run. */
+  readonly #hasJoins: boolean;
   #values = 0;
   #events = 0;
   #problem: string | undefined;
@@ -66,11 +66,27 @@ class CausalSubject implements Subject {
     this.#plan = randomCausalScenarioParameters(simulation.prng);
     const list = this.#plan.replicas.map((name) => `${name}:${causalReplicaPort}`);
     const { buffers } = this.#plan;
-    const onWrite = (write: Write): void => this.#promises.applied(write);
-    const shared = { simulation, list, checker: this.#checker, open, buffers, onWrite };
-    this.#replicas = this.#plan.replicas.map(
-      (name) => new SimulatedCausalReplica({ ...shared, machine: simulation.host(name) }),
-    );
+    const groupFault = randomGroupFault(simulation.prng);
+    const { wipeChance, restoreChance, corruptEveryMs } = simulation.profile.schedule;
+    const changesDisks = wipeChance + restoreChance + corruptEveryMs > 0;
+    const changesGroup = groupFault !== undefined && groupFault !== 'slow-flushes';
+    this.#hasJoins = changesDisks || changesGroup || this.#plan.actions.length > 0;
+
+    const create = (name: string, view: readonly string[]): SimulatedCausalReplica =>
+      new SimulatedCausalReplica({
+        simulation,
+        machine: simulation.host(name),
+        list: view,
+        checker: this.#checker,
+        open,
+        buffers,
+        onWrite: (write, by, before) => this.#promises.held(write, by, simulation.nowMs, before),
+        onCollected: (tombstone) => this.#onCollected(tombstone),
+      });
+    this.#replicas = this.#plan.replicas.map((name) => create(name, list));
+    this.#operator = new CausalOperator({ simulation, replicas: this.#replicas, create });
+
+    const freshKeys: string[] = [];
     this.#sessions = Array.from(
       { length: this.#plan.sessions },
       (_, index) =>
@@ -82,6 +98,7 @@ class CausalSubject implements Subject {
           onAcknowledged: (write) => this.#promises.made(write),
           onBreach: (what) => this.#fail(what),
           onToken: (before, after) => this.#onToken(before, after),
+          freshKeys,
           nextValue: () => `v${++this.#values}`,
         }),
     );
@@ -92,18 +109,15 @@ class CausalSubject implements Subject {
       areBuffersSmall: buffers?.logRecordsMax !== undefined,
       onBroken: (what) => this.#fail(what),
     });
-    this.#repeatRandomly(this.#plan.viewChangeEveryMs, () => this.#changeView());
+    this.#repeatRandomly(this.#plan.actionEveryMs, () => this.#operate());
     this.#repeatRandomly(this.#plan.blackoutEveryMs, () => this.#blackOut());
 
-    const { wipeChance, restoreChance, corruptEveryMs } = simulation.profile.schedule;
-    const rates = [wipeChance, restoreChance, corruptEveryMs, this.#plan.viewChangeEveryMs];
-    const isIntact = rates.every((rate) => rate === 0);
     this.#groupFaults = new CausalGroupFaults(simulation, this.#replicas);
-    this.#groupFaults.start(randomGroupFault(simulation.prng), isIntact);
+    this.#groupFaults.start(groupFault);
   }
 
   invariant(): string | undefined {
-    if (++this.#events % lookEvery === 0) this.#checker.look(this.#states());
+    if (++this.#events % lookEvery === 0) this.#checkStates();
     return this.#checker.problem ?? this.#problem;
   }
 
@@ -112,7 +126,7 @@ class CausalSubject implements Subject {
     this.#groupFaults.stop();
     this.#convergence.onHealing();
     for (const session of this.#sessions) session.stop();
-    this.#restoreMembers();
+    this.#operator.repair();
   }
 
   unsettled(): string | undefined {
@@ -128,7 +142,8 @@ class CausalSubject implements Subject {
     for (const { store, name } of this.#replicas) {
       const { table, claims } = store?.replica.ledger.state ?? {};
       const view = store?.view() ?? [];
-      if (view.length < this.#replicas.length) return `${name} sees ${view.join(' ')}`;
+      if (view.length < this.#replicas.length || store?.members !== view.length)
+        return `${name} sees ${view.join(' ')}`;
       if (table === undefined || claims === undefined || table.tombstones > 0) {
         return `${name} has ${table?.tombstones} tombstones`;
       }
@@ -143,11 +158,23 @@ class CausalSubject implements Subject {
 
   verdict(): string | undefined {
     for (const session of this.#sessions) session.giveUp();
+    this.#checkStates();
+    const { state } = must(this.#replicas[0]?.store, 'a running replica').replica.ledger;
+    return this.#checker.problem ?? this.#problem ?? this.#promises.broken(state) ?? this.#inconsistent();
+  }
+
+  #checkStates(): void {
     this.#checker.look(this.#states());
-    if (this.#checker.problem !== undefined) return this.#checker.problem;
-    const [replica] = this.#replicas;
-    const state = replica?.store?.replica.ledger.state;
-    return this.#promises.broken(state, this.#convergence) ?? this.#inconsistent();
+    this.#problem ??= this.#operator.lostRemoval();
+    for (const { name, store } of this.#replicas) {
+      if (store !== undefined)
+        this.#problem ??= this.#promises.returnedValue(name, store.replica.ledger.state);
+    }
+  }
+
+  /** Between members, a collected delete beats every earlier write, whether it has seen that or not. */
+  #onCollected(tombstone: Write): void {
+    if (!this.#hasJoins) this.#checker.forgotten({ ...tombstone, version: versionOf(tombstone) });
   }
 
   #fail(what: string): void {
@@ -206,36 +233,10 @@ class CausalSubject implements Subject {
     }
   }
 
-  #changeView(): void {
-    const { prng } = this.#simulation;
-    const at = this.#replicas[prng.below(this.#replicas.length)]?.answering;
-    const whom = this.#replicas[prng.below(this.#replicas.length)] as SimulatedCausalReplica;
-    const present = prng.chance(0.5);
-    // Remove one member at a time, so that the remaining replicas can agree on which member is gone.
-    if (at === undefined || (!present && this.#removed.size > 0 && !this.#removed.has(whom))) return;
-    this.#simulation.note(whom.name, present ? 'put-view' : 'delete-view');
-    at.changeView(whom.address, present, () => {});
-    if (present) return;
-    this.#removed.add(whom);
-    if (prng.chance(0.5)) this.#cutOff(whom);
-  }
-
-  /** Operators remove replicas that they cannot reach, although clients may still reach them. */
-  #cutOff({ name }: SimulatedCausalReplica): void {
-    const others = this.#plan.replicas.filter((other) => other !== name);
-    const partition = this.#simulation.partition([name], others);
-    this.#simulation.after(10_000 * this.#simulation.prng.fraction(), () => partition.mend());
-  }
-
-  /** At the end, the operator re-adds all replicas, repeating until every member knows. */
-  #restoreMembers(): void {
-    if (this.#removed.size === 0) return;
-    this.#simulation.after(restoreMembersMsMax * this.#simulation.prng.fraction(), () => {
-      for (const whom of this.#removed) {
-        for (const { store } of this.#replicas) store?.changeView(whom.address, true, () => {});
-      }
-      this.#restoreMembers();
-    });
+  #operate(): void {
+    const { actions } = this.#plan;
+    if (actions.length === 0) return;
+    this.#operator.act(must(actions[this.#simulation.prng.below(actions.length)], 'an action'));
   }
 }
 

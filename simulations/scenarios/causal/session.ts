@@ -23,6 +23,8 @@ export interface CausalClientSessionOptions {
   /** Called with a client's previous causal token and each new token that it receives. */
   readonly onToken: (before: string, after: string) => void;
   readonly nextValue: () => string;
+  /** The keys that were new when a client wrote them. All sessions add to this list. */
+  readonly freshKeys: string[];
 }
 
 type Operation =
@@ -123,12 +125,23 @@ export class CausalClientSession {
   #choose(): Operation {
     const { simulation, plan, nextValue } = this.#options;
     const { prng } = simulation;
-    const key = plan.keys[prng.below(plan.keys.length)] as string;
     const copies = 1 + prng.below(plan.copiesMax);
     const die = prng.below(10);
+    const key = this.#chooseKey(die < plan.puts);
     if (die < plan.puts) return { kind: 'put', key, value: nextValue(), copies };
     if (die < plan.puts + plan.deletes) return { kind: 'delete', key, id: nextValue(), copies };
     return { kind: 'get', key };
+  }
+
+  #chooseKey(isPut: boolean): string {
+    const { simulation, plan, freshKeys } = this.#options;
+    const { prng } = simulation;
+    if (!prng.chance(plan.freshKeyChance)) return plan.keys[prng.below(plan.keys.length)] as string;
+
+    if (!isPut && freshKeys.length > 0) return freshKeys[prng.below(freshKeys.length)] as string;
+    const key = `fresh${freshKeys.length + 1}`;
+    freshKeys.push(key);
+    return key;
   }
 
   #settle(pending: PendingRequest, result: StoreResult | undefined): void {

@@ -4,47 +4,6 @@ import { journalLimits } from '../journal/index.ts';
 import { limits } from './limits.ts';
 import { CausalStoreTestCluster, causalTokenOf } from './testing/cluster.ts';
 
-/** Returns the text of a replica's file, or undefined if it does not exist. */
-function fileOf(cluster: CausalStoreTestCluster, name: string, path: string): string | undefined {
-  let text: string | undefined;
-  let isRead = false;
-  const { disk } = cluster.host(name);
-  disk.open(path, { create: false }, (opened) => {
-    if (!opened.ok) {
-      isRead = true;
-      return;
-    }
-    opened.value.read(0, 100_000, (read) => {
-      text = read.ok ? Buffer.from(read.value).toString() : undefined;
-      opened.value.close(() => {
-        isRead = true;
-      });
-    });
-  });
-  cluster.until(() => isRead, `the file ${path}`);
-  return text;
-}
-
-function namesIn(cluster: CausalStoreTestCluster, name: string, folder: string): readonly string[] {
-  let names: readonly string[] | undefined;
-  cluster.host(name).disk.list(folder, (listed) => {
-    names = listed.ok ? listed.value : [];
-  });
-  cluster.until(() => names !== undefined, 'the names');
-  return names ?? [];
-}
-
-function removeFile(cluster: CausalStoreTestCluster, name: string, path: string): void {
-  let isGone = false;
-  const { disk } = cluster.host(name);
-  disk.remove(path, () =>
-    disk.syncDirectory('/data', (synced) => {
-      isGone = synced.ok;
-    }),
-  );
-  cluster.until(() => isGone, `the file ${path} is removed`);
-}
-
 const journalBytesMin = 1024 * 1024;
 
 /** Returns a single-replica store whose journal is compacted at a small size. */
@@ -180,41 +139,5 @@ describe('a journal', () => {
     cluster.restart('r3');
     cluster.until(() => cluster.get('r3', 'a', token).kind === 'found', 'it is back');
     cluster.untilEqual();
-  });
-});
-
-describe('the quarantine file', () => {
-  it('the quarantine file has one line per write and is not recreated on restart once it is deleted', () => {
-    const cluster = CausalStoreTestCluster.ready(3);
-    cluster.put('r1', 'a', 1);
-    cluster.untilEqual();
-    const cut = cluster.isolate('r3');
-    cluster.runFor(1_000);
-    cluster.put('r3', 'a', 'mine');
-    cluster.runFor(100);
-    cluster.changeView('r1', 'r3', false);
-    cluster.delete('r1', 'a');
-    cluster.until(() => cluster.tombstonesOf('r1') + cluster.tombstonesOf('r2') === 0, 'forgotten');
-    cut.mend();
-    cluster.until(() => cluster.eventsOf('r3', 'fenced').length > 0, 'r3 is told');
-    cluster.changeView('r1', 'r3', true);
-    cluster.until(() => cluster.eventsOf('r3', 'quarantined').length > 0, 'it is set aside');
-    cluster.untilEqual();
-    const { origin } = cluster.store('r3').replica.ledger.own;
-    cluster.runFor(1_000);
-    const [file] = namesIn(cluster, 'r3', '/data').filter((name) => name.startsWith('quarantine-'));
-    expect(file).toBe(`quarantine-${origin}.jsonl`);
-    const before = fileOf(cluster, 'r3', `/data/${file}`);
-    expect(before?.split('\n').map((line) => line && JSON.parse(line))).toMatchObject([
-      { key: 'a', value: '"mine"' },
-      '',
-    ]);
-    // Once written, the file belongs to the operator, so a restart does not recreate it.
-    removeFile(cluster, 'r3', `/data/${file}`);
-    cluster.host('r3').crash('power');
-    cluster.restart('r3');
-    cluster.runFor(1_000);
-    expect(namesIn(cluster, 'r3', '/data').filter((name) => name.startsWith('quarantine-'))).toEqual([]);
-    expect(cluster.get('r3', 'a')).toMatchObject({ kind: 'absent' });
   });
 });

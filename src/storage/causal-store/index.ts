@@ -17,5 +17,5 @@ export type {
   StoreResult,
 } from './driver/results.ts';
 export { CausalStore } from './driver/store.ts';
-export { limits as causalStoreLimits } from './limits.ts';
+export { causalStoreLimits } from './legacy/limits.ts';
 export { decodeToken } from './token.ts';

@@ -63,20 +63,6 @@ export const limits = {
 
   /** A join request is repeated after this long without a result. */
   joinMs: 3_000,
-  /**
-   * A replica requests to join after this long if it knows none of the reachable peers as members, although
-   * they know it as a member.
-   */
-  outdatedMs: 2_000,
-  /**
-   * An admitted replica requests to join again after finding, for this long, only peers that do not know it.
-   */
-  lostMs: 10_000,
-  /**
-   * A replica that has other peers waits this long for them to tell it of a node's admission, and then joins
-   * through that node. It is several periods of anti-entropy.
-   */
-  separatedMs: 15_000,
   /** A replica that no peer admits says so after this long. */
   stalledMs: 15_000,
 
@@ -84,8 +70,8 @@ export const limits = {
   sequenceMax: 2 ** 48,
   membersMax: 256,
   /**
-   * Maximum resubmissions remembered for one origin's records. One is added each time one of its disks
-   * rejoins.
+   * Maximum resubmissions remembered for one origin's records. Each comes from a join of 0.8.0 or
+   * earlier.
    */
   standInsMax: 16,
   /** The number of one origin's tombstones at which the superseded ones are dropped. */
@@ -122,8 +108,6 @@ export const limits = {
   nudgeMsMax: 900_000,
   /** Interval between warnings about a condition that needs an operator, such as an absent member. */
   warnEveryMs: 60_000,
-  /** Interval between attempts to save quarantined writes. */
-  quarantineRetryMs: 5_000,
   /** Maximum keys in one page of a listing. */
   pageKeysMax: 1_000,
 

@@ -21,9 +21,9 @@ export interface PeerHandshakeMessage {
 }
 
 /**
- * The receiver's decision on a handshake message. `open`: records are exchanged. `rejoin`: the peer must
- * rejoin by loading a snapshot. `fenced`: an operator has removed the peer. `foreign`: the peer belongs to
- * another shard group or format version.
+ * The receiver's decision on a handshake message. `open`: records are exchanged. `rejoin`: the peer must ask
+ * to be admitted. `fenced`: an operator has removed the peer. `foreign`: the peer belongs to another shard
+ * group or format version. `restored`, only from 0.8.0 and earlier: the peer must become a new node.
  */
 export type HandshakeVerdict = 'open' | 'rejoin' | 'restored' | 'fenced' | 'foreign';
 
@@ -44,8 +44,8 @@ export interface HandshakeVerdictMessage {
 }
 
 /**
- * Requests the records that the sender lacks. Responses carry this epoch; those of earlier epochs are
- * ignored.
+ * Requests the records that the sender lacks or, with an empty vector, the whole state. Responses carry this
+ * epoch; those of earlier epochs are ignored.
  */
 export interface PullRecordsRequest {
   readonly epoch: number;
@@ -160,12 +160,10 @@ export function decodeAck(bytes: Uint8Array): CausalRecordId {
   return dot;
 }
 
-/**
- * Identifies the request that a snapshot responds to: a pull of this epoch or, for a whole snapshot, a join.
- */
+/** Identifies the request that a snapshot responds to: a pull or a join of this epoch. */
 export interface SnapshotStreamHeader {
   readonly epoch: number;
-  /** If true, the snapshot is complete and replaces the state. Otherwise it is merged into it. */
+  /** Whether the snapshot has the whole state, and not only what the receiver's vector lacks. */
   readonly isWhole: boolean;
 }
 
@@ -183,7 +181,7 @@ export function decodeSnapshotStreamHeader(bytes: Uint8Array): SnapshotStreamHea
   return head;
 }
 
-/** Requests admission of this node at the sender's address, and a whole snapshot under this epoch. */
+/** Requests admission of this node at the sender's address. An epoch above 0 also requests a copy. */
 export interface ReplicaJoinRequest {
   readonly epoch: number;
   readonly node: string;

@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest';
-import { limits } from './limits.ts';
 import { CausalStoreTestCluster, causalTokenOf } from './testing/cluster.ts';
 
 /** Gives each replica in turn an empty disk, so that it is admitted as a new node. */
@@ -23,7 +22,7 @@ it.each([
   for (const name of cluster.names) cluster.put(name, name, 1);
 
   partition.mend();
-  cluster.runFor(2 * limits.separatedMs);
+  cluster.runFor(30_000);
   cluster.untilEqual();
   for (const name of cluster.names) {
     for (const key of cluster.names) expect(cluster.get(name, key).kind).toBe('found');
@@ -42,12 +41,12 @@ it('converges after a cut-off replica has changed the membership of all that wer
   cluster.put('r3', 'key', 1);
 
   partition.mend();
-  cluster.runFor(2 * limits.separatedMs);
+  cluster.runFor(30_000);
 
   expect(cluster.get('r1', 'key').kind).toBe('found');
 });
 
-it('keeps its members while a new disk cannot join, and that replica says why it stays out', () => {
+it('keeps its members while a new disk has no room for its copy, and that replica says so', () => {
   const cluster = CausalStoreTestCluster.ready(3);
   cluster.put('r2', 'large', 'x'.repeat(500_000));
   cluster.untilEqual();
@@ -55,11 +54,11 @@ it('keeps its members while a new disk cannot join, and that replica says why it
   replaceDisks(cluster, ['r1']);
   cluster.host('r1').setDiskFull(true);
   partition.mend();
-  cluster.runFor(4 * limits.separatedMs);
+  cluster.runFor(60_000);
 
   const { problem } = cluster.store('r1').status();
   expect(problem).toMatch('free disk space');
-  expect(cluster.eventsOf('r1', 'stalled')).toMatchObject([{ problem }]);
+  expect(cluster.store('r1').isReady).toBe(false);
   for (const name of ['r2', 'r3']) expect(cluster.eventsOf(name, 'rejoining')).toEqual([]);
 
   cluster.host('r1').setDiskFull(false);
@@ -67,14 +66,13 @@ it('keeps its members while a new disk cannot join, and that replica says why it
   expect(cluster.store('r1').status().problem).toBeUndefined();
 });
 
-/** Replicas that both request to join compare random ids. These seeds give both orders. */
 const seeds = [1, 2, 3, 4, 5, 6];
 
 it.each(seeds)('admits a new disk at the only replica that has data (seed %i)', (seed) => {
   const cluster = CausalStoreTestCluster.ready(2, { seed });
   cluster.put('r1', 'kept', 1);
   cluster.host('r2').crash('power');
-  cluster.runFor(2 * limits.outdatedMs);
+  cluster.runFor(4_000);
 
   replaceDisks(cluster, ['r2']);
   cluster.untilEqual();
@@ -98,7 +96,7 @@ describe.each([
     cluster.delete('r1', 'deleted');
     cluster.until(() => cluster.tombstonesOf('r1') === 0, 'the tombstone is collected', 60_000);
     cluster.host('r3').crash('power');
-    cluster.runFor(2 * limits.lostMs);
+    cluster.runFor(20_000);
 
     cluster.restart('r2');
     cluster.untilEqual(['r1', 'r2']);
@@ -127,7 +125,7 @@ it('does not satisfy the token of a write that a restored disk has lost', () => 
   }
 });
 
-it('admits no empty disk at a replica that a peer has reported as restored', () => {
+it('brings no deleted key back through an empty disk that first meets a restored one', () => {
   const cluster = CausalStoreTestCluster.ready(3);
   cluster.put('r1', 'deleted', 1);
   cluster.untilEqual();
@@ -143,10 +141,10 @@ it('admits no empty disk at a replica that a peer has reported as restored', () 
   cluster.restart('r2');
   cluster.runFor(1_000);
   replaceDisks(cluster, ['r3']);
-  cluster.runFor(limits.separatedMs);
+  cluster.runFor(15_000);
 
   cluster.host('r1').setDiskFull(false);
-  cluster.runFor(2 * limits.separatedMs);
+  cluster.runFor(30_000);
   cluster.untilEqual();
   for (const name of cluster.names) expect(cluster.get(name, 'deleted').kind).toBe('absent');
 });

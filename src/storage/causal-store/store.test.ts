@@ -178,13 +178,14 @@ describe('replicas that move to other addresses', () => {
     for (const name of cluster.names) expect(cluster.get(name, 'k')).toMatchObject({ kind: 'found' });
   };
 
-  it('replicas that all move at once reconnect without rejoining and drop the old addresses', () => {
+  it('replicas that all move at once reconnect without a snapshot and drop the old addresses', () => {
     for (let seed = 1; seed <= 20; seed++) {
       const cluster = CausalStoreTestCluster.ready(2 + (seed % 4), { seed });
       cluster.put('r1', 'k', 1, '', 2);
+      cluster.runFor(5_000);
       cluster.moveTo(9_090);
       expectTogether(cluster, `with seed ${seed}`);
-      expect(cluster.events.filter(({ type }) => type === 'rejoining')).toEqual([]);
+      expect(cluster.events.filter(({ type }) => type === 'snapshot-taken')).toEqual([]);
     }
   });
 
@@ -208,7 +209,7 @@ describe('replicas that move to other addresses', () => {
     cluster.runFor(5_000);
     cluster.moveTo(9_090, () => cluster.host('r1').replaceDisk(old));
     expectTogether(cluster, 'with an old copy');
-    expect(cluster.eventsOf('r1', 'rejoining')).toHaveLength(1);
+    expect(cluster.eventsOf('r1', 'snapshot-taken')).not.toEqual([]);
   });
 });
 

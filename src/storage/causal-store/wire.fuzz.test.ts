@@ -2,7 +2,12 @@ import { describe, expect, it } from 'vitest';
 import type { Prng } from '../../foundation/std/index.ts';
 import { ByteReader, ByteWriter, MalformedBytes } from '../../foundation/std/index.ts';
 import { forEachSeed, pickRandomElement } from '../../foundation/std/testing/index.ts';
-import { readSnapshotTrailer, writeSnapshotTrailer } from './core/header.ts';
+import {
+  mergeSnapshotTrailer,
+  readSnapshotTrailer,
+  snapshotTrailerOf,
+  writeSnapshotTrailer,
+} from './core/header.ts';
 import { decodeJournalMetadataEntry, encodeJournalMetadataEntry } from './core/notes.ts';
 import { emptyStagedSnapshot, IncrementalSnapshotScan, stageSnapshotChunk } from './core/scan.ts';
 import { State } from './core/state.ts';
@@ -38,6 +43,18 @@ const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: U
         encodeJournalMetadataEntry({
           note: 'publish',
           rejoins: prng.chance(0.5) ? { ...identity, stamp: 9, leaves: 'o:1' } : undefined,
+        }),
+      decodeJournalMetadataEntry,
+    ],
+    [
+      'notes of merges',
+      () =>
+        encodeJournalMetadataEntry({
+          note: 'merge',
+          stable: parseVersionVector('a5 b300'),
+          horizon: 300,
+          mark: testNodeIdFromHexDigit('c'),
+          keepsList: true,
         }),
       decodeJournalMetadataEntry,
     ],
@@ -88,10 +105,10 @@ const formats: readonly (readonly [string, (prng: Prng) => Uint8Array, (bytes: U
       'headers',
       (prng) => {
         const writer = new ByteWriter();
-        writeSnapshotTrailer(writer, randomState(prng));
+        writeSnapshotTrailer(writer, snapshotTrailerOf(randomState(prng), true));
         return writer.take();
       },
-      (bytes) => readSnapshotTrailer(new ByteReader(bytes)).mergeInto(new State()),
+      (bytes) => mergeSnapshotTrailer(new State(), readSnapshotTrailer(new ByteReader(bytes))),
     ],
     [
       'chunks of snapshots',

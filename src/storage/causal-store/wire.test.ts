@@ -108,6 +108,16 @@ const notes: readonly (readonly [JournalMetadataEntry, string])[] = [
     '45111111111111111102aaaaaaaaaaaaaaaa0772313a38303930ac02036f3a31',
   ],
   [{ note: 'quarantine-kept', origin: testNodeIdFromHexDigit('a') }, '46aaaaaaaaaaaaaaaa'],
+  [
+    {
+      note: 'merge',
+      stable: new Map([[testNodeIdFromHexDigit('a'), 5]]),
+      horizon: 300,
+      mark: testNodeIdFromHexDigit('c'),
+      keepsList: true,
+    },
+    '4701aaaaaaaaaaaaaaaa05ac02cccccccccccccccc01',
+  ],
 ];
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');

@@ -15,7 +15,7 @@ export const limits = {
   antiEntropyMsMin: 100,
   antiEntropyMsMax: 600_000,
   /**
-   * The default quota's share of the memory limit. The rest is for a second copy during a rejoin, and for
+   * The default quota's share of the memory limit. The rest is for a second copy during a merge, and for
    * what the other side of a partition has accepted.
    */
   quotaShare: 0.25,

@@ -1,5 +1,4 @@
-import { cp, readdir, readFile, rm } from 'node:fs/promises';
-import path from 'node:path';
+import { cp, rm } from 'node:fs/promises';
 import { until } from 'holdfast/service/testing';
 import { afterEach, expect, it } from 'vitest';
 import {
@@ -31,7 +30,7 @@ async function start(environment: InstanceEnvironment = {}): Promise<void> {
 
 afterEach(() => cluster?.stop());
 
-it('a replica restored from a live copy of its data folder rejoins and catches up', async () => {
+it('a replica restored from a live copy of its data folder catches up', async () => {
   await start();
   const copy = `${cluster.folderOf(third)}-copy`;
   await expected.write('kept', 60, all);
@@ -48,8 +47,6 @@ it('a replica restored from a live copy of its data folder rejoins and catches u
     await cp(copy, cluster.folderOf(third), { recursive: true });
     await expected.write('meanwhile', 20, [first, second]);
     await third.start();
-    await third.line(/ joining .*because=(restored|rejoin)/);
-    await third.line(/snapshot installed/);
     await expected.check();
     await expected.write('after', 60, all);
     await expected.check();
@@ -132,7 +129,7 @@ it('deletes missed by a dead replica stay deleted and are collected once it retu
   await expected.check();
 });
 
-it('a removed replica quarantines writes that may be deleted and resubmits the rest', async () => {
+it('a removed replica returns with all its writes, and brings no deleted key back', async () => {
   await start({ LOG_LEVEL: 'debug' });
   await expected.write('k', 50, all);
   await expected.check();
@@ -155,23 +152,13 @@ it('a removed replica quarantines writes that may be deleted and resubmits the r
   await third.kill();
   await Promise.all([first.heal(), second.heal()]);
   await third.start();
-  await third.line(/status=quarantined/);
   await cluster.whole();
-  expect(await quarantinedKeys(cluster.folderOf(third))).toEqual(['early']);
   for (const replica of all) {
     const has = async (): Promise<boolean> =>
       (await getKeyValue(replica, 'late')).body.value === 'of the third';
-    await until(has, 'the later write is resubmitted', limits.waitMs);
+    await until(has, 'the later write has arrived', limits.waitMs);
     expect((await getKeyValue(replica, 'k40')).body.value).toBe('of the third');
-    expect((await getKeyValue(replica, 'early')).status).toBe(404);
-    expect((await getKeyValue(replica, 'k10')).status).toBe(404);
+    expect((await getKeyValue(replica, 'early')).body.value).toBe('of the third');
+    await expect.poll(async () => (await getKeyValue(replica, 'k10')).status).toBe(404);
   }
 });
-
-/** Keys in the quarantine files of a data folder. */
-async function quarantinedKeys(folder: string): Promise<string[]> {
-  const files = (await readdir(folder)).filter((name) => /^quarantine-.*\.jsonl$/.test(name));
-  const texts = await Promise.all(files.map((name) => readFile(path.join(folder, name), 'utf8')));
-  const lines = texts.flatMap((text) => text.split('\n').filter((line) => line !== ''));
-  return lines.map((line) => (JSON.parse(line) as { key: string }).key);
-}

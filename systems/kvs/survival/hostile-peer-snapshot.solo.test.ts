@@ -278,12 +278,10 @@ describe('an incomplete or unsolicited snapshot stream', () => {
     });
   });
 
-  it.each([
-    ['with an unknown epoch', { epoch: 99 }],
-    ['with an unrequested full state', { isWhole: true }],
-  ])('%s is ignored', async (_, head) => {
+  it.each([false, true])('a snapshot with an unknown epoch is ignored (whole: %s)', async (isWhole) => {
     await asMember(async (rogue) => {
-      await sendSnapshot(rogue, [lengthPrefixed(singleChunkSnapshot([write(rogue)]))], head);
+      const pieces = [lengthPrefixed(singleChunkSnapshot([write(rogue)]))];
+      await sendSnapshot(rogue, pieces, { epoch: 99, isWhole });
     });
   });
 });

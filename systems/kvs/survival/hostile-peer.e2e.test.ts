@@ -101,7 +101,7 @@ describe('a peer that was not admitted', () => {
     });
     expect((await getKeyValue(target, 'own', responseCausalMetadataOf(kept))).status).toBe(404);
     expect((await getKeyValue(target, key, responseCausalMetadataOf(kept))).body.value).toBe(1);
-    expect(target.lines.join('\n')).not.toMatch(/ joining /);
+    expect(target.lines.join('\n')).not.toMatch(/snapshot installed/);
   });
 });
 

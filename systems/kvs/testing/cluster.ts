@@ -10,16 +10,17 @@ export type CausalMetadata = unknown;
 /** Replica processes, each with its own data folder, and the faults that tests inject into them. */
 export class KvsTestCluster {
   readonly replicas: readonly KvsInstanceProcess[];
+  readonly #root: string;
   readonly #folder: string;
   readonly #environment: InstanceEnvironment;
   readonly #joiners: KvsInstanceProcess[] = [];
 
   /** Resolves when every replica is connected to every other, and ready. */
-  static async start(size = 3, environment: InstanceEnvironment = {}): Promise<KvsTestCluster> {
+  static async start(size = 3, environment: InstanceEnvironment = {}, root = ''): Promise<KvsTestCluster> {
     const folder = await mkdtemp(path.join(tmpdir(), 'holdfast-kvs-'));
     const ports: number[] = [];
     while (ports.length < size) ports.push(await freePort());
-    const cluster = new KvsTestCluster(folder, ports, environment);
+    const cluster = new KvsTestCluster(folder, ports, environment, root);
     try {
       await Promise.all(cluster.replicas.map((each) => each.start()));
       await Promise.all(cluster.replicas.map((each) => cluster.#waitUntilConnectedAndReady(each)));
@@ -31,7 +32,13 @@ export class KvsTestCluster {
     return cluster;
   }
 
-  private constructor(folder: string, ports: readonly number[], environment: InstanceEnvironment) {
+  private constructor(
+    folder: string,
+    ports: readonly number[],
+    environment: InstanceEnvironment,
+    root: string,
+  ) {
+    this.#root = root;
     this.#folder = folder;
     this.#environment = environment;
     const view = ports.map((port) => `127.0.0.1:${port}`).join(',');
@@ -125,12 +132,13 @@ export class KvsTestCluster {
   }
 
   #instance(port: number, view: string): KvsInstanceProcess {
-    return new KvsInstanceProcess(port, {
+    const environment = {
       SOCKET_ADDRESS: `127.0.0.1:${port}`,
       VIEW: view,
       DATA_DIR: path.join(this.#folder, String(port)),
       ...this.#environment,
-    });
+    };
+    return new KvsInstanceProcess(port, environment, this.#root);
   }
 }
 

@@ -41,6 +41,7 @@ export class ReplicaProgressReportSchedule {
   }
 
   applied(record: StoreRecord): void {
+    if (record.kind === 'member') this.#repeatAll();
     if (record.kind !== 'claim') this.#since = 'records';
     else if (!record.isEcho && this.#since === 'nothing') this.#since = 'claims';
   }
@@ -50,9 +51,18 @@ export class ReplicaProgressReportSchedule {
    * are echoed only while tombstones wait for that, because an echo can cause the next such snapshot.
    */
   leapt(keys: number): void {
+    this.#repeatAll();
     const hasTombstones = this.#ledger.state.table.tombstones > 0;
     if (keys > 0) this.#since = 'records';
     else if (hasTombstones && this.#since === 'nothing') this.#since = 'claims';
+  }
+
+  /**
+   * Makes the next report list the whole vector. The peers forget a node's reports while it is not a member,
+   * and this replica may have been readmitted.
+   */
+  #repeatAll(): void {
+    this.#claimed.clear();
   }
 
   /**

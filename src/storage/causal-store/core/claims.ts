@@ -16,12 +16,19 @@ interface Step {
   readonly covers: number;
 }
 
+/** What one incarnation has reported of one origin's records. */
+export interface ProgressHistory {
+  readonly claimer: string;
+  readonly origin: string;
+  readonly steps: readonly Step[];
+}
+
 /**
  * Tracks what each replica has applied, from its start records and its claims (progress reports). These are
  * ordinary records, so a replica that has applied a claim has also applied everything that its sender had. A
  * record may therefore be collected once an applied claim of every member covers it. Stability takes two
  * rounds. `#known` is what every member has claimed. A member whose disk is restored from an old copy forgets
- * its claims, and its peers must be able to detect that, so `stable` counts only the claims that are
+ * its claims, and peers of 0.8.0 must be able to detect that, so `stable` counts only the claims that are
  * themselves within `#known`. The claim history of an ended incarnation is dropped, or it would grow with the
  * square of the number of starts. Invariants: a claimer's steps for an origin increase in both numbers;
  * `stable` never decreases.
@@ -144,11 +151,7 @@ export class ReplicaProgressTracker {
   }
 
   /** Yields all progress reports for serialization. `restore` reads them back. */
-  *entries(): Generator<{
-    readonly claimer: string;
-    readonly origin: string;
-    readonly steps: readonly Step[];
-  }> {
+  *entries(): Generator<ProgressHistory> {
     for (const [claimer, origins] of this.#steps) {
       for (const [origin, steps] of origins) yield { claimer, origin, steps };
     }

@@ -122,13 +122,10 @@ export type ReplicaEffect =
     }
   /** The peer has sent invalid data. */
   | { readonly type: 'cut-off'; readonly peer: string }
-  /** Saves the writes to their own file. The driver confirms with `quarantine-kept`. */
-  | { readonly type: 'quarantine'; readonly quarantine: QuarantinedWrites }
   | { readonly type: 'report'; readonly report: Report };
 
 /**
- * A write whose replica was offline for so long that the key may have been deleted since. It is set aside
- * instead of applied.
+ * A write that a join of 0.8.0 or earlier set aside, because its key might have been deleted.
  * @internal
  */
 export interface Quarantined {

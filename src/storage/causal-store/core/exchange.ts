@@ -18,7 +18,7 @@ import type { PeerReplicationOptions } from './exchange-options.ts';
 import { highestPlausibleTimestamp } from './ledger.ts';
 import { nextReplicationBatch } from './outgoing.ts';
 import { PeerState } from './peer.ts';
-import { IncrementalSnapshotScan } from './scan.ts';
+import { SnapshotSender } from './snapshot-sender.ts';
 import { advanceVersionVector, versionVectorEntryOf } from './vector.ts';
 
 /**
@@ -28,6 +28,7 @@ import { advanceVersionVector, versionVectorEntryOf } from './vector.ts';
  * messages of that epoch are ignored, and the next pull comes one period after contact returns.
  */
 export class PeerReplication {
+  readonly snapshots: SnapshotSender;
   readonly #options: PeerReplicationOptions;
   readonly #peers = new Map<string, PeerState>();
   /**
@@ -35,12 +36,13 @@ export class PeerReplication {
    * waiting for their replication.
    */
   #aheadTo = 0;
-  #scans = 0;
   /** The journal refuses appends, so records from peers are dropped and pulled again later. */
   isDiskFull = false;
 
   constructor(options: PeerReplicationOptions) {
     this.#options = options;
+    const { ledger, emit } = options;
+    this.snapshots = new SnapshotSender({ ledger, emit, isListProvisional: () => this.isListProvisional });
   }
 
   get peers(): Iterable<PeerState> {
@@ -50,6 +52,12 @@ export class PeerReplication {
   /** Whether there is a peer with which records can be exchanged. */
   get hasOpen(): boolean {
     return [...this.#peers.values()].some(({ isOpen }) => isOpen);
+  }
+
+  /** Whether this replica has asked to join a store, whose members will replace its configured list. */
+  get isListProvisional(): boolean {
+    const hasAsked = [...this.#peers.values()].some(({ isAskedForWhole }) => isAskedForWhole);
+    return hasAsked && this.#options.ledger.state.claims.stable.size === 0;
   }
 
   peer(address: string): PeerState | undefined {
@@ -82,8 +90,9 @@ export class PeerReplication {
     peer.verdict = undefined;
     peer.outgoing = undefined;
     peer.wantsAck = false;
+    peer.joinDueMs = 0;
     peer.stopTaking();
-    this.greet(peer);
+    this.#options.reception.greet(peer);
     this.#contact(peer, nowMs);
   }
 
@@ -117,24 +126,40 @@ export class PeerReplication {
     }
   }
 
-  /**
-   * Repeats the handshake with every peer, because this replica has rejoined with a new node id and
-   * incarnation.
-   */
-  greetAll(): void {
-    this.#aheadTo = 0;
+  /** Starts every exchange again, because a merge has replaced the state and its log. */
+  onMerged(): void {
     for (const peer of this.#peers.values()) {
-      // Acknowledgements referred to the former identity, so they are reset even for disconnected peers.
-      peer.acked = 0;
-      if (!peer.isUp) continue;
-      peer.outgoing = undefined;
-      peer.stopTaking();
-      this.greet(peer);
+      peer.isAskedForWhole = false;
+      this.#startOver(peer);
     }
     this.judgeAll();
   }
 
-  greet(peer: PeerState): void {
+  /** Starts every exchange again, because this replica continues as a new node and incarnation. */
+  onRenewed(): void {
+    this.#aheadTo = 0;
+    for (const peer of this.#peers.values()) {
+      peer.acked = 0;
+      peer.verdict = undefined;
+      peer.joinDueMs = 0;
+      this.#startOver(peer);
+    }
+  }
+
+  /** Makes the next pulls from this peer ask for its whole state. */
+  askForWhole(peer: PeerState): void {
+    if (peer.isAskedForWhole) return;
+    peer.isAskedForWhole = true;
+    peer.stopTaking();
+    peer.pullAtOnce();
+  }
+
+  /** The handshake message makes the peer pull again too. */
+  #startOver(peer: PeerState): void {
+    if (!peer.isUp) return;
+    peer.outgoing = undefined;
+    peer.stopTaking();
+    peer.pullAtOnce();
     this.#options.reception.greet(peer);
   }
 
@@ -209,34 +234,7 @@ export class PeerReplication {
   /** Handles a peer that lacks records which are no longer in the log. */
   onBehind(address: string): void {
     const peer = this.#peers.get(address);
-    if (peer?.outgoing !== undefined) this.#sendSnapshot(peer, peer.outgoing.epoch, peer.outgoing.had);
-  }
-
-  /** Sends the whole state, or only the records that a version vector lacks. */
-  #sendSnapshot(peer: PeerState, epoch: number, beyond: ReadonlyMap<string, number> | undefined): void {
-    peer.outgoing = undefined;
-    if (!this.canSendSnapshot(peer)) return;
-    peer.isSentSnapshot = true;
-    this.#scans++;
-    const { state, buffers } = this.#options.ledger;
-    const scan = new IncrementalSnapshotScan(state, { beyond, buffers });
-    const head = { epoch, isWhole: beyond === undefined };
-    this.#options.emit({ type: 'send-snapshot', to: peer.address, head, scan });
-  }
-
-  canSendSnapshot(peer: PeerState): boolean {
-    return !peer.isSentSnapshot && this.#scans < limits.snapshotsMax;
-  }
-
-  sendWhole(peer: PeerState, epoch: number): void {
-    this.#sendSnapshot(peer, epoch, undefined);
-  }
-
-  onSnapshotSent(address: string, scan: IncrementalSnapshotScan): void {
-    scan.close();
-    this.#scans--;
-    const peer = this.#peers.get(address);
-    if (peer !== undefined) peer.isSentSnapshot = false;
+    if (peer?.outgoing !== undefined) this.snapshots.send(peer, peer.outgoing.epoch, peer.outgoing.had);
   }
 
   /** The earliest time at which a pull is due. */
@@ -252,11 +250,12 @@ export class PeerReplication {
   #receive(peer: PeerState, kind: number, payload: Uint8Array, nowMs: number, wallMs: number): void {
     switch (kind) {
       case replicaMessageKinds.greet:
-        this.#onGreeting(peer, payload, nowMs);
+        this.#onGreeting(peer, payload);
         break;
       case replicaMessageKinds.verdict:
+        if (peer.verdict?.judgement !== 'open') peer.pullAtOnce();
         peer.verdict = decodeHandshakeVerdict(payload);
-        this.#options.onVerdict(peer, peer.verdict, nowMs);
+        this.#options.onVerdict(peer, nowMs);
         break;
       case replicaMessageKinds.pull:
         this.#onPull(peer, payload);
@@ -269,26 +268,22 @@ export class PeerReplication {
         if (origin === this.#options.ledger.own.origin) peer.acked = Math.max(peer.acked, sequence);
         break;
       }
-      case replicaMessageKinds.join: {
-        const join = decodeReplicaJoinRequest(payload);
-        if (peer.mayJoin) this.#options.onJoin(peer, join);
+      case replicaMessageKinds.join:
+        this.#options.onJoin(peer, decodeReplicaJoinRequest(payload));
         break;
-      }
       default:
         throw new MalformedBytes(`A message of kind ${kind} is unknown.`);
     }
   }
 
-  #onGreeting(peer: PeerState, payload: Uint8Array, nowMs: number): void {
+  #onGreeting(peer: PeerState, payload: Uint8Array): void {
     const isNew = this.#options.reception.onGreeting(peer, decodeHandshakeMessage(payload));
     peer.acknowledged = 0;
     if (isNew) {
       peer.isHealing = false;
       peer.acked = 0;
     }
-    // Pull at once from a peer that has just started. After a network partition, wait for the scheduled pull
-    // instead.
-    if (!peer.isHealing) peer.pullDueMs = nowMs;
+    peer.pullAtOnce();
   }
 
   #onPull(peer: PeerState, payload: Uint8Array): void {
@@ -300,8 +295,10 @@ export class PeerReplication {
       for (const [origin, sequence] of peer.outgoing.sent) advanceVersionVector(sent, origin, sequence);
     }
     const { log } = ledger.intake;
-    const cursor = log.positionFor(ledger.intake.accepted, sent);
-    if (cursor === undefined) this.#sendSnapshot(peer, epoch, accepted);
+    const cursor = this.snapshots.needsWhole(accepted)
+      ? undefined
+      : log.positionFor(ledger.intake.accepted, sent);
+    if (cursor === undefined) this.snapshots.send(peer, epoch, accepted);
     else peer.outgoing = { epoch, had: accepted, sent, cursor, catchUpEnd: log.end };
 
     // Writes that the peer already has are not sent again, so an empty batch requests their acknowledgement.
@@ -333,6 +330,11 @@ export class PeerReplication {
         return;
       }
       const taken = ledger.take(encoded);
+      if (taken === 'late') {
+        peer.hasDropped = true;
+        this.askForWhole(peer);
+        return;
+      }
       if (taken === 'dropped') peer.hasDropped = true;
       // A record that is sent again shows that the peer missed the acknowledgement.
       else if (taken === 'known') peer.acknowledged = 0;
@@ -359,11 +361,8 @@ export class PeerReplication {
       report: { type: 'exchange', peer: peer.address, isFirstAfterCut: peer.isHealing },
     });
     peer.isHealing = false;
-    this.#send(
-      peer,
-      replicaMessageKinds.pull,
-      encodePullRecordsRequest({ epoch: peer.epoch, accepted: ledger.intake.accepted }),
-    );
+    const accepted = peer.isAskedForWhole ? new Map() : ledger.intake.accepted;
+    this.#send(peer, replicaMessageKinds.pull, encodePullRecordsRequest({ epoch: peer.epoch, accepted }));
   }
 
   #contact(peer: PeerState, nowMs: number): void {
@@ -372,7 +371,7 @@ export class PeerReplication {
     peer.silentSinceMs = undefined;
     peer.lastHeardMs = nowMs;
     if (silentMs <= limits.cutMs) {
-      if (!peer.isHealing) peer.pullDueMs = nowMs;
+      peer.pullAtOnce();
       return;
     }
     const { healPeriodsMin, healPeriodsMax } = limits;

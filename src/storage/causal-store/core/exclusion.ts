@@ -19,7 +19,7 @@ export function describeExclusion(exchange: PeerReplication): string | undefined
     return `${refusing.address} belongs to another store or protocol version. Check the members' addresses.`;
   }
   return (
-    `${refusing.address} accepts no records from this replica until it has joined and copied the data. ` +
+    `${refusing.address} accepts no records from this replica until it has admitted it. ` +
     'If this lasts, check that both have free disk space, and read the log of that replica.'
   );
 }

@@ -6,8 +6,7 @@ import { dominatesVector } from './vector.ts';
 interface FirstCopyCircumstances {
   readonly state: State;
   readonly peers: Iterable<PeerState>;
-  /** Whether this replica has requested a whole copy, or is receiving it. */
-  readonly isJoining: boolean;
+  readonly isReceivingWhole: boolean;
 }
 
 /**
@@ -19,6 +18,7 @@ export class FirstCopyWait {
   #isBlank = false;
   #hasCaughtUp = false;
   #isWaiting = false;
+  #isJoining = false;
   /** When a peer last responded, or this replica started. */
   #heardMs = 0;
 
@@ -29,6 +29,11 @@ export class FirstCopyWait {
 
   get isWaiting(): boolean {
     return this.#isWaiting;
+  }
+
+  /** Whether it waits for the copy of a store that it has joined. */
+  get isJoining(): boolean {
+    return this.#isWaiting && this.#isJoining;
   }
 
   get dueMs(): number {
@@ -46,16 +51,19 @@ export class FirstCopyWait {
     this.#isWaiting = false;
   }
 
-  update({ state, peers, isJoining }: FirstCopyCircumstances, nowMs: number): void {
-    for (const { isUp, verdict, offered, silentSinceMs = nowMs } of peers) {
+  update({ state, peers, isReceivingWhole }: FirstCopyCircumstances, nowMs: number): void {
+    this.#isJoining = isReceivingWhole;
+    for (const { isUp, verdict, offered, isAskedForWhole, silentSinceMs } of peers) {
       if (!isUp || verdict?.judgement === 'foreign') continue;
-      this.#heardMs = Math.max(this.#heardMs, silentSinceMs);
-      if (verdict?.judgement !== 'open') continue;
-      this.#hasCaughtUp ||= offered === undefined || dominatesVector(state.applied, offered);
+      this.#heardMs = Math.max(this.#heardMs, silentSinceMs ?? nowMs);
+      if (verdict === undefined || offered === undefined) continue;
+
+      if (dominatesVector(state.applied, offered)) this.#hasCaughtUp = true;
+      else if (isAskedForWhole && silentSinceMs === undefined) this.#isJoining = true;
     }
 
     // Two blank replicas accept each other, and a third that has the data may still demand a join.
-    const needsCopy = !this.#hasCaughtUp || isJoining;
+    const needsCopy = !this.#hasCaughtUp || this.#isJoining;
     this.#isWaiting = needsCopy && nowMs < this.#heardMs + limits.firstContactMs;
     if (!needsCopy && state.table.entries > 0) this.#isBlank = false;
   }

@@ -1,6 +1,7 @@
 import { limits } from '../limits.ts';
 import type { ReplicaEffect } from './events.ts';
 import type { JournaledReplicaState } from './ledger.ts';
+import { versionOf } from './record.ts';
 
 export interface ReplicaGarbageCollectorOptions {
   readonly ledger: JournaledReplicaState;
@@ -28,14 +29,30 @@ export class ReplicaGarbageCollector {
    */
   settle(): void {
     const { ledger, emit } = this.#options;
-    const { state, intake } = ledger;
+    const { state, intake, isPublishing } = ledger;
+    // The journal's record of a merge says what had been collected, so that must not change.
+    if (isPublishing) return;
+
     if (state.settle()) {
       intake.log.trim(state.claims.stable);
       this.#nudgeMs = limits.nudgeMs;
       this.#nudgeAtMs = undefined;
     }
+    if (this.#isTombstoneAwaited()) return;
+
     const tombstones = state.table.collect(state.claims.stable);
     if (tombstones > 0) emit({ type: 'report', report: { type: 'collected', tombstones } });
+  }
+
+  /** Whether an accepted write from outside the members could still lose to a stable tombstone. */
+  #isTombstoneAwaited(): boolean {
+    const { state, intake } = this.#options.ledger;
+    const horizon = state.table.horizonAt(state.claims.stable);
+    if (horizon === state.table.horizon) return false;
+
+    return [...intake.waiting()].some(
+      ({ record }) => record.kind === 'write' && versionOf(record).stamp <= horizon,
+    );
   }
 
   /**

@@ -7,25 +7,25 @@ import {
 import type { ReplicaEffect } from './events.ts';
 import type { JournaledReplicaState } from './ledger.ts';
 import type { PeerState } from './peer.ts';
-import { buildHandshakeVerdict, decidePeerAdmission, findRecordLostByPeer } from './peer-admission.ts';
+import { buildHandshakeVerdict, decidePeerAdmission } from './peer-admission.ts';
 
 export interface HandshakeOptions {
   readonly ledger: JournaledReplicaState;
   readonly emit: (effect: ReplicaEffect) => void;
-  /** Whether a link to that address is up. */
-  readonly isUp: (address: string) => boolean;
+  /** Whether this replica may still wait for its first copy. */
+  readonly isBlank: () => boolean;
 }
 
 /** Exchanges handshake messages with peers, and tells each peer whether this replica accepts its records. */
 export class PeerHandshake {
   readonly #ledger: JournaledReplicaState;
   readonly #emit: (effect: ReplicaEffect) => void;
-  readonly #isThere: (address: string) => boolean;
+  readonly #isBlank: () => boolean;
 
-  constructor({ ledger, emit, isUp }: HandshakeOptions) {
+  constructor({ ledger, emit, isBlank }: HandshakeOptions) {
     this.#ledger = ledger;
     this.#emit = emit;
-    this.#isThere = (address) => address === ledger.own.address || isUp(address);
+    this.#isBlank = isBlank;
   }
 
   greet(peer: PeerState): void {
@@ -49,13 +49,8 @@ export class PeerHandshake {
     peer.lastOrigin = greeting.origin;
     const { applied, ...speaker } = greeting;
     peer.greeting = speaker;
-    peer.forgotten = findRecordLostByPeer(this.#ledger.state, greeting);
-    peer.appliedAtHandshake = applied;
+    peer.offered = this.#isBlank() ? applied : undefined;
     this.judge(peer);
-
-    peer.wasAcceptedAtHandshake = peer.judgement === 'open';
-    const isStranger = this.#ledger.state.members.get(peer.address) === undefined;
-    if (isStranger && !peer.wasAcceptedAtHandshake) peer.appliedAtHandshake = undefined;
     return isNew;
   }
 
@@ -65,14 +60,17 @@ export class PeerHandshake {
   judge(peer: PeerState): void {
     if (!peer.isUp || peer.greeting === undefined) return;
     const before = peer.judgement;
-    peer.judgement = decidePeerAdmission(this.#ledger, peer, this.#isThere);
+    peer.judgement = decidePeerAdmission(this.#ledger, peer);
     this.#announce(peer);
     if (peer.judgement === before) return;
     const { address, judgement } = peer;
     this.#emit({ type: 'report', report: { type: 'peer-judged', peer: address, judgement } });
-    if (judgement === 'open') return;
-    peer.outgoing = undefined;
-    peer.stopTaking();
+    if (judgement === 'open') {
+      peer.pullAtOnce();
+    } else {
+      peer.outgoing = undefined;
+      peer.stopTaking();
+    }
   }
 
   #announce(peer: PeerState): void {

@@ -8,31 +8,81 @@ import {
   writeRecordId,
   writeVersionVector,
 } from '../wire.ts';
+import type { ProgressHistory } from './claims.ts';
 import type { MembershipWriteVersion, ReplicaMember } from './members.ts';
+import type { Incarnation, ResubmittedRecordRange } from './nodes.ts';
 import type { CausalRecordId } from './record.ts';
 import type { State } from './state.ts';
 import { advanceVersionVector, type VersionVector } from './vector.ts';
 
-/** The last part of a snapshot: all of the state except its keys. */
+/** All of a state except its keys. */
 export interface SnapshotTrailer {
   readonly applied: VersionVector;
   readonly stable: VersionVector;
+  /** The sequence of each incarnation's latest progress report. */
+  readonly latest: VersionVector;
   readonly horizon: number;
   readonly stampMax: number;
   readonly members: readonly ReplicaMember[];
-  /** The highest hybrid logical timestamp in the snapshot. */
-  readonly highestStamp: number;
-  /** Merges the snapshot's members, nodes and progress reports into a state. */
-  mergeInto(state: State): void;
+  readonly incarnations: readonly Incarnation[];
+  readonly abandoned: readonly (readonly [string, CausalRecordId])[];
+  readonly vouched: readonly (readonly [string, ResubmittedRecordRange])[];
+  readonly claims: readonly ProgressHistory[];
 }
 
-export function writeSnapshotTrailer(to: ByteWriter, state: State): void {
-  writeVersionVector(to, state.applied);
-  writeVersionVector(to, state.claims.stable);
-  writeVersionVector(to, state.claims.latestClaims);
-  to.varint(state.table.horizon);
-  to.varint(state.stampMax);
-  writeList(to, [...state.members.all()], ({ address, presence, binding }) => {
+/** Without `hasList`, the trailer leaves out what the state knows only from the initial member list. */
+export function snapshotTrailerOf(state: State, hasList: boolean): SnapshotTrailer {
+  const { applied, claims, table, stampMax, members, nodes } = state;
+  return {
+    applied,
+    stable: claims.stable,
+    latest: claims.latestClaims,
+    horizon: table.horizon,
+    stampMax,
+    members: hasList ? [...members.all()] : members.withoutList([...nodes.lives]),
+    incarnations: [...nodes.lives],
+    abandoned: [...nodes.abandoned],
+    vouched: [...nodes.vouched],
+    claims: [...claims.entries()],
+  };
+}
+
+/** Merges the trailer's vectors, members, nodes and progress reports into a state. */
+export function mergeSnapshotTrailer(state: State, trailer: SnapshotTrailer): void {
+  for (const [origin, sequence] of trailer.applied) advanceVersionVector(state.applied, origin, sequence);
+  for (const member of trailer.members) state.members.merge(member);
+  for (const incarnation of trailer.incarnations) state.nodes.addLife(incarnation);
+  for (const [origin, by] of trailer.abandoned) state.nodes.abandon(origin, by);
+  for (const [origin, range] of trailer.vouched) state.nodes.vouch(origin, range);
+
+  for (const { claimer, origin, steps } of trailer.claims) {
+    for (const { at, covers } of steps) {
+      state.claims.add({ origin: claimer, sequence: at }, [{ origin, sequence: covers }]);
+    }
+  }
+  state.claims.restore(trailer.stable, trailer.latest);
+  state.forgetEnded();
+
+  state.table.horizon = Math.max(state.table.horizon, trailer.horizon);
+  state.stampMax = Math.max(state.stampMax, trailer.stampMax);
+}
+
+/** Returns the highest hybrid logical timestamp in the trailer. */
+export function highestStampIn({ members, incarnations, stampMax, horizon }: SnapshotTrailer): number {
+  const stamps = [
+    ...members.flatMap(({ presence, binding }) => [presence.by.stamp, binding.by.stamp]),
+    ...incarnations.map(({ stamp }) => stamp),
+  ];
+  return stamps.reduce((most, stamp) => Math.max(most, stamp), Math.max(stampMax, horizon));
+}
+
+export function writeSnapshotTrailer(to: ByteWriter, trailer: SnapshotTrailer): void {
+  writeVersionVector(to, trailer.applied);
+  writeVersionVector(to, trailer.stable);
+  writeVersionVector(to, trailer.latest);
+  to.varint(trailer.horizon);
+  to.varint(trailer.stampMax);
+  writeList(to, trailer.members, ({ address, presence, binding }) => {
     to.text(address);
     to.u8(presence.present ? 1 : 0);
     writeMembershipVersion(to, presence.by);
@@ -40,22 +90,22 @@ export function writeSnapshotTrailer(to: ByteWriter, state: State): void {
     if (binding.node !== undefined) to.id(binding.node);
     writeMembershipVersion(to, binding.by);
   });
-  writeList(to, [...state.nodes.lives], (incarnation) => {
+  writeList(to, trailer.incarnations, (incarnation) => {
     to.id(incarnation.origin);
     to.id(incarnation.node);
     to.varint(incarnation.start);
     to.varint(incarnation.stamp);
   });
-  writeList(to, [...state.nodes.abandoned], ([origin, by]) => {
+  writeList(to, trailer.abandoned, ([origin, by]) => {
     to.id(origin);
     writeRecordId(to, by);
   });
-  writeList(to, [...state.nodes.vouched], ([origin, { upTo, by }]) => {
+  writeList(to, trailer.vouched, ([origin, { upTo, by }]) => {
     to.id(origin);
     to.varint(upTo);
     writeRecordId(to, by);
   });
-  writeList(to, [...state.claims.entries()], ({ claimer, origin, steps }) => {
+  writeList(to, trailer.claims, ({ claimer, origin, steps }) => {
     to.id(claimer);
     to.id(origin);
     writeList(to, steps, ({ at, covers }) => {
@@ -87,44 +137,16 @@ export function readSnapshotTrailer(reader: ByteReader): SnapshotTrailer {
     reader.id(),
     readRecordId(reader),
   ]);
-  const vouched = readList(reader, () => ({
-    origin: reader.id(),
-    upTo: readSequenceNumber(reader),
-    by: readRecordId(reader),
-  }));
+  const vouched = readList(reader, (): readonly [string, ResubmittedRecordRange] => [
+    reader.id(),
+    { upTo: readSequenceNumber(reader), by: readRecordId(reader) },
+  ]);
   const claims = readList(reader, () => ({
     claimer: reader.id(),
     origin: reader.id(),
     steps: readList(reader, () => ({ at: readSequenceNumber(reader), covers: readSequenceNumber(reader) })),
   }));
-  const stamps = [
-    ...members.flatMap(({ presence, binding }) => [presence.by.stamp, binding.by.stamp]),
-    ...incarnations.map(({ stamp }) => stamp),
-  ];
-  return {
-    applied,
-    members,
-    highestStamp: stamps.reduce((most, stamp) => Math.max(most, stamp), Math.max(stampMax, horizon)),
-    stable,
-    horizon,
-    stampMax,
-    mergeInto: (state) => {
-      for (const [origin, sequence] of applied) advanceVersionVector(state.applied, origin, sequence);
-      for (const member of members) state.members.merge(member);
-      for (const incarnation of incarnations) state.nodes.addLife(incarnation);
-      for (const [origin, by] of abandoned) state.nodes.abandon(origin, by);
-      for (const { origin, upTo, by } of vouched) state.nodes.vouch(origin, { upTo, by });
-      for (const { claimer, origin, steps } of claims) {
-        for (const { at, covers } of steps) {
-          state.claims.add({ origin: claimer, sequence: at }, [{ origin, sequence: covers }]);
-        }
-      }
-      state.claims.restore(stable, latest);
-      state.forgetEnded();
-      state.table.horizon = Math.max(state.table.horizon, horizon);
-      state.stampMax = Math.max(state.stampMax, stampMax);
-    },
-  };
+  return { applied, stable, latest, horizon, stampMax, members, incarnations, abandoned, vouched, claims };
 }
 
 function writeList<T>(to: ByteWriter, items: readonly T[], write: (item: T) => void): void {

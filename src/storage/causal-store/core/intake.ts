@@ -1,12 +1,15 @@
 import { assert } from '../../../foundation/std/index.ts';
 import { type BufferLimits, limits } from '../limits.ts';
 import { IndexedQueue, ReplicationLog } from './log.ts';
-import type { CausalRecordId, EncodedRecord } from './record.ts';
+import type { CausalRecordId, EncodedRecord, StoreRecord } from './record.ts';
 import type { State } from './state.ts';
 import { advanceVersionVector, versionVectorEntryOf } from './vector.ts';
 
-/** The outcome of receiving a record from a peer. */
-export type RecordDeliveryResult = 'accepted' | 'known' | 'held' | 'dropped';
+/**
+ * The outcome of receiving a record from a peer. `late`: the record, or one that waited for it, is a write
+ * that could have lost to a collected tombstone. It is not accepted, and can arrive only in a whole snapshot.
+ */
+export type RecordDeliveryResult = 'accepted' | 'known' | 'held' | 'dropped' | 'late';
 
 /**
  * Admits records into the state. A record is accepted, in journal order, once all its dependencies are, and
@@ -74,10 +77,11 @@ export class CausalDeliveryQueue {
     if (record.sequence < next) return 'known';
     if (next === 1 && this.accepted.size >= limits.originsTakenMax) return 'dropped';
     if (record.sequence > next || !this.acceptsAll(record.dependencies)) return this.#hold(encoded);
+    if (this.#isLate(record)) return 'late';
+
     this.accept(encoded);
     accepted(encoded);
-    this.#release(accepted);
-    return 'accepted';
+    return this.#release(accepted);
   }
 
   /** Marks the oldest pending record as durable and returns it to be applied. */
@@ -97,12 +101,6 @@ export class CausalDeliveryQueue {
     this.log.clear();
     this.#durableEnd = this.log.end;
     this.#dropKnown();
-  }
-
-  /** Adds an already applied record to the log, so that peers can pull it. */
-  addApplied(encoded: EncodedRecord): void {
-    this.log.append(encoded);
-    this.#durableEnd++;
   }
 
   /** Yields the records that are accepted but not yet applied, oldest first. */
@@ -143,7 +141,7 @@ export class CausalDeliveryQueue {
    * Accepts the buffered records whose dependencies have arrived. Each may unblock further records from any
    * origin.
    */
-  #release(accepted: (encoded: EncodedRecord) => void): void {
+  #release(accepted: (encoded: EncodedRecord) => void): 'accepted' | 'late' {
     for (let hasAccepted = this.#heldRecords > 0; hasAccepted; ) {
       hasAccepted = false;
       for (const [origin, held] of this.#held) {
@@ -152,12 +150,19 @@ export class CausalDeliveryQueue {
           const encoded = held.get(sequence);
           if (encoded === undefined || !this.acceptsAll(encoded.record.dependencies)) break;
           this.#unhold(origin, held, sequence);
+          if (this.#isLate(encoded.record)) return 'late';
+
           this.accept(encoded);
           accepted(encoded);
           hasAccepted = true;
         }
       }
     }
+    return 'accepted';
+  }
+
+  #isLate(record: StoreRecord): boolean {
+    return record.kind === 'write' && this.#state.table.isLate(record);
   }
 
   #dropKnown(): void {

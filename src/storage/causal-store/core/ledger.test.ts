@@ -10,6 +10,7 @@ import {
   toEncodedRecord,
 } from '../testing/records.ts';
 import { JournaledReplicaState } from './ledger.ts';
+import { encodeJournalMetadataEntry } from './notes.ts';
 import { IncrementalSnapshotScan } from './scan.ts';
 import { State } from './state.ts';
 
@@ -133,7 +134,7 @@ describe('journal replay', () => {
       lived.step(prng, sequences);
       lived.ledger.abandonStage();
       lived.stage(chunksOf(stateOfOthers()));
-      lived.ledger.publish(undefined);
+      lived.ledger.publishPart();
       lived.settle();
       lived.step(prng, sequences);
       expectPrefixesToAgree(lived);
@@ -141,7 +142,38 @@ describe('journal replay', () => {
     });
   });
 
-  it('restores the state and the quarantine after a rejoin under a new identity', () => {
+  it('restores the state at every prefix with a merge', () => {
+    forEachSeed(10, (prng) => {
+      const lived = new Lived();
+      const sequences = new Map<string, number>();
+      for (let count = 0; count < 10; count++) lived.step(prng, sequences);
+      lived.stage(chunksOf(stateOfOthers()));
+      lived.ledger.publishWhole({ mark: testNodeIdFromHexDigit('e'), keepsList: true });
+      lived.settle();
+      lived.step(prng, sequences);
+
+      expectPrefixesToAgree(lived);
+      expect(lived.ledger.state.table.get('k9')?.value).toBe('"d2"');
+    });
+  });
+
+  it('repeats the outcome of a merge that depended on a collected tombstone', () => {
+    const lived = new Lived();
+    lived.ledger.write(testWriteRecord('a2', { key: 'k9', stamp: 20, value: undefined }));
+    lived.settle();
+    const { claims, table } = lived.ledger.state;
+    claims.restore(parseVersionVector('a2'));
+    expect(table.collect(claims.stable)).toBe(1);
+
+    lived.stage(chunksOf(stateOfOthers()));
+    lived.ledger.publishWhole({ mark: testNodeIdFromHexDigit('e'), keepsList: true });
+    lived.settle();
+
+    expect(lived.ledger.state.table.get('k9')?.value).toBe('"d2"');
+    expect(described(replayed(lived.journal).state)).toEqual(described(lived.ledger.state));
+  });
+
+  it('restores the state and the quarantine after a join of 0.8.0', () => {
     const lived = new Lived();
     lived.ledger.write(testWriteRecord('a2', { key: 'mine', stamp: 20 }));
     lived.ledger.write(testWriteRecord('a3', { key: 'old', stamp: 2 }));
@@ -156,12 +188,14 @@ describe('journal replay', () => {
       address: 'x:1',
     };
     const rejoins = { ...becomes, stamp: 99, leaves: 'o:1' };
-    lived.ledger.publish(rejoins);
-    lived.settle();
-    lived.ledger.write(testWriteRecord('f3', { key: 'later', stamp: 200 }));
-    lived.settle();
-    expectPrefixesToAgree(lived);
-    const again = replayed(lived.journal);
+    const later = toEncodedRecord(testWriteRecord('f3', { key: 'later', stamp: 200 }));
+
+    const again = replayed([
+      ...lived.journal,
+      encodeJournalMetadataEntry({ note: 'publish', rejoins }),
+      later.bytes,
+    ]);
+
     expect(again.own).toMatchObject({
       node: testNodeIdFromHexDigit('2'),
       origin: testNodeIdFromHexDigit('f'),
@@ -170,6 +204,7 @@ describe('journal replay', () => {
       [testNodeIdFromHexDigit('f'), ['old']],
     ]);
     expect(again.state.table.get('mine')?.value).toBe('"a2"');
+    expect(again.state.table.get('later')?.value).toBe('"f3"');
   });
 });
 

@@ -1,9 +1,12 @@
 import { assert, MalformedBytes, must } from '../../../foundation/std/index.ts';
+import { planReplicaRejoin } from '../legacy/rejoin.ts';
 import { type BufferLimits, limits } from '../limits.ts';
 import { decodeCausalRecord, encodeCausalRecord } from '../wire.ts';
 import type { QuarantinedWrites } from './events.ts';
+import { mergeSnapshotTrailer } from './header.ts';
 import { CausalDeliveryQueue, type RecordDeliveryResult } from './intake.ts';
 import { IndexedQueue } from './log.ts';
+import { isPartialSnapshotEnough, type MergeBasis, mergeWholeSnapshot } from './merge.ts';
 import {
   decodeJournalMetadataEntry,
   encodeJournalMetadataEntry,
@@ -13,23 +16,17 @@ import {
   type ReplicaIdentity,
 } from './notes.ts';
 import type { EncodedRecord, StoreRecord, Write } from './record.ts';
-import { planReplicaRejoin } from './rejoin.ts';
 import { emptyStagedSnapshot, type StagedSnapshot, stageSnapshotChunk } from './scan.ts';
 import { type RecordApplyResult, State } from './state.ts';
-import { type VersionVector, versionVectorEntryOf } from './vector.ts';
+import { type VersionVector, versionVectorEntryOf, versionVectorIncludesRecord } from './vector.ts';
 
 /** An entry that has become durable and was applied. */
 export type AppliedJournalEntry =
   | { readonly kind: 'record'; readonly record: StoreRecord; readonly applied: RecordApplyResult }
-  /**
-   * A received snapshot took effect. `quarantine` is set, possibly empty, if the replica rejoined under a new
-   * identity.
-   */
-  | {
-      readonly kind: 'published';
-      readonly keys: number;
-      readonly quarantine: QuarantinedWrites | undefined;
-    }
+  /** A received snapshot took effect. */
+  | { readonly kind: 'published'; readonly keys: number; readonly isWhole: boolean }
+  /** The replica continues under the identity that it gave to `renew`. */
+  | { readonly kind: 'renewed' }
   | { readonly kind: 'note' };
 
 /** Hooks for tests, called synchronously before a record is applied and after a tombstone is collected. */
@@ -98,7 +95,7 @@ export class JournaledReplicaState {
     return versionVectorEntryOf(this.#intake.accepted, this.own.origin);
   }
 
-  /** Quarantined writes that, according to the journal, are not in a file yet. */
+  /** Writes that an earlier release quarantined and that, according to the journal, are not in a file yet. */
   get quarantines(): readonly QuarantinedWrites[] {
     return this.#quarantines;
   }
@@ -117,7 +114,7 @@ export class JournaledReplicaState {
     return this.#isStaging;
   }
 
-  /** Whether a snapshot is about to replace the state. No records are accepted until it has. */
+  /** Whether a snapshot or an identity is about to take effect. Nothing is accepted or collected then. */
   get isPublishing(): boolean {
     return this.#isPublishing;
   }
@@ -148,6 +145,12 @@ export class JournaledReplicaState {
     if (list === undefined) return;
     this.#state.members.found(list);
     this.#note({ note: 'list', addresses: list });
+  }
+
+  /** Changes the identity of a running replica, once the records of the present one are durable. */
+  renew(identity: ReplicaIdentity): void {
+    this.#isPublishing = true;
+    this.#note({ note: 'identity', ...identity });
   }
 
   beginStage(): void {
@@ -183,14 +186,20 @@ export class JournaledReplicaState {
     this.#staged = emptyStagedSnapshot();
   }
 
-  publish(rejoins: RejoiningReplicaIdentity | undefined): void {
-    this.#isPublishing = true;
-    this.#note({ note: 'publish', rejoins });
+  get isStagedPartEnough(): boolean {
+    return isPartialSnapshotEnough(this.#state, this.#intake.accepted, this.#staged);
   }
 
-  /** The snapshot received so far, which has not been applied yet. */
-  get staged(): StagedSnapshot {
-    return this.#staged;
+  publishPart(): void {
+    this.#isPublishing = true;
+    this.#note({ note: 'publish', rejoins: undefined });
+  }
+
+  publishWhole(choices: Pick<MergeBasis, 'mark' | 'keepsList'>): void {
+    const stable = new Map(this.#state.claims.stable);
+    const horizon = this.#state.table.horizonAt(stable);
+    this.#isPublishing = true;
+    this.#note({ note: 'merge', stable, horizon, ...choices });
   }
 
   /** Applies the oldest pending append, which has become durable. */
@@ -227,6 +236,9 @@ export class JournaledReplicaState {
       case 'publish':
         this.#replayPublish(note.rejoins);
         break;
+      case 'merge':
+        this.#mergeWhole(note);
+        break;
       case 'quarantine-kept':
         this.#forgetQuarantine(note.origin);
         break;
@@ -242,13 +254,17 @@ export class JournaledReplicaState {
     stageSnapshotChunk(this.#staged, chunk);
     if (this.#staged.header === undefined) return;
     const { tail } = this.#staged;
-    this.#merge();
+    this.#addPart();
     for (const { record } of tail) this.#replayRecord(record);
   }
 
   /** Called when the whole journal has been replayed. */
   recovered(): void {
     this.#staged = emptyStagedSnapshot();
+    this.#continueFromState();
+  }
+
+  #continueFromState(): void {
     this.#intake = new CausalDeliveryQueue(this.#state, this.buffers);
     this.#stampMax = this.#state.stampMax;
     this.#state.table.onCollected = this.#watch?.collected;
@@ -270,17 +286,26 @@ export class JournaledReplicaState {
   }
 
   #settleNote(note: JournalMetadataEntry): AppliedJournalEntry {
-    if (note.note !== 'publish') return { kind: 'note' };
+    const isRenewal = note.note === 'identity' && note.origin !== this.own.origin;
+    if (isRenewal) {
+      this.#identity = note;
+      this.#isPublishing = false;
+      return { kind: 'renewed' };
+    }
+    if (note.note !== 'publish' && note.note !== 'merge') return { kind: 'note' };
+
+    const keys = this.#staged.writes.length;
     this.#isStaging = false;
     this.#isPublishing = false;
-    const keys = this.#staged.writes.length;
-    if (note.rejoins !== undefined) {
-      return { kind: 'published', keys, quarantine: this.#rejoin(note.rejoins) };
+    if (note.note === 'merge') {
+      this.#mergeWhole(note);
+      this.#continueFromState();
+    } else {
+      this.#addPart();
+      this.#intake.leap();
+      this.#stampMax = Math.max(this.#stampMax, this.#state.stampMax);
     }
-    this.#merge();
-    this.#intake.leap();
-    this.#stampMax = Math.max(this.#stampMax, this.#state.stampMax);
-    return { kind: 'published', keys, quarantine: undefined };
+    return { kind: 'published', keys, isWhole: note.note === 'merge' };
   }
 
   #replayRecord(record: StoreRecord): void {
@@ -290,40 +315,38 @@ export class JournaledReplicaState {
   }
 
   #replayPublish(rejoins: RejoiningReplicaIdentity | undefined): void {
-    if (rejoins === undefined) this.#merge();
-    else if (versionVectorEntryOf(this.#state.applied, rejoins.origin) === 0) {
-      this.#rejoin(rejoins);
-    }
+    if (rejoins === undefined) this.#addPart();
+    else if (!this.#state.applied.has(rejoins.origin)) this.#replayRejoin(rejoins);
   }
 
   #forgetQuarantine(origin: string): void {
     this.#quarantines = this.#quarantines.filter((quarantine) => quarantine.origin !== origin);
   }
 
-  #merge(): void {
-    const { writes, header } = this.#staged;
+  #takeStaged(): StagedSnapshot {
+    const staged = this.#staged;
     this.#staged = emptyStagedSnapshot();
-    for (const write of writes) this.#state.table.apply(write);
-    must(header, 'the end of a published snapshot').mergeInto(this.#state);
+    return staged;
   }
 
-  #rejoin(rejoins: RejoiningReplicaIdentity): QuarantinedWrites {
-    const rejoined = planReplicaRejoin(this.#state, this.#staged, this.own, {
-      ...rejoins,
-      group: this.group,
-    });
-    const { node, start, origin, address } = rejoins;
-    this.#staged = emptyStagedSnapshot();
-    this.#identity = { node, start, origin, address };
-    this.#state = rejoined.state;
-    this.#state.table.onCollected = this.#watch?.collected;
-    this.#intake = new CausalDeliveryQueue(this.#state, this.buffers);
-    for (const record of rejoined.records)
-      this.#intake.addApplied({ record, bytes: encodeCausalRecord(record) });
-    this.#stampMax = this.#state.stampMax;
-    const quarantine = { origin, writes: rejoined.quarantined };
-    if (quarantine.writes.length > 0) this.#quarantines.push(quarantine);
-    return quarantine;
+  #addPart(): void {
+    const { writes, header } = this.#takeStaged();
+    const { applied, table } = this.#state;
+    // A write that has also arrived as a record may have been deleted since.
+    for (const write of writes) if (!versionVectorIncludesRecord(applied, write)) table.apply(write);
+    mergeSnapshotTrailer(this.#state, must(header, 'the end of a published snapshot'));
+  }
+
+  #mergeWhole(basis: MergeBasis): void {
+    this.#state = mergeWholeSnapshot(this.#state, this.#takeStaged(), basis);
+  }
+
+  #replayRejoin(rejoins: RejoiningReplicaIdentity): void {
+    const becomes = { ...rejoins, group: this.group };
+    const { state, quarantined } = planReplicaRejoin(this.#state, this.#takeStaged(), this.own, becomes);
+    this.#identity = rejoins;
+    this.#state = state;
+    if (quarantined.length > 0) this.#quarantines.push({ origin: rejoins.origin, writes: quarantined });
   }
 }
 

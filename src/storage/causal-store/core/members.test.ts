@@ -3,7 +3,7 @@ import type { Prng } from '../../../foundation/std/index.ts';
 import { forEachSeed, pickRandomElement, shuffled } from '../../../foundation/std/testing/index.ts';
 import { limits } from '../limits.ts';
 import { incarnationStartRecord, memberChangeRecord, testNodeIdFromHexDigit } from '../testing/records.ts';
-import { hasMemberNeverStarted, isMemberExplicitlyBound, ReplicatedMembership } from './members.ts';
+import { hasMemberNeverStarted, ReplicatedMembership } from './members.ts';
 import type { IncarnationStartRecord, MemberChange } from './record.ts';
 
 function changed(
@@ -78,21 +78,13 @@ describe('Members', () => {
     expect(present(changed([removed, named], list))).toEqual(['x:2', 'x:1']);
   });
 
-  it('marks a member as awaited until a node opens there, and as formal once it is admitted', () => {
+  it('marks a member as awaited until a node opens there or is admitted', () => {
     const listed = changed([], ['x:1']).get('x:1');
     const opened = changed([incarnationStartRecord('a1', { address: 'x:1' })], ['x:1']).get('x:1');
     const joined = changed([
       memberChangeRecord('b1', { address: 'x:1', present: true, who: testNodeIdFromHexDigit('a') }),
     ]).get('x:1');
-    expect(
-      [listed, opened, joined].map(
-        (each) => each && [hasMemberNeverStarted(each), isMemberExplicitlyBound(each)],
-      ),
-    ).toEqual([
-      [true, false],
-      [false, false],
-      [false, true],
-    ]);
+    expect([listed, opened, joined].map(hasMemberNeverStarted)).toEqual([true, false, false]);
   });
 
   it("keeps an operator's removal when the address is rebound to another node", () => {

@@ -1,4 +1,5 @@
 import { limits } from '../limits.ts';
+import type { Incarnation } from './nodes.ts';
 import {
   compareVersions,
   type IncarnationStartRecord,
@@ -24,6 +25,9 @@ const ranks = {
 } as const;
 
 export const highestMembershipWriteRank = 2;
+
+/** What a removal names in place of an incarnation, if the replica has only moved away. */
+export const vacated = '0000000000000000';
 
 export interface MemberPresenceLwwRegister {
   readonly present: boolean;
@@ -78,6 +82,43 @@ export class ReplicatedMembership {
     return member !== undefined && isPresent(member);
   }
 
+  /** Whether an operator has removed the address, or its replica has moved away. */
+  isRemoved(address: string): boolean {
+    const member = this.#members.get(address);
+    return member !== undefined && isMemberRemoved(member);
+  }
+
+  isRemovedByOperator(address: string): boolean {
+    const member = this.#members.get(address);
+    return member !== undefined && isMemberRemovedByOperator(member);
+  }
+
+  /** The members as they would be without the initial list: present from a start on, or unknown. */
+  withoutList(incarnations: readonly Incarnation[]): ReplicaMember[] {
+    const started = [...this.#members.values()].filter((member) => !hasMemberNeverStarted(member));
+    return started.map((member) => {
+      if (member.presence.by.rank !== ranks.presence.list) return member;
+
+      const start = incarnations.find(({ node }) => node === member.binding.node);
+      if (start === undefined) return { ...member, presence: unheardOf };
+
+      const by = { rank: ranks.presence.opening, stamp: start.stamp, origin: start.origin, sequence: 1 };
+      return { ...member, presence: { present: true, by } };
+    });
+  }
+
+  /**
+   * The timestamp for a change that replicas make by themselves: just after the changes to this address that
+   * are known here. So it never undoes an operator's concurrent change.
+   */
+  automaticStamp(address: string): number {
+    const { presence, binding } = this.#members.get(address) ?? {};
+    const stamps = [presence?.by, binding?.by].map((by) =>
+      by?.rank === highestMembershipWriteRank ? by.stamp : 0,
+    );
+    return Math.max(...stamps) + 1;
+  }
+
   /** The nodes that are bound to an address. */
   boundNodes(): Set<string> {
     const bound = new Set<string>();
@@ -89,7 +130,8 @@ export class ReplicatedMembership {
   /** Whether another address can be added. Former members count towards the limit. */
   hasRoomFor(address: string): boolean {
     if (!this.#members.has(address) && this.#members.size >= limits.addressesMax) return false;
-    return this.present().length < limits.membersMax;
+    const others = [...this.#members.values()].filter((member) => member.address !== address);
+    return others.filter((member) => !isMemberRemoved(member)).length < limits.membersMax;
   }
 
   /** Adds the initial member list. Each address is bound to the first node that starts there. */
@@ -124,17 +166,24 @@ export class ReplicatedMembership {
     }
     this.#members.set(address, {
       address,
-      presence: later(presence, known.presence),
+      presence: winningPresence(presence, known.presence),
       binding: later(binding, known.binding),
     });
   }
 }
 
-export function compareMembershipVersions(
-  one: MembershipWriteVersion,
-  two: MembershipWriteVersion,
-): number {
+function compareMembershipVersions(one: MembershipWriteVersion, two: MembershipWriteVersion): number {
   return one.rank - two.rank || compareVersions(one, two);
+}
+
+/** Of two starts, the first counts, so that a restart does not change the order of the members. */
+function winningPresence(
+  one: MemberPresenceLwwRegister,
+  two: MemberPresenceLwwRegister,
+): MemberPresenceLwwRegister {
+  const areStarts = [one, two].every(({ present, by }) => present && by.rank === ranks.presence.opening);
+  if (!areStarts) return later(one, two);
+  return later(one, two) === one ? two : one;
 }
 
 function later<R extends { readonly by: MembershipWriteVersion }>(one: R, two: R): R {
@@ -161,9 +210,16 @@ export function hasMemberNeverStarted({ binding }: ReplicaMember): boolean {
   return binding.node === undefined && binding.by.rank === ranks.binding.list;
 }
 
-/** Whether the member was bound by a join or by an operator, not by the initial list or a start. */
-export function isMemberExplicitlyBound({ binding }: ReplicaMember): boolean {
-  return binding.by.rank === ranks.binding.word;
+/** An address whose node has been admitted, and whose first record has yet to arrive, is not removed. */
+export function isMemberRemoved({ presence }: ReplicaMember): boolean {
+  return !presence.present && presence.by.rank === ranks.presence.word;
+}
+
+/** A binding by another write does not say what was removed: it is an admission that raced with a move. */
+export function isMemberRemovedByOperator(member: ReplicaMember): boolean {
+  const { presence, binding } = member;
+  const isOneWrite = compareMembershipVersions(presence.by, binding.by) === 0;
+  return isMemberRemoved(member) && isOneWrite && binding.node !== vacated;
 }
 
 function isPresent({ presence }: ReplicaMember): boolean {

@@ -2,7 +2,7 @@ import { limits } from '../limits.ts';
 import type { CausalRecordId, IncarnationStartRecord } from './record.ts';
 import { type VersionVector, versionVectorIncludesRecord } from './vector.ts';
 
-interface Incarnation {
+export interface Incarnation {
   readonly origin: string;
   readonly node: string;
   readonly start: number;

@@ -1,4 +1,6 @@
 import { ByteReader, ByteWriter, MalformedBytes } from '../../../foundation/std/index.ts';
+import { readVersionVector, writeVersionVector } from '../wire.ts';
+import type { MergeBasis } from './merge.ts';
 
 /**
  * Journal entries other than records: this replica's identity, its initial member list, and snapshots being
@@ -9,8 +11,13 @@ export type JournalMetadataEntry =
   | { readonly note: 'list'; readonly addresses: readonly string[] }
   | { readonly note: 'stage-begins' }
   | { readonly note: 'stage'; readonly chunk: Uint8Array }
-  /** Merges the staged snapshot into the state or, with a new identity, replaces the state with it. */
+  /**
+   * Adds the staged snapshot, which has only what this replica lacked. With `rejoins`, it is a join of 0.8.0
+   * or earlier, which replaced the state.
+   */
   | { readonly note: 'publish'; readonly rejoins: RejoiningReplicaIdentity | undefined }
+  /** Merges the staged snapshot, which is a peer's whole state. */
+  | ({ readonly note: 'merge' } & MergeBasis)
   /** The writes quarantined when this incarnation began have been saved to their file. */
   | { readonly note: 'quarantine-kept'; readonly origin: string };
 
@@ -38,6 +45,7 @@ const kinds = {
   publish: 68,
   republish: 69,
   quarantineKept: 70,
+  merge: 71,
 } as const;
 const writer = new ByteWriter();
 
@@ -70,6 +78,13 @@ export function encodeJournalMetadataEntry(note: JournalMetadataEntry): Uint8Arr
       writer.varint(note.rejoins.stamp);
       writer.text(note.rejoins.leaves ?? '');
       break;
+    case 'merge':
+      writer.u8(kinds.merge);
+      writeVersionVector(writer, note.stable);
+      writer.varint(note.horizon);
+      writer.id(note.mark);
+      writer.u8(note.keepsList ? 1 : 0);
+      break;
     case 'quarantine-kept':
       writer.u8(kinds.quarantineKept);
       writer.id(note.origin);
@@ -99,11 +114,22 @@ function readNote(reader: ByteReader, bytes: Uint8Array): JournalMetadataEntry {
       return { note: 'publish', rejoins: undefined };
     case kinds.republish:
       return { note: 'publish', rejoins: readRejoining(reader) };
+    case kinds.merge:
+      return { note: 'merge', ...readMergeBasis(reader) };
     case kinds.quarantineKept:
       return { note: 'quarantine-kept', origin: reader.id() };
     default:
       throw new MalformedBytes('A note in the journal is unknown.');
   }
+}
+
+function readMergeBasis(reader: ByteReader): MergeBasis {
+  return {
+    stable: readVersionVector(reader),
+    horizon: reader.varint(),
+    mark: reader.id(),
+    keepsList: reader.u8() === 1,
+  };
 }
 
 function readRejoining(reader: ByteReader): RejoiningReplicaIdentity {

@@ -1,7 +1,6 @@
 import { limits } from '../limits.ts';
 import type { HandshakeVerdict, HandshakeVerdictMessage, PeerHandshakeMessage } from '../messages.ts';
 import type { OutgoingRecordTransfer } from './outgoing.ts';
-import type { CausalRecordId } from './record.ts';
 import type { VersionVector } from './vector.ts';
 
 /** This replica's state about one peer. All times are on the local monotonic clock. */
@@ -13,31 +12,18 @@ export class PeerState {
   /** When the peer fell silent. Undefined while its messages arrive. */
   silentSinceMs: number | undefined;
   greeting: Omit<PeerHandshakeMessage, 'applied'> | undefined;
-  /** It can be large, so it is kept only for an accepted peer, and for a current or former member. */
-  appliedAtHandshake: VersionVector | undefined;
-  wasAcceptedAtHandshake = false;
+  /** What the peer had applied at its handshake. It can be large, so only a blank replica keeps it. */
+  offered: VersionVector | undefined;
   /** The peer's incarnation in its latest handshake message, on this connection or an earlier one. */
   lastOrigin: string | undefined;
-  /**
-   * A record that the peer once reported as applied but lacked at its handshake, which shows that its disk is
-   * an old copy.
-   */
-  forgotten: CausalRecordId | undefined;
-  /**
-   * Whether the handshake message was resent because the peer based its decision on an outdated one. This
-   * happens at most once for each verdict.
-   */
-  isGreetedAgain = false;
   /**
    * This replica's decision on whether to accept the peer's records. The next field is the peer's decision
    * about this replica.
    */
   judgement: HandshakeVerdict | undefined;
   verdict: HandshakeVerdictMessage | undefined;
-  /** The incarnation whose join this replica last admitted. It lasts until the peer's copy is installed. */
-  admittedOrigin: string | undefined;
-  /** Since when `isInSeparateGroup` has held for the peer. */
-  separateSinceMs: number | undefined;
+  /** The earliest time for a request that the peer admit this replica. */
+  joinDueMs = 0;
 
   /** The receiving side: records are accepted only after a pull, and only if they carry this epoch. */
   epoch = 0;
@@ -45,6 +31,8 @@ export class PeerState {
   /** The time of the next pull, if the peer is reachable then. */
   pullDueMs = 0;
   isHealing = false;
+  /** The pulls of this epoch ask for the peer's whole state. */
+  isAskedForWhole = false;
   /** A record from the peer was dropped, so the next pull must start over. */
   hasDropped = false;
   /** The peer waits for an acknowledgement that its records are durable. */
@@ -79,15 +67,9 @@ export class PeerState {
     this.takes = false;
   }
 
-  /** What the peer had applied at its handshake, if its records were accepted then. */
-  get offered(): VersionVector | undefined {
-    return this.wasAcceptedAtHandshake ? this.appliedAtHandshake : undefined;
-  }
-
-  /** Whether the peer must be admitted: it has to rejoin, or does not know this replica. */
-  get mayJoin(): boolean {
-    if (this.judgement === 'open') return this.verdict?.judgement === 'rejoin';
-    return this.judgement === 'rejoin' || this.judgement === 'restored';
+  /** Pulls as soon as possible, except in the pause after a partition. */
+  pullAtOnce(): void {
+    if (!this.isHealing) this.pullDueMs = 0;
   }
 
   /** Whether both sides have accepted each other as members that may exchange records. */

@@ -58,7 +58,7 @@ export interface IncarnationStartRecord extends RecordHead {
   readonly start: number;
   /** The node's address. */
   readonly address: string;
-  /** The node's previous address, if it has moved. The node gives that address up. */
+  /** The address that the node gives up. Only 0.8.0 and earlier write this, and the three fields below. */
   readonly leaves: string | undefined;
   /**
    * Earlier incarnations of this node that ended before the other replicas had accepted all their records.

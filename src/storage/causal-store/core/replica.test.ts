@@ -4,13 +4,12 @@ import { encodePullRecordsRequest, encodeReplicationBatch, replicaMessageKinds }
 import { ManuallySteppedReplicaNetwork } from '../testing/core-network.ts';
 import {
   parseRecordIdListShorthand,
-  parseVersionVector,
   testNodeIdFromHexDigit,
   testWriteRecord,
   toEncodedRecord,
 } from '../testing/records.ts';
 import type { StoreRecord } from './record.ts';
-import { IncrementalSnapshotScan } from './scan.ts';
+import { emptyStagedSnapshot, IncrementalSnapshotScan, stageSnapshotChunk } from './scan.ts';
 
 const a = 'a:1';
 const b = 'b:1';
@@ -133,7 +132,7 @@ it('a waiting read, unlike a delete, proceeds when its token becomes durable on 
   expect(network.answers.has('delete')).toBe(false);
 });
 
-it('discards the acknowledgements of a disconnected peer when it greets all peers again', () => {
+it('discards the acknowledgements of a disconnected peer when it continues as a new node', () => {
   const network = linked();
   for (let count = 0; count < 20; count++) {
     put(network, a, String(count), 2);
@@ -141,11 +140,11 @@ it('discards the acknowledgements of a disconnected peer when it greets all peer
   }
   expect(network.replica(a).exchange.peer(b)?.acked).toBeGreaterThan(10);
   network.do(a, { type: 'peer-down', address: b });
-  network.replica(a).exchange.greetAll();
+  network.replica(a).exchange.onRenewed();
   expect(network.replica(a).exchange.copiesOf(2)).toBe(1);
 });
 
-it('a replica judged on a stale greeting greets again and keeps its identity', () => {
+it('a replica whose greeting arrives late is accepted, and keeps its identity', () => {
   const c = 'c:1';
   const network = new ManuallySteppedReplicaNetwork([a, b, c]);
   network.link(a, c);
@@ -162,10 +161,22 @@ it('a replica judged on a stale greeting greets again and keeps its identity', (
   rest(network, 9);
   const { origin } = network.replica(a).ledger.own;
   for (const message of late) network.deliver(message);
-  expect(network.replica(b).exchange.peer(a)?.judgement).toBe('restored');
   rest(network, 2);
   expect(network.replica(b).exchange.peer(a)?.judgement).toBe('open');
   expect(network.replica(a).ledger.own.origin).toBe(origin);
+});
+
+it('repeats in a snapshot the writes that it has sent to a peer, which may have dropped them', () => {
+  const network = linked();
+  put(network, a, '1');
+  network.sync(a);
+  expect(network.pump(a, b)).toBeDefined();
+
+  const [{ scan }] = network.replica(a).step({ type: 'peer-behind', address: b, nowMs: 1, wallMs: 1 });
+
+  const staged = emptyStagedSnapshot();
+  stageSnapshotChunk(staged, scan.next());
+  expect(staged.writes).toMatchObject([{ value: '1' }]);
 });
 
 /** Advances the clock by `seconds`, delivering all messages. */
@@ -319,7 +330,10 @@ describe('a message from a peer', () => {
     const network = linked();
     say(network, b, a, [testWriteRecord('c1'), testWriteRecord('d1', { after: 'c1' })]);
     network.sync(a);
-    const payload = encodePullRecordsRequest({ epoch: 77, accepted: parseVersionVector('') });
+    const payload = encodePullRecordsRequest({
+      epoch: 77,
+      accepted: network.replica(b).ledger.state.applied,
+    });
     network.deliver({ from: b, to: a, kind: replicaMessageKinds.pull, payload });
     const message = network.pump(a, b);
     expect(message).toBeDefined();

@@ -1,15 +1,13 @@
-import { assert, type Core, Prng, unreachable } from '../../../foundation/std/index.ts';
+import { type Core, Prng, unreachable } from '../../../foundation/std/index.ts';
 import { limits } from '../limits.ts';
 import { replicaMessageKinds } from '../messages.ts';
-import { ReplicaRejoiner } from './admission.ts';
+import { ReplicaAdmission } from './admission.ts';
 import { ReplicaProgressReportSchedule } from './claim-schedule.ts';
 import { ClientRequestTracker } from './clients.ts';
 import type {
   CausalStoreRequest,
   IncomingSnapshot,
-  MembershipChangeRequest,
   PeerContactEvent,
-  QuarantinedWrites,
   ReplicaEffect,
   ReplicaEvent,
 } from './events.ts';
@@ -18,16 +16,18 @@ import { FirstCopyWait } from './first-copy.ts';
 import { ReplicaGarbageCollector } from './garbage-collector.ts';
 import { PeerHandshake } from './handshake.ts';
 import { JournaledReplicaState } from './ledger.ts';
-import type { MemberChange, StoreRecord } from './record.ts';
+import { OwnRecordWriter } from './own-records.ts';
+import type { StoreRecord } from './record.ts';
 import type { ReplicaOptions } from './replica-options.ts';
-import { versionVectorToRecordIds } from './vector.ts';
-import { contactsOf, incarnationAt, liveMembersOf } from './view.ts';
+import { SnapshotReceiver } from './snapshot-receiver.ts';
+import { contactsOf, liveMembersOf } from './view.ts';
+import { ViewChangeHandler } from './view-changes.ts';
 
 /**
  * One replica of the causal store. It dispatches client requests, journal events and peer messages to
- * `JournaledReplicaState` (durable state), `PeerReplication` (with peers), `ReplicaRejoiner` (joining),
- * `ClientRequestTracker`, `ReplicaProgressReportSchedule` (reports of the applied vector) and
- * `ReplicaGarbageCollector`.
+ * `JournaledReplicaState` (durable state), `PeerReplication` (with peers), `ReplicaAdmission` (joining),
+ * `SnapshotReceiver`, `ClientRequestTracker`, `ReplicaProgressReportSchedule` (reports of the applied vector)
+ * and `ReplicaGarbageCollector`.
  */
 export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
   readonly #options: ReplicaOptions;
@@ -35,8 +35,11 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
   readonly #exchange: PeerReplication;
   readonly #clients: ClientRequestTracker;
   readonly #claims: ReplicaProgressReportSchedule;
-  readonly #admission: ReplicaRejoiner;
+  readonly #admission: ReplicaAdmission;
+  readonly #snapshots: SnapshotReceiver;
   readonly #collection: ReplicaGarbageCollector;
+  readonly #records: OwnRecordWriter;
+  readonly #viewChanges: ViewChangeHandler;
   readonly #firstCopy = new FirstCopyWait();
   #effects: ReplicaEffect[] = [];
   #startedAtMs = 0;
@@ -53,8 +56,7 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
     const prng = new Prng(options.seed);
     const append = (bytes: Uint8Array): void => emit({ type: 'append', bytes });
     const ledger = new JournaledReplicaState({ group, append, watch, buffers });
-    const isUp = (address: string): boolean => this.#exchange.peer(address)?.isUp === true;
-    const reception = new PeerHandshake({ ledger, emit, isUp });
+    const reception = new PeerHandshake({ ledger, emit, isBlank: () => !this.#firstCopy.isOver });
     const exchange = new PeerReplication({
       ledger,
       reception,
@@ -62,7 +64,7 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
       prng,
       emit,
       onJoin: (peer, join) => this.#admission.onJoin(peer, join),
-      onVerdict: (peer, verdict, nowMs) => this.#admission.onVerdict(peer, verdict, nowMs),
+      onVerdict: (peer, nowMs) => this.#admission.onVerdict(peer, nowMs),
     });
     this.#ledger = ledger;
     this.#exchange = exchange;
@@ -70,16 +72,24 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
     this.#clients = new ClientRequestTracker({ ledger, exchange, causalWaitMs, quotaBytes, heldBy, emit });
     this.#claims = new ReplicaProgressReportSchedule(ledger);
     this.#collection = new ReplicaGarbageCollector({ ledger, emit });
-    this.#admission = new ReplicaRejoiner({
+    this.#snapshots = new SnapshotReceiver({ ledger, exchange, newId, emit });
+    this.#admission = new ReplicaAdmission({
       ledger,
       exchange,
       newId,
       emit,
-      isTrusted: (address) => ledger.state.members.has(address) || options.list.includes(address),
-      letIn: (address, node) => {
-        const rebinds = ledger.state.members.has(address);
-        this.#writeMember({ address, present: true, who: node, rebinds });
-      },
+      canWrite: () => this.#canWrite,
+      letIn: (address, node) => this.#records.admission(address, node),
+    });
+    this.#records = new OwnRecordWriter(ledger, () => this.#wallMs);
+    this.#viewChanges = new ViewChangeHandler({
+      ledger,
+      exchange,
+      emit,
+      admission: this.#admission,
+      clients: this.#clients,
+      records: this.#records,
+      isJoining: () => this.#firstCopy.isJoining,
     });
   }
 
@@ -97,7 +107,7 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
 
   /** Whether this is the snapshot currently being received. */
   isTaking(incoming: IncomingSnapshot): boolean {
-    return this.#admission.isIncoming(incoming);
+    return this.#snapshots.isIncoming(incoming);
   }
 
   /** The time of the next wake-up, on the monotonic clock. */
@@ -125,8 +135,11 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
 
   #updateReadiness(nowMs: number): void {
     if (!this.#firstCopy.isOver) {
-      const { isJoining } = this.#admission;
-      this.#firstCopy.update({ state: this.#ledger.state, peers: this.#exchange.peers, isJoining }, nowMs);
+      const { isReceivingWhole } = this.#snapshots;
+      this.#firstCopy.update(
+        { state: this.#ledger.state, peers: this.#exchange.peers, isReceivingWhole },
+        nowMs,
+      );
     }
 
     const { isWaiting } = this.#firstCopy;
@@ -147,7 +160,7 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
         this.#onRequest(event.request, nowMs);
         break;
       case 'view-change':
-        this.#onViewChange(event.change, nowMs);
+        this.#viewChanges.handle(event.change, this.#refusing, nowMs);
         break;
       case 'durable':
         this.#onDurable(event.appends, nowMs);
@@ -163,16 +176,16 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
         if (event.kind === replicaMessageKinds.ack) this.#clients.confirm();
         break;
       case 'snapshot-begins':
-        this.#admission.begins(event.incoming);
+        this.#snapshots.begins(event.incoming);
         break;
       case 'snapshot-chunk':
-        this.#admission.chunk(event.incoming, event.chunk, wallMs);
+        this.#snapshots.chunk(event.incoming, event.chunk, wallMs);
         break;
       case 'snapshot-lost':
-        this.#admission.lost(event.incoming);
+        this.#snapshots.lost(event.incoming);
         break;
       case 'snapshot-sent':
-        this.#exchange.onSnapshotSent(event.to, event.scan);
+        this.#exchange.snapshots.onSent(this.#exchange.peer(event.to), event.scan);
         this.#collection.settle();
         break;
       case 'journal-scanned':
@@ -195,15 +208,12 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
         break;
       case 'peer-down':
         this.#exchange.onDown(event.address, nowMs);
-        this.#admission.onPeerDown(event.address);
+        this.#snapshots.onPeerDown(event.address);
         this.#exchange.forgetStranger(event.address);
-        // A peer at another address may be the replica that has just moved from this address, so decide again
-        // for all peers whether to accept their records.
-        this.#exchange.judgeAll();
         break;
       case 'peer-silent':
         this.#exchange.onSilent(event.address, event.silentMs, nowMs);
-        this.#admission.onCut(event.address);
+        this.#snapshots.onCut(event.address);
         break;
       case 'peer-heard':
         this.#exchange.onHeard(event.address, nowMs);
@@ -213,7 +223,7 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
         break;
       case 'paused':
         this.#exchange.onPaused(event.pausedMs, nowMs);
-        if (event.pausedMs >= limits.cutMs) this.#admission.onCut(undefined);
+        if (event.pausedMs >= limits.cutMs) this.#snapshots.onCut(undefined);
         break;
       default:
         unreachable(event);
@@ -223,36 +233,30 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
   #start(nowMs: number): void {
     const { address, newId, list } = this.#options;
     const was = this.#ledger.identity;
-    for (const quarantine of this.#ledger.quarantines) this.#quarantine(quarantine);
     this.#startedAtMs = nowMs;
-    this.#admission.started(nowMs);
     const identity = {
       node: was?.node ?? newId(),
       start: (was?.start ?? 0) + 1,
       origin: newId(),
       address,
     };
-    const { members, applied } = this.#ledger.state;
+    const { members } = this.#ledger.state;
     // A replica without members, also after journal damage, starts from the configured list.
     const isFirst = members.present().length === 0;
     const named = list.includes(address) ? list : [...list, address];
     this.#ledger.begin(identity, isFirst ? named : undefined);
+    // The journal does not say what was stable, and a replica with nothing stable counts as a newcomer.
+    this.#collection.settle();
     if (this.contacts().length > 0) this.#firstCopy.start(this.#ledger.state, identity.node, nowMs);
-    const hasMoved = was !== undefined && was.address !== address && members.has(was.address);
-    this.#ledger.write({
-      ...this.#head(),
-      kind: 'opening',
-      dependencies: versionVectorToRecordIds(applied),
-      node: identity.node,
-      start: identity.start,
-      address,
-      leaves: hasMoved ? was.address : undefined,
-      abandons: [],
-      vouches: [],
-      handsIn: 0,
-    });
-    this.#claims.opened(applied, nowMs);
-    const { node, start, origin } = identity;
+    this.#open(nowMs);
+    this.#records.departures();
+  }
+
+  /** Writes the first record of this incarnation. */
+  #open(nowMs: number): void {
+    const { node, start, origin } = this.#ledger.own;
+    this.#records.opening();
+    this.#claims.opened(this.#ledger.state.applied, nowMs);
     this.#effects.push({ type: 'report', report: { type: 'started', node, start, origin } });
   }
 
@@ -263,27 +267,6 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
       return;
     }
     this.#clients.request(request, nowMs, this.#wallMs);
-  }
-
-  #onViewChange(change: MembershipChangeRequest, nowMs: number): void {
-    const { members } = this.#ledger.state;
-    const respond = (kind: 'changed' | 'unchanged'): void => {
-      this.#effects.push({ type: 'view-answer', id: change.id, answer: { kind } });
-    };
-    if (members.has(change.address) === change.present) {
-      respond('unchanged');
-      return;
-    }
-    const isFull = change.present && !members.hasRoomFor(change.address);
-    if (isFull || this.#refusing !== undefined || this.#ledger.isPublishing) {
-      const why = isFull ? 'too-many' : (this.#refusing ?? 'busy');
-      this.#effects.push({ type: 'view-answer', id: change.id, answer: { kind: 'refused', why } });
-      return;
-    }
-    const { address, present } = change;
-    const who = present ? undefined : incarnationAt(this.#ledger.state, this.#exchange, address);
-    this.#writeMember({ address, present, who, rebinds: false });
-    this.#clients.completeViewChange(this.#ledger.ownSequence, change.id, nowMs);
   }
 
   #onDurable(appends: number, nowMs: number): void {
@@ -301,7 +284,11 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
         this.#claims.applied(record);
       } else if (settled.kind === 'published') {
         mustSettle = true;
-        this.#onPublished(settled.keys, settled.quarantine, nowMs);
+        this.#onPublished(settled.keys, settled.isWhole, nowMs);
+      } else if (settled.kind === 'renewed') {
+        this.#open(nowMs);
+        this.#clients.restarted();
+        this.#exchange.onRenewed();
       }
     }
     if (mustSettle) this.#collection.settle();
@@ -317,27 +304,17 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
     if (record.kind === 'member' && isOwn) this.#admission.applied(record);
   }
 
-  #onPublished(keys: number, quarantine: QuarantinedWrites | undefined, nowMs: number): void {
-    const hasRejoined = quarantine !== undefined;
-    this.#admission.published(keys, hasRejoined, nowMs);
-    if (hasRejoined) {
+  #onPublished(keys: number, isWhole: boolean, nowMs: number): void {
+    this.#snapshots.published(keys);
+    this.#claims.leapt(keys);
+    if (isWhole) {
+      this.#claims.nudge();
       this.#firstCopy.installed();
-      this.#quarantine(quarantine);
-      this.#clients.restarted();
-      this.#claims.opened(this.#ledger.state.applied, nowMs);
-      this.#exchange.greetAll();
+      this.#exchange.onMerged();
     } else {
-      this.#claims.leapt(keys);
       this.#exchange.judgeAll();
       this.#exchange.pullSoon(nowMs);
     }
-  }
-
-  #quarantine(quarantine: QuarantinedWrites): void {
-    const writes = quarantine.writes.length;
-    if (writes === 0) return;
-    this.#effects.push({ type: 'quarantine', quarantine });
-    this.#effects.push({ type: 'report', report: { type: 'quarantined', writes } });
   }
 
   #onDisk(refusing: 'full' | 'busy' | undefined, nowMs: number): void {
@@ -345,7 +322,7 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
     this.#exchange.isDiskFull = refusing !== undefined;
     // A journal that is only busy can still accept a peer's snapshot, which is sent no faster than the disk
     // writes it.
-    this.#admission.isDiskFull = refusing === 'full';
+    this.#snapshots.isDiskFull = refusing === 'full';
     if (refusing !== undefined) return;
     this.#exchange.pullSoon(nowMs);
     this.#clients.covered(nowMs, this.#wallMs, true);
@@ -354,27 +331,20 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
   #onWake(nowMs: number): void {
     this.#clients.expire(nowMs);
     this.#exchange.pullDue(nowMs);
-    this.#admission.join(nowMs);
+    this.#admission.advance(nowMs);
     this.#collection.warnOfHeld(nowMs, () => this.view(nowMs));
-    if (this.#refusing !== undefined || this.#ledger.isPublishing) {
+    if (!this.#canWrite) {
       this.#claims.postpone(nowMs);
       return;
     }
     if (this.#collection.isStuck(nowMs, () => this.view(nowMs))) this.#claims.nudge();
     const claim = this.#claims.due(nowMs);
     if (claim === undefined) return;
-    this.#ledger.write({ ...this.#head(), kind: 'claim', ...claim });
+    this.#records.claim(claim);
     this.#claims.claimed(claim);
   }
 
-  #writeMember(change: Pick<MemberChange, 'address' | 'present' | 'who' | 'rebinds'>): void {
-    this.#ledger.write({ ...this.#head(), kind: 'member', dependencies: [], ...change });
-  }
-
-  #head() {
-    const { group, own, ownSequence, isPublishing } = this.#ledger;
-    assert(!isPublishing, 'nothing is written while the state is about to leap');
-    const stamp = this.#ledger.nextStamp(this.#wallMs);
-    return { group, origin: own.origin, sequence: ownSequence + 1, stamp };
+  get #canWrite(): boolean {
+    return this.#refusing === undefined && !this.#ledger.isPublishing;
   }
 }

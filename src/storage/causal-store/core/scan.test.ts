@@ -12,6 +12,7 @@ import {
   testWriteRecord,
   toEncodedRecord,
 } from '../testing/records.ts';
+import { mergeSnapshotTrailer } from './header.ts';
 import {
   emptyStagedSnapshot,
   IncrementalSnapshotScan,
@@ -33,7 +34,7 @@ function staged(scan: IncrementalSnapshotScan, between: () => void = () => {}): 
 function stateFrom({ writes, header }: StagedSnapshot): State {
   const state = new State();
   for (const each of writes) state.table.apply(each);
-  header?.mergeInto(state);
+  mergeSnapshotTrailer(state, header);
   return state;
 }
 

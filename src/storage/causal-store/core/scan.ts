@@ -1,7 +1,13 @@
 import { ByteReader, ByteWriter, MalformedBytes } from '../../../foundation/std/index.ts';
 import { type BufferLimits, limits } from '../limits.ts';
 import { decodeCausalRecord, encodeCausalRecord } from '../wire.ts';
-import { readSnapshotTrailer, type SnapshotTrailer, writeSnapshotTrailer } from './header.ts';
+import {
+  highestStampIn,
+  readSnapshotTrailer,
+  type SnapshotTrailer,
+  snapshotTrailerOf,
+  writeSnapshotTrailer,
+} from './header.ts';
 import type { EncodedRecord, Write } from './record.ts';
 import type { State } from './state.ts';
 import { type VersionVector, versionVectorIncludesRecord } from './vector.ts';
@@ -13,6 +19,8 @@ export interface SnapshotScanOptions {
   readonly beyond?: VersionVector | undefined;
   /** Records that are accepted and not yet applied, for a snapshot that takes the place of a journal. */
   readonly tail?: () => Iterable<EncodedRecord>;
+  /** Whether to leave out the initial member list. */
+  readonly omitsList?: boolean | undefined;
   readonly buffers?: BufferLimits | undefined;
 }
 
@@ -33,6 +41,7 @@ export class IncrementalSnapshotScan {
   readonly #state: State;
   readonly #beyond: VersionVector | undefined;
   readonly #tail: () => Iterable<EncodedRecord>;
+  readonly #hasList: boolean;
   readonly #buffers: BufferLimits;
   readonly #writes: Iterator<Write>;
   readonly #unobserve: () => void;
@@ -47,6 +56,7 @@ export class IncrementalSnapshotScan {
     this.#state = state;
     this.#beyond = options.beyond;
     this.#tail = options.tail ?? (() => []);
+    this.#hasList = options.omitsList !== true;
     this.#buffers = options.buffers ?? limits;
     this.#writes = state.table.writes();
     this.#unobserve = state.table.observe((key) => this.#changed.add(key));
@@ -118,7 +128,7 @@ export class IncrementalSnapshotScan {
     const writer = new ByteWriter();
     for (const key of this.#changed) this.#put(this.#state.table.get(key), writer);
     writer.varint(0);
-    writeSnapshotTrailer(writer, this.#state);
+    writeSnapshotTrailer(writer, snapshotTrailerOf(this.#state, this.#hasList));
     for (const { bytes } of this.#tail()) {
       writer.varint(bytes.byteLength);
       writer.bytes(bytes);
@@ -216,7 +226,7 @@ function stageEnd(
   pieces.length = 0;
   if (!stageWrites(staged, reader, bounds)) throw new MalformedBytes('A snapshot has no end.');
   staged.header = readSnapshotTrailer(reader);
-  if (bounds !== undefined && staged.header.highestStamp > bounds.stampMax) {
+  if (bounds !== undefined && highestStampIn(staged.header) > bounds.stampMax) {
     throw new MalformedBytes('A stamp lies too far ahead.');
   }
   while (!reader.done) staged.tail.push(decodeCausalRecord(reader.view(reader.varint())));

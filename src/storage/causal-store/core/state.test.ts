@@ -9,6 +9,7 @@ import {
   testReplicaProgressRecord,
   testWriteRecord,
 } from '../testing/records.ts';
+import { mergeSnapshotTrailer } from './header.ts';
 import type { CausalRecordId, StoreRecord } from './record.ts';
 import { emptyStagedSnapshot, IncrementalSnapshotScan, stageSnapshotChunk } from './scan.ts';
 import { State } from './state.ts';
@@ -125,7 +126,7 @@ describe('a state', () => {
       const staged = emptyStagedSnapshot();
       stageSnapshotChunk(staged, new IncrementalSnapshotScan(state).next() ?? Buffer.alloc(0));
       const copy = new State();
-      staged.header?.mergeInto(copy);
+      mergeSnapshotTrailer(copy, staged.header);
       expect(copy.claims.latest(testNodeIdFromHexDigit('a'))).toBe(2);
     }
   });

@@ -3,7 +3,7 @@ import type { Prng } from '../../../foundation/std/index.ts';
 import { forEachSeed, pickRandomElement, shuffled } from '../../../foundation/std/testing/index.ts';
 import { parseVersionVector, testWriteRecord } from '../testing/records.ts';
 import { compareVersions, versionOf, type Write } from './record.ts';
-import { LastWriterWinsTable, resolveStaleWrite } from './table.ts';
+import { LastWriterWinsTable } from './table.ts';
 
 /** Generates writes of a few keys by three origins, with timestamps that are often equal. */
 function randomWrites(prng: Prng): Write[] {
@@ -116,30 +116,4 @@ it('collects no tombstones during a scan, which would otherwise miss the delete'
   expect(table.collect(parseVersionVector('a1'))).toBe(0);
   over();
   expect(table.collect(parseVersionVector('a1'))).toBe(1);
-});
-
-describe('a write that only one replica has', () => {
-  const mine = testWriteRecord('a5', { stamp: 5 });
-  it.each([
-    ['wins over an older one', mine, testWriteRecord('b1', { stamp: 4 }), 9, 'wins'],
-    ['loses against a later one', mine, testWriteRecord('b1', { stamp: 6 }), 0, 'loses'],
-    [
-      'loses against a tombstone that is later',
-      mine,
-      testWriteRecord('b1', { stamp: 6, value: undefined }),
-      0,
-      'loses',
-    ],
-    ['wins when it is newer than the tombstone horizon', mine, undefined, 4, 'wins'],
-    ['is undecidable at the tombstone horizon', mine, undefined, 5, 'undecidable'],
-    [
-      'wins if it is a delete, since the deleted value may still arrive',
-      testWriteRecord('a5', { value: undefined }),
-      undefined,
-      9,
-      'wins',
-    ],
-  ] as const)('%s', (_, own, theirs, horizon, verdict) => {
-    expect(resolveStaleWrite(own, theirs, horizon)).toBe(verdict);
-  });
 });

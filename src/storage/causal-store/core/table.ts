@@ -1,5 +1,5 @@
 import { limits } from '../limits.ts';
-import { compareVersions, versionOf, type Write, type WriteVersion } from './record.ts';
+import { compareVersions, versionOf, type Write } from './record.ts';
 import type { Page } from './sorted-keys.ts';
 import { SortedKeys } from './sorted-keys.ts';
 import { TombstoneIndex } from './tombstone-index.ts';
@@ -8,8 +8,8 @@ import type { VersionVector } from './vector.ts';
 /**
  * The winning write of each key, which is a tombstone for a delete.
  *
- * Invariants: a key's write has the highest version applied; a tombstone is removed only when no replica can
- * send an older version of its key; `live` lists the keys with a value, in order.
+ * Invariants: a write is replaced only by a higher version, except in a merge of whole states; `live` lists
+ * the keys with a value, in order.
  */
 export class LastWriterWinsTable {
   readonly #writes = new Map<string, Write>();
@@ -82,6 +82,28 @@ export class LastWriterWinsTable {
     return { existed, wins: true };
   }
 
+  /** Removes a key's write and leaves no tombstone. No scan may be reading the table. */
+  drop(key: string): void {
+    const write = this.#writes.get(key);
+    if (write === undefined) return;
+
+    this.#writes.delete(key);
+    this.#bytes -= bytesOf(write);
+    if (write.value === undefined) this.#tombstoneCount--;
+    else this.#live.delete(key);
+  }
+
+  /** Whether a write could have lost to a collected tombstone. Only a merge can decide its fate. */
+  isLate(write: Write): boolean {
+    return versionOf(write).stamp <= this.horizon;
+  }
+
+  /** The horizon as it will be when the tombstones within `stable` have been collected. */
+  horizonAt(stable: VersionVector): number {
+    const due = this.#tombstoneIndex.within(stable);
+    return due.reduce((horizon, each) => Math.max(horizon, versionOf(each).stamp), this.horizon);
+  }
+
   /**
    * Removes the tombstones that every member is known to have. It removes none during a scan, whose reader
    * may already have the deleted value and would never learn of the delete.
@@ -90,9 +112,7 @@ export class LastWriterWinsTable {
     if (this.#observers.size > 0) return 0;
     const tombstones = this.#tombstoneIndex.take(stable);
     for (const tombstone of tombstones) {
-      this.#writes.delete(tombstone.key);
-      this.#bytes -= bytesOf(tombstone);
-      this.#tombstoneCount--;
+      this.drop(tombstone.key);
       this.horizon = Math.max(this.horizon, versionOf(tombstone).stamp);
       this.onCollected?.(tombstone);
     }
@@ -120,18 +140,4 @@ const beyondLatin1 = /[\u0100-\uffff]/;
 /** V8 stores a whole string with two bytes a character if a single one of them is beyond Latin-1. */
 function textBytes(text: string): number {
   return beyondLatin1.test(text) ? 2 * text.length : text.length;
-}
-
-/** Decides what to do with another replica's write that is older than the tombstones already collected. */
-export function resolveStaleWrite(
-  mine: Write,
-  theirs: Write | undefined,
-  horizon: number,
-): 'wins' | 'loses' | 'undecidable' {
-  const version: WriteVersion = versionOf(mine);
-  if (theirs !== undefined) return compareVersions(version, versionOf(theirs)) > 0 ? 'wins' : 'loses';
-  // A delete always wins: a client that has seen the deletion must not see the old value if that arrives
-  // later.
-  if (mine.value === undefined) return 'wins';
-  return version.stamp > horizon ? 'wins' : 'undecidable';
 }

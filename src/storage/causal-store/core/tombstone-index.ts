@@ -44,6 +44,14 @@ export class TombstoneIndex {
     row.sweepAt = Math.max(limits.gravesSweptMin, 2 * row.tombstones.length);
   }
 
+  /** Returns the tombstones that the version vector includes, and that were not superseded. */
+  within(vector: VersionVector): Write[] {
+    return [...this.#rows].flatMap(([origin, row]) => {
+      const end = endOf(row, versionVectorEntryOf(vector, origin));
+      return row.tombstones.slice(0, end).filter(this.#isCurrent);
+    });
+  }
+
   /** Removes the tombstones that the version vector includes, and returns those that were not superseded. */
   take(within: VersionVector): Write[] {
     const taken: Write[] = [];

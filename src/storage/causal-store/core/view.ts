@@ -11,8 +11,8 @@ interface ConfiguredAddresses {
 
 /** The addresses to keep links to: the members, and those configured at start-up. */
 export function contactsOf(members: ReplicatedMembership, configured: ConfiguredAddresses): string[] {
-  const strangers = configured.list.filter((address) => members.get(address) === undefined);
-  const addresses = new Set([...members.present().map(({ address }) => address), ...strangers]);
+  const listed = configured.list.filter((address) => !members.isRemovedByOperator(address));
+  const addresses = new Set([...members.present().map(({ address }) => address), ...listed]);
   addresses.delete(configured.address);
   return [...addresses].slice(0, limits.membersMax);
 }
@@ -47,6 +47,6 @@ export function incarnationAt(
   const peer = exchange.peer(address);
   // A disconnected peer may have restarted since its last handshake, so the incarnation that other replicas
   // reported takes precedence.
-  const origin = peer?.isUp === true ? (peer.lastOrigin ?? current) : (current ?? peer?.lastOrigin);
+  const origin = peer?.isUp === true ? (peer.lastOrigin ?? current) : (current ?? node ?? peer?.lastOrigin);
   return origin ?? node;
 }

@@ -92,7 +92,7 @@ export function openCausalStore(options: CausalStoreOptions, done: (opened: Open
     disk: host.disk,
     clock: host.clock,
     folder: `${folder}/journal`,
-    // Damaged records are dropped. The peers have most of them, and decide whether this replica must rejoin.
+    // Damaged records are dropped. The peers have most of them, and send them again.
     onDamage: 'truncate' as const,
     fatal: (failure: { readonly message: string }) => options.fatal(failure.message),
     segmentBytes: options.segmentBytes,

@@ -1,5 +1,5 @@
 import type { Connection, ConnectionHandlers, Host, Timer } from '../../../foundation/host/index.ts';
-import { drive, HoldfastError, type Observe } from '../../../foundation/std/index.ts';
+import { drive, HoldfastError, must, type Observe } from '../../../foundation/std/index.ts';
 import { type MessageTraces, parseAddress } from '../../../network/link/index.ts';
 import { AppendQueue, DiskHealth, type Journal } from '../../journal/index.ts';
 import type {
@@ -15,11 +15,11 @@ import { timestampTicksPerMs } from '../core/ledger.ts';
 import { versionOf } from '../core/record.ts';
 import type { CausalReplicaCore } from '../core/replica.ts';
 import type { Page } from '../core/sorted-keys.ts';
+import { saveQuarantine } from '../legacy/quarantine-file.ts';
 import { limits } from '../limits.ts';
 import { decodeToken, encodeCausalToken } from '../token.ts';
 import { JournalCompactor } from './compactor.ts';
 import { PeerLinks } from './peers.ts';
-import { writeQuarantineFile } from './quarantine-file.ts';
 import type { KeyVersion, StoreEvent, StoreResult } from './results.ts';
 
 type KeyRequest = {
@@ -130,6 +130,7 @@ export class CausalStore {
   start(): void {
     this.#do({ type: 'start' });
     this.#keepLinks();
+    for (const quarantine of this.#replica.ledger.quarantines) this.#saveQuarantine(quarantine);
   }
 
   /** The core, for checkers and metrics. It must not be changed. */
@@ -210,7 +211,7 @@ export class CausalStore {
 
   /** The live members. `problem` says why this replica takes no part, if so, and what to do. */
   status(): { readonly view: readonly string[]; readonly problem: string | undefined } {
-    const problem = this.#disk.problem ?? describeExclusion(this.#replica.exchange);
+    const problem = this.#disk.problem ?? describeExclusion(this.#replica.exchange) ?? this.#copyProblem;
     return { view: this.view(), problem };
   }
 
@@ -261,6 +262,11 @@ export class CausalStore {
     else this.#peers.close(closeJournal);
   }
 
+  get #copyProblem(): string | undefined {
+    const isBlocked = this.#replica.clients.awaitsFirstCopy && this.#parts.journal?.isFull === true;
+    return isBlocked ? 'This replica needs more free disk space for its copy of the data.' : undefined;
+  }
+
   #request(request: CausalStoreRequest): void {
     this.#do({ type: 'request', request });
   }
@@ -298,9 +304,6 @@ export class CausalStore {
       case 'cut-off':
         this.#peers?.cutOff(effect.peer);
         break;
-      case 'quarantine':
-        this.#saveQuarantine(effect.quarantine);
-        break;
       case 'report':
         this.#parts.observe(effect.report);
         break;
@@ -330,27 +333,15 @@ export class CausalStore {
     this.#peers?.keep(this.#replica.contacts());
   }
 
-  /**
-   * Retries until the file is written. Meanwhile the journal, which also has the writes, is not compacted.
-   */
-  #saveQuarantine(quarantine: QuarantinedWrites, isRetry = false): void {
+  #saveQuarantine(quarantine: QuarantinedWrites): void {
     const { host, folder, observe } = this.#parts;
-    const { origin } = quarantine;
-    const kept = (): void => this.#do({ type: 'quarantine-kept', origin });
-    if (folder === undefined) {
-      observe({ type: 'quarantine-failed', message: 'This store keeps nothing on a disk.' });
-      host.clock.setTimer(0, kept);
-      return;
-    }
-    writeQuarantineFile(host.disk, folder, quarantine, (message) => {
-      if (message === undefined) {
-        kept();
-        return;
-      }
-      if (!isRetry) observe({ type: 'quarantine-failed', message });
-      host.clock.setTimer(limits.quarantineRetryMs, () => {
-        if (!this.#isClosed) this.#saveQuarantine(quarantine, true);
-      });
+    observe({ type: 'quarantined', writes: quarantine.writes.length });
+    saveQuarantine(quarantine, {
+      host,
+      folder: must(folder, 'the folder of the journal'),
+      isClosed: () => this.#isClosed,
+      onFirstFailure: (message) => observe({ type: 'quarantine-failed', message }),
+      onSaved: () => this.#do({ type: 'quarantine-kept', origin: quarantine.origin }),
     });
   }
 }

@@ -200,20 +200,16 @@ function comesBack(): string {
   story.changeView('r1', 'r3', true);
   story.until(() => cluster.eventsOf('r3', 'snapshot-taken').length > 0, 'back');
   cluster.untilEqual();
-  const [taken] = cluster.eventsOf('r3', 'snapshot-taken');
-  const [aside] = cluster.eventsOf('r3', 'quarantined');
-  story.tell(
-    `r3 is let in again: it takes a snapshot of ${taken?.keys} keys, and goes on as another incarnation`,
-  );
+  story.tell('r3 is a member again, and the replicas merge their whole states');
   story.applied();
   story.say(
-    'Its elm is later than anything forgotten: it is handed in again, under its old stamp. Its fig is older',
-    'than a delete that was forgotten, perhaps of that very key. Nobody can tell: it is set aside in a file.',
+    'The others have never seen elm and fig, so no delete of theirs has replaced them: both stay. At a',
+    'replica that still had the tombstone, fig would lose. So the merge adds a mark to the vector, and',
+    'every replica that lacks the mark merges too.',
   );
-  story.tell(`r3 has set ${aside?.writes} write aside`);
   story.client('Cem').get('r1', 'tree');
   story.client('Cem').get('r1', 'fruit');
-  story.say('Ben is served as before: what he has seen of the old incarnation is known to have ended.');
+  story.say("Ben's token is now good at every replica.");
   ben.get('r2', 'tree');
   ben.get('r2', 'fruit');
   return story.text;

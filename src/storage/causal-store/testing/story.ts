@@ -89,12 +89,15 @@ export class CausalStoreWalkthrough {
     return `${kind} ${this.nameOf(origin)}:${sequence}, which says it has ${has}`;
   }
 
-  /** Names are learnt from the running replicas, so call this before another incarnation begins. */
+  /**
+   * Names are learnt from the running replicas, so call this before another incarnation begins. Any other id
+   * is the mark of a merge.
+   */
   nameOf(origin: string): string {
     for (const name of this.cluster.names) {
       if (this.cluster.isUp(name)) this.#learn(name, this.cluster.store(name).replica.ledger.own.origin);
     }
-    return this.#names.get(origin) ?? 'unknown';
+    return this.#names.get(origin) ?? 'mark';
   }
 
   #learn(replica: string, origin: string): void {

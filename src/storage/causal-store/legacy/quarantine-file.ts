@@ -1,11 +1,38 @@
-import type { Disk } from '../../../foundation/host/index.ts';
+import type { Disk, Host } from '../../../foundation/host/index.ts';
 import type { QuarantinedWrites } from '../core/events.ts';
+import { causalStoreLimits } from './limits.ts';
+
+export interface QuarantineSaving {
+  readonly host: Host;
+  readonly folder: string;
+  /** Whether the store has been closed, which ends the attempts. */
+  readonly isClosed: () => boolean;
+  readonly onFirstFailure: (message: string) => void;
+  readonly onSaved: () => void;
+}
+
+/** Retries until the file is written. Meanwhile the journal, which also has the writes, is not compacted. */
+export function saveQuarantine(
+  quarantine: QuarantinedWrites,
+  saving: QuarantineSaving,
+  isRetry = false,
+): void {
+  const { host, folder, isClosed, onFirstFailure, onSaved } = saving;
+  writeQuarantineFile(host.disk, folder, quarantine, (failure) => {
+    if (failure === undefined) return onSaved();
+
+    if (!isRetry) onFirstFailure(failure);
+    host.clock.setTimer(causalStoreLimits.quarantineRetryMs, () => {
+      if (!isClosed()) saveQuarantine(quarantine, saving, true);
+    });
+  });
+}
 
 /**
  * Writes the quarantined writes to `quarantine-<incarnation>.jsonl`, a line of JSON for each write, and syncs
  * the file. The name and content are deterministic, so writing it again after a crash changes nothing.
  */
-export function writeQuarantineFile(
+function writeQuarantineFile(
   disk: Disk,
   folder: string,
   { origin, writes }: QuarantinedWrites,

@@ -1,4 +1,12 @@
 import { describe, expect, it } from 'vitest';
+import { versionOf } from '../core/record.ts';
+import {
+  emptyStagedSnapshot,
+  IncrementalSnapshotScan,
+  type StagedSnapshot,
+  stageSnapshotChunk,
+} from '../core/scan.ts';
+import { State } from '../core/state.ts';
 import {
   incarnationStartRecord,
   parseRecordIdListShorthand,
@@ -7,15 +15,7 @@ import {
   testNodeIdFromHexDigit,
   testWriteRecord,
 } from '../testing/records.ts';
-import { versionOf } from './record.ts';
-import { planReplicaRejoin } from './rejoin.ts';
-import {
-  emptyStagedSnapshot,
-  IncrementalSnapshotScan,
-  type StagedSnapshot,
-  stageSnapshotChunk,
-} from './scan.ts';
-import { State } from './state.ts';
+import { planReplicaRejoin, resolveStaleWrite } from './rejoin.ts';
 
 const was = {
   node: testNodeIdFromHexDigit('1'),
@@ -205,5 +205,31 @@ describe('a rejoining replica', () => {
       [...of.table.writes()].map(({ key, value }) => [key, value]).sort();
     expect(keys(others)).toEqual(keys(state));
     expect(others.applied).toEqual(state.applied);
+  });
+});
+
+describe('a write that only one replica has', () => {
+  const mine = testWriteRecord('a5', { stamp: 5 });
+  it.each([
+    ['wins over an older one', mine, testWriteRecord('b1', { stamp: 4 }), 9, 'wins'],
+    ['loses against a later one', mine, testWriteRecord('b1', { stamp: 6 }), 0, 'loses'],
+    [
+      'loses against a tombstone that is later',
+      mine,
+      testWriteRecord('b1', { stamp: 6, value: undefined }),
+      0,
+      'loses',
+    ],
+    ['wins when it is newer than the tombstone horizon', mine, undefined, 4, 'wins'],
+    ['is undecidable at the tombstone horizon', mine, undefined, 5, 'undecidable'],
+    [
+      'wins if it is a delete, since the deleted value may still arrive',
+      testWriteRecord('a5', { value: undefined }),
+      undefined,
+      9,
+      'wins',
+    ],
+  ] as const)('%s', (_, own, theirs, horizon, verdict) => {
+    expect(resolveStaleWrite(own, theirs, horizon)).toBe(verdict);
   });
 });

@@ -1,6 +1,7 @@
 import { must } from '../../../foundation/std/index.ts';
-import type { Quarantined } from './events.ts';
-import type { RejoiningReplicaIdentity, ReplicaIdentity } from './notes.ts';
+import type { Quarantined } from '../core/events.ts';
+import { mergeSnapshotTrailer } from '../core/header.ts';
+import type { RejoiningReplicaIdentity, ReplicaIdentity } from '../core/notes.ts';
 import {
   type CausalRecordId,
   compareVersions,
@@ -8,16 +9,15 @@ import {
   type StoreRecord,
   versionOf,
   type Write,
-} from './record.ts';
-import type { StagedSnapshot } from './scan.ts';
-import { State } from './state.ts';
-import { resolveStaleWrite } from './table.ts';
+} from '../core/record.ts';
+import type { StagedSnapshot } from '../core/scan.ts';
+import { State } from '../core/state.ts';
 import {
   advanceVersionVector,
   versionVectorEntryOf,
   versionVectorIncludesRecord,
   versionVectorToRecordIds,
-} from './vector.ts';
+} from '../core/vector.ts';
 
 export interface ReplicaRejoinPlan {
   readonly state: State;
@@ -45,7 +45,7 @@ export function planReplicaRejoin(
   const header = must(staged.header, 'the end of a published snapshot');
   const state = new State();
   for (const write of staged.writes) state.table.apply(write);
-  header.mergeInto(state);
+  mergeSnapshotTrailer(state, header);
 
   const again: Write[] = [];
   const quarantined: Quarantined[] = [];
@@ -124,6 +124,20 @@ function vouchedBy(
       vouch(origin, sequence);
   }
   return versionVectorToRecordIds(upTo).toSorted((one, other) => (one.origin < other.origin ? -1 : 1));
+}
+
+/** Decides what to do with a write that may be older than the tombstones already collected. */
+export function resolveStaleWrite(
+  mine: Write,
+  theirs: Write | undefined,
+  horizon: number,
+): 'wins' | 'loses' | 'undecidable' {
+  const version = versionOf(mine);
+  if (theirs !== undefined) return compareVersions(version, versionOf(theirs)) > 0 ? 'wins' : 'loses';
+  // A delete always wins: a client that has seen the deletion must not see the old value if that arrives
+  // later.
+  if (mine.value === undefined) return 'wins';
+  return version.stamp > horizon ? 'wins' : 'undecidable';
 }
 
 function setAside(write: Write): Quarantined {

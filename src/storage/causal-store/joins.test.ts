@@ -1,0 +1,131 @@
+import { describe, expect, it } from 'vitest';
+import { CausalStoreTestCluster, causalTokenOf, replicaAddressOf } from './testing/cluster.ts';
+
+/** Partitions machines, some of which may have no replica yet. */
+function split(cluster, here, there) {
+  for (const name of there) cluster.host(name);
+  return cluster.simulation.partition(here, there);
+}
+
+function deleteAndCollect(cluster, name, key) {
+  cluster.delete(name, key);
+  cluster.until(() => cluster.tombstonesOf(name) === 0, 'the tombstone is collected', 60_000);
+}
+
+/** Starts a replica with an empty disk, and waits until it is ready. */
+function startNew(cluster, name, view) {
+  cluster.boot(name, view);
+  cluster.runFor(3_000);
+  expect(cluster.store(name).isReady).toBe(true);
+}
+
+function membersAt(cluster, name) {
+  const { members } = cluster.store(name).replica.ledger.state;
+  return members.present().map(({ address }) => address);
+}
+
+function expectOneStore(cluster, names, keys) {
+  cluster.runFor(20_000);
+  for (const name of names) {
+    expect(membersAt(cluster, name).sort()).toEqual(names.map(replicaAddressOf));
+    expect(cluster.store(name).page('', undefined, 100).keys).toEqual(keys);
+    expect(cluster.store(name).status().problem).toBeUndefined();
+  }
+}
+
+describe.each([1, 2, 3])('with seed %i', (seed) => {
+  it('keeps the write of a newcomer that was cut off while the members collected a delete', () => {
+    const cluster = CausalStoreTestCluster.ready(2, { seed });
+    cluster.put('r1', 'deleted', 1);
+    const partition = split(cluster, ['r1', 'r2'], ['r3']);
+    startNew(cluster, 'r3', ['r1', 'r2', 'r3']);
+    const token = causalTokenOf(cluster.put('r3', 'new', 1));
+    deleteAndCollect(cluster, 'r1', 'deleted');
+
+    partition.mend();
+
+    expectOneStore(cluster, ['r1', 'r2', 'r3'], ['new']);
+    expect(cluster.get('r1', 'new', token).kind).toBe('found');
+  });
+
+  it('brings no deleted key back through a newcomer that has copied a removed replica', () => {
+    const cluster = CausalStoreTestCluster.ready(2, { seed });
+    cluster.put('r1', 'deleted', 1, '', 2);
+    const partition = split(cluster, ['r1'], ['r2', 'r3']);
+    cluster.changeView('r1', 'r2', false);
+    deleteAndCollect(cluster, 'r1', 'deleted');
+    startNew(cluster, 'r3', ['r1', 'r2', 'r3']);
+    expect(cluster.get('r3', 'deleted').kind).toBe('found');
+    cluster.put('r2', 'kept', 1);
+
+    partition.mend();
+    cluster.changeView('r1', 'r2', true);
+
+    expectOneStore(cluster, ['r1', 'r2', 'r3'], ['kept']);
+  });
+
+  it('merges the members with newcomers that have formed a store of their own', () => {
+    const cluster = CausalStoreTestCluster.ready(2, { seed });
+    const partition = split(cluster, ['r1', 'r2'], ['r3', 'r4']);
+    startNew(cluster, 'r3', ['r1', 'r3', 'r4']);
+    startNew(cluster, 'r4', ['r3', 'r4']);
+    for (const name of ['r1', 'r2', 'r3', 'r4']) cluster.put(name, name, 1);
+
+    partition.mend();
+
+    expectOneStore(cluster, ['r1', 'r2', 'r3', 'r4'], ['r1', 'r2', 'r3', 'r4']);
+  });
+
+  it('keeps a removal that a member acknowledged while the others took in a newcomer', () => {
+    const cluster = CausalStoreTestCluster.ready(3, { seed });
+    cluster.host('r3').crash('power');
+    const partition = split(cluster, ['r1'], ['r2', 'r4']);
+    expect(cluster.changeView('r1', 'r3', false).kind).toBe('changed');
+    startNew(cluster, 'r4', ['r2', 'r3', 'r4']);
+    cluster.host('r2').crash('power');
+    cluster.host('r2').replaceDisk(undefined);
+    cluster.restart('r2');
+    cluster.runFor(5_000);
+
+    partition.mend();
+
+    expectOneStore(cluster, ['r1', 'r2', 'r4'], []);
+  });
+});
+
+describe('a removed replica', () => {
+  function withRemovedThird() {
+    const cluster = CausalStoreTestCluster.ready(3);
+    cluster.changeView('r1', 'r3', false);
+    cluster.until(() => cluster.eventsOf('r3', 'fenced').length > 0, 'r3 knows of its removal');
+    cluster.runFor(5_000);
+    return cluster;
+  }
+
+  it('refuses to remove a member', () => {
+    expect(withRemovedThird().changeView('r3', 'r1', false)).toEqual({ kind: 'refused', why: 'busy' });
+  });
+
+  it.each(['r1', 'r3'])('returns with its writes when it is added at %s', (at) => {
+    const cluster = withRemovedThird();
+    cluster.put('r3', 'kept', 1);
+
+    expect(cluster.changeView(at, 'r3', true).kind).toBe('changed');
+
+    expectOneStore(cluster, cluster.names, ['kept']);
+  });
+});
+
+it('joins replicas that have removed each other, once each has added the other', () => {
+  const cluster = CausalStoreTestCluster.ready(2);
+  const partition = cluster.isolate('r2');
+  cluster.changeView('r1', 'r2', false);
+  cluster.changeView('r2', 'r1', false);
+  for (const name of cluster.names) cluster.put(name, name, 1);
+  partition.mend();
+
+  cluster.changeView('r1', 'r2', true);
+  cluster.changeView('r2', 'r1', true);
+
+  expectOneStore(cluster, cluster.names, cluster.names);
+});
