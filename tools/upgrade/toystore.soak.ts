@@ -1,37 +1,14 @@
 // Upgrades a toy store of 0.8.0 one process at a time under load, and takes it back. Needs git history.
 
-import { execFileSync } from 'node:child_process';
-import { rmSync, symlinkSync } from 'node:fs';
 import { until } from 'holdfast/service/testing';
 import { expect, it, onTestFinished } from 'vitest';
-import { currentCheckoutPath } from '../../systems/barbershop/testing/release.ts';
 import { auditOrders } from '../../systems/toystore/testing/audit.ts';
 import { RecordingTestCustomers } from '../../systems/toystore/testing/customers.ts';
 import { ToystoreUnderTest } from '../../systems/toystore/testing/toystore.ts';
-import { CheckoutCopy } from '../start/testing/checkout-copy.ts';
+import { installRelease } from './testing/installation.ts';
 
 const releasedCommit = '30100ca4';
 const stepMs = 60_000;
-
-/** Returns a link to the released sources. A process keeps the release that the link named at its start. */
-function installRelease() {
-  const released = new CheckoutCopy();
-  onTestFinished(() => released.close());
-  released.removeSources();
-  const archive = ['archive', '--output', released.path('release.tar'), releasedCommit];
-  execFileSync('git', [...archive, 'src', 'systems/toystore', 'package.json'], {
-    cwd: currentCheckoutPath,
-  });
-  execFileSync('tar', ['-xf', 'release.tar'], { cwd: released.folder });
-
-  const root = released.path('installed');
-  const install = (checkout) => {
-    rmSync(root, { force: true });
-    symlinkSync(checkout, root);
-  };
-  install(released.folder);
-  return { root, upgrade: () => install(currentCheckoutPath), goBack: () => install(released.folder) };
-}
 
 async function restart(part) {
   await part.stop();
@@ -42,7 +19,7 @@ async function restart(part) {
 it('keeps every order while the toy store goes from 0.8.0 to this release and back', {
   timeout: 600_000,
 }, async () => {
-  const { root, upgrade, goBack } = installRelease();
+  const { root, upgrade, goBack } = installRelease(releasedCommit, 'systems/toystore');
   const env = { HOLDFAST_AWAIT_PEERS: 'on', HOLDFAST_BUILD: 'off' };
   const store = await ToystoreUnderTest.start({ root, env, toys: { Tux: 10_000_000, Uno: 10_000_000 } });
   onTestFinished(() => store.stop());
