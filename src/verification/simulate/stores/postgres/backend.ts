@@ -91,9 +91,13 @@ export class PostgresBackendConnection {
     await Promise.all([
       this.status === transactionStatus.idle ? undefined : this.command('ROLLBACK'),
       this.command('DISCARD ALL'),
-      this.command(settings),
+      this.applySettings(),
     ]);
     this.#notifications.length = 0;
+  }
+
+  applySettings(): Promise<void> {
+    return this.command(settings);
   }
 
   /** The server sends the notifications of all earlier commits before it responds to a query. */

@@ -26,6 +26,8 @@ export interface SqlCommand {
   readonly begins: boolean;
   readonly commits: boolean;
   readonly listens: boolean;
+  /** Whether it is `DISCARD ALL` or a `RESET`, which may undo the simulation's own settings. */
+  readonly resetsSettings: boolean;
   readonly copiesFromClient: boolean;
   /** Whether its text only reads: it locks no row, and uses neither the clock nor an unknown function. */
   readonly isPureRead: boolean;
@@ -87,6 +89,7 @@ function readCommand(sql: string): SqlCommand {
     begins: /^(begin|start)\b/.test(outline),
     commits: /(^|; ?)(commit|end)\b/.test(outline),
     listens: /(^|; ?)listen\b/.test(outline),
+    resetsSettings: /(^|; ?)(discard all|reset)\b/.test(outline),
     copiesFromClient: /^copy\b.*\bfrom stdin\b/.test(outline),
     isPureRead,
     isPoll: isPureRead && usesPlatformTables(sql),

@@ -48,6 +48,21 @@ const timed = async (work) => {
   return [await work, Math.round((Date.now() - startMs) / 1_000)];
 };
 
+it.each(['DISCARD ALL', 'RESET ALL'])(
+  'still blocks a statement on virtual time after %s',
+  async (reset) => {
+    const [waited] = await withConnections(async (a, b) => {
+      await a('BEGIN');
+      await a(add, [1]);
+      await b(reset);
+      void setTimeout(2_000).then(() => a('COMMIT'));
+      return timed(b(`${add} RETURNING cents`, [1]));
+    });
+
+    expect(waited).toEqual([[{ cents: 21 }], 2]);
+  },
+);
+
 it('blocks a statement until the lock is free, and applies timeouts on virtual time', async () => {
   const [seen] = await withConnections(async (a, b) => {
     await a('BEGIN');

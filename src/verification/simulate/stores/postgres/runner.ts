@@ -52,6 +52,9 @@ export class PostgresStatementRunner {
     const prepared = needsPreparation ? backend.command(preparations.join(';')) : undefined;
     const [response] = await Promise.all([backend.send(statement.messages), prepared]);
 
+    const hasReset = statement.executions.some(({ command }) => command.resetsSettings);
+    if (hasReset && backend.status !== transactionStatus.failed) await backend.applySettings();
+
     if (!isLockTimeout(response)) return response;
     if (isInTransaction && !isGuarded) return 'commit blocked';
 
