@@ -26,6 +26,7 @@ it('init writes a shop with a README and two dependencies', async () => {
   expect((await folder.run('init')).code).toBe(0);
   expect(read('README.md')).toContain('npm start');
   expect(Object.keys(JSON.parse(read('package.json')).dependencies)).toEqual(['holdfast', 'zod']);
+  expect(JSON.parse(read('package.json')).scripts.test).toContain('simulate --explore --seeds 0 --budget');
 });
 
 it('keeps the package.json of a CommonJS project, and marks its own files as ES modules', async () => {

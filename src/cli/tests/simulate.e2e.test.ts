@@ -45,6 +45,20 @@ it('finds a missing compensation, and prints a command that replays it', async (
   expect(code).toBe(1);
 });
 
+it('explores the scenario, and finds a consumer that inserts twice after a crash', async () => {
+  const { folder, edit } = shop();
+  const effect = 'effect: ({ payload }, { database }) => database';
+  edit('app/mail.ts', /shareTransaction:.*\s+handle: .*=> tx/, effect);
+  edit('app/scenario.ts', /settleMs:/, "faults: ['crash'], $&");
+  const { code, err } = await folder.run(
+    'simulate',
+    '--replay',
+    'invariant:The-mails-differ-from-the-orders',
+  );
+  expect(err).toMatch(/mail-\d crashes after a commit to mails: The mails differ/);
+  expect(code).toBe(1);
+});
+
 it('generates calls that the shop passes, with the settings of its scenario', async () => {
   const { folder, edit } = shop();
   edit('app/scenario.ts', /settleMs:/, "faults: ['delay'], $&");
