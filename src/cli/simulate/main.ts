@@ -65,6 +65,8 @@ function activityReporter(): (activity: string, trials: number) => void {
 }
 
 async function obey(simulation: Simulation, warning: string | undefined): Promise<void> {
+  for (const name of task.unsimulated ?? []) simulation.unsimulated.names.add(name);
+
   const { usualSeeds, shardsMax } = simulation;
   const readiness = { warning, usualSeeds, shardsMax, memoryBytes: process.memoryUsage.rss() };
   for (let order = await exchange({ type: 'ready', ...readiness }); order !== null; ) {

@@ -25,6 +25,8 @@ export interface SimulationWorkerTask {
   readonly system?: string | undefined;
   /** Generated calls take the place of the scenario's workload and invariant. */
   readonly isGenerated: boolean;
+  /** The operations that an exploration has already left out, because they cannot be simulated. */
+  readonly unsimulated?: readonly string[];
   readonly postgres: string | undefined;
   /** The deliberate bug to enable in the services. */
   readonly bug: string | undefined;

@@ -9,6 +9,7 @@ import {
   mergeExplorations,
   type SeedResultTally,
   simulateLimits,
+  unsimulatedReply,
 } from '../../verification/simulate/index.ts';
 import { limits } from '../limits.ts';
 import { ExplorationProgress } from './exploration-progress.ts';
@@ -43,6 +44,11 @@ interface PoolOptions {
   onProgress(seedCount: number): void;
   onNews(line: string): void;
 }
+
+const unsimulatedOperationsOf = (exploration: Exploration | undefined): string[] =>
+  (exploration?.unreached ?? [])
+    .filter(({ refusal }) => refusal === unsimulatedReply.reason)
+    .map(({ operation }) => operation);
 
 /**
  * Explores a scenario, and then runs its random seeds. One worker process starts first, and others join it
@@ -202,7 +208,7 @@ export class SimulationWorkerPool {
       send(order);
     });
 
-    send(task);
+    send({ ...task, unsimulated: unsimulatedOperationsOf(tally.exploration) });
     stopped.addEventListener('abort', stop);
     return new Promise((resolve) => {
       worker.on('exit', (code, signal) => {

@@ -32,6 +32,7 @@ import { isFatalSimulationError, SimulationRun } from './run/run.ts';
 import type { Scenario } from './run/scenario.ts';
 import { patchPlatformForSimulation } from './run/seams.ts';
 import { SimulatedServers } from './run/servers.ts';
+import { UnsimulatedOperations } from './run/unsimulated.ts';
 import { StateExplorer, type StateExplorerOptions } from './search/explorer.ts';
 import { writingOperationsOf } from './search/shards.ts';
 import { runScenarioOnce, type ScenarioRunResult } from './seeds/play.ts';
@@ -56,6 +57,7 @@ const currentAimOf = (
 
 /** Explores one scenario on one system, and runs it with random seeds. Node must be virtualized meanwhile. */
 export class Simulation {
+  readonly unsimulated = new UnsimulatedOperations();
   readonly #plan: SimulationPlan;
   readonly #given: Partial<Scenario>;
   /** The given scenario, with a default workload and invariant filled in if it has none. */
@@ -132,7 +134,7 @@ export class Simulation {
     const all = this.#plan.programs;
     const firsts = all.filter((each) => each === all.find(({ service }) => service === each.service));
     const programs = this.#hasOnlyPrograms ? firsts : all;
-    const run = new SimulationRun(world, { ...this.#plan, programs }, this.#servers);
+    const run = new SimulationRun(world, { ...this.#plan, programs }, this.#servers, this.unsimulated);
     // The clock is set back, so that leases from this start have expired when a seed begins.
     world.universe.epochMs -= 60_000;
     try {
@@ -159,7 +161,11 @@ export class Simulation {
   }
 
   /** Resolves to undefined if the scenario is not to be explored. Findings do not make it reject. */
-  async explore(order: ExplorationRunOptions): Promise<Exploration | undefined> {
+  explore(order: ExplorationRunOptions): Promise<Exploration | undefined> {
+    return this.unsimulated.leaveOutDuring(this.#source?.operations ?? [], () => this.#explore(order));
+  }
+
+  async #explore(order: ExplorationRunOptions): Promise<Exploration | undefined> {
     const { seed, explore, replay, only, shard, acceptAs, isOutOfTime, onActivity, onFailure } = order;
     const { invariant, faults = faultKinds, ignore = [], accept = {} } = this.#given;
     this.#checkAim({ explore, replay, only });
@@ -243,7 +249,8 @@ export class Simulation {
    * something outside the simulation. `signal` ends the seed with its reason, unless it has already failed.
    */
   async seed(seed: number, signal?: AbortSignal): Promise<PassingSeedResult> {
-    const played = await this.#play(seed, undefined, signal);
+    const play = (): Promise<ScenarioRunResult> => this.#play(seed, undefined, signal);
+    const played = await this.unsimulated.leaveOutDuring(this.#source?.operations ?? [], play);
     const { world, outcomes } = played.run;
     this.#hasTestedSomething ||= outcomes.expectedCount > 0;
     if (played.failure !== undefined) throw await this.#explain(seed, played);
@@ -283,14 +290,15 @@ export class Simulation {
 
   #notices(): Pick<PassingSeedResult, 'untested' | 'warnings'> {
     const { untested, warnings } = this.#servers.notices;
-    return mapJsonLeaves({ untested: [...untested.values()], warnings: [...warnings] }, (text) =>
+    const parts = [...untested.values(), ...this.unsimulated.untested];
+    return mapJsonLeaves({ untested: parts, warnings: [...warnings] }, (text) =>
       this.#redact(String(text)),
     );
   }
 
   #newRun(world: SimulationRunContext, migrates = false): SimulationRun {
     if (!migrates) this.#migrated.restore();
-    return new SimulationRun(world, this.#plan, this.#servers);
+    return new SimulationRun(world, this.#plan, this.#servers, this.unsimulated);
   }
 
   async #startForExploration(

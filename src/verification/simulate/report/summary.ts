@@ -87,6 +87,7 @@ export class SeedResultTally {
     const explored = new Set([...reached, ...unreached.map(({ operation }) => operation)]);
     const neverSucceeded = Object.entries(this.#outcomes)
       .filter(([operation, counts]) => counts.ok === undefined && !explored.has(operation))
+      .filter(([operation]) => !this.#leftOut.has(operation))
       .sort(([a], [b]) => a.localeCompare(b))
       .map(([subject, counts]) => ({
         subject,

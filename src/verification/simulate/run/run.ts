@@ -41,6 +41,7 @@ import { createScenarioClient } from './client.ts';
 import { type SimulationPlan, startTimeOf } from './plan.ts';
 import type { ScenarioSettings, Simulated } from './scenario.ts';
 import type { SimulatedServers, SimulatedServersState } from './servers.ts';
+import { type UnsimulatedOperations, unsimulatedReply } from './unsimulated.ts';
 
 const runs = new WeakMap<VirtualCluster, SimulationRun>();
 
@@ -83,13 +84,21 @@ export class SimulationRun {
   /** Lets a rollout hold each call of the client until the promise resolves. */
   beforeCall: (() => Promise<void> | undefined) | undefined;
   readonly #servers: SimulatedServers;
+  readonly #unsimulated: UnsimulatedOperations;
+  readonly #inFlight: SimulatedCall[] = [];
   #simulated: Simulated | undefined;
   #dormantCount = 0;
 
-  constructor(world: SimulationRunContext, plan: SimulationPlan, servers: SimulatedServers) {
+  constructor(
+    world: SimulationRunContext,
+    plan: SimulationPlan,
+    servers: SimulatedServers,
+    unsimulated: UnsimulatedOperations,
+  ) {
     this.world = world;
     this.plan = plan;
     this.#servers = servers;
+    this.#unsimulated = unsimulated;
     world.universe.epochMs = startTimeOf(plan);
     this.databases = new SimulatedDatabases(world);
     this.jobs = new JobSequencer(world);
@@ -158,6 +167,7 @@ export class SimulationRun {
 
   /** `beforeRemoval` may read the services' files. Rejects if a process has thrown an uncaught exception. */
   async close(beforeRemoval?: () => void): Promise<void> {
+    this.#unsimulated.unansweredCalls = [...this.#inFlight];
     await this.world.universe.close();
     await this.databases.close();
     await this.#servers.release();
@@ -189,6 +199,8 @@ export class SimulationRun {
    * ordinary client would.
    */
   async send(call: SimulatedCall, instance?: number): Promise<CallReply> {
+    if (this.#unsimulated.names.has(call.operation.name)) return unsimulatedReply;
+
     const isDirect = instance !== undefined;
     const address = (service: string): string => {
       const program = isDirect ? this.#programOf(service, instance) : undefined;
@@ -196,10 +208,13 @@ export class SimulationRun {
     };
     this.lastCall = call;
     this.applicationTimers.hasBeenCalled = true;
+    this.#inFlight.push(call);
     try {
       return await call.operation.send(call, { run: this, isDirect, address });
     } catch (error) {
       return { status: 0, body: describeError(error) };
+    } finally {
+      this.#inFlight.splice(this.#inFlight.indexOf(call), 1);
     }
   }
 

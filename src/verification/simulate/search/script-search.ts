@@ -9,6 +9,7 @@ import {
   isSuccessReply,
   type SimulatedCall,
 } from '../run/call.ts';
+import { unsimulatedReply } from '../run/unsimulated.ts';
 import { addCandidates, detectDeadline, detectIncidentalKeys } from './control-runs.ts';
 import { searchPhases } from './phases.ts';
 import { raceAtQuota, raceReordered, raceTwins, raceVariations } from './rearrangements.ts';
@@ -234,7 +235,7 @@ function noteDivergences(
   for (const [index, recorded] of script.steps.entries()) {
     const { name, method, isPreparation } = recorded.operation;
     const step = history[index];
-    if (isPreparation) continue;
+    if (isPreparation || step?.reply.reason === unsimulatedReply.reason) continue;
     if (step === undefined) {
       coverage.noteUntested(
         name,

@@ -13,7 +13,8 @@ export async function exploreProgram(program, { isFixed = false, disguise, ...op
     (error) => (error.exploration ? error : Promise.reject(error)),
   );
 
-  const failures = ended.exploration.findings.filter(({ severity }) => severity === 'failure');
+  const { findings = [] } = ended.exploration ?? {};
+  const failures = findings.filter(({ severity }) => severity === 'failure');
   return { ...ended, message: ended.message, failures };
 }
 

@@ -8,7 +8,7 @@ export function temporaryProject(files) {
   const project = new TestFolder();
   onTestFinished(() => project.close());
 
-  project.linkPackages('express', 'pg');
+  project.linkPackages('express', 'kysely', 'pg', 'redis');
   for (const [name, content] of Object.entries(files)) project.write(name, content);
   return realpathSync(project.path);
 }
