@@ -72,6 +72,18 @@ it.each([
   expect(findingOf(violation).harmKind).toBe('wrong-data');
 });
 
+it.each([
+  ['workspaces', 'workspaces', { name: 'a' }],
+  ['members', 'members', { name: 'a' }],
+  ['workspaces', 'members', { cents: 5 }],
+])('heads a race that is held at %s with %s, if a member is %o', (held, table, member) => {
+  const race = raceOf({ added: { members: member, workspaces: { name: 'a' } } }, refused);
+  const finding = findingOf({ ...race, heldAt: [held] });
+
+  expect(headlineOf(finding)).toContain(`\`${table}\` has a row more`);
+  expect(finding.id).toBe(`race:POST-/a-${held}:members+workspaces`);
+});
+
 const partner = callOf('POST /b');
 
 it.each([

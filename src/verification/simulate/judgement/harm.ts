@@ -53,31 +53,45 @@ function isLostWrite(difference: ResultDifference, judged: JudgedTrial): boolean
   return isOverwrittenBy(otherAlone, heldAlone) || isOverwrittenBy(heldAlone, otherAlone);
 }
 
-/** Puts the worst difference first. A second payment says more than the history entry that comes with it. */
+/** The order of differences, from the worst to the mildest. */
+const position = {
+  lostAmount: 0,
+  amountOrOutsideRequest: 1,
+  lostWrite: 2,
+  changedOrMissingRow: 3,
+  extraRow: 4,
+  record: 5,
+} as const;
+
+/** A second payment says more than the history entry that comes with it. */
+function positionOf(difference: ResultDifference, judged: JudgedTrial): number {
+  const { kind, row } = difference;
+  const isRecord = nameHas(bareTableName(row.table), 'log', 'deliveryLog', 'queue');
+  const columns = kind === 'value' ? [difference.column] : [...row.columns.keys()];
+  const hasAmount = columns.some((column) => nameHas(column, 'quantity'));
+  const isLost = isLostWrite(difference, judged);
+
+  if (isLost && hasAmount) return position.lostAmount;
+  if (row.sign === '>' || (hasAmount && !isRecord)) return position.amountOrOutsideRequest;
+  if (isLost) return position.lostWrite;
+  if (isRecord) return position.record;
+  return kind === 'extra' ? position.extraRow : position.changedOrMissingRow;
+}
+
+/** Puts the worst difference first. Among equals, those in the table at which the call was held lead. */
 export function worstFirst(
   differences: readonly ResultDifference[],
   judged: JudgedTrial,
 ): ResultDifference[] {
-  const positionOf = (difference: ResultDifference): number => {
-    const { kind, row } = difference;
-    const isRecord = nameHas(bareTableName(row.table), 'log', 'deliveryLog', 'queue');
-    const columns = kind === 'value' ? [difference.column] : [...row.columns.keys()];
-    const hasAmount = columns.some((column) => nameHas(column, 'quantity'));
-    const isLost = isLostWrite(difference, judged);
+  const heldAt = 'heldAt' in judged ? judged.heldAt : [];
 
-    const fromWorst = [
-      isLost && hasAmount,
-      row.sign === '>' || (hasAmount && !isRecord),
-      isLost,
-      kind !== 'extra' && !isRecord,
-      !isRecord,
-      true,
-    ];
-    return fromWorst.indexOf(true);
-  };
   return differences
-    .map((difference) => ({ difference, position: positionOf(difference) }))
-    .sort((a, b) => a.position - b.position)
+    .map((difference) => ({
+      difference,
+      position: positionOf(difference, judged),
+      isHeldAt: heldAt.includes(bareTableName(difference.row.table)),
+    }))
+    .sort((a, b) => a.position - b.position || Number(b.isHeldAt) - Number(a.isHeldAt))
     .map(({ difference }) => difference);
 }
 
