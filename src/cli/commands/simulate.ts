@@ -133,14 +133,25 @@ function tasksOf(
   throw new UsageError(`There is no system and no file ${given}.${didYouMean(given, names)}`);
 }
 
+/** Names what a task simulates. `scenarioFile` is the path as the user gave it. */
+function subjectOf(
+  { program, isGenerated, file, system }: SimulationWorkerTask,
+  scenarioFile: string | undefined,
+): string {
+  if (program?.main !== undefined) return String(program.main);
+  if (program?.requests !== undefined) return `the requests in ${program.requests}`;
+  if (program?.openapi !== undefined) return `calls generated from ${program.openapi}`;
+  if (isGenerated) return 'calls generated from the contracts';
+  return file ? String(scenarioFile) : `the scenario of ${system}`;
+}
+
 async function simulate(
   { args, options, out, err }: CommandInvocation,
   task: SimulationWorkerTask,
   schedule: SimulationSeedPlan,
   interrupted: AbortSignal,
 ): Promise<SuiteResult> {
-  const scenario = task.file ? String(args[0]) : `the scenario of ${task.system}`;
-  const name = options.program ?? (task.isGenerated ? 'calls generated from the contracts' : scenario);
+  const name = subjectOf(task, args[0]);
   const database = task.postgres || task.configFile === undefined ? 'PostgreSQL' : 'SQLite';
   const rollout = options.from === undefined ? '' : `a rollout from ${options.from} with `;
   if (!options.json) out.line(`Simulating ${rollout}${name} on ${database}.`);

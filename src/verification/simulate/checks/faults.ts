@@ -158,6 +158,9 @@ async function interrupt(
   if (isRetried) baselines.twice = await state.serial(call, waitMs, [call, 1]);
   if (isRetried && waitMs > 0) baselines.later = await state.serial(waitMs, call);
   const violation = { subject: call.operation.name, interference, calls, found, baselines };
+  const findMissingExpiry = (): CheckViolation | undefined =>
+    missingExpiryViolation(comparison, { ...violation, check: 'crash' }, Object.values(baselines));
+  if (interruption.concernsOnlyExpiry) return [findMissingExpiry()];
 
   const failure = { ...interruption, waitMs, once, violation };
   const misjudged = await misjudgedOutcome(state, failure);
@@ -180,9 +183,7 @@ async function interrupt(
     Object.assign(baselines, await restartControls(state, interruption, found, waitMs));
 
   // An application that sees an outside request fail may keep a key on purpose.
-  const missingExpiry = isOutside
-    ? undefined
-    : missingExpiryViolation(comparison, { ...violation, check: 'crash' }, Object.values(baselines));
+  const missingExpiry = isOutside ? undefined : findMissingExpiry();
   const differences = differencesAfterRecovery(comparison, interruption, violation, once);
   return [...differences, misjudged, heldLock, missingExpiry];
 }

@@ -1,5 +1,5 @@
 import { limits } from '../observation/limits.ts';
-import { isStillOpen } from '../observation/transactions.ts';
+import { type IdleTransaction, isStillOpen } from '../observation/transactions.ts';
 import type { SimulatedCall } from '../run/call.ts';
 import { type ExplorationCheck, noInterference } from './check.ts';
 
@@ -7,21 +7,22 @@ import { type ExplorationCheck, noInterference } from './check.ts';
 export const transactionsEndCheck =
   (...calls: SimulatedCall[]): ExplorationCheck =>
   async (state) => {
-    let culprit: SimulatedCall | undefined;
+    let culprit: IdleTransaction | undefined;
     const found = await state.observe(async (trial) => {
       for (const [index, call] of calls.entries()) await trial.call(call, index);
       const idle = trial.idleTransactions;
 
       // A call may finish its transaction after the response, and a worker may have begun one meanwhile.
       if (idle.length > 0) await trial.passTime(limits.settleMsMax);
-      culprit = idle.find(isStillOpen)?.call;
+      culprit = idle.find(isStillOpen);
     });
     if (culprit === undefined) return undefined;
 
     return {
       kind: 'open-transaction',
       check: 'open-transaction',
-      subject: culprit.operation.name,
+      subject: culprit.call.operation.name,
+      beginSite: culprit.transaction.site,
       interference: noInterference,
       calls,
       found,

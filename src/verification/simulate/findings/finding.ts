@@ -39,7 +39,7 @@ const failures = {
     'the next request that gets this connection writes into it, and loses its writes.',
   'held-lock':
     'Use pg_advisory_xact_lock, which ends with its transaction. Or unlock in a `finally` block, on the ' +
-    'connection that took the lock.',
+    'connection that took the lock, and keep that connection out of the pool until then.',
   error: 'Handle this case, and refuse it with a declared failure or a status below 500.',
   background: 'Make the work succeed for this input, also when it runs a second time.',
   exception: 'Await the promise or catch the error, so that it cannot end the process.',

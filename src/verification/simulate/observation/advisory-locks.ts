@@ -31,6 +31,10 @@ export class AdvisoryLockTracker {
     };
   }
 
+  get isAnyLocked(): boolean {
+    return [...this.#takers.keys()].some(({ isUnlocked }) => !isUnlocked);
+  }
+
   noteTaken(lock: AdvisoryLock, call: SimulatedCall): void {
     this.#takers.set(lock, call);
   }

@@ -1,4 +1,5 @@
 import {
+  bareTableName,
   isBackgroundWorkCommit,
   isPlatformTable,
   tablesChangedAt,
@@ -118,6 +119,20 @@ export const writtenTablesOf = ({ points }: TrialObservation): Set<string> =>
       .filter((table) => !isPlatformTable(table)),
   );
 
+/** Returns the tables whose compared rows differ after a trial, which leaves out expiring caches. */
+const changedTablesOf = ({ added, removed }: TrialObservation): string[] =>
+  Object.keys({ ...added, ...removed }).map(bareTableName);
+
+/** Returns the tables that a trial wrote and left as they were, such as an outbox after its relay. */
+export function transientTablesOf(trial: TrialObservation): string[] {
+  const changed = changedTablesOf(trial);
+  const committed = writtenTablesOf({
+    ...trial,
+    points: trial.points.filter(({ phase }) => phase === 'after'),
+  });
+  return [...committed].filter((table) => !changed.includes(table));
+}
+
 export const writesAnyTable = ({ alone }: CandidateCall, tables: ReadonlySet<string>): boolean =>
   alone.points.flatMap(tablesChangedAt).some((table) => tables.has(table));
 
@@ -144,6 +159,23 @@ export function interleavingPointsOf({ points }: TrialObservation): VisitedFault
     .slice(0, Math.max(0, lastAction))
     .filter(({ phase, isExclusive }) => phase === 'after' && !isExclusive);
   return gaps.slice(0, limits.pointsPerCallMax);
+}
+
+/**
+ * Returns the last read, before each commit of a call, of each table that another call changes. After it,
+ * the call has no further chance to notice that change.
+ */
+export function lastChecksOf({ alone }: CandidateCall, other: CandidateCall): VisitedFaultPoint[] {
+  const own = changedTablesOf(alone);
+  const contended = changedTablesOf(other.alone);
+
+  const checks = alone.points.flatMap((point, index) => {
+    if (!tablesChangedAt(point).some((table) => own.includes(table))) return [];
+
+    const reads = alone.points.slice(0, index).filter(({ kind }) => kind === 'read');
+    return contended.flatMap((table) => reads.findLast((read) => tablesUsedAt(read).includes(table)) ?? []);
+  });
+  return [...new Set(checks)];
 }
 
 /**

@@ -29,6 +29,8 @@ export interface VisitedFaultPoint extends FaultPoint {
   readonly isDuringHold: boolean;
   /** Whether every call so far had been answered. */
   readonly isAfterResponse: boolean;
+  /** Whether a call had taken a session-level advisory lock, and not yet unlocked it. */
+  readonly isUnderAdvisoryLock: boolean;
 }
 
 /** A request that an external API has carried out. */

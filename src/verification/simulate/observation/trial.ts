@@ -268,6 +268,7 @@ export class ExplorationTrial {
       callCount: this.replies.length,
       isDuringHold: this.#holding !== undefined,
       isAfterResponse: this.#isAfterResponse,
+      isUnderAdvisoryLock: this.locks.isAnyLocked,
     };
     const passed = { ...point, ...moment, service, label, visit, job };
     (point.isUncommitted ? this.uncommitted : this.points).push(passed);

@@ -49,6 +49,8 @@ export interface CallInterruptionFault {
   readonly fault: 'crash' | 'caller' | 'rollback' | 'lost' | '500';
   /** The outside requests whose results the call had not yet stored. */
   readonly unstoredRequests: readonly string[];
+  /** Set if the call writes only expiring keys. They are not compared, so only a lost expiry counts. */
+  readonly concernsOnlyExpiry?: boolean;
 }
 
 /** What each fault does to a call, in the words of the run's log. */
@@ -128,7 +130,7 @@ type OtherSymptom =
   | { kind: 'missed-by-batch'; check: 'batch' }
   | { kind: 'changed-by-stall'; check: 'stall' }
   | { kind: 'unfinished-work'; check: 'background'; work: UnfinishedWork }
-  | { kind: 'open-transaction'; check: 'open-transaction' }
+  | { kind: 'open-transaction'; check: 'open-transaction'; beginSite: string | undefined }
   | { kind: 'held-lock'; check: 'held-lock' }
   | { kind: 'server-error'; check: 'error'; call: SimulatedCall; status: number }
   | { kind: 'error-in-race'; check: 'error' }

@@ -75,15 +75,17 @@ it('lets the deferred work of the last call end before it restores the tables', 
   expect({ findings, raced }).toEqual({ findings: [], raced: ['POST /notes'] });
 }, 240_000);
 
+const profileRoutes = `route('POST /city', () => query("UPDATE users SET city = 'Oslo'"));
+  route('POST /name', async () => {
+    const [{ city }] = await query('TABLE users');
+    await query("UPDATE users SET name = 'Ann', city = $1", city);
+  });`;
+
 it('races two different writes of a program that is slow to start', async () => {
   const { findings, stderr } = await explore('1', {
     schema: "CREATE TABLE users (name text, city text); INSERT INTO users VALUES ('', '')",
     requests: [['POST /name'], ['POST /city']],
-    routes: `route('POST /city', () => query("UPDATE users SET city = 'Oslo'"));
-      route('POST /name', async () => {
-        const [{ city }] = await query('TABLE users');
-        await query("UPDATE users SET name = 'Ann', city = $1", city);
-      });`,
+    routes: profileRoutes,
   });
   expect(findings).toMatchObject([{ id: 'race:POST-/name-users:users.city' }]);
   expect(stderr).toContain('Found race:POST-/name-users:users.city: `users.city` is');
@@ -104,3 +106,48 @@ it('does not wait for deferred work that would undo a recorded call', async () =
   });
   expect(reached).toEqual(['POST /hold', 'POST /buy']);
 }, 240_000);
+
+const liveParent = 'SELECT FROM pages WHERE id = 1 AND NOT is_trashed';
+
+/** A move reads its table often. Only its last read keeps it from putting a page into a trashed one. */
+const wiki = ({ lock = '', condition = 'true' }) => ({
+  schema: `CREATE TABLE pages (id int, parent int, is_trashed boolean DEFAULT false);
+    INSERT INTO pages VALUES (1), (2); CREATE TABLE feed (text text)`,
+  requests: [['POST /move'], ['POST /trash']],
+  routes: `route('POST /move', async () => {
+      for (let count = 0; count < 6; count++) await query('SELECT FROM pages WHERE id = 2');
+      const moved = await transactionIf(${lock !== ''}, async (query) =>
+        (await query('${liveParent} ${lock}')).length > 0
+          ? query('UPDATE pages SET parent = 1 WHERE id = 2 AND ${condition} RETURNING id')
+          : []);
+      if (moved.length === 0) return 404;
+      await query("INSERT INTO feed VALUES ('moved')");
+    });
+    route('POST /trash', () => transactionIf(true, async (query) => {
+      await query('UPDATE pages SET is_trashed = true WHERE id = 1');
+      await query('UPDATE pages SET is_trashed = true WHERE parent = 1');
+    }));`,
+});
+
+it('holds a call after its last check before it turns to other calls', async () => {
+  const { schema, requests, routes } = wiki({});
+  const { stderr } = await explore('1', {
+    schema: `${schema}; CREATE TABLE users (name text, city text); INSERT INTO users VALUES ('', '')`,
+    requests: [...requests, ['POST /name'], ['POST /city']],
+    routes: routes + profileRoutes,
+  });
+
+  // Of equally bad findings, only the first is announced.
+  expect(stderr).toContain('Found race:POST-/move-pages:pages.is_trashed');
+}, 240_000);
+
+it.each([
+  ['locks the parent', { lock: 'FOR SHARE' }],
+  ['repeats its check in the write', { condition: `EXISTS (${liveParent} FOR SHARE)` }],
+])(
+  'passes a move that %s',
+  async (_, guard) => {
+    expect((await explore('1', wiki(guard))).findings).toEqual([]);
+  },
+  240_000,
+);

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { holdfastBin, nodeOutput } from '../../../foundation/host/testing/index.ts';
+import { withSimulation } from '../../../operations/scenario/index.ts';
 import { postgresUrl } from '../../../storage/database/testing/postgres/index.ts';
 import { describeExplorationCoverage } from '../report/exploration.ts';
 import { filesOfProgram } from './testing/disguise.ts';
@@ -30,7 +31,8 @@ it('writes the findings to an accept list, the worst first, and then fails only 
   });
   const flags =
     'settings.mjs --schema schema.sql --requests use.har --seeds 0 --accept known.json --update';
-  await nodeOutput([holdfastBin, 'simulate', ...flags.split(' '), '--postgres', postgresUrl], { cwd });
+  const command = [holdfastBin, 'simulate', ...flags.split(' '), '--postgres', postgresUrl];
+  expect(await nodeOutput(command, { cwd })).toContain('Simulating the requests in use.har on');
 
   const entries = Object.entries(JSON.parse(readFileSync(join(cwd, 'known.json'), 'utf8')));
   expect(entries.map(([id]) => id)).toEqual([
@@ -155,4 +157,61 @@ it('sees a lost update in the last digit of a big integer', async () => {
   };
   const { failures } = await exploreProgram(program, { faults: [] });
   expect(failures[0].harm).toMatch(/4000000000000000001.*4000000000000000002/);
+});
+
+/** The set-up may run once. `guard` comes before its check. */
+const installer = (guard) => ({
+  schema: 'CREATE TABLE workspaces (name text); CREATE TABLE group_users (name text)',
+  requests: [['POST /setup']],
+  routes: `const { Kysely, PostgresDialect, sql } = require('kysely');
+    const db = new Kysely({ dialect: new PostgresDialect({ pool }) });
+    route('POST /setup', () => db.transaction().execute(async (tx) => {
+      await sql.raw('${guard}').execute(tx);
+      if (await tx.selectFrom('workspaces').selectAll().executeTakeFirst()) return 403;
+      await tx.insertInto('workspaces').values({ name: 'Acme' }).execute();
+      await tx.insertInto('group_users').values({ name: 'ada' }).execute();
+    }));`,
+});
+
+it('heads a race with the table at which its call was held, and keeps the id', async () => {
+  const { failures, message } = await exploreProgram(installer('SELECT'), { faults: [] });
+
+  expect(message).toMatch(/ 1\. .*`workspaces` has a row more/);
+  expect(failures[0].differsIn).toEqual(['group_users', 'workspaces']);
+});
+
+it.each(['LOCK workspaces', 'SELECT pg_advisory_xact_lock(1)'])(
+  'passes a set-up that begins with %s',
+  async (guard) => {
+    expect((await exploreProgram(installer(guard), { faults: [] })).result).toBe('passed');
+  },
+);
+
+it.each([
+  ['an idle timer of a package', "require('loop')(async () => {}, 20_000)", []],
+  [
+    'a timer of the program',
+    "setInterval(() => query('DELETE FROM topics'), 20_000)",
+    [expect.stringMatching(/before it had tried the timer at main\.js:\d+\.$/)],
+  ],
+])('warns only of code that the user knows, if the time runs out before %s', async (_, timer, causes) => {
+  const cwd = temporaryProject(filesOfProgram({ ...poll, routes: poll.routes + timer }, false));
+  const programs = { app: { main: 'main.js', schema: 'schema.sql', requests: 'use.har', cwd } };
+  let isRacing = false;
+  const order = {
+    seed: 1,
+    isOutOfTime: () => isRacing,
+    onActivity(activity) {
+      isRacing ||= activity.startsWith('racing');
+    },
+  };
+
+  const options = { programs, postgres: postgresUrl, reportFolder: cwd };
+  const untested = [];
+  await withSimulation(options, String, async (simulation) => {
+    untested.push(...(await simulation.explore(order)).untested);
+  });
+
+  expect(untested.at(-1).cause).toContain('its time ran out');
+  expect(untested.map(({ cause }) => cause).filter((cause) => cause.includes('had tried'))).toEqual(causes);
 });

@@ -76,7 +76,10 @@ const titles: Titles = {
     const outcome = hasDeadlock(found.story) ? 'deadlocked and responded with 500' : 'responded with 500';
     return `\`${subject}\` ${outcome} when ${cause}`;
   },
-  'open-transaction': ({ subject }) => `\`${subject}\` responded, and left its transaction open`,
+  'open-transaction': ({ subject, beginSite }) => {
+    const begin = beginSite === undefined ? '' : ` (BEGIN at ${beginSite})`;
+    return `\`${subject}\` responded, and left its transaction open${begin}`;
+  },
   'held-lock': ({ subject }, cause) => `\`${subject}\` left an advisory lock held when ${cause}`,
   'missing-expiry': ({ key }, cause) => `The key \`${key.name}\` was left without its expiry when ${cause}`,
   'second-connection': ({ subject, found, point, hungCount }) => {

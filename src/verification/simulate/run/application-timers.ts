@@ -10,6 +10,8 @@ export interface ApplicationTimer {
   readonly name: string;
   readonly service: string;
   readonly packageName: string | undefined;
+  /** The application's line that sets it, unless a package does. */
+  readonly site: string | undefined;
   readonly periodMs: number;
   /** Whether it was ever pending between two calls, which a timeout that guards some work is not. */
   isStanding: boolean;
@@ -23,6 +25,10 @@ export type ApplicationTimerCatalog = Map<string, ApplicationTimer>;
 /** Whether a timer is too slow to expire in each trial. */
 export const isSlowTimer = ({ periodMs }: Pick<ApplicationTimer, 'periodMs'>): boolean =>
   periodMs > limits.longTimerMs;
+
+/** Names a timer by what its user can look up. Its `name` is for ids. */
+export const describeTimer = ({ site, packageName }: ApplicationTimer): string =>
+  packageName === undefined ? `the timer at ${site}` : `the background work of the package ${packageName}`;
 
 const locationOf = (frame: string): string => frame.slice(frame.lastIndexOf('/') + 1).replace(')', '');
 
@@ -150,7 +156,15 @@ export class ApplicationTimers {
 
     const count = [...this.catalog.keys()].filter((each) => each.startsWith(series)).length;
     const name = count === 0 ? `${noun} of ${owner}` : `${noun} ${count + 1} of ${owner}`;
-    const timer = { name, service, packageName, periodMs, isStanding: false, isInert: false };
+    const timer = {
+      name,
+      service,
+      packageName,
+      site: ownSite,
+      periodMs,
+      isStanding: false,
+      isInert: false,
+    };
     this.catalog.set(key, timer);
     return timer;
   }

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest';
+import { filesOfProgram } from '../programs/testing/disguise.ts';
 import { exploreProgram } from '../programs/testing/explore.ts';
 
 /** `refuse` ends the handler of a name that is taken. */
@@ -51,6 +52,10 @@ it('names the request whose refusal leaves its transaction open', async () => {
   const { failures } = await exploreProgram(registrar('client.release()'), { faults: [] });
 
   expect(failures).toMatchObject([{ id: 'open-transaction:POST-/names', responses: ['409'] }]);
+
+  const lines = filesOfProgram(registrar(''), false)['main.js'].split('\n');
+  const line = lines.findLastIndex((each) => each.includes('BEGIN')) + 1;
+  expect(failures[0].title).toContain(`(BEGIN at main.js:${line}`);
 });
 
 it.each([
@@ -60,4 +65,58 @@ it.each([
   const { failures } = await exploreProgram(registrar(refuse), { faults: [] });
 
   expect(failures).toEqual([]);
+});
+
+/** `client` sends the statements of the lock. The recording has a read only if `hasRead` is set. */
+const builder = (client, release, hasRead) => ({
+  schema: 'CREATE TABLE sites (is_built boolean); INSERT INTO sites VALUES (false)',
+  requests: [['POST /build'], ...(hasRead ? [['GET /sites']] : [])],
+  routes: `route('GET /sites', () => query('TABLE sites'));
+    route('POST /build', async () => {
+      const client = ${client};
+      await client.query('SELECT pg_advisory_lock(7)');
+      await query('UPDATE sites SET is_built = true');
+      await client.query('SELECT pg_advisory_unlock(7)');
+      ${release};
+    });`,
+});
+
+it('names the request that sends its unlock through the pool', async () => {
+  const { failures } = await exploreProgram(builder('pool', '', true), { faults: [] });
+
+  expect(failures.map(({ id }) => id)).toEqual(['held-lock:POST-/build']);
+});
+
+it.each([
+  ['reads fill the pool', true],
+  ['its own copies fill the pool, and wait for the lock', false],
+])('passes a request that keeps its connection until the unlock, while %s', async (_, hasRead) => {
+  const program = builder('await pool.connect()', 'client.release()', hasRead);
+  const { result } = await exploreProgram(program, { faults: [] });
+
+  expect(result).toBe('passed');
+});
+
+/** The request writes nothing but an expiring key. */
+const counter = (count) => ({
+  schema: 'CREATE TABLE notes (id serial)',
+  requests: [['GET /notes']],
+  routes: `const redis = require('redis').createClient({ url: process.env.REDIS_URL }).on('error', () => {});
+    redis.connect();
+    route('GET /notes', async () => {
+      const key = 'rate:ada';
+      ${count};
+      return query('TABLE notes');
+    });`,
+});
+
+it.each([
+  ['only the first time', 'if ((await redis.incr(key)) === 1) await redis.expire(key, 600)', true],
+  ['each time, so that a retry mends it', 'await redis.incr(key); await redis.expire(key, 600)', false],
+  ['with the key', 'await redis.set(key, 0, { NX: true, EX: 600 }); await redis.incr(key)', false],
+])('crashes a read that sets the expiry of its counter %s', async (_, count, isBuggy) => {
+  const { failures, exploration } = await exploreProgram(counter(count), { faults: ['crash'] });
+
+  expect(exploration.interrupted).toEqual(['GET /notes']);
+  expect(failures.map(({ id }) => id)).toEqual(isBuggy ? ['crash:GET-/notes:redis.rate'] : []);
 });

@@ -5,6 +5,7 @@ import {
   type CandidateCall,
   interleavingPointsOf,
   tablesAtFaultPoints,
+  transientTablesOf,
 } from '../observation/candidate.ts';
 import { limits } from '../observation/limits.ts';
 import type { TrialObservation, VisitedFaultPoint } from '../observation/observation.ts';
@@ -54,6 +55,7 @@ export class ExplorationCoverage {
   readonly #visits = new Map<string, number>();
   readonly #tables = new Map<string, Set<string>>();
   readonly #jobTables = new Map<string, Set<string>>();
+  readonly #transientTables = new Map<string, Set<string>>();
   readonly #statuses = new Map<string, number>();
 
   /** Counts a use of `key`, and returns whether it has been used at most `timesMax` times. */
@@ -88,6 +90,11 @@ export class ExplorationCoverage {
     return this.#jobTables.get(operation) ?? new Set();
   }
 
+  /** The tables that a call of the operation has written, and that were unchanged after its work. */
+  transientTablesOf(operation: string): ReadonlySet<string> {
+    return this.#transientTables.get(operation) ?? new Set();
+  }
+
   /** Lets each call be studied again. */
   forgetControlRuns(): void {
     this.unrepeatable.clear();
@@ -116,6 +123,10 @@ export class ExplorationCoverage {
     this.#tables.set(name, new Set([...this.tablesOf(name), ...tablesAtFaultPoints(alone.points)]));
     const inJobs = tablesAtFaultPoints(backgroundPointsOf(alone));
     this.#jobTables.set(name, new Set([...this.jobTablesOf(name), ...inJobs]));
+    this.#transientTables.set(
+      name,
+      new Set([...this.transientTablesOf(name), ...transientTablesOf(alone)]),
+    );
 
     const onlyWaited = !isTimer && alone.points.length === 0 && alone.durationMs > limits.slowCallMs;
     if (alone.unfinished.length > 0 || onlyWaited)

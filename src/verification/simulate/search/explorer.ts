@@ -9,6 +9,7 @@ import { limits } from '../observation/limits.ts';
 import { ExplorationSessionProvider, OutOfTimeError, type SessionSource } from '../observation/sessions.ts';
 import { ExploredSystemState } from '../observation/state.ts';
 import { parseTimestamp } from '../primitives/timestamps.ts';
+import { describeTimer } from '../run/application-timers.ts';
 import type { ExecutedCall, SimulatedCallSource } from '../run/call.ts';
 import { isFatalSimulationError } from '../run/run.ts';
 import type { FaultKind } from '../world/world.ts';
@@ -142,15 +143,16 @@ export class StateExplorer {
 
   #untestedTimers(): UntestedPart[] {
     const { coverage, isAimedAt } = this.#search;
-    const left = [...coverage.timers].filter(
-      (timer) => isAimedAt(timer.name) && !coverage.exploredTimers.has(timer),
-    );
+    // Most timers of packages, such as that of a connection pool, touch no state.
+    const left = [...coverage.timers]
+      .filter(({ name, packageName }) => packageName === undefined || coverage.tablesOf(name).size > 0)
+      .filter((timer) => isAimedAt(timer.name) && !coverage.exploredTimers.has(timer));
     const [first] = left;
     const isOverBudget = this.#stopReason === 'time' || this.#stopReason === 'work';
     if (first === undefined || !isOverBudget) return [];
 
     const others = left.length > 1 ? ` and ${left.length - 1} more` : '';
-    const cause = `The exploration ended before it had tried ${first.name}${others}.`;
+    const cause = `The exploration ended before it had tried ${describeTimer(first)}${others}.`;
     return [{ subject: first.name, cause, remedy: 'Give it more time.' }];
   }
 

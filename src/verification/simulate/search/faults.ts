@@ -9,7 +9,8 @@ import {
   injectableFaultsOf,
   interleavingPointsOf,
 } from '../observation/candidate.ts';
-import type { VisitedFaultPoint } from '../observation/observation.ts';
+import type { TrialObservation, VisitedFaultPoint } from '../observation/observation.ts';
+import { isBackgroundWorkCommit } from '../primitives/points.ts';
 import { isSuccessReply } from '../run/call.ts';
 import { detectBestEffortWrites } from './control-runs.ts';
 import type { Stage } from './stage.ts';
@@ -41,5 +42,32 @@ export async function interrupt(stage: Stage, candidate: CandidateCall): Promise
     const kind = faultKindOfInterruption[interruption.fault];
     if (!stage.allows(kind)) continue;
     await stage.disturb(faultRecoveryCheck(interruption), interruption.point, call);
+  }
+}
+
+/** Whether a point follows the write of an expiring key, whose expiry may come from a later command. */
+function mayPrecedeExpiry(point: VisitedFaultPoint, { points, keys }: TrialObservation): boolean {
+  const isExpiring = keys.some(({ name, expires }) => expires && name === point.key);
+  if (!isExpiring || isBackgroundWorkCommit(point)) return false;
+
+  // A command that only sets an expiry has no key.
+  return points
+    .slice(points.indexOf(point) + 1)
+    .filter(({ kind, tables }) => kind === 'commit' && tables.some((table) => point.tables.includes(table)))
+    .some(({ key }) => key === undefined || key === point.key);
+}
+
+/** Crashes a call that changes nothing but expiring keys, between the write of a key and its expiry. */
+export async function interruptBeforeExpiry(stage: Stage, candidate: CandidateCall): Promise<void> {
+  const { call, alone, behaviour } = candidate;
+  const { coverage, isAimedAt } = stage.search;
+  if (call.operation.isTimer || !isAimedAt(call.operation.name) || !stage.allows('crash')) return;
+
+  for (const interruption of injectableFaultsOf(candidate)) {
+    const { fault, point } = interruption;
+    if (fault !== 'crash' || !mayPrecedeExpiry(point, alone)) continue;
+    if (!coverage.isDue(`expiry ${behaviour} ${point.label} ${point.visit}`, 1)) continue;
+
+    await stage.disturb(faultRecoveryCheck({ ...interruption, concernsOnlyExpiry: true }), point, call);
   }
 }

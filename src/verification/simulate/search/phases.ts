@@ -1,12 +1,13 @@
 import { poolExhaustionCheck, secondConnectionPointOf } from '../checks/pool.ts';
+import { pointBeforeUnlockOf, unlockInBusyPoolCheck } from '../checks/pooled-locks.ts';
 import type { CandidateCall } from '../observation/candidate.ts';
 import { deadlineTableOf } from '../observation/timers.ts';
 import { isBackgroundWorkCommit } from '../primitives/points.ts';
-import type { ExecutedCall } from '../run/call.ts';
+import { type ExecutedCall, isSuccessReply } from '../run/call.ts';
 import { overtakeJobs } from './background.ts';
 import { compareCachedReads, compareInstances } from './caches.ts';
 import { addCandidates } from './control-runs.ts';
-import { interrupt, stall } from './faults.ts';
+import { interrupt, interruptBeforeExpiry, stall } from './faults.ts';
 import { overlapBatch, racePair } from './races.ts';
 import type { Stage } from './stage.ts';
 import { exploreTimers } from './timers.ts';
@@ -98,6 +99,27 @@ async function interruptEach(stage: Stage): Promise<void> {
   for (const writer of stage.targets) {
     if (stage.search.coverage.isNew(`faults ${writer.behaviour}`)) await interrupt(stage, writer);
   }
+  for (const candidate of stage.usable.filter(({ isWriter }) => !isWriter))
+    await interruptBeforeExpiry(stage, candidate);
+}
+
+/** Holds a call before its unlock, while a crowd of calls fills its pool. */
+async function unlockInBusyPool(stage: Stage, { call, alone, behaviour }: CandidateCall): Promise<void> {
+  const { coverage, isAimedAt } = stage.search;
+  const point = pointBeforeUnlockOf(alone);
+  if (point === undefined || !isAimedAt(call.operation.name)) return;
+
+  // A crowd that waits for the same lock may fill the pool for good, so the call itself is the last choice.
+  const bystanders = stage.usable.filter(
+    (each) =>
+      each.call.operation.service === call.operation.service &&
+      each.alone.advisoryLocks.taken.length === 0 &&
+      each.alone.points.some(({ access }) => access !== undefined),
+  );
+  const reader = bystanders.find((each) => !each.isWriter && each.alone.replies.every(isSuccessReply));
+  const crowd = (reader ?? bystanders[0])?.call ?? call;
+  if (coverage.isDue(`busy pool ${behaviour} ${crowd === call}`, 1))
+    await stage.disturb(unlockInBusyPoolCheck(call, point, crowd), point, call, crowd);
 }
 
 async function checkTheRest(stage: Stage): Promise<void> {
@@ -109,6 +131,7 @@ async function checkTheRest(stage: Stage): Promise<void> {
       await stage.run(poolExhaustionCheck(call), call);
   }
 
+  for (const candidate of stage.usable) await unlockInBusyPool(stage, candidate);
   await compareCachedReads(stage, stage.usable);
 
   for (const writer of stage.targets) {

@@ -26,3 +26,37 @@ it.each([
 
   expect(failures.map(({ check }) => check)).toEqual(checks);
 });
+
+/** The order is not the first request, and leaves no row in the outbox once the relay has run. */
+const outboxRelay = (clear, lockMode) => ({
+  schema: 'CREATE TABLE outbox (id serial, item text); CREATE TABLE parcels (item text)',
+  requests: [['GET /health'], ['GET /parcels'], ['POST /orders', { body: { item: 'vase' } }]],
+  routes: `const { Kysely, PostgresDialect, sql } = require('kysely');
+    const db = new Kysely({ dialect: new PostgresDialect({ pool }) });
+    route('GET /health', () => 200);
+    route('GET /parcels', () => db.selectFrom('parcels').selectAll().execute());
+    route('POST /orders', async ({ body }) => {
+      await db.transaction().execute((tx) => tx.insertInto('outbox').values(body).execute());
+    });
+    setInterval(() => db.transaction().execute(async (tx) => {
+      const { rows: [{ mine }] } = await sql\`SELECT pg_try_advisory_xact_lock(1) AS mine\`.execute(tx);
+      await sql\`LOCK outbox IN ${lockMode} MODE\`.execute(tx);
+      const events = mine ? await tx.selectFrom('outbox').selectAll().orderBy('id').execute() : [];
+      for (const { item } of events) await tx.insertInto('parcels').values({ item }).execute();
+      const ids = events.map(({ id }) => id);
+      if (ids.length > 0) await tx.deleteFrom('outbox')${clear}.execute();
+    }).catch(() => {}), 2000);`,
+});
+
+it.each([
+  ['up to the last id', ".where('id', '<=', ids.at(-1))", ['batch:POST-/orders:parcels']],
+  ['by their ids', ".where('id', 'in', ids)", []],
+  ['up to the last id, while it locks the table', ".where('id', '<=', ids.at(-1))", [], 'EXCLUSIVE'],
+])(
+  'checks a relay that deletes the rows of a later request %s',
+  async (_, clear, ids, lockMode = 'ACCESS SHARE') => {
+    const { failures } = await exploreProgram(outboxRelay(clear, lockMode), { faults: [] });
+
+    expect(failures.map(({ id }) => id)).toEqual(ids);
+  },
+);

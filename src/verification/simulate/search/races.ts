@@ -12,6 +12,7 @@ import {
   executionSignatureOf,
   interleavingPointsOf,
   isClockAdvancingCall,
+  lastChecksOf,
   sharedFieldsOf,
   writesAnyTable,
 } from '../observation/candidate.ts';
@@ -69,28 +70,33 @@ async function racePairNow(stage: Stage, first: CandidateCall, second: Candidate
   const interaction = points.length > 0 ? await newInteraction(stage, first, second, kind) : undefined;
   if (interaction === undefined) return;
 
-  const early = stage.isBroadFirst ? promisingPointsOf(stage, held, second, points) : points;
+  const early = stage.isBroadFirst ? promisingPointsOf(stage, first, second, points) : points;
   const late = points.filter((point) => !early.includes(point));
   await race(stage, first, second, early, interaction);
   if (late.length > 0) stage.postpone(() => race(stage, first, second, late, interaction));
 }
 
-/** Returns the points of expected findings, and a sample of those at tables that the other call writes. */
+/**
+ * Returns the points of expected findings, the last checks before a write, and a sample of the points at
+ * tables that the other call writes.
+ */
 function promisingPointsOf(
   { search }: Stage,
-  held: SimulatedCall,
+  held: CandidateCall,
   other: CandidateCall,
   points: readonly VisitedFaultPoint[],
 ): VisitedFaultPoint[] {
   const expected = points.filter(({ tables }) =>
-    search.findings.isExpected(findingId('race', `${held.operation.name} ${tables}`)),
+    search.findings.isExpected(findingId('race', `${held.call.operation.name} ${tables}`)),
   );
+  const lastChecks = lastChecksOf(held, other).filter((point) => points.includes(point));
   const contended = points.filter(
     ({ kind, tables }) => kind !== 'read' || writesAnyTable(other, new Set(tables)),
   );
   const candidates = contended.length > 0 ? contended : points;
   const stride = Math.ceil(candidates.length / limits.firstPointsMax);
-  return [...new Set([...expected, ...candidates.filter((_, index) => index % stride === 0)])];
+  const sample = candidates.filter((_, index) => index % stride === 0);
+  return [...new Set([...expected, ...lastChecks.slice(0, limits.firstPointsMax), ...sample])];
 }
 
 /** Runs two calls in both orders. Resolves to undefined if enough pairs that behave alike have raced. */

@@ -71,7 +71,14 @@ function isWorthRunning(
   if (isInert) return false;
 
   const tables = coverage.tablesOf(name);
-  const written = Object.keys({ ...last?.written, ...next?.written }).map(bareTableName);
+  const written = [last, next].flatMap((step) =>
+    step === undefined
+      ? []
+      : [
+          ...Object.keys(step.written).map(bareTableName),
+          ...coverage.transientTablesOf(step.call.operation.name),
+        ],
+  );
   const isAffected =
     tables.size === 0 || last?.call.operation.isTimer || written.some((table) => tables.has(table));
   return isAffected && coverage.isDue(`${name} after ${last?.call.operation.name}`, limits.timerSamples);

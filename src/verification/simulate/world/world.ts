@@ -60,6 +60,8 @@ export interface AdvisoryLock {
 
 export interface OpenTransaction {
   readonly beganMs: number;
+  /** The application's line that sent its BEGIN, if lines are recorded. */
+  readonly site: string | undefined;
 }
 
 /** The injected faults and the event log (`story`) of one run. */
@@ -85,7 +87,7 @@ export class SimulationRunContext {
   readonly connections = new Set<DatabaseConnection>();
   readonly lazyQueries = new LazyQuerySites();
   /** Lets the explorer keep a program's statement from running until the promise resolves. */
-  beforeStatement: (() => Promise<void> | undefined) | undefined;
+  beforeStatement: ((connection: DatabaseConnection) => Promise<void> | undefined) | undefined;
   /** How many responses the services have begun to send to the client. */
   responseCount = 0;
   /** Lets the explorer see each advisory lock that is taken. */

@@ -132,6 +132,13 @@ export class FaultPointReporter {
     this.#resume(held, () => proceed(this.#losesResponse));
   }
 
+  /** Returns the application's line that has sent the current statement, if it is known. */
+  siteOf(executions: readonly SqlCommandExecution[]): string | undefined {
+    const { site: sentAt } = this.#client;
+    const { needsSites, lazyQueries } = this.#world;
+    return needsSites ? lazyQueries.siteOf(executions.at(-1)?.command.sql ?? '', sentAt) : sentAt;
+  }
+
   /** Names what a commit is about to write: its tables, or else the functions that may write for it. */
   #targetsOf(executions: readonly SqlCommandExecution[]): string[] {
     const named = writtenBy(executions);
@@ -144,9 +151,8 @@ export class FaultPointReporter {
   }
 
   #reach(executions: readonly SqlCommandExecution[], point: FaultPoint): Promise<void> | undefined {
-    const { process, site: sentAt } = this.#client;
-    const { needsSites, lazyQueries } = this.#world;
-    const site = needsSites ? lazyQueries.siteOf(executions.at(-1)?.command.sql ?? '', sentAt) : sentAt;
+    const { process } = this.#client;
+    const site = this.siteOf(executions);
     const isBesideTransaction = [...this.#world.connections].some(
       ({ client, idleInTransactionMs }) => client === process && idleInTransactionMs !== undefined,
     );

@@ -212,7 +212,7 @@ export class PostgresSession implements DatabaseConnection {
       return;
     }
 
-    const gate = this.#isIdle ? this.#world.beforeStatement?.() : undefined;
+    const gate = this.#isIdle ? this.#world.beforeStatement?.(this) : undefined;
     if (gate !== undefined) {
       void gate.then(() => this.#later(0, async () => this.#next()));
       return;
@@ -327,7 +327,12 @@ export class PostgresSession implements DatabaseConnection {
     if (this.#isObserved)
       this.#lockstep.readLocksOf(this.database).remember(this.#statement, this.#locks, locks);
     this.#locks = this.#isIdle ? [] : locks;
-    this.transaction = this.#isIdle ? undefined : (this.transaction ?? { beganMs: this.#world.nowMs });
+    if (this.#isIdle) this.transaction = undefined;
+    else
+      this.transaction ??= {
+        beganMs: this.#world.nowMs,
+        site: this.#points?.siteOf(this.#statement.executions),
+      };
 
     // Changes are noted again until their transaction has ended, because others see them only then.
     for (const table of access.changed) this.#changedTables.add(table);
