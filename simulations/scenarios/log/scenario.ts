@@ -14,6 +14,7 @@ import { randomReplicatedLogFaults, replacedDiskFaults, slowNetworkFaultProfile 
 import { ReplicaGroupFaults } from './group-faults.ts';
 import { addMissingMember, leaderAmong, memberOf } from './group-replica.ts';
 import { ReplicatedListHistory } from './history.ts';
+import { checkLateRepeats } from './late-repeats.ts';
 import { loadMutatedReplicatedLog, type ReplicatedLogMutant } from './mutants.ts';
 import { LogOperator } from './operator.ts';
 import { hasProcedures, randomOperatorPlan } from './operator-plan.ts';
@@ -187,7 +188,13 @@ class LogSubject implements Subject {
 
   verdict(): string | undefined {
     for (const client of this.#clients) client.giveUp();
-    return this.#history.broken(this.#replicas.map(({ texts }) => texts));
+    return this.#history.broken(this.#replicas.map(({ texts }) => texts)) ?? this.#lateRepeatProblem();
+  }
+
+  #lateRepeatProblem(): string | undefined {
+    const leader = leaderAmong(this.#replicas);
+    const { texts } = must(this.#replicas[0], 'a replica');
+    return leader && checkLateRepeats(this.#simulation, leader, texts);
   }
 
   #onLeader(machine: SimulatedHost, id: number, term: number): void {
