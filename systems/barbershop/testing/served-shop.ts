@@ -1,9 +1,16 @@
+import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { freePort, ServiceProcess } from 'holdfast/service/testing';
 
-/** `holdfast serve barbershop` of this repository, with a data folder of its own. */
+/** On SQLite, the platform warns of a statement that would give another result on PostgreSQL. */
+const isPortabilityWarning = (line: string): boolean => /WARN.*(SQLite|PostgreSQL).*statement/.test(line);
+
+/**
+ * `holdfast serve barbershop` of this repository, with a data folder of its own. Its disposal fails the test
+ * if it has logged a portability warning.
+ */
 export class ServedShop {
   readonly folder = mkdtempSync(join(tmpdir(), 'holdfast-shop-'));
   readonly #started: ServiceProcess[] = [];
@@ -37,6 +44,7 @@ export class ServedShop {
   async [Symbol.asyncDispose](): Promise<void> {
     await Promise.all(this.#started.map((each) => each.stop()));
     rmSync(this.folder, { recursive: true });
+    assert.deepEqual(this.#started.flatMap(({ lines }) => lines).filter(isPortabilityWarning), []);
   }
 }
 

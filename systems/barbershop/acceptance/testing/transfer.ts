@@ -169,8 +169,8 @@ function importedRegulars(shop, transfer): void {
     await transfer().store('appointments', visits, withBarber(await shop.newBarber()));
 
     expect(await shop.owner.customers({ text: 'sorrel' })).toMatchObject([
-      { email: 'al@example.com', notes: '' },
       { email: 'bo@example.com', notes: '' },
+      { email: 'al@example.com', notes: '' },
     ]);
   });
 

@@ -172,7 +172,8 @@ export function familyAcceptance(shop): void {
         phone,
       });
 
-    expect(await barber.customers({ text: email })).toMatchObject([
+    const family = await barber.customers({ text: email });
+    expect(family.sort((one, other) => one.name.localeCompare(other.name))).toMatchObject([
       { id: eva.id, name: 'Eva Lind', phone: '1', notes: '' },
       { name: 'Ida Lind', phone: '3', notes: '' },
       { name: 'Max Lind', phone: '2', notes: 'Fidgets' },

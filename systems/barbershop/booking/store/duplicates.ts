@@ -3,7 +3,7 @@ import { hasPhone, looseKeyOf, looseNameKeyOf, searchKeyOf } from '../core/peopl
 import { limits } from '../limits.ts';
 import { phoneReaderFor } from '../phones.ts';
 import { readSettings } from './catalog.ts';
-import { looseSearchColumn } from './customer-search.ts';
+import { containsKey, looseSearchColumn } from './customer-search.ts';
 import type { CustomerRow } from './customers.ts';
 import type { BookingDatabaseReader } from './database.ts';
 import { customerPages } from './transfer.ts';
@@ -27,9 +27,7 @@ export async function duplicatesOf(
     .where('id', '!=', customer.id)
     .where((eb) => {
       const hasAddress = eb('email', '=', customer.email ?? '');
-      return hasPhone(customer)
-        ? hasAddress.or('search', 'like', `%${phoneEndOf(customer.phone)}%`)
-        : hasAddress;
+      return hasPhone(customer) ? hasAddress.or(containsKey(phoneEndOf(customer.phone))) : hasAddress;
     })
     .where(looseSearchColumn, 'like', `${looseKeyOf(customer.name)} %`)
     .orderBy('id', 'desc')
