@@ -10,7 +10,7 @@ import { accountOf, inProcessShopEnv, password, visitorAt } from '../../testing/
 import { ServedShop } from '../../testing/served-shop.ts';
 import { transferAt } from '../../testing/transfer/steps.ts';
 
-export const managedReleases = ['0.5.0', '0.6.0', '0.7.0'];
+export const managedReleases = ['0.5.0', '0.6.0', '0.7.0', '0.8.0'];
 export const fixtureOf = (release) => `${import.meta.dirname}/../../testdata/${release}`;
 const rowsOf = (text) => parse(text, { bom: true, columns: true });
 
@@ -45,6 +45,7 @@ export async function expectManagedShopToCarryOn(release, engine, load) {
   if (released.cookies !== undefined) await useCookiesAndExports(gateway, released);
   if (release === '0.6.0') await hideImportedNotes(transferAt(gateway, owner.headers));
   if (released.merged !== undefined) await expectSameMerges(gateway, owner, released);
+  if (released.desk !== undefined) await expectSameDesk(owner, released);
   await mail.next('una@example.com', 'Booked');
   await mail.next('new@example.com', 'Join the team');
   await useLinks(guest, mail, released.links);
@@ -69,6 +70,16 @@ async function expectSameRecords(owner, { range, visits, customers, report, csv,
   expect(await (await owner.exportVisits(range)).text()).toBe(csv);
   await owner.ask('POST', '/analytics/etl/run');
   expect((await owner.ask('GET', '/analytics/barbers')).body.barbers).toEqual(barbers);
+}
+
+async function expectSameDesk(owner, { range, desk }) {
+  const shop = await owner.shop();
+  expect(shop.settings).toEqual(desk.settings);
+  expect(shop.services).toMatchObject(desk.services);
+  expect((await owner.calendar({ ...range, days: 7 })).barbers[0].busy).toEqual(desk.busy);
+  expect(await owner.privateCalendars({ id: desk.barber_id })).toMatchObject(desk.calendars);
+  expect(await owner.texts()).toMatchObject(desk.texts);
+  expect(await owner.customerTexts({ id: desk.opted_out_id })).toMatchObject({ is_on: false });
 }
 
 async function useLinks(guest, mail, { booked, held, waiting, full, reset, invitation, feed }) {
