@@ -392,7 +392,11 @@ it("begins a customer's page with their figures, and books the last visit again"
 
   await open(`/customers/${first.customer_id}`);
   await owner.press('Book again');
-  expect(await owner.page.getByLabel('Time', { exact: true }).inputValue()).toBe('');
+  await owner.inspect('book-again', /^Max.* 7 Jan.*, 13:00$/);
+  const timeField = await owner.page.getByLabel('Time', { exact: true }).boundingBox();
+  expect(timeField.y + timeField.height).toBeLessThan(
+    (await owner.page.locator('.form-end').boundingBox()).y,
+  );
   await owner.submit({ Date: shop.date(6), Time: '15:00' }, 'Add booking');
   await owner.inspect('customer', '13 Jan, 15:00');
   const facts = (await owner.page.locator('.customer-overview').innerText()).replace(/\s+/g, ' ');

@@ -39,6 +39,7 @@ import { customerRecordHandlers } from './routes/desk/customer-records.ts';
 import { feedHandlers } from './routes/desk/feeds.ts';
 import { mergeHandlers } from './routes/desk/merges.ts';
 import { seriesHandlers } from './routes/desk/series.ts';
+import { deskTimeHandlers } from './routes/desk/times.ts';
 import { unmarkedHandlers } from './routes/desk/unmarked.ts';
 import { deskVisitHandlers } from './routes/desk/visits.ts';
 import { mailHandlers } from './routes/mails.ts';
@@ -126,6 +127,7 @@ const handlers: BookingHandlers = {
   ...customerRecordHandlers,
   ...mergeHandlers,
   ...feedHandlers,
+  ...deskTimeHandlers,
   ...deskVisitHandlers,
   ...seriesHandlers,
   ...regularHandlers,

@@ -217,6 +217,13 @@ export const deskOperations = {
     output: z.array(Timestamp),
     errors: notFoundErrorSpec,
   },
+  deskNextTime: {
+    http: 'GET /desk/next-time',
+    auth: 'required',
+    input: Choice.extend({ employee_id: Id }),
+    output: z.object({ starts_at: Timestamp.nullable().describe('Null if nine weeks have no free time.') }),
+    errors: notFoundErrorSpec,
+  },
   customers: {
     http: 'POST /desk/customers/search',
     auth: 'required',

@@ -26,7 +26,7 @@ export const routesByAudience = {
     authen: 'check',
     booking: `calendar changes blocks deskTimes enter move mark amend customers customer saveCustomer
       seriesDates cancelSeries bookSeries report exportReport unmarked completeUnmarked
-      duplicates previewMerge mergeCustomers saveStaffNote customerTexts setCustomerTexts`,
+      duplicates previewMerge mergeCustomers saveStaffNote customerTexts setCustomerTexts deskNextTime`,
   },
   nobody: {
     authen: `sleep resumeSession roster mode isLastOwner contacts disableBarber setMeanRating ownerLink

@@ -17,6 +17,7 @@ export const authorize = {
   completeUnmarked: isStaff,
   amend: isStaff,
   deskTimes: isStaff,
+  deskNextTime: isStaff,
   seriesDates: isStaff,
   bookSeries: isStaff,
   cancelSeries: isStaff,

@@ -1,4 +1,4 @@
-import { useMemo, useState } from 'react';
+import { type ReactNode, useCallback, useMemo, useState } from 'react';
 import type { Customer } from '../../contracts/desk.ts';
 import type { Visit } from '../../contracts/visits.ts';
 import { ServiceChoice } from '../booking/choices.tsx';
@@ -12,7 +12,8 @@ import { bookingApi } from '../session/clients.ts';
 import { sessionStore } from '../session/session.ts';
 import { useShop } from '../shop.tsx';
 import { inShop, shopNow } from '../shop-time.ts';
-import { PlacementForm, timeFieldValueOf } from './placement-form.tsx';
+import { useAsyncValue } from '../use-loaded.ts';
+import { type LocalTime, localTimeOf, PlacementForm, useBarberChoice } from './placement-form.tsx';
 
 interface NewBookingProps {
   readonly date: string;
@@ -24,24 +25,37 @@ interface NewBookingProps {
   readonly done: () => void;
 }
 
-/** A booking by phone, or a walk-in, for whom the time is preset to now. */
-export function NewBookingForm({ date, barberId, startsAt, customer, like, done }: NewBookingProps) {
+/** A booking by phone, or a walk-in. The time is preset to now, and for a repeat visit to the next free one. */
+export function NewBookingForm({
+  date,
+  barberId: wantedId,
+  startsAt,
+  customer,
+  like,
+  done,
+}: NewBookingProps) {
   const shop = useShop();
   const bookedIds = like?.services.map(({ id }) => id) ?? [];
   const [serviceIds, setServiceIds] = useState(() => servicesWithIds(shop, bookedIds).map(({ id }) => id));
   const [known, setKnown] = useState(customer);
   const [requestId] = useState(newRequestId);
-  // A repeat visit is rarely for this minute, so the user picks one of the free times.
-  const time = like === undefined ? timeFieldValueOf(startsAt ? inShop(startsAt) : shopNow()) : '';
+  const [barberId, chooseBarber] = useBarberChoice(
+    wantedId ?? like?.employee_id ?? sessionStore.value?.userId,
+  );
   const order = useMemo(() => ({ service_ids: serviceIds }), [serviceIds]);
+
+  const isRepeat = like !== undefined;
+  const nextFree = useNextFreeTime(isRepeat ? order : undefined, barberId);
+  const { time } = localTimeOf(startsAt ? inShop(startsAt) : shopNow());
+  const [preset] = useState({ date, time: isRepeat ? '' : time });
+  const [foldsServices] = useState(serviceIds.length > 0);
+  const serviceChoice = <ServiceChoice chosen={serviceIds} choose={setServiceIds} />;
 
   return (
     <PlacementForm
       action={t('Add booking')}
-      order={order}
-      barberId={barberId ?? like?.employee_id ?? sessionStore.value?.userId}
-      date={date}
-      time={time}
+      {...{ order, barberId, chooseBarber }}
+      proposed={nextFree ?? preset}
       lastField={
         <FormField label={t('Note (optional; the customer sees it)')} name="note" required={false} />
       }
@@ -75,8 +89,32 @@ export function NewBookingForm({ date, barberId, startsAt, customer, like, done 
           </button>
         </div>
       )}
-      <ServiceChoice chosen={serviceIds} choose={setServiceIds} />
+      {foldsServices ? <FoldedServices ids={serviceIds}>{serviceChoice}</FoldedServices> : serviceChoice}
     </PlacementForm>
+  );
+}
+
+/** Without an order it looks for none. */
+function useNextFreeTime(
+  order: { service_ids: number[] } | undefined,
+  barberId: number,
+): LocalTime | undefined {
+  const load = useCallback(
+    async () => order && bookingApi.deskNextTime({ ...order, employee_id: barberId }),
+    [order, barberId],
+  );
+  const { value, hasFailed } = useAsyncValue(load);
+  return value?.starts_at && !hasFailed ? localTimeOf(inShop(value.starts_at)) : undefined;
+}
+
+/** Services that are already chosen take one line, which keeps the date and the time in view. */
+function FoldedServices({ ids, children }: { readonly ids: number[]; readonly children: ReactNode }) {
+  const services = servicesWithIds(useShop(), ids);
+  return (
+    <details className="folded">
+      <summary>{services.map(({ name }) => name).join(' + ') || t('Services')}</summary>
+      {children}
+    </details>
   );
 }
 

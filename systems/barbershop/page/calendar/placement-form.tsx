@@ -7,13 +7,26 @@ import { bookingApi } from '../session/clients.ts';
 import { userFacingErrorMessageOf } from '../session/problems.ts';
 import { useShop } from '../shop.tsx';
 import { clockText, dayText } from '../shop-format.ts';
-import { inShop, instantOf } from '../shop-time.ts';
+import { dateOf, inShop, instantOf } from '../shop-time.ts';
 import { useAsyncValue } from '../use-loaded.ts';
 
-interface PlacementFormProps {
-  readonly barberId: number | undefined;
+/** The values of a date and a time field. Either may be empty. */
+export interface LocalTime {
   readonly date: string;
   readonly time: string;
+}
+
+/** A barber who cannot be booked is replaced by the first one who can. */
+export function useBarberChoice(wantedId: number | undefined): [number, (id: number) => void] {
+  const { barbers } = useShop();
+  return useState((barbers.find(({ id }) => id === wantedId) ?? barbers[0])?.id ?? 0);
+}
+
+interface PlacementFormProps {
+  readonly barberId: number;
+  readonly chooseBarber: (id: number) => void;
+  /** The fields follow it until the user chooses a date or a time. */
+  readonly proposed: LocalTime;
   readonly action: string;
   /** What the free times are for. It must be a stable object. */
   readonly order: { readonly service_ids?: number[]; readonly visit_id?: number };
@@ -33,14 +46,13 @@ export function PlacementForm({
   send,
   children,
   lastField,
-  ...initial
+  barberId,
+  chooseBarber,
+  proposed,
 }: PlacementFormProps) {
   const { barbers } = useShop();
-  const [barberId, setBarberId] = useState(
-    (barbers.find(({ id }) => id === initial.barberId) ?? barbers[0])?.id ?? 0,
-  );
-  const [date, setDate] = useState(initial.date);
-  const [time, setTime] = useState(initial.time);
+  const [chosen, choose] = useState<LocalTime>();
+  const { date, time } = chosen ?? proposed;
   const [wasClosed, setWasClosed] = useState(false);
   if (barbers.length === 0) return <p>{t('No barber has working hours yet. Set them first.')}</p>;
 
@@ -64,7 +76,7 @@ export function PlacementForm({
         label={t('Barber')}
         name="barber"
         value={barberId}
-        onChange={({ target }) => setBarberId(Number(target.value))}
+        onChange={({ target }) => chooseBarber(Number(target.value))}
         options={barbers.map(({ id, name }) => [id, name])}
       />
       <div className="pair">
@@ -73,17 +85,17 @@ export function PlacementForm({
           name="date"
           type="date"
           value={date}
-          onChange={({ target }) => setDate(target.value)}
+          onChange={({ target }) => choose({ date: target.value, time })}
         />
         <FormField
           label={t('Time')}
           name="time"
           type="time"
           value={time}
-          onChange={({ target }) => setTime(target.value)}
+          onChange={({ target }) => choose({ date, time: target.value })}
         />
       </div>
-      <FreeTimes {...{ order, barberId, date, time }} choose={setTime} />
+      <FreeTimes {...{ order, barberId, date, time }} choose={(time) => choose({ date, time })} />
       {lastField}
       {/* It stays in view, and so repeats the fields that may have scrolled out of it. */}
       <div className="form-end">
@@ -108,8 +120,7 @@ export function explainOverlap(error: unknown): never {
   throw new HoldfastError('aborted', overlapText());
 }
 
-interface FreeTimesProps extends Pick<PlacementFormProps, 'order' | 'date' | 'time'> {
-  readonly barberId: number;
+interface FreeTimesProps extends LocalTime, Pick<PlacementFormProps, 'order' | 'barberId'> {
   readonly choose: (time: string) => void;
 }
 
@@ -126,7 +137,7 @@ function FreeTimes({ order, barberId, date, time, choose }: FreeTimesProps) {
   return (
     <fieldset className="slots few" aria-label={t('Free times')}>
       {times.map((each) => {
-        const value = timeFieldValueOf(inShop(each));
+        const value = localTimeOf(inShop(each)).time;
         return (
           <button key={each} type="button" aria-pressed={value === time} onClick={() => choose(value)}>
             {clockText(each)}
@@ -137,4 +148,7 @@ function FreeTimes({ order, barberId, date, time, choose }: FreeTimesProps) {
   );
 }
 
-export const timeFieldValueOf = (at: DateTime): string => at.toISO()?.slice(11, 16) ?? '';
+export const localTimeOf = (at: DateTime): LocalTime => ({
+  date: dateOf(at),
+  time: at.toFormat('HH:mm', { numberingSystem: 'latn' }),
+});

@@ -1,4 +1,4 @@
-import { type ReactNode, useCallback, useMemo, useState } from 'react';
+import { type ReactNode, useCallback, useState } from 'react';
 import type { StaffAction } from '../../contracts/desk.ts';
 import { slotOccupyingStates, upcomingAppointmentStates } from '../../contracts/states.ts';
 import type { Visit } from '../../contracts/visits.ts';
@@ -13,12 +13,12 @@ import { Modal } from '../modal.tsx';
 import { bookingApi } from '../session/clients.ts';
 import { useShop } from '../shop.tsx';
 import { nameText, whenText } from '../shop-format.ts';
-import { dateOf, inShop } from '../shop-time.ts';
 import { useAsyncValue } from '../use-loaded.ts';
 import { VisitSummary } from '../visits/summary.tsx';
 import { AmendForm } from './amend-form.tsx';
 import { useNow } from './grid/use-grid-view.ts';
-import { explainOverlap, PlacementForm, timeFieldValueOf } from './placement-form.tsx';
+import { MoveForm } from './move-form.tsx';
+import { explainOverlap } from './placement-form.tsx';
 import { SeriesForm } from './series-form.tsx';
 import { StaffNoteForm } from './staff-note-form.tsx';
 import { Telling } from './telling.tsx';
@@ -46,14 +46,12 @@ export function VisitDialog({
   close,
   hasClash,
 }: VisitDialogProps & { readonly hasClash?: boolean }) {
-  const { id, customer_id: customerId } = visit;
+  const { customer_id: customerId } = visit;
   const [task, begin] = useState<Task>();
-  const order = useMemo(() => ({ visit_id: id }), [id]);
   const customer = useAsyncValue(
     useCallback(() => bookingApi.customer({ id: customerId }), [customerId]),
   ).value;
 
-  const start = inShop(visit.starts_at);
   const telling = <Telling customer={customer} isMailed={visit.held_until === null} />;
 
   return (
@@ -71,18 +69,7 @@ export function VisitDialog({
       {task === 'note' && <StaffNoteForm visit={visit} done={close} />}
       {task === 'amend' && <AmendForm visit={visit} done={close} />}
       {task === 'repeat' && <SeriesForm visit={visit} done={close} />}
-      {task === 'move' && (
-        <PlacementForm
-          action={t('Move appointment')}
-          order={order}
-          barberId={visit.employee_id}
-          date={dateOf(start)}
-          time={timeFieldValueOf(start)}
-          send={(placement) => bookingApi.move({ ...placement, id }).then(close)}
-        >
-          {telling}
-        </PlacementForm>
-      )}
+      {task === 'move' && <MoveForm visit={visit} telling={telling} done={close} />}
       {customer && (
         <p>
           <CustomerContact customer={customer} /> ·{' '}

@@ -1,12 +1,11 @@
 import type { SeenVisit } from '../../../contracts/desk.ts';
 import { Refusal } from '../../../contracts/refusals.ts';
 import { userLockKey } from '../../../deletion/wire.ts';
-import { enforce, permissionDeniedError } from '../../../responses.ts';
+import { enforce } from '../../../responses.ts';
 import { amendAppointment } from '../../actions/amend.ts';
-import { freeDays } from '../../actions/availability.ts';
 import { requestKeyOf } from '../../actions/book.ts';
 import { admitAtDesk, confirmAtDesk, placeAtDesk } from '../../actions/book-at-desk.ts';
-import { type BookingHandlers, nowMsOf } from '../../actions/context.ts';
+import type { BookingHandlers } from '../../actions/context.ts';
 import { DeskAccess, requireCovered } from '../../actions/desk-access.ts';
 import { markAppointment } from '../../actions/mark.ts';
 import { moveAppointment } from '../../actions/move.ts';
@@ -21,25 +20,6 @@ import { visitForStaff } from '../../views.ts';
 
 /** The bookings that staff enter and change. */
 export const deskVisitHandlers = {
-  async deskTimes({ date, visit_id: visitId, ...choice }, context) {
-    const { database } = context;
-    const access = await DeskAccess.of(context);
-    if (!access.covers(choice.employee_id)) throw permissionDeniedError();
-
-    const catalog = await readCatalog(database, access.roster);
-    const order =
-      visitId === undefined
-        ? enforce(newOrder(catalog, choice))
-        : enforce(
-            orderToMove(catalog, await access.requireAppointment(database, visitId), choice.employee_id),
-          );
-    const nowMs = nowMsOf(context);
-    const settings = { ...order.settings, notice_minutes: 0, horizon_days: null };
-    const atDesk = { ...order, settings, reusesTimeAtMs: nowMs, ignoresHorizon: true };
-    const [day] = await freeDays(database, atDesk, date, 1, nowMs);
-    return day?.times ?? [];
-  },
-
   async enter(input, context) {
     const { customer, note } = input;
     const access = await DeskAccess.of(context);
