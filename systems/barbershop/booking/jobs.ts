@@ -24,6 +24,8 @@ export type MailedVisit = z.infer<typeof MailedVisit>;
 const AppointmentMail = MailedVisit.extend({
   kind: AppointmentMailKind,
   customerId: z.int(),
+  /** Set for a mail of the kind `moved` about another barber, service or price at the same time. */
+  keepsStart: z.boolean().optional(),
   /** All the visits that this one mail is about. Each has its own kind, unless they are a series. */
   series: z.array(MailedVisit.extend({ kind: AppointmentMailKind.optional() })).optional(),
 });

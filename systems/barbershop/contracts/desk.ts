@@ -89,6 +89,8 @@ const SeenVisit = z.object({
 });
 export type SeenVisit = z.infer<typeof SeenVisit>;
 
+const TellCustomer = z.boolean().default(true).describe('False holds back the mail about this change.');
+
 const StaffAction = z.enum(['confirm', 'confirmHold', 'decline', 'complete', 'noShow', 'cancel', 'undo']);
 export type StaffAction = z.infer<typeof StaffAction>;
 
@@ -139,12 +141,17 @@ export const deskOperations = {
   move: {
     http: 'POST /desk/visits/:id/move',
     ...write,
-    input: Placement.extend({ id: Id, seen: SeenVisit.optional(), barber_terms: Expected }),
+    input: Placement.extend({
+      id: Id,
+      seen: SeenVisit.optional(),
+      barber_terms: Expected,
+      tell_customer: TellCustomer,
+    }),
   },
   mark: {
     http: 'POST /desk/visits/:id/mark',
     ...write,
-    input: z.object({ id: Id, action: StaffAction, reason: CancelReason }),
+    input: z.object({ id: Id, action: StaffAction, reason: CancelReason, tell_customer: TellCustomer }),
   },
   unmarked: {
     http: 'GET /desk/unmarked',
@@ -174,6 +181,7 @@ export const deskOperations = {
       minutes: z.int().min(1).max(1_440).optional(),
       price: Price.optional(),
       seen: SeenVisit.optional(),
+      tell_customer: TellCustomer,
     }),
   },
   saveStaffNote: {
@@ -204,7 +212,7 @@ export const deskOperations = {
   cancelSeries: {
     http: 'POST /desk/visits/:id/series/cancel',
     ...write,
-    input: z.object({ id: Id, reason: CancelReason }),
+    input: z.object({ id: Id, reason: CancelReason, tell_customer: TellCustomer }),
   },
   deskTimes: {
     http: 'GET /desk/times',

@@ -6,7 +6,7 @@ export type Translations = Readonly<Record<string, string>>;
 /** The messages of one language. A message without a translation stays English. */
 export class MessageCatalog {
   readonly locale: string;
-  /** In a mail, the locale in which its reader's page writes times of day, if that is known. */
+  /** In a mail, the locale in which times of day are written. Without one they look like 14:30. */
   clockLocale: string | undefined;
   readonly translations: ReadonlyMap<string, string>;
   readonly #formats = new Map<string, IntlMessageFormat>();

@@ -135,7 +135,7 @@ export function chairAcceptance(shop): void {
     await barber.amend({ id, service_ids: [1, 2] });
     await expect(barber.amend({ id, minutes: 51, price: 1 })).rejects.toThrow('taken');
     expect(await shop.guest.visit(access)).toMatchObject({ ends_at: shop.at('10:50'), price: 30.3 });
-    expect((await shop.mail.next('longer@example.com', 'Moved')).text).toContain('Cut + Beard');
+    expect((await shop.mail.next('longer@example.com', 'Changed')).text).toContain('Cut + Beard');
 
     const timesFor = (order) => barber.deskTimes({ employee_id: barber.id, date: shop.date(), ...order });
     expect(await timesFor({ visit_id: id })).toContain(shop.at('10:00'));

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { accountOf } from '../../testing/managed-shop.ts';
-import { book, hold, storedText, verify, walkIn } from '../../testing/steps.ts';
+import { accountOf, shopSettings } from '../../testing/managed-shop.ts';
+import { book, dayMs, hold, minuteMs, storedText, verify, walkIn } from '../../testing/steps.ts';
 
 export function quietChangeAcceptance(shop): void {
-  for (const suite of [lastingMerges, jointMails, mailContents]) suite(shop);
+  for (const suite of [lastingMerges, jointMails, mailContents, unmailedChanges]) suite(shop);
 }
 
 async function merge({ owner }, id, other_id) {
@@ -152,5 +152,70 @@ function mailContents(shop): void {
     const { authorization } = await shop.owner.headers();
     const direct = await fetch(`${shop.gateway}/booking/shop/readiness`, { headers: { authorization } });
     expect((await direct.json()).is_request_forwarded).toBe(false);
+  });
+}
+
+function unmailedChanges(shop): void {
+  async function newSubjects(email) {
+    await shop.runJobs();
+    const subjects = shop.mail.unreadBy(email);
+    for (const subject of subjects) await shop.mail.next(email, subject);
+    return subjects.map((subject) => subject.replace(/:.*, /, ' '));
+  }
+
+  it('mails a change only to those whose mail states what has changed', async () => {
+    const { owner } = shop;
+    const barber = await shop.newBarber();
+    await verify(shop, barber, 'amended@example.com');
+    const [{ id }] = await enterVisits(shop, barber, { name: 'Al', email: 'al@example.com' }, ['10:00']);
+    const mailsAfter = async (change) => {
+      await owner.amend({ id, ...change });
+      return [await newSubjects('al@example.com'), await newSubjects('amended@example.com')];
+    };
+
+    expect(await mailsAfter({ minutes: 45 })).toEqual([[], []]);
+    expect(await mailsAfter({ service_ids: [1] })).toEqual([[], []]);
+    expect(await mailsAfter({ price: 18 })).toEqual([['Changed 10:00'], []]);
+    expect(await mailsAfter({ service_ids: [2] })).toEqual([['Changed 10:00'], ['Booking changed 10:00']]);
+    expect(await mailsAfter({ price: 5, tell_customer: false })).toEqual([[], []]);
+  });
+
+  it('still sends a delayed confirmation after a change that is not mailed', async () => {
+    const barber = await shop.newBarber();
+    shop.mail.state.isDown = true;
+    const customer = { name: 'Di', email: 'di@example.com' };
+    const { id } = await barber.enter(walkIn(barber, shop.at('10:00'), { customer }));
+    await barber.amend({ id, minutes: 45, price: 7, tell_customer: false });
+
+    shop.mail.state.isDown = false;
+    await shop.pass(5 * minuteMs);
+    expect((await shop.mail.next('di@example.com', 'Booked')).text).toContain('€7.00');
+  });
+
+  it('holds back the mail about a move or a cancellation, and reminds of the new time', async () => {
+    const barber = await shop.newBarber();
+    const customer = { name: 'Bo', email: 'bo@example.com' };
+    const [moved, single, first] = await enterVisits(shop, barber, customer, ['10:00', '15:00', '16:00']);
+    const untold = { tell_customer: false };
+
+    await barber.move({ id: moved.id, employee_id: barber.id, starts_at: shop.at('11:00'), ...untold });
+    await barber.mark({ id: single.id, action: 'cancel', ...untold });
+    await barber.cancelSeries({ id: first.id, ...untold });
+    expect(await newSubjects('bo@example.com')).toEqual([]);
+
+    await shop.pass(2 * dayMs);
+    expect(await newSubjects('bo@example.com')).toEqual(['Reminder 11:00']);
+  });
+
+  it.each([
+    ['US', /2:30\sPM$/],
+    ['MX', /2:30\sPM$/],
+    ['FR', /14:30$/],
+  ])('writes the time for a customer whom the desk entered as is usual in %s', async (country, subject) => {
+    await shop.owner.saveSettings({ ...shopSettings, country });
+    const barber = await shop.newBarber();
+    const customer = { name: 'Cy', email: `cy-${country.toLowerCase()}@example.com` };
+    await barber.enter(walkIn(barber, shop.at('14:30'), { customer }));
+    expect((await shop.mail.next(customer.email, 'Booked')).subject).toMatch(subject);
   });
 }

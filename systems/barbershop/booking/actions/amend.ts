@@ -1,13 +1,14 @@
 import { must } from 'holdfast/std';
 import { slotOccupyingStates, upcomingAppointmentStates } from '../../contracts/states.ts';
 import { enforce, refusalError } from '../../responses.ts';
-import { type Appointment, isHold } from '../core/appointment.ts';
+import { type Appointment, isHold, serviceNamesOf } from '../core/appointment.ts';
 import { type Catalog, chosenServices, termsOfServices } from '../core/orders.ts';
 import { findOverlap, firmPartsOf, plannedTimeOf, shorteningOf, withCleanup } from '../core/overlap.ts';
 import { lengthMsOf, minuteMs } from '../core/periods.ts';
+import { writeAppointment } from '../store/appointment-writes.ts';
 import { findAppointment, occupiedPeriods } from '../store/appointments.ts';
 import type { BookingTransaction } from '../store/database.ts';
-import { enqueueBarberMail, enqueueMail, updateAppointment, wakeWaitingList } from './changes.ts';
+import { enqueueBarberMail, enqueueChangeMail, updateAppointment, wakeWaitingList } from './changes.ts';
 import { type ChangeContext, nowMsOf } from './context.ts';
 
 interface ChairTime extends Pick<Appointment, 'employeeId' | 'startsAtMs' | 'endsAtMs' | 'cleanupMs'> {
@@ -19,6 +20,7 @@ interface Amendment {
   readonly service_ids?: readonly number[] | undefined;
   readonly minutes?: number | undefined;
   readonly price?: number | undefined;
+  readonly tell_customer: boolean;
 }
 
 const withoutPlannedTime = { plannedLengthMs: null, plannedCleanupMs: null };
@@ -52,7 +54,7 @@ export async function restorePlannedTime(tx: BookingTransaction, visit: Appointm
 export async function amendAppointment(
   tx: BookingTransaction,
   visit: Appointment,
-  { service_ids: serviceIds, minutes, price }: Amendment,
+  { service_ids: serviceIds, minutes, price, tell_customer: tellsCustomer }: Amendment,
   catalog: Catalog,
   context: ChangeContext,
 ): Promise<void> {
@@ -71,21 +73,35 @@ export async function amendAppointment(
   const setsLength = minutes !== undefined || serviceIds !== undefined;
   if (setsLength) await takeChairTime(tx, { ...visit, endsAtMs, cleanupMs }, nowMsOf(context));
 
-  const newPrice = price ?? terms.price;
-  const isChanged =
-    endsAtMs !== visit.endsAtMs || newPrice !== visit.price || terms.servicesJson !== visit.servicesJson;
-  const isUpcoming = upcomingAppointmentStates.includes(visit.state) && visit.startsAtMs > nowMsOf(context);
-  const isNews = isChanged && isUpcoming;
   const amended = await updateAppointment(tx, visit, {
     servicesJson: terms.servicesJson,
-    price: newPrice,
+    price: price ?? terms.price,
     currency: terms.currency,
     ...(setsLength && { endsAtMs, cleanupMs, ...withoutPlannedTime }),
-    ...(isNews && { revision: visit.revision + 1 }),
   });
   await wakeWaitingList(tx);
-  if (!isNews) return;
 
-  await enqueueMail(tx, amended, amended.state === 'confirmed' ? 'moved' : 'requested');
-  await enqueueBarberMail(tx, amended, 'changed', context);
+  const isUpcoming = upcomingAppointmentStates.includes(visit.state) && visit.startsAtMs > nowMsOf(context);
+  if (isUpcoming) await announceAmendment(tx, visit, amended, tellsCustomer, context);
+}
+
+/**
+ * A mail is sent only if something that it states has changed. The customer's states the services and the
+ * price, a barber's the services, and neither the length.
+ */
+async function announceAmendment(
+  tx: BookingTransaction,
+  before: Appointment,
+  after: Appointment,
+  tellsCustomer: boolean,
+  context: ChangeContext,
+): Promise<void> {
+  const hasOtherServices = serviceNamesOf(after) !== serviceNamesOf(before);
+  const hasOtherPrice = after.price !== before.price || after.currency !== before.currency;
+  if (hasOtherServices) await enqueueBarberMail(tx, after, 'changed', context);
+  if (!tellsCustomer || !(hasOtherServices || hasOtherPrice)) return;
+
+  // A new revision drops the mails that are still unsent, so it comes only with a mail that replaces them.
+  const revised = await writeAppointment(tx, after.id, { revision: after.revision + 1 });
+  await enqueueChangeMail(tx, before, revised);
 }

@@ -67,9 +67,10 @@ export async function confirmAtDesk(
   tx: BookingTransaction,
   appointment: Appointment,
   context: BookingContext,
+  tellsCustomer = true,
 ): Promise<Appointment> {
   await enqueueBarberMail(tx, appointment, 'booked', context);
-  return applyTransition(tx, appointment, appointmentTransitions.confirm, context);
+  return applyTransition(tx, appointment, { ...appointmentTransitions.confirm, tellsCustomer }, context);
 }
 
 export async function requireBookableCustomer(

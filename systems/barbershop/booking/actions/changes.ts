@@ -35,7 +35,7 @@ export async function setAppointmentState(
   tx: BookingTransaction,
   appointment: Appointment,
   state: AppointmentState,
-  { reason = '', skipsMails }: Pick<AppointmentTransition, 'reason' | 'skipsMails'> = {},
+  { reason = '', skipsMails, tellsCustomer = true }: Omit<AppointmentTransition, 'from' | 'to'> = {},
 ): Promise<Appointment> {
   const updated = await updateAppointment(tx, appointment, {
     state,
@@ -44,7 +44,8 @@ export async function setAppointmentState(
   });
 
   const isCorrection = !upcomingAppointmentStates.includes(appointment.state);
-  if (state !== 'no_show' && !isCorrection && !skipsMails) await enqueueMail(tx, updated, state);
+  const isMailed = tellsCustomer && !skipsMails && !isCorrection;
+  if (isMailed && state !== 'no_show') await enqueueMail(tx, updated, state);
   if (!slotOccupyingStates.includes(state)) await wakeWaitingList(tx);
   return updated;
 }
@@ -53,11 +54,29 @@ export async function enqueueMail(
   tx: BookingTransaction,
   { id, revision, customerId, startsAtMs, endsAtMs }: Appointment,
   kind: AppointmentMailKind,
-  series?: AppointmentMail['series'],
+  details: Pick<AppointmentMail, 'series' | 'keepsStart'> = {},
 ): Promise<void> {
   const customer = await findCustomer(tx, customerId);
   if (customer?.email)
-    await tx.enqueue(AppointmentMailJob, { kind, id, revision, customerId, startsAtMs, endsAtMs, series });
+    await tx.enqueue(AppointmentMailJob, {
+      kind,
+      id,
+      revision,
+      customerId,
+      startsAtMs,
+      endsAtMs,
+      ...details,
+    });
+}
+
+/** Tells the customer of a new time or new terms. */
+export function enqueueChangeMail(
+  tx: BookingTransaction,
+  before: Appointment,
+  after: Appointment,
+): Promise<void> {
+  if (after.state !== 'confirmed') return enqueueMail(tx, after, 'requested');
+  return enqueueMail(tx, after, 'moved', { keepsStart: after.startsAtMs === before.startsAtMs });
 }
 
 export const mailedVisitOf = ({ id, revision, startsAtMs, endsAtMs }: Appointment): MailedVisit => ({
@@ -77,7 +96,7 @@ export async function enqueueJointMails(
       each.state === 'no_show' ? [] : { ...mailedVisitOf(each), kind: each.state },
     );
     if (own[0] && visits[0])
-      await enqueueMail(tx, own[0], visits[0].kind, visits.length > 1 ? visits : undefined);
+      await enqueueMail(tx, own[0], visits[0].kind, visits.length > 1 ? { series: visits } : {});
   }
 }
 

@@ -75,7 +75,7 @@ export async function applyTransition(
   }
 
   const isSagaWaiting = state === 'requested' && transactionId !== '';
-  const needsNotice = state === 'requested' || to === 'cancelled';
+  const needsNotice = options.tellsCustomer !== false && (state === 'requested' || to === 'cancelled');
   if (isSagaWaiting) await sagas.booking.signal(transactionId, 'reply', to, { tx });
   else if (needsNotice) await postNotice(tx, appointment, to, context);
 

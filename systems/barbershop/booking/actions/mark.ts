@@ -1,7 +1,7 @@
 import type { StaffAction } from '../../contracts/desk.ts';
 import { refusalError } from '../../responses.ts';
 import { type Appointment, isHold } from '../core/appointment.ts';
-import { appointmentTransitions } from '../core/transitions.ts';
+import { type Announcement, appointmentTransitions } from '../core/transitions.ts';
 import type { BookingTransaction } from '../store/database.ts';
 import { closeOffer } from '../store/waiting.ts';
 import { restorePlannedTime } from './amend.ts';
@@ -16,21 +16,22 @@ export async function markAppointment(
   tx: BookingTransaction,
   appointment: Appointment,
   action: StaffAction,
-  reason: string | undefined,
+  { reason, tellsCustomer = true }: Announcement,
   access: DeskAccess,
   context: BookingContext,
 ): Promise<Appointment> {
-  if (action === 'confirmHold') return confirmHold(tx, appointment, access, context);
+  if (action === 'confirmHold')
+    return confirmAtDesk(tx, await endHold(tx, appointment, access, context), context, tellsCustomer);
   if (appointment.stars !== null) throw refusalError('rated_visit');
 
   if (action === 'undo') await restorePlannedTime(tx, appointment);
   const isRefusal = action === 'cancel' || action === 'decline';
-  const transition = { ...appointmentTransitions[action], ...(isRefusal && { reason }) };
+  const transition = { ...appointmentTransitions[action], tellsCustomer, ...(isRefusal && { reason }) };
   return requestTransition(tx, appointment, transition, { by: 'staff', mode: access.roster.mode }, context);
 }
 
 /** Nobody has opened the link, so a guest's address stays unverified, and their record joins no other. */
-async function confirmHold(
+async function endHold(
   tx: BookingTransaction,
   hold: Appointment,
   { roster }: DeskAccess,
@@ -39,5 +40,5 @@ async function confirmHold(
   if (!isHold(hold)) throw refusalError('not_a_hold', hold.state);
   await requireStillOffered(tx, hold, roster, nowMsOf(context));
   await closeOffer(tx, hold);
-  return confirmAtDesk(tx, await updateAppointment(tx, hold, { heldUntilMs: null, heldBy: null }), context);
+  return updateAppointment(tx, hold, { heldUntilMs: null, heldBy: null });
 }

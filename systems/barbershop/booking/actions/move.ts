@@ -6,14 +6,14 @@ import type { Appointment } from '../core/appointment.ts';
 import type { Placement } from '../core/free-times.ts';
 import { orderToReschedule } from '../core/orders.ts';
 import { checkExpectedTerms } from '../core/quotes.ts';
-import { checkCutoff, checkMovable, checkNotBegun } from '../core/transitions.ts';
+import { type Announcement, checkCutoff, checkMovable, checkNotBegun } from '../core/transitions.ts';
 import { limits } from '../limits.ts';
 import { readCatalog, readSettings } from '../store/catalog.ts';
 import type { BookingTransaction } from '../store/database.ts';
 import type { CustomerContext } from './admission.ts';
 import { requireNotBlocked } from './block.ts';
 import { placeOnline } from './book.ts';
-import { enqueueBarberMail, enqueueMail, updateAppointment, wakeWaitingList } from './changes.ts';
+import { enqueueBarberMail, enqueueChangeMail, updateAppointment, wakeWaitingList } from './changes.ts';
 import { type ChangeContext, nowMsOf } from './context.ts';
 import { postNotice } from './notices.ts';
 import { cancelReminder, scheduleAppointmentReminder } from './reminders.ts';
@@ -24,6 +24,7 @@ export async function moveAppointment(
   appointment: Appointment,
   to: Placement,
   context: ChangeContext,
+  { tellsCustomer = true }: Announcement = {},
 ): Promise<void> {
   const { host } = context;
   if (to.startsAtMs === appointment.startsAtMs && to.employeeId === appointment.employeeId) return;
@@ -41,8 +42,10 @@ export async function moveAppointment(
   });
   await cancelReminder(tx, moved);
   if (moved.state === 'confirmed') await scheduleAppointmentReminder(tx, moved, host.clock);
-  await postNotice(tx, moved, 'moved', context);
-  await enqueueMail(tx, moved, moved.state === 'confirmed' ? 'moved' : 'requested');
+  if (tellsCustomer) {
+    await postNotice(tx, moved, 'moved', context);
+    await enqueueChangeMail(tx, appointment, moved);
+  }
 
   const hasNewBarber = moved.employeeId !== appointment.employeeId;
   if (hasNewBarber) await enqueueBarberMail(tx, appointment, 'reassigned', context);

@@ -8,7 +8,7 @@ import { type Appointment, isHold } from '../core/appointment.ts';
 import type { Placement } from '../core/free-times.ts';
 import { type Catalog, currentTermsOf, orderToMove } from '../core/orders.ts';
 import { plannedTimeOf } from '../core/overlap.ts';
-import { appointmentTransitions } from '../core/transitions.ts';
+import { type Announcement, appointmentTransitions } from '../core/transitions.ts';
 import { addAppointment, writeAppointment } from '../store/appointment-writes.ts';
 import { upcomingOfSeries } from '../store/appointments.ts';
 import { readCatalog } from '../store/catalog.ts';
@@ -58,7 +58,7 @@ function repriced(visit: Appointment, price: number, catalog: Catalog): Appointm
 export async function cancelSeries(
   tx: BookingTransaction,
   id: number,
-  reason: string | undefined,
+  announcement: Announcement,
   access: DeskAccess,
   context: BookingContext,
 ): Promise<void> {
@@ -67,10 +67,10 @@ export async function cancelSeries(
   const chosen = [first, ...later.filter(({ employeeId }) => access.covers(employeeId))];
   await context.guard.check(tx, chosen.flatMap(chatMemberLockKeys));
 
-  const cancellation = { ...appointmentTransitions.cancel, reason, skipsMails: true };
+  const cancellation = { ...appointmentTransitions.cancel, ...announcement, skipsMails: true };
   const cancelled: Appointment[] = [];
   for (const each of chosen) cancelled.push(await applyTransition(tx, each, cancellation, context));
-  if (!isHold(first)) await enqueueSeriesMails(tx, cancelled, 'cancelled', context);
+  if (!isHold(first)) await enqueueSeriesMails(tx, cancelled, 'cancelled', context, announcement);
 }
 
 /** The customer and each barber get one mail, however many visits there are. */
@@ -79,8 +79,10 @@ async function enqueueSeriesMails(
   visits: readonly Appointment[],
   kind: 'confirmed' | 'cancelled',
   context: BookingContext,
+  { tellsCustomer = true }: Announcement = {},
 ): Promise<void> {
-  if (visits[0]) await enqueueMail(tx, visits[0], kind, visits.map(mailedVisitOf));
+  if (visits[0] && tellsCustomer)
+    await enqueueMail(tx, visits[0], kind, { series: visits.map(mailedVisitOf) });
 
   const barberKind = kind === 'confirmed' ? 'booked' : kind;
   for (const own of Map.groupBy(visits, ({ employeeId }) => employeeId).values()) {

@@ -13,7 +13,12 @@ export interface AppointmentTransition {
   readonly reason?: string | undefined;
   /** Set if the caller sends one mail about several appointments, or none. */
   readonly skipsMails?: boolean;
+  /** False if staff tell the customer themselves. */
+  readonly tellsCustomer?: boolean;
 }
+
+/** How the customer hears of a change that staff make. */
+export type Announcement = Pick<AppointmentTransition, 'reason' | 'tellsCustomer'>;
 
 export const appointmentTransitions = {
   confirm: { from: ['requested'], to: 'confirmed' },

@@ -20,7 +20,7 @@ import { readLetterhead } from '../store/shop.ts';
 import { findEntry } from '../store/waiting.ts';
 import { invitationFile } from './icalendar.ts';
 import { cutoffParagraphsOf, nextStepsOf } from './next-steps.ts';
-import { dateText, whenText, wordings } from './wordings.ts';
+import { clockLocaleOf, dateText, whenText, wordings } from './wordings.ts';
 
 export const isAboutHold = ({ kind }: AppointmentMail): boolean => kind === 'hold' || kind === 'offer';
 
@@ -59,10 +59,11 @@ export async function composeAppointmentMail(
   const { settings } = shop;
   const reader = await readerOf(customer, context);
   const messages = await loadMessages(reader.language, settings);
-  messages.clockLocale = clockLocaleOf(customer, messages);
+  messages.clockLocale = clockLocaleOf(customer.locale, messages, settings.country);
   const { t } = messages;
 
-  const { subject, opening, method } = wordings[mail.kind];
+  const { opening, method } = wordings[mail.kind];
+  const subject = mail.keepsStart ? t('Changed') : t(wordings[mail.kind].subject);
   const isTrusted = isBarberTrusted(appointment, roster);
   const isNamed = customer.is_provisional === 0 && (isTrusted || accountIdOf(customer) !== undefined);
   const when = whenText(mail.startsAtMs, settings.time_zone, messages);
@@ -94,24 +95,12 @@ export async function composeAppointmentMail(
     messages,
     to,
     recipientName: isNamed ? reader.name : undefined,
-    subject: `${t(subject)}: ${when}`,
+    subject: `${subject}: ${when}`,
     paragraphs,
     ...nextStepsOf(mail.kind, appointment, { shop, messages }, context),
     calendar,
     ...(isAboutHold(mail) && { afterwards: () => startHoldDeadline(mail.id, deadlineMs, context) }),
   };
-}
-
-/** The locale of the customer's page holds only for a mail in the same language. */
-export function clockLocaleOf({ locale }: CustomerRow, messages: MessageCatalog): string | undefined {
-  if (locale === null) return undefined;
-  try {
-    return new Intl.Locale(locale).language === new Intl.Locale(messages.locale).language
-      ? locale
-      : undefined;
-  } catch {
-    return undefined;
-  }
 }
 
 const mayAskForRating = async ({ id }: CustomerRow, { database }: BookingContext): Promise<boolean> =>

@@ -93,3 +93,31 @@ export function clockText(at: DateTime, { clockLocale: locale }: MessageCatalog)
   const format = { ...DateTime.TIME_SIMPLE, ...(isRepeated && { timeZoneName: 'short' as const }) };
   return at.toLocaleString(format, { locale });
 }
+
+/**
+ * The locale of the customer's page holds for a mail in the same language. Without one, a country with a
+ * 12-hour clock gets that, and undefined stands for 14:30.
+ */
+export function clockLocaleOf(
+  pageLocale: string | null,
+  messages: MessageCatalog,
+  country: string | undefined,
+): string | undefined {
+  const { language } = new Intl.Locale(messages.locale);
+  if (pageLocale !== null && languageOf(pageLocale) === language) return pageLocale;
+  if (country === undefined) return undefined;
+
+  // A formatter ignores a country that it does not know with this language, as in en-MX.
+  const local = new Intl.Locale(language, { region: country }) as Intl.Locale & {
+    getHourCycles(): string[];
+  };
+  return local.getHourCycles()[0] === 'h12' ? `${local}-u-hc-h12` : undefined;
+}
+
+function languageOf(locale: string): string | undefined {
+  try {
+    return new Intl.Locale(locale).language;
+  } catch {
+    return undefined;
+  }
+}

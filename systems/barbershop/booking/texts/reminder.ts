@@ -7,7 +7,8 @@ import { type BookingContext, nowMsOf } from '../actions/context.ts';
 import { wantsTexts } from '../actions/opt-outs.ts';
 import { TextJob } from '../jobs.ts';
 import { limits } from '../limits.ts';
-import { clockLocaleOf, readerOf } from '../mails/to-customers.ts';
+import { readerOf } from '../mails/to-customers.ts';
+import { clockLocaleOf } from '../mails/wordings.ts';
 import { findAppointment } from '../store/appointments.ts';
 import { readSettings } from '../store/catalog.ts';
 import { findCustomer, phoneOf } from '../store/customers.ts';
@@ -74,7 +75,7 @@ async function composeReminderText(
   if (isNumberOptedOut || !(await wantsTexts(database, customer.id))) return staffProblem('text_opted_out');
 
   const messages = await loadMessages((await readerOf(customer, context)).language, settings);
-  messages.clockLocale = clockLocaleOf(customer, messages);
+  messages.clockLocale = clockLocaleOf(customer.locale, messages, settings.country);
   const words = reminderText(visit.startsAtMs, settings, messages);
   return { row, number, words, settings, ageMs: Math.max(0, nowMsOf(context) - row.changed_at_ms) };
 }

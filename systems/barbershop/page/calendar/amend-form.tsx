@@ -1,23 +1,40 @@
 import { useState } from 'react';
+import { upcomingAppointmentStates } from '../../contracts/states.ts';
 import type { Visit } from '../../contracts/visits.ts';
 import { ServiceChoice } from '../booking/choices.tsx';
 import { totalOf } from '../booking/terms.ts';
-import { Form, FormField, PriceField, SubmitButton } from '../form.tsx';
+import { Form, FormField, type FormValues, PriceField, SubmitButton } from '../form.tsx';
 import { t } from '../language.ts';
 import { bookingApi } from '../session/clients.ts';
 import { useShop } from '../shop.tsx';
+import { servicesText } from '../shop-format.ts';
 import { readTypedPrice } from '../typed-price.ts';
 import { intervalOf } from './entries.tsx';
 import { explainOverlap } from './placement-form.tsx';
+import { type ReachableCustomer, Telling, tellingIn } from './telling.tsx';
+
+interface AmendFormProps {
+  readonly visit: Visit;
+  readonly customer: ReachableCustomer | undefined;
+  readonly done: () => void;
+}
 
 /** Changes a visit's services, length and price. Other services suggest their own length and price. */
-export function AmendForm({ visit, done }: { readonly visit: Visit; readonly done: () => void }) {
+export function AmendForm({ visit, customer, done }: AmendFormProps) {
   const { services, settings } = useShop();
   const bookedMinutes = `${Math.round(intervalOf(visit).length('minutes'))}`;
   const [serviceIds, setServiceIds] = useState<number[]>();
   const [minutes, setMinutes] = useState(bookedMinutes);
   const [price, setPrice] = useState(`${visit.price}`);
   const keepsLength = serviceIds === undefined && minutes === bookedMinutes;
+
+  const chosenText = servicesText(
+    serviceIds ? { services: services.filter(({ id }) => serviceIds.includes(id)) } : visit,
+  );
+  const hasOtherTerms =
+    chosenText !== servicesText(visit) || Number(price.replace(',', '.')) !== visit.price;
+  const isUpcoming =
+    upcomingAppointmentStates.includes(visit.state) && Date.parse(visit.starts_at) > Date.now();
 
   function choose(ids: number[]): void {
     const chosen = services.filter(({ id }) => ids.includes(id));
@@ -27,14 +44,14 @@ export function AmendForm({ visit, done }: { readonly visit: Visit; readonly don
     setPrice(total.price.toFixed(2));
   }
 
-  async function save(): Promise<void> {
+  async function save(fields: FormValues): Promise<void> {
     const change = {
       service_ids: serviceIds,
       // A length that is sent replaces the one that an undo gives back to a shortened visit.
       minutes: keepsLength ? undefined : Number(minutes),
       price: readTypedPrice(price),
     };
-    await bookingApi.amend({ ...change, id: visit.id }).catch(explainOverlap);
+    await bookingApi.amend({ ...change, ...tellingIn(fields), id: visit.id }).catch(explainOverlap);
     done();
   }
 
@@ -61,6 +78,7 @@ export function AmendForm({ visit, done }: { readonly visit: Visit; readonly don
           onChange={({ target }) => setPrice(target.value)}
         />
       </div>
+      {isUpcoming && <Telling customer={customer} isMailed={hasOtherTerms} />}
       <SubmitButton>{t('Save changes')}</SubmitButton>
     </Form>
   );

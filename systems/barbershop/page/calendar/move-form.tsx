@@ -5,6 +5,7 @@ import { t } from '../language.ts';
 import { bookingApi } from '../session/clients.ts';
 import { inShop } from '../shop-time.ts';
 import { localTimeOf, PlacementForm, useBarberChoice } from './placement-form.tsx';
+import { tellingIn } from './telling.tsx';
 
 interface MoveFormProps {
   readonly visit: Visit;
@@ -22,7 +23,7 @@ export function MoveForm({ visit, telling, done }: MoveFormProps) {
       action={t('Move appointment')}
       {...{ order, barberId, chooseBarber }}
       proposed={localTimeOf(inShop(visit.starts_at))}
-      send={(placement) => bookingApi.move({ ...placement, id }).then(done)}
+      send={(placement, fields) => bookingApi.move({ ...placement, ...tellingIn(fields), id }).then(done)}
     >
       {telling}
     </PlacementForm>

@@ -21,7 +21,7 @@ import { MoveForm } from './move-form.tsx';
 import { explainOverlap } from './placement-form.tsx';
 import { SeriesForm } from './series-form.tsx';
 import { StaffNoteForm } from './staff-note-form.tsx';
-import { Telling } from './telling.tsx';
+import { Telling, tellingIn } from './telling.tsx';
 
 const actionsByState: Partial<Record<Visit['state'], readonly (readonly [StaffAction, string])[]>> = {
   requested: [['confirm', translatable('Confirm')]],
@@ -67,7 +67,7 @@ export function VisitDialog({
       {visit.series_id !== null && <small>{t('Part of a series.')}</small>}
       {task === undefined && <Actions {...{ visit, close, begin, telling }} />}
       {task === 'note' && <StaffNoteForm visit={visit} done={close} />}
-      {task === 'amend' && <AmendForm visit={visit} done={close} />}
+      {task === 'amend' && <AmendForm visit={visit} customer={customer} done={close} />}
       {task === 'repeat' && <SeriesForm visit={visit} done={close} />}
       {task === 'move' && <MoveForm visit={visit} telling={telling} done={close} />}
       {customer && (
@@ -92,8 +92,8 @@ interface ActionsProps extends VisitDialogProps {
 
 function Actions({ visit, close, begin, telling }: ActionsProps) {
   const { id, state, held_until: heldUntil } = visit;
-  const mark = (action: StaffAction, reason?: string): Promise<void> =>
-    bookingApi.mark({ id, action, reason }).then(close, explainOverlap);
+  const mark = (action: StaffAction): Promise<void> =>
+    bookingApi.mark({ id, action }).then(close, explainOverlap);
   const isHeld = heldUntil !== null;
   const isOpen = upcomingAppointmentStates.includes(state);
   const { mode } = useShop();
@@ -105,9 +105,12 @@ function Actions({ visit, close, begin, telling }: ActionsProps) {
     : actionsByState[state];
   const refusal = state === 'requested' ? t('Decline') : t('Cancel appointment');
 
-  function refuse({ cancel_reason: reason, following }: FormValues): Promise<void> {
-    if (following !== undefined) return bookingApi.cancelSeries({ id, reason }).then(close);
-    return mark(state === 'requested' ? 'decline' : 'cancel', reason);
+  function refuse(fields: FormValues): Promise<void> {
+    const request = { id, reason: fields.cancel_reason, ...tellingIn(fields) };
+    if ('following' in fields) return bookingApi.cancelSeries(request).then(close);
+    return bookingApi
+      .mark({ ...request, action: state === 'requested' ? 'decline' : 'cancel' })
+      .then(close);
   }
 
   return (

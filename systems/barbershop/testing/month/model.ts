@@ -65,8 +65,9 @@ export class ShopModel {
   move(visit, place) {
     const hasNewBarber = place.barber !== visit.barber;
     if (hasNewBarber) this.tell(visit.barber, 'Booking moved to another barber', visit);
+    const keepsStart = place.day === visit.day && place.hour === visit.hour;
     Object.assign(visit, place);
-    this.tell(visit.family, 'Moved', visit);
+    this.tell(visit.family, keepsStart ? 'Changed' : 'Moved', visit);
     this.tell(visit.barber, hasNewBarber ? 'New booking' : 'Booking changed', visit);
   }
 

@@ -21,8 +21,8 @@ export const seriesHandlers = {
     });
   },
 
-  async cancelSeries({ id, reason }, context) {
+  async cancelSeries({ id, reason, tell_customer: tellsCustomer }, context) {
     const access = await DeskAccess.of(context);
-    await context.guard.write([], (tx) => cancelSeries(tx, id, reason, access, context));
+    await context.guard.write([], (tx) => cancelSeries(tx, id, { reason, tellsCustomer }, access, context));
   },
 } satisfies Partial<BookingHandlers>;

@@ -51,15 +51,15 @@ export const deskVisitHandlers = {
       const order = enforce(orderOf(await readCatalog(tx, access.roster), appointment, input.employee_id));
       const placement = await placeAtDesk(tx, order, input, access, context);
       enforce(checkExpectedTerms(placement, input.barber_terms));
-      await moveAppointment(tx, appointment, placement, context);
+      await moveAppointment(tx, appointment, placement, context, { tellsCustomer: input.tell_customer });
     });
   },
 
-  async mark({ id, action, reason }, context) {
+  async mark({ id, action, reason, tell_customer: tellsCustomer }, context) {
     const access = await DeskAccess.of(context);
     await context.guard.write([], async (tx) => {
       const appointment = await requireCovered(tx, id, access, context);
-      return markAppointment(tx, appointment, action, reason, access, context);
+      return markAppointment(tx, appointment, action, { reason, tellsCustomer }, access, context);
     });
   },
 

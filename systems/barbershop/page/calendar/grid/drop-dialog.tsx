@@ -1,6 +1,6 @@
 import { ApiError } from 'holdfast/client';
 import { useCallback, useState } from 'react';
-import { Checkbox, Form, SubmitButton } from '../../form.tsx';
+import { Checkbox, Form, type FormValues, SubmitButton } from '../../form.tsx';
 import { t } from '../../language.ts';
 import { Modal } from '../../modal.tsx';
 import { bookingApi } from '../../session/clients.ts';
@@ -9,7 +9,7 @@ import { useShop } from '../../shop.tsx';
 import { dayText, moneyText, nameText, spanText } from '../../shop-format.ts';
 import { useAsyncValue } from '../../use-loaded.ts';
 import { overlapText } from '../placement-form.tsx';
-import { Telling } from '../telling.tsx';
+import { Telling, tellingIn } from '../telling.tsx';
 import { type Drop, isOutsideHours, isTaken, otherTermsOf, withLength } from './drops.ts';
 import { minutesOf, type Period } from './layout.ts';
 
@@ -34,16 +34,15 @@ export function DropDialog({ drop: dropped, saved, refused }: DropDialogProps) {
   const barber = shop.barbers.find((each) => each.id === column.barberId)?.name ?? nameText(visit.barber);
   const isOutside = isOutsideHours(drop);
 
-  // A move is mailed until the visit is over, and a new length only until it begins.
-  const isNews = Date.parse(kind === 'move' ? drop.ends_at : drop.starts_at) > Date.now();
+  const isPast = Date.parse(drop.ends_at) <= Date.now();
 
-  async function save(): Promise<void> {
+  async function save(fields: FormValues): Promise<void> {
     const { employee_id, starts_at, ends_at, price } = visit;
     const seen = { employee_id, starts_at, ends_at, price };
     const placement = { employee_id: column.barberId, starts_at: drop.starts_at, outside_hours: isOutside };
     const request =
       kind === 'move'
-        ? bookingApi.move({ id, seen, ...placement, barber_terms: terms })
+        ? bookingApi.move({ id, seen, ...placement, ...tellingIn(fields), barber_terms: terms })
         : bookingApi.amend({ id, seen, minutes: minutesOf(drop) });
 
     await request.then(saved, (error: unknown) => {
@@ -83,14 +82,14 @@ export function DropDialog({ drop: dropped, saved, refused }: DropDialogProps) {
             })}
           </Checkbox>
         )}
-        {kind === 'move' && !isNews && <p className="banner doubtful">{t('This time is in the past.')}</p>}
+        {kind === 'move' && isPast && <p className="banner doubtful">{t('This time is in the past.')}</p>}
         {isOutside && (
           <p className="banner doubtful">{t('This time is blocked or outside the working hours.')}</p>
         )}
         {customer.value === undefined && !customer.hasFailed ? (
           <p>{t('Loading …')}</p>
         ) : (
-          <Telling customer={customer.value} isMailed={isNews} />
+          <Telling customer={customer.value} isMailed={kind === 'move' && !isPast} />
         )}
         <div className="buttons">
           <SubmitButton>{kind === 'move' ? t('Move appointment') : t('Change length')}</SubmitButton>
