@@ -114,6 +114,10 @@ export const refusals = {
     error: 'permission_denied',
     message: 'To book online, confirm your email address under Account first.',
   },
+  books_locked: {
+    error: 'permission_denied',
+    message: 'Only an owner can change a finished visit of an earlier day.',
+  },
   not_allowed: { error: 'permission_denied', message: 'You are not allowed to do that.' },
 
   too_many_holds: {

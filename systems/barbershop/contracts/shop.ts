@@ -53,6 +53,10 @@ export const ShopSettings = z.object({
     .max(720)
     .optional()
     .describe("How long before its start a customer's changes end. If absent, it is unchanged."),
+  books_locked: z
+    .boolean()
+    .optional()
+    .describe('Only owners change finished visits of earlier days. If absent, it is unchanged.'),
   rating_mails: z.boolean().optional().describe('On unless set to false. If absent, it is unchanged.'),
 });
 export type ShopSettings = z.infer<typeof ShopSettings>;

@@ -85,6 +85,13 @@ export const routesOfUninvitedBarbers = {
   booking: 'calendar changes blocks customers report exportReport unmarked completeUnmarked duplicates',
 };
 
+/** While the books are locked, who gets past the routes that name a finished visit of an earlier day. */
+export const routesOfLockedBooks = {
+  'barber owner': { booking: 'saveStaffNote seriesDates bookSeries' },
+  // The first books over the visit, which shortens it.
+  owner: { booking: 'enter amend mark' },
+};
+
 /** The routes that are in no contract, as the services register them. */
 export const plainRoutesByAudience = {
   all: {

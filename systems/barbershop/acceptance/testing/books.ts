@@ -101,6 +101,36 @@ export function booksAcceptance(shop): void {
   });
 }
 
+export function lockedBooksAcceptance(shop): void {
+  it("lets a barber correct today's visits until midnight in the shop's time zone", async () => {
+    await shop.owner.saveSettings({ ...shopSettings, time_zone: 'Asia/Tokyo' });
+    const barber = await shop.newBarber();
+    const { id } = await completed(shop, barber, '05:00');
+    await barber.amend({ id, price: 18 });
+
+    await shop.pass(4 * 60 * minuteMs);
+    await expect(barber.amend({ id, price: 5 })).rejects.toThrow('Only an owner');
+    await expect(barber.mark({ id, action: 'undo' })).rejects.toThrow('Only an owner');
+    await expect(barber.move({ id, employee_id: barber.id, starts_at: shop.at('10:00') })).rejects.toThrow(
+      'cannot be moved',
+    );
+    await expect(barber.noShow({ id: `${id}` })).rejects.toThrow('cannot become');
+  });
+
+  it('stays off once the owner has turned it off', async () => {
+    await shop.owner.saveSettings({ ...shopSettings, books_locked: false });
+    await shop.owner.saveSettings(shopSettings);
+    const barber = await shop.newBarber();
+    const { id, customer_id } = await barber.enter(
+      walkIn(barber, shop.at('10:00', -2), { outside_hours: true }),
+    );
+    await barber.mark({ id, action: 'complete' });
+
+    await barber.amend({ id, price: 5 });
+    expect((await barber.customer({ id: customer_id })).visits).toMatchObject([{ price: 5 }]);
+  });
+}
+
 export function chairAcceptance(shop): void {
   const today = (time) => shop.at(time, 0);
   const reread = async ({ customer_id: id }) => (await shop.owner.customer({ id })).visits[0];

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, beforeEach, describe, vi } from 'vitest';
 import { startManagedShop } from '../../testing/managed-shop.ts';
 import { migratedDatabasesOn } from '../../testing/migrated-databases.ts';
-import { booksAcceptance, chairAcceptance } from './books.ts';
+import { booksAcceptance, chairAcceptance, lockedBooksAcceptance } from './books.ts';
 import { faceAcceptance, languageAcceptance } from './face.ts';
 import { guestAcceptance, waitingListAcceptance } from './guest.ts';
 import { lostPhoneAcceptance } from './lost-phone.ts';
@@ -54,6 +54,7 @@ const suitesByPart = {
   ],
   records: [
     booksAcceptance,
+    lockedBooksAcceptance,
     chairAcceptance,
     transferAcceptance,
     movingInAcceptance,

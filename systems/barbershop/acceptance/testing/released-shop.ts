@@ -63,7 +63,8 @@ export async function expectManagedShopToCarryOn(release, engine, load) {
 }
 
 async function expectSameRecords(owner, { range, visits, customers, report, csv, barbers }) {
-  expect((await owner.shop()).mode).toBe('managed');
+  const { mode, settings } = await owner.shop();
+  expect([mode, settings.books_locked]).toEqual(['managed', undefined]);
   expect((await owner.calendar({ ...range, days: 7 })).visits).toMatchObject(visits);
   expect(await owner.customers({})).toMatchObject(customers);
   expect(await owner.report(range)).toMatchObject(report);

@@ -2,11 +2,12 @@ import { request } from 'undici';
 import { expect, it } from 'vitest';
 import { GatewayApi } from '../../contracts/gateway.ts';
 import barbershop from '../../system.ts';
-import { joinWaitingList, logo, newBusyBarber } from '../../testing/steps.ts';
+import { joinWaitingList, logo, newBusyBarber, walkIn } from '../../testing/steps.ts';
 import {
   routesByAudience,
   routesByHolder,
   routesByReaders,
+  routesOfLockedBooks,
   routesOfUninvitedBarbers,
   routesWithOwnRecords,
 } from './access-table.ts';
@@ -148,7 +149,31 @@ async function ask(gateway, headers, method, path, input) {
   return { status: response.statusCode, text: isEndless ? '' : await response.body.text() };
 }
 
+function lockedBooks(shop): void {
+  it('admits exactly the listed roles to a finished visit of an earlier day', async () => {
+    const barber = await shop.newBarber();
+    const callers = { barber, owner: shop.owner };
+    const { id } = await barber.enter(walkIn(barber, shop.at('10:00', -2), { outside_hours: true }));
+    await barber.mark({ id, action: 'complete' });
+    const later = walkIn(barber, shop.at('10:20', -2), { outside_hours: true });
+    const input = { ...later, id, price: 5, action: 'undo', staff_note: '', every_weeks: 1, count: 1 };
+
+    for (const [route, audience] of rolesByRoute(routesOfLockedBooks)) {
+      const { method, path } = served.get(route);
+      const admitted = [];
+      for (const [role, caller] of Object.entries(callers)) {
+        const { status } = await ask(shop.gateway, await caller.headers(), method, path, input);
+        expect([200, 201, 204, 403, 409], route).toContain(status);
+        if (status !== 403) admitted.push(role);
+      }
+      expect.soft(admitted, route).toEqual(audience);
+    }
+  });
+}
+
 export function roleAcceptance(shop): void {
+  lockedBooks(shop);
+
   it('lists every route in the table of roles', () => {
     const listed = Object.values(routesByAudience).flatMap(routesOf);
     expect(listed.sort()).toEqual([...served.keys()].sort());

@@ -8,6 +8,7 @@ import { lengthMsOf, minuteMs } from '../core/periods.ts';
 import { writeAppointment } from '../store/appointment-writes.ts';
 import { findAppointment, occupiedPeriods } from '../store/appointments.ts';
 import type { BookingTransaction } from '../store/database.ts';
+import { requireUnlocked } from './books.ts';
 import { enqueueBarberMail, enqueueChangeMail, updateAppointment, wakeWaitingList } from './changes.ts';
 import { type ChangeContext, nowMsOf } from './context.ts';
 
@@ -25,18 +26,20 @@ interface Amendment {
 
 const withoutPlannedTime = { plannedLengthMs: null, plannedCleanupMs: null };
 
-/** Rejects with `taken` if the time is occupied. With `nowMs`, finished visits are shortened to make room. */
+/** Rejects with `taken` if the time is occupied. With `context`, finished visits are shortened to make room. */
 export async function takeChairTime(
   tx: BookingTransaction,
   wanted: ChairTime,
-  nowMs?: number,
+  context?: ChangeContext,
 ): Promise<void> {
+  const nowMs = context && nowMsOf(context);
   const occupied = await occupiedPeriods(tx, [wanted.employeeId], withCleanup(wanted));
   const others = occupied.filter(({ id }) => id !== wanted.id);
   if (findOverlap(firmPartsOf(others, nowMs), wanted) !== undefined) throw refusalError('taken');
 
   for (const { id } of others) {
     const finished = must(await findAppointment(tx, id), 'the finished visit');
+    if (context !== undefined) await requireUnlocked(tx, finished, context);
     await updateAppointment(tx, finished, shorteningOf(finished, wanted.startsAtMs));
   }
 }
@@ -60,6 +63,7 @@ export async function amendAppointment(
 ): Promise<void> {
   if (isHold(visit) || !slotOccupyingStates.includes(visit.state)) throw refusalError('not_booked');
   if (serviceIds?.length === 0) throw refusalError('no_service');
+  await requireUnlocked(tx, visit, context);
 
   const terms =
     serviceIds === undefined
@@ -71,7 +75,7 @@ export async function amendAppointment(
   // The chair of a shortened visit has been passed on, so there is nothing left to clean up.
   const cleanupMs = visit.plannedLengthMs === null ? terms.cleanupMs : visit.cleanupMs;
   const setsLength = minutes !== undefined || serviceIds !== undefined;
-  if (setsLength) await takeChairTime(tx, { ...visit, endsAtMs, cleanupMs }, nowMsOf(context));
+  if (setsLength) await takeChairTime(tx, { ...visit, endsAtMs, cleanupMs }, context);
 
   const amended = await updateAppointment(tx, visit, {
     servicesJson: terms.servicesJson,

@@ -59,7 +59,7 @@ export async function placeAtDesk(
   const placement = await placeOrder(tx, atDesk, startsAtMs, {
     isOutsideHoursAllowed: wanted.outside_hours,
   });
-  await takeChairTime(tx, { ...placement, id: order.replacesId }, nowMs);
+  await takeChairTime(tx, { ...placement, id: order.replacesId }, context);
   return placement;
 }
 

@@ -6,6 +6,7 @@ import type { BookingTransaction } from '../store/database.ts';
 import { closeOffer } from '../store/waiting.ts';
 import { restorePlannedTime } from './amend.ts';
 import { confirmAtDesk } from './book-at-desk.ts';
+import { requireUnlocked } from './books.ts';
 import { updateAppointment } from './changes.ts';
 import { requireStillOffered } from './conflicts.ts';
 import { type BookingContext, nowMsOf } from './context.ts';
@@ -23,6 +24,7 @@ export async function markAppointment(
   if (action === 'confirmHold')
     return confirmAtDesk(tx, await endHold(tx, appointment, access, context), context, tellsCustomer);
   if (appointment.stars !== null) throw refusalError('rated_visit');
+  await requireUnlocked(tx, appointment, context);
 
   if (action === 'undo') await restorePlannedTime(tx, appointment);
   const isRefusal = action === 'cancel' || action === 'decline';

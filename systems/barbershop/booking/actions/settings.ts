@@ -21,8 +21,9 @@ export async function saveSettings(
   if (given.language !== undefined && (await readTranslations(given.language)) === undefined)
     throw refusalError('unknown_language', given.language);
 
-  const { isSetUp: _, ...kept } = before.settings;
-  await storeSettings(tx, { ...kept, ...given });
+  const { isSetUp, ...kept } = before.settings;
+  const ofNewShop = !isSetUp && roster.mode === 'managed' ? { books_locked: true } : {};
+  await storeSettings(tx, { ...kept, ...ofNewShop, ...given });
 
   // An unchanged cut-off counts too, because releases before 0.7.0 scheduled reminders without regard to it.
   if (given.cutoff_hours || kept.cutoff_hours) await rescheduleReminders(tx, context.host.clock);
@@ -33,7 +34,6 @@ export async function saveSettings(
       await storeHours(tx, id, { ...hours, time_zone: given.time_zone }, nowMsOf(context));
   }
   // Bookings from before the set-up get its first currency, and then keep that like any other.
-  const firstCurrency = before.settings.isSetUp ? before.settings.currency : given.currency;
-  if (!before.settings.isSetUp || firstCurrency !== given.currency)
-    await fillMissingCurrency(tx, firstCurrency);
+  const firstCurrency = isSetUp ? before.settings.currency : given.currency;
+  if (!isSetUp || firstCurrency !== given.currency) await fillMissingCurrency(tx, firstCurrency);
 }

@@ -16,6 +16,7 @@ import { nameText, whenText } from '../shop-format.ts';
 import { useAsyncValue } from '../use-loaded.ts';
 import { VisitSummary } from '../visits/summary.tsx';
 import { AmendForm } from './amend-form.tsx';
+import { isLocked } from './books.ts';
 import { useNow } from './grid/use-grid-view.ts';
 import { MoveForm } from './move-form.tsx';
 import { explainOverlap } from './placement-form.tsx';
@@ -65,6 +66,9 @@ export function VisitDialog({
         <p>{t('The customer can confirm until {when}.', { when: whenText(visit.held_until) })}</p>
       )}
       {visit.series_id !== null && <small>{t('Part of a series.')}</small>}
+      {isLocked(visit) && (
+        <small>{t('Only an owner can change a finished visit of an earlier day.')}</small>
+      )}
       {task === undefined && <Actions {...{ visit, close, begin, telling }} />}
       {task === 'note' && <StaffNoteForm visit={visit} done={close} />}
       {task === 'amend' && <AmendForm visit={visit} customer={customer} done={close} />}
@@ -116,6 +120,7 @@ function Actions({ visit, close, begin, telling }: ActionsProps) {
   return (
     <div className="buttons">
       {!isTooEarly &&
+        !isLocked(visit) &&
         actions?.map(([action, label], index) => (
           <ActionButton key={action} className={index === 0 ? 'main' : ''} run={() => mark(action)}>
             {t(label)}
@@ -126,7 +131,7 @@ function Actions({ visit, close, begin, telling }: ActionsProps) {
           {t('Move')}
         </button>
       )}
-      {slotOccupyingStates.includes(state) && !isHeld && (
+      {slotOccupyingStates.includes(state) && !isHeld && !isLocked(visit) && (
         <button type="button" onClick={() => begin('amend')}>
           {t('Change')}
         </button>

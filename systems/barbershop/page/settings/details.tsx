@@ -66,6 +66,7 @@ export function ShopDetails() {
   const isNew = !shop.is_set_up && shop.barbers.length === 0;
   // Without mail nobody could confirm an address, and so nobody could book.
   const suggested = { ...suggestedForNewShop, verified_email_required: shop.mail !== 'off' };
+  const locksBooks = shop.settings.books_locked ?? (!shop.is_set_up && shop.mode === 'managed');
   const settings = { ...shop.settings, ...(isNew && suggested) };
 
   async function save(fields: FormValues): Promise<void> {
@@ -79,6 +80,7 @@ export function ShopDetails() {
       phone_required: 'phone_required' in fields,
       verified_email_required: 'verified_email_required' in fields,
       rating_mails: 'rating_mails' in fields,
+      books_locked: 'books_locked' in fields,
       cutoff_hours: Number(fields.cutoff_hours),
     };
     await saveChange((resolution) =>
@@ -126,6 +128,9 @@ export function ShopDetails() {
           options={currencyOptions()}
         />
       </div>
+      <Checkbox name="books_locked" defaultChecked={locksBooks}>
+        {t('Only owners change finished visits of earlier days')}
+      </Checkbox>
       <BookingRules settings={settings} />
       <SubmitButton>{t('Save shop')}</SubmitButton>
     </Form>

@@ -2,6 +2,7 @@ import type { Shop } from '../../../contracts/shop.ts';
 import { slotOccupyingStates, upcomingAppointmentStates } from '../../../contracts/states.ts';
 import type { Visit } from '../../../contracts/visits.ts';
 import { servicesWithIds, totalOf, type VisitTerms } from '../../booking/terms.ts';
+import { isLocked } from '../books.ts';
 import { type GridColumn, type GridLayout, minutesOf, overlap, type Period, periodFrom } from './layout.ts';
 
 const stepMinutes = 5;
@@ -21,8 +22,8 @@ export interface Drop extends Grip, Period {
 export const canMove = ({ state, held_until }: Visit): boolean =>
   held_until === null && upcomingAppointmentStates.includes(state);
 
-export const canResize = ({ state, held_until }: Visit): boolean =>
-  held_until === null && slotOccupyingStates.includes(state);
+export const canResize = (visit: Visit): boolean =>
+  visit.held_until === null && slotOccupyingStates.includes(visit.state) && !isLocked(visit);
 
 export const dropAtOrigin = (grip: Grip): Drop => ({
   ...grip,
