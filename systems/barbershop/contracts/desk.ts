@@ -42,6 +42,9 @@ const Customer = z.object({
 });
 export type Customer = z.infer<typeof Customer>;
 
+const SeenCustomer = Customer.pick({ name: true, email: true, phone: true, notes: true });
+export type SeenCustomer = z.infer<typeof SeenCustomer>;
+
 const StaffNotes = paragraphsOfText(bookingLimits.staffNotesLengthMax);
 const MergeCandidates = z.array(Customer).describe('Records with an equal name, and phone or address.');
 
@@ -86,6 +89,8 @@ const SeenVisit = z.object({
   starts_at: Instant,
   ends_at: Instant,
   price: z.number(),
+  services: z.array(z.object({ id: z.int() })).optional(),
+  staff_note: z.string().optional(),
 });
 export type SeenVisit = z.infer<typeof SeenVisit>;
 
@@ -151,7 +156,13 @@ export const deskOperations = {
   mark: {
     http: 'POST /desk/visits/:id/mark',
     ...write,
-    input: z.object({ id: Id, action: StaffAction, reason: CancelReason, tell_customer: TellCustomer }),
+    input: z.object({
+      id: Id,
+      action: StaffAction,
+      seen: SeenVisit.optional(),
+      reason: CancelReason,
+      tell_customer: TellCustomer,
+    }),
   },
   unmarked: {
     http: 'GET /desk/unmarked',
@@ -187,7 +198,7 @@ export const deskOperations = {
   saveStaffNote: {
     http: 'PUT /desk/visits/:id/staff-note',
     ...write,
-    input: z.object({ id: Id, staff_note: StaffNotes }),
+    input: z.object({ id: Id, staff_note: StaffNotes, seen: SeenVisit.optional() }),
   },
   seriesDates: {
     http: 'GET /desk/visits/:id/series',
@@ -200,6 +211,7 @@ export const deskOperations = {
     status: 201,
     ...write,
     input: Repetition.extend({
+      seen: SeenVisit.optional(),
       price: Price.optional().describe('Of each new visit. Without it, that of the first.'),
       skip: z
         .array(Instant)
@@ -212,7 +224,12 @@ export const deskOperations = {
   cancelSeries: {
     http: 'POST /desk/visits/:id/series/cancel',
     ...write,
-    input: z.object({ id: Id, reason: CancelReason, tell_customer: TellCustomer }),
+    input: z.object({
+      id: Id,
+      seen: SeenVisit.optional(),
+      reason: CancelReason,
+      tell_customer: TellCustomer,
+    }),
   },
   deskTimes: {
     http: 'GET /desk/times',
@@ -253,7 +270,7 @@ export const deskOperations = {
   saveCustomer: {
     http: 'PUT /desk/customers/:id',
     ...write,
-    input: Details.extend({ ...OfCustomer.shape, notes: StaffNotes }),
+    input: Details.extend({ ...OfCustomer.shape, notes: StaffNotes, seen: SeenCustomer.optional() }),
     output: z.object({ merge_candidates: MergeCandidates }).optional(),
   },
   duplicates: { http: 'GET /desk/duplicates', ...write, output: z.array(z.tuple([Customer, Customer])) },

@@ -1,8 +1,10 @@
 import type { Roster } from '../../contracts/access.ts';
+import type { SeenVisit } from '../../contracts/desk.ts';
 import { chatMemberLockKeys } from '../../deletion/wire.ts';
-import { notFoundError, permissionDeniedError } from '../../responses.ts';
+import { enforce, notFoundError, permissionDeniedError } from '../../responses.ts';
 import type { AuthenticatedCaller } from '../../tokens.ts';
 import type { Appointment } from '../core/appointment.ts';
+import { checkVisitAsSeen } from '../core/as-seen.ts';
 import { findAppointment } from '../store/appointments.ts';
 import { requireVisibleCustomer } from '../store/customer-search.ts';
 import type { CustomerRow } from '../store/customers.ts';
@@ -55,13 +57,20 @@ export class DeskAccess {
   }
 }
 
+/** The visit that a request changes, and what its sender has seen of it. */
+export interface NamedVisit {
+  readonly id: number;
+  readonly seen?: SeenVisit | undefined;
+}
+
 export async function requireCovered(
   tx: BookingTransaction,
-  id: number,
+  { id, seen }: NamedVisit,
   access: DeskAccess,
   { guard }: BookingContext,
 ): Promise<Appointment> {
   const appointment = await access.requireAppointment(tx, id);
   await guard.check(tx, chatMemberLockKeys(appointment));
+  enforce(checkVisitAsSeen(appointment, seen));
   return appointment;
 }

@@ -1,6 +1,8 @@
+import type { SeenCustomer } from '../../contracts/desk.ts';
 import { isGuest } from '../../contracts/states.ts';
-import { permissionDeniedError, refusalError } from '../../responses.ts';
+import { enforce, permissionDeniedError, refusalError } from '../../responses.ts';
 import { isHold } from '../core/appointment.ts';
+import { checkCustomerAsSeen } from '../core/as-seen.ts';
 import { forgetBookingRequestsOf, writeAppointmentsOf } from '../store/appointment-writes.ts';
 import { upcomingOfCustomers } from '../store/appointments.ts';
 import { type CustomerRow, updateCustomer } from '../store/customers.ts';
@@ -15,11 +17,13 @@ import { readdressEntries } from './waiting-list.ts';
 export async function editCustomer(
   tx: BookingTransaction,
   id: number,
-  given: Pick<CustomerRow, 'name' | 'email' | 'phone' | 'notes'>,
+  { seen, ...given }: SeenCustomer & { readonly seen?: SeenCustomer | undefined },
   access: DeskAccess,
   context: BookingContext,
 ): Promise<CustomerRow> {
   const known = await access.requireCustomer(tx, id);
+  enforce(checkCustomerAsSeen(known, seen));
+
   const hasNewAddress = given.email !== known.email;
   if (!isGuest(id) && (hasNewAddress || given.name !== known.name))
     throw refusalError('details_of_account');

@@ -17,17 +17,17 @@ import { placeOrder } from './availability.ts';
 import { requireBookableCustomer } from './book-at-desk.ts';
 import { enqueueBarberMail, enqueueMail, mailedVisitOf } from './changes.ts';
 import { type BookingContext, nowMsOf } from './context.ts';
-import { type DeskAccess, requireCovered } from './desk-access.ts';
+import { type DeskAccess, type NamedVisit, requireCovered } from './desk-access.ts';
 import { applyTransition } from './lifecycle.ts';
 
 export async function bookSeries(
   tx: BookingTransaction,
-  { price, ...repetition }: Repetition & { readonly price?: number | undefined },
+  { price, ...repetition }: Repetition & NamedVisit & { readonly price?: number | undefined },
   skippedMs: readonly number[],
   access: DeskAccess,
   context: BookingContext,
 ): Promise<Appointment[]> {
-  const first = await requireCovered(tx, repetition.id, access, context);
+  const first = await requireCovered(tx, repetition, access, context);
   const { id: customerId } = await requireBookableCustomer(tx, first.customerId, access, context);
   const seriesId = first.seriesId ?? first.id;
   const pattern =
@@ -57,13 +57,13 @@ function repriced(visit: Appointment, price: number, catalog: Catalog): Appointm
 
 export async function cancelSeries(
   tx: BookingTransaction,
-  id: number,
+  named: NamedVisit,
   announcement: Announcement,
   access: DeskAccess,
   context: BookingContext,
 ): Promise<void> {
-  const first = await requireCovered(tx, id, access, context);
-  const later = await upcomingOfSeries(tx, first.seriesId ?? id, first.startsAtMs, nowMsOf(context));
+  const first = await requireCovered(tx, named, access, context);
+  const later = await upcomingOfSeries(tx, first.seriesId ?? first.id, first.startsAtMs, nowMsOf(context));
   const chosen = [first, ...later.filter(({ employeeId }) => access.covers(employeeId))];
   await context.guard.check(tx, chosen.flatMap(chatMemberLockKeys));
 

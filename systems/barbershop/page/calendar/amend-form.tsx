@@ -1,6 +1,5 @@
 import { useState } from 'react';
 import { upcomingAppointmentStates } from '../../contracts/states.ts';
-import type { Visit } from '../../contracts/visits.ts';
 import { ServiceChoice } from '../booking/choices.tsx';
 import { totalOf } from '../booking/terms.ts';
 import { Form, FormField, type FormValues, PriceField, SubmitButton } from '../form.tsx';
@@ -11,16 +10,15 @@ import { servicesText } from '../shop-format.ts';
 import { readTypedPrice } from '../typed-price.ts';
 import { intervalOf } from './entries.tsx';
 import { explainOverlap } from './placement-form.tsx';
+import { asSeen, type VisitFormProps } from './seen.ts';
 import { type ReachableCustomer, Telling, tellingIn } from './telling.tsx';
 
-interface AmendFormProps {
-  readonly visit: Visit;
+interface AmendFormProps extends VisitFormProps {
   readonly customer: ReachableCustomer | undefined;
-  readonly done: () => void;
 }
 
 /** Changes a visit's services, length and price. Other services suggest their own length and price. */
-export function AmendForm({ visit, customer, done }: AmendFormProps) {
+export function AmendForm({ visit, customer, settle }: AmendFormProps) {
   const { services, settings } = useShop();
   const bookedMinutes = `${Math.round(intervalOf(visit).length('minutes'))}`;
   const [serviceIds, setServiceIds] = useState<number[]>();
@@ -51,8 +49,9 @@ export function AmendForm({ visit, customer, done }: AmendFormProps) {
       minutes: keepsLength ? undefined : Number(minutes),
       price: readTypedPrice(price),
     };
-    await bookingApi.amend({ ...change, ...tellingIn(fields), id: visit.id }).catch(explainOverlap);
-    done();
+    await settle(bookingApi.amend({ ...asSeen(visit), ...change, ...tellingIn(fields) })).catch(
+      explainOverlap,
+    );
   }
 
   return (

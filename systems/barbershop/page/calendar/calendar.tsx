@@ -109,6 +109,7 @@ export function CalendarPage({ session }: { readonly session: Session }) {
       {calendar && selection && (
         <Dialogs
           {...{ calendar, selection, date }}
+          reload={loaded.reload}
           close={() => {
             select(undefined);
             loaded.reload();
@@ -200,11 +201,13 @@ function Dialogs({
   calendar,
   selection,
   date,
+  reload,
   close,
 }: {
   readonly calendar: Calendar;
   readonly selection: Selection;
   readonly date: string;
+  readonly reload: () => void;
   readonly close: () => void;
 }) {
   if (selection.kind === 'new')
@@ -230,6 +233,7 @@ function Dialogs({
   return (
     <VisitDialog
       visit={visit}
+      reload={reload}
       close={close}
       hasClash={hasClash(visit, busyPeriodsAround(visit, calendar.barbers))}
     />

@@ -35,6 +35,8 @@ interface PlacementFormProps {
     fields: FormValues,
   ) => Promise<unknown>;
   readonly children?: ReactNode;
+  /** It follows the choice of the barber. */
+  readonly barberField?: ReactNode;
   /** It follows the time, which thereby stands higher in a long form. */
   readonly lastField?: ReactNode;
 }
@@ -45,6 +47,7 @@ export function PlacementForm({
   action,
   send,
   children,
+  barberField,
   lastField,
   barberId,
   chooseBarber,
@@ -79,6 +82,7 @@ export function PlacementForm({
         onChange={({ target }) => chooseBarber(Number(target.value))}
         options={barbers.map(({ id, name }) => [id, name])}
       />
+      {barberField}
       <div className="pair">
         <FormField
           label={t('Date')}

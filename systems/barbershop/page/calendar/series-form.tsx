@@ -11,6 +11,7 @@ import { useShop } from '../shop.tsx';
 import { clockText, dayText, moneyText } from '../shop-format.ts';
 import { readTypedPrice } from '../typed-price.ts';
 import { useAsyncValue } from '../use-loaded.ts';
+import { asSeen, type VisitFormProps } from './seen.ts';
 
 const collisions = {
   taken: translatable('Taken'),
@@ -21,7 +22,7 @@ const collisions = {
 const numbersUpTo = (length: number): number[] => Array.from({ length }, (_, index) => index + 1);
 
 /** Repeats a visit. It books the dates that it shows as free, and no others. */
-export function SeriesForm({ visit, done }: { readonly visit: Visit; readonly done: () => void }) {
+export function SeriesForm({ visit, settle }: VisitFormProps) {
   const [wanted, setWanted] = useState({ id: visit.id, every_weeks: 4, count: 6 });
   const { value: plan = '', reload } = useAsyncValue(
     useCallback(
@@ -34,10 +35,9 @@ export function SeriesForm({ visit, done }: { readonly visit: Visit; readonly do
   const count = dates.length - skip.length;
 
   const book = ({ price }: FormValues): Promise<void> =>
-    bookingApi
-      .bookSeries({ ...wanted, skip, price: readTypedPrice(price) })
-      .then(done)
-      .finally(reload);
+    settle(
+      bookingApi.bookSeries({ ...wanted, ...asSeen(visit), skip, price: readTypedPrice(price) }),
+    ).finally(reload);
 
   return (
     <Form send={book}>

@@ -1,11 +1,12 @@
-import type { Visit } from '../../contracts/visits.ts';
 import { Form, type FormValues, SubmitButton, TextArea } from '../form.tsx';
 import { t } from '../language.ts';
 import { bookingApi } from '../session/clients.ts';
+import { asSeen, type VisitFormProps } from './seen.ts';
 
-export function StaffNoteForm({ visit, done }: { readonly visit: Visit; readonly done: () => void }) {
+export function StaffNoteForm({ visit, settle }: VisitFormProps) {
+  const seen = { ...asSeen(visit).seen, staff_note: visit.staff_note ?? '' };
   const save = ({ staff_note = '' }: FormValues): Promise<void> =>
-    bookingApi.saveStaffNote({ id: visit.id, staff_note }).then(done);
+    settle(bookingApi.saveStaffNote({ id: visit.id, staff_note, seen }));
 
   return (
     <Form send={save}>

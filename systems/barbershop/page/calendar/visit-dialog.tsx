@@ -1,4 +1,4 @@
-import { type ReactNode, useCallback, useState } from 'react';
+import { useCallback, useState } from 'react';
 import type { StaffAction } from '../../contracts/desk.ts';
 import { slotOccupyingStates, upcomingAppointmentStates } from '../../contracts/states.ts';
 import type { Visit } from '../../contracts/visits.ts';
@@ -6,11 +6,19 @@ import { translatable } from '../../languages/source.ts';
 import { ActionButton, DialogButton } from '../actions.tsx';
 import { CustomerContact } from '../contact.tsx';
 import { SamePersonNotice } from '../customers/merge.tsx';
-import { CancelReasonField, Checkbox, Form, type FormValues, SubmitButton } from '../form.tsx';
+import {
+  CancelReasonField,
+  Checkbox,
+  ErrorMessage,
+  Form,
+  type FormValues,
+  SubmitButton,
+} from '../form.tsx';
 import { t } from '../language.ts';
 import { Link } from '../link.tsx';
 import { Modal } from '../modal.tsx';
 import { bookingApi } from '../session/clients.ts';
+import { userFacingErrorMessageOf } from '../session/problems.ts';
 import { useShop } from '../shop.tsx';
 import { nameText, whenText } from '../shop-format.ts';
 import { useAsyncValue } from '../use-loaded.ts';
@@ -20,9 +28,10 @@ import { isLocked } from './books.ts';
 import { useNow } from './grid/use-grid-view.ts';
 import { MoveForm } from './move-form.tsx';
 import { explainOverlap } from './placement-form.tsx';
+import { asSeen, isChangedMeanwhile, type VisitFormProps } from './seen.ts';
 import { SeriesForm } from './series-form.tsx';
 import { StaffNoteForm } from './staff-note-form.tsx';
-import { Telling, tellingIn } from './telling.tsx';
+import { type ReachableCustomer, Telling, tellingIn } from './telling.tsx';
 
 const actionsByState: Partial<Record<Visit['state'], readonly (readonly [StaffAction, string])[]>> = {
   requested: [['confirm', translatable('Confirm')]],
@@ -35,25 +44,38 @@ const actionsByState: Partial<Record<Visit['state'], readonly (readonly [StaffAc
 };
 
 interface VisitDialogProps {
+  /** The visit as it is now. */
   readonly visit: Visit;
+  readonly hasClash?: boolean;
+  readonly reload: () => void;
   readonly close: () => void;
 }
 
-type Task = 'move' | 'amend' | 'repeat' | 'note';
+type TaskKind = 'move' | 'amend' | 'repeat' | 'note';
 
 /** An appointment as the staff see it. */
-export function VisitDialog({
-  visit,
-  close,
-  hasClash,
-}: VisitDialogProps & { readonly hasClash?: boolean }) {
+export function VisitDialog({ visit, hasClash, reload, close }: VisitDialogProps) {
   const { customer_id: customerId } = visit;
-  const [task, begin] = useState<Task>();
+  const [task, setTask] = useState<{ readonly kind: TaskKind; readonly seen: Visit }>();
+  const [problem, setProblem] = useState('');
   const customer = useAsyncValue(
     useCallback(() => bookingApi.customer({ id: customerId }), [customerId]),
   ).value;
 
-  const telling = <Telling customer={customer} isMailed={visit.held_until === null} />;
+  function begin(kind: TaskKind): void {
+    setProblem('');
+    setTask({ kind, seen: visit });
+  }
+
+  // A form that another desk has overtaken is out of date, so the user starts again from the present visit.
+  const settle = (request: Promise<unknown>): Promise<void> =>
+    request.then(close, (error: unknown) => {
+      if (!isChangedMeanwhile(error)) throw error;
+      setProblem(userFacingErrorMessageOf(error));
+      setTask(undefined);
+      reload();
+    });
+  const form = { visit: task?.seen ?? visit, settle };
 
   return (
     <Modal title={nameText(visit.customer)} close={close}>
@@ -69,11 +91,12 @@ export function VisitDialog({
       {isLocked(visit) && (
         <small>{t('Only an owner can change a finished visit of an earlier day.')}</small>
       )}
-      {task === undefined && <Actions {...{ visit, close, begin, telling }} />}
-      {task === 'note' && <StaffNoteForm visit={visit} done={close} />}
-      {task === 'amend' && <AmendForm visit={visit} customer={customer} done={close} />}
-      {task === 'repeat' && <SeriesForm visit={visit} done={close} />}
-      {task === 'move' && <MoveForm visit={visit} telling={telling} done={close} />}
+      {problem !== '' && <ErrorMessage>{problem}</ErrorMessage>}
+      {task === undefined && <Actions {...form} customer={customer} begin={begin} />}
+      {task?.kind === 'note' && <StaffNoteForm {...form} />}
+      {task?.kind === 'amend' && <AmendForm {...form} customer={customer} />}
+      {task?.kind === 'repeat' && <SeriesForm {...form} />}
+      {task?.kind === 'move' && <MoveForm {...form} customer={customer} />}
       {customer && (
         <p>
           <CustomerContact customer={customer} /> ·{' '}
@@ -88,16 +111,15 @@ export function VisitDialog({
   );
 }
 
-interface ActionsProps extends VisitDialogProps {
-  readonly begin: (task: Task) => void;
-  /** Says how the customer hears of a change. */
-  readonly telling: ReactNode;
+interface ActionsProps extends VisitFormProps {
+  readonly customer: ReachableCustomer | undefined;
+  readonly begin: (kind: TaskKind) => void;
 }
 
-function Actions({ visit, close, begin, telling }: ActionsProps) {
-  const { id, state, held_until: heldUntil } = visit;
+function Actions({ visit, customer, settle, begin }: ActionsProps) {
+  const { state, held_until: heldUntil } = visit;
   const mark = (action: StaffAction): Promise<void> =>
-    bookingApi.mark({ id, action }).then(close, explainOverlap);
+    settle(bookingApi.mark({ ...asSeen(visit), action })).catch(explainOverlap);
   const isHeld = heldUntil !== null;
   const isOpen = upcomingAppointmentStates.includes(state);
   const { mode } = useShop();
@@ -108,14 +130,6 @@ function Actions({ visit, close, begin, telling }: ActionsProps) {
     ? ([['confirmHold', translatable('Confirm for the customer')]] as const)
     : actionsByState[state];
   const refusal = state === 'requested' ? t('Decline') : t('Cancel appointment');
-
-  function refuse(fields: FormValues): Promise<void> {
-    const request = { id, reason: fields.cancel_reason, ...tellingIn(fields) };
-    if ('following' in fields) return bookingApi.cancelSeries(request).then(close);
-    return bookingApi
-      .mark({ ...request, action: state === 'requested' ? 'decline' : 'cancel' })
-      .then(close);
-  }
 
   return (
     <div className="buttons">
@@ -146,20 +160,39 @@ function Actions({ visit, close, begin, telling }: ActionsProps) {
       </button>
       {isOpen && (
         <DialogButton label={refusal} title={t('{action}?', { action: refusal })} className="grave">
-          {() => (
-            <Form send={refuse}>
-              {telling}
-              {visit.series_id !== null && (
-                <Checkbox name="following">{t('Also cancel all later visits of this series')}</Checkbox>
-              )}
-              {!isHeld && <CancelReasonField />}
-              <SubmitButton>
-                {state === 'requested' ? t('Yes, decline') : t('Yes, cancel appointment')}
-              </SubmitButton>
-            </Form>
+          {(close) => (
+            <RefusalForm
+              visit={visit}
+              customer={customer}
+              settle={(request) => settle(request).then(close)}
+            />
           )}
         </DialogButton>
       )}
     </div>
+  );
+}
+
+/** Declines a request, or cancels a confirmed visit. */
+function RefusalForm({ visit: present, customer, settle }: Omit<ActionsProps, 'begin'>) {
+  const [visit] = useState(present);
+  const isRequest = visit.state === 'requested';
+  const isHeld = visit.held_until !== null;
+
+  function refuse(fields: FormValues): Promise<void> {
+    const request = { ...asSeen(visit), ...tellingIn(fields), reason: fields.cancel_reason };
+    if ('following' in fields) return settle(bookingApi.cancelSeries(request));
+    return settle(bookingApi.mark({ ...request, action: isRequest ? 'decline' : 'cancel' }));
+  }
+
+  return (
+    <Form send={refuse}>
+      <Telling customer={customer} isMailed={!isHeld} />
+      {visit.series_id !== null && (
+        <Checkbox name="following">{t('Also cancel all later visits of this series')}</Checkbox>
+      )}
+      {!isHeld && <CancelReasonField />}
+      <SubmitButton>{isRequest ? t('Yes, decline') : t('Yes, cancel appointment')}</SubmitButton>
+    </Form>
   );
 }

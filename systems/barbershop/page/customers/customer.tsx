@@ -1,7 +1,6 @@
 import { useCallback, useState } from 'react';
 import type { Customer } from '../../contracts/desk.ts';
 import { isGuest } from '../../contracts/states.ts';
-import type { Visit } from '../../contracts/visits.ts';
 import { ActionButton, ConfirmButton, DialogButton } from '../actions.tsx';
 import { navigate } from '../address.ts';
 import { NewBookingForm } from '../calendar/new-booking.tsx';
@@ -26,7 +25,7 @@ import { CustomerOverview, historyOf } from './overview.tsx';
 
 export function CustomerPage({ id, session }: { readonly id: number; readonly session: Session }) {
   const loaded = useAsyncValue(useCallback(() => bookingApi.customer({ id }), [id]));
-  const [opened, setOpened] = useState<Visit>();
+  const [openedId, open] = useState<number>();
   const { value: customer, reload } = loaded;
   if (customer === undefined)
     return (
@@ -36,6 +35,7 @@ export function CustomerPage({ id, session }: { readonly id: number; readonly se
     );
 
   const { last, next } = historyOf(customer.visits);
+  const opened = customer.visits.find((visit) => visit.id === openedId);
   const like = last ?? next;
   const bookingLabel = like === undefined ? t('New booking') : t('Book again');
   const closeAndReload = (close: () => void) => (): void => {
@@ -65,14 +65,14 @@ export function CustomerPage({ id, session }: { readonly id: number; readonly se
             )}
           </DialogButton>
           <DialogButton label={t('Edit')} title={customer.name}>
-            {(close) => <DetailsForm customer={customer} saved={closeAndReload(close)} />}
+            {(close) => <DetailsForm customer={customer} reload={reload} saved={close} />}
           </DialogButton>
         </div>
       </div>
       {customer.is_blocked && (
         <p className="banner">{t('This customer is blocked, and cannot book online.')}</p>
       )}
-      <CustomerOverview visits={customer.visits} open={setOpened} />
+      <CustomerOverview visits={customer.visits} open={(visit) => open(visit.id)} />
       {customer.notes !== '' && (
         <div className="banner">
           <small>{t('Notes (only staff see them)')}</small>
@@ -86,7 +86,7 @@ export function CustomerPage({ id, session }: { readonly id: number; readonly se
         {customer.visits.map((visit) => (
           <li key={visit.id}>
             <VisitSummary visit={visit} />
-            <button type="button" onClick={() => setOpened(visit)}>
+            <button type="button" onClick={() => open(visit.id)}>
               {t('Open')}
             </button>
           </li>
@@ -95,8 +95,9 @@ export function CustomerPage({ id, session }: { readonly id: number; readonly se
       {opened && (
         <VisitDialog
           visit={opened}
+          reload={reload}
           close={() => {
-            setOpened(undefined);
+            open(undefined);
             reload();
           }}
         />
@@ -147,10 +148,23 @@ function OwnerActions({
   );
 }
 
-function DetailsForm({ customer, saved }: { readonly customer: Customer; readonly saved: () => void }) {
+interface DetailsFormProps {
+  readonly customer: Customer;
+  readonly reload: () => void;
+  readonly saved: () => void;
+}
+
+/** After a refusal the typed text stays, and the page behind the form shows the present details. */
+function DetailsForm({ customer: present, reload, saved }: DetailsFormProps) {
+  const [customer] = useState(present);
   const hasAccount = !isGuest(customer.id);
+  const seen = { name: customer.name, email: customer.email, phone: customer.phone, notes: customer.notes };
   const save = ({ name = '', email, phone, notes = '' }: FormValues): Promise<void> =>
-    bookingApi.saveCustomer({ id: customer.id, name, email: email || null, phone, notes }).then(saved);
+    bookingApi
+      .saveCustomer({ id: customer.id, name, email: email || null, phone, notes, seen })
+      .then(saved)
+      .finally(reload);
+
   return (
     <Form send={save}>
       <FormField

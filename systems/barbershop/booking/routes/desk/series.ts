@@ -21,8 +21,10 @@ export const seriesHandlers = {
     });
   },
 
-  async cancelSeries({ id, reason, tell_customer: tellsCustomer }, context) {
+  async cancelSeries({ reason, tell_customer: tellsCustomer, ...named }, context) {
     const access = await DeskAccess.of(context);
-    await context.guard.write([], (tx) => cancelSeries(tx, id, { reason, tellsCustomer }, access, context));
+    await context.guard.write([], (tx) =>
+      cancelSeries(tx, named, { reason, tellsCustomer }, access, context),
+    );
   },
 } satisfies Partial<BookingHandlers>;

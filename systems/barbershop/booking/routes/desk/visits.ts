@@ -1,5 +1,3 @@
-import type { SeenVisit } from '../../../contracts/desk.ts';
-import { Refusal } from '../../../contracts/refusals.ts';
 import { userLockKey } from '../../../deletion/wire.ts';
 import { enforce } from '../../../responses.ts';
 import { amendAppointment } from '../../actions/amend.ts';
@@ -9,7 +7,6 @@ import type { BookingHandlers } from '../../actions/context.ts';
 import { DeskAccess, requireCovered } from '../../actions/desk-access.ts';
 import { markAppointment } from '../../actions/mark.ts';
 import { moveAppointment } from '../../actions/move.ts';
-import type { Appointment } from '../../core/appointment.ts';
 import { newOrder, orderToMove, orderToReschedule } from '../../core/orders.ts';
 import { checkExpectedTerms } from '../../core/quotes.ts';
 import { checkMovable } from '../../core/transitions.ts';
@@ -44,8 +41,8 @@ export const deskVisitHandlers = {
   async move(input, context) {
     const access = await DeskAccess.of(context);
     await context.guard.write([userLockKey(input.employee_id)], async (tx) => {
-      const appointment = await requireCovered(tx, input.id, access, context);
-      enforce(checkMovable(appointment) ?? checkAsSeen(appointment, input.seen));
+      const appointment = await requireCovered(tx, input, access, context);
+      enforce(checkMovable(appointment));
 
       const orderOf = input.barber_terms === undefined ? orderToMove : orderToReschedule;
       const order = enforce(orderOf(await readCatalog(tx, access.roster), appointment, input.employee_id));
@@ -55,10 +52,10 @@ export const deskVisitHandlers = {
     });
   },
 
-  async mark({ id, action, reason, tell_customer: tellsCustomer }, context) {
+  async mark({ id, seen, action, reason, tell_customer: tellsCustomer }, context) {
     const access = await DeskAccess.of(context);
     await context.guard.write([], async (tx) => {
-      const appointment = await requireCovered(tx, id, access, context);
+      const appointment = await requireCovered(tx, { id, seen }, access, context);
       return markAppointment(tx, appointment, action, { reason, tellsCustomer }, access, context);
     });
   },
@@ -66,29 +63,16 @@ export const deskVisitHandlers = {
   async amend({ id, seen, ...change }, context) {
     const access = await DeskAccess.of(context);
     await context.guard.write([], async (tx) => {
-      const appointment = await requireCovered(tx, id, access, context);
-      enforce(checkAsSeen(appointment, seen));
+      const appointment = await requireCovered(tx, { id, seen }, access, context);
       await amendAppointment(tx, appointment, change, await readCatalog(tx, access.roster), context);
     });
   },
 
-  async saveStaffNote({ id, staff_note: staffNote }, context) {
+  async saveStaffNote({ id, seen, staff_note: staffNote }, context) {
     const access = await DeskAccess.of(context);
     await context.guard.write([], async (tx) => {
-      await requireCovered(tx, id, access, context);
+      await requireCovered(tx, { id, seen }, access, context);
       await writeAppointment(tx, id, { staffNote });
     });
   },
 } satisfies Partial<BookingHandlers>;
-
-/** Keeps one desk from overwriting a change that another has made meanwhile. */
-function checkAsSeen(appointment: Appointment, seen: SeenVisit | undefined): Refusal | undefined {
-  if (seen === undefined) return undefined;
-
-  const isAsSeen =
-    appointment.employeeId === seen.employee_id &&
-    appointment.startsAtMs === Date.parse(seen.starts_at) &&
-    appointment.endsAtMs === Date.parse(seen.ends_at) &&
-    appointment.price === seen.price;
-  return isAsSeen ? undefined : new Refusal('visit_changed');
-}

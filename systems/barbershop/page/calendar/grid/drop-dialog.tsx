@@ -1,6 +1,6 @@
 import { ApiError } from 'holdfast/client';
 import { useCallback, useState } from 'react';
-import { Checkbox, Form, type FormValues, SubmitButton } from '../../form.tsx';
+import { Form, type FormValues, SubmitButton } from '../../form.tsx';
 import { t } from '../../language.ts';
 import { Modal } from '../../modal.tsx';
 import { bookingApi } from '../../session/clients.ts';
@@ -8,9 +8,11 @@ import { userFacingErrorMessageOf } from '../../session/problems.ts';
 import { useShop } from '../../shop.tsx';
 import { dayText, moneyText, nameText, spanText } from '../../shop-format.ts';
 import { useAsyncValue } from '../../use-loaded.ts';
+import { otherTermsOf, TermsOffer } from '../other-terms.tsx';
 import { overlapText } from '../placement-form.tsx';
+import { asSeen } from '../seen.ts';
 import { Telling, tellingIn } from '../telling.tsx';
-import { type Drop, isOutsideHours, isTaken, otherTermsOf, withLength } from './drops.ts';
+import { type Drop, isOutsideHours, isTaken, withLength } from './drops.ts';
 import { minutesOf, type Period } from './layout.ts';
 
 interface DropDialogProps {
@@ -24,10 +26,10 @@ interface DropDialogProps {
 export function DropDialog({ drop: dropped, saved, refused }: DropDialogProps) {
   const shop = useShop();
   const { visit, kind, column } = dropped;
-  const { id, customer_id: customerId } = visit;
+  const { customer_id: customerId } = visit;
   const customer = useAsyncValue(useCallback(() => bookingApi.customer({ id: customerId }), [customerId]));
 
-  const offered = otherTermsOf(dropped, shop);
+  const offered = otherTermsOf(visit, column.barberId, shop);
   const [takesOffer, setTakesOffer] = useState(isTaken(dropped));
   const terms = takesOffer ? offered : undefined;
   const drop = terms === undefined ? dropped : withLength(dropped, terms.minutes);
@@ -37,13 +39,11 @@ export function DropDialog({ drop: dropped, saved, refused }: DropDialogProps) {
   const isPast = Date.parse(drop.ends_at) <= Date.now();
 
   async function save(fields: FormValues): Promise<void> {
-    const { employee_id, starts_at, ends_at, price } = visit;
-    const seen = { employee_id, starts_at, ends_at, price };
     const placement = { employee_id: column.barberId, starts_at: drop.starts_at, outside_hours: isOutside };
     const request =
       kind === 'move'
-        ? bookingApi.move({ id, seen, ...placement, ...tellingIn(fields), barber_terms: terms })
-        : bookingApi.amend({ id, seen, minutes: minutesOf(drop) });
+        ? bookingApi.move({ ...asSeen(visit), ...placement, ...tellingIn(fields), barber_terms: terms })
+        : bookingApi.amend({ ...asSeen(visit), minutes: minutesOf(drop) });
 
     await request.then(saved, (error: unknown) => {
       // After a lost connection the dialog stays, so that the user can try again.
@@ -74,13 +74,10 @@ export function DropDialog({ drop: dropped, saved, refused }: DropDialogProps) {
           </dd>
         </dl>
         {offered && (
-          <Checkbox checked={takesOffer} onChange={({ target }) => setTakesOffer(target.checked)}>
-            {t('Use the length and price of {barber}: {minutes} min, {price}', {
-              barber,
-              minutes: offered.minutes,
-              price: moneyText(offered.price),
-            })}
-          </Checkbox>
+          <TermsOffer barber={barber} terms={offered} isTaken={takesOffer} take={setTakesOffer} />
+        )}
+        {visit.series_id !== null && (
+          <p className="banner">{t('Only this visit of the series changes.')}</p>
         )}
         {kind === 'move' && isPast && <p className="banner doubtful">{t('This time is in the past.')}</p>}
         {isOutside && (

@@ -1,7 +1,5 @@
-import type { Shop } from '../../../contracts/shop.ts';
 import { slotOccupyingStates, upcomingAppointmentStates } from '../../../contracts/states.ts';
 import type { Visit } from '../../../contracts/visits.ts';
-import { servicesWithIds, totalOf, type VisitTerms } from '../../booking/terms.ts';
 import { isLocked } from '../books.ts';
 import { type GridColumn, type GridLayout, minutesOf, overlap, type Period, periodFrom } from './layout.ts';
 
@@ -82,17 +80,4 @@ export function isOutsideHours(drop: Drop): boolean {
   const { open, blocks, busy } = drop.column;
   const isOpen = open.some((each) => each.starts_at <= drop.starts_at && drop.ends_at <= each.ends_at);
   return !isOpen || [...blocks, ...busy].some((period) => overlap(period, drop));
-}
-
-/** The length and the price of the barber who would get the visit, if they differ from its own barber's. */
-export function otherTermsOf({ visit, column }: Drop, shop: Shop): VisitTerms | undefined {
-  const services = servicesWithIds(
-    shop,
-    visit.services.map(({ id }) => id),
-  );
-  if (services.length !== visit.services.length) return undefined;
-
-  const present = totalOf(services, visit.employee_id);
-  const other = totalOf(services, column.barberId);
-  return other.minutes === present.minutes && other.price === present.price ? undefined : other;
 }

@@ -3,6 +3,7 @@ import { t } from '../../language.ts';
 import { useShop } from '../../shop.tsx';
 import { nameText, spanText } from '../../shop-format.ts';
 import { ObservableStore } from '../../store.ts';
+import { otherTermsOf } from '../other-terms.tsx';
 import { overlapText } from '../placement-form.tsx';
 import {
   type Drop,
@@ -12,7 +13,6 @@ import {
   isAtOrigin,
   isTaken,
   obstacleOf,
-  otherTermsOf,
   withLength,
 } from './drops.ts';
 import { followGesture, type Point } from './gesture.ts';
@@ -56,7 +56,7 @@ export function useDragging(view: RefObject<HTMLElement | null>, layout: GridLay
   }
 
   function release(drop: Drop): void {
-    const otherMinutes = otherTermsOf(drop, shop)?.minutes;
+    const otherMinutes = otherTermsOf(drop.visit, drop.column.barberId, shop)?.minutes;
     const fits = !isTaken(drop) || (otherMinutes !== undefined && !isTaken(withLength(drop, otherMinutes)));
 
     if (isAtOrigin(drop)) finish();
