@@ -199,7 +199,24 @@ it("parks a visit of a series without a mail, and then moves it on the other bar
   expect(await stored(visit)).toMatchObject({ ends_at: shop.at('14:45', 40), price: 32 });
 });
 
-it('scrolls by a swipe, and drags a visit and its edge after a long press', async () => {
+it('keeps the hours in place when a short or an early visit arrives, and snaps a drop to it', async () => {
+  await enter(jun, shop.at('12:00', 21), 'Uma');
+  await open(`/calendar?date=${shop.date(21)}`);
+  const before = await entryOf('Uma').boundingBox();
+
+  const short = await enter(jun, shop.at('10:03', 21), 'Val');
+  await jun.amend({ id: short.id, minutes: 10 });
+  await enter(max, shop.at('07:00', 21), 'Wim');
+  await entryOf('Wim').waitFor();
+  const after = await entryOf('Uma').boundingBox();
+  expect([after.height, Math.round(after.y)]).toEqual([before.height, Math.round(before.y)]);
+
+  await drag(entryOf('Uma'), { minutes: -104 });
+  await owner.sees('10:13 – 10:43');
+  await owner.press('Go back');
+});
+
+it('scrolls by a swipe, and drags a visit and its grip after a long press', async () => {
   const { page } = owner;
   const visit = await enter(jun, shop.at('10:00', 4), 'Fay');
   const session = await page.context().newCDPSession(page);
@@ -227,6 +244,10 @@ it('scrolls by a swipe, and drags a visit and its edge after a long press', asyn
   await owner.press('Move appointment');
   await dialogCloses();
   await slide(entryOf(/^Fay 10:30/).locator('.edge'), { minutes: 30 }, { isPressed: true });
+  await owner.sees('11:00 – 11:30');
+  await owner.press('Go back');
+  await page.locator('.ghost').waitFor({ state: 'detached' });
+  await slide(entryOf(/^Fay 10:30/).locator('.grip'), { minutes: 30 }, { isPressed: true });
   await owner.press('Change length');
   await dialogCloses();
   const dragged = await stored(visit);

@@ -50,6 +50,9 @@ export const limits = {
   /** The dashboard's initial date range, and how often the dashboard is refreshed. */
   dashboardDays: 28,
   dashboardRefreshMs: 10_000,
+  /** A range of more days takes the shop long to compute, and is refreshed rarely. */
+  shortRangeDaysMax: 31,
+  longRangeRefreshMs: 15 * 60_000,
   /** Maximum barbers in a chart, which is the number of line styles. */
   chartedBarbersMax: 5,
 } as const;

@@ -34,6 +34,7 @@ export const colourOf = ({ services: [first] }: Visit, { services }: Shop): Serv
   services.find(({ id }) => id === first?.id)?.colour ?? 'grey';
 
 const longMinutesMin = 60;
+const briefMinutesMax = 12;
 
 /** A short entry has no room for the name of its state. */
 const stateSigns: Partial<Record<Visit['state'], string>> = {
@@ -75,6 +76,7 @@ export function VisitEntry({
       data-state={visit.state}
       data-colour={colourOf(visit, useShop())}
       data-clash={hasClash || undefined}
+      data-brief={minutesOf(visit) <= briefMinutesMax || undefined}
       data-movable={grab && true}
       data-long={minutesOf(visit) >= longMinutesMin || undefined}
       style={style}
@@ -94,17 +96,26 @@ export function VisitEntry({
       <span className={detail === undefined ? 'aside' : undefined}>
         {nameText(detail ?? aside ?? visit.barber)}
       </span>
-      {grabEdge && (
-        <span
-          className="edge"
-          aria-hidden="true"
-          onPointerDown={(event) => {
-            event.stopPropagation();
-            grabEdge(event);
-          }}
-        />
-      )}
+      {grabEdge && <LowerEdge grab={grabEdge} />}
     </button>
+  );
+}
+
+/** A mouse can hold the whole edge. A finger holds only the grip, and elsewhere moves the visit. */
+function LowerEdge({ grab }: { readonly grab: (event: PointerEvent) => void }) {
+  function hold(event: PointerEvent): void {
+    event.stopPropagation();
+    grab(event);
+  }
+
+  return (
+    <span
+      className="edge"
+      aria-hidden="true"
+      onPointerDown={(event) => event.pointerType === 'mouse' && hold(event)}
+    >
+      <span className="grip" onPointerDown={hold} />
+    </span>
   );
 }
 
@@ -120,6 +131,7 @@ export function BlockEntry({
       type="button"
       className="entry blocked"
       data-lines={lines}
+      data-brief={minutesOf(block) <= briefMinutesMax || undefined}
       data-long={minutesOf(block) >= longMinutesMin || undefined}
       style={style}
       onClick={() => select({ kind: 'block', block })}

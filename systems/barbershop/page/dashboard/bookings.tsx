@@ -2,7 +2,6 @@ import { type ReactNode, useCallback } from 'react';
 import type { Report } from '../../contracts/shop.ts';
 import { UnmarkedVisits } from '../calendar/unmarked.tsx';
 import { t } from '../language.ts';
-import { limits } from '../limits.ts';
 import { LoadingPlaceholder } from '../notice.tsx';
 import { bookingApi } from '../session/clients.ts';
 import { useShop } from '../shop.tsx';
@@ -10,21 +9,18 @@ import { moneyText, nameText, numberText } from '../shop-format.ts';
 import { useAsyncValue } from '../use-loaded.ts';
 import { unlessGone } from '../visits/end-page.tsx';
 import { RevenueCharts } from './chart.tsx';
+import { type Range, refreshMsOf } from './range.ts';
 
 const revenueText = (revenue: Report['services'][number]['revenue']): string =>
   revenue.map(({ amount, currency }) => moneyText(amount, currency)).join(' + ') || moneyText(0);
 const hoursText = (minutes: number): string => numberText(minutes / 60, 1);
 
 /** Services, and how full the barbers' hours were, straight from the calendar. */
-export function BookingFigures({
-  range,
-}: {
-  readonly range: { readonly from: string; readonly to: string };
-}) {
+export function BookingFigures({ range }: { readonly range: Range }) {
   const { mode } = useShop();
   const loaded = useAsyncValue(
     useCallback(() => unlessGone(bookingApi.report(range)), [range]),
-    limits.dashboardRefreshMs,
+    refreshMsOf(range),
   );
   if (loaded.value === undefined || loaded.hasFailed) return <LoadingPlaceholder loaded={loaded} />;
   if (loaded.value === null)

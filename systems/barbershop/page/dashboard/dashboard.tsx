@@ -16,11 +16,7 @@ import { BookingFigures } from './bookings.tsx';
 import { type BarberChartSeries, BarberMetricCharts } from './chart.tsx';
 import { formatMetric, metricLabels, useMetricNames } from './columns.ts';
 import { BarberComparison, barberNameOf } from './comparison.tsx';
-
-interface Range {
-  readonly from: string;
-  readonly to: string;
-}
+import { type Range, refreshMsOf } from './range.ts';
 
 const daysAgo = (days: number): string => plusDays(shopToday(), -days);
 const inShopZone = (range: Range): Range & { time_zone: string } => ({
@@ -88,7 +84,7 @@ function AllBarbers({ range }: { readonly range: Range }) {
     );
     return { ...report, range, charted, series };
   }, [range, chosen]);
-  const loaded = useAsyncValue(load, limits.dashboardRefreshMs);
+  const loaded = useAsyncValue(load, refreshMsOf(range));
   if (loaded.value === undefined) return <LoadingPlaceholder loaded={loaded} />;
   const { barbers, series } = loaded.value;
   const charted = (chosen ?? loaded.value.charted).map((id) =>
@@ -129,7 +125,7 @@ function OneBarber({ id, range }: { readonly id: number; readonly range: Range }
     const report = await reportOf(id, range);
     return { as_of: report?.as_of ?? null, report, range };
   }, [id, range]);
-  const loaded = useAsyncValue(load, limits.dashboardRefreshMs);
+  const loaded = useAsyncValue(load, refreshMsOf(range));
   if (loaded.value === undefined) return <LoadingPlaceholder loaded={loaded} />;
   const { report } = loaded.value;
   if (report === null)

@@ -4,6 +4,8 @@ import { isLocked } from '../books.ts';
 import { type GridColumn, type GridLayout, minutesOf, overlap, type Period, periodFrom } from './layout.ts';
 
 const stepMinutes = 5;
+/** How near a neighbour attracts a drop. It reaches further for one that would be refused otherwise. */
+const snapMinutes = { free: 5, taken: 12 };
 
 /** A visit as it was when it was picked up, and what the pointer holds of it. */
 export interface Grip {
@@ -40,17 +42,43 @@ export function dropOf(grip: Grip, column: GridColumn, minutes: number, layout: 
   if (isLevel && (kind === 'resize' || column.key === origin.key)) return dropAtOrigin(grip);
 
   const held = origin.minuteOf(kind === 'move' ? visit.starts_at : visit.ends_at);
-  const snapped = isLevel ? held : Math.round((held + minutes) / stepMinutes) * stepMinutes;
+  if (isLevel) return dropAt(grip, column, held, layout);
+
+  const pointed = held + minutes;
+  const onStep = dropAt(grip, column, Math.round(pointed / stepMinutes) * stepMinutes, layout);
+  const distanceOf = (minute: number): number => Math.abs(minute - pointed);
+  const reach = isTaken(onStep) ? snapMinutes.taken : snapMinutes.free;
+  const touching = touchingMinutesOf(onStep)
+    .filter((minute) => distanceOf(minute) < reach)
+    .sort((one, other) => distanceOf(one) - distanceOf(other))
+    .map((minute) => dropAt(grip, column, minute, layout));
+  return touching.find((drop) => !isTaken(drop)) ?? onStep;
+}
+
+/** Puts what the pointer holds, the visit's start or its end, at a minute of the axis. */
+function dropAt(grip: Grip, column: GridColumn, minute: number, layout: GridLayout): Drop {
+  const { kind, visit, origin } = grip;
   if (kind === 'move') {
-    const start = Math.min(Math.max(snapped, layout.fromMinute), layout.toMinute - stepMinutes);
+    const start = Math.min(Math.max(minute, layout.fromMinute), layout.toMinute - stepMinutes);
     return { ...grip, column, ...periodFrom(column.timestampAt(start), minutesOf(visit)) };
   }
 
-  const length = minutesOf({ ...visit, ends_at: origin.timestampAt(Math.min(snapped, layout.toMinute)) });
+  const length = minutesOf({ ...visit, ends_at: origin.timestampAt(Math.min(minute, layout.toMinute)) });
   return {
     ...dropAtOrigin(grip),
     ...periodFrom(visit.starts_at, Math.max(stepMinutes, Math.round(length))),
   };
+}
+
+/** The minutes at which the held start or end leaves no gap to another visit, counting the clean-up times. */
+function touchingMinutesOf({ kind, visit, column }: Drop): number[] {
+  return column.visits
+    .filter(({ id }) => id !== visit.id)
+    .flatMap((other) => {
+      const endBefore = column.minuteOf(other.starts_at) - visit.cleanup_minutes;
+      const startAfter = column.minuteOf(other.ends_at) + other.cleanup_minutes;
+      return kind === 'move' ? [endBefore - minutesOf(visit), startAfter] : [endBefore];
+    });
 }
 
 export const withLength = (drop: Drop, minutes: number): Drop => ({

@@ -9,12 +9,10 @@ export type Period = Pick<Block, 'starts_at' | 'ends_at'>;
 
 const minuteMs = 60_000;
 export const cellMinutes = 30;
-/** A shorter entry does not stretch the day. It is drawn as a tag above its neighbours. */
+/** A shorter entry has no room for a line of text. It is drawn as a tag above its neighbours. */
 export const entryMinutesMin = 10;
 const dayMinutes = 1_440;
-const cellRemMin = 3.5;
-/** The height that an entry needs for one line. */
-const entryRemMin = 1.75;
+const remPerMinute = 3.5 / cellMinutes;
 /** An entry's line height and its space above the first line, as in the style sheet. */
 const lineRem = 1;
 const entryInsetRem = 0.25;
@@ -108,7 +106,7 @@ export interface GridLayout {
   place(column: GridColumn, period: Period): CSSProperties;
 }
 
-/** Every minute has the same height, which is chosen so that the shortest entry has room for a name. */
+/** Every minute has the same height, whatever is booked, so one desk's change rescales no other's day. */
 export function layOut(calendar: Days): GridLayout {
   const columns = columnsOf(calendar);
   const used = columns.flatMap(({ open, visits, minuteOf }) =>
@@ -120,10 +118,6 @@ export function layOut(calendar: Days): GridLayout {
   const toMinute = Math.min(lastMinute, (Math.ceil(Math.max(...used) / cellMinutes) + 1) * cellMinutes);
   const cellCount = used.length === 0 ? 0 : (toMinute - fromMinute) / cellMinutes;
 
-  const lengths = [...calendar.visits, ...calendar.blocks]
-    .map(minutesOf)
-    .filter((each) => each >= entryMinutesMin);
-  const remPerMinute = Math.max(cellRemMin / cellMinutes, entryRemMin / Math.min(...lengths));
   const remOf = (minutes: number): string => `${minutes * remPerMinute}rem`;
   const clamp = (minute: number): number => Math.min(Math.max(minute, fromMinute), toMinute);
   const labelling = columns.find(({ day }) => minutesOf(day) === dayMinutes) ?? columns[0];

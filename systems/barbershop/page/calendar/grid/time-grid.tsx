@@ -46,7 +46,7 @@ function Grid({ calendar, select, changed, layout }: TimeGridProps & { readonly 
   const dragging = useDragging(view, layout);
   const now = useNow();
   const shown = `${calendar.from} ${calendar.days}`;
-  useGridView(view, shown);
+  useGridView(view, shown, layout);
   // biome-ignore lint/correctness/useExhaustiveDependencies: a refusal concerns the days that were shown.
   useEffect(dragging.dismissRefusal, [shown]);
 

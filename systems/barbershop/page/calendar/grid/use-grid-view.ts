@@ -1,5 +1,5 @@
-import { type RefObject, useEffect, useLayoutEffect, useState } from 'react';
-import { timestampOf } from './layout.ts';
+import { type RefObject, useEffect, useLayoutEffect, useRef, useState } from 'react';
+import { type GridLayout, timestampOf } from './layout.ts';
 
 const tickMs = 30_000;
 const heightPixelsMin = 320;
@@ -14,8 +14,28 @@ export function useNow(): string {
   return timestampOf(Date.now());
 }
 
+/** A booking before the opening time adds rows at the top. The hours that are in view stay where they are. */
+function useSteadyHours(
+  view: RefObject<HTMLElement | null>,
+  { fromMinute, toMinute, columns }: GridLayout,
+): void {
+  const firstDay = columns[0]?.day.starts_at;
+  const before = useRef({ firstDay, fromMinute });
+
+  useLayoutEffect(() => {
+    const addedMinutes = before.current.firstDay === firstDay ? before.current.fromMinute - fromMinute : 0;
+    before.current = { firstDay, fromMinute };
+    if (addedMinutes === 0) return;
+
+    const height = view.current?.querySelector('.track')?.clientHeight ?? 0;
+    view.current?.scrollBy(0, (height * addedMinutes) / (toMinute - fromMinute));
+  }, [view, firstDay, fromMinute, toMinute]);
+}
+
 /** Sizes and scrolls the grid. `shown` names its days. */
-export function useGridView(view: RefObject<HTMLElement | null>, shown: string): void {
+export function useGridView(view: RefObject<HTMLElement | null>, shown: string, layout: GridLayout): void {
+  useSteadyHours(view, layout);
+
   // The grid ends with the window, because its headings would leave with a page that scrolls.
   useLayoutEffect(() => {
     const element = view.current;
