@@ -75,7 +75,8 @@ export const limits = {
   calendarHostsMax: 100,
   /** The time from one fetch of a private calendar to the next. */
   calendarPeriodMs: 5 * 60_000,
-  calendarsReadAtOnceMax: 2,
+  /** Each reading has a thread, and the process keeps much of the memory that they have needed at once. */
+  calendarsReadAtOnceMax: 1,
   /** How far ahead busy periods are kept in a shop without a horizon. */
   busyDaysDefault: 731,
   /** How long a calendar has a problem before the owner is told. */

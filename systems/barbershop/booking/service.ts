@@ -59,12 +59,13 @@ import type { BookingTables } from './store/schema.ts';
 import { ensureShopIdentity } from './store/shop.ts';
 import { addAppointmentExportRoutes } from './store/warehouse-export.ts';
 import { importInProgress } from './transfer/write-pause.ts';
-import { bookingVariables } from './variables.ts';
+import { bookingVariables, requireNumberInTexts } from './variables.ts';
 
 async function start(
   context: ServiceContext<BookingTables> & Pick<BookingContext, 'guard' | 'config'>,
 ): Promise<BookingState> {
   const { database, guard, discovery, config, log } = context;
+  requireNumberInTexts(config);
   await warnOfExposedPassword(config, log);
   await ensureShopIdentity(database);
 

@@ -45,6 +45,7 @@ export const staffProblemTemplates = {
   // What is wrong with a calendar that was read.
   calendar_unknown_zone: 'The time zone "{0}" is unknown. Its events count in the time zone of the barber.',
   calendar_bad_events: 'Some events cannot be read ({0}), and block no time.',
+  calendar_bad_events_dated: 'Some events cannot be read ({0}), and block no time. The latest is on {1}.',
 } as const;
 export type StaffProblemCode = keyof typeof staffProblemTemplates;
 

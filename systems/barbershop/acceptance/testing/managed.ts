@@ -26,7 +26,12 @@ import {
 import { roleAcceptance } from './roles.ts';
 import { sessionAcceptance } from './session.ts';
 import { strangerAcceptance } from './strangers.ts';
-import { textAcceptance, textChoiceAcceptance, textProviderAcceptance } from './texts.ts';
+import {
+  fixedTextAddressAcceptance,
+  textAcceptance,
+  textChoiceAcceptance,
+  textProviderAcceptance,
+} from './texts.ts';
 import { transferAcceptance } from './transfer.ts';
 import { familyAcceptance, phoneAcceptance, visitorLimitAcceptance } from './visitors.ts';
 
@@ -71,6 +76,7 @@ const suitesByPart = {
     textAcceptance,
     textChoiceAcceptance,
     textProviderAcceptance,
+    fixedTextAddressAcceptance,
     privateCalendarAcceptance,
   ],
 };

@@ -1,5 +1,5 @@
 import { beforeEach, expect, it } from 'vitest';
-import { shopSettings } from '../../testing/managed-shop.ts';
+import { inProcessShopEnv, shopSettings, startEmptyShop } from '../../testing/managed-shop.ts';
 import { book, dayMs, minuteMs, walkIn } from '../../testing/steps.ts';
 
 const hourMs = 60 * minuteMs;
@@ -223,6 +223,20 @@ export function textProviderAcceptance(shop): void {
   });
 }
 
+export function fixedTextAddressAcceptance(shop): void {
+  it('mails a text to one fixed address, with the number in the body', async () => {
+    await shop.owner.saveSettings(settings);
+    await shop.owner.testText({ phone: '+49 151 23456789' });
+    expect((await shop.mail.next('send@sms.example', '')).text).toMatch(/^to:4915123456789\n.*a test/);
+  });
+
+  it('does not start if the number is in no part of the mail', async () => {
+    const env = { ...inProcessShopEnv, SMS_ADDRESS: 'send@sms.example' };
+    await expect(startEmptyShop(shop.newDatabase, env)).rejects.toThrow('must have {number} in it');
+  });
+}
+
+fixedTextAddressAcceptance.env = { SMS_ADDRESS: 'send@sms.example', SMS_BODY: 'to:{number}\\n{text}' };
 textAcceptance.env = { SMS_ADDRESS: '{number}@sms.example' };
 textChoiceAcceptance.env = textAcceptance.env;
 textProviderAcceptance.env = {

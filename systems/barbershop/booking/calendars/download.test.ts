@@ -1,5 +1,5 @@
 import { gzipSync } from 'node:zlib';
-import { afterAll, expect, it } from 'vitest';
+import { afterAll, expect, it, onTestFinished } from 'vitest';
 import { startCalendarServer } from '../../testing/calendar-server.ts';
 import { limits } from '../limits.ts';
 import { downloadCalendar } from './download.ts';
@@ -27,6 +27,21 @@ it('follows a redirect, unpacks, takes webcal: and sends the login in the addres
   );
   expect(await download(echo.url.replace('//', '//kim:p%40ss@'))).toBe('kim:p@ss');
   expect(await download(echo.url.replace('//', '//kim:100%sure@'))).toBe('kim:100%sure');
+});
+
+it('keeps the login through a redirect within its origin only', async () => {
+  const elsewhere = await startCalendarServer();
+  onTestFinished(elsewhere.close);
+  const echo = (response, { headers }) => response.end(atob(headers.authorization?.slice(6) ?? ''));
+  const loginAt = (target) =>
+    download(redirectTo(target.publish(echo).url).url.replace('//', '//kim:p%40ss@'));
+
+  expect([await loginAt(server), await loginAt(elsewhere)]).toEqual(['kim:p@ss', '']);
+});
+
+it("names Holdfast in a User-Agent that looks like a browser's", async () => {
+  const { url } = server.publish((response, { headers }) => response.end(headers['user-agent']));
+  expect(await download(url)).toMatch(/^Mozilla\/5\.0 .*Holdfast.* Chrome\/\d+/);
 });
 
 it('never connects to an unlisted loopback server, by address, by name or after a redirect', async () => {

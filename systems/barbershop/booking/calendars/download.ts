@@ -16,7 +16,9 @@ const goneStatuses = [401, 403, 404, 410];
 const headers = {
   accept: 'text/calendar, */*',
   'accept-encoding': 'gzip',
-  'user-agent': 'Holdfast barbershop',
+  // Microsoft 365 is reported to refuse a name that looks like no browser's. This one was not tried there.
+  'user-agent':
+    'Mozilla/5.0 (compatible; Holdfast barbershop) AppleWebKit/537.36 Chrome/140.0.0.0 Safari/537.36',
 };
 
 /** Fetches a calendar's file. Rejects with a `CalendarError`, also if `signal` ends it. */
@@ -56,9 +58,19 @@ async function openFollowingRedirects(
     response.destroy();
     if (!redirectStatuses.includes(status) || headers.location === undefined)
       throw new CalendarError(goneStatuses.includes(status) ? 'calendar_gone' : 'calendar_status', status);
-    url = new URL(headers.location, url);
+    url = redirectedUrlOf(headers.location, url);
   }
   throw new CalendarError('calendar_redirects', limits.calendarRedirectsMax);
+}
+
+/** The login goes along within its origin, and to no other. */
+function redirectedUrlOf(location: string, from: URL): URL {
+  const url = new URL(location, from);
+  if (url.origin === from.origin && url.username === '') {
+    url.username = from.username;
+    url.password = from.password;
+  }
+  return url;
 }
 
 async function open(

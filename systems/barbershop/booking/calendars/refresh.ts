@@ -72,7 +72,7 @@ export async function refreshCalendar(
 }
 
 const isWarning = ({ details: { code } }: CodedProblem): boolean =>
-  code === 'calendar_unknown_zone' || code === 'calendar_bad_events';
+  ['calendar_unknown_zone', 'calendar_bad_events', 'calendar_bad_events_dated'].includes(code);
 
 /** A failure lasts through changes of its cause, but a warning about a file that was read is none. */
 function problemSinceMsOf(problem: CodedProblem, before: CalendarRow, nowMs: number): number | null {

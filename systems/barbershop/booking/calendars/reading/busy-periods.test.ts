@@ -51,6 +51,27 @@ describe('time zones', () => {
     expect(busy(series, own)).toEqual(['03-10T15:00 1', '03-17T14:00 1']);
   });
 
+  it.each([
+    ['America/Mexico_City', '07-01T17:00 1'],
+    ['Central Standard Time (Mexico)', '07-01T17:00 1'],
+    ['EST', '07-01T16:00 1'],
+  ])('prefers a known name, but no abbreviation, to outdated rules: %s', (name, expected) => {
+    const outdated = zone(
+      name,
+      observance('DAYLIGHT', '19700405T020000', '-0600', '-0500', 'RRULE:FREQ=YEARLY;BYDAY=1SU;BYMONTH=4'),
+      observance(
+        'STANDARD',
+        '19701025T020000',
+        '-0500',
+        '-0600',
+        'RRULE:FREQ=YEARLY;BYDAY=-1SU;BYMONTH=10',
+      ),
+    );
+    expect(busy(outdated, hourAt(`;TZID="${name}":20270701T110000`))).toEqual([expected]);
+    if (name === 'EST')
+      expect(busy(outdated, hourAt(';TZID=EST:20270105T110000'))).toEqual(['01-05T17:00 1']);
+  });
+
   it('prefers a known name to a definition that ended years ago', () => {
     const old = zone('Europe/Berlin', observance('STANDARD', '20181028T030000', '+0200', '+0100'));
     expect(busy(old, hourAt(berlin('20270701T1000')))).toEqual(['07-01T08:00 1']);
@@ -137,6 +158,19 @@ describe('repetitions', () => {
     ).toEqual(['03-26T09:00 1', '03-29T08:00 1', '06-01T13:00 1']);
   });
 
+  it.each([
+    [2, 1, false],
+    [0, 0, false],
+    [0, 1, true],
+  ])(
+    'counts a moved instance that is excluded only if it is newer (%i, %i)',
+    (ofSeries, ofChange, isBusy) => {
+      const excluding = series(`EXDATE${berlin('20270327T1000')}`, `SEQUENCE:${ofSeries}`);
+      const moved = change(berlin('20270327T1000'), '20270601T1500', `SEQUENCE:${ofChange}`);
+      expect(busy(excluding, moved).includes('06-01T13:00 1')).toBe(isBusy);
+    },
+  );
+
   it('moves an instance in from beyond the window, and one whose series is free', () => {
     const yearly = hourAt(berlin('20260701T1000'), 'RRULE:FREQ=YEARLY', 'TRANSP:TRANSPARENT');
     expect(busy(yearly, change(berlin('20300701T1000'), '20270105T1000'))).toEqual(['01-05T09:00 1']);
@@ -180,7 +214,21 @@ it.each([
 it('reports bad events, and keeps the others', () => {
   const bad = [eventOf('DTSTART:soon'), eventOf('DTSTART:20270701T100000Z', 'RRULE:FREQ=OFTEN')];
   const { periods, problem } = read(...bad, hourAt(':20270701T100000Z'));
-  expect([periods.length, problem.details]).toEqual([1, { code: 'calendar_bad_events', values: [2] }]);
+  expect([periods.length, problem.details]).toEqual([
+    1,
+    { code: 'calendar_bad_events_dated', values: [2, '2027-07-01'] },
+  ]);
+});
+
+it.each([
+  [['DTSTART;TZID=Europe/Berlin:20270702T99'], [1, '2027-07-02']],
+  [
+    ['DTSTART:soon', 'DTEND:20270703T100000Z'],
+    [1, '2027-07-03'],
+  ],
+  [['DTSTART:soon'], [1]],
+])('reports the date of the bad event %j, if it has one', (lines, values) => {
+  expect(read(eventOf(...lines)).problem.details.values).toEqual(values);
 });
 
 it.each(['', '<html>Sign in</html>', calendarOf(hourAt(':20270701T100000Z')).replace('END:VCALENDAR', '')])(

@@ -4,8 +4,8 @@ import { staffProblem } from '../../../contracts/staff-problems.ts';
 import { clipPeriods, dayMs, joinPeriods, lengthMsOf, overlaps } from '../../core/periods.ts';
 import { limits } from '../../limits.ts';
 import { CalendarError } from '../errors.ts';
-import { parseComponent, splitComponents } from './components.ts';
-import { type Instance, instantOfTime, readEvent } from './events.ts';
+import { parseComponent, splitComponents, writtenDateOf } from './components.ts';
+import { type CalendarEvent, type Instance, instantOfTime, readEvent } from './events.ts';
 import { RuleExpander } from './rules.ts';
 import { busyInstancesOf } from './series.ts';
 import { instantOf, ZoneTable } from './zones.ts';
@@ -32,14 +32,19 @@ export function readBusyPeriods(
   bytes: Uint8Array,
   { window, barberZone, ownUidSuffix }: ReadingOptions,
 ): CalendarReading {
-  let badCount = 0;
-  function eachReadable<Item, Result>(items: Iterable<Item>, read: (item: Item) => Result): Result[] {
+  /** For each unreadable event, its date if that much can be read. */
+  const badDates: (string | undefined)[] = [];
+  function eachReadable<Item, Result>(
+    items: Iterable<Item>,
+    read: (item: Item) => Result,
+    dateOf?: (item: Item) => string | undefined,
+  ): Result[] {
     return [...items].flatMap((item) => {
       try {
         return [read(item)];
       } catch (error) {
         if (error instanceof CalendarError) throw error;
-        badCount++;
+        badDates.push(dateOf?.(item));
         return [];
       }
     });
@@ -49,25 +54,33 @@ export function readBusyPeriods(
   const expander = new RuleExpander();
   const definitions = eachReadable(components.get('VTIMEZONE') ?? [], parseComponent);
   const zones = new ZoneTable(definitions, barberZone, expander, window.endsAtMs + 366 * dayMs);
-  const events = eachReadable(components.get('VEVENT') ?? [], (text) =>
-    readEvent(parseComponent(text), zones),
+  const events = eachReadable(
+    components.get('VEVENT') ?? [],
+    (text) => readEvent(parseComponent(text), zones),
+    writtenDateOf,
   );
-  badCount += components.get('VFREEBUSY')?.length ?? 0;
+  badDates.push(...(components.get('VFREEBUSY') ?? []).map(writtenDateOf));
 
-  const foreign = events.filter(({ uid }) => !uid.endsWith(ownUidSuffix));
   let unknownZone: string | undefined;
-  const busy = eachReadable(Map.groupBy(foreign, ({ uid }, index) => uid || index).values(), (series) => {
+  function periodsOfSeries(series: readonly CalendarEvent[]): AppointmentSlot[] {
     const periods = Array.from(busyInstancesOf(series, window, expander), periodOf).filter(
       (period) => lengthMsOf(period) > 0 && overlaps(period, window),
     );
     if (periods.length > 0) unknownZone ??= series.find((event) => event.unknownZone)?.unknownZone;
     return periods;
-  }).flat();
+  }
+
+  const foreign = events.filter(({ uid }) => !uid.endsWith(ownUidSuffix));
+  const busy = eachReadable(
+    Map.groupBy(foreign, ({ uid }, index) => uid || index).values(),
+    periodsOfSeries,
+    ([first]) => first && new Date(first.start.wallMs).toISOString().split('T')[0],
+  ).flat();
 
   const periods = clipPeriods(joinPeriods(busy), window);
   if (periods.length > limits.busyPeriodsMax)
     throw new CalendarError('calendar_too_many', limits.busyPeriodsMax);
-  return { periods, problem: problemOf(unknownZone, badCount) };
+  return { periods, problem: problemOf(unknownZone, badDates) };
 }
 
 /** An event that ends before it starts blocks the time in between. */
@@ -77,8 +90,19 @@ function periodOf({ start, length }: Instance): AppointmentSlot {
   return { startsAtMs: Math.min(oneMs, otherMs), endsAtMs: Math.max(oneMs, otherMs) };
 }
 
-function problemOf(unknownZone: string | undefined, badCount: number): CodedProblem | undefined {
+function problemOf(
+  unknownZone: string | undefined,
+  badDates: readonly (string | undefined)[],
+): CodedProblem | undefined {
   if (unknownZone !== undefined)
     return staffProblem('calendar_unknown_zone', unknownZone.slice(0, zoneNameLengthMax).toWellFormed());
-  return badCount > 0 ? staffProblem('calendar_bad_events', badCount) : undefined;
+  if (badDates.length === 0) return undefined;
+
+  const latest = badDates
+    .filter((date) => date !== undefined)
+    .sort()
+    .at(-1);
+  return latest === undefined
+    ? staffProblem('calendar_bad_events', badDates.length)
+    : staffProblem('calendar_bad_events_dated', badDates.length, latest);
 }

@@ -78,3 +78,12 @@ export const valuesOf = ([, , , ...values]: Property): unknown[] => values;
 /** The first value of a property. It is empty if there is none. */
 export const textOf = (component: Component, name: string): string =>
   String(propertiesNamed(component, name)[0]?.[3] ?? '');
+
+/** The date at which a component starts, or else ends, read without the parser that may have refused it. */
+export function writtenDateOf({ lines }: ComponentText): string | undefined {
+  const text = lines.join('\n');
+  const found =
+    /^DTSTART\b.*:(\d{4})-?(\d\d)-?(\d\d)/im.exec(text) ??
+    /^DTEND\b.*:(\d{4})-?(\d\d)-?(\d\d)/im.exec(text);
+  return found?.slice(1).join('-');
+}

@@ -15,8 +15,12 @@ export function* busyInstancesOf(
   const byInstance = Map.groupBy(changed, ({ replaces }) => instantOfTime(replaces));
   const changes = [...byInstance.values()].flatMap(latestAmong);
 
-  // An invitation comes without its series, and Apple has also excluded the instances that it changed.
-  yield* changes.filter(({ isBusy }) => isBusy);
+  // An invitation comes without its series.
+  const exclusions = masters.map((master) => ({ master, excludes: matcherOf(master, master.excluded) }));
+  // A change of an excluded instance counts only if it is newer: Apple also excludes those that it changes.
+  const isDeleted = ({ replaces, sequence }: Change): boolean =>
+    exclusions.some(({ master, excludes }) => excludes(replaces) && sequence <= master.sequence);
+  yield* changes.filter((change) => change.isBusy && !isDeleted(change));
 
   const onwards = changes
     .filter((change) => change.changesLaterInstances)

@@ -81,11 +81,15 @@ export class ZoneTable {
     return zone;
   }
 
-  /** Some servers list only a year's changes, so a definition without rules yields to a known name. */
+  /**
+   * A known name wins over the file's rules, which are often outdated. An abbreviation does not, because a
+   * file that gives EST a summer time means New York.
+   */
   #resolve(name: string): Zone | undefined {
     const observances = this.#definitions.get(name)?.[2] ?? [];
     const hasRules = observances.some((each) => propertiesNamed(each, 'rrule').length > 0);
-    return (hasRules ? undefined : namedZone(name)) ?? this.#definedZone(observances);
+    const isRedefined = hasRules && shortIanaNames.includes(name.toUpperCase());
+    return (isRedefined ? undefined : namedZone(name)) ?? this.#definedZone(observances);
   }
 
   /** ical.js's own zones are UTC before their first change, and read one date of each RDATE. */
