@@ -115,4 +115,22 @@ export const floorsByFolder: Readonly<Record<string, readonly Floor[]>> = {
     'served.ts',
     'main.ts',
   ],
+  'systems/barbershop/page': [
+    ['foundation', 'styles', 'vite-env.d.ts'],
+    'controls',
+    'session',
+    'shop',
+    ['chats', 'front', 'transfer'],
+    ['account', 'barbers', 'booking', 'settings'],
+    ['desk', 'entrance', 'visits'],
+    ['calendar', 'customers', 'dashboard'],
+    'app',
+    'main.tsx',
+  ],
+  'systems/barbershop/page/calendar': [
+    ['selection.ts', 'use-calendar.ts', 'use-view-choice.ts'],
+    ['busy.tsx', 'entries.tsx'],
+    ['grid', 'week-view.tsx'],
+    'calendar.tsx',
+  ],
 };

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { readTypedPrice } from '../page/typed-price.ts';
+import { readTypedPrice } from '../page/foundation/typed-price.ts';
 
 it('reads a price with a decimal point or a decimal comma', () => {
   expect(['24', ' 24.5 ', '24,50', '0'].map(readTypedPrice)).toEqual([24, 24.5, 24.5, 0]);

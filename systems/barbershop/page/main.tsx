@@ -1,10 +1,10 @@
 import { createRoot } from 'react-dom/client';
 import { sourceLanguage } from '../languages/source.ts';
-import { App } from './app.tsx';
-import { ErrorBoundary } from './error-boundary.tsx';
-import { preferredLanguage, showLanguage } from './language.ts';
+import { App } from './app/app.tsx';
+import { ErrorBoundary } from './controls/error-boundary.tsx';
+import { preferredLanguage, showLanguage } from './foundation/language.ts';
 import { restoreSession } from './session/account.ts';
-import { reloadShop, shopSettings } from './shop.tsx';
+import { reloadShop, shopSettings } from './shop/shop.tsx';
 
 async function loadLanguage(): Promise<void> {
   const preferred = preferredLanguage();

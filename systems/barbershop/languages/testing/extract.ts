@@ -45,7 +45,7 @@ function modulesOfCustomers(): Set<string> {
       const path = node.importKind === 'type' ? '' : (node.source?.value ?? '');
       if (/^\..*\.tsx?$/.test(path)) modules.add(join(dirname(file), path));
     }
-    modules.delete('page/staff.tsx');
+    modules.delete('page/app/staff.tsx');
   }
   return modules;
 }

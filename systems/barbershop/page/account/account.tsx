@@ -1,11 +1,11 @@
 import { useState } from 'react';
 import { translatable } from '../../languages/source.ts';
-import { Form, FormField, SubmitButton } from '../form.tsx';
-import { richText, t } from '../language.ts';
+import { Form, FormField, SubmitButton } from '../controls/form.tsx';
+import { richText, t } from '../foundation/language.ts';
 import { changePassword, signOut } from '../session/account.ts';
 import type { Session } from '../session/session.ts';
-import { useShopState } from '../shop.tsx';
-import { PageHeading } from '../title.tsx';
+import { useShopState } from '../shop/shop.tsx';
+import { PageHeading } from '../shop/title.tsx';
 import { AccountDeletion } from './deletion.tsx';
 import { BookingMails, EmailAddress } from './email.tsx';
 

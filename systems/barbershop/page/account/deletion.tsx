@@ -1,17 +1,17 @@
 import { useEffect, useState } from 'react';
 import { translatable } from '../../languages/source.ts';
-import { DialogButton } from '../actions.tsx';
-import { ErrorMessage } from '../form.tsx';
-import { t } from '../language.ts';
-import { limits } from '../limits.ts';
+import { DialogButton } from '../controls/actions.tsx';
+import { ErrorMessage } from '../controls/form.tsx';
+import { t } from '../foundation/language.ts';
+import { limits } from '../foundation/limits.ts';
+import { formatDay, formatTime } from '../foundation/times.ts';
+import { useAsyncAction } from '../foundation/use-attempt.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { deleteAccount } from '../session/account.ts';
 import { authenApi, gatewayApi } from '../session/clients.ts';
 import { requestDeletion } from '../session/deletion.ts';
 import type { Session } from '../session/session.ts';
-import { useShopState } from '../shop.tsx';
-import { formatDay, formatTime } from '../times.ts';
-import { useAsyncAction } from '../use-attempt.ts';
-import { useAsyncValue } from '../use-loaded.ts';
+import { useShopState } from '../shop/shop.tsx';
 
 const consequences = {
   open: translatable('Your account, appointments and conversations are deleted, also for the other side.'),

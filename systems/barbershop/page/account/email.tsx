@@ -1,10 +1,10 @@
 import { useCallback } from 'react';
-import { ActionButton } from '../actions.tsx';
-import { Form, FormField, SubmitButton } from '../form.tsx';
-import { currentLanguage, t } from '../language.ts';
+import { ActionButton } from '../controls/actions.tsx';
+import { Form, FormField, SubmitButton } from '../controls/form.tsx';
+import { currentLanguage, t } from '../foundation/language.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { authenApi, bookingApi } from '../session/clients.ts';
 import { withFreshSession } from '../session/fresh-session.tsx';
-import { useAsyncValue } from '../use-loaded.ts';
 
 export function EmailAddress() {
   const { value, reload } = useAsyncValue(authenApi.email);

@@ -1,10 +1,10 @@
-import { ActionButton } from '../actions.tsx';
-import { navigate } from '../address.ts';
 import { findOrStartChat } from '../chats/chats.ts';
-import { t } from '../language.ts';
+import { ActionButton } from '../controls/actions.tsx';
+import { navigate } from '../foundation/address.ts';
+import { t } from '../foundation/language.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
 import type { Session } from '../session/session.ts';
-import { PageHeading } from '../title.tsx';
-import { useAsyncValue } from '../use-loaded.ts';
+import { PageHeading } from '../shop/title.tsx';
 import { type Barber, BarberList, listBarbers } from './board.tsx';
 
 /** Lists the barbers, to book or to chat with. */

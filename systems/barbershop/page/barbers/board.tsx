@@ -1,10 +1,10 @@
 import type { ReactNode } from 'react';
 import type { Barber as Employee } from '../../contracts/authen.ts';
-import { t } from '../language.ts';
-import { EmptyStateNotice, LoadFailureNotice } from '../notice.tsx';
+import { EmptyStateNotice, LoadFailureNotice } from '../controls/notice.tsx';
+import { t } from '../foundation/language.ts';
+import { type AsyncValueState, useAsyncValue } from '../foundation/use-loaded.ts';
 import { anonymousAuthenApi, anonymousBookingApi } from '../session/clients.ts';
-import { type AsyncValueState, useAsyncValue } from '../use-loaded.ts';
-import { StarRating } from './stars.tsx';
+import { StarRating } from '../shop/stars.tsx';
 
 /** An owner who cuts hair is listed too. In an open shop, a chat with them starts only with a booking. */
 export type Barber = Employee & { readonly needsBookingToChat?: boolean };

@@ -1,11 +1,11 @@
+import { Icon } from '../controls/icons.tsx';
+import { t } from '../foundation/language.ts';
 import { NextTime, useNextTimes } from '../front/next-times.tsx';
 import { Portrait } from '../front/portrait.tsx';
 import { Rating } from '../front/team.tsx';
-import { Icon } from '../icons.tsx';
-import { t } from '../language.ts';
+import { durationText, priceText, termsAmong } from '../shop/terms.ts';
 import { StepLayout } from './step-layout.tsx';
 import { goToStep } from './steps.ts';
-import { durationText, priceText, termsAmong } from './terms.ts';
 import { useChoice } from './use-choice.ts';
 import type { StepProps, Wish } from './wish.ts';
 

@@ -1,12 +1,12 @@
 import { useState } from 'react';
 import type { Regular } from '../../contracts/visits.ts';
+import { lazyComponent } from '../controls/lazy.tsx';
+import { EmptyStateNotice } from '../controls/notice.tsx';
+import { t } from '../foundation/language.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { Hero } from '../front/hero.tsx';
-import { t } from '../language.ts';
-import { lazyComponent } from '../lazy.tsx';
-import { EmptyStateNotice } from '../notice.tsx';
 import { anonymousBookingApi } from '../session/clients.ts';
-import { useShop } from '../shop.tsx';
-import { useAsyncValue } from '../use-loaded.ts';
+import { useShop } from '../shop/shop.tsx';
 import { BarberStep } from './barber-step.tsx';
 import { DetailsStep } from './details-step.tsx';
 import type { BookingOutcome } from './outcome.tsx';

@@ -1,10 +1,10 @@
 import type { ChangeEvent } from 'react';
 import type { Regular } from '../../contracts/visits.ts';
-import { FormField, type FormValues } from '../form.tsx';
-import { currentLanguage, currentLocale, richText, t } from '../language.ts';
-import { linkTo } from '../link.tsx';
+import { FormField, type FormValues } from '../controls/form.tsx';
+import { linkTo } from '../controls/link.tsx';
+import { currentLanguage, currentLocale, richText, t } from '../foundation/language.ts';
 import { sessionStore } from '../session/session.ts';
-import { useShop } from '../shop.tsx';
+import { useShop } from '../shop/shop.tsx';
 import type { BookingOutcome } from './outcome.tsx';
 
 /** Who books, and what they have typed. */

@@ -1,6 +1,6 @@
 import type { ReactNode } from 'react';
-import { t } from '../language.ts';
-import { useAsyncValue } from '../use-loaded.ts';
+import { t } from '../foundation/language.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
 
 /** The gateway redirects its root to the console's front page, if there is one, and the fragment survives. */
 const inboxHref = '/#barbershop/demo';

@@ -2,14 +2,14 @@ import { ApiError, HoldfastError } from 'holdfast/client';
 import { useCallback, useState } from 'react';
 import { codedProblem } from '../../contracts/problems.ts';
 import type { BookingRequest } from '../../contracts/visits.ts';
-import { navigate } from '../address.ts';
-import { ErrorMessage, Form, FormField, type FormValues, SubmitButton } from '../form.tsx';
-import { t } from '../language.ts';
-import { PrivacyLink } from '../legal.tsx';
-import { EmptyStateNotice } from '../notice.tsx';
+import { ErrorMessage, Form, FormField, type FormValues, SubmitButton } from '../controls/form.tsx';
+import { EmptyStateNotice } from '../controls/notice.tsx';
+import { navigate } from '../foundation/address.ts';
+import { t } from '../foundation/language.ts';
+import { errorCodeOf } from '../foundation/problems.ts';
 import { anonymousBookingApi, bookingApi } from '../session/clients.ts';
-import { errorCodeOf } from '../session/problems.ts';
-import { reloadShop, useShop } from '../shop.tsx';
+import { PrivacyLink } from '../shop/legal.tsx';
+import { reloadShop, useShop } from '../shop/shop.tsx';
 import {
   AccountNeeded,
   type BookerProps,

@@ -1,10 +1,10 @@
-import { DialogButton } from '../actions.tsx';
-import { navigate } from '../address.ts';
-import { Form, type FormValues, SubmitButton } from '../form.tsx';
-import { t } from '../language.ts';
-import { PrivacyLink } from '../legal.tsx';
+import { DialogButton } from '../controls/actions.tsx';
+import { Form, type FormValues, SubmitButton } from '../controls/form.tsx';
+import { navigate } from '../foundation/address.ts';
+import { t } from '../foundation/language.ts';
 import { anonymousBookingApi, bookingApi } from '../session/clients.ts';
-import { dayText } from '../shop-format.ts';
+import { PrivacyLink } from '../shop/legal.tsx';
+import { dayText } from '../shop/shop-format.ts';
 import { type BookerProps, ContactFields, guestIn, hasAccount, personIn } from './booker.tsx';
 import type { BookingChoice } from './wish.ts';
 

@@ -1,12 +1,12 @@
 import type { BookingRequest, Visit } from '../../contracts/visits.ts';
-import { richText, t } from '../language.ts';
-import { useShop } from '../shop.tsx';
-import { StatusCard } from '../status-card.tsx';
-import { AddToCalendar } from '../visits/add-to-calendar.tsx';
-import { VisitTicket } from '../visits/ticket.tsx';
+import { richText, t } from '../foundation/language.ts';
+import { useShop } from '../shop/shop.tsx';
+import { StatusCard } from '../shop/status-card.tsx';
+import { AddToCalendar } from './add-to-calendar.tsx';
 import type { BookerProps } from './booker.tsx';
 import { ConfirmByCode, MissingMailHint } from './confirm-by-code.tsx';
 import { goToStep } from './steps.ts';
+import { VisitTicket } from './ticket.tsx';
 
 /** What became of a guest's request. An `accepted` hold was confirmed elsewhere, so its state is unknown. */
 export type BookingOutcome =

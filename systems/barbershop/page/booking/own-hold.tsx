@@ -1,10 +1,10 @@
 import { useCallback } from 'react';
-import { ActionButton } from '../actions.tsx';
-import { t } from '../language.ts';
-import { limits } from '../limits.ts';
+import { ActionButton } from '../controls/actions.tsx';
+import { t } from '../foundation/language.ts';
+import { limits } from '../foundation/limits.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { anonymousBookingApi } from '../session/clients.ts';
-import { whenText } from '../shop-format.ts';
-import { useAsyncValue } from '../use-loaded.ts';
+import { whenText } from '../shop/shop-format.ts';
 import type { HoldProps } from './confirm-by-code.tsx';
 import { goToStep } from './steps.ts';
 

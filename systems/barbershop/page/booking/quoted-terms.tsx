@@ -1,9 +1,9 @@
 import type { Quote } from '../../contracts/visits.ts';
+import { richText, t } from '../foundation/language.ts';
 import { Portrait } from '../front/portrait.tsx';
-import { richText, t } from '../language.ts';
-import { useShop } from '../shop.tsx';
-import { moneyText, whenText } from '../shop-format.ts';
-import { durationText } from './terms.ts';
+import { useShop } from '../shop/shop.tsx';
+import { moneyText, whenText } from '../shop/shop-format.ts';
+import { durationText } from '../shop/terms.ts';
 
 interface QuotedTermsProps {
   readonly quote: Quote;

@@ -1,9 +1,9 @@
 import type { Access, Regular } from '../../contracts/visits.ts';
-import { ActionButton } from '../actions.tsx';
-import { t } from '../language.ts';
+import { ActionButton } from '../controls/actions.tsx';
+import { t } from '../foundation/language.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { anonymousBookingApi } from '../session/clients.ts';
 import { sessionStore } from '../session/session.ts';
-import { useAsyncValue } from '../use-loaded.ts';
 
 /** Resolves to the guest whom this device remembers, or to null. Booking works without knowing that. */
 export async function loadRegular(): Promise<Regular | null> {

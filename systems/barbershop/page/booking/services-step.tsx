@@ -1,19 +1,19 @@
 import { useRef } from 'react';
 import type { ShopBarber } from '../../contracts/shop.ts';
+import { t } from '../foundation/language.ts';
 import { Hero } from '../front/hero.tsx';
 import { jumpTo } from '../front/jump-to.ts';
 import { OpeningHours } from '../front/opening-hours.tsx';
 import { Portrait } from '../front/portrait.tsx';
 import { ServiceMenu } from '../front/service-menu.tsx';
 import { Team } from '../front/team.tsx';
-import { t } from '../language.ts';
 import { sessionStore } from '../session/session.ts';
-import { useShop } from '../shop.tsx';
+import { useShop } from '../shop/shop.tsx';
+import { barbersOffering } from '../shop/terms.ts';
 import { AccountNeeded, type BookerProps } from './booker.tsx';
 import { ForgetDeviceButton } from './regular.tsx';
 import { StepLayout } from './step-layout.tsx';
 import { goToStep } from './steps.ts';
-import { barbersOffering } from './terms.ts';
 import { type StepProps, wishOfBarber } from './wish.ts';
 
 /** The shop's front, which is also the first step. */

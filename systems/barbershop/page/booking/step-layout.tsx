@@ -1,10 +1,10 @@
 import type { ReactNode } from 'react';
 import { translatable } from '../../languages/source.ts';
-import { Icon } from '../icons.tsx';
-import { t } from '../language.ts';
-import { Link } from '../link.tsx';
-import { useShop } from '../shop.tsx';
-import { PageHeading } from '../title.tsx';
+import { Icon } from '../controls/icons.tsx';
+import { Link } from '../controls/link.tsx';
+import { t } from '../foundation/language.ts';
+import { useShop } from '../shop/shop.tsx';
+import { PageHeading } from '../shop/title.tsx';
 import { pathOfStep, type Step } from './steps.ts';
 import { BookingSummary, type SummaryProps } from './summary.tsx';
 import { reachableStepOf } from './wish.ts';

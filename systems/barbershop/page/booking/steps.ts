@@ -1,5 +1,5 @@
-import { currentQuery, currentRoute, navigate } from '../address.ts';
-import { useStore } from '../store.ts';
+import { currentQuery, currentRoute, navigate } from '../foundation/address.ts';
+import { useStore } from '../foundation/store.ts';
 
 const steps = ['services', 'barber', 'time', 'details', 'done'] as const;
 export type Step = (typeof steps)[number];

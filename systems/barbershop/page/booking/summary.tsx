@@ -1,11 +1,11 @@
 import type { Quote } from '../../contracts/visits.ts';
-import { Docked } from '../dock.tsx';
-import { Icon, type IconName } from '../icons.tsx';
-import { richText, t } from '../language.ts';
-import { servicesText, whenText } from '../shop-format.ts';
+import { Docked } from '../controls/dock.tsx';
+import { Icon, type IconName } from '../controls/icons.tsx';
+import { richText, t } from '../foundation/language.ts';
+import { servicesText, whenText } from '../shop/shop-format.ts';
+import { durationText, priceText, termsAmong } from '../shop/terms.ts';
 import { QuotedTerms } from './quoted-terms.tsx';
 import type { Step } from './steps.ts';
-import { durationText, priceText, termsAmong } from './terms.ts';
 import type { BookingPlan } from './wish.ts';
 
 export interface SummaryProps {

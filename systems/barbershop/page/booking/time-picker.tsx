@@ -1,14 +1,14 @@
 import { type ReactNode, useCallback, useState } from 'react';
 import type { FreeTimes } from '../../contracts/visits.ts';
 import { translatable } from '../../languages/source.ts';
-import { ErrorMessage } from '../form.tsx';
-import { Icon } from '../icons.tsx';
-import { richText, t } from '../language.ts';
-import { limits } from '../limits.ts';
-import { LoadingPlaceholder } from '../notice.tsx';
-import { shopSettings } from '../shop.tsx';
-import { clockText, dayText, formatInShop, plusDays, shopHourOf, shopToday } from '../shop-format.ts';
-import { useAsyncValue } from '../use-loaded.ts';
+import { ErrorMessage } from '../controls/form.tsx';
+import { Icon } from '../controls/icons.tsx';
+import { LoadingPlaceholder } from '../controls/notice.tsx';
+import { richText, t } from '../foundation/language.ts';
+import { limits } from '../foundation/limits.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
+import { shopSettings } from '../shop/shop.tsx';
+import { clockText, dayText, formatInShop, plusDays, shopHourOf, shopToday } from '../shop/shop-format.ts';
 
 interface TimePickerProps {
   /** Loads the week that begins on a date. It must be a stable function. */

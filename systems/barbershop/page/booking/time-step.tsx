@@ -1,8 +1,8 @@
 import { useCallback } from 'react';
-import { t } from '../language.ts';
+import { t } from '../foundation/language.ts';
 import { anonymousBookingApi } from '../session/clients.ts';
-import { useShop } from '../shop.tsx';
-import { servicesText, shopDateOf } from '../shop-format.ts';
+import { useShop } from '../shop/shop.tsx';
+import { servicesText, shopDateOf } from '../shop/shop-format.ts';
 import type { BookerProps } from './booker.tsx';
 import { JoinWaitingList } from './join-waiting-list.tsx';
 import { ForgetDeviceButton } from './regular.tsx';

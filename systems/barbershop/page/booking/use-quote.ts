@@ -1,7 +1,7 @@
 import { useCallback } from 'react';
 import type { Quote } from '../../contracts/visits.ts';
-import { userFacingErrorMessageOf } from '../session/problems.ts';
-import { useAsyncValue } from '../use-loaded.ts';
+import { userFacingErrorMessageOf } from '../foundation/problems.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
 
 interface QuoteState {
   readonly quote?: Quote;

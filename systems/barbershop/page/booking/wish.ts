@@ -1,9 +1,9 @@
 import { bookingLimits } from '../../contracts/limits.ts';
 import type { Service, Shop, ShopBarber } from '../../contracts/shop.ts';
 import type { Regular } from '../../contracts/visits.ts';
-import { t } from '../language.ts';
+import { t } from '../foundation/language.ts';
+import { barbersOffering, servicesWithIds } from '../shop/terms.ts';
 import type { Step } from './steps.ts';
-import { barbersOffering, servicesWithIds } from './terms.ts';
 
 /** What a customer has chosen so far. */
 export interface Wish {

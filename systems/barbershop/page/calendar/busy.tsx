@@ -2,9 +2,9 @@ import type { CSSProperties } from 'react';
 import type { Calendar } from '../../contracts/desk.ts';
 import { upcomingAppointmentStates } from '../../contracts/states.ts';
 import type { Visit } from '../../contracts/visits.ts';
-import { t } from '../language.ts';
+import { overlap, type Period } from '../desk/periods.ts';
+import { t } from '../foundation/language.ts';
 import { blockTimeText } from '../settings/blocks.tsx';
-import { overlap, type Period } from './grid/layout.ts';
 
 /** Whether a visit that is still open overlaps an event in a private calendar of its barber. */
 export const hasClash = (visit: Visit, busy: readonly Period[]): boolean =>

@@ -1,40 +1,30 @@
 import { useState } from 'react';
-import type { Block, Calendar } from '../../contracts/desk.ts';
+import type { Calendar } from '../../contracts/desk.ts';
 import { slotOccupyingStates } from '../../contracts/states.ts';
 import type { Visit } from '../../contracts/visits.ts';
-import { DateStepper } from '../date-stepper.tsx';
-import { ErrorMessage } from '../form.tsx';
-import { t } from '../language.ts';
-import { Link } from '../link.tsx';
-import { Modal } from '../modal.tsx';
-import { LoadingPlaceholder } from '../notice.tsx';
+import { DateStepper } from '../controls/date-stepper.tsx';
+import { ErrorMessage } from '../controls/form.tsx';
+import { Link } from '../controls/link.tsx';
+import { Modal } from '../controls/modal.tsx';
+import { LoadingPlaceholder } from '../controls/notice.tsx';
+import { NewBookingForm } from '../desk/new-booking.tsx';
+import { UnmarkedVisits } from '../desk/unmarked.tsx';
+import { VisitDialog } from '../desk/visit-dialog.tsx';
+import { t } from '../foundation/language.ts';
 import type { Session } from '../session/session.ts';
 import { BlockButton, BlockDetails } from '../settings/blocks.tsx';
 import { NextStep } from '../settings/warnings.tsx';
-import { useShop } from '../shop.tsx';
-import { dayText, nameText, plusDays, shopToday } from '../shop-format.ts';
-import { dateOf, inShop } from '../shop-time.ts';
-import { PageHeading } from '../title.tsx';
+import { useShop } from '../shop/shop.tsx';
+import { dayText, nameText, plusDays, shopToday } from '../shop/shop-format.ts';
+import { dateOf, inShop } from '../shop/shop-time.ts';
+import { PageHeading } from '../shop/title.tsx';
 import { busyPeriodsAround, hasClash } from './busy.tsx';
 import { VisitEntry } from './entries.tsx';
 import { TimeGrid } from './grid/time-grid.tsx';
-import { NewBookingForm } from './new-booking.tsx';
-import { UnmarkedVisits } from './unmarked.tsx';
+import type { CalendarViewProps, Selection } from './selection.ts';
 import { useLiveCalendar } from './use-calendar.ts';
 import { useViewChoice } from './use-view-choice.ts';
-import { VisitDialog } from './visit-dialog.tsx';
 import { WeekView } from './week-view.tsx';
-
-/** What the user has opened in the calendar. */
-export type Selection =
-  | { readonly kind: 'visit'; readonly id: number }
-  | { readonly kind: 'block'; readonly block: Block }
-  | { readonly kind: 'new'; readonly barberId?: number; readonly startsAt?: string };
-
-export interface CalendarViewProps {
-  readonly calendar: Calendar & { readonly from: string; readonly days: number };
-  readonly select: (selection: Selection) => void;
-}
 
 const isPhone = (): boolean => matchMedia('(max-width: 44rem)').matches;
 

@@ -4,14 +4,14 @@ import type { Block } from '../../contracts/desk.ts';
 import type { ServiceColour } from '../../contracts/services.ts';
 import type { Shop } from '../../contracts/shop.ts';
 import type { Visit } from '../../contracts/visits.ts';
-import { t } from '../language.ts';
+import { minutesOf } from '../desk/periods.ts';
+import { t } from '../foundation/language.ts';
 import { blockTimeText } from '../settings/blocks.tsx';
-import { useShop } from '../shop.tsx';
-import { clockText, nameText, plusDays, servicesText, spanText } from '../shop-format.ts';
-import { inShop } from '../shop-time.ts';
-import { stateText } from '../visits/summary.tsx';
-import type { CalendarViewProps } from './calendar.tsx';
-import { minutesOf } from './grid/layout.ts';
+import { useShop } from '../shop/shop.tsx';
+import { clockText, nameText, plusDays, servicesText, spanText } from '../shop/shop-format.ts';
+import { inShop } from '../shop/shop-time.ts';
+import { stateText } from '../shop/visit-summary.tsx';
+import type { CalendarViewProps } from './selection.ts';
 
 interface EntryProps extends Pick<CalendarViewProps, 'select'> {
   readonly detail?: string | undefined;

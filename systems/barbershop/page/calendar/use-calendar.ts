@@ -1,8 +1,8 @@
 import { useCallback, useEffect, useEffectEvent } from 'react';
 import type { Calendar } from '../../contracts/desk.ts';
-import { limits } from '../limits.ts';
+import { limits } from '../foundation/limits.ts';
+import { type AsyncValue, useAsyncValue } from '../foundation/use-loaded.ts';
 import { bookingApi, patientBookingApi } from '../session/clients.ts';
-import { type AsyncValue, useAsyncValue } from '../use-loaded.ts';
 
 /** Loads some days of the calendar, and again whenever they may have changed. */
 export function useLiveCalendar(

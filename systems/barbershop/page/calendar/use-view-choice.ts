@@ -1,6 +1,6 @@
 import { DateText } from '../../contracts/schemas.ts';
-import { currentQuery, currentRoute, navigate } from '../address.ts';
-import { useStore } from '../store.ts';
+import { currentQuery, currentRoute, navigate } from '../foundation/address.ts';
+import { useStore } from '../foundation/store.ts';
 
 /** What the user has chosen to see. Whatever is undefined has its default. */
 interface ViewChoice {

@@ -1,11 +1,11 @@
 import { type ReactNode, useState } from 'react';
 import type { Block } from '../../contracts/desk.ts';
 import type { Visit } from '../../contracts/visits.ts';
-import { t } from '../language.ts';
-import { formatInShop, plusDays, shopToday } from '../shop-format.ts';
+import { t } from '../foundation/language.ts';
+import { formatInShop, plusDays, shopToday } from '../shop/shop-format.ts';
 import { BusyEntry, busyPeriodsAround, hasClash } from './busy.tsx';
-import type { CalendarViewProps } from './calendar.tsx';
 import { BlockEntry, intervalOf, intervalOfDay, VisitEntry } from './entries.tsx';
+import type { CalendarViewProps } from './selection.ts';
 
 /** Where the days stand below each other, a day with more entries starts folded. */
 const unfoldedEntriesMax = 6;

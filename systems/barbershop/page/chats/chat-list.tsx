@@ -1,8 +1,8 @@
-import { t } from '../language.ts';
-import { Link } from '../link.tsx';
-import { EmptyStateNotice } from '../notice.tsx';
+import { Link } from '../controls/link.tsx';
+import { EmptyStateNotice } from '../controls/notice.tsx';
+import { t } from '../foundation/language.ts';
+import { formatTimeOrDay } from '../foundation/times.ts';
 import type { Session } from '../session/session.ts';
-import { formatTimeOrDay } from '../times.ts';
 import { messageTextOf } from './notices.ts';
 import type { Chat } from './wire.ts';
 

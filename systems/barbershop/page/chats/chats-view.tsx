@@ -1,9 +1,9 @@
-import { t } from '../language.ts';
-import { Link } from '../link.tsx';
-import { EmptyStateNotice, LoadFailureNotice } from '../notice.tsx';
+import { Link } from '../controls/link.tsx';
+import { EmptyStateNotice, LoadFailureNotice } from '../controls/notice.tsx';
+import { t } from '../foundation/language.ts';
+import { useStore } from '../foundation/store.ts';
 import type { Session } from '../session/session.ts';
-import { useStore } from '../store.ts';
-import { PageHeading } from '../title.tsx';
+import { PageHeading } from '../shop/title.tsx';
 import { ChatList } from './chat-list.tsx';
 import { chatListStore, hasChatRefreshFailed, refreshChats } from './chats.ts';
 import { ConversationView } from './conversation-view.tsx';

@@ -1,8 +1,8 @@
+import { ObservableStore } from '../foundation/store.ts';
 import { chatApi } from '../session/clients.ts';
+import { unsentMessageStore, unsentMessagesOf } from '../session/outbox.ts';
 import { sessionStore } from '../session/session.ts';
-import { ObservableStore } from '../store.ts';
 import { Conversation } from './conversation.ts';
-import { unsentMessageStore, unsentMessagesOf } from './outbox.ts';
 import type { Chat, Message } from './wire.ts';
 
 /** The signed-in user's chats, most recent first. Undefined until they are loaded. */

@@ -1,6 +1,6 @@
 import { type FormEvent, type KeyboardEvent, useState } from 'react';
-import { t } from '../language.ts';
-import { limits } from '../limits.ts';
+import { t } from '../foundation/language.ts';
+import { limits } from '../foundation/limits.ts';
 import type { Conversation } from './conversation.ts';
 
 interface ComposerProps {

@@ -1,6 +1,6 @@
-import { limits } from '../limits.ts';
+import { limits } from '../foundation/limits.ts';
+import { errorCodeOf } from '../foundation/problems.ts';
 import { chatApi } from '../session/clients.ts';
-import { errorCodeOf } from '../session/problems.ts';
 import { type ChatServerFrame, closeCodes } from './wire.ts';
 
 export interface ConnectionOptions {

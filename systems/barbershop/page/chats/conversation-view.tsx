@@ -1,9 +1,9 @@
 import { type ReactNode, useEffect, useState } from 'react';
-import { t } from '../language.ts';
-import { Link } from '../link.tsx';
-import { BarberPoleSpinner } from '../pole.tsx';
-import { useStore } from '../store.ts';
-import { PageHeading } from '../title.tsx';
+import { Link } from '../controls/link.tsx';
+import { BarberPoleSpinner } from '../controls/pole.tsx';
+import { t } from '../foundation/language.ts';
+import { useStore } from '../foundation/store.ts';
+import { PageHeading } from '../shop/title.tsx';
 import { chatPartnerNameOf } from './chat-list.tsx';
 import { leaveConversation, openConversation } from './chats.ts';
 import { MessageComposer } from './composer.tsx';

@@ -1,16 +1,16 @@
-import { problemMessage } from '../language.ts';
-import { limits } from '../limits.ts';
+import { problemMessage } from '../foundation/language.ts';
+import { limits } from '../foundation/limits.ts';
+import { ObservableStore } from '../foundation/store.ts';
 import { chatApi } from '../session/clients.ts';
-import { sessionStore } from '../session/session.ts';
-import { ObservableStore } from '../store.ts';
-import { ChatConnection } from './connection.ts';
 import {
   addUnsentMessage,
   markMessageRejected,
   removeUnsentMessage,
   type UnsentMessage,
   unsentMessagesOf,
-} from './outbox.ts';
+} from '../session/outbox.ts';
+import { sessionStore } from '../session/session.ts';
+import { ChatConnection } from './connection.ts';
 import {
   type Chat,
   type ChatServerFrame,

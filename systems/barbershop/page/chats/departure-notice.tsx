@@ -1,7 +1,7 @@
-import { t } from '../language.ts';
+import { t } from '../foundation/language.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { anonymousAuthenApi } from '../session/clients.ts';
-import { useShopState } from '../shop.tsx';
-import { useAsyncValue } from '../use-loaded.ts';
+import { useShopState } from '../shop/shop.tsx';
 
 const listEmployees = () => anonymousAuthenApi.barbers({});
 

@@ -1,4 +1,4 @@
-import { isSameDay } from '../times.ts';
+import { isSameDay } from '../foundation/times.ts';
 import type { Message } from './wire.ts';
 
 /** Messages that one member has written in a row: shown together, with one time. */

@@ -1,15 +1,15 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'react';
-import { t } from '../language.ts';
-import { limits } from '../limits.ts';
-import { EmptyStateNotice, LoadFailureNotice } from '../notice.tsx';
+import { EmptyStateNotice, LoadFailureNotice } from '../controls/notice.tsx';
+import { t } from '../foundation/language.ts';
+import { limits } from '../foundation/limits.ts';
+import { useStore } from '../foundation/store.ts';
+import { formatDay, formatTime } from '../foundation/times.ts';
+import { removeUnsentMessage, type UnsentMessage, unsentMessageStore } from '../session/outbox.ts';
 import type { Session } from '../session/session.ts';
-import { useStore } from '../store.ts';
-import { formatDay, formatTime } from '../times.ts';
 import { markChatRead } from './chats.ts';
 import type { Conversation, ConversationState } from './conversation.ts';
 import { groupMessages, type MessageGroup } from './groups.ts';
 import { messageTextOf, noticeSenderId } from './notices.ts';
-import { removeUnsentMessage, type UnsentMessage, unsentMessageStore } from './outbox.ts';
 import type { Chat } from './wire.ts';
 
 export interface ChatMessageListProps {

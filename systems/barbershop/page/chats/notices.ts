@@ -1,7 +1,7 @@
 import { DateTime } from 'luxon';
 import { sourceLanguage, translatable } from '../../languages/source.ts';
-import { currentLanguage, t } from '../language.ts';
-import { whenText } from '../shop-format.ts';
+import { currentLanguage, t } from '../foundation/language.ts';
+import { whenText } from '../shop/shop-format.ts';
 import type { Message } from './wire.ts';
 
 /** The sender of the shop's notices about appointments. */

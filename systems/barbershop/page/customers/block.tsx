@@ -2,10 +2,10 @@ import { useState } from 'react';
 import type { Customer } from '../../contracts/desk.ts';
 import type { ChangeResult } from '../../contracts/shop.ts';
 import type { PhoneCall } from '../../contracts/visits.ts';
-import { ActionButton, DialogButton } from '../actions.tsx';
-import { CancelReasonField, Checkbox, Form, type FormValues, SubmitButton } from '../form.tsx';
-import { t } from '../language.ts';
-import { Modal } from '../modal.tsx';
+import { ActionButton, DialogButton } from '../controls/actions.tsx';
+import { CancelReasonField, Checkbox, Form, type FormValues, SubmitButton } from '../controls/form.tsx';
+import { Modal } from '../controls/modal.tsx';
+import { t } from '../foundation/language.ts';
 import { bookingApi } from '../session/clients.ts';
 import { CancelChoice, showPhoneCalls } from '../settings/collisions.tsx';
 

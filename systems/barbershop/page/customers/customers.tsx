@@ -1,13 +1,13 @@
 import { useCallback, useState } from 'react';
-import { CustomerContact } from '../contact.tsx';
-import { FormField } from '../form.tsx';
-import { t } from '../language.ts';
-import { Link } from '../link.tsx';
-import { EmptyStateNotice, LoadingPlaceholder } from '../notice.tsx';
+import { FormField } from '../controls/form.tsx';
+import { Link } from '../controls/link.tsx';
+import { EmptyStateNotice, LoadingPlaceholder } from '../controls/notice.tsx';
+import { SamePersonNotice } from '../desk/merge.tsx';
+import { t } from '../foundation/language.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { bookingApi } from '../session/clients.ts';
-import { PageHeading } from '../title.tsx';
-import { useAsyncValue } from '../use-loaded.ts';
-import { SamePersonNotice } from './merge.tsx';
+import { CustomerContact } from '../shop/contact.tsx';
+import { PageHeading } from '../shop/title.tsx';
 
 export function CustomersPage() {
   const [text, setText] = useState('');

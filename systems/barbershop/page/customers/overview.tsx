@@ -1,6 +1,6 @@
 import type { Visit } from '../../contracts/visits.ts';
-import { t } from '../language.ts';
-import { clockText, dayText, moneyText, nameText, numberText, servicesText } from '../shop-format.ts';
+import { t } from '../foundation/language.ts';
+import { clockText, dayText, moneyText, nameText, numberText, servicesText } from '../shop/shop-format.ts';
 
 interface CustomerHistory {
   readonly next: Visit | undefined;

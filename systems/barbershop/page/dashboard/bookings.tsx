@@ -1,13 +1,13 @@
 import { type ReactNode, useCallback } from 'react';
 import type { Report } from '../../contracts/shop.ts';
-import { UnmarkedVisits } from '../calendar/unmarked.tsx';
-import { t } from '../language.ts';
-import { LoadingPlaceholder } from '../notice.tsx';
+import { LoadingPlaceholder } from '../controls/notice.tsx';
+import { UnmarkedVisits } from '../desk/unmarked.tsx';
+import { t } from '../foundation/language.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { bookingApi } from '../session/clients.ts';
-import { useShop } from '../shop.tsx';
-import { moneyText, nameText, numberText } from '../shop-format.ts';
-import { useAsyncValue } from '../use-loaded.ts';
-import { unlessGone } from '../visits/end-page.tsx';
+import { unlessGone } from '../shop/end-page.tsx';
+import { useShop } from '../shop/shop.tsx';
+import { moneyText, nameText, numberText } from '../shop/shop-format.ts';
 import { RevenueCharts } from './chart.tsx';
 import { type Range, refreshMsOf } from './range.ts';
 

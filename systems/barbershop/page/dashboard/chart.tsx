@@ -1,9 +1,9 @@
 import type { BarberReport } from '../../contracts/analytics.ts';
 import type { Report } from '../../contracts/shop.ts';
 import { translatable } from '../../languages/source.ts';
-import { currentLocale, t } from '../language.ts';
-import { useShop } from '../shop.tsx';
-import { moneyText, numberText } from '../shop-format.ts';
+import { currentLocale, t } from '../foundation/language.ts';
+import { useShop } from '../shop/shop.tsx';
+import { moneyText, numberText } from '../shop/shop-format.ts';
 import { formatDuration } from './columns.ts';
 
 const dayMs = 86_400_000;

@@ -1,7 +1,7 @@
 import type { BarberMetrics } from '../../contracts/analytics.ts';
 import { translatable } from '../../languages/source.ts';
-import { useShop } from '../shop.tsx';
-import { moneyText, numberText } from '../shop-format.ts';
+import { useShop } from '../shop/shop.tsx';
+import { moneyText, numberText } from '../shop/shop-format.ts';
 
 export function formatDuration(seconds: number): string {
   if (seconds < 120) return `${numberText(seconds, seconds < 10 ? 1 : 0)} s`;

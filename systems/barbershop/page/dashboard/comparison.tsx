@@ -1,8 +1,8 @@
 import { useState } from 'react';
 import type { BarberMetrics, BarberMetricsRow } from '../../contracts/analytics.ts';
 import { translatable } from '../../languages/source.ts';
-import { t } from '../language.ts';
-import { ratingText } from '../shop-format.ts';
+import { t } from '../foundation/language.ts';
+import { ratingText } from '../shop/shop-format.ts';
 import { formatMetric, metricLabels, useMetricNames } from './columns.ts';
 
 type Column = keyof BarberMetrics | 'name' | 'rating';

@@ -1,5 +1,5 @@
-import { limits } from '../limits.ts';
-import { plusDays } from '../shop-format.ts';
+import { limits } from '../foundation/limits.ts';
+import { plusDays } from '../shop/shop-format.ts';
 
 /** The dates that the dashboard shows, with both ends. */
 export interface Range {

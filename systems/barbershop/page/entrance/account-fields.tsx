@@ -1,6 +1,6 @@
-import { FormField } from '../form.tsx';
-import { t } from '../language.ts';
-import { useShopState } from '../shop.tsx';
+import { FormField } from '../controls/form.tsx';
+import { t } from '../foundation/language.ts';
+import { useShopState } from '../shop/shop.tsx';
 
 /** No field has a `maxLength`, which would cut a name silently. The server says what is too long. */
 export function AccountFields({ email }: { readonly email?: string | undefined }) {

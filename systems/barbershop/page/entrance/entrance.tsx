@@ -1,14 +1,14 @@
-import { currentRoute } from '../address.ts';
 import { BarberRatings } from '../barbers/board.tsx';
-import { Checkbox, Form, FormField, SubmitButton } from '../form.tsx';
-import { richText, t } from '../language.ts';
-import { Link, linkTo } from '../link.tsx';
+import { Checkbox, Form, FormField, SubmitButton } from '../controls/form.tsx';
+import { Link, linkTo } from '../controls/link.tsx';
+import { currentRoute } from '../foundation/address.ts';
+import { richText, t } from '../foundation/language.ts';
+import { useStore } from '../foundation/store.ts';
 import { type SignUpFormValues, signIn, signUp } from '../session/account.ts';
 import { anonymousAuthenApi } from '../session/clients.ts';
 import { signOutReason } from '../session/session.ts';
-import { useShopState } from '../shop.tsx';
-import { useStore } from '../store.ts';
-import { PageHeading } from '../title.tsx';
+import { useShopState } from '../shop/shop.tsx';
+import { PageHeading } from '../shop/title.tsx';
 import { AccountFields } from './account-fields.tsx';
 
 /** The signed-out page: the sign-in form and the list of barbers. */

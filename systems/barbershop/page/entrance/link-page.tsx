@@ -1,15 +1,15 @@
 import { type ReactNode, useCallback } from 'react';
-import { navigate } from '../address.ts';
-import { Form, FormField, type FormValues, SubmitButton } from '../form.tsx';
-import { richText, t } from '../language.ts';
-import { LoadingPlaceholder } from '../notice.tsx';
+import { Form, FormField, type FormValues, SubmitButton } from '../controls/form.tsx';
+import { LoadingPlaceholder } from '../controls/notice.tsx';
+import { navigate } from '../foundation/address.ts';
+import { richText, t } from '../foundation/language.ts';
+import { useStore } from '../foundation/store.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { asFieldProblems, beginSession, offerEmail } from '../session/account.ts';
 import { anonymousAuthenApi, authenApi } from '../session/clients.ts';
 import { sessionStore } from '../session/session.ts';
-import { useStore } from '../store.ts';
-import { PageHeading } from '../title.tsx';
-import { useAsyncValue } from '../use-loaded.ts';
-import { EndPage, unlessGone } from '../visits/end-page.tsx';
+import { EndPage, unlessGone } from '../shop/end-page.tsx';
+import { PageHeading } from '../shop/title.tsx';
 import { AccountFields } from './account-fields.tsx';
 import { SignIn } from './entrance.tsx';
 

@@ -1,8 +1,8 @@
-import { PhoneLink } from '../contact.tsx';
-import { Icon } from '../icons.tsx';
-import { t } from '../language.ts';
-import { useShop } from '../shop.tsx';
-import { PageHeading } from '../title.tsx';
+import { Icon } from '../controls/icons.tsx';
+import { t } from '../foundation/language.ts';
+import { PhoneLink } from '../shop/contact.tsx';
+import { useShop } from '../shop/shop.tsx';
+import { PageHeading } from '../shop/title.tsx';
 import { FoldedOpeningHours } from './opening-hours.tsx';
 
 export function Hero() {

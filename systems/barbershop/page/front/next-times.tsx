@@ -1,8 +1,8 @@
 import { useCallback } from 'react';
-import { t } from '../language.ts';
+import { t } from '../foundation/language.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { anonymousBookingApi } from '../session/clients.ts';
-import { shortWhenText } from '../shop-format.ts';
-import { useAsyncValue } from '../use-loaded.ts';
+import { shortWhenText } from '../shop/shop-format.ts';
 
 /** Undefined while it is unknown, and null if there is none soon. */
 type NextStart = string | null | undefined;

@@ -1,7 +1,7 @@
-import { Icon } from '../icons.tsx';
-import { currentLocale, t } from '../language.ts';
-import { useShop } from '../shop.tsx';
-import { clockFormat, formatInShop, plusDays, shopToday } from '../shop-format.ts';
+import { Icon } from '../controls/icons.tsx';
+import { currentLocale, t } from '../foundation/language.ts';
+import { useShop } from '../shop/shop.tsx';
+import { clockFormat, formatInShop, plusDays, shopToday } from '../shop/shop-format.ts';
 import { openingRangesOn } from './opening-ranges.ts';
 
 const weekdays = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'] as const;

@@ -1,5 +1,5 @@
 import type { ShopBarber } from '../../contracts/shop.ts';
-import { useShop } from '../shop.tsx';
+import { useShop } from '../shop/shop.tsx';
 
 /** A barber's photo, or their initials. */
 export function Portrait({ barber: { id, name } }: { readonly barber: Pick<ShopBarber, 'id' | 'name'> }) {

@@ -1,10 +1,10 @@
 import { useId } from 'react';
 import type { Service, ShopBarber } from '../../contracts/shop.ts';
-import { durationText, priceText, termsAmong } from '../booking/terms.ts';
-import { Icon } from '../icons.tsx';
-import { t } from '../language.ts';
-import { limits } from '../limits.ts';
-import { useShop } from '../shop.tsx';
+import { Icon } from '../controls/icons.tsx';
+import { t } from '../foundation/language.ts';
+import { limits } from '../foundation/limits.ts';
+import { useShop } from '../shop/shop.tsx';
+import { durationText, priceText, termsAmong } from '../shop/terms.ts';
 import { jumpTo } from './jump-to.ts';
 import { TeamShortcut } from './team.tsx';
 

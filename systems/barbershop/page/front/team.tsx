@@ -1,7 +1,7 @@
 import type { ShopBarber } from '../../contracts/shop.ts';
-import { t } from '../language.ts';
-import { limits } from '../limits.ts';
-import { ratingText } from '../shop-format.ts';
+import { t } from '../foundation/language.ts';
+import { limits } from '../foundation/limits.ts';
+import { ratingText } from '../shop/shop-format.ts';
 import { jumpTo } from './jump-to.ts';
 import { NextTime, useNextTimes } from './next-times.tsx';
 import { Portrait } from './portrait.tsx';

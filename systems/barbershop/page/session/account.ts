@@ -1,9 +1,9 @@
 import { ApiError, InvalidInput } from 'holdfast/client';
-import { clearUnsentMessages } from '../chats/outbox.ts';
-import { chosenLanguage, currentLanguage, t } from '../language.ts';
-import { readLocalStorage } from '../store.ts';
+import { chosenLanguage, currentLanguage, t } from '../foundation/language.ts';
+import { readLocalStorage } from '../foundation/store.ts';
 import { anonymousAuthenApi, authenApi, withBearerToken } from './clients.ts';
 import { requestDeletion } from './deletion.ts';
+import { clearUnsentMessages } from './outbox.ts';
 import { dropSession, sessionStore, storeSession } from './session.ts';
 
 /** Operations on the signed-in user's own account. */

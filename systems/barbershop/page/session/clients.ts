@@ -5,9 +5,9 @@ import { BookingApi } from '../../contracts/booking.ts';
 import { ChatApi } from '../../contracts/chat.ts';
 import { GatewayApi } from '../../contracts/gateway.ts';
 import { translatable } from '../../languages/source.ts';
-import { t } from '../language.ts';
-import { limits } from '../limits.ts';
-import { errorCodeOf } from './problems.ts';
+import { t } from '../foundation/language.ts';
+import { limits } from '../foundation/limits.ts';
+import { errorCodeOf } from '../foundation/problems.ts';
 import { dropSession, type Session, sessionStore, storeSession } from './session.ts';
 
 const ended = translatable('Your session has ended. Sign in to go on where you were.');

@@ -1,6 +1,6 @@
 import { HoldfastError } from 'holdfast/client';
 import { refusals } from '../../contracts/refusals.ts';
-import { t } from '../language.ts';
+import { t } from '../foundation/language.ts';
 import { gatewayApi } from './clients.ts';
 import { sessionStore } from './session.ts';
 

@@ -1,10 +1,10 @@
 import { HoldfastError } from 'holdfast/client';
 import { useEffect } from 'react';
 import { refusalIn } from '../../contracts/refusals.ts';
-import { Form, FormField, type FormValues, SubmitButton } from '../form.tsx';
-import { t } from '../language.ts';
-import { Modal } from '../modal.tsx';
-import { ObservableStore, useStore } from '../store.ts';
+import { Form, FormField, type FormValues, SubmitButton } from '../controls/form.tsx';
+import { Modal } from '../controls/modal.tsx';
+import { t } from '../foundation/language.ts';
+import { ObservableStore, useStore } from '../foundation/store.ts';
 import { anonymousAuthenApi } from './clients.ts';
 import { type Session, sessionStore, storeSession } from './session.ts';
 

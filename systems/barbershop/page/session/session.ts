@@ -1,4 +1,4 @@
-import { ObservableStore, readLocalStorage } from '../store.ts';
+import { ObservableStore, readLocalStorage } from '../foundation/store.ts';
 
 /**
  * The signed-in user. The session is kept in local storage, so that all tabs share it and it survives a

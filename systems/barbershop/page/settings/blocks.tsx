@@ -1,16 +1,23 @@
 import { useState } from 'react';
 import type { Block } from '../../contracts/desk.ts';
-import { ActionButton, DialogButton } from '../actions.tsx';
-import { Checkbox, Form, FormField, type FormValues, SelectField, SubmitButton } from '../form.tsx';
-import { t } from '../language.ts';
-import { LoadingPlaceholder } from '../notice.tsx';
+import { ActionButton, DialogButton } from '../controls/actions.tsx';
+import {
+  Checkbox,
+  Form,
+  FormField,
+  type FormValues,
+  SelectField,
+  SubmitButton,
+} from '../controls/form.tsx';
+import { LoadingPlaceholder } from '../controls/notice.tsx';
+import { t } from '../foundation/language.ts';
+import { useStore } from '../foundation/store.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { bookingApi } from '../session/clients.ts';
 import { sessionStore } from '../session/session.ts';
-import { useShop } from '../shop.tsx';
-import { dayText, plusDays, spanText } from '../shop-format.ts';
-import { dateOf, inShop, instantOf } from '../shop-time.ts';
-import { useStore } from '../store.ts';
-import { useAsyncValue } from '../use-loaded.ts';
+import { useShop } from '../shop/shop.tsx';
+import { dayText, plusDays, spanText } from '../shop/shop-format.ts';
+import { dateOf, inShop, instantOf } from '../shop/shop-time.ts';
 import { saveChange } from './collisions.tsx';
 
 export function blockTimeText(block: Pick<Block, 'starts_at' | 'ends_at'>): string {

@@ -2,13 +2,13 @@ import { HoldfastError } from 'holdfast/client';
 import type { ReactNode } from 'react';
 import type { ChangeResult, Resolution } from '../../contracts/shop.ts';
 import type { PhoneCall, Visit } from '../../contracts/visits.ts';
-import { PhoneCallList } from '../contact.tsx';
-import { CancelReasonField, Checkbox, Form, SubmitButton } from '../form.tsx';
-import { richText, t } from '../language.ts';
-import { Modal } from '../modal.tsx';
-import { reloadShop } from '../shop.tsx';
-import { nameText, whenText } from '../shop-format.ts';
-import { ObservableStore, useStore } from '../store.ts';
+import { CancelReasonField, Checkbox, Form, SubmitButton } from '../controls/form.tsx';
+import { Modal } from '../controls/modal.tsx';
+import { richText, t } from '../foundation/language.ts';
+import { ObservableStore, useStore } from '../foundation/store.ts';
+import { PhoneCallList } from '../shop/contact.tsx';
+import { reloadShop } from '../shop/shop.tsx';
+import { nameText, whenText } from '../shop/shop-format.ts';
 
 interface Question {
   readonly visits: readonly Visit[];

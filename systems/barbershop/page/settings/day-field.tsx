@@ -1,6 +1,6 @@
 import { useState } from 'react';
-import { FormField } from '../form.tsx';
-import { t } from '../language.ts';
+import { FormField } from '../controls/form.tsx';
+import { t } from '../foundation/language.ts';
 import { describeRanges, rangesIn, rangesText } from './typed-ranges.ts';
 
 /** Says how the text is understood while it is typed, and then rewrites it in that form. */

@@ -1,13 +1,19 @@
 import { useState } from 'react';
 import type { Shop } from '../../contracts/shop.ts';
 import { sourceLanguage } from '../../languages/source.ts';
-import { navigate } from '../address.ts';
-import { languageOptions } from '../footer.tsx';
-import { Checkbox, Form, FormField, type FormValues, SelectField, SubmitButton } from '../form.tsx';
-import { currentLanguage, currentLocale, t } from '../language.ts';
+import {
+  Checkbox,
+  Form,
+  FormField,
+  type FormValues,
+  SelectField,
+  SubmitButton,
+} from '../controls/form.tsx';
+import { navigate } from '../foundation/address.ts';
+import { currentLanguage, currentLocale, languageOptions, t } from '../foundation/language.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { bookingApi } from '../session/clients.ts';
-import { useShop } from '../shop.tsx';
-import { useAsyncValue } from '../use-loaded.ts';
+import { useShop } from '../shop/shop.tsx';
 import { saveChange } from './collisions.tsx';
 
 export const browserTimeZone = Intl.DateTimeFormat().resolvedOptions().timeZone;

@@ -1,8 +1,8 @@
 import { renderSVG } from 'uqr';
-import { CopyField } from '../actions.tsx';
-import { hrefOf } from '../address.ts';
-import { t } from '../language.ts';
-import { useShop } from '../shop.tsx';
+import { CopyField } from '../controls/actions.tsx';
+import { hrefOf } from '../foundation/address.ts';
+import { t } from '../foundation/language.ts';
+import { useShop } from '../shop/shop.tsx';
 
 /** The margin that scanners need around a QR code, in modules (ISO/IEC 18004). */
 const quietZone = 4;

@@ -1,11 +1,11 @@
 import { useState } from 'react';
 import { bookingLimits } from '../../contracts/limits.ts';
-import { Checkbox, Form, FormField, type FormValues, SubmitButton, TextArea } from '../form.tsx';
-import { t } from '../language.ts';
-import { LoadingPlaceholder } from '../notice.tsx';
+import { Checkbox, Form, FormField, type FormValues, SubmitButton, TextArea } from '../controls/form.tsx';
+import { LoadingPlaceholder } from '../controls/notice.tsx';
+import { t } from '../foundation/language.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { bookingApi } from '../session/clients.ts';
-import { reloadShop, useShop } from '../shop.tsx';
-import { useAsyncValue } from '../use-loaded.ts';
+import { reloadShop, useShop } from '../shop/shop.tsx';
 import { ShopPictures } from './pictures.tsx';
 
 export function ShopLook() {

@@ -1,13 +1,13 @@
 import { translatable } from '../../languages/source.ts';
-import { ConfirmButton } from '../actions.tsx';
-import { Checkbox, Form, FormField, type FormValues, SubmitButton } from '../form.tsx';
-import { t } from '../language.ts';
-import { LoadingPlaceholder } from '../notice.tsx';
+import { ConfirmButton } from '../controls/actions.tsx';
+import { Checkbox, Form, FormField, type FormValues, SubmitButton } from '../controls/form.tsx';
+import { LoadingPlaceholder } from '../controls/notice.tsx';
+import { t } from '../foundation/language.ts';
+import { staffProblemError } from '../foundation/staff-problems.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { authenApi, patientBookingApi } from '../session/clients.ts';
 import { withFreshSession } from '../session/fresh-session.tsx';
-import { reloadShop, useShop } from '../shop.tsx';
-import { staffProblemError } from '../staff-problems.ts';
-import { useAsyncValue } from '../use-loaded.ts';
+import { reloadShop, useShop } from '../shop/shop.tsx';
 import { UndeliveredMails } from './undelivered-mails.tsx';
 
 const mailTexts = {

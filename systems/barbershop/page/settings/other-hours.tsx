@@ -1,9 +1,9 @@
-import { ActionButton, DialogButton } from '../actions.tsx';
-import { Form, FormField, type FormValues, SubmitButton } from '../form.tsx';
-import { t } from '../language.ts';
+import { ActionButton, DialogButton } from '../controls/actions.tsx';
+import { Form, FormField, type FormValues, SubmitButton } from '../controls/form.tsx';
+import { t } from '../foundation/language.ts';
 import { bookingApi } from '../session/clients.ts';
-import { useShop } from '../shop.tsx';
-import { dayText, shopToday } from '../shop-format.ts';
+import { useShop } from '../shop/shop.tsx';
+import { dayText, shopToday } from '../shop/shop-format.ts';
 import { saveChange } from './collisions.tsx';
 import { DayField } from './day-field.tsx';
 import { rangesText, readTypedRanges } from './typed-ranges.ts';

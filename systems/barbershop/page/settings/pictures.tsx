@@ -1,10 +1,10 @@
 import { bookingLimits } from '../../contracts/limits.ts';
-import { ActionButton } from '../actions.tsx';
-import { ErrorMessage, FormField } from '../form.tsx';
-import { t } from '../language.ts';
+import { ActionButton } from '../controls/actions.tsx';
+import { ErrorMessage, FormField } from '../controls/form.tsx';
+import { t } from '../foundation/language.ts';
+import { useAsyncAction } from '../foundation/use-attempt.ts';
 import { bookingApi, patientBookingApi } from '../session/clients.ts';
-import { reloadShop, useShop } from '../shop.tsx';
-import { useAsyncAction } from '../use-attempt.ts';
+import { reloadShop, useShop } from '../shop/shop.tsx';
 import { type PictureFormat, shrinkPicture } from './shrink-picture.ts';
 
 const formats = {

@@ -7,15 +7,15 @@ import {
   privateCalendarOperations,
 } from '../../contracts/private-calendars.ts';
 import { ErrorDetailBody } from '../../contracts/schemas.ts';
-import { ActionButton, ConfirmButton } from '../actions.tsx';
-import { Form, FormField, type FormValues, SubmitButton } from '../form.tsx';
-import { t } from '../language.ts';
-import { limits } from '../limits.ts';
+import { ActionButton, ConfirmButton } from '../controls/actions.tsx';
+import { Form, FormField, type FormValues, SubmitButton } from '../controls/form.tsx';
+import { t } from '../foundation/language.ts';
+import { limits } from '../foundation/limits.ts';
+import { staffProblemError, staffProblemMessage } from '../foundation/staff-problems.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { sendPatiently } from '../session/clients.ts';
-import { useShop } from '../shop.tsx';
-import { whenText } from '../shop-format.ts';
-import { staffProblemError, staffProblemMessage } from '../staff-problems.ts';
-import { useAsyncValue } from '../use-loaded.ts';
+import { useShop } from '../shop/shop.tsx';
+import { whenText } from '../shop/shop-format.ts';
 
 export const privateCalendarApi = createClient(
   defineApi('booking', privateCalendarOperations, { prefix: '/booking', errorBody: ErrorDetailBody }),

@@ -3,11 +3,11 @@ import type { StaffMember } from '../../contracts/access.ts';
 import { type ServiceColour, serviceColours } from '../../contracts/services.ts';
 import type { Service } from '../../contracts/shop.ts';
 import { translatable } from '../../languages/source.ts';
-import { Checkbox, Form, FormField, type FormValues, PriceField, SubmitButton } from '../form.tsx';
-import { t } from '../language.ts';
+import { Checkbox, Form, FormField, type FormValues, PriceField, SubmitButton } from '../controls/form.tsx';
+import { t } from '../foundation/language.ts';
+import { readTypedPrice } from '../foundation/typed-price.ts';
 import { bookingApi } from '../session/clients.ts';
-import { useShop } from '../shop.tsx';
-import { readTypedPrice } from '../typed-price.ts';
+import { useShop } from '../shop/shop.tsx';
 import { saveChange } from './collisions.tsx';
 
 interface ServiceFormProps {

@@ -1,11 +1,11 @@
 import type { Service } from '../../contracts/shop.ts';
-import { ActionButton, ConfirmButton, DialogButton } from '../actions.tsx';
-import { t } from '../language.ts';
-import { EmptyStateNotice, LoadingPlaceholder } from '../notice.tsx';
+import { ActionButton, ConfirmButton, DialogButton } from '../controls/actions.tsx';
+import { EmptyStateNotice, LoadingPlaceholder } from '../controls/notice.tsx';
+import { t } from '../foundation/language.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { authenApi, bookingApi } from '../session/clients.ts';
-import { reloadShop, useShop } from '../shop.tsx';
-import { moneyText } from '../shop-format.ts';
-import { useAsyncValue } from '../use-loaded.ts';
+import { reloadShop, useShop } from '../shop/shop.tsx';
+import { moneyText } from '../shop/shop-format.ts';
 import { saveChange } from './collisions.tsx';
 import { ServiceForm } from './service-form.tsx';
 

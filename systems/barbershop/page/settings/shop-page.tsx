@@ -1,11 +1,11 @@
 import { translatable } from '../../languages/source.ts';
-import { currentRoute } from '../address.ts';
-import { t } from '../language.ts';
-import { lazyComponent } from '../lazy.tsx';
-import { Link } from '../link.tsx';
+import { lazyComponent } from '../controls/lazy.tsx';
+import { Link } from '../controls/link.tsx';
+import { currentRoute } from '../foundation/address.ts';
+import { t } from '../foundation/language.ts';
+import { useStore } from '../foundation/store.ts';
 import type { Session } from '../session/session.ts';
-import { useStore } from '../store.ts';
-import { PageHeading } from '../title.tsx';
+import { PageHeading } from '../shop/title.tsx';
 import { DaysOff } from './blocks.tsx';
 import { ShopDetails } from './details.tsx';
 import { ShopLinks } from './links.tsx';

@@ -1,5 +1,5 @@
 import { HoldfastError } from 'holdfast/client';
-import { t } from '../language.ts';
+import { t } from '../foundation/language.ts';
 
 export interface PictureFormat {
   readonly width: number;

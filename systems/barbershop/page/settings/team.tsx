@@ -1,18 +1,18 @@
 import { useState } from 'react';
 import type { StaffMember } from '../../contracts/access.ts';
-import { ActionButton, ConfirmButton, CopyField } from '../actions.tsx';
-import { Form, FormField, SubmitButton } from '../form.tsx';
-import { t } from '../language.ts';
-import { limits } from '../limits.ts';
-import { Link } from '../link.tsx';
-import { Modal } from '../modal.tsx';
-import { LoadingPlaceholder } from '../notice.tsx';
+import { ActionButton, ConfirmButton, CopyField } from '../controls/actions.tsx';
+import { Form, FormField, SubmitButton } from '../controls/form.tsx';
+import { Link } from '../controls/link.tsx';
+import { Modal } from '../controls/modal.tsx';
+import { LoadingPlaceholder } from '../controls/notice.tsx';
+import { t } from '../foundation/language.ts';
+import { limits } from '../foundation/limits.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { authenApi, bookingApi } from '../session/clients.ts';
 import { requestDeletion } from '../session/deletion.ts';
 import { askForPassword, withFreshSession } from '../session/fresh-session.tsx';
-import { reloadShop, useShop } from '../shop.tsx';
-import { dayText } from '../shop-format.ts';
-import { useAsyncValue } from '../use-loaded.ts';
+import { reloadShop, useShop } from '../shop/shop.tsx';
+import { dayText } from '../shop/shop-format.ts';
 import { saveChange } from './collisions.tsx';
 
 export function ShopTeam() {

@@ -1,12 +1,12 @@
 import type { TextOverview, UnsentText } from '../../contracts/texts.ts';
-import { Form, FormField, type FormValues, SubmitButton } from '../form.tsx';
-import { t } from '../language.ts';
-import { Link } from '../link.tsx';
-import { LoadingPlaceholder } from '../notice.tsx';
+import { Form, FormField, type FormValues, SubmitButton } from '../controls/form.tsx';
+import { Link } from '../controls/link.tsx';
+import { LoadingPlaceholder } from '../controls/notice.tsx';
+import { t } from '../foundation/language.ts';
+import { staffProblemError, staffProblemMessage } from '../foundation/staff-problems.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { textApi } from '../session/text-clients.ts';
-import { nameText, whenText } from '../shop-format.ts';
-import { staffProblemError, staffProblemMessage } from '../staff-problems.ts';
-import { useAsyncValue } from '../use-loaded.ts';
+import { nameText, whenText } from '../shop/shop-format.ts';
 
 /** The owner's view of reminders by text message. */
 export function ShopTexts() {

@@ -1,11 +1,11 @@
 import type { UndeliveredMail } from '../../contracts/mails.ts';
-import { ActionButton } from '../actions.tsx';
-import { t } from '../language.ts';
-import { Link } from '../link.tsx';
+import { ActionButton } from '../controls/actions.tsx';
+import { Link } from '../controls/link.tsx';
+import { t } from '../foundation/language.ts';
+import { staffProblemError, staffProblemMessage } from '../foundation/staff-problems.ts';
+import { ObservableStore, useStore } from '../foundation/store.ts';
 import { patientAuthenApi, patientBookingApi } from '../session/clients.ts';
-import { whenText } from '../shop-format.ts';
-import { staffProblemError, staffProblemMessage } from '../staff-problems.ts';
-import { ObservableStore, useStore } from '../store.ts';
+import { whenText } from '../shop/shop-format.ts';
 
 const senders = { authen: patientAuthenApi, booking: patientBookingApi };
 type ListedMail = UndeliveredMail & { readonly sender: keyof typeof senders };

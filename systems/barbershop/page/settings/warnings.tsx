@@ -1,10 +1,10 @@
-import { richText, t } from '../language.ts';
-import { limits } from '../limits.ts';
-import { Link, linkTo } from '../link.tsx';
+import { Link, linkTo } from '../controls/link.tsx';
+import { richText, t } from '../foundation/language.ts';
+import { limits } from '../foundation/limits.ts';
+import { useStore } from '../foundation/store.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
 import type { Session } from '../session/session.ts';
-import { useShop, useShopState } from '../shop.tsx';
-import { useStore } from '../store.ts';
-import { useAsyncValue } from '../use-loaded.ts';
+import { useShop, useShopState } from '../shop/shop.tsx';
 import { reloadUndeliveredMails, undeliveredMailStore } from './undelivered-mails.tsx';
 
 /** Says what is missing before customers can book. */

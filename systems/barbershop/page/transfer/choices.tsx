@@ -6,8 +6,8 @@ import {
   importFields,
   type Question,
 } from '../../contracts/transfer.ts';
-import { SelectField } from '../form.tsx';
-import { t } from '../language.ts';
+import { SelectField } from '../controls/form.tsx';
+import { t } from '../foundation/language.ts';
 import { fieldLabels, optionText, questionText } from './labels.ts';
 
 interface ChoicesProps {

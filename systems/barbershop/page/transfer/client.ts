@@ -1,6 +1,6 @@
 import { createClient } from 'holdfast/client';
 import { BookingWithTransferApi } from '../../contracts/transfer.ts';
-import { t } from '../language.ts';
+import { t } from '../foundation/language.ts';
 import { sendPatiently } from '../session/clients.ts';
 
 /** The page has checked a file's size, so only a proxy can refuse it for that. */

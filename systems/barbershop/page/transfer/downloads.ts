@@ -2,7 +2,7 @@ import { parse } from 'csv-parse/browser/esm/sync';
 import { stringify } from 'csv-stringify/browser/esm/sync';
 import { csvOptions } from '../../contracts/files/csv.ts';
 import { guardText, unguardText } from '../../contracts/files/wire.ts';
-import { saveFile } from '../save-file.ts';
+import { saveFile } from '../foundation/save-file.ts';
 import { transferApi } from './client.ts';
 
 /** The columns of the dashboard's reports that have text. */

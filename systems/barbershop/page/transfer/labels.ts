@@ -2,9 +2,9 @@ import { problemMessages } from '../../contracts/files/problems.ts';
 import type { ImportField, Problem, Question } from '../../contracts/transfer.ts';
 import type { Visit } from '../../contracts/visits.ts';
 import { translatable } from '../../languages/source.ts';
-import { currentLocale, t } from '../language.ts';
-import { inShop } from '../shop-time.ts';
-import { stateText } from '../visits/summary.tsx';
+import { currentLocale, t } from '../foundation/language.ts';
+import { inShop } from '../shop/shop-time.ts';
+import { stateText } from '../shop/visit-summary.tsx';
 
 export const problemText = ({ code, values }: Problem): string => t(problemMessages[code], values);
 

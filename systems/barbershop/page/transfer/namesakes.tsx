@@ -1,6 +1,6 @@
 import type { Namesake } from '../../contracts/transfer.ts';
-import { Checkbox } from '../form.tsx';
-import { t } from '../language.ts';
+import { Checkbox } from '../controls/form.tsx';
+import { t } from '../foundation/language.ts';
 
 interface NamesakeChoicesProps {
   readonly namesakes: readonly Namesake[];

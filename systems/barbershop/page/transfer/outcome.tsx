@@ -1,8 +1,8 @@
 import { shortened } from '../../contracts/files/problems.ts';
 import { guardText } from '../../contracts/files/wire.ts';
 import type { ImportOutcome, ImportReport, SampleRow } from '../../contracts/transfer.ts';
-import { t } from '../language.ts';
-import { dayText, moneyText, numberText, servicesText, spanText, whenText } from '../shop-format.ts';
+import { t } from '../foundation/language.ts';
+import { dayText, moneyText, numberText, servicesText, spanText, whenText } from '../shop/shop-format.ts';
 import { saveTable } from './downloads.ts';
 import { problemText, stateLabel } from './labels.ts';
 

@@ -1,6 +1,6 @@
-import { ActionButton, ConfirmButton } from '../actions.tsx';
-import { t } from '../language.ts';
-import { useAsyncValue } from '../use-loaded.ts';
+import { ActionButton, ConfirmButton } from '../controls/actions.tsx';
+import { t } from '../foundation/language.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { transferApi } from './client.ts';
 import { downloadAppointments, downloadCustomers } from './downloads.ts';
 import { Import } from './import.tsx';

@@ -1,6 +1,6 @@
 import { useEffect, useState } from 'react';
 import type { ImportReport, ImportRequest } from '../../contracts/transfer.ts';
-import { userFacingErrorMessageOf } from '../session/problems.ts';
+import { userFacingErrorMessageOf } from '../foundation/problems.ts';
 import { transferApi } from './client.ts';
 
 /** Each preview uploads the file, so choices that follow each other quickly share one. */

@@ -1,14 +1,14 @@
 import { useCallback, useState } from 'react';
-import { ActionButton, ConfirmButton } from '../actions.tsx';
 import { QuotedTerms } from '../booking/quoted-terms.tsx';
-import { barbersOffering, servicesWithIds } from '../booking/terms.ts';
 import { TimePicker } from '../booking/time-picker.tsx';
 import { asQuoted, useQuote } from '../booking/use-quote.ts';
-import { ErrorMessage, SelectField } from '../form.tsx';
-import { t } from '../language.ts';
-import { Modal } from '../modal.tsx';
-import { useShop } from '../shop.tsx';
-import { plusHours, servicesText, shopDateOf, whenText } from '../shop-format.ts';
+import { ActionButton, ConfirmButton } from '../controls/actions.tsx';
+import { ErrorMessage, SelectField } from '../controls/form.tsx';
+import { Modal } from '../controls/modal.tsx';
+import { t } from '../foundation/language.ts';
+import { useShop } from '../shop/shop.tsx';
+import { plusHours, servicesText, shopDateOf, whenText } from '../shop/shop-format.ts';
+import { barbersOffering, servicesWithIds } from '../shop/terms.ts';
 import { apiFor, type VisitProps } from './access.ts';
 
 /** Lets a customer reschedule or cancel, until the cut-off. */

@@ -1,13 +1,13 @@
-import { ActionButton } from '../actions.tsx';
-import { t } from '../language.ts';
-import { limits } from '../limits.ts';
-import { Link } from '../link.tsx';
-import { EmptyStateNotice, LoadingPlaceholder } from '../notice.tsx';
+import { ActionButton } from '../controls/actions.tsx';
+import { Link } from '../controls/link.tsx';
+import { EmptyStateNotice, LoadingPlaceholder } from '../controls/notice.tsx';
+import { t } from '../foundation/language.ts';
+import { limits } from '../foundation/limits.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { bookingApi } from '../session/clients.ts';
-import { dayText } from '../shop-format.ts';
-import { PageHeading } from '../title.tsx';
-import { useAsyncValue } from '../use-loaded.ts';
-import { isUpcoming, VisitSummary } from './summary.tsx';
+import { dayText } from '../shop/shop-format.ts';
+import { PageHeading } from '../shop/title.tsx';
+import { isUpcoming, VisitSummary } from '../shop/visit-summary.tsx';
 
 export function MyVisitsPage() {
   const loaded = useAsyncValue(bookingApi.myVisits, limits.appointmentsRefreshMs);

@@ -1,8 +1,8 @@
 import { useCallback } from 'react';
-import { ActionButton } from '../actions.tsx';
-import { Form, SubmitButton } from '../form.tsx';
-import { t } from '../language.ts';
-import { useAsyncValue } from '../use-loaded.ts';
+import { ActionButton } from '../controls/actions.tsx';
+import { Form, SubmitButton } from '../controls/form.tsx';
+import { t } from '../foundation/language.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { apiFor, type VisitProps } from './access.ts';
 
 export function Rating({ visit, access, changed }: VisitProps) {

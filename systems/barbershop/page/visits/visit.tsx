@@ -1,22 +1,22 @@
 import { useCallback, useEffect, useMemo, useState } from 'react';
 import type { Access, Visit } from '../../contracts/visits.ts';
-import { ActionButton, ConfirmButton } from '../actions.tsx';
+import { AddToCalendar } from '../booking/add-to-calendar.tsx';
 import { RememberDevice } from '../booking/regular.tsx';
-import { chosenLanguage, currentLanguage, currentLocale, t } from '../language.ts';
-import { limits } from '../limits.ts';
-import { Link } from '../link.tsx';
-import { LoadingPlaceholder } from '../notice.tsx';
+import { VisitTicket } from '../booking/ticket.tsx';
+import { ActionButton, ConfirmButton } from '../controls/actions.tsx';
+import { Link } from '../controls/link.tsx';
+import { LoadingPlaceholder } from '../controls/notice.tsx';
+import { chosenLanguage, currentLanguage, currentLocale, t } from '../foundation/language.ts';
+import { limits } from '../foundation/limits.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { anonymousBookingApi } from '../session/clients.ts';
-import { StatusCard } from '../status-card.tsx';
-import { OwnTextSwitch } from '../text-switch.tsx';
-import { useAsyncValue } from '../use-loaded.ts';
+import { EndPage, unlessGone } from '../shop/end-page.tsx';
+import { StatusCard } from '../shop/status-card.tsx';
+import { OwnTextSwitch } from '../shop/text-switch.tsx';
+import { isUpcoming } from '../shop/visit-summary.tsx';
 import { apiFor, type VisitProps } from './access.ts';
-import { AddToCalendar } from './add-to-calendar.tsx';
 import { Changes } from './changes.tsx';
-import { EndPage, unlessGone } from './end-page.tsx';
 import { Rating, RatingMails } from './rating.tsx';
-import { isUpcoming } from './summary.tsx';
-import { VisitTicket } from './ticket.tsx';
 
 /** One appointment, for its signed-in customer or the holder of its link. Opening it changes nothing. */
 export function VisitPage({ id, token }: Access) {

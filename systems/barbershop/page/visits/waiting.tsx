@@ -1,13 +1,13 @@
 import { useCallback } from 'react';
 import type { Access } from '../../contracts/visits.ts';
-import { ActionButton } from '../actions.tsx';
-import { t } from '../language.ts';
-import { LoadingPlaceholder } from '../notice.tsx';
+import { ActionButton } from '../controls/actions.tsx';
+import { LoadingPlaceholder } from '../controls/notice.tsx';
+import { t } from '../foundation/language.ts';
+import { useAsyncValue } from '../foundation/use-loaded.ts';
 import { anonymousBookingApi } from '../session/clients.ts';
-import { dayText } from '../shop-format.ts';
-import { StatusCard } from '../status-card.tsx';
-import { useAsyncValue } from '../use-loaded.ts';
-import { EndPage, unlessGone } from './end-page.tsx';
+import { EndPage, unlessGone } from '../shop/end-page.tsx';
+import { dayText } from '../shop/shop-format.ts';
+import { StatusCard } from '../shop/status-card.tsx';
 
 /** Where a guest confirms or leaves their place on a waiting list. */
 export function WaitingPage({ id, token }: Access) {

@@ -1,19 +1,19 @@
 import { ApiError } from 'holdfast/client';
 import { useCallback, useState } from 'react';
-import { Form, type FormValues, SubmitButton } from '../../form.tsx';
-import { t } from '../../language.ts';
-import { Modal } from '../../modal.tsx';
+import { Form, type FormValues, SubmitButton } from '../../controls/form.tsx';
+import { Modal } from '../../controls/modal.tsx';
+import { otherTermsOf, TermsOffer } from '../../desk/other-terms.tsx';
+import { minutesOf, type Period } from '../../desk/periods.ts';
+import { overlapText } from '../../desk/placement-form.tsx';
+import { asSeen } from '../../desk/seen.ts';
+import { Telling, tellingIn } from '../../desk/telling.tsx';
+import { t } from '../../foundation/language.ts';
+import { userFacingErrorMessageOf } from '../../foundation/problems.ts';
+import { useAsyncValue } from '../../foundation/use-loaded.ts';
 import { bookingApi } from '../../session/clients.ts';
-import { userFacingErrorMessageOf } from '../../session/problems.ts';
-import { useShop } from '../../shop.tsx';
-import { dayText, moneyText, nameText, spanText } from '../../shop-format.ts';
-import { useAsyncValue } from '../../use-loaded.ts';
-import { otherTermsOf, TermsOffer } from '../other-terms.tsx';
-import { overlapText } from '../placement-form.tsx';
-import { asSeen } from '../seen.ts';
-import { Telling, tellingIn } from '../telling.tsx';
+import { useShop } from '../../shop/shop.tsx';
+import { dayText, moneyText, nameText, spanText } from '../../shop/shop-format.ts';
 import { type Drop, isOutsideHours, isTaken, withLength } from './drops.ts';
-import { minutesOf, type Period } from './layout.ts';
 
 interface DropDialogProps {
   readonly drop: Drop;

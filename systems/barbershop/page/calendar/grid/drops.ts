@@ -1,7 +1,8 @@
 import { slotOccupyingStates, upcomingAppointmentStates } from '../../../contracts/states.ts';
 import type { Visit } from '../../../contracts/visits.ts';
-import { isLocked } from '../books.ts';
-import { type GridColumn, type GridLayout, minutesOf, overlap, type Period, periodFrom } from './layout.ts';
+import { isLocked } from '../../desk/books.ts';
+import { minutesOf, overlap, type Period, periodFrom } from '../../desk/periods.ts';
+import type { GridColumn, GridLayout } from './layout.ts';
 
 const stepMinutes = 5;
 /** How near a neighbour attracts a drop. It reaches further for one that would be refused otherwise. */

@@ -1,11 +1,12 @@
 import { type CSSProperties, useEffect } from 'react';
-import { t } from '../../language.ts';
-import { useShop } from '../../shop.tsx';
-import { nameText, spanText } from '../../shop-format.ts';
-import { useStore } from '../../store.ts';
+import type { Period } from '../../desk/periods.ts';
+import { t } from '../../foundation/language.ts';
+import { useStore } from '../../foundation/store.ts';
+import { useShop } from '../../shop/shop.tsx';
+import { nameText, spanText } from '../../shop/shop-format.ts';
 import { colourOf } from '../entries.tsx';
 import { isTaken } from './drops.ts';
-import type { GridColumn, GridLayout, Period } from './layout.ts';
+import type { GridColumn, GridLayout } from './layout.ts';
 import type { Dragging } from './use-dragging.ts';
 
 /** The duration of the transition in the style sheet. */

@@ -2,12 +2,10 @@ import { DateTime } from 'luxon';
 import type { CSSProperties } from 'react';
 import type { Block, Calendar } from '../../../contracts/desk.ts';
 import type { Visit } from '../../../contracts/visits.ts';
-import { formatInShop, nameText, plusDays } from '../../shop-format.ts';
-import { inShop } from '../../shop-time.ts';
+import { minutesOf, overlap, type Period, periodFrom, timestampOf } from '../../desk/periods.ts';
+import { formatInShop, nameText, plusDays } from '../../shop/shop-format.ts';
+import { inShop } from '../../shop/shop-time.ts';
 
-export type Period = Pick<Block, 'starts_at' | 'ends_at'>;
-
-const minuteMs = 60_000;
 export const cellMinutes = 30;
 /** A shorter entry has no room for a line of text. It is drawn as a tag above its neighbours. */
 export const entryMinutesMin = 10;
@@ -16,20 +14,6 @@ const remPerMinute = 3.5 / cellMinutes;
 /** An entry's line height and its space above the first line, as in the style sheet. */
 const lineRem = 1;
 const entryInsetRem = 0.25;
-
-export const timestampOf = (atMs: number): string => new Date(atMs).toISOString();
-
-export const minutesOf = ({ starts_at, ends_at }: Period): number =>
-  (Date.parse(ends_at) - Date.parse(starts_at)) / minuteMs;
-
-export const periodFrom = (starts_at: string, minutes: number): Period => ({
-  starts_at,
-  ends_at: timestampOf(Date.parse(starts_at) + minutes * minuteMs),
-});
-
-export const overlap = (one: Period, other: Period): boolean =>
-  Date.parse(one.starts_at) < Date.parse(other.ends_at) &&
-  Date.parse(other.starts_at) < Date.parse(one.ends_at);
 
 /** One barber on one day. */
 export interface GridColumn {

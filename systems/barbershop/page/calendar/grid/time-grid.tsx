@@ -1,27 +1,19 @@
 import { type CSSProperties, type MouseEvent, useEffect, useRef } from 'react';
 import type { Visit } from '../../../contracts/visits.ts';
-import { t } from '../../language.ts';
-import { EmptyStateNotice } from '../../notice.tsx';
-import { clockText, dayText } from '../../shop-format.ts';
+import { EmptyStateNotice } from '../../controls/notice.tsx';
+import { minutesOf, overlap, type Period, periodFrom } from '../../desk/periods.ts';
+import { useNow } from '../../desk/use-now.ts';
+import { t } from '../../foundation/language.ts';
+import { clockText, dayText } from '../../shop/shop-format.ts';
 import { BusyEntry, hasClash } from '../busy.tsx';
-import type { CalendarViewProps } from '../calendar.tsx';
 import { BlockEntry, VisitEntry } from '../entries.tsx';
+import type { CalendarViewProps } from '../selection.ts';
 import { DropDialog } from './drop-dialog.tsx';
 import { canMove, canResize } from './drops.ts';
 import { DragGhost } from './ghost.tsx';
-import {
-  cellMinutes,
-  entryMinutesMin,
-  type GridColumn,
-  type GridLayout,
-  layOut,
-  minutesOf,
-  overlap,
-  type Period,
-  periodFrom,
-} from './layout.ts';
+import { cellMinutes, entryMinutesMin, type GridColumn, type GridLayout, layOut } from './layout.ts';
 import { type Dragging, useDragging } from './use-dragging.ts';
-import { useGridView, useNow } from './use-grid-view.ts';
+import { useGridView } from './use-grid-view.ts';
 
 interface TimeGridProps extends CalendarViewProps {
   /** Resolves when the calendar has been loaded again. */

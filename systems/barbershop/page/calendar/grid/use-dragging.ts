@@ -1,10 +1,11 @@
 import { type PointerEvent, type RefObject, useLayoutEffect, useRef, useState } from 'react';
-import { t } from '../../language.ts';
-import { useShop } from '../../shop.tsx';
-import { nameText, spanText } from '../../shop-format.ts';
-import { ObservableStore } from '../../store.ts';
-import { otherTermsOf } from '../other-terms.tsx';
-import { overlapText } from '../placement-form.tsx';
+import { otherTermsOf } from '../../desk/other-terms.tsx';
+import { overlap } from '../../desk/periods.ts';
+import { overlapText } from '../../desk/placement-form.tsx';
+import { t } from '../../foundation/language.ts';
+import { ObservableStore } from '../../foundation/store.ts';
+import { useShop } from '../../shop/shop.tsx';
+import { nameText, spanText } from '../../shop/shop-format.ts';
 import {
   type Drop,
   dropAtOrigin,
@@ -16,7 +17,7 @@ import {
   withLength,
 } from './drops.ts';
 import { followGesture, type Point } from './gesture.ts';
-import { type GridLayout, overlap } from './layout.ts';
+import type { GridLayout } from './layout.ts';
 
 type Ghost = Drop & { readonly isReturning?: boolean };
 

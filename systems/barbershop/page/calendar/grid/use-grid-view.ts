@@ -1,18 +1,8 @@
-import { type RefObject, useEffect, useLayoutEffect, useRef, useState } from 'react';
-import { type GridLayout, timestampOf } from './layout.ts';
+import { type RefObject, useEffect, useLayoutEffect, useRef } from 'react';
+import type { GridLayout } from './layout.ts';
 
-const tickMs = 30_000;
 const heightPixelsMin = 320;
 const marginPixels = 12;
-
-export function useNow(): string {
-  const [, setTicks] = useState(0);
-  useEffect(() => {
-    const timer = setInterval(() => setTicks((ticks) => ticks + 1), tickMs);
-    return () => clearInterval(timer);
-  }, []);
-  return timestampOf(Date.now());
-}
 
 /** A booking before the opening time adds rows at the top. The hours that are in view stay where they are. */
 function useSteadyHours(
