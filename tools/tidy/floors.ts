@@ -99,7 +99,7 @@ export const floorsByFolder: Readonly<Record<string, readonly Floor[]>> = {
     'limits.ts',
     'variables.ts',
     'core',
-    'dates.ts',
+    ['dates.ts', 'zones.ts'],
     'phones.ts',
     'shades.ts',
     'jobs.ts',

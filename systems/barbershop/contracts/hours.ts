@@ -1,7 +1,7 @@
 import { z } from 'zod';
+import { instantsOf } from './wall-time.ts';
 
 const minuteMs = 60_000;
-const dayMs = 86_400_000;
 const weekdays = ['sun', 'mon', 'tue', 'wed', 'thu', 'fri', 'sat'] as const;
 
 const Time = z.string().regex(/^(([01]\d|2[0-3]):[0-5]\d|24:00)$/, 'must be a time from 00:00 to 24:00');
@@ -87,11 +87,7 @@ export function formatLocalTimeInZone(zone: string, atMs: number): string {
 
 /** The first instant at which the zone's clocks show this time or a later one. */
 function instantOf(zone: string, wallMs: number): number {
-  const before = offsetMs(zone, wallMs - dayMs);
-  const after = offsetMs(zone, wallMs + dayMs);
-  let atMs = wallMs - Math.max(before, after);
-  while (atMs + offsetMs(zone, atMs) < wallMs) atMs += minuteMs;
-  return atMs;
+  return instantsOf(wallMs, { offsetMsAt: (atMs) => offsetMs(zone, atMs) }, 'next')[0];
 }
 
 /**

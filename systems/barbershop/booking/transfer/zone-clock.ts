@@ -1,25 +1,23 @@
-import { FixedOffsetZone, IANAZone } from 'luxon';
-import { dayMs, minuteMs } from '../core/periods.ts';
+import { FixedOffsetZone } from 'luxon';
+import { instantsOf, type ZoneOffsets } from '../../contracts/wall-time.ts';
+import { minuteMs } from '../core/periods.ts';
+import { ianaZone } from '../zones.ts';
 
 export const offsetText = (offsetMs: number): string =>
   FixedOffsetZone.instance(offsetMs / minuteMs).formatOffset(0, 'short');
 
-const exactOffsetMs = (zone: string, atMs: number): number => IANAZone.create(zone).offset(atMs) * minuteMs;
-
-/** Converts many times between zones and UTC. Asking for an offset is slow, so it asks once for each day. */
+/** Converts many times between zones and UTC, and keeps each zone's offsets meanwhile. */
 export class ZoneClock {
-  readonly #offsetsByDay = new Map<string, number[]>();
+  readonly #zones = new Map<string, ZoneOffsets>();
 
   /** The instants at which the zone's clocks show this time: none or two when the clocks change. */
   instantsOf(zone: string, wallMs: number): number[] {
-    return this.#offsetsAround(zone, wallMs)
-      .map((offsetMs) => wallMs - offsetMs)
-      .filter((atMs) => atMs + this.#offsetMs(zone, atMs) === wallMs);
+    return instantsOf(wallMs, this.#named(zone), 'none');
   }
 
   /** Such as `2027-03-28 09:30`, which spreadsheets read. Seconds and the offset follow where they matter. */
   format(zone: string, atMs: number): string {
-    const offsetMs = this.#offsetMs(zone, atMs);
+    const offsetMs = this.#named(zone).offsetMsAt(atMs);
     const wallMs = atMs + offsetMs;
     const text = new Date(wallMs)
       .toISOString()
@@ -28,18 +26,9 @@ export class ZoneClock {
     return this.instantsOf(zone, wallMs).length > 1 ? text + offsetText(offsetMs) : text;
   }
 
-  #offsetMs(zone: string, atMs: number): number {
-    const [before = 0, after] = this.#offsetsAround(zone, atMs);
-    return after === undefined ? before : exactOffsetMs(zone, atMs);
-  }
-
-  #offsetsAround(zone: string, atMs: number): number[] {
-    const day = Math.floor(atMs / dayMs);
-    const key = `${zone} ${day}`;
-    const offsets = this.#offsetsByDay.get(key) ?? [
-      ...new Set([day - 1, day + 2].map((each) => exactOffsetMs(zone, each * dayMs))),
-    ];
-    this.#offsetsByDay.set(key, offsets);
-    return offsets;
+  #named(name: string): ZoneOffsets {
+    const zone = this.#zones.get(name) ?? ianaZone(name);
+    this.#zones.set(name, zone);
+    return zone;
   }
 }

@@ -1,13 +1,14 @@
 import ICAL from 'ical.js';
 import { IANAZone } from 'luxon';
-import { dayMs, minuteMs } from '../../core/periods.ts';
+import { instantsOf, type ZoneOffsets } from '../../../contracts/wall-time.ts';
+import { dayMs } from '../../core/periods.ts';
+import { ianaZone } from '../../zones.ts';
 import { type Component, propertiesNamed, textOf, valuesOf } from './components.ts';
 import type { RuleExpander } from './rules.ts';
 import { type Rule, readWrittenTime } from './wall-time.ts';
 import { ianaNameByWindowsName } from './windows-zones.ts';
 
-export interface Zone {
-  offsetMsAt(atMs: number): number;
+export interface Zone extends ZoneOffsets {
   /** Set if the barber's zone stands in for this one. */
   readonly unknownName?: string;
 }
@@ -15,30 +16,7 @@ export interface Zone {
 export const utcZone: Zone = { offsetMsAt: () => 0 };
 
 /** A time that occurs twice is the first, and a skipped one has the earlier offset (RFC 5545, 3.3.5). */
-export function instantOf(wallMs: number, zone: Zone): number {
-  const beforeMs = zone.offsetMsAt(wallMs - dayMs);
-  const afterMs = zone.offsetMsAt(wallMs + dayMs);
-  const fits = (offsetMs: number): boolean => zone.offsetMsAt(wallMs - offsetMs) === offsetMs;
-  return wallMs - (beforeMs === afterMs || fits(beforeMs) || !fits(afterMs) ? beforeMs : afterMs);
-}
-
-/** Asking for an offset is slow, so it asks once for each day on which the clocks do not change. */
-export function ianaZone(name: string): Zone {
-  const zone = IANAZone.create(name);
-  const offsetByDay = new Map<number, number>();
-  const offsetOfDay = (day: number): number => {
-    if (!offsetByDay.has(day)) offsetByDay.set(day, zone.offset(day * dayMs));
-    return offsetByDay.get(day) ?? 0;
-  };
-
-  return {
-    offsetMsAt(atMs) {
-      const day = Math.floor(atMs / dayMs);
-      const isSteady = offsetOfDay(day) === offsetOfDay(day + 1);
-      return Math.round((isSteady ? offsetOfDay(day) : zone.offset(atMs)) * minuteMs);
-    },
-  };
-}
+export const instantOf = (wallMs: number, zone: Zone): number => instantsOf(wallMs, zone, 'shifted')[0];
 
 /** Node also takes abbreviations that are not IANA's, and would read BST as the time of Bangladesh. */
 const shortIanaNames = ['UTC', 'GMT', 'CET', 'EET', 'MET', 'WET', 'EST', 'MST', 'HST'];
