@@ -9,6 +9,7 @@ import { personAt } from '../testing/person.ts';
 import { cut, smallShopOn } from '../testing/small-shop.ts';
 import { walkIn } from '../testing/steps.ts';
 import { BrowserUser } from '../testing/visitor.ts';
+import { moveDialogAcceptance, overtakenDialogAcceptance } from './testing/desk-dialogs.ts';
 
 const shop = smallShopOn();
 const time_zone = 'Europe/London';
@@ -144,60 +145,9 @@ it('refuses a drop after another desk has changed the visit during the drag', as
   await expect(jun.amend({ id: visit.id, minutes: 60, seen: visit })).rejects.toThrow('Somebody else');
 });
 
-it("refuses a dialog that another desk has overtaken, and then shows that desk's change", async () => {
-  const visit = await enter(jun, shop.at('10:00', 19), 'Rae', { email: 'rae@example.com' });
-  await open(`/calendar?date=${shop.date(19)}`);
-  await entryOf('Rae').click();
-  await owner.press('Change');
-  await jun.amend({ id: visit.id, price: 17 });
-  await owner.sees('€17');
-
-  await owner.submit({ Length: '40' }, 'Save changes');
-  await owner.inspect('overtaken', 'Somebody else has just changed this appointment.');
-  await owner.press('Change');
-  await owner.submit({ Length: '40' }, 'Save changes');
-  await dialogCloses();
-  expect(await stored(visit)).toMatchObject({ price: 17, ends_at: shop.at('10:40', 19) });
-});
-
-it('refuses every change from a desk that has not seen the last one', async () => {
-  const seen = await enter(jun, shop.at('10:00', 20), 'Sol');
-  const { id, customer_id } = seen;
-  const customer = await jun.customer({ id: customer_id });
-  await max.saveStaffNote({ id, staff_note: 'Late' });
-  await max.saveCustomer({ ...customer, notes: 'No dye' });
-  await expect(
-    jun.saveStaffNote({ id, staff_note: '', seen: { ...seen, staff_note: '' } }),
-  ).rejects.toThrow('Somebody else');
-  await expect(jun.saveCustomer({ ...customer, seen: customer })).rejects.toThrow('Somebody else');
-
-  await max.amend({ id, price: 1 });
-  await expect(jun.mark({ id, seen, action: 'cancel' })).rejects.toThrow('Somebody else');
-  await expect(jun.cancelSeries({ id, seen })).rejects.toThrow('Somebody else');
-  await expect(jun.bookSeries({ id, seen, every_weeks: 1, count: 1 })).rejects.toThrow('Somebody else');
-});
-
-it("parks a visit of a series without a mail, and then moves it on the other barber's terms", async () => {
-  const visit = await enter(jun, shop.at('10:00', 40), 'Tom', { email: 'tom@example.com' });
-  await shop.owner.bookSeries({ id: visit.id, every_weeks: 1, count: 1 });
-  for (const subject of ['Booked', 'Booked']) await shop.mail.next('tom@example.com', subject);
-  await open(`/calendar?date=${shop.date(40)}`);
-
-  await drag(entryOf('Tom'), { minutes: 60 });
-  await owner.tick('Tell the customer');
-  await owner.inspect('drop-of-series', 'Only this visit of the series changes.');
-  await owner.press('Move appointment');
-  await dialogCloses();
-
-  await entryOf(/^Tom 11:00/).click();
-  await owner.press('Move');
-  await owner.choose('Barber', `${max.id}`);
-  await owner.tick(/Max.*45 min, €32/);
-  await owner.inspect('move', 'The customer gets a mail.');
-  await owner.submit({ Time: '14:00' }, 'Move appointment');
-  expect((await shop.mail.next('tom@example.com', 'Moved')).subject).toContain('14:00');
-  expect(await stored(visit)).toMatchObject({ ends_at: shop.at('14:45', 40), price: 32 });
-});
+const desk = () => ({ owner, jun, max, enter, open, entryOf, stored, drag, dialogCloses });
+overtakenDialogAcceptance(shop, desk);
+moveDialogAcceptance(shop, desk);
 
 it('keeps the hours in place when a short or an early visit arrives, and snaps a drop to it', async () => {
   await enter(jun, shop.at('12:00', 21), 'Uma');

@@ -61,8 +61,8 @@ export function mailAcceptance(shop): void {
     expect(await shop.guest.visit(access)).toMatchObject({ state: 'confirmed', customer_id });
     expect((await user.myVisits()).visits).toEqual([]);
     expect(await barber.customers({ text: 'claimed@' })).toMatchObject([
-      { id: user.id, phone: '' },
       { id: customer_id },
+      { id: user.id, phone: '' },
     ]);
   });
 

@@ -185,6 +185,7 @@ function unmailedChanges(shop): void {
     shop.mail.state.isDown = true;
     const customer = { name: 'Di', email: 'di@example.com' };
     const { id } = await barber.enter(walkIn(barber, shop.at('10:00'), { customer }));
+    await shop.runJobs();
     await barber.amend({ id, minutes: 45, price: 7, tell_customer: false });
 
     shop.mail.state.isDown = false;

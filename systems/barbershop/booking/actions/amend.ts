@@ -26,7 +26,7 @@ interface Amendment {
 
 const withoutPlannedTime = { plannedLengthMs: null, plannedCleanupMs: null };
 
-/** Rejects with `taken` if the time is occupied. With `context`, finished visits are shortened to make room. */
+/** Rejects with `taken` if the time is occupied. With `context`, finished visits give up time for it. */
 export async function takeChairTime(
   tx: BookingTransaction,
   wanted: ChairTime,

@@ -4,12 +4,12 @@ import { chatMemberLockKeys } from '../../deletion/wire.ts';
 import { enforce, notFoundError, permissionDeniedError } from '../../responses.ts';
 import type { AuthenticatedCaller } from '../../tokens.ts';
 import type { Appointment } from '../core/appointment.ts';
-import { checkVisitAsSeen } from '../core/as-seen.ts';
 import { findAppointment } from '../store/appointments.ts';
 import { requireVisibleCustomer } from '../store/customer-search.ts';
 import type { CustomerRow } from '../store/customers.ts';
 import type { BookingDatabaseReader, BookingTransaction } from '../store/database.ts';
 import { fillAccountNames } from './accounts.ts';
+import { checkVisitAsSeen } from './as-seen.ts';
 import type { BookingContext } from './context.ts';
 import { fetchRoster } from './roster.ts';
 

@@ -25,7 +25,7 @@ interface NewBookingProps {
   readonly done: () => void;
 }
 
-/** A booking by phone, or a walk-in. The time is preset to now, and for a repeat visit to the next free one. */
+/** A booking by phone, or a walk-in. Its time is preset to now, and a repeat visit's to the next free one. */
 export function NewBookingForm({
   date,
   barberId: wantedId,

@@ -2,7 +2,7 @@
 
 import type { SeenCustomer, SeenVisit } from '../../contracts/desk.ts';
 import { Refusal } from '../../contracts/refusals.ts';
-import { type Appointment, servicesOf } from './appointment.ts';
+import { type Appointment, servicesOf } from '../core/appointment.ts';
 
 const idsTextOf = (services: readonly { readonly id: number }[]): string =>
   services.map(({ id }) => id).join();
