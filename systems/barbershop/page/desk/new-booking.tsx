@@ -112,7 +112,9 @@ function FoldedServices({ ids, children }: { readonly ids: number[]; readonly ch
   const services = servicesWithIds(useShop(), ids);
   return (
     <details className="folded">
-      <summary>{services.map(({ name }) => name).join(' + ') || t('Services')}</summary>
+      <summary>
+        <b>{t('Services')}</b> {services.map(({ name }) => name).join(' + ')}
+      </summary>
       {children}
     </details>
   );
