@@ -230,6 +230,7 @@ async function workTheDesk(day: Day): Promise<void> {
   });
   await barber.move({ id, employee_id, starts_at: at(wednesday, '08:30') });
   await barber.deskTimes({ employee_id, date: wednesday, visit_id: id });
+  await barber.deskNextTime({ employee_id, service_ids: day.service_ids });
   await barber.amend({ id, minutes: 50, price: 40 });
   await barber.customers({ text: 'caller' });
   await barber.saveCustomer({
