@@ -10,7 +10,7 @@ it.each([
   [`${shop}/booking/core/a.ts`, './b.ts'],
   [`${shop}/booking/core/a.ts`, '../../contracts/b.ts'],
   [`${shop}/booking/core/a.test.ts`, '../service.ts'],
-  [`${shop}/page/a.ts`, './booking/b.ts'],
+  [`${shop}/page/visits/a.ts`, '../booking/b.ts'],
   [`${shop}/page/a.ts`, '../contracts/b.ts'],
   [`${shop}/system.ts`, './analytics/commands.ts'],
   [`${simulate}/report/a.ts`, '../search/b.ts'],
