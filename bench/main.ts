@@ -22,6 +22,7 @@ const benches: Readonly<Record<string, () => Promise<void>>> = {
   log: async () => (await import('./log/bench.ts')).benchReplicatedLog(),
   'stores-release': async () => (await import('./log/release.ts')).benchStoresAgainstRelease(),
   toystore: async () => (await import('./toystore/bench.ts')).benchToystore(),
+  'toystore-cache': async () => (await import('./toystore/cache.ts')).benchToystoreCache(),
   collector: async () => (await import('./collector/bench.ts')).benchCollector(),
   console: async () => (await import('./console/bench.ts')).benchConsole(),
   telemetry: async () => (await import('./telemetry/bench.ts')).benchTelemetry(),

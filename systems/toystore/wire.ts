@@ -14,3 +14,6 @@ export const readsPricesHeader = 'x-reads-prices';
 
 /** A query parameter for a read that only the leader may serve. Its response is the same in a lab. */
 export const leaderOnlyParameter = 'leader_only';
+
+/** A front end with a cache says in this header whether a lookup was a `hit` or a `miss`. */
+export const cacheStatusHeader = 'x-cache';

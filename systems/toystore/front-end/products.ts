@@ -35,10 +35,15 @@ export class CachedProductReader {
     this.#trustUntil(Number.NEGATIVE_INFINITY);
   }
 
-  /** Returns a product, or undefined if it does not exist. */
-  read(name: string): Promise<Product | undefined> {
+  /** Returns a product, or undefined if it does not exist. With a cache, it calls `tell` at once. */
+  read(name: string, tell: (status: 'hit' | 'miss') => void): Promise<Product | undefined> {
     const load = () => fetchProduct(this.#context, name);
-    return this.#each?.read(name, load) ?? load();
+    if (this.#each === undefined) return load();
+
+    const hitsBefore = this.#each.statistics.hits;
+    const product = this.#each.read(name, load);
+    tell(this.#each.statistics.hits > hitsBefore ? 'hit' : 'miss');
+    return product;
   }
 
   async readAll(): Promise<Product[]> {

@@ -13,6 +13,7 @@ import {
 } from 'holdfast/service';
 import { catalogServiceName } from '../addresses.ts';
 import { labOrderOf } from '../lab.ts';
+import { cacheStatusHeader } from '../wire.ts';
 import { canonicalUrl } from './aliases.ts';
 import { failureBody, successBody } from './bodies.ts';
 import { ToystoreApi } from './contract.ts';
@@ -40,9 +41,10 @@ export function frontEndService(environment: FrontEndEnvironment): ServiceDefini
     stop: ({ orders, products }) => Promise.all([orders.close(), products.close()]),
     handlers: {
       products: async (_, { state }) => successBody(await state.products.readAll()),
-      async product({ name }, { state, fail }) {
+      async product({ name }, { state, fail, response }) {
+        const tell = (status: string): void => response.header(cacheStatusHeader, status);
         // The requests `/products//` and `/product` yield an empty name.
-        const data = name === '' ? undefined : await state.products.read(name);
+        const data = name === '' ? undefined : await state.products.read(name, tell);
         if (data === undefined) throw fail('not_found', undefined, 'product not found');
         return successBody(data);
       },

@@ -37,9 +37,11 @@ it('reports a table, plots and JSON results, and verifies all orders', async () 
     prob: 0.5,
     cache: 'on',
     lookups: { count: 200, ...summary },
-    orders: { count: store.orders.length, ...summary },
-    orderQueries: { count: store.orders.length, ...summary },
+    orders: summary,
+    orderQueries: { count: parts[1].orders.count, ...summary },
   });
+  // The other orders were those of the warm-up.
+  expect(parts[1].orders.count).toBeGreaterThan(0.7 * store.orders.length);
   expect(files['latency-by-p.svg']).toContain('>order queries</text>');
   expect(files['latency-over-time.svg']).toContain('>slowest, ms</text>');
   for (const svg of [files['latency-by-p.svg'], files['latency-over-time.svg']]) {
@@ -49,13 +51,14 @@ it('reports a table, plots and JSON results, and verifies all orders', async () 
 
 it('orders only toys in stock, with the given probability', async () => {
   const store = await startStore();
-  const { code, out } = await runLoadTestCommand(store, { ...few, prob: '1', requests: '100' });
+  const { code, out, files } = await runLoadTestCommand(store, { ...few, prob: '1', requests: '100' });
   expect(code).toBe(0);
   expect(store.orders.some(({ name }) => name === 'Sold out')).toBe(false);
   expect(out).toMatch(/\n\d+ lookups found the toy sold out, and no order followed/);
   // Two of the three toys are in stock, so about two thirds of the lookups lead to an order.
-  expect(store.orders.length).toBeGreaterThan(280);
-  expect(store.orders.length).toBeLessThan(390);
+  const [{ orders }] = JSON.parse(files['results.json']).parts;
+  expect(orders.count).toBeGreaterThan(280);
+  expect(orders.count).toBeLessThan(390);
 });
 
 it('passes when the store already has orders', async () => {

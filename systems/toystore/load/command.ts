@@ -15,7 +15,7 @@ export async function runToystoreLoadTestCommand(context: LoadContext): Promise<
   // Fails early, before a run whose results could not be saved.
   mkdirSync(folder, { recursive: true });
   const results = await runToystoreLoadTest(context, settings);
-  for (const line of formatLoadTestResultsTable(results.parts)) context.print(line);
+  for (const line of formatLoadTestResultsTable(results)) context.print(line);
   context.print('');
   const say = hasLoadTestPassed(results) ? context.print : context.complain;
   for (const line of loadTestSummaryLines(results)) say(line);

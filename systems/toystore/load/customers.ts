@@ -21,20 +21,29 @@ export interface CustomerLoadTestOptions {
 
 export interface CustomerLatencies {
   readonly lookups: LatencySamples;
+  /** The lookups again, by what a front end with a cache said of them. */
+  readonly hits: LatencySamples;
+  readonly misses: LatencySamples;
   readonly orders: LatencySamples;
   readonly queries: LatencySamples;
   /** The number of lookups that found the toy sold out. */
   soldOut: number;
 }
 
-/** Runs all clients concurrently. Each client looks up and buys toys, and finally reads back its orders. */
-export async function runLoadTestCustomers(options: CustomerLoadTestOptions): Promise<CustomerLatencies> {
-  const measured = {
+export function emptyCustomerLatencies(): CustomerLatencies {
+  return {
     lookups: new LatencySamples(),
+    hits: new LatencySamples(),
+    misses: new LatencySamples(),
     orders: new LatencySamples(),
     queries: new LatencySamples(),
     soldOut: 0,
   };
+}
+
+/** Runs all clients concurrently. Each client looks up and buys toys, and finally reads back its orders. */
+export async function runLoadTestCustomers(options: CustomerLoadTestOptions): Promise<CustomerLatencies> {
+  const measured = emptyCustomerLatencies();
   await Promise.all(Array.from({ length: options.clients }, (_, at) => runCustomer(at, options, measured)));
   return measured;
 }
@@ -60,6 +69,9 @@ async function runCustomer(
     const returnMs = performance.now();
     const startMs = dueMs ?? callMs;
     samples.add(startMs, returnMs - startMs);
+    if (reply.isCacheHit !== undefined) {
+      measured[reply.isCacheHit ? 'hits' : 'misses'].add(startMs, returnMs - startMs);
+    }
     return { client, callMs, returnMs, reply } satisfies RecordedRequest<Data>;
   }
 

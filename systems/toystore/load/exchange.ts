@@ -1,3 +1,4 @@
+import type { IncomingHttpHeaders } from 'node:http';
 import type { Dispatcher } from 'undici';
 
 /**
@@ -7,20 +8,22 @@ import type { Dispatcher } from 'undici';
 export function sendAndReadResponse(
   dispatcher: Dispatcher,
   request: Dispatcher.DispatchOptions,
-): Promise<{ status: number; text: string }> {
+): Promise<{ status: number; headers: IncomingHttpHeaders; text: string }> {
   return new Promise((resolve, reject) => {
     const chunks: Buffer[] = [];
     let status = 0;
+    let headers: IncomingHttpHeaders = {};
     dispatcher.dispatch(request, {
       onRequestStart() {},
-      onResponseStart(_controller, statusCode) {
+      onResponseStart(_controller, statusCode, responseHeaders) {
         status = statusCode;
+        headers = responseHeaders;
       },
       onResponseData(_controller, chunk) {
         chunks.push(chunk);
       },
       onResponseEnd() {
-        resolve({ status, text: Buffer.concat(chunks).toString() });
+        resolve({ status, headers, text: Buffer.concat(chunks).toString() });
       },
       onResponseError(_controller, error) {
         reject(error);

@@ -1,7 +1,7 @@
 import type { LoadContext } from 'holdfast/topology';
+import { startOwnFrontEnd } from './own-front-end.ts';
 import type { CacheMode } from './results.ts';
 import type { LoadTestSettings } from './settings.ts';
-import { startUncachedFrontEnd } from './uncached-front-end.ts';
 
 /** A front end that the clients send requests to. */
 export interface FrontEnd {
@@ -12,8 +12,8 @@ export interface FrontEnd {
 }
 
 /**
- * Returns the running front end, and a second one without a cache. A front end given with `--host` or started
- * manually is used as it is.
+ * Returns the front ends to measure. A comparison starts both of its own, because the running one also
+ * exports telemetry. A front end given with `--host` or started manually is used as it is.
  */
 export async function openLoadTestFrontEnds(
   context: LoadContext,
@@ -22,7 +22,6 @@ export async function openLoadTestFrontEnds(
   if (settings.frontEnd !== undefined) return [{ cache: 'as it is', address: settings.frontEnd }];
   const address = context.addressOf('toystore');
   if (!context.running) return [{ cache: 'as it is', address }];
-  return Promise.all(
-    settings.caches.map((cache) => (cache === 'on' ? { cache, address } : startUncachedFrontEnd(context))),
-  );
+  if (!settings.caches.includes('off')) return [{ cache: 'on', address }];
+  return Promise.all(settings.caches.map((cache) => startOwnFrontEnd(context, cache)));
 }

@@ -24,11 +24,14 @@ export const limits = {
   drillQuantity: 3,
   partsMax: 20,
 
-  /**
-   * The number of unmeasured lookups before each phase of a load run, which open connections and warm up the
-   * JIT.
-   */
-  warmUpLookups: 200,
+  /** The unmeasured lookups at each front end, unless a part has fewer. Few buy, which saves the stock. */
+  warmUpLookups: 2_000,
+  warmUpChanceMax: 0.1,
+  /** Two front ends take turns in this many rounds, or in fewer if a client's turn would be too short. */
+  roundsMax: 20,
+  roundVisitsMin: 10,
+  /** With a larger share of the toys sold out, a comparison waits for the next restock. */
+  soldOutShareMax: 0.25,
   /** The timeout of a response. It exceeds the 10 s that a purchase may take before it fails. */
   responseTimeoutMs: 15_000,
   /** Timeout of a status request to a replica. */

@@ -1,13 +1,12 @@
 import { HoldfastError } from 'holdfast';
 import { describeError } from 'holdfast/std';
-import type { LoadContext } from 'holdfast/topology';
-import { runLoadTestCustomers } from './customers.ts';
-import { type FrontEnd, openLoadTestFrontEnds } from './front-ends.ts';
+import type { LoadContext, RunningInstance } from 'holdfast/topology';
+import { openLoadTestFrontEnds } from './front-ends.ts';
 import { ClientRequestHistory } from './history.ts';
 import { judgeOrderLog } from './judge.ts';
 import { killReplicasPeriodically } from './killer.ts';
 import { limits } from './limits.ts';
-import { LoadRatePacer } from './pacer.ts';
+import { type MeasuredFrontEnd, PhaseRunner, type PhaseRunnerOptions } from './phases.ts';
 import { countOrders, fetchFinalOrderLogs } from './replicas.ts';
 import type { LoadTestPhase, ToystoreLoadTestResults } from './results.ts';
 import type { LoadTestSettings } from './settings.ts';
@@ -29,23 +28,9 @@ export async function runToystoreLoadTest(
   }
   const firstNumber = await countOrders(replicas);
   const clientHistory = new ClientRequestHistory();
-  const frontEnds = await openLoadTestFrontEnds(context, settings);
-  const startMs = performance.now();
-  const killing = new AbortController();
-  const kills =
-    killEveryS === undefined ? [] : killReplicasPeriodically(context, replicas, killEveryS, killing.signal);
-  const parts: LoadTestPhase[] = [];
-  try {
-    const all = settings.chances.flatMap((chance) => frontEnds.map((frontEnd) => ({ chance, frontEnd })));
-    for (const [index, part] of all.entries()) {
-      if (context.interrupted.aborted) break;
-      parts.push(await runPart(context, settings, { ...part, clientHistory, index, count: all.length }));
-    }
-  } finally {
-    killing.abort();
-    await kills;
-    await Promise.all(frontEnds.map((each) => each.stop?.()));
-  }
+  const measurements = await withFrontEnds(context, settings, (frontEnds) =>
+    measure({ context, settings, frontEnds, clientHistory }, replicas),
+  );
 
   if (replicas.length > 0) context.progress(1, 'comparing what the replicas hold');
   const { appends, reads, errors, mismatches } = clientHistory;
@@ -54,75 +39,71 @@ export async function runToystoreLoadTest(
     errors.add(describeError(error));
     return [];
   });
-  const wasSoldOut = parts.some(({ soldOut }) => soldOut > 0);
+  const wasSoldOut = measurements.parts.some(({ soldOut }) => soldOut > 0);
   const verdict = await judgeOrderLog(
     { appends, reads, finals },
     { firstNumber, isShared, wasSoldOut },
     replicas,
   );
-  return { startMs, parts, kills: await kills, errors, mismatches, ...verdict, replicas: replicas.length };
+  return {
+    ...measurements,
+    errors,
+    mismatches,
+    ...verdict,
+    ordersRead: reads.length,
+    replicas: replicas.length,
+  };
 }
 
-interface PartPlan {
-  readonly chance: number;
-  readonly frontEnd: FrontEnd;
-  readonly clientHistory: ClientRequestHistory;
-  /** The index of this phase of the load run, and the number of all phases. */
-  readonly index: number;
-  readonly count: number;
+type Measurements = Pick<ToystoreLoadTestResults, 'startMs' | 'parts' | 'kills' | 'clientCpuMs'>;
+
+async function measure(
+  options: PhaseRunnerOptions,
+  replicas: readonly RunningInstance[],
+): Promise<Measurements> {
+  const { context, settings } = options;
+  const { chances, killEveryS } = settings;
+  const runner = new PhaseRunner(options);
+  await runner.warmUp();
+
+  const startMs = performance.now();
+  const cpuBefore = process.cpuUsage();
+  const killing = new AbortController();
+  const kills =
+    killEveryS === undefined ? [] : killReplicasPeriodically(context, replicas, killEveryS, killing.signal);
+  const parts: LoadTestPhase[] = [];
+  try {
+    for (const chance of chances) {
+      if (!context.interrupted.aborted) parts.push(...(await runner.measure(chance)));
+    }
+  } finally {
+    killing.abort();
+    await kills;
+  }
+
+  const { user, system } = process.cpuUsage(cpuBefore);
+  return { startMs, parts, kills: await kills, clientCpuMs: (user + system) / 1_000 };
 }
 
-async function runPart(
+/** Connects to the front ends for as long as `use` runs. */
+async function withFrontEnds<Result>(
   context: LoadContext,
   settings: LoadTestSettings,
-  plan: PartPlan,
-): Promise<LoadTestPhase> {
-  const { chance, frontEnd, clientHistory, index, count } = plan;
-  const { clients, requests, seconds, rate } = settings;
-  const { interrupted } = context;
-  const store = new ToystoreHttpClient(frontEnd.address, clients);
-  let progressTimer: NodeJS.Timeout | undefined;
+  use: (frontEnds: readonly MeasuredFrontEnd[]) => Promise<Result>,
+): Promise<Result> {
+  const frontEnds = (await openLoadTestFrontEnds(context, settings)).map((frontEnd) => ({
+    ...frontEnd,
+    store: new ToystoreHttpClient(frontEnd.address, settings.clients),
+  }));
   try {
-    const toys = await toysIn(store, context, frontEnd.address);
-    await warmUp(store, toys, clients);
-    const startMs = performance.now();
-    const visitsMax = requests === undefined ? Math.floor(limits.lookupsMax / count) : requests * clients;
-    const endMs = seconds === undefined ? undefined : startMs + seconds * 1_000;
-    const pace = new LoadRatePacer({ startMs, visitsMax, endMs, rate, interrupted });
-    progressTimer = setInterval(() => {
-      const tookS = (performance.now() - startMs) / 1_000;
-      const timeShare = seconds === undefined ? 0 : tookS / seconds;
-      const share = Math.min(1, Math.max(timeShare, pace.begun / visitsMax));
-      const perS = Math.round(pace.begun / tookS).toLocaleString('en');
-      context.progress((index + share) / count, `p ${chance}, cache ${frontEnd.cache}: ${perS} lookups/s`);
-    }, limits.progressPeriodMs);
-    const customers = { clients, chance, quantity: 1, seed: index * clients };
-    const measured = await runLoadTestCustomers({
-      ...customers,
-      store,
-      toys,
-      pace,
-      clientHistory,
-      interrupted,
-    });
-
-    if (seconds !== undefined && pace.begun === visitsMax) {
-      const lookups = visitsMax.toLocaleString('en');
-      context.complain(
-        `This part ended after ${lookups} lookups, to bound memory. For longer, use --rate.`,
-      );
-    }
-    return { chance, cache: frontEnd.cache, startMs, endMs: performance.now(), ...measured };
+    const listed = frontEnds.map(async (each) => ({
+      ...each,
+      toys: await toysIn(each.store, context, each.address),
+    }));
+    return await use(await Promise.all(listed));
   } finally {
-    clearInterval(progressTimer);
-    await store.close();
-  }
-}
-
-async function warmUp(store: ToystoreHttpClient, toys: readonly string[], clients: number): Promise<void> {
-  const rounds = Math.ceil(limits.warmUpLookups / clients);
-  for (let round = 0; round < rounds; round++) {
-    await Promise.all(Array.from({ length: clients }, () => store.lookUp(toys[round % toys.length] ?? '')));
+    await Promise.all(frontEnds.map(({ store }) => store.close()));
+    await Promise.all(frontEnds.map((each) => each.stop?.()));
   }
 }
 

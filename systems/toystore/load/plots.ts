@@ -1,4 +1,5 @@
 import type { ChartPanel, LineChart, Timeline, TimelineSeries } from 'holdfast/telemetry';
+import { spreadOf } from './comparison.ts';
 import { limits } from './limits.ts';
 import type { ToystoreLoadTestResults } from './results.ts';
 
@@ -19,22 +20,27 @@ const statistics = [
 export function plotLatencyByOrderProbability({ parts }: ToystoreLoadTestResults): LineChart {
   const caches = [...new Set(parts.map(({ cache }) => cache))];
   const chances = [...new Set(parts.map(({ chance }) => chance))];
-  const panel = (kind: Kind, statistic: (typeof statistics)[number]): ChartPanel => ({
-    title: kind.title,
-    xLabel: 'p, the chance of an order after a lookup',
-    places: chances.map(String),
-    values: caches.map((cache) =>
+  const panel = (kind: Kind, statistic: (typeof statistics)[number]): ChartPanel => {
+    const spreads = caches.map((cache) =>
       chances.map((chance) => {
         const part = parts.find((each) => each.cache === cache && each.chance === chance);
-        return part?.[kind.key].summary[statistic.key] ?? Number.NaN;
+        return spreadOf(part?.rounds.map((round) => round[kind.key][statistic.key]) ?? []);
       }),
-    ),
-  });
+    );
+    return {
+      title: kind.title,
+      xLabel: 'p, the chance of an order after a lookup',
+      places: chances.map(String),
+      values: spreads.map((series) => series.map((spread) => spread?.median ?? Number.NaN)),
+      ranges: spreads,
+    };
+  };
   return {
     title: 'Toy store: latency against p',
     description:
       'Average, median and 99th percentile of the latency of lookups, orders and order queries, against ' +
-      'the chance that a client orders after a lookup, with the cache of the front end on and off.',
+      'the chance that a client orders after a lookup, with the cache of the front end on and off. ' +
+      'Each point is the median of the rounds, and its bar spans their quartiles.',
     rows: statistics.map((statistic) => ({
       yLabel: statistic.yLabel,
       series: caches.map((cache) => `cache ${cache}`),
@@ -73,9 +79,9 @@ export function plotLatencyOverTime({ startMs, parts, kills }: ToystoreLoadTestR
     durationS,
     series: kinds.map(slowest),
     events: kills.length === 0 ? [] : events,
-    sections: parts.map((part) => ({
-      startS: sinceStartS(part.startMs),
-      label: [`p ${part.chance}`, `cache ${part.cache}`],
+    sections: [...Map.groupBy(parts, (part) => part.startMs)].map(([atMs, together]) => ({
+      startS: sinceStartS(atMs),
+      label: [`p ${together[0]?.chance}`, `cache ${together.map(({ cache }) => cache).join(', ')}`],
     })),
   };
 }

@@ -1,15 +1,19 @@
 import type { LogViolation } from 'holdfast/checkers';
+import { compareCacheModes } from './comparison.ts';
 import type { CustomerLatencies } from './customers.ts';
 import type { ViolationCounter } from './history.ts';
 import type { ReplicaKill } from './killer.ts';
 import type { LatencySummary } from './samples.ts';
 
-/** One phase of a load run, with a fixed order probability and front end. */
+export type RoundSummary = Readonly<Record<'lookups' | 'orders' | 'queries', LatencySummary>>;
+
+/** The results of one order probability and front end. The phases of one probability take turns. */
 export interface LoadTestPhase extends CustomerLatencies {
   readonly chance: number;
   readonly cache: CacheMode;
   readonly startMs: number;
   readonly endMs: number;
+  readonly rounds: readonly RoundSummary[];
 }
 
 /** Whether the front end's cache was on. `as it is` means an external front end, whose setting is unknown. */
@@ -20,12 +24,16 @@ export interface ToystoreLoadTestResults {
   readonly startMs: number;
   readonly parts: readonly LoadTestPhase[];
   readonly kills: readonly ReplicaKill[];
+  /** The CPU time that the load generator itself used during the phases. */
+  readonly clientCpuMs: number;
   readonly errors: ViolationCounter;
   readonly mismatches: ViolationCounter;
   /** The violation found in the order log, from the clients' history and the replicas' contents. */
   readonly violation: LogViolation | undefined;
   /** Set if the log's only flaw is orders that no client of the test made. */
   readonly otherClients?: 'seen' | 'possible';
+  /** The number of orders that were read back, including those of the warm-up. */
+  readonly ordersRead: number;
   /** The number of replicas whose orders were compared. */
   readonly replicas: number;
 }
@@ -47,10 +55,14 @@ export function exportableMetricsOf(results: ToystoreLoadTestResults, at: Date):
       startS: sinceStartS(part.startMs),
       endS: sinceStartS(part.endMs),
       lookups: rounded(part.lookups.summary),
+      hits: rounded(part.hits.summary),
+      misses: rounded(part.misses.summary),
       orders: rounded(part.orders.summary),
       orderQueries: rounded(part.queries.summary),
       soldOut: part.soldOut,
     })),
+    cacheComparisons: compareCacheModes(parts),
+    clientCpuMs: Math.round(results.clientCpuMs),
     kills: kills.map(({ atMs, instance, wasLeader }) => ({ atS: sinceStartS(atMs), instance, wasLeader })),
     errors: errors.count,
     firstErrors: errors.first,

@@ -1,6 +1,7 @@
 import { jsonOrUndefined } from 'holdfast/std';
 import { type Dispatcher, Pool } from 'undici';
 import { z } from 'zod';
+import { cacheStatusHeader } from '../wire.ts';
 import { sendAndReadResponse } from './exchange.ts';
 import { limits } from './limits.ts';
 
@@ -19,6 +20,8 @@ export interface ToystoreResponse<Data> {
   readonly data: Data | undefined;
   /** The error message, for users. */
   readonly problem: string;
+  /** Set for a lookup at a front end with a cache. */
+  readonly isCacheHit?: boolean | undefined;
 }
 
 /** An HTTP client of the toy store, with keep-alive connections and one request at a time on each. */
@@ -63,9 +66,13 @@ export class ToystoreHttpClient {
     isExpected = (_data: Data) => true,
   ): Promise<ToystoreResponse<Data>> {
     try {
-      const { status, text } = await sendAndReadResponse(this.#pool, request);
+      const { status, headers, text } = await sendAndReadResponse(this.#pool, request);
       const { data } = schema.safeParse((jsonOrUndefined(text) as { data?: unknown } | undefined)?.data);
-      if (status === 200 && data !== undefined && isExpected(data)) return { status, data, problem: '' };
+      if (status === 200 && data !== undefined && isExpected(data)) {
+        const cacheStatus = headers[cacheStatusHeader];
+        const isCacheHit = cacheStatus === undefined ? undefined : cacheStatus === 'hit';
+        return { status, data, problem: '', isCacheHit };
+      }
       return { status, data: undefined, problem: `${status} ${text.slice(0, 200)}` };
     } catch (error) {
       const { code, message } = error as NodeJS.ErrnoException;

@@ -1,3 +1,4 @@
+import { compareCacheModes, type Spread } from './comparison.ts';
 import type { ViolationCounter } from './history.ts';
 import { hasLoadTestPassed, type LoadTestPhase, type ToystoreLoadTestResults } from './results.ts';
 import type { LatencySummary } from './samples.ts';
@@ -10,19 +11,59 @@ const otherClientsNotes = {
   possible: 'If other clients bought meanwhile, they may be the cause. Stop them, or pass --others.',
 } as const;
 
-/** Formats the results as three lines per phase of the run, which fit an 80-column terminal. */
-export function formatLoadTestResultsTable(parts: readonly LoadTestPhase[]): readonly string[] {
+/** Formats the results as a few lines per phase of the run, which fit an 80-column terminal. */
+export function formatLoadTestResultsTable(results: ToystoreLoadTestResults): readonly string[] {
+  const { parts } = results;
   const head = line('p', 'cache', '', columns);
-  const isCompared = parts.some(({ cache }) => cache === 'off');
-  const note = 'Cache off: the same again, with a front end that queries the catalog each time.';
-  return [head, ...parts.flatMap(rows), ...(isCompared ? ['', note] : [])];
+  return [head, ...parts.flatMap(rows), ...comparisonLines(parts), ...clientLines(results)];
 }
 
-function rows({ chance, cache, lookups, orders, queries }: LoadTestPhase): readonly string[] {
+function rows({ chance, cache, lookups, hits, misses, orders, queries }: LoadTestPhase): readonly string[] {
+  const byCacheStatus = [
+    line('', '', '  hits', cellsOf(hits.summary)),
+    line('', '', '  misses', cellsOf(misses.summary)),
+  ];
   return [
     line(`${chance}`, cache, 'lookups', cellsOf(lookups.summary)),
+    ...(hits.count + misses.count > 0 ? byCacheStatus : []),
     line('', '', 'orders', cellsOf(orders.summary)),
     line('', '', 'order queries', cellsOf(queries.summary)),
+  ];
+}
+
+function comparisonLines(parts: readonly LoadTestPhase[]): readonly string[] {
+  if (!parts.some(({ cache }) => cache === 'off')) return [];
+  const note = ['', 'Cache off: the same again, with a front end that queries the catalog each time.'];
+  const comparisons = compareCacheModes(parts);
+  if (comparisons.length === 0) return note;
+
+  const row = (chance: string, hitRate: string, lookups: string, orders: string): string =>
+    `${chance.padStart(4)}  ${hitRate.padStart(8)}  ${lookups.padEnd(21)}  ${orders}`;
+  return [
+    ...note,
+    'Time with the cache / time without, as the median of the rounds, with quartiles:',
+    row('p', 'hit rate', 'lookups', 'orders'),
+    ...comparisons.map(({ chance, hitRate, lookups, orders }) =>
+      row(`${chance}`, `${Math.round(100 * hitRate)} %`, spreadText(lookups), spreadText(orders)),
+    ),
+  ];
+}
+
+function spreadText(spread: Spread | undefined): string {
+  if (spread === undefined) return '-';
+  return `${spread.median.toFixed(2)} (${spread.low.toFixed(2)} to ${spread.high.toFixed(2)})`;
+}
+
+function clientLines({ parts, clientCpuMs }: ToystoreLoadTestResults): readonly string[] {
+  const counts = parts.map(({ lookups, orders, queries }) => lookups.count + orders.count + queries.count);
+  const requests = counts.reduce((sum, count) => sum + count, 0);
+  if (requests === 0) return [];
+
+  const eachMs = latencyText(clientCpuMs / requests);
+  return [
+    '',
+    `The clients used ${eachMs} ms of CPU for each request. They share one thread,`,
+    'so each latency includes that time, and some waiting for the other clients.',
   ];
 }
 
@@ -42,8 +83,7 @@ function latencyText(ms: number | null): string {
 
 /** Returns the conclusions, one sentence per line. */
 export function loadTestSummaryLines(results: ToystoreLoadTestResults): readonly string[] {
-  const { parts, kills, errors, mismatches, violation, replicas } = results;
-  const numbered = parts.reduce((sum, { queries }) => sum + queries.count, 0);
+  const { parts, kills, errors, mismatches, violation, replicas, ordersRead } = results;
   const lines: string[] = [];
   const buying = parts.filter(({ chance }) => chance > 0);
   const soldOut = buying.reduce((sum, part) => sum + part.soldOut, 0);
@@ -60,7 +100,7 @@ export function loadTestSummaryLines(results: ToystoreLoadTestResults): readonly
     if (slowestMs > 0) lines.push(`The slowest order took ${latencyText(slowestMs)} ms.`);
   }
   if (hasLoadTestPassed(results)) {
-    if (numbered > 0) lines.push(`${counted(numbered, 'order reads', 'orders read')} back as made.`);
+    if (ordersRead > 0) lines.push(`${counted(ordersRead, 'order reads', 'orders read')} back as made.`);
     const once = results.otherClients === undefined ? ', once each' : '';
     if (replicas > 0) lines.push(`The ${replicas} replicas hold the same orders${once}, in order.`);
   }

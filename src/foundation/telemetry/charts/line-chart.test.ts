@@ -78,6 +78,17 @@ describe('a chart', () => {
 });
 
 describe('a panel', () => {
+  it('draws the range of a value as a bar, on a scale that has room for it', () => {
+    const [row] = chart([[10, 20]]).rows;
+    const panel = { ...row.panels[0], ranges: [[{ low: 10, high: 400 }, undefined]] };
+
+    const svg = drawLineChart({ ...chart([]), rows: [{ ...row, panels: [panel] }] });
+
+    const [[{ x, y }]] = linesIn(svg);
+    expect(svg.match(/d="M[\d. ]+V/g)).toEqual([`d="M${x} ${y}V`]);
+    expect(svg).toContain('>400<');
+  });
+
   it('omits missing values and shows its title', () => {
     const [row] = chart([[Number.NaN, 5]]).rows;
     const [panel] = row?.panels ?? [];

@@ -1,5 +1,5 @@
 import { axisTickInterval, formatNumber } from './scale.ts';
-import { drawLegend, drawSeriesLine, drawSeriesMarker, seriesStyleOf } from './series.ts';
+import { drawLegend, drawSeriesLine, drawSeriesMarker, drawSeriesRange, seriesStyleOf } from './series.ts';
 import {
   chartMarginLeft,
   chartWidth,
@@ -37,6 +37,13 @@ export interface ChartPanel {
   readonly places: readonly string[];
   /** The values by series, then by x position; NaN where nothing was measured. */
   readonly values: readonly (readonly number[])[];
+  /** The spread of each value, in the same order. It is drawn as a bar. */
+  readonly ranges?: readonly (readonly (ValueRange | undefined)[])[] | undefined;
+}
+
+interface ValueRange {
+  readonly low: number;
+  readonly high: number;
 }
 
 const panelHeight = 190;
@@ -62,7 +69,6 @@ export function drawLineChart({ title, description, rows }: LineChart): string {
 function drawRow({ yLabel, series, hasOneScale, panels }: ChartRow, top: number, above: number): string[] {
   const gaps = (panels.length - 1) * margin.between;
   const panelWidth = (chartWidth - margin.left - margin.right - gaps) / panels.length;
-  const maxOf = ({ values }: ChartPanel): number => Math.max(0, ...values.flat().filter(Number.isFinite));
   const most = Math.max(...panels.map(maxOf));
   const { lines } = drawLegend(yLabel, series, top, { hasMarks: true });
   for (const [index, panel] of panels.entries()) {
@@ -74,7 +80,16 @@ function drawRow({ yLabel, series, hasOneScale, panels }: ChartRow, top: number,
   return lines;
 }
 
-function drawPanel({ xLabel, places, values }: ChartPanel, box: PlotArea, most: number): string[] {
+function maxOf({ values, ranges = [] }: ChartPanel): number {
+  const highs = ranges.flat().map((range) => range?.high ?? 0);
+  return Math.max(0, ...values.flat().filter(Number.isFinite), ...highs);
+}
+
+function drawPanel(
+  { xLabel, places, values, ranges = [] }: ChartPanel,
+  box: PlotArea,
+  most: number,
+): string[] {
   const step = axisTickInterval(most);
   // The axis is extended to leave room for the label above the highest point.
   const end = Math.max(1, Math.ceil((most * 1.12) / step)) * step;
@@ -91,6 +106,12 @@ function drawPanel({ xLabel, places, values }: ChartPanel, box: PlotArea, most: 
     lines.push(svgText(xOf(place), bottom + 16, label, 'text-anchor="middle"'));
   }
   lines.push(svgText(box.left + box.width / 2, bottom + 34, xLabel, 'text-anchor="middle"'));
+  for (const [index, all] of ranges.entries()) {
+    for (const [place, range] of all.entries()) {
+      if (range === undefined || range.low === range.high) continue;
+      lines.push(drawSeriesRange(index, xOf(place), yOf(range.low), yOf(range.high)));
+    }
+  }
   for (const [index, all] of values.entries()) {
     const points = [...all.entries()].filter(([, value]) => Number.isFinite(value));
     lines.push(

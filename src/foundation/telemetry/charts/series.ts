@@ -30,6 +30,12 @@ export function drawSeriesMarker(series: number, x: number, y: number): string {
   return `<path d="M${left} ${roundCoordinate(y - 4.5)}l4.5 4.5l-4.5 4.5l-4.5 -4.5z" fill="${color}"/>`;
 }
 
+/** Draws the spread of a point as a translucent bar between two heights. */
+export function drawSeriesRange(series: number, x: number, lowY: number, highY: number): string {
+  const path = `M${roundCoordinate(x)} ${roundCoordinate(lowY)}V${roundCoordinate(highY)}`;
+  return `<path d="${path}" stroke="${seriesStyleOf(series).color}" stroke-width="12" opacity="0.25"/>`;
+}
+
 /**
  * Draws the label of the y axis and the series names on one line, with markers if the lines have them.
  * `right` is the x position at which further content may start.

@@ -7,10 +7,10 @@ import type { FrontEnd } from './front-ends.ts';
 import { limits } from './limits.ts';
 
 /**
- * Starts a second front end without a cache, for comparison. It is not registered, so no other client finds
- * it, and it exits with this process, however that ends.
+ * Starts another front end. It is not registered, so no other client finds it, and it exits with this
+ * process, however that ends.
  */
-export async function startUncachedFrontEnd(context: LoadContext): Promise<FrontEnd> {
+export async function startOwnFrontEnd(context: LoadContext, cache: 'on' | 'off'): Promise<FrontEnd> {
   const catalog = new URL(context.addressOf('toystore-catalog'));
   const orders = context.addressesOf('toystore-order').map((address) => new URL(address));
   const replicas = orders.flatMap(({ hostname, port }, index) => [
@@ -21,14 +21,14 @@ export async function startUncachedFrontEnd(context: LoadContext): Promise<Front
   const child = spawn(process.execPath, [fileURLToPath(new URL('../front-end/main.ts', import.meta.url))], {
     env: {
       ...{ PATH, HOME, NODE_COMPILE_CACHE, HOST: '127.0.0.1', PORT: '0' },
-      ...{ CACHE: 'off', HOLDFAST_REGISTRY: 'none', CLUSTER_KEY: context.clusterKey },
+      ...{ CACHE: cache, HOLDFAST_REGISTRY: 'none', CLUSTER_KEY: context.clusterKey },
       ...{ CATALOG_HOST: catalog.hostname, CATALOG_PORT: catalog.port, ...Object.fromEntries(replicas) },
     },
     stdio: ['ignore', 'ignore', 'pipe', 'ipc'],
   });
   const port = await readyPort(child);
   return {
-    cache: 'off',
+    cache,
     address: `http://127.0.0.1:${port}`,
     async stop() {
       if (child.exitCode !== null || child.signalCode !== null) return;
@@ -44,7 +44,7 @@ function readyPort(child: ChildProcess): Promise<number> {
     let stderr = '';
     const fail = (why: string): void => {
       child.kill('SIGKILL');
-      reject(new HoldfastError('unavailable', `A front end without a cache does not start: ${why}`));
+      reject(new HoldfastError('unavailable', `The load test's front end does not start: ${why}`));
     };
     const timer = setTimeout(() => fail('it takes too long.'), limits.frontEndStartMaxMs);
     child.stderr?.on('data', (chunk) => {
