@@ -158,6 +158,15 @@ describe('without the token', () => {
     }
   });
 
+  it("a guide leads to its system's design, with the diagram", async () => {
+    await page.goto(`${address.origin}/start/manual/guides/echo.md`);
+    await page.getByRole('link', { name: 'the design' }).click();
+
+    await page.getByRole('heading', { name: 'One request' }).waitFor();
+    await expect.poll(() => page.locator('.manual img').evaluate((image) => image.naturalWidth)).not.toBe(0);
+    await page.getByText('(systems/echo/service-b/call-a.ts)').waitFor();
+  });
+
   it('other paths, methods and host names of the gateway stay 404', async () => {
     expect((await fetch(`${gateway}/nothing`)).status).toBe(404);
     expect((await fetch(gateway, { method: 'POST' })).status).toBe(404);

@@ -1,14 +1,12 @@
-import { fileURLToPath } from 'node:url';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { type FrontPageSettings, frontPagePath, loadShowcase } from '../../../operations/control/index.ts';
 import { withoutToken } from '../access.ts';
 import { builtPageFolder, sendFile } from '../page-files.ts';
 import type { SupervisorControlAddress } from '../settings.ts';
 import { addDemoRoutes, addExperimentRoutes, type LiveRouteOptions } from './live-routes.ts';
+import { addManualRoutes } from './manual-routes.ts';
 import type { FrontPageOverview, SystemOverview } from './wire.ts';
 
-const manualFolder = fileURLToPath(new URL('../../../../docs', import.meta.url));
-const manualPrefix = '/manual';
 const frontPageRoutes = [frontPagePath, `${frontPagePath}/*`];
 
 const emptyIntroduction = { description: '', question: '', page: { label: '', path: '' }, manual: {} };
@@ -37,9 +35,7 @@ export function addFrontPageRoutes(app: FastifyInstance, options: FrontPageOptio
     app.get(path, withoutToken, (_, reply) => sendFile(reply, builtPageFolder, '/start/index.html'));
   }
   app.get('/assets/*', withoutToken, ({ url }, reply) => sendFile(reply, builtPageFolder, url));
-  app.get(`${manualPrefix}/*`, withoutToken, ({ url }, reply) =>
-    sendFile(reply, manualFolder, url.slice(manualPrefix.length)),
-  );
+  addManualRoutes(app, hasToken);
 
   const isLocal = control !== undefined && dataFolder !== undefined;
   app.get('/api/showcases', withoutToken, async (request): Promise<FrontPageOverview> => {

@@ -58,7 +58,7 @@ function Screen({
   readonly overview: FrontPageOverview;
 }): ReactNode {
   const [name, ...rest] = path.split('/').slice(2);
-  if (path.endsWith('.md')) {
+  if (path.endsWith('.md') || path.startsWith('/start/manual/project/')) {
     return (
       <Suspense>
         <ManualPage file={rest.join('/')} />

@@ -3,6 +3,7 @@ import type { CodeView, SourceFileView } from '../../showcase/wire.ts';
 import { useConsoleFetch } from '../live/use-response.ts';
 import { Problem } from './problem.tsx';
 import { revealWithin } from './reveal.ts';
+import { SourceText } from './source-text.tsx';
 
 /** The files that hold an experiment's idea, and one change to try. */
 export function CodeSection({ sessionId }: { readonly sessionId: string }): ReactNode {
@@ -32,8 +33,6 @@ interface SourceFileProps {
   readonly marked: string | undefined;
 }
 
-const isComment = (line: string): boolean => /^\s*(\/\/|\/\*|\*)/.test(line);
-
 function SourceFile({ file, isOpen, marked }: SourceFileProps): ReactNode {
   return (
     <details
@@ -45,19 +44,7 @@ function SourceFile({ file, isOpen, marked }: SourceFileProps): ReactNode {
       <summary>
         <code>{file.path}</code>: {file.summary}
       </summary>
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard must be able to scroll it. */}
-      <pre className="source" tabIndex={0}>
-        {[...file.text.trimEnd().split('\n').entries()].map(([index, line]) => (
-          <span
-            key={index}
-            data-comment={isComment(line)}
-            data-marked={marked !== undefined && line.includes(marked)}
-          >
-            {line}
-            {'\n'}
-          </span>
-        ))}
-      </pre>
+      <SourceText text={file.text} marked={marked} />
     </details>
   );
 }

@@ -1,35 +1,56 @@
 import { marked } from 'marked';
 import { type ReactNode, useEffect, useRef, useState } from 'react';
 import { Problem } from './problem.tsx';
+import { SourceText } from './source-text.tsx';
 
-/** Shows a page of the manual that came with this installation. */
+const projectPrefix = 'project/';
+
+/** Shows a page of the manual that came with this installation, or a file to which it links. */
 export function ManualPage({ file }: { readonly file: string }): ReactNode {
   const article = useRef<HTMLElement>(null);
+  const [source, setSource] = useState<string>();
   const [problem, setProblem] = useState<string>();
+  const path = file.startsWith(projectPrefix) ? file.slice(projectPrefix.length) : `docs/${file}`;
 
   useEffect(() => {
-    loadManualPage(new URL(`/manual/${file}`, location.href)).then(
-      (content) => {
-        article.current?.replaceChildren(...content.childNodes);
-        document.getElementById(location.hash.slice(1))?.scrollIntoView();
-      },
-      (error: Error) => setProblem(error.message),
-    );
-  }, [file]);
+    const show = async (): Promise<void> => {
+      const response = await fetch(addressOf(path));
+      if (!response.ok) throw new Error('The manual has no such page.');
+      const text = await response.text();
+      if (!path.endsWith('.md')) return setSource(text);
 
-  return problem ? <Problem text={problem} /> : <article ref={article} className="card manual" />;
+      const content = await renderMarkdown(text, path);
+      article.current?.replaceChildren(...content.childNodes);
+      document.getElementById(location.hash.slice(1))?.scrollIntoView();
+    };
+    show().catch((error: Error) => setProblem(error.message));
+  }, [path]);
+
+  if (problem !== undefined) return <Problem text={problem} />;
+  if (source === undefined) return <article key="page" ref={article} className="card manual" />;
+  return (
+    <article className="card file">
+      <h1>{path}</h1>
+      <SourceText text={source} />
+    </article>
+  );
 }
 
-async function loadManualPage(source: URL): Promise<HTMLElement> {
-  const response = await fetch(source);
-  if (!response.ok) throw new Error('The manual has no such page.');
-  const { body } = new DOMParser().parseFromString(await marked.parse(await response.text()), 'text/html');
+/** The address at which the console serves a file of the repository. */
+function addressOf(path: string): string {
+  return `/manual/${path.startsWith('docs/') ? path.slice('docs/'.length) : projectPrefix + path}`;
+}
+
+async function renderMarkdown(text: string, path: string): Promise<HTMLElement> {
+  const linkedFiles: readonly string[] = await (await fetch('/api/linked-files')).json();
+  const { body } = new DOMParser().parseFromString(await marked.parse(text), 'text/html');
+  const base = new URL(`/${path}`, location.href);
 
   for (const heading of body.querySelectorAll('h1, h2, h3, h4')) heading.id = anchorOf(heading.textContent);
   for (const image of body.querySelectorAll('img')) {
-    image.src = new URL(image.getAttribute('src') ?? '', source).href;
+    image.src = addressOf(new URL(image.getAttribute('src') ?? '', base).pathname.slice(1));
   }
-  for (const link of body.querySelectorAll('a')) resolveLink(link, source);
+  for (const link of body.querySelectorAll('a')) resolveLink(link, base, linkedFiles);
   for (const scrollable of body.querySelectorAll<HTMLElement>('pre, table')) scrollable.tabIndex = 0;
   return body;
 }
@@ -41,11 +62,18 @@ const anchorOf = (heading: string): string =>
     .replaceAll(/[^\p{L}\p{N} _-]/gu, '')
     .replaceAll(' ', '-');
 
-/** Source files are not served, so a link to one becomes its path in the repository. */
-function resolveLink(link: HTMLAnchorElement, source: URL): void {
-  const { origin, pathname, hash } = new URL(link.getAttribute('href') ?? '', source);
-  if (origin !== source.origin) return;
+/** A link to a file that this visitor may not see becomes its path in the repository. */
+function resolveLink(link: HTMLAnchorElement, base: URL, linkedFiles: readonly string[]): void {
+  const { origin, pathname, hash } = new URL(link.getAttribute('href') ?? '', base);
+  if (origin !== base.origin) return;
 
-  if (!pathname.startsWith('/manual/')) link.replaceWith(...link.childNodes, ` (${pathname.slice(1)})`);
-  else link.href = pathname.endsWith('.md') ? `/start${pathname}${hash}` : pathname;
+  const path = pathname.slice(1);
+  const isInManual = path.startsWith('docs/');
+  if (!isInManual && !linkedFiles.includes(path)) {
+    link.replaceWith(...link.childNodes, ` (${path})`);
+    return;
+  }
+
+  const isShownAsItIs = isInManual ? !path.endsWith('.md') : /\.(svg|png)$/.test(path);
+  link.href = isShownAsItIs ? addressOf(path) : `/start${addressOf(path)}${hash}`;
 }
