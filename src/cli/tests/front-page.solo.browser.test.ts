@@ -163,7 +163,9 @@ describe('without the token', () => {
     await page.getByRole('link', { name: 'the design' }).click();
 
     await page.getByRole('heading', { name: 'One request' }).waitFor();
-    await expect.poll(() => page.locator('.manual img').evaluate((image) => image.naturalWidth)).not.toBe(0);
+    await expect
+      .poll(() => page.locator('.manual img').evaluate((image) => image.naturalWidth))
+      .not.toBe(0);
     await page.getByText('(systems/echo/service-b/call-a.ts)').waitFor();
   });
 

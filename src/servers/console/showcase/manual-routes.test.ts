@@ -24,7 +24,8 @@ it.each([
 });
 
 it('lists source files only for a visitor with the token', async () => {
-  const listFor = async (token) => (await app.inject({ url: '/api/linked-files', headers: { token } })).json();
+  const listFor = async (token) =>
+    (await app.inject({ url: '/api/linked-files', headers: { token } })).json();
 
   expect(await listFor('yes')).toContain('src/storage/cache/core/lru.ts');
   expect(await listFor('no')).toContain('systems/kvs/README.md');

@@ -10,7 +10,10 @@ const holdfastFolder = fileURLToPath(new URL('../../../../', import.meta.url));
 const manualPrefix = '/manual';
 
 /** Serves the manual, and below `project` the files that it links to, where its static site has them too. */
-export function addManualRoutes(app: FastifyInstance, hasToken: (request: FastifyRequest) => boolean): void {
+export function addManualRoutes(
+  app: FastifyInstance,
+  hasToken: (request: FastifyRequest) => boolean,
+): void {
   let linked: Promise<ReadonlySet<string>> | undefined;
   const shownTo = async (request: FastifyRequest): Promise<string[]> => {
     linked ??= findLinkedFiles(holdfastFolder);
@@ -20,12 +23,16 @@ export function addManualRoutes(app: FastifyInstance, hasToken: (request: Fastif
 
   app.get('/api/linked-files', withoutToken, shownTo);
 
-  app.get<{ Params: { '*': string } }>(`${manualPrefix}/project/*`, withoutToken, async (request, reply) => {
-    const path = request.params['*'];
-    const isShown = (await shownTo(request)).includes(path);
-    if (!isShown) throw new HoldfastError('not_found', 'The manual has no such file.');
-    return sendFile(reply, holdfastFolder, `/${encodeURI(path)}`);
-  });
+  app.get<{ Params: { '*': string } }>(
+    `${manualPrefix}/project/*`,
+    withoutToken,
+    async (request, reply) => {
+      const path = request.params['*'];
+      const isShown = (await shownTo(request)).includes(path);
+      if (!isShown) throw new HoldfastError('not_found', 'The manual has no such file.');
+      return sendFile(reply, holdfastFolder, `/${encodeURI(path)}`);
+    },
+  );
 
   app.get(`${manualPrefix}/*`, withoutToken, ({ url }, reply) =>
     sendFile(reply, join(holdfastFolder, 'docs'), url.slice(manualPrefix.length)),

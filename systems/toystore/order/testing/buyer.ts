@@ -7,8 +7,6 @@ const attemptMs = 3_000;
 /** One order as a front end sends it: retried with the same key until a final response or its deadline. */
 export class SimulatedBuyer {
   readonly key: string;
-  /** Whether this is the first buyer to use its idempotency key. */
-  readonly isFirst: boolean;
   readonly name: string;
   readonly quantity: number;
   /** The final response, or undefined if none arrived in time. */
@@ -24,13 +22,15 @@ export class SimulatedBuyer {
   #attempt = 0;
   #leave: () => void = () => {};
 
-  constructor(schedule: OrderSimulation, key: string, isFirst: boolean) {
+  /** With `repeated`, it orders the same as that buyer. */
+  constructor(schedule: OrderSimulation, key: string, repeated?: SimulatedBuyer) {
     const { prng, simulation } = schedule;
     this.#schedule = schedule;
     this.key = key;
-    this.isFirst = isFirst;
-    this.name = schedule.pick(['Tux', 'Tux', 'Tux', 'Uno', 'Uno', 'Lego, "large"', 'Nothing']);
-    this.quantity = 1 + prng.below(3);
+    const name = schedule.pick(['Tux', 'Tux', 'Tux', 'Uno', 'Uno', 'Lego, "large"', 'Nothing']);
+    const quantity = 1 + prng.below(3);
+    this.name = repeated?.name ?? name;
+    this.quantity = repeated?.quantity ?? quantity;
     const patienceMs = prng.chance(0.3) ? prng.below(patienceMsMax) : patienceMsMax;
     this.#untilMs = simulation.nowMs + patienceMs;
     simulation.after(patienceMs, () => this.#end(undefined));

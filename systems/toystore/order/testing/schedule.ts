@@ -152,7 +152,8 @@ export class OrderSimulation {
     const key = earlier?.key ?? `buyer ${this.buyers.length}`;
     const others = this.buyers.filter((buyer) => buyer.key === key);
     for (const other of others) other.isFollowed = true;
-    const buyer = new SimulatedBuyer(this, key, earlier === undefined);
+    const isSamePurchase = this.buyers.length % 2 === 0;
+    const buyer = new SimulatedBuyer(this, key, isSamePurchase ? earlier : undefined);
     buyer.isFollowed = others.some(({ isWaiting }) => isWaiting);
     this.buyers.push(buyer);
   }

@@ -10,7 +10,7 @@ export function orderSimulationViolationsOf(schedule: OrderSimulation): string[]
   return [
     ...schedule.broken,
     ...stockProblems(schedule, book),
-    ...schedule.buyers.flatMap((buyer) => buyerProblems(buyer, book)),
+    ...schedule.buyers.flatMap((buyer) => buyerProblems(buyer, schedule, book)),
     ...bookProblems(schedule),
   ];
 }
@@ -28,11 +28,17 @@ function stockProblems({ ledger }: OrderSimulation, { orders }: OrderBook): stri
 }
 
 function buyerProblems(
-  { key, name, quantity, told, isFirst, isFollowed }: SimulatedBuyer,
+  { key, name, quantity, told, isFollowed }: SimulatedBuyer,
+  { buyers }: OrderSimulation,
   book: OrderBook,
 ): string[] {
   const number = book.orderWith(idempotencyDigestOf(key));
   if (told === undefined) return [];
+  if (told.kind === 'failed' && told.why === 'key-reused') {
+    const sharing = buyers.filter((other) => other.key === key);
+    const isReused = sharing.some((other) => other.name !== name || other.quantity !== quantity);
+    return isReused ? [] : [`${key} was told that it is reused, although all its purchases are the same`];
+  }
   if (told.kind !== 'accepted') {
     return number === undefined || isFollowed
       ? []
@@ -40,7 +46,7 @@ function buyerProblems(
   }
   if (number !== told.number) return [`${key} was told ${told.number}, and is order ${number}`];
   const order = book.orders.at(number);
-  const isSame = !isFirst || (order?.name === name && order.quantity === quantity);
+  const isSame = order?.name === name && order.quantity === quantity;
   return isSame ? [] : [`${key} ordered ${quantity} ${name}: ${JSON.stringify(order)}`];
 }
 

@@ -12,17 +12,17 @@ const isComment = (line: string): boolean => /^\s*(\/\/|\/\*|\*)/.test(line);
 export function SourceText({ text, marked }: SourceTextProps): ReactNode {
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: a keyboard must be able to scroll it.
-      <pre className="source" tabIndex={0}>
-        {[...text.trimEnd().split('\n').entries()].map(([index, line]) => (
-          <span
-            key={index}
-            data-comment={isComment(line)}
-            data-marked={marked !== undefined && line.includes(marked)}
-          >
-            {line}
-            {'\n'}
-          </span>
-        ))}
-      </pre>
+    <pre className="source" tabIndex={0}>
+      {[...text.trimEnd().split('\n').entries()].map(([index, line]) => (
+        <span
+          key={index}
+          data-comment={isComment(line)}
+          data-marked={marked !== undefined && line.includes(marked)}
+        >
+          {line}
+          {'\n'}
+        </span>
+      ))}
+    </pre>
   );
 }
