@@ -102,6 +102,42 @@ it('refuses to drop a field of a payload that was stored in its transformed form
   expect((await encodePayload(Order, value)).problems).toMatchObject([{ field: 'price' }]);
 });
 
+/** Parses a value as a saga's input, whose arguments are not recorded, and passes it on as a payload. */
+async function passOnFromSaga(sender, json, receiver) {
+  const { value } = await sender['~standard'].validate(json);
+  markAsTransformed(sender, value);
+  return encodePayload(receiver, value);
+}
+
+it.each([
+  ['an earlier branch', PhoneOrEmail],
+  ['a later branch', z.union([Contact.extend({ name: z.string() }), Phone])],
+])("delivers a saga's input to %s that does not name a transformed field", async (_, receiver) => {
+  const { text } = await passOnFromSaga(PhoneAndEmail, bob, receiver);
+
+  expect(await decodePayload(receiver, text)).toEqual({ value: { phone: '1' } });
+});
+
+const ShortContact = z.object({
+  email: z
+    .string()
+    .max(3)
+    .transform((name) => `${name.split('@')[0]}@shop`),
+});
+const PricedContact = Priced.extend({ email });
+
+it.each([
+  ['that field', ShortContact, { email: 'bob' }, z.object({})],
+  ['another field', PricedContact, { ...large, email: 'Bob' }, Bare.extend({ price: z.int() })],
+])(
+  "refuses to drop a field of a saga's input, if its branch rejects %s",
+  async (_, sender, json, other) => {
+    const { problems } = await passOnFromSaga(sender, json, z.union([sender, other]));
+
+    expect(problems).toEqual([{ field: 'email', message: expect.stringContaining('would be missing') }]);
+  },
+);
+
 it('reads a payload from which 0.7.0 has dropped a field', async () => {
   expect(await decodePayload(Order, 'transformed [["price"]]\n{"id":"a"}')).toEqual({ value: { id: 'a' } });
 });

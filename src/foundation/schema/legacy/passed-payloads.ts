@@ -8,6 +8,7 @@ import { firstDifferingField } from '../difference.ts';
 import { isObject, toJson } from '../json.ts';
 import { limits } from '../limits.ts';
 import { type FieldProblem, fieldProblemAt, type Schema, type ValidationResult } from '../schema.ts';
+import type { SchemaNode } from '../schema-node.ts';
 import { type Paths, parseAroundFields, pathKeyOf } from './kept-fields.ts';
 import {
   changedResultsOf,
@@ -22,7 +23,7 @@ import {
 } from './passed-values.ts';
 import { pathOf, rootPlaceOf, valueAt, valueAtPath, withValuesAt } from './places.ts';
 import { copyOfPlainData } from './snapshot.ts';
-import { transformPlacesOf } from './transform-places.ts';
+import { transformPlacesOf, yieldsItself } from './transform-places.ts';
 import { recordedResultAt, type TransformResult } from './transform-results.ts';
 
 const markPrefix = 'transformed ';
@@ -60,6 +61,7 @@ export function keepingFields<T>(schema: Schema<unknown, T>, keptPaths: Paths): 
 /** A field that a transform has produced. */
 export interface ParsedField {
   readonly path: readonly string[];
+  readonly schemas: readonly SchemaNode[];
   /** What the transform was given. It is unknown for a value that was stored in its transformed form. */
   readonly argument: TransformResult['argument'];
 }
@@ -71,10 +73,10 @@ export interface ParsedField {
 export const parsedFieldsOf = (schema: Schema, given: unknown): ParsedField[] =>
   transformPlacesOf(schema, rootPlaceOf(given))
     .filter(({ outer, hasAlternative }) => hasAlternative && outer === undefined)
-    .flatMap(({ place }) => {
+    .flatMap(({ place, schemas }) => {
       const result = recordedResultAt(place);
       if (result === undefined) return [];
-      return { path: pathOf(place), argument: result.origin && result.argument };
+      return { path: pathOf(place), schemas, argument: result.origin && result.argument };
     });
 
 const droppedMessage =
@@ -104,8 +106,14 @@ export async function problemsOfDroppedFields(
     argument ? { path, value: argument.value } : [],
   );
   const parsed = await parseCopy(schema, withValuesAt(given, asReceived));
+
+  // A saga's values have no recorded argument. One that its field accepts unchanged is as good as that.
+  const standsForArgument = ({ path, schemas }: ParsedField): boolean =>
+    schemas.every((each) => yieldsItself(each, copyOfPlainData(valueAtPath(given, path))));
+  const hasAllArguments = fields.every((field) => field.argument !== undefined || standsForArgument(field));
+
   const isNarrowedAway = ({ path, argument }: ParsedField): boolean =>
-    argument !== undefined && parsed !== undefined && !hasFieldAt(parsed.value, path);
+    (argument !== undefined || hasAllArguments) && parsed !== undefined && !hasFieldAt(parsed.value, path);
 
   return dropped
     .filter((field) => !isNarrowedAway(field))

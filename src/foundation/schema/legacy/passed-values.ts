@@ -22,20 +22,12 @@ export interface PassedPlace extends TransformPlace {
 }
 
 export function passedPlacesOf(schema: Schema | undefined, root: Place): PassedPlace[] {
-  return transformPlacesOf(schema, root).map(({ place, transforms, outer, hasAlternative }) => {
+  return transformPlacesOf(schema, root).map((found) => {
+    const { place, transforms } = found;
     const result = recordedResultAt(place);
     const repeated = transforms.filter((each) => includesTransform(result?.transforms ?? [], each));
     const fresh = transforms.filter((each) => !repeated.includes(each));
-    return {
-      place,
-      transforms,
-      outer,
-      hasAlternative,
-      repeated,
-      fresh,
-      argument: result?.argument,
-      origin: result?.origin,
-    };
+    return { ...found, repeated, fresh, argument: result?.argument, origin: result?.origin };
   });
 }
 

@@ -15,6 +15,8 @@ import { fieldPlacesOf, type Place } from './places.ts';
 
 export interface TransformPlace {
   readonly place: Place;
+  /** The schemas that may parse this place. Each branch of a union has its own. */
+  readonly schemas: readonly SchemaNode[];
   readonly transforms: readonly Transform[];
   /** The nearest place around this one that is transformed too. */
   readonly outer: TransformPlace | undefined;
@@ -29,7 +31,7 @@ export function transformPlacesOf(schema: Schema | undefined, root: Place): Tran
   const visit = (
     place: Place,
     schemas: SchemaNode[],
-    { outer, hasAlternative }: Omit<TransformPlace, 'place' | 'transforms'>,
+    { outer, hasAlternative }: Pick<TransformPlace, 'outer' | 'hasAlternative'>,
     depth = 0,
   ): void => {
     if (schemas.length === 0 || place.value === undefined || place.value === null) return;
@@ -37,7 +39,7 @@ export function transformPlacesOf(schema: Schema | undefined, root: Place): Tran
 
     const parts = partsThatApply(schemas, place.value);
     const transforms = distinctTransformsOf(parts);
-    const own = transforms.length > 0 ? { place, transforms, outer, hasAlternative } : undefined;
+    const own = transforms.length > 0 ? { place, schemas, transforms, outer, hasAlternative } : undefined;
     if (own !== undefined) found.push(own);
 
     if (parts.every(({ fields, rest }) => fields.size === 0 && rest === undefined)) return;
@@ -111,7 +113,7 @@ function hasTagsOf(option: SchemaNode, value: unknown): boolean {
   return true;
 }
 
-function yieldsItself(schema: SchemaNode, value: unknown): boolean {
+export function yieldsItself(schema: SchemaNode, value: unknown): boolean {
   try {
     const result = schema['~standard'].validate(value);
     if (!(result instanceof Promise))
