@@ -50,7 +50,8 @@ export class ScheduleRunner {
   readonly #enqueuer: JobEnqueuer;
   readonly #context: ServiceContext;
   readonly #entries: readonly Entry[];
-  readonly #startedMs: number;
+  /** When this instance started. It follows a clock that goes back, and so never lies in the future. */
+  #startedMs: number;
 
   constructor(
     plans: readonly ResolvedQueueConfig[],
@@ -102,6 +103,8 @@ export class ScheduleRunner {
   async fire(onRun: (name: string) => void): Promise<void> {
     for (const entry of this.#entries) {
       const nowMs = this.#nowMs();
+      this.#startedMs = Math.min(this.#startedMs, nowMs);
+
       const hasClockGoneBack = entry.checkedAtMs > nowMs + limits.clockStepBackMsMax;
       if (entry.checkAtMs > nowMs && !hasClockGoneBack) continue;
 

@@ -167,6 +167,14 @@ function clockGoingBack(start): void {
     },
   );
 
+  it("runs a schedule with catchUp 'none', if its instance started while the clock was ahead", async () => {
+    const shop = await start(hourly({ catchUp: 'none' }));
+    setClockBack(24);
+
+    await shop.runAt(-23.4, -23, -22);
+    expect(await shop.hours()).toEqual([-23, -22]);
+  });
+
   it('continues from now, if the clock was corrected before the first run', async () => {
     const shop = await start(hourly());
     await shop.all.stop('shop');
