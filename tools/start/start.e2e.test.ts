@@ -48,6 +48,7 @@ export default defineService({
 });`;
 
 const transactionRoute = `import { defineTransactionRoute } from 'holdfast/transactions';
+export enum NeedsTheLoader { Yes }
 export default defineTransactionRoute({ transactions: [], start() {} });`;
 
 const userProgram = `import './first.ts';
@@ -112,10 +113,11 @@ describe('npm start', () => {
   });
 
   it.each([
-    ['a preload is gone', 'src/entries/register/index.ts', undefined, 'register/index.ts is gone'],
-    ['an import is missing', 'mine.ts', "import './absent.ts';", 'absent.ts'],
-    ['a module has a syntax error', 'mine.ts', 'export const = ;', 'mine.ts cannot be loaded'],
-  ])('refuses a restart before it stops anything, if %s', async (_, name, text, problem) => {
+    ['a preload is gone', 'mine', 'src/entries/register/index.ts', undefined, 'register/index.ts is gone'],
+    ['an import is missing', 'mine', 'mine.ts', "import './absent.ts';", 'absent.ts'],
+    ['a module has a syntax error', 'mine', 'mine.ts', 'export const = ;', 'mine.ts cannot be loaded'],
+    ['a transaction route is broken', 'gateway', 'route.ts', "import './absent.ts';", 'absent.ts'],
+  ])('refuses a restart before it stops anything, if %s', async (_, service, name, text, problem) => {
     const pids = async () => JSON.parse(await checkout.holdfast('ps', '--json')).map(({ pid }) => pid);
     const before = await pids();
     // Moving the folder keeps the change time of its file, and so the shared build.
@@ -127,7 +129,7 @@ describe('npm start', () => {
     fs.renameSync(`${moved}.kept`, moved);
 
     expect(code).toBe(1);
-    expect(err).toContain('Nothing was restarted, because mine could not start again.');
+    expect(err).toContain(`Nothing was restarted, because ${service} could not start again.`);
     expect(err).toContain(problem);
     expect(await pids()).toEqual(before);
   });

@@ -13,6 +13,8 @@ export interface DevelopmentMode {
   /** The processes to run. */
   readonly specs: readonly ProcessSpec[];
   readonly inspection: InspectorSession | undefined;
+  /** The modules that the gateway's routes name. They are unknown if the user gives it a config file. */
+  transactionModules(): string[];
   launch(spec: ProcessSpec, settings: LaunchSettings): ChildProcess;
   watch(fleet: ProcessFleet, say: (text: string) => void, isStopping: () => boolean): Promise<void>;
 }
@@ -24,8 +26,8 @@ export async function prepareDevelopmentMode(
   const { inspect, watch, environment, dataFolder, topology } = options;
   const inspection =
     inspect === undefined ? undefined : await InspectorSession.open(inspect, specs, dataFolder);
-  const routes =
-    watch && GatewayRoutesFile.isNeeded(specs, environment) ? new GatewayRoutesFile(dataFolder) : undefined;
+  const knowsRoutes = GatewayRoutesFile.isNeeded(specs, environment);
+  const routes = watch && knowsRoutes ? new GatewayRoutesFile(dataFolder) : undefined;
   routes?.write(topology.gateway);
   const identities = new Map(
     specs.map((spec) => [spec.service, serviceCertificateVariables(options, identityOf(spec))]),
@@ -34,6 +36,10 @@ export async function prepareDevelopmentMode(
   return {
     specs: inspection?.specs ?? specs,
     inspection,
+    transactionModules() {
+      const gateway = routes?.gateway ?? topology.gateway;
+      return knowsRoutes ? gateway.routes.flatMap(({ transaction }) => transaction ?? []) : [];
+    },
     launch(spec, settings) {
       const child = launchProcess(spec, settings, [
         { variables: runsSources ? { HOLDFAST_BUILD: 'off' } : {} },

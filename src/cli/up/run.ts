@@ -222,7 +222,8 @@ export class TopologyRun {
         const chosen = this.#fleet.named(names);
         const specs = chosen.map(({ spec }) => spec);
         for (const spec of specs) checkEngineAction(spec, action);
-        if (action === 'restart') await checkRestartable(specs, this.#settings);
+        if (action === 'restart')
+          await checkRestartable(specs, this.#settings, this.#development.transactionModules());
         if (who === 'operator') this.#remember('action', `${action} ${names.join(' ')}`);
         if (action === 'eject' || action === 'restore')
           return { results: await this.#ejector.act(chosen, action, this.#fleet) };

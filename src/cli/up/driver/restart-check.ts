@@ -16,15 +16,21 @@ const linker = new URL(`../linking/report-link-error${extname(import.meta.url)}`
 export async function checkRestartable(
   specs: readonly ProcessSpec[],
   settings: LaunchSettings,
+  transactionModules: readonly string[],
 ): Promise<void> {
   const oneOfEachService = new Map(specs.map((spec) => [spec.service, spec]));
   for (const [service, spec] of oneOfEachService) {
-    const problem = missingFileProblemOf(spec) ?? (await linkProblemOf(spec, settings));
+    const modules = spec.role === 'gateway' ? transactionModules : userModulesOf(spec);
+    const problem = missingFileProblemOf(spec) ?? (await linkProblemOf(spec, modules, settings));
     if (problem === undefined) continue;
 
     const text = `Nothing was restarted, because ${service} could not start again. ${problem}`;
     throw new HoldfastError('failed_precondition', text);
   }
+}
+
+function userModulesOf({ program }: ProcessSpec): string[] {
+  return program !== undefined && program.command === undefined ? [program.module] : [];
 }
 
 function missingFileProblemOf(spec: ProcessSpec): string | undefined {
@@ -36,9 +42,12 @@ function missingFileProblemOf(spec: ProcessSpec): string | undefined {
 }
 
 /** Only the linker's own report counts, so a check that is slow or cannot run refuses nothing. */
-async function linkProblemOf(spec: ProcessSpec, settings: LaunchSettings): Promise<string | undefined> {
-  const userModule = spec.program?.command === undefined ? spec.program?.module : undefined;
-  const args = [fileURLToPath(spec.main), ...(userModule === undefined ? [] : [userModule])];
+async function linkProblemOf(
+  spec: ProcessSpec,
+  modules: readonly string[],
+  settings: LaunchSettings,
+): Promise<string | undefined> {
+  const args = [fileURLToPath(spec.main), ...modules];
   const child = launchProcess({ ...spec, main: linker, args }, settings);
   child.stdout?.resume();
   child.stderr?.resume();

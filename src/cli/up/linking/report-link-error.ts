@@ -1,7 +1,11 @@
 // Links the modules named on the command line, and sends its parent the first error, if there is one.
 
 import { pathToFileURL } from 'node:url';
+import { enableTypeScript } from '../../../foundation/typescript/index.ts';
 import { linkWithoutRunning } from './link-only.ts';
+
+// The gateway has no loader on its command line, and enables it for the modules of its routes.
+enableTypeScript();
 
 for (const file of process.argv.slice(2)) {
   const error = await linkWithoutRunning(pathToFileURL(file).href);

@@ -4,9 +4,17 @@ import { createFolderWith } from '../../../foundation/typescript/testing/index.t
 import { importedFiles } from './sources.ts';
 
 it('finds modules however they are loaded later, and none that a string or comment names', async () => {
-  const lazy = ['chained.ts', 'listed.ts', 'addressed.ts', 'texts/de.ts', 'required.cjs', 'thread.ts'];
+  const lazy = [
+    'chained.ts',
+    'listed.ts',
+    'addressed.ts',
+    'texts/de.ts',
+    'required.cjs',
+    'thread.ts',
+    'child.ts',
+  ];
   const folder = createFolderWith({
-    ...Object.fromEntries([...lazy, 'unused.ts'].map((name) => [name, ''])),
+    ...Object.fromEntries([...lazy, 'unused.ts', 'cache.db'].map((name) => [name, ''])),
     'package.json': '{"type":"module"}',
     'legacy.cjs': "module.exports = () => require('./required.cjs');",
     'app.ts': `import './legacy.cjs';
@@ -14,6 +22,8 @@ it('finds modules however they are loaded later, and none that a string or comme
       Promise.all([import(
         /* a hint */ './listed.js'), import(new URL('./addressed.ts', import.meta.url).href)]);
       new Worker(new URL('./thread.ts', import.meta.url), { env: new URL('./unused.ts', import.meta.url) });
+      fork(new URL('./child.ts', import.meta.url));
+      new DatabaseSync(new URL('./cache.db', import.meta.url));
       export const texts = (language: string) => import(\`./texts/\${language}.js\`);`,
   });
 

@@ -3,21 +3,21 @@ import { dirname, resolve } from 'node:path';
 import { type AnyNode, parse } from 'acorn';
 import { resolveSourceFile } from '../../../foundation/typescript/index.ts';
 
+export const isModuleFile = (file: string): boolean => /\.[cm]?[jt]sx?$/.test(file);
+
 /**
- * Returns the project's files that a module's JavaScript loads with `import()` or `require()`, or hands to a
- * constructor, as in `new Worker(new URL('./thread.ts', import.meta.url))`. A relative path with a computed
- * part stands for every file that it can match.
+ * Returns the project's files that a module's JavaScript loads with `import()` or `require()`, and the modules
+ * that it hands to `fork` or a constructor, as in `new Worker(new URL('./thread.ts', import.meta.url))`. A
+ * relative path with a computed part stands for every file that it can match.
  */
 export function lazilyLoadedFiles(code: string, file: string): string[] {
   const specifiers = [...nodesOf(parseOrUndefined(code))].flatMap((node) => {
     if (node.type === 'ImportExpression') return patternOf(node.source);
-    if (node.type === 'NewExpression') {
-      const [first] = node.arguments;
-      return isUrlBesideModule(first) ? patternOf(first) : [];
-    }
-    const isRequire =
-      node.type === 'CallExpression' && node.callee.type === 'Identifier' && node.callee.name === 'require';
-    return isRequire ? patternOf(node.arguments[0]) : [];
+    if (node.type === 'NewExpression') return startedModuleOf(node.arguments[0]);
+    if (node.type !== 'CallExpression' || node.callee.type !== 'Identifier') return [];
+
+    if (node.callee.name === 'fork') return startedModuleOf(node.arguments[0]);
+    return node.callee.name === 'require' ? patternOf(node.arguments[0]) : [];
   });
 
   return specifiers.flatMap((specifier) => {
@@ -28,6 +28,12 @@ export function lazilyLoadedFiles(code: string, file: string): string[] {
     const pattern = `${specifier.replace(/\.([cm]?[jt]sx?|json)$/, '')}.{js,cjs,mjs,ts,cts,mts,tsx,json}`;
     return globSync(pattern, { cwd: dirname(file) }).map((match) => resolve(dirname(file), match));
   });
+}
+
+/** Other files are left out, because the process may write them, as it does a database. */
+function startedModuleOf(argument: AnyNode | undefined): string[] {
+  const pattern = patternOf(argument);
+  return isUrlBesideModule(argument) && isModuleFile(pattern) ? [pattern] : [];
 }
 
 function isUrlBesideModule(node: AnyNode | undefined): boolean {

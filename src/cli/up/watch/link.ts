@@ -6,7 +6,7 @@ import { registerHooks } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { enableTypeScript, stripTypes } from '../../../foundation/typescript/index.ts';
 import { linkWithoutRunning } from '../linking/link-only.ts';
-import { lazilyLoadedFiles } from './lazy-imports.ts';
+import { isModuleFile, lazilyLoadedFiles } from './lazy-imports.ts';
 
 const files = new Set<string>();
 /** The entry points, then the modules that are loaded later, which linking does not follow. */
@@ -26,7 +26,7 @@ registerHooks({
 
     const code = loaded.format?.endsWith('-typescript') ? stripTypes(text) : text;
     for (const lazy of lazilyLoadedFiles(code, file)) {
-      if (/\.[cm]?[jt]sx?$/.test(lazy)) entries.add(pathToFileURL(lazy).href);
+      if (isModuleFile(lazy)) entries.add(pathToFileURL(lazy).href);
       else files.add(lazy);
     }
     return loaded;

@@ -9,6 +9,7 @@ const fileVariable = 'HOLDFAST_GATEWAY_CONFIG';
 export class GatewayRoutesFile {
   readonly #file: string;
   #text = '';
+  #gateway: GatewayConfig | undefined;
 
   /** Whether the file is needed: there is a gateway, and the user has not given it a config file. */
   static isNeeded(specs: readonly ProcessSpec[], environment: NodeJS.ProcessEnv): boolean {
@@ -21,6 +22,11 @@ export class GatewayRoutesFile {
     this.#file = join(dataFolder, 'watched-gateway.json');
   }
 
+  /** What the file holds. */
+  get gateway(): GatewayConfig | undefined {
+    return this.#gateway;
+  }
+
   extrasFor({ role }: ProcessSpec): ExtraLaunchOptions {
     return role === 'gateway' ? { variables: { [fileVariable]: this.#file } } : {};
   }
@@ -31,6 +37,7 @@ export class GatewayRoutesFile {
     if (text === this.#text) return false;
     replaceFile(this.#file, text, 0o600);
     this.#text = text;
+    this.#gateway = gateway;
     return true;
   }
 }

@@ -44,7 +44,7 @@ export async function checkServiceSources(
   changed: ReadonlySet<string>,
 ): Promise<ServiceSourceFiles> {
   if (program?.command === undefined) {
-    const entries = [program?.module ?? fileURLToPath(main), ...named];
+    const entries = [fileURLToPath(main), program?.module ?? [], named].flat();
     return importedFiles(entries.map((entry) => resolve(folder, entry)));
   }
 
