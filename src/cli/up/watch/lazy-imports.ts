@@ -6,9 +6,9 @@ import { resolveSourceFile } from '../../../foundation/typescript/index.ts';
 export const isModuleFile = (file: string): boolean => /\.[cm]?[jt]sx?$/.test(file);
 
 /**
- * Returns the project's files that a module's JavaScript loads with `import()` or `require()`, and the modules
- * that it hands to `fork` or a constructor, as in `new Worker(new URL('./thread.ts', import.meta.url))`. A
- * relative path with a computed part stands for every file that it can match.
+ * Returns the project's files that a module's JavaScript loads with `import()` or `require()`, and the
+ * modules that it gives to `fork` or a constructor, as in `new Worker(new URL('./a.ts', import.meta.url))`.
+ * A relative path with a computed part stands for every file that it can match.
  */
 export function lazilyLoadedFiles(code: string, file: string): string[] {
   const specifiers = [...nodesOf(parseOrUndefined(code))].flatMap((node) => {
