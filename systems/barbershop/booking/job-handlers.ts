@@ -117,6 +117,9 @@ export const jobHandlers: NonNullable<BookingImplementation['jobs']> = {
   },
   offer: {
     on: OfferJob,
+    // A job that waits for a retry holds up all later offers, so its pauses stay short.
+    attemptsMax: Number.POSITIVE_INFINITY,
+    backoffMsMax: limits.offerPauseMs,
     async effect(_, context) {
       await offerFreeTimes(context);
       context.notifications.notify(calendarTopic);

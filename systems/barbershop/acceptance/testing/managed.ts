@@ -3,7 +3,7 @@ import { startManagedShop } from '../../testing/managed-shop.ts';
 import { migratedDatabasesOn } from '../../testing/migrated-databases.ts';
 import { booksAcceptance, chairAcceptance, lockedBooksAcceptance } from './books.ts';
 import { faceAcceptance, languageAcceptance } from './face.ts';
-import { guestAcceptance, waitingListAcceptance } from './guest.ts';
+import { guestAcceptance, parkedVisitAcceptance, waitingListAcceptance } from './guest.ts';
 import { lostPhoneAcceptance } from './lost-phone.ts';
 import { failedAddressAcceptance, mailAcceptance } from './mail.ts';
 import { mergeAcceptance } from './merges.ts';
@@ -40,6 +40,7 @@ const suitesByPart = {
   desk: [
     guestAcceptance,
     waitingListAcceptance,
+    parkedVisitAcceptance,
     accessAcceptance,
     overlapAcceptance,
     changeAcceptance,

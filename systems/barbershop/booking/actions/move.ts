@@ -13,7 +13,13 @@ import type { BookingTransaction } from '../store/database.ts';
 import type { CustomerContext } from './admission.ts';
 import { requireNotBlocked } from './block.ts';
 import { placeOnline } from './book.ts';
-import { enqueueBarberMail, enqueueChangeMail, updateAppointment, wakeWaitingList } from './changes.ts';
+import {
+  enqueueBarberMail,
+  enqueueChangeMail,
+  pauseWaitingList,
+  updateAppointment,
+  wakeWaitingList,
+} from './changes.ts';
 import { type ChangeContext, nowMsOf } from './context.ts';
 import { postNotice } from './notices.ts';
 import { cancelReminder, scheduleAppointmentReminder } from './reminders.ts';
@@ -50,7 +56,10 @@ export async function moveAppointment(
   const hasNewBarber = moved.employeeId !== appointment.employeeId;
   if (hasNewBarber) await enqueueBarberMail(tx, appointment, 'reassigned', context);
   await enqueueBarberMail(tx, moved, hasNewBarber ? 'booked' : 'changed', context);
-  await wakeWaitingList(tx);
+
+  // A visit that moves without a mail may only be parked.
+  if (tellsCustomer) await wakeWaitingList(tx);
+  else await pauseWaitingList(tx);
 }
 
 interface WantedMove {
