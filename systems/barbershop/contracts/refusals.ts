@@ -192,7 +192,10 @@ export const refusals = {
   customer_leaving: { failure: 'wrong_state', message: "This customer's account is being deleted." },
   not_a_hold: { failure: 'wrong_state', message: 'The appointment is {0}, and is not a hold.' },
   visit_changed: { failure: 'wrong_state', message: 'Somebody else has just changed this appointment.' },
-  customer_changed: { failure: 'wrong_state', message: 'Somebody else has just changed this customer.' },
+  customer_changed: {
+    failure: 'wrong_state',
+    message: 'Somebody else has just changed this customer. Close this form and start again.',
+  },
   not_booked: { failure: 'wrong_state', message: 'This appointment is not booked, and cannot be changed.' },
 } as const;
 export type RefusalCode = keyof typeof refusals;
