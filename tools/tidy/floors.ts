@@ -130,7 +130,7 @@ export const floorsByFolder: Readonly<Record<string, readonly Floor[]>> = {
   'systems/barbershop/page/calendar': [
     ['selection.ts', 'use-calendar.ts', 'use-view-choice.ts'],
     ['busy.tsx', 'entries.tsx'],
-    ['grid', 'week-view.tsx'],
+    ['grid', 'opened-visit.tsx', 'week-view.tsx'],
     'calendar.tsx',
   ],
 };

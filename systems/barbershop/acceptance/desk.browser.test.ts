@@ -9,7 +9,7 @@ import { personAt } from '../testing/person.ts';
 import { cut, smallShopOn } from '../testing/small-shop.ts';
 import { walkIn } from '../testing/steps.ts';
 import { BrowserUser } from '../testing/visitor.ts';
-import { moveDialogAcceptance, overtakenDialogAcceptance } from './testing/desk-dialogs.ts';
+import { deskDialogAcceptance } from './testing/desk-dialogs.ts';
 
 const shop = smallShopOn();
 const time_zone = 'Europe/London';
@@ -146,8 +146,7 @@ it('refuses a drop after another desk has changed the visit during the drag', as
 });
 
 const desk = () => ({ owner, jun, max, enter, open, entryOf, stored, drag, dialogCloses });
-overtakenDialogAcceptance(shop, desk);
-moveDialogAcceptance(shop, desk);
+deskDialogAcceptance(shop, desk);
 
 it('keeps the hours in place when a short or an early visit arrives, and snaps a drop to it', async () => {
   await enter(jun, shop.at('12:00', 21), 'Uma');

@@ -1,8 +1,13 @@
 import { expect, it } from 'vitest';
 
-// `desk` returns the owner's page, the two barbers, and the steps of the calendar's suite.
+/** `desk` returns the owner's page, the two barbers, and the steps of the calendar's suite. */
+export function deskDialogAcceptance(shop, desk): void {
+  overtakenDialogAcceptance(shop, desk);
+  moveDialogAcceptance(shop, desk);
+  blockDialogAcceptance(desk);
+}
 
-export function overtakenDialogAcceptance(shop, desk): void {
+function overtakenDialogAcceptance(shop, desk): void {
   it("refuses a dialog that another desk has overtaken, and then shows that desk's change", async () => {
     const { owner, jun, enter, open, entryOf, stored, dialogCloses } = desk();
     const visit = await enter(jun, shop.at('10:00', 19), 'Rae', { email: 'rae@example.com' });
@@ -18,6 +23,23 @@ export function overtakenDialogAcceptance(shop, desk): void {
     await owner.submit({ Length: '40' }, 'Save changes');
     await dialogCloses();
     expect(await stored(visit)).toMatchObject({ price: 17, ends_at: shop.at('10:40', 19) });
+  });
+
+  it('keeps a dialog open, and shows the new day, when another desk moves its visit there', async () => {
+    const { owner, jun, enter, open, entryOf, stored, dialogCloses } = desk();
+    const visit = await enter(jun, shop.at('10:00', 22), 'Ros');
+    await open(`/calendar?date=${shop.date(22)}`);
+    await entryOf('Ros').click();
+    await owner.press('Change');
+    await jun.move({ id: visit.id, employee_id: jun.id, starts_at: shop.at('13:05', 23) });
+    await owner.sees('13:05');
+
+    await owner.submit({ Length: '40' }, 'Save changes');
+    await owner.sees('Somebody else has just changed this appointment.');
+    await owner.press('Change');
+    await owner.submit({ Length: '40' }, 'Save changes');
+    await dialogCloses();
+    expect(await stored(visit)).toMatchObject({ ends_at: shop.at('13:45', 23) });
   });
 
   it('refuses every change from a desk that has not seen the last one', async () => {
@@ -39,7 +61,7 @@ export function overtakenDialogAcceptance(shop, desk): void {
   });
 }
 
-export function moveDialogAcceptance(shop, desk): void {
+function moveDialogAcceptance(shop, desk): void {
   it("parks a visit of a series without a mail, and then moves it on the other barber's terms", async () => {
     const { owner, jun, max, enter, open, entryOf, stored, drag, dialogCloses } = desk();
     const visit = await enter(jun, shop.at('10:00', 40), 'Tom', { email: 'tom@example.com' });
@@ -61,5 +83,17 @@ export function moveDialogAcceptance(shop, desk): void {
     await owner.submit({ Time: '14:00' }, 'Move appointment');
     expect((await shop.mail.next('tom@example.com', 'Moved')).subject).toContain('14:00');
     expect(await stored(visit)).toMatchObject({ ends_at: shop.at('14:45', 40), price: 32 });
+  });
+}
+
+function blockDialogAcceptance(desk): void {
+  it("gives the choice of whose time is blocked the dialog's whole width", async () => {
+    const { owner, open } = desk();
+    await open('/calendar');
+    await owner.press('Block time');
+
+    const widthOf = async (label) =>
+      (await owner.page.getByRole('dialog').getByLabel(label).boundingBox()).width;
+    expect(await widthOf(/^Who\b/)).toBe(await widthOf(/^Reason/));
   });
 }

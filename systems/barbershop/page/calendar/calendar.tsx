@@ -9,7 +9,6 @@ import { Modal } from '../controls/modal.tsx';
 import { LoadingPlaceholder } from '../controls/notice.tsx';
 import { NewBookingForm } from '../desk/new-booking.tsx';
 import { UnmarkedVisits } from '../desk/unmarked.tsx';
-import { VisitDialog } from '../desk/visit-dialog.tsx';
 import { t } from '../foundation/language.ts';
 import type { Session } from '../session/session.ts';
 import { BlockButton, BlockDetails } from '../settings/blocks.tsx';
@@ -18,9 +17,9 @@ import { useShop } from '../shop/shop.tsx';
 import { dayText, nameText, plusDays, shopToday } from '../shop/shop-format.ts';
 import { dateOf, inShop } from '../shop/shop-time.ts';
 import { PageHeading } from '../shop/title.tsx';
-import { busyPeriodsAround, hasClash } from './busy.tsx';
 import { VisitEntry } from './entries.tsx';
 import { TimeGrid } from './grid/time-grid.tsx';
+import { OpenedVisit } from './opened-visit.tsx';
 import type { CalendarViewProps, Selection } from './selection.ts';
 import { useLiveCalendar } from './use-calendar.ts';
 import { useViewChoice } from './use-view-choice.ts';
@@ -217,15 +216,5 @@ function Dialogs({
       </Modal>
     );
 
-  const listed = [calendar.visits, calendar.requests, calendar.unmailed_holds, calendar.without_barber];
-  const visit = listed.flat().find(({ id }) => id === selection.id);
-  if (visit === undefined) return null;
-  return (
-    <VisitDialog
-      visit={visit}
-      reload={reload}
-      close={close}
-      hasClash={hasClash(visit, busyPeriodsAround(visit, calendar.barbers))}
-    />
-  );
+  return <OpenedVisit key={selection.id} id={selection.id} {...{ calendar, reload, close }} />;
 }
