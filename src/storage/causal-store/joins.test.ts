@@ -129,3 +129,61 @@ it('joins replicas that have removed each other, once each has added the other',
 
   expectOneStore(cluster, cluster.names, cluster.names);
 });
+
+it('applies a delete only after the value that it deleted, even without a token', () => {
+  const cluster = CausalStoreTestCluster.ready(3);
+  cluster.simulation.partition(['r2'], ['r3']);
+  cluster.runFor(1_000);
+  cluster.put('r3', 'key', 1, '', 2);
+  const [replaced] = cluster.store('r1').replica.ledger.state.table.writes();
+  let hadSeen = false;
+  cluster.onApplying = (name, { kind, value }) => {
+    const isDelete = name === 'r2' && kind === 'write' && value === undefined;
+    if (isDelete) hadSeen = cluster.store('r2').replica.ledger.state.covers(replaced);
+  };
+
+  cluster.delete('r1', 'key');
+  cluster.runFor(5_000);
+
+  expect(hadSeen).toBe(true);
+});
+
+describe('a replica that was added again while a member was down', () => {
+  function withStaleSecond(meanwhile = () => {}) {
+    const cluster = CausalStoreTestCluster.ready(3);
+    cluster.changeView('r1', 'r3', false);
+    cluster.runFor(5_000);
+    cluster.host('r2').crash('power');
+    cluster.changeView('r1', 'r3', true);
+    cluster.runFor(10_000);
+
+    const partition = cluster.isolate('r1');
+    meanwhile(cluster);
+    cluster.restart('r2');
+    cluster.runFor(10_000);
+    return { cluster, partition };
+  }
+
+  it('is accepted by that member, although nobody else can tell it', () => {
+    expect(withStaleSecond().cluster.store('r2').view()).toContain(replicaAddressOf('r3'));
+  });
+
+  it('stays out after a second removal that neither of them had heard of', () => {
+    const { cluster, partition } = withStaleSecond((each) => each.changeView('r1', 'r3', false));
+
+    partition.mend();
+    cluster.runFor(20_000);
+
+    for (const name of ['r1', 'r2']) expect(membersAt(cluster, name)).not.toContain(replicaAddressOf('r3'));
+  });
+});
+
+it('makes the last replica a member again when it restarts after its removal', () => {
+  const cluster = CausalStoreTestCluster.ready(1);
+  cluster.changeView('r1', 'r1', false);
+
+  cluster.host('r1').crash('power');
+  cluster.restart('r1');
+
+  expectOneStore(cluster, ['r1'], []);
+});

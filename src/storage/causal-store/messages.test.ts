@@ -2,6 +2,12 @@ import { describe, expect, it } from 'vitest';
 import * as messages from './messages.ts';
 import { parseRecordIdShorthand, parseVersionVector, testNodeIdFromHexDigit } from './testing/records.ts';
 
+const joinAfterAddition = {
+  epoch: 0,
+  node: testNodeIdFromHexDigit('c'),
+  addedBy: { rank: 2, stamp: 300, origin: testNodeIdFromHexDigit('a'), sequence: 5 },
+};
+
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex');
 
 const greeting = {
@@ -69,6 +75,13 @@ const golden = [
     messages.encodeReplicaJoinRequest({ epoch: 2, node: testNodeIdFromHexDigit('c') }),
     messages.decodeReplicaJoinRequest,
     '02cccccccccccccccc',
+  ],
+  [
+    'join of a replica that was added again',
+    joinAfterAddition,
+    messages.encodeReplicaJoinRequest(joinAfterAddition),
+    messages.decodeReplicaJoinRequest,
+    '00cccccccccccccccc0102ac02106161616161616161616161616161616105',
   ],
   [
     'head of a snapshot',

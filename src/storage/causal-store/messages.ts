@@ -185,19 +185,23 @@ export function decodeSnapshotStreamHeader(bytes: Uint8Array): SnapshotStreamHea
 export interface ReplicaJoinRequest {
   readonly epoch: number;
   readonly node: string;
+  /** For a receiver that fences the sender: the change that has added the sender again since its removal. */
+  readonly addedBy?: MembershipWriteVersion | undefined;
 }
 
-export function encodeReplicaJoinRequest({ epoch, node }: ReplicaJoinRequest): Uint8Array {
+export function encodeReplicaJoinRequest({ epoch, node, addedBy }: ReplicaJoinRequest): Uint8Array {
   writer.varint(epoch);
   writer.id(node);
+  if (addedBy !== undefined) writeMembershipVersion(writer, addedBy);
   return writer.take();
 }
 
 export function decodeReplicaJoinRequest(bytes: Uint8Array): ReplicaJoinRequest {
   const reader = new ByteReader(bytes);
   const join = { epoch: reader.varint(), node: reader.id() };
+  const addedBy = reader.done ? undefined : readMembershipVersion(reader);
   reader.end();
-  return join;
+  return { ...join, addedBy };
 }
 
 export function writeMembershipVersion(to: ByteWriter, by: MembershipWriteVersion | undefined): void {

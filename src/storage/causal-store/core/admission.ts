@@ -1,9 +1,15 @@
 import { limits } from '../limits.ts';
-import { encodeReplicaJoinRequest, type ReplicaJoinRequest, replicaMessageKinds } from '../messages.ts';
+import {
+  encodeReplicaJoinRequest,
+  type HandshakeVerdictMessage,
+  type ReplicaJoinRequest,
+  replicaMessageKinds,
+} from '../messages.ts';
 import type { ReplicaEffect, Report } from './events.ts';
 import type { PeerReplication } from './exchange.ts';
 import { describeExclusion } from './exclusion.ts';
 import type { JournaledReplicaState } from './ledger.ts';
+import { isLaterChange, type MembershipWriteVersion } from './members.ts';
 import type { PeerState } from './peer.ts';
 import { nextOriginOf } from './peer-admission.ts';
 import type { MemberChange } from './record.ts';
@@ -67,13 +73,15 @@ export class ReplicaAdmission {
   }
 
   /** Handles a peer's join request. The peer repeats one that cannot be recorded now. */
-  onJoin(peer: PeerState, { node, epoch }: ReplicaJoinRequest): void {
+  onJoin(peer: PeerState, { node, epoch, addedBy }: ReplicaJoinRequest): void {
     const { ledger, exchange, canWrite, letIn } = this.#options;
     const wantsCopy = epoch !== admissionOnly;
-    if (peer.judgement !== 'rejoin' || !canWrite()) return;
+    const { members } = ledger.state;
+    const isAddedAgain = isLaterChange(addedBy, members.get(peer.address)?.presence.by);
+    const mayJoin = peer.judgement === 'rejoin' || (peer.judgement === 'fenced' && isAddedAgain);
+    if (!mayJoin || !canWrite()) return;
     if (wantsCopy && !exchange.snapshots.canSend(peer)) return;
 
-    const { members } = ledger.state;
     if (!members.has(peer.address) && !members.hasRoomFor(peer.address)) {
       this.#report({ type: 'join-refused', peer: peer.address, membersMax: limits.membersMax });
       return;
@@ -95,15 +103,29 @@ export class ReplicaAdmission {
     const { ledger, exchange, emit } = this.#options;
     const { address, isUp, judgement, verdict, joinDueMs } = peer;
     const isWanted = judgement === 'open' || judgement === 'rejoin';
-    if (!isUp || !isWanted || verdict?.judgement !== 'rejoin' || nowMs < joinDueMs) return;
+    if (!isUp || !isWanted || verdict === undefined || nowMs < joinDueMs) return;
+
+    const addedBy = this.#additionMissedBy(verdict);
+    if (verdict.judgement !== 'rejoin' && addedBy === undefined) return;
 
     // A replica that has agreed on nothing with anyone takes a whole copy, which brings the store's members.
     if (ledger.state.claims.stable.size === 0) exchange.askForWhole(peer);
 
     peer.joinDueMs = nowMs + limits.joinMs;
     this.#report({ type: 'rejoining', through: address, because: verdict.judgement });
-    const payload = encodeReplicaJoinRequest({ epoch: admissionOnly, node: ledger.own.node });
+    const payload = encodeReplicaJoinRequest({ epoch: admissionOnly, node: ledger.own.node, addedBy });
     emit({ type: 'send', to: address, kind: replicaMessageKinds.join, payload });
+  }
+
+  /** A peer that fences this replica takes no records from it, not even the one that has added it again. */
+  #additionMissedBy({
+    judgement,
+    presenceBy,
+  }: HandshakeVerdictMessage): MembershipWriteVersion | undefined {
+    const { state, own } = this.#options.ledger;
+    const presence = state.members.get(own.address)?.presence;
+    const isMissed = judgement === 'fenced' && presence?.present && isLaterChange(presence.by, presenceBy);
+    return isMissed ? presence.by : undefined;
   }
 
   /**

@@ -6,7 +6,7 @@ import type { CausalRecordId, StoreRecord, Write } from './record.ts';
 import { CausalDependencyWaitQueue, ReplicationAckWaitQueue } from './requests.ts';
 import type { RecordApplyResult } from './state.ts';
 import { advanceCausalToken, compactCausalToken } from './tokens.ts';
-import { advanceVersionVector, versionVectorToRecordIds } from './vector.ts';
+import { advanceVersionVector, versionVectorIncludesRecord, versionVectorToRecordIds } from './vector.ts';
 
 export interface ClientRequestTrackerOptions {
   readonly ledger: JournaledReplicaState;
@@ -225,7 +225,7 @@ export class ClientRequestTracker {
       origin: own.origin,
       sequence,
       stamp: ledger.nextStamp(wallMs),
-      dependencies: this.#dependencies(token),
+      dependencies: this.#dependencies(this.#withReplaced(token, table.get(request.key))),
       first: undefined,
       key: request.key,
       value: request.kind === 'put' ? request.value : undefined,
@@ -247,6 +247,20 @@ export class ClientRequestTracker {
 
     this.#reportQuotaAtMs = nowMs + limits.warnEveryMs;
     this.#options.emit({ type: 'report', report: { type: 'quota-reached', quotaBytes } });
+  }
+
+  /**
+   * A write also depends on the one that it replaces. Otherwise a peer could collect a delete without having
+   * seen the deleted value, which a merge would then take for a new one.
+   */
+  #withReplaced(token: readonly CausalRecordId[], replaced: Write | undefined): readonly CausalRecordId[] {
+    const { own, state } = this.#options.ledger;
+    if (replaced === undefined || replaced.origin === own.origin) return token;
+    if (versionVectorIncludesRecord(state.claims.stable, replaced)) return token;
+
+    const { origin, sequence } = replaced;
+    if (token.some((dot) => dot.origin === origin && dot.sequence >= sequence)) return token;
+    return [...token.filter((dot) => dot.origin !== origin), { origin, sequence }];
   }
 
   /**

@@ -172,6 +172,11 @@ export class ReplicatedMembership {
   }
 }
 
+/** Whether both changes are known, and the first overrides the second. */
+export function isLaterChange(one?: MembershipWriteVersion, two?: MembershipWriteVersion): boolean {
+  return one !== undefined && two !== undefined && compareMembershipVersions(one, two) > 0;
+}
+
 function compareMembershipVersions(one: MembershipWriteVersion, two: MembershipWriteVersion): number {
   return one.rank - two.rank || compareVersions(one, two);
 }

@@ -250,6 +250,8 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
     if (this.contacts().length > 0) this.#firstCopy.start(this.#ledger.state, identity.node, nowMs);
     this.#open(nowMs);
     this.#records.departures();
+    // A restart ends a removal, and the last replica has nobody else to admit it.
+    if (isFirst && members.isRemoved(address)) this.#records.admission(address, identity.node);
   }
 
   /** Writes the first record of this incarnation. */

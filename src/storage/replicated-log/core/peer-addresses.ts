@@ -5,6 +5,7 @@ import type { RaftMembership } from './membership.ts';
  * Counts a member's id only from that member's address, as its link announces it. Otherwise a replica that
  * has moved, and its old machine, would each vote under the same id. The new machine has an empty disk, so it
  * stays out until every voter responds to it, and by then none of them listens to the old one.
+ * That does not hold if a majority is replaced at once, whose old machines still listen to each other.
  */
 export class PeerAddresses {
   readonly #membership: RaftMembership;
