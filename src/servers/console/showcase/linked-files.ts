@@ -1,4 +1,5 @@
-import { glob, readFile, stat } from 'node:fs/promises';
+import { globSync } from 'node:fs';
+import { readFile, stat } from 'node:fs/promises';
 import { join, posix } from 'node:path';
 
 /** The other folders and the root of a clone may hold its user's settings. */
@@ -11,7 +12,7 @@ export const isPublicFile = (path: string): boolean => /\.(md|svg|png)$/.test(pa
 
 /** Returns the files outside `docs` to which the manual links, also through other pages. */
 export async function findLinkedFiles(root: string): Promise<ReadonlySet<string>> {
-  const manual = await Array.fromAsync(glob('docs/**/*.md', { cwd: root }));
+  const manual = globSync('docs/**/*.md', { cwd: root });
   const pages = manual.map((page) => page.replaceAll('\\', '/'));
   const linked = new Set<string>();
 
