@@ -20,6 +20,8 @@ export const causalCheckFailureTexts = {
  *
  * Runs of this size do not trigger the following bugs, so tests beside the source cover them:
  * - stability after one round of claims instead of two (`claims.test.ts`);
+ * - collecting a tombstone without every member's claim, which a merge mostly repairs (`cut.test.ts`);
+ * - a start that does not claim the incarnation that ended (`joins.test.ts`);
  * - leaving out of a snapshot what was sent to the peer, and dropped there (`replica.test.ts`);
  * - missing a change during a scan (`scan.test.ts`), since tables here are read in one turn.
  *
@@ -39,31 +41,7 @@ export function loadMutatedCausalStore(mutant: CausalStoreMutant): typeof openCa
   return (loadMutant(causalStore, mutant) as { openCausalStore: typeof openCausalStore }).openCausalStore;
 }
 
-/**
- * Buggy replacement code. It takes the minimum of the version vectors in peers' pull requests, whether or not
- * those peers' records have arrived at this replica.
- */
-const plainMinimum = `
-    peer.vector = accepted;
-    const { state } = ledger;
-    const others = [...this.#peers.values()].filter((each) => state.members.has(each.address));
-    const vectors = others.map(({ vector }) => vector ?? new Map());
-    const least = new Map(state.applied);
-    for (const [origin, sequence] of least) {
-      least.set(origin, Math.min(sequence, ...vectors.map((vector) => vector.get(origin) ?? 0)));
-    }
-    state.claims.restore(least);
-    const { log } = ledger.intake;`;
-
 export const causalStoreMutants: readonly CausalStoreMutant[] = [
-  {
-    name: 'plain-minimum',
-    bug: 'tombstones are collected by the minimum of the vectors that peers pull with',
-    foundBy: 'forgotten deletes stay',
-    file: 'core/exchange.ts',
-    from: '    const { log } = ledger.intake;',
-    to: plainMinimum,
-  },
   {
     name: 'dot-reused',
     bug: 'a replica goes on as the same incarnation after a start',
@@ -79,15 +57,6 @@ export const causalStoreMutants: readonly CausalStoreMutant[] = [
     file: 'core/tokens.ts',
     from: 'if (claims.covered(seen.origin, seen.sequence, dot.origin) >= dot.sequence) continue;',
     to: 'if (claims.covered(seen.origin, seen.sequence, dot.origin) > 0) continue;',
-  },
-  {
-    name: 'closed-incarnation-forgotten',
-    bug: 'a start does not claim the incarnation that ended',
-    foundBy: 'convergence',
-    file: 'core/own-records.ts',
-    from: 'versionVectorToRecordIds(state.applied),',
-    to: `versionVectorToRecordIds(state.applied)
-        .filter(({ origin }) => origin !== state.nodes.current(own.node)),`,
   },
   {
     name: 'dependencies-ignored',

@@ -187,3 +187,22 @@ it('makes the last replica a member again when it restarts after its removal', (
 
   expectOneStore(cluster, ['r1'], []);
 });
+
+it('collects a delete that was the last record before a restart', () => {
+  const cluster = CausalStoreTestCluster.ready(2);
+  cluster.put('r1', 'key', 1);
+  const partition = cluster.isolate('r1');
+  cluster.delete('r1', 'key');
+  const { origin } = cluster.store('r1').replica.ledger.own;
+  const openings = [];
+  cluster.onApplying = (name, record) =>
+    name === 'r1' && record.kind === 'opening' && openings.push(record);
+
+  cluster.host('r1').crash('power');
+  cluster.restart('r1');
+  partition.mend();
+  cluster.runFor(20_000);
+
+  expect(openings[0].dependencies.map((dot) => dot.origin)).toContain(origin);
+  expect(cluster.names.map((name) => cluster.tombstonesOf(name))).toEqual([0, 0]);
+});

@@ -1,4 +1,4 @@
-import { postgresEngine } from '../testing/postgres-engine.ts';
+import { ownPostgresEngine } from '../testing/postgres-engine.ts';
 import { managedShopAcceptance } from './testing/managed.ts';
 
-managedShopAcceptance('records', postgresEngine);
+managedShopAcceptance('records', ownPostgresEngine());

@@ -1,17 +1,28 @@
-import { randomBytes } from 'node:crypto';
-import { askPostgres, newPostgres, postgresUrl } from 'holdfast/database/testing/postgres';
+import { PostgresCluster } from 'holdfast/database/testing/postgres';
+import { afterAll, beforeAll } from 'vitest';
 
-async function copyPostgres(template) {
-  const templateName = new URL(template.place.url).pathname.slice(1);
-  const name = `${templateName}_${randomBytes(4).toString('hex')}`;
-  await askPostgres(`CREATE DATABASE ${name} TEMPLATE ${templateName}`);
+/**
+ * Gives the enclosing test file a PostgreSQL server of its own. The shops of several files together would use
+ * up the connections of the machine's server.
+ */
+export function ownPostgresEngine() {
+  let cluster: PostgresCluster;
+  let databaseCount = 0;
 
-  const url = `${postgresUrl}/${name}`;
-  return {
-    place: { url },
-    env: { DATABASE_URL: url },
-    remove: () => askPostgres(`DROP DATABASE IF EXISTS ${name} WITH (FORCE)`),
-  };
+  beforeAll(async () => {
+    cluster = await PostgresCluster.start({ replicas: 0 });
+  });
+  afterAll(() => cluster?.remove());
+
+  async function create(templateName = 'template1') {
+    const { primary } = cluster;
+    const name = `shop_${databaseCount++}`;
+    await primary.ask(`CREATE DATABASE ${name} TEMPLATE ${templateName}`);
+
+    const url = `postgres://postgres@${primary.name}/${name}`;
+    const remove = () => primary.ask(`DROP DATABASE IF EXISTS ${name} WITH (FORCE)`);
+    return { name, place: { url }, env: { DATABASE_URL: url }, remove };
+  }
+
+  return { create: () => create(), copy: (template) => create(template.name) };
 }
-
-export const postgresEngine = { create: newPostgres, copy: copyPostgres };
