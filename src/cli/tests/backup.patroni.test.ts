@@ -7,6 +7,7 @@ const first = new BackupTestProject();
 const second = new BackupTestProject();
 afterEach(() => Promise.all([first.close(), second.close()]));
 
+// It starts the engines twice, so its timeout for hangs is more than twice the default.
 it('backs up the running engines, and restores them in another folder', async () => {
   await first.up(['--engines']);
   const source = await first.client('source');
@@ -22,4 +23,4 @@ it('backs up the running engines, and restores them in another folder', async ()
   const restored = await second.client('source');
   expect(await restored.add(3)).toBe(true);
   expect(await restored.list()).toEqual([1, 3]);
-}, 240_000);
+}, 480_000);
