@@ -4,14 +4,13 @@ import type {
   ExperimentCode,
   ExperimentContext,
   ExperimentPicture,
-  PictureBox,
   StepObservation,
 } from 'holdfast/topology';
-import { Conversation, socketCountAt } from './conversation.ts';
+import { Conversation } from './conversation.ts';
 import { Deletion, graceS } from './deletion.ts';
+import { drawChat } from './picture.ts';
 import { ThrowawayUsers } from './throwaway-users.ts';
 
-const shownMessages = 9;
 const chatMemberFile = new URL('./chat-member.ts', import.meta.url);
 
 /** Kills instances of chat during a conversation, and during the deletion of one of its members. */
@@ -94,49 +93,13 @@ export class BarbershopExperiment implements Experiment {
     };
   }
 
-  async observe(): Promise<ExperimentPicture> {
-    const members = this.#memberBoxes();
-    const instances = await Promise.all(
-      this.#context.instancesOf('chat').map(async (instance): Promise<PictureBox> => {
-        const sockets = await socketCountAt(instance, this.#context);
-        return { name: instance.name, facts: sockets === undefined ? {} : { WebSockets: sockets } };
-      }),
-    );
-
-    const others = [{ name: 'authen' }, { name: 'gateway' }, { name: 'booking' }];
-    return {
-      rows: [members, others, instances],
-      links: [...members, { name: 'authen' }, { name: 'booking' }, ...instances].map(({ name }) => ({
-        from: 'gateway',
-        to: name,
-      })),
-      caption:
-        'Kim is a customer, and Lee a barber. authen keeps the accounts. The instances of chat share one ' +
-        'database. A replay shows a chat message only where Kim sends it and where Lee receives it.',
-      lists: { "The steps of Kim's deletion": (await this.#deletion?.lines()) ?? [] },
-    };
+  observe(): Promise<ExperimentPicture> {
+    return drawChat(this.#context, this.#conversation, this.#deletion);
   }
 
   async close(): Promise<void> {
     this.#conversation?.end();
     await this.#users.removeAll();
-  }
-
-  #memberBoxes(): PictureBox[] {
-    const { customer, barber, sentCount = 0 } = this.#conversation ?? {};
-    return [
-      {
-        name: 'Kim',
-        facts: customer && { reconnections: customer.reconnectionCount, sent: sentCount },
-      },
-      {
-        name: 'Lee',
-        facts: barber && {
-          reconnections: barber.reconnectionCount,
-          received: barber.received.slice(-shownMessages),
-        },
-      },
-    ];
   }
 
   /** After a deletion, the next conversation has new users. */

@@ -10,8 +10,8 @@ import type {
   RunningInstance,
   StepObservation,
 } from 'holdfast/topology';
+import { drawGateway, readUpstream, service } from './gateway-picture.ts';
 
-const service = 'authen';
 const breakerFile = 'src/network/calls/core/breaker.ts';
 const breakerWaitMaxMs = 30_000;
 
@@ -21,16 +21,6 @@ interface StatusResult {
   /** The instance that responded, if one did. */
   readonly instance: string | undefined;
   readonly isTooBusy: boolean;
-}
-
-/** What the gateway knows of the instances of a service. */
-interface Upstream {
-  readonly inFlightMax: number;
-  readonly instances: readonly {
-    readonly id: string;
-    readonly breaker: string;
-    readonly inFlight: number;
-  }[];
 }
 
 /** Sends requests through the gateway while one instance behind it is slow or broken. */
@@ -75,20 +65,8 @@ export class GatewayLesson implements Experiment {
     };
   }
 
-  async observe(): Promise<ExperimentPicture> {
-    const upstream = await this.#readUpstream();
-    const boxes = this.#instances.map(({ name }) => {
-      const known = upstream?.instances.find(({ id }) => id === name);
-      const responses = this.#lastResults.filter(({ instance }) => instance === name).length;
-      return { name, facts: known && { breaker: known.breaker, 'in flight': known.inFlight, responses } };
-    });
-    return {
-      rows: [[{ name: 'You' }], [{ name: 'gateway' }], boxes],
-      links: ['You', ...boxes.map(({ name }) => name)].map((name) => ({ from: 'gateway', to: name })),
-      caption:
-        `${service} keeps the accounts. The gateway has a circuit breaker for each instance: closed ` +
-        'lets requests through, and open does not. "Responses" counts those of the last step.',
-    };
+  observe(): Promise<ExperimentPicture> {
+    return drawGateway(this.#context, this.#lastResults);
   }
 
   #makeSteps(): CheckedExperimentStep[] {
@@ -174,7 +152,7 @@ export class GatewayLesson implements Experiment {
   }
 
   async #showTaskLimit(): Promise<StepObservation> {
-    const capacity = ((await this.#readUpstream())?.inFlightMax ?? 0) * this.#instances.length;
+    const capacity = ((await readUpstream(this.#context))?.inFlightMax ?? 0) * this.#instances.length;
     if (capacity > 50) throw new Error(`The task limit allows ${capacity} requests, too many to show.`);
 
     const delay: Fault = { kind: 'call', service, delayMs: 1_500 };
@@ -254,14 +232,8 @@ export class GatewayLesson implements Experiment {
     return `${results.filter(isSuccess).length} of ${results.length} requests succeeded.`;
   }
 
-  async #readUpstream(): Promise<Upstream | undefined> {
-    const gateway = { name: 'gateway', address: this.#context.addressOf('gateway') };
-    const path = `/_holdfast/calls?service=${service}`;
-    return (await this.#context.read<{ upstreams: Upstream[] }>(gateway, path))?.upstreams[0];
-  }
-
   async #breaker(): Promise<string | undefined> {
-    return (await this.#readUpstream())?.instances.find(({ id }) => id === this.#victim)?.breaker;
+    return (await readUpstream(this.#context))?.instances.find(({ id }) => id === this.#victim)?.breaker;
   }
 }
 

@@ -6,15 +6,13 @@ import type {
   ExperimentContext,
   ExperimentPicture,
   ExperimentResponse,
-  PictureBox,
   StepObservation,
 } from 'holdfast/topology';
 import type { TransactionDetails } from 'holdfast/transactions';
 import { BookedVisit } from './booked-visit.ts';
 import { signInStatusOf, type ThrowawayUser, ThrowawayUsers } from './throwaway-users.ts';
+import { drawTwoPhaseCommit, locksAt, participants } from './two-phase-picture.ts';
 
-/** The coordinator asks them in this order. */
-const participants = ['authen', 'chat', 'booking'];
 const roundsFile = 'src/application/transactions/coordinator/two-phase-rounds.ts';
 const waitMaxMs = 20_000;
 /** The coordinator waits 2 s for a vote, so the moment between two votes has to be found quickly. */
@@ -81,7 +79,7 @@ export class TwoPhaseCommitLesson implements Experiment {
       run: async () => {
         const { transactionId } = this.#requireInterrupted();
         await this.#context.act('start', 'chat');
-        const isWaiting = (await this.#locksAt('chat'))?.includes(transactionId) === true;
+        const isWaiting = (await locksAt('chat', this.#context))?.includes(transactionId) === true;
         return {
           text: `chat ${isWaiting ? 'still holds its' : 'holds no'} lock.`,
           isAsExpected: isWaiting,
@@ -126,26 +124,8 @@ export class TwoPhaseCommitLesson implements Experiment {
     this.controls = { Kill: onEach('kill', 'is down'), Start: onEach('start', 'runs') };
   }
 
-  async observe(): Promise<ExperimentPicture> {
-    const boxes = participants.map(async (name): Promise<PictureBox> => {
-      const locks = await this.#locksAt(name);
-      const badge = locks?.length ? 'waits' : undefined;
-      return { name, badge, facts: locks && { locks: locks.length } };
-    });
-    const facts = this.#interrupted && { 'stored decision': this.#interrupted.decision };
-    return {
-      rows: [
-        [{ name: 'You' }],
-        [{ name: 'gateway', badge: 'coordinator', facts }],
-        await Promise.all(boxes),
-      ],
-      links: ['You', ...participants].map((name) => ({ from: 'gateway', to: name })),
-      caption:
-        'The others know the gateway as gateway-coordinator. ' +
-        'Each box below the gateway is a service with its own database. From its yes until it learns the ' +
-        'decision, it holds a lock on the user. The lock is in the database, so it outlasts a crash, and ' +
-        'any instance of the service can finish what another has promised.',
-    };
+  observe(): Promise<ExperimentPicture> {
+    return drawTwoPhaseCommit(this.#context, this.#interrupted?.decision);
   }
 
   close(): Promise<void> {
@@ -194,7 +174,7 @@ export class TwoPhaseCommitLesson implements Experiment {
     await act('kill', 'chat');
 
     const hasLearned = async (): Promise<boolean> =>
-      (await this.#locksAt('authen'))?.includes(transactionId) === false;
+      (await locksAt('authen', this.#context))?.includes(transactionId) === false;
     await waitFor('authen to learn the decision', hasLearned, waitMaxMs);
     const decision = (await this.#readTransaction(transactionId))?.decision ?? 'unknown';
     await act('kill', 'gateway');
@@ -209,7 +189,7 @@ export class TwoPhaseCommitLesson implements Experiment {
   /** Resolves to the transaction's id. */
   async #pauseChatAfterItsVote(): Promise<string> {
     for (let poll = 0; poll < votePollsMax; poll++) {
-      const [transactionId] = (await this.#locksAt('chat')) ?? [];
+      const [transactionId] = (await locksAt('chat', this.#context)) ?? [];
       await setTimeout(votePollMs);
       if (transactionId === undefined) continue;
 
@@ -234,7 +214,7 @@ export class TwoPhaseCommitLesson implements Experiment {
     const state = await this.#context.waitFor('the transaction to end', findEnd, waitMaxMs);
     this.#interrupted = undefined;
 
-    const lockCount = (await this.#locksAt('chat'))?.length;
+    const lockCount = (await locksAt('chat', this.#context))?.length;
     const signIn = await signInStatusOf(this.#context, user);
     return {
       text: `The transaction is ${state}, and chat holds ${lockCount} locks. Sam's sign-in gets ${signIn}.`,
@@ -242,16 +222,8 @@ export class TwoPhaseCommitLesson implements Experiment {
     };
   }
 
-  #read<Body>(name: string, path: string): Promise<Body | undefined> {
-    return this.#context.read({ name, address: this.#context.addressOf(name) }, `/_holdfast/${path}`);
-  }
-
-  /** Resolves to the ids of the transactions that hold locks, or to undefined if the service is down. */
-  async #locksAt(service: string): Promise<string[] | undefined> {
-    return (await this.#read<{ id: string }[]>(service, 'locks'))?.map(({ id }) => id);
-  }
-
   #readTransaction(id: string): Promise<TransactionDetails | undefined> {
-    return this.#read('gateway', `transactions/${id}`);
+    const gateway = { name: 'gateway', address: this.#context.addressOf('gateway') };
+    return this.#context.read(gateway, `/_holdfast/transactions/${id}`);
   }
 }

@@ -4,14 +4,12 @@ import type {
   ExperimentCode,
   ExperimentContext,
   ExperimentPicture,
-  PictureBox,
-  RunningInstance,
   StepObservation,
 } from 'holdfast/topology';
 import type { CallProtocol } from '../service-b/via.ts';
+import { drawEcho, ownDelayOf } from './picture.ts';
 
 const delayS = 3;
-const shownLogLines = 4;
 const protocolNames: Readonly<Record<CallProtocol, string>> = { http: 'HTTP', grpc: 'gRPC' };
 const callFile = new URL('../service-b/call-a.ts', import.meta.url);
 
@@ -93,49 +91,24 @@ export class EchoExperiment implements Experiment {
     this.#context = context;
   }
 
-  async observe(): Promise<ExperimentPicture> {
-    const { instancesOf, readLog } = this.#context;
-    const callers = instancesOf('echo-b').map(({ name }) => ({ name }));
-    const providers = await Promise.all(instancesOf('echo-a').map((each) => this.#boxOf(each)));
-
-    const links = callers.flatMap(({ name: caller }) => [
-      { from: 'You', to: caller },
-      ...providers.map(({ name }) => ({ from: caller, to: name })),
-    ]);
-    return {
-      rows: [[{ name: 'You', facts: this.#lastResponses }], callers, providers],
-      links,
-      caption: 'B is echo-b, and A is echo-a. B may call any instance of A.',
-      details: {
-        "B's log": (await readLog('echo-b')).slice(-shownLogLines),
-        "A's log": (await readLog('echo-a')).slice(-shownLogLines),
-      },
-    };
+  observe(): Promise<ExperimentPicture> {
+    return drawEcho(this.#context, this.#lastResponses);
   }
 
   /** Ends a delay that `holdfast echo delay` has set. */
   async heal(): Promise<void> {
     for (const instance of this.#context.instancesOf('echo-a')) {
-      if (!(await this.#ownDelayOf(instance))) continue;
+      if (!(await ownDelayOf(instance, this.#context))) continue;
 
       const headers = { 'x-holdfast-key': this.#context.clusterKey, 'content-type': 'application/json' };
       await fetch(`${instance.address}/delay`, { method: 'PUT', headers, body: '{"seconds":0}' });
     }
   }
 
-  async #ownDelayOf(instance: RunningInstance): Promise<number | undefined> {
-    return (await this.#context.read<{ seconds: number }>(instance, '/delay'))?.seconds;
-  }
-
   async #isARunning(): Promise<boolean> {
     const instances = this.#context.instancesOf('echo-a');
-    const delays = await Promise.all(instances.map((each) => this.#ownDelayOf(each)));
+    const delays = await Promise.all(instances.map((each) => ownDelayOf(each, this.#context)));
     return delays.every((seconds) => seconds !== undefined);
-  }
-
-  async #boxOf(instance: RunningInstance): Promise<PictureBox> {
-    const seconds = await this.#ownDelayOf(instance);
-    return { name: instance.name, facts: seconds ? { 'its own delay': `${seconds} s` } : {} };
   }
 
   async #call(via: CallProtocol): Promise<CallResult> {
