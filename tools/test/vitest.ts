@@ -42,7 +42,7 @@ export async function runVitest(
   }
 }
 
-const reasonLengthMax = 300;
+const reasonLengthMax = 1_500;
 
 /** The start of a failure's message, on one line. */
 function reasonOf(message: string | undefined): string {

@@ -2,7 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import * as z from 'zod';
-import { freePort, isPortFree } from '../../foundation/ports/index.ts';
+import { freePort, isPortFree, reservePort } from '../../foundation/ports/index.ts';
 import { HoldfastError } from '../../foundation/std/index.ts';
 import type { EngineName } from '../topology/index.ts';
 import { limits } from './limits.ts';
@@ -87,7 +87,8 @@ export function databaseEngineUrl(
 function nodePort(reserved: readonly number[]): Promise<number> {
   const accepts = async (port: number): Promise<boolean> => {
     const busPort = port + limits.busPortOffset;
-    return !reserved.includes(port) && !reserved.includes(busPort) && (await isPortFree(busPort));
+    if (reserved.includes(port) || reserved.includes(busPort)) return false;
+    return (await reservePort(busPort)) && isPortFree(busPort);
   };
   return freePort({ portMin: limits.portMin, portMax: limits.portMax, accepts });
 }

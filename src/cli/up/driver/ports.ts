@@ -2,6 +2,7 @@ import { randomInt } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
+import { reservePort } from '../../../foundation/ports/index.ts';
 import { commandError } from '../../invocation.ts';
 import { limits } from '../../limits.ts';
 import { sanitizeLine } from '../../terminal/safe-line.ts';
@@ -63,7 +64,7 @@ async function tryAll<Wanted extends InstancePortRequest>(
   const servers: Server[] = [];
   // Fixed ports are tried first, so that none of them is assigned to a process that asked for any free port.
   for (const attempt of attempts.toSorted((one, other) => other.port - one.port)) {
-    for (const port of attempt.port === 0 ? candidates(reserved) : [attempt.port]) {
+    for await (const port of attempt.port === 0 ? candidates(reserved) : [attempt.port]) {
       const server = createServer().listen({ host, port, exclusive: true });
       attempt.port = port;
       attempt.code = await once(server, 'listening').then(
@@ -79,10 +80,11 @@ async function tryAll<Wanted extends InstancePortRequest>(
   return attempts;
 }
 
-function* candidates(reserved: readonly InstancePortRequest[]): Generator<number> {
+async function* candidates(reserved: readonly InstancePortRequest[]): AsyncGenerator<number> {
   for (let tries = 0; tries < limits.freePortTriesMax; tries++) {
     const port = randomInt(limits.freePortMin, limits.freePortMax + 1);
-    if (reserved.every((other) => other.port !== port)) yield port;
+    const isAssigned = reserved.some((other) => other.port === port);
+    if (!isAssigned && (await reservePort(port))) yield port;
   }
 }
 

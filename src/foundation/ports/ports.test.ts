@@ -1,0 +1,26 @@
+import { once } from 'node:events';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { TestProcess } from '../host/testing/index.ts';
+import { freePort, isPortFree } from './index.ts';
+
+describe('freePort', () => {
+  it('returns a port on which a server can listen, and does not return it again', async () => {
+    const port = await freePort();
+
+    expect(await isPortFree(port)).toBe(true);
+    await expect(freePort({ portMin: port, portMax: port })).rejects.toThrow('No port from');
+  });
+
+  it('leaves a port to the process that chose it, although its server has not started', async () => {
+    const program = `
+      import { freePort } from '${import.meta.resolve('./index.ts')}';
+      console.log(String(await freePort()));
+      setInterval(() => {}, 1000);`;
+    const other = new TestProcess(['--input-type=module', '--eval', program]);
+    onTestFinished(() => void other.child.kill());
+    await once(other.child.stdout, 'data');
+    const port = Number(other.out);
+
+    await expect(freePort({ portMin: port, portMax: port })).rejects.toThrow('No port from');
+  });
+});
