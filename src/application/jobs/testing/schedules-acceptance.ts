@@ -26,7 +26,8 @@ export function defineScheduleAcceptanceTests(database): void {
       for (const hour of hours) await shop.all.runJobs(moveTo(hour));
     };
     const hours = async () => (await shop.seen()).map((ms) => (ms - zeroMs) / hourMs);
-    return { ...shop, moveTo, runAt, hours };
+    const nextHour = async () => ((await shop.queue()).nextMs - zeroMs) / hourMs;
+    return { ...shop, moveTo, runAt, hours, nextHour };
   }
   describe('due times', () => dueTimes(start));
   describe('releases', () => releases(start));
@@ -161,7 +162,10 @@ function clockGoingBack(start): void {
       setClockBack(24);
       if (restarts) await shop.add(hourly());
 
-      await shop.runAt(1.6, 2, 3);
+      await shop.runAt(1.6);
+      await expectEventually(shop.nextHour).toBe(2);
+
+      await shop.runAt(2, 3);
       expect(await shop.hours()).toEqual([25, 2, 3]);
       expect(warningsOf(shop)).toMatchObject([{ schedule: 'tick' }]);
     },
@@ -171,7 +175,11 @@ function clockGoingBack(start): void {
     const shop = await start(hourly({ catchUp: 'none' }));
     setClockBack(24);
 
-    await shop.runAt(-23.4, -23, -22);
+    // `runJobs` waits only for what is due, and nothing is until the worker has noticed the step back.
+    await shop.runAt(-23.4);
+    await expectEventually(shop.nextHour).toBe(-23);
+
+    await shop.runAt(-23, -22);
     expect(await shop.hours()).toEqual([-23, -22]);
   });
 
