@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { CausalStoreTestCluster, causalTokenOf, replicaAddressOf } from './testing/cluster.ts';
+import { CausalStoreTestCluster, causalTokenOf, replicaAddressOf, replicaPort } from './testing/cluster.ts';
 
 /** Partitions machines, some of which may have no replica yet. */
 function split(cluster, here, there) {
@@ -184,6 +184,30 @@ it('makes the last replica a member again when it restarts after its removal', (
 
   cluster.host('r1').crash('power');
   cluster.restart('r1');
+
+  expectOneStore(cluster, ['r1'], []);
+});
+
+it('makes a replica a member at an address to which it moves back, although no peer can admit it', () => {
+  const cluster = CausalStoreTestCluster.ready(1);
+  cluster.moveTo(replicaPort + 1);
+  cluster.put('r1', 'deleted', 1);
+
+  cluster.moveTo(replicaPort);
+  cluster.delete('r1', 'deleted');
+
+  expectOneStore(cluster, ['r1'], []);
+  expect(cluster.tombstonesOf('r1')).toBe(0);
+});
+
+it('ends a removal by a restart while the only other member is gone', () => {
+  const cluster = CausalStoreTestCluster.ready(2);
+  cluster.host('r2').crash('power');
+  cluster.changeView('r1', 'r1', false);
+
+  cluster.host('r1').crash('power');
+  cluster.restart('r1');
+  cluster.changeView('r1', 'r2', false);
 
   expectOneStore(cluster, ['r1'], []);
 });

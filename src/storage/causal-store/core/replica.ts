@@ -250,8 +250,8 @@ export class CausalReplicaCore implements Core<ReplicaEvent, ReplicaEffect> {
     if (this.contacts().length > 0) this.#firstCopy.start(this.#ledger.state, identity.node, nowMs);
     this.#open(nowMs);
     this.#records.departures();
-    // A restart ends a removal, and the last replica has nobody else to admit it.
-    if (isFirst && members.isRemoved(address)) this.#records.admission(address, identity.node);
+    // A start ends a removal or an earlier move from this address, and there may be no peer to record that.
+    if (members.isRemoved(address)) this.#records.admission(address, identity.node);
   }
 
   /** Writes the first record of this incarnation. */
