@@ -8,12 +8,13 @@ import {
   testNodeIdFromHexDigit,
   testReplicaProgressRecord,
   testWriteRecord,
+  versionVectorIncludesAll,
 } from '../testing/records.ts';
 import { mergeSnapshotTrailer } from './header.ts';
 import type { CausalRecordId, StoreRecord } from './record.ts';
 import { emptyStagedSnapshot, IncrementalSnapshotScan, stageSnapshotChunk } from './scan.ts';
 import { State } from './state.ts';
-import { versionVectorEntryOf, versionVectorIncludesAll } from './vector.ts';
+import { versionVectorEntryOf } from './vector.ts';
 
 const records: readonly StoreRecord[] = [
   incarnationStartRecord('a1', { address: 'x:1', stamp: 1 }),

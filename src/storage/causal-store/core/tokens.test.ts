@@ -5,6 +5,7 @@ import {
   parseRecordIdListShorthand,
   parseRecordIdShorthand,
   testNodeIdFromHexDigit,
+  versionVectorIncludesAll,
 } from '../testing/records.ts';
 import { ReplicaProgressTracker } from './claims.ts';
 import type { CausalRecordId } from './record.ts';
@@ -13,7 +14,6 @@ import {
   advanceVersionVector,
   type VersionVector,
   versionVectorEntryOf,
-  versionVectorIncludesAll,
   versionVectorToRecordIds,
 } from './vector.ts';
 

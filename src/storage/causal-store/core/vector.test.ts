@@ -3,12 +3,12 @@ import {
   parseRecordIdListShorthand,
   parseRecordIdShorthand,
   parseVersionVector,
+  versionVectorIncludesAll,
 } from '../testing/records.ts';
 import {
   advanceVersionVector,
   dominatesVector,
   versionVectorEntryOf,
-  versionVectorIncludesAll,
   versionVectorIncludesRecord,
   versionVectorToRecordIds,
 } from './vector.ts';

@@ -14,11 +14,6 @@ export function versionVectorIncludesRecord(
   return versionVectorEntryOf(vector, origin) >= sequence;
 }
 
-export function versionVectorIncludesAll(vector: VersionVector, dots: Iterable<CausalRecordId>): boolean {
-  for (const dot of dots) if (!versionVectorIncludesRecord(vector, dot)) return false;
-  return true;
-}
-
 /** Whether the version vector `one` includes every record that `two` does. */
 export function dominatesVector(one: VersionVector, two: VersionVector): boolean {
   for (const [origin, sequence] of two) if (versionVectorEntryOf(one, origin) < sequence) return false;

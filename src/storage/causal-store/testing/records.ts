@@ -15,6 +15,7 @@ import type {
   Write,
   WriteVersion,
 } from '../core/record.ts';
+import { type VersionVector, versionVectorIncludesRecord } from '../core/vector.ts';
 import { encodeCausalRecord } from '../wire.ts';
 
 /** Returns the incarnation id or node id that a single hexadecimal digit abbreviates in tests. */
@@ -156,4 +157,6 @@ function randomVersion(prng: Prng, stampMax: number): WriteVersion {
   return { stamp: prng.below(2) * Math.floor(stampMax / 2), ...randomRecordId(prng) };
 }
 
-/** Generates values of any length, small ones as often as large ones. */
+export function versionVectorIncludesAll(vector: VersionVector, dots: Iterable<CausalRecordId>): boolean {
+  return [...dots].every((dot) => versionVectorIncludesRecord(vector, dot));
+}
