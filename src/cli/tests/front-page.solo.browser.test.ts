@@ -60,7 +60,9 @@ const stepItem = (number) =>
 async function press(number) {
   const item = stepItem(number);
   await item.getByRole('button').first().press('Enter');
-  const text = await item.locator('output:is([data-state=done], [data-state=failed])').textContent();
+  const text = await item
+    .locator('output:is([data-state=done], [data-state=failed], [data-state=blocked])')
+    .textContent();
 
   const colours = await item.evaluate((element) => [
     getComputedStyle(element, '::before').backgroundColor,
@@ -75,12 +77,14 @@ async function step(number) {
   return text.replace('As expected. ', '');
 }
 
-async function failingStep(number) {
+async function failingStep(number, verdict = /^Not as expected\. /) {
   const { text, isGreen } = await press(number);
   expect(isGreen, text).toBe(false);
-  expect(text).toMatch(/^Not as expected\. /);
+  expect(text).toMatch(verdict);
   return text;
 }
+
+const blockedStep = (number) => failingStep(number, /^Not started\. /);
 
 async function heal() {
   await page.getByRole('button', { name: 'Heal everything' }).press('Enter');
@@ -198,14 +202,15 @@ describe('the experiments', () => {
     const { pid } = await folder.row('echo-b-1');
     await openExperiment('echo');
 
-    expect(await failingStep(4)).toContain('A runs already.');
+    expect(await blockedStep(4)).toContain('A runs already. Press step 3 first');
     expect(await step(1)).toMatch(/HTTP: 200 .* gRPC: 200/);
     await page.getByText("A's log").press('Enter');
     await page.getByText("B's log").press('Enter');
     await page.getByText(/procedure=Echo status=ok/).waitFor();
     await page.getByText(/endpoint=\/call-echo status=ok/).waitFor();
     expect(await step(2)).toMatch(/HTTP: 503 .*timed out.* gRPC: 503 .*timed out.* check: 200/);
-    await textOf('Messages').toMatch(/echo-b-1 sends GET to echo-a-\d\. It never arrived\./);
+    await textOf('Messages').toMatch(/echo-a-1 now waits 3 s.*gives up waiting for echo-a/s);
+    await textOf('Messages').not.toMatch(/to echo-a-\d\. It never arrived/);
     expect(await step(3)).toMatch(/HTTP: 503 .*is down.* gRPC: 503 .*is down.* check: 200/);
     await expectReadablePicture();
     expect(await step(4)).toMatch(/HTTP: 200 .* gRPC: 200/);
@@ -220,21 +225,22 @@ describe('the experiments', () => {
 
     expect(await step(1)).toContain('201');
     await textOf('kvs-3').toMatch(/"red"\s+vector\s+1\s+0\s+0$/);
+    expect(await blockedStep(6)).toContain('No two writes are concurrent. Press step 2 first');
     await step(2);
     await textOf('kvs-3').toContain('is cut off from kvs-1');
-    expect(await failingStep(6)).toContain('Press "Write on both sides" first.');
-    expect(await step(3)).toMatch(/"green" at kvs-1: 200.*"blue" at kvs-3: 200/);
+    expect(await step(3)).toMatch(/"green" at kvs-1: 200. kvs-3 holds "red"/);
     await textOf('kvs-2').toMatch(/"green"\s+vector\s+2\s+0\s+0$/);
-    expect(await step(4)).toMatch(/Ben read at kvs-3: 200 "blue". Ada read at kvs-3: 503/);
-    await textOf('Messages').toContain('kvs-3 responds 503 to Ada: its own vector is [1,0,1]');
+    expect(await step(4)).toMatch(/Ben read at kvs-3: 200 "red". Ada read at kvs-3: 503/);
+    await textOf('Messages').toContain('kvs-3 responds 503 to Ada: its own vector is [1,0,0]');
     await expect.poll(() => page.locator('.box mark').allTextContents()).toEqual(['2', '1']);
 
     const curl = await region('Requests').locator('code').first().textContent();
     expect(execSync(`${curl} -s`).toString()).toContain('Causal dependencies not satisfied');
     await expectReadablePicture();
-    expect(await step(5)).toBe('All 3 replicas hold "blue".');
-    expect(await step(6)).toBe('Ada read at kvs-3: 200 "blue".');
-    await textOf('The code').toContain('export function dominatesVector');
+    expect(await step(5)).toContain('"blue" at kvs-3: 200');
+    expect(await step(6)).toBe('All 3 replicas hold "blue".');
+    expect(await step(7)).toBe('Ada read at kvs-3: 200 "blue".');
+    await textOf('The code').toContain('!state.coversAll(token)');
   });
 
   it('toystore: a purchase survives the leader, and the replay agrees with the logs', async () => {
@@ -265,6 +271,8 @@ describe('the experiments', () => {
     expect(await step(4)).toMatch(/^All 3 order books have #1\. toystore-order-3 leads/);
     await textOf('Messages').toMatch(/toystore-order-3 tells \S+ that it has stored the log/);
     await textOf('Messages').not.toContain('may be missing');
+    expect(await blockedStep(4)).toContain('Press step 3 first');
+    expect(await step(5)).toBe('Tux was used again, and then Kite evicted Uno.');
   });
 
   it('a replay is played, paused and stepped through by keyboard', async () => {
@@ -286,7 +294,7 @@ describe('the experiments', () => {
     const barbers = async () => (await fetch(`${gateway}/authen/users/list/employee`)).text();
     await openExperiment('barbershop');
 
-    expect(await failingStep(4)).toContain('no deletion has begun');
+    expect(await blockedStep(4)).toContain('No deletion waits for chat. Press step 1 first');
     expect(await step(1)).toContain('sent 3 and Lee received 3');
     expect(await step(2)).toContain('was killed. Kim sent 9 and Lee received 9: 0 lost, 0 repeated.');
     await textOf('Live processes').toMatch(/reconnections\s+[1-9]/);
@@ -320,9 +328,9 @@ describe('the experiments', () => {
   it('two-phase commit aborts after a no, and finishes after its coordinator was killed', async () => {
     await openExperiment('barbershop', 'three services');
 
-    expect(await failingStep(2)).toContain('Press "Let Kim book a visit" first.');
+    expect(await blockedStep(2)).toContain('Press step 1 first: "Let Kim book a visit".');
     await step(1);
-    expect(await step(2)).toMatch(/got 409.*sign-in gets 200/);
+    expect(await step(2)).toMatch(/got 409.*sign-in gets 200. Her chat is there/);
     await textOf('Messages').toMatch(
       /chat-\d has locked its data, and votes yes[\s\S]*booking-1 votes no[\s\S]*: abort/,
     );
@@ -343,7 +351,7 @@ describe('a step whose expectation does not hold', () => {
     await folder.output('echo', 'delay', '3');
     await textOf('echo-a-1').toMatch(/its own delay\s+3 s/);
 
-    expect(await failingStep(1)).toMatch(/HTTP: 503 .* gRPC: 503/);
+    expect(await blockedStep(1)).toContain('A has a delay of 3 s.');
     await heal();
     await textOf('echo-a-1').not.toContain('its own delay');
   });
@@ -357,14 +365,14 @@ describe('a step whose expectation does not hold', () => {
     await textOf('kvs-2').toContain('stopped');
 
     expect(await failingStep(1)).toMatch(/kvs-2: no response.*Broken at that moment: kvs-2 is stopped/);
-    expect(await failingStep(4)).toContain('Press "Cut kvs-3 off" first.');
+    expect(await blockedStep(4)).toContain('Press step 2 first: "Cut kvs-3 off".');
     await heal();
     expect(await states()).toEqual(new Set(['ready']));
   });
 
   it('toystore: a step needs a majority, and a restarted replica waits for a leader', async () => {
     await openExperiment('toystore');
-    expect(await failingStep(4)).toContain('Press "Kill the leader, and buy" first.');
+    expect(await blockedStep(4)).toContain('Press step 3 first: "Kill the leader, and buy".');
 
     await folder.output('stop', 'toystore-order');
     await folder.output('start', 'toystore-order-2');
@@ -374,7 +382,7 @@ describe('a step whose expectation does not hold', () => {
       expect((await fetch(`http://127.0.0.1:${port}/${path}`)).status, path).toBe(503);
     }
 
-    expect(await failingStep(3)).toMatch(/Too few servers.*toystore-order-1 is stopped/);
+    expect(await blockedStep(3)).toMatch(/Too few servers.*toystore-order-1 is stopped/);
     await heal();
     await textOf('toystore-order-2').toMatch(/orders\s+2/);
   });
@@ -406,8 +414,11 @@ describe('the faults of an experiment', () => {
     await otherTab.getByRole('button', { name: 'Kill', exact: true }).click();
     await otherTab.getByText('A is down.').waitFor();
 
-    expect(await failingStep(4)).not.toContain('echo-a');
+    await step(1);
     await step(2);
+    const text = await failingStep(1);
+    expect(text).toContain('kvs-3 is cut off from kvs-1');
+    expect(text).not.toContain('echo-a');
     expect(await states()).toContain('stopped');
 
     await otherTab.close();

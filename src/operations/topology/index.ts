@@ -77,6 +77,7 @@ export type {
   ShowcaseLesson,
   SourceChange,
   SourceFile,
+  StepBlocker,
   StepObservation,
 } from './showcase.ts';
 export type { ProcessSpec, ResolvedSystem, Topology } from './topology.ts';

@@ -87,7 +87,17 @@ export interface ExperimentAction {
 export interface CheckedExperimentStep {
   readonly label: string;
   readonly expectation: string;
+  /** Checks where the step starts, and changes nothing. The step does not run if there is a blocker. */
+  findBlocker?(): Promise<StepBlocker | undefined>;
   run(): Promise<StepObservation>;
+}
+
+/** What keeps a step from showing what it is meant to: a missing cause, or a setting. */
+export interface StepBlocker {
+  /** What is in the way, in a sentence or two. */
+  readonly text: string;
+  /** The number of the step that changes this, counted from 1. */
+  readonly pressFirst?: number | undefined;
 }
 
 export interface StepObservation {
@@ -107,6 +117,8 @@ export interface SourceFile {
   readonly file: URL | string;
   /** What to look for in it. */
   readonly summary: string;
+  /** Text on the line to point out. In the file of the change, that line is pointed out instead. */
+  readonly marked?: string | undefined;
 }
 
 /** A change for the reader to try. */
@@ -125,7 +137,7 @@ export interface SourceChange {
 }
 
 /** A step that only reports what it saw. */
-export interface ExperimentStep extends ExperimentAction {
+export interface ExperimentStep extends ExperimentAction, Pick<CheckedExperimentStep, 'findBlocker'> {
   readonly expectation: string;
 }
 

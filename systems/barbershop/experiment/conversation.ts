@@ -14,6 +14,11 @@ export async function socketCountAt(
   return reading?.value;
 }
 
+export async function runningChatCount(context: ExperimentContext): Promise<number> {
+  const counts = await Promise.all(context.instancesOf('chat').map((each) => socketCountAt(each, context)));
+  return counts.filter((count) => count !== undefined).length;
+}
+
 /** A chat in which a throwaway customer sends numbered messages to a throwaway barber. */
 export class Conversation {
   readonly customer: ChatMember;
@@ -22,12 +27,7 @@ export class Conversation {
   #sentCount = 0;
 
   static async start(users: ThrowawayUsers, context: ExperimentContext): Promise<Conversation> {
-    const counts = await Promise.all(
-      context.instancesOf('chat').map((each) => socketCountAt(each, context)),
-    );
-    if (counts.every((count) => count === undefined)) {
-      throw new Error('No instance of chat responds.');
-    }
+    if ((await runningChatCount(context)) === 0) throw new Error('No instance of chat responds.');
 
     const customer = await users.create('Kim', 'customer');
     const barber = await users.create('Lee', 'employee');

@@ -46,6 +46,11 @@ export class Deletion {
     return [...steps, `The transaction is ${status.state}.`];
   }
 
+  async hasEnded(): Promise<boolean> {
+    const status = await this.#read();
+    return status !== undefined && hasEnded(status);
+  }
+
   async untilGracePeriod(): Promise<void> {
     await this.#until('the grace period', ({ state }) => state !== 'running');
   }

@@ -1,12 +1,14 @@
+import { must } from 'holdfast/std';
 import type {
   CheckedExperimentStep,
   Experiment,
   ExperimentCode,
   ExperimentContext,
   ExperimentPicture,
+  StepBlocker,
   StepObservation,
 } from 'holdfast/topology';
-import { Conversation } from './conversation.ts';
+import { Conversation, runningChatCount } from './conversation.ts';
 import { Deletion, graceS } from './deletion.ts';
 import { drawChat } from './picture.ts';
 import { ThrowawayUsers } from './throwaway-users.ts';
@@ -26,11 +28,13 @@ export class BarbershopExperiment implements Experiment {
     {
       label: 'Start a chat',
       expectation: 'Two throwaway users sign up. Kim sends Lee three numbered messages over a WebSocket.',
+      findBlocker: () => this.#requireChatInstances(1),
       run: () => this.#chat(3),
     },
     {
       label: 'Kill an instance while Kim types',
       expectation: 'Its users reconnect to another instance. Lee still gets each message once, in order.',
+      findBlocker: async () => this.#requireConversation() ?? this.#requireChatInstances(2),
       run: () => this.#killDuringChat(),
     },
     {
@@ -38,6 +42,7 @@ export class BarbershopExperiment implements Experiment {
       expectation:
         `The deletion is a transaction in steps (a saga) across three services. In its ${graceS} s grace ` +
         'period every chat instance dies, so it must retry the step that erases the chats.',
+      findBlocker: async () => this.#requireConversation() ?? this.#requireChatInstances(1),
       run: () => this.#killDuringDeletion(),
     },
     {
@@ -45,6 +50,7 @@ export class BarbershopExperiment implements Experiment {
       expectation:
         'The gateway has stored how far the deletion got. At its next retry it goes on from there. ' +
         'Kim can no longer sign in.',
+      findBlocker: () => this.#requireWaitingDeletion(),
       run: () => this.#finishDeletion(),
     },
   ];
@@ -102,6 +108,29 @@ export class BarbershopExperiment implements Experiment {
     await this.#users.removeAll();
   }
 
+  #requireConversation(): StepBlocker | undefined {
+    const isOpen = this.#conversation !== undefined && this.#deletion === undefined;
+    return isOpen ? undefined : { text: 'Kim and Lee are not in a chat.', pressFirst: 1 };
+  }
+
+  async #requireChatInstances(countMin: number): Promise<StepBlocker | undefined> {
+    const count = await runningChatCount(this.#context);
+    if (count >= countMin) return undefined;
+
+    const text = count === 0 ? 'No instance of chat runs.' : 'Only one instance of chat runs.';
+    return (await this.#isDeletionWaiting()) ? { text, pressFirst: 4 } : { text };
+  }
+
+  async #requireWaitingDeletion(): Promise<StepBlocker | undefined> {
+    if (await this.#isDeletionWaiting()) return undefined;
+    return { text: 'No deletion waits for chat.', pressFirst: 3 };
+  }
+
+  async #isDeletionWaiting(): Promise<boolean> {
+    if (this.#deletion === undefined || (await this.#deletion.hasEnded())) return false;
+    return (await runningChatCount(this.#context)) === 0;
+  }
+
   /** After a deletion, the next conversation has new users. */
   async #openConversation(): Promise<Conversation> {
     if (this.#conversation === undefined || this.#deletion !== undefined) {
@@ -147,8 +176,6 @@ export class BarbershopExperiment implements Experiment {
 
   async #finishDeletion(): Promise<StepObservation> {
     await this.#context.act('start', 'chat');
-    return (
-      this.#deletion?.outcome() ?? { text: 'Chat runs, but no deletion has begun.', isAsExpected: false }
-    );
+    return must(this.#deletion, 'a deletion').outcome();
   }
 }

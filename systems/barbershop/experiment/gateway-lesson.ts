@@ -8,12 +8,15 @@ import type {
   ExperimentContext,
   ExperimentPicture,
   RunningInstance,
+  StepBlocker,
   StepObservation,
 } from 'holdfast/topology';
+import { closeBreakers, describeOpenBreaker, readOpenBreakers } from './gateway-breakers.ts';
 import { drawGateway, readUpstream, service } from './gateway-picture.ts';
 
 const breakerFile = 'src/network/calls/core/breaker.ts';
 const breakerWaitMaxMs = 30_000;
+const shownRequestsMax = 50;
 
 interface StatusResult {
   readonly status: number;
@@ -75,42 +78,63 @@ export class GatewayLesson implements Experiment {
       {
         label: 'Send six requests',
         expectation: 'The gateway gives them to the instances in turn. That is round-robin.',
-        run: () => this.#showRoundRobin(),
+        ...this.#fromClosedBreakers(() => this.#showRoundRobin()),
       },
       {
         label: 'Send many at once',
         expectation:
           'All succeed. An instance gets more than five in a second, so the gateway logs an alert.',
-        run: () => this.#showLoadAlert(),
+        ...this.#fromClosedBreakers(() => this.#showLoadAlert()),
       },
       {
         label: `Slow ${victim} down for two requests`,
         expectation: `The request to ${victim} times out after 2 s, and is retried at another instance.`,
-        run: () => this.#showRetry(),
+        ...this.#fromClosedBreakers(() => this.#showRetry()),
       },
       {
         label: 'Send more than the instances can take',
         expectation:
           'In this step a request takes 1.5 s. Each instance gets ten, and the two that are left get 503.',
-        run: () => this.#showTaskLimit(),
+        ...this.#fromClosedBreakers(() => this.#showTaskLimit()),
       },
       {
         label: `Break ${victim}`,
         expectation:
-          'Its calls fail and are retried, so you notice nothing. After several, its breaker opens.',
-        run: () => this.#disturb({ drop: true }).then(() => this.#sendUntilBreakerIs('open', 0)),
+          'Its calls fail and are retried, so you notice nothing. After several failures, its breaker ' +
+          'opens. With TRIP_AFTER_FAILURES=1, as under --lab, one is enough.',
+        ...this.#fromClosedBreakers(() => this.#showOpening()),
       },
       {
         label: `Mend ${victim}`,
         expectation:
           'After some seconds one request goes there as a probe. It succeeds, and the breaker closes.',
-        run: async () => {
-          if ((await this.#breaker()) === 'closed') throw new Error(`Press "Break ${victim}" first.`);
-          await this.#context.impose({});
-          return this.#sendUntilBreakerIs('closed', 1_000);
-        },
+        findBlocker: async () =>
+          (await this.#isBreakerOpen())
+            ? undefined
+            : { text: `The breaker of ${victim} is closed.`, pressFirst: 5 },
+        run: () => this.#showClosing(),
       },
     ];
+  }
+
+  /** A breaker can be open without a fault, after a timeout. The step then first lets it close. */
+  #fromClosedBreakers(
+    show: () => Promise<StepObservation>,
+  ): Pick<CheckedExperimentStep, 'findBlocker' | 'run'> {
+    return {
+      findBlocker: () => this.#requireUsableInstances(),
+      run: async () => {
+        const open = await closeBreakers(this.#context, () => this.#send({ isRoutine: true }));
+        return open === undefined ? show() : { text: describeOpenBreaker(open), isAsExpected: false };
+      },
+    };
+  }
+
+  async #requireUsableInstances(): Promise<StepBlocker | undefined> {
+    if (this.#instances.length < 2) return { text: `The config needs two instances of ${service}.` };
+
+    const isBroken = this.#context.faults.gateway !== undefined && (await this.#isBreakerOpen());
+    return isBroken ? { text: `The breaker of ${this.#victim} is open.`, pressFirst: 6 } : undefined;
   }
 
   async #showRoundRobin(): Promise<StepObservation> {
@@ -132,12 +156,16 @@ export class GatewayLesson implements Experiment {
     const results = await this.#sendAtOnce(7 * this.#instances.length);
     const findAlert = async (): Promise<string | undefined> =>
       (await alerts()).find((line) => !earlier.includes(line));
-    const alert = await waitFor("an alert in the gateway's log", findAlert, 3_000);
+    const alert = await waitFor("an alert in the gateway's log", findAlert, 3_000).catch(() => undefined);
 
-    return {
-      text: `${this.#summaryOf(results)} The gateway logged: "${/ALERT[^"]*/.exec(alert)?.[0]}".`,
-      isAsExpected: results.every(isSuccess),
-    };
+    const logged = alert === undefined ? ' no alert' : `: "${/ALERT[^"]*/.exec(alert)?.[0]}"`;
+    const text = `${this.#summaryOf(results)} The gateway logged${logged}.`;
+    const isAsExpected = results.every(isSuccess) && alert !== undefined;
+    return withAssumedSettings(
+      { text, isAsExpected },
+      'LOAD_THRESHOLD_PER_S_PER_SERVICE',
+      'TASK_LIMIT_PER_SERVICE',
+    );
   }
 
   async #showRetry(): Promise<StepObservation> {
@@ -145,42 +173,55 @@ export class GatewayLesson implements Experiment {
     const results = await this.#with(delay, () => this.#sendAtOnce(this.#instances.length));
     const slowestMs = Math.max(...results.map(({ tookMs }) => tookMs));
     const isRetried = slowestMs >= 1_900 && results.every(({ instance }) => instance !== this.#victim);
-    return {
-      text: `${this.#summaryOf(results)} The slowest took ${slowestMs} ms.`,
-      isAsExpected: results.every(isSuccess) && isRetried,
-    };
+
+    const remark = (await this.#isBreakerOpen())
+      ? ` The breaker of ${this.#victim} has opened, as it does at once with TRIP_AFTER_FAILURES=1. ` +
+        'The next step waits for it to close.'
+      : '';
+    const text = `${this.#summaryOf(results)} The slowest took ${slowestMs} ms.${remark}`;
+    const isAsExpected = results.every(isSuccess) && isRetried;
+    return withAssumedSettings({ text, isAsExpected }, 'TIMEOUT_MS', 'MAX_FAILURES');
   }
 
   async #showTaskLimit(): Promise<StepObservation> {
     const capacity = ((await readUpstream(this.#context))?.inFlightMax ?? 0) * this.#instances.length;
-    if (capacity > 50) throw new Error(`The task limit allows ${capacity} requests, too many to show.`);
+    if (capacity > shownRequestsMax) {
+      throw new Error(`TASK_LIMIT_PER_SERVICE allows ${capacity} requests in all, too many to show.`);
+    }
 
     const delay: Fault = { kind: 'call', service, delayMs: 1_500 };
     const results = await this.#with(delay, () => this.#sendAtOnce(capacity + 2));
     const refusedCount = results.filter(({ isTooBusy }) => isTooBusy).length;
-    return {
-      text: `${this.#summaryOf(results)} ${refusedCount} were refused as too busy.`,
-      isAsExpected: refusedCount === 2 && results.filter(isSuccess).length === capacity,
-    };
+    const text = `${this.#summaryOf(results)} ${refusedCount} were refused as too busy.`;
+    const isAsExpected = refusedCount === 2 && results.filter(isSuccess).length === capacity;
+    return withAssumedSettings({ text, isAsExpected }, 'TIMEOUT_MS');
   }
 
-  async #sendUntilBreakerIs(state: 'open' | 'closed', pauseMs: number): Promise<StepObservation> {
+  async #showOpening(): Promise<StepObservation> {
+    await this.#disturb({ drop: true });
     const results: StatusResult[] = [];
     this.#lastResults = results;
     const sendAndLook = async (): Promise<boolean> => {
-      await setTimeout(pauseMs);
       results.push(await this.#send());
-      return (await this.#breaker()) === state;
+      return this.#isBreakerOpen();
     };
+    await this.#context.waitFor(`the breaker of ${this.#victim} to open`, sendAndLook, breakerWaitMaxMs);
 
-    await this.#context.waitFor(
-      `the breaker of ${this.#victim} to be ${state}`,
-      sendAndLook,
-      breakerWaitMaxMs,
-    );
+    const text = `${this.#summaryOf(results)} The breaker of ${this.#victim} is open.`;
+    return withAssumedSettings({ text, isAsExpected: results.every(isSuccess) }, 'MAX_FAILURES');
+  }
+
+  async #showClosing(): Promise<StepObservation> {
+    await this.#context.impose({});
+    const results: StatusResult[] = [];
+    this.#lastResults = results;
+    const open = await closeBreakers(this.#context, async () => results.push(await this.#send()));
+
+    const state =
+      open === undefined ? `The breaker of ${this.#victim} is closed.` : describeOpenBreaker(open);
     return {
-      text: `${this.#summaryOf(results)} The breaker of ${this.#victim} is ${state}.`,
-      isAsExpected: results.every(isSuccess),
+      text: results.length > 0 ? `${this.#summaryOf(results)} ${state}` : state,
+      isAsExpected: open === undefined && results.every(isSuccess),
     };
   }
 
@@ -200,10 +241,11 @@ export class GatewayLesson implements Experiment {
     }
   }
 
-  async #send(): Promise<StatusResult> {
+  async #send({ isRoutine = false } = {}): Promise<StatusResult> {
     const { status, body, tookMs } = await this.#context.send<{ message: string; detail: string }>({
       url: `${this.#context.addressOf('gateway')}/${service}/utilities/status`,
       says: 'sends a request to {to}',
+      isRoutine,
     });
     const responder = this.#instances.find(({ address }) =>
       body.message?.includes(`:${new URL(address).port} `),
@@ -232,9 +274,18 @@ export class GatewayLesson implements Experiment {
     return `${results.filter(isSuccess).length} of ${results.length} requests succeeded.`;
   }
 
-  async #breaker(): Promise<string | undefined> {
-    return (await readUpstream(this.#context))?.instances.find(({ id }) => id === this.#victim)?.breaker;
+  async #isBreakerOpen(): Promise<boolean> {
+    return (await readOpenBreakers(this.#context)).some(({ instance }) => instance === this.#victim);
   }
 }
 
 const isSuccess = ({ status }: StatusResult): boolean => status < 300;
+
+/** The gateway does not report these settings, so a step that fails names those that it depends on. */
+function withAssumedSettings(observation: StepObservation, ...names: readonly string[]): StepObservation {
+  if (observation.isAsExpected) return observation;
+  return {
+    ...observation,
+    text: `${observation.text} The step assumes the default ${names.join(' and ')}.`,
+  };
+}

@@ -9,6 +9,7 @@ export interface Upstream {
   readonly instances: readonly {
     readonly id: string;
     readonly breaker: string;
+    readonly nextProbeInMs?: number;
     readonly inFlight: number;
   }[];
 }

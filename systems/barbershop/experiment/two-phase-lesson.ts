@@ -1,4 +1,5 @@
 import { setTimeout } from 'node:timers/promises';
+import { must } from 'holdfast/std';
 import type {
   CheckedExperimentStep,
   Experiment,
@@ -6,6 +7,7 @@ import type {
   ExperimentContext,
   ExperimentPicture,
   ExperimentResponse,
+  StepBlocker,
   StepObservation,
 } from 'holdfast/topology';
 import type { TransactionDetails } from 'holdfast/transactions';
@@ -13,7 +15,7 @@ import { BookedVisit } from './booked-visit.ts';
 import { signInStatusOf, type ThrowawayUser, ThrowawayUsers } from './throwaway-users.ts';
 import { drawTwoPhaseCommit, locksAt, participants } from './two-phase-picture.ts';
 
-const roundsFile = 'src/application/transactions/coordinator/two-phase-rounds.ts';
+const chatFile = new URL('../chat/deletion.ts', import.meta.url);
 const waitMaxMs = 20_000;
 /** The coordinator waits 2 s for a vote, so the moment between two votes has to be found quickly. */
 const votePollMs = 10;
@@ -38,7 +40,7 @@ export class TwoPhaseCommitLesson implements Experiment {
   readonly steps: readonly CheckedExperimentStep[] = [
     {
       label: 'Let Kim book a visit',
-      expectation: 'Two throwaway users sign up, and Kim books a visit with Lee, a barber.',
+      expectation: 'Two throwaway users sign up. Kim starts a chat with Lee, a barber, and books a visit.',
       run: async () => {
         this.#visit = await BookedVisit.book(this.#users, this.#context);
         return {
@@ -50,19 +52,22 @@ export class TwoPhaseCommitLesson implements Experiment {
     {
       label: 'Try to delete Kim',
       expectation:
-        'authen and chat vote yes, but booking votes no because of the visit. So all abort, and Kim stays.',
-      run: () => this.#delete(this.#requireVisit().customer, 409, 200),
+        'authen and chat vote yes, but booking votes no because of the visit. So all abort: Kim keeps her ' +
+        'account, her chat and her visit.',
+      findBlocker: async () => this.#requireVisit(),
+      run: () => this.#delete(must(this.#visit, 'a visit'), 'abort'),
     },
     {
       label: 'Cancel the visit, and delete Kim',
       expectation:
         'All three vote yes. The gateway stores its decision, and only then tells them to commit. ' +
-        'Kim can no longer sign in.',
+        'Her account, her chat and her visit are gone.',
+      findBlocker: async () => this.#requireVisit(),
       run: async () => {
-        const visit = this.#requireVisit();
+        const visit = must(this.#visit, 'a visit');
         await visit.cancel();
         this.#visit = undefined;
-        return this.#delete(visit.customer, 204, 400);
+        return this.#delete(visit, 'commit');
       },
     },
     {
@@ -70,14 +75,19 @@ export class TwoPhaseCommitLesson implements Experiment {
       expectation:
         'booking is paused for a moment, so that chat can die after its yes. The gateway decides to ' +
         'commit, and dies before it can tell chat.',
+      findBlocker: async () =>
+        (await this.#isCoordinatorDead())
+          ? { text: 'The coordinator is still dead.', pressFirst: 6 }
+          : undefined,
       run: () => this.#killAfterDecision(),
     },
     {
       label: 'Start chat',
       expectation:
         'It has promised to obey the decision, and cannot learn it. So it keeps its lock, and waits.',
+      findBlocker: () => this.#requireDeadCoordinator('down'),
       run: async () => {
-        const { transactionId } = this.#requireInterrupted();
+        const { transactionId } = must(this.#interrupted, 'an interrupted deletion');
         await this.#context.act('start', 'chat');
         const isWaiting = (await locksAt('chat', this.#context))?.includes(transactionId) === true;
         return {
@@ -89,25 +99,31 @@ export class TwoPhaseCommitLesson implements Experiment {
     {
       label: 'Start the coordinator',
       expectation: 'It finds the decision in its database, and finishes the commit.',
+      findBlocker: () => this.#requireDeadCoordinator('running'),
       run: () => this.#finishAfterRestart(),
     },
   ];
 
   readonly code: ExperimentCode = {
     files: [
-      { file: roundsFile, summary: 'The two phases: collect the votes, and announce the decision.' },
+      {
+        file: 'src/application/transactions/coordinator/two-phase-rounds.ts',
+        summary: 'The two phases: collect the votes, and announce the decision.',
+      },
       {
         file: 'src/application/transactions/core/two-phase.ts',
         summary: 'What the coordinator stores, and what it does after a restart.',
       },
+      { file: chatFile, summary: 'A participant. It erases the chats only when it is told to commit.' },
     ],
     change: {
-      file: roundsFile,
-      from: "if (response.type === 'done' || response.type === 'kept') continue;",
-      to: "if (response.type !== 'failed') continue;",
-      restart: 'gateway',
+      file: chatFile,
+      from: '{ ...common, commit: erase }',
+      to: '{ ...common, prepare: erase, commit: erase }',
+      restart: 'chat',
       effect:
-        "A no now counts as a yes. In step 2 Kim's account is deleted, although her visit stays booked.",
+        'chat now acts when it votes. In step 2 the deletion is refused, and Kim keeps her account and her ' +
+        'visit, but her chat is gone.',
       damagesData: true,
     },
   };
@@ -132,15 +148,24 @@ export class TwoPhaseCommitLesson implements Experiment {
     return this.#users.removeAll();
   }
 
-  #requireVisit(): BookedVisit {
-    if (this.#visit === undefined) throw new Error('Press "Let Kim book a visit" first.');
-    return this.#visit;
+  #requireVisit(): StepBlocker | undefined {
+    return this.#visit === undefined ? { text: 'Kim has no visit.', pressFirst: 1 } : undefined;
   }
 
-  #requireInterrupted(): InterruptedDeletion {
-    if (this.#interrupted === undefined)
-      throw new Error('Press "Delete Sam, and kill the coordinator" first.');
-    return this.#interrupted;
+  async #requireDeadCoordinator(wantedChat: 'down' | 'running'): Promise<StepBlocker | undefined> {
+    if (!(await this.#isCoordinatorDead())) {
+      return { text: 'No deletion waits for a dead coordinator.', pressFirst: 4 };
+    }
+
+    const chat = (await locksAt('chat', this.#context)) === undefined ? 'down' : 'running';
+    if (chat === wantedChat) return undefined;
+    return { text: `chat is ${chat}.`, pressFirst: chat === 'down' ? 5 : 6 };
+  }
+
+  /** Whether the coordinator of the interrupted deletion has not returned yet. */
+  async #isCoordinatorDead(): Promise<boolean> {
+    if (this.#interrupted === undefined) return false;
+    return (await this.#readTransaction(this.#interrupted.transactionId)) === undefined;
   }
 
   #requestDeletion({
@@ -152,13 +177,23 @@ export class TwoPhaseCommitLesson implements Experiment {
     return this.#context.send({ method: 'DELETE', url, headers, says: `asks {to} to delete ${firstName}` });
   }
 
-  async #delete(user: ThrowawayUser, expected: number, expectedSignIn: number): Promise<StepObservation> {
-    const { status, body } = await this.#requestDeletion(user);
-    const signIn = await signInStatusOf(this.#context, user);
-    const reason = body.detail === undefined ? '' : `: "${body.detail}"`;
+  /** Requests the customer's deletion, and then asks each participant what it still has of her. */
+  async #delete(visit: BookedVisit, expected: 'commit' | 'abort'): Promise<StepObservation> {
+    const { status, body } = await this.#requestDeletion(visit.customer);
+    const signIn = await signInStatusOf(this.#context, visit.customer);
+    const { hasChat, hasVisit } = await visit.remains();
+
+    const isAllKept = signIn === 200 && hasChat && hasVisit;
+    const isAllGone = signIn === 400 && !hasChat && !hasVisit;
+    const sentences = [
+      `The deletion got ${status}${body.detail === undefined ? '.' : `: "${body.detail}"`}`,
+      `Kim's sign-in gets ${signIn}.`,
+      `Her chat is ${hasChat ? 'there' : 'gone'}, and her visit is ${hasVisit ? 'there' : 'gone'}.`,
+      ...(isAllKept || isAllGone ? [] : ['The services disagree.']),
+    ];
     return {
-      text: `The deletion got ${status}${reason || '.'} ${user.firstName}'s sign-in gets ${signIn}.`,
-      isAsExpected: status === expected && signIn === expectedSignIn,
+      text: sentences.join(' '),
+      isAsExpected: expected === 'abort' ? status === 409 && isAllKept : status === 204 && isAllGone,
     };
   }
 
@@ -200,7 +235,7 @@ export class TwoPhaseCommitLesson implements Experiment {
   }
 
   async #finishAfterRestart(): Promise<StepObservation> {
-    const { user, transactionId } = this.#requireInterrupted();
+    const { user, transactionId } = must(this.#interrupted, 'an interrupted deletion');
     await this.#context.act('start', 'gateway');
 
     // A transaction is `committed` from its decision on, and a step once its participant has confirmed that.

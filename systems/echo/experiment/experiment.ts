@@ -4,12 +4,14 @@ import type {
   ExperimentCode,
   ExperimentContext,
   ExperimentPicture,
+  StepBlocker,
   StepObservation,
 } from 'holdfast/topology';
 import type { CallProtocol } from '../service-b/via.ts';
 import { drawEcho, ownDelayOf } from './picture.ts';
 
 const delayS = 3;
+const setDelayTimeoutMs = 10_000;
 const protocolNames: Readonly<Record<CallProtocol, string>> = { http: 'HTTP', grpc: 'gRPC' };
 const callFile = new URL('../service-b/call-a.ts', import.meta.url);
 
@@ -23,23 +25,27 @@ interface CallResult {
 export class EchoExperiment implements Experiment {
   readonly #context: ExperimentContext;
   readonly #lastResponses: Record<string, string> = {};
+  #hasSlowedA = false;
 
   readonly steps: readonly CheckedExperimentStep[] = [
     {
       label: 'Call A through B',
       expectation: 'B calls A over HTTP and then over gRPC. Both calls get 200.',
+      findBlocker: async () => (await this.#requireRunningA()) ?? this.#requireNoDelay(),
       run: () => this.#callBothWays('none'),
     },
     {
       label: 'Slow A down, and call again',
       expectation:
-        `A call now needs ${delayS} s to reach A. While it waits, B may try another instance too. ` +
-        'It gives up after one second, and responds 503.',
+        `A gets each call, and waits ${delayS} s before it responds. Meanwhile B may try another instance ` +
+        'too. It gives up after one second, and responds 503.',
+      findBlocker: () => this.#requireRunningA(),
       run: () => this.#slowDown().then(() => this.#callBothWays('Request timed out')),
     },
     {
       label: 'End the delay, kill A, and call again',
       expectation: 'B responds 503 at once, because there is nothing to wait for. B itself stays healthy.',
+      findBlocker: () => this.#requireRunningA(),
       run: async () => {
         await this.#speedUp();
         await this.#kill();
@@ -49,8 +55,9 @@ export class EchoExperiment implements Experiment {
     {
       label: 'Start A, and call again',
       expectation: 'The calls succeed again, and B did nothing to recover.',
+      findBlocker: async () =>
+        (await this.#delaysOfA()).length > 0 ? { text: 'A runs already.', pressFirst: 3 } : undefined,
       run: async () => {
-        if (await this.#isARunning()) throw new Error('A runs already. Kill it first.');
         await this.#start();
         return this.#callBothWays('none');
       },
@@ -95,20 +102,30 @@ export class EchoExperiment implements Experiment {
     return drawEcho(this.#context, this.#lastResponses);
   }
 
-  /** Ends a delay that `holdfast echo delay` has set. */
+  /** Also ends a delay that `holdfast echo delay` has set. */
   async heal(): Promise<void> {
-    for (const instance of this.#context.instancesOf('echo-a')) {
-      if (!(await ownDelayOf(instance, this.#context))) continue;
-
-      const headers = { 'x-holdfast-key': this.#context.clusterKey, 'content-type': 'application/json' };
-      await fetch(`${instance.address}/delay`, { method: 'PUT', headers, body: '{"seconds":0}' });
-    }
+    await this.#speedUp();
   }
 
-  async #isARunning(): Promise<boolean> {
+  async close(): Promise<void> {
+    if (this.#hasSlowedA) await this.#speedUp();
+  }
+
+  /** Resolves to the delay in seconds of each instance that responds. */
+  async #delaysOfA(): Promise<number[]> {
     const instances = this.#context.instancesOf('echo-a');
     const delays = await Promise.all(instances.map((each) => ownDelayOf(each, this.#context)));
-    return delays.every((seconds) => seconds !== undefined);
+    return delays.filter((seconds) => seconds !== undefined);
+  }
+
+  async #requireRunningA(): Promise<StepBlocker | undefined> {
+    return (await this.#delaysOfA()).length > 0 ? undefined : { text: 'A is down.', pressFirst: 4 };
+  }
+
+  async #requireNoDelay(): Promise<StepBlocker | undefined> {
+    const seconds = (await this.#delaysOfA()).find((each) => each > 0);
+    if (seconds === undefined) return undefined;
+    return { text: `A has a delay of ${seconds} s. Press "Speed up", or run: npx holdfast echo delay 0` };
   }
 
   async #call(via: CallProtocol): Promise<CallResult> {
@@ -132,17 +149,34 @@ export class EchoExperiment implements Experiment {
     };
   }
 
-  /** A's own `/delay` would outlast the page, whereas a fault ends with it. */
   async #slowDown(): Promise<string> {
-    const delay = { kind: 'call', service: 'echo-a', delayMs: delayS * 1_000 } as const;
-    const callers = this.#context.instancesOf('echo-b');
-    await this.#context.impose(Object.fromEntries(callers.map(({ name }) => [name, [delay]])));
-    return `Each call to A now takes ${delayS} s longer.`;
+    this.#hasSlowedA = true;
+    await this.#setDelay(delayS);
+    return `A now waits ${delayS} s before each response.`;
   }
 
   async #speedUp(): Promise<string> {
-    await this.#context.impose({});
-    return 'This page no longer delays the calls to A.';
+    await this.#setDelay(0);
+    this.#hasSlowedA = false;
+    return 'A has no delay.';
+  }
+
+  /** Does what `holdfast echo delay` does. It does not use `send`, which would show the cluster key. */
+  async #setDelay(seconds: number): Promise<void> {
+    const { clusterKey, instancesOf, note } = this.#context;
+    for (const instance of instancesOf('echo-a')) {
+      const current = await ownDelayOf(instance, this.#context);
+      if (current === undefined || current === seconds) continue;
+
+      const response = await fetch(`${instance.address}/delay`, {
+        method: 'PUT',
+        headers: { 'x-holdfast-key': clusterKey, 'content-type': 'application/json' },
+        body: JSON.stringify({ seconds }),
+        signal: AbortSignal.timeout(setDelayTimeoutMs),
+      });
+      if (!response.ok) throw new Error(`${instance.name} refused the delay with ${response.status}.`);
+      note(instance.name, seconds > 0 ? `now waits ${seconds} s before each response` : 'ends its delay');
+    }
   }
 
   async #kill(): Promise<string> {

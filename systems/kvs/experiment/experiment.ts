@@ -7,11 +7,13 @@ import type {
   ExperimentContext,
   ExperimentPicture,
   RunningInstance,
+  StepBlocker,
   StepObservation,
 } from 'holdfast/topology';
 import { type ClientResult, ExperimentClient } from './client.ts';
 import { drawKvs } from './picture.ts';
 import { ReplicaNetwork } from './replicas.ts';
+import { positionsAhead } from './vectors.ts';
 
 const colours = ['red', 'green', 'blue', 'amber', 'violet', 'teal', 'pink'];
 const waitMaxMs = 15_000;
@@ -29,16 +31,24 @@ export class KvsExperiment implements Experiment {
   readonly #ben: ExperimentClient;
   #writeCount = 0;
   #latestValue: string | undefined;
+  /** Whether the latest write was one of two concurrent ones, which the replicas have merged. */
+  #hasMerged = false;
 
   readonly code: ExperimentCode = {
     files: [
       {
-        file: 'src/storage/causal-store/core/vector.ts',
-        summary: 'The vector clock, and how two compare.',
-      },
-      {
         file: clientsFile,
         summary: "The method read serves a client only if the replica covers the client's vector.",
+      },
+      {
+        file: 'src/storage/causal-store/core/state.ts',
+        summary: "coversAll compares each entry of the client's vector with the replica's vector, applied.",
+        marked: 'coversAll(dots',
+      },
+      {
+        file: 'src/storage/causal-store/core/vector.ts',
+        summary: 'That ends in versionVectorIncludesRecord, which compares two counters.',
+        marked: 'versionVectorEntryOf(vector, origin) >= sequence',
       },
     ],
     change: {
@@ -46,7 +56,7 @@ export class KvsExperiment implements Experiment {
       from: 'this.awaitsFirstCopy || !state.coversAll(token)',
       to: 'this.awaitsFirstCopy',
       restart: 'kvs',
-      effect: 'In step 4, Ada gets 200 from a replica that has never seen her write.',
+      effect: 'In step 4, Ada reads a stale value: the colour that she has just overwritten.',
     },
   };
 
@@ -90,30 +100,43 @@ export class KvsExperiment implements Experiment {
       {
         label: `Cut ${last} off`,
         expectation: 'It can no longer reach the other replicas, but clients can still reach it.',
+        findBlocker: () => this.#requireSharedValue(),
         run: () => this.#cutOff(),
       },
       {
-        label: 'Write on both sides',
-        expectation: 'Both writes succeed. Each side now has a write that the other lacks.',
-        run: () => this.#writeOnBothSides(),
+        label: 'Let Ada overwrite the colour',
+        expectation: `She writes at ${first} again. The write succeeds, but ${last} keeps the old colour.`,
+        findBlocker: () => this.#requireCutOff(),
+        run: () => this.#writeOnOneSide(this.#ada, this.#first, this.#last),
       },
       {
         label: `Let both read at ${last}`,
-        expectation: `Ben gets his value. Ada gets 503: her vector counts a write that ${last} lacks.`,
+        expectation:
+          'Ben gets the old colour, because he has seen nothing newer. Ada gets 503: her vector counts a ' +
+          `write that ${last} lacks.`,
+        findBlocker: () => this.#requireMissedWrite(),
         run: () => this.#readAtLast(),
+      },
+      {
+        label: `Let Ben write at ${last}`,
+        expectation: 'That succeeds too. Each side now has a write that the other lacks.',
+        findBlocker: () => this.#requireMissedWrite(),
+        run: () => this.#writeOnOneSide(this.#ben, this.#last, this.#first),
       },
       {
         label: 'Reconnect',
         expectation:
           'The replicas exchange what they missed. The two writes are concurrent, so no vector can order ' +
           'them. All keep the one with the later timestamp.',
-        run: () => this.#network.reconnect().then(() => this.#agreement()),
+        findBlocker: () => this.#requireConcurrentWrites(),
+        run: () => this.#reconnect(),
       },
       {
         label: `Let Ada read at ${last} again`,
         expectation: `${last} now has everything that Ada has seen, so she gets the later value.`,
+        findBlocker: async () =>
+          this.#hasMerged ? undefined : { text: 'No concurrent writes have been merged.', pressFirst: 6 },
         run: async () => {
-          this.#requireBothWrites();
           const { text, status, value } = await this.#ada.read(this.#last);
           return { text, isAsExpected: status === 200 && value === this.#latestValue };
         },
@@ -126,7 +149,10 @@ export class KvsExperiment implements Experiment {
     this.#writeCount += 1;
 
     const result = await client.write(replica, colour);
-    if (result.status < 300) this.#latestValue = colour;
+    if (result.status >= 300) return result;
+
+    this.#latestValue = colour;
+    this.#hasMerged = false;
     return result;
   }
 
@@ -145,48 +171,84 @@ export class KvsExperiment implements Experiment {
     return { text: `${name} responds, and its view has no other replica.`, isAsExpected: true };
   }
 
-  async #writeOnBothSides(): Promise<StepObservation> {
-    await this.#requireCutOff();
-    const writes = [await this.#write(this.#ada, this.#first), await this.#write(this.#ben, this.#last)];
-    const [left, right] = await Promise.all(
-      [this.#first, this.#last].map((each) => this.#network.stateOf(each)),
-    );
+  async #writeOnOneSide(
+    client: ExperimentClient,
+    replica: RunningInstance,
+    otherSide: RunningInstance,
+  ): Promise<StepObservation> {
+    const { text, status } = await this.#write(client, replica);
+    const other = await this.#network.stateOf(otherSide);
+    if (other === undefined)
+      return { text: `${text} ${otherSide.name} does not respond.`, isAsExpected: false };
 
-    const eachHasItsOwn =
-      left?.value === JSON.stringify(this.#ada.written) &&
-      right?.value === JSON.stringify(this.#ben.written);
+    const lacksWrite = positionsAhead(client.vector, other.vector).length > 0;
     return {
-      text: writes.map(({ text }) => text).join(' '),
-      isAsExpected: writes.every(({ status }) => status < 300) && eachHasItsOwn,
+      text: `${text} ${otherSide.name} holds ${other.value}.`,
+      isAsExpected: status < 300 && lacksWrite,
     };
   }
 
   async #readAtLast(): Promise<StepObservation> {
-    await this.#requireCutOff();
-    this.#requireBothWrites();
     const ben = await this.#ben.read(this.#last);
     const ada = await this.#ada.read(this.#last);
+
+    const isStale = ada.status === 200 && ada.value !== this.#ada.written;
+    const remark = isStale ? ` That is stale: it lacks her own write of "${this.#ada.written}".` : '';
     return {
-      text: `${ben.text} ${ada.text}`,
-      isAsExpected: ben.status === 200 && ben.value === this.#ben.written && ada.status === 503,
+      text: `${ben.text} ${ada.text}${remark}`,
+      isAsExpected: ben.status === 200 && ada.status === 503,
     };
   }
 
-  async #requireCutOff(): Promise<void> {
-    const { name } = this.#last;
-    if (!(await this.#network.isAlone(this.#last))) throw new Error(`Press "Cut ${name} off" first.`);
+  async #reconnect(): Promise<StepObservation> {
+    await this.#network.reconnect();
+    const agreement = await this.#agreement();
+    this.#hasMerged = agreement.isAsExpected;
+    return agreement;
   }
 
-  #requireBothWrites(): void {
-    const haveWritten = [this.#ada, this.#ben].every(({ written }) => written !== undefined);
-    if (!haveWritten) throw new Error('Press "Write on both sides" first.');
+  async #requireSharedValue(): Promise<StepBlocker | undefined> {
+    const [stranger] = await this.#network.strangersInViewOf(this.#last);
+    if (stranger !== undefined) {
+      const remedy = `Stop it, and run: npx holdfast kvs view remove ${stranger}`;
+      return {
+        text: `The replica at ${stranger} was added by hand, so this page cannot cut it. ${remedy}`,
+      };
+    }
+
+    if (this.#latestValue !== undefined) return undefined;
+    return { text: 'This page has written nothing yet.', pressFirst: 1 };
+  }
+
+  async #requireCutOff(): Promise<StepBlocker | undefined> {
+    const isCutOff = this.#network.hasCuts && (await this.#network.isAlone(this.#last));
+    if (!isCutOff) return { text: `${this.#last.name} is not cut off.`, pressFirst: 2 };
+    return this.#requireSharedValue();
+  }
+
+  async #requireMissedWrite(): Promise<StepBlocker | undefined> {
+    const { name } = this.#last;
+    const state = await this.#network.stateOf(this.#last);
+    if (state === undefined) return { text: `${name} does not respond.` };
+
+    if (positionsAhead(this.#ada.vector, state.vector).length > 0) return undefined;
+    return { text: `${name} lacks no write that Ada has seen.`, pressFirst: 3 };
+  }
+
+  async #requireConcurrentWrites(): Promise<StepBlocker | undefined> {
+    const left = await this.#network.stateOf(this.#first);
+    const right = await this.#network.stateOf(this.#last);
+    if (left === undefined) return { text: `${this.#first.name} does not respond.` };
+    if (right === undefined) return { text: `${this.#last.name} does not respond.` };
+
+    const isLeftAhead = positionsAhead(left.vector, right.vector).length > 0;
+    const isRightAhead = positionsAhead(right.vector, left.vector).length > 0;
+    if (isLeftAhead && isRightAhead) return undefined;
+    return { text: 'No two writes are concurrent.', pressFirst: 5 };
   }
 
   /** Waits for all replicas to hold the latest write of this page, and says what each holds otherwise. */
   async #agreement(withinMs = waitMaxMs): Promise<StepObservation> {
-    if (this.#latestValue === undefined)
-      return { text: 'This page has written nothing yet.', isAsExpected: false };
-
     const { replicas } = this.#network;
     const latest = JSON.stringify(this.#latestValue);
     let values: string[] = [];

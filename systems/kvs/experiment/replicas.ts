@@ -39,6 +39,11 @@ export class ReplicaNetwork {
     );
   }
 
+  /** Whether this page has cut any link. */
+  get hasCuts(): boolean {
+    return Object.keys(this.#context.faults).length > 0;
+  }
+
   /** Keeps the cuts that this page has made before. */
   async cutOff(replica: RunningInstance): Promise<string> {
     const { faults, impose } = this.#context;
@@ -61,7 +66,13 @@ export class ReplicaNetwork {
 
   /** Whether the replica responds, and has noticed that it reaches no other. */
   async isAlone(replica: RunningInstance): Promise<boolean> {
-    return (await this.#context.read<{ view: string[] }>(replica, '/view'))?.view.length === 1;
+    return (await this.#viewOf(replica)).length === 1;
+  }
+
+  /** Resolves to the addresses of the replicas that it reaches, and that are no part of the topology. */
+  async strangersInViewOf(replica: RunningInstance): Promise<string[]> {
+    const known = this.replicas.map(peerOf);
+    return (await this.#viewOf(replica)).filter((address) => !known.includes(address));
   }
 
   /** Resolves to undefined if the replica does not respond. */
@@ -78,5 +89,9 @@ export class ReplicaNetwork {
 
   states(): Promise<(ReplicaState | undefined)[]> {
     return Promise.all(this.replicas.map((replica) => this.stateOf(replica)));
+  }
+
+  async #viewOf(replica: RunningInstance): Promise<string[]> {
+    return (await this.#context.read<{ view: string[] }>(replica, '/view'))?.view ?? [];
   }
 }

@@ -1,23 +1,15 @@
+import { must } from 'holdfast/std';
 import type {
   CheckedExperimentStep,
   Experiment,
   ExperimentCode,
   ExperimentContext,
   ExperimentPicture,
+  StepBlocker,
   StepObservation,
 } from 'holdfast/topology';
+import { lookUp, type ShopResponse, showEviction, showHit } from './lookups.ts';
 import { drawToystore, leaderAmong, type OrderBook, readCache, readOrderBooks, toys } from './picture.ts';
-
-interface ShopResponse<Data> {
-  readonly data: Data;
-  readonly error: { readonly message: string };
-}
-
-interface Lookup {
-  readonly text: string;
-  /** Undefined if the front end did not say. */
-  readonly cache: 'hit' | 'miss' | undefined;
-}
 
 const waitMaxMs = 15_000;
 const electionFile = 'src/storage/replicated-log/core/election.ts';
@@ -28,7 +20,8 @@ export class ToystoreExperiment implements Experiment {
   readonly #lastBooks = new Map<string, OrderBook>();
   /** The number of this page's last order. */
   #lastOrder: number | undefined;
-  #killedLeader: string | undefined;
+  /** The killed leader, once an order was placed without it. */
+  #absentServer: string | undefined;
   readonly controls: Experiment['controls'];
 
   readonly steps: readonly CheckedExperimentStep[] = [
@@ -36,17 +29,17 @@ export class ToystoreExperiment implements Experiment {
       label: 'Look Tux up twice',
       expectation:
         'Tux is a toy. The front end asks the catalog at most once, and then responds from its cache.',
-      run: async () => {
-        const first = await this.#lookUp('Tux');
-        const second = await this.#lookUp('Tux');
-        return { text: `${first.text} ${second.text}`, isAsExpected: second.cache === 'hit' };
-      },
+      run: () => showHit('Tux', this.#context),
     },
     {
       label: 'Buy Tux, and look again',
       expectation:
         'The leader logs the purchase, takes the stock, and logs the result. Each entry counts once a ' +
         'majority has it. The catalog invalidates the cached Tux, so the lookup misses the cache.',
+      findBlocker: async () =>
+        (await readCache(this.#context))?.held.includes('Tux')
+          ? undefined
+          : { text: 'Tux is not in the cache.', pressFirst: 1 },
       run: () => this.#buyAndLookUp(),
     },
     {
@@ -54,20 +47,33 @@ export class ToystoreExperiment implements Experiment {
       expectation:
         'The others elect a new leader in a new term. A candidate first asks whether it would win (a ' +
         'pre-vote), and then for the votes. The purchase waits for that, and succeeds.',
+      findBlocker: () => this.#requireSpareServer(),
       run: () => this.#killLeaderAndBuy(),
     },
     {
       label: 'Bring it back',
       expectation:
         'The leader sends it the order that it missed. The server with the highest number then leads again.',
+      findBlocker: () => this.#requireAbsentServer(),
       run: () => this.#bringBack(),
+    },
+    {
+      label: 'Overfill the cache',
+      expectation:
+        'Ten toys fill the cache. The least recently used one is then looked up again, which saves it. ' +
+        'So an eleventh toy evicts the next one.',
+      run: () => showEviction(this.#context),
     },
   ];
 
   readonly code: ExperimentCode = {
     files: [
       { file: electionFile, summary: 'Who may get a vote, and when an election is won.' },
-      { file: 'src/storage/cache/core/lru.ts', summary: "The front end's least-recently-used cache." },
+      {
+        file: 'src/storage/cache/core/lru.ts',
+        summary: "The front end's least-recently-used cache.",
+        marked: 'place !== this.#newest',
+      },
     ],
     change: {
       file: electionFile,
@@ -88,7 +94,7 @@ export class ToystoreExperiment implements Experiment {
         run: () => context.act(action, name).then(() => `${name} ${result}.`),
       }));
     this.controls = {
-      'Look up': toys.map((toy) => ({ label: toy, run: async () => (await this.#lookUp(toy)).text })),
+      'Look up': toys.map((toy) => ({ label: toy, run: async () => (await lookUp(toy, context)).text })),
       Buy: toys.map((toy) => ({ label: toy, run: () => this.#buy(toy) })),
       Kill: onEachReplica('kill', 'is down. A purchase needs a majority of the order servers'),
       Start: onEachReplica('start', 'runs'),
@@ -97,19 +103,6 @@ export class ToystoreExperiment implements Experiment {
 
   observe(): Promise<ExperimentPicture> {
     return drawToystore(this.#context, this.#lastBooks, this.#lastOrder);
-  }
-
-  async #lookUp(toy: string): Promise<Lookup> {
-    const url = `${this.#context.addressOf('toystore')}/products/${toy}`;
-    const before = await readCache(this.#context);
-    const { status, body } = await this.#context.send<ShopResponse<{ quantity: number }>>({ url });
-    const after = await readCache(this.#context);
-    if (body.data === undefined) throw new Error(`The lookup got ${status}: ${body.error?.message}`);
-
-    const stock = `${body.data.quantity} in stock`;
-    if (before === undefined || after === undefined) return { text: `${stock}.`, cache: undefined };
-    const cache = after.hits > before.hits ? 'hit' : 'miss';
-    return { text: `${stock} (cache ${cache}).`, cache };
   }
 
   async #buy(toy: string): Promise<string> {
@@ -126,7 +119,7 @@ export class ToystoreExperiment implements Experiment {
 
   async #buyAndLookUp(): Promise<StepObservation> {
     const purchase = await this.#buy('Tux');
-    const lookup = await this.#lookUp('Tux');
+    const lookup = await lookUp('Tux', this.#context);
     const books = await this.#orderInEveryBook(3_000);
     return {
       text: `${purchase} ${lookup.text} ${books.text}`,
@@ -134,16 +127,28 @@ export class ToystoreExperiment implements Experiment {
     };
   }
 
-  async #killLeaderAndBuy(): Promise<StepObservation> {
+  async #requireSpareServer(): Promise<StepBlocker | undefined> {
     const survivorCount = (await readOrderBooks(this.#context)).length - 1;
-    if (survivorCount <= this.#context.instancesOf('toystore-order').length / 2) {
-      throw new Error('Too few servers would be left to elect a leader.');
-    }
+    if (survivorCount > this.#context.instancesOf('toystore-order').length / 2) return undefined;
+    return { text: 'Too few servers would be left to elect a leader.' };
+  }
 
+  async #requireAbsentServer(): Promise<StepBlocker | undefined> {
+    const isBack = (await readOrderBooks(this.#context)).some(({ name }) => name === this.#absentServer);
+    if (this.#absentServer !== undefined && !isBack) return undefined;
+    return { text: 'No killed leader has missed an order.', pressFirst: 3 };
+  }
+
+  async #killLeaderAndBuy(): Promise<StepObservation> {
     const former = await this.#leader();
+    this.#absentServer = undefined;
     await this.#context.act('kill', former.name);
-    this.#killedLeader = former.name;
-    const purchase = await this.#buy('Lego');
+
+    const purchase = await this.#buy('Lego').catch(async (cause: Error) => {
+      const leader = leaderAmong(await readOrderBooks(this.#context))?.name ?? 'no server';
+      throw new Error(`${former.name} was killed, and ${leader} leads. ${cause.message}`, { cause });
+    });
+    this.#absentServer = former.name;
 
     const { name, term } = await this.#leader();
     return {
@@ -154,9 +159,8 @@ export class ToystoreExperiment implements Experiment {
 
   async #bringBack(): Promise<StepObservation> {
     const { act, instancesOf } = this.#context;
-    if (this.#killedLeader === undefined) throw new Error('Press "Kill the leader, and buy" first.');
-    await act('start', this.#killedLeader);
-    this.#killedLeader = undefined;
+    await act('start', must(this.#absentServer, 'the absent server'));
+    this.#absentServer = undefined;
 
     const books = await this.#orderInEveryBook(waitMaxMs);
     if (!books.isAsExpected) return books;
@@ -166,9 +170,7 @@ export class ToystoreExperiment implements Experiment {
 
   /** Waits for every replica to have this page's last order, and says which lack it otherwise. */
   async #orderInEveryBook(withinMs: number): Promise<StepObservation> {
-    const number = this.#lastOrder;
-    if (number === undefined) return { text: 'This page has bought nothing yet.', isAsExpected: false };
-
+    const number = must(this.#lastOrder, 'an order');
     const names = this.#context.instancesOf('toystore-order').map(({ name }) => name);
     let lacking = names;
     const isEverywhere = async (): Promise<boolean> => {

@@ -3,9 +3,11 @@ import { Readable } from 'node:stream';
 
 /** @internal What the console reports of an action. */
 export interface PressedOutcome {
-  readonly state: 'done' | 'failed';
+  readonly state: 'done' | 'failed' | 'blocked';
   readonly text: string;
   readonly isConfirmed?: boolean;
+  readonly pressFirst?: number;
+  readonly obstacles?: readonly string[];
 }
 
 interface Frame {

@@ -12,9 +12,10 @@ const holdfastFolder = new URL('../../../../', import.meta.url);
 export async function codeViewOf(code: ExperimentCode | undefined): Promise<CodeView> {
   if (code === undefined) throw new HoldfastError('not_found', 'This experiment shows no code.');
 
-  const files = code.files.map(async ({ file, summary }) => ({
+  const files = code.files.map(async ({ file, summary, marked }) => ({
     path: pathOf(file),
     summary,
+    marked,
     text: await readFile(urlOf(file), 'utf8'),
   }));
   const { file, ...change } = code.change;

@@ -10,6 +10,7 @@ import type {
   ExperimentContext,
   ExperimentPicture,
   Showcase,
+  StepBlocker,
   StepObservation,
 } from '../../../operations/topology/index.ts';
 import type { ConsoleBackend } from '../platform.ts';
@@ -29,6 +30,7 @@ import {
 } from './process-faults.ts';
 import { ActionRecording, type RecordedIntervention } from './recording.ts';
 import { replayOf } from './replay.ts';
+import { blockerOfStep } from './step-blocker.ts';
 import type { ActionOutcome, ActionView, ExperimentFrame, Replay } from './wire.ts';
 
 export interface ExperimentSessionOptions extends LocalTopology, Pick<ServiceContext, 'log'> {
@@ -41,6 +43,8 @@ interface Action {
   readonly label: string;
   run(): Promise<string | StepObservation>;
 }
+
+type ActionResult = string | StepObservation | { readonly blocker: StepBlocker };
 
 const emptyPicture: ExperimentPicture = { rows: [], links: [], caption: '' };
 
@@ -159,36 +163,53 @@ export class ExperimentSession {
 
   /** It never rejects. */
   async #perform(action: Action, interruption: AbortController): Promise<ActionOutcome> {
-    if (action !== this.#heal) this.#running = interruption;
+    const step = this.#stepNumberOf(action);
+    if (action !== this.#heal) {
+      this.#running = interruption;
+      this.#faults.runningStep = step;
+    }
     const recording = new ActionRecording(machineTimeMs());
     for (const earlier of this.#recordings.values()) earlier.end(recording.startMs);
     this.#recordings.set(action, recording);
 
-    const observation = await this.#options.drill
-      .during(async () => {
+    const result = await this.#options.drill
+      .during(async (): Promise<ActionResult> => {
         this.#pageGone.signal.throwIfAborted();
-        return action.run();
+        const blocker = step === undefined ? undefined : await blockerOfStep(this.#experiment.steps, step);
+        return blocker === undefined ? action.run() : { blocker };
       })
       .catch((error: unknown): StepObservation => ({ text: messageOf(error), isAsExpected: false }));
     recording.end(machineTimeMs() + limits.replayTailMs);
 
-    const outcome = await this.#outcomeOf(observation);
+    const outcome = await this.#outcomeOf(result, step);
+    if (outcome.state === 'blocked') this.#recordings.delete(action);
     this.#outcomes.set(action, outcome);
     return outcome;
   }
 
-  async #outcomeOf(observation: string | StepObservation): Promise<ActionOutcome> {
-    if (typeof observation !== 'object' || observation === null)
-      return { state: 'done', text: observation };
-    if (observation.isAsExpected) return { state: 'done', text: observation.text, isConfirmed: true };
+  async #outcomeOf(result: ActionResult, step: number | undefined): Promise<ActionOutcome> {
+    if (typeof result !== 'object' || result === null) return { state: 'done', text: result };
 
+    if ('blocker' in result) {
+      const { text, pressFirst } = result.blocker;
+      if (pressFirst !== undefined) return { state: 'blocked', text, pressFirst };
+      return { state: 'blocked', text, obstacles: await this.#readObstacles(undefined) };
+    }
+
+    if (result.isAsExpected) return { state: 'done', text: result.text, isConfirmed: true };
+    return { state: 'failed', text: result.text, obstacles: await this.#readObstacles(step) };
+  }
+
+  /** With the number of a step, it leaves out the faults that this step is meant to run with. */
+  async #readObstacles(step: number | undefined): Promise<string[]> {
     const rows = await this.#readProcesses().catch(() => []);
-    const obstacles = obstaclesAmong(rows.map((row) => processViewOf(row, this.#processes)));
-    return { state: 'failed', text: observation.text, obstacles };
+    const unintended = step === undefined ? rows : this.#faults.unintendedIn(step, rows);
+    return obstaclesAmong(unintended.map((row) => processViewOf(row, this.#processes)));
   }
 
   async #healEverything(): Promise<string> {
     const sentence = await healEverything(this.#options.platform, this.#options.clusterKey);
+    this.#faults.noteHealing();
     await this.#experiment.heal?.();
     return sentence;
   }
@@ -279,6 +300,12 @@ export class ExperimentSession {
       runCount: this.#runCounts.get(action) ?? 0,
       replayRevision: this.#recordings.get(action)?.revisionAt(machineTimeMs()),
     };
+  }
+
+  /** Counts from 1. Undefined for an action that is no step. */
+  #stepNumberOf(action: Action): number | undefined {
+    const steps: readonly Action[] = this.#experiment.steps;
+    return steps.includes(action) ? steps.indexOf(action) + 1 : undefined;
   }
 
   #idOf(action: Action): string {

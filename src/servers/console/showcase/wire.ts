@@ -41,11 +41,14 @@ export interface Exchange {
 }
 
 export interface ActionOutcome {
-  readonly state: 'running' | 'done' | 'failed';
+  /** A step that is `blocked` has not run. */
+  readonly state: 'running' | 'done' | 'failed' | 'blocked';
   readonly text: string;
   /** True only if the step's expectation was checked and held. */
   readonly isConfirmed?: boolean | undefined;
-  /** After a failure: the processes that are down and the faults that were in force. */
+  /** The number of the step that a blocked one waits for, counted from 1. */
+  readonly pressFirst?: number | undefined;
+  /** The processes that were down and the faults that were in force, apart from those that a step intends. */
   readonly obstacles?: readonly string[] | undefined;
 }
 
@@ -93,6 +96,7 @@ export interface Replay {
 export interface SourceFileView {
   readonly path: string;
   readonly summary: string;
+  readonly marked?: string | undefined;
   readonly text: string;
 }
 

@@ -9,7 +9,7 @@ interface ActionsProps {
 }
 
 export function Steps({ frame, experiment, player }: ActionsProps & { player: ReplayPlayer }): ReactNode {
-  const next = frame.steps.find(({ outcome }) => outcome?.state !== 'done');
+  const next = nextStepOf(frame);
   return (
     <ol>
       {frame.steps.map((step) => {
@@ -33,13 +33,23 @@ export function Steps({ frame, experiment, player }: ActionsProps & { player: Re
                 Replay
               </button>
             )}
-            <p className="expectation">{step.expectation}</p>
+            <p className="expectation">
+              {state === 'failed' && <b>Expected: </b>}
+              {step.expectation}
+            </p>
             <Outcome action={step} experiment={experiment} verdict={verdictOf(step, state)} />
           </li>
         );
       })}
     </ol>
   );
+}
+
+/** The step that a blocked one has just named, or else the first one that is not done. */
+function nextStepOf({ steps, lastActionId }: ExperimentFrame): ActionView | undefined {
+  const pressFirst = steps.find(({ id }) => id === lastActionId)?.outcome?.pressFirst;
+  if (pressFirst !== undefined) return steps[pressFirst - 1];
+  return steps.find(({ outcome }) => outcome?.state !== 'done');
 }
 
 type ActionState = ActionOutcome['state'] | undefined;
@@ -49,7 +59,8 @@ function stateOf(action: ActionView | undefined, { pendingId }: LiveExperiment):
 }
 
 function verdictOf({ outcome }: ActionView, state: ActionState): string | undefined {
-  if (state === 'failed') return 'Not as expected.';
+  if (state === 'failed') return 'Not as expected. Seen:';
+  if (state === 'blocked') return 'Not started.';
   if (state !== 'done') return undefined;
   return outcome?.isConfirmed ? 'As expected.' : 'Not checked.';
 }
@@ -111,7 +122,7 @@ function ActionButton({ action, experiment }: ActionProps<ActionView>): ReactNod
 function Outcome(props: ActionProps<ActionView | undefined> & { verdict?: string | undefined }): ReactNode {
   const { action, experiment, verdict } = props;
   const state = stateOf(action, experiment);
-  const obstacles = state === 'failed' ? (action?.outcome?.obstacles ?? []) : [];
+  const obstacles = state === 'running' ? [] : (action?.outcome?.obstacles ?? []);
 
   return (
     <output className="outcome" data-state={state}>

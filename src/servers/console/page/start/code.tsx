@@ -18,7 +18,7 @@ export function CodeSection({ sessionId }: { readonly sessionId: string }): Reac
           key={file.path}
           file={file}
           isOpen={index === 0}
-          marked={file.path === code.change.path ? code.change.from : undefined}
+          marked={file.path === code.change.path ? code.change.from : file.marked}
         />
       ))}
       {code && <Change change={code.change} />}
