@@ -170,7 +170,7 @@ describe('without the token', () => {
     await expect
       .poll(() => page.locator('.manual img').evaluate((image) => image.naturalWidth))
       .not.toBe(0);
-    await page.getByText('(systems/echo/service-b/call-a.ts)').waitFor();
+    await page.getByText('systems/echo/service-b/call-a.ts calls the service').waitFor();
   });
 
   it('other paths, methods and host names of the gateway stay 404', async () => {

@@ -70,7 +70,8 @@ function resolveLink(link: HTMLAnchorElement, base: URL, linkedFiles: readonly s
   const path = pathname.slice(1);
   const isInManual = path.startsWith('docs/');
   if (!isInManual && !linkedFiles.includes(path)) {
-    link.replaceWith(...link.childNodes, ` (${path})`);
+    if (path.endsWith(link.textContent)) link.replaceWith(path);
+    else link.replaceWith(...link.childNodes, ` (${path})`);
     return;
   }
 
