@@ -1,5 +1,5 @@
 import { keyHeaders } from '../../foundation/cluster-key/index.ts';
-import { alignedPeriodMs, type Timer } from '../../foundation/host/index.ts';
+import { alignedPeriodMs, type MessageDescription, type Timer } from '../../foundation/host/index.ts';
 import { drive, HoldfastError, unreachable } from '../../foundation/std/index.ts';
 import type { CallResponse, Calls, Instance } from '../../network/calls/index.ts';
 import { CallContext, currentContext } from '../../network/calls/serving/index.ts';
@@ -31,6 +31,8 @@ export interface LeaderRequest {
   readonly json?: unknown;
   /** The timeout for the whole request, including failovers. The default is 10 s. */
   readonly timeoutMs?: number | undefined;
+  /** @internal The request in its protocol's words, for the message record. */
+  readonly description?: MessageDescription | undefined;
 }
 
 interface PendingRequest {
@@ -166,10 +168,20 @@ export class LeaderClient {
     pending.sending = sending;
     const { signal } = sending;
 
-    const { method, path, json } = request;
+    const { method, path, json, description } = request;
     const headers = { ...this.#headers, ...request.headers };
     const timeoutMs = Math.max(1, deadlineMs - this.#options.host.clock.nowMs());
-    const options = { method, path, json, headers, timeoutMs, signal, context, idempotent: true };
+    const options = {
+      method,
+      path,
+      json,
+      headers,
+      timeoutMs,
+      signal,
+      context,
+      description,
+      idempotent: true,
+    };
     const response = await this.#calls.request(replica, options).catch(failureOf);
     if (signal.aborted) return;
 

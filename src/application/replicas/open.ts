@@ -4,12 +4,7 @@ import { linkMagic } from '../../network/link/index.ts';
 import type { CausalStore, CausalStoreOptions, StoreEvent } from '../../storage/causal-store/index.ts';
 import type { JournalEvent } from '../../storage/journal/index.ts';
 import { countEvents, watchCausalStore, watchReplicatedLog } from '../../storage/metrics/index.ts';
-import type {
-  LogEvent,
-  LogStatus,
-  ReplicatedLog,
-  ReplicatedLogOptions,
-} from '../../storage/replicated-log/index.ts';
+import type { LogStatus, ReplicatedLog, ReplicatedLogOptions } from '../../storage/replicated-log/index.ts';
 import type { ServiceContext } from '../service/index.ts';
 import { logRaftEvents } from './log-events.ts';
 import { addLogRoutes, replicaStatusPath } from './log-routes.ts';
@@ -108,12 +103,7 @@ export async function openLog(
   const numberedFolder = NumberedReplicaFolder.of(context.host.disk, { id, address, folder });
   await numberedFolder?.refuseIfRenumbered();
 
-  const noteVictory = (event: LogEvent | JournalEvent): void => {
-    if (event.type !== 'leader' || event.id !== id) return;
-    const text = `has a majority, with its own vote, and leads term ${event.term}`;
-    context.host.messages?.add({ type: 'note', text });
-  };
-  const observe = toAll(logRaftEvents(context.log), countEvents(context.meter), noteVictory);
+  const observe = toAll(logRaftEvents(context.log), countEvents(context.meter));
   const onStatus = (status: LogStatus): void => {
     context.setNotReady?.(status.isReady ? undefined : status.problem);
     options.onStatus?.(status);

@@ -36,6 +36,7 @@ export {
   type StepContext,
   type TransactionDefinition,
 } from './define.ts';
+export type { NotedTransaction, NotedVotes } from './describe-state.ts';
 export { TransactionError } from './errors.ts';
 export type { Action, ActionContext } from './participant/action.ts';
 export type { Guard } from './participant/locks.ts';

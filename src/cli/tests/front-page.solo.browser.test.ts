@@ -124,7 +124,7 @@ async function expectReadablePicture() {
   await expect.poll(boxesOnLines).toEqual([]);
   const lastButton = region('Steps').getByRole('listitem').last().getByRole('button').first();
   await lastButton.evaluate((button) => button.scrollIntoView());
-  const picture = await region('Live processes').boundingBox();
+  const picture = await region('Processes').boundingBox();
   const button = await lastButton.boundingBox();
   expect(picture.y).toBeGreaterThanOrEqual(0);
   expect(button.y).toBeGreaterThan(picture.y + picture.height);
@@ -251,7 +251,7 @@ describe('the experiments', () => {
     await textOf('toystore-catalog-1').toMatch(/Tux\s+99/);
     await textOf('toystore-order-3').toContain('leader');
     expect(await step(3)).toMatch(/order-3 led .* Now toystore-order-[12] leads .* Order #1/);
-    await textOf('toystore-order-3').toMatch(/stopped[\s\S]*#0 Tux$/);
+    await textOf('toystore-order-3').toMatch(/stopped[\s\S]*orders\s+1\b/);
 
     const log = await folder.output('logs', 'toystore-order-1', '-n', '200');
     const [, id, term] = [...log.matchAll(/leader.* id=(\d) term=(\d+)/g)].at(-1);
@@ -262,7 +262,7 @@ describe('the experiments', () => {
       `${leader} asks ${voter} for its vote in term ${term}`,
       `${voter} votes for ${leader} in term ${term}`,
       `${leader} has a majority, with its own vote, and leads term ${term}`,
-      'toystore-1 responds 200 to you',
+      'toystore-1 responds 200 to your client',
     ];
     await textOf('Messages').toMatch(new RegExp(election.join('.*'), 's'));
     await textOf('Messages').not.toMatch(/responds to a heartbeat/);
@@ -275,21 +275,6 @@ describe('the experiments', () => {
     expect(await step(5)).toBe('Tux was used again, and then Kite evicted Uno.');
   });
 
-  it('a replay is played, paused and stepped through by keyboard', async () => {
-    const player = page.getByRole('group', { name: 'Replay' });
-    const shown = () => expect.poll(() => player.locator('output').innerText());
-    await stepItem(1).getByRole('button', { name: 'Replay' }).press('Enter');
-    await shown().toMatch(/^2 of \d+ /);
-    await player.getByRole('button', { name: 'Pause' }).press('Enter');
-
-    const position = Number.parseInt(await player.locator('output').innerText(), 10);
-    await player.getByRole('button', { name: 'Next message' }).press('Enter');
-    await shown().toMatch(new RegExp(`^${position + 1} of`));
-    await region('Messages').getByRole('button').first().press('Enter');
-    await shown().toContain('You send GET /products/Tux to toystore-1.');
-    expect(await page.locator('.picture .message').innerText()).toBe('GET');
-  });
-
   it('barbershop: a chat and a deletion survive kills, and no throwaway user stays', async () => {
     const barbers = async () => (await fetch(`${gateway}/authen/users/list/employee`)).text();
     await openExperiment('barbershop');
@@ -297,7 +282,7 @@ describe('the experiments', () => {
     expect(await blockedStep(4)).toContain('No deletion waits for chat. Press step 1 first');
     expect(await step(1)).toContain('sent 3 and Lee received 3');
     expect(await step(2)).toContain('was killed. Kim sent 9 and Lee received 9: 0 lost, 0 repeated.');
-    await textOf('Live processes').toMatch(/reconnections\s+[1-9]/);
+    await textOf('Processes').toMatch(/reconnections\s+[1-9]/);
     await textOf('Messages').toMatch(/You kill chat-\d.*asks for the messages after \d/s);
     await textOf('Messages').toMatch(/Kim sends message 9.*Lee receives message 9/s);
     expect(await step(3)).toBe('The step erase-chats is being retried.');

@@ -65,6 +65,14 @@ it('runs a step that checks nothing, and does not confirm it', async () => {
   expect(await (await open('plain')).pressStep(1)).toEqual({ state: 'done', text: 'It ran.' });
 });
 
+it('replays a step of a showcase that cannot recall its past', async () => {
+  const page = await open('plain');
+  await page.pressStep(1);
+
+  const { moments } = await page.replayOfStep(1);
+  expect(moments[0].picture.rows).toEqual([[{ name: 'plain-1', facts: {} }]]);
+});
+
 it('stops a waiting step when another is pressed', async () => {
   const page = await open('plain');
   // Of two presses, one runs, and the other is refused at once.

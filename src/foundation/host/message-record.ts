@@ -1,4 +1,5 @@
 import type { MessagePort } from 'node:worker_threads';
+import { type DescribeStateChange, TrackedStates } from './tracked-states.ts';
 
 /** @internal A message in its protocol's words. It must hold no payload and no secret. */
 export interface MessageDescription {
@@ -18,14 +19,24 @@ export type MessageEvent =
       readonly id: string;
       readonly to?: string | undefined;
       readonly description: MessageDescription;
+      /** Set for a call that no protocol describes, so that a replay can tell who caused it. */
+      readonly traceId?: string | undefined;
     }
-  | { readonly type: 'received'; readonly id: string }
+  /** `traceId` is set by a receiver that begins a new trace for the request, as the gateway does. */
+  | { readonly type: 'received'; readonly id: string; readonly traceId?: string | undefined }
   /** Replaces the description, because a path may hold a secret and only its receiver knows the route. */
   | { readonly type: 'routed'; readonly id: string; readonly route: string }
   /** Replaces the description of a response with that of the handler's protocol. */
   | { readonly type: 'described'; readonly id: string; readonly description: MessageDescription }
   /** Something that the process did without a message, such as a timeout. `{to}` stands for the peer. */
-  | { readonly type: 'note'; readonly text: string; readonly to?: string | undefined };
+  | { readonly type: 'note'; readonly id?: string; readonly text: string; readonly to?: string | undefined }
+  /** A part of the process's state, as JSON. `id` names the message whose sending or arrival changed it. */
+  | {
+      readonly type: 'state';
+      readonly topic: string;
+      readonly state: unknown;
+      readonly id?: string | undefined;
+    };
 
 /** @internal `atMs` is on the machine's monotonic clock, so the events of its processes can be ordered. */
 export type TimedMessageEvent = MessageEvent & { readonly atMs: number };
@@ -36,8 +47,8 @@ type Watcher = (event: TimedMessageEvent) => void;
 export const responseIdOf = (requestId: string): string => `${requestId}/response`;
 
 /**
- * @internal Passes the calls and protocol messages of a process to those who watch (docs/decisions/0055). It
- * keeps nothing, and while nobody watches, a message costs one test of `isOn`.
+ * @internal Passes the calls, protocol messages and changes of state of a process to those who watch
+ * (docs/decisions/0055). While nobody watches, a message costs one test of `isOn`, and no state is read.
  */
 export class MessageRecord {
   /** Callers test this before they build an event. */
@@ -45,17 +56,50 @@ export class MessageRecord {
   readonly nowMs: () => number;
   readonly #watchers = new Set<Watcher>();
   readonly #threads = new Set<MessagePort>();
+  readonly #states = new TrackedStates();
+  #lastArrivalId: string | undefined;
+  /** Whether the handler of that message may still be running. */
+  #isHandling = false;
 
   constructor(machineTimeMs: () => number) {
     this.nowMs = machineTimeMs;
   }
 
-  add(event: MessageEvent): void {
-    if (this.isOn) this.#publish({ ...event, atMs: this.nowMs() });
+  get lastArrivalId(): string | undefined {
+    return this.#lastArrivalId;
   }
 
-  /** Returns the function that stops watching. */
+  add(event: MessageEvent): void {
+    if (!this.isOn) return;
+
+    // A process changes its state before it acts on it, so a change belongs to a row that follows.
+    if (event.type === 'note') this.#noteChanges(undefined);
+    else if (event.type === 'sent' && event.description.isRoutine !== true) this.#noteChanges(event.id);
+    else if (event.type === 'sent' || event.type === 'received') this.readStates();
+
+    this.#publish({ ...event, atMs: this.nowMs() });
+    if (event.type === 'received') this.#readStatesAfter(event.id);
+  }
+
+  /**
+   * Reports each change of what `read` returns. While somebody watches, it is called around each message and
+   * by `readStates`. It must change nothing, and return a new, small JSON value without payloads or secrets.
+   */
+  track<State>(topic: string, read: () => State, describe?: DescribeStateChange<State>): void {
+    this.#states.track(topic, read, describe);
+  }
+
+  /** Looks for changes that no message accompanies. */
+  readStates(): void {
+    if (this.isOn) this.#noteChanges(this.#isHandling ? this.#lastArrivalId : undefined);
+  }
+
+  /** The watcher first gets each tracked state. Returns the function that stops watching. */
   watch(watcher: Watcher): () => void {
+    this.#noteChanges(undefined);
+    const atMs = this.nowMs();
+    for (const { topic, state } of this.#states.latest) watcher({ type: 'state', topic, state, atMs });
+
     this.#watchers.add(watcher);
     this.#switch();
     return () => {
@@ -80,6 +124,27 @@ export class MessageRecord {
       unwatch = isOn ? this.watch((event) => parent.postMessage(event)) : undefined;
     });
     parent.unref();
+  }
+
+  #readStatesAfter(arrivalId: string): void {
+    this.#lastArrivalId = arrivalId;
+    this.#isHandling = true;
+    queueMicrotask(() => {
+      if (this.#lastArrivalId !== arrivalId) return;
+      this.readStates();
+      this.#isHandling = false;
+    });
+  }
+
+  /** Changes that are read together with a described one belong to its note, and not to a message. */
+  #noteChanges(messageId: string | undefined): void {
+    const changes = this.#states.readChanges();
+    const texts = changes.flatMap(({ text }) => text ?? []);
+    const id = texts.length === 0 ? messageId : undefined;
+    const atMs = this.nowMs();
+
+    for (const { topic, state } of changes) this.#publish({ type: 'state', topic, state, id, atMs });
+    for (const text of texts) this.#publish({ type: 'note', text, atMs });
   }
 
   #publish(event: TimedMessageEvent): void {

@@ -69,12 +69,27 @@ export interface Experiment {
   readonly controls: Readonly<Record<string, readonly ExperimentAction[]>>;
   /** Reads the running processes. It is called about twice a second while the page is open. */
   observe(): Promise<ExperimentPicture>;
+  /** Draws a moment of a replay. Without it, a replay shows who was up, and all facts as unknown. */
+  recall?(moment: ExperimentMoment): ExperimentPicture;
+  /** Returns what each client knows now, as JSON by its box. A moment has it under the topic `client`. */
+  clientStates?(): Readonly<Record<string, unknown>>;
   /** The source that the page shows after the steps. */
   readonly code?: ExperimentCode | undefined;
   /** Is called by "Heal everything", to end what the picture shows as broken and is no `Fault`. */
   heal?(): Promise<void>;
   /** Removes what the experiment has created, once its page is gone. */
   close?(): Promise<void>;
+}
+
+/** What the processes and clients of an experiment had noted by some moment. */
+export interface ExperimentMoment {
+  /** Whether an instance, or any instance of a service, was known to run. */
+  isUp(name: string): boolean;
+  /**
+   * Returns what an instance or a client had noted last on a topic, or undefined if that is unknown. For a
+   * service, it is the newest note of any instance.
+   */
+  stateOf<State>(name: string, topic: string): State | undefined;
 }
 
 export interface ExperimentAction {
@@ -90,6 +105,8 @@ export interface CheckedExperimentStep {
   /** Checks where the step starts, and changes nothing. The step does not run if there is a blocker. */
   findBlocker?(): Promise<StepBlocker | undefined>;
   run(): Promise<StepObservation>;
+  /** Words of the sentence that makes the step's point. A replay marks the first row that has them. */
+  readonly keyRow?: string | undefined;
 }
 
 /** What keeps a step from showing what it is meant to: a missing cause, or a setting. */
@@ -162,6 +179,16 @@ export interface PictureBox {
   readonly facts?: Readonly<Record<string, string | number | readonly string[]>> | undefined;
   /** The positions of the cells to point out, by the label of their fact. */
   readonly marks?: Readonly<Record<string, readonly number[]>> | undefined;
+  /** The end of a replica's log, oldest first. */
+  readonly log?: readonly PictureLogSlot[] | undefined;
+}
+
+export interface PictureLogSlot {
+  readonly index: number;
+  /** Undefined if the replica has no entry at this index. */
+  readonly entry?:
+    | { readonly term: number; readonly label: string; readonly isCommitted: boolean }
+    | undefined;
 }
 
 export interface PictureLink {
@@ -206,6 +233,8 @@ export interface ExperimentContext extends ShowcaseContext {
   readonly signal: AbortSignal;
   /** The faults that the experiment has imposed and that still hold, by instance. */
   readonly faults: Readonly<Record<string, readonly Fault[]>>;
+  /** What has been noted until now. */
+  readonly present: ExperimentMoment;
 
   /** All instances of a service, including those that are down. */
   instancesOf(service: string): readonly RunningInstance[];

@@ -19,6 +19,7 @@ import { type FoundRoute, type RouteMatch, RouteTable } from './core/route-table
 import type { ConnectionPool } from './forward/pool.ts';
 import { StaticPageServer } from './pages.ts';
 import { RateLimitedLog } from './rate-limited-log.ts';
+import { notedUpstreamsOf } from './request-record.ts';
 import { ServiceLoadTracker } from './service-load.ts';
 import { UserAuthenticator } from './users.ts';
 import type { CrossWorkerState } from './workers/sharing.ts';
@@ -63,6 +64,7 @@ export class ActiveGatewayConfig {
 
   constructor(options: ActiveConfigOptions, rules: GatewayRules) {
     this.options = options;
+    options.host.messages?.track('upstreams', () => notedUpstreamsOf(options.calls));
     this.#rates = new RateLimitTable(options.sharing.rates);
     this.#revocations = new BroadcastChannel(options.sharing.revocations);
     this.#revocations.onmessage = ({ data: { user, untilMs } }) => this.users?.revoke(user, untilMs);

@@ -68,8 +68,10 @@ export class ProxiedRequest implements ForwardingObserver {
     this.#requests = requests;
     this.#load = activeConfig.loadOf(found.route);
     const { random, messages } = activeConfig.options.host;
-    this.#messageId = messages?.isOn ? recordClientRequest(messages, client) : undefined;
     this.#context = new CallContext({ random, startTrace: requests?.startTrace });
+    this.#messageId = messages?.isOn
+      ? recordClientRequest(messages, client, this.#context.traceId)
+      : undefined;
     requests?.begins(this.#context);
     this.#beganAtMs = this.#nowMs;
   }

@@ -1,8 +1,13 @@
 import type { MessageDescription } from '../../foundation/host/index.ts';
+import { type CommandLabels, labelOfEntry } from './describe-state.ts';
 import { decodeRaftMessage, type RaftMessage } from './messages.ts';
 
 /** Puts a message between replicas into words, for the replays of the front page. */
-export function describeRaftMessage(kind: number, payload: Uint8Array): MessageDescription {
+export function describeRaftMessage(
+  kind: number,
+  payload: Uint8Array,
+  labels: CommandLabels,
+): MessageDescription {
   const { message } = decodeRaftMessage(kind, payload);
   switch (message.kind) {
     case 'request-vote':
@@ -15,7 +20,7 @@ export function describeRaftMessage(kind: number, payload: Uint8Array): MessageD
     case 'vote':
       return describeVote(message);
     case 'append':
-      return describeAppend(message);
+      return describeAppend(message, labels);
     case 'appended':
       return {
         label: 'stored',
@@ -49,7 +54,10 @@ function describeVote({ term, isPreVote, isGranted }: RaftMessage & { kind: 'vot
     : { label: 'no', text: `refuses {to} its vote in term ${term}` };
 }
 
-function describeAppend({ term, previous, entries }: RaftMessage & { kind: 'append' }): MessageDescription {
+function describeAppend(
+  { term, previous, entries }: RaftMessage & { kind: 'append' },
+  labels: CommandLabels,
+): MessageDescription {
   if (entries.length === 0) {
     return { label: 'check', text: `asks {to} whether it has the log up to entry ${previous.index}` };
   }
@@ -58,6 +66,9 @@ function describeAppend({ term, previous, entries }: RaftMessage & { kind: 'appe
   const range =
     entries.length === 1 ? `entry ${first}` : `entries ${first} to ${previous.index + entries.length}`;
   const beginsTerm = entries.every((entry) => entry.kind === 'empty' && entry.term === term);
-  const purpose = beginsTerm ? `, which is empty and begins term ${term}` : '';
+  const contents = new Set(entries.map((entry) => labelOfEntry(entry, labels)));
+  const purpose = beginsTerm
+    ? `, which is empty and begins term ${term}`
+    : ` (${[...contents].join(', ')})`;
   return { label: range, text: `sends {to} log ${range}${purpose}` };
 }

@@ -11,6 +11,7 @@ export type {
   Report as LogReport,
 } from './core/events.ts';
 export type { Replica } from './core/replica.ts';
+export type { NotedLogState } from './describe-state.ts';
 export { type OpenedLog, openReplicatedLog, type ReplicatedLogOptions } from './driver/open.ts';
 export {
   type FollowerLag,

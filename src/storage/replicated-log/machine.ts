@@ -18,4 +18,6 @@ export interface StateMachine {
    * Replaces the state with the contents of a snapshot. If there are no chunks, it resets the state to empty.
    */
   restore(chunks: readonly Uint8Array[]): void;
+  /** Returns a short word for the kind of a command, such as `order`, for the replays of the front page. */
+  labelOf?(command: Uint8Array): string;
 }

@@ -38,6 +38,7 @@ export class ChatSocketServer {
     const name = 'holdfast.websocket.connections';
     const info = { name, unit: '{connection}', description: 'WebSockets that are open.' };
     context.meter.gauge(info, [], (report) => report(this.#server.clients.size));
+    context.host.messages?.track('sockets', () => this.#server.clients.size);
     this.#pingPeriodically();
   }
 

@@ -64,9 +64,9 @@ export class ChatMember {
       const { seq, id }: { seq?: number; id?: string } = JSON.parse(String(data));
       if (seq === undefined || id === undefined) return;
       this.#lastSequence = seq;
+      this.received.push(id);
       const isOwn = this.#unconfirmed.delete(id);
       this.#note(isOwn ? `gets the confirmation of message ${id}` : `receives message ${id}`);
-      this.received.push(id);
     };
     socket.onclose = () => {
       if (!this.#hasLeft) this.#note('loses the connection');

@@ -12,6 +12,13 @@ interface TransactionStatus {
   readonly steps: readonly { readonly name: string; readonly state: string; readonly attempts: number }[];
 }
 
+export function describeSagaSteps(steps: TransactionStatus['steps']): string[] {
+  return steps.map(({ name, state, attempts }, index) => {
+    const repeats = attempts > 1 ? `, ${attempts} attempts` : '';
+    return `${index + 1}. ${name}: ${state}${repeats}`;
+  });
+}
+
 /** The saga that deletes a throwaway user. */
 export class Deletion {
   readonly #context: ExperimentContext;
@@ -39,11 +46,7 @@ export class Deletion {
     const status = await this.#read();
     if (status === undefined) return [];
 
-    const steps = status.steps.map(({ name, state, attempts }, index) => {
-      const repeats = attempts > 1 ? `, ${attempts} attempts` : '';
-      return `${index + 1}. ${name}: ${state}${repeats}`;
-    });
-    return [...steps, `The transaction is ${status.state}.`];
+    return [...describeSagaSteps(status.steps), `The transaction is ${status.state}.`];
   }
 
   async hasEnded(): Promise<boolean> {

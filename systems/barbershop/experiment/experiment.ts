@@ -4,13 +4,14 @@ import type {
   Experiment,
   ExperimentCode,
   ExperimentContext,
+  ExperimentMoment,
   ExperimentPicture,
   StepBlocker,
   StepObservation,
 } from 'holdfast/topology';
 import { Conversation, runningChatCount } from './conversation.ts';
 import { Deletion, graceS } from './deletion.ts';
-import { drawChat } from './picture.ts';
+import { drawChat, memberBoxesOf, recallChat } from './picture.ts';
 import { ThrowawayUsers } from './throwaway-users.ts';
 
 const chatMemberFile = new URL('./chat-member.ts', import.meta.url);
@@ -28,12 +29,14 @@ export class BarbershopExperiment implements Experiment {
     {
       label: 'Start a chat',
       expectation: 'Two throwaway users sign up. Kim sends Lee three numbered messages over a WebSocket.',
+      keyRow: 'Lee receives message',
       findBlocker: () => this.#requireChatInstances(1),
       run: () => this.#chat(3),
     },
     {
       label: 'Kill an instance while Kim types',
       expectation: 'Its users reconnect to another instance. Lee still gets each message once, in order.',
+      keyRow: 'asks for the messages after',
       findBlocker: async () => this.#requireConversation() ?? this.#requireChatInstances(2),
       run: () => this.#killDuringChat(),
     },
@@ -42,6 +45,7 @@ export class BarbershopExperiment implements Experiment {
       expectation:
         `The deletion is a transaction in steps (a saga) across three services. In its ${graceS} s grace ` +
         'period every chat instance dies, so it must retry the step that erases the chats.',
+      keyRow: 'erase-chats',
       findBlocker: async () => this.#requireConversation() ?? this.#requireChatInstances(1),
       run: () => this.#killDuringDeletion(),
     },
@@ -50,6 +54,7 @@ export class BarbershopExperiment implements Experiment {
       expectation:
         'The gateway has stored how far the deletion got. At its next retry it goes on from there. ' +
         'Kim can no longer sign in.',
+      keyRow: 'erase-chats is done',
       findBlocker: () => this.#requireWaitingDeletion(),
       run: () => this.#finishDeletion(),
     },
@@ -101,6 +106,14 @@ export class BarbershopExperiment implements Experiment {
 
   observe(): Promise<ExperimentPicture> {
     return drawChat(this.#context, this.#conversation, this.#deletion);
+  }
+
+  recall(moment: ExperimentMoment): ExperimentPicture {
+    return recallChat(this.#context, moment);
+  }
+
+  clientStates(): Record<string, unknown> {
+    return memberBoxesOf(this.#conversation);
   }
 
   async close(): Promise<void> {

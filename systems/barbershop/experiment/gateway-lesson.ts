@@ -6,13 +6,14 @@ import type {
   Experiment,
   ExperimentCode,
   ExperimentContext,
+  ExperimentMoment,
   ExperimentPicture,
   RunningInstance,
   StepBlocker,
   StepObservation,
 } from 'holdfast/topology';
 import { closeBreakers, describeOpenBreaker, readOpenBreakers } from './gateway-breakers.ts';
-import { drawGateway, readUpstream, service } from './gateway-picture.ts';
+import { drawGateway, readUpstream, recallGateway, service } from './gateway-picture.ts';
 
 const breakerFile = 'src/network/calls/core/breaker.ts';
 const breakerWaitMaxMs = 30_000;
@@ -72,29 +73,37 @@ export class GatewayLesson implements Experiment {
     return drawGateway(this.#context, this.#lastResults);
   }
 
+  recall(moment: ExperimentMoment): ExperimentPicture {
+    return recallGateway(this.#context, moment);
+  }
+
   #makeSteps(): CheckedExperimentStep[] {
     const victim = this.#victim;
     return [
       {
         label: 'Send six requests',
         expectation: 'The gateway gives them to the instances in turn. That is round-robin.',
+        keyRow: `to ${service}-2`,
         ...this.#fromClosedBreakers(() => this.#showRoundRobin()),
       },
       {
         label: 'Send many at once',
         expectation:
           'All succeed. An instance gets more than five in a second, so the gateway logs an alert.',
+        keyRow: 'logs an alert',
         ...this.#fromClosedBreakers(() => this.#showLoadAlert()),
       },
       {
         label: `Slow ${victim} down for two requests`,
         expectation: `The request to ${victim} times out after 2 s, and is retried at another instance.`,
+        keyRow: 'gives up waiting',
         ...this.#fromClosedBreakers(() => this.#showRetry()),
       },
       {
         label: 'Send more than the instances can take',
         expectation:
           'In this step a request takes 1.5 s. Each instance gets ten, and the two that are left get 503.',
+        keyRow: 'is at its limit',
         ...this.#fromClosedBreakers(() => this.#showTaskLimit()),
       },
       {
@@ -102,12 +111,14 @@ export class GatewayLesson implements Experiment {
         expectation:
           'Its calls fail and are retried, so you notice nothing. After several failures, its breaker ' +
           'opens. With TRIP_AFTER_FAILURES=1, as under --lab, one is enough.',
+        keyRow: 'opens its circuit breaker',
         ...this.#fromClosedBreakers(() => this.#showOpening()),
       },
       {
         label: `Mend ${victim}`,
         expectation:
           'After some seconds one request goes there as a probe. It succeeds, and the breaker closes.',
+        keyRow: 'closes its circuit breaker',
         findBlocker: async () =>
           (await this.#isBreakerOpen())
             ? undefined

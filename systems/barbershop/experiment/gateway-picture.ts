@@ -1,10 +1,11 @@
-import type { ExperimentContext, ExperimentPicture } from 'holdfast/topology';
+import type { ExperimentContext, ExperimentMoment, ExperimentPicture, PictureBox } from 'holdfast/topology';
 
 /** The service behind the gateway that the lesson calls. */
 export const service = 'authen';
 
 /** What the gateway knows of the instances of a service. */
 export interface Upstream {
+  readonly service: string;
   readonly inFlightMax: number;
   readonly instances: readonly {
     readonly id: string;
@@ -27,10 +28,29 @@ export async function drawGateway(
 ): Promise<ExperimentPicture> {
   const upstream = await readUpstream(context);
   const boxes = context.instancesOf(service).map(({ name }) => {
-    const known = upstream?.instances.find(({ id }) => id === name);
     const responses = lastResults.filter(({ instance }) => instance === name).length;
-    return { name, facts: known && { breaker: known.breaker, 'in flight': known.inFlight, responses } };
+    return { name, facts: { ...factsOf(name, upstream), responses } };
   });
+  return pictureOf(boxes);
+}
+
+export function recallGateway(
+  context: ExperimentContext,
+  { stateOf }: ExperimentMoment,
+): ExperimentPicture {
+  const upstream = stateOf<Upstream[]>('gateway', 'upstreams')?.find((each) => each.service === service);
+  return pictureOf(
+    context.instancesOf(service).map(({ name }) => ({ name, facts: factsOf(name, upstream) })),
+  );
+}
+
+function factsOf(instance: string, upstream: Upstream | undefined): PictureBox['facts'] {
+  const known = upstream?.instances.find(({ id }) => id === instance);
+  if (upstream === undefined || known === undefined) return { breaker: 'unknown', 'in flight': 'unknown' };
+  return { breaker: known.breaker, 'in flight': known.inFlight, 'task limit': upstream.inFlightMax };
+}
+
+function pictureOf(boxes: readonly PictureBox[]): ExperimentPicture {
   return {
     rows: [[{ name: 'You' }], [{ name: 'gateway' }], boxes],
     links: ['You', ...boxes.map(({ name }) => name)].map((name) => ({ from: 'gateway', to: name })),

@@ -5,6 +5,7 @@ import type {
   Experiment,
   ExperimentCode,
   ExperimentContext,
+  ExperimentMoment,
   ExperimentPicture,
   ExperimentResponse,
   StepBlocker,
@@ -13,7 +14,7 @@ import type {
 import type { TransactionDetails } from 'holdfast/transactions';
 import { BookedVisit } from './booked-visit.ts';
 import { signInStatusOf, type ThrowawayUser, ThrowawayUsers } from './throwaway-users.ts';
-import { drawTwoPhaseCommit, locksAt, participants } from './two-phase-picture.ts';
+import { drawTwoPhaseCommit, locksAt, participants, recallTwoPhaseCommit } from './two-phase-picture.ts';
 
 const chatFile = new URL('../chat/deletion.ts', import.meta.url);
 const waitMaxMs = 20_000;
@@ -41,6 +42,7 @@ export class TwoPhaseCommitLesson implements Experiment {
     {
       label: 'Let Kim book a visit',
       expectation: 'Two throwaway users sign up. Kim starts a chat with Lee, a barber, and books a visit.',
+      keyRow: 'to book a visit',
       run: async () => {
         this.#visit = await BookedVisit.book(this.#users, this.#context);
         return {
@@ -54,6 +56,7 @@ export class TwoPhaseCommitLesson implements Experiment {
       expectation:
         'authen and chat vote yes, but booking votes no because of the visit. So all abort: Kim keeps her ' +
         'account, her chat and her visit.',
+      keyRow: 'votes no',
       findBlocker: async () => this.#requireVisit(),
       run: () => this.#delete(must(this.#visit, 'a visit'), 'abort'),
     },
@@ -62,6 +65,7 @@ export class TwoPhaseCommitLesson implements Experiment {
       expectation:
         'All three vote yes. The gateway stores its decision, and only then tells them to commit. ' +
         'Her account, her chat and her visit are gone.',
+      keyRow: 'stores its decision',
       findBlocker: async () => this.#requireVisit(),
       run: async () => {
         const visit = must(this.#visit, 'a visit');
@@ -75,6 +79,7 @@ export class TwoPhaseCommitLesson implements Experiment {
       expectation:
         'booking is paused for a moment, so that chat can die after its yes. The gateway decides to ' +
         'commit, and dies before it can tell chat.',
+      keyRow: 'stores its decision',
       findBlocker: async () =>
         (await this.#isCoordinatorDead())
           ? { text: 'The coordinator is still dead.', pressFirst: 6 }
@@ -85,11 +90,13 @@ export class TwoPhaseCommitLesson implements Experiment {
       label: 'Start chat',
       expectation:
         'It has promised to obey the decision, and cannot learn it. So it keeps its lock, and waits.',
+      keyRow: 'still holds its lock',
       findBlocker: () => this.#requireDeadCoordinator('down'),
       run: async () => {
         const { transactionId } = must(this.#interrupted, 'an interrupted deletion');
         await this.#context.act('start', 'chat');
         const isWaiting = (await locksAt('chat', this.#context))?.includes(transactionId) === true;
+        if (isWaiting) this.#context.note('chat', 'is back, and still holds its lock');
         return {
           text: `chat ${isWaiting ? 'still holds its' : 'holds no'} lock.`,
           isAsExpected: isWaiting,
@@ -99,6 +106,7 @@ export class TwoPhaseCommitLesson implements Experiment {
     {
       label: 'Start the coordinator',
       expectation: 'It finds the decision in its database, and finishes the commit.',
+      keyRow: 'has committed',
       findBlocker: () => this.#requireDeadCoordinator('running'),
       run: () => this.#finishAfterRestart(),
     },
@@ -141,7 +149,11 @@ export class TwoPhaseCommitLesson implements Experiment {
   }
 
   observe(): Promise<ExperimentPicture> {
-    return drawTwoPhaseCommit(this.#context, this.#interrupted?.decision);
+    return drawTwoPhaseCommit(this.#context);
+  }
+
+  recall(moment: ExperimentMoment): ExperimentPicture {
+    return recallTwoPhaseCommit(moment);
   }
 
   close(): Promise<void> {

@@ -1,4 +1,5 @@
-import type { ExperimentContext, ExperimentPicture, PictureBox } from 'holdfast/topology';
+import type { ExperimentContext, ExperimentMoment, ExperimentPicture, PictureBox } from 'holdfast/topology';
+import type { NotedTransaction, NotedVotes } from 'holdfast/transactions';
 
 /** The coordinator asks them in this order. */
 export const participants = ['authen', 'chat', 'booking'];
@@ -9,19 +10,41 @@ export async function locksAt(service: string, context: ExperimentContext): Prom
   return (await context.read<{ id: string }[]>(instance, '/_holdfast/locks'))?.map(({ id }) => id);
 }
 
-/** `storedDecision` is what a coordinator that was killed had stored just before that. */
-export async function drawTwoPhaseCommit(
-  context: ExperimentContext,
-  storedDecision: string | undefined,
-): Promise<ExperimentPicture> {
-  const boxes = participants.map(async (name): Promise<PictureBox> => {
-    const locks = await locksAt(name, context);
-    const badge = locks?.length ? 'waits' : undefined;
-    return { name, badge, facts: locks && { locks: locks.length } };
-  });
-  const facts = storedDecision === undefined ? undefined : { 'stored decision': storedDecision };
+export async function drawTwoPhaseCommit(context: ExperimentContext): Promise<ExperimentPicture> {
+  const lockCounts = participants.map(async (name) => (await locksAt(name, context))?.length);
+  return pictureOf(await Promise.all(lockCounts), context.present);
+}
+
+export function recallTwoPhaseCommit(moment: ExperimentMoment): ExperimentPicture {
+  return pictureOf(
+    participants.map((name) => moment.stateOf(name, 'locks')),
+    moment,
+  );
+}
+
+function factsOfCoordinator({ stateOf }: ExperimentMoment): PictureBox['facts'] {
+  const transaction = stateOf<NotedTransaction>('gateway', '2pc');
+  if (transaction === undefined) return { transaction: 'none seen' };
+
+  const votes = stateOf<NotedVotes>('gateway', 'votes');
   return {
-    rows: [[{ name: 'You' }], [{ name: 'gateway', badge: 'coordinator', facts }], await Promise.all(boxes)],
+    votes: votes === undefined ? 'unknown' : Object.entries(votes).map(([name, vote]) => `${name} ${vote}`),
+    'stored decision': transaction.decision ?? 'none yet',
+  };
+}
+
+/** `lockCounts` has the number of each participant's locks, if that is known. */
+function pictureOf(
+  lockCounts: readonly (number | undefined)[],
+  moment: ExperimentMoment,
+): ExperimentPicture {
+  const coordinator = { name: 'gateway', badge: 'coordinator', facts: factsOfCoordinator(moment) };
+  const boxes = participants.map((name, index): PictureBox => {
+    const locks = lockCounts[index];
+    return { name, badge: locks ? 'waits' : undefined, facts: { locks: locks ?? 'unknown' } };
+  });
+  return {
+    rows: [[{ name: 'You' }], [coordinator], boxes],
     links: ['You', ...participants].map((name) => ({ from: 'gateway', to: name })),
     caption:
       'The others know the gateway as gateway-coordinator. ' +

@@ -3,12 +3,13 @@ import type {
   Experiment,
   ExperimentCode,
   ExperimentContext,
+  ExperimentMoment,
   ExperimentPicture,
   StepBlocker,
   StepObservation,
 } from 'holdfast/topology';
 import type { CallProtocol } from '../service-b/via.ts';
-import { drawEcho, ownDelayOf } from './picture.ts';
+import { drawEcho, ownDelayOf, recallEcho } from './picture.ts';
 
 const delayS = 3;
 const setDelayTimeoutMs = 10_000;
@@ -31,6 +32,7 @@ export class EchoExperiment implements Experiment {
     {
       label: 'Call A through B',
       expectation: 'B calls A over HTTP and then over gRPC. Both calls get 200.',
+      keyRow: 'responds 200 to echo-b',
       findBlocker: async () => (await this.#requireRunningA()) ?? this.#requireNoDelay(),
       run: () => this.#callBothWays('none'),
     },
@@ -39,12 +41,14 @@ export class EchoExperiment implements Experiment {
       expectation:
         `A gets each call, and waits ${delayS} s before it responds. Meanwhile B may try another instance ` +
         'too. It gives up after one second, and responds 503.',
+      keyRow: 'waiting for',
       findBlocker: () => this.#requireRunningA(),
       run: () => this.#slowDown().then(() => this.#callBothWays('Request timed out')),
     },
     {
       label: 'End the delay, kill A, and call again',
       expectation: 'B responds 503 at once, because there is nothing to wait for. B itself stays healthy.',
+      keyRow: 'responds 503',
       findBlocker: () => this.#requireRunningA(),
       run: async () => {
         await this.#speedUp();
@@ -55,6 +59,7 @@ export class EchoExperiment implements Experiment {
     {
       label: 'Start A, and call again',
       expectation: 'The calls succeed again, and B did nothing to recover.',
+      keyRow: 'responds 200 to echo-b',
       findBlocker: async () =>
         (await this.#delaysOfA()).length > 0 ? { text: 'A runs already.', pressFirst: 3 } : undefined,
       run: async () => {
@@ -102,6 +107,14 @@ export class EchoExperiment implements Experiment {
     return drawEcho(this.#context, this.#lastResponses);
   }
 
+  recall(moment: ExperimentMoment): ExperimentPicture {
+    return recallEcho(this.#context, moment);
+  }
+
+  clientStates(): Record<string, unknown> {
+    return { You: this.#lastResponses };
+  }
+
   /** Also ends a delay that `holdfast echo delay` has set. */
   async heal(): Promise<void> {
     await this.#speedUp();
@@ -130,6 +143,7 @@ export class EchoExperiment implements Experiment {
 
   async #call(via: CallProtocol): Promise<CallResult> {
     const url = `${this.#context.addressOf('echo-b')}/call-echo?msg=hello&via=${via}`;
+    this.#lastResponses[protocolNames[via]] = 'no response';
     const { status, body, tookMs } = await this.#context.send<{ error: string }>({ url });
 
     const summary = `${status} in ${tookMs} ms`;
@@ -163,7 +177,7 @@ export class EchoExperiment implements Experiment {
 
   /** Does what `holdfast echo delay` does. It does not use `send`, which would show the cluster key. */
   async #setDelay(seconds: number): Promise<void> {
-    const { clusterKey, instancesOf, note } = this.#context;
+    const { clusterKey, instancesOf } = this.#context;
     for (const instance of instancesOf('echo-a')) {
       const current = await ownDelayOf(instance, this.#context);
       if (current === undefined || current === seconds) continue;
@@ -175,7 +189,6 @@ export class EchoExperiment implements Experiment {
         signal: AbortSignal.timeout(setDelayTimeoutMs),
       });
       if (!response.ok) throw new Error(`${instance.name} refused the delay with ${response.status}.`);
-      note(instance.name, seconds > 0 ? `now waits ${seconds} s before each response` : 'ends its delay');
     }
   }
 

@@ -1,4 +1,10 @@
-import type { ExperimentContext, ExperimentPicture, PictureBox, RunningInstance } from 'holdfast/topology';
+import type {
+  ExperimentContext,
+  ExperimentMoment,
+  ExperimentPicture,
+  PictureBox,
+  RunningInstance,
+} from 'holdfast/topology';
 
 const shownLogLines = 4;
 
@@ -12,16 +18,38 @@ export async function ownDelayOf(
 
 export async function drawEcho(
   context: ExperimentContext,
-  lastResponses: Readonly<Record<string, string>>,
+  lastResponses: PictureBox['facts'],
 ): Promise<ExperimentPicture> {
   const { instancesOf, readLog } = context;
-  const boxOf = async (instance: RunningInstance): Promise<PictureBox> => {
-    const seconds = await ownDelayOf(instance, context);
-    return { name: instance.name, facts: seconds ? { 'its own delay': `${seconds} s` } : {} };
+  const providers = instancesOf('echo-a').map(async (instance) =>
+    boxOfProvider(instance.name, await ownDelayOf(instance, context)),
+  );
+  return {
+    ...pictureOf(context, lastResponses, await Promise.all(providers)),
+    details: {
+      "B's log": (await readLog('echo-b')).slice(-shownLogLines),
+      "A's log": (await readLog('echo-a')).slice(-shownLogLines),
+    },
   };
+}
 
-  const callers = instancesOf('echo-b').map(({ name }) => ({ name }));
-  const providers = await Promise.all(instancesOf('echo-a').map(boxOf));
+export function recallEcho(context: ExperimentContext, { stateOf }: ExperimentMoment): ExperimentPicture {
+  const providers = context
+    .instancesOf('echo-a')
+    .map(({ name }) => boxOfProvider(name, stateOf(name, 'delay')));
+  return pictureOf(context, stateOf('You', 'client'), providers);
+}
+
+function boxOfProvider(name: string, delayS: number | undefined): PictureBox {
+  return { name, facts: delayS ? { 'its own delay': `${delayS} s` } : {} };
+}
+
+function pictureOf(
+  context: ExperimentContext,
+  lastResponses: PictureBox['facts'],
+  providers: readonly PictureBox[],
+): ExperimentPicture {
+  const callers = context.instancesOf('echo-b').map(({ name }) => ({ name }));
   const links = callers.flatMap(({ name: caller }) => [
     { from: 'You', to: caller },
     ...providers.map(({ name }) => ({ from: caller, to: name })),
@@ -30,9 +58,5 @@ export async function drawEcho(
     rows: [[{ name: 'You', facts: lastResponses }], callers, providers],
     links,
     caption: 'B is echo-b, and A is echo-a. B may call any instance of A.',
-    details: {
-      "B's log": (await readLog('echo-b')).slice(-shownLogLines),
-      "A's log": (await readLog('echo-a')).slice(-shownLogLines),
-    },
   };
 }

@@ -9,6 +9,9 @@ interface EchoQuery {
   readonly Querystring: { readonly msg?: string | readonly string[] };
 }
 
+const describeDelay = (_before: number, seconds: number): string =>
+  seconds === 0 ? 'no longer delays its responses' : `now waits ${seconds} s before each response`;
+
 /** Echoes a message over HTTP and gRPC, after a delay that can be changed at run time. */
 export function echoServiceA(options: { readonly delaySeconds: number }) {
   let delaySeconds = clampEchoDelaySeconds(options.delaySeconds);
@@ -17,6 +20,7 @@ export function echoServiceA(options: { readonly delaySeconds: number }) {
     name: 'echo-a',
     label: 'A',
     http(app, { log, host, requireKey }) {
+      host.messages?.track('delay', () => delaySeconds, describeDelay);
       app.get<EchoQuery>('/echo', async (request) => {
         const startedAtMs = host.clock.nowMs();
         const { msg: given = '' } = request.query;
@@ -35,6 +39,7 @@ export function echoServiceA(options: { readonly delaySeconds: number }) {
           throw new HoldfastError('invalid_argument', 'Send the delay as {"seconds": 2}.');
         }
         delaySeconds = clampEchoDelaySeconds(body.seconds);
+        host.messages?.readStates();
         log.info({ endpoint: '/delay', status: 'ok', seconds: delaySeconds });
         return { seconds: delaySeconds };
       });

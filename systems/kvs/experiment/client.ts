@@ -1,5 +1,6 @@
 import type { ExperimentContext, RunningInstance } from 'holdfast/topology';
-import { experimentKey, type ReplicaNetwork } from './replicas.ts';
+import { experimentKey } from '../replica/version-route.ts';
+import type { ReplicaNetwork } from './replicas.ts';
 import { formatVector, positionsAhead, type RealVector, vectorOfToken } from './vectors.ts';
 
 interface KeyResponse {
@@ -47,7 +48,7 @@ export class ExperimentClient {
     const isWritten = result.status < 300;
     if (isWritten) {
       this.written = value;
-      this.#network.writes.add(this.#network.replicas.indexOf(replica), this.#tokens.at(-1) ?? '');
+      this.#network.writes.add(this.#network.replicas.indexOf(replica), this.#tokens.at(-1) ?? '', value);
     }
 
     const verb = isWritten ? 'wrote' : 'tried to write';
@@ -60,10 +61,10 @@ export class ExperimentClient {
   }
 
   async #send(replica: RunningInstance, says: string, value?: string): Promise<ClientResult> {
-    this.replica = replica;
-    this.lastResponse = 'none';
     const token = this.#tokens.at(-1);
     const refusal = await this.#explainRefusal(replica);
+    this.replica = replica;
+    this.lastResponse = 'none';
 
     const { status, body } = await this.#context.send<KeyResponse>({
       url: `${replica.address}/kvs/${experimentKey}`,

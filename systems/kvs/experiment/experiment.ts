@@ -5,13 +5,14 @@ import type {
   ExperimentAction,
   ExperimentCode,
   ExperimentContext,
+  ExperimentMoment,
   ExperimentPicture,
   RunningInstance,
   StepBlocker,
   StepObservation,
 } from 'holdfast/topology';
 import { type ClientResult, ExperimentClient } from './client.ts';
-import { drawKvs } from './picture.ts';
+import { clientStatesOf, drawKvs, recallKvs } from './picture.ts';
 import { ReplicaNetwork } from './replicas.ts';
 import { positionsAhead } from './vectors.ts';
 
@@ -88,6 +89,14 @@ export class KvsExperiment implements Experiment {
     return drawKvs(this.#network, [this.#ada, this.#ben]);
   }
 
+  recall(moment: ExperimentMoment): ExperimentPicture {
+    return recallKvs(this.#network, [this.#ada, this.#ben], moment);
+  }
+
+  clientStates(): Record<string, unknown> {
+    return clientStatesOf([this.#ada, this.#ben]);
+  }
+
   #makeSteps(): CheckedExperimentStep[] {
     const first = this.#first.name;
     const last = this.#last.name;
@@ -95,17 +104,20 @@ export class KvsExperiment implements Experiment {
       {
         label: 'Write a colour',
         expectation: `Ada writes at ${first}, which passes the value on. The first counter grows by one.`,
+        keyRow: 'passes 1 write on',
         run: () => this.#writeOnce(),
       },
       {
         label: `Cut ${last} off`,
         expectation: 'It can no longer reach the other replicas, but clients can still reach it.',
+        keyRow: `${last} is cut off`,
         findBlocker: () => this.#requireSharedValue(),
         run: () => this.#cutOff(),
       },
       {
         label: 'Let Ada overwrite the colour',
         expectation: `She writes at ${first} again. The write succeeds, but ${last} keeps the old colour.`,
+        keyRow: 'passes 1 write on',
         findBlocker: () => this.#requireCutOff(),
         run: () => this.#writeOnOneSide(this.#ada, this.#first, this.#last),
       },
@@ -114,12 +126,14 @@ export class KvsExperiment implements Experiment {
         expectation:
           'Ben gets the old colour, because he has seen nothing newer. Ada gets 503: her vector counts a ' +
           `write that ${last} lacks.`,
+        keyRow: 'to Ada',
         findBlocker: () => this.#requireMissedWrite(),
         run: () => this.#readAtLast(),
       },
       {
         label: `Let Ben write at ${last}`,
         expectation: 'That succeeds too. Each side now has a write that the other lacks.',
+        keyRow: 'takes a newer write',
         findBlocker: () => this.#requireMissedWrite(),
         run: () => this.#writeOnOneSide(this.#ben, this.#last, this.#first),
       },
@@ -128,12 +142,14 @@ export class KvsExperiment implements Experiment {
         expectation:
           'The replicas exchange what they missed. The two writes are concurrent, so no vector can order ' +
           'them. All keep the one with the later timestamp.',
+        keyRow: 'takes a newer write',
         findBlocker: () => this.#requireConcurrentWrites(),
         run: () => this.#reconnect(),
       },
       {
         label: `Let Ada read at ${last} again`,
         expectation: `${last} now has everything that Ada has seen, so she gets the later value.`,
+        keyRow: 'responds 200',
         findBlocker: async () =>
           this.#hasMerged ? undefined : { text: 'No concurrent writes have been merged.', pressFirst: 6 },
         run: async () => {

@@ -1,9 +1,7 @@
 import type { Fault } from 'holdfast/host';
 import type { ExperimentContext, PictureLink, RunningInstance } from 'holdfast/topology';
-import type { KeyVersionResponse, VectorResponse } from '../replica/version-route.ts';
+import { experimentKey, type KeyVersionResponse, type VectorResponse } from '../replica/version-route.ts';
 import { ExperimentWrites, type RealVector } from './vectors.ts';
-
-export const experimentKey = 'experiment-colour';
 
 const peerOf = ({ address }: RunningInstance): string => new URL(address).host;
 const dropTrafficOf = (peer: RunningInstance): Fault => ({
@@ -83,6 +81,7 @@ export class ReplicaNetwork {
     ]);
     if (key === undefined || applied === undefined) return undefined;
 
+    if (key.version !== null) this.writes.learnValue(key.version, key.version.value ?? 'nothing');
     const realVector = applied.vector;
     return { value: key.version?.value ?? 'nothing', vector: this.writes.countsIn(realVector), realVector };
   }

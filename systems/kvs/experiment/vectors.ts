@@ -1,4 +1,4 @@
-import { decodeToken } from 'holdfast/causal-store';
+import { decodeToken, type KeyVersion } from 'holdfast/causal-store';
 
 /** For each incarnation of a replica, the number of its records that are included. */
 export type RealVector = Readonly<Record<string, number>>;
@@ -9,6 +9,8 @@ interface Write {
   readonly origin: string;
   readonly sequence: number;
 }
+
+type WriteId = Pick<KeyVersion, 'life' | 'sequence'>;
 
 /** Returns the entries that a client's causal metadata names. */
 export function vectorOfToken(token: string): RealVector {
@@ -23,16 +25,28 @@ export function vectorOfToken(token: string): RealVector {
 export class ExperimentWrites {
   readonly #replicaCount: number;
   readonly #writes: Write[] = [];
+  /** The message record has no values, so a replay looks them up here. */
+  readonly #values = new Map<string, string>();
 
   constructor(replicaCount: number) {
     this.#replicaCount = replicaCount;
   }
 
   /** The token in the response to a write names exactly that write. */
-  add(writer: number, token: string): void {
+  add(writer: number, token: string, value: string): void {
     for (const [origin, sequence] of Object.entries(vectorOfToken(token))) {
       this.#writes.push({ writer, origin, sequence });
+      this.learnValue({ life: origin, sequence }, JSON.stringify(value));
     }
+  }
+
+  learnValue({ life, sequence }: WriteId, json: string): void {
+    this.#values.set(`${life} ${sequence}`, json);
+  }
+
+  /** Returns the JSON of a write's value, if this page has made or read that write. */
+  valueSetBy({ life, sequence }: WriteId): string | undefined {
+    return this.#values.get(`${life} ${sequence}`);
   }
 
   /** For each replica, the number of its writes that any of the vectors covers. */

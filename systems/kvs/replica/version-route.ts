@@ -15,6 +15,29 @@ export interface VectorResponse {
   readonly vector: Readonly<Record<string, number>>;
 }
 
+/** The key that the front page's experiment writes. */
+export const experimentKey = 'experiment-colour';
+
+/** What a replica notes in the message record, under the topic `store`. */
+export interface NotedStoreState extends VectorResponse {
+  /** The write that the experiment's key holds. Its value is a payload, so the record does not have it. */
+  readonly write: Pick<KeyVersion, 'life' | 'sequence'> | null;
+}
+
+function notedStateOf(store: CausalStore): NotedStoreState {
+  const version = store.version(experimentKey);
+  const write = version === undefined ? null : { life: version.life, sequence: version.sequence };
+  return { vector: store.vector(), write };
+}
+
+function describeStoreChange(
+  { write: before }: NotedStoreState,
+  { write }: NotedStoreState,
+): string | undefined {
+  const isSameWrite = before?.life === write?.life && before?.sequence === write?.sequence;
+  return isSameWrite || write === null ? undefined : 'takes a newer write as the value of the key';
+}
+
 /**
  * Adds diagnostic routes, which ignore causal metadata. One returns the value that this replica holds for a
  * key, with the write that set it, and the other its version vector.
@@ -22,8 +45,10 @@ export interface VectorResponse {
 export function addKvsKeyVersionRoute(
   app: FastifyInstance,
   store: CausalStore,
-  { requireKey }: Pick<ServiceContext, 'requireKey'>,
+  { requireKey, host }: Pick<ServiceContext, 'requireKey' | 'host'>,
 ): void {
+  host.messages?.track('store', () => notedStateOf(store), describeStoreChange);
+
   const options = { onRequest: requireKey };
   app.get<{ Querystring: { key?: unknown } }>('/_holdfast/version', options, ({ query: { key } }) => {
     if (typeof key !== 'string') throw new HoldfastError('invalid_argument', 'Name one key: ?key=a');

@@ -3,7 +3,7 @@ import type { Journal } from 'holdfast/journal';
 import { must } from 'holdfast/std';
 import type { Product, ProductQuantity, RequestId, StockLedgerEntry } from './core/entries.ts';
 import type { Order, ReservationDecision, StockLedger } from './core/ledger.ts';
-import { Stock } from './core/stock.ts';
+import { quantityLeft, Stock } from './core/stock.ts';
 import { limits } from './limits.ts';
 import { createSnapshotSource, encodeStockLedgerEntry } from './wire.ts';
 
@@ -95,6 +95,12 @@ export class Catalog {
   /** The current price of a product whose stock was just taken. */
   priceOf(name: string): number {
     return must(this.#visible.of(name), 'a product that was taken').price;
+  }
+
+  /** The quantities that readers see of the first products, by name. */
+  quantities(countMax: number): Record<string, number> {
+    const first = this.#visible.holdings.slice(0, countMax);
+    return Object.fromEntries(first.map((product) => [product.name, quantityLeft(product)]));
   }
 
   /** Applies `pick` to the visible stock, without waiting for the disk. */

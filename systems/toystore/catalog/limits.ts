@@ -35,4 +35,7 @@ export const limits = {
   snapshotRetryMs: 30_000,
   /** The number of reservation outcomes in one chunk of a snapshot. */
   partVerdicts: 1_000,
+
+  /** The message record has the stock of this many products. */
+  notedProductsMax: 50,
 } as const;

@@ -17,6 +17,7 @@ import { logCatalogEvents } from './catalog-log.ts';
 import type { Product } from './core/entries.ts';
 import type { CatalogEnvironment } from './environment.ts';
 import { applyFileEdits } from './file-edits.ts';
+import { limits } from './limits.ts';
 import { type OpenedCatalog, openCatalog } from './open.ts';
 import { readProducts } from './products-file.ts';
 import { addProductRoutes, addStockLedgerRoutes } from './routes.ts';
@@ -45,6 +46,7 @@ export function catalogService(environment: CatalogEnvironment, exit: () => void
         if (source === undefined) done();
         else source.publish(names, done);
       });
+      context.host.messages?.track('stock', () => catalog.quantities(limits.notedProductsMax));
       acceptForms(app);
       addProductRoutes(app, catalog);
       addStockLedgerRoutes(app, catalog, context);

@@ -4,12 +4,21 @@ import type {
   Experiment,
   ExperimentCode,
   ExperimentContext,
+  ExperimentMoment,
   ExperimentPicture,
   StepBlocker,
   StepObservation,
 } from 'holdfast/topology';
 import { lookUp, type ShopResponse, showEviction, showHit } from './lookups.ts';
-import { drawToystore, leaderAmong, type OrderBook, readCache, readOrderBooks, toys } from './picture.ts';
+import {
+  drawToystore,
+  leaderAmong,
+  type OrderBook,
+  readCache,
+  readOrderBooks,
+  recallToystore,
+  toys,
+} from './picture.ts';
 
 const waitMaxMs = 15_000;
 const electionFile = 'src/storage/replicated-log/core/election.ts';
@@ -29,6 +38,7 @@ export class ToystoreExperiment implements Experiment {
       label: 'Look Tux up twice',
       expectation:
         'Tux is a toy. The front end asks the catalog at most once, and then responds from its cache.',
+      keyRow: 'finds the toy in its cache',
       run: () => showHit('Tux', this.#context),
     },
     {
@@ -36,6 +46,7 @@ export class ToystoreExperiment implements Experiment {
       expectation:
         'The leader logs the purchase, takes the stock, and logs the result. Each entry counts once a ' +
         'majority has it. The catalog invalidates the cached Tux, so the lookup misses the cache.',
+      keyRow: '(order), which a majority',
       findBlocker: async () =>
         (await readCache(this.#context))?.held.includes('Tux')
           ? undefined
@@ -47,6 +58,7 @@ export class ToystoreExperiment implements Experiment {
       expectation:
         'The others elect a new leader in a new term. A candidate first asks whether it would win (a ' +
         'pre-vote), and then for the votes. The purchase waits for that, and succeeds.',
+      keyRow: 'and leads term',
       findBlocker: () => this.#requireSpareServer(),
       run: () => this.#killLeaderAndBuy(),
     },
@@ -54,6 +66,7 @@ export class ToystoreExperiment implements Experiment {
       label: 'Bring it back',
       expectation:
         'The leader sends it the order that it missed. The server with the highest number then leads again.',
+      keyRow: 'that it has stored the log',
       findBlocker: () => this.#requireAbsentServer(),
       run: () => this.#bringBack(),
     },
@@ -62,6 +75,7 @@ export class ToystoreExperiment implements Experiment {
       expectation:
         'Ten toys fill the cache. The least recently used one is then looked up again, which saves it. ' +
         'So an eleventh toy evicts the next one.',
+      keyRow: 'evicts',
       run: () => showEviction(this.#context),
     },
   ];
@@ -103,6 +117,14 @@ export class ToystoreExperiment implements Experiment {
 
   observe(): Promise<ExperimentPicture> {
     return drawToystore(this.#context, this.#lastBooks, this.#lastOrder);
+  }
+
+  recall(moment: ExperimentMoment): ExperimentPicture {
+    return recallToystore(this.#context, moment);
+  }
+
+  clientStates(): Record<string, unknown> {
+    return { You: { lastOrder: this.#lastOrder } };
   }
 
   async #buy(toy: string): Promise<string> {

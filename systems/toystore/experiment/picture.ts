@@ -1,8 +1,16 @@
-import type { ExperimentContext, ExperimentPicture, PictureBox, RunningInstance } from 'holdfast/topology';
+import type { NotedLogState } from 'holdfast/replicated-log';
+import type {
+  ExperimentContext,
+  ExperimentMoment,
+  ExperimentPicture,
+  PictureBox,
+  PictureLogSlot,
+  RunningInstance,
+} from 'holdfast/topology';
 
 export const toys = ['Tux', 'Lego', 'Chess'];
 
-const shownOrders = 2;
+const shownLogSlots = 4;
 
 interface CacheStatus {
   readonly held: readonly string[];
@@ -16,7 +24,7 @@ export interface OrderBook {
   readonly isLeader: boolean;
   readonly term: number;
   /** Undefined while a restarted replica cannot know which of its orders are committed. */
-  readonly orders: { readonly count: number; readonly last: readonly string[] } | undefined;
+  readonly orders: { readonly count: number } | undefined;
 }
 
 export async function readCache(context: ExperimentContext): Promise<CacheStatus | undefined> {
@@ -44,15 +52,8 @@ async function readOrderBook(
   ]);
   if (election === undefined) return undefined;
 
-  const status = { name: replica.name, isLeader: election.leader_id === id, term: election.term };
-  if (last === undefined) return { ...status, orders: undefined };
-
-  const path = `/get_missed_orders/${Math.max(-1, last.order_number - shownOrders)}`;
-  const latest = await read<{ orders: { number: number; name: string }[] }>(replica, path);
-  if (latest === undefined) return undefined;
-
-  const names = latest.orders.slice(0, shownOrders).map(({ number, name }) => `#${number} ${name}`);
-  return { ...status, orders: { count: last.order_number + 1, last: names } };
+  const orders = last && { count: last.order_number + 1 };
+  return { name: replica.name, isLeader: election.leader_id === id, term: election.term, orders };
 }
 
 async function readStock({ read, addressOf }: ExperimentContext): Promise<Record<string, number>> {
@@ -64,14 +65,27 @@ async function readStock({ read, addressOf }: ExperimentContext): Promise<Record
   return Object.fromEntries((await Promise.all(stock)).flat());
 }
 
-function factsOf({ term, orders }: OrderBook): PictureBox['facts'] {
-  if (orders === undefined) return { term, orders: 'unknown: it waits for a leader' };
-  return { term, orders: orders.count, latest: orders.last };
-}
-
 /** A deposed leader may not know of its successor yet, so the highest term decides. */
 export const leaderAmong = (books: readonly OrderBook[]): OrderBook | undefined =>
   books.toSorted((a, b) => b.term - a.term).find(({ isLeader }) => isLeader);
+
+/** What the picture shows. Whatever is undefined is unknown. */
+interface StoreState {
+  readonly lastOrder: number | undefined;
+  readonly cache: CacheStatus | undefined;
+  readonly stock: Readonly<Record<string, number>> | undefined;
+  readonly replicas: readonly ReplicaState[];
+}
+
+interface ReplicaState {
+  readonly name: string;
+  /** Undefined for a replica that is down. */
+  readonly role: NotedLogState['role'] | undefined;
+  readonly term: number | undefined;
+  /** Null while a restarted replica cannot know which of its orders are committed. */
+  readonly orderCount: number | null | undefined;
+  readonly log: NotedLogState | undefined;
+}
 
 /** `lastBooks` keeps what each replica said last, to show what a dead one will have to fetch. */
 export async function drawToystore(
@@ -87,32 +101,95 @@ export async function drawToystore(
   const leader = leaderAmong(books);
   for (const book of books) lastBooks.set(book.name, book);
 
+  const replicas = context.instancesOf('toystore-order').map(({ name }): ReplicaState => {
+    const book = lastBooks.get(name);
+    return {
+      name,
+      role: name === leader?.name ? 'leader' : undefined,
+      term: book?.term,
+      orderCount: book && (book.orders?.count ?? null),
+      log: context.present.stateOf(name, 'log'),
+    };
+  });
+  return pictureOf({ lastOrder, cache, stock, replicas });
+}
+
+export function recallToystore(
+  context: ExperimentContext,
+  { stateOf, isUp }: ExperimentMoment,
+): ExperimentPicture {
+  const replicas = context.instancesOf('toystore-order').map(({ name }): ReplicaState => {
+    const log = stateOf<NotedLogState>(name, 'log');
+    const role = isUp(name) ? log?.role : undefined;
+    return { name, role, term: log?.term, orderCount: stateOf(name, 'orders'), log };
+  });
+  return pictureOf({
+    lastOrder: stateOf<Pick<StoreState, 'lastOrder'>>('You', 'client')?.lastOrder,
+    cache: stateOf('toystore-1', 'cache'),
+    stock: stateOf('toystore-catalog-1', 'stock'),
+    replicas,
+  });
+}
+
+function pictureOf({ lastOrder, cache, stock, replicas }: StoreState): ExperimentPicture {
   const customer = {
     name: 'You',
     facts: { 'last order': lastOrder === undefined ? 'none' : `#${lastOrder}` },
   };
   const frontEnd: PictureBox = {
     name: 'toystore-1',
-    facts: cache && { 'cache hits': cache.hits, 'cache misses': cache.misses, cached: cache.held },
+    facts: {
+      'cache hits': cache?.hits ?? 'unknown',
+      'cache misses': cache?.misses ?? 'unknown',
+      cached: cache?.held ?? 'unknown',
+    },
   };
-  const catalog: PictureBox = { name: 'toystore-catalog-1', facts: stock };
-  const replicas = context.instancesOf('toystore-order').map(({ name }): PictureBox => {
-    const book = lastBooks.get(name);
-    return {
-      name,
-      badge: name === leader?.name ? 'leader' : undefined,
-      facts: book && factsOf(book),
-    };
-  });
+  const catalog: PictureBox = {
+    name: 'toystore-catalog-1',
+    facts: Object.fromEntries(toys.map((toy) => [toy, stock?.[toy] ?? 'unknown'])),
+  };
 
+  const lastIndex = Math.max(shownLogSlots, ...replicas.map(({ log }) => log?.entries.at(-1)?.index ?? 0));
+  const replicaBoxes = replicas.map((replica) => boxOfReplica(replica, lastIndex));
+
+  const leader = replicas
+    .toSorted((a, b) => (b.term ?? 0) - (a.term ?? 0))
+    .find(({ role }) => role === 'leader');
   const leaderPeers = [frontEnd, catalog, ...replicas].filter(({ name }) => name !== leader?.name);
   const leaderLinks = leader ? leaderPeers.map(({ name }) => ({ from: leader.name, to: name })) : [];
   return {
-    rows: [[customer, frontEnd, catalog], replicas],
+    rows: [[customer, frontEnd, catalog], replicaBoxes],
     links: [{ from: 'You', to: frontEnd.name }, { from: frontEnd.name, to: catalog.name }, ...leaderLinks],
     caption:
-      'toystore-1 is the front end. It sends purchases to the leader, which takes stock from the catalog ' +
-      'and copies each order to the other servers. Each election begins a new term. ' +
+      'toystore-1 is the front end. The leader logs the intent to buy, takes the stock from the catalog, ' +
+      'and logs the order. Each order server shows the end of its log, where t2 means term 2. An entry is ' +
+      'dashed until the server knows that it is committed, and the bar marks the last committed one. ' +
       'A server that is down shows what it held last.',
   };
+}
+
+function boxOfReplica({ name, role, term, orderCount, log }: ReplicaState, lastIndex: number): PictureBox {
+  const orders = orderCount === null ? 'unknown: it waits for a leader' : orderCount;
+  return {
+    name,
+    badge: role === 'follower' ? undefined : role,
+    facts: {
+      term: term ?? 'unknown',
+      orders: orders ?? 'unknown',
+      ...(log === undefined && { log: 'unknown' }),
+    },
+    log: log && slotsOf(log, lastIndex),
+  };
+}
+
+/** The slots end at the same index for all replicas, so one that lags has empty ones. */
+function slotsOf({ entries, committed }: NotedLogState, lastIndex: number): PictureLogSlot[] {
+  return Array.from({ length: shownLogSlots }, (_, offset) => {
+    const index = lastIndex - shownLogSlots + 1 + offset;
+    const entry = entries.find((each) => each.index === index);
+    return {
+      index,
+      entry: entry && { term: entry.term, label: entry.label, isCommitted: index <= committed },
+    };
+  });
 }

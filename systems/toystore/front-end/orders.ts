@@ -8,6 +8,8 @@ import type { Order } from './contract.ts';
 import type { FrontEndEnvironment } from './environment.ts';
 import { limits } from './limits.ts';
 
+const purchaseDescription = { label: 'purchase', text: 'passes the purchase on to {to}' };
+
 /** The client of the order service. */
 export class OrderServiceClient {
   readonly #leader: LeaderClient;
@@ -43,7 +45,13 @@ export class OrderServiceClient {
   ): Promise<{ order_number: number }> {
     const key = given || Buffer.from(this.#random.bytes(16)).toString('base64url');
     const request = { method: 'POST', path: '/orders', json, headers: { 'idempotency-key': key } } as const;
-    return dataOf(await this.#leader.request({ ...request, timeoutMs: limits.purchaseMs }));
+    return dataOf(
+      await this.#leader.request({
+        ...request,
+        description: purchaseDescription,
+        timeoutMs: limits.purchaseMs,
+      }),
+    );
   }
 
   /**

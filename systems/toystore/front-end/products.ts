@@ -9,6 +9,21 @@ import { logInvalidationFeedEvents } from './feed-log.ts';
 /** The key of the full product list, which has a cache of its own. */
 const whole = '';
 
+interface ProductCacheStatus {
+  /** The most recently used comes first. */
+  readonly held: readonly string[];
+  readonly hits: number;
+  readonly misses: number;
+}
+
+/** Puts a hit or an eviction into words, for the replays of the front page. */
+function describeCacheChange(before: ProductCacheStatus, after: ProductCacheStatus): string | undefined {
+  const added = after.held.find((name) => !before.held.includes(name));
+  const removed = before.held.find((name) => !after.held.includes(name));
+  if (added !== undefined && removed !== undefined) return `caches ${added}, and evicts ${removed}`;
+  return after.hits > before.hits ? 'finds the toy in its cache' : undefined;
+}
+
 /**
  * Serves products and the whole catalog, from the cache where that is safe. The cache cannot
  * hold all products, so the full list is a separate entry, invalidated when any product changes.
@@ -26,6 +41,7 @@ export class CachedProductReader {
     const { host, meter } = context;
     this.#context = context;
     this.#session = crypto.randomUUID();
+    host.messages?.track('cache', () => this.statistics, describeCacheChange);
     if (cacheEntries === undefined) return;
     this.#each = new Cache({ clock: host.clock, entriesMax: cacheEntries });
     this.#whole = new Cache({ clock: host.clock, entriesMax: 1 });
@@ -43,6 +59,8 @@ export class CachedProductReader {
     const hitsBefore = this.#each.statistics.hits;
     const product = this.#each.read(name, load);
     tell(this.#each.statistics.hits > hitsBefore ? 'hit' : 'miss');
+    // A replay must show a hit before its response.
+    this.#context.host.messages?.readStates();
     return product;
   }
 
@@ -56,7 +74,7 @@ export class CachedProductReader {
     this.#whole?.invalidate(whole);
   }
 
-  get statistics(): { held: string[]; hits: number; misses: number } {
+  get statistics(): ProductCacheStatus {
     const { hits, misses } = this.#each?.statistics ?? { hits: 0, misses: 0 };
     return { held: [...(this.#each?.entries() ?? [])].map(({ key }) => key), hits, misses };
   }

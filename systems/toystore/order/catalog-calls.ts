@@ -7,6 +7,8 @@ import type { CatalogReservationResult } from './core/events.ts';
 import { limits } from './limits.ts';
 import type { CatalogClient } from './order-replica.ts';
 
+const takeDescription = { label: 'take stock', text: 'asks {to} to take the toy from its stock' };
+
 /** Returns a client of the catalog over HTTP. It logs when the catalog stops and resumes responding. */
 export function catalogClient({ calls, host, env, log }: ServiceContext): CatalogClient {
   let isDown = false;
@@ -41,7 +43,9 @@ export function catalogClient({ calls, host, env, log }: ServiceContext): Catalo
   return {
     take({ request, name, quantity, settledBelow }, done, traceparent) {
       const json = { request_id: request, name, quantity, settled_below: settledBelow };
-      void call({ method: 'POST', path: '/orders', json }, traceparent).then(done);
+      void call({ method: 'POST', path: '/orders', json, description: takeDescription }, traceparent).then(
+        done,
+      );
     },
     release(request, done) {
       void call({ method: 'DELETE', path: `/orders/${request}` }).then(done);

@@ -7,6 +7,7 @@ import { acceptForms } from '../forms.ts';
 import { catalogClient } from './catalog-calls.ts';
 import { OrderBook } from './core/book.ts';
 import type { OrderEnvironment } from './environment.ts';
+import { bookCompletenessOf } from './known-orders.ts';
 import { limits } from './limits.ts';
 import { withholdPricesFromOlderReplicas } from './older-replicas.ts';
 import { OrderReplica } from './order-replica.ts';
@@ -38,6 +39,9 @@ export function orderService(environment: OrderEnvironment, exit: () => void): S
         onStatus: (status) => replica?.onStatus(status),
         onFatal: exit,
       });
+
+      const isBookComplete = bookCompletenessOf(log);
+      context.host.messages?.track('orders', () => (isBookComplete() ? book.orders.length : null));
 
       const peers = peersOf(log, context);
       const stock = withholdPricesFromOlderReplicas(catalogClient(context), book, peers);

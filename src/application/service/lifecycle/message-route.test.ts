@@ -35,10 +35,14 @@ async function watch({ address }) {
   const left = new AbortController();
   const { body } = await fetch(address + messageStreamPath, { headers, signal: left.signal });
   const lines = [];
+  const states = [];
   createInterface(Readable.from(body))
-    .on('line', (line) => lines.push(JSON.parse(line)))
+    .on('line', (text) => {
+      const line = JSON.parse(text);
+      (line.type === 'state' ? states : lines).push(line);
+    })
     .on('error', () => {});
-  return { lines, leave: () => left.abort() };
+  return { lines, states, leave: () => left.abort() };
 }
 
 it('does not exist where faults are not allowed, and needs the key elsewhere', async () => {
@@ -88,6 +92,17 @@ it('reports both ends of a call under one id, and nothing that the call carries'
     { type: 'sent', id: `${id}/response` },
   ]);
   expect(JSON.stringify([sent.lines, received.lines])).not.toMatch(/secret|a-key/);
+});
+
+it('reports a change of state that no message accompanies', async () => {
+  const { host, service } = await start(true);
+  let count = 0;
+  host.messages.track('count', () => count);
+  const { states } = await watch(service);
+
+  count = 1;
+  const counts = () => states.filter(({ topic }) => topic === 'count').map(({ state }) => state);
+  await expect.poll(counts).toEqual([0, 1]);
 });
 
 it('ends the stream of a reader that falls behind', async () => {

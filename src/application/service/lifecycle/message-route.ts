@@ -1,7 +1,7 @@
 import { existsSync } from 'node:fs';
 import type { ServerResponse } from 'node:http';
 import type { FastifyInstance } from 'fastify';
-import type { MessageRecord, TimedMessageEvent } from '../../../foundation/host/index.ts';
+import type { Clock, MessageRecord, TimedMessageEvent } from '../../../foundation/host/index.ts';
 import type { ServiceContext } from '../define.ts';
 import { internalPrefix } from '../paths.ts';
 
@@ -22,6 +22,8 @@ export type MessageStreamLine =
 const unreadBytesMax = 1024 * 1024;
 const startEventsMax = 2_000;
 const startRecordingMs = 20_000;
+/** The longest delay with which a change of state is noted. */
+const stateReadingMs = 50;
 
 /** Adds the route of the message record, which exists only where faults are allowed. */
 export function addMessageStreamRoute(app: FastifyInstance, context: ServiceContext): void {
@@ -29,9 +31,13 @@ export function addMessageStreamRoute(app: FastifyInstance, context: ServiceCont
   const record = host.messages;
   if (record === undefined) return;
 
+  record.track('faults', () => host.faults.list().map(({ fault }) => fault));
+  const stopReadingFaults = host.faults.onChange(() => record.readStates());
+
   const takeStartEvents = recordStart(record, context);
   const endings = new Set<() => void>();
   onDrain(() => {
+    stopReadingFaults();
     takeStartEvents();
     for (const end of endings) end();
   });
@@ -41,9 +47,24 @@ export function addMessageStreamRoute(app: FastifyInstance, context: ServiceCont
     if (response.destroyed) return;
 
     const end = streamMessages(record, response, takeStartEvents());
+    const stopReading = keepReadingStates(record, host.clock);
     endings.add(end);
-    response.once('close', () => endings.delete(end));
+    response.once('close', () => {
+      endings.delete(end);
+      stopReading();
+    });
   });
+}
+
+/** Returns the function that stops reading. */
+function keepReadingStates(record: MessageRecord, clock: Clock): () => void {
+  let timer = clock.setTimer(stateReadingMs, read);
+
+  function read(): void {
+    record.readStates();
+    timer = clock.setTimer(stateReadingMs, read);
+  }
+  return () => timer.cancel();
 }
 
 /**
@@ -82,7 +103,8 @@ function streamMessages(
 ): () => void {
   const write = (line: MessageStreamLine): void => void response.write(`${JSON.stringify(line)}\n`);
   response.writeHead(200, { 'content-type': 'application/x-ndjson', connection: 'close' });
-  write({ type: 'begun', atMs: record.nowMs(), isFromStart: startEvents !== undefined });
+  const atMs = startEvents?.[0]?.atMs ?? record.nowMs();
+  write({ type: 'begun', atMs, isFromStart: startEvents !== undefined });
   for (const event of startEvents ?? []) write(event);
 
   const unwatch = record.watch((event) => {

@@ -63,6 +63,13 @@ export class ExperimentPageClient {
     return (await response.json()) as PressedOutcome;
   }
 
+  /** Resolves to the replay of the step's last run. */
+  async replayOfStep(number: number): Promise<unknown> {
+    const { sessionId, steps } = this.firstFrame;
+    const url = `${this.#origin}/api/experiments/${sessionId}/${steps[number - 1]?.id}/replay`;
+    return (await fetch(url, { headers: this.#headers })).json();
+  }
+
   close(): void {
     this.#closed.abort();
   }

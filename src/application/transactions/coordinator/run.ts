@@ -25,6 +25,7 @@ import {
 import { decideTwoPhaseCommit, recordDecisionAcknowledgements } from '../core/two-phase.ts';
 import type { StepDefinition, TransactionDefinition } from '../define.ts';
 import { describeStepRequest } from '../describe-message.ts';
+import { noteTransaction, notingVotes } from '../describe-state.ts';
 import {
   deliveryStatusFromError,
   stepOutcomeFromError,
@@ -108,7 +109,9 @@ export class TransactionRun {
   }
 
   async execute(): Promise<void> {
+    const { messages } = this.#parts.context.host;
     const send = this.#send.bind(this);
+    if (messages?.isOn) noteTransaction(messages, this.#record);
     while (this.#record.isLeased && !this.#parts.isStopped()) {
       if (this.#record.kind === 'saga') {
         const outcome = await this.#nextOutcome();
@@ -120,10 +123,10 @@ export class TransactionRun {
           return this.#parts.trees.change(this.#record, outcome, this.#thrown);
         if (outcome !== undefined) await this.#store((draft, nowMs) => this.#settle(draft, outcome, nowMs));
       } else if (this.#record.decision === undefined) {
-        const votes = await this.#renewing(collectVotes(this.#record, send));
+        const prepare = messages?.isOn ? notingVotes(messages, send) : send;
+        const votes = await this.#renewing(collectVotes(this.#record, prepare));
         await this.#store((draft, nowMs) => decideTwoPhaseCommit(draft, votes, nowMs));
-        const text = `stores its decision: ${this.#record.decision}`;
-        this.#parts.context.host.messages?.add({ type: 'note', text });
+        messages?.add({ type: 'note', text: `stores its decision: ${this.#record.decision}` });
       } else {
         const errors = await this.#renewing(announceDecision(this.#record, this.#record.decision, send));
         await this.#store((draft, nowMs) => recordDecisionAcknowledgements(draft, errors, nowMs));
@@ -388,6 +391,8 @@ export class TransactionRun {
   #adopt(record: TransactionRecord): void {
     const before = this.#record;
     this.#record = record;
+    const { messages } = this.#parts.context.host;
+    if (messages?.isOn) noteTransaction(messages, record);
     this.#parts.stored(record, before, this.#thrown);
   }
 }

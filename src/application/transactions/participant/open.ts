@@ -1,6 +1,9 @@
 import type { FastifyInstance } from 'fastify';
-import { HoldfastError } from '../../../foundation/std/index.ts';
-import { describeCurrentResponse } from '../../../network/calls/serving/index.ts';
+import { HoldfastError, ignore } from '../../../foundation/std/index.ts';
+import {
+  describeCurrentResponse,
+  noteStateOfCurrentResponse,
+} from '../../../network/calls/serving/index.ts';
 import { BackgroundPoller } from '../../background/index.ts';
 import {
   addEndpoints,
@@ -15,6 +18,7 @@ import { limits } from '../limits.ts';
 import { participantMigrations, transactionTablePrefix } from '../schema.ts';
 import { recoveryPollOptions } from '../timing.ts';
 import {
+  type HeldLocks,
   LockReleaseRequest,
   ParticipantStepRequest,
   parseWireValue,
@@ -99,13 +103,17 @@ function serve(
 
     const response = await participant.handle(parsed);
     const { messages } = context.host;
-    if (messages?.isOn) describeCurrentResponse(messages, describeStepResponse(parsed, response));
+    if (messages?.isOn) {
+      describeCurrentResponse(messages, describeStepResponse(parsed, response));
+      // The response does not wait for this, so that watching delays no vote.
+      listLocks(locks, context).catch(ignore);
+    }
     return response;
   };
 
   return {
     endpoints: [
-      internalEndpoint('GET', transactionEndpointPaths.locks, () => locks.list()),
+      internalEndpoint('GET', transactionEndpointPaths.locks, () => listLocks(locks, context)),
       internalEndpoint(
         'POST',
         `${transactionEndpointPaths.locks}/:id/release`,
@@ -118,6 +126,13 @@ function serve(
       for (const each of [poller, cleanup]) each.close();
     },
   };
+}
+
+/** The locks are in the database, so a replay learns of them only when they are listed. */
+async function listLocks(locks: ParticipantLocks, { host }: ServiceContext): Promise<HeldLocks[]> {
+  const held = await locks.list();
+  if (host.messages?.isOn) noteStateOfCurrentResponse(host.messages, 'locks', held.length);
+  return held;
 }
 
 /** Creates the poller that asks for the decisions of prepared steps, and measures the age of their locks. */

@@ -21,7 +21,8 @@ export function recordRequest(record: MessageRecord, attempt: CallAttempt<Exchan
   const description = exchange.description ?? describeRequest(exchange);
   const text = attempt.number > 1 ? `${description.text} (attempt ${attempt.number})` : description.text;
   const to = authorityOf(target.instance);
-  record.add({ type: 'sent', id: target.spanId, to, description: { ...description, text } });
+  const traceId = exchange.description === undefined ? exchange.context?.traceId : undefined;
+  record.add({ type: 'sent', id: target.spanId, to, description: { ...description, text }, traceId });
 }
 
 function describeRequest({ operation, path }: Exchange): MessageDescription {

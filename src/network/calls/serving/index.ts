@@ -31,4 +31,9 @@ export {
 } from '../link/wire.ts';
 export { ReplacedAttempts, replacedAttemptsPath } from '../replaced-attempts.ts';
 export { NewTrace } from '../trace.ts';
-export { describeCurrentResponse, recordRequestArrival, recordResponse } from './request-recorder.ts';
+export {
+  describeCurrentResponse,
+  noteStateOfCurrentResponse,
+  recordRequestArrival,
+  recordResponse,
+} from './request-recorder.ts';

@@ -8,10 +8,14 @@ import { parseTraceparent } from '../trace.ts';
 
 // The receiver's part of the message record. A request is known by the span id that its caller sent.
 
-/** Returns the request's id, or undefined if its caller sent none. */
-export function recordRequestArrival(record: MessageRecord, traceparent: unknown): string | undefined {
+/** Returns the request's id, or undefined if its caller sent none. See `MessageEvent` for `traceId`. */
+export function recordRequestArrival(
+  record: MessageRecord,
+  traceparent: unknown,
+  traceId?: string,
+): string | undefined {
   const id = parseTraceparent(traceparent, undefined)?.spanId;
-  if (id !== undefined) record.add({ type: 'received', id });
+  if (id !== undefined) record.add({ type: 'received', id, traceId });
   return id;
 }
 
@@ -21,6 +25,12 @@ export function recordResponse(record: MessageRecord, id: string, status: string
 
   const description = { label: status, text: `responds ${status} to {to}` };
   record.add({ type: 'sent', id: responseIdOf(id), description });
+}
+
+/** Notes state that is read too slowly to be tracked, as a change that the current request has made. */
+export function noteStateOfCurrentResponse(record: MessageRecord, topic: string, state: unknown): void {
+  const id = currentContext()?.callerSpanId;
+  record.add({ type: 'state', topic, state, id: id && responseIdOf(id) });
 }
 
 /** Lets the handler of the current request say what its response means. */

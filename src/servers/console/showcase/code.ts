@@ -4,9 +4,8 @@ import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import type { ExperimentCode } from '../../../operations/topology/index.ts';
+import { holdfastFolder } from './holdfast-folder.ts';
 import type { CodeView } from './wire.ts';
-
-const holdfastFolder = new URL('../../../../', import.meta.url);
 
 /** Reads the files that an experiment names, as they are on disk now. No request can name another file. */
 export async function codeViewOf(code: ExperimentCode | undefined): Promise<CodeView> {

@@ -7,6 +7,7 @@ import { HoldfastError, jsonOrUndefined } from '../../../foundation/std/index.ts
 import { processUrlOf, sendControlRequest } from '../../../operations/control/index.ts';
 import type {
   ExperimentContext,
+  ExperimentMoment,
   RunningInstance,
   ShowcaseContext,
 } from '../../../operations/topology/index.ts';
@@ -36,6 +37,7 @@ export function showcaseContextOf({ poller, clusterKey, dataFolder }: LocalTopol
 }
 
 interface SessionParts extends Pick<ExperimentContext, 'act' | 'note'> {
+  present(): ExperimentMoment;
   readonly signal: AbortSignal;
   readonly faults: ExperimentFaults;
   readonly exchanges: ExchangeRecorder;
@@ -45,7 +47,7 @@ interface SessionParts extends Pick<ExperimentContext, 'act' | 'note'> {
 
 export function experimentContextOf(
   topology: LocalTopology,
-  { signal, faults, exchanges, interruption, act, note }: SessionParts,
+  { signal, faults, exchanges, interruption, act, note, present }: SessionParts,
 ): ExperimentContext {
   const { poller, clusterKey, dataFolder } = topology;
   const instancesOf = (service: string): RunningInstance[] =>
@@ -56,6 +58,9 @@ export function experimentContextOf(
     signal,
     get faults() {
       return faults.plan;
+    },
+    get present() {
+      return present();
     },
     instancesOf,
     send: (request) => exchanges.send(request),

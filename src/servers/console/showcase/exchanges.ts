@@ -49,11 +49,18 @@ export class ExchangeRecorder {
 
     // The receiver knows the request by its span id. The curl command is the same request without it.
     const id = randomBytes(8).toString('hex');
-    const traceparent = `00-${randomBytes(16).toString('hex')}-${id}-01`;
+    const traceId = randomBytes(16).toString('hex');
+    const traceparent = `00-${traceId}-${id}-01`;
     const { from = visitorBoxName, method = 'GET', isRoutine } = request;
     const { host, pathname } = new URL(request.url);
     const text = request.says ?? `sends ${method} ${pathname} to {to}`;
-    this.#note(from, { type: 'sent', id, to: host, description: { label: method, text, isRoutine } });
+    this.#note(from, {
+      type: 'sent',
+      id,
+      to: host,
+      description: { label: method, text, isRoutine },
+      traceId,
+    });
 
     try {
       const response = await fetch(request.url, {
@@ -63,8 +70,8 @@ export class ExchangeRecorder {
         signal: AbortSignal.timeout(limits.requestTimeoutMs),
       });
       const { status, headers } = response;
-      this.#noteResponse(request, id, status);
       const body = await response.text();
+      this.#noteResponse(request, id, status);
       const tookMs = elapsedMs();
 
       this.#record({ curl, status, response: body.slice(0, limits.responseLengthMax), tookMs });

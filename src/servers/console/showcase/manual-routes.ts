@@ -4,9 +4,10 @@ import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { HoldfastError } from '../../../foundation/std/index.ts';
 import { withoutToken } from '../access.ts';
 import { sendFile } from '../page-files.ts';
+import { holdfastFolder } from './holdfast-folder.ts';
 import { findLinkedFiles, isPublicFile } from './linked-files.ts';
 
-const holdfastFolder = fileURLToPath(new URL('../../../../', import.meta.url));
+const root = fileURLToPath(holdfastFolder);
 const manualPrefix = '/manual';
 
 /** Serves the manual, and below `project` the files that it links to, where its static site has them too. */
@@ -16,7 +17,7 @@ export function addManualRoutes(
 ): void {
   let linked: Promise<ReadonlySet<string>> | undefined;
   const shownTo = async (request: FastifyRequest): Promise<string[]> => {
-    linked ??= findLinkedFiles(holdfastFolder);
+    linked ??= findLinkedFiles(root);
     const paths = [...(await linked)];
     return hasToken(request) ? paths : paths.filter(isPublicFile);
   };
@@ -30,11 +31,11 @@ export function addManualRoutes(
       const path = request.params['*'];
       const isShown = (await shownTo(request)).includes(path);
       if (!isShown) throw new HoldfastError('not_found', 'The manual has no such file.');
-      return sendFile(reply, holdfastFolder, `/${encodeURI(path)}`);
+      return sendFile(reply, root, `/${encodeURI(path)}`);
     },
   );
 
   app.get(`${manualPrefix}/*`, withoutToken, ({ url }, reply) =>
-    sendFile(reply, join(holdfastFolder, 'docs'), url.slice(manualPrefix.length)),
+    sendFile(reply, join(root, 'docs'), url.slice(manualPrefix.length)),
   );
 }

@@ -8,6 +8,7 @@ import {
   sendControlRequest,
 } from '../../../operations/control/index.ts';
 import { limits } from './limits.ts';
+import { consoleTopics, type Liveness } from './noted-states.ts';
 
 /** The clock of the processes' message records, which is the same in all processes of a machine. */
 export const machineTimeMs = (): number => Number(process.hrtime.bigint()) / 1e6;
@@ -22,7 +23,7 @@ export interface RecordGap {
 
 /**
  * Reads the message record of one instance for as long as a page is open, through its restarts. A process
- * that is down sends and receives nothing, so its downtime is not a gap.
+ * that is down sends and receives nothing, so its downtime is not a gap. The feed adds whether it is up.
  */
 export class MessageFeed {
   readonly #row: ProcessStatusRow;
@@ -33,6 +34,7 @@ export class MessageFeed {
   #unrecordedSinceMs: number | undefined = machineTimeMs();
   /** When the process was last known to be down, unless it has been recorded since. */
   #downAtMs: number | undefined;
+  #liveness: Liveness = 'unknown';
 
   constructor(row: ProcessStatusRow, clusterKey: string, onEvent: (event: TimedMessageEvent) => void) {
     this.#row = row;
@@ -52,8 +54,7 @@ export class MessageFeed {
     while (!signal.aborted) {
       await this.#read(signal).catch((error: unknown) => {
         if (!isConnectionRefused(error)) return;
-        this.#downAtMs = machineTimeMs();
-        this.#closeGap(this.#downAtMs);
+        this.#closeGap(this.#noteDown());
       });
       await setTimeout(limits.reconnectPauseMs);
     }
@@ -66,18 +67,33 @@ export class MessageFeed {
       for await (const line of createInterface(response)) this.#take(JSON.parse(line));
     } finally {
       // A stream breaks off without its last line only when the process dies.
-      if (this.#unrecordedSinceMs === undefined) this.#downAtMs = machineTimeMs();
+      if (this.#unrecordedSinceMs === undefined) this.#noteDown();
     }
   }
 
   #take(line: MessageStreamLine): void {
-    if (line.type === 'ended') this.#unrecordedSinceMs = line.atMs;
-    else if (line.type !== 'begun') this.#onEvent(line);
-    else {
+    if (line.type === 'ended') {
+      this.#unrecordedSinceMs = line.atMs;
+      this.#noteLiveness('unknown', line.atMs);
+    } else if (line.type === 'begun') {
       if (!line.isFromStart) this.#unrecordedSinceMs ??= this.#downAtMs;
       this.#downAtMs = undefined;
       this.#closeGap(line.atMs);
-    }
+      this.#noteLiveness('up', line.atMs);
+    } else this.#onEvent(line);
+  }
+
+  /** Returns the time. */
+  #noteDown(): number {
+    this.#downAtMs = machineTimeMs();
+    this.#noteLiveness('down', this.#downAtMs);
+    return this.#downAtMs;
+  }
+
+  #noteLiveness(state: Liveness, atMs: number): void {
+    if (state !== this.#liveness)
+      this.#onEvent({ type: 'state', topic: consoleTopics.liveness, state, atMs });
+    this.#liveness = state;
   }
 
   #closeGap(toMs: number): void {

@@ -49,7 +49,7 @@ export function processAt<Row extends ProcessStatusRow>(
 
 const seconds = (ms: number): string => `${ms / 1_000} s`;
 
-function describeFault(fault: Fault, rows: readonly ProcessStatusRow[]): string {
+export function describeFault(fault: Fault, rows: readonly ProcessStatusRow[]): string {
   switch (fault.kind) {
     case 'call': {
       const target = fault.instance ?? fault.service ?? 'all services';

@@ -4,6 +4,7 @@ import {
   type TimedMessageEvent,
 } from '../../../foundation/host/index.ts';
 import { limits } from './limits.ts';
+import type { StateChange } from './noted-states.ts';
 
 /** One end of a message. `source` is an instance, or the box of a client. */
 export interface MessageEnd {
@@ -21,9 +22,12 @@ export interface RecordedMessage {
   /** Replaces the sender's description. */
   protocolDescription?: MessageDescription;
   route?: string;
+  /** The trace in which its receiver handles it. */
+  traceId?: string | undefined;
 }
 
 export interface RecordedNote extends MessageEnd {
+  readonly id: string | undefined;
   readonly text: string;
   readonly address: string | undefined;
 }
@@ -36,19 +40,22 @@ export interface RecordedIntervention {
   confirmedAtMs?: number;
 }
 
-/** Collects the messages that are sent during one action, and whatever becomes of them later. */
+/** Collects the messages and changes of state during one action, and what becomes of the messages later. */
 export class ActionRecording {
   readonly startMs: number;
   readonly messages = new Map<string, RecordedMessage>();
   readonly notes: RecordedNote[] = [];
   readonly interventions: RecordedIntervention[] = [];
+  /** It begins with the states at the start. */
+  readonly changes: StateChange[];
   endMs = Number.POSITIVE_INFINITY;
   /** When the recording became full. Nothing is known of the time after that. */
   fullAtMs: number | undefined;
   #eventCount = 0;
 
-  constructor(startMs: number) {
+  constructor(startMs: number, states: readonly StateChange[] = []) {
     this.startMs = startMs;
+    this.changes = [...states];
   }
 
   /** Whether a message that has not arrived by `nowMs` counts as lost. */
@@ -74,8 +81,12 @@ export class ActionRecording {
     this.#eventCount += 1;
 
     const end = { source, atMs: event.atMs };
+    if (event.type === 'state') {
+      this.changes.push({ ...end, topic: event.topic, state: event.state, id: event.id });
+      return;
+    }
     if (event.type === 'note') {
-      this.notes.push({ ...end, text: event.text, address: event.to });
+      this.notes.push({ ...end, id: event.id, text: event.text, address: event.to });
       return;
     }
 
@@ -85,12 +96,17 @@ export class ActionRecording {
       message.sent ??= end;
       message.address = event.to;
       message.description = event.description;
-    } else if (event.type === 'received') message.received ??= end;
-    else if (event.type === 'routed') message.route = event.route;
+      message.traceId ??= event.traceId;
+    } else if (event.type === 'received') {
+      message.received ??= end;
+      message.traceId = event.traceId ?? message.traceId;
+    } else if (event.type === 'routed') message.route = event.route;
     else message.protocolDescription = event.description;
   }
 
   #concerns(event: TimedMessageEvent): boolean {
+    // The report of an earlier state may have been on its way at the start.
+    if (event.type === 'state') return event.atMs <= this.endMs;
     if (event.atMs < this.startMs) return false;
     if (event.atMs <= this.endMs) return true;
     if (event.type === 'note') return false;

@@ -19,13 +19,15 @@ const response = (id, atMs) => [
   { type: 'sent', id: `${id}/response`, atMs, description: { label: '200', text: 'responds 200 to {to}' } },
 ];
 
+const recall = () => ({ rows: [], links: [] });
+
 /** The action lasts from 100 to 200 ms. */
-function replay(events, { gaps = [], nowMs = 10_000, interventions = [] } = {}) {
+function replay(events, { gaps = [], nowMs = 10_000, interventions = [], keyRow } = {}) {
   const recording = new ActionRecording(100);
   recording.end(200);
   recording.interventions.push(...interventions);
   for (const [source, event] of events) recording.add(source, event);
-  return replayOf({ recording, boxes: ['You', 'a-1', 'b'], processes, gaps, nowMs });
+  return replayOf({ recording, boxes: ['You', 'a-1', 'b'], processes, gaps, nowMs, keyRow, recall });
 }
 
 const fates = (...args) => replay(...args).entries.map(({ fate }) => fate);
@@ -82,6 +84,24 @@ it.each([
 
   const position = atMs === 20 ? 1 : 0;
   expect(entries[position]).toMatchObject({ sentence: `You ${action} ${target}.`, from, atMs });
+});
+
+it("folds the calls of traces that none of the action's clients has begun, with their responses", () => {
+  const inTrace = (traceId, [source, event]) => [source, { ...event, traceId }];
+  const events = [
+    inTrace('sent', ['You', request('click', 110, 8000)[1]]),
+    inTrace('own', received('a-1', 'click', 111)),
+    inTrace('own', request('caused', 120)),
+    inTrace('other', request('ping', 130)),
+    response('ping', 140),
+  ];
+  expect(replay(events).entries.map(({ isRoutine }) => isRoutine)).toEqual([false, false, true, true]);
+});
+
+it("marks only the first entry with the step's words as its key row", () => {
+  const events = [request('x', 110), response('x', 120), request('y', 130), response('y', 140)];
+  const { entries } = replay(events, { keyRow: 'responds 200' });
+  expect(entries.map(({ isKey }) => isKey === true)).toEqual([false, true, false, false]);
 });
 
 it('calls a message lost only if it has had time to arrive, and its receiver was recorded', () => {

@@ -1,8 +1,10 @@
-import { responseIdOf } from '../../../foundation/host/index.ts';
+import { type Fault, responseIdOf } from '../../../foundation/host/index.ts';
 import type { ProcessStatusRow } from '../../../operations/control/index.ts';
 import { visitorBoxName } from './exchanges.ts';
 import type { RecordGap } from './message-feed.ts';
-import { processAt } from './process-faults.ts';
+import { type UnillustratedEntry as Entry, type MomentInputs, withMoments } from './moments.ts';
+import { consoleTopics, type StateChange } from './noted-states.ts';
+import { describeFault, processAt } from './process-faults.ts';
 import {
   type ActionRecording,
   type RecordedIntervention,
@@ -10,38 +12,71 @@ import {
   type RecordedNote,
   requestIdOf,
 } from './recording.ts';
-import type { Replay, ReplayEntry } from './wire.ts';
+import type { Replay } from './wire.ts';
 
-export interface ReplayInputs {
+export interface ReplayInputs extends Pick<MomentInputs, 'recall'> {
   readonly recording: ActionRecording;
   /** The names of the picture's boxes. */
   readonly boxes: readonly string[];
   readonly processes: readonly ProcessStatusRow[];
   readonly gaps: readonly RecordGap[];
   readonly nowMs: number;
+  /** Words of the sentence that makes the step's point. */
+  readonly keyRow?: string | undefined;
 }
 
 /** Turns what the processes have reported into entries. It leaves out, but never adds or reorders. */
 export function replayOf(inputs: ReplayInputs): Replay {
   const { recording, boxes } = inputs;
   const preparations = preparationsOf(inputs);
-  const isPreparing = ({ atMs }: ReplayEntry): boolean =>
+  const isPreparing = ({ atMs }: Entry): boolean =>
     preparations.some(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs);
+
+  const unrelated = unrelatedCallsOf(inputs);
+  const isUnrelated = ({ id = '' }: Entry): boolean => unrelated.has(requestIdOf(id) ?? id);
 
   const messages = [...recording.messages]
     .flatMap(([id, message]) => messageEntry(id, message, inputs) ?? [])
-    .map((entry) => ({ ...entry, isRoutine: entry.isRoutine || isPreparing(entry) }));
-  const notes = recording.notes.flatMap((note) => noteEntry(note, inputs) ?? []);
+    .map((entry) => ({ ...entry, isRoutine: entry.isRoutine || isPreparing(entry) || isUnrelated(entry) }));
+  const notes = recording.notes
+    .flatMap((note) => noteEntry(note, inputs) ?? [])
+    .map((entry) => ({ ...entry, isRoutine: isPreparing(entry) }));
   const interventions = recording.interventions.map((each) => interventionEntry(each, inputs));
 
-  const isDrawn = ({ from, to }: ReplayEntry): boolean => boxes.includes(from) && boxes.includes(to ?? '');
-  const entries = [...messages.filter(isDrawn), ...notes, ...interventions].sort((a, b) => a.atMs - b.atMs);
+  const isDrawn = ({ from, to }: Entry): boolean => boxes.includes(from) && boxes.includes(to ?? '');
+  const entries = [...messages.filter(isDrawn), ...notes, ...faultEntries(inputs), ...interventions];
+  entries.sort((a, b) => a.atMs - b.atMs);
+
+  const effects = recording.interventions.flatMap((each) => effectsOf(each, inputs));
+  const changes = [...recording.changes, ...effects];
   return {
     lanes: boxes,
-    entries,
+    ...withMoments({
+      ...inputs,
+      entries: withKeyRow(entries, inputs.keyRow),
+      changes: changes.map((change) => ({ ...change, atMs: change.atMs - recording.startMs })),
+      boxOf: (source) => boxOf(source, inputs),
+    }),
     gaps: gapSentences(inputs),
     outsideCount: messages.filter((entry) => !isDrawn(entry)).length,
   };
+}
+
+function withKeyRow(entries: readonly Entry[], words: string | undefined): readonly Entry[] {
+  if (words === undefined) return entries;
+  const key = entries.find(({ sentence, isRoutine }) => !isRoutine && sentence.includes(words));
+  return entries.map((entry) => (entry === key ? { ...entry, isKey: true } : entry));
+}
+
+/** Returns the ids of the calls whose trace no client of this action has begun, such as health checks. */
+function unrelatedCallsOf({ recording, processes }: ReplayInputs): Set<string> {
+  const calls = [...recording.messages].filter(([, { traceId }]) => traceId !== undefined);
+  const ownTraces = new Set(
+    calls
+      .filter(([, { sent }]) => !processes.some(({ instance }) => instance === sent?.source))
+      .map(([, { traceId }]) => traceId),
+  );
+  return new Set(calls.filter(([, { traceId }]) => !ownTraces.has(traceId)).map(([id]) => id));
 }
 
 /** Returns the periods from each routine request of a client to its response, since the action began. */
@@ -61,7 +96,7 @@ function boxOf(source: string, { boxes, processes }: ReplayInputs): string {
   return processes.find(({ instance }) => instance === source)?.service ?? source;
 }
 
-function messageEntry(id: string, message: RecordedMessage, inputs: ReplayInputs): ReplayEntry | undefined {
+function messageEntry(id: string, message: RecordedMessage, inputs: ReplayInputs): Entry | undefined {
   const { recording, processes } = inputs;
   const requestId = requestIdOf(id);
   const request = requestId === undefined ? undefined : recording.messages.get(requestId);
@@ -81,8 +116,9 @@ function messageEntry(id: string, message: RecordedMessage, inputs: ReplayInputs
   const fill = (text: string): string =>
     text
       .replace('{route}', message.route === undefined ? '' : ` ${message.route}`)
-      .replace('{to}', receiver);
+      .replace('{to}', receiver === visitorBoxName ? 'your client' : receiver);
   return {
+    id,
     atMs: atMs - recording.startMs,
     from: boxOf(sender, inputs),
     to: boxOf(receiver, inputs),
@@ -108,7 +144,7 @@ function fateOf(
   receiver: string,
   sentAtMs: number,
   { recording, gaps, nowMs }: ReplayInputs,
-): ReplayEntry['fate'] {
+): Entry['fate'] {
   const hasResponse = recording.messages.has(responseIdOf(id));
   if (message.received !== undefined || hasResponse) return 'received';
   if (!recording.isSettled(nowMs)) return 'in-flight';
@@ -120,9 +156,9 @@ function fateOf(
 }
 
 function noteEntry(
-  { source, atMs, text, address }: RecordedNote,
+  { id, source, atMs, text, address }: RecordedNote,
   inputs: ReplayInputs,
-): ReplayEntry | undefined {
+): Entry | undefined {
   const { recording, processes, boxes } = inputs;
   const peer = address === undefined ? undefined : processAt(address, processes)?.instance;
   const isPeerDrawn = peer !== undefined && boxes.includes(boxOf(peer, inputs));
@@ -130,13 +166,65 @@ function noteEntry(
   if (atMs > recording.endMs || (address !== undefined && !isPeerDrawn)) return undefined;
 
   const sentence = sentenceOf(source, text.replace('{to}', peer ?? ''));
-  return { atMs: atMs - recording.startMs, from, label: '', sentence, fate: 'local', isRoutine: false };
+  return { id, atMs: atMs - recording.startMs, from, label: '', sentence, fate: 'local', isRoutine: false };
+}
+
+/** Each new fault of a process is an entry, and so is the end of its last one. */
+function faultEntries(inputs: ReplayInputs): Entry[] {
+  const { recording, processes, boxes } = inputs;
+  const lastPhrases = new Map<string, string[]>();
+
+  return recording.changes.flatMap(({ source, topic, state, atMs }): Entry | [] => {
+    if (topic !== 'faults') return [];
+    const phrases = (state as Fault[]).map((fault) => describeFault(fault, processes));
+    const before = lastPhrases.get(source) ?? phrases;
+    lastPhrases.set(source, phrases);
+
+    const isHealed = before.length > 0 && phrases.length === 0;
+    const news = isHealed
+      ? ['has no fault any more']
+      : phrases.filter((phrase) => !before.includes(phrase));
+    const from = boxOf(source, inputs);
+    if (news.length === 0 || atMs < recording.startMs || !boxes.includes(from)) return [];
+
+    const sentence = sentenceOf(source, news.join(', and '));
+    return { atMs: atMs - recording.startMs, from, label: '', sentence, fate: 'local', isRoutine: false };
+  });
+}
+
+const idOfIntervention = ({ action, requestedAtMs }: RecordedIntervention): string =>
+  `${action} ${requestedAtMs}`;
+
+const interventionEffects: Readonly<Record<string, Pick<StateChange, 'topic' | 'state'>>> = {
+  kill: { topic: consoleTopics.liveness, state: 'down' },
+  pause: { topic: consoleTopics.isPaused, state: true },
+  resume: { topic: consoleTopics.isPaused, state: false },
+};
+
+/** A process cannot report these signals itself, so the confirmation of `holdfast up` counts. */
+function effectsOf(intervention: RecordedIntervention, inputs: ReplayInputs): StateChange[] {
+  const effect = interventionEffects[intervention.action];
+  if (effect === undefined || intervention.confirmedAtMs === undefined) return [];
+
+  const change = {
+    ...effect,
+    id: idOfIntervention(intervention),
+    atMs: effectTimeOf(intervention, inputs),
+  };
+  return instancesNamed(intervention.target, inputs).map((source) => ({ ...change, source }));
+}
+
+function instancesNamed(name: string, { processes }: ReplayInputs): string[] {
+  return processes
+    .filter(({ instance, service }) => instance === name || service === name)
+    .map(({ instance }) => instance);
 }
 
 /** It is drawn at its target, if that has a box. */
-function interventionEntry(intervention: RecordedIntervention, inputs: ReplayInputs): ReplayEntry {
+function interventionEntry(intervention: RecordedIntervention, inputs: ReplayInputs): Entry {
   const box = boxOf(intervention.target, inputs);
   return {
+    id: idOfIntervention(intervention),
     atMs: effectTimeOf(intervention, inputs) - inputs.recording.startMs,
     from: inputs.boxes.includes(box) ? box : visitorBoxName,
     label: '',
@@ -149,23 +237,21 @@ function interventionEntry(intervention: RecordedIntervention, inputs: ReplayInp
 /** A signal needs some time to arrive, so a kill or a pause comes after its target's last report. */
 function effectTimeOf(
   { action, target, requestedAtMs, confirmedAtMs = requestedAtMs }: RecordedIntervention,
-  { recording, processes }: ReplayInputs,
+  inputs: ReplayInputs,
 ): number {
   if (action !== 'kill' && action !== 'pause') return requestedAtMs;
 
-  const targets = processes
-    .filter(({ instance, service }) => instance === target || service === target)
-    .map(({ instance }) => instance);
+  const { recording } = inputs;
+  const targets = instancesNamed(target, inputs);
   const sendings = [...recording.messages.values()].flatMap(({ sent }) => sent ?? []);
   return [...sendings, ...recording.notes]
     .filter(({ source, atMs }) => targets.includes(source) && atMs <= confirmedAtMs)
     .reduce((latestMs, { atMs }) => Math.max(latestMs, atMs), requestedAtMs);
 }
 
-/** Descriptions begin with a verb in the third person, which the reader's own box cannot take. */
-function sentenceOf(subject: string, predicate: string): string {
-  const text = subject === 'You' ? predicate.replace(/^(\w+?)s\b/, '$1') : predicate;
-  return `${subject} ${text.replace(/ You\b/, ' you')}.`;
+/** A description is in the third person, so the reader's own box is named as a client. */
+function sentenceOf(source: string, predicate: string): string {
+  return `${source === visitorBoxName ? 'Your client' : source} ${predicate}.`;
 }
 
 function gapSentences(inputs: ReplayInputs): string[] {

@@ -1,13 +1,11 @@
 import { randomUUID } from 'node:crypto';
 import { setTimeout } from 'node:timers/promises';
 import type { ServiceContext } from '../../../application/service/index.ts';
-import type { MessageEvent } from '../../../foundation/host/index.ts';
 import { describeError, HoldfastError } from '../../../foundation/std/index.ts';
 import type { FrontPageSettings, ProcessStatusRow } from '../../../operations/control/index.ts';
 import type {
   Experiment,
   ExperimentCode,
-  ExperimentContext,
   ExperimentPicture,
   Showcase,
   StepBlocker,
@@ -20,7 +18,8 @@ import { ExperimentFaults } from './experiment-faults.ts';
 import { healEverything } from './heal.ts';
 import type { HeldDrill } from './held-drill.ts';
 import { limits } from './limits.ts';
-import { MessageFeed, machineTimeMs } from './message-feed.ts';
+import { machineTimeMs } from './message-feed.ts';
+import { withUnknownFacts } from './moments.ts';
 import {
   obstaclesAmong,
   type ProcessWithFaults,
@@ -28,7 +27,7 @@ import {
   withFaults,
   withLinkFault,
 } from './process-faults.ts';
-import { ActionRecording, type RecordedIntervention } from './recording.ts';
+import { ExperimentRecorder } from './recorder.ts';
 import { replayOf } from './replay.ts';
 import { blockerOfStep } from './step-blocker.ts';
 import type { ActionOutcome, ActionView, ExperimentFrame, Replay } from './wire.ts';
@@ -41,6 +40,7 @@ export interface ExperimentSessionOptions extends LocalTopology, Pick<ServiceCon
 /** A step, a button of free play, or "Heal everything". */
 interface Action {
   readonly label: string;
+  readonly keyRow?: string | undefined;
   run(): Promise<string | StepObservation>;
 }
 
@@ -55,7 +55,7 @@ export class ExperimentSession {
   readonly #services: readonly string[];
   readonly #options: ExperimentSessionOptions;
   readonly #pageGone = new AbortController();
-  readonly #exchanges = new ExchangeRecorder((box, event) => this.#recordOwn(box, event));
+  readonly #exchanges = new ExchangeRecorder((box, event) => this.#recorder.addOwn(box, event));
   readonly #faults: ExperimentFaults;
   readonly #experiment: Experiment;
   readonly #heal: Action;
@@ -63,8 +63,7 @@ export class ExperimentSession {
   readonly #actions: readonly Action[];
   readonly #outcomes = new Map<Action, ActionOutcome>();
   readonly #runCounts = new Map<Action, number>();
-  readonly #recordings = new Map<Action, ActionRecording>();
-  readonly #feeds = new Map<string, MessageFeed>();
+  readonly #recorder: ExperimentRecorder<Action>;
   /** Actions run one after another. Each new one tells the earlier ones to stop waiting. */
   #queue: Promise<unknown> = Promise.resolve();
   #newest = new AbortController();
@@ -84,14 +83,21 @@ export class ExperimentSession {
     this.#services = [...services, 'gateway'];
     this.#options = options;
     this.#faults = new ExperimentFaults(name, options.drill);
+    this.#recorder = new ExperimentRecorder({
+      clusterKey: options.clusterKey,
+      signal,
+      clientStates: () => this.#clientStates(),
+    });
 
     const context = experimentContextOf(options, {
       signal,
       faults: this.#faults,
       exchanges: this.#exchanges,
       interruption: () => AbortSignal.any([signal, this.#running.signal]),
-      act: (action, target) => this.#intervene(action, target),
-      note: (box, text) => this.#recordOwn(box, { type: 'note', text }),
+      act: (action, target) =>
+        this.#recorder.intervene(action, target, () => this.#faults.act(action, target)),
+      present: () => this.#recorder.states.momentAmong(this.#processes),
+      note: (box, text) => this.#recorder.addOwn(box, { type: 'note', text }),
     });
     this.#experiment = lesson.createExperiment(context);
     this.#heal = { label: 'Heal everything', run: () => this.#healEverything() };
@@ -149,15 +155,17 @@ export class ExperimentSession {
   }
 
   replayOf(action: Action): Replay {
-    const recording = this.#recordings.get(action);
+    const recording = this.#recorder.recordingOf(action);
     if (recording === undefined) throw new HoldfastError('not_found', 'That action has not run yet.');
 
     return replayOf({
       recording,
       boxes: this.#picture.rows.flat().map(({ name }) => name),
       processes: this.#processes,
-      gaps: [...this.#feeds.values()].flatMap(({ gaps }) => gaps),
+      gaps: this.#recorder.gaps,
       nowMs: machineTimeMs(),
+      keyRow: action.keyRow,
+      recall: (moment) => this.#experiment.recall?.(moment) ?? withUnknownFacts(this.#picture),
     });
   }
 
@@ -168,9 +176,7 @@ export class ExperimentSession {
       this.#running = interruption;
       this.#faults.runningStep = step;
     }
-    const recording = new ActionRecording(machineTimeMs());
-    for (const earlier of this.#recordings.values()) earlier.end(recording.startMs);
-    this.#recordings.set(action, recording);
+    const recording = this.#recorder.begin(action, this.#processes);
 
     const result = await this.#options.drill
       .during(async (): Promise<ActionResult> => {
@@ -182,7 +188,7 @@ export class ExperimentSession {
     recording.end(machineTimeMs() + limits.replayTailMs);
 
     const outcome = await this.#outcomeOf(result, step);
-    if (outcome.state === 'blocked') this.#recordings.delete(action);
+    if (outcome.state === 'blocked') this.#recorder.discard(action);
     this.#outcomes.set(action, outcome);
     return outcome;
   }
@@ -214,18 +220,14 @@ export class ExperimentSession {
     return sentence;
   }
 
-  async #intervene(...[action, target]: Parameters<ExperimentContext['act']>): Promise<void> {
-    const intervention: RecordedIntervention = { action, target, requestedAtMs: machineTimeMs() };
-    for (const recording of this.#recordings.values()) {
-      if (intervention.requestedAtMs <= recording.endMs) recording.interventions.push(intervention);
+  /** It is called from timers too, where an error of a showcase would end the console. */
+  #clientStates(): Readonly<Record<string, unknown>> {
+    try {
+      return JSON.parse(JSON.stringify(this.#experiment.clientStates?.() ?? {}));
+    } catch (error) {
+      this.#options.log.error({ system: this.system, error });
+      return {};
     }
-    await this.#faults.act(action, target);
-    intervention.confirmedAtMs = machineTimeMs();
-  }
-
-  #recordOwn(box: string, event: MessageEvent): void {
-    const timed = { ...event, atMs: machineTimeMs() };
-    for (const recording of this.#recordings.values()) recording.add(box, timed);
   }
 
   /** Returns the processes of the system, and the registry if it is not ready. */
@@ -236,22 +238,12 @@ export class ExperimentSession {
     const boxes = this.#picture.rows.flat().map(({ name }) => name);
     const isShown = ({ service, instance }: ProcessStatusRow): boolean =>
       this.#services.includes(service) || boxes.includes(instance) || boxes.includes(service);
-    for (const row of this.#processes.filter(isShown)) this.#watch(row);
+    for (const row of this.#processes.filter(isShown)) this.#recorder.watch(row);
 
     const rows = this.#processes.filter(
       (row) => isShown(row) || (row.service === 'registry' && row.state !== 'ready'),
     );
     return Promise.all(rows.map((row) => withFaults(row, clusterKey)));
-  }
-
-  #watch(row: ProcessStatusRow): void {
-    if (this.#feeds.has(row.instance)) return;
-
-    const feed = new MessageFeed(row, this.#options.clusterKey, (event) => {
-      for (const recording of this.#recordings.values()) recording.add(row.instance, event);
-    });
-    this.#feeds.set(row.instance, feed);
-    if (row.external !== true) void feed.follow(this.#pageGone.signal);
   }
 
   async #frame(): Promise<ExperimentFrame> {
@@ -268,6 +260,7 @@ export class ExperimentSession {
       lastActionId: this.#lastAction && this.#idOf(this.#lastAction),
     };
     await this.#observe();
+    this.#recorder.noteClients();
     const rows = await this.#readProcesses();
 
     return {
@@ -298,7 +291,7 @@ export class ExperimentSession {
       label: action.label,
       outcome: this.#outcomes.get(action),
       runCount: this.#runCounts.get(action) ?? 0,
-      replayRevision: this.#recordings.get(action)?.revisionAt(machineTimeMs()),
+      replayRevision: this.#recorder.recordingOf(action)?.revisionAt(machineTimeMs()),
     };
   }
 

@@ -70,6 +70,8 @@ export interface ProcessView extends Pick<ProcessStatusRow, 'instance' | 'servic
 
 /** A message, or something that one process did by itself. */
 export interface ReplayEntry {
+  /** Set if a change of state can name the entry as its cause. */
+  readonly id?: string | undefined;
   /** Since the action began. */
   readonly atMs: number;
   /** The names of boxes. An entry that is no message has no `to`. */
@@ -80,6 +82,25 @@ export interface ReplayEntry {
   /** `lost` was sent and never received. `unknown` means that the receiver's record has a gap. */
   readonly fate: 'received' | 'in-flight' | 'lost' | 'unknown' | 'local';
   readonly isRoutine: boolean;
+  /** Set for the entry that makes the step's point. */
+  readonly isKey?: boolean | undefined;
+  /** The position in `moments` of the state that the entry leaves. */
+  readonly moment: number;
+}
+
+/** The record shows whether a process ran, but not whether it was ready. */
+export type PastProcessState = 'up' | 'down' | 'paused' | 'unknown';
+
+export interface PictureProcess
+  extends Omit<ProcessView, 'state' | 'pid'>,
+    Partial<Pick<ProcessView, 'pid'>> {
+  readonly state: ProcessView['state'] | PastProcessState;
+}
+
+/** The picture at one point of a replay, drawn from what the processes had noted until then. */
+export interface ReplayMoment {
+  readonly picture: ExperimentPicture;
+  readonly processes: readonly PictureProcess[];
 }
 
 /** The real messages of one action, in the order in which they were sent. */
@@ -87,6 +108,8 @@ export interface Replay {
   /** The boxes of the picture, in its order. */
   readonly lanes: readonly string[];
   readonly entries: readonly ReplayEntry[];
+  /** The first is from before the action, and the last from its end. Each differs from the one before it. */
+  readonly moments: readonly ReplayMoment[];
   /** A sentence for each period in which messages may be missing. */
   readonly gaps: readonly string[];
   /** The number of messages from or to a process that the picture does not have. */

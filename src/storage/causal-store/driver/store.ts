@@ -289,6 +289,8 @@ export class CausalStore {
         this.#appends.append(effect.bytes);
         break;
       case 'answer':
+        // A replay must show a write before its acknowledgement.
+        this.#parts.host.messages?.readStates();
         (effect.id as (result: StoreResult) => void)(this.#resultOf(effect.answer));
         break;
       case 'view-answer':

@@ -17,7 +17,13 @@ export interface SnapshotStateChunks {
  * Returns a view of the entry's command bytes. It is created on demand, because a stored view would take more
  * memory than the entry itself.
  */
-function commandOf({ encoded, commandBytes }: { encoded: Uint8Array; commandBytes: number }): Uint8Array {
+export function commandOf({
+  encoded,
+  commandBytes,
+}: {
+  encoded: Uint8Array;
+  commandBytes: number;
+}): Uint8Array {
   return encoded.subarray(encoded.byteLength - commandBytes);
 }
 

@@ -191,6 +191,7 @@ class Opening {
     const log = new ReplicatedLog({
       host,
       replica,
+      labels: this.#options.machine,
       condition: this.#conditionOf(replica),
       recoveryTarget: this.#recoveryTarget,
       journal,

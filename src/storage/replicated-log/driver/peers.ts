@@ -11,6 +11,7 @@ import {
 } from '../../../network/link/index.ts';
 import type { ReplicaEvent } from '../core/events.ts';
 import { describeRaftMessage } from '../describe-message.ts';
+import type { CommandLabels } from '../describe-state.ts';
 import { limits } from '../limits.ts';
 import { raftMessageKinds, snapshotStreamKind } from '../messages.ts';
 import { SnapshotReader } from '../snapshot.ts';
@@ -28,6 +29,7 @@ export interface PeerLinksOptions {
   /** Passes an event from a peer to the local Raft replica. */
   readonly dispatch: (event: UntimestampedReplicaEvent) => void;
   readonly traces: MessageTraces;
+  readonly labels?: CommandLabels | undefined;
   readonly observe: Observe<LinkEvent>;
 }
 
@@ -40,14 +42,14 @@ export class PeerLinks {
 
   constructor(options: PeerLinksOptions) {
     this.#options = options;
-    const { host, address, session, clusterKey, observe, dispatch, traces } = options;
+    const { host, address, session, clusterKey, observe, dispatch, traces, labels = {} } = options;
     this.#links = new Links({
       host,
       address,
       session,
       clusterKey,
       observe,
-      describe: describeRaftMessage,
+      describe: (kind, payload) => describeRaftMessage(kind, payload, labels),
       listener: {
         up: (link) => {
           this.#up.set(link.address, link);

@@ -15,6 +15,7 @@ import type {
 import type { DiskIntegrityState } from '../core/recovery.ts';
 import type { Replica } from '../core/replica.ts';
 import type { RecoveryTarget } from '../core/witnesses.ts';
+import { type CommandLabels, describeLogChange, notedStateOf } from '../describe-state.ts';
 import { type LogBuffers, limits } from '../limits.ts';
 import { createSnapshotSource } from '../snapshot.ts';
 import { PeerLinks, type UntimestampedReplicaEvent } from './peers.ts';
@@ -72,6 +73,7 @@ export type Proposed = ProposalResult;
 export interface ReplicatedLogDependencies {
   readonly host: Host;
   readonly replica: Replica;
+  readonly labels?: CommandLabels | undefined;
   readonly condition: DiskIntegrityState;
   readonly recoveryTarget?: RecoveryTarget | undefined;
   readonly journal: Journal | undefined;
@@ -129,7 +131,8 @@ export class ReplicatedLog {
   /** Starts the replica. Call it once, right after construction. */
   start(): void {
     this.#keepLinks();
-    const { condition, recoveryTarget } = this.#parts;
+    const { condition, recoveryTarget, host, labels = {} } = this.#parts;
+    host.messages?.track('log', () => notedStateOf(this.#replica, labels), describeLogChange);
     this.#dispatch({ type: 'start', condition, target: recoveryTarget });
     this.#reportProgress();
   }
@@ -248,6 +251,8 @@ export class ReplicatedLog {
       case 'answer':
       case 'read-answer':
       case 'change-answer':
+        // A replay must show the commit before the acknowledgement, also if no message has caused it.
+        this.#parts.host.messages?.readStates();
         // The Raft replica treats `requester` as opaque. It is the callback that was passed in with the
         // request.
         (effect.requester as (result: unknown) => void)(effect.answer);

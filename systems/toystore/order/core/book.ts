@@ -14,6 +14,15 @@ import {
   type UnresolvedPurchase,
 } from './snapshot.ts';
 
+const commandLabels: Readonly<Record<OrderBookCommand['kind'], string>> = {
+  'early-intent': 'intent',
+  intent: 'intent',
+  accepted: 'order',
+  refused: 'refusal',
+  abandoned: 'cancel',
+  released: 'release',
+};
+
 /**
  * The order book: the state machine of every order replica. A purchase first commits an intent, whose log
  * index identifies it at the catalog. The catalog reserves or refuses the stock, and then the outcome
@@ -75,6 +84,10 @@ export class OrderBook implements StateMachine {
 
   apply(bytes: Uint8Array, index: number): Uint8Array {
     return encodePurchaseRequestState(this.#take(decodeOrderBookCommand(bytes), index));
+  }
+
+  labelOf(bytes: Uint8Array): string {
+    return commandLabels[decodeOrderBookCommand(bytes).kind];
   }
 
   snapshot(): () => Uint8Array | undefined {

@@ -1,75 +1,94 @@
 import type { ReactNode } from 'react';
 import type { PictureBox } from '../../../../operations/topology/index.ts';
-import type { ProcessView } from '../../showcase/wire.ts';
+import type { PictureProcess } from '../../showcase/wire.ts';
+import { Fact } from './fact.tsx';
+import { LogSlots } from './log-slots.tsx';
 
-interface BoxProps {
+export interface BoxContents {
   readonly box: PictureBox;
   /** One for an instance, all instances for a service, and none for a client. */
-  readonly processes: readonly ProcessView[];
+  readonly processes: readonly PictureProcess[];
+}
+
+interface BoxProps extends BoxContents {
+  /** The same box at the replay's previous row. What differs from it is marked. */
+  readonly before: BoxContents | undefined;
   /** Whether the entry that a replay shows comes from this box. */
   readonly isActing: boolean;
 }
 
-export function Box({ box, processes, isActing }: BoxProps): ReactNode {
-  const state = (processes.find((process) => process.state !== 'ready') ?? processes[0])?.state;
-  const faults = new Set(processes.flatMap((process) => process.faults));
+export const isRunning = ({ state }: PictureProcess): boolean => state === 'ready' || state === 'up';
+
+const faultsOf = (processes: readonly PictureProcess[]): string[] => [
+  ...new Set(processes.flatMap(({ faults }) => faults)),
+];
+
+function stateTextOf(processes: readonly PictureProcess[]): string {
+  const states = [...Map.groupBy(processes, ({ state }) => state)];
+  return states
+    .map(([state, { length }]) => (processes.length === 1 ? state : `${length} ${state}`))
+    .join(', ');
+}
+
+export function Box({ box, processes, before, isActing }: BoxProps): ReactNode {
+  const worst = processes.find((process) => !isRunning(process)) ?? processes[0];
+  const earlier = before ?? { box, processes };
 
   return (
     <section
       className="box"
       aria-label={box.name}
-      data-state={state}
+      data-state={worst?.state}
       data-badge={box.badge}
       data-acting={isActing}
     >
       <h3>{box.name}</h3>
-      {box.badge && <span className="badge">{box.badge}</span>}
-      {state && <ProcessState processes={processes} isReady={state === 'ready'} />}
-      {[...faults].map((fault) => (
-        <p key={fault} className="fault">
+      {box.badge && (
+        <span className="badge" data-changed={box.badge !== earlier.box.badge}>
+          {box.badge}
+        </span>
+      )}
+      {worst && <ProcessState processes={processes} before={earlier.processes} />}
+      {faultsOf(processes).map((fault) => (
+        <p key={fault} className="fault" data-changed={!faultsOf(earlier.processes).includes(fault)}>
           {fault}
         </p>
       ))}
       <dl>
         {Object.entries(box.facts ?? {}).map(([label, value]) => (
-          <div key={label}>
-            <dt>{label}</dt>
-            <dd key={String(value)} className="changed">
-              {typeof value === 'object' ? <Cells cells={value} marks={box.marks?.[label] ?? []} /> : value}
-            </dd>
-          </div>
+          <Fact
+            key={label}
+            label={label}
+            value={value}
+            before={earlier.box.facts?.[label]}
+            marks={box.marks?.[label] ?? []}
+          />
         ))}
       </dl>
+      {box.log && <LogSlots slots={box.log} before={earlier.box.log ?? []} />}
     </section>
   );
 }
 
-function ProcessState({
-  processes,
-  isReady,
-}: {
-  processes: readonly ProcessView[];
-  isReady: boolean;
-}): ReactNode {
-  const states = [...Map.groupBy(processes, ({ state }) => state)];
-  const only = processes.length === 1 ? processes[0] : undefined;
+interface ProcessStateProps {
+  readonly processes: readonly PictureProcess[];
+  readonly before: readonly PictureProcess[];
+}
+
+function ProcessState({ processes, before }: ProcessStateProps): ReactNode {
+  const text = stateTextOf(processes);
+  const pid = processes.length === 1 ? processes[0]?.pid : undefined;
 
   // A new key restarts the highlight, so that a restart within a second is noticed too.
   return (
-    <span key={String(processes.map(({ pid }) => pid))} className="state changed" data-ready={isReady}>
-      {only?.state ?? states.map(([state, { length }]) => `${length} ${state}`).join(', ')}
-      {only?.pid && <span className="pid">, pid {only.pid}</span>}
+    <span
+      key={String(processes.map(({ pid }) => pid))}
+      className="state changed"
+      data-ready={processes.every(isRunning)}
+      data-changed={text !== stateTextOf(before)}
+    >
+      {text}
+      {pid && <span className="pid">, pid {pid}</span>}
     </span>
-  );
-}
-
-function Cells({ cells, marks }: { cells: readonly string[]; marks: readonly number[] }): ReactNode {
-  if (cells.length === 0) return 'none';
-  return (
-    <ul className="cells">
-      {[...cells.entries()].map(([position, cell]) => (
-        <li key={position}>{marks.includes(position) ? <mark>{cell}</mark> : cell}</li>
-      ))}
-    </ul>
   );
 }

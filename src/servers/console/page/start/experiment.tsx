@@ -1,11 +1,12 @@
-import type { ReactNode } from 'react';
+import type { CSSProperties, ReactNode } from 'react';
 import type { Exchange, ExperimentFrame } from '../../showcase/wire.ts';
 import { FreePlay, HealButton, Steps } from './actions.tsx';
 import { CodeSection } from './code.tsx';
 import type { ExperimentListing } from './listing.ts';
 import { Picture, PictureNotes } from './picture.tsx';
 import { Problem } from './problem.tsx';
-import { ReplayControls, SequenceDiagram } from './replay.tsx';
+import { ReplayCaption, ReplayControls } from './replay-controls.tsx';
+import { SequenceDiagram } from './sequence-diagram.tsx';
 import { type LiveExperiment, useExperiment } from './use-experiment.ts';
 import { useReplay } from './use-replay.ts';
 
@@ -36,7 +37,7 @@ export function ExperimentPage({ listing, next }: ExperimentPageProps): ReactNod
 
 function Stage({ frame, experiment }: { frame: ExperimentFrame; experiment: LiveExperiment }): ReactNode {
   const player = useReplay(frame);
-  const shown = player.position === undefined ? undefined : player.entries[player.position];
+  const { row, past, before, speed } = player;
 
   return (
     <div className="experiment" data-stale={!experiment.isConnected}>
@@ -49,12 +50,22 @@ function Stage({ frame, experiment }: { frame: ExperimentFrame; experiment: Live
         {frame.hasCode && <a href="#code">Read the code, and change it</a>}
       </section>
       <div className="stage">
-        <section className="card live" aria-label="Live processes">
-          <Picture frame={frame} shown={shown} />
+        <section
+          className="card live"
+          aria-label="Processes"
+          data-past={past !== undefined}
+          style={{ '--speed': speed } as CSSProperties}
+        >
           <ReplayControls player={player} />
+          <Picture
+            moment={past ?? frame}
+            before={before}
+            shown={row?.kind === 'entry' ? row.entry : undefined}
+          />
+          <ReplayCaption player={player} />
         </section>
         <div className="notes">
-          <PictureNotes picture={frame.picture} />
+          <PictureNotes picture={(past ?? frame).picture} />
         </div>
         <section className="card" aria-labelledby="messages">
           <h2 id="messages">Messages</h2>

@@ -1,7 +1,7 @@
 import { type ReactNode, type RefObject, useLayoutEffect, useRef, useState } from 'react';
 import type { ExperimentPicture, PictureLink } from '../../../../operations/topology/index.ts';
-import type { ExperimentFrame, ProcessView, ReplayEntry } from '../../showcase/wire.ts';
-import { Box } from './box.tsx';
+import type { PictureProcess, ReplayEntry, ReplayMoment } from '../../showcase/wire.ts';
+import { Box, type BoxContents, isRunning } from './box.tsx';
 import {
   type BoxPlace,
   labelPointOf,
@@ -12,23 +12,33 @@ import {
 } from './link-route.ts';
 
 interface PictureProps {
-  readonly frame: ExperimentFrame;
+  /** The present, or a moment of a replay. */
+  readonly moment: ReplayMoment;
+  /** The moment of the replay's previous row. */
+  readonly before: ReplayMoment | undefined;
   /** The entry of a replay that is being shown. */
   readonly shown: ReplayEntry | undefined;
 }
 
+function processesOf(name: string, { processes }: ReplayMoment): PictureProcess[] {
+  const instance = processes.filter(({ instance }) => instance === name);
+  return instance.length > 0 ? instance : processes.filter(({ service }) => service === name);
+}
+
+function contentsOf(name: string, moment: ReplayMoment): BoxContents | undefined {
+  const box = moment.picture.rows.flat().find((each) => each.name === name);
+  return box && { box, processes: processesOf(name, moment) };
+}
+
 /** The browser lays the boxes out, and the lines between them are measured afterwards. */
-export function Picture({ frame: { picture, processes }, shown }: PictureProps): ReactNode {
+export function Picture({ moment, before, shown }: PictureProps): ReactNode {
+  const { picture } = moment;
   const canvas = useRef<HTMLDivElement>(null);
   const places = useBoxPlaces(canvas, picture);
   const routeOf = (from: string, to: string | undefined, route = routeBetween): Point[] | undefined => {
     const start = places.get(from);
     const end = places.get(to ?? '');
     return start && end && start !== end ? route(start, end) : undefined;
-  };
-  const processesOf = (name: string): ProcessView[] => {
-    const instance = processes.filter(({ instance }) => instance === name);
-    return instance.length > 0 ? instance : processes.filter(({ service }) => service === name);
   };
 
   const faults = picture.links.flatMap(({ from, to, fault }) =>
@@ -43,7 +53,7 @@ export function Picture({ frame: { picture, processes }, shown }: PictureProps):
             key={`${link.from} ${link.to}`}
             link={link}
             route={routeOf(link.from, link.to)}
-            ends={[processesOf(link.from), processesOf(link.to)]}
+            ends={[processesOf(link.from, moment), processesOf(link.to, moment)]}
           />
         ))}
       </svg>
@@ -53,7 +63,8 @@ export function Picture({ frame: { picture, processes }, shown }: PictureProps):
             <Box
               key={box.name}
               box={box}
-              processes={processesOf(box.name)}
+              processes={processesOf(box.name, moment)}
+              before={before && contentsOf(box.name, before)}
               isActing={shown?.from === box.name}
             />
           ))}
@@ -108,14 +119,14 @@ interface LineProps {
   readonly link: PictureLink;
   readonly route: readonly Point[] | undefined;
   /** The processes at each end. A client has none. */
-  readonly ends: readonly (readonly ProcessView[])[];
+  readonly ends: readonly (readonly PictureProcess[])[];
 }
 
 function Line({ link: { fault }, route, ends }: LineProps): ReactNode {
   if (route === undefined) return null;
 
   const [x, y] = labelPointOf(route);
-  const isDown = ends.some((end) => end.length > 0 && end.every(({ state }) => state !== 'ready'));
+  const isDown = ends.some((end) => end.length > 0 && !end.some(isRunning));
   return (
     <g
       data-client={ends.some((end) => end.length === 0)}

@@ -1,0 +1,34 @@
+import type { ReactNode } from 'react';
+import type { ReplayEntry } from '../../showcase/wire.ts';
+import { gistOf, type ReplayRow } from './replay-rows.ts';
+
+const namedRepeatsMax = 2;
+
+const fateTexts: Partial<Record<ReplayEntry['fate'], string>> = {
+  lost: 'It never arrived.',
+  unknown: 'The record does not show whether it arrived.',
+  'in-flight': 'It has not arrived yet.',
+};
+
+export function RowSentence({ row }: { readonly row: ReplayRow }): ReactNode {
+  if (row.kind === 'entry') return <EntrySentence entry={row.entry} />;
+  if (row.kind === 'fold') return describeFold(row.entries);
+  return row.kind === 'start' ? 'This is the starting point.' : 'This is how the step ended.';
+}
+
+function EntrySentence({ entry }: { readonly entry: ReplayEntry }): ReactNode {
+  const fate = fateTexts[entry.fate];
+  return (
+    <>
+      {entry.isKey && <b className="key">★ Key row: </b>}
+      {entry.sentence} {fate && <b className="fate">{fate}</b>}
+    </>
+  );
+}
+
+function describeFold(entries: readonly ReplayEntry[]): string {
+  const repeats = [...Map.groupBy(entries, gistOf)].toSorted(([, a], [, b]) => b.length - a.length);
+  const named = repeats.slice(0, namedRepeatsMax).map(([gist, { length }]) => `${length} × ${gist}`);
+  const lead = repeats.length > namedRepeatsMax ? 'repeats, such as' : 'repeats';
+  return `${entries.length} ${lead}: ${named.join(' ')}`;
+}
