@@ -74,6 +74,8 @@ async function press(number) {
 async function step(number) {
   const { text, isGreen } = await press(number);
   expect(isGreen, text).toBe(true);
+  // A first step may be pressed before the console has connected to all records.
+  if (number > 1) await region('Messages').getByText('Key row').waitFor();
   return text.replace('As expected. ', '');
 }
 
@@ -109,6 +111,8 @@ const boxesOnLines = () =>
   });
 
 async function expectAccessible() {
+  // Axe takes a button that is scrolled partly under the pinned picture for one that is too small.
+  await page.evaluate('scrollTo(0, 0)');
   await page.setViewportSize({ width: 390, height: 800 });
   expect(await barriersOf(page, 'dark')).toEqual([]);
   expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
@@ -322,7 +326,7 @@ describe('the experiments', () => {
     expect(await step(3)).toMatch(/got 204.*sign-in gets 400/);
     await step(4);
     await textOf('Messages').toMatch(/stores its decision: commit[\s\S]*You kill gateway/);
-    await textOf('Messages').not.toContain('signup');
+    await textOf('Messages').not.toMatch(/signup|rpc\/mode/);
     await textOf('gateway').toMatch(/stored decision\s+commit/);
     await step(5);
     await expectReadablePicture();

@@ -122,6 +122,8 @@ it('works by keyboard, says whether it is past or present, and has no barriers',
   await press('Key row');
   await caption().toMatch(/^Past, \d+ of \d+ ★ Key row: \S+ has a majority/);
   await page.locator('.badge[data-changed=true]', { hasText: 'leader' }).waitFor();
+  // Axe takes a button that is scrolled partly under the pinned picture for one that is too small.
+  await page.evaluate('scrollTo(0, 0)');
   expect(await barriersOf(page, 'light')).toEqual([]);
   await page.setViewportSize({ width: 390, height: 800 });
   expect(await barriersOf(page, 'dark')).toEqual([]);

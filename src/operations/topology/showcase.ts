@@ -73,6 +73,8 @@ export interface Experiment {
   recall?(moment: ExperimentMoment): ExperimentPicture;
   /** Returns what each client knows now, as JSON by its box. A moment has it under the topic `client`. */
   clientStates?(): Readonly<Record<string, unknown>>;
+  /** The labels of calls that are beside the point, such as `POST /rpc/mode`. A replay hides them. */
+  readonly routineCalls?: readonly string[] | undefined;
   /** The source that the page shows after the steps. */
   readonly code?: ExperimentCode | undefined;
   /** Is called by "Heal everything", to end what the picture shows as broken and is no `Fault`. */

@@ -12,6 +12,7 @@ import type {
 import { Conversation, runningChatCount } from './conversation.ts';
 import { Deletion, graceS } from './deletion.ts';
 import { drawChat, memberBoxesOf, recallChat } from './picture.ts';
+import { routineCalls } from './routine-calls.ts';
 import { ThrowawayUsers } from './throwaway-users.ts';
 
 const chatMemberFile = new URL('./chat-member.ts', import.meta.url);
@@ -19,6 +20,7 @@ const chatMemberFile = new URL('./chat-member.ts', import.meta.url);
 /** Kills instances of chat during a conversation, and during the deletion of one of its members. */
 export class BarbershopExperiment implements Experiment {
   readonly controls: Experiment['controls'];
+  readonly routineCalls = routineCalls;
   readonly #context: ExperimentContext;
   readonly #users: ThrowawayUsers;
   #conversation: Conversation | undefined;

@@ -56,6 +56,6 @@ function pictureOf(boxes: readonly PictureBox[]): ExperimentPicture {
     links: ['You', ...boxes.map(({ name }) => name)].map((name) => ({ from: 'gateway', to: name })),
     caption:
       `${service} keeps the accounts. The gateway has a circuit breaker for each instance: closed ` +
-      'lets requests through, and open does not. "Responses" counts those of the last step.',
+      'lets requests through, and open does not. In the present, "responses" counts those of the last step.',
   };
 }

@@ -13,6 +13,7 @@ import type {
 } from 'holdfast/topology';
 import type { TransactionDetails } from 'holdfast/transactions';
 import { BookedVisit } from './booked-visit.ts';
+import { routineCalls } from './routine-calls.ts';
 import { signInStatusOf, type ThrowawayUser, ThrowawayUsers } from './throwaway-users.ts';
 import { drawTwoPhaseCommit, locksAt, participants, recallTwoPhaseCommit } from './two-phase-picture.ts';
 
@@ -33,6 +34,7 @@ interface InterruptedDeletion {
 /** Deletes users by two-phase commit: with a "no", with three votes for it, and with a dead coordinator. */
 export class TwoPhaseCommitLesson implements Experiment {
   readonly controls: Experiment['controls'];
+  readonly routineCalls = routineCalls;
   readonly #context: ExperimentContext;
   readonly #users: ThrowawayUsers;
   #visit: BookedVisit | undefined;

@@ -22,12 +22,12 @@ const response = (id, atMs) => [
 const recall = () => ({ rows: [], links: [] });
 
 /** The action lasts from 100 to 200 ms. */
-function replay(events, { gaps = [], nowMs = 10_000, interventions = [], keyRow } = {}) {
+function replay(events, { gaps = [], nowMs = 10_000, interventions = [], ...rest } = {}) {
   const recording = new ActionRecording(100);
   recording.end(200);
   recording.interventions.push(...interventions);
   for (const [source, event] of events) recording.add(source, event);
-  return replayOf({ recording, boxes: ['You', 'a-1', 'b'], processes, gaps, nowMs, keyRow, recall });
+  return replayOf({ recording, boxes: ['You', 'a-1', 'b'], processes, gaps, nowMs, recall, ...rest });
 }
 
 const fates = (...args) => replay(...args).entries.map(({ fate }) => fate);
@@ -96,6 +96,13 @@ it("folds the calls of traces that none of the action's clients has begun, with 
     response('ping', 140),
   ];
   expect(replay(events).entries.map(({ isRoutine }) => isRoutine)).toEqual([false, false, true, true]);
+});
+
+it('hides the calls that the experiment names, with their responses', () => {
+  const routed = ['b-1', { type: 'routed', id: 'x', route: '/mode', atMs: 120 }];
+  const events = [request('x', 110), routed, response('x', 120), request('y', 130)];
+  const { entries } = replay(events, { routineCalls: ['GET /mode'] });
+  expect(entries.map(({ isRoutine }) => isRoutine)).toEqual([true, true, false]);
 });
 
 it("marks only the first entry with the step's words as its key row", () => {

@@ -23,6 +23,8 @@ export interface ReplayInputs extends Pick<MomentInputs, 'recall'> {
   readonly nowMs: number;
   /** Words of the sentence that makes the step's point. */
   readonly keyRow?: string | undefined;
+  /** The labels of calls to hide. */
+  readonly routineCalls?: readonly string[] | undefined;
 }
 
 /** Turns what the processes have reported into entries. It leaves out, but never adds or reorders. */
@@ -32,12 +34,19 @@ export function replayOf(inputs: ReplayInputs): Replay {
   const isPreparing = ({ atMs }: Entry): boolean =>
     preparations.some(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs);
 
-  const unrelated = unrelatedCallsOf(inputs);
+  const reported = [...recording.messages].flatMap(
+    ([id, message]) => messageEntry(id, message, inputs) ?? [],
+  );
+  const unrelated = new Set([
+    ...callsOfOtherTraces(inputs),
+    ...reported.filter(({ label }) => inputs.routineCalls?.includes(label)).map(({ id }) => id),
+  ]);
   const isUnrelated = ({ id = '' }: Entry): boolean => unrelated.has(requestIdOf(id) ?? id);
 
-  const messages = [...recording.messages]
-    .flatMap(([id, message]) => messageEntry(id, message, inputs) ?? [])
-    .map((entry) => ({ ...entry, isRoutine: entry.isRoutine || isPreparing(entry) || isUnrelated(entry) }));
+  const messages = reported.map((entry) => ({
+    ...entry,
+    isRoutine: entry.isRoutine || isPreparing(entry) || isUnrelated(entry),
+  }));
   const notes = recording.notes
     .flatMap((note) => noteEntry(note, inputs) ?? [])
     .map((entry) => ({ ...entry, isRoutine: isPreparing(entry) }));
@@ -69,14 +78,14 @@ function withKeyRow(entries: readonly Entry[], words: string | undefined): reado
 }
 
 /** Returns the ids of the calls whose trace no client of this action has begun, such as health checks. */
-function unrelatedCallsOf({ recording, processes }: ReplayInputs): Set<string> {
+function callsOfOtherTraces({ recording, processes }: ReplayInputs): string[] {
   const calls = [...recording.messages].filter(([, { traceId }]) => traceId !== undefined);
   const ownTraces = new Set(
     calls
       .filter(([, { sent }]) => !processes.some(({ instance }) => instance === sent?.source))
       .map(([, { traceId }]) => traceId),
   );
-  return new Set(calls.filter(([, { traceId }]) => !ownTraces.has(traceId)).map(([id]) => id));
+  return calls.filter(([, { traceId }]) => !ownTraces.has(traceId)).map(([id]) => id);
 }
 
 /** Returns the periods from each routine request of a client to its response, since the action began. */

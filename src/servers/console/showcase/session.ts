@@ -165,6 +165,7 @@ export class ExperimentSession {
       gaps: this.#recorder.gaps,
       nowMs: machineTimeMs(),
       keyRow: action.keyRow,
+      routineCalls: this.#experiment.routineCalls,
       recall: (moment) => this.#experiment.recall?.(moment) ?? withUnknownFacts(this.#picture),
     });
   }

@@ -28,6 +28,8 @@ function EntrySentence({ entry }: { readonly entry: ReplayEntry }): ReactNode {
 
 function describeFold(entries: readonly ReplayEntry[]): string {
   const repeats = [...Map.groupBy(entries, gistOf)].toSorted(([, a], [, b]) => b.length - a.length);
+  if (repeats.length === 1) return `${entries.length} more times: ${repeats[0]?.[0]}`;
+
   const named = repeats.slice(0, namedRepeatsMax).map(([gist, { length }]) => `${length} × ${gist}`);
   const lead = repeats.length > namedRepeatsMax ? 'repeats, such as' : 'repeats';
   return `${entries.length} ${lead}: ${named.join(' ')}`;
