@@ -18,10 +18,21 @@ export function pointBeforeUnlockOf({
 }
 
 /**
- * Makes a pool hand out any connection but the one with the lock. All statements wait until the crowd has
- * filled the pool and the held call has queued behind it. Those on the connection with the lock wait longer.
+ * When the held call goes on. A pool that queues, like that of `pg`, gives the lock's connection away while
+ * the crowd waits. One that pipelines, like that of postgres.js, avoids it once the others are idle again.
  */
-async function fillPool(trial: ExplorationTrial, crowd: SimulatedCall): Promise<void> {
+export const unlockMoments = ['during the crowd', 'after the crowd'] as const;
+type UnlockMoment = (typeof unlockMoments)[number];
+
+/**
+ * Makes a pool hand out any connection but the one with the lock. All statements wait until the crowd has
+ * filled the pool. Those on the connection with the lock wait longer.
+ */
+async function fillPool(
+  trial: ExplorationTrial,
+  crowd: SimulatedCall,
+  moment: UnlockMoment,
+): Promise<void> {
   const { world } = trial.run;
   const othersResume = trial.sleep(2 * limits.blockedMs);
   const holderResumes = trial.sleep(4 * limits.blockedMs).then(() => {
@@ -37,12 +48,19 @@ async function fillPool(trial: ExplorationTrial, crowd: SimulatedCall): Promise<
     return advisoryLocks.length > 0 ? holderResumes : undefined;
   };
   for (let count = 0; count < limits.poolBurst; count++) void trial.send(crowd, 0);
+
+  if (moment === 'after the crowd') await othersResume;
   await trial.sleep(limits.blockedMs);
 }
 
 /** Checks that a call releases its advisory lock while copies of `crowd` use every connection of its pool. */
 export const unlockInBusyPoolCheck =
-  (call: SimulatedCall, point: VisitedFaultPoint, crowd: SimulatedCall): ExplorationCheck =>
+  (
+    call: SimulatedCall,
+    point: VisitedFaultPoint,
+    crowd: SimulatedCall,
+    moment: UnlockMoment,
+  ): ExplorationCheck =>
   async (state) => {
     const alone = await state.serial(call);
     const others = `${limits.poolBurst} calls of \`${crowd.operation.name}\``;
@@ -51,7 +69,7 @@ export const unlockInBusyPoolCheck =
       trial.needsRestart = true;
       trial.plan(point, async (process, { label }) => {
         trial.tell(process, `holds ${call.operation.name} ${label}`);
-        await fillPool(trial, crowd);
+        await fillPool(trial, crowd, moment);
         trial.tell(process, `lets ${call.operation.name} go on`);
       });
       return trial.call(call);

@@ -22,7 +22,7 @@ export const transactionsEndCheck =
       kind: 'open-transaction',
       check: 'open-transaction',
       subject: culprit.call.operation.name,
-      beginSite: culprit.transaction.site,
+      transaction: culprit.transaction,
       interference: noInterference,
       calls,
       found,

@@ -2,6 +2,7 @@
 
 import type { SimulatedCall } from '../run/call.ts';
 import type { StoredKey, UnfinishedWork } from '../stores/tables/store.ts';
+import type { OpenTransaction } from '../world/world.ts';
 import type { Baselines } from './baselines.ts';
 import type { ExternalApiEffect, TrialObservation, VisitedFaultPoint } from './observation.ts';
 
@@ -130,7 +131,7 @@ type OtherSymptom =
   | { kind: 'missed-by-batch'; check: 'batch' }
   | { kind: 'changed-by-stall'; check: 'stall' }
   | { kind: 'unfinished-work'; check: 'background'; work: UnfinishedWork }
-  | { kind: 'open-transaction'; check: 'open-transaction'; beginSite: string | undefined }
+  | { kind: 'open-transaction'; check: 'open-transaction'; transaction: OpenTransaction }
   | { kind: 'held-lock'; check: 'held-lock' }
   | { kind: 'server-error'; check: 'error'; call: SimulatedCall; status: number }
   | { kind: 'error-in-race'; check: 'error' }

@@ -76,8 +76,9 @@ const titles: Titles = {
     const outcome = hasDeadlock(found.story) ? 'deadlocked and responded with 500' : 'responded with 500';
     return `\`${subject}\` ${outcome} when ${cause}`;
   },
-  'open-transaction': ({ subject, beginSite }) => {
-    const begin = beginSite === undefined ? '' : ` (BEGIN at ${beginSite})`;
+  'open-transaction': ({ subject, transaction: { beginSite, firstSite } }) => {
+    const where = beginSite === undefined ? 'before' : 'at';
+    const begin = firstSite === undefined ? '' : ` (BEGIN ${where} ${firstSite})`;
     return `\`${subject}\` responded, and left its transaction open${begin}`;
   },
   'held-lock': ({ subject }, cause) => `\`${subject}\` left an advisory lock held when ${cause}`,

@@ -58,6 +58,18 @@ it('names the request whose refusal leaves its transaction open', async () => {
   expect(failures[0].title).toContain(`(BEGIN at main.js:${line}`);
 });
 
+it('names the first line of an open transaction whose BEGIN has none', async () => {
+  const program = registrar('client.release()');
+  // Like Knex, this sends BEGIN from a callback, with no line of the program on the stack.
+  const detached = `await new Promise((done) => setTimeout(client.query.bind(client), 5, 'BEGIN', done))`;
+  program.routes = program.routes.replace("await client.query('BEGIN')", detached);
+  const { failures } = await exploreProgram(program, { faults: [] });
+
+  const lines = filesOfProgram(program, false)['main.js'].split('\n');
+  const line = lines.findLastIndex((each) => each.includes('INSERT')) + 1;
+  expect(failures[0].title).toContain(`(BEGIN before main.js:${line}`);
+});
+
 it.each([
   ['closes the connection', 'client.release(true)'],
   ['rolls back 20 s later', "setTimeout(() => client.query('ROLLBACK').then(() => client.release()), 2e4)"],
@@ -83,6 +95,21 @@ const builder = (client, release, hasRead) => ({
 
 it('names the request that sends its unlock through the pool', async () => {
   const { failures } = await exploreProgram(builder('pool', '', true), { faults: [] });
+
+  expect(failures.map(({ id }) => id)).toEqual(['held-lock:POST-/build']);
+});
+
+it('names the request that sends its unlock through a pool that pipelines', async () => {
+  const program = builder('pool', '', true);
+  // Like postgres.js, this pool sends a query to the connection with the fewest in flight.
+  program.routes += `
+    const lanes = [0, 1].map(() => ({ client: pool.connect(), load: 0 }));
+    pool.query = async (...query) => {
+      const [lane] = lanes.toSorted((a, b) => a.load - b.load);
+      lane.load += 1;
+      return (await lane.client).query(...query).finally(() => (lane.load -= 1));
+    };`;
+  const { failures } = await exploreProgram(program, { faults: [] });
 
   expect(failures.map(({ id }) => id)).toEqual(['held-lock:POST-/build']);
 });

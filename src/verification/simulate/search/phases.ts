@@ -1,5 +1,5 @@
 import { poolExhaustionCheck, secondConnectionPointOf } from '../checks/pool.ts';
-import { pointBeforeUnlockOf, unlockInBusyPoolCheck } from '../checks/pooled-locks.ts';
+import { pointBeforeUnlockOf, unlockInBusyPoolCheck, unlockMoments } from '../checks/pooled-locks.ts';
 import type { CandidateCall } from '../observation/candidate.ts';
 import { deadlineTableOf } from '../observation/timers.ts';
 import { isBackgroundWorkCommit } from '../primitives/points.ts';
@@ -118,8 +118,10 @@ async function unlockInBusyPool(stage: Stage, { call, alone, behaviour }: Candid
   );
   const reader = bystanders.find((each) => !each.isWriter && each.alone.replies.every(isSuccessReply));
   const crowd = (reader ?? bystanders[0])?.call ?? call;
-  if (coverage.isDue(`busy pool ${behaviour} ${crowd === call}`, 1))
-    await stage.disturb(unlockInBusyPoolCheck(call, point, crowd), point, call, crowd);
+  if (!coverage.isDue(`busy pool ${behaviour} ${crowd === call}`, 1)) return;
+
+  for (const moment of unlockMoments)
+    await stage.disturb(unlockInBusyPoolCheck(call, point, crowd, moment), point, call, crowd);
 }
 
 async function checkTheRest(stage: Stage): Promise<void> {

@@ -61,7 +61,9 @@ export interface AdvisoryLock {
 export interface OpenTransaction {
   readonly beganMs: number;
   /** The application's line that sent its BEGIN, if lines are recorded. */
-  readonly site: string | undefined;
+  readonly beginSite: string | undefined;
+  /** The first known line among its statements. Knex sends BEGIN with none of them on the stack. */
+  firstSite: string | undefined;
 }
 
 /** The injected faults and the event log (`story`) of one run. */

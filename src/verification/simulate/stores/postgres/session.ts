@@ -319,6 +319,12 @@ export class PostgresSession implements DatabaseConnection {
     return this.#end(response);
   }
 
+  #noteOpenTransaction(): void {
+    const site = this.#points?.siteOf(this.#statement.executions);
+    this.transaction ??= { beganMs: this.#world.nowMs, beginSite: site, firstSite: site };
+    this.transaction.firstSite ??= site;
+  }
+
   #end(messages: readonly PostgresMessage[], knownLocks?: PlainLocks): void {
     const { response, access: reported, locks = knownLocks } = extractTableAccess(messages);
     const mayReadAnything = this.#statement.executions.some(({ command }) => command.isProcedural);
@@ -328,11 +334,7 @@ export class PostgresSession implements DatabaseConnection {
       this.#lockstep.readLocksOf(this.database).remember(this.#statement, this.#locks, locks);
     this.#locks = this.#isIdle ? [] : locks;
     if (this.#isIdle) this.transaction = undefined;
-    else
-      this.transaction ??= {
-        beganMs: this.#world.nowMs,
-        site: this.#points?.siteOf(this.#statement.executions),
-      };
+    else this.#noteOpenTransaction();
 
     // Changes are noted again until their transaction has ended, because others see them only then.
     for (const table of access.changed) this.#changedTables.add(table);
