@@ -16,7 +16,7 @@ const shopTests = [
   'holdfast db types --check',
   'holdfast node --test',
   'holdfast simulate --generated --seeds 0',
-  'holdfast simulate --explore --seeds 0 --budget 60',
+  'holdfast simulate --explore --seeds 0 --budget 120',
   'holdfast simulate --seeds 30',
 ];
 
