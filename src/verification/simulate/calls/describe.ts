@@ -18,6 +18,8 @@ export function describeValue(value: unknown): string {
 }
 
 export function describeCall({ operation, input, caller, variation }: SimulatedCall): string {
+  const site = operation.timer?.site;
+  if (site !== undefined) return `${operation.name} (${site}) becomes due`;
   if (operation.isTimer) return `${operation.name} becomes due`;
 
   const text = `${operation.name}(${describeValue(input)})`;

@@ -120,6 +120,7 @@ export function raceChecksAgainstBatchCall(
 const catchesUp =
   (race: BatchRace): ExplorationCheck =>
   async (state) => {
+    const { comparison } = state;
     const { held, point, schedule, nextBatch, drained } = race;
     const batch = schedule === undefined ? nextBatch : pseudoCallToRunSchedule(schedule);
     const approach = (leadMs: number): SimulatedCall[] =>
@@ -152,8 +153,11 @@ const catchesUp =
       const actions = [...approach(limits.serialLeadMs), ...calls.toSpliced(count, 0, batch), nextBatch];
       const order = await state.serial(...actions);
       baselines[name] = order;
-      const differing = differingTables(state.comparison, found, baselines, 'work', 'rows');
-      if (differing.length === 0 || !isUneventful(order)) return undefined;
+      const differing = differingTables(comparison, found, { [name]: order }, 'work', 'rows');
+      // A relay may leave nothing but its requests. They are only counted, because it may group its rows.
+      const hasSentLess =
+        drained !== undefined && comparison.requests(found).length < comparison.requests(order).length;
+      if ((differing.length === 0 && !hasSentLess) || !isUneventful(order)) return undefined;
     }
 
     return {

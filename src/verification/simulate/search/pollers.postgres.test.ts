@@ -58,5 +58,35 @@ it.each([
     const { failures } = await exploreProgram(outboxRelay(clear, lockMode), { faults: [] });
 
     expect(failures.map(({ id }) => id)).toEqual(ids);
+    for (const { calls } of failures) expect(calls.at(-1)).toMatch(/ \(main\.js:\d+\) becomes due$/);
   },
 );
+
+/** The relay leaves nothing but requests. `groups` has the events of each. */
+const shipper = (groups, clear) => ({
+  schema: 'CREATE TABLE orders (item text); CREATE TABLE outbox (id serial, item text)',
+  requests: [['POST /orders']],
+  routes: `route('POST /orders', () => transactionIf(true, async (query) => {
+      await query("INSERT INTO orders VALUES ('vase')");
+      await query("INSERT INTO outbox (item) VALUES ('vase')");
+    }));
+    setInterval(() => transactionIf(true, async (query) => {
+      await query('SELECT pg_advisory_xact_lock(1)');
+      const events = await query('SELECT * FROM outbox ORDER BY id');
+      if (events.length === 0) return;
+      for (const group of ${groups})
+        await fetch('https://depot.invalid/picks', { method: 'POST', body: JSON.stringify(group) });
+      await query('DELETE FROM outbox WHERE id ${clear} ANY($1)', events.map(({ id }) => id));
+    }).catch(() => {}), 30_000);`,
+});
+
+it.each([
+  ['each event, and deletes a range', 'events', '<=', ['batch:POST-/orders:depot.invalid']],
+  ['each event, and deletes those', 'events', '=', []],
+  ['its events at once, and deletes those', '[events]', '=', []],
+])('checks a relay that sends %s', async (_, groups, clear, ids) => {
+  const externals = { 'https://depot.invalid': () => Response.json({}) };
+  const { failures } = await exploreProgram(shipper(groups, clear), { faults: [], externals });
+
+  expect(failures.map(({ id }) => id)).toEqual(ids);
+});
