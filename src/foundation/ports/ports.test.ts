@@ -1,6 +1,6 @@
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { TestProcess } from '../host/testing/index.ts';
 import { freePort, isPortFree } from './index.ts';
 
 describe('freePort', () => {
@@ -16,10 +16,10 @@ describe('freePort', () => {
       import { freePort } from '${import.meta.resolve('./index.ts')}';
       console.log(String(await freePort()));
       setInterval(() => {}, 1000);`;
-    const other = new TestProcess(['--input-type=module', '--eval', program]);
-    onTestFinished(() => void other.child.kill());
-    await once(other.child.stdout, 'data');
-    const port = Number(other.out);
+    const other = spawn(process.execPath, ['--input-type=module', '--eval', program]);
+    onTestFinished(() => void other.kill());
+    const [line] = await once(other.stdout, 'data');
+    const port = Number(String(line));
 
     await expect(freePort({ portMin: port, portMax: port })).rejects.toThrow('No port from');
   });
