@@ -136,6 +136,8 @@ it('works by keyboard, says whether it is past or present, and has no barriers',
   await press('Previous row');
   await caption().toMatch(/^Past, 1 of/);
   await press('Speed', 'End', 'combobox');
+  await press('Replay: Kill the leader, and buy');
+  await press('Pause');
   await press('Play');
   await caption().toMatch(/^Past, ([3-9]|\d\d) of/);
   await press('Present');
